@@ -10,6 +10,7 @@ modules:
   - path: internal/feature/imagecreds/pb
   - path: internal/feature/imagemirror/pb
   - path: internal/feature/eviction/pb
+  - path: internal/feature/failover/pb
   - path: internal/feature/network/pb
   - path: internal/feature/offline/pb
   - path: internal/feature/plugins/pb

@@ -38,8 +38,8 @@ const attemptTimeout = 20 * time.Second
 const stableAfter = 10 * time.Second
 
 // restartWindow is how long the backoff does not grow, after the start and after the loss of a stable connection. A node process
-// that restarts is thus reached within a second.
-const restartWindow = 30 * time.Second
+// that restarts or fails over is thus reached within a second.
+const restartWindow = 90 * time.Second
 
 // reconnectBackoff starts at about 0.5s and grows to between 7s and 10.5s, including jitter.
 func reconnectBackoff() wait.Backoff {
@@ -113,7 +113,7 @@ func NewConnector(o ConnectorOptions) (*Connector, error) {
 	}
 	c.current.Store(first)
 	c.lanes = lanes.NewHub(func(ctx context.Context) (lanes.Conn, error) {
-		return lanes.FromTLS(c.dialTLS(ctx, c.current.Load(), lanes.Protocol))
+		return lanes.FromTLS(c.dialTLS(ctx, c.current.Load(), lanes.Protocol, func() error { return nil }))
 	})
 	c.attempts = newConnectorMetrics(o.Registerer, c)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
@@ -220,7 +220,9 @@ func (c *Connector) release(begin time.Time) func() {
 func (c *Connector) connect(d *dialer) (*tls.Conn, error) {
 	ctx, cancel := context.WithTimeout(c.ctx, d.timeout)
 	defer cancel()
-	secured, err := c.dialTLS(ctx, d, reverse.Protocol)
+	secured, err := dialStaggered(ctx, func(ctx context.Context, commit func() error) (*tls.Conn, error) {
+		return c.dialTLS(ctx, d, reverse.Protocol, commit)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -231,14 +233,22 @@ func (c *Connector) connect(d *dialer) (*tls.Conn, error) {
 	return secured, nil
 }
 
-// dialTLS connects to the node and performs the TLS handshake.
-func (c *Connector) dialTLS(ctx context.Context, d *dialer, protocol string) (*tls.Conn, error) {
+// dialTLS connects to the node and performs the TLS handshake. It calls commit once it has verified the node, and presents the host's
+// certificate only if that succeeds.
+func (c *Connector) dialTLS(ctx context.Context, d *dialer, protocol string, commit func() error) (*tls.Conn, error) {
 	raw, err := d.dial(ctx)
 	if err != nil {
 		return nil, err
 	}
 	config := c.o.Certificates.hostConfig(protocol, d.serverName, c.o.Nodes)
 	config.NextProtos = append(config.NextProtos, c.o.Machine.Protocols()...)
+	verify := config.VerifyConnection
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		if err := verify(state); err != nil {
+			return err
+		}
+		return commit()
+	}
 	secured := tls.Client(raw, config)
 	if err := secured.HandshakeContext(ctx); err != nil {
 		_ = raw.Close()

@@ -150,7 +150,18 @@ func (l *Link) LastSeen() time.Time {
 	return time.Time{}
 }
 
-type securedConn interface{ ConnectionState() tls.ConnectionState }
+type securedConn interface {
+	io.Closer
+	ConnectionState() tls.ConnectionState
+}
+
+// Redial closes the working connection of a SchemeReverse link, so that the host connects again, possibly to another process. It has no
+// effect on other links, or while the link is down.
+func (l *Link) Redial() {
+	if secured := l.secured.Load(); secured != nil && l.reverse != nil && l.State().Up {
+		_ = (*secured).Close()
+	}
+}
 
 // Leaves returns the certificates with which the two ends authenticate, or nil for one that is unknown. The host's is that of the
 // newest connection, with its validity period moved to end with that of the latest renewal.

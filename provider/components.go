@@ -19,7 +19,7 @@ import (
 //
 //   - internal/engine creates those that the offline engine also needs: eviction, imagecreds, plugins and resolvconf.
 //   - Package kubeletapi serves diagnostics and nodelogs.
-//   - cmd/tombolo runs approver, autoscale and the pool's slot, which starts the node.
+//   - cmd/tombolo runs approver, autoscale, failover and the pool's slot, which starts the node.
 //
 // internal/hostd assembles the host sides.
 func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]component.Component, error) {

@@ -4,6 +4,7 @@
 package provider
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -101,6 +102,8 @@ type Options struct {
 
 	// Host configures the host connection. Run sets its Clock, Logger, Version and Registerer.
 	Host hostconn.Options
+	// WatchHost, if set, runs beside the node from when it creates the host connection. It must return when ctx is canceled.
+	WatchHost func(ctx context.Context, conn *hostconn.Connection)
 
 	// Offline configures offline operation.
 	Offline Offline

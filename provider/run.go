@@ -6,6 +6,7 @@ package provider
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
@@ -37,6 +38,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		defer cancel()
 		err = errors.Join(err, conn.Close(closing))
 	}()
+	defer o.startWatchHost(ctx, conn)()
 	account, err := o.accountClient()
 	if err != nil {
 		return err
@@ -72,6 +74,19 @@ func Run(ctx context.Context, o Options) (err error) {
 		if listener, err = o.frontend.listen(ctx, &o); err != nil {
 			return ignoreCanceled(ctx, err)
 		}
+	}
+}
+
+// startWatchHost runs Options.WatchHost until stop is called. A component would not run while the node waits for the API server.
+func (o *Options) startWatchHost(ctx context.Context, conn *hostconn.Connection) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	if o.WatchHost != nil {
+		running.Go(func() { o.WatchHost(ctx, conn) })
+	}
+	return func() {
+		cancel()
+		running.Wait()
 	}
 }
 

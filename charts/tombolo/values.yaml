@@ -257,6 +257,18 @@ networkPolicy:
   # the endpoints of every Service that pods on the hosts use, because the node pod dials these endpoints for them.
   egress: []
 
+failover:
+  # -- Replace the node pods of [a lost cluster machine](../../docs/failure-modes.md#a-cluster-machine-is-lost). Defaults to true, unless
+  # `rbac.create` or `serviceAccount.create` is false, or `image.tag` is older than 0.5.
+  enabled: null
+  # -- Resources of each of the controller's two pods.
+  resources:
+    requests:
+      cpu: 5m
+      memory: 32Mi
+    limits:
+      memory: 256Mi
+
 podDisruptionBudget:
   # -- Create a PodDisruptionBudget for each pool and each node. A drain then evicts one pod of a pool at a time. A node's own budget
   # never blocks a drain.
@@ -267,7 +279,8 @@ priorityClassName: ""
 # -- Node selector of the node pods.
 nodeSelector:
   kubernetes.io/os: linux
-# -- Tolerations of the node pods. The not-ready and unreachable taints are tolerated for 30 s unless this list covers them.
+# -- Tolerations of the node pods. The not-ready and unreachable taints are tolerated for 30 s unless this list covers them. A longer
+# toleration of the unreachable taint also delays the failover.
 tolerations: []
 # -- Affinity of the node pods; the approver gets its `nodeAffinity`. The chart adds the exclusion of virtual nodes to each required term.
 affinity: {}

@@ -67,10 +67,12 @@ While the host is unreachable, the Node is NotReady with reason HostLinkDown. On
 			}
 			ctx, cancel := prestop.WithHooks(cmd.Context()) // the drain needs the link, and a pool's listeners
 			defer cancel()
-			if o.pool.name != "" {
-				return o.runPool(ctx, p, settings, logger)
-			}
-			return o.run(ctx, p, settings, logger)
+			return o.runGuarded(ctx, p, logger, func(ctx context.Context) error {
+				if o.pool.name != "" {
+					return o.runPool(ctx, p, settings, logger)
+				}
+				return o.run(ctx, p, settings, logger)
+			})
 		},
 	}
 	o.addFlags(cmd.Flags())
@@ -131,6 +133,7 @@ func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.
 		ServingSigner:        o.identity.servingSigner,
 		ClientCAFromCluster:  o.identity.clientCAFromCluster,
 		Host:                 o.hostOptions(p, s.ssh, logger),
+		WatchHost:            o.ownPod.watchHost,
 		HostUpgrades:         provider.HostUpgrades{Binary: binaries.Own, Dir: binaries.ImageDir, Lease: s.upgradeLease},
 		PoolSecret:           o.pool.secretName,
 		Images:               provider.Images(o.images),

@@ -6,7 +6,7 @@ package main
 // nodeFlagGroups are the sections in the help of "tombolo node" and "tombolo check".
 var nodeFlagGroups = []flagGroup{
 	{"General", []string{"name", "host", "config", "help"}},
-	{"API server credential", []string{"kubeconfig", "bootstrap-kubeconfig", "impersonate-node", "cert-dir"}},
+	{"API server credential", []string{"kubeconfig", "bootstrap-kubeconfig", "impersonate-node", "cert-dir", "own-pod"}},
 	{"Link", []string{
 		"host-ca-file", "host-cert-file", "host-key-file", "host-server-name", "listen", "join-dir", "join-validity", "link-timeout",
 		"host-upgrade-lease",

@@ -51,6 +51,7 @@ type nodeOptions struct {
 	name       string
 	kubeconfig string
 	identity   identityOptions
+	ownPod     ownPodOptions
 
 	host         string
 	hostFiles    link.Files
@@ -115,6 +116,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.name, "name", "", "name of the Node object")
 	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig with the node's credentials; if unset, the node requests a client certificate through TLS bootstrapping")
 	o.identity.addFlags(fs)
+	o.ownPod.addFlags(fs)
 
 	fs.StringVar(&o.host, "host", "", "link to the host: tls://host:port (a tombolo host, over mTLS), ssh://user@host[:port] (a machine with an SSH server and containerd), reverse://name (a tombolo host that dials --listen) or unix:///path/to/containerd.sock (this machine)")
 	fs.StringVar(&o.hostFiles.CAFile, "host-ca-file", "", "CA bundle used to verify the host's certificate (tls://, reverse://)")
@@ -233,6 +235,7 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 		host, hostIPs, addressType, serving, nodelabel.Check("node-labels", o.labels), taints, capacity, static, network, eviction,
 		shutdown, o.offline.check(s.target.Scheme), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.linkTimeout, linkTimeout),
 		o.identity.check(o), o.checkCluster(), o.resolvConf.check(), o.checkPods(), o.images.check(), o.log.check(), sysctls, lease,
+		o.ownPod.check(),
 	)); err != nil {
 		return nil, err
 	}

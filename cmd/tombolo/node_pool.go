@@ -132,7 +132,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 	return poolnode.Process{
 		Options: poolnode.Options{
 			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.linkTimeout,
-			ProviderIDPrefix: o.pool.idPrefix, Clock: p.clock, Logger: logger,
+			ProviderIDPrefix: o.pool.idPrefix, MayBePartitioned: o.ownPod.mayBePartitioned, Clock: p.clock, Logger: logger,
 		},
 		Config: config, Secret: o.pool.secretName, Listen: o.hostListen, PeerListen: o.pool.listen, NodeIP: s.nodeIP,
 		MetricsAddress: o.identity.metricsAddress, Version: buildVersion(), Started: p.requireGracefulStop,

@@ -70,6 +70,7 @@ var subcommands = []func(*process) *cobra.Command{
 	newTokenCommand,
 	newAutoscaleCommand,
 	newApproverCommand,
+	newFailoverCommand,
 	newConfigCommand,
 	newCompletionCommand,
 	newVersionCommand,

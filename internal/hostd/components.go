@@ -15,6 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	evictionhost "github.com/tombolo-dev/tombolo/internal/feature/eviction/host"
+	failoverhost "github.com/tombolo-dev/tombolo/internal/feature/failover/host"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
@@ -45,6 +46,7 @@ var builtins = []struct {
 	{open: openShutdown},
 	{open: openUpgrade},
 	{open: openEndpoints},
+	{open: openFailover},
 }
 
 // component is the open host side of a feature. All fields are optional.
@@ -191,6 +193,11 @@ func openEndpoints(_ context.Context, s *Stack) (component, error) {
 	if service == nil {
 		return component{}, nil
 	}
+	return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
+}
+
+func openFailover(_ context.Context, s *Stack) (component, error) {
+	service := &failoverhost.Service{Lanes: s.options.Lanes, RootDirAwaited: func() bool { return hasSuccessor(s.options.RootDir) }}
 	return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
 }
 

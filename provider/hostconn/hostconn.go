@@ -269,6 +269,9 @@ func (c *Connection) LastSeen() time.Time { return c.link.LastSeen() }
 // Lanes returns the link's additional connections, or nil if it can have none.
 func (c *Connection) Lanes() *lanes.Hub { return c.link.Lanes() }
 
+// Redial makes a reverse:// host connect again, as link.Link.Redial does.
+func (c *Connection) Redial() { c.link.Redial() }
+
 // LinkTimeout returns Options.LinkTimeout or its default. It is zero for unix://.
 func (c *Connection) LinkTimeout() time.Duration { return c.timeout }
 

@@ -302,12 +302,14 @@ admissionregistration.k8s.io/v1beta1
 {{- with .Values.priorityClassName -}}
 priorityClassName: {{ quote . }}
 {{ end -}}
-{{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" -}}
+{{- range $field := list "imagePullSecrets" "nodeSelector" -}}
 {{- with get $.Values $field -}}
 {{ $field }}:
   {{- toYaml . | nindent 2 }}
 {{ end -}}
 {{- end -}}
+tolerations:
+  {{- include "tombolo.tolerations" (dict "root" . "seconds" 30) | nindent 2 }}
 affinity:
   {{- /* Pod affinities in the values are meant for the node pods. */}}
   {{- pick (include "tombolo.affinity" . | fromYaml) "nodeAffinity" | toYaml | nindent 2 }}

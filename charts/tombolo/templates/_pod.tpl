@@ -70,23 +70,8 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
         {{- toYaml . | nindent 8 }}
       {{- end }}
       tolerations:
-        {{- with $root.Values.tolerations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-        {{- /* If this pod's machine is lost, the Tombolo node's Lease expires and its healthy pods are evicted after 300 s.
-        Tolerating the loss for only 30 s gets this pod rescheduled before that. */}}
-        {{- range $key := list "node.kubernetes.io/not-ready" "node.kubernetes.io/unreachable" }}
-        {{- $tolerated := false }}
-        {{- range $root.Values.tolerations }}
-        {{- if and (or (not .key) (eq .key $key)) (or (not .effect) (eq .effect "NoExecute")) }}{{ $tolerated = true }}{{ end }}
-        {{- end }}
-        {{- if not $tolerated }}
-        - key: {{ $key }}
-          operator: Exists
-          effect: NoExecute
-          tolerationSeconds: 30
-        {{- end }}
-        {{- end }}
+        {{- /* Without failover, this gets a named node's pod rescheduled before the pods on its host are evicted. */}}
+        {{- include "tombolo.tolerations" (dict "root" $root "seconds" 30) | nindent 8 }}
       affinity:
         {{- include "tombolo.affinity" $root | nindent 8 }}
       {{- if $pool }}
@@ -152,11 +137,20 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            {{- if include "tombolo.failover" $root }}
+            - {name: OWN_POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: OWN_POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
+            - {name: TOMBOLO_OWN_POD, value: "{{ $root.Release.Namespace }}/$(OWN_POD_NAME)/$(OWN_POD_UID)"}
+            {{- end }}
             {{- if $pool }}
             - name: TOMBOLO_POOL_SLOT
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
+            - name: POD_REVISION
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['controller-revision-hash']
             # Set as variables so that `tombolo token` inherits them under kubectl exec.
             - {name: TOMBOLO_POOL, value: {{ .name | quote }}}
             - {name: TOMBOLO_POOL_SECRET, value: "{{ $root.Release.Namespace }}/{{ include "tombolo.fullname" $root }}-{{ .name }}"}

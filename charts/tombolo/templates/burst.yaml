@@ -27,7 +27,7 @@ spec:
         - key: app.kubernetes.io/name
           operator: NotIn
           values:
-            {{- range list "" "-approver" "-autoscaler" "-gateway" "-test" "-uninstall" }}
+            {{- range list "" "-approver" "-autoscaler" "-failover" "-gateway" "-test" "-uninstall" }}
             - {{ print $.Chart.Name . | quote }}
             {{- end }}
     resourceRules:

@@ -29,6 +29,12 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get, list]
+  {{- if include "tombolo.failover" $ }}
+  # A pod releases no slot while the Lease of its own kubelet is stale.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+  {{- end }}
 ---
 # Lets the pool's pods keep the CA, the tokens and the claims.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -56,6 +62,13 @@ rules:
     resources: [services]
     resourceNames: ["{{ $name }}-link"]
     verbs: [get]
+  {{- if include "tombolo.failover" $ }}
+  # A process exits when its own pod is deleted.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: {{ include "tombolo.perSlot" (list $name .size) }}
+    verbs: [list, watch]
+  {{- end }}
 {{- range $kind := list "ClusterRole" "Role" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

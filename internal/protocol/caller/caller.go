@@ -5,6 +5,7 @@ package caller
 
 import (
 	"context"
+	"strings"
 	"time"
 )
 
@@ -16,6 +17,14 @@ type Info struct {
 	Fenced func() bool
 	// LastSeen returns when the call's connection last received any data, or the zero time if that is unknown.
 	LastSeen func() time.Time
+}
+
+// ReplacedMessage starts the error with which fencing rejects an older process of the owning node. Nodes depend on this text.
+const ReplacedMessage = "this process was replaced by a newer process"
+
+// IsReplaced reports whether a call failed because a newer process of the same node has taken over the host.
+func IsReplaced(err error) bool {
+	return err != nil && strings.Contains(err.Error(), ReplacedMessage)
 }
 
 type key struct{}

@@ -15,6 +15,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/containerd/errdefs"
 )
@@ -65,6 +66,8 @@ type Dialer func(context.Context) (Conn, error)
 // Hub connects the lanes of one link with its tunnels.
 type Hub struct {
 	dial Dialer
+	// peerReplaced is true if the last lane since the start of the newest tunnel reached a process that did not have its tunnel.
+	peerReplaced atomic.Bool
 
 	mu      sync.Mutex
 	tunnels map[Credentials]Tunnel
@@ -81,6 +84,7 @@ func (h *Hub) Register(c Credentials, t Tunnel) (unregister func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.tunnels[c] = t
+	h.peerReplaced.Store(false)
 	return func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
@@ -100,8 +104,11 @@ func (h *Hub) InUse() bool { return len(h.all()) > 0 }
 // HasFlows reports whether Tunnel.HasFlows is true for any tunnel.
 func (h *Hub) HasFlows() bool { return slices.ContainsFunc(h.all(), Tunnel.HasFlows) }
 
-// Bypassed reports whether Tunnel.Bypassed is true for any tunnel.
-func (h *Hub) Bypassed() bool { return slices.ContainsFunc(h.all(), Tunnel.Bypassed) }
+// Bypassed reports whether Tunnel.Bypassed is true for any tunnel, or a lane has reached the peer's successor. A proxy may keep the
+// connection to a lost machine open.
+func (h *Hub) Bypassed() bool {
+	return h.peerReplaced.Load() || slices.ContainsFunc(h.all(), Tunnel.Bypassed)
+}
 
 // EndAll ends the tunnels that are registered.
 func (h *Hub) EndAll(cause error) {
@@ -116,9 +123,14 @@ func (h *Hub) Dial(ctx context.Context, c Credentials) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := lane.handshake(ctx, func() error { return present(lane, c) }); err != nil {
+	err = lane.handshake(ctx, func() error { return present(lane, c) })
+	if errors.Is(err, ErrUnknownTunnel) {
+		h.peerReplaced.Store(true)
+	}
+	if err != nil {
 		return nil, err
 	}
+	h.peerReplaced.Store(false)
 	return lane, nil
 }
 

@@ -32,7 +32,7 @@
 //     connections to the same address, 7 s apart.
 //   - A new node process logs in over ssh://: it ends once it is silent.
 //
-// A reverse:// host then dials more than once a second for 30 s, or until the timeout while pods have connections through it. Afterwards it
+// A reverse:// host then dials more than once a second for 90 s, or until the timeout while pods have connections through it. Afterwards it
 // has a jittered backoff of up to about 10 s.
 //
 // # Concurrency

@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
@@ -195,8 +196,8 @@ func (f *Fence) checkConflict(ctx context.Context, name, id string) error {
 		f.processes[index].lastSeen = f.clock.Now()
 		f.logRejection(ctx, name, id, "Rejected a node process that a newer process has replaced")
 		return status.Errorf(codes.Unavailable,
-			"this process was replaced by a newer process of %s: stop one of the two; the host accepts this process again after %s without a call from the newer one",
-			f.describeOwner(), IdleTimeout)
+			"%s of %s: stop one of the two; the host accepts this process again after %s without a call from the newer one",
+			caller.ReplacedMessage, f.describeOwner(), IdleTimeout)
 	}
 	return nil
 }
@@ -210,8 +211,8 @@ func (f *Fence) describeOwner() string {
 
 // logRejection logs a rejection unless the previous one was for the same caller.
 func (f *Fence) logRejection(ctx context.Context, name, id, message string) {
-	if caller := name + " " + id; f.lastRejected != caller {
-		f.lastRejected = caller
+	if rejected := name + " " + id; f.lastRejected != rejected {
+		f.lastRejected = rejected
 		f.rejectionLog.Warn(message, "node", name, "from", grpcutil.PeerAddress(ctx), "leader", f.owner, "leader_from", f.ownerAddress)
 	}
 }

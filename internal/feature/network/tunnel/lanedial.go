@@ -25,6 +25,8 @@ const (
 	maxDialBackoff = time.Minute
 	// rescuePeriod is the time between the dials that replace a stalled main carrier. They overlap, because each can hang.
 	rescuePeriod = 1500 * time.Millisecond
+	// idleRescueAfter is the silence after which a tunnel without traffic dials too, to find the successor of a lost node process.
+	idleRescueAfter = 30 * time.Second
 )
 
 // laneDialer decides when the end that dials opens lanes.
@@ -89,7 +91,8 @@ func (d *laneDialer) finished(ok, rescue bool, now time.Time) {
 // dialLanes starts the dials that are due.
 func (r *Resumable) dialLanes(now time.Time) {
 	inUse := len(r.flows) > 0 || now.Sub(r.activeAt) < activeFor
-	rescue := inUse && !slices.ContainsFunc(r.carriers(), (*carrier).responsive)
+	overdue := now.Sub(r.lastData()) >= idleRescueAfter
+	rescue := (inUse || overdue) && !slices.ContainsFunc(r.carriers(), (*carrier).responsive)
 	// A stalled lane is replaced only once it is closed, because a congested path would otherwise get ever more connections.
 	credentials := *r.credentials
 	for range r.dialer.due(r.path.lanes, len(r.lanes), rescue, now) {

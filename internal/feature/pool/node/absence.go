@@ -62,7 +62,7 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 		}
 		absent, unpaused = absent+period, unpaused+period
 		switch gone, claimed, err := a.countAbsent(ctx, unpaused >= a.o.ReleaseAfter); {
-		case err != nil:
+		case err != nil, a.mayBePartitioned(ctx):
 			unpaused = 0
 		case absent >= a.o.ReleaseAfter && a.isScaledDown(ctx, claim):
 			a.releaseAbsent(ctx, claim)
@@ -83,6 +83,10 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 			nextEvent = a.o.ReleaseAfter
 		}
 	}
+}
+
+func (a *absence) mayBePartitioned(ctx context.Context) bool {
+	return a.o.MayBePartitioned != nil && a.o.MayBePartitioned(ctx)
 }
 
 func (a *absence) releaseAbsent(ctx context.Context, claim *store.Claim) {

@@ -36,7 +36,7 @@ const (
 // Never is the Options.ReleaseAfter of a persistent pool, which releases no host for its absence.
 const Never = time.Duration(math.MaxInt64)
 
-// Options configure a Member. Only Watcher, LinkTimeout, ProviderIDPrefix and Registerer are optional.
+// Options configure a Member. Only Watcher, LinkTimeout, ProviderIDPrefix, MayBePartitioned and Registerer are optional.
 type Options struct {
 	Pool string
 	Slot int
@@ -54,6 +54,8 @@ type Options struct {
 	LinkTimeout time.Duration
 	// ProviderIDPrefix is the required start of a provider ID that a host reports. If it is empty, a host may report none.
 	ProviderIDPrefix string
+	// MayBePartitioned reports whether this pod's machine, and not the host, may be the one that is cut off.
+	MayBePartitioned func(context.Context) bool
 	// RunNode runs the slot's node until ctx is canceled, with NodeLabels and the claim's labels and provider ID. It is called once
 	// per claim, never concurrently, and must not modify the claim.
 	RunNode func(ctx context.Context, host link.Acceptor, claim *store.Claim) error

@@ -153,7 +153,7 @@ func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.
 	return replay, peer, nil
 }
 
-// limitedConn is a connection that counts against a limit until it is closed.
+// limitedConn is a connection that counts against a limit, or is tracked, until it is closed.
 type limitedConn struct {
 	net.Conn
 	release func()
@@ -188,7 +188,7 @@ func (r *router) fromPeer(_ context.Context, conn net.Conn) (replay, peer net.Co
 func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.Conn, error) {
 	greeting := greetingFor(store.NodeName(r.o.Pool, index), source.String())
 	address, exists, state := r.view.route(index)
-	peer, err := dialPeer(ctx, address, greeting)
+	peer, err := r.dialRelay(ctx, relayTarget{slot: index, address: address}, greeting)
 	switch {
 	case err == nil:
 		return peer, nil
@@ -205,7 +205,15 @@ func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.
 		return nil, err
 	}
 	r.view.setSlots(false, slot)
-	return dialPeer(ctx, slot.Address, greeting)
+	return r.dialRelay(ctx, relayTarget{slot: index, address: slot.Address}, greeting)
+}
+
+func (r *router) dialRelay(ctx context.Context, target relayTarget, greeting string) (net.Conn, error) {
+	peer, err := dialPeer(ctx, target.address, greeting)
+	if err != nil {
+		return nil, err
+	}
+	return r.view.trackRelay(peer, target), nil
 }
 
 func greetingFor(node, source string) string { return peerGreeting + " " + node + " " + source + "\n" }

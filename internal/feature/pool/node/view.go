@@ -6,6 +6,7 @@ package node
 import (
 	"maps"
 	"math"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -38,6 +39,8 @@ type view struct {
 	size int
 	// addresses holds the last address of each slot. A pod still runs when its Lease is lost.
 	addresses map[int]string
+	// relays holds the connections that this pod has opened to the pods of other slots.
+	relays map[net.Conn]relayTarget
 	// releases holds every release that this pod has seen, even if the Secret has lost it.
 	releases store.Releases
 	// withdrawals does the same for the deletions and the uses of tokens.
@@ -48,12 +51,18 @@ type view struct {
 	autoscaled, statesAutoscaler atomic.Bool
 }
 
+type relayTarget struct {
+	slot    int
+	address string
+}
+
 func newView() *view {
 	return &view{
 		tokensChanged: make(chan struct{}),
 		slots:         map[int]store.Slot{},
 		size:          math.MaxInt,
 		addresses:     map[int]string{},
+		relays:        map[net.Conn]relayTarget{},
 		secretDamaged: make(chan struct{}, 1),
 	}
 }
@@ -126,6 +135,31 @@ func (v *view) setSlots(all bool, slots ...store.Slot) {
 		v.slots[slot.Index] = slot.WithoutLease()
 		if slot.Address != "" {
 			v.addresses[slot.Index] = slot.Address
+		}
+	}
+	v.closeOutdatedRelays()
+}
+
+// trackRelay returns peer as a connection that is closed once its slot has another address. The former pod may be lost or partitioned,
+// and would then keep the host from its successor.
+func (v *view) trackRelay(peer net.Conn, target relayTarget) net.Conn {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.relays[peer] = target
+	v.closeOutdatedRelays()
+	return limitedConn{Conn: peer, release: func() {
+		v.mu.Lock()
+		defer v.mu.Unlock()
+		delete(v.relays, peer)
+	}}
+}
+
+// closeOutdatedRelays requires mu.
+func (v *view) closeOutdatedRelays() {
+	for peer, target := range v.relays {
+		if v.addresses[target.slot] != target.address {
+			_ = peer.Close()
+			delete(v.relays, peer)
 		}
 	}
 }

@@ -1,0 +1,107 @@
+{{- if include "tombolo.failover" . }}
+{{- /* The second hyphen keeps this name distinct from that of a node named "failover". */}}
+{{- $name := printf "%s--failover" (include "tombolo.fullname" .) }}
+{{- /* These labels must not match the selectors of the node pods. */}}
+{{- $selector := dict "app.kubernetes.io/name" (print .Chart.Name "-failover") "app.kubernetes.io/instance" .Release.Name }}
+{{- $placement := include "tombolo.controllerPlacement" . | fromYaml }}
+{{- $_ := set $placement "tolerations" (include "tombolo.tolerations" (dict "root" . "seconds" 0) | fromYamlArray) }}
+{{- $apart := list }}
+{{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+{{- $apart = append $apart (dict "weight" 100 "podAffinityTerm" (dict "topologyKey" . "labelSelector" (dict "matchLabels" $selector))) }}
+{{- end }}
+{{- $_ := set $placement.affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $apart) }}
+{{- /* Values reused from an older chart lack the key. */}}
+{{- $resources := dig "resources" (dict "requests" (dict "cpu" "5m" "memory" "32Mi") "limits" (dict "memory" "256Mi")) (default dict .Values.failover) }}
+{{- if .Values.serviceAccount.create }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ quote $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+automountServiceAccountToken: false
+{{- end }}
+{{- if .Values.networkPolicy.enabled }}
+---
+# The controller listens on no port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ quote $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- toYaml $selector | nindent 6 }}
+  policyTypes:
+    - Ingress
+  {{- with .Values.networkPolicy.egress }}
+    - Egress
+  egress:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+{{- end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ quote $name }}
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+spec:
+  replicas: 2 # one of them outlives any single machine
+  strategy:
+    rollingUpdate:
+      maxSurge: 0
+      maxUnavailable: 1
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      {{- toYaml $selector | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "tombolo.selectedLabels" (dict "root" . "labels" (merge (dict "app.kubernetes.io/component" "failover") $selector)) | nindent 8 }}
+    spec:
+      serviceAccountName: {{ quote $name }}
+      automountServiceAccountToken: false # the projected volume "account" provides the token
+      enableServiceLinks: false
+      {{- toYaml $placement | nindent 6 }}
+      securityContext:
+        {{- include "tombolo.podSecurityContext" . | nindent 8 }}
+      containers:
+        - name: failover
+          image: {{ include "tombolo.image" . | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - failover
+            - {{ print "--namespace=" .Release.Namespace | quote }}
+            - "--selector=app.kubernetes.io/name={{ .Chart.Name }},app.kubernetes.io/instance={{ .Release.Name }}"
+            - "--replica-selector=app.kubernetes.io/name={{ .Chart.Name }}-failover,app.kubernetes.io/instance={{ .Release.Name }}"
+            - --pod-name=$(POD_NAME)
+            - --log-format={{ .Values.logFormat }}
+            - --v={{ .Values.logLevel | int }}
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- with include "tombolo.apiEnv" . }}
+            {{- . | nindent 12 }}
+            {{- end }}
+          resources:
+            {{- toYaml $resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: account
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
+      volumes:
+        {{- include "tombolo.accountVolume" . | nindent 8 }}
+{{- end }}

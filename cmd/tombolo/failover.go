@@ -1,0 +1,83 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/failover"
+)
+
+// failoverOptions are the flags of "tombolo failover".
+type failoverOptions struct {
+	kubeconfig, namespace, podName string
+	nodePods, replicas             string
+	log                            logOptions
+}
+
+func newFailoverCommand(p *process) *cobra.Command {
+	o := &failoverOptions{}
+	cmd := &cobra.Command{
+		Use:   "failover",
+		Short: "Replace the node pods of a lost cluster machine",
+		Long: `Deletes a node pod without a grace period if its Node is unreachable, and another ordinary Node is Ready and accepts the pod. The
+pod's StatefulSet or Deployment then replaces it. The node pods must set --own-pod. The Helm chart runs two replicas of this command.`,
+		Example: `  tombolo failover --namespace tombolo --selector app=node --replica-selector app=failover --pod-name "$HOSTNAME"`,
+		Args:    noArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			options, err := o.validate()
+			if err != nil {
+				return err
+			}
+			return o.run(cmd.Context(), p, options)
+		},
+	}
+	fs := cmd.Flags()
+	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig with the controller's credentials; if unset, the pod's service account is used")
+	fs.StringVar(&o.namespace, "namespace", "", "namespace of the node pods and of the controller")
+	fs.StringVar(&o.nodePods, "selector", "", "label selector of the node pods")
+	fs.StringVar(&o.replicas, "replica-selector", "", "label selector of the controller's own pods, which it keeps on different Nodes")
+	fs.StringVar(&o.podName, "pod-name", "", "name of this process's pod")
+	o.log.addFlags(fs)
+	return cmd
+}
+
+// validate reports all invalid flags together.
+func (o *failoverOptions) validate() (failover.Options, error) {
+	nodePods, nodePodProblems := parseSelector("selector", o.nodePods)
+	replicas, replicaProblems := parseSelector("replica-selector", o.replicas)
+	problems := slices.Concat(
+		errorIf(len(validation.IsDNS1123Label(o.namespace)) > 0, "--namespace %q: must be the namespace of the node pods", o.namespace),
+		errorIf(len(validation.IsDNS1123Subdomain(o.podName)) > 0, "--pod-name %q: must be the name of this process's pod", o.podName),
+		nodePodProblems, replicaProblems, o.log.check(),
+	)
+	return failover.Options{Namespace: o.namespace, PodName: o.podName, NodePods: nodePods, Replicas: replicas}, usage(problems)
+}
+
+// parseSelector rejects an empty selector, which would select every pod.
+func parseSelector(flag, text string) (labels.Selector, []error) {
+	selector, err := labels.Parse(text)
+	return selector, errorIf(err != nil || selector.Empty(), "--%s %q: must be a label selector, e.g. key=value", flag, text)
+}
+
+// run runs the controller until ctx is canceled.
+func (o *failoverOptions) run(ctx context.Context, p *process, options failover.Options) (err error) {
+	options.Clock = p.clock
+	options.Logger, err = o.log.logger(p.stderr)
+	if err != nil {
+		return err
+	}
+	options.Client, err = newClient(o.kubeconfig, "failover", failover.ConfigureClient)
+	if err != nil {
+		return err
+	}
+	options.Logger.Info("Starting failover controller", "version", buildVersion(), "namespace", o.namespace, "selector", o.nodePods)
+	failover.Run(ctx, options)
+	return nil
+}
