@@ -42,6 +42,40 @@ using: while a slot is claimed, and in a Service that an uninstall has kept. */}
 {{- $type -}}
 {{- end -}}
 
+{{/* How many pods of the pool .entry an upgrade replaces at a time. Before Kubernetes 1.37, the API server drops a StatefulSet's
+maxUnavailable by default, which GitOps tools report as drift. 1.35.0 to 1.35.3 keep it, but cannot roll back (kubernetes#137409). */}}
+{{- define "tombolo.poolBatch" -}}
+{{- if semverCompare ">=1.37.0-0" .root.Capabilities.KubeVersion.Version -}}
+{{- default (div .entry.size 10) .entry.maxUnavailable | min .entry.size | max 1 -}}
+{{- else -}}
+1
+{{- end -}}
+{{- end -}}
+
+{{/* The notes on upgrading the pools, which roll at the same time. The timeout allows 20 s for each batch, and 2 minutes for image pulls
+or a host that does not return. Helm's default is 5 minutes. */}}
+{{- define "tombolo.poolUpgradeNotes" -}}
+{{- $longest := 5 -}}
+{{- $reason := "" -}}
+{{- range .Values.pools -}}
+{{- $batch := include "tombolo.poolBatch" (dict "root" $ "entry" .) | int -}}
+{{- $batches := divf .size $batch | ceil -}}
+{{- $minutes := divf (mul $batches 20) 60 | ceil | add 2 -}}
+{{- if gt $minutes $longest -}}
+{{- $longest = $minutes -}}
+{{- $reason = printf "An upgrade replaces the %d pods of pool %s, %d at a time." (int .size) .name $batch -}}
+{{- end -}}
+{{- end -}}
+{{- with $reason }}
+
+{{ . }} To wait for helm upgrade or helm rollback, set --timeout {{ $longest }}m.
+{{- end -}}
+{{- if and .Values.pools (semverCompare ">=1.35.0-0 <1.35.4-0" .Capabilities.KubeVersion.Version) }}
+
+Kubernetes 1.35.0 to 1.35.3 does not update a StatefulSet that has an unready pod. After a rollback, delete the pools' unready pods.
+{{- end -}}
+{{- end -}}
+
 {{/* The annotations of an object that outlives its release. Argo CD honors Helm's annotation only when it deletes an Application. */}}
 {{- define "tombolo.keep" -}}
 helm.sh/resource-policy: keep

@@ -13,6 +13,13 @@ metadata:
 spec:
   replicas: {{ int .size }}
   podManagementPolicy: Parallel # the slots do not depend on each other
+  {{- $batch := include "tombolo.poolBatch" (dict "root" $ "entry" .) | int }}
+  {{- if gt $batch 1 }}
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxUnavailable: {{ $batch }}
+  {{- end }}
   serviceName: "{{ $name }}-link"
   revisionHistoryLimit: 3
   selector:

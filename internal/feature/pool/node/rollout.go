@@ -7,7 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,56 +26,15 @@ const (
 	rolloutPeriod = time.Second
 	// returnTimeout is how long a host gets to contact a new pod. It exceeds the default link timeout, after which a host redials.
 	returnTimeout = 90 * time.Second
+	// revisionVariable holds the pod's label controller-revision-hash. Without it, every new pod counts as part of a rollout.
+	revisionVariable = "POD_REVISION"
 )
 
-var (
-	errUninspected  = errors.New("waiting for the state of the slot's Node")
-	errNodeNotReady = errors.New("the host is connected, but the Node has not become Ready")
-	errNoHandshake  = errors.New("waiting for the host to connect")
-	errHostsLost    = errors.New("the host has not returned, like that of the slot that was replaced before")
-)
-
-// rolloutState is what a pod knows while it waits for its Node.
-type rolloutState struct {
-	connected bool
-	// silent is the time since the last attempt to connect to the slot, or since the start of the pod.
-	silent time.Duration
-	// lostBefore is true if the host of the slot that was replaced before has not returned either.
-	lostBefore bool
-}
-
-// blocker returns why the pod is not ready, or nil. One host that falls silent just when its pod is replaced counts as absent. A
-// second one in a row is no coincidence. The highest such slot stays ready, so that the pool always has an endpoint.
-func (s rolloutState) blocker() error {
-	switch {
-	case s.connected:
-		return errNodeNotReady
-	case s.silent < returnTimeout:
-		return errNoHandshake
-	case s.lostBefore:
-		return errHostsLost
-	}
-	return nil
-}
-
-// lostNeighbors reports whether the hosts that a StatefulSet disconnects just before and just after that of a slot have failed to
-// return. It replaces the highest slot first. A free slot, or one whose host was already absent, proves nothing about a release.
-func lostNeighbors(slots []store.Slot, index int) (before, after bool) {
-	above, below := math.MaxInt, -1
-	for _, slot := range slots {
-		switch {
-		case slot.Claim == nil || slot.Claim.Released != "" || slot.Absent && !slot.Awaited:
-		case slot.Index > index && slot.Index < above:
-			above, before = slot.Index, slot.Absent
-		case slot.Index < index && slot.Index > below:
-			below, after = slot.Index, slot.Absent
-		}
-	}
-	return before, after
-}
+var errUninspected = errors.New("waiting for the state of the slot's Node")
 
 // rollout keeps a new pod from becoming ready until it has reported its Node as Ready, if that Node worked with the previous pod. A
-// StatefulSet therefore stops at the first slot that a release breaks. The Lease records the wait, so that it outlasts the pod.
+// StatefulSet therefore stops once a release has broken maxUnavailable slots. The Lease records the wait, so that it outlasts the pod.
+// It also records the last revision that passed, which distinguishes a rollout from a drain, a failover and a rollback.
 type rollout struct {
 	*env
 	slot *slotState
@@ -83,6 +42,8 @@ type rollout struct {
 	contacted atomic.Bool
 	// inherited is the heartbeat of the Ready condition that the previous pod left.
 	inherited metav1.Time
+	// revision is the pod's StatefulSet revision, or empty.
+	revision string
 
 	mu      sync.Mutex
 	blocker error
@@ -124,6 +85,7 @@ func (r *rollout) readyCondition(ctx context.Context) (none v1.NodeCondition, _ 
 
 // begin decides whether the pod waits for its Node. It must return before the node starts.
 func (r *rollout) begin(ctx context.Context) error {
+	r.revision = os.Getenv(revisionVariable)
 	claim := r.slot.claim()
 	if claim == nil || claim.Lost || claim.Released != "" {
 		r.set(nil, false)
@@ -134,18 +96,21 @@ func (r *rollout) begin(ctx context.Context) error {
 		return err
 	}
 	r.inherited = condition.LastHeartbeatTime
-	// A node reports an absent or broken host as False. Unknown only means that this pod was slow to start.
-	worked := condition.Status == v1.ConditionTrue || condition.Status == v1.ConditionUnknown
+	slots, _ := r.view.readSlots()
+	above, below := lostNeighbors(slots, r.o.Slot)
 	err = r.slot.refreshWith(ctx, func(slot *store.Slot) bool {
-		was := slot.Awaited
-		switch {
-		case !slot.Claim.Active(claim.ID):
-		case !slot.Absent:
-			slot.Awaited = was || worked
-		case slot.Address != r.o.PeerAddress:
-			// Only a restart of the same pod continues to wait for an absent host, or that host would delay every later rollout.
-			slot.Awaited = false
+		if !slot.Claim.Active(claim.ID) {
+			return false
 		}
+		was := slot.Awaited
+		slot.Awaited = podStart{
+			ready:        condition.Status,
+			absent:       slot.Absent,
+			awaited:      slot.Awaited,
+			samePod:      slot.Address == r.o.PeerAddress,
+			newRevision:  r.revision != "" && r.revision != slot.Revision,
+			neighborLost: above || below,
+		}.waits()
 		return slot.Awaited != was
 	})
 	if err != nil {
@@ -164,26 +129,51 @@ func (r *rollout) awaits() bool {
 	return slot.Awaited && slot.Claim != nil && slot.Claim.Released == ""
 }
 
-// run returns when the Node is Ready, the claim has ended, an administrator has ended the wait, or ctx is canceled.
+// run waits for the Node, and then records that the pod's revision has passed.
 func (r *rollout) run(ctx context.Context) {
+	r.wait(ctx)
+	if ctx.Err() != nil {
+		return
+	}
+	r.set(nil, false)
+	for r.revision != "" && !r.hasPassed() {
+		if r.pass(ctx) || !backoff.Sleep(ctx, r.o.Clock, claimedPeriod) {
+			return
+		}
+	}
+}
+
+// hasPassed reports whether the pod's revision is the last one that passed in this slot.
+func (r *rollout) hasPassed() bool {
+	return r.revision != "" && r.revision == r.slot.lastRead().Revision
+}
+
+// wait returns when the Node is Ready, the claim has ended, an administrator has ended the wait, or ctx is canceled. For a revision that
+// has passed before, it also returns when the host stays away, so that hosts that fail together with their pods are still released.
+func (r *rollout) wait(ctx context.Context) {
 	lastContact := r.o.Clock.Now()
 	nextEvent := lastContact.Add(returnTimeout)
 	for r.awaits() {
 		now, connected := r.o.Clock.Now(), r.slot.connected()
-		if connected && r.confirm(ctx) {
-			break
-		}
 		if r.contacted.Swap(false) || connected {
 			lastContact = now
 		}
+		silent := now.Sub(lastContact)
+		works := connected && r.reportedReady(ctx)
+		hostFailed := silent >= returnTimeout && r.hasPassed()
+		if (works || hostFailed) && r.pass(ctx) {
+			return
+		}
 		slots, _ := r.view.readSlots()
-		before, after := lostNeighbors(slots, r.o.Slot)
+		above, below := lostNeighbors(slots, r.o.Slot)
 		blocker := rolloutState{
-			connected:  connected,
-			silent:     now.Sub(lastContact),
-			lostBefore: before,
+			connected: connected,
+			silent:    silent,
+			lostAbove: above,
+			lostBelow: below,
+			wasReady:  r.ready() == nil,
 		}.blocker()
-		r.set(blocker, blocker != nil || after)
+		r.set(blocker, blocker != nil || below)
 		if blocker != nil && !now.Before(nextEvent) {
 			nextEvent = now.Add(eventPeriod)
 			r.report(blocker)
@@ -192,18 +182,20 @@ func (r *rollout) run(ctx context.Context) {
 			return
 		}
 	}
-	r.set(nil, false)
 }
 
-// confirm ends the wait if this pod has reported the Node as Ready. The next check repeats a failed attempt.
-func (r *rollout) confirm(ctx context.Context) bool {
+// reportedReady reports whether this pod has reported the Node as Ready.
+func (r *rollout) reportedReady(ctx context.Context) bool {
 	condition, err := r.readyCondition(ctx)
-	if err != nil || condition.Status != v1.ConditionTrue || condition.LastHeartbeatTime.Equal(&r.inherited) {
-		return false
-	}
+	return err == nil && condition.Status == v1.ConditionTrue && !condition.LastHeartbeatTime.Equal(&r.inherited)
+}
+
+// pass ends the wait in the Lease and records the pod's revision. The caller retries if it returns false.
+func (r *rollout) pass(ctx context.Context) bool {
 	return r.slot.refreshWith(ctx, func(slot *store.Slot) bool {
-		changed := slot.Awaited
+		changed := slot.Awaited || slot.Revision != r.revision
 		slot.Awaited = false
+		slot.Revision = r.revision
 		return changed
 	}) == nil
 }

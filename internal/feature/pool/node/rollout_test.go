@@ -187,3 +187,93 @@ func TestAdministratorEndsTheWaitForANode(t *testing.T) {
 		})
 	}
 }
+
+// replace replaces the pods of some slots together, with pods of a revision.
+func (p *testPool) replace(revision string, indexes ...int) {
+	p.t.Setenv(revisionVariable, revision)
+	for _, index := range indexes {
+		p.members[index].stop()
+	}
+	for _, index := range indexes {
+		p.members[index] = p.start(index)
+	}
+	p.published()
+}
+
+// loseHosts is replace for hosts that do not return.
+func (p *testPool) loseHosts(revision string, indexes ...int) {
+	p.replace(revision, indexes...)
+	for _, index := range indexes {
+		p.advance("the host is absent", func() bool { return p.slot(index).Absent })
+		p.reportReady(index, v1.ConditionFalse)
+	}
+}
+
+// newPoolAtRevision returns a pool of four Ready Nodes, in which two absent hosts pause no release.
+func newPoolAtRevision(t *testing.T, revision string) (*testPool, []*link.Certificates) {
+	t.Setenv(revisionVariable, revision)
+	p := newTestPool(t, 4).published()
+	for i := range p.members {
+		p.eventually("the revision is recorded", func() bool { return p.slot(i).Revision == revision })
+	}
+	return p, p.withReadyHosts()
+}
+
+func TestRolloutStopsInTheFirstBatchUntilARevisionWorks(t *testing.T) {
+	for name, first := range map[string]string{"from a known revision": "good", "from release 0.4": ""} {
+		t.Run(name, func(t *testing.T) {
+			p, hosts := newPoolAtRevision(t, first)
+			for _, revision := range []string{"bad", "bad", "worse"} { // the repetition is a failover
+				p.loseHosts(revision, 2, 3)
+				p.awaitReadiness(3, errHostsLost)
+				p.awaitReadiness(2, errHostsLost)
+			}
+			p.replace("fixed", 2, 3)
+			for _, index := range []int{2, 3} {
+				if p.connect(hosts[index], index) == nil {
+					t.Fatalf("the host of slot %d was released", index)
+				}
+				p.reportReady(index, v1.ConditionTrue)
+				p.awaitReadiness(index, nil)
+				if slot := p.slot(index); slot.Awaited || slot.Revision != "fixed" {
+					t.Errorf("slot %d: awaited = %t, revision = %q", index, slot.Awaited, slot.Revision)
+				}
+			}
+		})
+	}
+}
+
+func TestRollbackDoesNotWaitForLostHosts(t *testing.T) {
+	p, _ := newPoolAtRevision(t, "good")
+	p.loseHosts("bad", 2, 3)
+	p.replace("good", 2, 3)
+	if err := errors.Join(p.members[2].Ready(), p.members[3].Ready()); err != nil {
+		t.Errorf("readiness = %v", err)
+	}
+}
+
+func TestFailoverReleasesHostsThatFailedWithTheirPods(t *testing.T) {
+	p, _ := newPoolAtRevision(t, "good")
+	p.loseHosts("good", 2, 3)
+	for _, index := range []int{2, 3} {
+		p.awaitReadiness(index, nil)
+		p.advance("the absent host is released", func() bool { return p.slot(index).Claim == nil })
+	}
+}
+
+func TestPodStartWithAnAbsentHost(t *testing.T) {
+	for name, c := range map[string]struct {
+		start podStart
+		waits bool
+	}{
+		"host that is redialing":           {podStart{ready: v1.ConditionTrue, newRevision: true}, true},
+		"host that was absent before":      {podStart{ready: v1.ConditionFalse, newRevision: true, neighborLost: true}, false},
+		"single host of an earlier update": {podStart{awaited: true, newRevision: true}, false},
+		"restart of the container":         {podStart{awaited: true, samePod: true}, true},
+	} {
+		c.start.absent = true
+		if got := c.start.waits(); got != c.waits {
+			t.Errorf("%s: waits = %t", name, got)
+		}
+	}
+}

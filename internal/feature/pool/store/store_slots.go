@@ -41,6 +41,8 @@ const (
 	annotationReuse = "tombolo.dev/pool-reuse"
 	// AnnotationAwaited holds the ID of a claim whose Node has not been Ready since the slot's pod was replaced.
 	AnnotationAwaited = "tombolo.dev/pool-awaited"
+	// annotationRevision holds the StatefulSet revision of the slot's last pod that did not block a rollout.
+	annotationRevision = "tombolo.dev/pool-revision"
 )
 
 // Reasons for releasing a slot.
@@ -73,6 +75,8 @@ type Slot struct {
 	Absent bool
 	// Awaited is true if AnnotationAwaited names the active claim.
 	Awaited bool
+	// Revision is the value of annotationRevision. A pod of release 0.4 does not change it.
+	Revision string
 	// Recorder is the value of annotationRecorder.
 	Recorder string
 	// Volume is a bound PersistentVolume that names the Node of a free slot. Reuse is the value of annotationReuse.
@@ -150,6 +154,7 @@ func (slot Slot) WithoutLease() Slot {
 func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 	slot := Slot{Index: index, Address: lease.Annotations[annotationAddress], Recorder: lease.Annotations[annotationRecorder], lease: lease}
 	slot.Reuse = lease.Annotations[annotationReuse]
+	slot.Revision = lease.Annotations[annotationRevision]
 	text, claimed := lease.Annotations[annotationClaim]
 	if !claimed {
 		slot.Volume = lease.Annotations[annotationVolume]
@@ -222,6 +227,9 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	metav1.SetMetaDataAnnotation(&lease.ObjectMeta, annotationAddress, slot.Address)
 	if slot.Recorder != "" {
 		lease.Annotations[annotationRecorder] = slot.Recorder
+	}
+	if slot.Revision != "" {
+		lease.Annotations[annotationRevision] = slot.Revision
 	}
 	delete(lease.Annotations, annotationClaim)
 	delete(lease.Annotations, annotationAbsent)
