@@ -1,5 +1,26 @@
 # Generated from charts/tombolo and values.yaml: go test ./test/chart -update
 ---
+# Source: tombolo/templates/failover.yaml
+# The controller listens on no port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: "tombolo--failover"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/instance: tombolo
+      app.kubernetes.io/name: tombolo-failover
+  policyTypes:
+    - Ingress
+---
 # Source: tombolo/templates/networkpolicy.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -42,6 +63,20 @@ spec:
           port: 30000
           protocol: TCP
 ---
+# Source: tombolo/templates/failover.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "tombolo--failover"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+automountServiceAccountToken: false
+---
 # Source: tombolo/templates/serviceaccount.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -74,6 +109,26 @@ metadata:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
     tombolo.dev/release: "tombolo"
+---
+# Source: tombolo/templates/failover-rbac.yaml
+# Lets the failover controller find lost Nodes.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "tombolo-tombolo:failover"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+rules:
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, list, watch]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
 ---
 # Source: tombolo/templates/rbac-network.yaml
 # Lets the nodes find the Service endpoints that they dial for their pods. The Node authorizer does not grant this.
@@ -122,6 +177,26 @@ rules:
     resourceNames: ["system:nodes"]
     verbs: [impersonate]
 ---
+# Source: tombolo/templates/failover-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "tombolo-tombolo:failover"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "tombolo-tombolo:failover"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--failover"
+    namespace: "tombolo"
+---
 # Source: tombolo/templates/rbac-network.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -163,6 +238,45 @@ subjects:
     name: "tombolo-edge-1"
     namespace: "tombolo"
 ---
+# Source: tombolo/templates/failover-rbac.yaml
+# A node process exits when its own pod is deleted. RBAC cannot name the pods of a Deployment.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo-tombolo:own-pod"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
+---
+# Source: tombolo/templates/failover-rbac.yaml
+# An admission policy limits the deletions to the release's node pods and the controller's own.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo-tombolo:failover"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch, delete]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create, patch]
+---
 # Source: tombolo/templates/host-upgrades.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -202,6 +316,48 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create, list, watch]
+---
+# Source: tombolo/templates/failover-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo-tombolo:own-pod"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo-tombolo:own-pod"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo-edge-1"
+    namespace: "tombolo"
+---
+# Source: tombolo/templates/failover-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo-tombolo:failover"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo-tombolo:failover"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--failover"
+    namespace: "tombolo"
 ---
 # Source: tombolo/templates/host-upgrades.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -311,13 +467,13 @@ spec:
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
-        - key: node.kubernetes.io/not-ready
+        - effect: NoExecute
+          key: node.kubernetes.io/not-ready
           operator: Exists
-          effect: NoExecute
           tolerationSeconds: 30
-        - key: node.kubernetes.io/unreachable
+        - effect: NoExecute
+          key: node.kubernetes.io/unreachable
           operator: Exists
-          effect: NoExecute
           tolerationSeconds: 30
       affinity:
         nodeAffinity:
@@ -359,6 +515,9 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - {name: OWN_POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: OWN_POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
+            - {name: TOMBOLO_OWN_POD, value: "tombolo/$(OWN_POD_NAME)/$(OWN_POD_UID)"}
             # Set as variables so that `tombolo check` and `tombolo token create` inherit them under kubectl exec.
             - {name: TOMBOLO_NAME, value: "edge-1"}
             - {name: TOMBOLO_IMPERSONATE_NODE, value: "true"}
@@ -437,6 +596,136 @@ spec:
             secretName: "edge-1-link"
             defaultMode: 0440
 ---
+# Source: tombolo/templates/failover.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "tombolo--failover"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+spec:
+  replicas: 2 # one of them outlives any single machine
+  strategy:
+    rollingUpdate:
+      maxSurge: 0
+      maxUnavailable: 1
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/instance: tombolo
+      app.kubernetes.io/name: tombolo-failover
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: failover
+        app.kubernetes.io/instance: tombolo
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: tombolo-failover
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: tombolo-0.5.0
+    spec:
+      serviceAccountName: "tombolo--failover"
+      automountServiceAccountToken: false # the projected volume "account" provides the token
+      enableServiceLinks: false
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
+              - key: tombolo.dev/virtual-node
+                operator: DoesNotExist
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/instance: tombolo
+                  app.kubernetes.io/name: tombolo-failover
+              topologyKey: kubernetes.io/hostname
+            weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/instance: tombolo
+                  app.kubernetes.io/name: tombolo-failover
+              topologyKey: topology.kubernetes.io/zone
+            weight: 100
+      nodeSelector:
+        kubernetes.io/os: linux
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 0
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 0
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: failover
+          image: "ghcr.io/tombolo-dev/tombolo:0.5.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - failover
+            - "--namespace=tombolo"
+            - "--selector=app.kubernetes.io/name=tombolo,app.kubernetes.io/instance=tombolo"
+            - "--replica-selector=app.kubernetes.io/name=tombolo-failover,app.kubernetes.io/instance=tombolo"
+            - --pod-name=$(POD_NAME)
+            - --log-format=json
+            - --v=0
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 5m
+              memory: 32Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: account
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
+      volumes:
+        - name: account
+          projected:
+            defaultMode: 0440
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 3600
+              - configMap:
+                  name: kube-root-ca.crt
+                  items:
+                    - key: ca.crt
+                      path: ca.crt
+              - downwardAPI:
+                  items:
+                    - path: namespace
+                      fieldRef:
+                        fieldPath: metadata.namespace
+---
 # Source: tombolo/templates/host-upgrades.yaml
 # The nodes record their turns in another annotation, which the template does not set, so that an upgrade or a rollback keeps it.
 apiVersion: coordination.k8s.io/v1
@@ -502,6 +791,36 @@ spec:
       message: a Tombolo node must keep the taints from the chart's values; change nodeDefaults.taints, or the taints of its entry
       reason: Forbidden
 ---
+# Source: tombolo/templates/failover-rbac.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: "tombolo-tombolo-failover"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [DELETE]
+        resources: [pods]
+  matchConditions:
+    - name: is-the-failover-controller
+      expression: >-
+        request.userInfo.username == 'system:serviceaccount:tombolo:tombolo--failover'
+  validations:
+    - expression: >-
+        oldObject.metadata.?labels[?'app.kubernetes.io/instance'].orValue('') == 'tombolo' &&
+        oldObject.metadata.?labels[?'app.kubernetes.io/name'].orValue('') in ['tombolo', 'tombolo-failover']
+      message: the failover controller may delete only the node pods of its release, and its own replicas
+      reason: Forbidden
+---
 # Source: tombolo/templates/admission.yaml
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -515,4 +834,19 @@ metadata:
     helm.sh/chart: tombolo-0.5.0
 spec:
   policyName: "tombolo-tombolo-nodes"
+  validationActions: [Deny]
+---
+# Source: tombolo/templates/failover-rbac.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: "tombolo-tombolo-failover"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: tombolo-0.5.0
+spec:
+  policyName: "tombolo-tombolo-failover"
   validationActions: [Deny]

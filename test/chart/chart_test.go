@@ -265,6 +265,10 @@ func TestNodeCannotActAsAnotherNode(t *testing.T) {
 		}
 	}
 	delete(accounts, "shore-tombolo-tombolo:cluster-network") // shared by the nodes; TestRBACPermissions lists its verbs
+	if got := accounts["shore-tombolo-tombolo:failover"]; got != "ServiceAccount shore-tombolo--failover" {
+		t.Errorf("the failover controller's role is bound to %q", got)
+	}
+	delete(accounts, "shore-tombolo-tombolo:failover")
 	if len(users) != 2 || len(accounts) != 2 {
 		t.Errorf("there are %d roles and %d with accounts", len(users), len(accounts))
 	}
@@ -327,12 +331,13 @@ func TestEveryPodIsRestricted(t *testing.T) {
 			if pod == nil {
 				continue
 			}
-			if !strings.HasSuffix(o.GetName(), "--approver") {
+			replicated := strings.HasSuffix(o.GetName(), "--failover")
+			if !replicated && !strings.HasSuffix(o.GetName(), "--approver") {
 				found[o.GetKind()]++
 			}
 			spec, _, _ := unstructured.NestedMap(o.Object, pod...)
 			requireRestricted(t, o.GetKind()+" "+o.GetName(), spec)
-			if o.GetKind() != "Deployment" {
+			if o.GetKind() != "Deployment" || replicated {
 				continue
 			}
 			if got, _, _ := unstructured.NestedString(o.Object, "spec", "strategy", "type"); got != "Recreate" {

@@ -27,6 +27,7 @@ func TestPodsAvoidVirtualNodesUnderAnyAffinity(t *testing.T) {
 		for workload, spec := range map[string]v1.PodSpec{
 			"pool":     lookUp[*appsv1.StatefulSet](t, decoded, "StatefulSet shore-tombolo-burst").Spec.Template.Spec,
 			"node":     lookUp[*appsv1.Deployment](t, decoded, "Deployment shore-tombolo-edge-1").Spec.Template.Spec,
+			"failover": lookUp[*appsv1.Deployment](t, decoded, "Deployment shore-tombolo--failover").Spec.Template.Spec,
 			"approver": lookUp[*appsv1.Deployment](t, decoded, "Deployment shore-tombolo--approver").Spec.Template.Spec,
 		} {
 			required := spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution

@@ -25,6 +25,7 @@ func TestResizingAPoolRestartsNoPod(t *testing.T) {
 			"pool":     lookUp[*appsv1.StatefulSet](t, decoded, "StatefulSet shore-tombolo-burst").Spec.Template,
 			"node":     lookUp[*appsv1.Deployment](t, decoded, "Deployment shore-tombolo-edge-1").Spec.Template,
 			"approver": lookUp[*appsv1.Deployment](t, decoded, "Deployment shore-tombolo--approver").Spec.Template,
+			"failover": lookUp[*appsv1.Deployment](t, decoded, "Deployment shore-tombolo--failover").Spec.Template,
 			"gateway":  lookUp[*appsv1.DaemonSet](t, decoded, "DaemonSet shore-tombolo--gateway").Spec.Template,
 		}
 	}
@@ -37,7 +38,9 @@ func TestPoolMayActOnlyOnItsOwnObjects(t *testing.T) {
 	var lines []string
 	// A pool impersonates regardless of identity.impersonate, and must not get the permission to request client certificates.
 	for _, o := range objects(t, release("pool", "gateway.enabled=false", "identity.approver.enabled=false", "identity.impersonate=false")) {
-		lines = append(lines, permissions(t, o)...)
+		if !strings.HasSuffix(o.GetName(), ":failover") { // that role belongs to the controller's account
+			lines = append(lines, permissions(t, o)...)
+		}
 	}
 	slices.Sort(lines)
 	golden(t, filepath.Join("testdata", "rights-pool.golden"), strings.Join(lines, "\n")+"\n")

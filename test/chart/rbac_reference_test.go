@@ -52,6 +52,7 @@ var rbacCases = []struct{ title, without, with string }{
 	},
 	{"An entry of `pools`", "", onePool},
 	{"`kubeletAPI.clientCAFromCluster` (default)", nodeAndPool, nodeAndPool + ",kubeletAPI.clientCAFromCluster=true"},
+	{"`failover.enabled` (default)", nodeAndPool, nodeAndPool + ",failover.enabled=true"},
 	{"A `cluster.podPool` (default)", nodeAndPool, withPodPool},
 	{"The cluster network: `cluster.network: on`, or `auto` with a pod pool (default)", nodeAndPool, nodeAndPool + ",cluster.network=on"},
 	{"The cluster network with a pod pool, unless `cluster.peerPort` is -1", withPodPool + ",cluster.network=auto", withPeers},

@@ -95,7 +95,7 @@ func leaves(t *testing.T) []string {
 	defaults := readYAML(t, filepath.Join(chartDir, "values.yaml"))
 	properties(readSchema(t), "", func(path string, _ map[string]any) {
 		paths = append(paths, path)
-		if strings.Contains(path, "[]") || strings.HasPrefix(path, "nodeDefaults.resources.") || strings.HasPrefix(path, "poolDefaults.resources.") {
+		if strings.Contains(path, "[]") || strings.Contains(path, "Defaults.resources.") || strings.HasPrefix(path, "failover.resources.") {
 			return
 		}
 		if _, ok := lookup(defaults, path); !ok {

@@ -27,7 +27,7 @@ const referenceIntroduction = `# Metrics reference
 The node, the host, the gateway and the autoscaler serve Prometheus metrics at ` + "`/metrics` on `--metrics-address`" + `. A metric appears only
 while its feature is in use, and one with labels may appear only after its first sample.
 
-Each of these processes also exports the Prometheus client's ` + "`go_*` and `process_*`" + ` metrics. The approver exports no metrics.
+Each of these processes also exports the Prometheus client's ` + "`go_*` and `process_*`" + ` metrics. The other roles export none.
 `
 
 // section is a part of the reference.

@@ -7,3 +7,4 @@ kubeletAPI:
   clientCAFromCluster: false
 identity:
   autoApprove: false
+failover: {enabled: false}
