@@ -5,7 +5,7 @@
 //
 // The kernel holds each SYN in NFQUEUE while the node dials. The pod's connect therefore succeeds or is refused as the backend's
 // does, after one link round trip. TPROXY then delivers the connection with its original destination. While the link or a
-// process on the path is down, the SYN is dropped, so that the client retransmits it.
+// process on the path is down, the SYN is retried for most of a second and then dropped, so that the client retransmits it.
 //
 // # Keepalive
 //

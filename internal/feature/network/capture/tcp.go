@@ -19,6 +19,7 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -29,6 +30,12 @@ const (
 	headerBytes  = 64
 	queueBuffer  = 8 << 20
 	bindAttempts = 20
+	// While the link is down, a SYN is tried again every retryPeriod, because the client's backoff grows to many seconds. retryTime ends
+	// before the earliest retransmission, which must be free to get another backend.
+	retryPeriod = 250 * time.Millisecond
+	retryTime   = 900 * time.Millisecond
+	// maxRetrying is the number of handshakes from which a SYN without a flow is dropped at once. No flow limit counts such a SYN.
+	maxRetrying = 512
 )
 
 // handshake is a TCP flow whose connection the listener has not accepted yet.
@@ -122,40 +129,70 @@ func (p *Proxy) hold(syn heldSYN, packet []byte) {
 		return
 	}
 	flow, err := p.open(target)
-	if err != nil {
+	retryUntil := p.opts.Clock.Now()
+	if len(p.handshakes) < maxRetrying {
+		retryUntil = retryUntil.Add(retryTime)
+	}
+	if err != nil && !p.mayRetry(err, retryUntil) {
 		p.fail(syn, target, err)
 		return
 	}
 	pending := &handshake{conn: make(chan *net.TCPConn, 1)}
 	p.handshakes[target] = pending
 	p.running.Go(func() {
-		defer flow.Close()
-		if conn := p.complete(syn, flow, pending); conn != nil {
-			flow.RelayTCP(conn)
+		if err == nil {
+			err = p.relay(syn, flow, pending)
+		}
+		for p.mayRetry(err, retryUntil) && backoff.Sleep(p.ctx, p.opts.Clock, retryPeriod) {
+			if flow, err = p.open(target); err == nil {
+				err = p.relay(syn, flow, pending)
+			}
+		}
+		if err != nil {
+			if conn := p.abandon(target, pending); conn != nil {
+				reset(conn)
+			}
+			p.fail(syn, target, err)
 		}
 	})
 }
 
-// complete issues the verdict on a SYN once the node has dialed, and returns the pod's connection or nil.
-func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) *net.TCPConn {
+func (p *Proxy) mayRetry(err error, until time.Time) bool {
+	return errors.Is(err, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)) && p.opts.Clock.Now().Add(retryPeriod).Before(until)
+}
+
+// relay serves a flow until it ends, and closes it. After an error, the SYN still awaits its verdict.
+func (p *Proxy) relay(syn heldSYN, flow *tunnel.Flow, pending *handshake) error {
+	defer flow.Close()
+	conn, err := p.complete(syn, flow, pending)
+	if conn != nil {
+		flow.RelayTCP(conn)
+	}
+	return err
+}
+
+// complete approves a SYN once the node has dialed, and returns the pod's connection, or nil if none arrives.
+func (p *Proxy) complete(syn heldSYN, flow *tunnel.Flow, pending *handshake) (*net.TCPConn, error) {
 	expired := make(chan struct{})
 	timer := p.opts.Clock.AfterFunc(handshakeTimeout, func() { flow.Abort(networkpb.Reason_REASON_TIMEOUT); close(expired) })
 	defer timer.Stop()
-	err := flow.AwaitConfirmation()
-	if err == nil {
-		pending.confirmed.Store(true)
-		syn.approve()
-		select {
-		case conn := <-pending.conn:
-			return conn
-		case <-expired:
-		case <-p.ctx.Done():
-		}
+	if err := flow.AwaitConfirmation(); err != nil {
+		return nil, err
 	}
-	p.claim(flow.Target, pending, nil)
-	if err != nil {
-		p.fail(syn, flow.Target, err)
+	pending.confirmed.Store(true)
+	syn.approve()
+	select {
+	case conn := <-pending.conn:
+		return conn, nil
+	case <-expired:
+	case <-p.ctx.Done():
 	}
+	return p.abandon(flow.Target, pending), nil
+}
+
+// abandon ends a handshake, and returns its connection if that has arrived in the meantime.
+func (p *Proxy) abandon(target tunnel.Target, pending *handshake) *net.TCPConn {
+	p.claim(target, pending, nil)
 	select {
 	case conn := <-pending.conn:
 		return conn
@@ -191,10 +228,14 @@ func (p *Proxy) accept(listener *net.TCPListener) {
 		source, _ := conn.RemoteAddr().(*net.TCPAddr)
 		destination, _ := conn.LocalAddr().(*net.TCPAddr)
 		if !p.claim(newTarget(networkpb.Protocol_PROTOCOL_TCP, source.AddrPort(), destination.AddrPort()), nil, conn) {
-			_ = conn.SetLinger(0)
-			conn.Close()
+			reset(conn)
 		}
 	}
+}
+
+func reset(conn *net.TCPConn) {
+	_ = conn.SetLinger(0)
+	conn.Close()
 }
 
 func newTarget(protocol networkpb.Protocol, source, destination netip.AddrPort) tunnel.Target {

@@ -55,7 +55,24 @@ func (a *Agent) apply(ctx context.Context, req *networkpb.ConfigureRequest, poli
 	if err != nil || a.router == nil {
 		return &networkpb.ConfigureResponse{}, err
 	}
-	return a.applyRequest(req, policy)
+	resp, err := a.applyRequest(req, policy)
+	// The pods' connections wait for applyRequest after a restart, and comparing or copying the binary can take seconds.
+	if !a.pluginInstalled && s.kind != networkpb.PodNetwork_POD_NETWORK_EXTERNAL {
+		if err := a.installPlugin(s); err != nil {
+			return nil, err
+		}
+	}
+	return resp, err
+}
+
+// installPlugin makes this process's binary the CNI plugin.
+func (a *Agent) installPlugin(s *setup) error {
+	if a.opts.Program == "" {
+		return nil
+	}
+	err := cni.InstallPlugin(s.runtime, a.opts.Program)
+	a.pluginInstalled = err == nil
+	return err
 }
 
 // applyRequest sets the filter and the cluster network of the router.
@@ -97,11 +114,10 @@ func (a *Agent) setUpBuiltIn(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, po
 	if err := a.useRouter(router.Config{RootDir: a.opts.RootDir, PodCIDRs: podCIDRs}); err != nil {
 		return err
 	}
-	if a.opts.Program != "" && (!a.pluginInstalled || changed || len(s.network.Missing) > 0) {
-		if err := cni.InstallPlugin(s.runtime, a.opts.Program); err != nil {
+	if changed || len(s.network.Missing) > 0 {
+		if err := a.installPlugin(s); err != nil {
 			return err
 		}
-		a.pluginInstalled = true
 	}
 	if !changed {
 		return nil

@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/vishvananda/netlink"
@@ -23,6 +24,11 @@ import (
 
 // startEchoGateway starts a gateway whose flows are answered with "from <client address>".
 func (m *machine) startEchoGateway() *router.Gateway {
+	return m.startEchoGatewayWith(func(open tunnel.OpenFunc) tunnel.OpenFunc { return open })
+}
+
+// startEchoGatewayWith also wraps the function that opens the flows.
+func (m *machine) startEchoGatewayWith(wrap func(tunnel.OpenFunc) tunnel.OpenFunc) *router.Gateway {
 	gateway, err := router.NewGateway([]netip.Prefix{netip.MustParsePrefix("10.251.0.0/16"), netip.MustParsePrefix("fd74:6f6d:626f::/48")})
 	must(m.T, err)
 	near, far := tunnel.Pipe(m.Context())
@@ -39,7 +45,12 @@ func (m *machine) startEchoGateway() *router.Gateway {
 	}
 	go session.Run(m.Context())                   //nolint:errcheck // ends with the test
 	go tunnel.NewSession(far, o).Run(m.Context()) //nolint:errcheck // as above
-	proxy, err := capture.Start(capture.Options{Namespace: gateway.Namespace, Open: session.Open, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)})
+	proxy, err := capture.Start(capture.Options{
+		Namespace: gateway.Namespace,
+		Open:      wrap(session.Open),
+		Clock:     clock.RealClock{},
+		Logger:    slog.New(slog.DiscardHandler),
+	})
 	must(m.T, err)
 	m.Cleanup(proxy.Close)
 	must(m.T, gateway.Attach())
@@ -194,5 +205,29 @@ func TestGatewayHandOverMakesClientsWait(t *testing.T) {
 	clients.Wait()
 	if rules := m.shell(nil, "nft list table inet tombolo-gw"); strings.Contains(rules, "handover") {
 		t.Errorf("the successor kept the rules:\n%s", rules)
+	}
+}
+
+func TestHeldSYNIsRetriedWithoutARetransmission(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m := newMachine(t)
+	client := m.addSite("client", 5)
+	m.shell(nil, ordinaryNode)
+	// The client sends only its first SYN.
+	m.shell(client, `nft 'add table inet t; add chain inet t c { type filter hook output priority 0; }
+		add rule inet t c tcp flags syn numgen inc mod 100 != 0 drop'`)
+	var attempts atomic.Int32
+	m.startEchoGatewayWith(func(open tunnel.OpenFunc) tunnel.OpenFunc {
+		return func(target tunnel.Target) (*tunnel.Flow, error) {
+			if attempts.Add(1) == 1 {
+				return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
+			}
+			return open(target)
+		}
+	})
+	if got, err := client.ask("tcp", "10.251.3.4:80"); got != "from 192.168.5.2" {
+		t.Errorf("got %q, %v", got, err)
 	}
 }

@@ -34,6 +34,10 @@ const (
 	retryPeriod  = 10 * time.Second
 	// warnedPeriod limits the reconciliations with which the node fetches the warnings that the host has announced.
 	warnedPeriod = 5 * time.Second
+	// For startTime, the controller checks every startPeriod whether the link has come up, because the pods' connections wait for a
+	// restarted process.
+	startTime   = 5 * time.Second
+	startPeriod = 50 * time.Millisecond
 	// minUpdateInterval batches the changes of a rollout.
 	minUpdateInterval = 100 * time.Millisecond
 )
@@ -135,6 +139,7 @@ func (c *Controller) Run(ctx context.Context) {
 	ticker := c.opts.Clock.NewTicker(pollPeriod)
 	defer ticker.Stop()
 	var reconciledAt, reconciledLink time.Time
+	startedAt := c.opts.Clock.Now()
 	var resync <-chan time.Time
 	var err error
 	for {
@@ -149,7 +154,12 @@ func (c *Controller) Run(ctx context.Context) {
 			resync = c.opts.Clock.After(c.opts.Polls.Align(resyncPeriod))
 		}
 		c.updateNode(ctx)
+		var starting <-chan time.Time
+		if isTransient(err) && c.opts.Clock.Since(startedAt) < startTime {
+			starting = c.opts.Clock.After(startPeriod)
+		}
 		select {
+		case <-starting:
 		case <-ctx.Done():
 			return
 		case <-ticker.C():

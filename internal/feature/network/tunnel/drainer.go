@@ -120,10 +120,10 @@ func (d *Drainer) Drain(ctx context.Context) {
 	if !d.step() {
 		return
 	}
-	d.logger.Info("Draining the pods' connections", "timeout", stopGrace)
+	d.logger.Info("Draining the pods' connections", "timeout", stopGrace.String())
 	for busy := true; backoff.Sleep(ctx, d.clock, drainPeriod); busy = d.step() {
 		if !busy {
-			d.logger.Info("Drained the pods' connections", "duration", d.clock.Since(start))
+			d.logger.Info("Drained the pods' connections", "duration", d.clock.Since(start).String())
 			return
 		}
 		if d.clock.Since(start) >= stopGrace {
