@@ -6,6 +6,9 @@
 // The chart runs the gateway, the approver, the persistent pool "edge" with two hosts in one site, and the autoscaled pool "burst". Each
 // host has an emulated WAN and a disk of its own. The pods run the command in the directory workload.
 //
+// The release's pods run on two workers, behind load balancers with health checks. A worker that loses its power, is partitioned or is
+// drained returns only after the node pods have left it, so a missing failover fails the run. These faults never overlap the rollback.
+//
 // # Phases
 //
 //  1. Warm-up: the last release is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, and
@@ -17,7 +20,7 @@
 // The type check lists the checks. A seed repeats the faults and their times, but not the scheduling of the processes, so a failure may
 // need several runs. A failure prints the seed, the timeline and the directory of the logs, which also has the containers' journal.
 //
-// Leaks are measured by metrics, which the approver and the hosts' helper processes do not serve. containerd's own files are not on a
+// Leaks are measured by metrics, for the nodes, the hosts, the gateways and the autoscaler. containerd's own files are not on a
 // host's disk, so a full disk and a power loss do not damage them.
 //
 // The run stands in for an operator by requesting retries of host upgrades. It does so after a failure, because a host takes three kills of a

@@ -83,6 +83,8 @@ func (r *run) inject(ctx context.Context, f fault) error {
 		defer r.cloud.failing.Add(-1)
 		last("the pool " + burstPool)
 		return nil
+	case faultWorkerPowerLoss, faultWorkerPartition, faultWorkerDrain:
+		return r.injectOnWorker(ctx, f, last)
 	case faultRollback:
 		return r.rollBackAndUpgrade(ctx)
 	default:
@@ -142,6 +144,8 @@ func (r *run) signal(f fault, last func(target string)) error {
 
 // rollBackAndUpgrade upgrades again as soon as the edge hosts have followed the rollback. The other lane's faults may keep them from it.
 func (r *run) rollBackAndUpgrade(ctx context.Context) error {
+	r.placement.Lock()
+	defer r.placement.Unlock()
 	r.control.Lock()
 	defer r.control.Unlock()
 	r.report.logf("fault: helm rollback to the last release")

@@ -50,8 +50,8 @@ func (r *run) measureUsage(ctx context.Context) (map[string]usage, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Both pools' node pods, the edge hosts, the gateway and the autoscaler.
-	if want := 3*poolSize + 2; len(processes) < want {
+	// Both pools' node pods, the edge hosts, the gateways and the autoscaler.
+	if want := 3*poolSize + len(r.workers) + 1; len(processes) < want {
 		return nil, fmt.Errorf("%d processes run, want %d", len(processes), want)
 	}
 	all := map[string]usage{}

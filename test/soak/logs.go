@@ -14,16 +14,6 @@ import (
 	"strings"
 )
 
-// keepPodLogs links the logs of the worker's containers into the log directory, before the kubelet removes them.
-func (r *run) keepPodLogs() {
-	files, _ := filepath.Glob(filepath.Join(r.worker.Dir(), "pod-logs", "*", "*", "*.log")) // the pattern is valid
-	for _, file := range files {
-		pod, container := filepath.Base(filepath.Dir(filepath.Dir(file))), filepath.Base(filepath.Dir(file))
-		// The link exists already, or the file is gone.
-		_ = os.Link(file, filepath.Join(r.cluster.LogDir(), strings.Join([]string{"pod", pod, container, filepath.Base(file)}, "_")))
-	}
-}
-
 // dumpCluster appends the cluster's objects and events to files in the log directory.
 func (r *run) dumpCluster(ctx context.Context) error {
 	var all error

@@ -23,6 +23,10 @@ const (
 	faultDriver     faultKind = "failing driver"
 	faultPowerLoss  faultKind = "power loss"
 	faultRollback   faultKind = "rollback to the last release and upgrade"
+
+	faultWorkerPowerLoss faultKind = "worker power loss"
+	faultWorkerPartition faultKind = "worker partition"
+	faultWorkerDrain     faultKind = "worker drain"
 )
 
 // A fault is one entry of a lane.
@@ -51,7 +55,13 @@ type card struct {
 
 // restarts reports whether the fault may replace one of Tombolo's processes. A liveness probe replaces a stopped one.
 func (c card) restarts() bool {
-	return c.kind == faultKill || c.kind == faultStop || c.kind == faultPowerLoss
+	return c.kind == faultKill || c.kind == faultStop || c.kind == faultPowerLoss || c.movesPods()
+}
+
+// movesPods reports whether the fault replaces node pods. Two such faults must not overlap: the pods need one worker, and the last release
+// has no failover.
+func (c card) movesPods() bool {
+	return slices.Contains([]faultKind{faultWorkerPowerLoss, faultWorkerPartition, faultWorkerDrain, faultRollback}, c.kind)
 }
 
 // deck has every fault but the rollback. Faults are drawn without replacement, so that a run of 20 minutes has each kind.
@@ -67,6 +77,9 @@ func deck() []card {
 		{kind: faultDriver, shortest: 10 * time.Second, longest: time.Minute},
 		{kind: faultPowerLoss, shortest: time.Second, longest: 30 * time.Second},
 		{kind: faultPowerLoss, shortest: time.Second, longest: 30 * time.Second},
+		{kind: faultWorkerPowerLoss, shortest: time.Minute, longest: 90 * time.Second},
+		{kind: faultWorkerPartition, shortest: time.Minute, longest: 90 * time.Second},
+		{kind: faultWorkerDrain, shortest: 10 * time.Second, longest: 30 * time.Second},
 		{kind: faultKill, role: roleNode},
 		{kind: faultKill, role: roleHost},
 	}
@@ -88,6 +101,7 @@ func plan(seed uint64, duration time.Duration) [laneCount][]fault {
 		cards      []card
 		rollbackAt = between(0, duration/3)
 		rolledBack bool
+		settled    time.Duration // when the last fault that moves pods ends
 	)
 	for {
 		lane := slices.Index(free[:], slices.Min(free[:]))
@@ -99,17 +113,25 @@ func plan(seed uint64, duration time.Duration) [laneCount][]fault {
 			cards = deck()
 			random.Shuffle(len(cards), func(i, j int) { cards[i], cards[j] = cards[j], cards[i] })
 		}
-		if !rolledBack && f.at >= rollbackAt {
+		if !rolledBack && f.at >= max(rollbackAt, settled) {
 			f.kind, f.length, rolledBack = faultRollback, rollbackLength, true
 		} else {
-			c := cards[0]
-			cards = cards[1:]
+			i := slices.IndexFunc(cards, func(c card) bool { return !c.movesPods() || f.at >= settled })
+			if i < 0 {
+				free[lane] = settled
+				continue
+			}
+			c := cards[i]
+			cards = slices.Delete(cards, i, i+1)
 			if c.restarts() && f.at >= duration*2/3 {
 				continue
 			}
 			f.kind, f.role, f.length = c.kind, c.role, between(c.shortest, c.longest)
 		}
 		f.length = min(f.length, duration-f.at)
+		if (card{kind: f.kind}).movesPods() {
+			settled = f.at + f.length
+		}
 		lanes[lane], free[lane] = append(lanes[lane], f), f.at+f.length
 	}
 }

@@ -5,6 +5,7 @@ package main
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 )
@@ -40,6 +41,21 @@ func TestPlanOfTwentyMinutesHasEveryFault(t *testing.T) {
 		for _, c := range append(deck(), card{kind: faultRollback}) {
 			if counts[card{kind: c.kind, role: c.role}] == 0 {
 				t.Errorf("seed %d: the plan lacks %s %s", seed, c.kind, c.role)
+			}
+		}
+	}
+}
+
+func TestPlanKeepsFaultsThatMovePodsApart(t *testing.T) {
+	stays := func(f fault) bool { return !card{kind: f.kind}.movesPods() }
+	for seed := range uint64(100) {
+		lanes := plan(seed, 20*time.Minute)
+		moving := slices.DeleteFunc(slices.Concat(lanes[:]...), stays)
+		for i, a := range moving {
+			for _, b := range moving[:i] {
+				if a.at < b.at+b.length && b.at < a.at+a.length {
+					t.Errorf("seed %d: %+v overlaps %+v", seed, a, b)
+				}
 			}
 		}
 	}

@@ -24,11 +24,12 @@ const (
 	roleGateway    role = "gateway"
 	roleAutoscaler role = "autoscale"
 	roleApprover   role = "approver"
+	roleFailover   role = "failover"
 	roleDNS        role = dnsproxy.FallbackName
 	roleHolder     role = connholder.Name
 )
 
-var allRoles = []role{roleNode, roleHost, roleGateway, roleAutoscaler, roleApprover, roleDNS, roleHolder}
+var allRoles = []role{roleNode, roleHost, roleGateway, roleAutoscaler, roleApprover, roleFailover, roleDNS, roleHolder}
 
 // A process is a running Tombolo process of the testbed.
 type process struct {
@@ -40,7 +41,10 @@ type process struct {
 
 // processes returns the processes of the roles, ordered by name.
 func (r *run) processes(roles ...role) ([]process, error) {
-	hosts := []*testbed.Host{r.worker}
+	var hosts []*testbed.Host
+	for _, worker := range r.workers {
+		hosts = append(hosts, worker.Host)
+	}
 	for _, m := range r.machines() {
 		hosts = append(hosts, m.host)
 	}
@@ -56,8 +60,11 @@ func (r *run) processes(roles ...role) ([]process, error) {
 				continue
 			}
 			place := host.Name()
-			if p.role == roleNode {
+			switch p.role {
+			case roleNode:
 				place = podName(pid)
+			case roleAutoscaler:
+				place = burstPool // its pod moves between the workers
 			}
 			p.name = fmt.Sprintf("%s (%s)", p.role, place)
 			found = append(found, p)

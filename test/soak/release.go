@@ -8,6 +8,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,11 +16,10 @@ import (
 	"sync/atomic"
 	"text/template"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/released"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
@@ -30,7 +30,8 @@ const (
 	edgePool         = "edge"
 	burstPool        = "burst"
 	poolSize         = 2
-	linkPort         = 8470
+	edgeNodePort     = 30470
+	burstNodePort    = 30471
 	workloadImage    = "tombolo.test/soak-workload:1"
 )
 
@@ -43,6 +44,7 @@ type version struct{ name, binary, chart string }
 // A release is the Helm release, with the load balancers of its pools. Only installed is safe for concurrent use.
 type release struct {
 	cluster         *testbed.Cluster
+	workers         []netip.Addr
 	dir             string
 	old, current    version
 	workloadArchive string
@@ -52,8 +54,8 @@ type release struct {
 	rolledForward atomic.Bool
 }
 
-// buildRelease builds the binaries and their images, and imports the images on the worker. The working directory must be the repository.
-func buildRelease(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host) (*release, error) {
+// buildRelease builds the binaries and their images, and imports the images on the workers. The working directory must be the repository.
+func buildRelease(ctx context.Context, cluster *testbed.Cluster, workers []*nodes.Ordinary) (*release, error) {
 	dir := filepath.Join(cluster.StateDir(), "release")
 	r := &release{
 		cluster: cluster, dir: dir, workloadArchive: filepath.Join(dir, "workload.tar"), balancers: map[string]*fleet.Balancer{},
@@ -83,7 +85,13 @@ func buildRelease(ctx context.Context, cluster *testbed.Cluster, worker *testbed
 	if err := errors.Join(images.WriteFile(r.workloadArchive, workload), images.WriteFile(all, workload, r.old.image(), r.current.image())); err != nil {
 		return nil, err
 	}
-	return r, worker.ImportImages(ctx, all)
+	for _, worker := range workers {
+		if err := worker.Host.ImportImages(ctx, all); err != nil {
+			return nil, err
+		}
+		r.workers = append(r.workers, worker.Host.Address())
+	}
+	return r, nil
 }
 
 func (v version) image() images.Image { return images.Tombolo(v.binary, v.name) }
@@ -99,24 +107,14 @@ func (r *release) installed() version {
 // install installs the old version. The caller must close the release.
 func (r *release) install(ctx context.Context, cloudURL string) (err error) {
 	r.cloudURL = cloudURL
-	for _, pool := range []string{edgePool, burstPool} {
-		balancer, err := fleet.NewBalancer(ctx, r.cluster.Address(), 1)
+	for pool, port := range map[string]uint16{edgePool: edgeNodePort, burstPool: burstNodePort} {
+		balancer, err := fleet.NewNodePortBalancer(ctx, r.cluster.Address(), port, r.workers...)
 		if err != nil {
 			return err
 		}
 		r.balancers[pool] = balancer
 	}
-	if err := r.apply(ctx, r.old, "install", "--create-namespace"); err != nil {
-		return err
-	}
-	for pool, balancer := range r.balancers {
-		service, err := r.cluster.Client().CoreV1().Services(releaseNamespace).Get(ctx, objectName(pool)+"-link", metav1.GetOptions{})
-		if err != nil {
-			return err
-		}
-		balancer.SetBackend(0, fmt.Sprintf("%s:%d", service.Spec.ClusterIP, linkPort))
-	}
-	return nil
+	return r.apply(ctx, r.old, "install", "--create-namespace")
 }
 
 func (r *release) close() {
@@ -138,10 +136,11 @@ func (r *release) rollBack(ctx context.Context) error {
 func (r *release) apply(ctx context.Context, v version, command string, flags ...string) error {
 	values, err := render(valuesText, struct {
 		Tag, EdgeEndpoint, BurstEndpoint, Cloud, Driver, DriverImage string
-		Size                                                         int
+		Size, EdgeNodePort, BurstNodePort                            int
 	}{
 		Tag: v.name, EdgeEndpoint: r.balancers[edgePool].Address(), BurstEndpoint: r.balancers[burstPool].Address(),
 		Cloud: r.cloudURL, Driver: fleet.CloudDriver, DriverImage: images.Busybox, Size: poolSize,
+		EdgeNodePort: edgeNodePort, BurstNodePort: burstNodePort,
 	})
 	if err != nil {
 		return err

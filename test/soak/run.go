@@ -38,7 +38,7 @@ type run struct {
 	client  kubernetes.Interface
 	report  *report
 
-	worker  *testbed.Host
+	workers []*nodes.Ordinary
 	edge    []*machine // by slot
 	release *release
 	cloud   *cloud
@@ -52,7 +52,9 @@ type run struct {
 
 	// control keeps a restart of the API server apart from Helm, which does not retry.
 	control sync.Mutex
-	faults  atomic.Int64
+	// placement keeps the faults for which card.movesPods is true apart, even if one lasts longer than planned.
+	placement sync.Mutex
+	faults    atomic.Int64
 }
 
 // A baseline is the state after the warm-up.
@@ -72,8 +74,8 @@ func (r *run) execute(ctx context.Context) error {
 	defer cancel()
 
 	err := r.setUp(ctx)
-	if r.worker != nil {
-		background.Go(func() { every(ctx, pollInterval, r.keepPodLogs) })
+	for _, worker := range r.workers {
+		background.Go(func() { every(ctx, pollInterval, worker.KeepPodLogs) })
 	}
 	if err == nil {
 		background.Go(func() { every(ctx, 5*pollInterval, func() { r.retryUpgrades(ctx, upgrade.Failed) }) })
@@ -127,19 +129,13 @@ func (r *run) setUp(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	worker, err := nodes.StartClusterNetwork(ctx, r.cluster, "--config-dir="+dropIns)
-	if err != nil {
-		return err
-	}
-	r.worker = worker.Host
-	// The load balancers forward to ClusterIPs.
-	if err := r.cluster.AddRoute(ctx, r.cluster.ServiceCIDR(), r.worker); err != nil {
+	if r.workers, err = nodes.StartWorkers(ctx, r.cluster, "--config-dir="+dropIns); err != nil {
 		return err
 	}
 	if r.history, err = watchPods(ctx, r.client, r.journal, r.report); err != nil {
 		return err
 	}
-	if r.release, err = buildRelease(ctx, r.cluster, r.worker); err != nil {
+	if r.release, err = buildRelease(ctx, r.cluster, r.workers); err != nil {
 		return err
 	}
 	if r.cloud, err = startCloud(r); err != nil {

@@ -1,5 +1,4 @@
 image: {tag: {{.Tag}}, pullPolicy: Never}
-nodeSelector: {kubernetes.io/hostname: worker}
 identity: {approver: {enabled: true}}
 gateway: {enabled: true}
 hostUpgrades: {maxParallel: 2, soakTime: 5s}
@@ -10,14 +9,14 @@ pools:
   - name: edge
     size: {{.Size}}
     endpoint: {{.EdgeEndpoint}}
-    service: {type: ClusterIP}
+    service: {type: NodePort, nodePort: {{.EdgeNodePort}}}
     releaseAfter: never
     offline: {enabled: true}
     labels: {tombolo.dev/site: soak}
   - name: burst
     size: {{.Size}}
     endpoint: {{.BurstEndpoint}}
-    service: {type: ClusterIP}
+    service: {type: NodePort, nodePort: {{.BurstNodePort}}}
     # A machine has room for one burst pod, whatever memory the test machine has.
     capacity: {memory: 64Ti}
     autoscale:
