@@ -41,12 +41,25 @@ const netprobe = "/marks/netprobe"
 // remote-0 and remote-1. The Service "single" selects the first, and "pair" selects both. Pods of the namespace may list its pods.
 func startNetwork(t *testing.T, options testbed.Options) *tester {
 	t.Helper()
+	e := ownNetworkEnvironment(t, options)
+	node, err := nodes.StartClusterNetwork(t.Context(), e.cluster)
+	must(t, err)
+	return startBackends(t, e, node.Host)
+}
+
+// ownNetworkEnvironment starts a cluster without nodes for one test.
+func ownNetworkEnvironment(t *testing.T, options testbed.Options) *environment {
+	t.Helper()
 	e := &environment{binary: require(t).binary, cluster: testbed.StartT(t, options)}
 	e.pki = filepath.Join(e.cluster.StateDir(), "link")
 	must(t, e.tombolo(t.Context(), "pki", "init", "--dir", e.pki))
-	node, err := nodes.StartClusterNetwork(t.Context(), e.cluster)
-	must(t, err)
-	worker := &site{env: e, name: node.Name(), host: node.Host}
+	return e
+}
+
+// startBackends creates the pods and Services of startNetwork on a kubelet node.
+func startBackends(t *testing.T, e *environment, host *testbed.Host) *tester {
+	t.Helper()
+	worker := &site{env: e, name: host.Name(), host: host}
 	must(t, worker.attach())
 	t.Cleanup(func() { must(t, worker.close()) })
 
