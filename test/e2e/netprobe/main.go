@@ -45,6 +45,8 @@ func run(ctx context.Context, args []string) error {
 		return hold(args[1])
 	case signature{"sample", 1, 0}:
 		return sample(args[1])
+	case signature{"slow", 1, 0}:
+		return slow(args[1])
 	case signature{"pulse", 1, 0}:
 		return pulse(args[1])
 	case signature{"kubelet", 1, 0}:

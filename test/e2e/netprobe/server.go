@@ -14,6 +14,7 @@ import (
 	"net"
 	"os"
 	"syscall"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -38,6 +39,7 @@ const (
 	opSource                    // respond with the host name and the client's address
 	opVerify                    // verify a stream, and respond with the reports
 	opStream                    // send a stream until the client half-closes the connection
+	opSlowName                  // respond with the host name after slowTime
 )
 
 // sendBuffer limits the kernel memory of a stalled sender, which would otherwise grow to several MiB.
@@ -125,6 +127,9 @@ func (s *server) handle(conn *net.TCPConn) error {
 	switch r.Operation {
 	case opName, opSource:
 		_, err = io.WriteString(conn, s.identify(r.Operation, conn.RemoteAddr()))
+	case opSlowName:
+		time.Sleep(slowTime)
+		_, err = io.WriteString(conn, s.name)
 	case opChecksum:
 		var sum string
 		if sum, err = checksum(conn); err == nil {
