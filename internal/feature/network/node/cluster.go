@@ -83,6 +83,16 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	return nil
 }
 
+// hasPeerRecord reports whether the Node has the peer annotation, as it does from the previous process after a restart.
+func (c *clusterWatch) hasPeerRecord() bool {
+	if c.peers == nil {
+		return false
+	}
+	object, _, _ := c.peers.Nodes.GetStore().GetByKey(c.nodeName) // a cache returns no error
+	node, exists := object.(*v1.Node)
+	return exists && node.Annotations[networkpb.AnnotationPeer] != ""
+}
+
 // topology is the part of services.Input that a change of a Service does not affect.
 type topology struct {
 	serviceCIDRs, peers []netip.Prefix

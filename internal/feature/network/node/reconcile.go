@@ -113,7 +113,8 @@ func (c *Controller) configureCluster(
 			found.add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach the cluster: %s", offReason)
 		} else if err != nil {
 			return "", err
-		} else if c.network.claimPending && c.network.site.address.IsValid() { // this state would lack the peers, and cut the direct connections
+		} else if c.network.claimPending && (c.network.site.address.IsValid() || c.cluster.hasPeerRecord()) {
+			// This state would lack the peers. It would cut the direct connections, and refuse new ones to other hosts.
 			return "", errScopeUnknown
 		}
 	}
