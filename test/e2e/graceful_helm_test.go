@@ -92,7 +92,8 @@ func (g *gracefulStops) startClients() {
 		createService(k, "on-"+k.name, "on-"+k.name)
 	}
 	for _, k := range hosts {
-		g.clients = append(g.clients, startSlowClient(k, "from-"+k.name, "single:80"), startSlowClient(g.worker, "to-"+k.name, "on-"+k.name+":80"))
+		g.clients = append(g.clients, startSlowClient(k, "from-"+k.name, "single:80"))
+		g.clients = append(g.clients, startSlowClient(g.worker, "to-"+k.name, "on-"+k.name+":80"))
 	}
 	g.clients = append(g.clients, startSlowClient(g.first, "host-to-host", "on-"+g.second.name+":80"))
 	for _, client := range g.clients {

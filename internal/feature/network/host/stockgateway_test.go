@@ -178,14 +178,18 @@ func TestGatewayHandOverMakesClientsWait(t *testing.T) {
 	client := m.addSite("client", 5)
 	// The default route leads to a machine that rejects the pool.
 	m.shell(nil, ordinaryNode)
-	m.shell(client, "nft 'add table inet t; add chain inet t c { type filter hook prerouting priority 0; }; add rule inet t c tcp dport 80 reject with tcp reset'")
+	m.shell(client, "nft 'add table inet t; add chain inet t c { type filter hook prerouting priority 0; }'")
+	m.shell(client, "nft add rule inet t c tcp dport 80 reject with tcp reset")
 	must(t, m.startEchoGateway().HandOver())
 	if rules := m.shell(nil, "nft list table inet tombolo-gw"); !strings.Contains(rules, "expires") {
 		t.Errorf("the rules do not expire:\n%s", rules)
 	}
 	m.shell(nil, "nft 'add table inet t; add chain inet t c { type filter hook postrouting priority -10; }'")
 	var clients sync.WaitGroup
-	for _, c := range []struct{ family, address, source string }{{"ipv4", "10.251.3.4:80", "192.168.5."}, {"ipv6", "[fd74:6f6d:626f:3::4]:80", "fd00:5::"}} {
+	for _, c := range []struct{ family, address, source string }{
+		{"ipv4", "10.251.3.4:80", "192.168.5."},
+		{"ipv6", "[fd74:6f6d:626f:3::4]:80", "fd00:5::"},
+	} {
 		m.shell(nil, "nft add rule inet t c meta nfproto "+c.family+" tcp dport 80 counter")
 		for _, from := range []*pod{client, nil} {
 			clients.Go(func() {
