@@ -152,6 +152,10 @@ func TestControllerKeepsThePodWithoutEvidenceOrAlternative(t *testing.T) {
 		"the pod tolerates the loss":       func(c *cluster) { c.tolerate(nil) },
 		"the pod has a long toleration":    func(c *cluster) { c.tolerate(new(int64(600))) },
 		"the pod is no node pod":           func(c *cluster) { c.pod.Labels["app"] = "database" },
+		"the other Node still has the taint of its own outage": func(c *cluster) {
+			c.tolerate(new(int64(30)))
+			c.other.node.Spec.Taints = []v1.Taint{{Key: v1.TaintNodeUnreachable, Effect: v1.TaintEffectNoExecute}}
+		},
 		"a finalizer holds the deleted pod": func(c *cluster) {
 			c.pod.DeletionGracePeriodSeconds = new(int64(0))
 			c.pod.Finalizers = []string{"example.com/hold"}
@@ -195,7 +199,7 @@ func TestControllerWaitsForKubeletsAfterAnOutage(t *testing.T) {
 	})
 }
 
-func TestControllerMovesAReplicaOncePerAvailableNode(t *testing.T) {
+func TestControllerMovesAReplicaWithoutALoop(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		api := fake.NewClientset(newPod("replica-a", "failover", "first"), newPod("replica-b", "failover", "first"))
 		add := func(object runtime.Object) {
@@ -212,8 +216,10 @@ func TestControllerMovesAReplicaOncePerAvailableNode(t *testing.T) {
 		requireDeletedAfter(t, api, time.Minute, "replica-b")
 		add(newHeartbeat("empty", v1.ConditionTrue, 0).node)
 		requireDeletedAfter(t, api, time.Second, "replica-b", "replica-c")
-		add(newPod("replica-d", "failover", "empty"))
+		add(newPod("replica-d", "failover", "first"))
+		requireDeletedAfter(t, api, respreadPeriod, "replica-b", "replica-c", "replica-d")
+		add(newPod("replica-e", "failover", "empty"))
 		add(newHeartbeat("further", v1.ConditionTrue, 0).node)
-		requireDeletedAfter(t, api, time.Minute, "replica-b", "replica-c")
+		requireDeletedAfter(t, api, time.Hour, "replica-b", "replica-c", "replica-d")
 	})
 }

@@ -86,13 +86,15 @@ func mayDelete(pod *v1.Pod) bool {
 func alternatives(pod *v1.Pod, nodes []*v1.Node) []*v1.Node {
 	affinity := nodeaffinity.GetRequiredNodeAffinity(pod)
 	repels := func(taint *v1.Taint) bool { return taint.Effect != v1.TaintEffectPreferNoSchedule }
+	// A Node that has just returned keeps its taint for some seconds, and would evict a pod that tolerates it only for a time.
+	lasting := slices.DeleteFunc(slices.Clone(pod.Spec.Tolerations), func(t v1.Toleration) bool { return t.TolerationSeconds != nil })
 	return slices.DeleteFunc(slices.Clone(nodes), func(node *v1.Node) bool {
 		_, virtual := node.Labels[labelVirtualNode]
 		if virtual || node.Name == pod.Spec.NodeName || node.Spec.Unschedulable || readyCondition(node).Status != v1.ConditionTrue {
 			return true
 		}
 		matches, _ := affinity.Match(node) // an invalid term matches nothing, as in the scheduler
-		_, repelled := corev1.FindMatchingUntoleratedTaint(logr.Discard(), node.Spec.Taints, pod.Spec.Tolerations, repels, true)
+		_, repelled := corev1.FindMatchingUntoleratedTaint(logr.Discard(), node.Spec.Taints, lasting, repels, true)
 		return !matches || repelled
 	})
 }

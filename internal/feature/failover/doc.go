@@ -17,5 +17,5 @@
 // The controller stores nothing, and each deletion has a UID precondition, so replicas need no leader. They must run on different
 // Nodes. A lost Node takes the Nodes of its node pods with it, and Kubernetes then evicts from one Node every ten seconds, or from none
 // if most Nodes of a small cluster are not ready (longhorn/longhorn#2062). A required anti-affinity would leave a replica Pending in a
-// cluster with one Node. The oldest replica therefore deletes one that shares its Node, once for each Node that becomes available.
+// cluster with one Node. The oldest replica therefore deletes one that shares its Node, when another Node is available.
 package failover

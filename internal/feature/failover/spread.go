@@ -7,12 +7,16 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 )
+
+// respreadPeriod is the time after which Nodes that had no room for a replica are tried again.
+const respreadPeriod = 10 * time.Minute
 
 // spread has the scheduler place a replica again if all of them share a Node, and another Node has become available.
 func (c *controller) spread(ctx context.Context, nodes []*v1.Node) error {
@@ -30,10 +34,14 @@ func (c *controller) spread(ctx context.Context, nodes []*v1.Node) error {
 	for _, node := range alternatives(youngest, nodes) {
 		available.Insert(node.UID)
 	}
+	if c.Clock.Since(c.triedAt) >= respreadPeriod {
+		c.tried = nil
+	}
 	if !c.tried.IsSuperset(available) {
 		if _, err := c.deletePod(ctx, youngest, nil); err != nil {
 			return err
 		}
+		c.triedAt = c.Clock.Now()
 		c.Logger.Info("Deleted a replica, so that it moves to another Node", "pod", youngest.Name, "node", youngest.Spec.NodeName)
 	}
 	c.tried = available
