@@ -7,6 +7,10 @@ enabled: true
 # override these settings. See [Platforms](../../docs/platforms.md).
 platform: ""
 
+# -- `full` gives the hosts [all that an ordinary node has](../../docs/network.md#the-full-profile). It turns on the values that are marked
+# "Follows `profile`", which are otherwise off. An explicit value overrides it.
+profile: ""
+
 global:
   # -- Registry mirror. Overrides `image.registry` and `test.image.registry`.
   imageRegistry: ""
@@ -96,15 +100,24 @@ cluster:
   # -- Serve the NodePorts of Services at each node pod's IP, which is the Node's address.
   nodePorts: true
   # -- Let pods on the hosts reach every pod IP and every node's NodePorts. The nodes can then read all pods, including their `env`.
-  podToPod: false
+  # Follows `profile`.
+  podToPod: null
+  # -- Let pods on the hosts reach each endpoint of a Service at its own address and port, as mesh sidecars do. Follows `profile`.
+  directEndpoints: null
+  # -- With a gateway, let pods on ordinary nodes see the IP of a pod on a host as the source. Set it to false with Cilium.
+  # Follows `profile`.
+  preserveSourceIP: null
   # -- Enforce [NetworkPolicy](../../docs/network-policy.md) for pods on the hosts. The nodes can then read all pods, including their
   # `env`, and all namespaces and NetworkPolicies.
-  enforceNetworkPolicy: false
+  # Follows `profile`.
+  enforceNetworkPolicy: null
   # -- Give `hostNetwork` pods, and so every process on the hosts, the cluster network over IPv4. A host policy must allow it.
-  hostNetworkRoutes: false
+  # Follows `profile`.
+  hostNetworkRoutes: null
   # -- Let the cluster reach the declared ports of `hostNetwork` pods. `status.hostIP` then is the first address of the host's pod CIDR.
   # A host policy must allow it.
-  hostNetworkInbound: false
+  # Follows `profile`.
+  hostNetworkInbound: null
   # -- Serve NodePorts at each host's own addresses, with the backends on that host. A host policy must allow it.
   hostNodePorts: false
   # -- Destinations outside the cluster that pods on the hosts reach through the node pod: CIDRs or IPs with an optional port or range,
@@ -121,8 +134,8 @@ cluster:
 
 gateway:
   # -- Run [the gateway](../../docs/network-inbound.md#the-gateway) on every ordinary Linux node, so that the cluster reaches pods on
-  # the hosts. Enable it in only one release per cluster.
-  enabled: false
+  # the hosts. Enable it in only one release per cluster. Follows `profile`.
+  enabled: null
   # -- Existing namespace for the gateway, instead of the release's. Pod Security must allow the `privileged` level there.
   namespace: ""
   # -- `namespace/name` of the ServiceAccount of another release's gateway, which this release's nodes then accept.
@@ -187,7 +200,8 @@ identity:
   servingSigner: ""
   approver:
     # -- Run [the approver](../../docs/identity.md#the-approver), which approves each node's serving CSRs for its own name and address.
-    enabled: false
+    # Follows `profile`.
+    enabled: null
   # -- Volume source for certificates and keys; defaults to an in-memory emptyDir. With a persistent volume, a new node pod needs no
   # new CSR. Each node uses its own subdirectory, so a claim for several nodes must be ReadWriteMany.
   volume: {}

@@ -1,8 +1,6 @@
 # The demo adds the pool's endpoint, which is the NodePort on the ordinary node. A real cluster has a load balancer instead.
 image: {tag: demo}
-gateway: {enabled: true}
-identity:
-  approver: {enabled: true} # this API server verifies the nodes' serving certificates
+profile: full
 nodeDefaults:
   taints:
     - virtual-kubelet.io/provider=tombolo:NoSchedule # excludes the pods that may not burst

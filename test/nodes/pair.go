@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -28,6 +29,12 @@ const (
 	// gatewayStatus is on the worker's loopback interface.
 	gatewayStatus = "127.0.0.1:8471"
 )
+
+// fullProfile holds the network flags that the chart's "profile: full" sets.
+var fullProfile = []string{
+	"--pod-to-pod", "--direct-endpoints", "--network-policy", "--preserve-source-ip", "--host-network-routes", "--host-network-inbound",
+	"--gateway-service-account=" + gatewayAccount,
+}
 
 // PairOptions configure [StartPair].
 type PairOptions struct {
@@ -119,7 +126,7 @@ func startKubelets(ctx context.Context, cluster *testbed.Cluster, worker *testbe
 	return nil
 }
 
-// startRemote starts a Tombolo node with every network feature on. As in a pod, its process has its own network namespace behind the
+// startRemote starts a Tombolo node with the full profile. As in a pod, its process has its own network namespace behind the
 // worker, and an InternalIP to which the hosts have no route.
 func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, o PairOptions, args ...string) error {
 	worker := cluster.Host(Worker)
@@ -136,8 +143,7 @@ func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Ho
 	)); err != nil {
 		return err
 	}
-	n := &Node{Kind: TomboloTLS, Host: host, cluster: cluster, machine: machine, address: address, args: append(args,
-		"--pod-to-pod", "--network-policy", "--host-network-routes", "--gateway-service-account="+gatewayAccount)}
+	n := &Node{Kind: TomboloTLS, Host: host, cluster: cluster, machine: machine, address: address, args: slices.Concat(args, fullProfile)}
 	if o.Site {
 		if err := n.joinSite(ctx); err != nil {
 			return err

@@ -115,9 +115,9 @@ seccompProfile:
 {{- if has .Values.platform (list "eks" "k3s" "openshift") }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if the approver is enabled. Values reused from an older chart lack the key. */}}
+{{/* "true" if the approver is enabled. */}}
 {{- define "tombolo.approver" -}}
-{{- if dig "approver" "enabled" false .Values.identity }}true{{ end -}}
+{{- if (include "tombolo.switches" . | fromYaml).approver }}true{{ end -}}
 {{- end -}}
 
 {{/* "true" if the nodes request serving certificates. */}}

@@ -5,6 +5,7 @@
 {{- $values := default dict .Values.gateway -}}
 {{- /* The second hyphen keeps this name distinct from that of a node named "gateway". */ -}}
 {{- $own := dict "name" (printf "%s--gateway" (include "tombolo.fullname" .)) "namespace" (default .Release.Namespace $values.namespace) -}}
+{{- $_ := set $own "enabled" (include "tombolo.switches" . | fromYaml).gateway -}}
 {{- include "tombolo.merge" (list $defaults $values $own) -}}
 {{- end -}}
 
@@ -23,6 +24,7 @@
 {{/* What a node does on the network: whether it relays cluster traffic, has peers and serves NodePorts, and the variables for that. */}}
 {{- define "tombolo.nodeNetwork" -}}
 {{- $cluster := .root.Values.cluster -}}
+{{- $switches := include "tombolo.switches" .root | fromYaml -}}
 {{- $mode := include "tombolo.clusterNetwork" . -}}
 {{- $hasPool := not (empty (include "tombolo.podPool" .root)) -}}
 {{- $relays := or (eq $mode "on") (and $hasPool (eq $mode "auto")) -}}
@@ -37,10 +39,12 @@
   "TOMBOLO_PEER_PORT" (ternary $peerPort "-1" $peers)
   "TOMBOLO_GATEWAY_SERVICE_ACCOUNT" (include "tombolo.gatewayAccount" .root)
   "TOMBOLO_NODE_PORTS" (ternary "" "false" $nodePorts)
-  "TOMBOLO_POD_TO_POD" $cluster.podToPod
-  "TOMBOLO_NETWORK_POLICY" $cluster.enforceNetworkPolicy
-  "TOMBOLO_HOST_NETWORK_ROUTES" $cluster.hostNetworkRoutes
-  "TOMBOLO_HOST_NETWORK_INBOUND" $cluster.hostNetworkInbound
+  "TOMBOLO_POD_TO_POD" $switches.podToPod
+  "TOMBOLO_DIRECT_ENDPOINTS" $switches.directEndpoints
+  "TOMBOLO_PRESERVE_SOURCE_IP" (and (include "tombolo.gatewayAccount" .root) $switches.preserveSourceIP)
+  "TOMBOLO_NETWORK_POLICY" $switches.enforceNetworkPolicy
+  "TOMBOLO_HOST_NETWORK_ROUTES" $switches.hostNetworkRoutes
+  "TOMBOLO_HOST_NETWORK_INBOUND" $switches.hostNetworkInbound
   "TOMBOLO_HOST_NODE_PORTS" $cluster.hostNodePorts
   "TOMBOLO_EGRESS_CIDRS" (join "," ($cluster.egressCIDRs | default list))
   "TOMBOLO_EXPOSE" (join "," $expose) -}}

@@ -1,3 +1,4 @@
+{{- $switches := include "tombolo.switches" . | fromYaml }}
 {{- if .Values.rbac.create }}
 {{- /* The colon keeps these names distinct from those of the per-node roles. */}}
 {{- $prefix := printf "%s-%s:" (include "tombolo.fullname" .) .Release.Namespace }}
@@ -9,7 +10,7 @@
 {{- $features := include "tombolo.nodeNetwork" (dict "root" $ "node" .) | fromYaml }}
 {{- $account := dict "kind" "ServiceAccount" "name" .account "namespace" $.Release.Namespace }}
 {{- if $features.relays }}
-{{- $watchesNodes = or $features.peers $.Values.cluster.podToPod }}
+{{- $watchesNodes = or $features.peers $switches.podToPod }}
 {{- $relaying = append $relaying $account }}
 {{- else if $pool }}
 {{- $isolated = append $isolated $account }}
@@ -37,12 +38,12 @@ rules:
     resources: [nodes]
     verbs: [list, watch]
   {{- end }}
-  {{- if or .Values.cluster.podToPod .Values.cluster.enforceNetworkPolicy }}
+  {{- if or $switches.podToPod $switches.enforceNetworkPolicy }}
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]
   {{- end }}
-  {{- if .Values.cluster.enforceNetworkPolicy }}
+  {{- if $switches.enforceNetworkPolicy }}
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]

@@ -1,0 +1,38 @@
+{{/* The switches that profile sets, as a YAML map of booleans. An explicit value wins. The profile leaves out what other values rule
+out, so that it never makes them invalid. Values reused from an older chart lack some of the keys. */}}
+{{- define "tombolo.switches" -}}
+{{- $full := eq (default "" .Values.profile) "full" -}}
+{{- $switches := dict -}}
+{{- range list "podToPod" "enforceNetworkPolicy" "hostNetworkRoutes" "hostNetworkInbound" "preserveSourceIP" "directEndpoints" -}}
+{{- $_ := set $switches . (list (get $.Values.cluster .) $full) -}}
+{{- end -}}
+{{- $gateway := default dict .Values.gateway -}}
+{{- $hasPeers := and (include "tombolo.podPool" .) (ne (include "tombolo.peerPort" .) "-1") -}}
+{{- $_ := set $switches "gateway" (list $gateway.enabled (and $full $hasPeers (not $gateway.external))) -}}
+{{- $identity := .Values.identity -}}
+{{- $unsigned := or (eq (toString $identity.servingCertificate) "false") (eq (default "" .Values.platform) "gke") -}}
+{{- $unconfined := and $identity.autoApprove (not $identity.impersonate) -}}
+{{- $_ := set $switches "approver" (list (dig "approver" "enabled" nil $identity) (and $full (not $unsigned) (not $unconfined))) -}}
+{{- range $name, $pair := $switches }}
+{{ $name }}: {{ ternary (first $pair) (not (empty (last $pair))) (kindIs "bool" (first $pair)) }}
+{{- end -}}
+{{- end -}}
+
+{{/* The warnings of NOTES.txt about what the switches leave out, as a JSON list. */}}
+{{- define "tombolo.profileWarnings" -}}
+{{- $switches := include "tombolo.switches" . | fromYaml -}}
+{{- $warnings := list -}}
+{{- if and (not $switches.enforceNetworkPolicy) (or .Values.nodes .Values.pools) -}}
+{{- $warnings = append $warnings "NetworkPolicies are not enforced for pods on the hosts. Set profile to full, or cluster.enforceNetworkPolicy to true." -}}
+{{- end -}}
+{{- $_ := set $switches "gateway" (include "tombolo.gatewayAccount" .) -}}
+{{- $paths := dict "gateway" "gateway.enabled" "approver" "identity.approver.enabled" -}}
+{{- $off := list -}}
+{{- range $name, $on := $switches -}}
+{{- if not $on }}{{ $off = append $off (default (print "cluster." $name) (get $paths $name)) }}{{ end -}}
+{{- end -}}
+{{- if and .Values.profile $off -}}
+{{- $warnings = append $warnings (printf "Despite the profile, other values turn off %s. If --reuse-values has kept an older chart's defaults, use --reset-then-reuse-values." (join ", " $off)) -}}
+{{- end -}}
+{{- toJson $warnings -}}
+{{- end -}}

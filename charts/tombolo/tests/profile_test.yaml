@@ -1,0 +1,52 @@
+# Copyright The Tombolo Authors.
+# SPDX-License-Identifier: Apache-2.0
+suite: profile
+templates: [templates/deployment.yaml, templates/approver.yaml, templates/gateway.yaml, templates/NOTES.txt]
+release: {name: shore, namespace: coast}
+set:
+  profile: full
+  nodes:
+    - name: edge-1
+      link: tls://192.0.2.10:8470
+      tls: {existingSecret: edge-1-link}
+tests:
+  - it: turns on every switch
+    template: templates/deployment.yaml
+    asserts:
+      - contains: {path: &env 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_POD_TO_POD, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_NETWORK_POLICY, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_ROUTES, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_INBOUND, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_DIRECT_ENDPOINTS, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_PRESERVE_SOURCE_IP, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_ROTATE_SERVER_CERTIFICATES, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_GATEWAY_SERVICE_ACCOUNT, value: coast/shore-tombolo--gateway}}
+  - it: prefers an explicit false, and reports it
+    set: {cluster: {preserveSourceIP: false, directEndpoints: false}}
+    asserts:
+      - notContains: {path: *env, content: {name: TOMBOLO_PRESERVE_SOURCE_IP, value: 'true'}}
+        template: templates/deployment.yaml
+      - matchRegexRaw: {pattern: 'turn off cluster.directEndpoints, cluster.preserveSourceIP\.'}
+        template: templates/NOTES.txt
+  - it: uses another release's gateway
+    template: templates/gateway.yaml
+    set: {gateway: {external: other/gateway}}
+    asserts: &absent
+      - hasDocuments: {count: 0}
+  - it: omits the gateway without a pod pool
+    template: templates/gateway.yaml
+    set: {cluster: {podPool: []}}
+    asserts: *absent
+  - it: omits the approver on GKE
+    template: templates/approver.yaml
+    set: {platform: gke}
+    asserts: *absent
+  - it: omits the approver without serving certificates
+    template: templates/approver.yaml
+    set: {identity: {servingCertificate: false}}
+    asserts: *absent
+  - it: warns about NetworkPolicies without the profile
+    template: templates/NOTES.txt
+    set: {profile: ""}
+    asserts:
+      - matchRegexRaw: {pattern: NetworkPolicies are not enforced}
