@@ -11,7 +11,7 @@ out, so that it never makes them invalid. Values reused from an older chart lack
 {{- $_ := set $switches "gateway" (list $gateway.enabled (and $full $hasPeers (not $gateway.external))) -}}
 {{- $identity := .Values.identity -}}
 {{- $unsigned := or (eq (toString $identity.servingCertificate) "false") (eq (default "" .Values.platform) "gke") -}}
-{{- $unconfined := and $identity.autoApprove (not $identity.impersonate) -}}
+{{- $unconfined := and $identity.autoApprove (not $identity.impersonate) .Values.nodes -}}
 {{- $_ := set $switches "approver" (list (dig "approver" "enabled" nil $identity) (and $full (not $unsigned) (not $unconfined))) -}}
 {{- range $name, $pair := $switches }}
 {{ $name }}: {{ ternary (first $pair) (not (empty (last $pair))) (kindIs "bool" (first $pair)) }}

@@ -157,7 +157,7 @@ func (c *Controller) Run(ctx context.Context) {
 		case <-resync:
 			reconciledAt = time.Time{}
 		case <-c.signal.changed:
-			if !c.tunnels.on() {
+			if !c.tunnels.on() && !c.network.filterOnly {
 				break
 			}
 			if failed := c.update(ctx); failed != nil && err == nil {

@@ -29,7 +29,9 @@ type hostNetwork struct {
 	externalCNI bool
 	// claimPending is set while a transient error keeps ownCIDRs unknown, as when a restarted process reaches its host before its Node.
 	claimPending bool
-	site         site
+	// filterOnly is set if the host enforces the NetworkPolicies without the cluster network, as when its policy denies that.
+	filterOnly bool
+	site       site
 }
 
 // reconcile brings the host's network in line with the settings. After a transient error, the host keeps its previous state.
@@ -42,11 +44,12 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	}
 	if err != nil {
 		offReason = safetext.Excerpt(err.Error())
+		c.network.filterOnly = false
 		if !c.scope.known() && !c.network.claimPending { // a host that cannot be inspected may still have a working CNI
 			c.scope.setUnmanaged()
 		}
 	}
-	if c.opts.NetworkPolicy && offReason != "" {
+	if c.opts.NetworkPolicy && offReason != "" && !c.network.filterOnly {
 		if c.network.externalCNI {
 			c.gate.setGate(gate{open: true})
 		} else {
@@ -66,6 +69,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	host, err := callHost(ctx, c.host, c.host.Inspect, &networkpb.InspectRequest{})
 	if errdefs.IsNotImplemented(err) {
 		c.turnOff(ctx)
+		c.network.filterOnly = false
 		c.hostIPs.setHostAddresses(c.network.ownCIDRs, false)
 		c.status.builtIn.Store(new(false))
 		c.scope.setUnmanaged()
@@ -99,6 +103,10 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	c.scope.setPodNetwork(c.network, host, decision.BuiltIn, err)
 	if !c.network.claimPending {
 		c.hostIPs.setHostAddresses(c.network.ownCIDRs, decision.NoClusterNetwork == "" && host.GetAcceptsHostInbound())
+	}
+	c.network.filterOnly = false
+	if c.opts.NetworkPolicy && decision.BuiltIn && decision.Unexpected {
+		return decision.NoClusterNetwork, c.configureFilterOnly(ctx, req, host, found)
 	}
 	return c.configureCluster(ctx, req, host, decision.NoClusterNetwork, found)
 }

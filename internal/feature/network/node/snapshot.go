@@ -46,7 +46,10 @@ func (s *snapshotter) takeSnapshot(table *services.Table, localPods map[netip.Ad
 			req.Cluster = s.sender.index.Complete(cluster)
 		}
 		req.Cluster.LocalServices, req.Cluster.Names = nil, nil
-		next.Local, next.Owners = table.Local, localPods
+		next.Local = table.Local
+	}
+	if req.Cluster != nil || req.Filter != nil {
+		next.Owners = localPods
 	}
 	next.DNS, next.HostDNS = s.dns.dns()
 	var err error

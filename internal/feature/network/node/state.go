@@ -38,6 +38,9 @@ func sameDNS(a, b *services.Table) bool {
 
 // update applies a change of the watched objects. Most changes concern only the node and send nothing.
 func (c *Controller) update(ctx context.Context) error {
+	if c.network.filterOnly {
+		return c.updateFilterOnly(ctx)
+	}
 	req := c.rebuild(ctx)
 	switch {
 	case c.sender.sent.GetCluster() == nil:
@@ -58,7 +61,7 @@ func (c *Controller) send(ctx context.Context, req *networkpb.ConfigureRequest) 
 	}
 	c.dns.hostRoutes.Store(resp.GetHostRoutes())
 	c.gate.unfiltered = req.GetFilter() != nil && !resp.GetFiltered() && !c.network.externalCNI
-	if req.GetCluster() != nil {
+	if req.GetCluster() != nil || c.network.filterOnly {
 		c.gate.openGate(c.policies.localPods)
 	}
 	c.dns.setServers(req.GetCluster().GetDnsServers(), resp.GetDnsServers())

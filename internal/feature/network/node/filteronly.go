@@ -1,0 +1,50 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+
+	"google.golang.org/protobuf/proto"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+)
+
+// configureFilterOnly enforces the NetworkPolicies on a host that cannot have the cluster network, so that its pods still start.
+func (c *Controller) configureFilterOnly(
+	ctx context.Context, req *networkpb.ConfigureRequest, host *networkpb.InspectResponse, found warnings,
+) error {
+	c.turnOff(ctx)
+	switch err := c.cluster.watch(ctx, false); {
+	case isDenied(err):
+		found.add(networkpb.ReasonNetworkPolicyFailed, "The node cannot read the NetworkPolicies: %v", err)
+		req.Filter = &networkpb.Filter{} // without the policies, nothing is allowed
+	case err != nil:
+		return err
+	default:
+		c.network.filterOnly = true
+		req.Filter = c.rebuildFilter()
+	}
+	return c.apply(ctx, req, host, found)
+}
+
+// updateFilterOnly is update for such a host.
+func (c *Controller) updateFilterOnly(ctx context.Context) error {
+	if !c.signal.othersChanged.Swap(false) {
+		return nil
+	}
+	filter := c.rebuildFilter()
+	if !proto.Equal(filter, c.sender.sent.GetFilter()) {
+		return c.send(ctx, &networkpb.ConfigureRequest{Filter: filter})
+	}
+	c.gate.openGate(c.policies.localPods)
+	c.snapshots.takeSnapshot(c.tables.table, c.policies.localPods, c.network.externalCNI)
+	return nil
+}
+
+func (c *Controller) rebuildFilter() *networkpb.Filter {
+	c.policies.rebuildPolicies(c.cluster.watcher, &services.Table{}, c.network.ownCIDRs)
+	return c.policies.filter
+}
