@@ -165,6 +165,8 @@ func Catalogue() []Part {
 		pluginPart("livenessprobe", "github.com/kubernetes-csi/livenessprobe", "cmd/livenessprobe"),
 		pluginPart("csi-resizer", "github.com/kubernetes-csi/external-resizer/v2", "cmd/csi-resizer"),
 		kubernetesPart("sample-device-plugin", "test/images/sample-device-plugin"),
+		goPart("metrics-server", "metrics-server", "sigs.k8s.io/metrics-server", "cmd/metrics-server"),
+		goPart("kube-network-policies", "kube-network-policies", "sigs.k8s.io/kube-network-policies", "cmd"),
 	}
 }
 
@@ -223,6 +225,12 @@ func Sets() []Set {
 			Name: "vm", Why: "make e2e-vm: a virtual machine and the tutorial's servers, after testbed",
 			Needs: []string{"docker-registry", "dpkg-dev", "e2fsprogs", "mmdebstrap", "nginx", "openssh-client", "qemu-system-x86"},
 		},
+		{
+			Name: "addons", Why: "make e2e-addons: the add-ons, after testbed, network and vm",
+			Parts: []string{"metrics-server", "kube-network-policies"},
+			Needs: []string{"bash-static", "prometheus", "prometheus-node-exporter"},
+		},
+		{Name: "ray", Why: "make e2e-addons: Ray's Python environment, with -prebuilt", Packaged: []string{"ray"}},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},
 		{Name: "network", Why: "the testbed's cluster network, after testbed", Parts: []string{"kubelet", "kube-proxy", "coredns"}},
 		{Name: "cni-extra", Why: "CNI plugins that only some hosts use", Parts: []string{"ptp", "firewall"}},

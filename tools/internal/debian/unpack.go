@@ -38,6 +38,8 @@ func servers() map[string]server {
 		"haproxy":         {programs: []string{"usr/sbin/haproxy"}, needs: []string{"liblua5.3-0", "libopentracing-c-wrapper0"}},
 		"nginx":           {programs: []string{"usr/sbin/nginx"}}, // apt and grep depend on its libraries
 		"prometheus":      {programs: []string{"usr/bin/prometheus", "usr/bin/promtool"}},
+
+		"prometheus-node-exporter": {programs: []string{"usr/bin/prometheus-node-exporter"}},
 	}
 }
 
