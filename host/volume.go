@@ -51,6 +51,9 @@ type LocalVolume struct {
 	Sole bool
 	// MountOptions are mount(8) options for the pod's bind mount. An option that the host does not support is FailedPrecondition.
 	MountOptions []string
+	// Alias, if set, is a second name under which the pod's bind mount appears in its plugin directory. It must differ from the
+	// names of the pod's local volumes. A volume without a bind mount gets no alias.
+	Alias string
 	// InPlace makes containers mount Path directly, including submounts, because a per-pod bind mount would grant more access
 	// than the host policy allows. Only the host sets it.
 	InPlace bool

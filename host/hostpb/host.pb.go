@@ -1338,7 +1338,9 @@ type LocalSource struct {
 	// Whether to enforce ReadWriteOncePod: FAILED_PRECONDITION while another pod uses the directory.
 	Sole bool `protobuf:"varint,5,opt,name=sole,proto3" json:"sole,omitempty"`
 	// The mount(8) options for the pod's bind mount. An unsupported option is FAILED_PRECONDITION.
-	MountOptions  []string `protobuf:"bytes,6,rep,name=mount_options,json=mountOptions,proto3" json:"mount_options,omitempty"`
+	MountOptions []string `protobuf:"bytes,6,rep,name=mount_options,json=mountOptions,proto3" json:"mount_options,omitempty"`
+	// A second name for the pod's bind mount. Hosts up to 0.4 ignore it.
+	Alias         string `protobuf:"bytes,7,opt,name=alias,proto3" json:"alias,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1413,6 +1415,13 @@ func (x *LocalSource) GetMountOptions() []string {
 		return x.MountOptions
 	}
 	return nil
+}
+
+func (x *LocalSource) GetAlias() string {
+	if x != nil {
+		return x.Alias
+	}
+	return ""
 }
 
 // EnsureVolumeResponse locates the volume.
@@ -4757,14 +4766,15 @@ const file_host_proto_rawDesc = "" +
 	"\t_fs_group\"8\n" +
 	"\x0eHostPathSource\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\tR\x04type\"\xc7\x01\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\"\xdd\x01\n" +
 	"\vLocalSource\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12\x14\n" +
 	"\x05block\x18\x02 \x01(\bR\x05block\x12\x1e\n" +
 	"\bfs_group\x18\x03 \x01(\x03H\x00R\afsGroup\x88\x01\x01\x12(\n" +
 	"\x10on_root_mismatch\x18\x04 \x01(\bR\x0eonRootMismatch\x12\x12\n" +
 	"\x04sole\x18\x05 \x01(\bR\x04sole\x12#\n" +
-	"\rmount_options\x18\x06 \x03(\tR\fmountOptionsB\v\n" +
+	"\rmount_options\x18\x06 \x03(\tR\fmountOptions\x12\x14\n" +
+	"\x05alias\x18\a \x01(\tR\x05aliasB\v\n" +
 	"\t_fs_group\"z\n" +
 	"\x14EnsureVolumeResponse\x12\x12\n" +
 	"\x04path\x18\x01 \x01(\tR\x04path\x12$\n" +

@@ -180,3 +180,35 @@ func TestExclusiveVolumeIsDeniedUntilItsPodIsRemoved(t *testing.T) {
 	ensure("b", sole, false)
 	ensure("c", grouped, true)
 }
+
+func TestLocalVolumeAliasFollowsTheExistingMount(t *testing.T) {
+	h := newMountingHost(t)
+	dir := filepath.Join(t.TempDir(), "disk")
+	put(t, filepath.Join(dir, "file"), "x")
+	v := host.Volume{Name: "v", Local: &host.LocalVolume{Path: dir, MountOptions: []string{"noexec"}}}
+	path := ensureVolume(t, h, v)
+	if err := os.Rename(dir, dir+".moved"); err != nil {
+		t.Fatal(err)
+	}
+	put(t, filepath.Join(dir, "other"), "x")
+	v.Local.Alias = "disk.example"
+	alias := poddir.VolumePath(testUID, host.LocalVolumeMount, v.Local.Alias)
+	for range 2 {
+		if got := ensureVolume(t, h, v); got != path {
+			t.Errorf("the volume moved from %s to %s", path, got)
+		}
+		if _, err := os.Stat(filepath.Join(h.dirs.Abs(alias), "file")); err != nil || !slices.Contains(mountedWith(t, h, alias), "noexec") {
+			t.Errorf("the alias is mounted with %q: %v", mountedWith(t, h, alias), err)
+		}
+	}
+	v.Local.Alias = "../v"
+	if _, err := h.EnsureVolume(t.Context(), testUID, v); !errdefs.IsInvalidArgument(err) {
+		t.Errorf("an alias with a slash: %v", err)
+	}
+	if err := h.RemovePod(t.Context(), testUID, true); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(filepath.Join(dir+".moved", "file")); err != nil || mountedWith(t, h, alias) != nil {
+		t.Errorf("after the pod's removal, the alias is mounted with %q: %v", mountedWith(t, h, alias), err)
+	}
+}

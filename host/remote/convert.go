@@ -188,7 +188,7 @@ func volumeToWire(uid types.UID, v host.Volume) *hostpb.EnsureVolumeRequest {
 	case v.Local != nil:
 		out.Source = &hostpb.EnsureVolumeRequest_Local{Local: &hostpb.LocalSource{
 			Path: v.Local.Path, Block: v.Local.Block, FsGroup: v.Local.FSGroup, OnRootMismatch: v.Local.OnRootMismatch,
-			Sole: v.Local.Sole, MountOptions: v.Local.MountOptions,
+			Sole: v.Local.Sole, MountOptions: v.Local.MountOptions, Alias: v.Local.Alias,
 		}}
 	case v.Written != "":
 		out.Source = &hostpb.EnsureVolumeRequest_Written{Written: kindsToWire[v.Written]}
@@ -211,7 +211,7 @@ func volumeFromWire(r *hostpb.EnsureVolumeRequest) (host.Volume, error) {
 		local := source.Local
 		out.Local = &host.LocalVolume{
 			Path: local.GetPath(), Block: local.GetBlock(), FSGroup: local.FsGroup, OnRootMismatch: local.GetOnRootMismatch(),
-			Sole: local.GetSole(), MountOptions: local.GetMountOptions(),
+			Sole: local.GetSole(), MountOptions: local.GetMountOptions(), Alias: local.GetAlias(),
 		}
 	case *hostpb.EnsureVolumeRequest_Written:
 		kind, err := kindFromWire(source.Written, r.GetName())

@@ -98,7 +98,7 @@ func TestRequestsAndResponsesRoundTrip(t *testing.T) {
 	ready := host.ReadyVolume{Path: "/var/x", OtherGroup: ptr.To[int64](8), Mounted: true}
 	fake.group = ready.OtherGroup
 	huge := host.Volume{Name: "v", EmptyDir: true, SizeBytes: 1 << 22, HugePageBytes: 2 << 20}
-	local := host.Volume{Name: "v", Local: &host.LocalVolume{Path: "/d", Block: true, FSGroup: ptr.To[int64](7), OnRootMismatch: true, Sole: true, MountOptions: []string{"noexec"}}}
+	local := host.Volume{Name: "v", Local: &host.LocalVolume{Path: "/d", Block: true, FSGroup: ptr.To[int64](7), OnRootMismatch: true, Sole: true, Alias: "pv", MountOptions: []string{"noexec"}}}
 	file := host.VolumeFile{Volume: "v", Kind: host.EmptyDirVolume, Path: "a/b"}
 	l := connect(t, fake, nil)
 	ctx := t.Context()

@@ -114,13 +114,13 @@ func TestPVCsResolveToBoundVolumes(t *testing.T) {
 		want     host.Volume
 		readOnly bool
 	}{
-		"local":               {nil, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk"}}, false},
-		"local for a group":   {edits{withGroup}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", FSGroup: ptr.To[int64](7), OnRootMismatch: true}}, false},
-		"local read-only":     {edits{withGroup, readOnly}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk"}}, true},
-		"for one pod":         {edits{withModes(v1.ReadWriteOncePod)}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Sole: true}}, false},
-		"for one pod or more": {edits{withModes(v1.ReadWriteOncePod, v1.ReadWriteOnce)}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk"}}, false},
+		"local":               {nil, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Alias: "disk-1"}}, false},
+		"local for a group":   {edits{withGroup}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Alias: "disk-1", FSGroup: ptr.To[int64](7), OnRootMismatch: true}}, false},
+		"local read-only":     {edits{withGroup, readOnly}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Alias: "disk-1"}}, true},
+		"for one pod":         {edits{withModes(v1.ReadWriteOncePod)}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Alias: "disk-1", Sole: true}}, false},
+		"for one pod or more": {edits{withModes(v1.ReadWriteOncePod, v1.ReadWriteOnce)}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Alias: "disk-1"}}, false},
 		"hostPath":            {edits{withHostPath, withGroup}, host.Volume{Name: "data", HostPath: "/srv", HostPathType: "Directory"}, false},
-		"generic ephemeral":   {edits{inline}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk"}}, false},
+		"generic ephemeral":   {edits{inline}, host.Volume{Name: "data", Local: &host.LocalVolume{Path: "/mnt/disk", Alias: "disk-1"}}, false},
 		"hostPath, read-only": {edits{withHostPath, readOnly}, host.Volume{Name: "data", HostPath: "/srv", HostPathType: "Directory"}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -327,6 +327,19 @@ func TestDeletedPVCStaysWithStartedPod(t *testing.T) {
 		err := newManager(&fakeDirs{}, objects).Prepare(t.Context(), pod, false)
 		if podStarted := what != "waiting"; podStarted != (err == nil) {
 			t.Errorf("%s, after a restart of the node: %v", what, err)
+		}
+	}
+}
+
+func TestMountAliasNeverHidesAnotherClaim(t *testing.T) {
+	pod := &v1.Pod{Spec: v1.PodSpec{Volumes: []v1.Volume{
+		{Name: "data", VolumeSource: v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}},
+		{Name: "scratch", VolumeSource: v1.VolumeSource{Ephemeral: &v1.EphemeralVolumeSource{}}},
+		{Name: "cache", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{}}},
+	}}}
+	for name, want := range map[string]string{"data": "", "scratch": "", "cache": "cache", "disk.example": "disk.example"} {
+		if got := mountAlias(pod, &v1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}}); got != want {
+			t.Errorf("PersistentVolume %s has the alias %q, want %q", name, got, want)
 		}
 	}
 }

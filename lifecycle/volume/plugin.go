@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
 // Plugin sets up PersistentVolumes of certain types on the host. The built-in plugin handles hostPath and local volumes. CSI
@@ -52,8 +53,9 @@ func (e localPlugin) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1
 	switch block := ptr.Deref(pv.Spec.VolumeMode, v1.PersistentVolumeFilesystem) == v1.PersistentVolumeBlock; {
 	case pv.Spec.Local != nil:
 		want.Local = &host.LocalVolume{Path: pv.Spec.Local.Path, Block: block}
-		if !block { // as in the kubelet, block volumes get neither of these settings
+		if !block { // as in the kubelet, block volumes get none of these settings
 			want.Local.Sole, want.Local.MountOptions = forOnePod(pv), mountOptions(pv)
+			want.Local.Alias = mountAlias(pod, pv)
 		}
 		if security := pod.Spec.SecurityContext; !block && !readOnly && security != nil {
 			want.Local.FSGroup = security.FSGroup
@@ -75,6 +77,14 @@ func (e localPlugin) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1
 		err = errors.New("the host does not support mount options; upgrade the host or remove them")
 	}
 	return result.Path, err
+}
+
+// mountAlias returns the kubelet's name for the mount of a local volume, or "" if the mount of one of the pod's claims may have that name.
+func mountAlias(pod *v1.Pod, pv *v1.PersistentVolume) string {
+	if slices.ContainsFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.Name == pv.Name && podvolume.ClaimName(pod, &v) != "" }) {
+		return ""
+	}
+	return pv.Name
 }
 
 // forOnePod reports whether ReadWriteOncePod is pv's only access mode. With several modes, the one that a pod uses is unknown.

@@ -32,6 +32,11 @@ func ContainerName(name string) error {
 	return checkName("container", name, validation.IsDNS1123Subdomain)
 }
 
+// PersistentVolumeName validates the name of a PersistentVolume.
+func PersistentVolumeName(name string) error {
+	return checkName("PersistentVolume", name, validation.IsDNS1123Subdomain)
+}
+
 // Pod validates the UID, namespace and name of a pod, and returns the first error.
 func Pod(pod host.Pod) error {
 	return cmp.Or(UID(pod.UID), Label("namespace", pod.Namespace), checkName("pod", pod.Name, validation.IsDNS1123Subdomain))

@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
@@ -40,6 +41,9 @@ func (m *Manager) ensureLocal(ctx context.Context, uid types.UID, volume host.Vo
 	attr, err := mountAttr(v.MountOptions)
 	if err == nil {
 		err = checkHostPath(v.Path)
+	}
+	if err == nil && v.Alias != "" {
+		err = validate.PersistentVolumeName(v.Alias)
 	}
 	if err != nil {
 		return ready, err
@@ -65,6 +69,11 @@ func (m *Manager) ensureLocal(ctx context.Context, uid types.UID, volume host.Vo
 	}
 	if ready.Path, err = m.mountLocal(uid, volume.Name, file, attr); err != nil {
 		return ready, fmt.Errorf("mounting %s: %w", v.Path, err)
+	}
+	if v.Alias != "" {
+		if err := m.mountAlias(uid, volume.Name, v.Alias); err != nil {
+			return ready, fmt.Errorf("mounting %s as %s: %w", v.Path, v.Alias, err)
+		}
 	}
 	ready.Mounted = true
 	return ready, nil

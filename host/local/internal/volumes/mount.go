@@ -117,6 +117,26 @@ func (m *Manager) mountLocal(uid types.UID, name string, source *os.File, attr *
 	})
 }
 
+// mountAlias bind-mounts the mount that mountLocal created under a second name, with the same disk and options.
+func (m *Manager) mountAlias(uid types.UID, name, alias string) error {
+	defer m.Dirs.Lock(uid)()
+	source, err := m.Dirs.Root.OpenFile(poddir.VolumePath(uid, host.LocalVolumeMount, name), unix.O_PATH|unix.O_DIRECTORY, 0)
+	if err != nil {
+		return err
+	}
+	defer source.Close()
+	return m.bindAt(source, poddir.VolumePath(uid, host.LocalVolumeMount, alias))
+}
+
+// bindAt bind-mounts source at target, relative to the root directory, unless it is already mounted there.
+func (m *Manager) bindAt(source *os.File, target string) error {
+	same := func(mounted fs.FileInfo) bool {
+		info, err := source.Stat()
+		return err == nil && os.SameFile(mounted, info)
+	}
+	return m.mountAt(source, target, same, func(point *os.File) error { return bindMount(source, point) })
+}
+
 func bindMount(source, point *os.File) error {
 	return unix.Mount(fsutil.FDPath(source), fsutil.FDPath(point), "", unix.MS_BIND, "")
 }

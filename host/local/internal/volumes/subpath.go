@@ -51,11 +51,7 @@ func (m *Manager) EnsureSubPath(ctx context.Context, uid types.UID, part host.Su
 	if part.ReadOnly {
 		target += host.ReadOnlySubPathSuffix
 	}
-	same := func(mounted fs.FileInfo) bool {
-		info, err := source.Stat()
-		return err == nil && os.SameFile(mounted, info)
-	}
-	if err := m.mountAt(source, target, same, func(point *os.File) error { return bindMount(source, point) }); err != nil {
+	if err := m.bindAt(source, target); err != nil {
 		return "", fmt.Errorf("mounting %q of volume %q: %w", part.Path, part.Volume, err)
 	}
 	return m.Dirs.Abs(target), nil
