@@ -176,7 +176,8 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 			return ""
 		},
 		Config: o.configz(env), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
-		Status: (&statusHandler{opts: o, conn: a.conn, monitor: monitor, pods: e}).ServeHTTP, Checks: o.checksHandler(a.conn),
+		Status:   (&statusHandler{opts: o, conn: a.conn, monitor: monitor, pods: e, network: env.Network.Report}).ServeHTTP,
+		Checks:   o.checksHandler(a.conn),
 		Gatherer: o.Registry, Clock: o.Clock, Logger: o.Logger.With("part", "kubelet-api"), Registerer: a.metrics,
 	})
 }

@@ -34,6 +34,8 @@ type statusHandler struct {
 	conn    *hostconn.Connection
 	monitor *machine.Monitor
 	pods    PodView
+	// network is nil if the node leaves the host's network alone.
+	network func() *diagnostics.Network
 }
 
 func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -56,6 +58,11 @@ func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.ping(ctx, &s)
 	}
 	s.Offline = h.offlineState(ctx, s.Link)
+	if h.network != nil {
+		s.Network = h.network()
+	} else {
+		s.Network = &diagnostics.Network{OwnCNI: true, Off: "the node does not manage the host's network"}
+	}
 	writeJSON(w, s)
 }
 

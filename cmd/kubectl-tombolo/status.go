@@ -33,8 +33,10 @@ func newStatusCommand(p *process) *cobra.Command {
 		Short: "Show the links, versions and pods of Tombolo nodes, or check one node",
 		Long: `Prints one row per Tombolo node. With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the
 host's recent log if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
+It also warns about unenforced NetworkPolicies, unreachable pod IPs, missing resource metrics, and absent or blocked DaemonSets.
 
-The command needs permission to list or get nodes, and to get nodes/proxy. A bundle also needs permission to list pods and events.`,
+The command needs permission to list or get nodes, and to get nodes/proxy. A bundle also needs permission to list pods and events.
+The warnings need those too, and permission to list DaemonSets and NetworkPolicies and to get nodes.metrics.k8s.io.`,
 		Example: `  kubectl tombolo status -l site=berlin
   kubectl tombolo status edge-3 --bundle edge-3.tar.gz`,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -18,7 +18,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 )
@@ -57,7 +56,7 @@ func (p *process) saveBundle(ctx context.Context, client kubernetes.Interface, p
 
 // collect reads the node's pods, and the events of the Node and of those pods.
 func (b *bundle) collect(ctx context.Context, client kubernetes.Interface) {
-	pods, err := client.CoreV1().Pods("").List(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", b.Node.Name).String()})
+	pods, err := client.CoreV1().Pods("").List(ctx, withField("spec.nodeName", b.Node.Name))
 	if err != nil {
 		b.Errors = append(b.Errors, fmt.Sprintf("listing pods: %v", err))
 	} else {

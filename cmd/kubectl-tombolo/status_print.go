@@ -21,7 +21,7 @@ import (
 const (
 	// printedLogLines is the part of the host's log that the text output shows.
 	printedLogLines = 30
-	// namesPerWarning is the number of nodes that a shared warning names.
+	// namesPerWarning is the number of objects that a shared warning names.
 	namesPerWarning = 3
 )
 
@@ -44,13 +44,17 @@ func (p *process) printRows(rows []statusRow) error {
 	}
 	err := table.Flush()
 	for _, problem := range problems {
-		names := affected[problem]
-		if more := len(names) - namesPerWarning; more > 0 {
-			names = append(names[:namesPerWarning], fmt.Sprintf("and %d more", more))
-		}
-		fmt.Fprintln(p.stderr, printable("Warning: "+strings.Join(names, ", ")+": "+problem))
+		fmt.Fprintln(p.stderr, printable("Warning: "+abbreviate(affected[problem])+": "+problem))
 	}
 	return err
+}
+
+// abbreviate joins the first names, and counts the others.
+func abbreviate(names []string) string {
+	if more := len(names) - namesPerWarning; more > 0 {
+		return fmt.Sprintf("%s, and %d more", strings.Join(names[:namesPerWarning], ", "), more)
+	}
+	return strings.Join(names, ", ")
 }
 
 func (r *statusRow) cells(now time.Time) []string {
@@ -84,7 +88,7 @@ func (p *process) printDetails(d statusDetails) error {
 			lines = append(lines, "", note[0]+note[1])
 		}
 	}
-	overview, problems := diagnostics.FormatFindings(d.Checks)
+	overview, problems := diagnostics.FormatFindings(d.allFindings())
 	var log []string
 	if d.Error == "" {
 		log = append(log, strings.TrimSpace("Host log: "+d.HostLogError))
@@ -101,6 +105,17 @@ func (p *process) printDetails(d statusDetails) error {
 		}
 	}
 	return nil
+}
+
+// allFindings omits the node's warning about a networking agent if the plugin has one, whose patch fits the DaemonSet's affinity.
+func (d *statusDetails) allFindings() []diagnostics.Finding {
+	repeated := func(f diagnostics.Finding) bool {
+		workload, _, isAgent := strings.Cut(f.Message, isNetworkAgent)
+		return isAgent && slices.ContainsFunc(d.ClusterChecks, func(own diagnostics.Finding) bool {
+			return strings.HasPrefix(own.Message, workload+isNetworkAgent)
+		})
+	}
+	return append(slices.DeleteFunc(slices.Clone(d.Checks), repeated), d.ClusterChecks...)
 }
 
 // writeJSON sanitizes all strings, because JSON leaves some control characters unescaped, and jq -r restores the others.

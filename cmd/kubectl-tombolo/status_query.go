@@ -58,6 +58,8 @@ type statusDetails struct {
 	ChecksError  string                `json:"checksError,omitempty"`
 	HostLog      []string              `json:"hostLog,omitempty"`
 	HostLogError string                `json:"hostLogError,omitempty"`
+	// ClusterChecks are the plugin's own findings. None has the status failed.
+	ClusterChecks []diagnostics.Finding `json:"clusterChecks,omitempty"`
 }
 
 func typeMeta(kind string) metav1.TypeMeta {
@@ -113,6 +115,7 @@ func queryNode(ctx context.Context, client kubernetes.Interface, node *v1.Node) 
 
 func queryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Node) statusDetails {
 	d := statusDetails{TypeMeta: typeMeta("NodeStatus"), statusRow: queryNode(ctx, client, node)}
+	d.ClusterChecks = observeCluster(ctx, client, node, d.statusRow).findings()
 	if d.Error != "" {
 		d.ChecksError, d.HostLogError = d.Error, d.Error
 		return d

@@ -191,8 +191,14 @@ func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
 		{"check": "rights", "status": "warning", "message": "u cannot list nodes"},
 		{"check": "rights", "status": "ok", "message": "u can list pods"}]}`
 	a["/nodes/burst-0/proxy"+diagnostics.PathHostLog] = "newest\n"
+	a[metricsAPI+"/nodes/burst-0"] = struct{}{}
+	a["/apis/apps/v1/daemonsets"] = forbidden("daemonsets")
 	const end = `
 ok       rights        2 permission checks passed; -o json lists them
+ok       metrics       the resource metrics API has this node
+skipped  networkpolicy the node does not report its network: upgrade it, or try again if it has just started
+skipped  pod-ips       the node does not report its network: upgrade it, or try again if it has just started
+skipped  daemonsets    you lack the permission to list daemonsets in all namespaces
 
 Host log:
 newest

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/engine"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/engine/settings"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/lifecycle"
@@ -98,6 +99,8 @@ type Network struct {
 	ReplacesHostIPs func() bool
 	// Policy is set if NetworkPolicies are enforced.
 	Policy bool
+	// Report returns the state for kubectl tombolo status, or nil while that is unknown.
+	Report func() *diagnostics.Network
 }
 
 // Hooks are the callbacks that components add. None of them may block.

@@ -17,6 +17,7 @@ const (
 	FindingOK      = "ok"
 	FindingWarning = "warning"
 	FindingFailed  = "failed"
+	FindingSkipped = "skipped"
 )
 
 // Finding is check.Finding, whose package builds only for Linux.

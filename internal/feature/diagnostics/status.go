@@ -43,6 +43,28 @@ type Status struct {
 	// These are the expiration times of the link's two certificates.
 	NodeCertificateExpires time.Time `json:"nodeCertificateExpires,omitzero"`
 	HostCertificateExpires time.Time `json:"hostCertificateExpires,omitzero"`
+	// Network is nil until the node has inspected its host, and for nodes up to 0.4.
+	Network *Network `json:"network,omitempty"`
+}
+
+// Network is the state of the host's network, as the node last configured it.
+type Network struct {
+	// OwnCNI is true if the host has its owner's CNI configuration instead of the built-in pod network.
+	OwnCNI bool `json:"ownCNI"`
+	// Off is why the cluster network is off.
+	Off string `json:"off,omitempty"`
+	// NoInbound is why the gateways cannot reach the built-in pod network, with the remedy.
+	NoInbound string `json:"noInbound,omitempty"`
+	// Gateway is the gateways' service account, as namespace/name.
+	Gateway string `json:"gateway,omitempty"`
+	// These are the node's flags of the same names.
+	NetworkPolicy      bool `json:"networkPolicy"`
+	PodToPod           bool `json:"podToPod"`
+	HostNetworkRoutes  bool `json:"hostNetworkRoutes"`
+	HostNetworkInbound bool `json:"hostNetworkInbound"`
+	// These are the messages of the Node's warning events that still apply.
+	PolicyProblems  []string `json:"policyProblems,omitempty"`
+	TrafficProblems []string `json:"trafficProblems,omitempty"`
 }
 
 // Pods counts the pods that have not finished, as the node last observed them.

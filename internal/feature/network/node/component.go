@@ -41,6 +41,7 @@ func Component(s Settings, snapshots bool) component.Component {
 		e.Machine = engine.WithHostIPs(env.Monitor, c.hostIPs.HostIPs)
 		e.Unreachable, e.Admit = c.status.Unreachable, agents.Handler(c.status.BuiltIn)
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.hostIPs.ReplacesHostIPs, Policy: s.NetworkPolicy}
+		env.Network.Report = c.status.report.Load
 		return component.Infallible(c.Run), nil
 	}
 }

@@ -13,6 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
@@ -33,6 +34,8 @@ type networkStatus struct {
 	builtIn, enabled atomic.Pointer[bool]
 	// offReason is the reason that was last logged, or nil before the first one. It belongs to Controller.Run.
 	offReason *string
+	// report is nil until Controller.publishReport sets it.
+	report atomic.Pointer[diagnostics.Network]
 }
 
 // logState logs whether the cluster network is on, if that changed.

@@ -1,0 +1,142 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	v1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+const (
+	metricsAPI = "/apis/metrics.k8s.io/v1beta1"
+	// metricsTimeout limits the wait for an aggregated API server that is unreachable.
+	metricsTimeout = 10 * time.Second
+)
+
+// clusterCheck is the ID of one of the plugin's own checks. The IDs are part of the stable JSON output.
+type clusterCheck string
+
+const (
+	checkPolicies   clusterCheck = "networkpolicy"
+	checkPodIPs     clusterCheck = "pod-ips"
+	checkMetrics    clusterCheck = "metrics"
+	checkDaemonSets clusterCheck = "daemonsets"
+)
+
+func (c clusterCheck) ok(message string) []diagnostics.Finding {
+	return []diagnostics.Finding{{Check: string(c), Status: diagnostics.FindingOK, Message: message}}
+}
+
+func (c clusterCheck) skip(reason string) []diagnostics.Finding {
+	return []diagnostics.Finding{{Check: string(c), Status: diagnostics.FindingSkipped, Message: reason}}
+}
+
+func (c clusterCheck) warn(message, remedy string) []diagnostics.Finding {
+	return []diagnostics.Finding{{Check: string(c), Status: diagnostics.FindingWarning, Message: message, Remedy: remedy}}
+}
+
+// clusterView is the input of the cluster checks. Its methods are pure.
+type clusterView struct {
+	node *v1.Node
+	row  statusRow
+	// pods are those of the node, and events are those of its DaemonSet pods that are not ready.
+	pods       []v1.Pod
+	events     map[types.UID][]v1.Event
+	daemonSets []appsv1.DaemonSet
+	policies   []networkingv1.NetworkPolicy
+
+	podsErr, eventsErr, daemonSetsErr, policiesErr error
+	// These are the results of getting the metrics API's discovery document, and the Node's metrics.
+	metricsAPIErr, metricsErr error
+}
+
+// observeCluster records each failed request in the view.
+func observeCluster(ctx context.Context, client kubernetes.Interface, node *v1.Node, row statusRow) *clusterView {
+	v := &clusterView{node: node, row: row, events: map[types.UID][]v1.Event{}}
+	if list, err := client.CoreV1().Pods("").List(ctx, withField("spec.nodeName", node.Name)); err != nil {
+		v.podsErr = requestError("list pods in all namespaces", err)
+	} else {
+		v.pods = list.Items
+	}
+	if list, err := client.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{}); err != nil {
+		v.daemonSetsErr = requestError("list daemonsets in all namespaces", err)
+	} else {
+		v.daemonSets = list.Items
+	}
+	if list, err := client.NetworkingV1().NetworkPolicies("").List(ctx, metav1.ListOptions{}); err != nil {
+		v.policiesErr = requestError("list networkpolicies in all namespaces", err)
+	} else {
+		v.policies = list.Items
+	}
+	for i := range v.daemonSets {
+		pod := v.podOf(&v.daemonSets[i])
+		if pod == nil || isPodReady(pod) {
+			continue
+		}
+		if list, err := client.CoreV1().Events(pod.Namespace).List(ctx, withField("involvedObject.uid", string(pod.UID))); err != nil {
+			v.eventsErr = requestError("list events in namespace "+pod.Namespace, err)
+		} else {
+			v.events[pod.UID] = list.Items
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
+	defer cancel()
+	rest := client.CoreV1().RESTClient()
+	v.metricsAPIErr = rest.Get().AbsPath(metricsAPI).MaxRetries(0).Do(ctx).Error()
+	v.metricsErr = rest.Get().AbsPath(metricsAPI, "nodes", node.Name).MaxRetries(0).Do(ctx).Error()
+	return v
+}
+
+func withField(field, value string) metav1.ListOptions {
+	return metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector(field, value).String()}
+}
+
+func requestError(request string, err error) error {
+	if apierrors.IsForbidden(err) {
+		return fmt.Errorf("you lack the permission to %s", request)
+	}
+	return fmt.Errorf("failed to %s: %w", request, err)
+}
+
+func (v *clusterView) findings() []diagnostics.Finding {
+	return slices.Concat(v.networkFindings(), v.metricsFindings(), v.daemonSetFindings())
+}
+
+func (v *clusterView) metricsFindings() []diagnostics.Finding {
+	const effect = ", so kubectl top and the HPA lack this node's pods"
+	switch {
+	case v.metricsErr == nil:
+		return checkMetrics.ok("the resource metrics API has this node")
+	case apierrors.IsNotFound(v.metricsAPIErr):
+		return checkMetrics.warn("the cluster has no resource metrics API"+effect, "install metrics-server; see docs/add-ons.md")
+	case apierrors.IsForbidden(v.metricsErr):
+		return checkMetrics.skip("you lack the permission to get nodes.metrics.k8s.io")
+	case !apierrors.IsNotFound(v.metricsErr):
+		return checkMetrics.warn("the resource metrics API failed"+effect+": "+v.metricsErr.Error(),
+			"run: kubectl describe apiservice v1beta1.metrics.k8s.io")
+	case v.row.Ready != v1.ConditionTrue:
+		return checkMetrics.skip("the Node has no resource metrics, and is not Ready")
+	}
+	return checkMetrics.warn("the Node has no resource metrics"+effect, "metrics-server needs a signed serving certificate: "+
+		enable("identity.approver.enabled", "--rotate-server-certificates")+
+		". If the node has one and is older than two minutes, read the log of metrics-server; see docs/add-ons.md")
+}
+
+// enable returns the remedy for a setting of the full profile.
+func enable(value, flag string) string {
+	return fmt.Sprintf("set the chart value profile=full or %s=true (node flag %s)", value, flag)
+}

@@ -1,0 +1,139 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
+)
+
+const (
+	// policyDenial starts the text with which a host denies a request.
+	policyDenial = "host policy does not allow"
+	// isNetworkAgent follows the workload's name in the plugin's warning, as in that of the node.
+	isNetworkAgent = " is a networking agent"
+)
+
+func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
+	if err := cmp.Or(v.daemonSetsErr, v.podsErr); err != nil {
+		return checkDaemonSets.skip(err.Error())
+	}
+	var ready, elsewhere []string
+	for i := range v.daemonSets {
+		ds := &v.daemonSets[i]
+		pod := v.podOf(ds)
+		place := placementOf(ds, v.node)
+		switch {
+		case ds.DeletionTimestamp != nil:
+		case pod != nil && isPodReady(pod):
+			ready = append(ready, qualifiedName(ds))
+		case pod != nil:
+			findings = append(findings, v.blocked(ds, pod)...)
+		case place.elsewhere:
+			elsewhere = append(elsewhere, qualifiedName(ds))
+		default:
+			findings = append(findings, v.absent(ds, place)...)
+		}
+	}
+	summary := "ready on this node: " + cmp.Or(strings.Join(ready, ", "), "none")
+	if len(elsewhere) > 0 {
+		summary += "; meant for other nodes: " + strings.Join(elsewhere, ", ")
+	}
+	if v.eventsErr != nil {
+		findings = append(findings, checkDaemonSets.skip("denials by the host policy may be missing: "+v.eventsErr.Error())...)
+	}
+	return append(checkDaemonSets.ok(summary), findings...)
+}
+
+// podOf returns the DaemonSet's newest pod on the node, or nil.
+func (v *clusterView) podOf(ds *appsv1.DaemonSet) (newest *v1.Pod) {
+	for i := range v.pods {
+		pod := &v.pods[i]
+		if metav1.IsControlledBy(pod, ds) && (newest == nil || newest.CreationTimestamp.Before(&pod.CreationTimestamp)) {
+			newest = pod
+		}
+	}
+	return newest
+}
+
+func (v *clusterView) absent(ds *appsv1.DaemonSet, place placement) []diagnostics.Finding {
+	subject := "DaemonSet " + qualifiedName(ds) + " is absent"
+	switch {
+	case len(place.obstacles) > 0:
+		return checkDaemonSets.warn(subject+": "+strings.Join(place.obstacles, ", and "),
+			"if it belongs on the hosts, which can then read its Secrets, "+patchRemedy(ds, place.patch))
+	case v.row.Ready != v1.ConditionTrue:
+		return checkDaemonSets.skip(subject + " while the Node is not Ready")
+	}
+	return checkDaemonSets.warn(subject+", although it selects this node",
+		"its pod may be rejected or unschedulable; run: kubectl -n "+ds.Namespace+" events --types=Warning")
+}
+
+// blocked explains a pod that is not ready.
+func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) []diagnostics.Finding {
+	subject := "DaemonSet " + qualifiedName(ds)
+	scope := "this node"
+	if metav1.HasLabel(v.node.ObjectMeta, labelVirtualNode) {
+		scope = "all Tombolo nodes"
+	}
+	keepAway := "to keep it off " + scope + ", " + patchRemedy(ds, keepAwayPatch(&ds.Spec.Template.Spec, v.node))
+	switch denial := v.denialOf(pod); {
+	case pod.Status.Reason == agents.Reason:
+		return checkDaemonSets.warn(subject+isNetworkAgent+", which the built-in pod network replaces ("+agents.Reason+")",
+			"the host does not need it, but its Pending pod can stall a rollout; "+keepAway)
+	case denial != "":
+		return checkDaemonSets.warn(subject+" is blocked: "+denial, "ask the host's owner to allow this (docs/host-policy.md); or, "+keepAway)
+	case pod.Status.Reason != "" && pod.Status.Phase != v1.PodRunning:
+		return checkDaemonSets.warn(fmt.Sprintf("%s is blocked (%s): %s", subject, pod.Status.Reason, pod.Status.Message),
+			"remove that cause; or, "+keepAway)
+	case v.row.Ready != v1.ConditionTrue:
+		return checkDaemonSets.skip(subject + " is not ready while the Node is not Ready")
+	}
+	return checkDaemonSets.warn(subject+" is not ready on this node", "run: "+kubectlFor("describe pod", pod))
+}
+
+// denialOf returns the host policy's latest denial, or "". The denial of a sandbox, a volume or a probe appears only in events.
+func (v *clusterView) denialOf(pod *v1.Pod) string {
+	var messages []string
+	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if waiting := status.State.Waiting; waiting != nil {
+			messages = append(messages, waiting.Message)
+		}
+	}
+	newestFirst := func(a, b v1.Event) int { return b.LastTimestamp.Compare(a.LastTimestamp.Time) }
+	for _, event := range slices.SortedFunc(slices.Values(v.events[pod.UID]), newestFirst) {
+		if pod.Status.Phase == v1.PodPending || event.Reason == "Unhealthy" { // a running pod is past the denials of its setup
+			messages = append(messages, event.Message)
+		}
+	}
+	for _, message := range messages {
+		if _, what, found := strings.Cut(message, policyDenial); found {
+			return policyDenial + what
+		}
+	}
+	return ""
+}
+
+func isPodReady(pod *v1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool {
+		return c.Type == v1.PodReady && c.Status == v1.ConditionTrue
+	})
+}
+
+func qualifiedName(object metav1.Object) string {
+	return object.GetNamespace() + "/" + object.GetName()
+}
+
+func kubectlFor(command string, object metav1.Object) string {
+	return fmt.Sprintf("kubectl -n %s %s %s", object.GetNamespace(), command, object.GetName())
+}
