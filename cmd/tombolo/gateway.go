@@ -22,9 +22,9 @@ import (
 
 // gatewayOptions are the flags of "tombolo gateway".
 type gatewayOptions struct {
-	kubeconfig, account, metricsAddress string
-	pool                                []string
-	log                                 logOptions
+	kubeconfig, account, nodeName, metricsAddress string
+	pool                                          []string
+	log                                           logOptions
 }
 
 func newGatewayCommand(p *process) *cobra.Command {
@@ -50,6 +50,8 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 	fs := cmd.Flags()
 	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig with the gateway's credentials; if unset, the pod's service account is used")
 	fs.StringVar(&o.account, "service-account", "", "namespace/name of the service account that the gateway presents to the nodes; it must match their --gateway-service-account")
+	fs.StringVar(&o.nodeName, "node-name", "", "name of this machine's Node; if set, the gateway watches its pods, "+
+		"and connects nodes with --preserve-source-ip to them through TCP port 8475")
 	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{networknode.DefaultPool.String()}, "CIDRs, at most one per IP family, that hold the pod addresses of all Tombolo hosts; it must match the nodes' flag")
 	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve /metrics, /healthz and /readyz over plain HTTP; if unset, they are not served")
 	o.log.addFlags(fs)
@@ -96,6 +98,7 @@ func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefi
 		return gateway.Run(running, gateway.Options{
 			Pool:       pool,
 			Account:    account,
+			NodeName:   o.nodeName,
 			Client:     client,
 			Ready:      func() { ready.Store(true) },
 			Clock:      p.clock,

@@ -34,6 +34,7 @@ func testGateway(t *testing.T, cluster *tester) {
 	m.step("peer authentication", (*mesh).testPeerAuthentication)
 	m.step("peer addresses", (*mesh).testPeerAddresses)
 	m.step("NetworkPolicy", (*mesh).testNetworkPolicy)
+	m.step("source IP", (*mesh).testSourceIP)
 }
 
 func (m *mesh) testHostToHost() {

@@ -62,7 +62,7 @@ func startMesh(t *testing.T, cluster *tester) *mesh {
 		runNode(k, "--address", k.nodeIP.String())
 	}
 	m.kubectl("create", "serviceaccount", gatewayAccount)
-	m.grant(m.namespace, gatewayAccount, watchRule("", "nodes"), rbacv1.PolicyRule{
+	m.grant(m.namespace, gatewayAccount, watchRule("", "nodes", "pods"), rbacv1.PolicyRule{
 		APIGroups: []string{""}, Resources: []string{"serviceaccounts/token"}, ResourceNames: []string{gatewayAccount}, Verbs: []string{"create"},
 	})
 	must(t, m.nat.awaitReady(t.Context()))
@@ -159,6 +159,7 @@ func (m *mesh) startGateway() {
 	kubeconfig, err := m.env.cluster.UserKubeconfig("system:serviceaccount:" + m.namespace + ":" + gatewayAccount)
 	must(m.T, err)
 	*m.gateway, err = m.host.Run("tombolo-gateway", m.host.Command(context.Background(),
+		"env", "TOMBOLO_NODE_NAME="+m.name, // an older release would reject the flag
 		"setpriv", "--no-new-privs", "--inh-caps=-all", "--bounding-set=-all,+net_admin,+net_bind_service,+sys_admin",
 		m.env.binary, "gateway", "--kubeconfig", kubeconfig, "--service-account", m.namespace+"/"+gatewayAccount, "-v=4"))
 	must(m.T, err)

@@ -157,7 +157,7 @@ func startGateway(ctx context.Context, cluster *testbed.Cluster, worker *testbed
 	account := &v1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: gatewayName}}
 	_, err := cluster.Client().CoreV1().ServiceAccounts(metav1.NamespaceSystem).Create(ctx, account, metav1.CreateOptions{})
 	if err := errors.Join(err, cluster.AddRoute(ctx, pool, worker), authorize(ctx, cluster, gatewayName,
-		readRule(v1.GroupName, "nodes"), readRule(coordinationv1.GroupName, "leases"),
+		readRule(v1.GroupName, "nodes", "pods"), readRule(coordinationv1.GroupName, "leases"),
 		rbacv1.PolicyRule{
 			APIGroups:     []string{v1.GroupName},
 			Resources:     []string{"serviceaccounts/token"},
@@ -172,6 +172,7 @@ func startGateway(ctx context.Context, cluster *testbed.Cluster, worker *testbed
 		return err
 	}
 	p, err := worker.Run("gateway", worker.Command(context.WithoutCancel(ctx), binary, "gateway", "--kubeconfig="+kubeconfig,
+		"--node-name="+worker.Name(),
 		"--service-account="+gatewayAccount, "--pod-network-pool="+pool.String(), "--metrics-address="+gatewayStatus))
 	if err != nil {
 		return err

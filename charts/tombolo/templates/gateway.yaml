@@ -3,6 +3,7 @@
 {{- $name := $gateway.name }}
 {{- $namespace := $gateway.namespace }}
 {{- $role := printf "%s-%s:gateway" (include "tombolo.fullname" .) .Release.Namespace }}
+{{- $preserves := (include "tombolo.switches" . | fromYaml).preserveSourceIP }}
 {{- $platform := default "" .Values.platform }}
 {{- /* These labels must not match the selectors of the node pods. */}}
 {{- $selector := dict "app.kubernetes.io/name" (print .Chart.Name "-gateway") "app.kubernetes.io/instance" .Release.Name }}
@@ -35,6 +36,12 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]
+  {{- if $preserves }}
+  # The gateway connects pods on the hosts only to the pods of its own node.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
+  {{- end }}
 ---
 # Lets the gateway verify which node holds a pod CIDR.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -183,9 +190,17 @@ spec:
             - --metrics-address=127.0.0.1:{{ int $gateway.metricsPort }}
             - --log-format={{ .Values.logFormat }}
             - --v={{ .Values.logLevel | int }}
-          {{- with include "tombolo.apiEnv" . }}
+          {{- if or $preserves (include "tombolo.apiEnv" .) }}
           env:
+            {{- if $preserves }}
+            - name: TOMBOLO_NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+            {{- end }}
+            {{- with include "tombolo.apiEnv" . }}
             {{- . | nindent 12 }}
+            {{- end }}
           {{- end }}
           livenessProbe:
             httpGet:

@@ -36,13 +36,15 @@ const (
 	apiTimeout   = 10 * time.Second
 )
 
-// Options configure Run. Only Registerer is optional.
+// Options configure Run. Only NodeName and Registerer are optional.
 type Options struct {
 	// Pool holds the pod addresses of all Tombolo hosts.
 	Pool []netip.Prefix
 	// Account is the service account that Client authenticates as, and that the nodes accept.
 	Account types.NamespacedName
 	Client  kubernetes.Interface
+	// NodeName, if set, names the gateway's Node, to whose pods it then opens the last hop of the flows from hosts.
+	NodeName string
 	// Ready is called once traffic flows.
 	Ready      func()
 	Clock      clock.WithTickerAndDelayedExecution
@@ -56,12 +58,14 @@ type gateway struct {
 	directory atomic.Pointer[peer.Directory]
 	hello     atomic.Pointer[networkpb.PeerHello]
 	renewAt   time.Time
+	metrics   *tunnel.Metrics
+	pods      *localPods // nil without NodeName
 }
 
 // Run serves until ctx is canceled, and drains its flows. It then removes what it added to the node, except for the rules that make
 // clients wait for a successor.
 func Run(ctx context.Context, o Options) (err error) {
-	g := &gateway{Options: o}
+	g := &gateway{Options: o, metrics: tunnel.NewMetrics(o.Registerer)}
 	if g.identity, err = peer.NewIdentity(); err != nil {
 		return err
 	}
@@ -89,7 +93,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Identity:  g.identity,
 		Directory: g.directory.Load,
 		Hello:     g.hello.Load,
-		Metrics:   tunnel.NewMetrics(o.Registerer),
+		Metrics:   g.metrics,
 		Clock:     o.Clock,
 		Logger:    o.Logger,
 	})
@@ -107,7 +111,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer proxy.Close()
-	if err := r.Attach(); err != nil {
+	if err := g.attach(ctx, &running, r, drainer); err != nil {
 		return err
 	}
 	o.Logger.Info("Gateway is ready", "pool", networkpb.Strings(o.Pool))
@@ -136,11 +140,14 @@ func (g *gateway) forgetAttempt(t tunnel.Target) {
 	}
 }
 
-// watch gets the first token and the first list of nodes. It waits for an unreachable API server, but not for missing permissions.
+// watch gets the first token and the first lists. It waits for an unreachable API server, but not for missing permissions.
 func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed chan struct{}) (*peer.Watch, error) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, apiTimeout)
 		watch, err := peer.NewWatch(attempt, g.Client)
+		if err == nil && g.NodeName != "" {
+			g.pods, err = newLocalPods(attempt, g.Client, g.NodeName, g.Clock)
+		}
 		if cancel(); err == nil {
 			err = g.renewToken(ctx)
 		}
@@ -152,11 +159,16 @@ func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed ch
 				default:
 				}
 			})
-			return watch, errors.Join(watch.Informers().AwaitSync(ctx), ctx.Err())
+			if g.pods != nil {
+				g.pods.Start(ctx, running, func() {})
+				err = g.pods.AwaitSync(ctx)
+			}
+			return watch, errors.Join(err, watch.Informers().AwaitSync(ctx), ctx.Err())
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case errdefs.IsPermissionDenied(err) || errdefs.IsNotFound(err):
-			return nil, fmt.Errorf("%w; the gateway needs list and watch on nodes and on leases in kube-node-lease, and create on the token of its --service-account", err)
+			return nil, fmt.Errorf("%w; the gateway needs list and watch on nodes and on leases in kube-node-lease, "+
+				"with --node-name also on pods, and create on the token of its --service-account", err)
 		}
 		g.Logger.Warn("Waiting for the API server", "error", err)
 		g.Clock.Sleep(time.Second)

@@ -24,6 +24,9 @@ func New(o Options) (*Controller, error) {
 	c.assembleState()
 	c.tunnels = newTunnelManager(&o, c.dialer)
 	c.assemblePorts(identity)
+	if o.PreserveSourceIP {
+		c.dialer.preserver = newSourcePreserver(&o, identity, c.tunnels.traffic.drainer)
+	}
 	return c, nil
 }
 

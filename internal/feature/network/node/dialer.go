@@ -40,6 +40,8 @@ type Dialer struct {
 	table    atomic.Pointer[services.Table]
 	policies atomic.Pointer[netpolicy.Evaluator] // nil if NetworkPolicy is not enforced
 
+	preserver *sourcePreserver // nil without Settings.PreserveSourceIP
+
 	// Until inheritedUntil, a pod of an inherited flow may only lack its first observation.
 	inheritedUntil time.Time
 

@@ -75,7 +75,7 @@ func (d *Dialer) serveService(flow *tunnel.Flow) {
 	}
 }
 
-// forward applies the NetworkPolicies, and connects the flow to an endpoint: through the host, through another node, or directly.
+// forward applies the NetworkPolicies, and connects the flow to an endpoint: through the host, another node or a gateway, or directly.
 func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	table, next := d.table.Load(), tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
 	local, toHost := networkpb.Contains(table.PodCIDRs, endpoint.Addr()), table.IsHost(endpoint.Addr())
@@ -99,6 +99,8 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 			}
 		}
 		flow.Forward(d.ToPeer, next)
+	case d.preserver != nil && !isListener(destinationOf(flow)) && networkpb.Contains(table.PodCIDRs, flow.Source.Addr()):
+		d.preserver.connect(flow, next)
 	default:
 		flow.Connect(net.Dialer{}, endpoint)
 	}

@@ -33,6 +33,14 @@ func (s *Settings) usesPeerPort(network hostNetwork) bool {
 	return s.PeerPort >= 0 && len(network.ownCIDRs) > 0
 }
 
+// gatewayUser returns the user name of the gateways, or "" if there are none.
+func (s *Settings) gatewayUser() string {
+	if s.Gateway.Name == "" {
+		return ""
+	}
+	return "system:serviceaccount:" + s.Gateway.Namespace + ":" + s.Gateway.Name
+}
+
 // peerPort accepts the flows of gateways and other nodes, and publishes its address on the Node.
 type peerPort struct {
 	settings *Settings
@@ -64,15 +72,13 @@ func (p *peerPort) listenForPeers(ctx context.Context, network hostNetwork) erro
 	o := peer.ServerOptions{
 		Identity:  p.identity,
 		Directory: p.cluster.directory.Load,
+		Gateway:   p.settings.gatewayUser(),
 		Reviews:   p.client.AuthenticationV1().TokenReviews(),
 		Pool:      WholePool(p.settings.Pool),
 		Accept:    p.accept,
 		Metrics:   tunnel.NewMetrics(nil),
 		Clock:     p.clock,
 		Logger:    p.logger, // the host's tunnel counts these flows
-	}
-	if account := p.settings.Gateway; account.Name != "" {
-		o.Gateway = "system:serviceaccount:" + account.Namespace + ":" + account.Name
 	}
 	p.running.Go(func() { peer.Serve(ctx, listener, o) })
 	return nil

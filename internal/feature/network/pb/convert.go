@@ -19,6 +19,7 @@ const (
 	ReasonNetworkPolicyFailed  = "NetworkPolicyFailed"
 	ReasonSiteNotJoined        = "SiteNotJoined"
 	ReasonDirectPathBlocked    = "DirectPathBlocked"
+	ReasonSourceIPNotPreserved = "SourceIPNotPreserved"
 )
 
 // Strings converts addresses or CIDRs to their text form.

@@ -1607,7 +1607,9 @@ func (x *PeerHello) GetToken() string {
 type PeerWelcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Why the caller is rejected, or empty.
-	Refusal       string `protobuf:"bytes,1,opt,name=refusal,proto3" json:"refusal,omitempty"`
+	Refusal string `protobuf:"bytes,1,opt,name=refusal,proto3" json:"refusal,omitempty"`
+	// The token of a gateway that a node has called, as in PeerHello.
+	Token         string `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1645,6 +1647,13 @@ func (*PeerWelcome) Descriptor() ([]byte, []int) {
 func (x *PeerWelcome) GetRefusal() string {
 	if x != nil {
 		return x.Refusal
+	}
+	return ""
+}
+
+func (x *PeerWelcome) GetToken() string {
+	if x != nil {
+		return x.Token
 	}
 	return ""
 }
@@ -2366,9 +2375,10 @@ const file_network_proto_rawDesc = "" +
 	"\amessage\x18\x02 \x01(\tR\amessage\"5\n" +
 	"\tPeerHello\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
-	"\x05token\x18\x02 \x01(\tR\x05token\"'\n" +
+	"\x05token\x18\x02 \x01(\tR\x05token\"=\n" +
 	"\vPeerWelcome\x12\x18\n" +
-	"\arefusal\x18\x01 \x01(\tR\arefusal\":\n" +
+	"\arefusal\x18\x01 \x01(\tR\arefusal\x12\x14\n" +
+	"\x05token\x18\x02 \x01(\tR\x05token\":\n" +
 	"\x05Batch\x121\n" +
 	"\x06frames\x18\x01 \x03(\v2\x19.tombolo.network.v1.FrameR\x06frames\"\x90\x02\n" +
 	"\aSegment\x121\n" +

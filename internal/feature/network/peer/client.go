@@ -5,11 +5,7 @@ package peer
 
 import (
 	"context"
-	"crypto/tls"
-	"errors"
-	"fmt"
 	"log/slog"
-	"net"
 	"net/netip"
 	"sync"
 	"time"
@@ -19,7 +15,6 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
-	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 const (
@@ -151,30 +146,8 @@ func (c *Client) presentTokens(ctx context.Context, l lane, presented string) {
 
 // connect returns an authenticated connection, which is closed when ctx is done.
 func (c *Client) connect(ctx context.Context, l lane) (*conn, error) {
-	dialer := net.Dialer{Timeout: handshakeTimeout, KeepAliveConfig: keepAlive, Control: setDeadTimeout}
-	raw, err := dialer.DialContext(ctx, "tcp", l.address.String())
-	if err != nil {
-		return nil, err
-	}
-	defer c.opts.Clock.AfterFunc(handshakeTimeout, func() { raw.Close() }).Stop()
-	peer := newConn(ctx, tls.Client(raw, c.opts.Identity.tlsConfig()))
-	if err := peer.HandshakeContext(ctx); err != nil {
-		return nil, fmt.Errorf("TLS handshake: %w", err)
-	}
-	if peer.key() != l.key {
-		return nil, errors.New("the peer's key is not the one in the Node's annotation")
-	}
-	welcome := &networkpb.PeerWelcome{}
-	if err := peer.write(c.opts.Hello()); err != nil {
-		return nil, err
-	}
-	if err := peer.read(welcome, maxHello); err != nil {
-		return nil, err
-	}
-	if refusal := welcome.GetRefusal(); refusal != "" {
-		return nil, fmt.Errorf("the node refused: %s", safetext.Excerpt(refusal))
-	}
-	return peer, nil
+	peer, _, err := call{identity: c.opts.Identity, address: l.address, key: &l.key, hello: c.opts.Hello(), clock: c.opts.Clock}.dial(ctx)
+	return peer, err
 }
 
 // pendingStream connects on first use, so that a session can take flows in the meantime.

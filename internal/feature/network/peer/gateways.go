@@ -192,6 +192,13 @@ func (gs *gateways) forget(since time.Time) {
 	maps.DeleteFunc(gs.byKey, func(_ string, g *gateway) bool { return len(g.conns) == 0 && g.lastSeen.Before(since) })
 }
 
+// forgetOld is for a user that does not run recheck.
+func (gs *gateways) forgetOld() {
+	gs.mu.Lock()
+	defer gs.mu.Unlock()
+	gs.forget(gs.Clock.Now().Add(-gatewayMemory))
+}
+
 // recheck reviews the tokens of the connected gateways until ctx is canceled.
 func (gs *gateways) recheck(ctx context.Context) {
 	ticker := gs.Clock.NewTicker(recheckSpacing)

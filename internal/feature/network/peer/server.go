@@ -59,15 +59,30 @@ type server struct {
 	log      *ratelog.Logger
 	pending  *connlimit.Limiter
 	gateways *gateways
+	// account is shared by all connections. If it is nil, each has its own limits.
+	account *tunnel.Account
+	// greet answers an authenticated caller. ctx is done when its connection ends.
+	greet func(ctx context.Context, hello *networkpb.PeerHello) (*networkpb.PeerWelcome, error)
+}
+
+func newServer(o ServerOptions) *server {
+	s := &server{ServerOptions: o, log: ratelog.New(o.Logger, o.Clock), pending: connlimit.New(maxUnauthenticated)}
+	s.gateways = newGateways(&s.ServerOptions, s.log)
+	s.greet = func(context.Context, *networkpb.PeerHello) (*networkpb.PeerWelcome, error) {
+		return &networkpb.PeerWelcome{}, nil
+	}
+	return s
 }
 
 // Serve accepts connections until ctx is canceled. It closes the listener, and returns when all flows have ended.
 func Serve(ctx context.Context, listener net.Listener, o ServerOptions) {
-	s := &server{ServerOptions: o, log: ratelog.New(o.Logger, o.Clock), pending: connlimit.New(maxUnauthenticated)}
-	s.gateways = newGateways(&s.ServerOptions, s.log)
+	newServer(o).run(ctx, listener)
+}
+
+func (s *server) run(ctx context.Context, listener net.Listener) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	if o.Gateway != "" {
+	if s.Gateway != "" {
 		running.Go(func() { s.gateways.recheck(ctx) })
 	}
 	context.AfterFunc(ctx, func() { listener.Close() })
@@ -80,7 +95,7 @@ func Serve(ctx context.Context, listener net.Listener, o ServerOptions) {
 			return
 		default:
 			s.log.Warn("Failed to accept a connection on the peer port", "error", err)
-			o.Clock.Sleep(recordRetryPeriod)
+			s.Clock.Sleep(recordRetryPeriod)
 		}
 	}
 }
@@ -98,6 +113,7 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	}
 	session := tunnel.NewSession(c, tunnel.Options{
 		Limits:  tunnel.PeerLimits,
+		Account: s.account,
 		Metrics: s.Metrics,
 		Clock:   s.Clock,
 		Accept: func(flow *tunnel.Flow) {
@@ -136,10 +152,14 @@ func (s *server) welcome(ctx context.Context, c *conn) (mayUse func(netip.Addr) 
 			return !source.Is4In6() && source.Zone() == "" && !networkpb.Contains(s.Pool, source)
 		}
 	}
+	var welcome *networkpb.PeerWelcome
+	if err == nil {
+		welcome, err = s.greet(ctx, hello)
+	}
 	if err != nil {
 		return nil, errors.Join(err, c.write(&networkpb.PeerWelcome{Refusal: err.Error()}))
 	}
-	return mayUse, c.write(&networkpb.PeerWelcome{})
+	return mayUse, c.write(welcome)
 }
 
 func (s *server) authenticateNode(ctx context.Context, name, key string) error {

@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 
 	"github.com/containerd/errdefs"
 	"github.com/google/nftables"
@@ -44,8 +45,10 @@ type Gateway struct {
 	// sources are the node's addresses for its own connections to each CIDR of pool.
 	sources map[netip.Prefix]netip.Addr
 	// routed holds the parts of pool that the last Attach has routed into the gateway.
-	routed []netip.Prefix
+	routed atomic.Pointer[[]netip.Prefix]
 	lock   io.Closer
+	// lastHopPort is zero without EnableLastHop.
+	lastHopPort uint16
 }
 
 // NewGateway creates the namespace and its capture rules. Traffic reaches it after Attach. Only NewGateway needs CAP_SYS_ADMIN.
@@ -65,6 +68,7 @@ func NewGateway(pool []netip.Prefix) (*Gateway, error) {
 		return nil, err
 	}
 	g := &Gateway{Router: &Router{namespace, Config{PodCIDRs: pool}}, pool: pool, lock: lock}
+	g.routed.Store(new([]netip.Prefix))
 	if err := g.setUp(); err != nil {
 		return nil, errors.Join(err, g.Close())
 	}
@@ -172,10 +176,8 @@ func (g *Gateway) Attach() error {
 			routed = append(routed, part)
 		}
 	}
-	if !hasChain(gatewayLink, clampChain) {
-		if err := applyRules(addGatewayTable); err != nil {
-			return err
-		}
+	if err := g.ensureTable(); err != nil {
+		return err
 	}
 	err = g.Do(func() error {
 		return errors.Join(configureLink(loopback.Name, innerLoopback, nil), configureLink(routerUplink, inner, innerRoutes))
@@ -189,8 +191,21 @@ func (g *Gateway) Attach() error {
 	if err := errors.Join(pinRoutes(gatewayLink, pinned), configureLink(gatewayLink, nil, outerRoutes)); err != nil {
 		return err
 	}
-	g.routed = routed
+	g.routed.Store(&routed)
 	return removeHandOverRules()
+}
+
+// ensureTable adds what is missing of the gateway's table on the node.
+func (g *Gateway) ensureTable() error {
+	if !hasChain(gatewayLink, clampChain) {
+		if err := applyRules(addGatewayTable); err != nil {
+			return err
+		}
+	}
+	if g.lastHopPort != 0 && !hasChain(gatewayLink, lastHopChain) {
+		return applyRules(addLastHopChain)
+	}
+	return nil
 }
 
 // otherDestinations returns the destinations of the main table's routes, except those through an interface.
@@ -217,6 +232,7 @@ func setTimeoutPolicies() {
 	_ = applyRules(func(conn *nftables.Conn) {
 		table := conn.AddTable(inetTable("timeouts"))
 		c := addChain(conn, table, "timeouts", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle)
+		own := addChain(conn, table, "own", nftables.ChainTypeFilter, nftables.ChainHookOutput, priorityMangle)
 		for name, policy := range map[string]*expr.CtTimeout{
 			"tcp": {L3Proto: unix.NFPROTO_INET, L4Proto: TCP, Policy: expr.CtStatePolicyTimeout{
 				expr.CtStateTCPESTABLISHED: establishedTimeout, expr.CtStateTCPCLOSEWAIT: closeWaitTimeout,
@@ -226,7 +242,9 @@ func setTimeoutPolicies() {
 			}},
 		} {
 			conn.AddObj(&nftables.NamedObj{Table: table, Name: name, Type: nftables.ObjTypeCtTimeout, Obj: policy})
-			c.add(protocolIs(policy.L4Proto), term{&expr.Objref{Type: int(nftables.ObjTypeCtTimeout), Name: name}})
+			assign := term{&expr.Objref{Type: int(nftables.ObjTypeCtTimeout), Name: name}}
+			c.add(protocolIs(policy.L4Proto), assign)
+			own.add(protocolIs(policy.L4Proto), assign)
 		}
 	})
 }

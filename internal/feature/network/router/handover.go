@@ -23,7 +23,7 @@ const (
 // On the default route, a SYN could be rejected, and its conntrack entry would keep a masqueraded source.
 func (g *Gateway) HandOver() error {
 	var err error
-	if len(g.routed) > 0 { // otherwise, the rules of the previous gateway stay
+	if len(*g.routed.Load()) > 0 { // otherwise, the rules of the previous gateway stay
 		err = g.addHandOverRules()
 	}
 	return errors.Join(err, deleteLink(gatewayLink), g.Router.Close(), g.lock.Close())
@@ -38,8 +38,11 @@ func (g *Gateway) addHandOverRules() error {
 		setErr = conn.AddSet(set, []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}}, {Key: []byte{unix.NFPROTO_IPV6}}})
 		unexpired := term{meta(expr.MetaKeyNFPROTO), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID}}
 		c := addChain(conn, table, handOverChain, nftables.ChainTypeFilter, nftables.ChainHookPostrouting, priorityFilter)
-		for _, cidr := range g.routed {
+		for _, cidr := range *g.routed.Load() {
 			c.add(destinationIn(cidr), not(outputIs(gatewayLink)), not(outputIs(loopback.Name)), unexpired, verdict(expr.VerdictDrop))
+		}
+		if g.lastHopPort != 0 { // a refusal would tell a Tombolo node that this machine has no gateway
+			c.add(isRefusalFrom(g.lastHopPort), unexpired, verdict(expr.VerdictDrop))
 		}
 	})
 	return errors.Join(setErr, err)

@@ -50,7 +50,7 @@ func (f *Flow) Connect(dialer net.Dialer, to netip.AddrPort) {
 func (f *Flow) Forward(open func(Target) (*Flow, error), to Target) {
 	next, err := open(to)
 	if err != nil {
-		f.Abort(reasonOf(err))
+		f.Abort(ReasonOf(err))
 		return
 	}
 	defer next.Close()
@@ -58,10 +58,15 @@ func (f *Flow) Forward(open func(Target) (*Flow, error), to Target) {
 		stop := context.AfterFunc(f.ctx, next.Close)
 		err := next.AwaitConfirmation()
 		if stop(); err != nil {
-			f.Abort(reasonOf(err))
+			f.Abort(ReasonOf(err))
 			return
 		}
 	}
+	f.Splice(next)
+}
+
+// Splice confirms a flow that the peer opened, and relays it to its next hop until it ends. The caller must close next.
+func (f *Flow) Splice(next *Flow) {
 	f.Confirm()
 	var copying sync.WaitGroup
 	for from, to := range map[*Flow]*Flow{f: next, next: f} {
@@ -84,7 +89,7 @@ func (f *Flow) copyToFlow(to *Flow) {
 			to.CloseWrite()
 			return
 		case err != nil:
-			to.Abort(reasonOf(err))
+			to.Abort(ReasonOf(err))
 			return
 		case to.Send(data) != nil:
 			return
@@ -96,10 +101,11 @@ func (f *Flow) copyToFlow(to *Flow) {
 func (f *Flow) reason() networkpb.Reason {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
-	return reasonOf(f.err)
+	return ReasonOf(f.err)
 }
 
-func reasonOf(err error) networkpb.Reason {
+// ReasonOf returns the reason of an AbortError, and REASON_UNREACHABLE for any other error.
+func ReasonOf(err error) networkpb.Reason {
 	if abort, ok := errors.AsType[AbortError](err); ok {
 		return networkpb.Reason(abort)
 	}

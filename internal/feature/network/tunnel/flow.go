@@ -34,6 +34,9 @@ type Target struct {
 	Source, Destination netip.AddrPort
 }
 
+// IsDNS reports whether the flow goes to the port of DNS.
+func (t Target) IsDNS() bool { return t.Destination.Port() == dnsPort }
+
 // AbortError is the error of all operations on an aborted flow.
 type AbortError networkpb.Reason
 

@@ -38,6 +38,8 @@ var (
 	// chart's memory limit, and leave room for other hosts while one holds all the flows that its link takes.
 	CallerStreamLimits   = Limits{Flows: 9216, PodFlows: 6272, Stalled: 512, Budget: 16 << 20}
 	CallerDatagramLimits = Limits{Flows: 3072, PodFlows: 2304, Stalled: 128, Budget: 4 << 20}
+	// LastHopLimits apply to all flows that a node opens at gateways together, and to all that a gateway accepts.
+	LastHopLimits = Limits{Flows: 8192, PodFlows: 6272, DNSFlows: 1024, Stalled: 256, Budget: 16 << 20}
 	// ListenerLimits apply to the clients of a node's own ports. These clients share one source address on the way to another host,
 	// so none may reach PeerLimits.PodFlows.
 	ListenerLimits = Limits{Flows: 8192, PodFlows: 4096, Stalled: 512, Budget: 8 << 20}

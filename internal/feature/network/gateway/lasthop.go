@@ -1,0 +1,82 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package gateway
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"sync"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+// lastHopRouter is the part of router.Gateway that lastHop needs.
+type lastHopRouter interface {
+	Captures(netip.Addr) bool
+	LastHopDialer(network string, source, pod netip.Addr) net.Dialer
+}
+
+// lastHop connects the flows of pods on hosts to the pods on the gateway's node.
+type lastHop struct {
+	router lastHopRouter
+	pods   *localPods
+}
+
+// serve handles a flow whose source belongs to the calling node.
+func (h lastHop) serve(flow *tunnel.Flow) {
+	if reason := h.refusal(flow.Context(), flow.Target); reason != networkpb.Reason_REASON_UNSPECIFIED {
+		flow.Abort(reason)
+		return
+	}
+	flow.Connect(h.router.LastHopDialer(flow.Protocol.Network(), flow.Source.Addr(), flow.Destination.Addr()), flow.Destination)
+}
+
+// refusal returns why the gateway must not dial a target, or REASON_UNSPECIFIED.
+func (h lastHop) refusal(ctx context.Context, t tunnel.Target) networkpb.Reason {
+	source, pod := t.Source.Addr(), t.Destination.Addr()
+	switch {
+	case !h.router.Captures(source) || source.Is4() != pod.Is4(): // no reply would arrive
+		return networkpb.Reason_REASON_UNKNOWN_SOURCE
+	case h.router.Captures(pod) || !h.pods.await(ctx, pod):
+		return networkpb.Reason_REASON_UNKNOWN_DESTINATION
+	}
+	return networkpb.Reason_REASON_UNSPECIFIED
+}
+
+// attach routes the pool into the gateway. With NodeName, it also accepts the nodes' flows in running, until ctx is canceled.
+func (g *gateway) attach(ctx context.Context, running *sync.WaitGroup, r *router.Gateway, drainer *tunnel.Drainer) error {
+	if g.pods == nil {
+		return r.Attach()
+	}
+	// The port opens first, because Attach removes the rule that makes its clients wait.
+	listener, err := peer.Listen(ctx, fmt.Sprintf(":%d", peer.GatewayPort))
+	if err != nil { // the other direction must still work
+		g.Logger.Error("Failed to listen for Tombolo nodes, so this node's pods do not see the source IPs of pods on hosts", "error", err)
+		return r.Attach()
+	}
+	if err = r.EnableLastHop(peer.GatewayPort); err == nil {
+		err = r.Attach()
+	}
+	if err != nil {
+		listener.Close()
+		return err
+	}
+	token := func() string { return g.hello.Load().GetToken() }
+	running.Go(func() {
+		peer.ServeNodes(ctx, listener, token, peer.ServerOptions{
+			Identity:  g.identity,
+			Directory: g.directory.Load,
+			Accept:    drainer.GateAccept(lastHop{router: r, pods: g.pods}.serve, 0),
+			Metrics:   g.metrics,
+			Clock:     g.Clock,
+			Logger:    g.Logger,
+		})
+	})
+	return nil
+}

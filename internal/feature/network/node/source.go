@@ -1,0 +1,94 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/time/rate"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+// sourceEventPeriod is the shortest time between two events about flows that have lost their source.
+const sourceEventPeriod = 10 * time.Minute
+
+// sourcePreserver sends the flows to pods on ordinary nodes through the gateways there. It is safe for concurrent use.
+type sourcePreserver struct {
+	gateways *peer.GatewayClient
+	pool     []netip.Prefix
+	locator  atomic.Pointer[podLocator] // nil while the Controller does not run
+	event    func(kind, reason, message string)
+	events   *rate.Limiter
+	clock    clock.PassiveClock
+}
+
+// newSourcePreserver returns a sourcePreserver whose flows, like those of the tunnels, last until Options.Lifetime is canceled.
+func newSourcePreserver(o *Options, identity *peer.Identity, drainer *tunnel.Drainer) *sourcePreserver {
+	return &sourcePreserver{
+		gateways: peer.NewGatewayClient(cmp.Or(o.Lifetime, context.Background()), peer.GatewayClientOptions{
+			Identity: identity,
+			Node:     o.NodeName,
+			Gateway:  o.gatewayUser(),
+			Reviews:  o.Client.AuthenticationV1().TokenReviews(),
+			Drainer:  drainer,
+			Clock:    o.Clock,
+			Logger:   o.Logger,
+		}),
+		pool:   WholePool(o.Pool),
+		event:  o.Event,
+		events: rate.NewLimiter(rate.Every(sourceEventPeriod), 1),
+		clock:  o.Clock,
+	}
+}
+
+// connect relays a flow from the built-in pod network to an authorized endpoint, until it ends.
+func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target) {
+	locator := s.locator.Load()
+	if locator == nil {
+		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
+		return
+	}
+	m, isPod := locator.locate(next.Destination.Addr())
+	direct := func(cause error) {
+		s.report(m, cause)
+		flow.Connect(net.Dialer{}, next.Destination)
+	}
+	switch {
+	case !isPod:
+		flow.Connect(net.Dialer{}, next.Destination)
+	case !networkpb.Contains(s.pool, next.Source.Addr()):
+		direct(errors.New("the pod CIDR is outside --pod-network-pool"))
+	default:
+		s.gateways.Forward(flow, netip.AddrPortFrom(m.address, peer.GatewayPort), next, direct)
+	}
+}
+
+func (s *sourcePreserver) report(m machine, cause error) {
+	if errors.Is(cause, peer.ErrNotLocal) || !s.events.AllowN(s.clock.Now(), 1) { // the former is a pod that has just ended
+		return
+	}
+	s.event(v1.EventTypeWarning, networkpb.ReasonSourceIPNotPreserved, fmt.Sprintf(
+		"Pods on node %s see the node pod as the source: %v. That node needs a gateway with --node-name, and TCP port %d open to the node pods",
+		m.name, cause, peer.GatewayPort))
+}
+
+// stop releases the caches. Unless the component restarts, it also resets the flows.
+func (s *sourcePreserver) stop(restarts bool) {
+	s.locator.Store(nil)
+	if !restarts {
+		s.gateways.Close()
+	}
+}

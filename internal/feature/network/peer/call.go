@@ -1,0 +1,58 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package peer
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+var errRefused = errors.New("the peer refused")
+
+// call is the caller's side of the handshake.
+type call struct {
+	identity *Identity
+	address  netip.AddrPort
+	// key is the one that a node must have. It is nil for a gateway, which the caller authenticates by the token in its welcome.
+	key   *string
+	hello *networkpb.PeerHello
+	clock clock.WithDelayedExecution
+}
+
+// dial returns a connection that the peer has accepted. The socket is closed when ctx is done, also after an error.
+func (c call) dial(ctx context.Context) (*conn, *networkpb.PeerWelcome, error) {
+	dialer := net.Dialer{Timeout: handshakeTimeout, KeepAliveConfig: keepAlive, Control: setDeadTimeout}
+	raw, err := dialer.DialContext(ctx, "tcp", c.address.String())
+	if err != nil {
+		return nil, nil, err
+	}
+	defer c.clock.AfterFunc(handshakeTimeout, func() { raw.Close() }).Stop()
+	peer := newConn(ctx, tls.Client(raw, c.identity.tlsConfig()))
+	if err := peer.HandshakeContext(ctx); err != nil {
+		return nil, nil, fmt.Errorf("TLS handshake: %w", err)
+	}
+	if c.key != nil && peer.key() != *c.key {
+		return nil, nil, errors.New("the peer's key is not the one in the Node's annotation")
+	}
+	welcome := &networkpb.PeerWelcome{}
+	if err := peer.write(c.hello); err != nil {
+		return nil, nil, err
+	}
+	if err := peer.read(welcome, maxHello); err != nil {
+		return nil, nil, err
+	}
+	if refusal := welcome.GetRefusal(); refusal != "" {
+		return nil, nil, fmt.Errorf("%w: %s", errRefused, safetext.Excerpt(refusal))
+	}
+	return peer, welcome, nil
+}

@@ -1,0 +1,211 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package peer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"sync"
+	"time"
+
+	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
+	"k8s.io/utils/clock"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+)
+
+const (
+	// idleTimeout is how long a node keeps its connection to a gateway without flows, or keeps trying to connect.
+	idleTimeout = 5 * time.Minute
+	// confirmTimeout exceeds the gateway's dial timeout, so it expires only if the gateway is silent.
+	confirmTimeout = 15 * time.Second
+)
+
+// ErrNotLocal means that the destination is not a pod of the gateway's node.
+var ErrNotLocal = errors.New("the destination is not a pod of the gateway's node")
+
+// GatewayClientOptions configure a GatewayClient. All fields are required.
+type GatewayClientOptions struct {
+	Identity *Identity
+	// Node is the caller's name, and Gateway the user name of the gateways' service account.
+	Node, Gateway string
+	Reviews       authenticationclient.TokenReviewInterface
+	// Drainer waits for the flows before the process stops.
+	Drainer *tunnel.Drainer
+	Clock   clock.WithTickerAndDelayedExecution
+	Logger  *slog.Logger
+}
+
+// GatewayClient passes a node's flows to the gateways that open their last hop. It connects to a gateway on first use.
+type GatewayClient struct {
+	opts     GatewayClientOptions
+	ctx      context.Context
+	cancel   context.CancelFunc
+	running  sync.WaitGroup
+	sessions tunnel.Options
+	gateways *gateways
+
+	mu    sync.Mutex // precedes a gatewayLink's mutex
+	links map[netip.AddrPort]*gatewayLink
+}
+
+// NewGatewayClient returns a GatewayClient whose flows last until ctx is canceled or Close is called. Without flows, its goroutines
+// end by themselves.
+func NewGatewayClient(ctx context.Context, o GatewayClientOptions) *GatewayClient {
+	c := &GatewayClient{
+		opts: o,
+		// The host's tunnel counts these flows.
+		sessions: tunnel.Options{Account: tunnel.NewAccount(tunnel.LastHopLimits), Metrics: tunnel.NewMetrics(nil), Clock: o.Clock},
+		gateways: newGateways(&ServerOptions{Gateway: o.Gateway, Reviews: o.Reviews, Clock: o.Clock}, ratelog.New(o.Logger, o.Clock)),
+		links:    map[netip.AddrPort]*gatewayLink{},
+	}
+	c.ctx, c.cancel = context.WithCancel(ctx)
+	return c
+}
+
+// Close resets all flows.
+func (c *GatewayClient) Close() {
+	c.mu.Lock()
+	c.cancel()
+	c.mu.Unlock()
+	c.running.Wait()
+}
+
+// Forward relays a flow through the gateway at an address until the flow ends. If there is no such gateway, or it does not serve the
+// target, Forward calls direct with the cause, which must relay the flow instead. A refusal by the destination is final.
+func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, target tunnel.Target, direct func(cause error)) {
+	link := c.acquire(gateway)
+	if link == nil {
+		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
+		return
+	}
+	defer link.release(flow)
+	ctx := flow.Context()
+	if flow.Protocol != networkpb.Protocol_PROTOCOL_TCP { // the datagrams that preceded an abort are still delivered
+		ctx = c.ctx
+	}
+	session, err := link.await(ctx, flow)
+	if errors.Is(err, errPending) {
+		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
+		return
+	} else if err != nil {
+		direct(err)
+		return
+	}
+	next, err := c.open(ctx, session, target)
+	if err == nil {
+		defer next.Close()
+		flow.Splice(next)
+	} else if cause := declined(flow.Target, err); cause != nil {
+		direct(cause)
+	} else {
+		flow.Abort(tunnel.ReasonOf(err))
+	}
+}
+
+// declined returns why the node must dial a flow that a gateway has not confirmed, or nil if the client must get the error.
+func declined(target tunnel.Target, err error) error {
+	switch reason := tunnel.ReasonOf(err); {
+	case reason == networkpb.Reason_REASON_UNKNOWN_DESTINATION:
+		return ErrNotLocal
+	case reason == networkpb.Reason_REASON_UNKNOWN_SOURCE:
+		return errors.New("the gateway does not route the pod's address to this node")
+	case reason == networkpb.Reason_REASON_FLOW_LIMIT:
+		return errors.New("the gateway has too many flows")
+	case reason == networkpb.Reason_REASON_LINK_DOWN && target.IsDNS(): // the host would answer as it does without a link
+		return err
+	}
+	return nil
+}
+
+// open returns a flow that the gateway has confirmed. Datagrams wait for that too, so that none is lost if the gateway declines.
+func (c *GatewayClient) open(ctx context.Context, session *tunnel.Session, target tunnel.Target) (*tunnel.Flow, error) {
+	if !session.Responsive() {
+		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	}
+	next, err := c.opts.Drainer.Track(session.Open)(target)
+	if err != nil {
+		return nil, err
+	}
+	stop := context.AfterFunc(ctx, next.Close)
+	defer stop()
+	timer := c.opts.Clock.AfterFunc(confirmTimeout, func() { next.Abort(networkpb.Reason_REASON_TIMEOUT) })
+	defer timer.Stop()
+	if err := next.AwaitConfirmation(); err != nil {
+		next.Close()
+		return nil, err
+	}
+	return next, nil
+}
+
+// acquire returns the link to a gateway, which the caller must release, or nil if the client is closed.
+func (c *GatewayClient) acquire(gateway netip.AddrPort) *gatewayLink {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ctx.Err() != nil {
+		return nil
+	}
+	link := c.links[gateway]
+	if link == nil {
+		link = newGatewayLink(c.opts.Clock)
+		c.links[gateway] = link
+		c.running.Go(func() { c.maintain(gateway, link) })
+	}
+	link.acquire()
+	return link
+}
+
+// maintain keeps a link connected until it is idle.
+func (c *GatewayClient) maintain(gateway netip.AddrPort, link *gatewayLink) {
+	ctx, cancel := context.WithCancel(c.ctx)
+	defer cancel()
+	c.running.Go(func() {
+		for ctx.Err() == nil {
+			link.setFailed(c.serve(ctx, gateway, link))
+			backoff.Sleep(ctx, c.opts.Clock, link.redialDelay())
+		}
+	})
+	for backoff.Sleep(ctx, c.opts.Clock, idleTimeout/5) {
+		if c.removeIfIdle(gateway) {
+			return
+		}
+	}
+}
+
+func (c *GatewayClient) removeIfIdle(gateway netip.AddrPort) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.links[gateway].idle() {
+		return false
+	}
+	delete(c.links, gateway)
+	return true
+}
+
+// serve connects to a gateway, and returns why that failed or why the connection ended.
+func (c *GatewayClient) serve(ctx context.Context, gateway netip.AddrPort, link *gatewayLink) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	hello := &networkpb.PeerHello{Node: c.opts.Node}
+	peer, welcome, err := call{identity: c.opts.Identity, address: gateway, hello: hello, clock: c.opts.Clock}.dial(ctx)
+	if err != nil {
+		return err
+	}
+	c.gateways.forgetOld()
+	if err := c.gateways.admit(ctx, peer, welcome.GetToken()); err != nil {
+		return fmt.Errorf("authenticating the gateway: %w", err)
+	}
+	session := tunnel.NewSession(peer, c.sessions)
+	link.setConnected(session)
+	err = session.Run(ctx)
+	cancel()
+	session.Wait()
+	return fmt.Errorf("the connection to the gateway ended: %w", err)
+}

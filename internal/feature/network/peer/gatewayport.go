@@ -1,0 +1,78 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package peer
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+)
+
+const (
+	// GatewayPort is the port of an ordinary node at which its gateway accepts the Tombolo nodes.
+	GatewayPort = 8475
+	// One node's share of a gateway. It needs one connection, but those of its previous processes can linger.
+	maxNodeConnections = 8
+	maxNodeFlows       = 4096
+)
+
+// ServeNodes is Serve for a gateway. It accepts only nodes, to which it presents the result of token. It needs neither o.Reviews nor
+// o.Pool.
+func ServeNodes(ctx context.Context, listener net.Listener, token func() string, o ServerOptions) {
+	connections := &shares{limit: maxNodeConnections, used: map[string]int{}}
+	flows := &shares{limit: maxNodeFlows, used: map[string]int{}}
+	s := newServer(o)
+	s.Gateway = ""
+	s.account = tunnel.NewAccount(tunnel.LastHopLimits)
+	s.greet = func(ctx context.Context, hello *networkpb.PeerHello) (*networkpb.PeerWelcome, error) {
+		if !connections.take(hello.GetNode()) {
+			return nil, errors.New("the node has too many connections")
+		}
+		context.AfterFunc(ctx, func() { connections.release(hello.GetNode()) })
+		return &networkpb.PeerWelcome{Token: token()}, nil
+	}
+	s.Accept = func(flow *tunnel.Flow) {
+		switch owner := o.Directory().Owner(flow.Source.Addr()); {
+		case owner == nil: // the Node was just deleted
+			flow.Abort(networkpb.Reason_REASON_UNKNOWN_SOURCE)
+		case !flows.take(owner.Name):
+			flow.Abort(networkpb.Reason_REASON_FLOW_LIMIT)
+		default:
+			defer flows.release(owner.Name)
+			o.Accept(flow)
+		}
+	}
+	s.run(ctx, listener)
+}
+
+// shares limits what each node holds of a resource.
+type shares struct {
+	limit int
+
+	mu   sync.Mutex
+	used map[string]int
+}
+
+func (s *shares) take(node string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.used[node] >= s.limit {
+		return false
+	}
+	s.used[node]++
+	return true
+}
+
+func (s *shares) release(node string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.used[node]--
+	if s.used[node] == 0 {
+		delete(s.used, node)
+	}
+}

@@ -1,0 +1,80 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"errors"
+	"net"
+	"net/netip"
+	"syscall"
+
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"golang.org/x/sys/unix"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+)
+
+const (
+	// lastHopChain is in the gateway's table. It is a chain of its own, because the table may be that of an older gateway.
+	lastHopChain = "lasthop"
+	minIPv6MTU   = 1280
+)
+
+// EnableLastHop prepares the gateway for LastHopDialer, and must precede Attach. The process accepts such flows at a port of the node,
+// whose clients HandOver also makes wait.
+func (g *Gateway) EnableLastHop(port uint16) error {
+	g.lastHopPort = port
+	return g.EnableInbound()
+}
+
+// Captures reports whether the node routes its traffic to addr into the gateway. It is safe for concurrent use.
+func (g *Gateway) Captures(addr netip.Addr) bool {
+	return networkpb.Contains(*g.routed.Load(), addr)
+}
+
+// LastHopDialer is PodDialer for a pod of the gateway's node, and a source that the gateway captures. The node forwards these packets,
+// so its CNI applies the NetworkPolicies, which it does not for the node's own sockets.
+func (g *Gateway) LastHopDialer(network string, source, pod netip.Addr) net.Dialer {
+	dialer := g.PodDialer(network, source, pod)
+	if network != "udp" {
+		return dialer
+	}
+	// With an overlay, the pod's MTU is below the gateway's, and path MTU discovery would cost the first large datagram.
+	level, option, value := unix.SOL_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_DONT
+	if pod.Is6() {
+		level, option, value = unix.SOL_IPV6, unix.IPV6_MTU, minIPv6MTU
+	}
+	enter := dialer.Control
+	dialer.Control = func(network, address string, raw syscall.RawConn) error {
+		err := enter(network, address, raw)
+		if err != nil {
+			return err
+		}
+		controlErr := raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), level, option, value) })
+		return errors.Join(err, controlErr)
+	}
+	return dialer
+}
+
+// addLastHopChain keeps the CNI from masquerading the gateway's connections, whose sources are outside the cluster's pod CIDR.
+func addLastHopChain(conn *nftables.Conn) {
+	table := conn.AddTable(inetTable(gatewayLink))
+	snat := addChain(conn, table, lastHopChain, nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-2)
+	for _, f := range supportedFamilies() {
+		snat.add(inputIs(gatewayLink), f.loadSource(), term{f.nat(expr.NATTypeSourceNAT, 0)})
+	}
+}
+
+// isRefusalFrom matches the reset with which the kernel answers a SYN to a closed port.
+func isRefusalFrom(port uint16) term {
+	const sequenceOffset, flagsOffset, rst = 4, 13, 0x04
+	field := func(offset, length uint32) expr.Any {
+		return &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: offset, Len: length}
+	}
+	return append(protocolIs(TCP),
+		field(0, 2), equal(bigEndian(port)),
+		field(sequenceOffset, 4), equal(native(0)),
+		field(flagsOffset, 1), masked([]byte{rst}), equal([]byte{rst}))
+}
