@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  build-tags: [compat, grpcnotrace]
+  build-tags: [addons, compat, grpcnotrace]
 
 linters:
   default: standard # errcheck, govet, ineffassign, staticcheck, unused

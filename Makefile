@@ -97,7 +97,7 @@ test-ci: lint compat histories fuzz e2e-quick conformance-quick ## What .ci/run 
 # e2e includes test/scenario at its default of 10,000 histories.
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
-test-full: verify lint compat unit fuzz e2e-smoke e2e e2e-vm soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+test-full: verify lint compat unit fuzz e2e-smoke e2e e2e-vm e2e-addons soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group network -site
 	$(WITH_PARTS) go run ./test/conformance -group dra
@@ -238,6 +238,13 @@ e2e e2e-quick:
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes one to two hours on two cores
 	@$(PARTS) build unit testbed network vm
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 180m $(ARGS) ./test/vm
+
+.PHONY: e2e-addons
+e2e-addons: build ## Run metrics-server, Prometheus, Ray and kube-network-policies with the chart; needs root on Debian, and micromamba (ARGS='-run TestAddons/Ray')
+	@$(PARTS) -prebuilt build ray
+	@$(PARTS) build gotestsum helm testbed network vm addons
+	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" TOMBOLO_E2E_RAY="$$($(WITH_PREBUILT) command -v ray)" \
+		gotestsum --format standard-verbose -- -count=1 -vet=off -tags addons,grpcnotrace -parallel 3 -timeout 60m $(ARGS) ./test/addons
 
 .PHONY: conformance-quick
 conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root

@@ -22,6 +22,7 @@ jobs:
           - {target: fuzz, variable: FUZZTIME=100000x}
           - {target: e2e}
           - {target: e2e-vm, debian: true}
+          - {target: e2e-addons, debian: true}
           - {target: soak, variable: "SEED=${{ github.run_number }}"} # each run tries another seed
           - {target: drivers}
           - {target: image-dockerfile, debian: true}

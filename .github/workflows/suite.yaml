@@ -51,7 +51,6 @@ jobs:
           key: parts-${{ hashFiles('tools/parts/**', 'tools/internal/builder/**', 'tools/internal/prebuilt/**') }}
           restore-keys: parts-
       - uses: mamba-org/setup-micromamba@v2
-        if: ${{ !inputs.debian }}
       - name: Run the suite on the runner
         if: ${{ !inputs.debian }}
         run: |
@@ -68,5 +67,6 @@ jobs:
         # The testbed's overlays cannot have their upper directories on the container's overlay, so /tmp is a volume.
         run: |
           sudo chown -R root . # git rejects a repository of another user
-          docker run --rm --privileged --cgroupns=host --volume "$PWD:/src" --volume /tmp --workdir /src golang:1.26-bookworm \
+          docker run --rm --privileged --cgroupns=host --volume "$PWD:/src" --volume /tmp --workdir /src \
+            --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" golang:1.26-bookworm \
             .ci/run ${TARGET:+"$TARGET"} ${VARIABLE:+"$VARIABLE"}

@@ -180,6 +180,9 @@ func (m *Machine) Name() string { return m.name }
 // Address is its address on the network of the hosts.
 func (m *Machine) Address() netip.Addr { return m.port.Address().Addr() }
 
+// PodCIDR is the network of its pods, unless it has no CNI plugins.
+func (m *Machine) PodCIDR() netip.Prefix { return m.port.PodCIDR() }
+
 // AptRepository is a local directory with a flat, unsigned apt repository of Debian's containerd and its dependencies.
 func (m *Machine) AptRepository() string { return m.image.repository() }
 

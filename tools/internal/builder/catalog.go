@@ -228,7 +228,7 @@ func Sets() []Set {
 		{
 			Name: "addons", Why: "make e2e-addons: the add-ons, after testbed, network and vm",
 			Parts: []string{"metrics-server", "kube-network-policies"},
-			Needs: []string{"bash-static", "prometheus", "prometheus-node-exporter"},
+			Needs: []string{"prometheus", "prometheus-node-exporter"},
 		},
 		{Name: "ray", Why: "make e2e-addons: Ray's Python environment, with -prebuilt", Packaged: []string{"ray"}},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},

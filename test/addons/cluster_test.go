@@ -1,0 +1,116 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build addons
+
+package addons
+
+import (
+	"context"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/nodes"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// These constants follow from testdata/values.yaml.
+const (
+	imageTag = "addons"
+	linkPort = 30470
+	hostNode = "burst-0"
+)
+
+// invitation matches the token and the endpoint in a join line.
+var invitation = regexp.MustCompile(`[^\s']+@[^\s']+`)
+
+// cluster is a test's view of a cluster with an ordinary node and a host. Commands run in its namespace.
+type cluster struct {
+	*testing.T
+	bed          *testbed.Cluster
+	worker, host *testbed.Host
+	namespace    string
+}
+
+func TestAddons(t *testing.T) {
+	c := startCluster(t)
+	for name, test := range map[string]func(cluster){"MetricsServer": testMetricsServer, "Prometheus": testPrometheus, "Ray": testRay} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(c.inNewNamespace(t, strings.ToLower(name)))
+		})
+	}
+}
+
+// startCluster installs the chart in a new cluster, and joins a host.
+func startCluster(t *testing.T) cluster {
+	t.Helper()
+	// The control plane has no kube-proxy, so it must reach metrics-server at its endpoints.
+	bed := testbed.StartT(t, testbed.Options{Images: images.MinimalSet, APIServerFlags: []string{"--enable-aggregator-routing"}})
+	c := cluster{bed: bed}.inNewNamespace(t, "tombolo")
+	worker, err := nodes.StartClusterNetwork(t.Context(), bed)
+	c.must(err)
+	c.worker = worker.Host
+	c.host, err = bed.AddHost(t.Context(), "edge", testbed.HostOptions{BehindNAT: true, Bare: true, Isolated: true})
+	c.must(err)
+	c.importImage(images.Tombolo(c.binary(), imageTag), c.worker)
+	c.installTombolo()
+	c.join()
+	return c
+}
+
+// inNewNamespace returns a view for t, which reports the namespace's state if t fails.
+func (c cluster) inNewNamespace(t *testing.T, namespace string) cluster {
+	t.Helper()
+	c.T = t
+	c.namespace = namespace
+	c.kubectl("create", "namespace", namespace)
+	c.await("default", "get", "serviceaccounts")
+	t.Cleanup(c.reportFailure)
+	return c
+}
+
+func (c cluster) endpoint() string { return netip.AddrPortFrom(c.worker.Address(), linkPort).String() }
+
+func (c cluster) binary() string { return c.pathFromMake("TOMBOLO_E2E_BINARY") }
+
+// pathFromMake returns the path in an environment variable, with its symlinks resolved.
+func (c cluster) pathFromMake(variable string) string {
+	c.Helper()
+	if os.Getenv(variable) == "" {
+		c.Fatalf("%s is not set: run make e2e-addons", variable)
+	}
+	path, err := filepath.EvalSymlinks(os.Getenv(variable))
+	c.must(err)
+	return path
+}
+
+// installTombolo installs or upgrades the release.
+func (c cluster) installTombolo(flags ...string) {
+	c.Helper()
+	values := []string{"--values", "testdata/values.yaml", "--set", "pools[0].endpoint=" + c.endpoint()}
+	c.installChart("tombolo", "../../charts/tombolo", append(values, flags...)...)
+}
+
+// join adds the host to the pool. The testbed's hosts have no systemd, so it starts tombolo host in place of the unit.
+func (c cluster) join() {
+	c.Helper()
+	line := c.await(invitation.String(), "exec", "statefulset/tombolo-burst", "--", "tombolo", "token", "create", "--endpoint", c.endpoint())
+	root := filepath.Join(c.host.Dir(), "tombolo")
+	_, err := c.host.Exec(c.Context(), c.binary(), "host", "join", invitation.FindString(line), "--root", root)
+	c.must(err)
+	_, err = c.host.Run("tombolo-host", c.host.Command(context.WithoutCancel(c.Context()), c.binary(), "host",
+		"--connect", c.endpoint(),
+		"--root", root,
+		"--containerd", c.host.ContainerdSocket(),
+		"--pod-logs-dir", filepath.Join(c.host.Dir(), "pod-logs"),
+		"--image-gc-high-threshold", "100", // no registry has these images
+	))
+	c.must(err)
+	c.await(" Ready ", "get", "node", hostNode)
+}
