@@ -30,6 +30,10 @@ type Network struct {
 	Gateway types.NamespacedName
 	// These settings correspond to --pod-to-pod, --network-policy, --host-network-routes and --node-ports.
 	PodToPod, NetworkPolicy, HostRoutes, NodePorts bool
+	// DirectEndpoints corresponds to --direct-endpoints.
+	DirectEndpoints bool
+	// PreserveSourceIP corresponds to --preserve-source-ip. It has no effect without Gateway and the peer port.
+	PreserveSourceIP bool
 	// Expose holds the entries of --expose.
 	Expose []string
 	// EgressCIDRs holds the entries of --egress-cidrs.
@@ -57,7 +61,8 @@ func (n *Network) settings() (s networknode.Settings, err error) {
 	s = networknode.Settings{
 		Pool: n.Pool, PodCIDRs: n.PodCIDRs, AllowedHostCIDRs: n.AllowedHostCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway,
 		PodToPod: n.PodToPod, NetworkPolicy: n.NetworkPolicy, HostRoutes: n.HostRoutes, NodePorts: n.NodePorts,
-		HostInbound: n.HostInbound, HostNodePorts: n.HostNodePorts,
+		HostInbound: n.HostInbound, HostNodePorts: n.HostNodePorts, DirectEndpoints: n.DirectEndpoints,
+		PreserveSourceIP: n.PreserveSourceIP && n.Gateway.Name != "" && n.PeerPort >= 0,
 	}
 	if s.Mode, err = networknode.ParseMode(n.Mode); err != nil {
 		return s, fmt.Errorf("provider options: Network.Mode %q: %w", n.Mode, err)

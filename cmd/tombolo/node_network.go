@@ -27,9 +27,10 @@ type networkOptions struct {
 	pool, podCIDRs []string
 	peerPort       int
 	gateway        string
+	preserveSource bool
 	expose, egress []string
 
-	podToPod, networkPolicy, hostRoutes, nodePorts, hostInbound, hostNodePorts bool
+	podToPod, directEndpoints, networkPolicy, hostRoutes, nodePorts, hostInbound, hostNodePorts bool
 }
 
 func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
@@ -39,9 +40,13 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 	fs.Lookup("pod-cidr").Annotations = map[string][]string{settings.TakesString: nil} // a KubeletConfiguration has it as a string
 	fs.IntVar(&o.peerPort, "peer-port", 0, "port on which gateways and other Tombolo nodes connect to this node's pods; 0 selects a free port, and -1 turns that traffic off in both directions")
 	fs.StringVar(&o.gateway, "gateway-service-account", "", "namespace/name of the service account of tombolo gateway; if unset, the node accepts no gateway")
+	fs.BoolVar(&o.preserveSource, "preserve-source-ip", false,
+		"connect pods to pods on ordinary nodes through the gateway there, which keeps their source IP; the node then watches all pods")
 	fs.StringSliceVar(&o.expose, "expose", nil, "ports of this process that lead to a Service's backends on the host, as comma-separated port=namespace/service:port")
 	fs.BoolVar(&o.nodePorts, "node-ports", true, "serve the NodePorts of Services at --node-ip while the cluster network is on")
 	fs.BoolVar(&o.podToPod, "pod-to-pod", false, "let pods reach every pod IP and every node's NodePorts; the node then watches all pods")
+	fs.BoolVar(&o.directEndpoints, "direct-endpoints", false,
+		"let pods reach the Service endpoints outside the pod network, such as the API server's, at their own address and port")
 	fs.BoolVar(&o.networkPolicy, "network-policy", false, "enforce NetworkPolicy for the pods on the host; the node then watches all pods, namespaces and policies")
 	fs.BoolVar(&o.hostRoutes, "host-network-routes", false, "give hostNetwork pods, and so every process on the host, the cluster network over IPv4; a host policy must allow it")
 	fs.BoolVar(&o.hostInbound, "host-network-inbound", false, "let the cluster reach the declared ports of hostNetwork pods; status.hostIP becomes the first address of the pod CIDR; a host policy must allow it")
@@ -65,6 +70,8 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 	network.PeerPort, network.Gateway, network.Expose = o.peerPort, gateway, o.expose
 	network.PodToPod, network.NetworkPolicy, network.HostRoutes, network.NodePorts = o.podToPod, o.networkPolicy, o.hostRoutes, o.nodePorts
 	network.HostInbound, network.HostNodePorts = o.hostInbound, o.hostNodePorts
+	network.DirectEndpoints = o.directEndpoints
+	network.PreserveSourceIP = o.preserveSource
 	for _, text := range o.egress {
 		if strings.TrimSpace(text) != "" {
 			_, err := services.ParseEgress(text)
@@ -74,6 +81,7 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 	return network, slices.Concat(problems, invalid, o.checkInbound(),
 		errorIf(mode == networknode.Off && (o.networkPolicy || o.podToPod || o.hostRoutes || len(o.expose) > 0),
 			"--network-policy, --pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"),
+		errorIf(mode == networknode.Off && o.directEndpoints, "--direct-endpoints needs the cluster network: omit it, or --cluster-network=off"),
 		errorIf(mode == networknode.Off && (o.hostInbound || o.hostNodePorts || len(network.EgressCIDRs) > 0),
 			"--host-network-inbound, --host-node-ports and --egress-cidrs need the cluster network: omit them, or --cluster-network=off"))
 }
@@ -82,6 +90,7 @@ func (o *networkOptions) checkInbound() []error {
 	problems := slices.Concat(
 		errorIf(o.peerPort < -1 || o.peerPort > 65535, "--peer-port %d: must be a port, 0 for a free one, or -1 for none", o.peerPort),
 		errorIf(o.peerPort < 0 && o.gateway != "", "--gateway-service-account needs the peer port: omit it, or --peer-port=-1"),
+		errorIf(o.preserveSource && o.gateway == "", "--preserve-source-ip needs the gateway: omit it, or set --gateway-service-account"),
 	)
 	used := map[int]bool{o.peerPort: true}
 	for _, text := range o.expose {

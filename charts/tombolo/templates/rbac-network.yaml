@@ -10,7 +10,7 @@
 {{- $features := include "tombolo.nodeNetwork" (dict "root" $ "node" .) | fromYaml }}
 {{- $account := dict "kind" "ServiceAccount" "name" .account "namespace" $.Release.Namespace }}
 {{- if $features.relays }}
-{{- $watchesNodes = or $features.peers $switches.podToPod }}
+{{- $watchesNodes = or $features.peers $switches.podToPod $switches.directEndpoints }}
 {{- $relaying = append $relaying $account }}
 {{- else if $pool }}
 {{- $isolated = append $isolated $account }}
@@ -38,7 +38,7 @@ rules:
     resources: [nodes]
     verbs: [list, watch]
   {{- end }}
-  {{- if or $switches.podToPod $switches.enforceNetworkPolicy }}
+  {{- if or $switches.podToPod $switches.enforceNetworkPolicy $switches.preserveSourceIP }}
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]

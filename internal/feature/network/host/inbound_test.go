@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 )
@@ -132,17 +133,18 @@ func TestFilterHoldsWithoutTheHostProcess(t *testing.T) {
 	m.serve(lan, lan.ips[0], "lan")
 	m.start()
 	m.connect(podCIDRs...)
-	pods, known := map[string]*pod{"lan": lan, "host": nil}, map[netip.Addr]*v1.Pod{}
+	pods, known := map[string]*pod{"lan": lan, "host": nil}, podindex.New()
 	var local []netip.Addr
 	for _, name := range []string{"db", "web", "other", "jailed", "unknown"} {
 		p := m.addPod(name, fmt.Sprintf(`{"portMappings": [{"HostPort": %d, "ContainerPort": 80, "Protocol": "tcp"}]}`, 8000+len(name)))
 		pods[name] = p
 		for _, ip := range p.ips {
 			if m.serve(p, ip, name); name != "unknown" {
-				local, known[ip] = append(local, ip), &v1.Pod{
+				local = append(local, ip)
+				known.Add(podindex.NewPod(&v1.Pod{
 					ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Labels: map[string]string{"app": name}},
 					Spec:       v1.PodSpec{Containers: []v1.Container{{Ports: []v1.ContainerPort{{Name: "sql", ContainerPort: testPort}}}}},
-				}
+				}, ip))
 			}
 		}
 	}

@@ -141,10 +141,12 @@ func (p *plan) addHostRoutes(host surroundings) {
 		return
 	}
 	for _, prefix := range p.capture.Prefixes {
-		if prefix.Addr().Is4() && !slices.ContainsFunc(host.subnets, prefix.Overlaps) && !slices.Contains(p.hostRoutes, prefix) {
+		if prefix.Addr().Is4() && !slices.ContainsFunc(host.subnets, prefix.Overlaps) {
 			p.hostRoutes = append(p.hostRoutes, prefix)
 		}
 	}
+	slices.SortFunc(p.hostRoutes, netip.Prefix.Compare)
+	p.hostRoutes = slices.Compact(p.hostRoutes)
 }
 
 // obstacle is why a host does not capture a prefix. The zero value means that it does.

@@ -23,7 +23,7 @@ var linkScoped = []netip.Prefix{
 
 // addPorts captures the part of each range that the policy allows and that lies outside the host's own networks.
 func (p *plan) addPorts(ranges []*networkpb.PortRange, host surroundings) error {
-	const what = "load balancer addresses, external IPs or --egress-cidrs"
+	const what = "endpoints, load balancer addresses, external IPs or --egress-cidrs"
 	own := slices.Concat(linkScoped, host.podCIDRs, host.subnets)
 	var uncaptured []netip.Prefix
 	for _, r := range ranges {

@@ -135,7 +135,7 @@ func claimBlocks(ctx context.Context, client kubernetes.Interface, node *v1.Node
 // publishedCIDRs returns the pod CIDRs in the records of the other Nodes, because a fixed one has no Lease. A node that has no peers, or
 // may not list Nodes, finds none.
 func publishedCIDRs(ctx context.Context, client kubernetes.Interface, except string, settings *Settings) (cidrs []netip.Prefix, err error) {
-	if settings.Mode == Off || settings.PeerPort < 0 && !settings.PodToPod {
+	if settings.Mode == Off || !settings.watchesNodes() {
 		return nil, nil
 	}
 	for options := (metav1.ListOptions{Limit: 500}); ; {

@@ -43,7 +43,7 @@ type clusterWatch struct {
 func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	if c.watcher == nil {
 		w, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*watcher, error) {
-			return newWatcher(ctx, c.credentials.client, client, c.settings)
+			return newWatcher(ctx, c.credentials.client, client, c.nodeName, c.settings)
 		})
 		if err != nil {
 			return err
@@ -52,10 +52,13 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 		w.track(c.signal.wake)
 		objectcache.Group{w.services, w.slices}.Start(ctx, c.running, func() {})
 		w.others().Start(ctx, c.running, c.signal.notify)
+		if w.pods != nil {
+			w.pods.Start(ctx, c.running, c.signal.notifyPods)
+		}
 	}
 	informers := append(c.watcher.others(), c.watcher.services, c.watcher.slices)
 	// A denied request is repeated only while traffic flows, so that an API outage does not hold up a reconnection.
-	if c.peers == nil && (c.settings.PodToPod || c.settings.PeerPort >= 0) && (!c.peersDenied || connected) {
+	if c.peers == nil && c.settings.watchesNodes() && (!c.peersDenied || connected) {
 		peers, err := withCredentials(ctx, c.credentials, peer.NewWatch)
 		switch {
 		case err == nil:
@@ -77,18 +80,22 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	if err := informers.AwaitSync(ctx); err != nil {
 		return err
 	}
+	if c.watcher.pods != nil {
+		if err := c.watcher.pods.AwaitSync(ctx); err != nil {
+			return err
+		}
+	}
 	if _, known := c.statuses(); !known { // without them, stale EndpointSlices would take the local backends from the host
 		return fmt.Errorf("waiting for the first list of the node's pods: %w", errdefs.ErrUnavailable)
 	}
 	return nil
 }
 
-// topology is the part of services.Input that a change of a Service does not affect.
+// topology is the part of services.Input that a change of a Service or a pod does not affect.
 type topology struct {
 	serviceCIDRs, peers []netip.Prefix
 	site                []*networkpb.SitePeer
 	machines            []*v1.Node
-	pods                []*v1.Pod
 }
 
 // readTopology also updates the directory and the address scope.
@@ -101,9 +108,6 @@ func (c *clusterWatch) readTopology(network hostNetwork) topology {
 		if c.directory.Store(directory); c.settings.usesPeerPort(network) {
 			t.peers, t.site = directory.Reachable(c.nodeName), network.site.peers(directory, c.nodeName)
 		}
-	}
-	if c.settings.PodToPod {
-		t.pods = objectcache.List[*v1.Pod](c.watcher.pods)
 	}
 	return t
 }

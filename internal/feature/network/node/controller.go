@@ -163,6 +163,7 @@ func (c *Controller) Run(ctx context.Context) {
 			if failed := c.update(ctx); failed != nil && err == nil {
 				reconciledAt = time.Time{} // the reconciliation reports the error if it persists
 			}
+			c.publishReport()
 			c.opts.Clock.Sleep(minUpdateInterval)
 		}
 	}
@@ -172,6 +173,9 @@ func (c *Controller) Run(ctx context.Context) {
 func (c *Controller) tick() {
 	c.scope.refresh()
 	c.dialer.Prune()
+	if c.tables.pods.lags() {
+		c.signal.wake()
+	}
 	if c.tunnels.on() && c.pods.changed(c.tables.table.Stale) {
 		c.signal.notify()
 	}
@@ -191,7 +195,11 @@ func (c *Controller) updateNode(ctx context.Context) {
 
 // stop ends the traffic when Run returns. Before a restart, it keeps the open flows, and new ones wait for the next Controller.
 func (c *Controller) stop(ctx context.Context) {
-	if _, restarts := errors.AsType[*component.Restart](context.Cause(ctx)); !restarts {
+	_, restarts := errors.AsType[*component.Restart](context.Cause(ctx))
+	if c.dialer.preserver != nil {
+		c.dialer.preserver.stop(restarts)
+	}
+	if !restarts {
 		c.turnOff(ctx)
 		return
 	}

@@ -32,7 +32,9 @@ func (c *Controller) configureFilterOnly(
 
 // updateFilterOnly is update for such a host.
 func (c *Controller) updateFilterOnly(ctx context.Context) error {
-	if !c.signal.othersChanged.Swap(false) {
+	othersChanged := c.signal.othersChanged.Swap(false)
+	podsChanged := c.signal.podsChanged.Swap(false)
+	if !othersChanged && !podsChanged {
 		return nil
 	}
 	filter := c.rebuildFilter()

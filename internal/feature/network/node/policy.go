@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
@@ -114,45 +115,42 @@ type policyBuilder struct {
 func (b *policyBuilder) rebuildPolicies(w *watcher, table *services.Table, ownCIDRs []netip.Prefix) {
 	if !b.enforced {
 		if b.snapshots {
-			_, b.localPods = indexPods(nil, b.runningPods(), b.nodeName, nil)
+			_, b.localPods = indexPods(podindex.New(), b.runningPods(), b.nodeName, nil)
 		}
 		return
 	}
-	var pods map[netip.Addr]*v1.Pod
-	pods, b.localPods = indexPods(objectcache.List[*v1.Pod](w.pods), b.runningPods(), b.nodeName, ownCIDRs)
+	var pods *podindex.Index
+	pods, b.localPods = indexPods(w.pods.Snapshot(), b.runningPods(), b.nodeName, ownCIDRs)
 	policies := netpolicy.New(objectcache.List[*networkingv1.NetworkPolicy](w.policies), objectcache.List[*v1.Namespace](w.namespaces), pods)
 	b.setPolicies(policies)
 	site := networkpb.SiteCIDRs(table.Cluster.GetSitePeers())
 	b.filter = policies.Filter(slices.Collect(maps.Keys(b.localPods)), site, table.Cluster.GetDnsServers(), table.DNSEndpoints)
 }
 
-// indexPods returns the pods by address, and the UIDs of those on this node. Of several pods that report one address, the newest
-// has it. running holds this node's sandboxes, which are known before their status is written and override it. Just after a restart,
-// only the statuses are known.
-func indexPods(all []*v1.Pod, running map[netip.Addr]*v1.Pod, node string, ownCIDRs []netip.Prefix) (pods map[netip.Addr]*v1.Pod, local map[netip.Addr]types.UID) {
-	pods, local = make(map[netip.Addr]*v1.Pod, len(all)), map[netip.Addr]types.UID{}
-	own := map[types.UID]*v1.Pod{}
-	for _, pod := range all {
-		if pod.Spec.NodeName == node {
-			own[pod.UID] = pod
-		}
-		for _, addr := range services.PodAddresses(pod) {
-			if pod.Spec.NodeName != node && networkpb.Contains(ownCIDRs, addr) {
-				continue
-			}
-			if other := pods[addr]; other == nil || other.CreationTimestamp.Before(&pod.CreationTimestamp) {
-				pods[addr] = pod
-			}
+// indexPods returns the pods as the policies must see them, and the UIDs of those on this node. running holds this node's sandboxes, which
+// are known before their status is written and override it. Just after a restart, only the statuses are known.
+func indexPods(
+	all *podindex.Index, running map[netip.Addr]*v1.Pod, node string, ownCIDRs []netip.Prefix,
+) (*podindex.Index, map[netip.Addr]types.UID) {
+	pods := all.Clone()
+	for _, pod := range all.In(ownCIDRs...) {
+		if pod.Node() != node {
+			pods.Remove(pod)
 		}
 	}
 	for addr, pod := range running {
-		if pods[addr] = pod; own[pod.UID] != nil {
-			pods[addr] = own[pod.UID] // only a change of this copy causes a rebuild
+		record := podindex.NewPod(pod, addr)
+		if cached := all.Of(node, pod.UID); len(cached) > 0 { // only a change of this copy causes a rebuild
+			*record = *cached[0]
+			record.Address = addr
 		}
+		pods.Remove(pods.In(netip.PrefixFrom(addr, addr.BitLen()))...)
+		pods.Add(record)
 	}
-	for addr, pod := range pods {
-		if pod.Spec.NodeName == node {
-			local[addr] = pod.UID
+	local := map[netip.Addr]types.UID{}
+	for _, pod := range pods.OnNode(node) {
+		if pods.At(pod.Address) == pod {
+			local[pod.Address] = pod.UID
 		}
 	}
 	return pods, local

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -22,12 +23,26 @@ func TestSandboxesOverrideStatusesAndOtherNodesCannotClaimLocalAddresses(t *test
 		return &v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid}, Spec: v1.PodSpec{NodeName: node}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}
 	}
 	reused, restarted := netip.MustParseAddr("10.251.1.2"), netip.MustParseAddr("10.251.1.3")
-	pods, local := indexPods(
-		[]*v1.Pod{pod("old", "edge", "10.251.1.2"), pod("status only", "edge", "10.251.1.3"), pod("impostor", "other", "10.251.1.4")},
-		map[netip.Addr]*v1.Pod{reused: pod("new", "edge", "")}, "edge", []netip.Prefix{netip.MustParsePrefix("10.251.1.0/24")},
-	)
-	if want := (map[netip.Addr]types.UID{reused: "new", restarted: "status only"}); !maps.Equal(local, want) || len(pods) != len(want) {
-		t.Errorf("local pods %v of %d, want only %v", local, len(pods), want)
+	all := podindex.New()
+	for _, p := range []*v1.Pod{
+		pod("old", "edge", "10.251.1.2"), pod("status only", "edge", "10.251.1.3"), pod("impostor", "other", "10.251.1.4"),
+	} {
+		all.Add(podindex.NewPod(p, netip.MustParseAddr(p.Status.PodIPs[0].IP)))
+	}
+	relabeled := pod("new", "edge", "")
+	relabeled.Labels = map[string]string{"app": "web"}
+	all.Add(podindex.NewPod(relabeled, netip.Addr{}))
+	own := netip.MustParsePrefix("10.251.1.0/24")
+	pods, local := indexPods(all, map[netip.Addr]*v1.Pod{reused: pod("new", "edge", "")}, "edge", []netip.Prefix{own})
+	want := map[netip.Addr]types.UID{reused: "new", restarted: "status only"}
+	if !maps.Equal(local, want) || len(pods.In(own)) != len(want) {
+		t.Errorf("local pods %v of %d, want only %v", local, len(pods.In(own)), want)
+	}
+	if !pods.At(reused).Labels().Has("app") {
+		t.Error("the sandbox lacks the labels of the cached pod")
+	}
+	if all.At(reused).UID != "old" {
+		t.Error("the cache's snapshot has changed")
 	}
 }
 

@@ -60,6 +60,7 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	c.hostIPs.addRejectedHostIPs(found)
 	c.warnings.reportProblems(found)
 	c.status.logState(offReason, *c.dns.servers.Load())
+	c.publishReport()
 	c.dns.markDecided()
 	return err
 }
@@ -180,6 +181,10 @@ func (s *Settings) addUnmetSettings(found warnings, host *networkpb.InspectRespo
 	}
 	if (len(s.Egress) > 0 || s.HostNodePorts) && !host.GetCapturesPorts() {
 		found.add(networkpb.ReasonClusterNetworkFailed, "The host ignores --egress-cidrs and --host-node-ports: upgrade tombolo host")
+	}
+	if s.DirectEndpoints && (externalCNI || !host.GetCapturesPorts()) {
+		found.add(networkpb.ReasonClusterNetworkFailed,
+			"Pods reach some endpoints only through their Service: --direct-endpoints needs the built-in pod network and a current tombolo host")
 	}
 	if s.HostNodePorts && externalCNI {
 		found.add(networkpb.ReasonClusterNetworkFailed, "The host serves no NodePorts: --host-node-ports needs the built-in pod network")

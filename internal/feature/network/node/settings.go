@@ -49,8 +49,12 @@ type Settings struct {
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.
 	Gateway types.NamespacedName
+	// PreserveSourceIP lets the gateways open the last hop to the pods on their nodes, from the client's address. It needs Gateway.
+	PreserveSourceIP bool
 	// PodToPod lets pods reach all pods and NodePorts by address, and HostRoutes gives hostNetwork pods the cluster network.
 	PodToPod, HostRoutes bool
+	// DirectEndpoints lets pods reach the Service endpoints outside the pod network at their own address and port.
+	DirectEndpoints bool
 	// NetworkPolicy enforces NetworkPolicies, and NodePorts serves NodePorts at the node's IP.
 	NetworkPolicy, NodePorts bool
 	Expose                   []services.Exposed
@@ -60,10 +64,16 @@ type Settings struct {
 	HostInbound, HostNodePorts bool
 }
 
+// watchesNodes reports whether the cluster network needs the other Nodes.
+func (s *Settings) watchesNodes() bool { return s.PodToPod || s.DirectEndpoints || s.PeerPort >= 0 }
+
+// watchesPods reports whether the cluster network needs the pods of other nodes.
+func (s *Settings) watchesPods() bool { return s.PodToPod || s.NetworkPolicy || s.PreserveSourceIP }
+
 // watched returns the resources that the node must be allowed to list and watch.
 func (s *Settings) watched() []string {
 	resources := []string{"endpointslices", "servicecidrs"}
-	if s.PodToPod || s.NetworkPolicy {
+	if s.watchesPods() {
 		resources = append(resources, "pods")
 	}
 	if s.NetworkPolicy {

@@ -15,13 +15,21 @@ import (
 // leaves out. The caller must send it, unless the host has no state to update.
 func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	othersChanged := c.signal.othersChanged.Swap(false)
+	podsChanged := c.signal.podsChanged.Swap(false)
 	if othersChanged {
 		c.tables.topology = c.cluster.readTopology(c.network)
 	}
+	if othersChanged && c.dialer.preserver != nil {
+		c.dialer.preserver.locator.Store(newPodLocator(c.cluster.watcher.pods.Snapshot, c.tables.topology.machines, c.opts.NodeIP()))
+	}
+	if c.opts.PodToPod && (othersChanged || podsChanged) {
+		c.tables.pods.current = c.cluster.watcher.pods.Snapshot()
+	}
+	c.tables.pods.advance(c.opts.Clock.Now(), c.tables.table)
 	previous := c.tables.table
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, &c.cluster.watcher.serviceChanges)
-	if othersChanged || !c.opts.NetworkPolicy || !sameDNS(previous, table) {
+	if othersChanged || podsChanged || !c.opts.NetworkPolicy || !sameDNS(previous, table) {
 		c.policies.rebuildPolicies(c.cluster.watcher, table, c.network.ownCIDRs)
 	}
 	req := &networkpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.policies.filter}

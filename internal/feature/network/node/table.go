@@ -26,8 +26,9 @@ type tableBuilder struct {
 	kubeletAPI netip.AddrPort
 
 	index *services.Index
-	// topology and table are those of the last rebuild.
+	// topology, pods and table are those of the last rebuild.
 	topology topology
+	pods     reachablePods
 	table    *services.Table
 }
 
@@ -38,7 +39,7 @@ func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges
 		Node: b.nodeName, Own: append(interfaceAddresses(), b.nodeIP()), Pool: WholePool(b.settings.Pool),
 		PodCIDRs: network.ownCIDRs, Inbound: network.hostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
 		ClusterDNS: b.clusterDNS, Domain: b.domain, Egress: b.settings.Egress, KubeletAPI: b.kubeletAPI,
-		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts,
+		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts, DirectEndpoints: b.settings.DirectEndpoints,
 	}
 	in.OwnPods, _ = b.statuses()
 	in.HostIPs, _ = networkpb.Parse(b.hostIPs.HostIPs(), netip.ParseAddr) // they are validated already
@@ -52,7 +53,9 @@ func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges
 		in.NodeIP = b.nodeIP()
 	}
 	if b.settings.PodToPod {
-		in.Pods, in.Nodes = b.topology.pods, in.Machines
+		in.Pods = b.pods.current
+		in.CapturedPods = b.pods.captured
+		in.Nodes = in.Machines
 	}
 	deleted := changes.take(&in)
 	b.table = b.index.Update(in, deleted)

@@ -25,15 +25,16 @@ import (
 type watcher struct {
 	serviceChanges
 	cidrs cache.SharedIndexInformer // nil if the API is absent or not readable
-	// The remaining informers are nil unless the settings need them.
-	pods, policies, namespaces cache.SharedIndexInformer
+	// The remaining caches are nil unless the settings need them.
+	policies, namespaces cache.SharedIndexInformer
+	pods                 *objectcache.Pods
 }
 
 // isDenied reports whether the credentials are the problem.
 func isDenied(err error) bool { return errdefs.IsPermissionDenied(err) || errdefs.IsUnauthorized(err) }
 
 // newWatcher reads Services as the node, and the rest with client. It fails if client may not list what the settings need.
-func newWatcher(ctx context.Context, node, client kubernetes.Interface, s *Settings) (*watcher, error) {
+func newWatcher(ctx context.Context, node, client kubernetes.Interface, nodeName string, s *Settings) (*watcher, error) {
 	one := metav1.ListOptions{Limit: 1}
 	if _, err := client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll).List(ctx, one); err != nil {
 		return nil, fmt.Errorf("listing EndpointSlices: %w", apierr.Classify(err))
@@ -42,11 +43,11 @@ func newWatcher(ctx context.Context, node, client kubernetes.Interface, s *Setti
 		services: objectcache.NewInformer(node, node.CoreV1().Services(metav1.NamespaceAll), &v1.Service{}),
 		slices:   objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{}),
 	}}
-	if s.PodToPod || s.NetworkPolicy {
+	if s.watchesPods() {
 		if _, err := client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, one); err != nil {
 			return nil, fmt.Errorf("listing pods: %w", apierr.Classify(err))
 		}
-		w.pods = objectcache.NewInformer(client, client.CoreV1().Pods(metav1.NamespaceAll), &v1.Pod{})
+		w.pods = objectcache.NewPods(client.CoreV1().Pods(metav1.NamespaceAll), nodeName)
 	}
 	if s.NetworkPolicy {
 		if _, err := client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll).List(ctx, one); err != nil {
@@ -90,7 +91,7 @@ func appendCIDRs(cidrs []netip.Prefix, object *networkingv1.ServiceCIDR) []netip
 
 // others returns the informers that serviceChanges does not track.
 func (w *watcher) others() objectcache.Group {
-	return slices.DeleteFunc(objectcache.Group{w.cidrs, w.pods, w.policies, w.namespaces},
+	return slices.DeleteFunc(objectcache.Group{w.cidrs, w.policies, w.namespaces},
 		func(informer cache.SharedIndexInformer) bool { return informer == nil })
 }
 

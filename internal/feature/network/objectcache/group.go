@@ -69,18 +69,6 @@ func List[T metav1.Object](informer cache.SharedIndexInformer) (objects []T) {
 // strip removes the fields that the network does not need. It works in place, so that stripping an object again costs little memory.
 func strip(object any) {
 	switch o := object.(type) {
-	case *v1.Pod:
-		meta := identity(&o.ObjectMeta)
-		meta.Labels = o.Labels
-		*o = v1.Pod{
-			ObjectMeta: meta, Status: v1.PodStatus{Phase: o.Status.Phase, PodIPs: o.Status.PodIPs},
-			Spec: v1.PodSpec{
-				NodeName:       o.Spec.NodeName,
-				HostNetwork:    o.Spec.HostNetwork,
-				Containers:     ports(o.Spec.Containers),
-				InitContainers: ports(o.Spec.InitContainers),
-			},
-		}
 	case *v1.Node:
 		meta := identity(&o.ObjectMeta)
 		meta.Annotations = map[string]string{networkpb.AnnotationPeer: o.Annotations[networkpb.AnnotationPeer]}
@@ -112,25 +100,11 @@ func identity(m *metav1.ObjectMeta) metav1.ObjectMeta {
 	}
 }
 
-func ports(containers []v1.Container) (out []v1.Container) {
-	for i := range containers {
-		if ports := containers[i].Ports; len(ports) > 0 {
-			out = append(out, v1.Container{Ports: ports})
-		}
-	}
-	return out
-}
-
-// same reports whether a pod or Node changed only in fields that strip removed, as in most status updates.
+// same reports whether a Node changed only in fields that strip removed, as in most status updates.
 func same(before, after any) bool {
-	switch a := before.(type) {
-	case *v1.Pod:
-		b, ok := after.(*v1.Pod)
-		return ok && a.UID == b.UID && a.Spec.NodeName == b.Spec.NodeName && equality.Semantic.DeepEqual(a.Labels, b.Labels) && equality.Semantic.DeepEqual(&a.Status, &b.Status)
-	case *v1.Node:
-		b, ok := after.(*v1.Node)
-		return ok && a.UID == b.UID && equality.Semantic.DeepEqual(a.Annotations, b.Annotations) && equality.Semantic.DeepEqual(&a.Spec, &b.Spec) &&
-			equality.Semantic.DeepEqual(a.Status.Addresses, b.Status.Addresses) && equality.Semantic.DeepEqual(a.Labels, b.Labels)
-	}
-	return false
+	a, wasNode := before.(*v1.Node)
+	b, isNode := after.(*v1.Node)
+	equal := equality.Semantic.DeepEqual
+	return wasNode && isNode && a.UID == b.UID && equal(a.Annotations, b.Annotations) && equal(&a.Spec, &b.Spec) &&
+		equal(a.Status.Addresses, b.Status.Addresses) && equal(a.Labels, b.Labels)
 }

@@ -35,29 +35,41 @@ func NewInformer[L runtime.Object](client kubernetes.Interface, resource Resourc
 	}, client), example, 0, cache.Indexers{})
 }
 
-// listStripped lists the newest state, which satisfies any resource version that the informer requests. With the version "0", the API
-// server would ignore the limit. If the list expires between two pages, the informer starts again.
 func listStripped[L runtime.Object](ctx context.Context, resource Resource[L]) (runtime.Object, error) {
 	all := &metainternalversion.List{}
-	for options := (metav1.ListOptions{Limit: pageSize}); ; {
-		page, err := resource.List(ctx, options)
-		if err != nil {
-			return nil, err
-		}
-		listMeta, err := meta.ListAccessor(page)
-		if err != nil {
-			return nil, err
-		}
+	version, err := listPages(ctx, resource, pageSize, func(page L) error {
 		// Each item is a copy, so that it does not keep its page in memory.
-		if err := meta.EachListItemWithAlloc(page, func(item runtime.Object) error {
+		return meta.EachListItemWithAlloc(page, func(item runtime.Object) error {
 			strip(item)
 			all.Items = append(all.Items, item)
 			return nil
-		}); err != nil {
-			return nil, err
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	all.ResourceVersion = version
+	return all, nil
+}
+
+// listPages lists the newest state, which satisfies any resource version that a Reflector requests, and returns its version. With the
+// version "0", the API server would ignore the limit. If the list expires between two pages, the Reflector starts again.
+func listPages[L runtime.Object](ctx context.Context, resource Resource[L], limit int64, use func(page L) error) (string, error) {
+	for options := (metav1.ListOptions{Limit: limit}); ; {
+		page, err := resource.List(ctx, options)
+		if err != nil {
+			return "", err
 		}
-		if all.ResourceVersion, options.Continue = listMeta.GetResourceVersion(), listMeta.GetContinue(); options.Continue == "" {
-			return all, nil
+		listMeta, err := meta.ListAccessor(page)
+		if err != nil {
+			return "", err
+		}
+		if err := use(page); err != nil {
+			return "", err
+		}
+		options.Continue = listMeta.GetContinue()
+		if options.Continue == "" {
+			return listMeta.GetResourceVersion(), nil
 		}
 	}
 }

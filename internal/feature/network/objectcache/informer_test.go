@@ -4,13 +4,9 @@
 package objectcache
 
 import (
-	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"os/exec"
-	goruntime "runtime"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -22,19 +18,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/types"
-	coreinformers "k8s.io/client-go/informers/core/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 )
 
-var (
-	podCount = flag.Int("pods", 3*pageSize+1, "number of pods in the API server of TestListOfManyPodsIsStrippedInPages")
-	stock    = flag.Bool("stock", false, "measure client-go's informer for comparison, which fails the test")
-)
-
-// serverVariable passes the API server's URL to the process that runs the informer, whose heap thus holds nothing of the server.
-const serverVariable = "TOMBOLO_TEST_API_SERVER"
+// podCount is the number of pods that podServer has.
+const podCount = 3*pageSize + 1
 
 // deploymentPod returns a running pod with two containers, of about 7 KiB in protobuf.
 func deploymentPod(i int) v1.Pod {
@@ -82,7 +72,7 @@ type podServer struct {
 func (s *podServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	first, _ := strconv.Atoi(query.Get("continue"))
-	list, end := &v1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}, *podCount
+	list, end := &v1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}, podCount
 	if limit, _ := strconv.Atoi(query.Get("limit")); limit > 0 && query.Get("resourceVersion") != "0" && first+limit < end {
 		end, list.Continue = first+limit, strconv.Itoa(first+limit)
 	}
@@ -104,60 +94,31 @@ func (s *podServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func TestListOfManyPodsIsStrippedInPages(t *testing.T) {
-	if url := os.Getenv(serverVariable); url != "" {
-		cachePods(t, url)
-		return
-	}
-	pods := &podServer{}
-	server := httptest.NewServer(pods)
-	defer server.Close()
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$", fmt.Sprint("-pods=", *podCount), fmt.Sprint("-stock=", *stock))
-	cmd.Env = append(os.Environ(), serverVariable+"="+server.URL)
-	out, err := cmd.CombinedOutput()
-	if t.Logf("a pod has %d bytes\n%s", new(deploymentPod(0)).Size(), out); err != nil {
-		t.Error(err)
-	}
-	if got := pods.largest.Load(); got != pageSize {
-		t.Errorf("the largest response had %d pods, want %d", got, pageSize)
-	}
+func (s *podServer) start(t *testing.T) kubernetes.Interface {
+	server := httptest.NewServer(s)
+	t.Cleanup(server.Close)
+	content := rest.ContentConfig{ContentType: runtime.ContentTypeProtobuf}
+	return kubernetes.NewForConfigOrDie(&rest.Config{Host: server.URL, QPS: -1, ContentConfig: content})
 }
 
-// cachePods fills a cache, and checks its contents and its size.
-func cachePods(t *testing.T, url string) {
-	client := kubernetes.NewForConfigOrDie(&rest.Config{Host: url, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: runtime.ContentTypeProtobuf}})
-	heap := func() (live, peak int) {
-		var stats goruntime.MemStats
-		goruntime.GC()
-		goruntime.ReadMemStats(&stats)
-		return int(stats.HeapAlloc), int(stats.HeapSys) // HeapSys is the largest size that the heap has had
-	}
+func TestInformerStripsAListInPages(t *testing.T) {
+	server := &podServer{}
+	client := server.start(t)
 	informer := NewInformer(client, client.CoreV1().Pods(""), &v1.Pod{})
-	if *stock {
-		informer = coreinformers.NewPodInformer(client, "", 0, nil)
-	}
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
 	Group{informer}.Start(t.Context(), &running, func() {})
 	if err := (Group{informer}).AwaitSync(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	live, peak := heap()
-	t.Logf("%d pods: peak heap %d MiB, live heap %d MiB", *podCount, peak>>20, live>>20)
-	pods := List[*v1.Pod](informer)
-	if len(pods) != *podCount {
-		t.Fatalf("the cache has %d pods, want %d", len(pods), *podCount)
+	objects := List[*v1.Pod](informer)
+	if len(objects) != podCount {
+		t.Fatalf("the cache has %d objects, want %d", len(objects), podCount)
 	}
-	if p := pods[0]; len(p.Labels) != 5 || len(p.Status.PodIPs) != 1 || len(p.Spec.Containers) != 2 || p.Spec.Containers[1].Ports[0].Name != "proxy" ||
-		p.Spec.Containers[0].Env != nil || p.ManagedFields != nil {
-		t.Errorf("the cached pod has too few or too many fields: %+v", p)
+	if o := objects[0]; len(o.Labels) != 5 || o.Annotations != nil || o.ManagedFields != nil {
+		t.Errorf("the cached object has too few or too many fields: %+v", o.ObjectMeta)
 	}
-	// After an expired watch, a second list is in memory next to the cache, before the informer's transform sees it.
-	list, err := listStripped(t.Context(), client.CoreV1().Pods(""))
-	both, peak := heap()
-	t.Logf("with a second list: peak heap %d MiB, live heap %d MiB", peak>>20, both>>20)
-	if perPod := (both - live) / len(pods); err != nil || perPod > 5<<10 {
-		t.Errorf("a list holds %d bytes per pod, want at most 5 KiB; error: %v", perPod, err)
+	if got := server.largest.Load(); got != pageSize {
+		t.Errorf("the largest response had %d objects, want %d", got, pageSize)
 	}
-	goruntime.KeepAlive(list)
 }

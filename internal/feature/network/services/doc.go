@@ -6,4 +6,11 @@
 //
 // The package is pure: it makes no API calls and opens no sockets. An Index keeps one part per Service, so that a change recomputes
 // only that part. One goroutine uses the Index, and its Tables are safe for concurrent use.
+//
+// # Direct endpoints
+//
+// With Input.DirectEndpoints, each port of an endpoint outside the pod network costs the host one nftables rule, unless Input.Nodes makes
+// it capture the whole address. A pod counts as being on the host network if its address is that of a Node. A NodePort, an external IP or a
+// load balancer with the same address and port takes precedence. The pods' traffic to a manual endpoint needs the link, even if the address
+// is public.
 package services

@@ -59,15 +59,20 @@ func parseNetwork(text string) netip.Prefix {
 	return cidr
 }
 
-func (b *builder) addEgress() {
-	if len(b.Egress) == 0 {
+// addInternal lists the addresses that neither Egress nor a pod's status can make reachable.
+func (b *builder) addInternal() {
+	if len(b.Egress) == 0 && b.Pods == nil {
 		return
 	}
 	services, _ := networkpb.Parse(b.table.Cluster.GetServiceCidrs(), netip.ParsePrefix) // they include the ClusterIPs outside ServiceCIDRs
-	b.table.egress, b.table.internal = b.Egress, slices.Concat(b.Pool, b.PodCIDRs, services)
+	b.table.internal = slices.Concat(b.Pool, b.PodCIDRs, services)
 	for _, addr := range b.Own {
 		b.table.internal = append(b.table.internal, router.Single(addr))
 	}
+}
+
+func (b *builder) addEgress() {
+	b.table.egress = b.Egress
 	for _, e := range b.Egress {
 		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{
 			Cidr:    e.CIDR.String(),

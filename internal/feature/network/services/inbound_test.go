@@ -69,10 +69,15 @@ func TestPodsAndNodePortsByAddress(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Name: "worker"}, Spec: v1.NodeSpec{PodCIDRs: []string{"10.244.0.0/24"}},
 		Status: v1.NodeStatus{Addresses: []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: "192.0.2.7"}}},
 	}}
-	for _, ip := range []string{"10.244.0.5", "172.16.0.5", ownIP, "169.254.169.254", "10.96.0.77", "10.251.3.2", "192.0.2.7"} {
-		in.Pods = append(in.Pods, &v1.Pod{Spec: v1.PodSpec{NodeName: "worker"}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}})
+	var pods []*v1.Pod
+	for _, ip := range []string{
+		"10.244.0.5", "10.244.0.255", "10.244.1.0", "fd00::5", "172.16.0.5", ownIP, "169.254.169.254", "10.96.0.77", "10.251.3.2", "192.0.2.7",
+	} {
+		pods = append(pods, &v1.Pod{Spec: v1.PodSpec{NodeName: "worker"}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}})
 	}
-	in.Pods = append(in.Pods, &v1.Pod{Status: v1.PodStatus{Phase: v1.PodSucceeded, PodIPs: []v1.PodIP{{IP: "10.244.0.6"}}}})
+	pods = append(pods, &v1.Pod{Status: v1.PodStatus{Phase: v1.PodSucceeded, PodIPs: []v1.PodIP{{IP: "10.244.0.6"}}}})
+	in.Pods = indexOf(pods...)
+	in.CapturedPods = in.Pods
 	table := Build(in)
 	for _, address := range []string{"10.244.0.5:22", "172.16.0.5:22", "10.251.2.9:22"} {
 		wantLookup(t, table, address, address)
@@ -82,7 +87,8 @@ func TestPodsAndNodePortsByAddress(t *testing.T) {
 	}
 	wantLookup(t, table, "192.0.2.7:30080", "10.244.0.5:80")
 	wantLookup(t, table, "192.0.2.8:30080", denied)
-	if got, want := table.Cluster.GetPodCidrs(), []string{"10.244.0.0/24", "10.251.2.0/24", "172.16.0.5/32"}; !slices.Equal(got, want) {
+	want := []string{"10.244.0.0/24", "10.244.1.0/32", "10.251.2.0/24", "172.16.0.5/32", "fd00::5/128"}
+	if got := table.Cluster.GetPodCidrs(); !slices.Equal(got, want) {
 		t.Errorf("the host captures %v, want %v", got, want)
 	}
 }

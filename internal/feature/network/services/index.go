@@ -61,13 +61,17 @@ func ServiceOf(slice *discoveryv1.EndpointSlice) types.NamespacedName {
 	return types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
 }
 
-// Update returns the next Table. in.Services holds only the new and changed Services, and in.Slices all their slices. in.Pods, in.Nodes
-// and in.Machines count as changed unless they are the very slices of the previous call.
+// Update returns the next Table. in.Services holds only the new and changed Services, and in.Slices all their slices. in.CapturedPods,
+// in.Nodes and in.Machines count as changed unless they are the very values of the previous call.
 func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 	changed := x.setSources(&in, deleted)
-	podsChanged := !identical(in.Pods, x.b.Pods) || !identical(in.Nodes, x.b.Nodes)
+	podsChanged := in.CapturedPods != x.b.CapturedPods || !identical(in.Nodes, x.b.Nodes)
+	if x.b.Pods == nil && in.Pods != nil { // merged may lack the internal addresses
+		x.merged = nil
+	}
 	all, dependents := x.setInput(in)
 	if all { // the earlier Tables keep their destinations, which match their Peers and PodCIDRs
+		x.merged = nil
 		x.shared = &destinations{owners: map[Destination][]*part{}, endpoints: map[Destination]int{}}
 		changed = slices.AppendSeq(changed, maps.Keys(x.sources))
 		for _, p := range x.parts {
@@ -96,6 +100,7 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 		x.merged = x.merge()
 	}
 	table := *x.merged
+	table.pods = in.Pods
 	table.setOwnPods(&in)
 	added, removed := x.addresses.takeChanges()
 	table.Added = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(added)}
@@ -167,7 +172,7 @@ func (x *Index) setInput(in Input) (all, dependents bool) {
 // environment returns the builder without the fields whose changes outdate only some parts, or reach them through another field.
 func (b *builder) environment() builder {
 	e := builder{Input: b.Input, site: b.site, ordinary: b.ordinary, machines: b.machines}
-	e.Site, e.Pods, e.Nodes, e.Machines, e.OwnPods = nil, nil, nil, nil, nil
+	e.Site, e.Pods, e.CapturedPods, e.Nodes, e.Machines, e.OwnPods = nil, nil, nil, nil, nil, nil
 	return e
 }
 
@@ -209,10 +214,14 @@ func (x *Index) count(p *part, n int) {
 }
 
 func (x *Index) rebuildPods() {
+	next := x.b.buildPods()
+	if maps.Equal(next.nodes, x.pods.nodes) && slices.Equal(next.Cluster.GetPodCidrs(), x.pods.Cluster.GetPodCidrs()) {
+		return
+	}
 	for addr := range x.pods.nodes {
 		x.addresses.add(addr, -1)
 	}
-	x.pods, x.merged = x.b.buildPods(), nil
+	x.pods, x.merged = next, nil
 	for addr := range x.pods.nodes {
 		x.addresses.add(addr, 1)
 	}

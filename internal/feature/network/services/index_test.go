@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 )
 
 // The random clusters use few values, so that Services often depend on each other.
@@ -76,6 +77,16 @@ func (w *world) newPod(node string) *v1.Pod {
 	}
 }
 
+func indexOf(pods ...*v1.Pod) *podindex.Index {
+	index := podindex.New()
+	for _, pod := range pods {
+		for _, addr := range PodAddresses(pod) {
+			index.Add(podindex.NewPod(pod, addr))
+		}
+	}
+	return index
+}
+
 func (w *world) newNodes() []*v1.Node {
 	address := v1.NodeAddress{Type: v1.NodeInternalIP, Address: oneOf(w, "192.168.0.1", "192.168.0.2")}
 	return oneOf(w, nil, []*v1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "worker"}, Status: v1.NodeStatus{Addresses: []v1.NodeAddress{address}}}})
@@ -87,7 +98,8 @@ func (w *world) changeInput() {
 	case 0, 1, 2, 3:
 		w.in.OwnPods = []*v1.Pod{w.newPod("edge"), w.newPod("edge"), w.newPod("edge")}
 	case 4:
-		w.in.Pods = []*v1.Pod{w.newPod("worker")}
+		w.in.Pods = indexOf(w.newPod("worker"))
+		w.in.CapturedPods = oneOf(w, w.in.Pods, w.in.CapturedPods)
 	case 5:
 		w.in.Nodes = w.newNodes()
 	case 6:
@@ -98,7 +110,9 @@ func (w *world) changeInput() {
 		w.in.Site = oneOf(w, nil, []*networkpb.SitePeer{{Address: oneOf(w, "192.168.1.1", "192.168.1.2"), PodCidrs: []string{"10.251.1.0/24"}}})
 	case 10:
 		w.in.ServiceCIDRs = oneOf(w, nil, cidrs("10.96.0.0/16"), cidrs("10.96.0.0/15"))
-	case 11:
+	case 11, 12:
+		w.in.DirectEndpoints = !w.in.DirectEndpoints
+	case 13:
 		w.in.Zone, w.in.NodeIP = oneOf(w, "a", "b"), oneOf(w, netip.Addr{}, netip.MustParseAddr(ownIP))
 	}
 }

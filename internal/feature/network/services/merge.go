@@ -21,7 +21,7 @@ func (x *Index) merge() *Table {
 	b.part, x.contested = newPart(), map[Destination]bool{}
 	t := b.table
 	t.PodCIDRs, t.Peers, t.shared = b.PodCIDRs, b.Peers, x.shared
-	t.anyPort, t.nodes, t.kubelet = x.pods.anyPort, x.pods.nodes, map[netip.AddrPort]bool{}
+	t.node, t.nodes, t.kubelet = b.Node, x.pods.nodes, map[netip.AddrPort]bool{}
 	t.Cluster = &networkpb.Cluster{
 		ServiceCidrs: networkpb.Strings(b.ServiceCIDRs),
 		PodCidrs:     x.pods.Cluster.GetPodCidrs(),
@@ -40,6 +40,7 @@ func (x *Index) merge() *Table {
 		p := x.toMerge[name]
 		t.include(p.table)
 		maps.Copy(b.names, p.names)
+		b.ownPorts = append(b.ownPorts, p.ownPorts...)
 		for _, c := range p.claims {
 			if !taken(c.frontend) {
 				t.include(c.table)
@@ -48,6 +49,8 @@ func (x *Index) merge() *Table {
 		}
 	}
 	b.addKubelet(taken)
+	b.captureOwnPorts()
+	b.addInternal()
 	b.addEgress()
 	b.sort()
 	return t

@@ -23,7 +23,9 @@ type part struct {
 	names map[string][]string
 	// endpointPorts are the ports of a headless Service's endpoints on other nodes.
 	endpointPorts []Destination
-	claims        []claim
+	// ownPorts are the endpoints for Input.DirectEndpoints.
+	ownPorts []Destination
+	claims   []claim
 	// dependent is set if an endpoint is on this host or in ServiceCIDRs, so that the part depends on OwnPods or on the ClusterIPs.
 	dependent bool
 }
@@ -49,7 +51,7 @@ func newPart() *part {
 func (p *part) needsMerge() bool {
 	t := p.table
 	return p.dependent || len(p.claims)+len(t.Local.Names)+len(t.Listeners)+len(t.Backing)+len(t.HostBacking)+
-		len(t.DNSEndpoints)+len(t.Cluster.GetServiceCidrs()) > 0
+		len(p.ownPorts)+len(t.DNSEndpoints)+len(t.Cluster.GetServiceCidrs()) > 0
 }
 
 // allPorts is the key for all ports of an address.

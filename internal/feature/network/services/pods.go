@@ -4,7 +4,6 @@
 package services
 
 import (
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 )
 
 // PodAddresses returns the addresses that a pod holds. A pod on the host network or in a terminal phase holds none.
@@ -52,14 +52,9 @@ func (b *builder) indexMachines() {
 	}
 }
 
-// buildPods makes the pods of other nodes and the nodes' NodePorts reachable by address. The host captures a node's whole pod CIDR if the
-// node's pods use it, so that a new pod changes nothing on the host.
+// buildPods computes what the host captures for the pods of other nodes and for the nodes' NodePorts.
 func (b *builder) buildPods() *Table {
-	table := &Table{Cluster: &networkpb.Cluster{}, anyPort: map[netip.Addr]bool{}, nodes: map[netip.Addr]bool{}}
-	captured := map[netip.Prefix]bool{}
-	for _, cidr := range b.Peers {
-		captured[cidr] = true
-	}
+	table := &Table{Cluster: &networkpb.Cluster{}, nodes: map[netip.Addr]bool{}}
 	cidrs := map[string][]netip.Prefix{}
 	for _, node := range b.Nodes {
 		cidrs[node.Name], _ = networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
@@ -69,20 +64,55 @@ func (b *builder) buildPods() *Table {
 			}
 		}
 	}
-	for _, pod := range b.Pods {
-		for _, addr := range PodAddresses(pod) {
-			if pod.Spec.NodeName == b.Node || !b.mayCapture(addr) || slices.Contains(b.Own, addr) || table.nodes[addr] {
-				continue
-			}
-			prefix, own := netip.PrefixFrom(addr, addr.BitLen()), cidrs[pod.Spec.NodeName]
-			if index := slices.IndexFunc(own, func(p netip.Prefix) bool { return p.Contains(addr) }); index >= 0 {
-				prefix = own[index]
-			}
-			table.anyPort[addr], captured[prefix] = true, true
-		}
-	}
-	table.Cluster.PodCidrs = networkpb.Strings(slices.SortedFunc(maps.Keys(captured), netip.Prefix.Compare))
+	captured := append(b.podPrefixes(cidrs, table.nodes), b.Peers...)
+	slices.SortFunc(captured, netip.Prefix.Compare)
+	table.Cluster.PodCidrs = networkpb.Strings(slices.Compact(captured))
 	return table
+}
+
+// podPrefixes returns prefixes that cover the pods of other nodes. It takes a node's whole pod CIDR if one of the node's pods uses it, so
+// that a new pod changes nothing on the host, and skips the other pods in that CIDR.
+func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, nodes map[netip.Addr]bool) (prefixes []netip.Prefix) {
+	for next := netip.IPv4Unspecified(); next.IsValid(); {
+		from := next
+		next = netip.Addr{}
+		b.CapturedPods.Walk(from, func(pod *podindex.Pod) bool {
+			addr := pod.Address
+			if pod.Node() == b.Node || !b.mayCapture(addr) || slices.Contains(b.Own, addr) || nodes[addr] {
+				return true
+			}
+			for _, cidr := range cidrs[pod.Node()] {
+				if cidr.Contains(addr) {
+					prefixes = append(prefixes, cidr)
+					next = addressAfter(cidr)
+					return false
+				}
+			}
+			prefixes = append(prefixes, netip.PrefixFrom(addr, addr.BitLen()))
+			return true
+		})
+	}
+	return prefixes
+}
+
+// addressAfter returns the first address that sorts after those of a CIDR, or an invalid one if there is none.
+func addressAfter(cidr netip.Prefix) netip.Addr {
+	octets := cidr.Addr().AsSlice()
+	for bit := cidr.Bits(); bit < cidr.Addr().BitLen(); bit++ {
+		octets[bit/8] |= 0x80 >> (bit % 8)
+	}
+	last, _ := netip.AddrFromSlice(octets)
+	if last.Is4() && !last.Next().IsValid() {
+		return netip.IPv6Unspecified()
+	}
+	return last.Next()
+}
+
+// allowsPod reports whether addr belongs to a pod of another node that is reachable on any port.
+func (t *Table) allowsPod(addr netip.Addr) bool {
+	elsewhere := func(pod *podindex.Pod) bool { return pod.Node() != t.node }
+	return slices.ContainsFunc(t.pods.In(netip.PrefixFrom(addr, addr.BitLen())), elsewhere) &&
+		dialable(addr) && !t.nodes[addr] && !networkpb.Contains(t.internal, addr)
 }
 
 // mayCapture reports whether an address that a node reported leaves the Services and the Tombolo hosts alone.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 )
 
@@ -35,8 +36,12 @@ type Input struct {
 	// HostRoutes gives the host's own network namespace the cluster network.
 	HostRoutes bool
 	// Pods, and the NodePorts of Nodes, are reachable by address. Both are empty unless the cluster's owner allows that.
-	Pods  []*v1.Pod
+	Pods  *podindex.Index
 	Nodes []*v1.Node
+	// CapturedPods are the pods whose addresses the host captures: Pods, or an earlier state of them.
+	CapturedPods *podindex.Index
+	// DirectEndpoints makes the endpoints outside the pod network reachable at their own address and port.
+	DirectEndpoints bool
 	// Machines are all Nodes, if the node may watch them. They show which endpoints are pods with their own address.
 	Machines []*v1.Node
 	// OwnPods are this node's unfinished pods, with their latest status.
@@ -93,9 +98,14 @@ type Table struct {
 	// backends holds the destinations that shared does not.
 	backends map[Destination]Backends
 	shared   *destinations
-	// anyPort holds the Input.Pods that are reachable, and nodes the addresses at which the NodePorts are.
-	anyPort, nodes map[netip.Addr]bool
-	// egress is dialed except at the addresses in internal.
+	// node and pods are those of the Input.
+	node string
+	pods *podindex.Index
+	// nodes holds the addresses at which the NodePorts are.
+	nodes map[netip.Addr]bool
+	// ownPorts holds the destinations of Input.DirectEndpoints.
+	ownPorts map[Destination]bool
+	// egress and pods are dialed except at the addresses in internal.
 	egress   []Egress
 	internal []netip.Prefix
 	// kubelet holds the destinations that lead to kubeletAPI.
@@ -118,7 +128,8 @@ func (t *Table) Lookup(d Destination) (Backends, bool) {
 	if backends, ok := t.shared.lookup(nodePortKey(d)); ok && t.nodes[addr] {
 		return backends, true
 	}
-	if _, anyPort := t.shared.lookup(allPorts(addr)); anyPort || t.anyPort[addr] || networkpb.Contains(t.Peers, addr) || t.allowsEgress(d.Address) {
+	_, anyPort := t.shared.lookup(allPorts(addr))
+	if anyPort || t.ownPorts[d] || t.allowsPod(addr) || networkpb.Contains(t.Peers, addr) || t.allowsEgress(d.Address) {
 		return Backends{Addresses: []netip.AddrPort{d.Address}}, true
 	}
 	return Backends{}, false
@@ -183,6 +194,7 @@ func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discov
 		frontend := Destination{protocol, addrPort(ip, port.Port)}
 		selected := b.addRemote(service, frontend, all)
 		b.addLocal(service, frontend, all, selected)
+		b.addOwnPorts(protocol, all)
 		if protocol == networkpb.Protocol_PROTOCOL_UDP && port.Port == dnsPort && slices.Contains(b.ClusterDNS, ip.String()) {
 			b.table.DNSEndpoints = append(b.table.DNSEndpoints, addressesOf(selected, func(endpoint) bool { return true })...)
 		}

@@ -21,8 +21,12 @@ const maxPolicyRules = 4096
 func (e *Evaluator) Filter(local []netip.Addr, site []netip.Prefix, dnsServers []string, dnsEndpoints []netip.AddrPort) *networkpb.Filter {
 	local = slices.SortedFunc(slices.Values(local), netip.Addr.Compare)
 	f := &networkpb.Filter{DnsServers: dnsServers}
-	inSite := where(slices.Collect(maps.Keys(e.pods)), func(addr netip.Addr) bool { return networkpb.Contains(site, addr) })
+	var inSite []netip.Addr
+	for _, pod := range e.pods.In(site...) {
+		inSite = append(inSite, pod.Address)
+	}
 	slices.SortFunc(inSite, netip.Addr.Compare)
+	inSite = slices.Compact(inSite)
 	direct := slices.Concat(local, inSite)
 	var openIngress, openEgress []netip.Addr
 	f.Ingress, openIngress = e.filterRules(e.ingress, true, local, direct)
@@ -51,7 +55,7 @@ func (e *Evaluator) filterRules(
 	isolated := map[netip.Addr]bool{}
 	for _, namespace := range slices.Sorted(maps.Keys(direction)) {
 		for _, p := range direction[namespace] {
-			subjects := where(local, func(addr netip.Addr) bool { return p.selects(e.pods[addr]) })
+			subjects := where(local, func(addr netip.Addr) bool { return p.selects(e.pods.At(addr)) })
 			if len(subjects) == 0 {
 				continue
 			}
@@ -129,7 +133,7 @@ func (e *Evaluator) rulesBetween(sources, destinations group, r *rule) (rules []
 	}
 	named := map[portRange][]netip.Addr{}
 	for _, addr := range destinations.pods {
-		for _, ports := range r.portRanges(e.pods[addr]) {
+		for _, ports := range r.portRanges(e.pods.At(addr)) {
 			if !slices.Contains(numeric, ports) {
 				named[ports] = append(named[ports], addr)
 			}

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 )
 
 var protocols = map[v1.Protocol]uint32{"": unix.IPPROTO_TCP, v1.ProtocolTCP: unix.IPPROTO_TCP, v1.ProtocolUDP: unix.IPPROTO_UDP, v1.ProtocolSCTP: unix.IPPROTO_SCTP}
@@ -52,11 +53,11 @@ type Evaluator struct {
 	// ingress and egress hold the policies by namespace, sorted by name.
 	ingress, egress map[string][]policy
 	namespaces      map[string]labels.Set
-	pods            map[netip.Addr]*v1.Pod
+	pods            *podindex.Index
 }
 
-// New returns an Evaluator. pods holds the pods by address, and must not be modified afterwards.
-func New(policies []*networkingv1.NetworkPolicy, namespaces []*v1.Namespace, pods map[netip.Addr]*v1.Pod) *Evaluator {
+// New returns an Evaluator. pods must not be modified afterwards.
+func New(policies []*networkingv1.NetworkPolicy, namespaces []*v1.Namespace, pods *podindex.Index) *Evaluator {
 	e := &Evaluator{ingress: map[string][]policy{}, egress: map[string][]policy{}, namespaces: map[string]labels.Set{}, pods: pods}
 	for _, namespace := range namespaces {
 		e.namespaces[namespace.Name] = namespace.Labels
@@ -129,23 +130,24 @@ func (e *Evaluator) Allows(protocol networkpb.Protocol, source netip.Addr, desti
 }
 
 // Knows reports whether a pod has the address. The policies of an unknown pod cannot be evaluated.
-func (e *Evaluator) Knows(addr netip.Addr) bool { return e.pods[addr] != nil }
+func (e *Evaluator) Knows(addr netip.Addr) bool { return e.pods.At(addr) != nil }
 
 // allows evaluates one direction for the pod at subject.
 func (e *Evaluator) allows(direction map[string][]policy, subject, other netip.Addr, protocol networkpb.Protocol, destination netip.AddrPort) bool {
-	pod := e.pods[subject]
+	pod := e.pods.At(subject)
 	if pod == nil {
 		return true
 	}
+	hasPort := func(ports portRange) bool { return ports.contains(protocol, destination.Port()) }
 	isolated := false
-	for _, p := range direction[pod.Namespace] {
+	for _, p := range direction[pod.Namespace()] {
 		if !p.selects(pod) {
 			continue
 		}
 		isolated = true
 		for _, r := range p.rules {
 			if (len(r.peers) == 0 || slices.ContainsFunc(r.peers, func(peer peer) bool { return e.matches(&p, peer, other) })) &&
-				slices.ContainsFunc(r.portRanges(e.pods[destination.Addr()]), func(ports portRange) bool { return ports.contains(protocol, destination.Port()) }) {
+				slices.ContainsFunc(r.portRanges(e.pods.At(destination.Addr())), hasPort) {
 				return true
 			}
 		}
@@ -153,22 +155,22 @@ func (e *Evaluator) allows(direction map[string][]policy, subject, other netip.A
 	return !isolated
 }
 
-func (p *policy) selects(pod *v1.Pod) bool {
-	return pod.Namespace == p.namespace && p.pods.Matches(labels.Set(pod.Labels))
+func (p *policy) selects(pod *podindex.Pod) bool {
+	return pod.Namespace() == p.namespace && p.pods.Matches(pod.Labels())
 }
 
 func (e *Evaluator) matches(p *policy, peer peer, addr netip.Addr) bool {
 	if peer.block != nil {
 		return peer.block.cidr.Contains(addr) && !networkpb.Contains(peer.block.except, addr)
 	}
-	pod := e.pods[addr]
-	if pod == nil || !peer.pods.Matches(labels.Set(pod.Labels)) {
+	pod := e.pods.At(addr)
+	if pod == nil || !peer.pods.Matches(pod.Labels()) {
 		return false
 	}
 	if peer.namespaces == nil {
-		return pod.Namespace == p.namespace
+		return pod.Namespace() == p.namespace
 	}
-	namespace, known := e.namespaces[pod.Namespace]
+	namespace, known := e.namespaces[pod.Namespace()]
 	return known && peer.namespaces.Matches(namespace)
 }
 
@@ -180,7 +182,7 @@ func (r portRange) contains(protocol networkpb.Protocol, port uint16) bool {
 }
 
 // portRanges returns the ports that the rule allows at a destination pod, which is nil for any other destination.
-func (r *rule) portRanges(destination *v1.Pod) (ranges []portRange) {
+func (r *rule) portRanges(destination *podindex.Pod) (ranges []portRange) {
 	if len(r.ports) == 0 {
 		return []portRange{{}}
 	}
@@ -193,12 +195,8 @@ func (r *rule) portRanges(destination *v1.Pod) (ranges []portRange) {
 		case port.Port.Type == intstr.Int:
 			ranges = append(ranges, numbered(protocol, port.Port.IntVal, ptr.Deref(port.EndPort, port.Port.IntVal)))
 		case destination != nil:
-			for _, c := range slices.Concat(destination.Spec.Containers, destination.Spec.InitContainers) {
-				for _, named := range c.Ports {
-					if named.Name == port.Port.StrVal && protocols[named.Protocol] == protocol {
-						ranges = append(ranges, numbered(protocol, named.ContainerPort, named.ContainerPort))
-					}
-				}
+			for _, number := range destination.NamedPorts(port.Port.StrVal, ptr.Deref(port.Protocol, "")) {
+				ranges = append(ranges, numbered(protocol, number, number))
 			}
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 )
 
 // addresses holds the pods, named namespace/app, and an address outside the cluster.
@@ -33,14 +34,17 @@ func evaluator(t *testing.T, specs ...string) *Evaluator {
 		}
 		policies = append(policies, policy)
 	}
-	pods, namespaces := map[netip.Addr]*v1.Pod{}, []*v1.Namespace(nil)
+	pods, namespaces := podindex.New(), []*v1.Namespace(nil)
 	for name, addr := range addresses {
 		if namespace, app, ok := strings.Cut(name, "/"); ok {
-			pods[addr] = &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Labels: map[string]string{"app": app}}}
+			pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Labels: map[string]string{"app": app}}}
+			if name == "x/b" {
+				pod.Spec.Containers = []v1.Container{{Ports: []v1.ContainerPort{{Name: "web", ContainerPort: 80, Protocol: v1.ProtocolTCP}}}}
+			}
+			pods.Add(podindex.NewPod(pod, addr))
 			namespaces = append(namespaces, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{"ns": namespace}}})
 		}
 	}
-	pods[addresses["x/b"]].Spec.Containers = []v1.Container{{Ports: []v1.ContainerPort{{Name: "web", ContainerPort: 80, Protocol: v1.ProtocolTCP}}}}
 	return New(policies, namespaces, pods)
 }
 

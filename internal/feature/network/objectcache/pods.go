@@ -1,0 +1,166 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package objectcache
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"sync"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+)
+
+// podPageSize keeps a decoded page below the size of the cache of a large cluster.
+const podPageSize = 100
+
+// Pods caches the pods that hold an address, and all pods of one node. It is safe for concurrent use.
+type Pods struct {
+	resource Resource[*v1.PodList]
+	node     string
+	changed  func()
+	// synced is closed after the first complete list.
+	synced     chan struct{}
+	syncedOnce sync.Once
+
+	mu    sync.Mutex
+	index *podindex.Index
+	// snapshot is a clone of index, or nil after a change.
+	snapshot *podindex.Index
+}
+
+// NewPods returns an empty cache for a node.
+func NewPods(resource Resource[*v1.PodList], node string) *Pods {
+	return &Pods{resource: resource, node: node, synced: make(chan struct{}), index: podindex.New()}
+}
+
+// Start updates the cache in running until ctx is canceled. It calls changed, which must not block, whenever there is a new Snapshot.
+func (p *Pods) Start(ctx context.Context, running *sync.WaitGroup, changed func()) {
+	p.changed = changed
+	source := unstreamed{&cache.ListWatch{ListWithContextFunc: p.relist, WatchFuncWithContext: p.resource.Watch}}
+	reflector := cache.NewReflector(source, &v1.Pod{}, podStore{p}, 0)
+	running.Go(func() { reflector.RunWithContext(ctx) })
+}
+
+// AwaitSync waits for the first list. The error is Unavailable.
+func (p *Pods) AwaitSync(ctx context.Context) error {
+	select {
+	case <-p.synced:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("waiting for the first list of the cluster's pods: %w", errdefs.ErrUnavailable)
+	}
+}
+
+// Snapshot returns the cached pods, or nil for a nil cache. It returns the same pointer until they change. The result must not be modified.
+func (p *Pods) Snapshot() *podindex.Index {
+	if p == nil {
+		return nil
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.snapshot == nil {
+		p.snapshot = p.index.Clone()
+	}
+	return p.snapshot
+}
+
+// relist replaces the cache once it has read all pages, and returns a list with only the resource version.
+func (p *Pods) relist(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
+	old, next := p.Snapshot(), podindex.New()
+	version, err := listPages(ctx, p.resource, podPageSize, func(page *v1.PodList) error {
+		for i := range page.Items {
+			pod := &page.Items[i]
+			records := p.recordsOf(pod)
+			if known := old.Of(pod.Spec.NodeName, pod.UID); sameRecords(known, records) {
+				records = known // so that a second list does not double the memory
+			}
+			next.Add(records...)
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.index = next
+	p.publish()
+	p.syncedOnce.Do(func() { close(p.synced) })
+	return &v1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version}}, nil
+}
+
+// recordsOf returns a pod's records, sorted by address.
+func (p *Pods) recordsOf(pod *v1.Pod) (records []*podindex.Pod) {
+	if pod.Spec.NodeName == "" { // a record is found by its Node, so that must be final
+		return nil
+	}
+	addresses := services.PodAddresses(pod)
+	if len(addresses) == 0 && pod.Spec.NodeName == p.node { // its sandbox may have an address that its status lacks
+		addresses = []netip.Addr{{}}
+	}
+	slices.SortFunc(addresses, netip.Addr.Compare)
+	for _, addr := range addresses {
+		records = append(records, podindex.NewPod(pod, addr))
+	}
+	return records
+}
+
+func sameRecords(a, b []*podindex.Pod) bool {
+	return slices.EqualFunc(a, b, func(a, b *podindex.Pod) bool { return *a == *b })
+}
+
+// set replaces a pod's records. Most status updates change none.
+func (p *Pods) set(pod *v1.Pod, records []*podindex.Pod) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if old := p.index.Of(pod.Spec.NodeName, pod.UID); !sameRecords(old, records) {
+		p.index.Remove(old...)
+		p.index.Add(records...)
+		p.publish()
+	}
+}
+
+// publish announces a change of index. The caller holds mu.
+func (p *Pods) publish() {
+	p.snapshot = nil
+	p.changed()
+}
+
+// unstreamed keeps a Reflector from streaming its lists, which it would collect in a store of its own.
+type unstreamed struct{ *cache.ListWatch }
+
+func (unstreamed) IsWatchListSemanticsUnSupported() bool { return true }
+
+// podStore applies a Reflector's watch events to the cache.
+type podStore struct{ pods *Pods }
+
+func (s podStore) Add(object any) error { return s.Update(object) }
+
+func (s podStore) Update(object any) error {
+	if pod, ok := object.(*v1.Pod); ok {
+		s.pods.set(pod, s.pods.recordsOf(pod))
+	}
+	return nil
+}
+
+func (s podStore) Delete(object any) error {
+	if pod, ok := object.(*v1.Pod); ok {
+		s.pods.set(pod, nil)
+	}
+	return nil
+}
+
+// Replace does nothing, because relist has replaced the cache.
+func (podStore) Replace([]any, string) error { return nil }
+
+func (podStore) Resync() error { return nil }

@@ -1,0 +1,45 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package services
+
+import (
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+)
+
+// addOwnPorts makes the serving endpoints of a Service port reachable at their own address and port, if they are outside the pod network.
+// It ignores the topology hints, because the client selects the endpoint.
+func (b *builder) addOwnPorts(protocol networkpb.Protocol, all []endpoint) {
+	if !b.DirectEndpoints {
+		return
+	}
+	for _, e := range all {
+		addr := e.address.Addr()
+		serving := e.ready || e.draining
+		hasPodIP := isPod(e.target) && !b.machines[addr]
+		if serving && !hasPodIP && !e.direct() && b.mayCapture(addr) {
+			b.ownPorts = append(b.ownPorts, Destination{protocol, e.address})
+		}
+	}
+}
+
+// captureOwnPorts adds the ownPorts of all Services to Cluster.Ports. A host never routes its own connections by that list, so the link
+// keeps its path even if it leads to an endpoint.
+func (b *builder) captureOwnPorts() {
+	t := b.table
+	t.ownPorts = make(map[Destination]bool, len(b.ownPorts))
+	for _, to := range b.ownPorts {
+		captured := t.ownPorts[to] || t.nodes[to.Address.Addr()]
+		t.ownPorts[to] = true
+		if captured {
+			continue
+		}
+		t.Cluster.Ports = append(t.Cluster.Ports, &networkpb.PortRange{
+			Cidr:     router.Single(to.Address.Addr()).String(),
+			Protocol: to.Protocol,
+			Port:     uint32(to.Address.Port()),
+			EndPort:  uint32(to.Address.Port()),
+		})
+	}
+}
