@@ -36,6 +36,8 @@ type Network struct {
 	Gateway types.NamespacedName
 	// PodToPod and NetworkPolicy correspond to --pod-to-pod and --network-policy.
 	PodToPod, NetworkPolicy bool
+	// PreserveSourceIP corresponds to --preserve-source-ip.
+	PreserveSourceIP bool
 	// Expose holds the entries of --expose.
 	Expose []string
 	// ClusterDNS holds the addresses of --cluster-dns.
@@ -65,13 +67,14 @@ func (o *Options) observeNetwork(ctx context.Context, host networkpb.NetworkServ
 	}
 	s := &o.Network
 	n.exposes, n.settings = len(s.Expose) > 0, networknode.Settings{
-		Mode:          mode,
-		Pool:          s.Pool,
-		PodCIDRs:      s.PodCIDRs,
-		PeerPort:      s.PeerPort,
-		Gateway:       s.Gateway,
-		PodToPod:      s.PodToPod,
-		NetworkPolicy: s.NetworkPolicy,
+		Mode:             mode,
+		Pool:             s.Pool,
+		PodCIDRs:         s.PodCIDRs,
+		PeerPort:         s.PeerPort,
+		Gateway:          s.Gateway,
+		PodToPod:         s.PodToPod,
+		PreserveSourceIP: s.PreserveSourceIP,
+		NetworkPolicy:    s.NetworkPolicy,
 	}
 	if n.host, err = host.Inspect(ctx, &networkpb.InspectRequest{}); err != nil {
 		if err = errgrpc.ToNative(err); errdefs.IsNotImplemented(err) {

@@ -75,6 +75,8 @@ func (n *observedNetwork) needs(d networknode.Decision) (needs []networkNeed) {
 		cluster.without, cluster.alternative = "the cluster network is off, and NetworkPolicy cannot be evaluated", "omit --network-policy"
 	case s.PodToPod:
 		cluster.permissions, cluster.alternative = append(cluster.permissions, watchOf("", "pods")...), "omit --pod-to-pod"
+	case s.PreserveSourceIP:
+		cluster.permissions, cluster.alternative = append(cluster.permissions, watchOf("", "pods")...), "omit --preserve-source-ip"
 	}
 	needs = append(needs, cluster, networkNeed{
 		permissions: watchOf(groupNetworking, "servicecidrs"), without: "the host captures each ClusterIP individually", optional: true,

@@ -11,16 +11,24 @@
 //   - The nftables table "inet tombolo-gw" keeps kube-proxy and the CNI from masquerading the clients, and clamps the MSS. After SIGKILL
 //     only this table stays, and it has no effect without the veth.
 //   - A listener on 127.0.0.1:8474 (chart: gateway.metricsPort) serves probes and metrics.
+//   - With --node-name, a listener on TCP port 8475 accepts the Tombolo nodes. If the port is taken, the gateway runs without it.
 //
 // If a pod's host does not respond, the gateway drops the client's SYN and deletes its conntrack entry, so that kube-proxy can select
 // another endpoint for the retransmission.
+//
+// # The last hop
+//
+// With --node-name, the gateway also connects pods on hosts to the pods on its node, from the client's address. It dials in its own
+// namespace, so the packets pass the node's forward hook and its reverse path filter like those of any remote pod. The table keeps the
+// CNI from masquerading them, on Linux 5.5 and later. As for any new pod, the CNI admits a client only once its IP is in its status.
+// Over IPv6, path MTU discovery costs the first datagram that exceeds the pod's MTU.
 //
 // # Stopping
 //
 // The gateway drains its flows, and then looks for a DaemonSet with the name of its service account. If that exists, or the API server
 // does not respond, the table stays and drops the traffic to the pool until the next gateway runs, for at most five minutes. A node
 // that the DaemonSet no longer selects keeps that table, without effect. On a node without a default route, clients get
-// ENETUNREACH between two gateways.
+// ENETUNREACH between two gateways. The table also keeps port 8475 from refusing connections.
 //
 // # Concurrency
 //

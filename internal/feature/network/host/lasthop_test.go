@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -28,7 +29,6 @@ func TestLastHopKeepsTheSourceOnAStrictNode(t *testing.T) {
 	must(t, gateway.EnableLastHop(peer.GatewayPort))
 	must(t, gateway.Attach())
 	for source, pod := range map[string]string{"10.251.3.4": "192.168.6.2", "fd74:6f6d:626f:3::4": "fd00:6::2"} {
-		m.serve(server, netip.MustParseAddr(pod), "from")
 		for _, network := range []string{"udp", "tcp"} {
 			dialer := gateway.LastHopDialer(network, netip.MustParseAddr(source), netip.MustParseAddr(pod))
 			dialer.Timeout = 10 * time.Second
@@ -41,7 +41,13 @@ func TestLastHopKeepsTheSourceOnAStrictNode(t *testing.T) {
 				_, err = conn.Write(buffer)
 				must(t, err)
 			}
-			if n, err := conn.Read(buffer); !strings.HasPrefix(string(buffer[:n]), "from "+source) {
+			n, err := conn.Read(buffer)
+			if errors.Is(err, syscall.EMSGSIZE) && netip.MustParseAddr(pod).Is6() { // an IPv6 router does not fragment
+				_, err = conn.Write(buffer)
+				must(t, err)
+				n, err = conn.Read(buffer)
+			}
+			if !strings.HasPrefix(string(buffer[:n]), "server "+source) {
 				t.Errorf("%s from %s: got %.60q, %v", network, source, buffer[:n], err)
 			}
 		}

@@ -1,7 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package peer carries flows from gateways and other nodes to the node that owns their destination.
+// Package peer carries flows from gateways and other nodes to the node that owns their destination, and from nodes to the gateway
+// on their destination's machine.
 //
 // Each process generates a TLS key at startup. A node publishes the key's fingerprint, its pod CIDRs and its address in an annotation
 // of its Node, which no other node can write. Callers pin that key, and a node recognizes other nodes by theirs. A gateway has no Node:
@@ -23,6 +24,23 @@
 // TokenReviews are limited per source, so that invalid tokens cannot lock out a gateway: 0.2 per second with a burst of 10 for one address,
 // 5 with a burst of 128 for one IPv4 /24 or IPv6 /64, and 20 with a burst of 256 for all callers.
 //
+// # Calling a gateway
+//
+// With --preserve-source-ip, a node connects to GatewayPort at an ordinary node's InternalIP when a flow first leads to a pod there, and
+// disconnects after five minutes without flows. The gateway recognizes the node by its key, and responds with its token. The node reviews
+// that once per connection, because the gateway can open no flow on it.
+//
+// A NetworkPolicy may deny a flow that the node dials itself, so new flows first wait for the gateway:
+//
+//   - For 30 s after the connection has ended, or after the gateway has refused the node, whose new key it may not know yet.
+//   - For the first attempt to connect, which takes 5 s if a firewall drops it. A closed port, as with an older gateway, costs no wait.
+//   - For at most 1 s of either period if they go to port 53. The host's DNS cache serves all pods, so a DNS server sees only the first
+//     that asks.
+//
+// The node keeps trying, with pauses of up to 10 s. It also dials itself while it cannot review the token of a gateway that it has not
+// used for an hour, if the machine has its own route to the source, and beyond a limit. A gateway accepts 7,168 flows and 896 for DNS, at
+// most 4,096 of them from one node. The first two limits also apply to a node's flows to all gateways.
+//
 // # The flow budget
 //
 // docs/network.md has the limits on flows. These limits apply besides:
@@ -35,5 +53,5 @@
 //
 // # Concurrency
 //
-// A Directory is immutable. Client and Server are safe for concurrent use, and own their goroutines.
+// A Directory is immutable. Client, GatewayClient and Server are safe for concurrent use, and own their goroutines.
 package peer

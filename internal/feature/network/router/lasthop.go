@@ -16,11 +16,8 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
-const (
-	// lastHopChain is in the gateway's table. It is a chain of its own, because the table may be that of an older gateway.
-	lastHopChain = "lasthop"
-	minIPv6MTU   = 1280
-)
+// lastHopChain is in the gateway's table. It is a chain of its own, because the table may be that of an older gateway.
+const lastHopChain = "lasthop"
 
 // EnableLastHop prepares the gateway for LastHopDialer, and must precede Attach. The process accepts such flows at a port of the node,
 // whose clients HandOver also makes wait.
@@ -38,21 +35,19 @@ func (g *Gateway) Captures(addr netip.Addr) bool {
 // so its CNI applies the NetworkPolicies, which it does not for the node's own sockets.
 func (g *Gateway) LastHopDialer(network string, source, pod netip.Addr) net.Dialer {
 	dialer := g.PodDialer(network, source, pod)
-	if network != "udp" {
+	if network != "udp" || pod.Is6() {
 		return dialer
 	}
 	// With an overlay, the pod's MTU is below the gateway's, and path MTU discovery would cost the first large datagram.
-	level, option, value := unix.SOL_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_DONT
-	if pod.Is6() {
-		level, option, value = unix.SOL_IPV6, unix.IPV6_MTU, minIPv6MTU
-	}
 	enter := dialer.Control
 	dialer.Control = func(network, address string, raw syscall.RawConn) error {
 		err := enter(network, address, raw)
 		if err != nil {
 			return err
 		}
-		controlErr := raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), level, option, value) })
+		controlErr := raw.Control(func(fd uintptr) {
+			err = unix.SetsockoptInt(int(fd), unix.SOL_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_DONT)
+		})
 		return errors.Join(err, controlErr)
 	}
 	return dialer

@@ -1,0 +1,37 @@
+# Copyright The Tombolo Authors.
+# SPDX-License-Identifier: Apache-2.0
+suite: source IPs
+templates: [templates/gateway.yaml, templates/networkpolicy.yaml]
+set:
+  gateway: {enabled: true}
+  cluster: {preserveSourceIP: true}
+  nodes:
+    - name: edge-1
+      link: tls://192.0.2.10:8470
+      tls: {existingSecret: edge-1-link}
+tests:
+  - it: tells the gateway its node
+    template: templates/gateway.yaml
+    documentSelector: {path: kind, value: DaemonSet}
+    asserts:
+      - contains:
+          path: spec.template.spec.containers[0].env
+          content: {name: TOMBOLO_NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+  - it: lets the gateway watch pods
+    template: templates/gateway.yaml
+    documentSelector: {path: kind, value: ClusterRole}
+    asserts:
+      - contains: {path: rules, content: &pods {apiGroups: [""], resources: [pods], verbs: [list, watch]}}
+  - it: omits that permission without the value
+    template: templates/gateway.yaml
+    documentSelector: {path: kind, value: ClusterRole}
+    set: {cluster: {preserveSourceIP: false}}
+    asserts:
+      - notContains: {path: rules, content: *pods}
+  - it: adds the gateways to the egress rules
+    template: templates/networkpolicy.yaml
+    set: {networkPolicy: {egress: [{ports: [{port: 443}]}], peerCIDRs: [10.0.0.0/16]}}
+    asserts:
+      - equal:
+          path: spec.egress
+          value: [{ports: [{port: 443}]}, {ports: [{port: 8475}], to: [{ipBlock: {cidr: 10.0.0.0/16}}]}]
