@@ -241,9 +241,9 @@ e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root 
 
 .PHONY: e2e-addons
 e2e-addons: build ## Run metrics-server, Prometheus, Ray and kube-network-policies with the chart; needs root on Debian, and micromamba (ARGS='-run TestAddons/Ray')
-	@$(PARTS) -prebuilt build ray
+	@$(PARTS) -prebuilt build addons-conda
 	@$(PARTS) build gotestsum helm testbed network vm addons
-	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" TOMBOLO_E2E_RAY="$$($(WITH_PREBUILT) command -v ray)" \
+	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" \
 		gotestsum --format standard-verbose -- -count=1 -vet=off -tags addons,grpcnotrace -parallel 3 -timeout 60m $(ARGS) ./test/addons
 
 .PHONY: conformance-quick

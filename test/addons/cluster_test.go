@@ -8,7 +8,6 @@ package addons
 import (
 	"context"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -76,19 +75,6 @@ func (c cluster) inNewNamespace(t *testing.T, namespace string) cluster {
 }
 
 func (c cluster) endpoint() string { return netip.AddrPortFrom(c.worker.Address(), linkPort).String() }
-
-func (c cluster) binary() string { return c.pathFromMake("TOMBOLO_E2E_BINARY") }
-
-// pathFromMake returns the path in an environment variable, with its symlinks resolved.
-func (c cluster) pathFromMake(variable string) string {
-	c.Helper()
-	if os.Getenv(variable) == "" {
-		c.Fatalf("%s is not set: run make e2e-addons", variable)
-	}
-	path, err := filepath.EvalSymlinks(os.Getenv(variable))
-	c.must(err)
-	return path
-}
 
 // installTombolo installs or upgrades the release.
 func (c cluster) installTombolo(flags ...string) {

@@ -7,11 +7,45 @@ package addons
 
 import (
 	"encoding/json"
+	"os"
 	"path/filepath"
 
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
+
+func (c cluster) requireEnv(variable string) string {
+	c.Helper()
+	value := os.Getenv(variable)
+	if value == "" {
+		c.Fatalf("%s is not set: run make e2e-addons", variable)
+	}
+	return value
+}
+
+func (c cluster) binary() string { return c.requireEnv("TOMBOLO_E2E_BINARY") }
+
+func (c cluster) cacheDir() string {
+	c.Helper()
+	dir, err := testbed.CacheDir()
+	c.must(err)
+	return dir
+}
+
+// condaProgram returns the path of a program in its conda environment.
+func (c cluster) condaProgram(name string) string {
+	c.Helper()
+	path, err := filepath.EvalSymlinks(filepath.Join(c.requireEnv("TOMBOLO_E2E_PREBUILT"), name))
+	if err != nil {
+		c.Fatalf("finding %s: %v; make e2e-addons needs micromamba to fetch it", name, err)
+	}
+	return path
+}
+
+// debianProgram returns the path of the main program of an unpacked package.
+func (c cluster) debianProgram(name string) string {
+	return filepath.Join(c.cacheDir(), "debian", name, "usr/bin", name)
+}
 
 // sources returns the directory of a part's pinned module in sigs.k8s.io.
 func (c cluster) sources(part string) string {
@@ -31,17 +65,14 @@ func (c cluster) partImage(part, path string) images.Image {
 	}
 }
 
-// debianImage returns an image with glibc and with the main programs of unpacked Debian packages.
-func (c cluster) debianImage(name string, packages ...string) images.Image {
+// glibcImage returns an image with glibc and with local programs on its PATH.
+func (c cluster) glibcImage(name string, programs ...string) images.Image {
 	c.Helper()
-	cache, err := testbed.CacheDir()
-	c.must(err)
-	var programs []images.File
-	for _, pkg := range packages {
-		path := "/usr/bin/" + pkg
-		programs = append(programs, images.File{Path: path, Source: filepath.Join(cache, "debian", pkg, path)})
+	var files []images.File
+	for _, program := range programs {
+		files = append(files, images.File{Path: "/usr/bin/" + filepath.Base(program), Source: program})
 	}
-	image, err := images.WithGlibc(c.Context(), cache, imageName(name), programs...)
+	image, err := images.WithGlibc(c.Context(), c.cacheDir(), imageName(name), files...)
 	c.must(err)
 	return image
 }

@@ -9,8 +9,8 @@ import "net/url"
 
 // testPrometheus requires each of the host's targets to be up, and to have a series that only the host can supply.
 func testPrometheus(c cluster) {
-	c.importImage(c.debianImage("prometheus", "prometheus"), c.worker)
-	c.importImage(c.debianImage("node-exporter", "prometheus-node-exporter"), c.worker, c.host)
+	c.importImage(c.glibcImage("prometheus", c.condaProgram("prometheus")), c.worker)
+	c.importImage(c.glibcImage("node-exporter", c.debianProgram("prometheus-node-exporter")), c.worker, c.host)
 	c.apply("testdata/prometheus.yaml")
 	c.apply("testdata/exporters.yaml")
 	c.awaitPods()

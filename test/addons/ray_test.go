@@ -19,8 +19,8 @@ const shuffled = 1 << 23
 
 // testRay runs Ray's head on the ordinary node and a worker on the host, and submits the job from each of them.
 func testRay(c cluster) {
-	environment := filepath.Dir(filepath.Dir(c.pathFromMake("TOMBOLO_E2E_RAY")))
-	c.importImage(c.debianImage("ray"), c.worker, c.host)
+	environment := filepath.Dir(filepath.Dir(c.condaProgram("ray")))
+	c.importImage(c.glibcImage("ray"), c.worker, c.host)
 	c.kubectl("create", "configmap", "ray", "--from-file=testdata/shuffle.py", "--from-literal=ray_bootstrap_config.yaml={}")
 	start := func(pod, node, role string) {
 		c.apply("testdata/ray.yaml", "<name>", pod, "<node>", node, "<role>", role, "<environment>", environment)
@@ -38,6 +38,13 @@ func testRay(c cluster) {
 		c.Logf("the driver in pod %s printed:\n%s", driver, got)
 		if !strings.Contains(got, want) {
 			c.Errorf("the job's output lacks:\n%s", want)
+		}
+	}
+
+	queries := c.readFile(filepath.Join(c.bed.LogDir(), "internet-coredns.log"))
+	for _, server := range []string{"ray.io", "metadata.google.internal"} {
+		if strings.Contains(queries, server) {
+			c.Errorf("Ray looked up %s, although it must contact nothing outside the testbed", server)
 		}
 	}
 }

@@ -22,6 +22,7 @@ spec:
         - {name: PATH, value: "<environment>/bin:/bin"}
         - {name: PYTHONUNBUFFERED, value: "1"}
         - {name: RAY_USAGE_STATS_ENABLED, value: "0"}
+        - {name: RAY_USAGE_STATS_REPORT_URL, value: "http://127.0.0.1:1"} # Ray would report that the statistics are disabled
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
       volumeMounts:

@@ -228,9 +228,9 @@ func Sets() []Set {
 		{
 			Name: "addons", Why: "make e2e-addons: the add-ons, after testbed, network and vm",
 			Parts: []string{"metrics-server", "kube-network-policies"},
-			Needs: []string{"prometheus", "prometheus-node-exporter"},
+			Needs: []string{"prometheus-node-exporter"},
 		},
-		{Name: "ray", Why: "make e2e-addons: Ray's Python environment, with -prebuilt", Packaged: []string{"ray"}},
+		{Name: "addons-conda", Why: "make e2e-addons: the add-ons from conda-forge, with -prebuilt", Packaged: []string{"prometheus", "ray"}},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},
 		{Name: "network", Why: "the testbed's cluster network, after testbed", Parts: []string{"kubelet", "kube-proxy", "coredns"}},
 		{Name: "cni-extra", Why: "CNI plugins that only some hosts use", Parts: []string{"ptp", "firewall"}},

@@ -42,6 +42,8 @@ func Catalog() []Component {
 		// Debian 13 moved busybox from /bin to /usr/bin.
 		{Programs: []string{"busybox"}, sources: []source{deb("bin", "busybox-static", "1:1."), deb("usr/bin", "busybox-static", "1:1.")}},
 		{Programs: []string{"promtool"}, sources: []source{deb("usr/bin", "prometheus", "2."), deb("usr/bin", "promtool", "2.")}},
+		// Debian 12 builds Prometheus without Kubernetes discovery.
+		{Programs: []string{"prometheus"}, sources: []source{conda("bin", "2.34.0", "prometheus")}},
 		{Programs: []string{"ray"}, sources: []source{conda("bin", "2.54.0", "ray-core")}},
 	}
 }
