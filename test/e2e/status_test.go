@@ -66,7 +66,8 @@ func TestKubectlPluginStatus(t *testing.T) {
 			t.Errorf("the bundle contains %q: %t, want %t", text, !want, want)
 		}
 	}
-	k.awaitStatus(anyReport, []string{guarded.name}, `ok +link +reverse://`, `ok +certificates +the host certificate`, `Host log: .*set allow.nodeLogs`)
+	k.awaitStatus(anyReport, []string{guarded.name}, `ok +link +reverse://`, `ok +certificates +the host certificate`, `Host log: .*set allow.nodeLogs`,
+		`WARNING +pod-ips +Tombolo carries no traffic .* its own CNI`)
 	if metrics := k.nodeMetrics(); !strings.Contains(metrics, "tombolo_node_link_losses_total 0") {
 		t.Error("the checks interrupted the link")
 	}
