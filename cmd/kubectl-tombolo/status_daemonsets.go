@@ -90,7 +90,7 @@ func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) []diagnostics.F
 	switch denial := v.denialOf(pod); {
 	case pod.Status.Reason == agents.Reason:
 		return checkDaemonSets.warn(subject+isNetworkAgent+", which the built-in pod network replaces ("+agents.Reason+")",
-			"the host does not need it, but its Pending pod can stall a rollout; "+keepAway)
+			"its Pending pod can stall a rollout, and only hosts with their own CNI may need it; "+keepAway)
 	case denial != "":
 		return checkDaemonSets.warn(subject+" is blocked: "+denial, "ask the host's owner to allow this (docs/host-policy.md); or, "+keepAway)
 	case pod.Status.Reason != "" && pod.Status.Phase != v1.PodRunning:
