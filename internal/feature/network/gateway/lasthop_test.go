@@ -37,7 +37,8 @@ func TestLastHopLeadsOnlyToThePodsOfTheNode(t *testing.T) {
 	agent, finished := pod("own", "10.0.0.1"), pod("own", "10.244.1.3")
 	agent.Spec.HostNetwork = true
 	finished.Status.Phase = v1.PodSucceeded
-	client := fake.NewClientset(agent, finished, pod("own", "10.244.1.2"), pod("own", "fd10::2"), pod("own", "10.251.2.2"), pod("other", "10.244.2.2"))
+	client := fake.NewClientset(agent, finished,
+		pod("own", "10.244.1.2"), pod("own", "fd10::2"), pod("own", "10.251.2.2"), pod("other", "10.244.2.2"))
 	pods, err := newLocalPods(t.Context(), client, "own", clock.RealClock{})
 	if err != nil {
 		t.Fatal(err)

@@ -81,7 +81,8 @@ func (s *sourcePreserver) report(m machine, cause error) {
 		return
 	}
 	s.event(v1.EventTypeWarning, networkpb.ReasonSourceIPNotPreserved, fmt.Sprintf(
-		"Pods on node %s see the node pod as the source: %v. That node needs a gateway with --node-name, and TCP port %d open to the node pods",
+		"Pods on node %s see the node pod as the source: %v. "+
+			"That node needs a gateway with --node-name, and TCP port %d open to the node pods",
 		m.name, cause, peer.GatewayPort))
 }
 

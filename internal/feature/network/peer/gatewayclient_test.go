@@ -52,7 +52,13 @@ func newLastHopBed(t *testing.T, user string, clk clock.WithTickerAndDelayedExec
 	b.address = b.startGateway(user)
 	logger := slog.New(slog.DiscardHandler)
 	b.client = NewGatewayClient(t.Context(), GatewayClientOptions{
-		Identity: node, Node: "node", Gateway: gatewayUser, Reviews: reviews{}, Drainer: tunnel.NewDrainer(clk, logger), Clock: clk, Logger: logger,
+		Identity: node,
+		Node:     "node",
+		Gateway:  gatewayUser,
+		Reviews:  reviews{},
+		Drainer:  tunnel.NewDrainer(clk, logger),
+		Clock:    clk,
+		Logger:   logger,
 	})
 	t.Cleanup(b.client.Close)
 	near, far := tunnel.Pipe(t.Context())
