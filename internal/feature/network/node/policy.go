@@ -150,7 +150,7 @@ func indexPods(
 	local := map[netip.Addr]types.UID{}
 	for _, pod := range pods.OnNode(node) {
 		if pods.At(pod.Address) == pod {
-			local[pod.Address] = pod.UID
+			local[pod.Address] = pod.UID()
 		}
 	}
 	return pods, local

@@ -41,7 +41,7 @@ func TestSandboxesOverrideStatusesAndOtherNodesCannotClaimLocalAddresses(t *test
 	if !pods.At(reused).Labels().Has("app") {
 		t.Error("the sandbox lacks the labels of the cached pod")
 	}
-	if all.At(reused).UID != "old" {
+	if all.At(reused).UID() != "old" {
 		t.Error("the cache's snapshot has changed")
 	}
 }

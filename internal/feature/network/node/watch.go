@@ -47,7 +47,7 @@ func newWatcher(ctx context.Context, node, client kubernetes.Interface, nodeName
 		if _, err := client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, one); err != nil {
 			return nil, fmt.Errorf("listing pods: %w", apierr.Classify(err))
 		}
-		w.pods = objectcache.NewPods(client.CoreV1().Pods(metav1.NamespaceAll), nodeName)
+		w.pods = objectcache.NewPods(objectcache.AllPods(client), nodeName)
 	}
 	if s.NetworkPolicy {
 		if _, err := client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll).List(ctx, one); err != nil {

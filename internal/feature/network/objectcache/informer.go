@@ -13,10 +13,15 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/utils/ptr"
 )
 
-// pageSize is the most objects that a list holds in full.
-const pageSize = 500
+const (
+	// pageSize is the number of objects that a list holds in full.
+	pageSize = 500
+	// A list that would take more than maxPages gets larger pages, because the API server counts the remaining objects for each one.
+	maxPages = 400
+)
 
 // Resource is the typed client of one resource, with the list type L.
 type Resource[L runtime.Object] interface {
@@ -67,6 +72,7 @@ func listPages[L runtime.Object](ctx context.Context, resource Resource[L], limi
 		if err := use(page); err != nil {
 			return "", err
 		}
+		options.Limit = max(options.Limit, ptr.Deref(listMeta.GetRemainingItemCount(), 0)/maxPages)
 		options.Continue = listMeta.GetContinue()
 		if options.Continue == "" {
 			return listMeta.GetResourceVersion(), nil

@@ -30,7 +30,8 @@ const podCount = 3*pageSize + 1
 func deploymentPod(i int) v1.Pod {
 	pod := v1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: fmt.Sprint("team-", i%200), Name: fmt.Sprintf("checkout-7d9c6b5f4d-%05d", i), UID: types.UID(fmt.Sprintf("%036d", i)), ResourceVersion: "1",
+			Namespace: fmt.Sprint("team-", i%200), Name: fmt.Sprintf("checkout-7d9c6b5f4d-%05d", i),
+			UID: types.UID(fmt.Sprintf("5e0c9a52-7b1d-4c6e-9f30-%012d", i)), ResourceVersion: "1",
 			Labels: map[string]string{
 				"app.kubernetes.io/name": "checkout", "app.kubernetes.io/instance": "checkout-production", "app.kubernetes.io/version": "1.24.3",
 				"app.kubernetes.io/managed-by": "Helm", "pod-template-hash": "7d9c6b5f4d",

@@ -14,14 +14,17 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
-// podPageSize keeps a decoded page below the size of the cache of a large cluster.
-const podPageSize = 100
+// podPageSize keeps a decoded page well below the size of the cache of a large cluster.
+const podPageSize = 50
 
 // Pods caches the pods that hold an address, and all pods of one node. It is safe for concurrent use.
 type Pods struct {
@@ -134,6 +137,22 @@ func (p *Pods) set(pod *v1.Pod, records []*podindex.Pod) {
 func (p *Pods) publish() {
 	p.snapshot = nil
 	p.changed()
+}
+
+// AllPods returns the Resource of the pods in all namespaces.
+func AllPods(client kubernetes.Interface) Resource[*v1.PodList] { return allPods{client} }
+
+type allPods struct{ client kubernetes.Interface }
+
+// List does not count against the client's QPS. The pages follow one another, and would delay the node's other requests for seconds.
+func (a allPods) List(ctx context.Context, options metav1.ListOptions) (*v1.PodList, error) {
+	page := &v1.PodList{}
+	request := a.client.CoreV1().RESTClient().Get().UseProtobufAsDefault().Resource("pods").VersionedParams(&options, scheme.ParameterCodec)
+	return page, request.Throttle(nil).Do(ctx).Into(page)
+}
+
+func (a allPods) Watch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+	return a.client.CoreV1().Pods(metav1.NamespaceAll).Watch(ctx, options)
 }
 
 // unstreamed keeps a Reflector from streaming its lists, which it would collect in a store of its own.

@@ -19,7 +19,7 @@ var podCIDR = netip.MustParsePrefix("10.244.0.0/16")
 
 func TestPodsShowNoPartialList(t *testing.T) {
 	server := &podServer{}
-	pods := NewPods(server.start(t).CoreV1().Pods(""), "edge")
+	pods := NewPods(AllPods(server.start(t)), "edge")
 	if _, err := pods.relist(t.Context(), metav1.ListOptions{}); err == nil {
 		t.Fatal("the first list did not expire")
 	}
@@ -42,7 +42,7 @@ func TestPodsShowNoPartialList(t *testing.T) {
 func TestPodsRelistDropsDeletedPodsAndSharesTheOthers(t *testing.T) {
 	server := &podServer{}
 	server.expired.Store(true)
-	pods := NewPods(server.start(t).CoreV1().Pods(""), "edge")
+	pods := NewPods(AllPods(server.start(t)), "edge")
 	pods.changed = func() {}
 	for _, pod := range []v1.Pod{deploymentPod(0), deploymentPod(podCount)} {
 		pods.set(&pod, pods.recordsOf(&pod))
@@ -101,7 +101,7 @@ func TestPodsFollowEvents(t *testing.T) {
 }
 
 func TestPodsKeepLittleOfAReplica(t *testing.T) {
-	const count, limit = 5000, 250
+	const count, limit = 5000, 180
 	heap := func() int {
 		var stats runtime.MemStats
 		runtime.GC()

@@ -4,6 +4,7 @@
 package podindex
 
 import (
+	"bytes"
 	"cmp"
 	"math"
 	"net/netip"
@@ -30,14 +31,14 @@ func lessByAddress(a, b *Pod) bool {
 	if a.Address != b.Address {
 		return a.Address.Less(b.Address)
 	}
-	return cmp.Or(cmp.Compare(b.created, a.created), cmp.Compare(a.UID, b.UID)) < 0
+	return cmp.Or(cmp.Compare(b.created, a.created), bytes.Compare(a.id[:], b.id[:])) < 0
 }
 
 func lessByNode(a, b *Pod) bool {
 	if a.node != b.node {
 		return a.Node() < b.Node()
 	}
-	return cmp.Or(cmp.Compare(a.UID, b.UID), a.Address.Compare(b.Address)) < 0
+	return cmp.Or(bytes.Compare(a.id[:], b.id[:]), a.Address.Compare(b.Address)) < 0
 }
 
 // Clone returns an independent copy, in constant time.
@@ -103,8 +104,9 @@ func (x *Index) OnNode(node string) []*Pod {
 
 // Of returns the records of one pod, sorted by address.
 func (x *Index) Of(node string, uid types.UID) []*Pod {
-	first := &Pod{node: unique.Make(node), UID: uid}
-	return x.takeWhile(first, func(pod *Pod) bool { return pod.node == first.node && pod.UID == uid })
+	id, _ := compactUID(uid)
+	first := &Pod{node: unique.Make(node), id: id}
+	return x.takeWhile(first, func(pod *Pod) bool { return pod.node == first.node && pod.id == id })
 }
 
 func (x *Index) takeWhile(first *Pod, matches func(*Pod) bool) (pods []*Pod) {

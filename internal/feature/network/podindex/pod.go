@@ -12,6 +12,7 @@ import (
 	"strings"
 	"unique"
 
+	"github.com/google/uuid"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -19,10 +20,10 @@ import (
 
 // Pod is the record of a pod at one of its addresses. It must not be modified once it is in an Index.
 type Pod struct {
-	UID types.UID
 	// Address is invalid in the record of a pod that has none.
 	Address netip.Addr
 
+	id      uuid.UUID
 	created int64 // Unix time
 	node    unique.Handle[string]
 	traits  unique.Handle[traits]
@@ -33,6 +34,8 @@ type traits struct {
 	namespace string
 	// The keys of ports have the form name/protocol.
 	labels, ports pairs
+	// uid is set only if Pod.id cannot hold it.
+	uid types.UID
 }
 
 // NewPod returns the record of a pod at an address.
@@ -45,15 +48,17 @@ func NewPod(pod *v1.Pod, addr netip.Addr) *Pod {
 			}
 		}
 	}
+	id, uid := compactUID(pod.UID)
 	return &Pod{
-		UID:     pod.UID,
 		Address: addr,
+		id:      id,
 		created: pod.CreationTimestamp.Unix(),
 		node:    unique.Make(pod.Spec.NodeName),
 		traits: unique.Make(traits{
 			namespace: pod.Namespace,
 			labels:    pairs(labels.Set(pod.Labels).String()),
 			ports:     pairs(strings.Join(ports, ",")),
+			uid:       uid,
 		}),
 	}
 }
@@ -61,6 +66,17 @@ func NewPod(pod *v1.Pod, addr netip.Addr) *Pod {
 func portKey(name string, protocol v1.Protocol) string {
 	return name + "/" + string(cmp.Or(protocol, v1.ProtocolTCP))
 }
+
+// compactUID returns the binary form of a UUID, as the API server assigns them. For any other UID, it returns a hash and that UID.
+func compactUID(uid types.UID) (uuid.UUID, types.UID) {
+	if id, err := uuid.Parse(string(uid)); err == nil && id.String() == string(uid) {
+		return id, ""
+	}
+	return uuid.NewSHA1(uuid.Nil, []byte(uid)), uid
+}
+
+// UID returns the pod's UID.
+func (p *Pod) UID() types.UID { return cmp.Or(p.traits.Value().uid, types.UID(p.id.String())) }
 
 // Node returns the name of the pod's Node.
 func (p *Pod) Node() string { return p.node.Value() }

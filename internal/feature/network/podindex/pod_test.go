@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 func TestLabelsMatchAsTheOriginalsDo(t *testing.T) {
@@ -24,6 +25,16 @@ func TestLabelsMatchAsTheOriginalsDo(t *testing.T) {
 			if got := selector.Matches(pod.Labels()); got != selector.Matches(set) {
 				t.Errorf("%q matches the record of %v: %t", text, set, got)
 			}
+		}
+	}
+}
+
+func TestUIDOfAnyFormIsKept(t *testing.T) {
+	index := New()
+	for _, uid := range []types.UID{"5e0c9a52-7b1d-4c6e-9f30-0123456789ab", "5e0c9a527b1d4c6e9f300123456789ab", "static"} {
+		index.Add(NewPod(&v1.Pod{ObjectMeta: metav1.ObjectMeta{UID: uid}}, netip.Addr{}))
+		if found := index.Of("", uid); len(found) != 1 || found[0].UID() != uid {
+			t.Errorf("the records of %q are %v", uid, found)
 		}
 	}
 }

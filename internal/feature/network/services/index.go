@@ -214,7 +214,7 @@ func (x *Index) count(p *part, n int) {
 }
 
 func (x *Index) rebuildPods() {
-	next := x.b.buildPods()
+	next := x.b.buildPods(x.pods.Cluster.GetPodCidrs())
 	if maps.Equal(next.nodes, x.pods.nodes) && slices.Equal(next.Cluster.GetPodCidrs(), x.pods.Cluster.GetPodCidrs()) {
 		return
 	}

@@ -6,6 +6,7 @@ package services
 import (
 	"net/netip"
 	"slices"
+	"sort"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
@@ -52,8 +53,8 @@ func (b *builder) indexMachines() {
 	}
 }
 
-// buildPods computes what the host captures for the pods of other nodes and for the nodes' NodePorts.
-func (b *builder) buildPods() *Table {
+// buildPods computes what the host captures for the pods of other nodes and for the nodes' NodePorts. previous holds its last PodCidrs.
+func (b *builder) buildPods(previous []string) *Table {
 	table := &Table{Cluster: &networkpb.Cluster{}, nodes: map[netip.Addr]bool{}}
 	cidrs := map[string][]netip.Prefix{}
 	for _, node := range b.Nodes {
@@ -64,15 +65,27 @@ func (b *builder) buildPods() *Table {
 			}
 		}
 	}
-	captured := append(b.podPrefixes(cidrs, table.nodes), b.Peers...)
-	slices.SortFunc(captured, netip.Prefix.Compare)
-	table.Cluster.PodCidrs = networkpb.Strings(slices.Compact(captured))
+	captured := append(b.podPrefixes(cidrs, table.nodes, previous), networkpb.Strings(b.Peers)...)
+	slices.Sort(captured)
+	table.Cluster.PodCidrs = slices.Compact(captured)
 	return table
 }
 
 // podPrefixes returns prefixes that cover the pods of other nodes. It takes a node's whole pod CIDR if one of the node's pods uses it, so
-// that a new pod changes nothing on the host, and skips the other pods in that CIDR.
-func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, nodes map[netip.Addr]bool) (prefixes []netip.Prefix) {
+// that a new pod changes nothing on the host, and skips the other pods in that CIDR. Without such CIDRs there is one prefix per pod, so the
+// result shares the strings of previous, which is sorted.
+func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, nodes map[netip.Addr]bool, previous []string) []string {
+	prefixes := make([]string, 0, len(previous))
+	var text []byte
+	add := func(prefix netip.Prefix) {
+		text = prefix.AppendTo(text[:0])
+		index := sort.Search(len(previous), func(i int) bool { return previous[i] >= string(text) })
+		if index < len(previous) && previous[index] == string(text) {
+			prefixes = append(prefixes, previous[index])
+		} else {
+			prefixes = append(prefixes, string(text))
+		}
+	}
 	for next := netip.IPv4Unspecified(); next.IsValid(); {
 		from := next
 		next = netip.Addr{}
@@ -83,12 +96,12 @@ func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, nodes map[netip.A
 			}
 			for _, cidr := range cidrs[pod.Node()] {
 				if cidr.Contains(addr) {
-					prefixes = append(prefixes, cidr)
+					add(cidr)
 					next = addressAfter(cidr)
 					return false
 				}
 			}
-			prefixes = append(prefixes, netip.PrefixFrom(addr, addr.BitLen()))
+			add(netip.PrefixFrom(addr, addr.BitLen()))
 			return true
 		})
 	}
