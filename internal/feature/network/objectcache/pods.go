@@ -31,6 +31,8 @@ type Pods struct {
 	resource Resource[*v1.PodList]
 	node     string
 	changed  func()
+	// interner belongs to the Reflector.
+	interner podindex.Interner
 	// synced is closed after the first complete list.
 	synced     chan struct{}
 	syncedOnce sync.Once
@@ -113,13 +115,13 @@ func (p *Pods) recordsOf(pod *v1.Pod) (records []*podindex.Pod) {
 	}
 	slices.SortFunc(addresses, netip.Addr.Compare)
 	for _, addr := range addresses {
-		records = append(records, podindex.NewPod(pod, addr))
+		records = append(records, p.interner.Intern(podindex.NewPod(pod, addr)))
 	}
 	return records
 }
 
 func sameRecords(a, b []*podindex.Pod) bool {
-	return slices.EqualFunc(a, b, func(a, b *podindex.Pod) bool { return *a == *b })
+	return slices.EqualFunc(a, b, (*podindex.Pod).Equal)
 }
 
 // set replaces a pod's records. Most status updates change none.

@@ -6,6 +6,7 @@ package podindex
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strconv"
@@ -26,14 +27,21 @@ type Pod struct {
 	id      uuid.UUID
 	created int64 // Unix time
 	node    unique.Handle[string]
-	traits  unique.Handle[traits]
+	traits  *traits
 }
 
 // traits are the fields that the pods of a workload have in common.
 type traits struct {
-	namespace string
-	// The keys of ports have the form name/protocol.
-	labels, ports pairs
+	namespace unique.Handle[string]
+	layout    unique.Handle[layout]
+	// values holds the values of layout.keys.
+	values list
+}
+
+// layout is the part of traits that many workloads have in common.
+type layout struct {
+	// keys holds the keys of the labels, and ports the named ports as name/protocol=number.
+	keys, ports list
 	// uid is set only if Pod.id cannot hold it.
 	uid types.UID
 }
@@ -48,18 +56,22 @@ func NewPod(pod *v1.Pod, addr netip.Addr) *Pod {
 			}
 		}
 	}
+	keys := slices.Sorted(maps.Keys(pod.Labels))
+	values := make([]string, len(keys))
+	for i, key := range keys {
+		values[i] = pod.Labels[key]
+	}
 	id, uid := compactUID(pod.UID)
 	return &Pod{
 		Address: addr,
 		id:      id,
 		created: pod.CreationTimestamp.Unix(),
 		node:    unique.Make(pod.Spec.NodeName),
-		traits: unique.Make(traits{
-			namespace: pod.Namespace,
-			labels:    pairs(labels.Set(pod.Labels).String()),
-			ports:     pairs(strings.Join(ports, ",")),
-			uid:       uid,
-		}),
+		traits: &traits{
+			namespace: unique.Make(pod.Namespace),
+			layout:    unique.Make(layout{keys: listOf(keys), ports: listOf(ports), uid: uid}),
+			values:    listOf(values),
+		},
 	}
 }
 
@@ -75,23 +87,30 @@ func compactUID(uid types.UID) (uuid.UUID, types.UID) {
 	return uuid.NewSHA1(uuid.Nil, []byte(uid)), uid
 }
 
+// Equal reports whether two records have the same contents.
+func (p *Pod) Equal(other *Pod) bool {
+	return p.Address == other.Address && p.id == other.id && p.created == other.created && p.node == other.node && *p.traits == *other.traits
+}
+
 // UID returns the pod's UID.
-func (p *Pod) UID() types.UID { return cmp.Or(p.traits.Value().uid, types.UID(p.id.String())) }
+func (p *Pod) UID() types.UID {
+	return cmp.Or(p.traits.layout.Value().uid, types.UID(p.id.String()))
+}
 
 // Node returns the name of the pod's Node.
 func (p *Pod) Node() string { return p.node.Value() }
 
 // Namespace returns the pod's namespace.
-func (p *Pod) Namespace() string { return p.traits.Value().namespace }
+func (p *Pod) Namespace() string { return p.traits.namespace.Value() }
 
 // Labels returns the pod's labels.
-func (p *Pod) Labels() labels.Labels { return p.traits.Value().labels }
+func (p *Pod) Labels() labels.Labels { return p.traits }
 
 // NamedPorts returns the numbers that the pod's containers give to a port name.
 func (p *Pod) NamedPorts(name string, protocol v1.Protocol) (numbers []int32) {
-	wanted := portKey(name, protocol)
-	for key, value := range p.traits.Value().ports.all {
-		if key == wanted {
+	wanted := portKey(name, protocol) + "="
+	for port := range strings.SplitSeq(string(p.traits.layout.Value().ports), ",") {
+		if value, found := strings.CutPrefix(port, wanted); found {
 			number, _ := strconv.ParseInt(value, 10, 32) // NewPod has formatted it
 			numbers = append(numbers, int32(number))
 		}
@@ -99,20 +118,23 @@ func (p *Pod) NamedPorts(name string, protocol v1.Protocol) (numbers []int32) {
 	return numbers
 }
 
-// pairs has the form key=value,key=value. The API server allows neither separator in a label or a port name.
-type pairs string
+// list is a comma-separated list. The API server allows no comma in a label or a port name.
+type list string
 
-func (p pairs) all(yield func(key, value string) bool) {
-	for pair := range strings.SplitSeq(string(p), ",") {
-		if key, value, found := strings.Cut(pair, "="); found && !yield(key, value) {
-			return
-		}
-	}
+func listOf(elements []string) list { return list(strings.Join(elements, ",")) }
+
+// cut returns the first element and the rest.
+func (l list) cut() (string, list) {
+	first, rest, _ := strings.Cut(string(l), ",")
+	return first, list(rest)
 }
 
 // Lookup implements labels.Labels.
-func (p pairs) Lookup(label string) (string, bool) {
-	for key, value := range p.all {
+func (t *traits) Lookup(label string) (string, bool) {
+	for keys, values := t.layout.Value().keys, t.values; keys != ""; {
+		var key, value string
+		key, keys = keys.cut()
+		value, values = values.cut()
 		if key == label {
 			return value, true
 		}
@@ -121,13 +143,13 @@ func (p pairs) Lookup(label string) (string, bool) {
 }
 
 // Has implements labels.Labels.
-func (p pairs) Has(label string) bool {
-	_, found := p.Lookup(label)
+func (t *traits) Has(label string) bool {
+	_, found := t.Lookup(label)
 	return found
 }
 
 // Get implements labels.Labels.
-func (p pairs) Get(label string) string {
-	value, _ := p.Lookup(label)
+func (t *traits) Get(label string) string {
+	value, _ := t.Lookup(label)
 	return value
 }
