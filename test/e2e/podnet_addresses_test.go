@@ -24,6 +24,7 @@ func TestNonClusterIPDestinations(t *testing.T) {
 	m.step("egress", (*mesh).testEgressCIDRs)
 	m.step("kubelet API", (*mesh).testKubeletAPIAtHostIP)
 	m.step("host ports", (*mesh).testPortsOfTheHost)
+	m.step("direct endpoints", (*mesh).testDirectEndpoints)
 	m.step("no DNS Service", func(m *mesh) {
 		m.kubectl("delete", "service", "--namespace=kube-system", "kube-dns")
 		runNode(m.at(m.nat))
