@@ -29,6 +29,7 @@ registerWithTaints: [{key: example.com/emulated, effect: NoSchedule}]
 
 // vmSetup is formatted with the default gateway, the worker's pod CIDR, the worker's address and the machine's address.
 const vmSetup = `set -e
+modprobe --all nf_conntrack br_netfilter
 ip route replace default via %s
 ip route add %s via %s
 ctr --namespace k8s.io images import /opt/vm/addons.tar
