@@ -4,6 +4,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -27,6 +28,9 @@ const (
 type Pod struct {
 	*testbed.Process
 	Slot int
+	// Binary, if set, replaces Options.Binary at the next start, and Args follow Options.NodeArgs.
+	Binary string
+	Args   []string
 
 	pool    *Pool
 	address netip.Addr
@@ -52,13 +56,14 @@ func (p *Pod) Start(ctx context.Context) (err error) {
 	if options.NormalPriority {
 		niceness = "0"
 	}
-	cmd := cluster.Command(context.WithoutCancel(ctx), "nice", "-n", niceness, options.Binary, "node",
+	cmd := cluster.Command(context.WithoutCancel(ctx), "nice", "-n", niceness, cmp.Or(p.Binary, options.Binary), "node",
 		"--pool", Name, "--pool-slot", strconv.Itoa(p.Slot), "--pool-secret", namespace+"/"+stateName,
 		"--pool-release-after", options.ReleaseAfter.String(), "--kubeconfig", p.pool.kubeconfig(),
 		"--node-ip", p.address.String(), "--address", p.address.String(), "--listen", p.LinkAddress(),
 		"--pool-listen", p.port(forwardPort), "--peer-port", strconv.Itoa(peerPort), "--metrics-address", p.port(metricsPort),
 		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints=")
 	cmd.Args, cmd.Env = append(cmd.Args, options.NodeArgs...), append(cmd.Environ(), options.NodeEnv...)
+	cmd.Args = append(cmd.Args, p.Args...)
 	p.Process, err = cluster.Run(NodeName(p.Slot), cmd)
 	p.pool.Balancer.SetBackend(p.Slot, p.LinkAddress())
 	return err

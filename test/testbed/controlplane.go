@@ -145,6 +145,9 @@ func (c *Cluster) KillAPIServer() error {
 	return errors.Join(p.kill(), c.store.removeProcess(p))
 }
 
+// EtcdURL is the client URL of etcd, for a Cluster that Start has returned.
+func (c *Cluster) EtcdURL() string { return c.etcdURL }
+
 // APIServerPID is the process ID of kube-apiserver.
 func (c *Cluster) APIServerPID() (int, error) { return c.PID("kube-apiserver") }
 

@@ -26,6 +26,13 @@
 // Service has 20 endpoints, and nine of ten are headless. Bytes are counted in both directions. The means include the periodic work that
 // falls into the measurement, such as polls and garbage collections.
 //
+// -cluster-pods runs two slots side by side, one with --pod-to-pod, --network-policy and --direct-endpoints. The pods are written to
+// etcd, and do not run. They are in 100 namespaces, and 50 are on each Node. Each has about 6 KB and five labels, and each workload has ten
+// pods. One workload in ten is a StatefulSet, whose pods have labels of their own. Five namespaces have a policy with peers in all
+// namespaces. Both slots start at once and list the cluster, and then 20 pods per second are replaced for -window. The result is the
+// difference between the peaks of their resident memory (VmHWM) over that whole time. It is measured twice: with Nodes that have no pod
+// CIDRs, so that the host captures each pod's address, and with pod CIDRs.
+//
 // A replacement of a pool pod needs no scheduling and no image pull here. The pool pods on one machine share the binary, which is the
 // difference between their RSS and PSS. The extrapolation to 1,000 hosts is linear, and omits the watches that grow with the cluster, so it
 // is a lower bound.

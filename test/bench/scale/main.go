@@ -24,16 +24,18 @@ import (
 
 // The limits of the testbed's addresses and Service CIDR, and the default of --max-pods.
 const (
-	maxSize     = 200
-	maxServices = 10000
-	maxPods     = 110
+	maxSize        = 200
+	maxServices    = 10000
+	maxPods        = 110
+	maxClusterPods = 150000
 )
 
 type options struct {
 	size, wave, loaded, pods int
+	clusterPods              int
 	services                 []int
 	window                   time.Duration
-	tombolo                  string
+	tombolo, compare         string
 }
 
 func main() { command.Run("bench-scale", run) }
@@ -54,12 +56,19 @@ func parseFlags(args []string) (o options, err error) {
 		}
 		return nil
 	})
+	flags.IntVar(&o.clusterPods, "cluster-pods", 0, "measure only what the network flags of profile: full cost a slot among this many pods")
+	flags.StringVar(&o.compare, "compare", "", "absolute path of another tombolo binary to measure with -cluster-pods")
 	flags.DurationVar(&o.window, "window", time.Minute, "how long each steady state is measured")
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
 	o.tombolo, err = filepath.Abs(o.tombolo)
+	if o.clusterPods != 0 {
+		o.size = len(o.variants())
+		return o, errors.Join(err, checkRange("wave", o.wave, 1, maxSize),
+			checkRange("cluster-pods", o.clusterPods, podsPerWorker, maxClusterPods))
+	}
 	if len(o.services) > 0 {
 		o.size, o.loaded = 1, 1
 		return o, errors.Join(err, checkRange("wave", o.wave, 1, maxSize), checkRange("pods", o.pods, 1, maxPods))
@@ -112,6 +121,11 @@ func (b *bench) measure(ctx context.Context) (err error) {
 		options.NodeArgs, options.NodeEnv = []string{"--offline", "--pool-release-after=never"}, []string{chartMemoryLimit}
 		hostArgs = []string{"--offline-max=1h"}
 		phases = []func(context.Context) error{b.join, b.startPods, b.changeEndpoints, b.sendFullState}
+	}
+	if b.clusterPods > 0 {
+		options.NodeEnv = []string{chartMemoryLimit}
+		options.NormalPriority = true
+		phases = []func(context.Context) error{b.join, b.populate, b.compareSlots, b.assignPodCIDRs, b.compareSlots}
 	}
 	if b.pool, err = fleet.Start(ctx, b.cluster, options); err != nil {
 		return err

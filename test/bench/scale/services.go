@@ -86,7 +86,11 @@ func (b *bench) catchUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return fleet.Await(ctx, b.hosts, func(h *fleet.Host) error {
+	return awaitCapture(ctx, b.hosts, address)
+}
+
+func awaitCapture(ctx context.Context, hosts []*fleet.Host, address string) error {
+	return fleet.Await(ctx, hosts, func(h *fleet.Host) error {
 		route, err := h.Exec(ctx, "nsenter", "--net=/run/tombolo/router", "ip", "route", "get", address)
 		if err == nil && !strings.HasPrefix(route, "local ") {
 			err = fmt.Errorf("%s does not capture %s: %s", h.Name(), address, route)
