@@ -15,13 +15,21 @@ import (
 // leaves out. The caller must send it, unless the host has no state to update.
 func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	othersChanged := c.signal.othersChanged.Swap(false)
+	podsChanged := c.signal.podsChanged.Swap(false)
 	if othersChanged {
 		c.tables.topology = c.cluster.readTopology(c.network)
 	}
+	if othersChanged && c.dialer.preserver != nil {
+		c.dialer.preserver.locator.Store(newPodLocator(c.cluster.watcher.pods.Snapshot, c.tables.topology.machines, c.opts.NodeIP()))
+	}
+	if c.opts.PodToPod && (othersChanged || podsChanged) {
+		c.tables.pods.current = c.cluster.watcher.pods.Snapshot()
+	}
+	c.tables.pods.advance(c.opts.Clock.Now(), c.tables.table)
 	previous := c.tables.table
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, &c.cluster.watcher.serviceChanges)
-	if othersChanged || !c.opts.NetworkPolicy || !sameDNS(previous, table) {
+	if othersChanged || podsChanged || !c.opts.NetworkPolicy || !sameDNS(previous, table) {
 		c.policies.rebuildPolicies(c.cluster.watcher, table, c.network.ownCIDRs)
 	}
 	req := &networkpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.policies.filter}
@@ -38,6 +46,9 @@ func sameDNS(a, b *services.Table) bool {
 
 // update applies a change of the watched objects. Most changes concern only the node and send nothing.
 func (c *Controller) update(ctx context.Context) error {
+	if c.network.filterOnly {
+		return c.updateFilterOnly(ctx)
+	}
 	req := c.rebuild(ctx)
 	switch {
 	case c.sender.sent.GetCluster() == nil:
@@ -58,7 +69,7 @@ func (c *Controller) send(ctx context.Context, req *networkpb.ConfigureRequest) 
 	}
 	c.dns.hostRoutes.Store(resp.GetHostRoutes())
 	c.gate.unfiltered = req.GetFilter() != nil && !resp.GetFiltered() && !c.network.externalCNI
-	if req.GetCluster() != nil {
+	if req.GetCluster() != nil || c.network.filterOnly {
 		c.gate.openGate(c.policies.localPods)
 	}
 	c.dns.setServers(req.GetCluster().GetDnsServers(), resp.GetDnsServers())

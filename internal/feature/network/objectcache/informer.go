@@ -13,10 +13,15 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/utils/ptr"
 )
 
-// pageSize is the most objects that a list holds in full.
-const pageSize = 500
+const (
+	// pageSize is the number of objects that a list holds in full.
+	pageSize = 500
+	// A list that would take more than maxPages gets larger pages, because the API server counts the remaining objects for each one.
+	maxPages = 400
+)
 
 // Resource is the typed client of one resource, with the list type L.
 type Resource[L runtime.Object] interface {
@@ -35,29 +40,42 @@ func NewInformer[L runtime.Object](client kubernetes.Interface, resource Resourc
 	}, client), example, 0, cache.Indexers{})
 }
 
-// listStripped lists the newest state, which satisfies any resource version that the informer requests. With the version "0", the API
-// server would ignore the limit. If the list expires between two pages, the informer starts again.
 func listStripped[L runtime.Object](ctx context.Context, resource Resource[L]) (runtime.Object, error) {
 	all := &metainternalversion.List{}
-	for options := (metav1.ListOptions{Limit: pageSize}); ; {
-		page, err := resource.List(ctx, options)
-		if err != nil {
-			return nil, err
-		}
-		listMeta, err := meta.ListAccessor(page)
-		if err != nil {
-			return nil, err
-		}
+	version, err := listPages(ctx, resource, pageSize, func(page L) error {
 		// Each item is a copy, so that it does not keep its page in memory.
-		if err := meta.EachListItemWithAlloc(page, func(item runtime.Object) error {
+		return meta.EachListItemWithAlloc(page, func(item runtime.Object) error {
 			strip(item)
 			all.Items = append(all.Items, item)
 			return nil
-		}); err != nil {
-			return nil, err
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	all.ResourceVersion = version
+	return all, nil
+}
+
+// listPages lists the newest state, which satisfies any resource version that a Reflector requests, and returns its version. With the
+// version "0", the API server would ignore the limit. If the list expires between two pages, the Reflector starts again.
+func listPages[L runtime.Object](ctx context.Context, resource Resource[L], limit int64, use func(page L) error) (string, error) {
+	for options := (metav1.ListOptions{Limit: limit}); ; {
+		page, err := resource.List(ctx, options)
+		if err != nil {
+			return "", err
 		}
-		if all.ResourceVersion, options.Continue = listMeta.GetResourceVersion(), listMeta.GetContinue(); options.Continue == "" {
-			return all, nil
+		listMeta, err := meta.ListAccessor(page)
+		if err != nil {
+			return "", err
+		}
+		if err := use(page); err != nil {
+			return "", err
+		}
+		options.Limit = max(options.Limit, ptr.Deref(listMeta.GetRemainingItemCount(), 0)/maxPages)
+		options.Continue = listMeta.GetContinue()
+		if options.Continue == "" {
+			return listMeta.GetResourceVersion(), nil
 		}
 	}
 }
