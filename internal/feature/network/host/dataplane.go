@@ -44,7 +44,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 		return nil, err
 	}
 	p, err := makePlan(cluster, a.state.lists, surroundings{
-		podCIDRs: a.router.Config().PodCIDRs, subnets: subnets, routes: a.router.Routes,
+		podCIDRs: a.router.Config().PodCIDRs, subnets: subnets, routes: a.router.Routes, nameservers: hostNameservers(),
 		allowed: policy.CapturedCIDRs, hostRoutes: policy.HostRoutes, nodePort: policy.NodePort, siteLAN: a.siteLAN(policy),
 	})
 	if err != nil {

@@ -34,6 +34,8 @@ type plan struct {
 type surroundings struct {
 	podCIDRs, subnets, allowed []netip.Prefix
 	hostRoutes                 bool // whether the policy allows them
+	// nameservers are the host's own.
+	nameservers []netip.Addr
 	// siteLAN is invalid unless the owner allows direct traffic.
 	siteLAN netip.Prefix
 	// nodePort is Policy.NodePort.
@@ -61,7 +63,7 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	capturedPods := slices.Clone(p.capture.Prefixes[len(services):])
 	p.addPeers(cluster.GetSitePeers(), services, host)
 	if cluster.GetHostRoutes() {
-		p.addHostRoutes(host)
+		p.addHostRoutes(host, servers)
 	}
 	l.setHost(host)
 	p.warnObstacles("node addresses or endpoints of headless Services", l.obstacles)
@@ -134,19 +136,24 @@ func (p *plan) addServiceCIDR(cidr netip.Prefix, host surroundings) {
 	}
 }
 
-// addHostRoutes routes the host's own IPv4 traffic to the prefixes that are captured so far. The host's subnets stay reachable.
-func (p *plan) addHostRoutes(host surroundings) {
+// addHostRoutes routes the host's own IPv4 traffic to the prefixes that are captured so far. The host's subnets stay reachable, and so
+// do its nameservers, without which it could not resolve the link's address.
+func (p *plan) addHostRoutes(host surroundings, clusterDNS []netip.Addr) {
 	if !host.hostRoutes || len(host.podCIDRs) == 0 {
 		p.warn(networkpb.ReasonClusterNetworkFailed, "Pods with hostNetwork cannot reach the cluster: the host needs the built-in pod network, and allow.network.hostRoutes if it has a policy")
 		return
 	}
+	nameservers := slices.DeleteFunc(slices.Clone(host.nameservers), func(addr netip.Addr) bool { return slices.Contains(clusterDNS, addr) })
 	for _, prefix := range p.capture.Prefixes {
-		if prefix.Addr().Is4() && !slices.ContainsFunc(host.subnets, prefix.Overlaps) {
-			p.hostRoutes = append(p.hostRoutes, prefix)
+		if !prefix.Addr().Is4() || slices.ContainsFunc(host.subnets, prefix.Overlaps) {
+			continue
+		}
+		for _, route := range excludeAddresses(prefix, nameservers) {
+			if !slices.Contains(p.hostRoutes, route) {
+				p.hostRoutes = append(p.hostRoutes, route)
+			}
 		}
 	}
-	slices.SortFunc(p.hostRoutes, netip.Prefix.Compare)
-	p.hostRoutes = slices.Compact(p.hostRoutes)
 }
 
 // obstacle is why a host does not capture a prefix. The zero value means that it does.
