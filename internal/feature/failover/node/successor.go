@@ -27,7 +27,8 @@ const (
 	searchTimeout    = 10 * time.Second
 	// redialPeriod is how long a host that does not search keeps its connection. It exceeds the time after which the host considers a
 	// connection stable, so that the host's backoff does not grow.
-	redialPeriod = 12 * time.Second
+	redialPeriod     = 12 * time.Second
+	slowRedialPeriod = 2 * time.Minute
 )
 
 // Host is the link to the node's host.
@@ -58,16 +59,16 @@ func (g *Guard) searchWhileIsolated(ctx context.Context, host Host) (found bool)
 			return true
 		}
 		now := g.clock.Now()
+		period, redialDelay := searchPeriod, redialPeriod
+		if now.Sub(began) >= slowSearchAfter {
+			period, redialDelay = slowSearchPeriod, slowRedialPeriod
+		}
 		switch {
 		case !host.needsRedial(err):
-			redialAt = now.Add(redialPeriod)
+			redialAt = now.Add(redialDelay)
 		case !now.Before(redialAt):
 			host.Redial()
-			redialAt = now.Add(redialPeriod)
-		}
-		period := searchPeriod
-		if now.Sub(began) >= slowSearchAfter {
-			period = slowSearchPeriod
+			redialAt = now.Add(redialDelay)
 		}
 		backoff.Sleep(ctx, g.clock, period)
 	}
