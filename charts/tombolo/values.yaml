@@ -104,8 +104,8 @@ cluster:
   podToPod: null
   # -- Let pods on the hosts reach each endpoint of a Service at its own address and port, as mesh sidecars do. Follows `profile`.
   directEndpoints: null
-  # -- With a gateway, let pods on ordinary nodes see the IP of a pod on a host as the source. Set it to false with Cilium.
-  # Follows `profile`.
+  # -- With a gateway, let pods on ordinary nodes see the IP of a pod on a host as the source. It must be off with Cilium.
+  # Follows `profile`, unless Helm detects Cilium.
   preserveSourceIP: null
   # -- Enforce [NetworkPolicy](../../docs/network-policy.md) for pods on the hosts. The nodes can then read all pods, including their
   # `env`, and all namespaces and NetworkPolicies.

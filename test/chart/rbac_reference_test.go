@@ -57,8 +57,16 @@ var rbacCases = []struct{ title, without, with string }{
 	{"The cluster network: `cluster.network: on`, or `auto` with a pod pool (default)", nodeAndPool, nodeAndPool + ",cluster.network=on"},
 	{"The cluster network with a pod pool, unless `cluster.peerPort` is -1", withPodPool + ",cluster.network=auto", withPeers},
 	{"The cluster network with `cluster.podToPod`", nodeAndPool + ",cluster.network=on", nodeAndPool + ",cluster.network=on,cluster.podToPod=true"},
+	{
+		"The cluster network with `cluster.directEndpoints`",
+		nodeAndPool + ",cluster.network=on", nodeAndPool + ",cluster.network=on,cluster.directEndpoints=true",
+	},
 	{"The cluster network with `cluster.enforceNetworkPolicy`", withPeers, withPeers + ",cluster.enforceNetworkPolicy=true"},
 	{"`gateway.enabled`", withPeers, withPeers + ",gateway.enabled=true"},
+	{
+		"`gateway.enabled` with `cluster.preserveSourceIP`",
+		withPeers + ",gateway.enabled=true", withPeers + ",gateway.enabled=true,cluster.preserveSourceIP=true",
+	},
 	{"`gateway.enabled` with `platform: openshift`", withPeers + ",gateway.enabled=true", withPeers + ",gateway.enabled=true,platform=openshift"},
 	{"`identity.approver.enabled`", tlsNode, tlsNode + ",identity.approver.enabled=true"},
 	{"A pool with `autoscale`", onePool, onePool + "," + autoscaled},

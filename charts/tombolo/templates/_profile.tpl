@@ -3,9 +3,12 @@ out, so that it never makes them invalid. Values reused from an older chart lack
 {{- define "tombolo.switches" -}}
 {{- $full := eq (default "" .Values.profile) "full" -}}
 {{- $switches := dict -}}
-{{- range list "podToPod" "enforceNetworkPolicy" "hostNetworkRoutes" "hostNetworkInbound" "preserveSourceIP" "directEndpoints" -}}
+{{- range list "podToPod" "enforceNetworkPolicy" "hostNetworkRoutes" "hostNetworkInbound" "directEndpoints" -}}
 {{- $_ := set $switches . (list (get $.Values.cluster .) $full) -}}
 {{- end -}}
+{{- /* Cilium derives identities from its own objects, so it would take a pod on a host for a client outside the cluster. */ -}}
+{{- $cilium := .Capabilities.APIVersions.Has "cilium.io/v2" -}}
+{{- $_ := set $switches "preserveSourceIP" (list .Values.cluster.preserveSourceIP (and $full (not $cilium))) -}}
 {{- $gateway := default dict .Values.gateway -}}
 {{- $hasPeers := and (include "tombolo.podPool" .) (ne (include "tombolo.peerPort" .) "-1") -}}
 {{- $_ := set $switches "gateway" (list $gateway.enabled (and $full $hasPeers (not $gateway.external))) -}}
@@ -32,7 +35,7 @@ out, so that it never makes them invalid. Values reused from an older chart lack
 {{- if not $on }}{{ $off = append $off (default (print "cluster." $name) (get $paths $name)) }}{{ end -}}
 {{- end -}}
 {{- if and .Values.profile $off -}}
-{{- $warnings = append $warnings (printf "Despite the profile, other values turn off %s. If --reuse-values has kept an older chart's defaults, use --reset-then-reuse-values." (join ", " $off)) -}}
+{{- $warnings = append $warnings (printf "Despite the profile, other values or the platform turn off %s. If --reuse-values has kept an older chart's defaults, use --reset-then-reuse-values." (join ", " $off)) -}}
 {{- end -}}
 {{- toJson $warnings -}}
 {{- end -}}

@@ -28,6 +28,11 @@ tests:
         template: templates/deployment.yaml
       - matchRegexRaw: {pattern: 'turn off cluster.directEndpoints, cluster.preserveSourceIP\.'}
         template: templates/NOTES.txt
+  - it: preserves no source IPs with Cilium
+    template: templates/deployment.yaml
+    capabilities: {apiVersions: [cilium.io/v2]}
+    asserts:
+      - notContains: {path: *env, content: {name: TOMBOLO_PRESERVE_SOURCE_IP, value: 'true'}}
   - it: uses another release's gateway
     template: templates/gateway.yaml
     set: {gateway: {external: other/gateway}}
