@@ -29,7 +29,10 @@ func TestFullProfileWithHelm(t *testing.T) {
 		s := pool.boot(name)
 		s.hostArgs = append(s.hostArgs, hostArgs...)
 		must(t, pool.join(s))
-		must(t, s.awaitReady(t.Context()))
+		eventually(t, usual, "the Node "+name, func() error {
+			_, err := worker.client().CoreV1().Nodes().Get(t.Context(), name, metav1.GetOptions{})
+			return err
+		})
 		return &tester{T: t, site: s, namespace: worker.namespace, dir: worker.dir}
 	}
 	k := join(t, "full-0")
