@@ -18,9 +18,25 @@ func main() {
 	}
 }
 
+// addressCommands are the commands whose only argument is an address.
+var addressCommands = map[string]func(address string) error{
+	"steady":      steady,
+	"hold":        hold,
+	"sample":      sample,
+	"slow":        slow,
+	"pulse":       pulse,
+	"connect":     connect,
+	"stream-up":   streamUp,
+	"stream-down": streamDown,
+	"reset":       checkResets,
+}
+
 func run(ctx context.Context, args []string) error {
 	if len(args) == 0 {
 		return errors.New("a command is required")
+	}
+	if command := addressCommands[args[0]]; command != nil && len(args) == 2 {
+		return command(args[1])
 	}
 	var n []int // the numeric arguments
 	for _, arg := range args {
@@ -39,32 +55,14 @@ func run(ctx context.Context, args []string) error {
 		return printNames(args[1], args[2], n[0])
 	case signature{"source", 2, 0}:
 		return printSource(args[1], args[2])
-	case signature{"steady", 1, 0}:
-		return steady(args[1])
-	case signature{"hold", 1, 0}:
-		return hold(args[1])
-	case signature{"sample", 1, 0}:
-		return sample(args[1])
-	case signature{"slow", 1, 0}:
-		return slow(args[1])
-	case signature{"pulse", 1, 0}:
-		return pulse(args[1])
 	case signature{"kubelet", 1, 0}:
 		return queryKubelet(ctx, args[1])
-	case signature{"connect", 1, 0}:
-		return connect(args[1])
 	case signature{"lookup", 2, 0}:
 		return lookup(ctx, args[1], args[2])
 	case signature{"upload", 1, 1}:
 		return upload(args[1], int64(n[0]))
 	case signature{"download", 1, 1}:
 		return download(args[1], int64(n[0]))
-	case signature{"stream-up", 1, 0}:
-		return streamUp(args[1])
-	case signature{"stream-down", 1, 0}:
-		return streamDown(args[1])
-	case signature{"reset", 1, 0}:
-		return checkResets(args[1])
 	case signature{"pods", 1, 0}:
 		return listPods(ctx, args[1])
 	case signature{"load", 1, 3}:

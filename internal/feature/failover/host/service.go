@@ -6,11 +6,11 @@ package host
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
@@ -37,7 +37,7 @@ func (s *Service) Register(server grpc.ServiceRegistrar) {
 func (s *Service) FindSuccessor(ctx context.Context, request *failoverpb.FindSuccessorRequest) (*failoverpb.FindSuccessorResponse, error) {
 	id, key := request.GetId(), request.GetKey()
 	if len(id) != len(lanes.Secret{}) || len(key) != len(lanes.Secret{}) {
-		return nil, status.Error(codes.InvalidArgument, "the ID and the key must have 16 bytes each")
+		return nil, fmt.Errorf("the ID and the key must have 16 bytes each: %w", errdefs.ErrInvalidArgument)
 	}
 	found := s.hasSuccessor(ctx, lanes.Credentials{ID: lanes.Secret(id), Key: lanes.Secret(key)})
 	return &failoverpb.FindSuccessorResponse{Found: found}, nil

@@ -9,9 +9,9 @@ import (
 	"net"
 	"time"
 
+	"github.com/containerd/errdefs"
+	"github.com/containerd/errdefs/pkg/errgrpc"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
@@ -78,7 +78,7 @@ func (g *Guard) searchWhileIsolated(ctx context.Context, host Host) (found bool)
 // needsRedial reports whether the host can find a successor only without its connection, given the error of a search. A host also
 // rejects the call while its offline engine runs.
 func (h Host) needsRedial(err error) bool {
-	if status.Code(err) == codes.Unimplemented {
+	if errdefs.IsNotImplemented(err) {
 		return h.Lanes != nil && h.Lanes.InUse() // only such tunnels outlive the connection
 	}
 	return err != nil
@@ -96,7 +96,7 @@ func (h Host) findSuccessor(ctx context.Context) (bool, error) {
 	if caller.IsReplaced(err) {
 		return true, nil
 	}
-	return response.GetFound(), err
+	return response.GetFound(), errgrpc.ToNative(err)
 }
 
 // probeTarget is a lanes.Tunnel that only shows the host that it has reached this process.
