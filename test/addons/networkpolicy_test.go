@@ -47,7 +47,7 @@ func TestKubeNetworkPolicies(t *testing.T) {
 	c.awaitResponse("neighbor", refused)
 	c.awaitAdmitted("admitted")
 
-	t.Log("Without Tombolo's own enforcement, kube-network-policies alone tells the two pods apart")
+	t.Log("Without Tombolo's own enforcement, kube-network-policies alone distinguishes the two pods")
 	release.installTombolo("--set", "cluster.enforceNetworkPolicy=false")
 	c.awaitAdmitted("admitted")
 	c.awaitResponse("neighbor", dropped)

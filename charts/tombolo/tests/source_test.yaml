@@ -10,7 +10,7 @@ set:
       link: tls://192.0.2.10:8470
       tls: {existingSecret: edge-1-link}
 tests:
-  - it: tells the gateway its node
+  - it: passes the node name to the gateway
     template: templates/gateway.yaml
     documentSelector: {path: kind, value: DaemonSet}
     asserts:

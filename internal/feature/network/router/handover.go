@@ -41,7 +41,7 @@ func (g *Gateway) addHandOverRules() error {
 		for _, cidr := range *g.routed.Load() {
 			c.add(destinationIn(cidr), not(outputIs(gatewayLink)), not(outputIs(loopback.Name)), unexpired, verdict(expr.VerdictDrop))
 		}
-		if g.lastHopPort != 0 { // a refusal would tell a Tombolo node that this machine has no gateway
+		if g.lastHopPort != 0 { // a Tombolo node treats a closed port as a machine without a gateway
 			c.add(isRefusalFrom(g.lastHopPort), unexpired, verdict(expr.VerdictDrop))
 		}
 	})
