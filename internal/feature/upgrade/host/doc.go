@@ -20,9 +20,12 @@
 // Each exec closes the file descriptors as an exit does, which is what the connection holder waits for.
 //
 // Before the trial, the candidate and the running binary each check the flags, the config file, the policy, the certificates and the
-// credential providers. A kill or a power failure during probation counts as a crash, and the host reverts only if the previous binary
-// accepts the configuration. The CNI plugin is a copy of the running binary, also during a trial, and is replaced when the host next
+// credential providers. The CNI plugin is a copy of the running binary, also during a trial, and is replaced when the host next
 // configures the network. The DNS fallback follows at the next repair.
+//
+// A process that ends with its boot, or exits because of a full disk, has not crashed. A kill or an error at the start counts as a
+// crash, but the failure's reason then differs, and the node tries the binary again. The host reverts only if the previous binary accepts
+// the configuration.
 //
 // # Stored formats
 //
@@ -34,4 +37,6 @@
 //     A record of another version is ignored.
 //   - Since release 0.4, it also has a new binary's crashes (probation.json) and an interrupted upload
 //     (partial-SHA256). Release 0.3 ignores both. A record of another version reverts nothing.
+//   - Release 0.4 ignores the probation's bootID and the fatal error of the last process (crash.log).
+//   - The node recognizes an inconclusive failure by the beginning of its reason, so a reason must keep its wording.
 package host

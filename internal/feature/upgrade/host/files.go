@@ -18,6 +18,8 @@ const (
 	previousFile  = "previous"
 	failureFile   = "failure.json"
 	probationFile = "probation.json"
+	// crashFile exists from the start of a binary on probation until its orderly stop, and receives its fatal error.
+	crashFile = "crash.log"
 	// partialPrefix and a SHA-256 name a binary that has not been received and checked yet.
 	partialPrefix = "partial-"
 )

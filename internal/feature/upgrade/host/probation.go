@@ -6,6 +6,7 @@ package host
 import (
 	"encoding/json"
 	"os"
+	"strings"
 	"time"
 )
 
@@ -14,10 +15,12 @@ const probationVersion = 1
 const (
 	// probationTime is how long after its confirmation a binary is reverted if it crashes in a loop.
 	probationTime = 24 * time.Hour
-	// A crash loop is maxCrashes crashes without a run of stableTime between them. The host cannot distinguish a crash from a kill or a
-	// power failure, and stableTime keeps occasional ones from adding up.
+	// A crash loop is maxCrashes crashes without a run of stableTime between them. A kill counts too, because the binary may
+	// have exhausted the memory, and stableTime keeps occasional ones from adding up.
 	maxCrashes = 3
 	stableTime = time.Hour
+	// startTime is how long a process counts as starting.
+	startTime = time.Minute
 )
 
 // probation is the content of probationFile. It applies only while the binary that it names is installed.
@@ -26,9 +29,11 @@ type probation struct {
 	SHA256  string    `json:"sha256"`
 	Attempt string    `json:"attempt,omitempty"`
 	Until   time.Time `json:"until"`
-	// Started is set while the binary runs. A process that finds it set follows a crash.
+	// Started is set while the binary runs. A process that finds it set follows a crash or a power failure.
 	Started time.Time `json:"started,omitzero"`
 	Crashes int       `json:"crashes,omitempty"`
+	// BootID is the kernel's boot ID at Started.
+	BootID string `json:"bootID,omitempty"`
 }
 
 // newProbation returns the probation of the binary on trial.
@@ -49,9 +54,9 @@ func (p probation) started(now time.Time) probation {
 	return p
 }
 
-// stopped returns the record of a process that was asked to stop at now.
+// stopped returns the record of a process that has stopped at now without a crash.
 func (p probation) stopped(now time.Time) probation {
-	if now.Sub(p.Started) >= stableTime {
+	if !p.Started.IsZero() && now.Sub(p.Started) >= stableTime {
 		p.Crashes = 0
 	}
 	p.Started = time.Time{}
@@ -59,6 +64,12 @@ func (p probation) stopped(now time.Time) probation {
 }
 
 func (p probation) crashLoop() bool { return p.Crashes >= maxCrashes }
+
+// bootID returns "" if the kernel reports none. A power failure then counts as a kill.
+func bootID() string {
+	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
+	return strings.TrimSpace(string(id))
+}
 
 // probation returns false unless there is a readable record.
 func (i installation) probation() (p probation, ok bool) {

@@ -6,9 +6,12 @@ package host
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"sync"
 
 	"golang.org/x/sys/unix"
@@ -22,6 +25,8 @@ import (
 type crashCounter struct {
 	service *Service
 	record  probation
+	// fatal is set if the previous process left a fatal error, which a killed one does not.
+	fatal bool
 	// lock is the directory. Its flock keeps a second process, which is about to fail on the root directory, from counting.
 	lock *os.File
 	once sync.Once
@@ -47,25 +52,64 @@ func (s *Service) countStart() *crashCounter {
 		return nil
 	}
 	if own.Sum != record.SHA256 || now.After(record.Until) {
-		_ = os.Remove(binary.path(probationFile))
+		binary.endProbation()
 		_ = lock.Close()
 		return nil
 	}
-	c := &crashCounter{service: s, record: record.started(now), lock: lock}
+	boot := bootID()
+	output, err := os.Stat(binary.path(crashFile))
+	if record.BootID != boot || errors.Is(err, fs.ErrNotExist) {
+		record = record.stopped(now)
+	}
+	record.BootID = boot
+	c := &crashCounter{service: s, record: record.started(now), fatal: err == nil && output.Size() > 0, lock: lock}
+	c.warn(binary.captureCrash())
 	c.store(c.record)
 	return c
 }
 
+// captureCrash empties crashFile, and has the Go runtime copy a panic or a fatal signal to it.
+func (i installation) captureCrash() error {
+	file, err := os.OpenFile(i.path(crashFile), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return debug.SetCrashOutput(file, debug.CrashOptions{})
+}
+
+// endProbation ignores errors, because a remaining record has expired or names another binary.
+func (i installation) endProbation() {
+	_ = os.Remove(i.path(probationFile))
+	_ = os.Remove(i.path(crashFile))
+}
+
 func (c *crashCounter) store(record probation) {
-	if err := c.service.step.Binary.write(probationFile, record); err != nil {
+	c.warn(c.service.step.Binary.write(probationFile, record))
+}
+
+func (c *crashCounter) warn(err error) {
+	if err != nil {
 		c.service.options.Logger.Warn("Failed to record the state of the upgraded binary; its crashes may be miscounted", "error", err)
 	}
 }
 
 // countStop records that the end of this process is no crash.
 func (c *crashCounter) countStop() {
-	if c != nil {
-		c.once.Do(func() { c.store(c.record.stopped(c.service.options.Clock.Now())) })
+	if c == nil {
+		return
+	}
+	c.once.Do(func() {
+		c.warn(os.Remove(c.service.step.Binary.path(crashFile))) // this also works on a full disk
+		c.store(c.record.stopped(c.service.options.Clock.Now()))
+	})
+}
+
+// countError records that this process exits with a fatal error. An error at the start is not recorded, because the machine may cause it,
+// as with a port in use, and a retry that meets it again never passes its soak.
+func (c *crashCounter) countError(cause error) {
+	if c != nil && c.service.options.Clock.Since(c.record.Started) >= startTime {
+		c.warn(os.WriteFile(c.service.step.Binary.path(crashFile), []byte(cause.Error()), 0o600))
 	}
 }
 
@@ -97,14 +141,18 @@ func (c *crashCounter) revert(ctx context.Context) error {
 	if out, err := current.command(ctx, current.Binary.path(previousFile), roleCheck).CombinedOutput(); err != nil {
 		return fmt.Errorf("checking the host's configuration with the previous binary: %w: %s", err, safetext.Excerpt(string(bytes.TrimSpace(out))))
 	}
+	cause := "was killed or crashed"
+	if c.fatal {
+		cause = "crashed"
+	}
+	reason := fmt.Sprintf("the new binary %s %d times after the node confirmed it", cause, c.record.Crashes)
 	// The failure comes first, because the previous binary would otherwise accept this one again.
-	reason := fmt.Sprintf("the new binary crashed %d times after the node confirmed it", c.record.Crashes)
 	if err := current.Binary.recordFailure(c.record.SHA256, c.record.Attempt, reason); err != nil {
 		return fmt.Errorf("recording the failure: %w", err)
 	}
 	if err := current.Binary.install(previousFile); err != nil {
 		return fmt.Errorf("installing the previous binary: %w", err)
 	}
-	_ = os.Remove(current.Binary.path(probationFile)) // a remaining record names another binary
+	current.Binary.endProbation()
 	return nil
 }

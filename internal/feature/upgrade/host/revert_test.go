@@ -4,6 +4,7 @@
 package host
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"k8s.io/utils/clock"
 )
 
 func TestCrashLoopRevertsAConfirmedBinary(t *testing.T) {
@@ -19,11 +21,63 @@ func TestCrashLoopRevertsAConfirmedBinary(t *testing.T) {
 	m.install()
 	m.restart(syscall.SIGKILL, maxCrashes-1)
 	m.restart(syscall.SIGTERM, 1)
-	m.requireInstalled(m.next, previousFile, probationFile)
+	m.requireInstalled(m.next, crashFile, previousFile, probationFile)
 
 	m.restart(syscall.SIGKILL, 1)
-	m.requireFailure(m.next, "", "crashed 3 times after the node confirmed it")
+	m.requireFailure(m.next, "", "the new binary was killed or crashed 3 times after the node confirmed it")
 	requireCode(t, m.upload(m.next, ""), codes.FailedPrecondition, "has failed before")
+}
+
+func TestCrashLoopWithFatalErrorsIsConclusive(t *testing.T) {
+	m := startMachine(t, true, time.Minute)
+	m.install()
+	m.restart(syscall.SIGABRT, maxCrashes)
+	m.requireFailure(m.next, "", "the new binary crashed 3 times")
+}
+
+func TestErrorIsFatalOnlyAfterTheStart(t *testing.T) {
+	for age, want := range map[time.Duration]string{0: "", startTime: syscall.EADDRINUSE.Error()} {
+		binary := installation(filepath.Join(t.TempDir(), "tombolo"))
+		must(t, os.Mkdir(binary.path(""), 0o700))
+		service := &Service{options: Options{Clock: clock.RealClock{}}, step: step{Binary: binary}}
+		counter := &crashCounter{service: service, record: probation{Started: time.Now().Add(-age)}}
+		counter.countError(syscall.EADDRINUSE)
+		if got, _ := os.ReadFile(binary.path(crashFile)); string(got) != want {
+			t.Errorf("after %s, the fatal error is %q, want %q", age, got, want)
+		}
+	}
+}
+
+func TestPowerCutsAreNoCrashes(t *testing.T) {
+	m := startMachine(t, true, time.Minute)
+	m.install()
+	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
+	must(t, err)
+	for range maxCrashes {
+		record, err := os.ReadFile(m.binary.path(probationFile))
+		must(t, err)
+		record = bytes.ReplaceAll(record, bytes.TrimSpace(boot), []byte("an earlier boot"))
+		must(t, os.WriteFile(m.binary.path(probationFile), record, 0o600))
+		m.restart(syscall.SIGKILL, 1)
+	}
+	m.requireNoCrash()
+}
+
+func TestStopOnAFullDiskIsNoCrash(t *testing.T) {
+	m := startMachine(t, true, time.Minute)
+	m.install()
+	must(t, os.Mkdir(m.binary.path(probationFile+".new"), 0o700)) // so that the record cannot be written
+	must(t, m.signal(syscall.SIGTERM))
+	must(t, os.Remove(m.binary.path(probationFile+".new")))
+	m.start(true, time.Minute)
+	m.requireNoCrash()
+}
+
+func (m *machine) requireNoCrash() {
+	m.Helper()
+	if record, ok := m.binary.probation(); !ok || record.Crashes != 0 {
+		m.Errorf("the probation is %+v, and the failure %v", record, m.binary.lastFailure())
+	}
 }
 
 func TestCrashLoopKeepsTheBinary(t *testing.T) {
@@ -42,11 +96,11 @@ func TestCrashLoopKeepsTheBinary(t *testing.T) {
 		},
 		"if the previous one rejects the configuration": func(m *machine) []string {
 			must(m.T, os.WriteFile(filepath.Join(m.dir, "invalid"), nil, 0o600))
-			return []string{previousFile, probationFile}
+			return []string{crashFile, previousFile, probationFile}
 		},
 		"if the previous one is missing": func(m *machine) []string {
 			must(m.T, os.Remove(m.binary.path(previousFile)))
-			return []string{probationFile}
+			return []string{crashFile, probationFile}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

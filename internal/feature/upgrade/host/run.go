@@ -67,9 +67,11 @@ func Run(ctx context.Context, o Options) error {
 	}
 	defer context.AfterFunc(ctx, crashes.countStop)() // also if a slow shutdown is then killed
 	err = o.Serve(serving, service)
-	// A listen address that is not up yet, as of a VPN at boot, is no fault of the binary.
-	if serving.Err() != nil || errors.Is(err, syscall.EADDRNOTAVAIL) {
+	// Neither a full disk nor a listen address that is not up yet, as of a VPN at boot, is a fault of the binary.
+	if serving.Err() != nil || isDiskFull(err) || errors.Is(err, syscall.EADDRNOTAVAIL) {
 		crashes.countStop()
+	} else if err != nil {
+		crashes.countError(err)
 	}
 	staged := service.staged.Load()
 	if staged == nil || ctx.Err() != nil {

@@ -48,7 +48,7 @@ func TestConfirmationInstallsTheBinary(t *testing.T) {
 	}
 	must(t, m.confirm(m.next))
 	m.await("the installed binary serves", func(*upgradepb.GetStateResponse) bool { return true })
-	m.requireInstalled(m.next, previousFile, probationFile)
+	m.requireInstalled(m.next, crashFile, previousFile, probationFile)
 	if previous, err := os.ReadFile(m.binary.path(previousFile)); sumOf(previous) != sumOf(m.old) {
 		t.Errorf("the old binary was not kept: %v", err)
 	}

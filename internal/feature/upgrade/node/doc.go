@@ -17,14 +17,29 @@
 //
 // The binary is compressed with gzip. The node adapts its rate to the link's latency, aiming to add at most 100 ms to other calls. An
 // interrupted transfer starts over only if either end runs release 0.3. One that made no progress backs off for 1 minute, doubling up to a
-// day. If a node process crashes during a transfer, the rollout continues within 2 minutes.
+// day, or for 30 s, growing by a quarter up to an hour, if it sent at most 64 KiB. If a node process crashes during a transfer,
+// the rollout continues within 2 minutes.
 //
-// A host that returns without the binary and without a failure is tried once more, and a restart of its node process resets that count. A
-// host that lies can delay or stop the rollout, but cannot affect which binary another host gets.
+// # Failures
+//
+// A failure is conclusive if the new binary rejected the configuration, panicked, or crashed in a loop with a fatal error. It stops the
+// rollout, also after its host is gone. Every other failure is inconclusive, because a fault of the machine, the link or the cluster can
+// cause it. The node then tries the same host again, with a new attempt, and the rollout stays stopped until that host has soaked or is
+// missing. Retries do not count toward the limit. A restart of the node process starts the current delay over.
+//
+// A host that returns without the binary and without a failure, as after a reboot, is tried again. The fourth time is an inconclusive
+// failure, and a restart of its node process resets that count.
+//
+// A missing host is no failure: another host becomes the canary. Only several missing hosts stop the rollout, for a limited time
+// (missingPauses), so a binary that takes its hosts down without a crash slows to one canary in six hours. A host that disconnects from a
+// cordoned Node, or one that is being scaled down, is not missing.
+//
+// A host that lies can delay or stop the rollout, but cannot affect which binary another host gets.
 //
 // # Stored formats
 //
 // The Lease's annotation tombolo.dev/host-upgrades has each node's turn or failure, in JSON with version "1". With another version, no
 // upgrade starts. The phases soaking, healthy and unhealthy and the field until were added in release 0.4. So was the ConfigMap with the
-// Lease's name, whose annotations for the limit and the soak time apply instead of the Lease's if the node can get it.
+// Lease's name, whose annotations for the limit and the soak time apply instead of the Lease's if the node can get it. Releases 0.3
+// and 0.4 keep a turn in the phase suspect, and count it toward the limit until it expires.
 package node

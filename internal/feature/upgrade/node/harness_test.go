@@ -68,6 +68,8 @@ type fakeHost struct {
 	runtimeErr, networkErr error
 	// reverts makes every new binary fail, and vanishes powers the machine off once it has the binary.
 	reverts, vanishes bool
+	// reason is what the host reports after a revert.
+	reason string
 	// forgets restarts the host with neither the binary nor a failure, and lingers leaves the restart to the test.
 	forgets, lingers bool
 	down             bool
@@ -92,7 +94,7 @@ type fakeHost struct {
 }
 
 func newFakeHost() *fakeHost {
-	return &fakeHost{installed: "old", arch: runtime.GOARCH, changed: time.Now()}
+	return &fakeHost{installed: "old", arch: runtime.GOARCH, changed: time.Now(), reason: "it\x1b crashed"}
 }
 
 func (h *fakeHost) connect(up bool) {
@@ -194,6 +196,9 @@ func (u *fakeUpload) CloseAndRecv() (*upgradepb.UploadResponse, error) {
 	if h.uploadErr != nil {
 		return nil, h.uploadErr
 	}
+	if h.failure.GetSha256() == u.header.GetSha256() && h.failure.GetAttempt() == u.header.GetAttempt() {
+		return nil, grpcstatus.Error(codes.FailedPrecondition, "this binary has failed before")
+	}
 	if u.broken {
 		return nil, errDown
 	}
@@ -207,7 +212,7 @@ func (u *fakeUpload) CloseAndRecv() (*upgradepb.UploadResponse, error) {
 		return &upgradepb.UploadResponse{}, nil
 	case h.forgets:
 	case h.reverts:
-		h.failure = &upgradepb.Failure{Sha256: u.header.GetSha256(), Attempt: u.header.GetAttempt(), Reason: "it\x1b crashed"}
+		h.failure = &upgradepb.Failure{Sha256: u.header.GetSha256(), Attempt: u.header.GetAttempt(), Reason: h.reason}
 	default:
 		h.trial = u.header.GetSha256()
 	}
@@ -295,7 +300,7 @@ func newFleet(t *testing.T, size, limit int) *fleet {
 // prove records that another host is healthy with v2.
 func (f *fleet) prove() {
 	f.editLease(func(a map[string]string) {
-		a[annotationRecord] = `{"version":"1","turns":{"first":{"target":"v2","phase":"healthy"}}}`
+		a[annotationRecord] = `{"version":"1","turns":{"first":{"target":"v2","phase":"healthy","until":"2000-01-01T01:00:00Z"}}}`
 	})
 }
 

@@ -24,9 +24,13 @@ type observation struct {
 	host *upgradepb.GetStateResponse
 	// sum is the hash of the node's binary for the host's architecture. disabled, if set, is why the host cannot be upgraded.
 	sum, disabled string
-	// held and attempt are from the Node's annotations.
-	held    bool
-	attempt string
+	// held is from the Node's annotation.
+	held bool
+	// attempt is that of the next transfer, which does not start before sendAt.
+	attempt attempt
+	sendAt  time.Time
+	// notReady is set if the upgraded host is connected but not ready, and departed if it has disconnected from a drained Node.
+	notReady, departed bool
 	// losses is the number of complete transfers after which the host did not run the binary.
 	losses int
 	// healthy is set if the host is connected and ready, and soaked if its process has been so for the soak time.
@@ -45,6 +49,8 @@ const (
 	release
 	// fail stops the rollout.
 	fail
+	// doubt takes or renews a suspect turn.
+	doubt
 	confirm
 	// watch stores the result of watchedTurn.
 	watch
@@ -56,13 +62,12 @@ const (
 const remedy = ". Deploy another version, or annotate this Node: a new value of " + upgrade.AnnotationRetry + " tries again, and " +
 	upgrade.AnnotationHold + "=true skips this host"
 
-// maxLosses is the number of losses that are not a failure. One may be a power failure, but two implicate the binary.
-const maxLosses = 1
+// maxLosses is the number of losses that are not a failure. They may be power failures, but the binary may also crash the machine.
+const maxLosses = 3
 
 // plan decides the next step.
 func plan(o observation) (action, status) {
-	onTrial, failure := o.host.GetAwaitingConfirmation(), o.host.GetFailure()
-	cause := "The host rejected or reverted the binary: " + safetext.Excerpt(failure.GetReason())
+	onTrial := o.host.GetAwaitingConfirmation()
 	switch runsTarget := o.host != nil && o.host.GetSha256() == o.sum; {
 	case o.disabled != "":
 		return release, status{upgrade.Disabled, o.disabled}
@@ -78,22 +83,37 @@ func plan(o observation) (action, status) {
 		return planWithoutHost(o.own, o.now)
 	case onTrial:
 		return none, status{upgrade.Waiting, "The host is trying a binary other than the node's, and will revert it"}
-	case failure.GetSha256() == o.sum && failure.GetAttempt() == o.attempt:
+	case o.attempt.retries > 0:
+		reason := o.host.GetFailure().GetReason()
+		return planFailure(o, "The host rejected or reverted the binary: "+safetext.Excerpt(reason), !inconclusiveReason.MatchString(reason))
 	case o.losses > maxLosses:
-		cause = "The host restarted twice without the binary, which may crash the machine or the service"
-	default:
-		return send, status{}
+		return planFailure(o, fmt.Sprintf("The host restarted %d times without the binary, which may crash the machine", o.losses), false)
 	}
-	s := status{upgrade.Failed, cause + remedy}
+	return send, status{}
+}
+
+// planFailure stops the rollout. Unless the failure is conclusive, it tries again after the backoff.
+func planFailure(o observation, cause string, conclusive bool) (action, status) {
+	next, advice := fail, remedy
+	if !conclusive {
+		if !o.now.Before(o.sendAt) {
+			return send, status{}
+		}
+		next = doubt
+		advice = fmt.Sprintf(". The node tries again at %s, or with a new value of %s",
+			o.sendAt.UTC().Format(time.RFC3339), upgrade.AnnotationRetry)
+	}
 	// Only a new failure is recorded, so the same failure does not stop a rollout that an operator has resumed.
-	if o.reverted || o.own != (turn{}) && o.own.Phase != failed {
-		return fail, s
+	isNew := o.reverted || (o.own != (turn{}) && o.own.Phase != failed)
+	if !isNew {
+		next = none
 	}
-	return none, s
+	return next, status{upgrade.Failed, cause + advice}
 }
 
 func watchedStatus(o observation) status {
-	if !o.healthy && o.own.missing(o.now) {
+	broken := o.notReady && o.own.Phase == suspect
+	if broken || (!o.healthy && o.own.missing(o.now)) {
 		return status{upgrade.Failed, fmt.Sprintf("The host is missing or not ready after its upgrade. Check the machine, or annotate this Node with %s=true",
 			upgrade.AnnotationHold)}
 	}
@@ -109,6 +129,8 @@ func planWithoutHost(own turn, now time.Time) (action, status) {
 			lifetimes[restarting], upgrade.AnnotationHold)}
 	case own.Phase == restarting:
 		return none, status{upgrade.Upgrading, "The host is restarting"}
+	case own.Phase == suspect:
+		return none, status{upgrade.Upgrading, "The host is restarting or not connected"}
 	}
 	return release, status{upgrade.Waiting, "The host is not connected"}
 }

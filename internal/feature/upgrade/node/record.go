@@ -3,15 +3,7 @@
 
 package node
 
-import (
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
-	"time"
-
-	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-)
+import "time"
 
 // phase is the progress of a turn.
 type phase string
@@ -21,7 +13,7 @@ const (
 	sending phase = "sending"
 	// restarting means that the host may be running the binary. Once such a turn has expired, the host counts as missing.
 	restarting phase = "restarting"
-	// failed means that the host rejected or reverted the binary. Such a turn does not expire.
+	// failed means that the host rejected or reverted the binary through the binary's fault. Such a turn does not expire.
 	failed phase = "failed"
 	// soaking means that the host has installed the binary, and has not been healthy for the soak time yet. The node renews such a turn.
 	soaking phase = "soaking"
@@ -29,12 +21,18 @@ const (
 	healthy phase = "healthy"
 	// unhealthy means that an upgraded host is not connected or not ready. Once such a turn has expired, the host counts as missing.
 	unhealthy phase = "unhealthy"
+	// suspect means that the binary may be at fault: it failed inconclusively, or its host stays connected but not ready. Such a turn stops
+	// the rollout until the host has soaked. The node renews it while the host is connected. After its expiry, the host counts as missing.
+	suspect phase = "suspect"
 )
 
 // lifetimes holds the time after which a turn expires. A restart includes the host's revert, and a soak outlasts a restart of its node.
 var lifetimes = map[phase]time.Duration{
-	sending: 2 * time.Minute, restarting: 15 * time.Minute, soaking: 15 * time.Minute, unhealthy: 2 * time.Minute,
+	sending: 2 * time.Minute, restarting: 15 * time.Minute, soaking: 5 * time.Minute, unhealthy: 2 * time.Minute, suspect: 15 * time.Minute,
 }
+
+// renewal is how often a node renews a soaking or suspect turn, and thereby reads the soak time.
+const renewal = time.Minute
 
 // turn is one node's entry in the record. The zero value means that the node has none. No field comes from a host.
 type turn struct {
@@ -51,6 +49,14 @@ func newTurn(target string, p phase, now time.Time) turn {
 	return turn{Target: target, Phase: p, Expires: storedTime(now.Add(lifetimes[p]))}
 }
 
+// renewed returns a turn in phase p. That is t itself if t is in that phase, and not due for renewal.
+func (t turn) renewed(target string, p phase, now time.Time) turn {
+	if t.Phase == p && t.active(now.Add(lifetimes[p]-renewal)) {
+		return t
+	}
+	return newTurn(target, p, now)
+}
+
 // storedTime returns a time that still compares equal after it was stored.
 func storedTime(t time.Time) time.Time { return t.UTC().Truncate(time.Second) }
 
@@ -60,10 +66,10 @@ func (t turn) active(now time.Time) bool { return now.Before(t.Expires) }
 func (t turn) watched() bool { return t.Phase == soaking || t.Phase == healthy || t.Phase == unhealthy }
 
 // busy reports whether the turn counts toward the limit.
-func (t turn) busy(now time.Time) bool { return t.active(now) && !t.watched() }
+func (t turn) busy(now time.Time) bool { return t.active(now) && !t.watched() && t.Phase != suspect }
 
 func (t turn) missing(now time.Time) bool {
-	return (t.Phase == restarting || t.Phase == unhealthy) && !t.active(now)
+	return (t.Phase == restarting || t.Phase == unhealthy || t.Phase == suspect) && !t.active(now)
 }
 
 // recordVersion is the version of the stored format.
@@ -76,46 +82,4 @@ type record struct {
 	// limit is the number of turns that may be busy at once, and soakTime is how long the first host must be healthy before others follow.
 	limit    int
 	soakTime time.Duration
-}
-
-// obstacle returns why node may not start or continue an upgrade to target, or the zero status if it may.
-func (r *record) obstacle(node, target string, now time.Time) status {
-	var busy int
-	var proven bool
-	var canary, suspect string
-	var missing []string
-	for _, name := range slices.Sorted(maps.Keys(r.Turns)) {
-		t := r.Turns[name]
-		if name != node && t.busy(now) {
-			busy++
-		}
-		switch {
-		case name == node || t.Target != target:
-		case t.Phase == failed:
-			return status{upgrade.Stopped, fmt.Sprintf("The upgrade of %s to %s failed", name, target)}
-		case t.missing(now):
-			missing = append(missing, name)
-		case t.Phase == unhealthy:
-			suspect = name
-		case t.Phase == healthy:
-			proven = true
-		case t.active(now):
-			canary = name
-		}
-	}
-	// A turn that has begun is kept, or two nodes would cancel each other's transfers once the last healthy turn has ended.
-	begun := r.Turns[node].busy(now)
-	switch {
-	case len(missing) > 0:
-		return status{upgrade.Stopped, fmt.Sprintf("The hosts of %s are missing or not ready after the upgrade to %s", strings.Join(missing, ", "), target)}
-	case r.limit == 0:
-		return status{upgrade.Waiting, "Host upgrades are paused, because the chart value hostUpgrades.maxParallel is 0"}
-	case suspect != "":
-		return status{upgrade.Waiting, fmt.Sprintf("Waiting for the upgraded host of %s, which is not connected or not ready", suspect)}
-	case canary != "" && !proven && !begun:
-		return status{upgrade.Waiting, fmt.Sprintf("Waiting until the host of %s has been healthy with %s for %s", canary, target, r.soakTime)}
-	case busy >= r.limit && !begun:
-		return status{upgrade.Waiting, "Waiting for the upgrades of other hosts"}
-	}
-	return status{}
 }

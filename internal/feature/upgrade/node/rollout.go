@@ -64,15 +64,24 @@ func (r *rollout) load(ctx context.Context) error {
 	})
 }
 
-// set replaces the node's turn unconditionally.
+// set replaces the node's turn, but does not renew a suspect turn that an operator has removed.
 func (r *rollout) set(ctx context.Context, t turn) error {
-	return r.update(ctx, func(*record) turn { return t })
+	return r.update(ctx, func(rec *record) turn {
+		renews := t.Phase == suspect && r.own.Phase == suspect
+		if renews && rec.Turns[r.node] == (turn{}) {
+			return turn{}
+		}
+		return t
+	})
 }
 
-// advance takes or renews a turn in phase p. If there is an obstacle, it gives up the turn instead.
+// advance takes or renews a turn in phase p. If there is an obstacle, it gives up the turn instead. A suspect turn stays one.
 func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (obstacle status, err error) {
 	err = r.update(ctx, func(rec *record) turn {
 		obstacle = rec.obstacle(r.node, r.target, now)
+		if own := rec.Turns[r.node]; own.Phase == suspect && own.Target == r.target {
+			return own.renewed(r.target, suspect, now)
+		}
 		if obstacle != (status{}) {
 			return turn{}
 		}
@@ -88,7 +97,7 @@ func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (obstacle
 // update stores the turn that next returns, with a compare-and-swap. It may call next several times.
 func (r *rollout) update(ctx context.Context, next func(*record) turn) error {
 	if r.lease.Name == "" {
-		r.own, r.loaded = next(&record{limit: 1}), true
+		r.own, r.loaded = next(&record{limit: 1, Turns: map[string]turn{r.node: r.own}}), true
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)

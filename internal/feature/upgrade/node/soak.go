@@ -8,10 +8,10 @@ import "time"
 const (
 	// defaultSoakTime applies to a Lease without annotationSoakTime.
 	defaultSoakTime = 5 * time.Minute
-	// watchTime is how long after its soak a host that goes missing still stops the rollout.
+	// watchTime is how long after its soak a host that goes missing still delays the rollout.
 	watchTime = time.Hour
-	// soakRenewal is how often a soaking node renews its turn, and thereby reads the soak time.
-	soakRenewal = time.Minute
+	// suspectMargin is how long before its unhealthy turn expires a connected host becomes suspect, so that it never counts as missing.
+	suspectMargin = 30 * time.Second
 )
 
 // healthTimer measures how long one host process has been healthy. The time during which its link is down neither counts nor resets
@@ -45,20 +45,33 @@ func (h *healthTimer) pause() { h.last = time.Time{} }
 func watchedTurn(o observation) turn {
 	own := o.own
 	switch {
-	case !o.healthy && own.Phase == unhealthy:
-		return own
 	case !o.healthy:
-		next := newTurn(own.Target, unhealthy, o.now)
-		next.Until = own.Until
-		return next
+		return unhealthyTurn(o)
 	case own.Phase == healthy && !o.now.Before(own.Until):
 		return turn{}
 	case o.soaked && own.Until.IsZero():
 		return turn{Target: own.Target, Phase: healthy, Until: storedTime(o.now.Add(watchTime))}
 	case o.soaked:
 		return turn{Target: own.Target, Phase: healthy, Until: own.Until}
-	case own.Phase == soaking && own.active(o.now.Add(lifetimes[soaking]-soakRenewal)):
-		return own
+	case own.Phase == suspect:
+		return own.renewed(own.Target, suspect, o.now)
 	}
-	return newTurn(own.Target, soaking, o.now)
+	return own.renewed(own.Target, soaking, o.now)
+}
+
+// unhealthyTurn is watchedTurn for a host that is not connected or not ready.
+func unhealthyTurn(o observation) turn {
+	own := o.own
+	overdue := own.Phase == suspect || (own.Phase == unhealthy && !own.active(o.now.Add(suspectMargin)))
+	switch {
+	case o.notReady && overdue:
+		return own.renewed(own.Target, suspect, o.now)
+	case own.Phase == unhealthy || own.Phase == suspect:
+		return own
+	case o.departed:
+		return turn{}
+	}
+	next := newTurn(own.Target, unhealthy, o.now)
+	next.Until = own.Until
+	return next
 }

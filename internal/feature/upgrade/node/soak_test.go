@@ -33,7 +33,7 @@ func (f *fleet) wantNoFollower() {
 
 // revert is what a host does after a crash loop.
 func (m *member) revert() {
-	m.failure = &upgradepb.Failure{Sha256: m.installed, Attempt: m.process.attempt, Reason: "it crashed 3 times"}
+	m.failure = &upgradepb.Failure{Sha256: m.installed, Attempt: m.process.attempt.String(), Reason: "it crashed 3 times"}
 	m.installed = "old"
 	m.restart()
 }
@@ -63,19 +63,9 @@ func TestFirstHostThatBreaksStopsTheRollout(t *testing.T) {
 		fault func(*fleet, *member)
 		want  upgrade.State
 	}{
-		"it dies":               {func(_ *fleet, m *member) { m.connect(false) }, upgrade.Failed},
 		"its runtime fails":     {func(_ *fleet, m *member) { m.runtimeErr = broken }, upgrade.Failed},
 		"its pod network fails": {func(_ *fleet, m *member) { m.networkErr = broken }, upgrade.Failed},
 		"it reverts":            {func(_ *fleet, m *member) { m.revert() }, upgrade.Failed},
-		"it dies while its node restarts": {func(_ *fleet, m *member) {
-			m.connect(false)
-			m.start("v2")
-		}, upgrade.Failed},
-		"it dies and the pool stops its node": {func(f *fleet, m *member) {
-			m.connect(false)
-			f.run(stepPeriod)
-			m.process = nil
-		}, upgrade.Current},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -98,16 +88,16 @@ func TestStoppedRolloutResumesAfterAnotherSoak(t *testing.T) {
 		resume func(*member)
 		want   upgrade.State
 	}{
-		"the host returns": {func(m *member) { m.restart() }, upgrade.Current},
-		"the host is held": {func(m *member) { m.annotate(upgrade.AnnotationHold, "true") }, upgrade.Current},
+		"the host recovers": {func(m *member) { m.runtimeErr = nil }, upgrade.Current},
+		"the host is held":  {func(m *member) { m.annotate(upgrade.AnnotationHold, "true") }, upgrade.Current},
 		"the record is removed": {func(m *member) {
 			m.fleet.editLease(func(a map[string]string) { delete(a, annotationRecord) })
-		}, upgrade.Failed},
+		}, upgrade.Current},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				f, first := newSoakingFleet(t, 1)
-				first.connect(false)
+				first.runtimeErr = errors.New("broken")
 				f.run(10 * time.Minute)
 				c.resume(first)
 				f.run(defaultSoakTime - time.Minute)
@@ -145,13 +135,16 @@ func TestHostOnABadLinkPassesTheSoak(t *testing.T) {
 	})
 }
 
-func TestHostThatBreaksAfterTheSoakStopsTheRollout(t *testing.T) {
+func TestHostThatBreaksAfterTheSoak(t *testing.T) {
 	for name, c := range map[string]struct {
 		after time.Duration
 		fault func(*member)
 		want  [2]upgrade.State
 	}{
-		"it dies within the watch":   {watchTime / 2, func(m *member) { m.connect(false) }, [2]upgrade.State{upgrade.Failed, upgrade.Stopped}},
+		"it dies within the watch": {watchTime / 2, func(m *member) { m.connect(false) }, [2]upgrade.State{upgrade.Failed, upgrade.Current}},
+		"it fails within the watch": {
+			watchTime / 2, func(m *member) { m.runtimeErr = errDown }, [2]upgrade.State{upgrade.Failed, upgrade.Stopped},
+		},
 		"it dies after the watch":    {2 * watchTime, func(m *member) { m.connect(false) }, [2]upgrade.State{upgrade.Current, upgrade.Current}},
 		"it reverts after the watch": {2 * watchTime, (*member).revert, [2]upgrade.State{upgrade.Failed, upgrade.Stopped}},
 	} {
@@ -181,10 +174,10 @@ func TestSoakOfARemovedNodeProvesNothing(t *testing.T) {
 	})
 }
 
-func TestMissingHostDoesNotStopAnotherVersion(t *testing.T) {
+func TestBrokenHostDoesNotStopAnotherVersion(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f, first := newSoakingFleet(t, 1)
-		first.connect(false)
+		first.runtimeErr = errors.New("broken")
 		f.run(10 * time.Minute)
 		f.members[1].start("v3")
 		f.run(time.Minute)

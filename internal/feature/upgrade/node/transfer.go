@@ -40,7 +40,10 @@ type transfer struct {
 
 	// offset is where the transfer began.
 	offset int64
-	window int
+	// sent counts the compressed bytes, and complete is set once they include the last chunk.
+	sent     int
+	complete bool
+	window   int
 	// fastest is the shortest time that a call has taken.
 	fastest time.Duration
 }
@@ -79,6 +82,8 @@ func (t *transfer) run(ctx context.Context, binary *binaries.Binary, attempt str
 			watchdog.Reset(stallTimeout)
 		}
 		if err == nil {
+			t.sent += len(chunk)
+			t.complete = last
 			err = stream.Send(&upgradepb.UploadRequest{Part: &upgradepb.UploadRequest_Chunk{Chunk: chunk}})
 		}
 	}

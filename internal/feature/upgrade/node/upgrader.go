@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -35,8 +36,8 @@ const (
 	settleTime = 10 * time.Second
 	// restartTimeout is how long a host that should restart may keep its connection before the node requests its state again.
 	restartTimeout = 2 * time.Minute
-	// The backoff between transfers is long, because links are metered.
-	minBackoff, maxBackoff = time.Minute, 24 * time.Hour
+	// taintScaleDown marks a Node whose machine an autoscaler is about to delete.
+	taintScaleDown = "ToBeDeletedByClusterAutoscaler"
 	// minProgress is the number of bytes that a failed transfer must have added on the host to be continued without a backoff.
 	minProgress = 32 << 10
 )
@@ -66,9 +67,9 @@ type upgrader struct {
 	leaseAt  time.Time
 	obstacle status
 
-	// transfers is the backoff of the current attempt. No transfer starts before sendAt, and interruption explains that.
-	attempt      string
-	transfers    wait.Backoff
+	// transfers is the backoff since the retry annotation last changed. No transfer starts before sendAt, and interruption explains that.
+	attempt      attempt
+	transfers    transferBackoff
 	sendAt       time.Time
 	interruption status
 	// last describes the last transfer until the host has reported its effect. furthest is the most that the host has had of the binary.
@@ -107,28 +108,28 @@ func (u *upgrader) step(ctx context.Context) {
 	if !u.rollout.loaded && u.disabled == "" {
 		u.useLease(func() error { return u.rollout.load(ctx) })
 	}
-	// The hash has a fixed length, whatever the annotation holds.
-	if attempt := fmt.Sprintf("%x", sha256.Sum256([]byte(node.Annotations[upgrade.AnnotationRetry]))); attempt != u.attempt {
-		u.attempt, u.transfers, u.sendAt, u.losses = attempt, backoff.Exponential(minBackoff, maxBackoff), time.Time{}, 0
-	}
 	u.creditProgress()
-	o := observation{host: u.report, disabled: u.disabled, held: held(node), attempt: u.attempt, own: u.rollout.own, now: u.env.Clock.Now()}
+	o := observation{host: u.report, disabled: u.disabled, held: held(node), own: u.rollout.own, now: u.env.Clock.Now()}
 	if u.binary != nil {
 		o.sum = u.binary.Sum
 	}
+	u.updateAttempt(node, o.sum, o.now)
+	o.attempt = u.attempt
+	o.sendAt = u.sendAt
 	o.losses = u.countLosses(o.sum)
+	o.departed = u.installed && u.linkDown() != nil && drained(node)
 	u.observeHealth(&o)
 	next, s := plan(o)
 	switch next {
 	case release:
-		u.release(ctx)
+		u.store(ctx, turn{})
 	case fail:
 		u.useLease(func() error { return u.rollout.set(ctx, turn{Target: u.Version, Phase: failed}) })
 		u.installed = u.installed && u.rollout.own.Phase != failed
+	case doubt:
+		u.doubt(ctx)
 	case watch:
-		if next := watchedTurn(o); next != o.own {
-			u.useLease(func() error { return u.rollout.set(ctx, next) })
-		}
+		u.store(ctx, watchedTurn(o))
 	case confirm:
 		if err := u.confirm(ctx); err != nil {
 			s.message += ": " + safetext.Short(err.Error())
@@ -141,9 +142,34 @@ func (u *upgrader) step(ctx context.Context) {
 	}
 }
 
+// updateAttempt ends the backoff after a change of the retry annotation, and starts one after a new failure.
+func (u *upgrader) updateAttempt(node *v1.Node, sum string, now time.Time) {
+	// The hash has a fixed length, whatever the annotation holds.
+	request := fmt.Sprintf("%x", sha256.Sum256([]byte(node.Annotations[upgrade.AnnotationRetry])))
+	if request != u.attempt.request {
+		u.attempt = attempt{request: request}
+		u.transfers = newTransferBackoff()
+		u.sendAt = time.Time{}
+		u.losses = 0
+	}
+	next := nextAttempt(u.report.GetFailure(), sum, request)
+	if u.report == nil || next == u.attempt {
+		return
+	}
+	u.attempt = next
+	if due := now.Add(next.delay()); due.After(u.sendAt) {
+		u.sendAt = due
+	}
+}
+
+// connected reports whether the host's report is from the current connection.
+func (u *upgrader) connected() bool {
+	return u.report != nil && u.fetchAt.IsZero() && u.linkDown() == nil
+}
+
 // observeHealth adds what the node has seen of the host since that installed the binary.
 func (u *upgrader) observeHealth(o *observation) {
-	if u.report == nil || !u.fetchAt.IsZero() || u.linkDown() != nil {
+	if !u.connected() {
 		u.health.pause()
 		return
 	}
@@ -157,6 +183,7 @@ func (u *upgrader) observeHealth(o *observation) {
 		u.health.pause() // the runtime's status may still be that of the outage
 		return
 	}
+	o.notReady = !o.healthy
 	// Without a process ID, each connection counts as a new process.
 	u.health.observe(cmp.Or(u.report.GetProcessId(), u.linkAt.String()), o.healthy, o.now)
 	o.soaked = u.health.total >= u.rollout.soakTime
@@ -177,7 +204,7 @@ func (u *upgrader) creditProgress() {
 	}
 	u.sendAt = time.Time{}
 	if stored > u.furthest { // a host that keeps losing what it has stored still backs off
-		u.furthest, u.transfers = stored, backoff.Exponential(minBackoff, maxBackoff)
+		u.furthest, u.transfers = stored, newTransferBackoff()
 	}
 }
 
@@ -201,6 +228,11 @@ func held(node *v1.Node) bool {
 	return ok && value != "false"
 }
 
+// drained reports whether the host is expected to disconnect, because it leaves, or is removed, scaled down or under maintenance.
+func drained(node *v1.Node) bool {
+	return node.Spec.Unschedulable || slices.ContainsFunc(node.Spec.Taints, func(t v1.Taint) bool { return t.Key == taintScaleDown })
+}
+
 // useLease calls use, unless the Lease has recently failed or had no turn for this node. use may set u.obstacle.
 func (u *upgrader) useLease(use func() error) {
 	if u.env.Clock.Now().Before(u.leaseAt) {
@@ -216,10 +248,27 @@ func (u *upgrader) useLease(use func() error) {
 	}
 }
 
-func (u *upgrader) release(ctx context.Context) {
-	if u.rollout.own != (turn{}) {
-		u.useLease(func() error { return u.rollout.set(ctx, turn{}) })
+func (u *upgrader) store(ctx context.Context, next turn) {
+	if next != u.rollout.own {
+		u.useLease(func() error { return u.rollout.set(ctx, next) })
 	}
+}
+
+// doubt takes a suspect turn, and renews it while the host is connected.
+func (u *upgrader) doubt(ctx context.Context) {
+	if own := u.rollout.own; own.Phase != suspect || u.connected() {
+		u.store(ctx, own.renewed(u.Version, suspect, u.env.Clock.Now()))
+	}
+	u.installed = u.installed && u.rollout.own.Phase != suspect
+}
+
+// yield lets other hosts upgrade while this one cannot, unless the binary is suspect.
+func (u *upgrader) yield(ctx context.Context) {
+	if u.rollout.own.Phase == suspect {
+		u.doubt(ctx)
+		return
+	}
+	u.store(ctx, turn{})
 }
 
 // fetch requests the host's state if that is due.
@@ -287,12 +336,12 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	now := u.env.Clock.Now()
 	switch {
 	case now.Before(u.sendAt):
-		if u.losses == 0 || !u.rollout.own.active(u.sendAt) { // after a loss, the other hosts wait for the second try
-			u.release(ctx)
+		if u.losses == 0 || !u.rollout.own.active(u.sendAt) { // after a loss, the other hosts wait for the next try
+			u.yield(ctx)
 		}
 		return u.interruption
 	case !u.fetchAt.IsZero() || u.runtimeReady() != nil: // a host in that state could not be confirmed
-		u.release(ctx)
+		u.yield(ctx)
 		return status{upgrade.Waiting, "The host is not connected, or its container runtime is not ready"}
 	}
 	u.useLease(func() (err error) {
@@ -309,9 +358,9 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	}
 	u.publish(ctx, node, sendingStatus)
 	t := transfer{host: u.host, clock: u.env.Clock, proceed: func(last bool) error { return u.renew(ctx, last) }}
-	err := t.run(ctx, u.binary, u.attempt)
+	err := t.run(ctx, u.binary, u.attempt.String())
 	u.last = &transferStart{process: u.report.GetProcessId(), offset: max(t.offset, storedBytes(u.report, u.binary))}
-	u.finish(err)
+	u.finish(&t, err)
 	return sendingStatus
 }
 
@@ -338,16 +387,16 @@ func (u *upgrader) renew(ctx context.Context, last bool) error {
 }
 
 // finish starts the backoff after every transfer, because a host may also accept a binary and then not run it.
-func (u *upgrader) finish(err error) {
+func (u *upgrader) finish(t *transfer, err error) {
 	now, cause := u.env.Clock.Now(), "the host restarted without the binary"
 	u.awaitRestart()
 	// The response to a complete transfer may be lost in the host's restart.
-	u.delivered = err == nil || u.rollout.own.Phase == restarting && errdefs.IsUnavailable(err)
+	u.delivered = err == nil || (t.complete && errdefs.IsUnavailable(err))
 	if !u.delivered {
 		u.fetchAt, cause = now, safetext.Short(err.Error())
 		u.env.Status.Event(v1.EventTypeWarning, reasonInterrupted, "Failed to send the binary: "+cause)
 	}
-	u.sendAt = now.Add(u.transfers.Step())
+	u.sendAt = now.Add(u.transfers.step(u.delivered, t.sent))
 	u.interruption = status{upgrade.Waiting, fmt.Sprintf("The next transfer starts at %s, or with a new value of %s. The last one failed: %s",
 		u.sendAt.UTC().Format(time.RFC3339), upgrade.AnnotationRetry, cause)}
 }

@@ -115,20 +115,19 @@ func TestFailureStopsTheRolloutUntilItIsResumed(t *testing.T) {
 	}
 }
 
-func TestSecondRestartWithoutTheBinaryStopsTheRollout(t *testing.T) {
+func TestFourthRestartWithoutTheBinaryStopsTheRollout(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		bad, other := f.members[0], f.members[1]
 		bad.forgets = true
 		f.run(20 * time.Minute)
 		f.want(upgrade.Failed, upgrade.Stopped)
-		bad.wantMessage("restarted twice")
-		if bad.uploads != 2 || other.uploads != 0 {
-			t.Errorf("the hosts had %d and %d uploads, want 2 and 0", bad.uploads, other.uploads)
+		bad.wantMessage("restarted 5 times")
+		if bad.uploads != 5 || other.uploads != 0 {
+			t.Errorf("the hosts had %d and %d uploads, want 5 and 0", bad.uploads, other.uploads)
 		}
 		bad.forgets = false
-		bad.annotate(upgrade.AnnotationRetry, "1")
-		f.run(2 * time.Minute)
+		f.run(15 * time.Minute)
 		f.want(upgrade.Current, upgrade.Current)
 	})
 }
@@ -190,7 +189,7 @@ func TestHeldAndAbsentHostsDelayNoOthers(t *testing.T) {
 	})
 }
 
-func TestHostThatDoesNotReturnStopsTheRollout(t *testing.T) {
+func TestHostThatDoesNotReturnDelaysTheRollout(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		m := f.members[0]
@@ -198,7 +197,7 @@ func TestHostThatDoesNotReturnStopsTheRollout(t *testing.T) {
 		f.run(14 * time.Minute)
 		f.want(upgrade.Upgrading, upgrade.Waiting)
 		f.run(2 * time.Minute)
-		f.want(upgrade.Failed, upgrade.Stopped)
+		f.want(upgrade.Failed, upgrade.Current)
 		m.vanishes, m.trial = false, ""
 		m.connect(true)
 		f.run(2 * time.Minute)
@@ -256,8 +255,8 @@ func TestFailingTransferBacksOffAndDelaysNoOthers(t *testing.T) {
 		f.run(time.Hour)
 		f.want(upgrade.Waiting, upgrade.Current)
 		m.wantMessage("the disk is full")
-		if m.uploads != 6 {
-			t.Errorf("the host had %d uploads in an hour, want 6", m.uploads)
+		if m.uploads != 16 {
+			t.Errorf("the host had %d uploads in an hour, want 16", m.uploads)
 		}
 		m.uploadErr = nil
 		m.annotate(upgrade.AnnotationRetry, "1")
