@@ -12,7 +12,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/test/soak/journal"
@@ -163,22 +162,4 @@ func (r *run) checkPodStarts(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// retryUpgrades requests another attempt for each edge host whose upgrade is in the state, as the state's message asks the operator to
-// do. Without a fault, no upgrade may need that.
-func (r *run) retryUpgrades(ctx context.Context, state upgrade.State) {
-	if r.faults.Load() == 0 {
-		return
-	}
-	for _, m := range r.edge {
-		node, err := r.client.CoreV1().Nodes().Get(ctx, m.node, metav1.GetOptions{})
-		if err != nil || node.Annotations[upgrade.AnnotationState] != string(state) {
-			continue
-		}
-		patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: "%d"}}}`, upgrade.AnnotationRetry, time.Now().Unix())
-		if _, err := r.client.CoreV1().Nodes().Patch(ctx, m.node, types.MergePatchType, patch, metav1.PatchOptions{}); err == nil {
-			r.report.logf("operator: retrying the upgrade of %s: %s", m.node, node.Annotations[upgrade.AnnotationMessage])
-		}
-	}
 }

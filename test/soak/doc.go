@@ -23,9 +23,8 @@
 // Leaks are measured by metrics, for the nodes, the hosts, the gateways and the autoscaler. containerd's own files are not on a
 // host's disk, so a full disk and a power loss do not damage them.
 //
-// The run stands in for an operator by requesting retries of host upgrades. It does so after a failure, because a host takes three kills of a
-// new binary for crashes and reverts it. It also does so once after the last fault, because the backoff that protects metered links
-// doubles with each transfer that is interrupted without progress, and can exceed the five minutes.
+// The run repairs nothing. It only ends its own faults, and restarts a host's process as systemd does. The timeline has each state of the
+// edge hosts' upgrades.
 //
 // # Flags
 //

@@ -12,7 +12,30 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 )
+
+// logUpgrades adds each change of an edge host's version or upgrade state to the timeline, until the context ends.
+func (r *run) logUpgrades(ctx context.Context) {
+	logged := map[string]string{}
+	every(ctx, pollInterval, func() {
+		for _, m := range r.edge {
+			node, err := r.client.CoreV1().Nodes().Get(ctx, m.node, metav1.GetOptions{})
+			if err != nil {
+				continue // the API server is down
+			}
+			a := node.Annotations
+			state := fmt.Sprintf("%s at %s. %s", a[upgrade.AnnotationState], a[upgrade.AnnotationVersion], a[upgrade.AnnotationMessage])
+			if state != logged[m.node] {
+				logged[m.node] = state
+				r.report.logf("upgrade: %s is %s", m, state)
+			}
+		}
+	})
+}
 
 // dumpCluster appends the cluster's objects and events to files in the log directory.
 func (r *run) dumpCluster(ctx context.Context) error {

@@ -19,7 +19,6 @@ import (
 
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/soak/journal"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -78,7 +77,7 @@ func (r *run) execute(ctx context.Context) error {
 		background.Go(func() { every(ctx, pollInterval, worker.KeepPodLogs) })
 	}
 	if err == nil {
-		background.Go(func() { every(ctx, 5*pollInterval, func() { r.retryUpgrades(ctx, upgrade.Failed) }) })
+		background.Go(func() { r.logUpgrades(ctx) })
 		err = r.runPhases(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
@@ -108,7 +107,6 @@ func (r *run) runPhases(ctx context.Context) error {
 		return errors.Join(err, r.report.err())
 	}
 	r.report.logf("the faults have ended")
-	r.retryUpgrades(ctx, upgrade.Waiting)
 	if r.checkConvergence(ctx) {
 		if err = r.finishWorkloads(ctx, begin); err == nil {
 			err = r.checkBaseline(ctx, base)
