@@ -3,8 +3,7 @@ an older chart lack the key. */}}
 {{- define "tombolo.failover" -}}
 {{- $enabled := get (default dict .Values.failover) "enabled" -}}
 {{- if not (kindIs "bool" $enabled) -}}
-{{- $oldImage := regexMatch `^v?0\.[1-4]([.-]|$)` (toString .Values.image.tag) -}}
-{{- $enabled = and .Values.rbac.create .Values.serviceAccount.create (not $oldImage) -}}
+{{- $enabled = and .Values.rbac.create .Values.serviceAccount.create (not (include "tombolo.imageBefore05" .)) -}}
 {{- end -}}
 {{- if and $enabled (or .Values.nodes .Values.pools) }}true{{ end -}}
 {{- end -}}

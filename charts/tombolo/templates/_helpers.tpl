@@ -115,6 +115,11 @@ seccompProfile:
 {{- if has .Values.platform (list "eks" "k3s" "openshift") }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" if image.tag names a release before 0.5. */}}
+{{- define "tombolo.imageBefore05" -}}
+{{- if regexMatch `^v?0\.[1-4]([.-]|$)` (toString .Values.image.tag) }}true{{ end -}}
+{{- end -}}
+
 {{/* "true" if the approver is enabled. */}}
 {{- define "tombolo.approver" -}}
 {{- if (include "tombolo.switches" . | fromYaml).approver }}true{{ end -}}

@@ -43,7 +43,7 @@ rules:
     resources: [nodes]
     resourceNames: {{ include "tombolo.perSlot" (list .name .size) }}
     verbs: [get, patch]
-  # RBAC cannot limit evictions to the pods of certain nodes.
+  # An admission policy limits the evictions to the pods on the pool's nodes.
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]

@@ -13,11 +13,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	v1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
@@ -75,8 +77,21 @@ func (s *scaler) executeDrains(ctx context.Context, p plan) {
 
 // evict also records the reason on the pod, as cluster-autoscaler does.
 func (s *scaler) evict(ctx context.Context, e eviction) error {
-	if err := drain.Terminate(ctx, s.Client, e.pod, drain.Evict, e.graceSeconds); err != nil {
-		return err
+	request := &policyv1.Eviction{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: e.pod.Namespace,
+			Name:      e.pod.Name,
+			Labels:    map[string]string{poolstore.LabelPool: s.Pool}, // the chart's admission policy requires it
+		},
+		DeleteOptions: metav1.NewPreconditionDeleteOptions(string(e.pod.UID)),
+	}
+	request.DeleteOptions.GracePeriodSeconds = e.graceSeconds
+	err := s.Client.CoreV1().Pods(e.pod.Namespace).EvictV1(ctx, request)
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+		return nil // the pod is gone or replaced
+	}
+	if err != nil {
+		return fmt.Errorf("evicting pod %s: %w", podName(e.pod), apierr.Classify(err))
 	}
 	s.events.recorder.Eventf(e.pod, v1.EventTypeNormal, "ScaleDown", "Pool %s evicted this pod to delete node %s", s.Pool, e.pod.Spec.NodeName)
 	return nil

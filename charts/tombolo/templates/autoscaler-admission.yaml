@@ -1,0 +1,93 @@
+{{- /* RBAC cannot limit evictions to the pods of certain nodes, and an Eviction does not name the node. So the second policy gets the
+pods of the request's namespace as its parameters. The API server evaluates it once for each of them, even if a match condition is false.
+A label on the Eviction spares other clients that cost, and the first policy makes the autoscaler set it. */}}
+{{- $labeled := not (include "tombolo.imageBefore05" .) }}
+{{- $prefix := printf "%s-%s" (include "tombolo.fullname" .) .Release.Namespace }}
+{{- range include "tombolo.autoscaledPools" . | fromJsonArray }}
+{{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
+{{- $user := printf "system:serviceaccount:%s:%s" $.Release.Namespace .autoscaler }}
+{{- $labelPolicy := print $prefix "-eviction-label-" .name }}
+{{- $nodePolicy := print $prefix "-eviction-node-" .name }}
+{{- if $labeled }}
+---
+# Subjects each of the autoscaler's evictions to the policy {{ $nodePolicy }}.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ quote $labelPolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE]
+        resources: [pods/eviction]
+  matchConditions:
+    - name: is-the-autoscaler
+      expression: request.userInfo.username == '{{ $user }}'
+  validations:
+    - expression: object.metadata.?labels[?'tombolo.dev/pool'].orValue('') == '{{ .name }}'
+      message: the autoscaler's Eviction objects must have the label tombolo.dev/pool={{ .name }}
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ quote $labelPolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ quote $labelPolicy }}
+  validationActions: [Deny]
+{{- end }}
+---
+# The autoscaler may evict only the pods on its pool's nodes.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ quote $nodePolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  paramKind:
+    apiVersion: v1
+    kind: Pod
+  matchConstraints:
+    {{- if $labeled }}
+    objectSelector:
+      matchLabels:
+        tombolo.dev/pool: {{ quote .name }}
+    {{- end }}
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [CREATE]
+        resources: [pods/eviction]
+  matchConditions:
+    - name: is-the-autoscaler
+      expression: request.userInfo.username == '{{ $user }}'
+    - name: is-the-evicted-pod
+      expression: params.metadata.name == request.name
+  validations:
+    - expression: >-
+        params.spec.?nodeName.orValue('') in {{ include "tombolo.perSlot" (list .name .size) }}
+      message: the autoscaler may evict only the pods on the nodes of the pool {{ .name }}
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ quote $nodePolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ quote $nodePolicy }}
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow # the namespace has no pod to evict
+  validationActions: [Deny]
+{{- end }}
