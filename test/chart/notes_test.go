@@ -35,7 +35,7 @@ func TestNotesNameTheRemediesOfPlatforms(t *testing.T) {
 		podPool    = "Set cluster.podPool"
 	)
 	for values, want := range map[string][]string{
-		"platform=eks":                                            nil,
+		"platform=eks,pools[0]." + internalScheme:                 nil,
 		ingress + "platform=eks":                                  {scheme, targetType},
 		ingress + "pools[0].ingress.className=alb":                {scheme, targetType},
 		ingress + albKey + "scheme=internal":                      {targetType},

@@ -45,16 +45,31 @@ the same fields service and sourceCIDRs, and is indented for its place. */}}
       {{- end }}
 {{- end }}
 
-{{/* The annotations of the link Service .name of .type, as YAML: those of the values in .service, and the platform's defaults. On EKS, a
-load balancer is internal by default. One that exists keeps its scheme, because a change would expose it and replace its address. */}}
+{{/* "true" if lookup reads a cluster, which it does not under helm template. The release's namespace may not exist yet, and an installer
+that may not create it may not read kube-system either. */}}
+{{- define "tombolo.readsCluster" -}}
+{{- if lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt" }}true
+{{- else if lookup "v1" "Namespace" "" "kube-system" }}true
+{{- end -}}
+{{- end -}}
+
+{{/* The annotations of the link Service .name of .type, as YAML: those of the values in .service, whose path is .path, and the platform's
+defaults. On EKS, a new load balancer is internet-facing. One that exists keeps its scheme, because AWS would replace it. The values do not
+imply that scheme: release 0.3 set none, and 0.4 a public one. */}}
 {{- define "tombolo.linkAnnotations" -}}
 {{- $annotations := deepCopy (dig "annotations" dict (default dict .service)) -}}
 {{- $scheme := "service.beta.kubernetes.io/aws-load-balancer-scheme" -}}
-{{- $stated := or (hasKey $annotations $scheme) (hasKey $annotations "service.beta.kubernetes.io/aws-load-balancer-internal") -}}
+{{- $internal := "service.beta.kubernetes.io/aws-load-balancer-internal" -}}
+{{- $stated := pick $annotations $scheme $internal -}}
 {{- if and (eq (default "" .root.Values.platform) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") (not $stated) -}}
 {{- $current := lookup "v1" "Service" .root.Release.Namespace .name -}}
-{{- if or (not (dig "status" "loadBalancer" "ingress" list $current)) (dig "metadata" "annotations" $scheme "" $current) -}}
-{{- $_ := set $annotations $scheme (dig "metadata" "annotations" $scheme "internet-facing" $current) -}}
+{{- $kept := pick (dig "metadata" "annotations" dict $current) $scheme $internal -}}
+{{- if or $kept (eq (dig "spec" "type" "" $current) "LoadBalancer") -}}
+{{- $annotations = merge $annotations $kept -}}
+{{- else if include "tombolo.readsCluster" .root -}}
+{{- $_ := set $annotations $scheme "internet-facing" -}}
+{{- else -}}
+{{- fail (printf "platform eks: without access to the cluster, the chart cannot tell the scheme of the load balancer of Service %s; set %s to internal or internet-facing in %s.annotations. If the load balancer exists, set its current scheme, or AWS replaces it. Hosts outside the VPC need internet-facing" .name $scheme .path) -}}
 {{- end -}}
 {{- end -}}
 {{- toYaml $annotations -}}

@@ -5,12 +5,12 @@
 {{- $services := list -}}
 {{- range .Values.pools -}}
 {{- $type := include "tombolo.poolServiceType" (dict "root" $ "entry" .) -}}
-{{- $services = append $services (dict "name" (printf "%s-%s-link" (include "tombolo.fullname" $) .name) "type" $type "service" .service) -}}
+{{- $services = append $services (dict "name" (printf "%s-%s-link" (include "tombolo.fullname" $) .name) "type" $type "service" .service "path" "pools[].service") -}}
 {{- end -}}
 {{- range .Values.nodes -}}
 {{- if hasPrefix "reverse://" .link -}}
 {{- $service := dig "service" dict (default dict .reverse) -}}
-{{- $services = append $services (dict "name" (include "tombolo.link" (dict "root" $ "name" .name)) "type" $service.type "service" $service) -}}
+{{- $services = append $services (dict "name" (include "tombolo.link" (dict "root" $ "name" .name)) "type" $service.type "service" $service "path" "nodes[].reverse.service") -}}
 {{- end -}}
 {{- end -}}
 {{- $warnings := list -}}

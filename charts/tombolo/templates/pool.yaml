@@ -37,7 +37,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
   {{- $type := include "tombolo.poolServiceType" (dict "root" $ "entry" .) }}
-  {{- $annotations := include "tombolo.linkAnnotations" (dict "root" $ "name" (print $name "-link") "type" $type "service" .service) | fromYaml }}
+  {{- $annotations := include "tombolo.linkAnnotations" (dict "root" $ "name" (print $name "-link") "type" $type "service" .service "path" "pools[].service") | fromYaml }}
   {{- /* tombolo token create and the kubectl plugin read this annotation. */}}
   {{- with include "tombolo.poolEndpoint" . }}{{ $_ := set $annotations "tombolo.dev/endpoint" . }}{{ end }}
   {{- if include "tombolo.keepsPoolService" (dict "root" $ "entry" .) }}{{ $annotations = merge $annotations (include "tombolo.keep" $ | fromYaml) }}{{ end }}

@@ -14,7 +14,7 @@ metadata:
   labels:
     {{- include "tombolo.nodeObjectLabels" (dict "root" $root "short" $short) | nindent 4 }}
   {{- $name := include "tombolo.link" (dict "root" $root "name" .name) }}
-  {{- with include "tombolo.linkAnnotations" (dict "root" $root "name" $name "type" $service.type "service" $service) | fromYaml }}
+  {{- with include "tombolo.linkAnnotations" (dict "root" $root "name" $name "type" $service.type "service" $service "path" "nodes[].reverse.service") | fromYaml }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -9,7 +9,18 @@ kubernetesProvider:
   scheme:
     v1/Service: {gvr: {version: v1, resource: services}, namespaced: true}
     coordination.k8s.io/v1/Lease: {gvr: {group: coordination.k8s.io, version: v1, resource: leases}, namespaced: true}
+    v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
+    v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
   objects:
+    - {apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}
+    - {apiVersion: v1, kind: Service, metadata: {name: shore-tombolo-pending-link, namespace: coast}, spec: {type: LoadBalancer}}
+    - apiVersion: v1
+      kind: Service
+      metadata:
+        name: shore-tombolo-private-link
+        namespace: coast
+        annotations: &older {service.beta.kubernetes.io/aws-load-balancer-internal: "true"}
+      spec: {type: LoadBalancer}
     - apiVersion: v1
       kind: Service
       metadata: {name: shore-tombolo-old-link, namespace: coast}
@@ -36,7 +47,7 @@ tests:
     set:
       pools:
         - {name: a, size: 1, service: {annotations: &internal {service.beta.kubernetes.io/aws-load-balancer-scheme: internal}}}
-        - {name: b, size: 1, service: {annotations: &older {service.beta.kubernetes.io/aws-load-balancer-internal: "true"}}}
+        - {name: b, size: 1, service: {annotations: *older}}
         - {name: c, size: 1, service: {type: NodePort}}
     asserts:
       - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *internal}}
@@ -48,3 +59,9 @@ tests:
     asserts:
       - {template: templates/pool.yaml, documentIndex: 1, notExists: {path: metadata.annotations}}
       - {template: templates/NOTES.txt, matchRegexRaw: {pattern: shore-tombolo-old-link keeps its scheme}}
+  - it: keeps the scheme of a load balancer that has no address yet, or the older annotation
+    set:
+      pools: [{name: pending, size: 1}, {name: private, size: 1}]
+    asserts:
+      - {template: templates/pool.yaml, documentIndex: 1, notExists: {path: metadata.annotations}}
+      - {template: templates/pool.yaml, documentIndex: 3, equal: {path: metadata.annotations, value: *older}}

@@ -67,7 +67,11 @@ tests:
   - it: applies the platform, the gateway and the certificate volume
     template: templates/pool.yaml
     documentIndex: 0
-    set: {platform: eks, gateway: {enabled: true}, identity: {volume: {persistentVolumeClaim: {claimName: a}}}}
+    set:
+      platform: eks
+      pools: [{name: burst, size: 2, service: {type: NodePort}}]
+      gateway: {enabled: true}
+      identity: {volume: {persistentVolumeClaim: {claimName: a}}}
     asserts:
       - contains: {path: *env, content: {name: TOMBOLO_SERVING_SIGNER_NAME, value: beta.eks.amazonaws.com/app-serving}}
       - contains: {path: *env, content: {name: TOMBOLO_GATEWAY_SERVICE_ACCOUNT, value: coast/shore-tombolo--gateway}}
