@@ -11,12 +11,19 @@ instances() {
 		"$1" Name=instance-state-name,Values=pending,running,stopping,stopped,shutting-down
 }
 
-# tagged prints the ID and the name of each instance whose tag $1 (pool or machine) has the value $2. EC2 rejects a slash in a key if
-# the instance metadata includes tags, but the instances of release 0.3 have such keys.
+# tagged prints the ID and the name of each instance whose tag $1 (pool or machine) has the value $2, under either key.
 tagged() {
 	new=$(instances "Name=tag:tombolo-$1,Values=$2" "InstanceId, Tags[?Key=='tombolo-machine'].Value | [0]") || exit
 	old=$(instances "Name=tag:tombolo.dev/$1,Values=$2" "InstanceId, Tags[?Key=='tombolo.dev/machine'].Value | [0]") || exit
 	printf '%s\n' "$new" "$old" | sort -u
+}
+
+# launch starts the instance $name with $tags. EC2 lists it only after a delay, and the client token prevents a second one meanwhile.
+launch() {
+	token=$(printf %s "$tags" | sha256sum) || return
+	printf %s "${data%.}" | aws ec2 run-instances --count 1 --client-token "${token%% *}" --user-data file:///dev/stdin "$@" \
+		--launch-template "LaunchTemplateName=$template" \
+		--tag-specifications "ResourceType=instance,Tags=[{Key=Name,Value=$name},$tags]" >/dev/null
 }
 
 case ${1:-} in
@@ -29,12 +36,21 @@ create)
 	esac
 	found=$(tagged machine "$name" </dev/null)
 	[ -z "$found" ] || exit 0
-	# EC2 lists a new instance only after a delay. The client token prevents a second one in the meantime.
-	token=$(printf %s "$TOMBOLO_POOL/$name" | sha256sum)
-	tags="{Key=Name,Value=$name},{Key=tombolo-machine,Value=$name},{Key=tombolo-pool,Value=$TOMBOLO_POOL}"
-	aws ec2 run-instances --count 1 --client-token "${token%% *}" --user-data file:///dev/stdin "$@" \
-		--launch-template "LaunchTemplateName=${EC2_LAUNCH_TEMPLATE:?must be the name of a launch template}" \
-		--tag-specifications "ResourceType=instance,Tags=[$tags]" >/dev/null
+	template=${EC2_LAUNCH_TEMPLATE:?must be the name of a launch template}
+	data=$(cat && echo .) # the dot preserves trailing newlines
+	plain="{Key=tombolo-machine,Value=$name},{Key=tombolo-pool,Value=$TOMBOLO_POOL}"
+	slashed="{Key=tombolo.dev/machine,Value=$name},{Key=tombolo.dev/pool,Value=$TOMBOLO_POOL}"
+	# IAM conditions may require either pair of keys, even if only to terminate the instance, and may forbid the other. EC2 rejects a
+	# slash in a key if the instance metadata includes tags.
+	for tags in "$plain,$slashed" "$plain" "$slashed"; do
+		if problem=$(launch "$@" 2>&1); then exit 0; fi
+		printf '%s\n' "$problem" >&2
+		case $problem in
+		*UnauthorizedOperation* | *InvalidParameter* | *"tag key"*) ;;
+		*) break ;; # the instance may have started
+		esac
+	done
+	exit 1
 	;;
 delete)
 	found=$(tagged machine "${2:?}")

@@ -16,7 +16,11 @@ exists() {
 case ${1:-} in
 create) # Hetzner rejects a second server with the same name.
 	name=${2:?}
-	case ${HCLOUD_FIREWALL:?must be the name of a firewall, or none to open every port of the servers to the internet} in
+	case ${HCLOUD_FIREWALL:-} in
+	'')
+		echo "warning: every port of the server is open to the internet; set HCLOUD_FIREWALL to the name of a firewall, or to none" >&2
+		set --
+		;;
 	none) set -- ;;
 	*) set -- --firewall "$HCLOUD_FIREWALL" ;;
 	esac

@@ -36,6 +36,7 @@ type rule struct {
 func Check(ctx context.Context, path string, timeout time.Duration, out io.Writer) (passed bool) {
 	d, name := Driver{Path: path, Pool: CheckPool, Timeout: timeout}, CheckPool+"-"+strings.ToLower(rand.Text()[:8])
 	fmt.Fprintf(out, "This check starts a real machine, %s, which may cost money, and then deletes it.\n", name)
+	d.Warn = func(message string) { fmt.Fprintf(out, "WARN  %s\n", message) }
 	created := false
 	create := func(ctx context.Context) error { created = true; return d.Create(ctx, name, checkUserData) }
 	remove := func(ctx context.Context) error { return d.Delete(ctx, name) }

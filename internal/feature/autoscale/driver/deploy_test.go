@@ -90,22 +90,20 @@ esac`)
 	}
 }
 
-func TestHetznerDriverRequiresAFirewallOrAnOptOut(t *testing.T) {
+func TestHetznerDriverWarnsWithoutAFirewallOrAnOptOut(t *testing.T) {
 	d := deployed(t, "hetzner.sh", false)
 	fake := fakeCommand(t, "hcloud", `[ "$2" != create ] || echo "$@" >arguments`)
 	for _, name := range []string{"HCLOUD_TYPE", "HCLOUD_LOCATION", "HCLOUD_SSH_KEY"} {
 		t.Setenv(name, "x")
 	}
-	t.Setenv("HCLOUD_FIREWALL", "")
-	if err := d.Create(t.Context(), "a", "data"); err == nil || !strings.Contains(err.Error(), "HCLOUD_FIREWALL") || written(fake, "arguments") != "" {
-		t.Errorf("create without a firewall returned %v, and called hcloud with %q", err, written(fake, "arguments"))
-	}
-	wantList(t, d) // the servers that exist can still be listed and deleted
-	must(t, d.Delete(t.Context(), "a"))
-
-	for firewall, want := range map[string]string{"no inbound": "no inbound", "none": ""} {
+	for firewall, want := range map[string]string{"no inbound": "no inbound", "none": "", "": ""} {
 		t.Setenv("HCLOUD_FIREWALL", firewall)
+		var warning string
+		d.Warn = func(message string) { warning = message }
 		must(t, d.Create(t.Context(), "a", "data"))
+		if strings.Contains(warning, "HCLOUD_FIREWALL") != (firewall == "") {
+			t.Errorf("with HCLOUD_FIREWALL=%s, the warning is %q", firewall, warning)
+		}
 		if _, got, _ := strings.Cut(written(fake, "arguments"), "--firewall "); got != want {
 			t.Errorf("with HCLOUD_FIREWALL=%s, the server has the firewall %q", firewall, got)
 		}
@@ -169,7 +167,7 @@ esac`)
 	}
 }
 
-// fakeAWS is the CLI for an account that has tags in instance metadata. Each line of the file instances has an ID and KEY=VALUE tags.
+// fakeAWS is the CLI. Each line of the file instances has an ID and KEY=VALUE tags. $METADATA_TAGS puts the tags in instance metadata.
 const fakeAWS = `touch instances
 verb=$2
 while [ $# -gt 0 ]; do
@@ -185,13 +183,70 @@ case $verb in
 describe-instances)
 	[ "${tag%%=*}" != "$(cat failing-key 2>/dev/null)" ] || exit 1
 	grep -F " $tag " instances | sed "s|^\([^ ]*\).* $key=\([^ ]*\) .*|\1\t\2|" ;;
-run-instances) case $tags in */*) echo "invalid tag key" >&2; exit 1 ;; esac; echo "i-$$ $tags" >>instances ;;
+run-instances) case ${METADATA_TAGS:-}$tags in enabled*/*) echo "invalid tag key" >&2; exit 1 ;; esac; echo "i-$$ $tags" >>instances ;;
 terminate-instances) grep -q "^$id " instances && sed -i "/^$id /d" instances ;;
 esac`
+
+// fakeIAM precedes fakeAWS. $POLICY is a condition and the prefix of the tag keys that it names.
+const fakeIAM = `deny() { echo "An error occurred (UnauthorizedOperation)" >&2; exit 254; }
+if [ "$2" = run-instances ]; then
+	echo "$6" >>tokens
+	cat >user-data
+fi
+case "$2 $POLICY" in
+"run-instances timeout") echo "Read timeout on endpoint URL" >&2; exit 255 ;;
+"run-instances RequestTag "*) echo "$*" | grep -qF "Key=${POLICY#* }pool" || deny ;;
+"run-instances TagKeys "*) if echo "$*" | grep -o 'Key=tombolo[^,]*' | grep -qvF "Key=${POLICY#* }"; then deny; fi ;;
+"terminate-instances ResourceTag "*) grep -qF " ${POLICY#* }pool=" instances || deny ;;
+esac
+`
+
+func TestAWSDriverUnderIAMConditionsOnTagKeys(t *testing.T) {
+	for policy, want := range map[string]struct {
+		launches int
+		problem  string
+	}{
+		"RequestTag tombolo-":      {launches: 1},
+		"RequestTag tombolo.dev/":  {launches: 1},
+		"ResourceTag tombolo-":     {launches: 1},
+		"ResourceTag tombolo.dev/": {launches: 1},
+		"TagKeys tombolo-":         {launches: 2},
+		"TagKeys tombolo.dev/":     {launches: 3},
+		"TagKeys other":            {launches: 3, problem: "UnauthorizedOperation"},
+		"timeout":                  {launches: 1, problem: "Read timeout"}, // the instance may have started
+	} {
+		t.Run(policy, func(t *testing.T) {
+			const userData = "#cloud-config\nruncmd: ['%s \\n $x']"
+			d := deployed(t, "aws.sh", false)
+			fake := fakeCommand(t, "aws", fakeIAM+fakeAWS)
+			t.Setenv("EC2_LAUNCH_TEMPLATE", "hosts")
+			t.Setenv("POLICY", policy)
+			err := d.Create(t.Context(), "a", userData)
+			tokens := strings.Fields(written(fake, "tokens"))
+			if len(tokens) != want.launches {
+				t.Errorf("got the client tokens %q, want %d", tokens, want.launches)
+			}
+			if want.problem != "" {
+				if err == nil || !strings.Contains(err.Error(), want.problem) {
+					t.Errorf("got the error %v, want %s", err, want.problem)
+				}
+				return
+			}
+			must(t, err)
+			if got := written(fake, "user-data"); got != userData {
+				t.Errorf("the user data is %q", got)
+			}
+			wantList(t, d, "a")
+			must(t, d.Delete(t.Context(), "a"))
+			wantList(t, d)
+		})
+	}
+}
 
 func TestAWSDriverUsesKeysWithoutASlashAndFindsTheOldOnes(t *testing.T) {
 	d := deployed(t, "aws.sh", false)
 	fake := fakeCommand(t, "aws", fakeAWS)
+	t.Setenv("METADATA_TAGS", "enabled")
 	write := func(name, text string) {
 		must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), name), []byte(text), 0o600))
 	}

@@ -27,6 +27,8 @@ type Driver struct {
 	Pool string
 	// Timeout limits each call. It must be positive.
 	Timeout time.Duration
+	// Warn, if set, receives the warnings of a successful call, in the form of an error's message.
+	Warn func(message string)
 }
 
 // Create starts the machine with the cloud-init user data, unless it exists.
@@ -58,6 +60,9 @@ func (d Driver) call(ctx context.Context, stdin string, args ...string) (*output
 	out := &output{}
 	if err := d.run(ctx, stdin, args, out); err != nil {
 		return nil, fmt.Errorf("driver %s: %w%s", strings.Join(args, " "), err, out.stderrSuffix(stdin))
+	}
+	if suffix := out.warnings().stderrSuffix(stdin); suffix != "" && d.Warn != nil {
+		d.Warn("driver " + strings.Join(args, " ") + " succeeded" + suffix)
 	}
 	return out, nil
 }

@@ -46,6 +46,17 @@ var (
 	base64Run = regexp.MustCompile(`(?:[A-Za-z0-9+/]{64,}\r?\n)+[A-Za-z0-9+/]*={0,2}|[A-Za-z0-9+/]{100,}={0,2}`)
 )
 
+// warnings returns an output with only those lines of stderr that start with "warning:". A CLI also reports its progress there.
+func (o *output) warnings() *output {
+	kept := &output{}
+	for line := range bytes.Lines(o.stderr.data) {
+		if bytes.HasPrefix(line, []byte("warning:")) {
+			kept.stderr.data = append(kept.stderr.data, line...)
+		}
+	}
+	return kept
+}
+
 // stderrSuffix returns the end of stderr for an error message, without the token in userData, or "" if stderr is empty.
 func (o *output) stderrSuffix(userData string) string {
 	data := o.stderr.data
