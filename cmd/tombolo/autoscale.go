@@ -65,6 +65,9 @@ The Helm chart runs this command for each pool that sets autoscale. One process 
 	fs.IntVar(&o.Max, "max", 0, "most machines that may exist at once, including those that are booting or being deleted; required")
 	fs.DurationVar(&o.IdleTime, "idle-time", 10*time.Minute, "how long a node must be idle until its machine is deleted")
 	fs.DurationVar(&o.ConsolidateAfter, "consolidate-after", 0, "how long all pods of a machine must fit on other nodes until they are evicted and the machine is deleted; if unset, a machine with pods is kept")
+	fs.BoolVar(&o.DeleteLocalVolumes, "delete-local-volumes", false,
+		"delete idle and failed machines even if they have the data of a bound PersistentVolume, and give their slots to new machines")
+	fs.Int32Var(&o.PriorityCutoff, "priority-cutoff", autoscale.DefaultPriorityCutoff, "least priority of a pod that starts or keeps a machine")
 	fs.DurationVar(&o.ScaleUpDelay, "scale-up-delay", 10*time.Second, "how long a pod must be unschedulable until it gets a machine; a longer delay gives another autoscaler the first chance")
 	fs.DurationVar(&o.JoinTimeout, "join-timeout", 15*time.Minute, "how long a new machine may take to become a Ready node until it is deleted")
 	fs.DurationVar(&o.DriverTimeout, "driver-timeout", 2*time.Minute, "how long a call of the driver may take")

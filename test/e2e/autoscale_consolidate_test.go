@@ -76,6 +76,46 @@ func TestConsolidationWithHelm(t *testing.T) {
 	}
 }
 
+// TestConsolidationRespectsRolloutsPreferencesAndBudgets removes one obstacle after the other from a machine.
+func TestConsolidationRespectsRolloutsPreferencesAndBudgets(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	p := installScaledPool(t, "--set", "pools[0].autoscale.consolidateAfter=10s")
+	p.createMovableDeployment("web", 1, func(pod *v1.Pod) {
+		apart := v1.PodAffinityTerm{TopologyKey: v1.LabelHostname, LabelSelector: groupSelector("web")}
+		pod.Spec.Affinity = &v1.Affinity{PodAntiAffinity: &v1.PodAntiAffinity{
+			PreferredDuringSchedulingIgnoredDuringExecution: []v1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: apart}},
+		}}
+	})
+	p.awaitPlacement(1, 0)
+
+	t.Log("A machine gets the second replica, a slow rollout, a pod that is never Ready, and a node agent.")
+	p.kubectl("cordon", p.name)
+	p.kubectl("scale", "deployment", "web", "--replicas=2")
+	p.createMovableDeployment("slow", 1)
+	p.createMovableDeployment("unready", 1, func(pod *v1.Pod) { pod.Spec.ReadinessGates = []v1.PodReadinessGate{{ConditionType: "never"}} })
+	p.kubectl("create", "pdb", "unready", "--selector=unready", "--min-available=1")
+	agent := burstPod(p.tester, "agent", "1Mi")
+	agent.Annotations = map[string]string{"cluster-autoscaler.kubernetes.io/daemonset-pod": "true"}
+	p.awaitPodReady(p.create(agent))
+	p.awaitPlacement(1, 1)
+	p.kubectl("rollout", "status", "deployment", "slow")
+	p.kubectl("patch", "deployment", "slow", "-p", `{"spec":{"template":{"spec":{"readinessGates":[{"conditionType":"never"}]}}}}`)
+	p.kubectl("uncordon", p.name)
+
+	p.awaitReason("is part of a rollout")
+	p.kubectl("rollout", "undo", "deployment", "slow")
+	p.awaitReason("would break a scheduling preference")
+	p.kubectl("delete", "deployment", "web")
+	p.awaitReason("is protected by the PodDisruptionBudget unready")
+	if events := p.machineEvents(); strings.Contains(events, "Consolidating") {
+		t.Fatalf("a move has started despite the obstacles:\n%s", events)
+	}
+	p.kubectl("patch", "pdb", "unready", "-p", `{"spec":{"unhealthyPodEvictionPolicy":"AlwaysAllow"}}`)
+	p.awaitPlacement(0, 0)
+	p.requireCreated(1)
+}
+
 // startClient starts a pod on the ordinary node that sends steady requests to the Service of a Deployment.
 func (p *scaledPool) startClient(deployment, frontend string) {
 	p.Helper()

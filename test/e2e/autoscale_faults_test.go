@@ -8,11 +8,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -39,15 +43,20 @@ func TestAutoscalerDeletesABrokenMachineButNoneInAnOutage(t *testing.T) {
 	machines := p.cloud.names()
 
 	t.Log("The pool's endpoint is down for longer than the tolerations and the idle time.")
+	p.cloud.breakNewMachines() // the probe machine could not join
 	p.stopBalancer()
 	awaitReasons("most of the pool's hosts have failed")
 	pending := p.awaitPendingPod()
 	p.awaitEvent(pending, "NotTriggerScaleUp", "most of its hosts are absent")
 	// Each step lists once, and the longest pause between two steps equals the idle time.
 	p.cloud.awaitLists(4)
+	p.awaitMachineEvent("a test of the pool")
+	p.awaitCreated(replicas + 1)
 	p.stopBalancer = p.release.balance(p.cloud.endpoint)
+	p.awaitMachineEvent("MachineNeverJoined")
+	p.cloud.repairNewMachines()
 	p.awaitSize(replicas)
-	if p.requireCreated(replicas); !slices.Equal(p.cloud.names(), machines) {
+	if p.requireCreated(replicas + 1); !slices.Equal(p.cloud.names(), machines) {
 		t.Fatalf("the machines are %v after the outage, want %v", p.cloud.names(), machines)
 	}
 
@@ -55,9 +64,92 @@ func TestAutoscalerDeletesABrokenMachineButNoneInAnOutage(t *testing.T) {
 	must(t, p.cloud.settledMachine(machines[0]).host.KillContainerd())
 	p.awaitMachineEvent("MachineNotReady")
 	p.awaitSize(replicas)
-	if p.requireCreated(replicas + 1); slices.Contains(p.cloud.names(), machines[0]) {
+	if p.requireCreated(replicas + 2); slices.Contains(p.cloud.names(), machines[0]) {
 		t.Errorf("the broken machine %s still exists", machines[0])
 	}
+}
+
+// TestAutoscalerReplacesItsOnlyMachineAndKeepsLocalData needs no administrator, except for the consent to lose a volume.
+func TestAutoscalerReplacesItsOnlyMachineAndKeepsLocalData(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	p := installScaledPool(t)
+	p.createImpatientDeployment(1)
+	p.awaitSize(1)
+	p.awaitReason("it runs 1 pod")
+
+	t.Log("The only machine hangs, and the autoscaler restarts.")
+	hung := p.cloud.settledMachine(p.cloud.names()[0])
+	must(t, hung.host.Disconnect(t.Context()))
+	must(t, hung.host.KillContainerd())
+	begin := time.Now()
+	p.killAutoscaler(p.cloud.hangIn("list"))
+	p.awaitCreated(2)
+	t.Logf("a machine started %.0f s after the failure", time.Since(begin).Seconds())
+	p.awaitMachineEvent("ScalingResumed")
+	node := p.awaitSize(1)[0].Spec.NodeName
+	p.requireCreated(2)
+
+	t.Log("The workload gets a local volume, and pauses.")
+	p.createLocalClaim("data", node)
+	p.kubectl("scale", "deployment", "web", "--replicas=0")
+	p.kubectl("patch", "deployment", "web", "-p",
+		`{"spec":{"template":{"spec":{"volumes":[{"name":"data","persistentVolumeClaim":{"claimName":"data"}}]}}}}`)
+	p.awaitReason("it is idle, but it has the data of the PersistentVolume data")
+
+	t.Log("With consent, the machine is deleted, and the next one takes over its slot.")
+	p.release.helm("upgrade", slices.Concat(p.args, []string{"--set", "pools[0].autoscale.deleteLocalVolumes=true"})...)
+	p.awaitSize(0)
+	p.kubectl("scale", "deployment", "web", "--replicas=1")
+	p.awaitSize(1)
+	p.requireCreated(3)
+}
+
+// createLocalClaim creates a claim that is bound to a local volume on a node.
+func (p *scaledPool) createLocalClaim(name, node string) {
+	p.Helper()
+	size := v1.ResourceList{v1.ResourceStorage: resource.MustParse("1Mi")}
+	modes := []v1.PersistentVolumeAccessMode{v1.ReadWriteOnce}
+	onNode := []v1.NodeSelectorRequirement{{Key: v1.LabelHostname, Operator: v1.NodeSelectorOpIn, Values: []string{node}}}
+	_, err := p.client().CoreV1().PersistentVolumes().Create(p.Context(), &v1.PersistentVolume{
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Spec: v1.PersistentVolumeSpec{
+			Capacity:               size,
+			AccessModes:            modes,
+			PersistentVolumeSource: v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: "/mnt"}},
+			NodeAffinity:           &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{{MatchExpressions: onNode}}}},
+		},
+	}, metav1.CreateOptions{})
+	must(p.T, err)
+	_, err = p.client().CoreV1().PersistentVolumeClaims(p.namespace).Create(p.Context(), &v1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Spec:       v1.PersistentVolumeClaimSpec{AccessModes: modes, VolumeName: name, Resources: v1.VolumeResourceRequirements{Requests: size}},
+	}, metav1.CreateOptions{})
+	must(p.T, err)
+	p.kubectl("wait", "pvc/"+name, "--for=jsonpath={.status.phase}=Bound", "--timeout="+usual.String())
+}
+
+// awaitReason waits until the autoscaler keeps a machine for a reason that contains text.
+func (p *scaledPool) awaitReason(text string) {
+	p.Helper()
+	secret := types.NamespacedName{Namespace: p.release.Namespace, Name: p.release.Name + "-tombolo-" + scaledPoolName}
+	eventually(p.T, 2*usual, "a machine with the reason "+text, func() error {
+		machines, err := inventory.Read(p.Context(), p.client(), secret)
+		if err == nil && !slices.ContainsFunc(machines, func(m inventory.Machine) bool { return strings.Contains(m.Reason, text) }) {
+			return fmt.Errorf("the machines are %+v", machines)
+		}
+		return err
+	})
+}
+
+func (p *scaledPool) awaitCreated(n int) {
+	p.Helper()
+	eventually(p.T, 2*usual, fmt.Sprintf("%d calls of create", n), func() error {
+		if len(p.cloud.created()) < n {
+			return errNotYet
+		}
+		return nil
+	})
 }
 
 func (p *scaledPool) createImpatientDeployment(replicas int32) {

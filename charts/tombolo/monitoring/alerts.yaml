@@ -264,7 +264,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Most hosts of an autoscaled pool have failed, so scaling is paused.
-          description: Pool {{ $labels.pool }} deletes no machine for up to 6 hours ({{ $labels.cause }}). Check its endpoint and its pods. If the machines are broken, delete them in the cloud.
+          description: Pool {{ $labels.pool }} deletes no machine for up to 6 hours ({{ $labels.cause }}). Check its endpoint and its pods, and that autoscale.max leaves room for one machine to test them.
       - alert: TomboloAutoscalerMachineStranded
         expr: |
           max by (pool, machine, cause) (tombolo_autoscaler_stranded_machine) > 0

@@ -131,6 +131,12 @@ spec:
             {{- end }}
             - --min={{ int .autoscale.min }}
             - --max={{ dig "max" .size .autoscale | int }}
+            {{- if .autoscale.deleteLocalVolumes }}
+            - --delete-local-volumes
+            {{- end }}
+            {{- if hasKey .autoscale "priorityCutoff" }}
+            - --priority-cutoff={{ int .autoscale.priorityCutoff }}
+            {{- end }}
             {{- $durations := dict "idle-time" .autoscale.idleTime "consolidate-after" .autoscale.consolidateAfter "scale-up-delay" .autoscale.scaleUpDelay "join-timeout" .autoscale.joinTimeout "driver-timeout" $driver.timeout }}
             {{- range $flag, $duration := $durations }}
             {{- with $duration }}

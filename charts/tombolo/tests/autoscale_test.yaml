@@ -105,6 +105,17 @@ tests:
           path: spec.template.metadata.labels
           content: {azure.workload.identity/use: "true", app.kubernetes.io/name: tombolo-autoscaler}
 
+  - it: passes deleteLocalVolumes, and a priorityCutoff of zero
+    set:
+      pools:
+        - name: burst
+          size: 2
+          autoscale: {deleteLocalVolumes: true, priorityCutoff: 0, resources: {cpu: 4, memory: 16Gi}, driver: {image: tools, command: /driver}}
+    documentSelector: {path: kind, value: Deployment}
+    asserts:
+      - contains: {path: "spec.template.spec.containers[0].args", content: --delete-local-volumes}
+      - contains: {path: "spec.template.spec.containers[0].args", content: --priority-cutoff=0}
+
   - it: passes consolidateAfter and driverPool
     set:
       pools:

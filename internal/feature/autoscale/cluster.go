@@ -31,13 +31,26 @@ type cluster struct {
 
 // simulate returns a new simulation of the cluster. The members' Nodes and pods override the cache, because they may be fresh reads.
 func (d *decision) simulate() *fit.Cluster {
-	sim := fit.New(d.cluster.nodes, d.cluster.pods, d.cluster.objects)
+	objects := d.cluster.objects
+	objects.Volumes = d.simulatedVolumes()
+	sim := fit.New(d.cluster.nodes, d.cluster.pods, objects)
 	for _, name := range d.names {
 		if view := d.members[name]; view.node != nil && (sim.Node(view.node.Name) != view.node || d.machines[name].Phase != running) {
 			sim.AddNode(view.node, view.pods...)
 		}
 	}
 	return sim
+}
+
+// simulateCordon cordons a node of a simulation, with the taint that the node controller adds.
+func simulateCordon(sim *fit.Cluster, name string) {
+	if sim.Node(name) == nil {
+		return
+	}
+	node := uncordoned(sim.Node(name))
+	node.Spec.Unschedulable = true
+	node.Spec.Taints = append(node.Spec.Taints, v1.Taint{Key: v1.TaintNodeUnschedulable, Effect: v1.TaintEffectNoSchedule})
+	sim.AddNode(node, sim.Pods(name)...)
 }
 
 // uncordoned returns a shallow copy of a Node without its cordon, for a simulation.

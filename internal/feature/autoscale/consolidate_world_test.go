@@ -12,11 +12,13 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
@@ -25,11 +27,31 @@ type workload struct {
 	name, cpu string
 	desired   int
 	edit      func(*v1.Pod)
+	// deployment names the owner of the ReplicaSet, if it has one.
+	deployment string
 	// startup is the time from binding to Ready. noQuota keeps the controller from creating pods.
 	startup time.Duration
 	noQuota bool
 	// fewestReady is the least number of Ready replicas since the peak.
 	fewestReady int
+}
+
+func (w *workload) replicaSet(ready int) *controller {
+	set := &appsv1.ReplicaSet{
+		ObjectMeta: metav1.ObjectMeta{UID: types.UID(w.name), CreationTimestamp: metav1.NewTime(epoch)},
+		Spec:       appsv1.ReplicaSetSpec{Replicas: new(int32(w.desired))},
+		Status:     appsv1.ReplicaSetStatus{AvailableReplicas: int32(ready)},
+	}
+	if w.deployment != "" {
+		set.OwnerReferences = []metav1.OwnerReference{{Kind: "Deployment", UID: types.UID(w.deployment), Controller: new(true)}}
+	}
+	return stripped[*controller](set)
+}
+
+// stripped returns an object as the watches cache it.
+func stripped[T metav1.Object](object metav1.Object) T {
+	result, _ := strip(object).(T)
+	return result
 }
 
 // fleet simulates controllers, the Eviction API and a scheduler around the autoscalers of several pools. Its cloud has no faults: a
@@ -44,6 +66,7 @@ type fleet struct {
 	pods      []*v1.Pod
 	workloads []*workload
 	budgets   []*policyv1.PodDisruptionBudget
+	objects   fit.Objects
 	boundAt   map[types.UID]time.Time
 	serial    int
 
@@ -110,6 +133,7 @@ func (f *fleet) deploy(name, cpu string, edit func(*v1.Pod), nodes ...string) *w
 	for _, node := range nodes {
 		pod := f.createPod(w)
 		pod.Spec.NodeName, pod.Status.Conditions = node, []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}
+		pod.Status.Phase = v1.PodRunning
 	}
 	return w
 }
@@ -122,6 +146,7 @@ func (f *fleet) createPod(w *workload) *v1.Pod {
 	if w.edit != nil {
 		w.edit(pod)
 	}
+	pod = stripPod(pod)
 	f.pods = append(f.pods, pod)
 	return pod
 }
@@ -179,6 +204,7 @@ func (f *fleet) reconcile() {
 			case pod.Spec.NodeName == "":
 				f.schedule(pod)
 			case known && f.now.Sub(bound) >= w.startup:
+				pod.Status.Phase = v1.PodRunning
 				pod.Status.Conditions = []v1.PodCondition{{Type: v1.PodReady, Status: v1.ConditionTrue}}
 			}
 		}
@@ -191,7 +217,7 @@ func (f *fleet) schedule(pod *v1.Pod) {
 	for _, node := range f.nodes {
 		free := node.Status.Allocatable.Cpu().MilliValue()
 		for _, other := range append(f.podsOn(node.Name), pod) {
-			if !isExpendable(other) {
+			if other.Spec.Priority == nil {
 				free -= other.Spec.Containers[0].Resources.Requests.Cpu().MilliValue()
 			}
 		}
@@ -223,14 +249,15 @@ func (f *fleet) observe(pool string) observation {
 	}
 	for _, w := range f.workloads {
 		_, ready := f.replicasOf(w)
-		o.cluster.controllers = append(o.cluster.controllers, &controller{metav1.ObjectMeta{UID: types.UID(w.name)}, w.desired, ready})
+		o.cluster.controllers = append(o.cluster.controllers, w.replicaSet(ready))
 	}
+	o.cluster.objects = f.objects
 	for _, node := range f.nodes {
 		if node.Labels[poolstore.LabelPool] != pool {
 			continue
 		}
 		o.listed[node.Name] = true
-		o.members[node.Name] = member{token: true, named: true, claims: []claim{{id: node.Name}}, node: node, pods: f.podsOn(node.Name)}
+		o.members[node.Name] = member{token: true, named: true, claims: []claim{{id: node.Name}}, nodeName: node.Name, node: node, pods: f.podsOn(node.Name)}
 		if metav1.HasAnnotation(node.ObjectMeta, annotationCordon) {
 			o.cordoned = append(o.cordoned, node.Name)
 		}
@@ -269,7 +296,7 @@ func (f *fleet) execute(pool string, p plan) {
 		}
 	}
 	for _, name := range p.remove {
-		if slices.ContainsFunc(f.podsOn(name), func(pod *v1.Pod) bool { return isWorkload(pod) && !isExpendable(pod) }) {
+		if slices.ContainsFunc(f.podsOn(name), func(pod *v1.Pod) bool { return f.pools[pool].keepsMachine(pod, f.now) }) {
 			f.t.Fatalf("%s: machine %s is deleted with pods\n%s", f.now, name, f.states[pool])
 		}
 		f.nodes = slices.DeleteFunc(slices.Clone(f.nodes), func(n *v1.Node) bool { return n.Name == name })

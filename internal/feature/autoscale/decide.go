@@ -40,6 +40,10 @@ type Policy struct {
 	Template                                           Template
 	// ConsolidateAfter is how long a machine's pods must fit elsewhere until they are moved. Zero turns consolidation off.
 	ConsolidateAfter time.Duration
+	// PriorityCutoff is the least priority of a pod that starts or keeps a machine.
+	PriorityCutoff int32
+	// DeleteLocalVolumes is the consent to delete a machine that has the data of a bound PersistentVolume.
+	DeleteLocalVolumes bool
 }
 
 // observation is the input of a decision. Its parts were read in the order of the fields.
@@ -55,6 +59,9 @@ type observation struct {
 	// members holds, by machine, what the pool knows. It also has the claims of hosts that are not the autoscaler's.
 	members   map[string]member
 	freeSlots int
+	// kept has the free slots that admit no host because of a volume. reusable names the Nodes of those that admit one despite a volume.
+	kept     []int
+	reusable []string
 	// otherTag is the tag of a claim's machine, if that is not this autoscaler's.
 	otherTag string
 	// unexplained is true if a Node of the pool runs pods, but has no claim that identifies its host.
@@ -91,11 +98,15 @@ type member struct {
 	// nodeName is empty without a claim. absent is true if the slot's pod reports the host as disconnected.
 	nodeName string
 	absent   bool
+	// witnessed is true if the absent host has been connected to the slot's current pod.
+	witnessed bool
 	// awaited is true while a new pod of the slot waits for the Node to be Ready again.
 	awaited bool
 	// node is nil unless a claim's Node exists. It and pods are fresh reads if the record's phase is not running.
 	node *v1.Node
 	pods []*v1.Pod
+	// workloads are the pods that keep the machine. Policy.withWorkloads sets them.
+	workloads []*v1.Pod
 	// lastBusy is when a workload was last seen on the node, which covers the pods that come and go between two steps.
 	lastBusy time.Time
 }
@@ -111,6 +122,9 @@ type plan struct {
 	witness witness
 	// create and remove name machines. A removal deletes the token, releases the claims and then calls delete.
 	create, remove []string
+	// release is like remove without the call of delete. reuse has the kept slots that the next host may take.
+	release []string
+	reuse   []int
 	// cordon and uncordon name Nodes.
 	cordon, uncordon []string
 	// taint and untaint have the Nodes that get and lose taintToBeDeleted.
@@ -152,11 +166,13 @@ type decision struct {
 	listDoubted bool
 	// obstacles says, by machine, why consolidation keeps it.
 	obstacles map[string]string
+	volumes   localVolumes
 }
 
 // decide returns the next state and the effects that lead to it. It is pure.
 func decide(policy Policy, o observation) plan {
-	d := &decision{Policy: policy, observation: o, machines: map[string]machine{}}
+	o.members = policy.withWorkloads(o.members, o.now)
+	d := &decision{Policy: policy, observation: o, machines: map[string]machine{}, volumes: newLocalVolumes(o.cluster.objects)}
 	maps.Copy(d.machines, o.state.Machines)
 	d.plan = plan{state: o.state, counts: map[string]int{}, next: period}
 	d.plan.state.Version, d.plan.state.Machines = stateVersion, d.machines
@@ -176,7 +192,8 @@ func decide(policy Policy, o observation) plan {
 		}
 		d.followMoves()
 		needed := d.scaleUp()
-		if d.held() {
+		if d.paused() {
+			d.probe()
 			d.cancelDrains()
 		} else {
 			d.scaleDown(needed)
@@ -239,6 +256,9 @@ func (d *decision) adopt() {
 			m, view := d.newMachine(), d.members[name]
 			m.Adopted = view.used || !view.token
 			d.machines[name] = m
+			if len(view.claims) == 0 { // only the lost record knew whether something protects the machine
+				delete(d.plan.witness.verified, name)
+			}
 			d.notify(v1.EventTypeNormal, "AdoptedMachine", "Machine %s had no record", name)
 		}
 	}
@@ -263,10 +283,27 @@ func (d *decision) act() {
 				d.plan.cordon = append(d.plan.cordon, view.node.Name)
 			}
 		case deleting:
-			d.continueDeletion(name)
+			if m.protected() && !m.Deleted {
+				d.forget(name)
+			} else {
+				d.continueDeletion(name)
+			}
 		}
 	}
 	d.plan.uncordon = slices.DeleteFunc(slices.Clone(d.cordoned), func(node string) bool { return keep[node] })
+	if d.DeleteLocalVolumes {
+		d.plan.reuse = d.kept
+	}
+}
+
+// forget frees the slot and drops the record of a protected machine that has vanished. It calls no delete, because the list may be wrong.
+func (d *decision) forget(name string) {
+	if view := d.members[name]; view.token || len(view.claims) > 0 {
+		d.plan.release = append(d.plan.release, name)
+		return
+	}
+	delete(d.machines, name)
+	delete(d.plan.witness.verified, name)
 }
 
 // continueDeletion repeats the removal of a machine, or drops its record once the machine is gone for good.
@@ -284,6 +321,7 @@ func (d *decision) continueDeletion(name string) {
 	// Only a call of delete that began when the machine could no longer appear is final.
 	if !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted {
 		delete(d.machines, name)
+		delete(d.plan.witness.verified, name)
 		return
 	}
 	// The machine may run the pods of a Node whose claim is lost.

@@ -25,19 +25,17 @@ type consolidation struct {
 	*decision
 	rules *disruptions
 	sim   *fit.Cluster
-	// destinations names the Nodes that may take pods, the ordinary ones first.
-	destinations []string
+	// preempted has the expendable pods, which sim lacks, because the scheduler preempts them for any other.
+	preempted []*v1.Pod
+	// ordinary and own name the Nodes outside and inside the pool that may take pods.
+	ordinary, own []string
 	// staying counts the machines that stay, and placements the pods that were simulated.
 	staying, placements int
 }
 
-// needsRoom reports whether a pod must get another node before its machine is deleted.
-func needsRoom(pod *v1.Pod) bool {
-	return isWorkload(pod) && !isExpendable(pod) && pod.DeletionTimestamp == nil
-}
-
+// podsToMove returns the pods that must get another node before their machine is deleted.
 func podsToMove(view member) []*v1.Pod {
-	return slices.DeleteFunc(slices.Clone(view.pods), func(pod *v1.Pod) bool { return !needsRoom(pod) })
+	return slices.DeleteFunc(slices.Clone(view.workloads), isTerminating)
 }
 
 // keptBecause returns a clause that says why a busy machine is kept. It is valid once the decision is complete.
@@ -61,7 +59,7 @@ func (d *decision) keptBecause(name string) string {
 // stays reports whether a machine is a working node that scaleDown keeps.
 func (d *decision) stays(name string) bool {
 	view := d.members[name]
-	return d.machines[name].Phase != deleting && view.connected() && (view.busy() || view.protected())
+	return d.machines[name].Phase != deleting && view.connected() && (view.busy() || d.machines[name].protected())
 }
 
 // consolidate continues the move of a machine's pods, or starts one. needed has the machines that pending pods wait for.
@@ -85,7 +83,7 @@ func (d *decision) consolidate(needed map[string]bool) {
 		return
 	}
 	c := d.newConsolidation()
-	if moving != "" {
+	if moving != "" && !d.unverified(moving) {
 		c.continueMove(moving, needed[moving])
 	}
 	slices.SortStableFunc(candidates, func(a, b string) int { return cmp.Compare(counts[a], counts[b]) })
@@ -93,6 +91,9 @@ func (d *decision) consolidate(needed map[string]bool) {
 	for _, name := range candidates {
 		pods, why := c.trackMovable(name)
 		why = cmp.Or(why, occupied)
+		if why == "" && d.unverified(name) {
+			why = "the autoscaler has only just started"
+		}
 		if why == "" {
 			why = c.deferral(pods)
 		}
@@ -129,49 +130,53 @@ func (d *decision) rival() string {
 	}
 	for _, node := range d.cluster.nodes {
 		if !own[node.Name] && node.Spec.Unschedulable && metav1.HasAnnotation(node.ObjectMeta, annotationCordon) &&
-			slices.ContainsFunc(d.cluster.pods, func(pod *v1.Pod) bool { return pod.Spec.NodeName == node.Name && needsRoom(pod) }) {
+			slices.ContainsFunc(d.cluster.pods, func(pod *v1.Pod) bool {
+				return pod.Spec.NodeName == node.Name && d.keepsMachine(pod, d.now) && !isTerminating(pod)
+			}) {
 			return node.Name
 		}
 	}
 	return ""
 }
 
-// simulatePreemption returns a simulation without the expendable pods, which the scheduler preempts for any other.
-func (d *decision) simulatePreemption() *fit.Cluster {
-	sim := d.simulate()
+func (d *decision) newConsolidation() *consolidation {
+	c := &consolidation{decision: d, rules: newDisruptions(d.cluster, d.volumes, d.now), sim: d.simulate()}
 	for _, pod := range d.cluster.pods {
-		if isExpendable(pod) {
-			sim.Unplace(pod, cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName))
+		if d.expendable(pod, d.now) {
+			c.sim.Unplace(pod, assignedNode(pod))
+			c.preempted = append(c.preempted, pod)
 		}
 	}
-	return sim
-}
-
-func (d *decision) newConsolidation() *consolidation {
-	c := &consolidation{decision: d, rules: newDisruptions(d.cluster, d.now), sim: d.simulatePreemption()}
+	for _, name := range d.names {
+		if view := d.members[name]; view.connected() && !d.stays(name) { // scaleDown cordons the idle machines during a move
+			simulateCordon(c.sim, view.node.Name)
+		}
+	}
 	for _, node := range d.cluster.nodes {
 		if !metav1.HasLabel(node.ObjectMeta, poolstore.LabelPool) && (member{node: node}).ready() {
-			c.destinations = append(c.destinations, node.Name)
+			c.ordinary = append(c.ordinary, node.Name)
 		}
 	}
-	var own []string
 	for name, view := range d.members {
 		// A host without a record has joined by hand. Moving pods to an idle machine would only keep that one instead.
 		if m, recorded := d.machines[name]; !recorded && view.connected() || m.Phase == running && d.stays(name) {
-			own = append(own, view.node.Name)
+			c.own = append(c.own, view.node.Name)
 		}
 	}
 	c.staying = len(slices.DeleteFunc(slices.Clone(d.names), func(name string) bool { return !d.stays(name) }))
-	slices.Sort(own)
-	c.destinations = append(c.destinations, own...)
+	slices.Sort(c.own)
 	return c
 }
 
-// trackMovable updates the time since which a machine's pods have fitted elsewhere. It returns the pods once that time suffices.
+// trackMovable updates the time since which a machine's pods have fitted elsewhere, which a new pod restarts. It returns the pods once
+// that time suffices.
 func (c *consolidation) trackMovable(name string) (pods []*v1.Pod, why string) {
 	m := c.machines[name]
 	pods, why = c.assess(name)
 	m.Movable = c.since(why == "", m.Movable)
+	for _, pod := range pods {
+		m.Movable = latest(m.Movable, scheduledAt(pod))
+	}
 	c.machines[name] = m
 	if why == "" && !c.lasted(m.Movable, c.ConsolidateAfter) {
 		return nil, "its pods fit elsewhere, and move at " + timestamp(m.Movable.Add(c.ConsolidateAfter))
@@ -188,28 +193,62 @@ func (c *consolidation) assess(name string) (pods []*v1.Pod, why string) {
 	if c.placements >= maxPlacements {
 		return nil, "machines with fewer pods are consolidated first"
 	}
-	defer c.sim.Undo(c.sim.Mark())
-	others := slices.DeleteFunc(slices.Clone(c.destinations), func(node string) bool { return node == view.node.Name })
 	pods = c.inEvictionOrder(podsToMove(view))
-	for _, pod := range pods {
-		c.placements++
-		c.sim.Unplace(pod, view.node.Name)
-		i := c.sim.FirstFit(pod, others)
-		if i < 0 {
-			return nil, "pod " + podName(pod) + " fits on no other node"
-		}
-		c.sim.Place(pod, others[i])
+	if why := c.simulateMove(view.node.Name, pods); why != "" {
+		return nil, why
 	}
 	return pods, ""
 }
 
+// simulateMove cordons a node and moves its pods in order. It returns why one of them cannot move, or "".
+func (c *consolidation) simulateMove(node string, pods []*v1.Pod) string {
+	defer c.sim.Undo(c.sim.Mark())
+	if slices.ContainsFunc(pods, neverPreempts) {
+		for _, pod := range c.preempted {
+			c.sim.Place(pod, assignedNode(pod))
+		}
+	}
+	held := map[*v1.Pod]fit.Preferences{}
+	for _, pod := range pods {
+		held[pod] = c.sim.Held(pod, node)
+	}
+	simulateCordon(c.sim, node)
+	machines := slices.DeleteFunc(slices.Clone(c.own), func(other string) bool { return other == node })
+	for _, pod := range pods {
+		c.placements++
+		// The moves of the earlier pods can make a further preference hold.
+		preferences := slices.Concat(held[pod], c.sim.Held(pod, node))
+		c.sim.Unplace(pod, node)
+		// If an ordinary node has room, the machines' PreferNoSchedule taint outweighs the pod's preferences.
+		nodes := c.ordinary
+		if c.sim.FirstFit(pod, nodes) < 0 {
+			nodes = machines
+		}
+		preferred := c.sim.Satisfying(preferences, nodes)
+		switch i := c.sim.FirstFit(pod, preferred); {
+		case i >= 0:
+			c.sim.Place(pod, preferred[i])
+		case c.sim.FirstFit(pod, nodes) >= 0:
+			return "a move of pod " + podName(pod) + " would break a scheduling preference"
+		default:
+			return "pod " + podName(pod) + " fits on no other node"
+		}
+	}
+	return ""
+}
+
+func neverPreempts(pod *v1.Pod) bool {
+	return pod.Spec.PreemptionPolicy != nil && *pod.Spec.PreemptionPolicy == v1.PreemptNever
+}
+
+func assignedNode(pod *v1.Pod) string { return cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName) }
+
 func (c *consolidation) machineObstacle(name string) string {
-	m, view := c.machines[name], c.members[name]
-	switch {
+	switch m := c.machines[name]; {
 	case len(c.cluster.unreadable) > 0:
 		return "consolidation needs the RBAC permission to list and watch " + strings.Join(c.cluster.unreadable, ", ")
-	case view.protected():
-		return "its Node has the annotation " + view.protection()
+	case m.protected():
+		return m.protection()
 	case !c.listed[name]:
 		return "the driver does not list it"
 	case c.now.Before(m.Moves.Until):
@@ -222,7 +261,7 @@ func (c *consolidation) machineObstacle(name string) string {
 
 // podObstacle names the first pod by name that keeps its machine, so that the reason is the same in each step.
 func (c *consolidation) podObstacle(view member) (first string) {
-	for _, pod := range view.pods {
+	for _, pod := range view.indispensable() {
 		if pod.DeletionTimestamp != nil {
 			continue
 		}

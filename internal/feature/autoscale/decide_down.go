@@ -4,6 +4,7 @@
 package autoscale
 
 import (
+	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -18,7 +19,7 @@ func (d *decision) removable(name string) bool {
 	doubted = doubted || !view.connected() && !m.Missing.IsZero() && !m.Unlisted && !d.lasted(m.Missing, vanishTime)
 	// After a failed move, the evicted pod may have to return.
 	unused := m.emptied(view) || m.Move.Started.IsZero() && d.lasted(m.Idle, d.IdleTime)
-	return m.Settled && unused && !view.protected() && !view.blocksRollout() && !doubted
+	return m.Settled && unused && !m.protected() && !d.unverified(name) && !view.blocksRollout() && !doubted
 }
 
 // scaleDown drains and deletes the machines that are idle or whose pods fit elsewhere, except those in needed.
@@ -26,9 +27,12 @@ func (d *decision) scaleDown(needed map[string]bool) {
 	d.consolidate(needed)
 	moving := d.count(func(m machine, _ member) bool { return m.moving() }) > 0
 	spare := d.count(func(m machine, view member) bool { return m.Phase != deleting && view.ready() }) - d.Min
-	for _, name := range d.names {
+	// The minimum keeps the oldest machines, which have the images, and not a probe.
+	newestFirst := slices.Clone(d.names)
+	slices.SortStableFunc(newestFirst, func(a, b string) int { return d.machines[b].Created.Compare(d.machines[a].Created) })
+	for _, name := range newestFirst {
 		m, view := d.machines[name], d.members[name]
-		if m.Phase == deleting || m.moving() && !m.emptied(view) {
+		if m.Phase == deleting || m.moving() && (!m.emptied(view) || d.unverified(name)) {
 			continue
 		}
 		switch {

@@ -18,6 +18,7 @@ const (
 	strandedUnlisted   strandCause = "unlisted"
 	strandedNotReady   strandCause = "not_ready"
 	strandedRollout    strandCause = "rollout_blocked"
+	strandedVolume     strandCause = "local_volume"
 	strandedPods       strandCause = "pods_not_terminating"
 )
 
@@ -46,12 +47,27 @@ func (d *decision) stranded(name string) (_ strandCause, reason string) {
 		return strandedUnclaimed, "it has no slot, and may run the pods of a Node whose claim is lost"
 	case m.Phase == deleting || d.paused():
 	case d.unverified(name) && !view.linked():
-		return strandedUnverified, "no host has connected since the autoscaler started, so this cluster may be a restored copy; if it is not, " +
-			"delete the machine by hand"
+		return strandedUnverified, "its host has not connected since the autoscaler started, so this cluster may be a restored copy; " +
+			"if it is not, delete the machine by hand"
 	case view.blocksRollout():
 		return strandedRollout, "its node has not been Ready since the slot's pod was replaced; see the Node's event PoolRolloutBlocked"
-	case !view.ready() && (view.protected() || !view.evictedBy(d.now)):
-		return strandedNotReady, "its node is not Ready, but is protected or has pods that are not evicted"
+	default:
+		return d.strandedByContent(name)
+	}
+	return "", ""
+}
+
+// strandedByContent is stranded for the causes on the machine itself.
+func (d *decision) strandedByContent(name string) (_ strandCause, reason string) {
+	switch m, view := d.machines[name], d.members[name]; {
+	case m.protected() && len(view.claims) == 0:
+		return strandedNotReady, "it has no slot, and stays unless it is deleted in the cloud, because " + m.protection()
+	case m.protected() && !view.ready():
+		return strandedNotReady, "its node is not Ready, but " + m.protection()
+	case m.Annotation == "" && m.protected() && d.lasted(m.Idle, d.IdleTime) && !d.atMinimum():
+		return strandedVolume, "it is idle, but " + m.protection()
+	case !view.ready() && !view.evictedBy(d.now):
+		return strandedNotReady, "its node is not Ready, but has pods that are not evicted"
 	case view.busy() && view.evictedBy(d.now.Add(-d.IdleTime)):
 		return strandedPods, "its pods are deleted, but do not terminate"
 	}
@@ -72,7 +88,8 @@ func (d *decision) purpose(name string, needed bool) string {
 	case view.ready() && view.busy() || m.moving():
 		return d.keptBecause(name)
 	case d.paused():
-		return "most of the pool's hosts have failed, so it stays until they return, or until " + timestamp(d.plan.state.Pause.Since.Add(maxPause))
+		return "most of the pool's hosts have failed, so it stays until they return or a new one is Ready, at most until " +
+			timestamp(d.plan.state.Pause.Since.Add(maxPause))
 	case len(view.claims) == 0:
 		return "it has no slot, and stays until " + timestamp(m.Unclaimed.Add(d.JoinTimeout))
 	case !view.ready():
@@ -81,16 +98,20 @@ func (d *decision) purpose(name string, needed bool) string {
 	return d.idlePurpose(name, needed)
 }
 
+func (d *decision) atMinimum() bool {
+	return d.count(func(m machine, view member) bool { return m.Phase == running && view.ready() }) <= d.Min
+}
+
 // idlePurpose is purpose for a Ready node without workloads.
 func (d *decision) idlePurpose(name string, needed bool) string {
 	switch m := d.machines[name]; {
 	case m.Phase == draining:
 		return "it is idle, and is being drained"
-	case d.members[name].protected():
-		return "an annotation of its Node disables scale-down"
+	case m.protected():
+		return m.protection()
 	case needed:
 		return "Pending pods fit on it"
-	case d.count(func(m machine, view member) bool { return m.Phase == running && view.ready() }) <= d.Min:
+	case d.atMinimum():
 		return fmt.Sprintf("the pool's minimum is %d", d.Min)
 	case !d.lasted(m.Idle, d.IdleTime):
 		return "it is idle, and stays until " + timestamp(m.Idle.Add(d.IdleTime))

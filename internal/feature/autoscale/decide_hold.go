@@ -5,6 +5,7 @@ package autoscale
 
 import (
 	"fmt"
+	"maps"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -13,6 +14,8 @@ import (
 const (
 	// maxPause limits a pause, because the machines may be broken after all.
 	maxPause = 6 * time.Hour
+	// probeDelay keeps a restart of the load balancer or of a slot's pod from costing a machine.
+	probeDelay = 45 * time.Second
 	// recoveryTime is how long a pause outlasts its cause. The hosts return one by one after a shared outage.
 	recoveryTime = time.Minute
 	// recentTime is the least age up to which a booting machine counts as started by this autoscaler. A restored backup is older.
@@ -23,7 +26,7 @@ const (
 type pauseCause string
 
 const (
-	// hostsAbsent stops creation too, because a new machine could not join.
+	// hostsAbsent stops the creation of machines for pods too, because a new machine might not join.
 	hostsAbsent   pauseCause = "hosts_absent"
 	nodesNotReady pauseCause = "nodes_not_ready"
 )
@@ -40,25 +43,29 @@ type pause struct {
 type witness struct {
 	// since is when the process became the leader.
 	since time.Time
-	// sawHost is true once a host has been connected to the pool.
-	sawHost bool
+	// verified has the machines that the process has started, or whose hosts have been connected to this cluster.
+	verified map[string]bool
 }
 
-// watchHosts updates the witness. A restored Node looks connected until the slot's pod or the node controller corrects it.
+// watchHosts updates the witness. A restored Node or Lease misleads until the slot's pod or the node controller corrects it.
 func (d *decision) watchHosts() {
-	d.plan.witness = d.witness
-	for _, view := range d.members {
-		if view.linked() && (view.readiness().LastHeartbeatTime.After(d.witness.since) || d.lasted(d.witness.since, noticeTime)) {
-			d.plan.witness.sawHost = true
+	d.plan.witness = witness{since: d.witness.since, verified: map[string]bool{}}
+	maps.Copy(d.plan.witness.verified, d.witness.verified)
+	corrected := d.lasted(d.witness.since, noticeTime)
+	for name, view := range d.members {
+		reported := view.linked() && view.readiness().LastHeartbeatTime.After(d.witness.since)
+		if reported || corrected && (view.linked() || view.witnessed) {
+			d.plan.witness.verified[name] = true
 		}
 	}
 }
 
 // unverified reports whether a machine may work for another cluster, of which this one is a restored copy.
 func (d *decision) unverified(name string) bool {
-	m := d.machines[name]
-	startedHere := !m.Adopted && m.Ready.IsZero() && m.Created.After(d.witness.since.Add(-max(d.JoinTimeout, recentTime)))
-	return !d.plan.witness.sawHost && !startedHere
+	m, view := d.machines[name], d.members[name]
+	unfinished := !m.Adopted && m.Ready.IsZero() && (view.token && !view.used || len(view.claims) > 0)
+	startedHere := unfinished && m.Created.After(d.witness.since.Add(-max(d.JoinTimeout, recentTime)))
+	return !d.plan.witness.verified[name] && !startedHere
 }
 
 // census counts the hosts that should work.
@@ -86,14 +93,14 @@ func (d *decision) takeCensus() (c census, complete bool) {
 	}
 	for name, m := range d.machines {
 		view := d.members[name]
-		joined := !m.Ready.IsZero() || m.Adopted && len(view.claims) > 0
-		if !joined || m.Phase == deleting || view.released && len(view.claims) == 0 {
+		if !m.joined(view) || m.Phase == deleting || view.released && len(view.claims) == 0 {
 			continue
 		}
 		complete = complete && view.connected()
 		switch {
 		case view.connected():
 			c.working++
+		case m.Faulty:
 		case view.linked():
 			c.broken++
 		case d.listed[name]:
@@ -105,30 +112,25 @@ func (d *decision) takeCensus() (c census, complete bool) {
 
 // trackPause starts and ends the pause.
 func (d *decision) trackPause() {
+	d.markFaulty()
 	c, complete := d.takeCensus()
 	p, cause := d.state.Pause, c.cause()
 	p.Recovered = d.since(p.Cause != "" && cause == "", p.Recovered)
 	switch {
 	case cause != "":
 		if cause != p.Cause {
-			d.notify(v1.EventTypeWarning, "ScalingPaused", "%d of the pool's %d hosts are absent or not Ready, so %s for at most %s: "+
-				"check the pool's endpoint and pods; if the machines are broken, delete them in the cloud",
-				c.absent+c.broken, c.working+c.absent+c.broken, cause.effect(), maxPause)
+			d.notify(v1.EventTypeWarning, "ScalingPaused", "%d of the pool's %d hosts are absent or not Ready, so no machine is deleted until they "+
+				"return or a new one is Ready, for at most %s: check the pool's endpoint and pods, and that autoscale.max allows one more machine",
+				c.absent+c.broken, c.working+c.absent+c.broken, maxPause)
 		}
 		p.Cause, p.Since = cause, d.since(true, p.Since)
 	case p.Cause != "" && (complete || d.lasted(p.Recovered, recoveryTime)):
 		p = pause{}
 		d.restartTimers()
+		d.plan.state.Create = retry{} // the outage explains the failed probes
 		d.notify(v1.EventTypeNormal, "ScalingResumed", "The pool no longer has a majority of failed hosts")
 	}
 	d.plan.state.Pause = p
-}
-
-func (c pauseCause) effect() string {
-	if c == hostsAbsent {
-		return "no machine is created or deleted"
-	}
-	return "no machine is deleted"
 }
 
 // restartTimers keeps the time of an outage from counting against a machine.
@@ -146,21 +148,49 @@ func (d *decision) paused() bool {
 	return d.plan.state.Pause.Cause != "" && !d.lasted(d.plan.state.Pause.Since, maxPause)
 }
 
-// held reports whether no machine that has joined may be drained or deleted.
-func (d *decision) held() bool { return d.paused() || !d.plan.witness.sawHost }
+// awaitsPause reports whether the pause keeps a machine. It does not keep a failed probe, or a machine with an unused token, which has
+// expired by the time of the deletion.
+func (d *decision) awaitsPause(name string) bool {
+	m, view := d.machines[name], d.members[name]
+	isProbe := !m.Adopted && m.Ready.IsZero() && m.Created.After(d.plan.state.Pause.Since)
+	return d.paused() && !isProbe && (view.used || !view.token)
+}
 
-// creationPause returns why no machine may be created, or "".
+// probe starts one machine during a pause. If that machine becomes Ready, the pool works, and markFaulty ends the pause.
+func (d *decision) probe() {
+	p := d.plan.state.Pause
+	if allowed, _ := d.allowance(); allowed > 0 && p.Recovered.IsZero() && d.lasted(p.Since, probeDelay) && d.count(d.starting) == 0 {
+		d.start("a test of the pool, most of whose hosts have failed")
+	}
+}
+
+// markFaulty marks the machines that had failed before a new one became Ready, until they work again.
+func (d *decision) markFaulty() {
+	poolWorks := d.count(func(m machine, view member) bool { return !m.Adopted && m.Ready.Equal(d.now) && view.connected() }) > 0
+	for name, m := range d.machines {
+		failedBefore := !m.NotReady.IsZero() && m.NotReady.Before(d.now)
+		m.Faulty = !d.members[name].connected() && (m.Faulty || poolWorks && failedBefore && m.joined(d.members[name]))
+		d.machines[name] = m
+	}
+}
+
+func (m machine) joined(view member) bool {
+	return !m.Ready.IsZero() || m.Adopted && len(view.claims) > 0
+}
+
+// creationPause returns why no machine but a probe may be created, or "".
 func (d *decision) creationPause() string {
 	if p := d.plan.state.Pause; d.paused() && p.Cause == hostsAbsent {
-		return fmt.Sprintf("most of its hosts are absent, so a new one may not join; it waits for them until %s", timestamp(p.Since.Add(maxPause)))
+		return fmt.Sprintf("most of its hosts are absent, so it waits for them or for one new machine, at most until %s",
+			timestamp(p.Since.Add(maxPause)))
 	}
 	return ""
 }
 
-// cancelDrains takes the place of scaleDown while the pool is held.
+// cancelDrains takes the place of scaleDown during a pause.
 func (d *decision) cancelDrains() {
 	for name, m := range d.machines {
-		if m.Phase == draining && !m.moving() { // a move evicts nothing meanwhile, but its last eviction must still be judged
+		if m.Phase == draining {
 			m.Phase, m.Cordoned = running, time.Time{}
 			d.machines[name] = m
 		}

@@ -30,6 +30,15 @@ func (w *world) expectCalls(when string, creates, destroyed int) {
 	}
 }
 
+// expectOnlyProbes checks that the original machines exist, and that the others were created one at a time and with a backoff.
+func (w *world) expectOnlyProbes(original []string) {
+	w.t.Helper()
+	others := slices.DeleteFunc(w.alive(), func(name string) bool { return slices.Contains(original, name) })
+	if len(w.alive())-len(others) != len(original) || len(others) > 1 || w.creates > len(original)+12 {
+		w.t.Fatalf("the machines %v have become %v after %d creations\n%s", original, w.alive(), w.creates, w.stored)
+	}
+}
+
 func (w *world) expectReason(name, text string) {
 	w.t.Helper()
 	if got := w.last.state.Machines[name].Reason; !strings.Contains(got, text) {
@@ -37,7 +46,7 @@ func (w *world) expectReason(name, text string) {
 	}
 }
 
-func TestEndpointOutageNeitherDeletesNorCreatesMachines(t *testing.T) {
+func TestEndpointOutageDeletesNoWorkingMachine(t *testing.T) {
 	for name, during := range map[string]func(*world){
 		"nothing else fails":       func(*world) {},
 		"the autoscaler restarts":  func(w *world) { w.restart() },
@@ -52,18 +61,19 @@ func TestEndpointOutageNeitherDeletesNorCreatesMachines(t *testing.T) {
 		for _, n := range []int{1, 2, 5} {
 			t.Run(name, func(t *testing.T) {
 				w, _ := fleetWorld(t, n)
+				original := w.alive()
 				w.outage = w.now.Add(2 * time.Hour)
 				w.run(time.Hour)
 				during(w)
 				w.run(59 * time.Minute)
-				w.expectCalls("during the outage", n, 0)
+				w.expectOnlyProbes(original)
 				if w.last.state.Pause.Cause != hostsAbsent {
 					t.Errorf("pause = %+v", w.last.state.Pause)
 				}
-				w.expectReason(w.alive()[0], "most of the pool's hosts have failed")
+				w.expectReason(original[0], "most of the pool's hosts have failed")
 				w.run(10 * time.Minute)
 				w.expect("after the outage", n, 0)
-				w.expectCalls("after the outage", n, 0)
+				w.expectOnlyProbes(original)
 			})
 		}
 	}
@@ -71,14 +81,16 @@ func TestEndpointOutageNeitherDeletesNorCreatesMachines(t *testing.T) {
 
 func TestPauseWaitsForHostsThatReturnOneByOne(t *testing.T) {
 	w, machines := fleetWorld(t, 3)
+	original := w.alive()
 	w.outage = w.now.Add(time.Hour)
 	machines[2].offline = w.outage.Add(recoveryTime - period)
 	w.run(2 * time.Hour)
-	w.expectCalls("after the outage", 3, 0)
+	w.expectOnlyProbes(original)
 }
 
 func TestOutageDoesNotCountAsIdleTime(t *testing.T) {
 	w, _ := fleetWorld(t, 2)
+	w.Max = 2
 	w.pods, w.outage = nil, w.now.Add(time.Hour)
 	w.run(time.Hour + w.IdleTime - period)
 	w.expectCalls("shortly after the outage", 2, 0)
@@ -86,7 +98,7 @@ func TestOutageDoesNotCountAsIdleTime(t *testing.T) {
 	w.expect("after the idle time", 0, 0)
 }
 
-func TestPauseEndsAtItsLimitOrWithARevocation(t *testing.T) {
+func TestPauseOfAFullPoolEndsAtItsLimitOrWithARevocation(t *testing.T) {
 	for name, c := range map[string]struct {
 		remedy func(*world)
 		after  time.Duration
@@ -96,8 +108,9 @@ func TestPauseEndsAtItsLimitOrWithARevocation(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, machines := fleetWorld(t, 1)
-			machines[0].offline = w.now.Add(24 * time.Hour)
+			w.Max, machines[0].offline = 1, w.now.Add(24*time.Hour)
 			w.run(time.Hour)
+			w.expectCalls("during the pause", 1, 0)
 			c.remedy(w)
 			w.run(c.after)
 			w.expect("after the pause", 1, 0)
@@ -123,7 +136,7 @@ func TestMachineWithAHungRuntimeIsDeleted(t *testing.T) {
 		"one of two":           {machines: 2, hung: 1, max: 3, evicts: true, deletes: 1},
 		"the only one":         {machines: 1, hung: 1, max: 1, evicts: true, deletes: 1},
 		"most of the pool":     {machines: 3, hung: 2, max: 3, evicts: true},
-		"until others work":    {machines: 2, hung: 2, max: 4, evicts: true, deletes: 2},
+		"until others work":    {machines: 2, hung: 2, max: 4, evicts: true, deletes: 3}, // the probe becomes idle before the evictions
 		"its pods tolerate it": {machines: 2, hung: 1, max: 3},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -194,7 +207,7 @@ func (w *world) restoredCopy(backup []byte, inBackup []string) *world {
 	c.witness, c.outage = witness{since: c.now}, c.now.Add(1000*time.Hour)
 	for _, name := range w.alive() {
 		m := *w.vms[name]
-		m.boots, m.terminating = time.Time{}, nil
+		m.boots, m.terminating, m.foreign = time.Time{}, nil, true
 		if !slices.Contains(inBackup, name) {
 			m.token, m.used, m.node = false, false, false
 		}
@@ -232,6 +245,72 @@ func TestRestoredCopyDeletesNoMachineOfTheOriginal(t *testing.T) {
 			}
 			c.expectCalls("in the copy", 0, 0)
 		})
+	}
+}
+
+func TestHostThatJoinsARestoredCopyVerifiesNoOtherMachine(t *testing.T) {
+	w, _ := fleetWorld(t, 2)
+	backup, inBackup := w.stored, w.alive()
+	w.addPods(1, "3")
+	w.run(time.Hour)
+	c := w.restoredCopy(backup, inBackup)
+	c.outage = time.Time{}
+	c.vms[inBackup[0]].foreign = false
+	c.addPods(2, "3")
+	c.run(time.Minute)
+	c.free(inBackup[1])
+	c.run(maxPause + time.Hour)
+	for _, name := range w.alive() {
+		if name != inBackup[0] && c.last.stranded[name] != strandedUnverified {
+			t.Errorf("the original's machine %s is deleted, or no alert names it\n%s", name, c.stored)
+		}
+	}
+}
+
+func TestProbeMachineEndsThePauseIfTheEndpointWorks(t *testing.T) {
+	for name, c := range map[string]struct {
+		machines int
+		during   func(*world)
+	}{
+		"the only machine hangs":  {1, func(*world) {}},
+		"all machines hang":       {3, func(*world) {}},
+		"the autoscaler restarts": {1, (*world).restart},
+		"the state is lost":       {1, func(w *world) { w.stored = nil }},
+		"no pod waits":            {1, func(w *world) { w.pods = nil }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, machines := fleetWorld(t, c.machines)
+			w.Max = c.machines + 1
+			for _, m := range machines {
+				m.offline = w.now.Add(24 * time.Hour)
+			}
+			c.during(w)
+			w.run(70 * time.Second)
+			w.expectCalls("soon after the failure", c.machines+1, 0)
+			w.run(15 * time.Minute)
+			w.expect("after the probe", len(w.pods), 0)
+			if w.anyVM(func(m *vm) bool { return !w.works(m) }) {
+				t.Errorf("a hung machine remains\n%s", w.stored)
+			}
+		})
+	}
+}
+
+func TestKeptMachineThatHangsCausesOnlyOneProbe(t *testing.T) {
+	w, machines := fleetWorld(t, 1)
+	w.pods, machines[0].protected, machines[0].offline = nil, true, w.now.Add(24*time.Hour)
+	w.run(2 * time.Hour)
+	w.expectCalls("after the probe", 2, 1)
+}
+
+func TestProbeMachineLeavesPodsToTheNextPool(t *testing.T) {
+	w, _ := fleetWorld(t, 1)
+	w.after, w.outage = []*world{newWorld(t, 2)}, w.now.Add(time.Hour)
+	pod := w.addPods(1, "3")[0]
+	w.run(2 * time.Minute)
+	w.expectCalls("during the outage", 2, 0)
+	if !listsPod(w.last.offer.Declined, pod) {
+		t.Errorf("the offer %+v does not decline the pod", w.last.offer)
 	}
 }
 
@@ -281,7 +360,7 @@ func TestStatusExplainsWhyAMachineIsKept(t *testing.T) {
 	w.expectReason(name, "the pool's minimum is 1")
 	w.Min, w.vms[name].protected = 0, true
 	w.run(period)
-	w.expectReason(name, "disables scale-down")
+	w.expectReason(name, annotationScaleDownDisabled)
 	w.vms[name].protected, w.deleteFails = false, true
 	w.run(5 * time.Minute)
 	w.expectReason(name, "the driver fails to delete it")

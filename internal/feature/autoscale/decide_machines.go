@@ -13,9 +13,8 @@ import (
 )
 
 const (
-	annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
-	reasonNeverJoined           = "MachineNeverJoined"
-	reasonListIncomplete        = "DriverListIncomplete"
+	reasonNeverJoined    = "MachineNeverJoined"
+	reasonListIncomplete = "DriverListIncomplete"
 )
 
 // connected reports whether the machine evidently exists. A claim is not enough, because its slot's pod may be down.
@@ -50,16 +49,12 @@ func (m member) evictedBy(t time.Time) bool {
 
 // busy reports whether the node has a workload that is not expendable. A disconnected host never confirms the termination of its evicted pods.
 func (m member) busy() bool {
-	return slices.ContainsFunc(m.pods, func(pod *v1.Pod) bool {
-		return isWorkload(pod) && !isExpendable(pod) && (!m.absent || pod.DeletionTimestamp == nil)
-	})
+	return slices.ContainsFunc(m.workloads, func(pod *v1.Pod) bool { return !m.absent || pod.DeletionTimestamp == nil })
 }
 
 // blocksRollout reports whether the node may have failed because of the pool's new release. Deleting its machine would let the rollout
 // continue with the next slot.
 func (m member) blocksRollout() bool { return m.awaited && !m.connected() }
-
-func (m member) protected() bool { return m.protection() != "" }
 
 // track updates the times in a machine's record.
 func (d *decision) track(name string) {
@@ -90,6 +85,7 @@ func (d *decision) track(name string) {
 	}
 	d.machines[name] = m
 	d.trackUnlisted(name)
+	d.trackProtection(name)
 }
 
 // trackUnlisted marks a machine that the driver omits although its host is connected.
@@ -114,6 +110,9 @@ func (d *decision) judge(name string) {
 		if view.connected() && view.busy() {
 			m.Phase, m.Deleted = running, false
 			d.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", name, view.node.Name)
+		} else if m.protected() && !m.Deleted && !d.vanished(name) {
+			m.Phase = running
+			d.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", name, m.protection())
 		}
 	case reason != "":
 		m.Phase = deleting
@@ -143,10 +142,10 @@ func (d *decision) failure(name string) (reason, why string) {
 	case d.mayBeInUse(view):
 	case d.vanished(name):
 		reason, why = "MachineVanished", "the driver does not list it"
-	case d.unverified(name):
+	case d.unverified(name), m.protected():
 	case view.released && len(view.claims) == 0:
 		reason, why = "MachineReleased", "the pool has released its host"
-	case d.paused() && (view.used || !view.token): // an unused token has expired by the time at which its machine is deleted
+	case d.awaitsPause(name):
 	case len(view.claims) > 0:
 		return d.nodeFailure(name)
 	case d.lasted(m.Unclaimed, d.JoinTimeout):
@@ -171,7 +170,7 @@ func (d *decision) vanished(name string) bool {
 // nodeFailure is failure for a machine with a claim. A node that is not Ready may never confirm the termination of its evicted pods.
 func (d *decision) nodeFailure(name string) (reason, why string) {
 	switch m, view := d.machines[name], d.members[name]; {
-	case view.protected() || view.blocksRollout() || view.busy() && !view.evictedBy(d.now):
+	case view.blocksRollout() || view.busy() && !view.evictedBy(d.now):
 	case m.Ready.IsZero():
 		if d.lasted(m.Created, d.JoinTimeout) {
 			return reasonNeverJoined, "its node is not Ready after " + d.JoinTimeout.String()

@@ -147,14 +147,14 @@ func (d *decision) followEndedMove(name string) {
 // reserve withholds the pods from scaleUp that have become Pending during a move and fit on its node. It returns one of them, or nil.
 func (d *decision) reserve(name string) (reserved *v1.Pod) {
 	view, start := d.members[name], d.machines[name].Move.Started.Add(-bindTime)
-	isNew := func(pod *v1.Pod) bool { return needsRoom(pod) && !unschedulableSince(pod).Before(start) }
+	isNew := func(pod *v1.Pod) bool { return !d.belowCutoff(pod) && !unschedulableSince(pod).Before(start) }
 	adminCordon := view.node.Spec.Unschedulable && !metav1.HasAnnotation(view.node.ObjectMeta, annotationCordon)
 	if adminCordon || !slices.ContainsFunc(d.pending, isNew) {
 		return nil
 	}
 	node := uncordoned(view.node)
 	sim := d.simulate()
-	sim.AddNode(node, slices.DeleteFunc(slices.Clone(view.pods), func(pod *v1.Pod) bool { return pod.DeletionTimestamp != nil || isExpendable(pod) })...)
+	sim.AddNode(node, slices.DeleteFunc(view.indispensable(), isTerminating)...)
 	d.pending = slices.DeleteFunc(slices.Clone(d.pending), func(pod *v1.Pod) bool {
 		if !isNew(pod) || sim.FirstFit(pod, []string{node.Name}) < 0 {
 			return false
@@ -174,7 +174,7 @@ func (d *decision) followEviction(name string) {
 	if e.UID == "" || old != nil && old.DeletionTimestamp == nil {
 		return
 	}
-	rules := newDisruptions(d.cluster, d.now)
+	rules := newDisruptions(d.cluster, d.volumes, d.now)
 	siblings, count, want := rules.groups[e.Group], rules.replicasOf(e.Group), e.Before
 	if owner := rules.controllers[e.Group]; owner != nil { // the controller may have been scaled down
 		want = replicas{Bound: min(want.Bound, owner.desired), Ready: min(want.Ready, owner.desired)}
@@ -253,8 +253,8 @@ func (c *consolidation) continueMove(name string, needed bool) {
 
 // awaitTermination fails a move if a pod outlasts its grace period.
 func (c *consolidation) awaitTermination(name string) {
-	for _, pod := range c.members[name].pods {
-		if isWorkload(pod) && !isExpendable(pod) && c.lasted(pod.DeletionTimestamp.Time, stallTime) {
+	for _, pod := range c.members[name].workloads {
+		if c.lasted(pod.DeletionTimestamp.Time, stallTime) {
 			c.failMove(name, "pod "+podName(pod)+" does not terminate")
 			return
 		}

@@ -34,8 +34,8 @@ func (d *decision) candidates() (candidates []candidate) {
 	for _, pod := range d.pending {
 		turn, other := d.order.turnFor(pod, d.now)
 		switch {
-		case isExpendable(pod):
-			d.reject(pod, fmt.Sprintf("the pod's priority is below %d", expendableBelow))
+		case d.belowCutoff(pod):
+			d.reject(pod, fmt.Sprintf("the pod's priority is below %d (autoscale.priorityCutoff)", d.PriorityCutoff))
 		case turn == turnTaken:
 			d.leave(pod, "pool "+other+" starts one")
 		default:
@@ -91,7 +91,11 @@ func (p *packing) pack(candidates []candidate) {
 // findBins adds the booting machines to the simulation, and removes the autoscaler's cordon from the idle ones.
 func (p *packing) findBins(candidates []candidate) {
 	idle := slices.DeleteFunc(slices.Clone(p.names), func(name string) bool { return !p.usable(name) || p.members[name].busy() })
-	booting := slices.DeleteFunc(slices.Clone(p.names), func(name string) bool { return !p.boots(name) })
+	// During a possible outage, no pod waits for a machine that has yet to connect, so that the next pool takes over.
+	outage := p.creationPause() != ""
+	booting := slices.DeleteFunc(slices.Clone(p.names), func(name string) bool {
+		return !p.boots(name) || outage && !p.members[name].connected()
+	})
 	isBin := map[string]bool{}
 	for _, name := range slices.Concat(idle, booting) {
 		if node := p.members[name].node; node != nil {

@@ -127,8 +127,10 @@ func TestMachineLifecycle(t *testing.T) {
 		"disconnected":           {func(w *world, m *vm) { m.offline = w.now.Add(time.Hour) }, time.Hour, true, 1},
 		"list is empty":          {func(w *world, _ *vm) { w.listEmpty = true }, time.Hour, true, 1},
 		"all state is lost":      {func(w *world, m *vm) { w.stored, m.token, m.claimLost = nil, false, w.now.Add(time.Hour) }, time.Hour, true, 1},
-		"new orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch} }, 4 * time.Minute, true, 2},
-		"old orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch} }, 6 * time.Minute, true, 1},
+		"new orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch, token: true} }, 4 * time.Minute, true, 2},
+		"old orphan":             {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch, token: true} }, 6 * time.Minute, true, 1},
+		// It may work for the cluster from whose backup this one is restored.
+		"orphan without a token": {func(w *world, _ *vm) { w.vms["orphan"] = &vm{created: epoch} }, time.Hour, true, 2},
 		"claim lost during the removal": {func(w *world, m *vm) {
 			w.stored = fmt.Appendf(nil, `{"version":"1","machines":{%q:{"phase":"deleting"}}}`, w.alive()[0])
 			m.claimLost = w.now.Add(time.Minute)
@@ -165,6 +167,10 @@ func TestMachineLifecycle(t *testing.T) {
 	}
 }
 
+func classified(view member) member {
+	return testPolicy().withWorkloads(map[string]member{"m": view}, epoch)["m"]
+}
+
 func TestBusyIgnoresPodsThatNeedNoNode(t *testing.T) {
 	pod := func(change func(*v1.Pod)) []*v1.Pod {
 		p := pendingPod("a", "1", epoch)
@@ -183,7 +189,7 @@ func TestBusyIgnoresPodsThatNeedNoNode(t *testing.T) {
 		"terminating":         {member{pods: terminating}, true},
 		"evicted when absent": {member{pods: terminating, absent: true}, false},
 	} {
-		if got := c.view.busy(); got != c.want {
+		if got := classified(c.view).busy(); got != c.want {
 			t.Errorf("%s: busy = %t", name, got)
 		}
 	}

@@ -32,6 +32,9 @@ func (d *decision) scaleUp() (needed map[string]bool) {
 	settling, daemons := d.settle(), d.cluster.admitted(d.daemons)
 	template := d.learn(daemons, settling)
 	allowed, limit := d.allowance()
+	if why := d.creationPause(); why != "" {
+		allowed, limit = 0, why
+	}
 	needed = map[string]bool{}
 	if candidates := d.candidates(); len(candidates) > 0 {
 		p := &packing{decision: d, sim: d.simulate(), shape: newShape(template, daemons), allowed: allowed, limit: limit, needed: needed}
@@ -57,6 +60,7 @@ func (d *decision) scaleUp() (needed map[string]bool) {
 func (d *decision) start(why string) string {
 	name := d.newNames[len(d.plan.create)]
 	d.machines[name] = d.newMachine()
+	d.plan.witness.verified[name] = true
 	d.plan.create = append(d.plan.create, name)
 	d.plan.next = shortPeriod
 	d.notify(v1.EventTypeNormal, "ScaleUp", "Creating machine %s for %s", name, why)
@@ -83,19 +87,24 @@ func (d *decision) allowance() (allowed int, limit string) {
 			allowed, limit = n, why
 		}
 	}
-	if why := d.creationPause(); why != "" {
-		bound(0, why)
-	}
 	if r := d.plan.state.Create; d.now.Before(r.Until) {
 		bound(0, "the last machine failed to start; the next attempt is at "+timestamp(r.Until))
 	} else if r.Failures > 0 {
-		bound(1-d.count(func(m machine, _ member) bool { return m.Ready.IsZero() && m.Phase == running }),
-			"after a failure, it starts one machine at a time")
+		bound(1-d.count(d.starting), "after a failure, it starts one machine at a time")
 	}
 	bound(d.Max-len(d.machines), fmt.Sprintf("it has reached its maximum of %d machines", d.Max))
-	bound(d.freeSlots-d.count(func(m machine, view member) bool { return m.Phase == running && len(view.claims) == 0 }),
-		"it has no free slot; raise its size")
+	bound(d.freeSlots-d.count(d.needsSlot), "it has no free slot; raise its size")
 	return allowed, limit
+}
+
+// starting reports whether a machine that the autoscaler has created may still become Ready for the first time.
+func (d *decision) starting(m machine, _ member) bool {
+	return m.Phase == running && m.Ready.IsZero() && !m.Adopted && !d.lasted(m.Created, d.JoinTimeout)
+}
+
+// needsSlot reports whether a machine without a slot may still claim one.
+func (d *decision) needsSlot(m machine, view member) bool {
+	return m.Phase == running && len(view.claims) == 0 && !view.released && !d.lasted(m.Unclaimed, d.JoinTimeout)
 }
 
 // boots reports whether a machine is expected to become a node that the scheduler has yet to fill.

@@ -13,12 +13,16 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 const (
 	annotationSafeToEvict  = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 	annotationSafeVolumes  = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
-	annotationDoNotDisrupt = "karpenter.sh/do-not-disrupt"
+	annotationDoNotDisrupt = poolstore.AnnotationDoNotDisrupt
 	// annotationDoNotEvict is the earlier name of annotationDoNotDisrupt, which many charts still set.
 	annotationDoNotEvict = "karpenter.sh/do-not-evict"
 )
@@ -27,6 +31,8 @@ const (
 type controller struct {
 	metav1.ObjectMeta
 	desired, available int
+	// updating is true for a StatefulSet in a rollout.
+	updating bool
 }
 
 type budget struct {
@@ -48,15 +54,20 @@ type disruptions struct {
 	controllers map[string]*controller
 	groups      map[string][]*v1.Pod
 	ready       map[string]int
+	// revisions has the controllers by their owner, such as a Deployment.
+	revisions map[types.UID][]*controller
+	volumes   localVolumes
 }
 
-func newDisruptions(c cluster, now time.Time) *disruptions {
+func newDisruptions(c cluster, volumes localVolumes, now time.Time) *disruptions {
 	r := &disruptions{
 		now:         now,
 		budgets:     map[string][]budget{},
 		controllers: map[string]*controller{},
 		groups:      map[string][]*v1.Pod{},
 		ready:       map[string]int{},
+		revisions:   map[types.UID][]*controller{},
+		volumes:     volumes,
 	}
 	for _, b := range c.budgets {
 		if selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector); err == nil { // the Eviction API ignores the others too
@@ -65,6 +76,9 @@ func newDisruptions(c cluster, now time.Time) *disruptions {
 	}
 	for _, owner := range c.controllers {
 		r.controllers[string(owner.UID)] = owner
+		if deployment := metav1.GetControllerOfNoCopy(owner); deployment != nil {
+			r.revisions[deployment.UID] = append(r.revisions[deployment.UID], owner)
+		}
 	}
 	for _, pod := range c.pods {
 		if pod.Spec.NodeName == "" || pod.DeletionTimestamp != nil {
@@ -103,37 +117,45 @@ func (r *disruptions) budgetsOf(pod *v1.Pod) (matching []budget) {
 	return matching
 }
 
-// protection returns the annotation by which the Node keeps its machine, or "".
-func (m member) protection() string {
-	for _, key := range []string{annotationScaleDownDisabled, annotationDoNotDisrupt} {
-		if m.node != nil && m.node.Annotations[key] == "true" {
-			return key
-		}
-	}
-	return ""
-}
-
-// karpenterProtection returns the annotation that protects a pod, or "". A duration protects the pod until it has that age.
-func (r *disruptions) karpenterProtection(pod *v1.Pod) string {
+// protectingAnnotation returns the annotation that protects a pod, or "". A duration protects the pod until it has that age.
+func protectingAnnotation(pod *v1.Pod, now time.Time) string {
 	for _, key := range []string{annotationDoNotDisrupt, annotationDoNotEvict} {
 		value := pod.Annotations[key]
-		if age, err := time.ParseDuration(value); value == "true" || err == nil && r.now.Before(pod.CreationTimestamp.Add(age)) {
+		if age, err := time.ParseDuration(value); value == "true" || err == nil && now.Before(pod.CreationTimestamp.Add(age)) {
 			return key
 		}
+	}
+	if safe := pod.Annotations[annotationSafeToEvict]; isWorkload(pod) && (safe == "false" || safe == "on-completion") {
+		return annotationSafeToEvict + "=" + safe
 	}
 	return ""
 }
 
-// pins returns why a pod keeps its machine, as a clause about the pod, or "".
+// inRollout reports whether a controller's pods are replacing those of another revision, or are being replaced. c may be nil.
+func (r *disruptions) inRollout(c *controller) bool {
+	if c == nil {
+		return false
+	}
+	deployment := metav1.GetControllerOfNoCopy(c)
+	if deployment == nil {
+		return c.updating
+	}
+	// The strategy Recreate scales the old revision to zero before the new one starts.
+	starting := c.available < c.desired && r.now.Before(c.CreationTimestamp.Add(replaceTime))
+	return slices.ContainsFunc(r.revisions[deployment.UID], func(other *controller) bool {
+		return other != c && (other.desired > 0 || starting)
+	})
+}
+
+// pins returns why a pod that is not expendable keeps its machine, as a clause about the pod, or "".
 func (r *disruptions) pins(pod *v1.Pod) string {
 	owner, safe := metav1.GetControllerOfNoCopy(pod), pod.Annotations[annotationSafeToEvict]
-	switch key := r.karpenterProtection(pod); {
-	case isExpendable(pod):
-	case key != "":
-		return "has the annotation " + key
+	switch annotation := protectingAnnotation(pod, r.now); {
+	case annotation != "":
+		return "has the annotation " + annotation
 	case !isWorkload(pod):
-	case safe == "false" || safe == "on-completion":
-		return "has the annotation " + annotationSafeToEvict + "=" + safe
+	case r.inRollout(r.controllers[groupOf(pod)]):
+		return "is part of a rollout"
 	case owner != nil && owner.Kind == "Job":
 		return "belongs to a running Job"
 	case len(pod.Spec.ResourceClaims) > 0:
@@ -143,8 +165,8 @@ func (r *disruptions) pins(pod *v1.Pod) string {
 		return "has no controller"
 	case r.controllers[groupOf(pod)] == nil:
 		return fmt.Sprintf("belongs to %s %s, which may not replace it", owner.Kind, owner.Name)
-	case localVolume(pod) != "":
-		return "has the local volume " + localVolume(pod)
+	case r.localVolume(pod) != "":
+		return "has the local volume " + r.localVolume(pod)
 	case pod.Namespace == metav1.NamespaceSystem && len(r.budgetsOf(pod)) == 0:
 		return "is a system pod without a PodDisruptionBudget"
 	}
@@ -152,24 +174,41 @@ func (r *disruptions) pins(pod *v1.Pod) string {
 }
 
 // localVolume returns the name of a volume whose data an eviction would leave behind, or "".
-func localVolume(pod *v1.Pod) string {
-	safe := strings.Split(strings.ReplaceAll(pod.Annotations[annotationSafeVolumes], " ", ""), ",")
-	for _, v := range pod.Spec.Volumes {
-		local := v.HostPath != nil || v.EmptyDir != nil && v.EmptyDir.Medium != v1.StorageMediumMemory
-		if local && !slices.Contains(safe, v.Name) {
+func (r *disruptions) localVolume(pod *v1.Pod) string {
+	for _, v := range valuedVolumes(pod) {
+		if v.HostPath != nil || v.EmptyDir != nil && v.EmptyDir.Medium != v1.StorageMediumMemory || r.volumes.behind(pod, v) != "" {
 			return v.Name
 		}
 	}
 	return ""
 }
 
+// valuedVolumes returns the volumes whose data the pod's annotations do not give up.
+func valuedVolumes(pod *v1.Pod) []v1.Volume {
+	if pod.Annotations[annotationSafeToEvict] == "true" {
+		return nil
+	}
+	safe := strings.Split(strings.ReplaceAll(pod.Annotations[annotationSafeVolumes], " ", ""), ",")
+	return slices.DeleteFunc(slices.Clone(pod.Spec.Volumes), func(v v1.Volume) bool { return slices.Contains(safe, v.Name) })
+}
+
+// allows reports whether the Eviction API would evict a running pod under the budget.
+func (b budget) allows(pod *v1.Pod) bool {
+	always := ptr.Deref(b.Spec.UnhealthyPodEvictionPolicy, policyv1.IfHealthyBudget) == policyv1.AlwaysAllow
+	healthy := b.Status.DesiredHealthy > 0 && b.Status.CurrentHealthy >= b.Status.DesiredHealthy
+	if !isReady(pod) && (always || healthy) {
+		return true
+	}
+	return b.Status.ObservedGeneration >= b.Generation && b.Status.DisruptionsAllowed > 0
+}
+
 // defers returns why a pod's eviction must wait, as a clause about the pod, or "".
 func (r *disruptions) defers(pod *v1.Pod) string {
-	budgets := r.budgetsOf(pod)
-	if len(budgets) > 1 {
+	switch budgets := r.budgetsOf(pod); {
+	case pod.Status.Phase == v1.PodPending: // the Eviction API ignores the budgets of such a pod
+	case len(budgets) > 1:
 		return "has several PodDisruptionBudgets, which the Eviction API rejects"
-	}
-	if len(budgets) == 1 && budgets[0].Status.DisruptionsAllowed < 1 {
+	case len(budgets) == 1 && !budgets[0].allows(pod):
 		return "is protected by the PodDisruptionBudget " + budgets[0].Name
 	}
 	group := groupOf(pod)

@@ -22,11 +22,17 @@
 // Each pool has its own process. After each step, it publishes an offer: the pods for which a machine boots, and those that it declines.
 // A pool starts a machine for a pod only if every preferred pool has declined the pod or has stopped working, and no pool boots one for it.
 //
-// # Restored clusters and incomplete lists
+// # What keeps a failed machine
 //
-// A restored copy of the cluster lists the same machines as the original. Until a host connects to its pool, a process therefore deletes
-// only machines that have never been Ready, and that it has started or that were created shortly before it became the leader: within
-// JoinTimeout or 15 minutes, whichever is longer.
+//   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node. If
+//     such a machine vanishes from the list, its slot is released without a call of delete.
+//   - A pause, while most machines have failed. One probe machine at a time tests the pool. The machines that had failed before a new
+//     one became Ready do not count toward a pause.
+//   - Missing verification. A restored copy of the cluster lists the same machines as the original. A process therefore deletes a machine
+//     only if it has started it, or if it or the slot's current pod has seen the host connected. A machine that has never been Ready also
+//     counts if it was created shortly before the process became the leader: within JoinTimeout or 15 minutes, whichever is longer.
+//
+// # Incomplete lists
 //
 // Once the driver has omitted a connected machine for 2 minutes, each list counts as an error until it shows that machine.
 //

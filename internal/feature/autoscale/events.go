@@ -65,6 +65,10 @@ func (e *events) notify(n notice) {
 	e.recorder.Event(e.subject, n.kind, n.reason, n.message)
 }
 
+func (e *events) driverWarning(message string) {
+	e.notify(notice{v1.EventTypeWarning, "DriverWarning", message})
+}
+
 // explain publishes the verdicts that are new, under cluster-autoscaler's reasons. Pods without any event come first.
 func (e *events) explain(now time.Time, verdicts []verdict) {
 	previous, budget := e.reported, podEventsPerStep

@@ -44,6 +44,12 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 	for _, name := range p.remove {
 		run(name, func() (result, error) { return s.remove(ctx, name, o.members[name]) })
 	}
+	for _, name := range p.release {
+		s.warn(ctx, s.expel(ctx, name, o.members[name]))
+	}
+	for _, slot := range p.reuse {
+		s.warn(ctx, s.allowReuse(ctx, slot))
+	}
 	_ = group.Wait() // every function returns nil
 	return results
 }
@@ -102,6 +108,12 @@ func (s *scaler) expel(ctx context.Context, name string, view member) error {
 		}
 	}
 	return nil
+}
+
+func (s *scaler) allowReuse(ctx context.Context, slot int) error {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	return s.store.AllowReuse(ctx, slot)
 }
 
 // called accounts for a call of the driver, and reports whether it succeeded.

@@ -17,8 +17,9 @@ import (
 )
 
 // TestRandomHistories plays faults at random on one pool, or on two that serve the same pods. The world checks that the maximum holds,
-// that no machine in use is removed, that no working machine is deleted without a drain, and that a failed list changes nothing. After
-// the faults, the pods must run, and then the pools must settle at the machines that they need.
+// that no machine in use is removed, that none with a bound local volume is deleted without consent, that no working machine is deleted
+// without a drain, and that a failed list changes nothing. After the faults, the pods must run in bounded time without an administrator,
+// and then the pools must settle at the machines that they need.
 func TestRandomHistories(t *testing.T) {
 	for seed := range *histories {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -33,6 +34,7 @@ func TestRandomHistories(t *testing.T) {
 			size := h.sum(func(w *world) int { return w.Max })
 			h.pods = h.pools[0].addPods(size, "3")
 			h.run(2*testPolicy().JoinTimeout + testPolicy().IdleTime) // the last lost claim returns
+			h.checkPodsAreServed(t)
 			h.settle(func(w *world) bool { return len(w.podsOn("")) == 0 && len(w.alive()) == w.Max })
 			h.each(func(w *world) { w.expect("after the faults", w.Max, 0) })
 
@@ -60,6 +62,7 @@ func newHistory(t *testing.T, seed uint64) *history {
 		w.Pool, w.serial, w.evicts = name, i*10_000_000, true
 		w.Max, w.faults = 1+w.random.IntN(5), w.random.Float64()/8
 		w.Min, w.slots = w.random.IntN(2), w.Max+w.random.IntN(2)
+		w.DeleteLocalVolumes = seed%5 == 4
 		w.before = slices.Clone(h.pools)
 		for _, preferred := range h.pools {
 			preferred.after = append(preferred.after, w)
@@ -95,23 +98,59 @@ func (h *history) endFaults() {
 	h.each(func(w *world) {
 		w.faults, w.listEmpty, w.pods, w.outage = 0, false, nil, time.Time{}
 		for _, m := range w.vms {
-			m.protected = false
+			m.protected, m.volume = false, false
 		}
 	})
 }
 
-// settle runs until every pool is done, but no longer than the backoffs last. An administrator follows the alerts meanwhile.
-func (h *history) settle(done func(*world) bool) {
-	for end := h.now.Add(maxCreateBackoff + 2*testPolicy().JoinTimeout); h.now.Before(end); h.run(time.Minute) {
-		settled := true
+// checkPodsAreServed runs without an administrator. Once the backoffs have passed, pods may wait only for a pool that is full. Such a
+// pool cannot start a probe, so it gets the limit of a pause. After that, an alert names each machine that does not work.
+func (h *history) checkPodsAreServed(t *testing.T) {
+	await := func(what string, is func(*world) bool) {
+		h.runUntil(is)
 		h.each(func(w *world) {
-			w.followAlerts()
-			settled = settled && done(w) && !w.anyVM(func(m *vm) bool { return !w.works(m) })
+			if !is(w) {
+				t.Fatalf("%s: pool %s %s\n%s", w.now, w.Pool, what, w.stored)
+			}
 		})
-		if settled {
+	}
+	await("has room, but leaves pods Pending", func(w *world) bool { return len(w.podsOn("")) == 0 || len(w.last.state.Machines) >= w.Max })
+	served := func(w *world) bool { return len(w.podsOn("")) == 0 || w.accountedFor() >= w.Max }
+	h.runUntil(served)
+	if slices.ContainsFunc(h.pools, func(w *world) bool { return w.last.state.Pause.Cause != "" && len(w.last.state.Machines) >= w.Max }) {
+		h.now = h.now.Add(maxPause)
+		h.each(func(w *world) { w.advance(maxPause) })
+	}
+	await("keeps failed machines without an alert while pods are Pending", served)
+}
+
+// accountedFor counts the machines that work or that an alert names.
+func (w *world) accountedFor() (n int) {
+	for name := range w.last.state.Machines {
+		if m := w.vms[name]; m != nil && w.works(m) || w.last.stranded[name] != "" {
+			n++
+		}
+	}
+	return n
+}
+
+// runUntil runs until every pool is done, but no longer than the backoffs last.
+func (h *history) runUntil(done func(*world) bool) {
+	for end := h.now.Add(maxCreateBackoff + 2*testPolicy().JoinTimeout); h.now.Before(end); h.run(time.Minute) {
+		all := true
+		h.each(func(w *world) { all = done(w) && all })
+		if all {
 			return
 		}
 	}
+}
+
+// settle runs until every pool is done and has only working machines. An administrator follows the alerts meanwhile.
+func (h *history) settle(done func(*world) bool) {
+	h.runUntil(func(w *world) bool {
+		w.followAlerts()
+		return done(w) && !w.anyVM(func(m *vm) bool { return !w.works(m) })
+	})
 }
 
 func (w *world) checkNothingRemains() {
@@ -183,7 +222,7 @@ func (w *world) disturbMachine(event int, name string, m *vm) {
 	case 6: // a spot machine is reclaimed
 		w.destroy(m)
 	case 7:
-		if m.node {
+		if m.node && (!m.volume || !w.listEmpty) {
 			w.free(name) // an administrator revokes the host
 		}
 	case 8:
@@ -196,13 +235,35 @@ func (w *world) disturbMachine(event int, name string, m *vm) {
 		m.hung = m.node && w.random.IntN(2) == 0
 	case 17:
 		w.omit(name, m)
+	case 20, 21, 22:
+		w.bindVolume(name, m)
+	case 23:
+		m.volume = false
+	case 24:
+		w.freeze(m)
 	}
 }
 
 // disconnect and toggleEmptyList exclude each other: while the list lies, a disconnected host looks like a vanished one.
+// So does a revoked host whose machine is kept.
 func (w *world) disconnect(m *vm) {
 	if !w.listEmpty && !w.now.Before(m.visible) {
 		m.offline = w.within(4 * time.Minute)
+	}
+}
+
+// freeze stops a machine for good, while the cloud still lists it.
+func (w *world) freeze(m *vm) {
+	if m.node && !w.listEmpty && !w.now.Before(m.visible) {
+		m.offline = w.now.Add(1000 * time.Hour)
+	}
+}
+
+// bindVolume lets a pod write to a local volume, on a machine whose Node the autoscaler knows.
+func (w *world) bindVolume(name string, m *vm) {
+	known := !w.now.Before(m.claimLost) && bytes.Contains(w.stored, []byte(`"node":`+strconv.Quote(name)))
+	if known && w.works(m) && len(w.podsOn(name)) > 0 {
+		m.volume = true
 	}
 }
 
@@ -233,7 +294,9 @@ func (w *world) restore() {
 func (w *world) unlisted(m *vm) bool { return w.now.Before(m.visible) || w.now.Before(m.omitted) }
 
 func (w *world) toggleEmptyList() {
-	w.listEmpty = !w.listEmpty && !w.now.Before(w.outage) && !w.anyVM(func(m *vm) bool { return w.now.Before(m.offline) || w.now.Before(m.claimLost) })
+	w.listEmpty = !w.listEmpty && !w.now.Before(w.outage) && !w.anyVM(func(m *vm) bool {
+		return w.now.Before(m.offline) || w.now.Before(m.claimLost) || m.used && !m.node
+	})
 }
 
 func (w *world) anyVM(is func(*vm) bool) bool {
@@ -242,13 +305,8 @@ func (w *world) anyVM(is func(*vm) bool) bool {
 
 // followAlerts does what the reasons of stranded machines request of an administrator.
 func (w *world) followAlerts() {
-	for _, name := range w.alive() {
-		if m := w.vms[name]; m.hung && m.node && w.last.state.Pause.Cause != "" {
-			w.free(name)
-		}
-	}
 	for name, cause := range w.last.stranded {
-		if m := w.vms[name]; cause == strandedUnverified && m != nil && !m.node {
+		if m := w.vms[name]; (cause == strandedUnverified || cause == strandedNotReady) && m != nil && !m.node {
 			w.destroy(m)
 		}
 	}

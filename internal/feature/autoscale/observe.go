@@ -95,9 +95,7 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 	}
 	for _, slot := range slots {
 		c := slot.Claim
-		if slot.Claimable() {
-			o.freeSlots++
-		}
+		o.countSlot(s.Pool, slot)
 		if c == nil || c.ID == "" || c.Lost || c.Released != "" {
 			continue
 		}
@@ -110,10 +108,25 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 		// The Node of a host that lost the competition for the token is not the machine's. A restored claim may have a renewed key.
 		if len(view.claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
 			view.absent, view.awaited, view.nodeName = slot.Absent, slot.Awaited, poolstore.NodeName(s.Pool, slot.Index)
+			view.witnessed = slot.Witnessed
 		}
 		o.members[name], owners[poolstore.NodeName(s.Pool, slot.Index)] = view, name
 	}
 	return owners, nil
+}
+
+// countSlot accounts for a slot if it is free.
+func (o *observation) countSlot(pool string, slot poolstore.Slot) {
+	if slot.Kept() {
+		o.kept = append(o.kept, slot.Index)
+	}
+	if !slot.Claimable() {
+		return
+	}
+	o.freeSlots++
+	if slot.Volume != "" {
+		o.reusable = append(o.reusable, poolstore.NodeName(pool, slot.Index))
+	}
 }
 
 func (s *scaler) observeCluster(o *observation, owners map[string]string) {

@@ -11,20 +11,55 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 )
 
 // isWorkload reports whether a pod needs its node: it is unfinished, and neither a DaemonSet pod nor a static pod.
-func isWorkload(pod *v1.Pod) bool {
-	_, static := pod.Annotations[v1.MirrorPodAnnotationKey]
-	owner := metav1.GetControllerOfNoCopy(pod)
-	return !static && (owner == nil || owner.Kind != "DaemonSet") && pod.Status.Phase != v1.PodSucceeded && pod.Status.Phase != v1.PodFailed
+func isWorkload(pod *v1.Pod) bool { return !drain.Stays(pod) && !drain.IsTerminal(pod) }
+
+// DefaultPriorityCutoff is cluster-autoscaler's default for Policy.PriorityCutoff.
+const DefaultPriorityCutoff = -10
+
+func (p Policy) belowCutoff(pod *v1.Pod) bool {
+	return corev1helpers.PodPriority(pod) < p.PriorityCutoff
 }
 
-// expendableBelow is cluster-autoscaler's default cutoff for the priority of pods that use only spare room.
-const expendableBelow = -10
+// expendable reports whether a workload uses only spare room: its priority is low, and no annotation protects it.
+func (p Policy) expendable(pod *v1.Pod, now time.Time) bool {
+	return isWorkload(pod) && p.belowCutoff(pod) && protectingAnnotation(pod, now) == ""
+}
 
-// isExpendable reports whether a pod's priority is so low that it neither starts nor keeps a machine.
-func isExpendable(pod *v1.Pod) bool { return corev1helpers.PodPriority(pod) < expendableBelow }
+func (p Policy) keepsMachine(pod *v1.Pod, now time.Time) bool {
+	return isWorkload(pod) && !p.expendable(pod, now)
+}
+
+// withWorkloads returns a copy of members in which the field workloads is set.
+func (p Policy) withWorkloads(members map[string]member, now time.Time) map[string]member {
+	result := make(map[string]member, len(members))
+	for name, view := range members {
+		view.workloads = slices.DeleteFunc(slices.Clone(view.pods), func(pod *v1.Pod) bool { return !p.keepsMachine(pod, now) })
+		result[name] = view
+	}
+	return result
+}
+
+// indispensable returns the pods that are not expendable.
+func (m member) indispensable() []*v1.Pod {
+	return append(slices.DeleteFunc(slices.Clone(m.pods), isWorkload), m.workloads...)
+}
+
+func isTerminating(pod *v1.Pod) bool { return pod.DeletionTimestamp != nil }
+
+// scheduledAt returns when a pod got its node.
+func scheduledAt(pod *v1.Pod) time.Time {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == v1.PodScheduled {
+			return c.LastTransitionTime.Time
+		}
+	}
+	return pod.CreationTimestamp.Time
+}
 
 // isPending reports whether a pod waits for a new node. A pod with a nominated node waits for a preemption instead.
 func isPending(pod *v1.Pod) bool {
@@ -72,5 +107,10 @@ func groupOf(pod *v1.Pod) string {
 
 // dependsOnOthers reports whether placing other pods can make a pod fit a node.
 func dependsOnOthers(pod *v1.Pod) bool {
-	return len(pod.Spec.TopologySpreadConstraints) > 0 || pod.Spec.Affinity != nil && pod.Spec.Affinity.PodAffinity != nil
+	if a := pod.Spec.Affinity; a != nil && a.PodAffinity != nil && len(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(pod.Spec.TopologySpreadConstraints, func(c v1.TopologySpreadConstraint) bool {
+		return c.WhenUnsatisfiable == v1.DoNotSchedule
+	})
 }

@@ -147,6 +147,7 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
 	s.clusterTag, s.witness = driverPool(s.Pool, s.Secret, cluster.UID), witness{since: s.Clock.Now()}
 	s.driver = driver.Driver{Path: s.Driver, Pool: cmp.Or(s.DriverPool, s.clusterTag), Timeout: s.DriverTimeout}
 	s.store, s.events = poolstore.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
+	s.driver.Warn = s.events.driverWarning
 	labels := map[string]string{}
 	maps.Copy(labels, s.Template.Labels)
 	maps.Copy(labels, poolstore.NodeLabels(s.Pool, s.Secret))
@@ -178,7 +179,7 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		s.report(o.now, p)
 		return p.next, nil
 	}
-	if err := s.writeState(ctx, object, p.state, responded || len(p.remove) > 0 || p.drains()); err != nil {
+	if err := s.writeState(ctx, object, p.state, responded || len(p.remove)+len(p.release) > 0 || p.drains()); err != nil {
 		return period, err
 	}
 	s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))

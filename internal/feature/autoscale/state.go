@@ -70,6 +70,11 @@ type machine struct {
 	// Unlisted is true if the list has long lacked the machine while its host was connected, and so proves nothing about it.
 	// Neither does a call of delete, so the record stays until the list shows the machine or an administrator removes the state.
 	Unlisted bool `json:"unlisted,omitempty"`
+	// Faulty is true if a new machine has become Ready while this one has not worked, so that its failure is no outage of the pool.
+	Faulty bool `json:"faulty,omitempty"`
+	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
+	Annotation string   `json:"annotation,omitempty"`
+	Volumes    []string `json:"volumes,omitempty"`
 	// Movable is the time since which the pods have fitted elsewhere. Move is their move, and Moves delays the next after one has failed.
 	Movable time.Time `json:"movable,omitzero"`
 	Move    move      `json:"move,omitzero"`

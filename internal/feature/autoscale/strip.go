@@ -49,7 +49,7 @@ func strip(object any) any {
 		}
 	case *v1.PersistentVolume:
 		volume := &v1.PersistentVolume{ObjectMeta: stripMeta(&o.ObjectMeta), Spec: o.Spec, Status: v1.PersistentVolumeStatus{Phase: o.Status.Phase}}
-		volume.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{}
+		volume.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{Local: o.Spec.Local, HostPath: o.Spec.HostPath}
 		return volume
 	case *storagev1.StorageClass:
 		return &storagev1.StorageClass{
@@ -88,7 +88,7 @@ func stripPod(o *v1.Pod) *v1.Pod {
 		Status:     v1.PodStatus{Phase: o.Status.Phase, NominatedNodeName: o.Status.NominatedNodeName},
 	}
 	for _, c := range o.Status.Conditions {
-		if c.Type == v1.PodReady || isUnschedulable(c) {
+		if c.Type == v1.PodReady || c.Type == v1.PodScheduled {
 			c.Message = ""
 			pod.Status.Conditions = append(pod.Status.Conditions, c)
 		}
@@ -101,7 +101,9 @@ func stripSpec(pod *v1.Pod) v1.PodSpec {
 	spec := v1.PodSpec{
 		NodeName:                      pod.Spec.NodeName,
 		NodeSelector:                  pod.Spec.NodeSelector,
-		Affinity:                      requiredAffinity(pod.Spec.Affinity),
+		Affinity:                      pod.Spec.Affinity,
+		TopologySpreadConstraints:     pod.Spec.TopologySpreadConstraints,
+		PreemptionPolicy:              pod.Spec.PreemptionPolicy,
 		Tolerations:                   pod.Spec.Tolerations,
 		Priority:                      pod.Spec.Priority,
 		SchedulerName:                 pod.Spec.SchedulerName,
@@ -110,36 +112,12 @@ func stripSpec(pod *v1.Pod) v1.PodSpec {
 		TerminationGracePeriodSeconds: pod.Spec.TerminationGracePeriodSeconds,
 		Containers:                    []v1.Container{{Resources: v1.ResourceRequirements{Requests: fit.Requests(pod)}, Ports: fit.HostPorts(pod)}},
 	}
-	for _, c := range pod.Spec.TopologySpreadConstraints {
-		if c.WhenUnsatisfiable == v1.DoNotSchedule {
-			spec.TopologySpreadConstraints = append(spec.TopologySpreadConstraints, c)
-		}
-	}
 	for _, v := range pod.Spec.Volumes {
 		if v.EmptyDir != nil || v.HostPath != nil || v.PersistentVolumeClaim != nil || v.Ephemeral != nil {
 			spec.Volumes = append(spec.Volumes, v)
 		}
 	}
 	return spec
-}
-
-func requiredAffinity(a *v1.Affinity) *v1.Affinity {
-	if a == nil {
-		return nil
-	}
-	required := &v1.Affinity{}
-	if a := a.NodeAffinity; a != nil && a.RequiredDuringSchedulingIgnoredDuringExecution != nil {
-		required.NodeAffinity = &v1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: a.RequiredDuringSchedulingIgnoredDuringExecution}
-	}
-	if a := a.PodAffinity; a != nil && len(a.RequiredDuringSchedulingIgnoredDuringExecution) > 0 {
-		required.PodAffinity = &v1.PodAffinity{RequiredDuringSchedulingIgnoredDuringExecution: a.RequiredDuringSchedulingIgnoredDuringExecution}
-	}
-	if a := a.PodAntiAffinity; a != nil && len(a.RequiredDuringSchedulingIgnoredDuringExecution) > 0 {
-		required.PodAntiAffinity = &v1.PodAntiAffinity{
-			RequiredDuringSchedulingIgnoredDuringExecution: a.RequiredDuringSchedulingIgnoredDuringExecution,
-		}
-	}
-	return required
 }
 
 // daemonPod returns the pod of a DaemonSet before admission, with the DaemonSet's UID. Its containers stay apart, because a LimitRange

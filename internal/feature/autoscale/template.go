@@ -138,7 +138,7 @@ func (s shape) expected(machine string, view member) (*v1.Node, []*v1.Pod) {
 			}
 		}
 	}
-	pods := slices.DeleteFunc(slices.Clone(view.pods), func(pod *v1.Pod) bool { return isWorkload(pod) && isExpendable(pod) })
+	pods := view.indispensable()
 	for _, daemon := range s.daemons {
 		if !slices.ContainsFunc(view.pods, func(pod *v1.Pod) bool { return metav1.IsControlledBy(pod, daemon) }) {
 			pods = append(pods, daemon)

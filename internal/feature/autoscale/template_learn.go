@@ -139,13 +139,13 @@ func isTypical(taint v1.Taint, pods []*v1.Pod) bool {
 	})
 }
 
-// unforeseenRequests returns what a pod takes on every node beyond the DaemonSets' templates: all requests of a static pod, and what a
-// webhook has added to a DaemonSet's pod.
+// unforeseenRequests returns what a pod takes on every node beyond the DaemonSets' templates: all requests of a static pod or of
+// another controller's agent, and what a webhook has added to a DaemonSet's pod.
 func unforeseenRequests(pod *v1.Pod, daemons []*v1.Pod) v1.ResourceList {
 	if isWorkload(pod) || pod.DeletionTimestamp != nil {
 		return nil
 	}
-	if metav1.HasAnnotation(pod.ObjectMeta, v1.MirrorPodAnnotationKey) {
+	if owner := metav1.GetControllerOfNoCopy(pod); owner == nil || owner.Kind != "DaemonSet" {
 		return fit.Requests(pod)
 	}
 	i := slices.IndexFunc(daemons, func(daemon *v1.Pod) bool { return metav1.IsControlledBy(pod, daemon) })

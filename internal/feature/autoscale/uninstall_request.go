@@ -38,6 +38,8 @@ type uninstallResponse struct {
 	Blockers []string `json:"blockers,omitempty"`
 	// Removable counts the machines that are not in use, and whose deletion has not begun.
 	Removable int `json:"removable,omitempty"`
+	// Deleted names the machines that need the autoscaler no longer, although a cloud may list them for minutes while they terminate.
+	Deleted []string `json:"deleted,omitempty"`
 }
 
 // uninstallRequestOf returns the request on the state's ConfigMap, or nil unless it is readable and valid at now.
@@ -67,7 +69,9 @@ func decideOn(object *v1.ConfigMap, policy Policy, o observation) (p plan, respo
 	if request.Response == nil && o.listed != nil {
 		p.notices = slices.Insert(p.notices, 0, notice{v1.EventTypeNormal, "Uninstalling", "Deleting the machines without pods, because the release is being uninstalled"})
 	}
-	request.Response = respondToUninstall(p, o.members)
+	response := respondToUninstall(p, policy.withWorkloads(o.members, o.now))
+	response.Deleted = deletedMachines(p, o, request.Response)
+	request.Response = response
 	return p, request.annotate(object)
 }
 
@@ -86,7 +90,7 @@ func respondToUninstall(p plan, members map[string]member) *uninstallResponse {
 	response, next := &uninstallResponse{}, p.state
 	for _, name := range slices.Sorted(maps.Keys(next.Machines)) {
 		why := members[name].uninstallBlocker()
-		if why == "" && (p.stranded[name] == strandedUnverified || next.Pause.Cause != "") {
+		if why == "" && (p.stranded[name] == strandedUnverified || next.Pause.Cause != "" || next.Machines[name].protected()) {
 			why = "is kept, because " + next.Machines[name].Reason
 		}
 		switch {
@@ -100,6 +104,19 @@ func respondToUninstall(p plan, members map[string]member) *uninstallResponse {
 	return response
 }
 
+// deletedMachines returns the machines for which a call of delete has succeeded that cannot have missed them. previous may be nil.
+func deletedMachines(p plan, o observation, previous *uninstallResponse) (names []string) {
+	for _, name := range slices.Sorted(maps.Keys(p.state.Machines)) {
+		m := p.state.Machines[name]
+		final := o.results[name] == deleted && o.state.Machines[name].Appears.IsZero()
+		reported := previous != nil && slices.Contains(previous.Deleted, name)
+		if m.Phase == deleting && !m.Unlisted && (final || reported) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // uninstallBlocker returns why a machine stays however long an uninstall waits, or "". Terminating pods are worth waiting for.
 func (m member) uninstallBlocker() string {
 	var pods []string
@@ -111,8 +128,6 @@ func (m member) uninstallBlocker() string {
 		return fmt.Sprintf("runs %d pods, such as %s", len(pods), slices.Min(pods))
 	case len(pods) == 1:
 		return "runs the pod " + pods[0]
-	case m.protected():
-		return "has a Node with the annotation " + m.protection()
 	}
 	return ""
 }

@@ -89,6 +89,40 @@ func TestUninstallDeletesIdleAndBootingMachines(t *testing.T) {
 	}
 }
 
+func TestUninstallDoesNotWaitForTerminatingMachinesToLeaveTheList(t *testing.T) {
+	r, machines := rigAtMinimum(t, 1)
+	script, err := os.ReadFile(r.Driver)
+	r.must(err)
+	lingering := fmt.Sprintf("\nif [ \"$1\" = list ]; then printf '%%s\\n' %s; exit; fi\n", strings.Join(machines, " "))
+	r.must(os.WriteFile(r.Driver, []byte(strings.Replace(string(script), "\n", lingering, 1)), 0o700))
+	begin := r.clock.Now()
+	r.must(r.uninstall(t.Context(), r.stepAfter))
+	if waited := r.clock.Since(begin); waited > time.Minute {
+		t.Errorf("the hook has waited for %s", waited)
+	}
+	r.must(os.WriteFile(r.Driver, script, 0o700))
+	r.stepAfter(uninstallHold / 2)
+	if left := r.machines(); len(left) > 0 {
+		t.Errorf("the pool has the machines %v", left)
+	}
+}
+
+func TestUninstallDistrustsADeleteThatMayHaveMissedItsMachine(t *testing.T) {
+	var p plan
+	p.state.Machines = map[string]machine{
+		"deleted": {Phase: deleting}, "earlier": {Phase: deleting}, "failed": {Phase: deleting}, "late": {Phase: deleting},
+		"unlisted": {Phase: deleting, Unlisted: true}, "kept": {Phase: running},
+	}
+	o := observation{results: map[string]result{
+		"deleted": deleted, "earlier": deleteFailed, "failed": deleteFailed, "late": deleted, "unlisted": deleted,
+	}}
+	o.state.Machines = map[string]machine{"late": {Appears: epoch}}
+	got := deletedMachines(p, o, &uninstallResponse{Deleted: []string{"earlier", "kept"}})
+	if want := []string{"deleted", "earlier"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestUninstallFailsOnABusyMachineAndLeavesThePoolScaling(t *testing.T) {
 	r, machines := rigAtMinimum(t, 1)
 	r.runPodOn("burst-0")
@@ -200,7 +234,6 @@ func TestUninstallBlocker(t *testing.T) {
 		return p
 	}
 	plain := func(*v1.Pod) {}
-	protected := &v1.Node{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{annotationScaleDownDisabled: "true"}}}
 	for want, view := range map[string]member{
 		"": {pods: []*v1.Pod{
 			pod("daemon", func(p *v1.Pod) { ownedBy(p, "DaemonSet") }),
@@ -208,9 +241,8 @@ func TestUninstallBlocker(t *testing.T) {
 		}},
 		"runs 2 pods, such as app/a": {pods: []*v1.Pod{pod("b", plain), pod("a", plain)}},
 		"runs the pod app/a":         {pods: []*v1.Pod{pod("a", plain)}, absent: true},
-		"has a Node with the annotation " + annotationScaleDownDisabled: {node: protected},
 	} {
-		if got := view.uninstallBlocker(); got != want {
+		if got := classified(view).uninstallBlocker(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -98,7 +98,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*wat
 			default:
 			}
 		}
-		if old != nil && strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") && isWorkload(old) && !isExpendable(old) {
+		if old != nil && strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") && o.keepsMachine(old, o.Clock.Now()) {
 			w.lastBusy.Store(old.Spec.NodeName, o.Clock.Now())
 		}
 	}

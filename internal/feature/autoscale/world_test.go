@@ -19,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+const annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
+
 var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func resources(pairs ...string) v1.ResourceList {
@@ -32,7 +34,7 @@ func resources(pairs ...string) v1.ResourceList {
 func testPolicy() Policy {
 	return Policy{
 		Pool: "burst", Max: 3, IdleTime: 2 * time.Minute, ScaleUpDelay: 10 * time.Second, JoinTimeout: 5 * time.Minute, DriverTimeout: time.Minute,
-		Template: Template{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")},
+		Template: Template{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")}, PriorityCutoff: DefaultPriorityCutoff,
 	}
 }
 
@@ -59,6 +61,10 @@ type vm struct {
 	// claimLost is when a lost claim returns, and offline when a disconnected host does.
 	claimLost, offline        time.Time
 	node, cordoned, protected bool
+	// volume is true if a bound local volume has its data on the machine.
+	volume bool
+	// foreign is true if the host connects to another cluster, of which this one is a restored copy.
+	foreign bool
 	// omitted is when the list shows the machine again.
 	omitted time.Time
 	// hung is true if the runtime does not respond, while the link is up.
@@ -148,7 +154,7 @@ func (w *world) alive() []string {
 }
 
 func (w *world) connected(m *vm) bool {
-	return m.node && !w.now.Before(m.offline) && !w.now.Before(w.outage) && (m.gone.IsZero() || w.now.Sub(m.gone) < 25*time.Second)
+	return m.node && !m.foreign && !w.now.Before(m.offline) && !w.now.Before(w.outage) && (m.gone.IsZero() || w.now.Sub(m.gone) < 25*time.Second)
 }
 
 func (w *world) works(m *vm) bool { return w.connected(m) && !m.hung }
@@ -228,6 +234,9 @@ func (w *world) observe() observation {
 			(m.gone.IsZero() || w.now.Before(m.hidden)) {
 			o.listed[name] = true
 		}
+		if m.volume {
+			o.cluster.objects.Volumes = append(o.cluster.objects.Volumes, localVolumeOn(name))
+		}
 		view := member{token: m.token, used: m.token && m.used, released: m.released}
 		if m.node {
 			o.freeSlots--
@@ -240,6 +249,7 @@ func (w *world) observe() observation {
 				view.named, view.awaited = true, m.awaited
 				view.claims, view.absent, view.node, view.pods = []claim{{id: name}}, !w.connected(m), w.nodeOf(name), w.podsOn(name)
 				view.pods = append(view.pods, m.terminating...)
+				view.nodeName, view.witnessed = name, view.absent && !m.foreign
 			}
 		}
 		o.members[name] = view
@@ -300,6 +310,9 @@ func (w *world) step() {
 			w.vms[name] = &vm{}
 		}
 		effects = append(effects, func() { w.vms[name].token = false }, func() { w.release(name, o.members[name]) }, func() { w.remove(name) })
+	}
+	for _, name := range p.release {
+		effects = append(effects, func() { w.vms[name].token = false }, func() { w.release(name, o.members[name]) })
 	}
 	for _, effect := range append(effects, func() {}) {
 		if w.fault() {
@@ -384,6 +397,9 @@ func (w *world) evict(name string) {
 
 func (w *world) remove(name string) {
 	w.checkUnused(name)
+	if m := w.vms[name]; m.volume && m.gone.IsZero() && !w.DeleteLocalVolumes {
+		w.t.Fatalf("%s: machine %s is deleted with a bound local volume: %+v\n%s", w.now, name, m, w.stored)
+	}
 	w.deletes++
 	w.results[name] = deleteFailed
 	if w.deleteFails || w.fault() {

@@ -183,7 +183,10 @@ func (c *Cluster) account(p *pod, n *node, delta int) {
 		g.members.add(n, delta)
 	}
 	for _, t := range p.repels {
-		t.group.repellersIn(t.topology).add(n, delta)
+		t.group.repellers.in(t.topology).add(n, delta)
+	}
+	for _, t := range p.avoids {
+		t.group.avoiders.in(t.topology).add(n, delta)
 	}
 	c.storage.account(p.Pod, delta)
 }

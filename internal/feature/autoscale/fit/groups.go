@@ -20,22 +20,24 @@ type group struct {
 	// liveOnly excludes terminating pods, which topology spread does not count.
 	liveOnly bool
 	members  tally
-	// repellers counts, by topology, the pods that have a required anti-affinity to the group.
-	repellers []repellers
+	// repellers counts the pods that have a required anti-affinity to the group, and avoiders those with a preferred one.
+	repellers, avoiders topologyTallies
 }
 
-type repellers struct {
+type topologyTallies []topologyTally
+
+type topologyTally struct {
 	topology *topology
 	pods     tally
 }
 
-func (g *group) repellersIn(t *topology) *tally {
-	i := slices.IndexFunc(g.repellers, func(r repellers) bool { return r.topology == t })
+func (ts *topologyTallies) in(t *topology) *tally {
+	i := slices.IndexFunc(*ts, func(entry topologyTally) bool { return entry.topology == t })
 	if i < 0 {
-		i = len(g.repellers)
-		g.repellers = append(g.repellers, repellers{topology: t})
+		i = len(*ts)
+		*ts = append(*ts, topologyTally{topology: t})
 	}
-	return &g.repellers[i].pods
+	return &(*ts)[i].pods
 }
 
 // tally counts pods by node, ordered by the nodes' indexes. It has no entries of zero. It is no map, because each check iterates over it.

@@ -15,10 +15,10 @@ type pod struct {
 	*v1.Pod
 	requests []amount
 	ports    []v1.ContainerPort
-	// memberOf has the groups that select the pod, and repels its required anti-affinity terms.
-	memberOf []*group
-	repels   []term
-	nodes    []*node
+	// memberOf has the groups that select the pod. repels has its required anti-affinity terms, and avoids its preferred ones.
+	memberOf       []*group
+	repels, avoids []term
+	nodes          []*node
 }
 
 // term is a group of pods within the domains of a topology.
@@ -37,6 +37,10 @@ func (c *Cluster) pod(object *v1.Pod) *pod {
 	if a := object.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
 		for _, t := range a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
 			p.repels = append(p.repels, term{c.groups.get(object.Namespace, false, t), c.topology(t.TopologyKey)})
+		}
+		for _, weighted := range a.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
+			t := weighted.PodAffinityTerm
+			p.avoids = append(p.avoids, term{c.groups.get(object.Namespace, false, t), c.topology(t.TopologyKey)})
 		}
 	}
 	return p

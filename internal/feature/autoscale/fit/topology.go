@@ -70,7 +70,7 @@ func (c *Cluster) newRule(kind, key string, pods tally) rule {
 
 // rules returns the constraints that the other pods currently put on a pod.
 func (c *Cluster) rules(p *pod) []rule {
-	return slices.Concat(c.affinityRules(p), c.antiAffinityRules(p), c.spreadRules(p))
+	return slices.Concat(c.affinityRules(p), c.antiAffinityRules(p), c.spreadRules(p, v1.DoNotSchedule))
 }
 
 func (c *Cluster) antiAffinityRules(p *pod) (rules []rule) {
@@ -129,10 +129,10 @@ func (c *Cluster) affinityRules(p *pod) (rules []rule) {
 	return rules
 }
 
-func (c *Cluster) spreadRules(p *pod) (rules []rule) {
+func (c *Cluster) spreadRules(p *pod, action v1.UnsatisfiableConstraintAction) (rules []rule) {
 	var constraints []v1.TopologySpreadConstraint
 	for _, constraint := range p.Spec.TopologySpreadConstraints {
-		if constraint.WhenUnsatisfiable == v1.DoNotSchedule {
+		if constraint.WhenUnsatisfiable == action {
 			constraints = append(constraints, constraint)
 			rules = append(rules, c.newRule("the pod's topology spread constraint", constraint.TopologyKey, nil))
 		}

@@ -15,10 +15,13 @@ func IsTerminal(pod *v1.Pod) bool {
 	return pod.Status.Phase == v1.PodSucceeded || pod.Status.Phase == v1.PodFailed
 }
 
-// IsDaemon reports whether a DaemonSet controls pod.
+// annotationDaemon marks the per-node pod of a controller other than a DaemonSet.
+const annotationDaemon = "cluster-autoscaler.kubernetes.io/daemonset-pod"
+
+// IsDaemon reports whether a DaemonSet controls pod, or pod declares that it counts as such a pod.
 func IsDaemon(pod *v1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
-	return owner != nil && owner.Kind == "DaemonSet"
+	return owner != nil && owner.Kind == "DaemonSet" || pod.Annotations[annotationDaemon] == "true"
 }
 
 // Stays reports whether pod is a DaemonSet pod or a mirror pod, which would be recreated on a cordoned node.

@@ -26,6 +26,9 @@ type absence struct {
 	slot    *slotState
 	leaves  *leaves
 	rollout *rollout
+	volumes *volumes
+	// witnessed is the ID of the last claim whose host has been connected to this process. Only watchHost uses it.
+	witnessed string
 	// paused is true while the release is due, but most hosts are absent.
 	paused atomic.Bool
 }
@@ -48,12 +51,12 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 		}
 		// A period counts only if the host was already absent at its start.
 		wasPresent := present
-		present = a.slot.takeSeen() || a.slot.connected() || result == unreadable
+		present = a.sawHost(claim) || result == unreadable
 		if ctx.Err() != nil {
 			return // a stopping pod closes the connection itself, which is no absence of the host
 		}
 		if result == read {
-			a.slot.publishPresence(ctx, presence{claimID: claim.ID, absent: !present})
+			a.slot.publishPresence(ctx, a.presenceOf(claim, present))
 		}
 		if present || wasPresent {
 			absent, unpaused, nextEvent = 0, 0, a.o.ReleaseAfter
@@ -77,12 +80,49 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 			unpaused = 0
 		default:
 			a.paused.Store(false)
-			if unpaused >= a.o.ReleaseAfter {
-				a.releaseAbsent(ctx, claim)
-			}
+			unpaused = a.releaseIfDue(ctx, claim, unpaused)
 			nextEvent = a.o.ReleaseAfter
 		}
 	}
+}
+
+// sawHost reports whether the host has been connected since the last call.
+func (a *absence) sawHost(claim *store.Claim) bool {
+	seen := a.slot.takeSeen() || a.slot.connected()
+	if seen {
+		a.witnessed = claim.ID
+	}
+	return seen
+}
+
+func (a *absence) presenceOf(claim *store.Claim, present bool) presence {
+	return presence{claimID: claim.ID, absent: !present, witnessed: !present && a.witnessed == claim.ID}
+}
+
+// releaseIfDue takes and returns the absence that counts toward ReleaseAfter.
+func (a *absence) releaseIfDue(ctx context.Context, claim *store.Claim, absent time.Duration) time.Duration {
+	if absent < a.o.ReleaseAfter {
+		return absent
+	}
+	if a.autoscalerMayKeep(ctx, claim) {
+		return 0
+	}
+	a.releaseAbsent(ctx, claim)
+	return absent
+}
+
+// autoscalerMayKeep reports whether an annotation or a volume may protect the claim's machine. The release is then left to the
+// autoscaler, because a released host could not return to its Node.
+func (a *absence) autoscalerMayKeep(ctx context.Context, claim *store.Claim) bool {
+	if claim.Machine == "" || !a.view.hasAutoscaler() {
+		return false
+	}
+	node, err := a.node.get(ctx)
+	if err != nil || node != nil && store.ProtectingAnnotation(node) != "" {
+		return true
+	}
+	found, err := a.volumes.find(ctx)
+	return err != nil || found[a.o.Slot] != ""
 }
 
 func (a *absence) mayBePartitioned(ctx context.Context) bool {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
+	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
@@ -52,6 +53,54 @@ func TestReleasesPauseWhileMostHostsAreAbsent(t *testing.T) {
 				released := p.members[1].metrics.releases.WithLabelValues(store.ReasonAbsent)
 				p.advance("the host that stays away is released", func() bool { return testutil.ToFloat64(released) == 1 })
 			}
+		})
+	}
+}
+
+func TestOnlyAPodThatHasSeenAHostWitnessesItsAbsence(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	conn := p.connect(p.join(0), 0)
+	<-p.members[0].conns
+	p.must(conn.Close())
+	p.advance("the absence is witnessed", func() bool { return p.slot(0).Witnessed })
+	p.whileStopped(0, func() {})
+	p.advance("the new pod reports only the absence", func() bool { return p.slot(0).Absent && !p.slot(0).Witnessed })
+}
+
+func TestProtectedAutoscaledMachineKeepsItsSlot(t *testing.T) {
+	for name, protect := range map[string]func(*testPool, bool){
+		"annotation": func(p *testPool, on bool) {
+			node := p.firstNode()
+			metav1.SetMetaDataAnnotation(&node.ObjectMeta, store.AnnotationScaleDownDisabled, fmt.Sprint(on))
+			_, err := p.api.CoreV1().Nodes().Update(p.t.Context(), node, metav1.UpdateOptions{})
+			p.must(err)
+		},
+		"volume": func(p *testPool, on bool) {
+			if on {
+				p.must(p.api.Tracker().Add(volumeOn("db", v1.LabelHostname, "burst-0")))
+			} else {
+				p.must(p.api.CoreV1().PersistentVolumes().Delete(p.t.Context(), "db", metav1.DeleteOptions{}))
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newTestPool(t, 2).published().useLimit(store.TokenLimit{Uses: 2, Machine: "machine"})
+			p.annotateSecret("tombolo.dev/pool-autoscaled", "true")
+			p.eventually("the pod knows of the autoscaler", p.members[0].view.hasAutoscaler)
+			conn := p.connect(p.join(0), 0)
+			<-p.members[0].conns
+			p.connect(p.join(0), 1)
+			<-p.members[1].conns
+			protect(p, true)
+			p.must(conn.Close())
+			p.advance("the host is absent", func() bool { return p.slot(0).Absent })
+			released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
+			p.polls(40)
+			if !p.slot(0).Absent {
+				t.Fatalf("the slot has the claim %+v", p.slot(0).Claim)
+			}
+			protect(p, false)
+			p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
 		})
 	}
 }

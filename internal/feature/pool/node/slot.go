@@ -49,8 +49,10 @@ type slotState struct {
 
 // presence is whether the host of a claim was absent at the last poll.
 type presence struct {
-	claimID string
-	absent  bool
+	// witnessed is true if the absent host has been connected to this process.
+	witnessed bool
+	claimID   string
+	absent    bool
 }
 
 // claim returns the slot's claim as last read, or nil.
@@ -159,6 +161,7 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	}
 	if seen := s.presence.Load(); seen != nil {
 		slot.Absent = slot.Claim.Active(seen.claimID) && seen.absent
+		slot.Witnessed = slot.Absent && seen.witnessed
 	}
 	return !reflect.DeepEqual(stored, *slot)
 }

@@ -20,34 +20,16 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
-	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // reasonKept is the reason of the event for a free slot that admits no new host.
 const reasonKept = "PoolSlotKept"
 
-// sharedTopologyKeys name a place that has many Nodes. Their value may equal the name of a slot by chance.
-var sharedTopologyKeys = []string{v1.LabelTopologyZone, v1.LabelTopologyRegion, v1.LabelFailureDomainBetaZone, v1.LabelFailureDomainBetaRegion, nodelabel.Site}
-
-// slotsNamedBy returns the slots of a pool whose Node a bound volume requires. Provisioners name a Node by its hostname label, by
-// metadata.name or by a topology key of their own.
+// slotsNamedBy returns the slots of a pool whose Node a bound volume requires.
 func slotsNamedBy(volume *v1.PersistentVolume, pool string) (slots []int) {
-	claim, affinity, phase := volume.Spec.ClaimRef, volume.Spec.NodeAffinity, volume.Status.Phase
-	// The phase of a volume that was just created or restored lags behind its claim.
-	bound := phase == v1.VolumeBound || claim != nil && claim.UID != "" && phase != v1.VolumeReleased && phase != v1.VolumeFailed
-	if !bound || affinity == nil || affinity.Required == nil {
-		return nil
-	}
-	for _, term := range affinity.Required.NodeSelectorTerms {
-		for _, requirement := range slices.Concat(term.MatchExpressions, term.MatchFields) {
-			if requirement.Operator != v1.NodeSelectorOpIn || slices.Contains(sharedTopologyKeys, requirement.Key) {
-				continue
-			}
-			for _, value := range requirement.Values {
-				if index, ok := store.IndexOf(pool, value); ok {
-					slots = append(slots, index)
-				}
-			}
+	for _, name := range store.NodesNamedBy(volume) {
+		if index, ok := store.IndexOf(pool, name); ok {
+			slots = append(slots, index)
 		}
 	}
 	return slots

@@ -32,6 +32,7 @@
 //   - Since 0.3: pool-absent (a claim's ID) and pool-recorder (an address).
 //   - Since 0.4: pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
 //     whose Node a new pod waits for).
+//   - Since 0.5: pool-revision (a StatefulSet revision), and pool-witnessed (the ID of the claim whose absent host the slot's pod has seen).
 //
 // # Concurrency
 //

@@ -3,7 +3,10 @@
 
 package store
 
-import "fmt"
+import (
+	"context"
+	"fmt"
+)
 
 // Values of annotationReuse. The next claim removes reuseOnce.
 const (
@@ -18,6 +21,17 @@ func (slot Slot) Kept() bool {
 
 // Claimable reports whether a new host can get the slot.
 func (slot Slot) Claimable() bool { return slot.Claim == nil && slot.Address != "" && !slot.Kept() }
+
+// AllowReuse gives a kept slot to the next host that joins.
+func (s *Store) AllowReuse(ctx context.Context, index int) error {
+	return s.UpdateSlot(ctx, index, func(slot *Slot) bool {
+		if !slot.Kept() {
+			return false
+		}
+		slot.Reuse = reuseOnce
+		return true
+	})
+}
 
 // WhyKept describes a kept slot, with the remedies.
 func (s *Store) WhyKept(slot Slot) string {

@@ -33,6 +33,8 @@ const (
 	annotationClaim   = "tombolo.dev/pool-claim"
 	// annotationAbsent holds the ID of a claim whose host is disconnected.
 	annotationAbsent = "tombolo.dev/pool-absent"
+	// annotationWitnessed repeats annotationAbsent if the host has been connected to the slot's current pod.
+	annotationWitnessed = "tombolo.dev/pool-witnessed"
 	// annotationRecorder repeats the address of a pod that records its releases. A pod of release 0.2 changes only the address.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
@@ -73,6 +75,8 @@ type Slot struct {
 	Claim *Claim
 	// Absent is true if the slot's pod last found the host of an active claim disconnected.
 	Absent bool
+	// Witnessed is true if the absent host has been connected to the slot's current pod, which rules out a restored copy of the cluster.
+	Witnessed bool
 	// Awaited is true if AnnotationAwaited names the active claim.
 	Awaited bool
 	// Revision is the value of annotationRevision. A pod of release 0.4 does not change it.
@@ -167,6 +171,7 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 			annotationClaim, lease.Name, errdefs.ErrFailedPrecondition)
 	}
 	slot.Absent = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[annotationAbsent])
+	slot.Witnessed = slot.Absent && slot.Claim.Active(lease.Annotations[annotationWitnessed])
 	slot.Awaited = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[AnnotationAwaited])
 	return slot
 }
@@ -233,11 +238,13 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	}
 	delete(lease.Annotations, annotationClaim)
 	delete(lease.Annotations, annotationAbsent)
+	delete(lease.Annotations, annotationWitnessed)
 	delete(lease.Annotations, AnnotationAwaited)
 	delete(lease.Annotations, annotationVolume)
 	if slot.Claim == nil && slot.Volume != "" {
 		lease.Annotations[annotationVolume] = slot.Volume
 	}
+	lease.Annotations[annotationReuse] = slot.Reuse
 	if slot.Reuse == "" {
 		delete(lease.Annotations, annotationReuse)
 	}
@@ -250,6 +257,9 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 		lease.Annotations[annotationClaim] = string(text)
 		if slot.Absent {
 			lease.Annotations[annotationAbsent] = slot.Claim.ID
+		}
+		if slot.Witnessed {
+			lease.Annotations[annotationWitnessed] = slot.Claim.ID
 		}
 		if slot.Awaited {
 			lease.Annotations[AnnotationAwaited] = slot.Claim.ID

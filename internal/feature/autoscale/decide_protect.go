@@ -1,0 +1,122 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"cmp"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+)
+
+// localVolumes indexes the names of the bound PersistentVolumes. It omits generic ephemeral volumes, whose data ends with their pod.
+type localVolumes struct {
+	bound map[string]bool
+	// byNode has the volumes that name a Node, and byClaim those of the types local and hostPath.
+	byNode  map[string][]string
+	byClaim map[types.NamespacedName]string
+}
+
+func newLocalVolumes(objects fit.Objects) localVolumes {
+	ephemeral := map[string]bool{}
+	for _, claim := range objects.Claims {
+		// A StatefulSet makes a pod the owner of a claim only to delete both.
+		if owner := metav1.GetControllerOfNoCopy(claim); owner != nil && owner.Kind == "Pod" {
+			ephemeral[claim.Spec.VolumeName] = true
+		}
+	}
+	l := localVolumes{bound: map[string]bool{}, byNode: map[string][]string{}, byClaim: map[types.NamespacedName]string{}}
+	for _, volume := range objects.Volumes {
+		if !poolstore.IsBound(volume) || ephemeral[volume.Name] {
+			continue
+		}
+		l.bound[volume.Name] = true
+		for _, node := range poolstore.NodesNamedBy(volume) {
+			l.byNode[node] = append(l.byNode[node], volume.Name)
+		}
+		if claim := volume.Spec.ClaimRef; claim != nil && (volume.Spec.Local != nil || volume.Spec.HostPath != nil) {
+			l.byClaim[types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name}] = volume.Name
+		}
+	}
+	return l
+}
+
+// behind returns the local or hostPath PersistentVolume that a pod's volume refers to, or "".
+func (l localVolumes) behind(pod *v1.Pod, v v1.Volume) string {
+	if v.PersistentVolumeClaim == nil {
+		return ""
+	}
+	return l.byClaim[types.NamespacedName{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}]
+}
+
+// on returns the volumes that name a machine's Node, and those that its workloads may write to its disk.
+func (l localVolumes) on(view member) []string {
+	names := slices.Clone(l.byNode[view.nodeName])
+	for _, pod := range view.pods {
+		for _, v := range valuedVolumes(pod) {
+			if name := l.behind(pod, v); name != "" && isWorkload(pod) && !v.PersistentVolumeClaim.ReadOnly {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// trackProtection records what protects a machine, so that the protection outlasts the machine's Node, its claim and its pods.
+func (d *decision) trackProtection(name string) {
+	m, view := d.machines[name], d.members[name]
+	if view.node != nil {
+		m.Annotation = poolstore.ProtectingAnnotation(view.node)
+	}
+	view.nodeName = cmp.Or(view.nodeName, m.Node) // the claim may have ended since the last step
+	switch {
+	case d.DeleteLocalVolumes:
+		m.Volumes = nil
+	case !slices.Contains(d.cluster.unreadable, resourceVolumes):
+		names := slices.Concat(m.Volumes, d.volumes.on(view))
+		names = slices.DeleteFunc(names, func(volume string) bool { return !d.volumes.bound[volume] })
+		slices.Sort(names)
+		m.Volumes = slices.Compact(names)
+	}
+	d.machines[name] = m
+}
+
+// protection returns why the machine may not be deleted in any state, or "".
+func (m machine) protection() string {
+	switch {
+	case m.Annotation != "":
+		return "its Node has the annotation " + m.Annotation
+	case len(m.Volumes) > 0:
+		return "it has the data of the PersistentVolume " + m.Volumes[0] + "; delete that volume's claim, or set autoscale.deleteLocalVolumes"
+	}
+	return ""
+}
+
+func (m machine) protected() bool { return m.protection() != "" }
+
+// simulatedVolumes returns the cluster's volumes. One that names a reusable slot fits every new machine, because the next host gets
+// such a slot first.
+func (d *decision) simulatedVolumes() []*v1.PersistentVolume {
+	if len(d.reusable) == 0 {
+		return d.cluster.objects.Volumes
+	}
+	isNew := v1.NodeSelectorRequirement{Key: v1.LabelHostname, Operator: v1.NodeSelectorOpNotIn}
+	for _, node := range d.cluster.nodes {
+		isNew.Values = append(isNew.Values, node.Labels[v1.LabelHostname])
+	}
+	terms := []v1.NodeSelectorTerm{{MatchExpressions: []v1.NodeSelectorRequirement{isNew}}}
+	volumes := slices.Clone(d.cluster.objects.Volumes)
+	for i, volume := range volumes {
+		if slices.ContainsFunc(poolstore.NodesNamedBy(volume), func(node string) bool { return slices.Contains(d.reusable, node) }) {
+			volumes[i] = new(*volume)
+			volumes[i].Spec.NodeAffinity = &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: terms}}
+		}
+	}
+	return volumes
+}

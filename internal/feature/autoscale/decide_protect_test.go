@@ -1,0 +1,197 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// boundVolume returns a volume that is bound to the claim "data".
+func boundVolume(name string, source v1.PersistentVolumeSource) *v1.PersistentVolume {
+	return stripped[*v1.PersistentVolume](&v1.PersistentVolume{
+		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Spec:       v1.PersistentVolumeSpec{PersistentVolumeSource: source, ClaimRef: &v1.ObjectReference{Namespace: "app", Name: "data", UID: "data"}},
+		Status:     v1.PersistentVolumeStatus{Phase: v1.VolumeBound},
+	})
+}
+
+func labelTerm(key, value string) v1.NodeSelectorTerm {
+	return v1.NodeSelectorTerm{MatchExpressions: []v1.NodeSelectorRequirement{{Key: key, Operator: v1.NodeSelectorOpIn, Values: []string{value}}}}
+}
+
+func requiring(volume *v1.PersistentVolume, key, value string) *v1.PersistentVolume {
+	volume.Spec.NodeAffinity = &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{labelTerm(key, value)}}}
+	return volume
+}
+
+func localVolumeOn(node string) *v1.PersistentVolume {
+	return requiring(boundVolume("on-"+node, v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{}}), v1.LabelHostname, node)
+}
+
+func (f *fleet) addVolume(volume *v1.PersistentVolume) {
+	f.objects.Volumes = append(f.objects.Volumes, volume)
+	f.objects.Claims = append(f.objects.Claims, &v1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: "data", UID: "data"},
+		Spec:       v1.PersistentVolumeClaimSpec{VolumeName: volume.Name},
+		Status:     v1.PersistentVolumeClaimStatus{Phase: v1.ClaimBound},
+	})
+}
+
+func usingData(pod *v1.Pod) {
+	source := v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}
+	pod.Spec.Volumes = []v1.Volume{{Name: "data", VolumeSource: source}}
+}
+
+func TestAnnotationAndVolumeProtectAMachineInEveryState(t *testing.T) {
+	protections := map[string]func(*vm){
+		annotationScaleDownDisabled: func(m *vm) { m.protected = true },
+		"PersistentVolume":          func(m *vm) { m.volume = true },
+	}
+	states := map[string]func(w *world, name string){
+		"idle":       func(*world, string) {},
+		"absent":     func(w *world, name string) { w.vms[name].offline = w.now.Add(24 * time.Hour) },
+		"hung":       func(w *world, name string) { w.vms[name].hung = true },
+		"released":   (*world).free,
+		"claim lost": func(w *world, name string) { w.vms[name].claimLost = w.now.Add(24 * time.Hour) },
+	}
+	for reason, protect := range protections {
+		for state, enter := range states {
+			t.Run(reason+"/"+state, func(t *testing.T) {
+				w, machines := fleetWorld(t, 3)
+				name := w.alive()[0]
+				protect(machines[0])
+				w.run(period)
+				w.pods = append(w.podsOn(w.alive()[1]), w.podsOn(w.alive()[2])...)
+				enter(w, name)
+				w.run(time.Hour)
+				w.expectCalls("after an hour", 3, 0)
+				w.expectReason(name, reason)
+				if intended := state == "idle" && machines[0].protected; (w.last.stranded[name] == "") != intended {
+					t.Errorf("stranded = %v", w.last.stranded)
+				}
+				o := w.observe()
+				response := respondToUninstall(decideUninstall(w.Policy, o), o.members)
+				if !strings.Contains(strings.Join(response.Blockers, "\n"), reason) {
+					t.Errorf("the response to an uninstall is %+v", response)
+				}
+			})
+		}
+	}
+}
+
+func TestUnlistedMachineWithAVolumeLosesOnlyItsSlot(t *testing.T) {
+	w, machines := fleetWorld(t, 3)
+	m := machines[0]
+	m.volume, m.offline, m.omitted = true, w.now.Add(time.Hour), w.now.Add(20*time.Minute)
+	w.evict(w.alive()[0])
+	w.run(time.Hour)
+	if m.node || w.deletes > 0 {
+		t.Errorf("the machine is %+v after %d calls of delete", m, w.deletes)
+	}
+}
+
+func TestOnlyBoundLocalDataKeepsAnIdleMachine(t *testing.T) {
+	hostPath := v1.PersistentVolumeSource{HostPath: &v1.HostPathVolumeSource{}}
+	csi := v1.PersistentVolumeSource{CSI: &v1.CSIPersistentVolumeSource{}}
+	for name, c := range map[string]struct {
+		volume *v1.PersistentVolume
+		later  func(*fleet)
+		kept   bool
+	}{
+		"local":                     {volume: localVolumeOn("m"), kept: true},
+		"hostPath without affinity": {volume: boundVolume("pv", hostPath), kept: true},
+		"CSI volume of one node":    {volume: requiring(boundVolume("pv", csi), "topology.topolvm.io/node", "m"), kept: true},
+		"CSI volume of a zone":      {volume: requiring(boundVolume("pv", csi), v1.LabelTopologyZone, "m")},
+		"network volume":            {volume: boundVolume("pv", csi)},
+		"the pool consents":         {volume: localVolumeOn("m"), later: func(f *fleet) { f.pools["a"].DeleteLocalVolumes = true }},
+		"the claim is deleted":      {volume: localVolumeOn("m"), later: func(f *fleet) { f.objects.Volumes[0].Status.Phase = v1.VolumeReleased }},
+		"ephemeral volume": {volume: localVolumeOn("m"), later: func(f *fleet) {
+			f.objects.Claims[0].OwnerReferences = []metav1.OwnerReference{{Kind: "Pod", Controller: new(true)}}
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := afterPeak(t, "0", "m")
+			f.pools["a"].IdleTime = time.Minute
+			f.addVolume(c.volume)
+			db := f.deploy("db", "1", usingData, "m")
+			f.run(time.Minute)
+			db.desired = 0
+			if c.later != nil {
+				c.later(f)
+			}
+			f.run(5 * time.Minute)
+			if kept := f.node("m") != nil; kept != c.kept || kept && !strings.Contains(f.reason("a", "m"), c.volume.Name) {
+				t.Errorf("the machines are %v, want kept = %t\n%s", f.machines(), c.kept, f.states)
+			}
+		})
+	}
+}
+
+func TestLowPriorityPodKeepsItsMachineByAnnotationOrCutoff(t *testing.T) {
+	for name, c := range map[string]struct {
+		key, value string
+		cutoff     int32
+		kept       bool
+	}{
+		"plain pod":           {cutoff: DefaultPriorityCutoff},
+		"do-not-disrupt":      {annotationDoNotDisrupt, "true", DefaultPriorityCutoff, true},
+		"duration":            {annotationDoNotDisrupt, "1h", DefaultPriorityCutoff, true},
+		"expired duration":    {annotationDoNotDisrupt, "1m", DefaultPriorityCutoff, false},
+		"not safe to evict":   {annotationSafeToEvict, "false", DefaultPriorityCutoff, true},
+		"the cutoff is lower": {cutoff: -100, kept: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := afterPeak(t, "4", "m")
+			f.pools["a"].IdleTime, f.pools["a"].PriorityCutoff = time.Minute, c.cutoff
+			f.deploy("job", "1", func(pod *v1.Pod) {
+				ownedBy(pod, "Job")
+				pod.Spec.Priority, pod.Annotations = new(int32(-100)), map[string]string{c.key: c.value}
+			}, "m")
+			f.run(10 * time.Minute)
+			if kept := f.node("m") != nil; kept != c.kept {
+				t.Errorf("the machines are %v, want kept = %t", f.machines(), c.kept)
+			}
+		})
+	}
+}
+
+func TestLowerCutoffLetsALowPriorityPodStartAMachine(t *testing.T) {
+	w := newWorld(t, 1)
+	w.PriorityCutoff = -100
+	w.addPods(1, "1")[0].Spec.Priority = new(int32(-100))
+	w.run(10 * time.Minute)
+	w.expect("after the idle time", 1, 0)
+}
+
+func TestAnnotatedNodeAgentKeepsNoMachine(t *testing.T) {
+	f := afterPeak(t, "0", "m")
+	f.pools["a"].IdleTime = time.Minute
+	f.deploy("agent", "1", withAnnotation("cluster-autoscaler.kubernetes.io/daemonset-pod", "true"), "m")
+	f.run(5 * time.Minute)
+	f.expect(0, 1, 0)
+}
+
+func TestPodOfALostVolumeGetsAMachineOnlyWithConsent(t *testing.T) {
+	f := afterPeak(t, "0")
+	f.addVolume(localVolumeOn("burst-0"))
+	s := newScene(t)
+	s.o.cluster = cluster{nodes: f.nodes, objects: f.objects}
+	s.o.kept = []int{0}
+	s.pend(1, "db", "1", usingData)
+	for _, consent := range []bool{false, true} {
+		s.DeleteLocalVolumes = consent
+		s.expect(period, 0, "on-burst-0")
+		if (len(s.last.reuse) == 1) != consent {
+			t.Errorf("reuse = %v with consent = %t", s.last.reuse, consent)
+		}
+	}
+	s.o.kept, s.o.reusable = nil, []string{"burst-0"}
+	s.expect(period, 1, "starts machine")
+	s.expect(period, 0, "starts machine")
+}
