@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	machinelist "github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -134,8 +134,8 @@ func (p *scaledPool) awaitReason(text string) {
 	p.Helper()
 	secret := types.NamespacedName{Namespace: p.release.Namespace, Name: p.release.Name + "-tombolo-" + scaledPoolName}
 	eventually(p.T, 2*usual, "a machine with the reason "+text, func() error {
-		machines, err := inventory.Read(p.Context(), p.client(), secret)
-		if err == nil && !slices.ContainsFunc(machines, func(m inventory.Machine) bool { return strings.Contains(m.Reason, text) }) {
+		machines, err := machinelist.Read(p.Context(), p.client(), secret)
+		if err == nil && !slices.ContainsFunc(machines, func(m machinelist.Machine) bool { return strings.Contains(m.Reason, text) }) {
 			return fmt.Errorf("the machines are %+v", machines)
 		}
 		return err
