@@ -144,7 +144,10 @@ func updateWindow(framer *http2.Framer, f *http2.DataFrame) error {
 	if f.Length == 0 {
 		return nil
 	}
-	return errors.Join(framer.WriteWindowUpdate(0, f.Length), framer.WriteWindowUpdate(f.StreamID, f.Length))
+	if err := framer.WriteWindowUpdate(0, f.Length); err != nil {
+		return err
+	}
+	return framer.WriteWindowUpdate(f.StreamID, f.Length)
 }
 
 // prefixLength is the length of a gRPC message prefix: a compression flag and a four-byte length.

@@ -129,7 +129,10 @@ func (i *Installer) startInstance(ctx context.Context) error {
 		}
 	}
 	unit := strings.Replace(systemd.ContainerdUnit, unitBinary, i.find("containerd"), 1)
-	err := errors.Join(os.MkdirAll(i.path(importsDir), 0o755), i.System.WriteFile(hostservice.UnitPath(hostservice.ContainerdUnit), []byte(unit)))
+	if err := os.MkdirAll(i.path(importsDir), 0o755); err != nil {
+		return err
+	}
+	err := i.System.WriteFile(hostservice.UnitPath(hostservice.ContainerdUnit), []byte(unit))
 	if err != nil {
 		return err
 	}

@@ -137,7 +137,10 @@ func aptGet(ctx context.Context, dir string, out io.Writer, args ...string) erro
 }
 
 func update(ctx context.Context, out io.Writer) error {
-	return errors.Join(awaitLists(ctx), aptGet(ctx, "", out, "update"))
+	if err := awaitLists(ctx); err != nil {
+		return err
+	}
+	return aptGet(ctx, "", out, "update")
 }
 
 // listsLock is the lock of apt-get update, which does not wait for it. A machine holds it after its first boot.

@@ -51,7 +51,13 @@ func (a *Agent) selfTest(stream networkpb.NetworkService_SelfTestServer) error {
 		Affinity: time.Second,
 	}
 	rules := router.Capture{Prefixes: []netip.Prefix{router.Single(testService.Addr())}, Services: []router.Service{local}}
-	if err := errors.Join(r.AttachScratch(pod), r.SetCaptureRules(rules), r.SetCaptureRoutes(rules.Prefixes)); err != nil {
+	if err := r.AttachScratch(pod); err != nil {
+		return err
+	}
+	if err := r.SetCaptureRules(rules); err != nil {
+		return err
+	}
+	if err := r.SetCaptureRoutes(rules.Prefixes); err != nil {
 		return err
 	}
 	session := tunnel.NewSession(stream, tunnel.Options{

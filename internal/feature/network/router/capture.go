@@ -146,7 +146,9 @@ func (r *Router) deliverMarked(marks ...uint32) error {
 		for _, mark := range marks {
 			rule := netlink.NewRule()
 			rule.Family, rule.Mark, rule.Table, rule.Priority = f.af, mark, localTable, localTable
-			err = errors.Join(err, addRule(rule))
+			if err == nil { // a mark must not lead to an incomplete table
+				err = addRule(rule)
+			}
 		}
 		if err != nil {
 			return fmt.Errorf("adding a policy route, which needs the kernel option IP_MULTIPLE_TABLES or IPV6_MULTIPLE_TABLES: %w", err)

@@ -85,7 +85,10 @@ func (r *Router) ChangeCapturedAddresses(added, removed []netip.Prefix) error {
 				}
 			}
 		})
-		return errors.Join(err, changeRoutes(unix.RT_TABLE_LOCAL, added, removed, localRoute))
+		if err != nil {
+			return err
+		}
+		return changeRoutes(unix.RT_TABLE_LOCAL, added, removed, localRoute)
 	})
 	if err != nil || r.config.Bridge == "" {
 		return err
@@ -119,12 +122,15 @@ func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) err
 	}
 	routed := slices.Concat(prefixes, cidrsOf(ports))
 	inUse, err := r.destinationsInUse()
+	if err != nil { // any route may be in use, so none is removed
+		return errors.Join(err, changeRoutes(bridgeTable, routed, nil, bridgeRoute))
+	}
 	for addr := range inUse {
 		if !slices.ContainsFunc(routed, func(p netip.Prefix) bool { return p.Contains(addr) }) {
 			routed = append(routed, Single(addr))
 		}
 	}
-	return errors.Join(err, syncRoutes(bridgeTable, routed, bridgeRoute))
+	return syncRoutes(bridgeTable, routed, bridgeRoute)
 }
 
 // destinationsInUse returns the destinations of the flows that the proxy has, or that the router returns to the host.

@@ -53,7 +53,10 @@ func (r *Router) SetFilter(f *Filter) error {
 	marker := filepath.Join(r.config.RootDir, FilterMarker)
 	if f == nil {
 		err := r.Do(func() error { return applyRules(func(conn *nftables.Conn) { deleteTable(conn, filterTable) }) })
-		return errors.Join(err, os.RemoveAll(marker))
+		if err != nil {
+			return err
+		}
+		return os.RemoveAll(marker)
 	}
 	if _, err := os.Lstat(marker); err != nil {
 		if err := WriteState(marker, true); err != nil {

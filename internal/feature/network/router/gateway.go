@@ -102,7 +102,13 @@ func (g *Gateway) setUp() error {
 			}
 		}))
 	})
-	return errors.Join(err, g.SetCaptureRules(Capture{}), g.SetCaptureRoutes(g.pool))
+	if err != nil {
+		return err
+	}
+	if err := g.SetCaptureRules(Capture{}); err != nil {
+		return err
+	}
+	return g.SetCaptureRoutes(g.pool)
 }
 
 // findSources records the node's addresses on its default routes. It names the interface, so that a VPN's ip rules do not select the VPN's
@@ -180,7 +186,10 @@ func (g *Gateway) Attach() error {
 		return err
 	}
 	err = g.Do(func() error {
-		return errors.Join(configureLink(loopback.Name, innerLoopback, nil), configureLink(routerUplink, inner, innerRoutes))
+		if err := configureLink(loopback.Name, innerLoopback, nil); err != nil {
+			return err
+		}
+		return configureLink(routerUplink, inner, innerRoutes)
 	})
 	if err != nil {
 		return err
@@ -188,7 +197,10 @@ func (g *Gateway) Attach() error {
 	if err := configureLink(gatewayLink, outer, nil); err != nil {
 		return err
 	}
-	if err := errors.Join(pinRoutes(gatewayLink, pinned), configureLink(gatewayLink, nil, outerRoutes)); err != nil {
+	if err := pinRoutes(gatewayLink, pinned); err != nil {
+		return err
+	}
+	if err := configureLink(gatewayLink, nil, outerRoutes); err != nil {
 		return err
 	}
 	g.routed.Store(&routed)

@@ -111,7 +111,10 @@ func (r *Router) setUpHost() error {
 	}
 	// The kernel resolves a new route's gateway through the ip rules, so the main table's routes follow the pinned ones.
 	_, pods := r.uplinkRoutes()
-	if err := errors.Join(r.enforceHostSettings(), configureLink(hostUplink, nil, pods)); err != nil {
+	if err := r.enforceHostSettings(); err != nil {
+		return err
+	}
+	if err := configureLink(hostUplink, nil, pods); err != nil {
 		return err
 	}
 	if err := AllowForwarding(); err != nil {

@@ -85,7 +85,10 @@ func (r *Router) PodDialer(network string, source, pod netip.Addr) net.Dialer {
 			unix.SetsockoptInt(inside, level, transparent, 1), unix.SetsockoptInt(inside, unix.SOL_SOCKET, unix.SO_MARK, markInbound),
 			unix.SetsockoptInt(inside, unix.SOL_IP, unix.IP_BIND_ADDRESS_NO_PORT, 1), // lets connections to different pods share a port
 		)
-		controlErr := raw.Control(func(fd uintptr) { err = errors.Join(err, unix.Dup3(inside, int(fd), unix.O_CLOEXEC)) })
+		if err != nil {
+			return err
+		}
+		controlErr := raw.Control(func(fd uintptr) { err = unix.Dup3(inside, int(fd), unix.O_CLOEXEC) })
 		return errors.Join(err, controlErr)
 	}
 	return dialer

@@ -75,7 +75,10 @@ func (r *Router) Attach(pod Pod) ([]Address, error) {
 	for _, address := range addresses {
 		state.Addresses = append(state.Addresses, address.IP)
 	}
-	if err := errors.Join(WriteState(record.path(), state), WriteState(lastFile, record.offset)); err != nil {
+	if err := WriteState(record.path(), state); err != nil {
+		return nil, err
+	}
+	if err := WriteState(lastFile, record.offset); err != nil {
 		return nil, err
 	}
 	if reserving {
@@ -188,7 +191,10 @@ func (r *Router) allocate(pod Pod, reserved map[string]int) (podRecord, error) {
 	for _, record := range records {
 		err := r.Do(func() error { _, err := netlink.LinkByName(record.veth()); return err })
 		if errors.As(err, &netlink.LinkNotFoundError{}) {
-			return podRecord{record.offset, pod.ID}, errors.Join(r.Do(func() error { return deleteLink(record.ifb()) }), release(record))
+			if err := r.Do(func() error { return deleteLink(record.ifb()) }); err != nil {
+				return podRecord{}, err
+			}
+			return podRecord{record.offset, pod.ID}, release(record)
 		}
 	}
 	return podRecord{}, fmt.Errorf("all addresses of %v are in use: lower --max-pods, or set a larger --pod-cidr: %w", r.config.PodCIDRs, errdefs.ErrResourceExhausted)
@@ -242,7 +248,10 @@ func (r *Router) connect(record podRecord, pod Pod) error {
 		if err := netlink.LinkAdd(veth); err != nil {
 			return fmt.Errorf("creating the pod's veth: %w", err)
 		}
-		if err := errors.Join(configureLink(veth.Name, gateways, toPod), r.admitSource(record)); err != nil {
+		if err := configureLink(veth.Name, gateways, toPod); err != nil {
+			return err
+		}
+		if err := r.admitSource(record); err != nil {
 			return err
 		}
 		return limitBandwidth(veth, record.ifb(), pod.IngressRate, pod.EgressRate)

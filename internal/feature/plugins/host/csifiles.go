@@ -163,7 +163,10 @@ func (f volumeFiles) removeTarget() error {
 		return f.removeData(parent)
 	}
 	if f.removeEmpty(parent) == nil { // no other pod uses the volume
-		if err := errors.Join(f.removeData(f.blockDataDir()), f.removeEmpty(filepath.Dir(f.blockDataDir()))); err != nil {
+		if err := f.removeData(f.blockDataDir()); err != nil {
+			return err
+		}
+		if err := f.removeEmpty(filepath.Dir(f.blockDataDir())); err != nil {
 			return err
 		}
 	}

@@ -74,7 +74,10 @@ func copyProgram(program, dir string) error {
 		return err
 	}
 	_, err = io.Copy(target, source)
-	if err = errors.Join(err, target.Sync(), target.Close()); err != nil {
+	if err == nil {
+		err = target.Sync()
+	}
+	if err = errors.Join(err, target.Close()); err != nil {
 		return errors.Join(err, root.Remove(tempName))
 	}
 	return atomicfile.Commit(root, pluginType, tempName)

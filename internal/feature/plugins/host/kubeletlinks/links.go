@@ -69,7 +69,10 @@ func (l Links) Remove() (removed bool, err error) {
 			removed = true
 		}
 	}
-	return removed, errors.Join(removeDir(l.path("")), removeDir(l.KubeletDir))
+	if err := removeDir(l.path("")); err != nil {
+		return removed, err
+	}
+	return removed, removeDir(l.KubeletDir)
 }
 
 func (l Links) path(name string) string { return filepath.Join(l.KubeletDir, plugins.PluginsDir, name) }
