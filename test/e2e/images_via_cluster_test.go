@@ -93,7 +93,15 @@ func startViaClusterTest(t *testing.T) *viaClusterTest {
 	}})
 	must(t, err)
 	t.Cleanup(v.pool.Close)
-	hosts, err := v.pool.AddHosts(ctx, 1, testbed.HostOptions{WithoutImages: true, Pause: address + "/pause:1"})
+	v.joinHost(t, e, address+"/pause:1")
+	return v
+}
+
+// joinHost adds the pool's host, whose sandbox image is pause.
+func (v *viaClusterTest) joinHost(t *testing.T, e *environment, pause string) {
+	t.Helper()
+	ctx := t.Context()
+	hosts, err := v.pool.AddHosts(ctx, 1, testbed.HostOptions{WithoutImages: true, Pause: pause})
 	must(t, err)
 	v.machine = hosts[0]
 	v.path, err = v.machine.AddPath(ctx, 1)
@@ -113,7 +121,6 @@ func startViaClusterTest(t *testing.T) *viaClusterTest {
 	must(t, s.attach())
 	t.Cleanup(func() { must(t, s.close()) })
 	v.tester = on(t, s)
-	return v
 }
 
 func (v *viaClusterTest) restartHost(configDir string) {

@@ -22,6 +22,16 @@ const (
 	DockerHubServer = "registry-1.docker.io"
 )
 
+// Names returns all names of a registry, in lower case. Only Docker Hub has several.
+func Names(registry string) []string {
+	registry = strings.ToLower(registry)
+	hub := []string{DockerHub, "index.docker.io", DockerHubServer, "registry.docker.io", "registry.hub.docker.com"}
+	if slices.Contains(hub, strings.TrimSuffix(registry, ":443")) {
+		return hub
+	}
+	return []string{registry}
+}
+
 // Registries are the registries that hosts pull from through their node. The zero value has none.
 type Registries struct {
 	all bool
@@ -51,7 +61,7 @@ func (r *Registries) add(entry string) error {
 		pattern = strings.TrimPrefix(pattern, "https://")
 	}
 	pattern = strings.TrimSuffix(pattern, "/")
-	if pattern == "index.docker.io" {
+	if pattern == "index.docker.io" { // an image name is never parsed to this registry
 		pattern = DockerHub
 	}
 	// The first element of an image name is a registry only if it has a dot or a port.
@@ -72,7 +82,14 @@ func (r *Registries) add(entry string) error {
 
 // Contains reports whether pulls from a registry go through the node. "*" leaves out the registries on the host itself.
 func (r Registries) Contains(registry string) bool {
-	return r.all && !isLocal(registry) || matches(r.secure, registry) || matches(r.plain, registry)
+	if r.all && !isLocal(registry) {
+		return true
+	}
+	var patterns []string
+	for _, pattern := range slices.Concat(r.secure, r.plain) {
+		patterns = append(patterns, Names(pattern)...)
+	}
+	return slices.ContainsFunc(append(Names(registry), registry), func(name string) bool { return matches(patterns, name) })
 }
 
 // AllowsHTTP reports whether an entry permits plain HTTP to host[:port].

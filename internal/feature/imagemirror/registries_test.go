@@ -63,3 +63,18 @@ func TestParseRegistriesRejectsInvalidEntries(t *testing.T) {
 		}
 	}
 }
+
+func TestRegistriesMatchAllNamesOfDockerHub(t *testing.T) {
+	names := []string{"docker.io", "index.docker.io", "Registry-1.docker.io", "registry.hub.docker.com", "registry-1.docker.io:443"}
+	for _, entry := range append([]string{"*.docker.io"}, names...) {
+		r, err := ParseRegistries([]string{entry})
+		if err != nil || r.Contains("ghcr.io") || r.Contains("docker.io:5000") {
+			t.Errorf("%s is invalid (%v), or matches another registry", entry, err)
+		}
+		for _, name := range names {
+			if !r.Contains(name) {
+				t.Errorf("%s does not match %s", entry, name)
+			}
+		}
+	}
+}

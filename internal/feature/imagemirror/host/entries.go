@@ -24,7 +24,9 @@ type layout interface {
 	apply(registries []string, to endpoint) error
 	// clear removes everything that apply has stored, also in an earlier process.
 	clear() error
-	// ownerRegistries returns the registries for which apply fails, because it would have to change the owner's files.
+	// ownerEntry returns what the mirror's entry for a registry inherits, or why the owner's files rule out such an entry.
+	ownerEntry(registry string) (ownerEntry, error)
+	// ownerRegistries returns the registries whose own entries make ownerEntry fail.
 	ownerRegistries() []string
 }
 
@@ -74,6 +76,15 @@ func (e *entries) release(registry string, to endpoint) {
 	}
 	delete(e.holds, registry)
 	e.report(e.layout.apply(e.registries(), to))
+}
+
+func (e *entries) ownerEntry(registry string) (ownerEntry, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.layout == nil {
+		return ownerEntry{}, nil
+	}
+	return e.layout.ownerEntry(registry)
 }
 
 func (e *entries) registries() []string { return slices.Sorted(maps.Keys(e.holds)) }

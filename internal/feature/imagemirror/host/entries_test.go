@@ -149,3 +149,45 @@ func TestOverlayAppliesOwnersEntries(t *testing.T) {
 		t.Errorf("%v is left, and the owner's directory has %v", left, tree(t, owners))
 	}
 }
+
+func TestOverlayStopsAtFirstError(t *testing.T) {
+	o := overlay{Dir: filepath.Join(t.TempDir(), "certs.d"), OwnerDir: t.TempDir()}
+	_, err := o.generate([]string{strings.Repeat("x", 300)}, testEndpoint)
+	if err == nil || !strings.HasPrefix(err.Error(), "mkdir") || strings.Contains(err.Error(), "\n") {
+		t.Errorf("got %v, want only the error of Mkdir", err)
+	}
+	must(t, os.Remove(o.generations())) // fails if a generation is left
+	must(t, os.WriteFile(o.generations(), nil, 0o600))
+	if err := o.pointTo(o.OwnerDir); err == nil || strings.Contains(err.Error(), "\n") {
+		t.Errorf("got %v, want only the error of MkdirAll", err)
+	}
+}
+
+func TestOverlayAddsNoMirrorBeforeOwnersServer(t *testing.T) {
+	for text, mirrored := range map[string]bool{
+		`server = "https://cache.example.com"`:                           false,
+		"\ufeff# site\r\n\t\"server\"='cache.example.com' # ours\r\n":    false,
+		`server = "https://docker.io/v2/approved"`:                       false,
+		`server = "https://docker.io:5000"`:                              false,
+		`capabilities = ["push"]`:                                        false,
+		`server = "unterminated`:                                         false,
+		`host = {"https://cache.example.com" = {}}`:                      false,
+		"\ufeffserver = 'https://registry-1.docker.io/'\r\n":             true,
+		"server = 'Docker.io:443/v2'\n" + ownersHosts:                    true,
+		`# server = "https://cache.example.com"`:                         true,
+		"[host.'https://cache.example.com'.header]\nserver = 'a header'": true,
+	} {
+		for _, name := range []string{"docker.io", defaultEntry} {
+			c := Config{Dir: filepath.Join(t.TempDir(), "certs.d"), OwnerDir: ownerDir(t, map[string]string{name + "/hosts.toml": text})}
+			must(t, CreateOverlay(c))
+			e := testEntries(c, "/root")
+			_, err := e.hold("docker.io", testEndpoint)
+			if (err == nil) != mirrored || strings.Contains(read(c.Dir, "docker.io", hostsFile), mirrorHost) != mirrored {
+				t.Errorf("%s with %q: got the error %v, want mirrored = %t", name, text, err, mirrored)
+			}
+			if direct := e.layout.ownerRegistries(); name != defaultEntry && (len(direct) == 0) != mirrored {
+				t.Errorf("%q: the host reports %q as direct", text, direct)
+			}
+		}
+	}
+}

@@ -27,7 +27,7 @@ var contentPath = regexp.MustCompile(`^/v2/(.+)/(manifests|blobs)/([^/]+)$`)
 
 // serveHTTP handles a request of containerd. After any failure, containerd tries the registry itself.
 func (m *Mirror) serveHTTP(w http.ResponseWriter, r *http.Request) {
-	request, s := parseRequest(r), m.session.Load()
+	request, s := m.parseRequest(r), m.session.Load()
 	switch {
 	case subtle.ConstantTimeCompare([]byte(r.Header.Get(secretHeader)), []byte(m.secret)) != 1:
 		http.Error(w, "this registry mirror serves only containerd", http.StatusForbidden)
@@ -42,8 +42,8 @@ func (m *Mirror) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// parseRequest returns nil unless the mirror serves such a request. It drops the credentials of a pull that has no token.
-func parseRequest(r *http.Request) *imagemirrorpb.FetchRequest {
+// parseRequest returns nil unless the mirror serves such a request. It replaces the credentials with their pull's token.
+func (m *Mirror) parseRequest(r *http.Request) *imagemirrorpb.FetchRequest {
 	match := contentPath.FindStringSubmatch(r.URL.Path)
 	if match == nil || r.Method != http.MethodGet && r.Method != http.MethodHead {
 		return nil
@@ -56,9 +56,8 @@ func parseRequest(r *http.Request) *imagemirrorpb.FetchRequest {
 		Accept:     r.Header.Values("Accept"),
 		Range:      r.Header.Get("Range"),
 	}
-	if user, token, _ := r.BasicAuth(); user == imagemirror.TokenUser {
-		request.Token = token
-	}
+	user, password, _ := r.BasicAuth()
+	request.Token = m.pulls.tokenFor(request.GetRepository(), login{user: user, password: password})
 	return request
 }
 

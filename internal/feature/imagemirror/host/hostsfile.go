@@ -59,25 +59,13 @@ func listDir(dir string) (names []string, _ error) {
 	return names, err
 }
 
-// writeEntry fills the empty directory dir with the mirror's entry. It includes the owner's entry at inherited, unless that is "".
-func writeEntry(dir, inherited string, to endpoint) error {
-	var names []string
-	var owners []byte
-	if inherited != "" {
-		var err error
-		if names, err = listDir(inherited); err != nil {
-			return err
-		}
-		if owners, err = os.ReadFile(filepath.Join(inherited, hostsFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-	}
-	names = slices.DeleteFunc(names, func(name string) bool { return name == hostsFile })
-	if err := linkAll(inherited, dir, names); err != nil { // for the relative paths in the owner's file
+// writeEntry fills the empty directory dir with the mirror's entry, which includes the owner's.
+func writeEntry(dir string, owners ownerEntry, to endpoint) error {
+	if err := linkAll(owners.dir, dir, owners.files); err != nil { // for the relative paths in the owner's file
 		return err
 	}
-	text := renderHosts(string(owners), names, to)
-	return os.WriteFile(filepath.Join(dir, hostsFile), []byte(text), 0o600) //nolint:gosec // a parsed registry name has no path elements
+	text := renderHosts(owners.text, owners.files, to)
+	return os.WriteFile(filepath.Join(dir, hostsFile), []byte(text), 0o600)
 }
 
 // linkAll creates a symlink in dir for each of the names in target.

@@ -33,6 +33,14 @@ func (m *Mirror) inspect(ctx context.Context) *imagemirrorpb.InspectResponse {
 	return response
 }
 
+func (m *Mirror) inspectRegistry(registry string) *imagemirrorpb.InspectResponse {
+	owners, err := m.entries.ownerEntry(registry)
+	if err != nil {
+		return &imagemirrorpb.InspectResponse{DirectReason: err.Error()}
+	}
+	return &imagemirrorpb.InspectResponse{OwnerMirrors: owners.hasMirrors}
+}
+
 // configPathInStatus returns the config_path of containerd 1.x, or nil.
 func (m *Mirror) configPathInStatus(ctx context.Context) *string {
 	status, err := runtimeapi.NewRuntimeServiceClient(m.opts.Runtime).Status(ctx, &runtimeapi.StatusRequest{Verbose: true})

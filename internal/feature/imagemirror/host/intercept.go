@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/containerd/errdefs"
 	"github.com/distribution/reference"
@@ -65,10 +64,11 @@ func (m *Mirror) pull(
 	defer cancel(nil)
 	abandon := func() { cancel(errNoTunnel) }
 	defer context.AfterFunc(s.ctx, abandon)()
-	defer m.pulls.add(request.GetAuth().GetPassword(), abandon)()
+	running := &pull{token: request.GetAuth().GetPassword(), repository: named.Name(), login: ownLogin(request.GetAuth()), abandon: abandon}
+	defer m.pulls.add(running)()
 
 	request = proto.CloneOf(request)
-	request.Auth.ServerAddress = s.endpoint.url // containerd sends the token nowhere else
+	request.Auth = running.auth(s.endpoint)
 	err = send(ctx, request)
 	if err != nil && (errors.Is(context.Cause(ctx), errNoTunnel) || s.tunnel.Err() != nil) {
 		return grpcutil.ToStatus(errNoTunnel)
@@ -92,43 +92,6 @@ func (m *Mirror) mirrorPause() (release func()) {
 	return func() {
 		for _, release := range releases {
 			release()
-		}
-	}
-}
-
-// pulls holds the CRI calls that use the mirror. The zero value is ready to use.
-type pulls struct {
-	mu      sync.Mutex
-	running map[*pull]struct{}
-}
-
-type pull struct {
-	token   string
-	abandon func()
-}
-
-func (p *pulls) add(token string, abandon func()) (remove func()) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.running == nil {
-		p.running = map[*pull]struct{}{}
-	}
-	added := &pull{token: token, abandon: abandon}
-	p.running[added] = struct{}{}
-	return func() {
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		delete(p.running, added)
-	}
-}
-
-// abandon cancels the calls with a token. containerd would otherwise wait for a registry that the host may be unable to reach.
-func (p *pulls) abandon(token string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for running := range p.running {
-		if running.token == token {
-			running.abandon()
 		}
 	}
 }

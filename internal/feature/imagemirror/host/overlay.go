@@ -34,11 +34,12 @@ func IsOverlay(c Config) bool {
 
 // RemoveOverlay reverses CreateOverlay. It is idempotent.
 func RemoveOverlay(c Config) error {
-	var err error
 	if IsOverlay(c) {
-		err = os.Remove(c.Dir)
+		if err := os.Remove(c.Dir); err != nil {
+			return err
+		}
 	}
-	return errors.Join(err, os.RemoveAll(overlay(c).generations()))
+	return os.RemoveAll(overlay(c).generations())
 }
 
 func (o overlay) generations() string { return o.Dir + ".mirror" }
@@ -75,17 +76,33 @@ func (o overlay) generate(registries []string, to endpoint) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	others, err := listDir(o.OwnerDir)
-	for _, registry := range registries {
-		name := entryName(registry)
-		others = slices.DeleteFunc(others, func(other string) bool { return other == name })
-		entry := filepath.Join(generation, name)
-		err = errors.Join(err, os.Mkdir(entry, 0o700), writeEntry(entry, findEntry(o.OwnerDir, name, registry, defaultEntry), to))
-	}
-	if err := errors.Join(err, linkAll(o.OwnerDir, generation, others)); err != nil {
+	if err := o.fill(generation, registries, to); err != nil {
 		return "", errors.Join(err, os.RemoveAll(generation))
 	}
 	return generation, nil
+}
+
+func (o overlay) fill(generation string, registries []string, to endpoint) error {
+	others, err := listDir(o.OwnerDir)
+	if err != nil {
+		return err
+	}
+	for _, registry := range registries {
+		owners, err := o.ownerEntry(registry)
+		if err != nil {
+			return err
+		}
+		name := entryName(registry)
+		entry := filepath.Join(generation, name)
+		if err := os.Mkdir(entry, 0o700); err != nil {
+			return err
+		}
+		if err := writeEntry(entry, owners, to); err != nil {
+			return err
+		}
+		others = slices.DeleteFunc(others, func(other string) bool { return other == name })
+	}
+	return linkAll(o.OwnerDir, generation, others)
 }
 
 // pointTo replaces the symlink atomically.
@@ -94,7 +111,13 @@ func (o overlay) pointTo(target string) error {
 		return nil
 	}
 	staging := filepath.Join(o.generations(), "link")
-	if err := errors.Join(os.MkdirAll(o.generations(), 0o700), os.RemoveAll(staging), os.Symlink(target, staging)); err != nil {
+	if err := os.MkdirAll(o.generations(), 0o700); err != nil {
+		return err
+	}
+	if err := os.RemoveAll(staging); err != nil {
+		return err
+	}
+	if err := os.Symlink(target, staging); err != nil {
 		return err
 	}
 	return os.Rename(staging, o.Dir)
@@ -107,4 +130,20 @@ func (o overlay) clear() error {
 	return os.RemoveAll(o.generations())
 }
 
-func (overlay) ownerRegistries() []string { return nil }
+func (o overlay) ownerEntry(registry string) (ownerEntry, error) {
+	return readOwnerEntry(findEntry(o.OwnerDir, entryName(registry), registry, defaultEntry), registry)
+}
+
+func (o overlay) ownerRegistries() (registries []string) {
+	names, _ := listDir(o.OwnerDir) // a pull reports the error
+	for _, name := range names {
+		entry := filepath.Join(o.OwnerDir, name)
+		if name == defaultEntry || findEntry(entry, hostsFile) == "" {
+			continue
+		}
+		if _, err := o.ownerEntry(registryOf(name)); err != nil {
+			registries = append(registries, registryOf(name))
+		}
+	}
+	return registries
+}

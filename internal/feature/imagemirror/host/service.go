@@ -32,8 +32,15 @@ func (*service) CallLimits() calllimit.Limits {
 	return calllimit.Limits{imagemirrorpb.ImageMirrorService_Tunnel_FullMethodName: {SurvivesSilence: true}}
 }
 
-func (s *service) Inspect(ctx context.Context, _ *imagemirrorpb.InspectRequest) (*imagemirrorpb.InspectResponse, error) {
-	return s.mirror.inspect(ctx), nil
+func (s *service) Inspect(ctx context.Context, request *imagemirrorpb.InspectRequest) (*imagemirrorpb.InspectResponse, error) {
+	if request.GetRegistry() == "" {
+		return s.mirror.inspect(ctx), nil
+	}
+	repository, err := imagemirror.ParseRepository(request.GetRegistry() + "/team/app") // the name becomes part of a path
+	if err != nil {
+		return nil, grpcutil.ToStatus(fmt.Errorf("%w: %w", err, errdefs.ErrInvalidArgument))
+	}
+	return s.mirror.inspectRegistry(reference.Domain(repository)), nil
 }
 
 func (s *service) Configure(ctx context.Context, request *imagemirrorpb.ConfigureRequest) (*imagemirrorpb.ConfigureResponse, error) {

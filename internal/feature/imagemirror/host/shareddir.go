@@ -51,8 +51,9 @@ func (d sharedDir) add(registry string, to endpoint) error {
 	if d.owns(name) {
 		return nil
 	}
-	if path := findEntry(d.dir, name, registry); path != "" {
-		return fmt.Errorf("%s is not Tombolo's: remove it to pull from this registry through the cluster", path)
+	owners, err := d.ownerEntry(registry)
+	if err != nil {
+		return err
 	}
 	if err := os.MkdirAll(d.dir, 0o755); err != nil {
 		return err
@@ -61,10 +62,10 @@ func (d sharedDir) add(registry string, to endpoint) error {
 	if err != nil {
 		return err
 	}
-	err = errors.Join(
-		os.WriteFile(filepath.Join(staging, markerFile), []byte(d.rootDir), 0o600),
-		writeEntry(staging, findEntry(d.dir, defaultEntry), to),
-	)
+	err = os.WriteFile(filepath.Join(staging, markerFile), []byte(d.rootDir), 0o600)
+	if err == nil {
+		err = writeEntry(staging, owners, to)
+	}
 	if err == nil {
 		err = os.Rename(staging, filepath.Join(d.dir, name))
 	}
@@ -78,6 +79,14 @@ func (d sharedDir) remove(name string) error {
 		return err
 	}
 	return os.RemoveAll(doomed)
+}
+
+func (d sharedDir) ownerEntry(registry string) (ownerEntry, error) {
+	name := entryName(registry)
+	if path := findEntry(d.dir, name, registry); path != "" && !d.owns(name) {
+		return ownerEntry{}, fmt.Errorf("%s is not Tombolo's: remove it to pull from this registry through the cluster", path)
+	}
+	return readOwnerEntry(findEntry(d.dir, defaultEntry), registry)
 }
 
 func (d sharedDir) ownerRegistries() (registries []string) {

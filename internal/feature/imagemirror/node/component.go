@@ -100,7 +100,7 @@ func newPuller(o options) (*puller, error) {
 	p := &puller{
 		runtime:    o.runtime,
 		registries: registries,
-		sources:    &sources{settings: o.Settings, guard: guarded},
+		sources:    &sources{settings: o.Settings, guard: guarded, clock: o.clock},
 		grants:     &grants{key: rand.Text(), clock: o.clock, byID: map[string]*grant{}},
 		metrics:    newMetrics(o.registerer),
 	}

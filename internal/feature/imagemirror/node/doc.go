@@ -9,7 +9,12 @@
 // because containerd pulls the sandbox image without credentials; they are granted while a sandbox is being created.
 //
 // If the node cannot fetch the image, or containerd does not use the mirror, the original CRI call follows. The host's credential
-// providers and site-local registries therefore keep working under "*". Only a pull secret that the registry has rejected is not repeated.
+// providers and site-local registries therefore keep working under "*". Only a pull secret that the registry has rejected is not repeated,
+// unless the host's owner has mirrors, which may accept it.
+//
+// containerd repeats few failed requests to a mirror, so the node does it: after 408, 429, 5xx or a broken connection, whether from the
+// registry, its token server or a redirect's target. containerd itself requests the rest of a truncated body. The challenge of a
+// redirect's target gets an anonymous response.
 //
 // Pods choose the image names, and registries the redirects and token realms. Every connection is therefore checked after name
 // resolution, and plain HTTP needs an entry for that host. Errors reach pod events without credentials or signed URLs, and never the host.

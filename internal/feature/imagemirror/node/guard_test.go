@@ -193,3 +193,33 @@ func TestLegacyIPv4FormsAreRecognized(t *testing.T) {
 		}
 	}
 }
+
+func TestRedirectTargetsChallengeIsAnsweredAnonymously(t *testing.T) {
+	// challenging starts a registry that is its own token server.
+	challenging := func(name string, next http.HandlerFunc) string {
+		return "https://" + startServer(t, allowedIP, "https", func(w http.ResponseWriter, r *http.Request) {
+			switch got := r.Header.Get("Authorization"); {
+			case got == "Bearer "+name:
+				next(w, r)
+			case got != "" || r.Method == http.MethodPost:
+				t.Errorf("%s got %s with the credentials %q", name, r.Method, got)
+			case r.URL.Path == "/token":
+				fmt.Fprintf(w, `{"token": %q}`, name)
+			default:
+				w.Header().Set("WWW-Authenticate", fmt.Sprintf(`Bearer realm="https://%s/token"`, r.Host))
+				w.WriteHeader(http.StatusUnauthorized)
+			}
+		}).host(name)
+	}
+	last := challenging("last.example.com", func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header.Get("Range")) })
+	second := challenging("registry.example.com", http.RedirectHandler(last, http.StatusFound).ServeHTTP)
+	r := newRig(t, func(w http.ResponseWriter, r *http.Request) {
+		if _, _, ok := r.BasicAuth(); ok {
+			http.Redirect(w, r, second, http.StatusTemporaryRedirect)
+			return
+		}
+		echoLogin(w, r)
+	})
+	call := r.pull(r.registry+"/app", "good").next()
+	r.requireEqual("the range", call.get(r.registry+"/app", blob, func(r *http.Request) { r.Header.Set("Range", "bytes=5-") }), "bytes=5-")
+}

@@ -6,6 +6,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -71,6 +72,18 @@ func (l *link) await(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// ownerMirrors reports whether the host's owner has mirrors for a registry. It fails if the owner has ruled out the node's mirror.
+func (l *link) ownerMirrors(ctx context.Context, registry string) (bool, error) {
+	response, err := l.host.Inspect(ctx, &imagemirrorpb.InspectRequest{Registry: registry})
+	if err != nil {
+		return false, grpcutil.ToNative(ctx, err)
+	}
+	if reason := response.GetDirectReason(); reason != "" {
+		return false, fmt.Errorf("the host cannot add its registry mirror: %s", safetext.Excerpt(reason))
+	}
+	return response.GetOwnerMirrors(), nil
 }
 
 // finish publishes the result of an attempt.

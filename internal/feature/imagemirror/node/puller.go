@@ -5,9 +5,11 @@ package node
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -20,8 +22,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
 )
 
-// resolveTimeout limits the node's own request for a manifest, with all of its credentials.
-const resolveTimeout = time.Minute
+// resolveTimeout limits the node's own request for a manifest, with all of its credentials and attempts.
+const resolveTimeout = time.Minute + retryWindow
 
 // manifestTypes are the media types that containerd accepts for a manifest.
 var manifestTypes = []string{
@@ -84,17 +86,24 @@ func (p *puller) pullViaCluster(
 	if err := p.link.await(ctx); err != nil {
 		return "", true, viaCluster(err)
 	}
+	ownerMirrors, err := p.link.ownerMirrors(ctx, reference.Domain(named))
+	if err != nil {
+		return "", true, viaCluster(err)
+	}
 	source := p.sources.open(named, request.GetAuth())
 	if err := resolve(ctx, source, named); err != nil {
 		rejectedSecret := request.GetAuth() != nil && statusOf(err) == http.StatusUnauthorized
-		return "", !rejectedSecret, viaCluster(err)
+		return "", ownerMirrors || !rejectedSecret, viaCluster(err)
 	}
 	token := p.grants.token(source)
 	hold := p.grants.acquire(token, source)
 	routed := proto.CloneOf(request)
 	// The host fills in the mirror's address. With this one, a host without a mirror sends the token to no registry.
 	routed.Auth = &runtimeapi.AuthConfig{Username: imagemirror.TokenUser, Password: token, ServerAddress: "http://mirror.invalid"}
-	ref, err := p.runtime.PullImage(ctx, routed)
+	if ownerMirrors {
+		routed.Auth.Auth = encodeLogin(request.GetAuth())
+	}
+	ref, err = p.runtime.PullImage(ctx, routed)
 	used, failure := hold.release(linkLost(ctx, err))
 	switch {
 	case err == nil || interrupted(ctx, err):
@@ -108,6 +117,16 @@ func (p *puller) pullViaCluster(
 	return "", failure != nil, explain(err, failure)
 }
 
+// encodeLogin returns a pod's credentials, which may be nil, for the owner's mirrors. It returns "" for those that containerd cannot
+// present to the node's mirror with basic authentication.
+func encodeLogin(pod *runtimeapi.AuthConfig) string {
+	user, password := pod.GetUsername(), pod.GetPassword()
+	if pod != nil && (user == "" || password == "" || strings.Contains(user, ":")) {
+		return ""
+	}
+	return base64.StdEncoding.EncodeToString([]byte(user + ":" + password))
+}
+
 // resolve requests an image's manifest, so that a registry's failure is known before the host is involved.
 func resolve(ctx context.Context, source *source, named reference.Named) error {
 	request := &imagemirrorpb.FetchRequest{Head: true, Accept: manifestTypes}
@@ -119,7 +138,7 @@ func resolve(ctx context.Context, source *source, named reference.Named) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
-	response, err := source.fetch(ctx, request)
+	response, err := source.fetch(ctx, request, resolveTimeout)
 	if err != nil {
 		return err
 	}

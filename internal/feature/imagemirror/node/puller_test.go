@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"github.com/distribution/reference"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -152,9 +153,10 @@ func TestFailedBlobReportsRegistry(t *testing.T) {
 			http.Error(w, "quota exceeded", http.StatusTooManyRequests)
 		}
 	})
+	r.skipDelays()
 	pull := r.pull(r.registry+"/app", "")
 	call := pull.next()
-	r.requireEqual("the blob", call.get(r.registry+"/app", blob), "502")
+	r.requireEqual("the blob", call.get(r.registry+"/app", blob), "429")
 	call.result <- errors.New("unexpected status")
 	pull.next().result <- errNoRoute
 	err := pull.wait()
@@ -279,4 +281,18 @@ func TestPullAfterHostRestartGetsNewTunnel(t *testing.T) {
 		}
 	})
 	r.requireEqual("the manifest", pull.next().get(app, manifest), "ok")
+}
+
+func TestClusterCredentialsApplyToAllNamesOfDockerHub(t *testing.T) {
+	s := &sources{settings: Settings{CredentialsFile: t.TempDir() + "/config.json"}}
+	for _, key := range []string{"https://index.docker.io/v1/", "docker.io", "registry-1.docker.io"} {
+		must(t, os.WriteFile(s.settings.CredentialsFile, fmt.Appendf(nil, `{"auths": {%q: {"username": "u", "password": "p"}}}`, key), 0o600))
+		for image, want := range map[string]int{"nginx": 1, "registry-1.docker.io/a/b": 1, "registry.hub.docker.com/a/b": 1, "ghcr.io/a/b": 0} {
+			named, err := reference.ParseDockerRef(image)
+			must(t, err)
+			if got, err := s.clusterCredentials(named); err != nil || len(got) != want {
+				t.Errorf("the key %s yields %d credentials for %s (%v)", key, len(got), image, err)
+			}
+		}
+	}
 }

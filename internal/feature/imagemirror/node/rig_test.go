@@ -274,7 +274,7 @@ func (r *rig) pull(image, password string) *operation {
 	return r.start(func(ctx context.Context) (string, error) { return r.puller.pullImage(ctx, request) })
 }
 
-var hostsEntry = regexp.MustCompile(`(?s)\[host\."([^"]+)"\].*Secret = "(\w+)"`)
+var hostsEntry = regexp.MustCompile(`(?s)\[host\."(http://127\.0\.0\.1:\d+)"\].*Secret = "(\w+)"`)
 
 // next returns the operation's next call to containerd.
 func (o *operation) next() *criCall {

@@ -82,14 +82,14 @@ func (s *server) relay(flow *tunnel.Flow, granted *grant, source *source, reques
 			s.grants.fail(granted, err)
 		}
 	}
-	response, err := source.fetch(ctx, request)
+	response, err := source.fetch(ctx, request, mirrorPatience)
+	if errors.Is(err, errPostponed) {
+		s.reject(flow, &imagemirrorpb.FetchResponse{Status: http.StatusTooManyRequests}) // containerd repeats the request
+		return
+	}
 	if err != nil {
 		fail(err)
-		status := int32(http.StatusBadGateway)
-		if statusOf(err) == http.StatusNotFound {
-			status = http.StatusNotFound
-		}
-		s.reject(flow, &imagemirrorpb.FetchResponse{Status: status})
+		s.reject(flow, &imagemirrorpb.FetchResponse{Status: mirrorStatus(statusOf(err))})
 		return
 	}
 	defer response.Body.Close()
@@ -104,6 +104,14 @@ func (s *server) relay(flow *tunnel.Flow, granted *grant, source *source, reques
 		return
 	}
 	s.metrics.requested(resultOK)
+}
+
+// mirrorStatus returns the status that containerd gets for a registry's. containerd would take a 401 for the mirror's own challenge.
+func mirrorStatus(status int) int32 {
+	if status < http.StatusBadRequest || status > http.StatusNetworkAuthenticationRequired || status == http.StatusUnauthorized {
+		return http.StatusBadGateway
+	}
+	return int32(status)
 }
 
 // reject sends a response without a body.

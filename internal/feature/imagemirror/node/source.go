@@ -16,7 +16,9 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
+	"k8s.io/utils/clock"
 	"oras.land/oras-go/v2/registry/remote/auth"
 	"oras.land/oras-go/v2/registry/remote/errcode"
 
@@ -35,22 +37,30 @@ type source struct {
 	// clients has one client per credential, or an anonymous one. accepted is the index of the first that is worth trying.
 	clients  []*auth.Client
 	accepted atomic.Int64
+	// anonymous responds to the challenges of a redirect's target.
+	anonymous *auth.Client
+	retries   *retries
 	// problem is why the node's own files could not be used. It may explain a failure.
 	problem error
 }
 
-func newSource(repository string, base url.URL, client *http.Client, credentials []keyring.Credential, problem error) *source {
-	s := &source{repository: repository, base: base, credentials: credentials, problem: problem}
-	if len(credentials) == 0 {
-		credentials = []keyring.Credential{{}}
-	}
-	for _, c := range credentials {
-		s.clients = append(s.clients, &auth.Client{
+func newSource(repository string, base url.URL, shared *http.Client, credentials []keyring.Credential, clk clock.Clock) *source {
+	s := &source{repository: repository, base: base, credentials: credentials, retries: &retries{clock: clk, byKey: map[string]retry{}}}
+	client := &http.Client{CheckRedirect: shared.CheckRedirect, Transport: transientErrors{next: shared.Transport, source: s}}
+	newClient := func(credential auth.Credential) *auth.Client {
+		return &auth.Client{
 			Client:     client,
 			Header:     http.Header{"User-Agent": {"tombolo"}},
 			Cache:      auth.NewCache(), // never shared, because it holds the credential's tokens
-			Credential: auth.StaticCredential(base.Host, authCredential(c)),
-		})
+			Credential: auth.StaticCredential(base.Host, credential),
+		}
+	}
+	s.anonymous = newClient(auth.EmptyCredential)
+	for _, c := range credentials {
+		s.clients = append(s.clients, newClient(authCredential(c)))
+	}
+	if len(credentials) == 0 {
+		s.clients = []*auth.Client{s.anonymous}
 	}
 	return s
 }
@@ -63,11 +73,25 @@ func authCredential(c keyring.Credential) auth.Credential {
 	return auth.Credential{Username: c.Username, Password: c.Password}
 }
 
-// fetch returns a successful response, whose body the caller must close. It tries the credentials until the registry accepts one.
-func (s *source) fetch(ctx context.Context, request *imagemirrorpb.FetchRequest) (response *http.Response, err error) {
+// fetch returns a successful response, whose body the caller must close. It repeats the request after a transient failure, and returns
+// errPostponed if the next attempt is not due within patience.
+func (s *source) fetch(ctx context.Context, request *imagemirrorpb.FetchRequest, patience time.Duration) (*http.Response, error) {
+	var response *http.Response
+	err := s.retries.do(ctx, request.GetReference(), patience, func(repeated bool) (err error) {
+		response, err = s.fetchOnce(ctx, request, repeated) //nolint:bodyclose // the caller closes it
+		return err
+	})
+	if err != nil && !errors.Is(err, errPostponed) {
+		return nil, s.describe(err)
+	}
+	return response, err
+}
+
+// fetchOnce tries the credentials until the registry accepts one.
+func (s *source) fetchOnce(ctx context.Context, request *imagemirrorpb.FetchRequest, repeated bool) (response *http.Response, err error) {
 	ctx = auth.WithScopes(ctx, auth.ScopeRepository(strings.TrimPrefix(s.base.Path, "/v2/"), auth.ActionPull))
 	for i := s.accepted.Load(); i < int64(len(s.clients)); i++ {
-		if response, err = s.fetchWith(ctx, s.clients[i], request); err == nil {
+		if response, err = s.fetchWith(ctx, s.clients[i], request, repeated); err == nil {
 			s.accepted.Store(i)
 			return response, nil
 		}
@@ -76,16 +100,19 @@ func (s *source) fetch(ctx context.Context, request *imagemirrorpb.FetchRequest)
 			break
 		}
 	}
-	return nil, s.describe(err)
+	return nil, err
 }
 
-func (s *source) fetchWith(ctx context.Context, client *auth.Client, request *imagemirrorpb.FetchRequest) (*http.Response, error) {
-	if request.GetHead() {
+// fetchWith replaces a HEAD request that has failed with GET, because only that response has the registry's message.
+func (s *source) fetchWith(
+	ctx context.Context, client *auth.Client, request *imagemirrorpb.FetchRequest, repeated bool,
+) (*http.Response, error) {
+	if request.GetHead() && !repeated {
 		response, err := s.send(ctx, client, http.MethodHead, request)
 		if err != nil || succeeded(response) {
 			return response, err
 		}
-		response.Body.Close() // only the response to a GET has the registry's message
+		response.Body.Close()
 	}
 	response, err := s.send(ctx, client, http.MethodGet, request)
 	if err != nil {
@@ -111,7 +138,24 @@ func (s *source) send(ctx context.Context, client *auth.Client, method string, r
 	if request.GetBlob() {
 		kind = "blobs"
 	}
-	out, err := http.NewRequestWithContext(ctx, method, s.base.JoinPath(kind, request.GetReference()).String(), nil)
+	to := s.base.JoinPath(kind, request.GetReference())
+	for range maxRedirects {
+		response, err := sendTo(ctx, client, method, to, request)
+		if err != nil || response.StatusCode != http.StatusUnauthorized || response.Request.URL.Host == to.Host {
+			return response, err
+		}
+		// The target of a redirect has sent its own challenge, and must not get the registry's credentials.
+		response.Body.Close()
+		client = s.anonymous
+		to = response.Request.URL
+	}
+	return nil, fmt.Errorf("stopped after %d redirects", maxRedirects)
+}
+
+func sendTo(
+	ctx context.Context, client *auth.Client, method string, to *url.URL, request *imagemirrorpb.FetchRequest,
+) (*http.Response, error) {
+	out, err := http.NewRequestWithContext(ctx, method, to.String(), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -131,6 +175,8 @@ type fetchError struct {
 	// status is the HTTP status code, or zero if there was no response.
 	status int
 	text   string
+	// retryAfter is the delay that the server has requested, or zero.
+	retryAfter time.Duration
 }
 
 func (e *fetchError) Error() string { return e.text }
@@ -154,16 +200,17 @@ func (s *source) readFailure(response *http.Response) error {
 	var document struct {
 		Errors []struct{ Code, Message string }
 	}
-	redirected := response.Request.Response != nil
+	chosen := response.Request.Response == nil && strings.HasPrefix(response.Request.URL.String(), s.base.String()+"/")
 	if json.Unmarshal(body, &document) == nil {
 		for _, e := range document.Errors {
 			parts = append(parts, e.Code, e.Message)
 		}
-	} else if !redirected && strings.HasPrefix(response.Header.Get("Content-Type"), "text/plain") {
+	} else if chosen && strings.HasPrefix(response.Header.Get("Content-Type"), "text/plain") {
 		parts = append(parts, strings.TrimSpace(string(body)))
 	}
 	parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
-	return &fetchError{status: response.StatusCode, text: strings.Join(parts, ": ")}
+	delay := retryAfter(response.Header, s.retries.clock.Now())
+	return &fetchError{status: response.StatusCode, text: strings.Join(parts, ": "), retryAfter: delay}
 }
 
 // urlQuery matches a URL up to the end of its query, which can hold a signature.
@@ -171,6 +218,9 @@ var urlQuery = regexp.MustCompile(`(https?://[^\s"?]*)\?[^\s"]*`)
 
 // describe returns an error that is fit for a pod's event.
 func (s *source) describe(err error) error {
+	if failure, ok := errors.AsType[*fetchError](err); ok {
+		err = failure // without the URL that net/http has added
+	}
 	status, text := statusOf(err), urlQuery.ReplaceAllString(err.Error(), "$1")
 	for _, c := range s.credentials { // a registry's message may echo them
 		for _, secret := range []string{base64.StdEncoding.EncodeToString([]byte(c.Username + ":" + c.Password)), c.Password} {

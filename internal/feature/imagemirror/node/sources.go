@@ -16,6 +16,7 @@ import (
 	"github.com/distribution/reference"
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
@@ -25,6 +26,7 @@ import (
 type sources struct {
 	settings Settings
 	guard    guard
+	clock    clock.Clock
 
 	mu sync.Mutex
 	// client trusts the CAs in bundle, beside the system's.
@@ -47,7 +49,9 @@ func (s *sources) open(named reference.Named, pod *runtimeapi.AuthConfig) *sourc
 	if s.guard.registries.AllowsHTTP(base.Host) {
 		base.Scheme = "http"
 	}
-	return newSource(named.Name(), base, client, credentials, errors.Join(caErr, credentialsErr))
+	opened := newSource(named.Name(), base, client, credentials, s.clock)
+	opened.problem = errors.Join(caErr, credentialsErr)
+	return opened
 }
 
 // clusterCredentials returns the credentials for a repository, in the order to try them.
@@ -64,7 +68,13 @@ func (s *sources) clusterCredentials(named reference.Named) ([]keyring.Credentia
 	if len(unreadable) > 0 {
 		return nil, fmt.Errorf("--images-credentials-file %s: must be a Docker config, as kubectl create secret docker-registry writes it", path)
 	}
-	return ring.Lookup(named.Name()), nil
+	registry := reference.Domain(named)
+	for _, name := range append([]string{registry}, imagemirror.Names(registry)...) {
+		if credentials := ring.Lookup(name + "/" + reference.Path(named)); len(credentials) > 0 {
+			return credentials, nil
+		}
+	}
+	return nil, nil
 }
 
 // httpClient returns a client with the current CAs. After an error, the client trusts only the system's.

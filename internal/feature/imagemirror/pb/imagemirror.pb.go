@@ -25,9 +25,11 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// InspectRequest is empty.
+// InspectRequest selects what Inspect reports.
 type InspectRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// If set, the response has only the fields about this registry. Version 0.4 ignores it, and never sets those fields.
+	Registry      string `protobuf:"bytes,1,opt,name=registry,proto3" json:"registry,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -62,6 +64,13 @@ func (*InspectRequest) Descriptor() ([]byte, []int) {
 	return file_imagemirror_proto_rawDescGZIP(), []int{0}
 }
 
+func (x *InspectRequest) GetRegistry() string {
+	if x != nil {
+		return x.Registry
+	}
+	return ""
+}
+
 // InspectResponse describes the host's registry configuration.
 type InspectResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -73,8 +82,12 @@ type InspectResponse struct {
 	RuntimeReadsDir bool `protobuf:"varint,3,opt,name=runtime_reads_dir,json=runtimeReadsDir,proto3" json:"runtime_reads_dir,omitempty"`
 	// The registries that cannot use the mirror, because the owner has an entry for them in config_dir.
 	OwnerRegistries []string `protobuf:"bytes,4,rep,name=owner_registries,json=ownerRegistries,proto3" json:"owner_registries,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Why the owner's configuration rules out the mirror for the request's registry. Empty if it does not.
+	DirectReason string `protobuf:"bytes,5,opt,name=direct_reason,json=directReason,proto3" json:"direct_reason,omitempty"`
+	// Whether the owner has mirrors for the request's registry.
+	OwnerMirrors  bool `protobuf:"varint,6,opt,name=owner_mirrors,json=ownerMirrors,proto3" json:"owner_mirrors,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InspectResponse) Reset() {
@@ -133,6 +146,20 @@ func (x *InspectResponse) GetOwnerRegistries() []string {
 		return x.OwnerRegistries
 	}
 	return nil
+}
+
+func (x *InspectResponse) GetDirectReason() string {
+	if x != nil {
+		return x.DirectReason
+	}
+	return ""
+}
+
+func (x *InspectResponse) GetOwnerMirrors() bool {
+	if x != nil {
+		return x.OwnerMirrors
+	}
+	return false
 }
 
 // ConfigureRequest holds the node's settings.
@@ -487,14 +514,17 @@ var File_imagemirror_proto protoreflect.FileDescriptor
 
 const file_imagemirror_proto_rawDesc = "" +
 	"\n" +
-	"\x11imagemirror.proto\x12\x16tombolo.imagemirror.v1\x1a\rnetwork.proto\"\x10\n" +
-	"\x0eInspectRequest\"\xd4\x01\n" +
+	"\x11imagemirror.proto\x12\x16tombolo.imagemirror.v1\x1a\rnetwork.proto\",\n" +
+	"\x0eInspectRequest\x12\x1a\n" +
+	"\bregistry\x18\x01 \x01(\tR\bregistry\"\x9e\x02\n" +
 	"\x0fInspectResponse\x12\x1d\n" +
 	"\n" +
 	"config_dir\x18\x01 \x01(\tR\tconfigDir\x123\n" +
 	"\x13runtime_config_path\x18\x02 \x01(\tH\x00R\x11runtimeConfigPath\x88\x01\x01\x12*\n" +
 	"\x11runtime_reads_dir\x18\x03 \x01(\bR\x0fruntimeReadsDir\x12)\n" +
-	"\x10owner_registries\x18\x04 \x03(\tR\x0fownerRegistriesB\x16\n" +
+	"\x10owner_registries\x18\x04 \x03(\tR\x0fownerRegistries\x12#\n" +
+	"\rdirect_reason\x18\x05 \x01(\tR\fdirectReason\x12#\n" +
+	"\rowner_mirrors\x18\x06 \x01(\bR\fownerMirrorsB\x16\n" +
 	"\x14_runtime_config_path\"A\n" +
 	"\x10ConfigureRequest\x12-\n" +
 	"\x12pause_repositories\x18\x01 \x03(\tR\x11pauseRepositories\"-\n" +

@@ -35,7 +35,8 @@ const (
 // ImageMirrorService lets the host's containerd pull images through the node. It is optional: an older host returns UNIMPLEMENTED.
 //
 // A CRI PullImage request uses the mirror if its username is "tombolo-mirror". Its password is then a token, which the host repeats in
-// each FetchRequest of that pull.
+// each FetchRequest of that pull. If the owner has mirrors, the request's "auth" field holds the pod's own "username:password" in base64,
+// or ":" for none, and the host passes those to containerd instead of the token.
 type ImageMirrorServiceClient interface {
 	// Inspect reports whether the host can serve the mirror, and changes nothing.
 	Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error)
@@ -94,7 +95,8 @@ type ImageMirrorService_TunnelClient = grpc.BidiStreamingClient[pb.Segment, pb.S
 // ImageMirrorService lets the host's containerd pull images through the node. It is optional: an older host returns UNIMPLEMENTED.
 //
 // A CRI PullImage request uses the mirror if its username is "tombolo-mirror". Its password is then a token, which the host repeats in
-// each FetchRequest of that pull.
+// each FetchRequest of that pull. If the owner has mirrors, the request's "auth" field holds the pod's own "username:password" in base64,
+// or ":" for none, and the host passes those to containerd instead of the token.
 type ImageMirrorServiceServer interface {
 	// Inspect reports whether the host can serve the mirror, and changes nothing.
 	Inspect(context.Context, *InspectRequest) (*InspectResponse, error)
