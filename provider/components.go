@@ -10,6 +10,7 @@ import (
 	imagemirrornode "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/node"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/announce"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/draingate"
 	shutdownnode "github.com/tombolo-dev/tombolo/internal/feature/shutdown/node"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -33,6 +34,7 @@ func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]com
 		shutdownnode.Component(o.ShutdownGracePeriods),
 		o.upgradeComponent(conn),
 		announce.Component(o.PoolSecret),
+		draingate.Component(o.PoolSecret.Name != ""),
 		o.offlineComponent(clients, conn), // must be last, because it reads what the others set
 	}, func(c component.Component) bool { return c == nil }), nil
 }

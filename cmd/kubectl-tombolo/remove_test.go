@@ -71,7 +71,7 @@ func TestRemoveWaitsForBudgetThenReleases(t *testing.T) {
 		r, attempts := newRemoval(t), 0
 		r.budget = func() bool { attempts++; return attempts > 30 }
 		r.run("remove", "node/burst-0").expect(0, "cordoned", "waiting for shop/web", "node burst-0 removed", "sudo /usr/local/bin/tombolo host uninstall")
-		r.expectSteps("evict web", "release")
+		r.expectSteps("evict web", "evict agent", "release")
 	})
 }
 
@@ -87,6 +87,14 @@ func TestRemoveReleasesBlockedNodeOnlyWithForce(t *testing.T) {
 		}
 		r.run("remove", "burst-0", "--force", "--timeout", "0s").expect(0, "node burst-0 removed")
 		r.expectSteps("release")
+	})
+}
+
+func TestRemoveTerminatesDaemonsBeyondTimeout(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := newRemoval(t)
+		r.run("remove", "burst-0", "--timeout", "1s").expect(0, "waiting for shop/agent")
+		r.expectSteps("evict web", "evict agent", "release")
 	})
 }
 
@@ -110,7 +118,7 @@ func TestRemoveReportsSlotThatIsNotFreed(t *testing.T) {
 		for range 2 {
 			r.run("remove", "burst-0").expect(exitFailure, "is released", "kubectl -n tombolo logs shore-burst-0")
 		}
-		r.expectSteps("evict web", "release")
+		r.expectSteps("evict web", "evict agent", "release")
 	})
 }
 

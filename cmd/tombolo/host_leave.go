@@ -34,8 +34,8 @@ func newHostLeaveCommand(p *process) *cobra.Command {
 		Use:   "leave",
 		Short: "Drain this host's node and free its slot in the pool",
 		Long: `Cordons the node and evicts its pods, respecting PodDisruptionBudgets. In the last 30 seconds of --timeout, or its second half if
-that is shorter, the remaining pods are deleted instead. When they are gone or --timeout has passed, the pool deletes the Node and
-frees the slot. The command then removes the pods that are left on this machine, such as those of DaemonSets, and the host's
+that is shorter, the remaining pods are deleted instead. DaemonSet pods terminate last. When all are gone or --timeout has passed,
+the pool deletes the Node and frees the slot. The command then removes the pods that are left on this machine and the host's
 certificate.
 
 Run it while 'tombolo host' and containerd are running, because they terminate the pods. 'tombolo host' then waits for the next

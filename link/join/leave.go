@@ -27,7 +27,7 @@ const (
 type LeaveStatus struct {
 	// Left is true once the slot is free.
 	Left bool
-	// Pods lists up to 50 pods that have yet to terminate, as namespace/name. DaemonSet pods and mirror pods are not drained.
+	// Pods lists up to 50 pods that have yet to terminate, as namespace/name. DaemonSet pods come last. Mirror pods are not drained.
 	Pods []string
 }
 

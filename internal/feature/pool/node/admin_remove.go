@@ -35,7 +35,8 @@ type Removal struct {
 	Clock  clock.Clock
 	Pool   store.Pool
 	Node   string
-	// Timeout limits the drain. When it has passed, Force releases the slot although pods remain.
+	// Timeout limits the drain. When it has passed, Force releases the slot although pods remain. Without Force,
+	// DaemonSet pods get their grace periods beyond it.
 	Timeout time.Duration
 	Force   bool
 	// Progress receives one line per step.
@@ -45,9 +46,10 @@ type Removal struct {
 // removal is a Removal in progress. It applies to one claim, because the next host of the slot gets the same node name.
 type removal struct {
 	Removal
-	store *store.Store
-	node  node
-	slot  store.Slot
+	store   *store.Store
+	node    node
+	slot    store.Slot
+	daemons *drain.Daemons
 }
 
 // Run returns when the Node is deleted and the slot is free. A repeated Run continues an interrupted one.
@@ -63,6 +65,7 @@ func (r Removal) Run(ctx context.Context) error {
 		return fmt.Errorf("no host of pool %s is node %s: see kubectl tombolo token list, and remove a leftover Node with kubectl delete node", r.Pool.Name, r.Node)
 	}
 	run := removal{Removal: r, store: state, node: node{name: r.Node, poolID: r.Pool.ID(), own: r.Client}, slot: slots[i]}
+	run.daemons = &drain.Daemons{}
 	if run.slot.Claim.Released == "" {
 		if err := run.drain(ctx); err != nil {
 			return err
@@ -88,16 +91,22 @@ func (r removal) cordon(ctx context.Context) error {
 	return nil
 }
 
-// evict takes one step of the drain. Nothing remains if the claim has ended.
-func (r removal) evict(ctx context.Context) (remaining []string, _ error) {
+// evict takes one step of the drain. Nothing remains if the claim has ended. bounded is set if only DaemonSet pods remain, whose
+// waves end by themselves.
+func (r removal) evict(ctx context.Context) (remaining []string, bounded bool, _ error) {
 	current, err := r.store.Slot(ctx, r.slot.Index)
 	if err != nil || !current.Claim.Continues(r.slot.Claim.ID) {
-		return nil, err
+		return nil, false, err
 	}
 	if err := r.cordon(ctx); err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	return r.node.drainer().Step(ctx, drain.Evict)
+	remaining, err = r.node.drainer().Step(ctx, drain.Evict)
+	if err != nil || len(remaining) > 0 {
+		return remaining, false, err
+	}
+	remaining, err = r.daemons.Step(ctx, r.node.drainer(), drain.Evict, current.Absent, r.Clock.Now())
+	return remaining, err == nil, err
 }
 
 func (r removal) drain(ctx context.Context) error {
@@ -105,7 +114,7 @@ func (r removal) drain(ctx context.Context) error {
 		fmt.Fprintf(r.Progress, "the host of node %s is disconnected, so its pods cannot terminate; --force --timeout 0s does not wait for them\n", r.Node)
 	}
 	for start, reported := r.Clock.Now(), ""; ; {
-		remaining, err := r.evict(ctx)
+		remaining, bounded, err := r.evict(ctx)
 		if err == nil && len(remaining) == 0 {
 			return nil
 		}
@@ -116,7 +125,7 @@ func (r removal) drain(ctx context.Context) error {
 		if err != nil {
 			state = err.Error()
 		}
-		if r.Clock.Since(start) >= r.Timeout {
+		if r.Clock.Since(start) >= r.Timeout && (r.Force || !bounded) {
 			if r.Force {
 				fmt.Fprintf(r.Progress, "releasing node %s before its drain is complete: %s\n", r.Node, state)
 				return nil

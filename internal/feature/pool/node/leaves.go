@@ -8,10 +8,13 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link/join"
@@ -23,6 +26,8 @@ const (
 	maxListedPods = 50
 	// abandonedLeavePolls is the number of polls without a leave request after which a drain counts as abandoned.
 	abandonedLeavePolls = 4
+	// maxLeaveGap is the longest pause between two requests of one drain.
+	maxLeaveGap = 30 * time.Second
 )
 
 // leaves drains the slot's Node at the request of its host.
@@ -32,6 +37,12 @@ type leaves struct {
 	authorizer *authorizer
 	// sinceLeave counts the polls since the last leave request.
 	sinceLeave atomic.Int64
+
+	mu sync.Mutex
+	// daemons is the progress of the drain of claimID, whose last step was at lastStep.
+	daemons  drain.Daemons
+	claimID  string
+	lastStep time.Time
 }
 
 // leave takes one step of a drain, and releases the slot when no pod remains. The host repeats the request, so a restart of this
@@ -56,13 +67,33 @@ func (l *leaves) leave(ctx context.Context, presented *x509.Certificate, mode jo
 	}
 	l.sinceLeave.Store(0)
 	if mode != join.LeaveRelease {
-		pods, err := l.node.drain(ctx, mode)
+		pods, err := l.step(ctx, claimID, mode)
 		response.Pods = pods[:min(len(pods), maxListedPods)]
 		if err != nil || len(pods) > 0 {
 			return response, err
 		}
 	}
 	return response, l.slot.release(ctx, claimID, store.ReasonLeft)
+}
+
+// step takes one step of the drain, in which the DaemonSet pods follow all others.
+func (l *leaves) step(ctx context.Context, claimID string, requested join.LeaveMode) (remaining []string, _ error) {
+	mode := drain.Delete
+	if requested == join.LeaveEvict {
+		mode = drain.Evict
+	}
+	if remaining, err := l.node.drain(ctx, mode); err != nil || len(remaining) > 0 {
+		return remaining, err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := l.o.Clock.Now()
+	if claimID != l.claimID || now.Sub(l.lastStep) > maxLeaveGap {
+		l.daemons = drain.Daemons{}
+	}
+	l.claimID = claimID
+	l.lastStep = now
+	return l.daemons.Step(ctx, l.node.drainer(), mode, !l.slot.connected(), now)
 }
 
 // recordWithoutSlot releases a missing claim, so that a copy of the host's certificate cannot restore it later.

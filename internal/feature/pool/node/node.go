@@ -18,7 +18,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 // annotationLeaving marks a cordon that a leave request set.
@@ -72,14 +71,11 @@ func (n node) setLeaving(ctx context.Context, leaving bool) error {
 func (n node) drainer() drain.Node { return drain.Node{Client: n.own, Name: n.name} }
 
 // drain cordons the Node for a leave request, and takes one step of its drain.
-func (n node) drain(ctx context.Context, mode join.LeaveMode) (remaining []string, err error) {
+func (n node) drain(ctx context.Context, mode drain.Mode) (remaining []string, err error) {
 	if err := n.setLeaving(ctx, true); err != nil {
 		return nil, err
 	}
-	if mode == join.LeaveEvict {
-		return n.drainer().Step(ctx, drain.Evict)
-	}
-	return n.drainer().Step(ctx, drain.Delete)
+	return n.drainer().Step(ctx, mode)
 }
 
 // isGone reports whether a request with a UID precondition succeeded, or found the object deleted or replaced.
