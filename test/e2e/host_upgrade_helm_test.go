@@ -94,13 +94,19 @@ func TestHelmUpgradesHosts(t *testing.T) {
 		t.Errorf("the transfer did not continue where it was interrupted: %v", err)
 	}
 
-	// The first host dies during its soak, which stops the rollout until it is back.
+	// The first host dies during its soak, and the other hosts wait for it.
 	must(t, bad.hostProc.Kill())
 	k.kubectl("annotate", "node", single.name, upgrade.AnnotationHold+"-")
 	awaitUpgradeState(k, single.name, upgrade.Waiting, "the upgraded host of "+badNode)
 	must(t, bad.startHost())
 	awaitUpgradeState(k, single.name, upgrade.Waiting, "has been healthy")
+
+	// It then stays away, so the next host becomes the canary.
+	must(t, bad.hostProc.Kill())
 	awaitHostVersion(k, nextVersion, single.name)
+	awaitUpgradeState(k, badNode, upgrade.Failed, "missing")
+	must(t, bad.startHost())
+	awaitUpgradeState(k, badNode, upgrade.Current, "")
 	awaitUpgradeState(k, heldNode, upgrade.Held, "")
 	if version := nodeAnnotation(k, heldNode, upgrade.AnnotationVersion); version != original {
 		t.Errorf("the held host has the version %q, want %q", version, original)

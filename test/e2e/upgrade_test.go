@@ -377,7 +377,7 @@ func testUpgradeOfAHostByItsNode(t *testing.T, s *site, old string) {
 	s.switchNode(t, e.binary)
 	requireCurrent(e.binary, "upgraded")
 
-	// A crash loop brings the release back, which then reports the failure and is left alone until the operator retries.
+	// Three kills bring the release back, which then reports the failure. Kills do not prove the binary bad, so the node retries.
 	for i := range 3 {
 		k.awaitPodReady(k.create(k.pod(fmt.Sprint("before-crash-", i), waits)))
 		must(t, s.hostProc.Kill())
@@ -386,7 +386,6 @@ func testUpgradeOfAHostByItsNode(t *testing.T, s *site, old string) {
 	awaitBinary(old)
 	awaitUpgradeState(k, s.name, upgrade.Failed, "crashed 3 times")
 	k.requireUnchanged(held)
-	k.kubectl("annotate", "node", s.name, upgrade.AnnotationRetry+"=1")
 	requireCurrent(e.binary, "retried")
 
 	s.switchNode(t, old)

@@ -77,6 +77,7 @@ func (s upgradeSite) neverConnects() {
 	pid := s.on("systemctl restart tombolo-host && rm /etc/tombolo/environment && " + mainPID)
 	s.offerBadBinary("hang")
 	s.awaitState(upgrade.Failed, "did not confirm the new binary within 45s")
+	s.kubectl("annotate", "node", poolNode, upgrade.AnnotationHold+"=true") // or the node would retry this binary during the next subtest
 	s.requireUndisturbed(s.old, pid)
 }
 
@@ -91,6 +92,7 @@ func (s upgradeSite) succeeds() {
 	s.awaitOutput("cat /var/hooks/log", "begin")
 
 	s.runNodeFrom(s.next)
+	s.kubectl("annotate", "node", poolNode, upgrade.AnnotationHold+"-")
 	s.awaitState(upgrade.Current, "")
 	s.requireUndisturbed(s.next, pid)
 	s.awaitOutput("sha256sum < "+upgradeDir+"/previous", s.sum(s.old))
