@@ -44,18 +44,18 @@ func newPrepareUninstallCommand(p *process) *cobra.Command {
 			if uninstall.Client, err = newClient(kubeconfig, "prepare-uninstall", func(*rest.Config) {}); err != nil {
 				return err
 			}
+			uninstall.Clock = p.clock
+			p.requireGracefulStop()
 			if job.Name != "" {
-				tool, err := autoscale.HookAppliedBy(cmd.Context(), uninstall.Client, job)
+				requested, err := uninstall.Requested(cmd.Context(), job)
 				if err != nil {
 					return fmt.Errorf("%w\n%s", err, uninstallRemedy)
 				}
-				if tool != "" {
-					fmt.Fprintf(p.stderr, "No machine is deleted, because %s applied this hook as an ordinary Job. Pass --no-hooks to helm template.\n", tool)
+				if !requested {
+					fmt.Fprintln(p.stderr, "No machine is deleted, because no uninstall created this Job. Pass --no-hooks to helm template.")
 					return nil
 				}
 			}
-			uninstall.Clock = p.clock
-			p.requireGracefulStop()
 			if err := uninstall.Prepare(cmd.Context()); err != nil {
 				return fmt.Errorf("%w\n%s", err, uninstallRemedy)
 			}
@@ -65,7 +65,7 @@ func newPrepareUninstallCommand(p *process) *cobra.Command {
 	fs := cmd.Flags()
 	fs.StringVar(&kubeconfig, "kubeconfig", "", "kubeconfig to use; if unset, the pod's service account is used")
 	fs.StringSliceVar(&secrets, "pool-secret", nil, "namespace/name of an autoscaled pool's Secret; can be repeated")
-	fs.StringVar(&jobName, "job", "", "namespace/name of the Job that runs this command; if kubectl or a Flux Kustomization applied that Job, the command does nothing")
+	fs.StringVar(&jobName, "job", "", "namespace/name of the Job that runs this command; unless an uninstall created it, nothing is deleted")
 	fs.DurationVar(&uninstall.Timeout, "timeout", 4*time.Minute, "how long to wait until the machines are deleted")
 	return cmd
 }

@@ -41,7 +41,7 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [list]
-  # The Job does nothing if kubectl has applied it as an ordinary object.
+  # The Job does nothing if a tool has applied it as an ordinary object.
   - apiGroups: [batch]
     resources: [jobs]
     resourceNames: [{{ quote $name }}]

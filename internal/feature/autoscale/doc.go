@@ -82,7 +82,7 @@
 //   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
 //     offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's
-//     Secret. Since 0.4, aws.sh uses the EC2 tag keys tombolo-pool and tombolo-machine, and also finds those of 0.3.
+//     Secret. aws.sh sets and finds the EC2 tag keys of both 0.3 and 0.4.
 //   - The Node annotation tombolo.dev/autoscaler-cordon marks a cordon that the autoscaler set, and the taint
 //     ToBeDeletedByClusterAutoscaler a machine whose last pods it evicts.
 //

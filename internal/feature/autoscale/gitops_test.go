@@ -8,13 +8,10 @@ import (
 	"errors"
 	"testing"
 
-	batchv1 "k8s.io/api/batch/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 )
 
@@ -58,21 +55,6 @@ func TestUninstallIgnoresTheClaimOfALeaseLeftByAShrink(t *testing.T) {
 		machines, _, err := Uninstall{Client: r.api, Clock: r.clock}.poll(t.Context(), r.Secret, uninstallRequest{})
 		if err != nil || len(machines) != want {
 			t.Errorf("with the size %s, the uninstall waits for the machines %q: %v", size, machines, err)
-		}
-	}
-}
-
-func TestHookAppliedBy(t *testing.T) {
-	for manager, ordinary := range map[string]bool{
-		"helm": false, "helm-controller": false, "argocd-controller": false,
-		"kubectl": true, "kubectl-client-side-apply": true, "kubectl-create": true, "kustomize-controller": true,
-	} {
-		client := fake.NewSimpleClientset(&batchv1.Job{ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ns", Name: "hook", ManagedFields: []metav1.ManagedFieldsEntry{{Manager: "kube-controller-manager"}, {Manager: manager}},
-		}})
-		tool, err := HookAppliedBy(t.Context(), client, types.NamespacedName{Namespace: "ns", Name: "hook"})
-		if err != nil || (tool == manager) != ordinary {
-			t.Errorf("%s: got %q, %v", manager, tool, err)
 		}
 	}
 }

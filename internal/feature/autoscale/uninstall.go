@@ -48,8 +48,8 @@ type poolProgress struct {
 	err error
 }
 
-// Prepare returns nil once no pool has a machine, which needs no autoscaler if there was none. Otherwise it names the machines that
-// remain, and the pools scale as before.
+// Prepare returns nil once every machine is deleted, which needs no autoscaler if there was none. Otherwise it names the machines
+// that remain, and the pools scale as before.
 func (u Uninstall) Prepare(ctx context.Context) error {
 	err := u.await(ctx)
 	for _, secret := range u.Secrets {
@@ -85,7 +85,7 @@ func (u Uninstall) await(ctx context.Context) error {
 	}
 }
 
-// poll ensures that a pool has the request, and returns its machines. The claims name them too, in case the state is lost.
+// poll ensures that a pool has the request, and returns its machines.
 func (u Uninstall) poll(ctx context.Context, secret types.NamespacedName, request uninstallRequest) (machines []string, _ *uninstallResponse, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
@@ -100,22 +100,33 @@ func (u Uninstall) poll(ctx context.Context, secret types.NamespacedName, reques
 	if err != nil {
 		return nil, nil, err
 	}
+	var gone []string
+	if response != nil {
+		gone = response.Deleted
+	}
+	machines, err = u.machinesOf(ctx, secret, object, gone)
+	return machines, response, err
+}
+
+// machinesOf returns the machines in a pool's ConfigMap, except those in gone. The claims name machines too, in case the state is lost.
+func (u Uninstall) machinesOf(ctx context.Context, secret types.NamespacedName, object *v1.ConfigMap, gone []string) ([]string, error) {
 	stored, err := parseState(object)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	slots, err := poolstore.NewStore(u.Client, secret, u.Clock).SlotsBelow(ctx, poolstore.SizeOf(object))
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	machines = slices.Collect(maps.Keys(stored.Machines))
+	machines := slices.Collect(maps.Keys(stored.Machines))
+	machines = slices.DeleteFunc(machines, func(name string) bool { return slices.Contains(gone, name) })
 	for _, slot := range slots { // a machine with another tag has been abandoned
 		if c := slot.Claim; c != nil && c.Machine != "" && c.Released == "" && strings.HasPrefix(c.Machine, object.Data[tagKey]) {
 			machines = append(machines, c.Machine)
 		}
 	}
 	slices.Sort(machines)
-	return slices.Compact(machines), response, nil
+	return slices.Compact(machines), nil
 }
 
 // update writes a pool's ConfigMap if change returns true, and returns it. A missing ConfigMap counts as empty.

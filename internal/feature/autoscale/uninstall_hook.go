@@ -4,38 +4,135 @@
 package autoscale
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
+	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-// hooklessManagers are the prefixes of the field managers that apply the output of helm template without regard to hook annotations.
-var hooklessManagers = []string{"kubectl", "kustomize-controller"}
+// annotationHelmRelease is on the objects that Helm or its SDK has installed, and not in the output of helm template.
+const annotationHelmRelease = "meta.helm.sh/release-name"
 
-// HookAppliedBy returns the tool that has applied the uninstall hook's Job as an ordinary object, which happens at an installation or
-// an upgrade. It returns "" if the Job runs as a hook, or if RBAC does not allow the check.
-func HookAppliedBy(ctx context.Context, client kubernetes.Interface, job types.NamespacedName) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	object, err := client.BatchV1().Jobs(job.Namespace).Get(ctx, job.Name, metav1.GetOptions{})
-	if apierrors.IsForbidden(err) {
-		return "", nil
+// hookRunners matches the field managers that create a pre-delete hook only in an uninstall. Helm's is the name of its executable.
+var hookRunners = regexp.MustCompile(`^(helm[-_.v0-9]*(exe)?|helm-controller|terraform-provider-helm.*|argocd.*)$`)
+
+// hookCause is why the hook's Job exists.
+type hookCause int
+
+const (
+	causeUnknown hookCause = iota
+	causeUninstall
+	// causeApply means that a tool has applied the output of helm template without regard to hook annotations.
+	causeApply
+)
+
+// hookEvidence is what the hook can read about its origin.
+type hookEvidence struct {
+	// job is nil if RBAC does not allow reading it.
+	job *metav1.ObjectMeta
+	// state is the first pool's ConfigMap, which stands for the release's ordinary objects. It is empty if that does not exist.
+	state    metav1.ObjectMeta
+	machines []string
+}
+
+// Requested reports whether an uninstall has created the hook's Job. It changes nothing. If it cannot tell and there are machines, it
+// fails, because one wrong result would delete them, and the other would leave them running without an autoscaler.
+func (u Uninstall) Requested(ctx context.Context, job types.NamespacedName) (bool, error) {
+	begin := u.Clock.Now()
+	evidence, err := u.readEvidence(ctx, job)
+	// A tool that applies objects in parallel may create the Job before its RoleBinding.
+	for err != nil && u.Clock.Since(begin) < u.Timeout/8 {
+		if !backoff.Sleep(ctx, u.Clock, shortPeriod) {
+			break
+		}
+		evidence, err = u.readEvidence(ctx, job)
+	}
+	if ctx.Err() != nil {
+		// A wrapped cancellation would count as a graceful stop, and let the uninstall continue.
+		return false, errors.New("interrupted while reading the hook's Job")
 	}
 	if err != nil {
-		return "", fmt.Errorf("reading the Job %s: %w", job, apierr.Classify(err))
+		return false, err
 	}
+	cause := evidence.cause()
+	if cause == causeUnknown && len(evidence.machines) > 0 {
+		return false, fmt.Errorf("the machines %s are kept, because it is unknown whether an uninstall created the Job %s: "+
+			"uninstall with helm, and let the hook get its Job; if you apply the output of helm template, pass --no-hooks",
+			strings.Join(evidence.machines[:min(len(evidence.machines), maxBlockers)], ", "), job)
+	}
+	return cause == causeUninstall, nil
+}
+
+// readEvidence reads the Job last, so that a denial cannot stem from a RoleBinding that is not in effect yet.
+func (u Uninstall) readEvidence(ctx context.Context, job types.NamespacedName) (e hookEvidence, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	for i, secret := range u.Secrets {
+		object, err := u.update(ctx, secret, func(*v1.ConfigMap) bool { return false })
+		if err != nil {
+			return e, err
+		}
+		if i == 0 {
+			e.state = object.ObjectMeta
+		}
+		machines, err := u.machinesOf(ctx, secret, object, nil)
+		if err != nil {
+			return e, err
+		}
+		e.machines = append(e.machines, machines...)
+	}
+	object, err := u.Client.BatchV1().Jobs(job.Namespace).Get(ctx, job.Name, metav1.GetOptions{})
+	if apierrors.IsForbidden(err) {
+		return e, nil
+	}
+	if err != nil {
+		return e, fmt.Errorf("reading the Job %s: %w", job, apierr.Classify(err))
+	}
+	e.job = &object.ObjectMeta
+	return e, nil
+}
+
+func (e hookEvidence) cause() hookCause {
+	installedByHelm := metav1.HasAnnotation(e.state, annotationHelmRelease)
+	if e.job == nil {
+		if installedByHelm {
+			return causeUninstall
+		}
+		return causeUnknown
+	}
+	creators := managersOf(*e.job, "containers")
+	isCreator := func(manager string) bool { return slices.Contains(creators, manager) }
+	switch {
+	case slices.ContainsFunc(creators, hookRunners.MatchString):
+		return causeUninstall
+	case !installedByHelm:
+		return causeApply
+	case slices.ContainsFunc(managersOf(e.state, annotationHelmRelease), isCreator): // a program that embeds Helm
+		return causeUninstall
+	case slices.ContainsFunc(managersOf(e.state, "metadata"), isCreator): // a tool that has taken the release over from Helm
+		return causeApply
+	}
+	return causeUnknown
+}
+
+// managersOf returns the field managers of object that own a field of that name, at any depth.
+func managersOf(object metav1.ObjectMeta, field string) (managers []string) {
+	key := []byte(`"f:` + field + `"`)
 	for _, entry := range object.ManagedFields {
-		if slices.ContainsFunc(hooklessManagers, func(prefix string) bool { return strings.HasPrefix(entry.Manager, prefix) }) {
-			return entry.Manager, nil
+		if entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.GetRawBytes(), key) {
+			managers = append(managers, entry.Manager)
 		}
 	}
-	return "", nil
+	return managers
 }

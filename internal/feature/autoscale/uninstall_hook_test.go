@@ -1,0 +1,91 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	clienttesting "k8s.io/client-go/testing"
+)
+
+const ownedLabels = `{"f:metadata":{"f:labels":{"f:team":{}}}}`
+
+func fieldsOf(manager, fields string) metav1.ManagedFieldsEntry {
+	return metav1.ManagedFieldsEntry{Manager: manager, FieldsV1: metav1.NewFieldsV1(fields)}
+}
+
+func hookJobBy(manager string) *metav1.ObjectMeta {
+	return &metav1.ObjectMeta{Namespace: "ns", Name: "hook", ManagedFields: []metav1.ManagedFieldsEntry{
+		fieldsOf("kube-controller-manager", `{"f:status":{}}`),
+		fieldsOf("kubectl-label", ownedLabels),
+		fieldsOf(manager, `{"f:spec":{"f:template":{"f:spec":{"f:containers":{}}}}}`),
+	}}
+}
+
+func TestHookCause(t *testing.T) {
+	helmState := func(installer string, others ...metav1.ManagedFieldsEntry) metav1.ObjectMeta {
+		return metav1.ObjectMeta{
+			Annotations:   map[string]string{annotationHelmRelease: "shore"},
+			ManagedFields: append(others, fieldsOf(installer, `{"f:metadata":{"f:annotations":{"f:meta.helm.sh/release-name":{}}}}`)),
+		}
+	}
+	check := func(name string, job *metav1.ObjectMeta, state metav1.ObjectMeta, want hookCause) {
+		t.Helper()
+		if got := (hookEvidence{job: job, state: state}).cause(); got != want {
+			t.Errorf("%s: got the cause %d, want %d", name, got, want)
+		}
+	}
+	for _, tool := range []string{
+		"helm", "helm3", "helm.exe", "helm-controller", "terraform-provider-helm_v3.0.2_x5", "argocd-controller", "argocd-application-controller",
+	} {
+		check(tool, hookJobBy(tool), metav1.ObjectMeta{}, causeUninstall)
+		check(tool+" after Helm", hookJobBy(tool), helmState("helm"), causeUninstall)
+	}
+	for _, tool := range []string{
+		"kubectl", "kubectl-client-side-apply", "kubectl-create", "kustomize-controller", "Terraform", "HashiCorp", "OpenAPI-Generator",
+		"kapp", "pulumi-kubernetes-1a2b", "helm-template-ci", "",
+	} {
+		check(tool, hookJobBy(tool), metav1.ObjectMeta{}, causeApply)
+		check(tool+" after Helm", hookJobBy(tool), helmState("helm", fieldsOf(tool, ownedLabels)), causeApply)
+	}
+	check("a program that embeds Helm", hookJobBy("fleetagent"), helmState("fleetagent"), causeUninstall)
+	check("a program that has created only the Job", hookJobBy("other"), helmState("helm"), causeUnknown)
+	check("Helm without the permission", nil, helmState("helm"), causeUninstall)
+	check("another tool without the permission", nil, metav1.ObjectMeta{}, causeUnknown)
+}
+
+// requested runs Uninstall.Requested for a Job of Terraform, while RBAC denies get on a resource for some time.
+func (r *rig) requested(resource string, denied time.Duration) (bool, error) {
+	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: *hookJobBy("Terraform")}))
+	begin := r.clock.Now()
+	r.api.PrependReactor("get", resource, func(action clienttesting.Action) (bool, runtime.Object, error) {
+		return r.clock.Since(begin) < denied, nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("no binding"))
+	})
+	hook := Uninstall{Secrets: []types.NamespacedName{r.Secret}, Timeout: uninstallTimeout, Client: r.api}
+	hook.Clock = steppingClock{r.clock, r.clock.Step}
+	return hook.Requested(r.t.Context(), types.NamespacedName{Namespace: "ns", Name: "hook"})
+}
+
+func TestHookWaitsForItsRoleBinding(t *testing.T) {
+	r, _ := rigAtMinimum(t, 1)
+	if requested, err := r.requested("*", 10*time.Second); requested || err != nil {
+		t.Errorf("got %v and the error %v", requested, err)
+	}
+}
+
+func TestHookOfUnknownCauseFailsOnlyWithMachines(t *testing.T) {
+	if requested, err := newRig(t).requested("jobs", time.Hour); requested || err != nil {
+		t.Errorf("without machines, got %v and the error %v", requested, err)
+	}
+	r, machines := rigAtMinimum(t, 1)
+	_, err := r.requested("jobs", time.Hour)
+	r.wantError(err, machines[0], "--no-hooks")
+}
