@@ -12,11 +12,14 @@
 //   - apidiff reports no incompatible change of the Go API, and "buf breaking" none of the link protocol.
 //   - The current code accepts every command and flag in the released help, the released default config files, and every policy key.
 //   - The chart's schema keeps every released key and enum value and requires no new key, and the chart renders with the released values.
+//   - Both charts have the same defaults, and render the same objects from the same values, without a cluster. Each difference needs a
+//     reason in testdata/chart-changes.yaml, and each entry there must match a difference.
 //   - Every metric name in the released source is still in the source.
 //   - The host's unit grants no capability, system call, address family or namespace that the released unit denies, because a host upgrade
 //     keeps the unit.
 //
-// The checks do not detect a narrowed type or pattern in the chart schema, or a renamed one-word metric label.
+// The checks do not detect a narrowed type or pattern in the chart schema, or a renamed one-word metric label. The comparison of the
+// charts ignores the order of lists and what depends on lookup, and of a new object it reads only the name and whether it is a hook.
 //
 // # Upgrade tests
 //

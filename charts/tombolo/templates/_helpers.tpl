@@ -115,9 +115,10 @@ seccompProfile:
 {{- if has .Values.platform (list "eks" "k3s" "openshift") }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if image.tag names a release before 0.5. */}}
+{{/* "true" if image.tag names a release before 0.5, or if --reuse-values may have kept the digest that such a chart was published with. */}}
 {{- define "tombolo.imageBefore05" -}}
-{{- if regexMatch `^v?0\.[1-4]([.-]|$)` (toString .Values.image.tag) }}true{{ end -}}
+{{- $reusedDigest := and .Values.image.digest (not (hasKey .Values "failover")) -}}
+{{- if or $reusedDigest (regexMatch `^v?0\.[1-4]([.-]|$)` (toString .Values.image.tag)) }}true{{ end -}}
 {{- end -}}
 
 {{/* "true" if the approver is enabled. */}}
