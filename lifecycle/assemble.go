@@ -212,6 +212,7 @@ func newPodSteps(
 		DiscoverHostDNS:   o.DiscoverHostDNS,
 		ResolvConf:        o.ResolvConf,
 		AwaitNetwork:      o.AwaitNetwork,
+		RoundTrip:         roundTripOf(o.Machine),
 		MaxParallelStarts: o.MaxParallelStarts,
 		MaxPIDs:           o.MaxPIDs,
 		LimitedSwap:       o.LimitedSwap,

@@ -84,7 +84,7 @@ type Options struct {
 	Unreachable func() bool
 	// MaxPods is the maximum number of active pods. Zero means the Node's allocatable pod count, and a negative value none.
 	MaxPods int
-	// MaxParallelStarts limits how many new pods start concurrently. Zero means podsync.DefaultParallelStarts.
+	// MaxParallelStarts limits how many new pods start concurrently. Zero derives the limit from the host's CPUs and distance.
 	MaxParallelStarts int
 	// MaxParallelPulls limits concurrent image pulls. Zero means no limit.
 	MaxParallelPulls int

@@ -79,3 +79,11 @@ type Machine interface {
 	// ClockOffset returns how far the host's clock is ahead of the local clock.
 	ClockOffset() time.Duration
 }
+
+// roundTripOf returns the method RoundTrip of a Machine that measures the round-trip time to its host, or nil.
+func roundTripOf(m Machine) func() time.Duration {
+	if measured, ok := m.(interface{ RoundTrip() time.Duration }); ok {
+		return measured.RoundTrip
+	}
+	return nil
+}

@@ -32,7 +32,7 @@ type StaticPods struct {
 	Header http.Header
 }
 
-// DefaultParallelStarts is the default of Options.MaxParallelStarts.
+// DefaultParallelStarts is the default of Options.MaxParallelStarts for a small host without latency.
 const DefaultParallelStarts = podsync.DefaultParallelStarts
 
 // DefaultParallelPulls is the default of Options.MaxParallelPulls. It is high enough that a few unresponsive registries do not
@@ -57,7 +57,8 @@ type Options struct {
 	Capacity v1.ResourceList
 	// Eviction configures node-pressure eviction and reserved resources. Nil means evict.DefaultPolicy.
 	Eviction *evict.Policy
-	// MaxParallelStarts limits concurrent starts of new pods. Zero means DefaultParallelStarts.
+	// MaxParallelStarts limits concurrent starts of new pods. Zero means at least DefaultParallelStarts,
+	// and more for a host with many CPUs or a long round trip.
 	MaxParallelStarts int
 	// MaxParallelPulls limits concurrent image pulls. Zero means DefaultParallelPulls.
 	MaxParallelPulls int

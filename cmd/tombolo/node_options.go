@@ -153,7 +153,8 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of a new Node, or none; defaults to tombolo://<name>, so that cloud controllers do not delete the Node. An existing Node keeps its ID")
 	fs.IntVar(&o.maxPods, "max-pods", defaultMaxPods, "maximum number of pods on the node")
 	fs.StringToStringVar(&o.capacity, "capacity", nil, "override the capacity detected on the host, e.g. cpu=2,memory=4Gi; supports cpu, memory and ephemeral-storage")
-	fs.IntVar(&o.maxParallelStarts, "max-parallel-starts", provider.DefaultParallelStarts, "maximum number of new pods that start in parallel; higher values delay readiness for most pods in a burst")
+	fs.IntVar(&o.maxParallelStarts, "max-parallel-starts", 0,
+		"maximum number of new pods that start in parallel; 0 means 8, and more for a host with many CPUs or a long round trip")
 	fs.IntVar(&o.maxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls, "maximum number of parallel image pulls; further pulls are queued. The kubelet's default is 1")
 	acceptKubeletKey(fs, "max-parallel-pulls", "maxParallelImagePulls")
 	fs.StringVar(&o.seccompDir, "seccomp-profile-dir", "", "directory of seccomp profiles on the machine that runs this process; a profile is copied to the host when a pod references it (localhostProfile). Other profiles are looked up in the seccomp directory under the host's root directory")
@@ -291,7 +292,7 @@ func (o *nodeOptions) checkServing() []error {
 func (o *nodeOptions) checkPods() []error {
 	return slices.Concat(
 		checkAtLeast("max-pods", o.maxPods, 0),
-		checkAtLeast("max-parallel-starts", o.maxParallelStarts, 1),
+		checkAtLeast("max-parallel-starts", o.maxParallelStarts, 0),
 		checkAtLeast("max-parallel-pulls", o.maxParallelPulls, 1),
 		errorIf(o.maxPIDs > 0 && !o.cgroupsPerQOS, "--pod-max-pids requires pod cgroups, which --cgroups-per-qos=false disables: omit one of them"),
 		errorIf(o.swapBehavior != noSwap && o.swapBehavior != limitedSwap,

@@ -172,7 +172,7 @@ func TestNodeFlagsValidation(t *testing.T) {
 		"capacity of devices": {[]string{"--capacity=example.com/gpu=1"}, `--capacity "example.com/gpu": must be cpu, memory or ephemeral-storage`},
 		"processes unlimited": {[]string{"--pod-max-pids=9", "--cgroups-per-qos=false"}, "--pod-max-pids requires pod cgroups"},
 		"swap":                {[]string{"--memory-swap-behavior=UnlimitedSwap"}, `--memory-swap-behavior "UnlimitedSwap": must be NoSwap or LimitedSwap`},
-		"starts":              {[]string{"--max-parallel-starts=0"}, "--max-parallel-starts 0"},
+		"starts":              {[]string{"--max-parallel-starts=-1"}, "--max-parallel-starts -1"},
 		"reserved label":      {[]string{"--node-labels=kubernetes.io/role=agent"}, `--node-labels "kubernetes.io/role"`},
 		"reserved subdomain":  {[]string{"--node-labels=node-role.kubernetes.io/edge="}, `--node-labels "node-role.kubernetes.io/edge"`},
 		"label key":           {[]string{"--node-labels=a/b/c=d"}, `--node-labels "a/b/c"`},

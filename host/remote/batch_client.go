@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
@@ -31,18 +32,20 @@ func (b *batcher) intercept(ctx context.Context, method string, req, reply any, 
 	if wanted == nil || !batchable(method) || !isRequest || !isReply {
 		return invoke(ctx, method, req, reply, cc, opts...)
 	}
+	if wanted.Started && method == runtimeapi.RuntimeService_StartContainer_FullMethodName {
+		return wanted.StartErr
+	}
 	wanted.Result = batch.Result{}
 	connection := b.connection()
 	if b.unsupported.Load() == connection {
 		return invoke(ctx, method, req, reply, cc, opts...)
 	}
-	encoded, err := proto.Marshal(in)
+	batched, err := requestToWire(method, in, wanted)
 	if err != nil {
 		return status.Errorf(codes.Internal, "encoding the request of %s: %v", method, err)
 	}
 	resp := &batchpb.CallAndInspectResponse{}
-	err = invoke(ctx, batchpb.BatchService_CallAndInspect_FullMethodName,
-		&batchpb.CallAndInspectRequest{Method: method, Request: encoded, Labels: wanted.Labels}, resp, cc, opts...)
+	err = invoke(ctx, batchpb.BatchService_CallAndInspect_FullMethodName, batched, resp, cc, opts...)
 	if status.Code(err) == codes.Unimplemented { // the call had no effect, so it is safe to repeat
 		b.unsupported.Store(connection)
 		return invoke(ctx, method, req, reply, cc, opts...)

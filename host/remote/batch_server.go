@@ -5,6 +5,7 @@ package remote
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -12,8 +13,10 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 )
@@ -25,10 +28,11 @@ const (
 	maxInspectionBytes = cri.MaxMessageBytes / 2
 )
 
-// batchService implements BatchService. It reaches the runtime only through calls, so it cannot bypass a check.
+// batchService implements BatchService. It reaches the runtime and the host only through dispatchers, so it cannot bypass a check.
 type batchService struct {
 	batchpb.UnimplementedBatchServiceServer
-	calls dispatcher
+	calls, hostCalls dispatcher
+	clock            clock.PassiveClock
 }
 
 func (s *batchService) CallAndInspect(ctx context.Context, r *batchpb.CallAndInspectRequest) (*batchpb.CallAndInspectResponse, error) {
@@ -38,16 +42,45 @@ func (s *batchService) CallAndInspect(ctx context.Context, r *batchpb.CallAndIns
 	if len(r.GetLabels()) == 0 {
 		return nil, status.Error(codes.InvalidArgument, "labels is empty; set the labels of the pod to inspect")
 	}
-	resp, err := s.calls.dispatch(ctx, r.GetMethod(), func(req proto.Message) error { return proto.Unmarshal(r.GetRequest(), req) })
+	deadline := s.clock.Now().Add(time.Duration(r.GetStart().GetWithinMilliseconds()) * time.Millisecond)
+	resp, err := s.calls.dispatch(ctx, r.GetMethod(), decoding(r.GetRequest()))
 	if err != nil {
 		return nil, err
 	}
-	out, err := s.inspect(ctx, resp, r.GetLabels())
-	if err != nil || proto.Size(out) > maxInspectionBytes {
-		out = &batchpb.CallAndInspectResponse{} // the node inspects the pod itself, and reports any error
+	var started *batchpb.StartResult
+	created, isCreation := resp.(*runtimeapi.CreateContainerResponse)
+	if isCreation {
+		started = s.start(ctx, created.GetContainerId(), r.GetStart().GetHostsFile(), deadline)
 	}
+	out := &batchpb.CallAndInspectResponse{}
+	if !isCreation || started != nil && codes.Code(started.GetCode()) == codes.OK {
+		// Without an inspection, the node inspects the pod itself, and reports any error.
+		if inspection, err := s.inspect(ctx, resp, r.GetLabels()); err == nil && proto.Size(inspection) <= maxInspectionBytes {
+			out = inspection
+		}
+	}
+	out.CanStart, out.Start = true, started
 	out.Response, err = proto.Marshal(resp)
 	return out, err
+}
+
+func decoding(encoded []byte) func(proto.Message) error {
+	return func(req proto.Message) error { return proto.Unmarshal(encoded, req) }
+}
+
+// start writes the hosts file and starts a new container. If it returns nil, the node makes these calls itself, and reports any error.
+func (s *batchService) start(ctx context.Context, id string, hostsFile []byte, deadline time.Time) *batchpb.StartResult {
+	if len(hostsFile) > 0 {
+		if _, err := s.hostCalls.dispatch(ctx, hostpb.HostService_EnsureHostsFile_FullMethodName, decoding(hostsFile)); err != nil {
+			return nil
+		}
+	}
+	if ctx.Err() != nil || !s.clock.Now().Before(deadline) {
+		return nil
+	}
+	_, err := runtimeapi.NewRuntimeServiceClient(s.calls).StartContainer(ctx, &runtimeapi.StartContainerRequest{ContainerId: id})
+	result := status.Convert(err)
+	return &batchpb.StartResult{Code: uint32(result.Code()), Message: strings.ToValidUTF8(result.Message(), "?")}
 }
 
 // inspect returns the runtime's state after the call that returned resp.

@@ -52,6 +52,8 @@ func (r *onePodRuntime) Invoke(ctx context.Context, method string, args, reply a
 	labels := batchOwner.Labels()
 	labels[cri.LabelPodUID] = "a"
 	switch out := reply.(type) {
+	case *runtimeapi.CreateContainerResponse:
+		out.ContainerId = "own"
 	case *runtimeapi.ListContainersResponse:
 		out.Containers = []*runtimeapi.Container{{Id: "own", Labels: labels}, {Id: "foreign"}}
 	case *runtimeapi.ContainerStatusResponse:
@@ -134,6 +136,43 @@ func TestBatchReportsItsCallEvenIfTheInspectionFails(t *testing.T) {
 				}
 				if diff := cmp.Diff(tc.calls, runtime.called()); diff != "" {
 					t.Errorf("runtime calls (-want +got):\n%s", diff)
+				}
+			})
+		})
+	}
+}
+
+func TestCreationInABatchStartsTheContainerOnce(t *testing.T) {
+	for name, tc := range map[string]struct {
+		creation time.Duration
+		code     codes.Code
+		started  bool
+	}{
+		"the start succeeds":   {started: true},
+		"the start fails":      {code: codes.Aborted, started: true},
+		"the creation is slow": {creation: batch.StartWithin},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				starts := 0
+				runtime := &onePodRuntime{before: func(_ context.Context, method string) error {
+					switch method {
+					case "CreateContainer":
+						time.Sleep(tc.creation)
+					case "StartContainer":
+						starts++
+						return status.Error(tc.code, "injected")
+					}
+					return nil
+				}}
+				client := runtimeapi.NewRuntimeServiceClient(serveBatches(t, ServerOptions{Runtime: runtime})())
+				ctx, request := batch.WithRequest(t.Context(), batchOwner, "a", time.Now())
+				if _, err := client.CreateContainer(ctx, &runtimeapi.CreateContainerRequest{}); err != nil || request.Started != tc.started {
+					t.Fatalf("the creation returned %v and %+v", err, request.Result)
+				}
+				_, err := client.StartContainer(ctx, startOwn())
+				if status.Code(err) != tc.code || starts != 1 || (request.Pod != nil) != (err == nil) {
+					t.Errorf("the start returned %v and %+v after %d calls", err, request.Result, starts)
 				}
 			})
 		})

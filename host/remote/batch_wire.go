@@ -5,10 +5,14 @@ package remote
 
 import (
 	"errors"
+	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
+	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 )
@@ -16,8 +20,25 @@ import (
 // batchable reports whether BatchService accepts a method.
 func batchable(method string) bool {
 	return method == runtimeapi.RuntimeService_RunPodSandbox_FullMethodName ||
+		method == runtimeapi.RuntimeService_CreateContainer_FullMethodName ||
 		method == runtimeapi.RuntimeService_StartContainer_FullMethodName ||
 		method == runtimeapi.RuntimeService_StopPodSandbox_FullMethodName
+}
+
+func requestToWire(method string, call proto.Message, wanted *batch.Request) (*batchpb.CallAndInspectRequest, error) {
+	encoded, err := proto.Marshal(call)
+	if err != nil {
+		return nil, err
+	}
+	r := &batchpb.CallAndInspectRequest{Method: method, Request: encoded, Labels: wanted.Labels}
+	if method != runtimeapi.RuntimeService_CreateContainer_FullMethodName {
+		return r, nil
+	}
+	r.Start = &batchpb.Start{WithinMilliseconds: uint32(batch.StartWithin / time.Millisecond)}
+	if len(wanted.HostsFile) > 0 {
+		r.Start.HostsFile, err = proto.Marshal(&hostpb.EnsureHostsFileRequest{Uid: string(wanted.UID), Content: wanted.HostsFile})
+	}
+	return r, err
 }
 
 func inspectionToWire(pod *batch.Pod) (*batchpb.Pod, error) {
@@ -29,6 +50,11 @@ func inspectionToWire(pod *batch.Pod) (*batchpb.Pod, error) {
 
 // resultFromWire omits whatever is missing or malformed, so that the caller inspects the pod itself.
 func resultFromWire(r *batchpb.CallAndInspectResponse) (result batch.Result) {
+	result.CanStart = r.GetCanStart()
+	if start := r.GetStart(); start != nil {
+		result.Started = true
+		result.StartErr = status.Error(codes.Code(start.GetCode()), start.GetMessage())
+	}
 	if sandbox := (&runtimeapi.PodSandboxStatus{}); len(r.GetSandboxStatus()) > 0 && proto.Unmarshal(r.GetSandboxStatus(), sandbox) == nil {
 		result.Sandbox = sandbox
 	}

@@ -191,7 +191,11 @@ func (s *Server) register(server grpc.ServiceRegistrar) {
 	forwarder := &runtimeForwarder{to: runtime, mutations: s.mutations, guard: guard}
 	runtimeapi.RegisterRuntimeServiceServer(server, forwarder)
 	desc := &runtimeapi.RuntimeService_ServiceDesc
-	batchpb.RegisterBatchServiceServer(server, &batchService{calls: dispatcher{desc: desc, service: forwarder, intercept: s.intercept}})
+	batchpb.RegisterBatchServiceServer(server, &batchService{
+		calls:     dispatcher{desc: desc, service: forwarder, intercept: s.intercept},
+		hostCalls: dispatcher{desc: &hostpb.HostService_ServiceDesc, service: hostService, intercept: s.intercept},
+		clock:     o.Clock,
+	})
 	proberepeatpb.RegisterProbeRepeatServiceServer(server, &probeRepeatService{
 		network: hostService, inControl: s.inControl, clock: o.Clock,
 		runtime: cri.NewClient(dispatcher{desc: desc, service: forwarder, intercept: guard.Intercept}, cri.ClientOptions{}),

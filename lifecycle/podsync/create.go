@@ -10,6 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 )
 
 // create creates the next instance of the container and returns its ID.
@@ -27,13 +28,9 @@ func (s *starter) create(ctx context.Context, c *v1.Container, newest *cri.Conta
 	if err := ctx.Err(); err != nil {
 		return "", err
 	}
-	var hosts sync.WaitGroup
-	var hostsErr error
-	if s.config.hostsStale(c) { // the file is updated in place, and the container cannot read it before it starts
-		hosts.Go(func() { _, hostsErr = s.config.writeHostsFile(ctx, c) })
-	}
+	awaitHosts := s.updateHostsFile(ctx, c)
 	id, err := s.opts.Runtime.CreateContainer(context.WithoutCancel(ctx), s.sandboxID, cfg, s.sandbox)
-	hosts.Wait()
+	hostsErr := awaitHosts(err == nil)
 	if err != nil {
 		if s.sandboxStopped(ctx, c, err) {
 			err = errSandboxStopped
@@ -50,4 +47,28 @@ func (s *starter) create(ctx context.Context, c *v1.Container, newest *cri.Conta
 		return "", s.failed(ctx, c, containerType, reasonConfig, timeoutAsUnavailable(hostsErr))
 	}
 	return id, nil
+}
+
+// updateHostsFile rewrites a stale hosts file in the round trip of the container's creation, after which the caller must call await. The
+// file is updated in place, and the container cannot read it before it starts.
+func (s *starter) updateHostsFile(ctx context.Context, c *v1.Container) (await func(created bool) error) {
+	if !s.config.hostsStale(c) {
+		return func(bool) error { return nil }
+	}
+	var err error
+	if request := batch.RequestOf(ctx); request != nil {
+		request.HostsFile = []byte(s.hostsFile(s.ips))
+		return func(created bool) error {
+			if created && !request.Started {
+				_, err = s.config.writeHostsFile(ctx, c)
+			}
+			return err
+		}
+	}
+	var writing sync.WaitGroup
+	writing.Go(func() { _, err = s.config.writeHostsFile(ctx, c) })
+	return func(bool) error {
+		writing.Wait()
+		return err
+	}
 }

@@ -70,6 +70,8 @@ func (p *pass) createSandbox(ctx context.Context) error {
 	p.result.Acted = true
 	p.sandboxID = id
 	p.cgroup.sandboxCreated(id)
+	// Restarts keep separate calls, because their backoff must count a start even if its response is lost.
+	p.starter.batchStarts = inspection.CanStart && p.ticket != nil
 	status := inspection.Sandbox
 	if status == nil {
 		status, err = p.opts.Runtime.SandboxStatus(ctx, id)

@@ -25,6 +25,8 @@ type starter struct {
 
 	// sandboxStillReady records that sandboxStopped already timed out during this sync.
 	sandboxStillReady bool
+	// batchStarts is true if the creation of a container also starts it.
+	batchStarts bool
 	// inspection was requested with the last action of this sync, or is nil.
 	inspection *batch.Request
 }
@@ -88,11 +90,14 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 		return "", err
 	}
 	defer s.ticket.release()
+	if s.batchStarts {
+		ctx, _ = batch.WithRequest(ctx, s.opts.Identity, s.pod.UID, s.opts.Clock.Now())
+	}
 	id, err := s.create(ctx, c, newest, ref, containerType)
 	if err != nil {
 		return "", err
 	}
-	if err := ctx.Err(); err != nil {
+	if err := ctx.Err(); err != nil && !startedInBatch(ctx) {
 		s.syncer.unstarted.Set(s.pod.UID, id)
 		return "", err
 	}
@@ -104,6 +109,11 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 		return id, s.failed(ctx, c, containerType, reasonRun, withoutID(err, id, c.Name))
 	}
 	return id, nil
+}
+
+func startedInBatch(ctx context.Context) bool {
+	request := batch.RequestOf(ctx)
+	return request != nil && request.Started
 }
 
 // adopt starts a container that was created but not started because the node process or the link failed in between. A failed
@@ -126,7 +136,10 @@ func (s *starter) startCreated(ctx context.Context, c *v1.Container, id string) 
 	s.syncer.unstarted.Forget(s.pod.UID)
 	s.syncer.loops.started(s.pod.UID, c.Name, id)
 	if c == lastToStart(s.pod, &s.actions) && postStartOf(c) == nil {
-		ctx, s.inspection = batch.WithRequest(ctx, s.opts.Identity, s.pod.UID, s.opts.Clock.Now())
+		if !startedInBatch(ctx) {
+			ctx, _ = batch.WithRequest(ctx, s.opts.Identity, s.pod.UID, s.opts.Clock.Now())
+		}
+		s.inspection = batch.RequestOf(ctx)
 	}
 	if err := s.opts.Runtime.StartContainer(context.WithoutCancel(ctx), id); err != nil {
 		return err

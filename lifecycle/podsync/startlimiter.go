@@ -13,9 +13,15 @@ import (
 )
 
 const (
-	// DefaultParallelStarts is the default number of new pods that start concurrently on a host. In measurements with
-	// containerd, a higher limit made no pod of a burst ready sooner and delayed most of them.
+	// DefaultParallelStarts is the default number of new pods that start concurrently on a small host without latency. In measurements
+	// with containerd, a higher limit made no pod of a burst ready sooner and delayed most of them.
 	DefaultParallelStarts = 8
+	// startsPerCPU keeps a larger host busy, because a start also waits for the disk and for the kernel's locks.
+	startsPerCPU = 2
+	// slotCPUTime is roughly the host's CPU time for the work of one slot, which also waits for one round trip.
+	slotCPUTime = 50 * time.Millisecond
+	// maxDefaultStarts bounds the default, which depends on values from the host.
+	maxDefaultStarts = 128
 	// slotTimeout is how long a start is guaranteed to hold its slot. A slower start continues without one, so a hung start
 	// cannot block others. At most one slot expires per slotTimeout, so starts do not pile up on an overloaded host.
 	slotTimeout = 15 * time.Second
@@ -25,7 +31,7 @@ const (
 // take priority, so the pods of a burst become ready one after another. Both queues are FIFO.
 type startLimiter struct {
 	clock clock.Clock
-	size  int
+	size  func() int
 
 	mu sync.Mutex
 	// active maps each slot holder to the time its slot may expire. lastExpiry is when a slot last expired.
@@ -43,10 +49,30 @@ type ticket struct {
 	inProgress bool
 }
 
-func newStartLimiter(c clock.Clock, size int) *startLimiter {
-	if size <= 0 {
-		size = DefaultParallelStarts
+// defaultStarts returns the number of slots that keep a host's CPUs busy, including the slots whose messages are in transit.
+func defaultStarts(cpus int, roundTrip time.Duration) int {
+	cpus = min(max(cpus, 1), maxDefaultStarts)
+	inTransit := int(time.Duration(cpus) * roundTrip / slotCPUTime)
+	return min(max(DefaultParallelStarts, startsPerCPU*cpus)+inTransit, maxDefaultStarts)
+}
+
+// parallelStarts returns the current size of the start limiter.
+func (o *Options) parallelStarts() int {
+	if o.MaxParallelStarts > 0 {
+		return o.MaxParallelStarts
 	}
+	var cpus int
+	if facts := o.Facts(); facts != nil {
+		cpus = facts.CPUs
+	}
+	var roundTrip time.Duration
+	if o.RoundTrip != nil {
+		roundTrip = o.RoundTrip()
+	}
+	return defaultStarts(cpus, roundTrip)
+}
+
+func newStartLimiter(c clock.Clock, size func() int) *startLimiter {
 	return &startLimiter{clock: c, size: size, active: map[*ticket]time.Time{}}
 }
 
@@ -107,6 +133,7 @@ func (g *startLimiter) queue(t *ticket) <-chan struct{} {
 
 // admit expires the oldest slot if it is due, and grants free slots to waiting tickets.
 func (g *startLimiter) admit() {
+	size := g.size()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.clock.Now()
@@ -114,7 +141,7 @@ func (g *startLimiter) admit() {
 		delete(g.active, oldest)
 		g.lastExpiry = now
 	}
-	for len(g.active) < g.size {
+	for len(g.active) < size {
 		var next *ticket
 		switch {
 		case len(g.inProgress) > 0:

@@ -21,6 +21,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
+
+	"github.com/tombolo-dev/tombolo/host"
 )
 
 // gateTest records which pods are admitted, and when.
@@ -33,7 +35,7 @@ type gateTest struct {
 }
 
 func newGateTest(size int) *gateTest {
-	return &gateTest{startLimiter: newStartLimiter(clock.RealClock{}, size), begin: time.Now()}
+	return &gateTest{startLimiter: newStartLimiter(clock.RealClock{}, func() int { return size }), begin: time.Now()}
 }
 
 // start acquires a slot in its own goroutine and holds it for the given time. Calls are ordered.
@@ -126,10 +128,31 @@ func TestStartLimiterDropsCanceledWaiters(t *testing.T) {
 	})
 }
 
-func TestStartLimiterHasDefaultSizeAndExemptsExistingPods(t *testing.T) {
-	if g := newStartLimiter(clock.RealClock{}, 0); g.size != DefaultParallelStarts {
-		t.Errorf("size %d", g.size)
+func TestDefaultParallelStartsGrowWithTheHostAndItsDistance(t *testing.T) {
+	for _, c := range []struct {
+		explicit, cpus int
+		roundTrip      time.Duration
+		want           int
+	}{
+		{cpus: 2, want: DefaultParallelStarts},
+		{cpus: 2, roundTrip: 150 * time.Millisecond, want: 14},
+		{cpus: 16, roundTrip: 50 * time.Millisecond, want: 48},
+		{cpus: 1 << 30, roundTrip: time.Minute, want: maxDefaultStarts},
+		{cpus: -1, want: DefaultParallelStarts},
+		{explicit: 8, cpus: 64, roundTrip: time.Second, want: 8},
+	} {
+		o := Options{
+			MaxParallelStarts: c.explicit,
+			Facts:             func() *host.Facts { return &host.Facts{CPUs: c.cpus} },
+			RoundTrip:         func() time.Duration { return c.roundTrip },
+		}
+		if got := o.parallelStarts(); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
 	}
+}
+
+func TestStartLimiterExemptsExistingPods(t *testing.T) {
 	var old *ticket
 	if err := old.acquire(t.Context()); err != nil {
 		t.Error(err)
@@ -140,7 +163,7 @@ func TestStartLimiterHasDefaultSizeAndExemptsExistingPods(t *testing.T) {
 // fill permanently occupies every slot of the start limiter.
 func (b *bench) fill(t *testing.T) {
 	t.Helper()
-	for range b.syncer.startLimiter.size {
+	for range b.syncer.startLimiter.size() {
 		if err := b.syncer.startLimiter.newTicket().acquire(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -145,7 +145,7 @@ var (
 )
 
 // Options configure New. All fields are required except Profiles, MaxPIDs, LimitedSwap, Probes, Cgroups, Resizer, RuntimeClasses, Status,
-// SandboxReady, SandboxIPs, ClockOffset, MaxParallelStarts, HostIPs, Node, ClusterDNS, ClusterDomain, DiscoverDNS, ResolvConf,
+// SandboxReady, SandboxIPs, ClockOffset, RoundTrip, MaxParallelStarts, HostIPs, Node, ClusterDNS, ClusterDomain, DiscoverDNS, ResolvConf,
 // DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
 type Options struct {
 	Runtime Runtime
@@ -183,7 +183,10 @@ type Options struct {
 	ReuseImages bool
 	// ClockOffset returns the last measured offset of the host's clock (positive if it is ahead). If nil, the offset is zero.
 	ClockOffset func() time.Duration
-	// MaxParallelStarts limits how many new pods start concurrently. Zero means DefaultParallelStarts.
+	// RoundTrip returns the round-trip time to the host. If nil, that time is zero.
+	RoundTrip func() time.Duration
+	// MaxParallelStarts limits how many new pods start concurrently. Zero means at least DefaultParallelStarts,
+	// and more for a host with many CPUs or a long round trip.
 	MaxParallelStarts int
 	// RuntimeClasses resolves runtime handlers. If nil, a pod that sets runtimeClassName cannot start.
 	RuntimeClasses RuntimeClasses
@@ -243,7 +246,7 @@ func New(o Options) *Syncer {
 		opts: o, log: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)), metrics: newMetrics(o.Registerer),
 		loops:   newCrashLoop(o.Clock, o.ClockOffset),
 		reasons: containermap.New[waiting](), hooks: containermap.New[bool](), interrupted: containermap.New[bool](),
-		cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.MaxParallelStarts),
+		cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.parallelStarts),
 	}
 }
 

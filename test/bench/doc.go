@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command bench measures a node's overhead: the lifecycle of one pod and of a burst of pods, a restart, and idle usage. It measures bare
-// CRI, the real kubelet, Tombolo over a unix socket, over TLS and over TLS with a 50 ms round trip in turn, round by round, on identical
+// CRI, the real kubelet, Tombolo over a unix socket, over TLS and over TLS with a 50 and a 150 ms round trip in rotating order, on identical
 // hosts of one control plane. It prints each result with its ratio to bare CRI, because absolute numbers vary between machines and runs,
 // and plots the main ones as SVG.
 //

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/test/command"
@@ -28,7 +29,12 @@ const (
 	targetCRI = "cri"
 	// targetWAN is nodes.TomboloTLS behind a relay with wanRoundTrip.
 	targetWAN = "tombolo-wan"
+	// targetFar is the same with farRoundTrip.
+	targetFar = "tombolo-far"
 )
+
+// relayed has the round-trip times of the targets behind a relay.
+var relayed = map[string]time.Duration{targetWAN: wanRoundTrip, targetFar: farRoundTrip}
 
 type options struct {
 	plan    plan
@@ -52,7 +58,7 @@ func parseFlags(args []string) (*options, error) {
 	flags.IntVar(&o.plan.singles, "singles", 10, "number of pods started and removed one by one in a round")
 	flags.DurationVar(&o.plan.idle, "idle", 30*time.Second, "time to be idle with the pods of the last burst")
 	bursts := flags.String("bursts", "30,100", "numbers of pods started at once, at most 110")
-	all := strings.Join([]string{targetCRI, string(nodes.Kubelet), string(nodes.TomboloUnix), string(nodes.TomboloTLS), targetWAN}, ",")
+	all := strings.Join([]string{targetCRI, string(nodes.Kubelet), string(nodes.TomboloUnix), string(nodes.TomboloTLS), targetWAN, targetFar}, ",")
 	targets := flags.String("targets", all, "targets to measure; results are compared with the first")
 	flags.IntVar(&o.sandboxes, "sandboxes", 0, "instead of the rounds, start this many sandboxes with the bridge CNI plugin and with the built-in one")
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
@@ -122,12 +128,11 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 	if o.sandboxes > 0 {
 		return o.compareSandboxes(ctx, cluster, out)
 	}
-	link := &wan{}
-	link.setRoundTrip(wanRoundTrip)
-	defer link.relays.Wait()
+	var relays sync.WaitGroup
+	defer relays.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	targets, err := o.start(ctx, cluster, audit, link, dir)
+	targets, err := o.start(ctx, cluster, audit, &relays, dir)
 	if err != nil {
 		return err
 	}
@@ -172,7 +177,7 @@ func (o *options) show(f *results, out io.Writer) error {
 }
 
 // start creates a host for each target, and starts a node on it if the target has one. dir is a temporary directory.
-func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *auditLog, link *wan, dir string) ([]target, error) {
+func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *auditLog, relays *sync.WaitGroup, dir string) ([]target, error) {
 	var targets []target
 	for _, name := range o.targets {
 		host, err := cluster.AddHost(ctx, name, testbed.HostOptions{})
@@ -193,7 +198,9 @@ func (o *options) start(ctx context.Context, cluster *testbed.Cluster, audit *au
 			return nil, err
 		}
 		n := &node{client: cluster.Client(), audit: audit}
-		if name == targetWAN {
+		if roundTrip, ok := relayed[name]; ok {
+			link := &wan{relays: relays}
+			link.setRoundTrip(roundTrip)
 			n.link = link
 			n.Node, err = nodes.StartRelayed(ctx, cluster, host, binary, func(to string) (string, error) { return link.listen(ctx, to) })
 		} else {
@@ -228,7 +235,9 @@ func (o *options) measure(ctx context.Context, targets []target, out io.Writer) 
 		}
 	}
 	for i := range o.rounds {
-		for _, t := range targets {
+		// Each round starts with another target, so that none always runs last, after the leftovers of all the others.
+		first := i * len(targets) / o.rounds
+		for _, t := range slices.Concat(targets[first:], targets[:first]) {
 			begin := time.Now()
 			if err := o.profiledRound(ctx, t, fmt.Sprintf("r%d", i), f.Samples[t.name()]); err != nil {
 				return f, fmt.Errorf("round %d of %s: %w", i+1, t.name(), err)

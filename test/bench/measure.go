@@ -35,7 +35,7 @@ func round(ctx context.Context, t target, p plan, id string, into samples) error
 	if err := singles(ctx, t, p.singles, id, into); err != nil {
 		return err
 	}
-	if n, ok := t.(*node); ok && n.link != nil {
+	if n, ok := t.(*node); ok && t.name() == targetWAN {
 		if err := countRoundTrips(ctx, t, n.link, id, into); err != nil {
 			return err
 		}

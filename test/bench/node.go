@@ -37,7 +37,7 @@ type node struct {
 	*nodes.Node
 	client kubernetes.Interface
 	audit  *auditLog
-	// link is nil unless the target is tombolo-wan.
+	// link is nil unless the target is behind a relay.
 	link *wan
 }
 

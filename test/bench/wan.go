@@ -15,6 +15,8 @@ import (
 const (
 	// wanRoundTrip is the round-trip time of the target tombolo-wan.
 	wanRoundTrip = 50 * time.Millisecond
+	// farRoundTrip is that of the target tombolo-far.
+	farRoundTrip = 150 * time.Millisecond
 	// countingRoundTrip is the round-trip time at which round trips are counted. It is long, so that noise adds only a fraction of one.
 	countingRoundTrip = time.Second
 )
@@ -22,7 +24,7 @@ const (
 // wan is a TCP relay on loopback that delays both directions and does not limit the bandwidth.
 type wan struct {
 	roundTrip atomic.Int64 // a time.Duration
-	relays    sync.WaitGroup
+	relays    *sync.WaitGroup
 }
 
 func (w *wan) setRoundTrip(d time.Duration) { w.roundTrip.Store(int64(d)) }

@@ -7,6 +7,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/containerd/errdefs"
+	"github.com/containerd/errdefs/pkg/errgrpc"
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -22,21 +24,32 @@ func (w *World) runtimeConn() grpc.ClientConnInterface {
 	if !w.Host.watches {
 		return w.Runtime.Conn()
 	}
-	return batchingConn{w.Runtime.Conn()}
+	return batchingConn{w.Runtime.Conn(), w.Host}
 }
 
 // batchingConn serves a batch.Request as a host with BatchService does.
-type batchingConn struct{ grpc.ClientConnInterface }
+type batchingConn struct {
+	grpc.ClientConnInterface
+	host *Host
+}
 
-// Invoke calls the runtime, and then inspects the pod if the context requests it.
+// Invoke calls the runtime, and then continues as the context requests.
 func (c batchingConn) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
-	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
 	wanted := batch.RequestOf(ctx)
+	if _, isStart := args.(*runtimeapi.StartContainerRequest); isStart && wanted != nil && wanted.Started {
+		return wanted.StartErr
+	}
+	deadline := time.Now().Add(batch.StartWithin)
+	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
 	if wanted == nil {
 		return err
 	}
-	if wanted.Result = (batch.Result{}); err != nil {
+	wanted.Result = batch.Result{CanStart: true}
+	if err != nil {
 		return err
+	}
+	if created, ok := reply.(*runtimeapi.CreateContainerResponse); ok {
+		return c.start(ctx, wanted, created.GetContainerId(), deadline)
 	}
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
@@ -46,6 +59,22 @@ func (c batchingConn) Invoke(ctx context.Context, method string, args, reply any
 		wanted.Sandbox, _ = runtime.SandboxStatus(ctx, r.GetPodSandboxId())
 	case *runtimeapi.StartContainerResponse, *runtimeapi.StopPodSandboxResponse:
 		wanted.Pod, _ = batch.Inspect(ctx, runtime, wanted.Labels)
+	}
+	return nil
+}
+
+// start starts a new container in the batch of its creation. If the link fails meanwhile, the whole response is lost.
+func (c batchingConn) start(ctx context.Context, wanted *batch.Request, id string, deadline time.Time) error {
+	var hostsErr error
+	if len(wanted.HostsFile) > 0 {
+		_, hostsErr = c.host.EnsureHostsFile(ctx, wanted.UID, wanted.HostsFile)
+	}
+	if hostsErr == nil && time.Now().Before(deadline) {
+		_, err := runtimeapi.NewRuntimeServiceClient(c).StartContainer(ctx, &runtimeapi.StartContainerRequest{ContainerId: id})
+		if errdefs.IsUnavailable(errgrpc.ToNative(err)) {
+			return err
+		}
+		wanted.Started, wanted.StartErr = true, err
 	}
 	return nil
 }

@@ -25,6 +25,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -42,6 +43,9 @@ type lockstep struct {
 }
 
 func (l *lockstep) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
+	if request := batch.RequestOf(ctx); request != nil && request.Started { // the connection has the response already
+		return l.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
+	}
 	l.mu.Lock()
 	release := l.release
 	if release != nil {
@@ -223,10 +227,44 @@ const (
 	statusTrip  = "ContainerStatus PodSandboxStatus"
 )
 
-func TestStartTakesFourRoundTripsAndDeletionThree(t *testing.T) {
+func TestStartAndDeletionTakeThreeRoundTrips(t *testing.T) {
 	runLinked(t, nil, func(t *testing.T, w *linked) {
-		wantTrips(t, w.start(t), prepareTrip, sandboxTrip, createTrip, "StartContainer")
+		wantTrips(t, w.start(t), prepareTrip, sandboxTrip, "CreateContainer")
 		wantTrips(t, w.remove(t), "StopContainer", "ReadTail StopPodSandbox", "RemovePod")
+	})
+}
+
+func TestPodThatIsDeletedDuringASlowCreationNeverStarts(t *testing.T) {
+	runLinked(t, nil, func(t *testing.T, w *linked) {
+		slow := w.Runtime.Inject(fakecri.Fault{Method: "CreateContainer", Hang: true})
+		if err := w.API.Create(w.pod); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * batch.StartWithin)
+		w.API.Delete(nameOf(w.pod), 30*time.Second)
+		synctest.Wait()
+		slow.Remove()
+		w.settle()
+		if n := len(w.Runtime.Calls("StartContainer")); n > 0 || w.API.Pod(nameOf(w.pod)) != nil {
+			t.Errorf("the pod is %v after %d starts", w.API.Pod(nameOf(w.pod)), n)
+		}
+	})
+}
+
+func TestPodThatIsDeletedDuringABatchIsStoppedGracefully(t *testing.T) {
+	runLinked(t, nil, func(t *testing.T, w *linked) {
+		slow := w.Runtime.Inject(fakecri.Fault{Method: "StartContainer", Hang: true})
+		if err := w.API.Create(w.pod); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+		w.API.Delete(nameOf(w.pod), 30*time.Second)
+		synctest.Wait()
+		slow.Remove()
+		w.settle()
+		if n := len(w.Runtime.Calls("StopContainer")); n != 1 || w.API.Pod(nameOf(w.pod)) != nil {
+			t.Errorf("the pod is %v after %d stops", w.API.Pod(nameOf(w.pod)), n)
+		}
 	})
 }
 
@@ -242,7 +280,7 @@ func TestInspectionThatFailsInABatchIsRepeatedWithoutTheCall(t *testing.T) {
 		for _, method := range []string{"PodSandboxStatus", "ContainerStatus"} {
 			w.Runtime.Inject(fakecri.Fault{Method: method, Err: errdefs.ErrInternal, Times: 1})
 		}
-		wantTrips(t, w.start(t), prepareTrip, sandboxTrip, "PodSandboxStatus", createTrip, "StartContainer", listTrip, statusTrip)
+		wantTrips(t, w.start(t), prepareTrip, sandboxTrip, "PodSandboxStatus", "CreateContainer", listTrip, statusTrip)
 		w.settle()
 		w.Runtime.Inject(fakecri.Fault{Method: "ContainerStatus", Err: errdefs.ErrInternal, Times: 1})
 		wantTrips(t, w.remove(t), "StopContainer", "ReadTail StopPodSandbox", listTrip, statusTrip, "RemovePod")
@@ -253,7 +291,7 @@ func TestPrefetchThatFailsIsRepeatedInItsTurn(t *testing.T) {
 	for _, method := range []string{"RestartCount", "EnsureTerminationLog"} {
 		runLinked(t, nil, func(t *testing.T, w *linked) {
 			w.Host.inject(Fault{Method: method, Err: errdefs.ErrInternal, Times: 1})
-			wantTrips(t, w.start(t), prepareTrip, sandboxTrip, method, createTrip, "StartContainer")
+			wantTrips(t, w.start(t), prepareTrip, sandboxTrip, method, "CreateContainer")
 		})
 	}
 }

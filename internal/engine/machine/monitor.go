@@ -165,6 +165,9 @@ func (m *Monitor) HostIPs() []string {
 	return s.HostIPs()
 }
 
+// RoundTrip returns the round-trip time to the host, or zero before the first response.
+func (m *Monitor) RoundTrip() time.Duration { return m.State().RoundTrip }
+
 // ClockOffset returns how far the host's wall clock was ahead of the local one when last measured.
 func (m *Monitor) ClockOffset() time.Duration { return m.State().ClockOffset }
 

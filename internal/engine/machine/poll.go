@@ -144,10 +144,18 @@ func (m *Monitor) updateState(a *pollResult) (before, after State) {
 	return before, m.state
 }
 
+// roundTripRise is the most that one poll adds to State.RoundTrip.
+const roundTripRise = 5 * time.Millisecond
+
 // measureClock compares the host's timestamp with the midpoint of the facts request. Slow requests are too imprecise and are
 // skipped, unless there is no measurement yet.
 func (m *Monitor) measureClock(r *reply[*host.Facts]) {
 	if took := r.received.Sub(r.sent); (took <= pollTimeout || !m.measured) && !r.value.Clock.IsZero() {
+		if m.measured {
+			m.state.RoundTrip = min(took, m.state.RoundTrip+roundTripRise)
+		} else {
+			m.state.RoundTrip = took
+		}
 		m.measured = true
 		m.state.ClockOffset = r.value.Clock.Sub(r.sent.Add(took / 2))
 	}

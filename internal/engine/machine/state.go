@@ -30,6 +30,8 @@ type State struct {
 	Images []*runtimeapi.Image
 	// ClockOffset is how far the host's wall clock is ahead of the local one.
 	ClockOffset time.Duration
+	// RoundTrip is the duration of a request for the facts. It rises only slowly, so that a busy host does not appear distant.
+	RoundTrip time.Duration
 
 	// Link is set while the host is unreachable. RuntimeDown is set while the host responds but its container runtime does not,
 	// and FactsDown while the host responds but fails to report its facts.

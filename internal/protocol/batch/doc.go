@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package batch lets the engine attach an inspection of a pod to a CRI call that changes it, so that both take one round trip.
+// The start of a container can follow its creation in the same way.
 //
 // The request travels in the call's context, and the transport fills in the result. A transport that cannot batch, such as the
 // connection to an older host or directly to the runtime, leaves the result empty, and the engine inspects the pod with separate

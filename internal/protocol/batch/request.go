@@ -13,13 +13,20 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
-// Request asks for an inspection after a successful RunPodSandbox, StartContainer or StopPodSandbox. Other calls ignore it.
+// StartWithin is the longest creation of a container that its start still follows in one batch. After a slower one, the engine checks
+// again that the pod is wanted.
+const StartWithin = time.Second
+
+// Request requests an inspection after a successful RunPodSandbox, StartContainer or StopPodSandbox. CreateContainer with a Request also
+// starts the container. Other calls ignore it.
 type Request struct {
 	UID types.UID
 	// Labels select the pod's sandboxes and containers.
 	Labels map[string]string
 	// Sent is a reading of the caller's clock from before the call.
 	Sent time.Time
+	// HostsFile, if not empty, is written as the pod's hosts file before CreateContainer starts the container.
+	HostsFile []byte
 	// Result belongs to the latest such call. It is empty if the call or the inspection failed, or if the transport cannot batch.
 	Result
 }
@@ -30,6 +37,12 @@ type Result struct {
 	Sandbox *runtimeapi.PodSandboxStatus
 	// Pod is the whole pod after StartContainer or StopPodSandbox.
 	Pod *Pod
+	// CanStart is true if the host can create and start a container in one batch.
+	CanStart bool
+	// Started is true if CreateContainer has also called StartContainer, with the result StartErr. StartContainer with the same Request
+	// then returns that result without a call.
+	Started  bool
+	StartErr error
 }
 
 type requestKey struct{}

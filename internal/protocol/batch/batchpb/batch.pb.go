@@ -27,12 +27,14 @@ const (
 // CallAndInspectRequest holds one call of runtime.v1.RuntimeService.
 type CallAndInspectRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Full gRPC name of RunPodSandbox, StartContainer or StopPodSandbox. Any other method is UNIMPLEMENTED.
+	// Full gRPC name of RunPodSandbox, CreateContainer, StartContainer or StopPodSandbox. Any other method is UNIMPLEMENTED.
 	Method string `protobuf:"bytes,1,opt,name=method,proto3" json:"method,omitempty"`
 	// The method's request.
 	Request []byte `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"`
 	// Labels of the sandboxes and containers to inspect. Must not be empty.
-	Labels        map[string]string `protobuf:"bytes,3,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Labels map[string]string `protobuf:"bytes,3,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// With CreateContainer, the start that follows. Required for that method, and ignored for the others.
+	Start         *Start `protobuf:"bytes,4,opt,name=start,proto3" json:"start,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -88,6 +90,121 @@ func (x *CallAndInspectRequest) GetLabels() map[string]string {
 	return nil
 }
 
+func (x *CallAndInspectRequest) GetStart() *Start {
+	if x != nil {
+		return x.Start
+	}
+	return nil
+}
+
+// Start makes the host call StartContainer for the container that it has just created.
+type Start struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A tombolo.host.v1.EnsureHostsFileRequest that must succeed before the start. Optional.
+	HostsFile []byte `protobuf:"bytes,1,opt,name=hosts_file,json=hostsFile,proto3" json:"hosts_file,omitempty"`
+	// The start is omitted if the calls before it take longer, because the node may have decided otherwise since.
+	WithinMilliseconds uint32 `protobuf:"varint,2,opt,name=within_milliseconds,json=withinMilliseconds,proto3" json:"within_milliseconds,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
+}
+
+func (x *Start) Reset() {
+	*x = Start{}
+	mi := &file_batch_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Start) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Start) ProtoMessage() {}
+
+func (x *Start) ProtoReflect() protoreflect.Message {
+	mi := &file_batch_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Start.ProtoReflect.Descriptor instead.
+func (*Start) Descriptor() ([]byte, []int) {
+	return file_batch_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Start) GetHostsFile() []byte {
+	if x != nil {
+		return x.HostsFile
+	}
+	return nil
+}
+
+func (x *Start) GetWithinMilliseconds() uint32 {
+	if x != nil {
+		return x.WithinMilliseconds
+	}
+	return 0
+}
+
+// StartResult is the gRPC status of StartContainer.
+type StartResult struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Code          uint32                 `protobuf:"varint,1,opt,name=code,proto3" json:"code,omitempty"`
+	Message       string                 `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StartResult) Reset() {
+	*x = StartResult{}
+	mi := &file_batch_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StartResult) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StartResult) ProtoMessage() {}
+
+func (x *StartResult) ProtoReflect() protoreflect.Message {
+	mi := &file_batch_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StartResult.ProtoReflect.Descriptor instead.
+func (*StartResult) Descriptor() ([]byte, []int) {
+	return file_batch_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *StartResult) GetCode() uint32 {
+	if x != nil {
+		return x.Code
+	}
+	return 0
+}
+
+func (x *StartResult) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
 // CallAndInspectResponse holds the response of the call and the runtime's state after it.
 type CallAndInspectResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -96,14 +213,18 @@ type CallAndInspectResponse struct {
 	// After RunPodSandbox, the runtime.v1.PodSandboxStatus of the new sandbox.
 	SandboxStatus []byte `protobuf:"bytes,2,opt,name=sandbox_status,json=sandboxStatus,proto3" json:"sandbox_status,omitempty"`
 	// After the other methods, the whole pod.
-	Pod           *Pod `protobuf:"bytes,3,opt,name=pod,proto3" json:"pod,omitempty"`
+	Pod *Pod `protobuf:"bytes,3,opt,name=pod,proto3" json:"pod,omitempty"`
+	// True if the host accepts CreateContainer, which release 0.4 does not.
+	CanStart bool `protobuf:"varint,4,opt,name=can_start,json=canStart,proto3" json:"can_start,omitempty"`
+	// After CreateContainer, the result of the start. If it is unset, StartContainer was not called.
+	Start         *StartResult `protobuf:"bytes,5,opt,name=start,proto3" json:"start,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CallAndInspectResponse) Reset() {
 	*x = CallAndInspectResponse{}
-	mi := &file_batch_proto_msgTypes[1]
+	mi := &file_batch_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -115,7 +236,7 @@ func (x *CallAndInspectResponse) String() string {
 func (*CallAndInspectResponse) ProtoMessage() {}
 
 func (x *CallAndInspectResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_batch_proto_msgTypes[1]
+	mi := &file_batch_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -128,7 +249,7 @@ func (x *CallAndInspectResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CallAndInspectResponse.ProtoReflect.Descriptor instead.
 func (*CallAndInspectResponse) Descriptor() ([]byte, []int) {
-	return file_batch_proto_rawDescGZIP(), []int{1}
+	return file_batch_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *CallAndInspectResponse) GetResponse() []byte {
@@ -152,6 +273,20 @@ func (x *CallAndInspectResponse) GetPod() *Pod {
 	return nil
 }
 
+func (x *CallAndInspectResponse) GetCanStart() bool {
+	if x != nil {
+		return x.CanStart
+	}
+	return false
+}
+
+func (x *CallAndInspectResponse) GetStart() *StartResult {
+	if x != nil {
+		return x.Start
+	}
+	return nil
+}
+
 // Pod holds all objects that match the labels. Each status has the index of its list entry.
 type Pod struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -169,7 +304,7 @@ type Pod struct {
 
 func (x *Pod) Reset() {
 	*x = Pod{}
-	mi := &file_batch_proto_msgTypes[2]
+	mi := &file_batch_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -181,7 +316,7 @@ func (x *Pod) String() string {
 func (*Pod) ProtoMessage() {}
 
 func (x *Pod) ProtoReflect() protoreflect.Message {
-	mi := &file_batch_proto_msgTypes[2]
+	mi := &file_batch_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -194,7 +329,7 @@ func (x *Pod) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pod.ProtoReflect.Descriptor instead.
 func (*Pod) Descriptor() ([]byte, []int) {
-	return file_batch_proto_rawDescGZIP(), []int{2}
+	return file_batch_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Pod) GetSandboxes() [][]byte {
@@ -229,18 +364,28 @@ var File_batch_proto protoreflect.FileDescriptor
 
 const file_batch_proto_rawDesc = "" +
 	"\n" +
-	"\vbatch.proto\x12\x10tombolo.batch.v1\"\xd1\x01\n" +
+	"\vbatch.proto\x12\x10tombolo.batch.v1\"\x80\x02\n" +
 	"\x15CallAndInspectRequest\x12\x16\n" +
 	"\x06method\x18\x01 \x01(\tR\x06method\x12\x18\n" +
 	"\arequest\x18\x02 \x01(\fR\arequest\x12K\n" +
-	"\x06labels\x18\x03 \x03(\v23.tombolo.batch.v1.CallAndInspectRequest.LabelsEntryR\x06labels\x1a9\n" +
+	"\x06labels\x18\x03 \x03(\v23.tombolo.batch.v1.CallAndInspectRequest.LabelsEntryR\x06labels\x12-\n" +
+	"\x05start\x18\x04 \x01(\v2\x17.tombolo.batch.v1.StartR\x05start\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x84\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"W\n" +
+	"\x05Start\x12\x1d\n" +
+	"\n" +
+	"hosts_file\x18\x01 \x01(\fR\thostsFile\x12/\n" +
+	"\x13within_milliseconds\x18\x02 \x01(\rR\x12withinMilliseconds\";\n" +
+	"\vStartResult\x12\x12\n" +
+	"\x04code\x18\x01 \x01(\rR\x04code\x12\x18\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"\xd6\x01\n" +
 	"\x16CallAndInspectResponse\x12\x1a\n" +
 	"\bresponse\x18\x01 \x01(\fR\bresponse\x12%\n" +
 	"\x0esandbox_status\x18\x02 \x01(\fR\rsandboxStatus\x12'\n" +
-	"\x03pod\x18\x03 \x01(\v2\x15.tombolo.batch.v1.PodR\x03pod\"\x9d\x01\n" +
+	"\x03pod\x18\x03 \x01(\v2\x15.tombolo.batch.v1.PodR\x03pod\x12\x1b\n" +
+	"\tcan_start\x18\x04 \x01(\bR\bcanStart\x123\n" +
+	"\x05start\x18\x05 \x01(\v2\x1d.tombolo.batch.v1.StartResultR\x05start\"\x9d\x01\n" +
 	"\x03Pod\x12\x1c\n" +
 	"\tsandboxes\x18\x01 \x03(\fR\tsandboxes\x12)\n" +
 	"\x10sandbox_statuses\x18\x02 \x03(\fR\x0fsandboxStatuses\x12\x1e\n" +
@@ -263,23 +408,27 @@ func file_batch_proto_rawDescGZIP() []byte {
 	return file_batch_proto_rawDescData
 }
 
-var file_batch_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_batch_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_batch_proto_goTypes = []any{
 	(*CallAndInspectRequest)(nil),  // 0: tombolo.batch.v1.CallAndInspectRequest
-	(*CallAndInspectResponse)(nil), // 1: tombolo.batch.v1.CallAndInspectResponse
-	(*Pod)(nil),                    // 2: tombolo.batch.v1.Pod
-	nil,                            // 3: tombolo.batch.v1.CallAndInspectRequest.LabelsEntry
+	(*Start)(nil),                  // 1: tombolo.batch.v1.Start
+	(*StartResult)(nil),            // 2: tombolo.batch.v1.StartResult
+	(*CallAndInspectResponse)(nil), // 3: tombolo.batch.v1.CallAndInspectResponse
+	(*Pod)(nil),                    // 4: tombolo.batch.v1.Pod
+	nil,                            // 5: tombolo.batch.v1.CallAndInspectRequest.LabelsEntry
 }
 var file_batch_proto_depIdxs = []int32{
-	3, // 0: tombolo.batch.v1.CallAndInspectRequest.labels:type_name -> tombolo.batch.v1.CallAndInspectRequest.LabelsEntry
-	2, // 1: tombolo.batch.v1.CallAndInspectResponse.pod:type_name -> tombolo.batch.v1.Pod
-	0, // 2: tombolo.batch.v1.BatchService.CallAndInspect:input_type -> tombolo.batch.v1.CallAndInspectRequest
-	1, // 3: tombolo.batch.v1.BatchService.CallAndInspect:output_type -> tombolo.batch.v1.CallAndInspectResponse
-	3, // [3:4] is the sub-list for method output_type
-	2, // [2:3] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	5, // 0: tombolo.batch.v1.CallAndInspectRequest.labels:type_name -> tombolo.batch.v1.CallAndInspectRequest.LabelsEntry
+	1, // 1: tombolo.batch.v1.CallAndInspectRequest.start:type_name -> tombolo.batch.v1.Start
+	4, // 2: tombolo.batch.v1.CallAndInspectResponse.pod:type_name -> tombolo.batch.v1.Pod
+	2, // 3: tombolo.batch.v1.CallAndInspectResponse.start:type_name -> tombolo.batch.v1.StartResult
+	0, // 4: tombolo.batch.v1.BatchService.CallAndInspect:input_type -> tombolo.batch.v1.CallAndInspectRequest
+	3, // 5: tombolo.batch.v1.BatchService.CallAndInspect:output_type -> tombolo.batch.v1.CallAndInspectResponse
+	5, // [5:6] is the sub-list for method output_type
+	4, // [4:5] is the sub-list for method input_type
+	4, // [4:4] is the sub-list for extension type_name
+	4, // [4:4] is the sub-list for extension extendee
+	0, // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_batch_proto_init() }
@@ -293,7 +442,7 @@ func file_batch_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_batch_proto_rawDesc), len(file_batch_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
