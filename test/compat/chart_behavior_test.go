@@ -146,7 +146,7 @@ func TestChartBehaviorDetectsEachKindOfChange(t *testing.T) {
 	tree := releasedTree(t)
 	old := newBaseline(t, copyChart(t, tree), scenario{Files: []string{"autoscale.yaml"}}.args(tree))
 	for name, c := range map[string]struct{ file, from, to, want string }{
-		"Service type":       {"templates/_link.tpl", `type: {{ default "LoadBalancer" $service.type }}`, "type: NodePort", `.spec.type="NodePort"`},
+		"Service type":       {"templates/_link.tpl", `{{ default "LoadBalancer" $service.type }}`, "NodePort", `.spec.type="NodePort"`},
 		"Service port":       {"templates/_link.tpl", "default 8470", "default 443", ".spec.ports[link].port=443"},
 		"Service annotation": {"templates/_link.tpl", "toYaml $annotations", `toYaml (dict "scheme" "public")`, ".annotations.scheme="},
 		"selector":           {"templates/autoscaler.yaml", `"tombolo.dev/autoscaler"`, `"scaler"`, ".spec.selector.matchLabels.scaler="},
