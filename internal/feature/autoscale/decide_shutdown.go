@@ -8,32 +8,16 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 )
 
 const (
-	annotationDaemonEviction = "cluster-autoscaler.kubernetes.io/enable-ds-eviction"
 	// taintToBeDeleted keeps DaemonSets from recreating their evicted pods, unless they tolerate every taint.
 	taintToBeDeleted = "ToBeDeletedByClusterAutoscaler"
-	// criticalPriority is the value of the PriorityClass system-cluster-critical.
-	criticalPriority = 2_000_000_000
-
-	// maxShutdownGrace limits the grace period of each wave, and graceMargin is the node's time to report the end of a pod.
-	maxShutdownGrace = 3 * time.Minute
-	graceMargin      = 15 * time.Second
 	// waveSteps is the number of steps in which a wave repeats denied evictions and waits for volumes. It is no duration, so that an
 	// outage of the autoscaler cannot use it up.
 	waveSteps = 15
-)
-
-// The pods of a machine terminate in waves, because each may need the later ones: to ship its logs, or for its volumes and its network.
-const (
-	waveOthers = iota
-	waveDaemons
-	waveCriticalDaemons
-	waveNone
 )
 
 // shutdown records the termination of the pods that remain on a machine in the phase deleting.
@@ -50,18 +34,6 @@ type shutdown struct {
 type eviction struct {
 	pod          *v1.Pod
 	graceSeconds *int64
-}
-
-func waveOf(pod *v1.Pod) int {
-	switch {
-	case !drain.Stays(pod):
-		return waveOthers
-	case !drain.IsDaemon(pod) || pod.Annotations[annotationDaemonEviction] == "false":
-		return waveNone
-	case corev1helpers.PodPriority(pod) >= criticalPriority:
-		return waveCriticalDaemons
-	}
-	return waveDaemons
 }
 
 func gracePeriod(pod *v1.Pod, limit time.Duration) time.Duration {
@@ -81,11 +53,11 @@ func (d *decision) shutDown(name string) (waiting bool) {
 	if view.node == nil || view.absent || vanished {
 		return false
 	}
-	for m.Shutdown.Wave < waveNone && !d.continueWave(&m.Shutdown, view) {
+	for m.Shutdown.Wave < drain.WaveNone && !d.continueWave(&m.Shutdown, view) {
 		m.Shutdown = shutdown{Wave: m.Shutdown.Wave + 1}
 	}
 	d.machines[name] = m
-	if m.Shutdown.Wave >= waveNone {
+	if m.Shutdown.Wave >= drain.WaveNone {
 		return false
 	}
 	if !slices.ContainsFunc(view.node.Spec.Taints, isToBeDeleted) {
@@ -101,13 +73,13 @@ func (d *decision) continueWave(s *shutdown, view member) (waiting bool) {
 	s.Steps = min(s.Steps+1, waveSteps)
 	for _, pod := range view.pods {
 		created := pod.CreationTimestamp.Time
-		if waveOf(pod) != s.Wave || drain.IsTerminal(pod) || !first && created.After(s.Newest) {
+		if drain.WaveOf(pod) != s.Wave || drain.IsTerminal(pod) || !first && created.After(s.Newest) {
 			continue
 		}
 		if created.After(s.Newest) {
 			s.Newest = created
 		}
-		grace, evicts := gracePeriod(pod, maxShutdownGrace), pod.DeletionTimestamp == nil && patient
+		grace, evicts := gracePeriod(pod, drain.MaxShutdownGrace), pod.DeletionTimestamp == nil && patient
 		if evicts {
 			d.plan.evict = append(d.plan.evict, eviction{pod, new(int64(grace / time.Second))})
 		}
@@ -116,7 +88,7 @@ func (d *decision) continueWave(s *shutdown, view member) (waiting bool) {
 		}
 		waiting = waiting || evicts || pod.DeletionTimestamp != nil && d.now.Before(s.Until)
 	}
-	if waiting || s.Wave != waveOthers || len(drain.Volumes(view.node, view.pods)) == 0 {
+	if waiting || s.Wave != drain.WaveOthers || len(drain.Volumes(view.node, view.pods)) == 0 {
 		return waiting
 	}
 	// The volumes of the last pod are unstaged only after it has ended.
@@ -128,7 +100,7 @@ func (s *shutdown) await(pod *v1.Pod, end time.Time) {
 	if pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Time.Before(end) {
 		end = pod.DeletionTimestamp.Time
 	}
-	s.Until = latest(s.Until, end.Add(graceMargin))
+	s.Until = latest(s.Until, end.Add(drain.GraceMargin))
 }
 
 // cancelShutdown undoes shutDown for a machine that is not being deleted.

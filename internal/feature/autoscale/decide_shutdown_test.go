@@ -16,6 +16,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
+)
+
+const (
+	annotationDaemonEviction = "cluster-autoscaler.kubernetes.io/enable-ds-eviction"
+	criticalPriority         = 2_000_000_000
 )
 
 // doomed is a machine in the phase deleting, with a node that terminates evicted pods.
@@ -107,7 +114,7 @@ func TestShutDown(t *testing.T) {
 		"absent host":     {pods: []*v1.Pod{runningDaemon("logs")}, setup: func(m *doomed) { m.view.absent = true }},
 		"pod that never ends": {
 			pods: []*v1.Pod{runningDaemon("logs", slow)}, setup: func(m *doomed) { m.stuck = true },
-			evictions: "logs:180", least: maxShutdownGrace, most: maxShutdownGrace + 20*time.Second,
+			evictions: "logs:180", least: drain.MaxShutdownGrace, most: drain.MaxShutdownGrace + 20*time.Second,
 		},
 		"pod whose grace period is long over": {
 			pods:  []*v1.Pod{runningDaemon("web", expendable, func(p *v1.Pod) { p.DeletionTimestamp = &p.CreationTimestamp })},
