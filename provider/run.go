@@ -19,7 +19,7 @@ const closeTimeout = 5 * time.Second
 
 // Run runs one node until ctx is canceled, and then returns nil and leaves the pods on the host running. It waits indefinitely
 // for the API server and the host. It returns an error if the options are unusable (for example, a port in use or an
-// unreadable certificate) or if the kubelet API server fails. After the cancellation, the pods' active connections get 3 s to finish.
+// unreadable certificate) or if the kubelet API server fails. After the cancellation, the pods' active connections get 2 s to finish.
 func Run(ctx context.Context, o Options) (err error) {
 	if err := o.complete(); err != nil {
 		return err

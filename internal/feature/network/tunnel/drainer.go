@@ -17,8 +17,9 @@ import (
 )
 
 const (
-	// stopGrace is how long a stopping process waits for its active flows. New connections wait for this time too.
-	stopGrace = 3 * time.Second
+	// stopGrace is how long a stopping process waits for its active flows. New connections wait for this time too, and then for the
+	// next process. That one should serve the SYN that a client retransmits after 7 s, because the next follows after 11 or 15 s.
+	stopGrace = 2 * time.Second
 	// A flow that has moved no data for more than graceSweeps carries no request that is shorter than stopGrace.
 	graceSweeps = int(stopGrace / sweepPeriod)
 	// drainPeriod is the time between two checks, and what the peer gets to write the last data to its sockets.
