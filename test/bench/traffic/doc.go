@@ -9,12 +9,13 @@
 // around two windows of five minutes. The first is idle. In the second, each token is renewed once, because the tokens have the shortest
 // lifetime that the API allows. The difference is the cost of a renewal, which is scaled to the default lifetime of one hour.
 //
-// The command also reports two costs that the limit excludes: a scrape of /metrics/resource, and the pings that a Service with both local
-// and remote backends causes.
+// The command also reports two costs that the limit excludes: a scrape of /metrics/resource, and an unused Service with both local and
+// remote backends, which may add 5 MB.
 //
 // These are not measured:
 //
 //   - One probe of the link per poll, for five minutes after the pods' last traffic.
+//   - One ping per second with such a Service, until 10 s after the pods' last traffic.
 //   - Failing probes, and the check every 10 s of each pod with an ephemeral storage limit.
 //   - The framing of WebSocket or SSH, IPv6's larger headers, and retransmissions.
 //

@@ -24,6 +24,8 @@ import (
 const (
 	day        = 24 * time.Hour
 	limitBytes = 10e6
+	// mixedLimitBytes is what a Service with both local and remote backends may add.
+	mixedLimitBytes = 5e6
 
 	// A token of tokenLifetime is renewed at an age of 432 to 480 s, and its volume is written within another 90 s. The first window
 	// starts at most at the age firstWindowAt, so the renewal falls into the second.
@@ -119,12 +121,16 @@ func measure(ctx context.Context, out io.Writer, empty, loaded *site) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "with a remote backend:    %.1f MB a day more\n", (mixed[0].perDay()-idle[1].perDay())/1e6)
+	added := mixed[0].perDay() - idle[1].perDay()
+	fmt.Fprintf(out, "with a remote backend:    %.1f MB a day more\n", added/1e6)
 	if err := loaded.checkPods(ctx); err != nil {
 		return err
 	}
 	if most := max(total, idle[0].perDay()); most > limitBytes {
 		return fmt.Errorf("%.1f MB a day exceeds the limit of %.0f MB", most/1e6, limitBytes/1e6)
+	}
+	if added > mixedLimitBytes {
+		return fmt.Errorf("a remote backend adds %.1f MB a day, which exceeds the limit of %.0f MB", added/1e6, mixedLimitBytes/1e6)
 	}
 	return nil
 }

@@ -8,6 +8,13 @@
 //
 // The package must not talk to the Kubernetes API.
 //
+// # Failover to local backends
+//
+// If a Service has both local and remote backends, the host pings the node every second while pod traffic crosses the link, and for 10 s
+// afterwards. Once a pong is 2 s late, new connections, retransmitted SYNs and all UDP flows get the local backends. On an idle link, the
+// host pings only if the node's polls have stopped for 6 s. The first SYN or datagram starts the pings again, so it waits no longer than
+// one that is sent just as a busy link is cut.
+//
 // # Sites
 //
 // The host sends each peer a full-size probe over VXLAN about once a second. The peer's kernel responds, so a peer whose host process is

@@ -29,6 +29,8 @@ var (
 type hostTunnel struct {
 	session *tunnel.Session
 	end     func(cause error)
+	// linkSeen returns when the connection of the tunnel's call last received any data.
+	linkSeen func() time.Time
 
 	// The remaining fields are set only for a resumable tunnel.
 	resumable   *tunnel.Resumable
@@ -43,6 +45,9 @@ func (t *hostTunnel) current() *tunnel.Session {
 	}
 	return t.session
 }
+
+// idle reports whether the tunnel is nil or has no traffic.
+func (t *hostTunnel) idle() bool { return t == nil || t.session.Idle() }
 
 func (a *Agent) slot(protocol networkpb.Protocol) *atomic.Pointer[hostTunnel] {
 	if protocol == networkpb.Protocol_PROTOCOL_UDP {
@@ -69,14 +74,15 @@ func (a *Agent) install(protocol networkpb.Protocol, t *hostTunnel) (uninstall f
 }
 
 // serveTunnel runs a tunnel that ends with its call, or when a newer one replaces it.
-func (a *Agent) serveTunnel(stream tunnel.Stream, protocol networkpb.Protocol, policy Policy) error {
+func (a *Agent) serveTunnel(stream networkpb.NetworkService_StreamTunnelServer, protocol networkpb.Protocol, policy Policy) error {
 	if a.opts.ReadOnly {
 		return errReadOnly
 	}
 	ctx, cancel := context.WithCancelCause(a.ctx)
 	defer cancel(nil)
 	session := tunnel.NewSession(stream, a.tunnelOptions(protocol, policy))
-	defer a.install(protocol, &hostTunnel{session: session, end: cancel})()
+	from := caller.FromContext(stream.Context())
+	defer a.install(protocol, &hostTunnel{session: session, end: cancel, linkSeen: from.LastSeen})()
 	// The session's goroutines exit when this handler returns and thereby ends the stream, so it cannot wait for them.
 	return tunnel.CallEnded(session.Run(ctx))
 }
@@ -130,7 +136,7 @@ func (a *Agent) tunnelFor(greeting *networkpb.Greeting, from caller.Info, policy
 		Logger:  a.opts.Logger,
 	})
 	t := &hostTunnel{
-		session: resumable.Session, end: resumable.End, resumable: resumable, owner: from,
+		session: resumable.Session, end: resumable.End, linkSeen: resumable.LastSeen, resumable: resumable, owner: from,
 		credentials: lanes.Credentials{ID: lanes.Secret(id), Key: lanes.NewSecret()},
 	}
 	uninstall := a.install(protocol, t)
@@ -167,7 +173,15 @@ func (a *Agent) serveInbound(flow *tunnel.Flow, policy Policy) {
 	}
 }
 
+// linkResponds pings on the datagram tunnel, where no bulk TCP data delays the pong.
 func (a *Agent) linkResponds() bool {
-	session := a.datagrams.Load().current()
-	return session != nil && session.Responsive()
+	streams, datagrams := a.streams.Load(), a.datagrams.Load()
+	switch {
+	case datagrams == nil:
+		return false
+	case streams.idle() && datagrams.idle():
+		return datagrams.session.ResponsiveWhileIdle(datagrams.linkSeen())
+	default:
+		return datagrams.session.Responsive()
+	}
 }

@@ -167,6 +167,7 @@ func (f *Flow) Offer(datagram []byte) {
 
 func (f *Flow) enqueueData(data []byte) {
 	f.sent, f.idleSweeps = f.sent+len(data), 0
+	f.session.idleSweeps = 0
 	f.touch(true)
 	f.session.out.enqueue(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Data{Data: data}})
 	f.session.opts.Metrics.sent.Add(float64(len(data)))
@@ -306,6 +307,7 @@ func (f *Flow) handle(frame *networkpb.Frame) error {
 // buffer adds received data to the inbox.
 func (f *Flow) buffer(data []byte) error {
 	f.session.opts.Metrics.received.Add(float64(len(data)))
+	f.session.idleSweeps = 0
 	if !f.isStream() {
 		f.touch(false)
 		// The pod's usage counts twice, so that one pod never holds more than half of the budget.

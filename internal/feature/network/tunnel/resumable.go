@@ -178,6 +178,13 @@ func (r *Resumable) AddLane(conn net.Conn) {
 	r.carriersChanged()
 }
 
+// LastSeen returns when the tunnel or its link last received anything.
+func (r *Resumable) LastSeen() time.Time {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.lastData()
+}
+
 // HasFlows implements lanes.Tunnel.
 func (r *Resumable) HasFlows() bool {
 	r.mu.Lock()

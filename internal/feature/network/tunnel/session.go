@@ -25,6 +25,8 @@ const (
 	minPongTimeout = 2 * time.Second
 	// maxPongTimeout keeps a pong that an outage delayed from inflating the next wait.
 	maxPongTimeout = 10 * time.Second
+	// A Session is idle after more than busySweeps without a new flow or data.
+	busySweeps = 10
 )
 
 // Stream is either end of a tunnel RPC. A batch and its payloads belong to Send once it is called, and to the caller of Recv.
@@ -66,6 +68,8 @@ type Session struct {
 	pods     map[netip.Addr]*pod
 	out      scheduler
 	sent     *replay // nil unless the Session belongs to a Resumable
+	// idleSweeps counts the sweeps since a flow last opened, sent or received data.
+	idleSweeps int
 
 	lastSeen, pingSent time.Time
 	awaitingPong       bool
@@ -172,14 +176,32 @@ func (s *Session) Responsive() bool {
 	return s.responsive()
 }
 
-func (s *Session) responsive() bool {
+// ResponsiveWhileIdle is like Responsive, but sends no ping while the node's polls arrive. linkSeen is when the link last received any
+// data, or the zero time if that is unknown.
+func (s *Session) ResponsiveWhileIdle(linkSeen time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.checkPeer(latest(s.lastSeen, linkSeen).Add(idleSilence))
+}
+
+// Idle reports whether no flow has opened or moved data for about ten seconds. An attempt on a cut link ends the idle time too.
+func (s *Session) Idle() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.idleSweeps > busySweeps
+}
+
+func (s *Session) responsive() bool { return s.checkPeer(s.lastSeen.Add(pingAfter)) }
+
+// checkPeer reports whether the peer answers, and pings it if pingAt has passed.
+func (s *Session) checkPeer(pingAt time.Time) bool {
 	now := s.opts.Clock.Now()
 	switch {
 	case s.closed || s.detached:
 		return false
 	case s.awaitingPong:
 		return min(now.Sub(s.pingSent), now.Sub(s.lastSeen)) < min(max(minPongTimeout, 4*s.roundTrip), maxPongTimeout)
-	case now.Sub(s.lastSeen) > pingAfter:
+	case now.After(pingAt):
 		s.awaitingPong, s.pingSent = true, now
 		s.out.control(&networkpb.Frame{Kind: &networkpb.Frame_Ping{Ping: true}})
 	}
@@ -198,6 +220,7 @@ func (s *Session) add(id uint64, t Target, own bool) *Flow {
 	f.changed.L = s.mu
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.pod.flows++
+	s.idleSweeps = 0
 	s.flows[id], s.pods[t.Source.Addr()] = f, f.pod
 	s.opts.Metrics.opened(t.Protocol)
 	return f

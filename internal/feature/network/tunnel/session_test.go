@@ -397,6 +397,56 @@ func TestResponsive(t *testing.T) {
 	}
 }
 
+func TestResponsiveWhileIdlePingsOnlyAfterAMissedPoll(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		e := alone(t)
+		elapse(0)
+		e.deliver(&networkpb.Frame{Kind: &networkpb.Frame_Pong{Pong: true}})
+		// The peer answers no further ping, so each one would become overdue.
+		var polled time.Time
+		for second := range 60 {
+			if second%5 == 0 {
+				polled = time.Now()
+			}
+			elapse(time.Second)
+			if !e.ResponsiveWhileIdle(polled) {
+				t.Fatalf("a polled link is unresponsive after %d s", second)
+			}
+		}
+		for e.ResponsiveWhileIdle(polled) {
+			if silence := time.Since(polled); silence > idleSilence+minPongTimeout {
+				t.Fatalf("the link is responsive after %v without a poll", silence)
+			}
+			elapse(time.Second)
+		}
+	})
+}
+
+func TestIdleEndsWithAnyTrafficOfAFlow(t *testing.T) {
+	for _, protocol := range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_TCP, networkpb.Protocol_PROTOCOL_UDP} {
+		bubble.Test(t, func(t *testing.T) {
+			e, to := alone(t), target(1, echoPort)
+			to.Protocol = protocol
+			var flow *Flow
+			var err error
+			wantBusyAfter := func(what string, traffic func()) {
+				t.Helper()
+				elapse((busySweeps + 1) * sweepPeriod)
+				before := e.Idle()
+				traffic()
+				elapse(busySweeps * sweepPeriod)
+				if err != nil || !before || e.Idle() {
+					t.Fatalf("%v: Idle() = %t before and %t after %s, with the error %v", protocol, before, e.Idle(), what, err)
+				}
+			}
+			wantBusyAfter("an unanswered Open", func() { flow, err = e.Open(to) })
+			defer flow.Close()
+			wantBusyAfter("sending", func() { err = flow.Send([]byte{1}) })
+			wantBusyAfter("receiving", func() { e.deliver(&networkpb.Frame{Flow: flow.id, Kind: &networkpb.Frame_Data{Data: []byte{1}}}) })
+		})
+	}
+}
+
 // Flows returns the open flows.
 func (s *Session) Flows() []*Flow {
 	s.mu.Lock()

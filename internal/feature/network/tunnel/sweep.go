@@ -24,6 +24,7 @@ const (
 func (s *Session) sweep() (watches []func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.idleSweeps++
 	stalled := false
 	for _, f := range s.flows {
 		if f.err != nil {
