@@ -4,7 +4,8 @@
 // Command datapath measures the traffic of a pod on a Tombolo host, as ratios to a reference in the same run. It needs root, HAProxy and
 // nft, and it asserts nothing. docs/performance.md has the results.
 //
-// The cluster is that of the network conformance group. This binary is also the pods' server and client, so it must be built without cgo.
+// The cluster is that of the network conformance group, but without --preserve-source-ip, which would add the gateway as a third relay.
+// This binary is also the pods' server and client, so it must be built without cgo.
 //
 // # Method
 //
@@ -26,7 +27,7 @@
 //
 // # Options
 //
-//   - -tombolo FILE measures another binary. For one without --site-cidr, omit site from -rows.
+//   - -tombolo FILE measures another binary, which must have the flags of the full profile.
 //   - -output and -plot name the JSON file with every sample and the SVG plot, by default in bin/. -input prints and plots an earlier JSON
 //     file.
 //   - -profiles DIR records both ends with perf in an extra round. It needs an unstripped binary, such as one from "go build".

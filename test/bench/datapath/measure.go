@@ -173,6 +173,11 @@ func (c comparison) profile(ctx context.Context, dir string, duration time.Durat
 			return nil
 		})
 	}
-	_, err := c.subject.sample(ctx, c.load, duration+time.Second)
-	return errors.Join(err, group.Wait())
+	recorded := make(chan error, 1)
+	go func() { recorded <- group.Wait() }()
+	var err error
+	for err == nil && len(recorded) == 0 { // perf can take seconds to start
+		_, err = c.subject.sample(ctx, c.load, duration+time.Second)
+	}
+	return errors.Join(err, <-recorded)
 }

@@ -40,7 +40,8 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string, site
 		return nil, err
 	}
 	r := &rig{cluster: cluster, program: program}
-	if err := nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: nodes.TomboloTLS, Binary: binary, Site: site}); err != nil {
+	pair := nodes.PairOptions{Kind: nodes.TomboloTLS, Binary: binary, Site: site, NodeArgs: []string{"--preserve-source-ip=false"}}
+	if err := nodes.StartPair(ctx, cluster, pair); err != nil {
 		return nil, err
 	}
 	r.host, r.nodeMachine = cluster.Host(clientNode), nodeMachine(cluster, clientNode)

@@ -22,11 +22,11 @@ func (r *rig) comparisons() []comparison {
 	cpuPerGB := func(s sample) float64 { return s.cpu.Seconds() / (float64(s.Count) / 1e9) }
 	return []comparison{
 		{group: groupFlow, name: "upload", load: loadUpload, subject: r.tombolo, reference: r.haproxy, metrics: []metric{
-			{"CPU of both ends, to the Service, s/GB", cpuPerGB, results.Target{AtMost: 1.5}},
+			{"CPU of both ends, to the Service, s/GB", cpuPerGB, results.Target{AtMost: 1}},
 			{"One flow to the Service, Mbit/s", mbits, results.Target{AtLeast: 0.8}},
 		}},
 		{group: groupFlow, name: "download", load: loadDownload, subject: r.tombolo, reference: r.haproxy, metrics: []metric{
-			{"CPU of both ends, from the Service, s/GB", cpuPerGB, results.Target{AtMost: 1.5}},
+			{"CPU of both ends, from the Service, s/GB", cpuPerGB, results.Target{AtMost: 1}},
 			{"One flow from the Service, Mbit/s", mbits, results.Target{AtLeast: 0.8}},
 		}},
 		{group: groupRequests, name: "requests", load: loadRequests, subject: r.tombolo, reference: r.kubeProxy, metrics: []metric{
