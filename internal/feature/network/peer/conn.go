@@ -15,6 +15,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net"
+	"sync"
 	"syscall"
 	"time"
 
@@ -110,10 +111,17 @@ func newConn(ctx context.Context, c *tls.Conn) *conn {
 // key returns the fingerprint of the key that the peer proved in the handshake.
 func (c *conn) key() string { return fingerprint(c.ConnectionState().PeerCertificates[0]) }
 
+// writeBuffers holds encoded messages. An idle connection has no buffer.
+var writeBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
 func (c *conn) write(m proto.Message) error {
 	size := proto.Size(m)
-	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(protowire.AppendVarint(make([]byte, 0, size+4), uint64(size)), m) //nolint:gosec // a size
+	buffer := writeBuffers.Get().(*[]byte) //nolint:errcheck // the pool holds only this type
+	defer writeBuffers.Put(buffer)
+	prefix := protowire.AppendVarint((*buffer)[:0], uint64(size)) //nolint:gosec // a size
+	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(prefix, m)
 	if err == nil {
+		*buffer = data
 		_, err = c.Write(data)
 	}
 	return err
@@ -125,6 +133,7 @@ func (c *conn) read(m proto.Message, limit int64) error {
 
 func (c *conn) Send(batch *networkpb.Batch) error {
 	err := c.write(batch)
+	batch.Recycle()
 	if err != nil {
 		c.NetConn().Close() // a session ends only when Recv fails
 	}
