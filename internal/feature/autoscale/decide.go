@@ -109,6 +109,8 @@ type member struct {
 	workloads []*v1.Pod
 	// lastBusy is when a workload was last seen on the node, which covers the pods that come and go between two steps.
 	lastBusy time.Time
+	// ended has the pods with claims that have recently ended on the node.
+	ended []*v1.Pod
 }
 
 type claim struct {
@@ -172,7 +174,7 @@ type decision struct {
 // decide returns the next state and the effects that lead to it. It is pure.
 func decide(policy Policy, o observation) plan {
 	o.members = policy.withWorkloads(o.members, o.now)
-	d := &decision{Policy: policy, observation: o, machines: map[string]machine{}, volumes: newLocalVolumes(o.cluster.objects)}
+	d := &decision{Policy: policy, observation: o, machines: map[string]machine{}, volumes: newLocalVolumes(o.cluster.objects, o.cluster.nodes)}
 	maps.Copy(d.machines, o.state.Machines)
 	d.plan = plan{state: o.state, counts: map[string]int{}, next: period}
 	d.plan.state.Version, d.plan.state.Machines = stateVersion, d.machines

@@ -194,14 +194,16 @@ func (c *consolidation) assess(name string) (pods []*v1.Pod, why string) {
 		return nil, "machines with fewer pods are consolidated first"
 	}
 	pods = c.inEvictionOrder(podsToMove(view))
-	if why := c.simulateMove(view.node.Name, pods); why != "" {
+	if why := c.simulateMove(name, pods); why != "" {
 		return nil, why
 	}
 	return pods, ""
 }
 
-// simulateMove cordons a node and moves its pods in order. It returns why one of them cannot move, or "".
-func (c *consolidation) simulateMove(node string, pods []*v1.Pod) string {
+// simulateMove cordons a machine's node and moves its pods in order. It returns why one of them cannot move, or "".
+func (c *consolidation) simulateMove(name string, pods []*v1.Pod) string {
+	m, node := c.machines[name], c.members[name].node.Name
+	begun := m.moving() && m.Move.Progress.After(m.Move.Started)
 	defer c.sim.Undo(c.sim.Mark())
 	if slices.ContainsFunc(pods, neverPreempts) {
 		for _, pod := range c.preempted {
@@ -210,29 +212,31 @@ func (c *consolidation) simulateMove(node string, pods []*v1.Pod) string {
 	}
 	held := map[*v1.Pod]fit.Preferences{}
 	for _, pod := range pods {
-		held[pod] = c.sim.Held(pod, node)
+		if !begun { // a preference that holds only halfway through the move must not stop it
+			held[pod] = c.sim.Held(pod, node)
+		}
 	}
 	simulateCordon(c.sim, node)
 	machines := slices.DeleteFunc(slices.Clone(c.own), func(other string) bool { return other == node })
+	destinations := map[*v1.Pod]string{}
 	for _, pod := range pods {
 		c.placements++
-		// The moves of the earlier pods can make a further preference hold.
-		preferences := slices.Concat(held[pod], c.sim.Held(pod, node))
 		c.sim.Unplace(pod, node)
 		// If an ordinary node has room, the machines' PreferNoSchedule taint outweighs the pod's preferences.
-		nodes := c.ordinary
-		if c.sim.FirstFit(pod, nodes) < 0 {
-			nodes = machines
-		}
-		preferred := c.sim.Satisfying(preferences, nodes)
-		switch i := c.sim.FirstFit(pod, preferred); {
-		case i >= 0:
-			c.sim.Place(pod, preferred[i])
-		case c.sim.FirstFit(pod, nodes) >= 0:
-			return "a move of pod " + podName(pod) + " would break a scheduling preference"
-		default:
+		nodes := slices.Concat(c.sim.Satisfying(held[pod], c.ordinary), c.ordinary, c.sim.Satisfying(held[pod], machines), machines)
+		i := c.sim.FirstFit(pod, nodes)
+		if i < 0 {
 			return "pod " + podName(pod) + " fits on no other node"
 		}
+		destinations[pod] = nodes[i]
+		c.sim.Place(pod, nodes[i])
+	}
+	for _, pod := range pods {
+		c.sim.Unplace(pod, destinations[pod])
+		if len(c.sim.Satisfying(held[pod], []string{destinations[pod]})) == 0 {
+			return "a move of pod " + podName(pod) + " would break a scheduling preference"
+		}
+		c.sim.Place(pod, destinations[pod])
 	}
 	return ""
 }

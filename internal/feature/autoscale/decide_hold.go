@@ -12,10 +12,12 @@ import (
 )
 
 const (
-	// maxPause limits a pause, because the machines may be broken after all.
+	// maxPause limits a pause that no failed probe confirms, because the machines may be broken after all.
 	maxPause = 6 * time.Hour
 	// probeDelay keeps a restart of the load balancer or of a slot's pod from costing a machine.
 	probeDelay = 45 * time.Second
+	// reachedTime is how long a working host takes to show that the pool works, if there is no room for a probe.
+	reachedTime = 5 * time.Minute
 	// recoveryTime is how long a pause outlasts its cause. The hosts return one by one after a shared outage.
 	recoveryTime = time.Minute
 	// recentTime is the least age up to which a booting machine counts as started by this autoscaler. A restored backup is older.
@@ -34,7 +36,10 @@ const (
 // pause records that most machines have failed together, which points to an outage of the pool and not of the machines.
 type pause struct {
 	Cause pauseCause `json:"cause"`
-	Since time.Time  `json:"since"`
+	// Since is when the pause began, or when a probe last failed to join.
+	Since time.Time `json:"since"`
+	// Reached is the time since which a host has worked in a pool that is full, while most are absent.
+	Reached time.Time `json:"reached,omitzero"`
 	// Recovered is the time since which most machines have worked again.
 	Recovered time.Time `json:"recovered,omitzero"`
 }
@@ -65,7 +70,21 @@ func (d *decision) unverified(name string) bool {
 	m, view := d.machines[name], d.members[name]
 	unfinished := !m.Adopted && m.Ready.IsZero() && (view.token && !view.used || len(view.claims) > 0)
 	startedHere := unfinished && m.Created.After(d.witness.since.Add(-max(d.JoinTimeout, recentTime)))
-	return !d.plan.witness.verified[name] && !startedHere
+	inherited := (unfinished || !m.Ready.IsZero()) && m.Verified.After(d.witness.since.Add(-recentTime))
+	return !d.plan.witness.verified[name] && !startedHere && !inherited
+}
+
+// trackVerified passes the verification of a disconnected machine on to the next process, which could not repeat it. A connected
+// machine's is not stored, so that even a recent backup lacks it.
+func (d *decision) trackVerified(name string) {
+	m := d.machines[name]
+	switch {
+	case d.members[name].linked():
+		m.Verified = time.Time{}
+	case !d.unverified(name):
+		m.Verified = d.now.Truncate(recentTime / 3) // the rounding saves writes
+	}
+	d.machines[name] = m
 }
 
 // census counts the hosts that should work.
@@ -116,6 +135,8 @@ func (d *decision) trackPause() {
 	c, complete := d.takeCensus()
 	p, cause := d.state.Pause, c.cause()
 	p.Recovered = d.since(p.Cause != "" && cause == "", p.Recovered)
+	full := d.count(machine.joined) >= max(d.Max, 1)
+	p.Reached = d.since(cause == hostsAbsent && c.working > 0 && full, p.Reached)
 	switch {
 	case cause != "":
 		if cause != p.Cause {
@@ -164,9 +185,12 @@ func (d *decision) probe() {
 	}
 }
 
-// markFaulty marks the machines that had failed before a new one became Ready, until they work again.
+// markFaulty marks the machines that had failed before another one showed that the pool works, until they work again.
 func (d *decision) markFaulty() {
 	poolWorks := d.count(func(m machine, view member) bool { return !m.Adopted && m.Ready.Equal(d.now) && view.connected() }) > 0
+	if d.lasted(d.state.Pause.Reached, reachedTime) {
+		poolWorks = d.count(func(_ machine, view member) bool { return view.connected() }) > 0
+	}
 	for name, m := range d.machines {
 		failedBefore := !m.NotReady.IsZero() && m.NotReady.Before(d.now)
 		m.Faulty = !d.members[name].connected() && (m.Faulty || poolWorks && failedBefore && m.joined(d.members[name]))

@@ -296,6 +296,35 @@ func TestProbeMachineEndsThePauseIfTheEndpointWorks(t *testing.T) {
 	}
 }
 
+func TestFailedMachineIsDeletedAfterAnUpgradeHasReplacedAllPods(t *testing.T) {
+	w, machines := fleetWorld(t, 3)
+	machines[0].foreign = true // to a new pod of its slot, a failed host looks like another cluster's
+	w.run(time.Minute)
+	w.restart()
+	w.run(15 * time.Minute)
+	w.expectCalls("after the eviction", 4, 1)
+}
+
+func TestWorkingHostEndsThePauseOfAFullPool(t *testing.T) {
+	w, machines := fleetWorld(t, 3)
+	w.Max = 3
+	for _, m := range machines[:2] {
+		m.offline = w.now.Add(24 * time.Hour)
+	}
+	w.run(15 * time.Minute)
+	w.expect("after the pause", 3, 0)
+	w.expectCalls("after the pause", 5, 2)
+}
+
+func TestFailedProbesExtendThePause(t *testing.T) {
+	w, machines := fleetWorld(t, 1)
+	w.outage = w.now.Add(24 * time.Hour)
+	w.run(maxPause + time.Hour)
+	if !machines[0].gone.IsZero() {
+		t.Error("the working machine is deleted")
+	}
+}
+
 func TestKeptMachineThatHangsCausesOnlyOneProbe(t *testing.T) {
 	w, machines := fleetWorld(t, 1)
 	w.pods, machines[0].protected, machines[0].offline = nil, true, w.now.Add(24*time.Hour)

@@ -86,6 +86,7 @@ func (d *decision) track(name string) {
 	d.machines[name] = m
 	d.trackUnlisted(name)
 	d.trackProtection(name)
+	d.trackVerified(name)
 }
 
 // trackUnlisted marks a machine that the driver omits although its host is connected.
@@ -119,6 +120,9 @@ func (d *decision) judge(name string) {
 		d.notify(v1.EventTypeWarning, reason, "Deleting machine %s, because %s", name, why)
 		if reason == reasonNeverJoined {
 			d.plan.joinFailures++
+		}
+		if reason == reasonNeverJoined && d.paused() {
+			d.plan.state.Pause.Since = d.now
 		}
 		if reason == reasonNeverJoined || d.results[name] == createFailed {
 			d.plan.state.Create = d.plan.state.Create.fail(d.now, createBackoff, maxCreateBackoff)

@@ -10,20 +10,22 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 // localVolumes indexes the names of the bound PersistentVolumes. It omits generic ephemeral volumes, whose data ends with their pod.
 type localVolumes struct {
 	bound map[string]bool
-	// byNode has the volumes that name a Node, and byClaim those of the types local and hostPath.
+	// byNode has the volumes that select a single Node, and byClaim those of the types local and hostPath.
 	byNode  map[string][]string
 	byClaim map[types.NamespacedName]string
 }
 
-func newLocalVolumes(objects fit.Objects) localVolumes {
+func newLocalVolumes(objects fit.Objects, nodes []*v1.Node) localVolumes {
 	ephemeral := map[string]bool{}
 	for _, claim := range objects.Claims {
 		// A StatefulSet makes a pod the owner of a claim only to delete both.
@@ -42,9 +44,36 @@ func newLocalVolumes(objects fit.Objects) localVolumes {
 		}
 		if claim := volume.Spec.ClaimRef; claim != nil && (volume.Spec.Local != nil || volume.Spec.HostPath != nil) {
 			l.byClaim[types.NamespacedName{Namespace: claim.Namespace, Name: claim.Name}] = volume.Name
+			if node := onlyNodeOf(volume, nodes); node != "" {
+				l.byNode[node] = append(l.byNode[node], volume.Name)
+			}
 		}
 	}
 	return l
+}
+
+// onlyNodeOf returns the one Node that a volume selects by labels other than the hostname, or "".
+func onlyNodeOf(volume *v1.PersistentVolume, nodes []*v1.Node) (name string) {
+	affinity := volume.Spec.NodeAffinity
+	if affinity == nil || affinity.Required == nil || slices.ContainsFunc(affinity.Required.NodeSelectorTerms, selectsByName) {
+		return ""
+	}
+	selector := nodeaffinity.NewLazyErrorNodeSelector(affinity.Required)
+	for _, node := range nodes {
+		if matches, _ := selector.Match(node); !matches { // an invalid term matches no node
+			continue
+		}
+		if name != "" {
+			return ""
+		}
+		name = node.Name
+	}
+	return name
+}
+
+func selectsByName(term v1.NodeSelectorTerm) bool {
+	return len(term.MatchFields) > 0 ||
+		slices.ContainsFunc(term.MatchExpressions, func(r v1.NodeSelectorRequirement) bool { return r.Key == v1.LabelHostname })
 }
 
 // behind returns the local or hostPath PersistentVolume that a pod's volume refers to, or "".
@@ -58,9 +87,9 @@ func (l localVolumes) behind(pod *v1.Pod, v v1.Volume) string {
 // on returns the volumes that name a machine's Node, and those that its workloads may write to its disk.
 func (l localVolumes) on(view member) []string {
 	names := slices.Clone(l.byNode[view.nodeName])
-	for _, pod := range view.pods {
+	for _, pod := range slices.Concat(view.pods, view.ended) {
 		for _, v := range valuedVolumes(pod) {
-			if name := l.behind(pod, v); name != "" && isWorkload(pod) && !v.PersistentVolumeClaim.ReadOnly {
+			if name := l.behind(pod, v); name != "" && !drain.Stays(pod) && !v.PersistentVolumeClaim.ReadOnly {
 				names = append(names, name)
 			}
 		}

@@ -195,3 +195,42 @@ func TestPodOfALostVolumeGetsAMachineOnlyWithConsent(t *testing.T) {
 	s.expect(period, 1, "starts machine")
 	s.expect(period, 0, "starts machine")
 }
+
+func TestVolumeProtectsAMachineOnWhichNoStepHasSeenItsPod(t *testing.T) {
+	local := v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{}}
+	for name, c := range map[string]struct {
+		volume *v1.PersistentVolume
+		// podAge is the age of an ended pod, relative to its Node's.
+		podAge    time.Duration
+		protected bool
+	}{
+		"a short pod has used it":            {boundVolume("pv", local), 0, true},
+		"the pod ran on the slot's old Node": {boundVolume("pv", local), time.Hour, false},
+		"a label selects only the machine":   {requiring(boundVolume("pv", local), "disk", "db"), time.Hour, true},
+		"a label selects several machines":   {requiring(boundVolume("pv", local), "tombolo.dev/pool", "a"), time.Hour, false},
+	} {
+		f := afterPeak(t, "0", "m", "other")
+		f.node("m").Labels["disk"] = "db"
+		f.addVolume(c.volume)
+		pod := pendingPod("job", "1", f.now.Add(-c.podAge))
+		usingData(pod)
+		pod.Spec.NodeName, pod.Status.Phase = "m", v1.PodSucceeded
+		var ended endedPods
+		ended.add(pod)
+		o := f.observe("a")
+		view := o.members["m"]
+		view.ended = ended.on(view.node)
+		o.members["m"] = view
+		if got := decide(*f.pools["a"], o).state.Machines["m"].protected(); got != c.protected {
+			t.Errorf("%s: protected = %t", name, got)
+		}
+	}
+}
+
+func TestFailedProtectedMachineDoesNotCountTowardTheMinimum(t *testing.T) {
+	w, machines := fleetWorld(t, 2)
+	w.pods, w.Min = nil, 2
+	machines[0].volume, machines[0].offline = true, w.now.Add(24*time.Hour)
+	w.run(time.Hour)
+	w.expectCalls("after the idle time", 3, 0)
+}

@@ -25,7 +25,8 @@ func (d *decision) leave(pod *v1.Pod, why string) {
 // scaleUp packs the pending pods onto booting and new machines, keeps the minimum, and returns the machines that pods wait for.
 func (d *decision) scaleUp() (needed map[string]bool) {
 	if len(d.cluster.unreadable) > 0 && len(d.pending) > 0 {
-		d.notify(v1.EventTypeWarning, "PermissionsMissing", "Machines may start in vain: let the autoscaler's service account list and watch %s",
+		d.notify(v1.EventTypeWarning, "PermissionsMissing", "Machines may start in vain, or be deleted with local volumes: "+
+			"let the autoscaler's service account list and watch %s",
 			strings.Join(d.cluster.unreadable, ", "))
 	}
 	d.keepBackoffs()
@@ -50,10 +51,21 @@ func (d *decision) scaleUp() (needed map[string]bool) {
 		}
 		p.pack(candidates)
 	}
-	for d.count(func(m machine, _ member) bool { return m.Phase != deleting }) < d.Min && len(d.plan.create) < allowed {
+	for d.countTowardMinimum() < d.Min && len(d.plan.create) < allowed {
 		d.start(fmt.Sprintf("the minimum of %d", d.Min))
 	}
 	return needed
+}
+
+// countTowardMinimum omits the machines that are kept although they have not worked for the idle time.
+func (d *decision) countTowardMinimum() (n int) {
+	for name, m := range d.machines {
+		lost := (m.protected() || d.unverified(name)) && d.lasted(m.NotReady, max(d.IdleTime, noticeTime))
+		if m.Phase != deleting && !lost {
+			n++
+		}
+	}
+	return n
 }
 
 // start records a new machine, and returns its name.

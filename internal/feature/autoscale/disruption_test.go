@@ -181,7 +181,12 @@ func TestMoveBreaksNoPreferenceThatHolds(t *testing.T) {
 	}
 	const broken = "preference"
 	runMoveCases(t, map[string]moveCase{
-		"replicas are apart": {func(f *fleet) { f.deploy("web", "1", apart, "home", "m") }, broken},
+		"replicas are apart":            {func(f *fleet) { f.deploy("web", "1", apart, "home", "m") }, broken},
+		"replicas are together already": {setup: func(f *fleet) { f.deploy("web", "1", apart, "m", "m") }},
+		"pods that attract each other move together": {setup: func(f *fleet) {
+			f.deploy("web", "1", nil, "m")
+			f.deploy("cache", "1", near, "m")
+		}},
 		"replicas can stay apart": {setup: func(f *fleet) {
 			f.addNode("", "other", "4")
 			f.deploy("web", "1", apart, "home", "m")

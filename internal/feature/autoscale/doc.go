@@ -27,10 +27,11 @@
 //   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node. If
 //     such a machine vanishes from the list, its slot is released without a call of delete.
 //   - A pause, while most machines have failed. One probe machine at a time tests the pool. The machines that had failed before a new
-//     one became Ready do not count toward a pause.
+//     one became Ready do not count toward a pause. In a full pool, a host that works for 5 minutes replaces the probe.
 //   - Missing verification. A restored copy of the cluster lists the same machines as the original. A process therefore deletes a machine
 //     only if it has started it, or if it or the slot's current pod has seen the host connected. A machine that has never been Ready also
 //     counts if it was created shortly before the process became the leader: within JoinTimeout or 15 minutes, whichever is longer.
+//     A process that starts within 15 minutes of its predecessor inherits the verification of the disconnected machines.
 //
 // # Incomplete lists
 //

@@ -222,7 +222,7 @@ func (w *world) disturbMachine(event int, name string, m *vm) {
 	case 6: // a spot machine is reclaimed
 		w.destroy(m)
 	case 7:
-		if m.node && (!m.volume || !w.listEmpty) {
+		if kept := m.volume || m.protected; m.node && (!kept || !w.listEmpty) {
 			w.free(name) // an administrator revokes the host
 		}
 	case 8:

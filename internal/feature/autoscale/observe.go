@@ -151,6 +151,7 @@ func (s *scaler) observeCluster(o *observation, owners map[string]string) {
 	}
 	for name, view := range o.members {
 		view.node, view.pods, view.lastBusy = nodes[view.nodeName], pods[view.nodeName], s.watches.busyAt(view.nodeName)
+		view.ended = s.watches.ended.on(view.node)
 		o.members[name] = view
 	}
 }

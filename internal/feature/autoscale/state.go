@@ -72,6 +72,8 @@ type machine struct {
 	Unlisted bool `json:"unlisted,omitempty"`
 	// Faulty is true if a new machine has become Ready while this one has not worked, so that its failure is no outage of the pool.
 	Faulty bool `json:"faulty,omitempty"`
+	// Verified is the last time at which a process had verified the machine while its host was not connected.
+	Verified time.Time `json:"verified,omitzero"`
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`

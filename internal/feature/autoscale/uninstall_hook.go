@@ -46,7 +46,7 @@ type hookEvidence struct {
 	machines []string
 }
 
-// Requested reports whether an uninstall has created the hook's Job. It changes nothing. If it cannot tell and there are machines, it
+// Requested reports whether an uninstall has created the hook's Job. It changes nothing. If that is unknown and there are machines, it
 // fails, because one wrong result would delete them, and the other would leave them running without an autoscaler.
 func (u Uninstall) Requested(ctx context.Context, job types.NamespacedName) (bool, error) {
 	begin := u.Clock.Now()

@@ -49,6 +49,7 @@ type watches struct {
 	wake chan struct{}
 	// lastBusy holds, by node name, the time.Time at which a workload last ended there.
 	lastBusy sync.Map
+	ended    endedPods
 }
 
 type lister[L runtime.Object] interface {
@@ -98,7 +99,13 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*wat
 			default:
 			}
 		}
-		if old != nil && strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") && o.keepsMachine(old, o.Clock.Now()) {
+		if old == nil || !strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") {
+			return
+		}
+		if after == nil {
+			w.ended.add(old)
+		}
+		if o.keepsMachine(old, o.Clock.Now()) {
 			w.lastBusy.Store(old.Spec.NodeName, o.Clock.Now())
 		}
 	}
