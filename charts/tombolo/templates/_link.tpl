@@ -69,7 +69,7 @@ imply that scheme: release 0.3 set none, and 0.4 a public one. */}}
 {{- else if include "tombolo.readsCluster" .root -}}
 {{- $_ := set $annotations $scheme "internet-facing" -}}
 {{- else -}}
-{{- fail (printf "platform eks: without access to the cluster, the chart cannot tell the scheme of the load balancer of Service %s; set %s to internal or internet-facing in %s.annotations. If the load balancer exists, set its current scheme, or AWS replaces it. Hosts outside the VPC need internet-facing" .name $scheme .path) -}}
+{{- fail (printf "platform eks: without access to the cluster, the chart cannot determine the scheme of the load balancer of Service %s; set %s to internal or internet-facing in %s.annotations. If the load balancer exists, set its current scheme, or AWS replaces it. Hosts outside the VPC need internet-facing" .name $scheme .path) -}}
 {{- end -}}
 {{- end -}}
 {{- toYaml $annotations -}}

@@ -7,7 +7,7 @@
     installation's load balancer, so the chart names the value to set.
   only: [eks-without-scheme]
   changes:
-    - "! * the chart cannot tell the scheme of the load balancer *"
+    - "! * the chart cannot determine the scheme of the load balancer *"
 
 - reason: >-
     Failover is on by default, because a lost cluster machine otherwise costs hosts their workloads. It stays off where the values

@@ -26,8 +26,8 @@ const (
 	firstDelay  = 200 * time.Millisecond
 	// retryWindow is how long after its first failure a request is repeated. It covers a rate limit per minute.
 	retryWindow = 65 * time.Second
-	// mirrorPatience is how long a request of containerd waits for its next attempt. containerd gives up after 30 s.
-	mirrorPatience = 20 * time.Second
+	// mirrorWait is how long a request of containerd waits for its next attempt. containerd gives up after 30 s.
+	mirrorWait = 20 * time.Second
 )
 
 // errPostponed means that the next attempt is not due yet, and that the caller must repeat its request.
@@ -96,9 +96,9 @@ type retries struct {
 	byKey map[string]retry
 }
 
-// do calls try until it succeeds or fails for good. It returns errPostponed after waiting for patience.
-func (rs *retries) do(ctx context.Context, key string, patience time.Duration, try func(repeated bool) error) error {
-	limit := rs.clock.Now().Add(patience)
+// do calls try until it succeeds or fails for good. It returns errPostponed after waiting for maxWait.
+func (rs *retries) do(ctx context.Context, key string, maxWait time.Duration, try func(repeated bool) error) error {
+	limit := rs.clock.Now().Add(maxWait)
 	r := rs.load(key)
 	for !r.exhausted() {
 		now := rs.clock.Now()

@@ -82,7 +82,7 @@ func (s *server) relay(flow *tunnel.Flow, granted *grant, source *source, reques
 			s.grants.fail(granted, err)
 		}
 	}
-	response, err := source.fetch(ctx, request, mirrorPatience)
+	response, err := source.fetch(ctx, request, mirrorWait)
 	if errors.Is(err, errPostponed) {
 		s.reject(flow, &imagemirrorpb.FetchResponse{Status: http.StatusTooManyRequests}) // containerd repeats the request
 		return

@@ -74,10 +74,10 @@ func authCredential(c keyring.Credential) auth.Credential {
 }
 
 // fetch returns a successful response, whose body the caller must close. It repeats the request after a transient failure, and returns
-// errPostponed if the next attempt is not due within patience.
-func (s *source) fetch(ctx context.Context, request *imagemirrorpb.FetchRequest, patience time.Duration) (*http.Response, error) {
+// errPostponed if the next attempt is not due within maxWait.
+func (s *source) fetch(ctx context.Context, request *imagemirrorpb.FetchRequest, maxWait time.Duration) (*http.Response, error) {
 	var response *http.Response
-	err := s.retries.do(ctx, request.GetReference(), patience, func(repeated bool) (err error) {
+	err := s.retries.do(ctx, request.GetReference(), maxWait, func(repeated bool) (err error) {
 		response, err = s.fetchOnce(ctx, request, repeated) //nolint:bodyclose // the caller closes it
 		return err
 	})

@@ -31,8 +31,8 @@ const (
 	MaxShutdownGrace = 3 * time.Minute
 	// GraceMargin is the node's time to report the end of a pod.
 	GraceMargin = 15 * time.Second
-	// evictionPatience is how long a wave repeats a denied eviction. It then deletes the pod, which is about to lose its host anyway.
-	evictionPatience = 30 * time.Second
+	// evictionTimeout is how long a wave repeats a denied eviction. It then deletes the pod, which is about to lose its host anyway.
+	evictionTimeout = 30 * time.Second
 	// deferPeriod covers one wave, and the release of the slot.
 	deferPeriod = 5 * time.Minute
 )
@@ -139,14 +139,14 @@ func (d *Daemons) terminate(ctx context.Context, n Node, pod *v1.Pod, mode Mode,
 	if !deadline.IsZero() {
 		return now.Before(deadline)
 	}
-	patient := now.Sub(d.started) < evictionPatience
-	if !patient {
+	evicting := now.Sub(d.started) < evictionTimeout
+	if !evicting {
 		mode = Delete
 	}
 	seconds := ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, v1.DefaultTerminationGracePeriodSeconds)
 	seconds = min(seconds, int64(MaxShutdownGrace/time.Second))
 	if pod.DeletionTimestamp == nil && Terminate(ctx, n.Client, pod, mode, &seconds) != nil {
-		return patient || ctx.Err() != nil
+		return evicting || ctx.Err() != nil
 	}
 	d.deadlines[pod.UID] = now.Add(time.Duration(seconds)*time.Second + GraceMargin)
 	return true

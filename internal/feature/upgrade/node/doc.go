@@ -31,7 +31,7 @@
 // failure, and a restart of its node process resets that count.
 //
 // A missing host is no failure: another host becomes the canary. Only several missing hosts stop the rollout, for a limited time
-// (missingPauses), so a binary that takes its hosts down without a crash slows to one canary in six hours. A host that disconnects from a
+// (missingBackoff), so a binary that takes its hosts down without a crash slows to one canary in six hours. A host that disconnects from a
 // cordoned Node, or one that is being scaled down, is not missing.
 //
 // A host that lies can delay or stop the rollout, but cannot affect which binary another host gets.

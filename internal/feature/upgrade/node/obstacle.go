@@ -13,9 +13,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 )
 
-// missingPauses holds how long the rollout stops after the last host went missing, by the number of missing hosts in excess of the healthy
+// missingBackoff holds how long the rollout stops after the last host went missing, by the number of missing hosts in excess of the healthy
 // ones. A binary that takes its host down looks like a host that is gone, so only another host can show which it was.
-var missingPauses = []time.Duration{0, 0, 10 * time.Minute, 40 * time.Minute, 3 * time.Hour, 6 * time.Hour}
+var missingBackoff = []time.Duration{0, 0, 10 * time.Minute, 40 * time.Minute, 3 * time.Hour, 6 * time.Hour}
 
 // missingLifetime is how long a missing host counts.
 const missingLifetime = 48 * time.Hour
@@ -70,7 +70,7 @@ func (p *peers) add(name string, t turn, now time.Time) {
 // resumeAt returns when the missing hosts no longer stop the rollout.
 func (p *peers) resumeAt() time.Time {
 	excess := max(len(p.missing)-p.healthy, 0)
-	return p.lastMissing.Add(missingPauses[min(excess, len(missingPauses)-1)])
+	return p.lastMissing.Add(missingBackoff[min(excess, len(missingPauses)-1)])
 }
 
 // obstacle returns why node may not start or continue an upgrade to target, or the zero status if it may.
