@@ -120,13 +120,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 }
 
 // Write writes to the connection.
-func (c *Conn) Write(p []byte) (int, error) {
-	if c.exposed != nil {
-		c.exposed.unwritten.Store(int64(len(p)))
-		defer c.exposed.unwritten.Store(0)
-	}
-	return c.Conn.Write(p)
-}
+func (c *Conn) Write(p []byte) (int, error) { return c.exposed.writeJoined(c.Conn, p) }
 
 // Close closes the connection.
 func (c *Conn) Close() error {

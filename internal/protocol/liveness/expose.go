@@ -4,6 +4,7 @@
 package liveness
 
 import (
+	"bytes"
 	"context"
 	"net"
 	"sync/atomic"
@@ -24,9 +25,25 @@ type exposedConn struct {
 	// withoutRTOMax makes a test use the fallback for older kernels.
 	withoutRTOMax bool
 
-	// unwritten is at most the part of the current call of Conn.Write that has not reached the socket's Write.
+	// unwritten is at most the part of the current call of writeJoined that has not reached the socket's Write.
 	unwritten atomic.Int64
-	held      []byte
+	held      *bytes.Buffer
+}
+
+// WriteJoined is like conn.Write. If conn is TLS over a socket from Expose, the records share one system call. Calls for the same
+// connection must not overlap.
+func WriteJoined(conn net.Conn, p []byte) (int, error) {
+	exposed, _ := conn.LocalAddr().(socketAddr)
+	return exposed.conn.writeJoined(conn, p)
+}
+
+// writeJoined writes to a layer above c, which may be nil.
+func (c *exposedConn) writeJoined(above net.Conn, p []byte) (int, error) {
+	if c != nil {
+		c.unwritten.Store(int64(len(p)))
+		defer c.unwritten.Store(0)
+	}
+	return above.Write(p)
 }
 
 // LocalAddr returns a socketAddr.

@@ -4,9 +4,11 @@
 package liveness
 
 import (
+	"bytes"
 	"errors"
 	"net"
 	"os"
+	"sync"
 	"syscall"
 
 	"github.com/tombolo-dev/tombolo/internal/util/rawio"
@@ -28,22 +30,36 @@ func (c *exposedConn) Read(p []byte) (n int, failed error) {
 	return c.TCPConn.Read(p) // reports EOF, the deadline or Close
 }
 
-// fullRecord is the size of a full TLS 1.3 record. No SSH packet has it, which matters because SSH may wait for its peer between two packets.
-const fullRecord = 16<<10 + 22
+const (
+	recordContent = 16 << 10
+	// fullRecord is the size of a full TLS 1.3 record. No SSH packet has it, which matters because SSH may wait for its peer between two
+	// packets.
+	fullRecord = recordContent + 22
+)
 
-// Write joins a full TLS record with the next one if the same call of Conn.Write has more data, because crypto/tls writes each record
+// heldBuffers holds the records that are being joined. An idle connection has no buffer.
+var heldBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+
+// Write joins a full TLS record with the next one if the same call of writeJoined has more data, because crypto/tls writes each record
 // separately. TLS serializes its writes, so held needs no lock.
 func (c *exposedConn) Write(p []byte) (int, error) {
-	if c.unwritten.Add(-int64(len(p))) > 0 && len(p) == fullRecord && len(c.held) == 0 {
-		c.held = append(c.held, p...)
-		return len(p), nil
+	if len(p) == fullRecord && c.unwritten.Load() > fullRecord {
+		c.unwritten.Add(-recordContent)
+		if c.held == nil {
+			c.held = heldBuffers.Get().(*bytes.Buffer) //nolint:errcheck // the pool holds only this type
+			c.held.Reset()
+		}
+		return c.held.Write(p)
 	}
-	held := len(c.held)
-	if held > 0 {
-		p = append(c.held, p...)
-		c.held = p[:0]
+	c.unwritten.Add(-int64(len(p)))
+	if c.held == nil {
+		return c.write(p)
 	}
-	n, err := c.write(p)
+	joined, held := c.held, c.held.Len()
+	c.held = nil
+	defer heldBuffers.Put(joined)
+	joined.Write(p)
+	n, err := c.write(joined.Bytes())
 	return max(n-held, 0), err
 }
 

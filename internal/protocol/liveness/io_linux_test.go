@@ -71,8 +71,8 @@ func TestNoRecordIsHeldAfterAWrite(t *testing.T) {
 	defer conn.Close()
 	for _, size := range []int{1, 16 << 10, 16<<10 + 1, fullRecord + 1, 32 << 10, 48 << 10} {
 		data := bytes.Repeat([]byte("0123456789a"), size)[:size]
-		if _, err := conn.Write(data); err != nil || len(near.held) > 0 {
-			t.Fatalf("a write of %d bytes returned %v, and %d bytes are held", size, err, len(near.held))
+		if _, err := conn.Write(data); err != nil || near.held != nil {
+			t.Fatalf("a write of %d bytes returned %v; records are held: %t", size, err, near.held != nil)
 		}
 		for want := range slices.Chunk(data, 16<<10) {
 			got := make([]byte, fullRecord-16<<10+len(want))
@@ -81,8 +81,30 @@ func TestNoRecordIsHeldAfterAWrite(t *testing.T) {
 			}
 		}
 	}
-	if cap(near.held) == 0 {
-		t.Error("no records were joined")
+}
+
+// heldObserver records how many bytes its connection held before the last write.
+type heldObserver struct {
+	*exposedConn
+	bytes int
+}
+
+func (o *heldObserver) Write(p []byte) (int, error) {
+	o.bytes = 0
+	if o.held != nil {
+		o.bytes = o.held.Len()
+	}
+	return o.exposedConn.Write(p)
+}
+
+func TestWriteJoinedSendsAllRecordsWithTheLast(t *testing.T) {
+	near, _ := exposedPair(t)
+	observer := &heldObserver{exposedConn: near}
+	if _, err := WriteJoined(recordWriter{observer}, make([]byte, 3*recordContent+30)); err != nil {
+		t.Fatal(err)
+	}
+	if observer.bytes != 3*fullRecord || near.held != nil {
+		t.Errorf("%d bytes waited for the last record, want %d; some still wait: %t", observer.bytes, 3*fullRecord, near.held != nil)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // MaxBuffers is the most buffers that one call takes.
-const MaxBuffers = 8
+const MaxBuffers = 16
 
 // Read is like readv(2), but fails with EAGAIN instead of blocking.
 func Read(fd uintptr, buffers ...[]byte) (int, error) { return transfer(unix.SYS_RECVMSG, fd, buffers) }

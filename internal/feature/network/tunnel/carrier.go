@@ -20,6 +20,8 @@ const (
 	// A receiver acknowledges after ackBytes or ackDelay, unless a segment of its own does so earlier.
 	ackBytes = 256 << 10
 	ackDelay = 10 * time.Millisecond
+	// lanAckBytes replaces ackBytes on a LAN, because each acknowledgment wakes both processes.
+	lanAckBytes = 1 << 20
 	// A carrier has stalled if it has a segment in flight and receives nothing for three round trips, within these limits.
 	minStallTime = time.Second
 	maxStallTime = 10 * time.Second
@@ -186,14 +188,14 @@ func nextWindow(window, bytes int, took, target time.Duration) int {
 	return max(minCarrierWindow, fits)
 }
 
-// count records an incoming segment that needs an acknowledgment, at once if immediate is set.
-func (c *carrier) count(segment *networkpb.Segment, immediate bool) {
+// count records an incoming segment that needs an acknowledgment, at once if limit bytes are unreported.
+func (c *carrier) count(segment *networkpb.Segment, limit int) {
 	c.received++
 	c.unreported = true
 	for _, frame := range segment.GetFrames() {
 		c.unreportedBytes += cost(frame.GetData())
 	}
-	if immediate || c.unreportedBytes >= ackBytes {
+	if c.unreportedBytes >= limit {
 		c.ackDue = true
 		c.signal()
 	}

@@ -28,7 +28,7 @@
 //
 // A process that stops first drains its TCP flows (Drainer). It rejects new ones with REASON_LINK_DOWN, so a peer needs no new message.
 // The bytes of a flow do not show where a request ends: TLS and HTTP/2 servers also send data before their response. A flow is
-// therefore active until it has been silent for 3 to 4 s, and a keep-alive connection in constant use is reset like a long-lived one.
+// therefore active until it has been silent for 2 to 3 s, and a keep-alive connection in constant use is reset like a long-lived one.
 //
 // # Limits
 //
@@ -46,6 +46,7 @@
 //
 // A path with a round trip of 5 ms or more gets one lane per busy flow, and a lane closes after 30 s without data. Pods take turns on all
 // lanes, so a pod's share does not depend on its number of connections. Both ends request BBR congestion control for their sockets.
+// A shorter path gets one lane once it carries 16 MiB/s, and sends batches of 256 KiB on it, which saves CPU time.
 //
 // # Concurrency
 //

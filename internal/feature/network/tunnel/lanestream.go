@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 const (
@@ -43,7 +44,7 @@ func (l *laneStream) Send(segment *networkpb.Segment) error {
 	if err == nil {
 		*buffer = wire
 		binary.BigEndian.PutUint32(wire, uint32(len(wire)-sizeBytes)) //nolint:gosec // about one batch
-		_, err = l.conn.Write(wire)
+		_, err = liveness.WriteJoined(l.conn, wire)
 	}
 	if err != nil {
 		_ = l.conn.Close()

@@ -10,6 +10,9 @@ const (
 	maxLanes = 32
 	// lanRoundTrip is the round trip below which one connection recovers from losses fast enough, and saves CPU time.
 	lanRoundTrip = 5 * time.Millisecond
+	// fastRate is the rate, in bytes per second, from which a LAN gets one lane. Without gRPC, and in batches that would delay the node's
+	// calls on the main connection, the data takes less CPU time.
+	fastRate = 16 << 20
 	// minBulk is the amount of pending bulk data that justifies a lane.
 	minBulk = 32 << 10
 	// laneShare is the least data per round trip for each lane. More connections on a slow path would only cause losses.
@@ -53,6 +56,12 @@ func (p *path) sample(took time.Duration, now time.Time) {
 // roundTrip returns the recent round trip without the carriers' own queues.
 func (p *path) roundTrip() time.Duration { return min(p.current, p.previous) }
 
+// isLAN reports whether the round trip is known to be short.
+func (p *path) isLAN() bool { return p.fastest > 0 && p.fastest < lanRoundTrip }
+
+// isFastLAN reports whether CPU time matters more than the size of a batch.
+func (p *path) isFastLAN() bool { return p.isLAN() && p.rate >= fastRate }
+
 // deliveryTime returns the time in which a carrier should deliver its window. A single carrier gets enough for a retransmission. Many
 // share that allowance, because together they would overflow the path's queue, and the node's calls would lose packets there.
 func (p *path) deliveryTime() time.Duration {
@@ -68,7 +77,10 @@ func (p *path) update(flows, bytes int, now time.Time) {
 		p.delivered, p.measuredAt = 0, now
 	}
 	demand := 0
-	if p.fastest >= lanRoundTrip && bytes >= minBulk {
+	switch {
+	case p.isFastLAN():
+		demand = 1
+	case p.fastest >= lanRoundTrip && bytes >= minBulk:
 		demand = min(flows, 1+int(p.rate*p.roundTrip().Seconds())/laneShare, maxLanes)
 	}
 	sustained := min(demand, p.lastDemand) // a single burst ends before its lane is up

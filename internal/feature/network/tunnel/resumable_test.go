@@ -303,7 +303,7 @@ func TestResumableKeepsToTheMainCarrier(t *testing.T) {
 		noLanes  bool
 		maxDials int32
 	}{
-		"on a LAN":                        {path: &wan{roundTrip: time.Millisecond, rate: 2_000_000}},
+		"on a slow LAN":                   {path: &wan{roundTrip: time.Millisecond, rate: 2_000_000}},
 		"if the path allows no other one": {path: lossyPath(), noLanes: true, maxDials: 10},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -320,6 +320,32 @@ func TestResumableKeepsToTheMainCarrier(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestResumableUsesOneLaneOnAFastLANAndOutlivesIt(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		w, received := &wan{roundTrip: time.Millisecond, rate: 2 * fastRate}, &sinks{}
+		host, node := w.start(t, received.accept)
+		flows := []*Flow{openFlow(t, host, 1, holdPort), openFlow(t, host, 1, holdPort)}
+		for _, f := range flows {
+			go flood(f)
+		}
+		elapse(time.Second)
+		if host.laneCount() != 1 || w.laneDials.Load() != 1 {
+			t.Errorf("the tunnel has %d lanes after %d dials, want 1", host.laneCount(), w.laneDials.Load())
+		}
+		time.AfterFunc(5*time.Millisecond, func() { w.cut(false) })
+		echoRandom(t, host, [32]byte{}, 2)
+		host.wantBounded(t)
+		for _, f := range flows {
+			f.Close()
+		}
+		elapse(laneIdleTimeout + 5*time.Second)
+		if host.laneCount()+node.laneCount() > 0 {
+			t.Errorf("the idle tunnel has %d and %d lanes", host.laneCount(), node.laneCount())
+		}
+		host.wantEmpty(t)
+	})
 }
 
 func TestResumableRepeatsLittleOnASlowPath(t *testing.T) {

@@ -102,10 +102,15 @@ func (s *scheduler) next(urgent bool, bulkBytes int) (frames []*networkpb.Frame)
 	return frames
 }
 
-// shift removes the first element, and clears its slot so that the backing array does not retain it.
+// shift removes the first element, and clears its slot so that the backing array does not retain it. A queue that becomes empty
+// keeps that slot, so one that rarely has two elements does not allocate.
 func shift[T any](queue *[]T) T {
 	first := (*queue)[0]
 	clear((*queue)[:1])
-	*queue = (*queue)[1:]
+	if len(*queue) == 1 {
+		*queue = (*queue)[:0]
+	} else {
+		*queue = (*queue)[1:]
+	}
 	return first
 }

@@ -72,9 +72,13 @@ func (r *Resumable) take(c *carrier) []*sentFrame {
 		if lost := r.outgoing.takeLost(); len(lost) > 0 {
 			return lost
 		}
-		bulkBytes = batchBytes
-		if !urgent && r.path.lanes > 1 {
+		switch {
+		case !urgent && r.path.lanes > 1:
 			bulkBytes = laneBatchBytes
+		case c != r.main && r.path.isFastLAN():
+			bulkBytes = burstBytes
+		default:
+			bulkBytes = batchBytes
 		}
 	}
 	if r.outgoing.full() {
@@ -187,8 +191,7 @@ func (r *Resumable) receive(c *carrier, segment *networkpb.Segment) error {
 		c.usedAt = now
 	}
 	if len(segment.GetFrames()) > 0 || segment.GetProbe() {
-		// A late acknowledgment would make a lane look busier than it is.
-		c.count(segment, segment.GetProbe() || c != r.main && segment.GetLanes() > 1)
+		c.count(segment, r.ackLimit(c, segment))
 		r.scheduleAck(c)
 	}
 	// The result reuses no memory of the segment, because one frame can release many.
@@ -199,6 +202,20 @@ func (r *Resumable) receive(c *carrier, segment *networkpb.Segment) error {
 	r.markActive(ready, now)
 	r.wakeWriters()
 	return r.handleFrames(ready, now)
+}
+
+// ackLimit returns the amount of data that a carrier acknowledges without delay, after it has received a segment.
+func (r *Resumable) ackLimit(c *carrier, segment *networkpb.Segment) int {
+	switch {
+	case segment.GetProbe():
+		return 0
+	case c != r.main && segment.GetLanes() > 1: // a late acknowledgment would make a lane look busier than it is
+		return 0
+	case r.path.isLAN():
+		return lanAckBytes
+	default:
+		return ackBytes
+	}
 }
 
 // scheduleAck makes the carrier acknowledge within ackDelay.
