@@ -402,15 +402,21 @@ func TestHookIsRetriedOnceAfterARuntimeRestart(t *testing.T) {
 	}
 }
 
-// TestHookThatSurvivesARuntimeRestartIsAwaited uses a command that continues for five seconds after containerd was killed.
 func TestHookThatSurvivesARuntimeRestartIsAwaited(t *testing.T) {
+	for _, remaining := range []time.Duration{300 * time.Millisecond, 5 * time.Second} {
+		t.Run(remaining.String(), func(t *testing.T) { testSurvivingHook(t, remaining) })
+	}
+}
+
+// testSurvivingHook uses a command that continues for the remaining time after containerd was killed.
+func testSurvivingHook(t *testing.T, remaining time.Duration) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		h.hooks.SystemRoot = t.TempDir()
 		process := filepath.Join(h.hooks.SystemRoot, "proc", "77")
 		fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "7"), 1, 7, "/kubepods/pod1/"+testContainer, 0)
 		rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
 			fakeProcess(t, process, 1, 77, "/kubepods/pod1/"+testContainer, uptime(t))
-			time.AfterFunc(5*time.Second, func() { _ = os.RemoveAll(process) })
+			time.AfterFunc(remaining, func() { _ = os.RemoveAll(process) })
 			return nil, errdefs.ErrUnavailable
 		}
 		begin := time.Now()
@@ -418,7 +424,7 @@ func TestHookThatSurvivesARuntimeRestartIsAwaited(t *testing.T) {
 		if err != nil || got.Interrupted || got.ExitCode != 0 || rt.ran() != 1 {
 			t.Errorf("%+v, %v, ran %d times", got, err, rt.ran())
 		}
-		if took := time.Since(begin); took < 5*time.Second || took > 7*time.Second {
+		if took := time.Since(begin); took < remaining || took > remaining+2*time.Second {
 			t.Errorf("it took %s", took)
 		}
 	})

@@ -110,7 +110,7 @@ const (
 func (r *Runner) awaitOrphans(containerID string, commands []int, run *hookRun) commandOutcome {
 	ticker := r.Clock.NewTicker(checkPeriod)
 	defer ticker.Stop()
-	for survived := false; ; {
+	for {
 		select {
 		case <-r.ctx.Done():
 			return commandUnknown
@@ -120,10 +120,9 @@ func (r *Runner) awaitOrphans(containerID string, commands []int, run *hookRun) 
 			return commandUnknown
 		}
 		if now, _ := r.execProcesses(containerID, 0); slices.ContainsFunc(commands, func(pid int) bool { return slices.Contains(now, pid) }) {
-			survived = true
 			continue
 		}
-		if survived {
+		if len(commands) > 0 {
 			return commandExited
 		}
 		switch err := r.checkRunning(containerID); {
