@@ -70,7 +70,7 @@ func (p *peers) add(name string, t turn, now time.Time) {
 // resumeAt returns when the missing hosts no longer stop the rollout.
 func (p *peers) resumeAt() time.Time {
 	excess := max(len(p.missing)-p.healthy, 0)
-	return p.lastMissing.Add(missingBackoff[min(excess, len(missingPauses)-1)])
+	return p.lastMissing.Add(missingBackoff[min(excess, len(missingBackoff)-1)])
 }
 
 // obstacle returns why node may not start or continue an upgrade to target, or the zero status if it may.
