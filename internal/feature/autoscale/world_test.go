@@ -213,6 +213,10 @@ func (w *world) schedule(node string) {
 	}
 }
 
+func (w *world) lists(m *vm) bool {
+	return !w.listEmpty && !m.created.IsZero() && !w.unlisted(m) && (m.gone.IsZero() || w.now.Before(m.hidden))
+}
+
 func (w *world) observe() observation {
 	o := observation{results: w.results, witness: w.witness, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
 	if w.stored != nil {
@@ -230,8 +234,7 @@ func (w *world) observe() observation {
 	}
 	for _, name := range w.names() {
 		m := w.vms[name]
-		if o.listed != nil && !w.listEmpty && !m.created.IsZero() && !w.now.Before(m.visible) && !w.now.Before(m.omitted) &&
-			(m.gone.IsZero() || w.now.Before(m.hidden)) {
+		if o.listed != nil && w.lists(m) {
 			o.listed[name] = true
 		}
 		if m.volume {
