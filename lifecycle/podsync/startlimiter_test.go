@@ -14,14 +14,14 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/test/bubble"
-	"github.com/tombolo-dev/tombolo/test/fakecri"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/test/bubble"
+	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 // gateTest records which pods are admitted, and when.
