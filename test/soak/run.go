@@ -78,6 +78,7 @@ func (r *run) execute(ctx context.Context) error {
 	}
 	if err == nil {
 		background.Go(func() { r.logUpgrades(ctx) })
+		background.Go(func() { every(ctx, pollInterval, r.superviseManagers) })
 		err = r.runPhases(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
@@ -88,6 +89,14 @@ func (r *run) execute(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// superviseManagers does what a kubelet does for a control plane. kube-scheduler exits on purpose if it has missed that a StatefulSet's
+// pod was recreated on another node.
+func (r *run) superviseManagers() {
+	if err := r.cluster.StartManagers(); err != nil {
+		r.report.logf("restarting the scheduler or the controller manager: %v", err)
+	}
 }
 
 func (r *run) runPhases(ctx context.Context) error {

@@ -53,7 +53,7 @@ func (c *Cluster) startControlPlane(ctx context.Context) error {
 	if err := c.StartAPIServer(ctx); err != nil {
 		return err
 	}
-	if err := c.startManagers(); err != nil {
+	if err := c.StartManagers(); err != nil {
 		return err
 	}
 	if err := c.bindKubeletClient(ctx); err != nil {
@@ -165,8 +165,9 @@ func (c *Cluster) FeatureGateFlags() []string {
 	return []string{"--feature-gates=" + strings.Join(c.opts.FeatureGates, "=true,") + "=true"}
 }
 
-// startManagers starts the controller manager and the scheduler. Neither serves an endpoint, so their effects show that they work.
-func (c *Cluster) startManagers() error {
+// StartManagers starts the controller manager and the scheduler, unless they run. Neither serves an endpoint, so their effects show that
+// they work.
+func (c *Cluster) StartManagers() error {
 	ca := c.pair("ca")
 	arguments := map[string][]string{
 		"kube-controller-manager": append([]string{
@@ -177,6 +178,9 @@ func (c *Cluster) startManagers() error {
 		"kube-scheduler": nil,
 	}
 	for name, args := range arguments {
+		if _, err := c.store.runningProcess(name); err == nil {
+			continue
+		}
 		kubeconfig, err := c.UserKubeconfig("system:" + name)
 		if err != nil {
 			return err
