@@ -175,6 +175,14 @@ func TestFlowsWaitForARestartingGateway(t *testing.T) {
 	b.expect(old, viaGateway)
 	b.stop()
 	b.expect(old, "flow aborted")
+	// The flows end before the link records the outage. A flow in between is aborted, and relies on its client's retransmission.
+	link := b.client.acquire(b.address)
+	defer link.release(nil)
+	must(t, wait.PollUntilContextTimeout(t.Context(), time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+		link.mu.Lock()
+		defer link.mu.Unlock()
+		return link.session == nil, nil
+	}))
 	b.expect(b.send(networkpb.Protocol_PROTOCOL_UDP, ownPod, 53), "direct")
 	waiting := b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, 80)
 	b.expect(b.send(networkpb.Protocol_PROTOCOL_UDP, ownPod, 53), "direct")
