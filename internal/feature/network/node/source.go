@@ -89,7 +89,9 @@ func (s *sourcePreserver) report(m machine, cause error) {
 // stop releases the caches. Unless the component restarts, it also resets the flows.
 func (s *sourcePreserver) stop(restarts bool) {
 	s.locator.Store(nil)
-	if !restarts {
+	if restarts {
+		s.gateways.CloseWhenUnused()
+	} else {
 		s.gateways.Close()
 	}
 }

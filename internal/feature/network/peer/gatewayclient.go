@@ -54,6 +54,8 @@ type GatewayClient struct {
 
 	mu    sync.Mutex // precedes a gatewayLink's mutex
 	links map[netip.AddrPort]*gatewayLink
+	// closing is set by CloseWhenUnused.
+	closing bool
 }
 
 // NewGatewayClient returns a GatewayClient whose flows last until ctx is canceled or Close is called. Without flows, its goroutines
@@ -78,6 +80,24 @@ func (c *GatewayClient) Close() {
 	c.running.Wait()
 }
 
+// CloseWhenUnused closes the connections once the last flow has ended. It does not wait.
+func (c *GatewayClient) CloseWhenUnused() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closing = true
+	c.cancelIfUnused()
+}
+
+// cancelIfUnused needs the mutex. The delay lets the last flow's final frames reach the gateway.
+func (c *GatewayClient) cancelIfUnused() {
+	for _, link := range c.links {
+		if link.inUse() {
+			return
+		}
+	}
+	c.opts.Clock.AfterFunc(confirmTimeout, c.cancel)
+}
+
 // Forward relays a flow through the gateway at an address until the flow ends. If there is no such gateway, or it does not serve the
 // target, Forward calls direct with the cause, which must relay the flow instead. A refusal by the destination is final.
 func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, target tunnel.Target, direct func(cause error)) {
@@ -86,7 +106,7 @@ func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, targe
 		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
 		return
 	}
-	defer link.release(flow)
+	defer c.release(link, flow)
 	ctx := flow.Context()
 	if flow.Protocol != networkpb.Protocol_PROTOCOL_TCP { // the datagrams that preceded an abort are still delivered
 		ctx = c.ctx
@@ -149,7 +169,7 @@ func (c *GatewayClient) open(ctx context.Context, session *tunnel.Session, targe
 func (c *GatewayClient) acquire(gateway netip.AddrPort) *gatewayLink {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.ctx.Err() != nil {
+	if c.ctx.Err() != nil || c.closing {
 		return nil
 	}
 	link := c.links[gateway]
@@ -160,6 +180,15 @@ func (c *GatewayClient) acquire(gateway netip.AddrPort) *gatewayLink {
 	}
 	link.acquire()
 	return link
+}
+
+func (c *GatewayClient) release(link *gatewayLink, flow *tunnel.Flow) {
+	link.release(flow)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.closing {
+		c.cancelIfUnused()
+	}
 }
 
 // maintain keeps a link connected until it is idle.

@@ -223,6 +223,24 @@ func TestOnlyIdleGatewayConnectionsClose(t *testing.T) {
 	b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, 80), viaGateway)
 }
 
+func TestReplacedGatewayClientClosesAfterItsLastFlow(t *testing.T) {
+	clk := clocktesting.NewFakeClock(time.Now())
+	b := newLastHopBed(t, gatewayUser, clk)
+	flow := b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, 80)
+	b.expect(flow, viaGateway)
+	b.client.CloseWhenUnused()
+	clk.Step(confirmTimeout)
+	if b.client.ctx.Err() != nil {
+		t.Fatal("the client has closed despite a flow")
+	}
+	flow.Close()
+	must(t, wait.PollUntilContextTimeout(t.Context(), time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+		clk.Step(time.Second)
+		return b.client.ctx.Err() != nil, nil
+	}))
+	b.client.running.Wait()
+}
+
 func TestPatienceDependsOnTheFirstResponse(t *testing.T) {
 	for name, tc := range map[string]struct {
 		attempts []error

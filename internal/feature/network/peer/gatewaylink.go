@@ -95,6 +95,12 @@ func (l *gatewayLink) release(flow *tunnel.Flow) {
 	delete(l.bypassing, flow)
 }
 
+func (l *gatewayLink) inUse() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.flows > 0
+}
+
 func (l *gatewayLink) idle() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
