@@ -28,6 +28,9 @@ type certificates struct {
 	// cancel stops the client certificate manager, which starts before the node's other components. running waits for it.
 	cancel  context.CancelCauseFunc
 	running sync.WaitGroup
+	// cancelServing is nil until the serving certificate manager has started. servingDone receives that manager's result.
+	cancelServing context.CancelFunc
+	servingDone   chan error
 }
 
 // obtainIdentity performs TLS bootstrapping if o.Bootstrap is set: it waits for the node's client certificate and switches
@@ -94,17 +97,32 @@ func (c *certificates) reportTo(event func(kind, reason, message string)) {
 	}
 }
 
-// run obtains and rotates the serving certificate until ctx is canceled.
+// run starts the rotation of the serving certificate, and waits until it fails or ctx is canceled. The rotation continues through later
+// assemblies, because a stopped manager of client-go keeps its goroutines until the certificate is due.
 func (c *certificates) run(ctx context.Context) error {
 	if c.serving == nil {
 		return nil
 	}
-	return c.serving.Run(ctx)
+	if c.cancelServing == nil {
+		rotating, cancel := context.WithCancel(context.WithoutCancel(ctx))
+		c.cancelServing = cancel
+		c.servingDone = make(chan error, 1)
+		c.running.Go(func() { c.servingDone <- c.serving.Run(rotating) })
+	}
+	select {
+	case err := <-c.servingDone:
+		return err
+	case <-ctx.Done():
+		return nil
+	}
 }
 
-// stop stops client certificate rotation and waits for it to exit.
+// stop stops certificate rotation and waits for it to exit.
 func (c *certificates) stop() {
 	c.cancel(errStopped)
+	if c.cancelServing != nil {
+		c.cancelServing()
+	}
 	c.running.Wait()
 }
 
