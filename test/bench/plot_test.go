@@ -7,6 +7,7 @@ import (
 	"encoding/xml"
 	"io"
 	"net"
+	"sync"
 	"testing"
 	"time"
 
@@ -47,7 +48,7 @@ func TestRoundTripCountIgnoresRuntimeLatency(t *testing.T) {
 }
 
 func TestWANDeliversPendingDataOnClose(t *testing.T) {
-	link := &wan{}
+	link := &wan{relays: &sync.WaitGroup{}}
 	link.setRoundTrip(time.Millisecond)
 	sender, in := net.Pipe()
 	out, receiver := net.Pipe()
