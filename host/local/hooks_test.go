@@ -430,6 +430,23 @@ func testSurvivingHook(t *testing.T, remaining time.Duration) {
 	})
 }
 
+func TestHookThatWasSeenRunningIsNotRepeatedAfterALostResponse(t *testing.T) {
+	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
+		h.hooks.SystemRoot = t.TempDir()
+		process := filepath.Join(h.hooks.SystemRoot, "proc", "77")
+		fakeProcess(t, filepath.Join(h.hooks.SystemRoot, "proc", "7"), 1, 7, "/pod/"+testContainer, 0)
+		rt.exec = func(context.Context) (*runtimeapi.ExecSyncResponse, error) {
+			fakeProcess(t, process, 1, 77, "/pod/"+testContainer, uptime(t))
+			time.Sleep(2 * time.Second)
+			return nil, errors.Join(errdefs.ErrUnavailable, os.RemoveAll(process))
+		}
+		got, err := h.RunHook(t.Context(), hook(time.Minute))
+		if err != nil || !got.Interrupted || rt.ran() != 1 {
+			t.Errorf("%+v, %v, ran %d times", got, err, rt.ran())
+		}
+	})
+}
+
 // fakeProcess writes the /proc files of a process.
 func fakeProcess(t *testing.T, dir string, parent, session int, group string, started time.Duration) {
 	t.Helper()

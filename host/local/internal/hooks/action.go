@@ -67,21 +67,31 @@ func checkAction(req host.HookRequest) error {
 	return err
 }
 
-// runWithRetry runs the hook's action. If the runtime disconnects during a preStop command and no process of the command remains,
+// runWithRetry runs the hook's action. If the runtime disconnects during a preStop command and no process of the command was seen,
 // the command may never have started, so it is retried once. A postStart hook is not retried: the container start is redone.
 func (r *Runner) runWithRetry(req host.HookRequest, run *hookRun, logger *slog.Logger) *host.HookResult {
 	started := uptime()
 	attempt := func() *host.HookResult {
 		return r.supervise(keyOf(req), run, func(ctx context.Context) *host.HookResult { return r.action(ctx, req) })
 	}
+	if req.Kind != host.HookPreStop || len(req.Command) == 0 {
+		return attempt()
+	}
+	watching, stopWatching := context.WithCancel(r.ctx)
+	seen := make(chan bool, 1)
+	r.wg.Go(func() { seen <- r.awaitCommand(watching, req.ContainerID, started) })
 	result := attempt()
-	if !result.Interrupted || req.Kind != host.HookPreStop || r.ctx.Err() != nil {
+	stopWatching()
+	if !result.Interrupted || r.ctx.Err() != nil {
 		return result
 	}
 	logger.Warn("Lost the connection to the runtime during a hook", "error", result.Output)
 	commands, visible := r.execProcesses(req.ContainerID, started)
 	if !visible {
 		return result // with a VM-based runtime, the command may still be running in the guest
+	}
+	if len(commands) == 0 && <-seen {
+		return result // the command may have completed, and only its response be lost
 	}
 	switch r.awaitOrphans(req.ContainerID, commands, run) {
 	case commandExited:
@@ -94,6 +104,16 @@ func (r *Runner) runWithRetry(req host.HookRequest, run *hookRun, logger *slog.L
 	}
 }
 
+// awaitCommand reports whether a process of a command appears before ctx is done.
+func (r *Runner) awaitCommand(ctx context.Context, containerID string, started time.Duration) bool {
+	for backoff.Sleep(ctx, r.Clock, checkPeriod) {
+		if commands, visible := r.execProcesses(containerID, started); len(commands) > 0 || !visible {
+			return visible
+		}
+	}
+	return false
+}
+
 // unknownExit is the output of a command that finished while the runtime was not tracking it.
 const unknownExit = "exit status is unknown: the runtime restarted while the hook was running"
 
@@ -103,7 +123,7 @@ type commandOutcome int
 const (
 	commandUnknown commandOutcome = iota // the hook timed out or was canceled, or the container is gone
 	commandExited                        // the command survived the runtime and then exited
-	commandLost                          // no process of the command remains, and the runtime is back
+	commandLost                          // no process of the command was seen, and the runtime is back
 )
 
 // awaitOrphans waits for the exec processes that survived a runtime restart to exit. If none survived, it waits for the runtime.
