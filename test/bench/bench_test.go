@@ -107,7 +107,7 @@ func TestFlagValidation(t *testing.T) {
 			t.Errorf("%v: error %v, want one that names the flag", args, err)
 		}
 	}
-	if o, err := parseFlags(nil); err != nil || len(o.targets) != 5 || len(o.plan.bursts) != 2 {
+	if o, err := parseFlags(nil); err != nil || len(o.targets) != 6 || len(o.plan.bursts) != 2 {
 		t.Errorf("defaults %+v, %v", o, err)
 	}
 }
