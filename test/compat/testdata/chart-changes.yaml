@@ -46,7 +46,7 @@
     - + StatefulSet * .spec.updateStrategy.rollingUpdate.maxUnavailable=2
     - + StatefulSet * .spec.updateStrategy.type="RollingUpdate"
 
-- reason: A slot's pod learns its revision, to tell a rollout from a restart. Older images ignore the variable.
+- reason: A slot's pod learns its revision, to distinguish a rollout from a restart. Older images ignore the variable.
   changes:
     - + StatefulSet *.containers[node].env[POD_REVISION].*
 
