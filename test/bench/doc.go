@@ -25,7 +25,8 @@
 //     containers, image pulls, hooks, subPaths, NetworkPolicy enforcement and a host of an older release would add more.
 //   - A restart lasts from SIGKILL until a watcher sees the replacement container running.
 //   - CPU per pod lifetime is the CPU time of the node agent's processes for one start and one deletion. Idle CPU and memory are those of
-//     the same processes while the pods of the largest burst run.
+//     the same processes while the pods of the largest burst run. Memory is the sum of their PSS, so it counts the binary's shared pages
+//     once.
 //   - API writes and events are the requests per pod lifetime, as the API server counts them.
 //   - With -sandboxes, the reference has the plugins bridge, host-local and portmap. The node that installs the built-in plugin is stopped
 //     before the measurement.
