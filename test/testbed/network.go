@@ -18,6 +18,8 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"github.com/miekg/dns"
 )
 
 // Each testbed has one block of 32 networks of 1024 addresses: the first for the machines, the last for Services, the others
@@ -30,8 +32,8 @@ const (
 	maxFleetHosts = 250
 )
 
-// pools returns the CIDRs from which blocks are allocated, in order. Other software uses them too, so a block is chosen only if no address
-// or route on the machine overlaps it.
+// pools returns the CIDRs from which blocks are allocated, in order. Other software uses them too, so a block is chosen only if no address,
+// route or nameserver of the machine overlaps it.
 func pools() []netip.Prefix {
 	return []netip.Prefix{
 		netip.MustParsePrefix("10.192.0.0/10"), netip.MustParsePrefix("172.16.0.0/12"), netip.MustParsePrefix("198.18.0.0/15"),
@@ -68,7 +70,7 @@ func chooseBlock(id string, used []netip.Prefix) (netip.Prefix, error) {
 			}
 		}
 	}
-	return netip.Prefix{}, fmt.Errorf("no free address block of /%d in %v: every one overlaps an address or a route of this machine",
+	return netip.Prefix{}, fmt.Errorf("no free address block of /%d in %v: every one overlaps an address, a route or a nameserver of this machine",
 		blockBits, pools())
 }
 
@@ -181,7 +183,7 @@ func lockNetwork(ctx context.Context) (unlock func(), err error) {
 	return func() { l.Close() }, nil
 }
 
-// usedPrefixes returns the prefixes of this machine's addresses and routes, except default routes.
+// usedPrefixes returns the prefixes of this machine's addresses, nameservers and routes, except default routes.
 func usedPrefixes(ctx context.Context) ([]netip.Prefix, error) {
 	out, err := exec.CommandContext(ctx, "ip", "-json", "-4", "route", "show", "table", "all").Output()
 	if err != nil {
@@ -200,7 +202,23 @@ func usedPrefixes(ctx context.Context) ([]netip.Prefix, error) {
 			used = append(used, p.Masked())
 		}
 	}
-	return used, nil
+	return append(used, nameservers("/etc/resolv.conf")...), nil
+}
+
+// nameservers returns the nameservers in a resolv.conf file, or none if the file cannot be read. A nameserver behind the default route has
+// no route of its own, so a block around it would break the machine's DNS.
+func nameservers(path string) []netip.Prefix {
+	config, err := dns.ClientConfigFromFile(path)
+	if err != nil {
+		return nil
+	}
+	var prefixes []netip.Prefix
+	for _, server := range config.Servers {
+		if address, err := netip.ParseAddr(server); err == nil {
+			prefixes = append(prefixes, netip.PrefixFrom(address, address.BitLen()))
+		}
+	}
+	return prefixes
 }
 
 // parseRoutes reads the output of ip -json route.

@@ -50,6 +50,29 @@ func TestChooseBlockAvoidsExistingRoutes(t *testing.T) {
 	}
 }
 
+func TestChooseBlockAvoidsNameservers(t *testing.T) {
+	free, err := chooseBlock("a1b2c3", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := free.Addr().Next()
+	path := filepath.Join(t.TempDir(), "resolv.conf")
+	if used := nameservers(path); len(used) > 0 {
+		t.Errorf("a missing file has the nameservers %v", used)
+	}
+	content := "search example.com\nnameserver 2001:db8::53\nnameserver " + server.String() + "\n"
+	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	got, err := chooseBlock("a1b2c3", nameservers(path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got.Contains(server) {
+		t.Errorf("the block %v contains the nameserver %v", got, server)
+	}
+}
+
 func TestChooseBlockFailsWhenExhausted(t *testing.T) {
 	var used []netip.Prefix
 	for {
