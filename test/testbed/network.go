@@ -202,7 +202,8 @@ func usedPrefixes(ctx context.Context) ([]netip.Prefix, error) {
 			used = append(used, p.Masked())
 		}
 	}
-	return append(used, nameservers("/etc/resolv.conf")...), nil
+	// With systemd-resolved, the first file names only the stub resolver.
+	return slices.Concat(used, nameservers("/etc/resolv.conf"), nameservers("/run/systemd/resolve/resolv.conf")), nil
 }
 
 // nameservers returns the nameservers in a resolv.conf file, or none if the file cannot be read. A nameserver behind the default route has
