@@ -6,6 +6,7 @@ package host_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"os"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"google.golang.org/grpc"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 )
 
 func TestRestartsRefuseNoConnectionAndLoseNoQuery(t *testing.T) {
@@ -138,4 +140,46 @@ func TestSYNOnAnUnresponsiveLinkGetsALocalBackend(t *testing.T) {
 		})
 	}
 	clients.Wait()
+}
+
+// A new host process calls EnableInbound while its proxy already holds SYNs.
+func TestRepeatedEnableInboundKeepsAHeldSYN(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m, a, _, _ := startWithRemoteBackends(t)
+	link := muteClient{m.client, new(atomic.Bool)}
+	m.tunnels.Close()
+	m.client = link
+	m.connect()
+	m.awaitTunnels(a, farService)
+	config, err := router.Current()
+	must(t, err)
+	r, err := router.Ensure(config)
+	must(t, err)
+	defer r.Close()
+
+	link.muted.Store(true)
+	go a.ask("tcp", farService) //nolint:errcheck // the node never confirms the connection
+	m.eventually(func() error { return checkSYNIsHeld(r) })
+	must(t, r.EnableInbound())
+	must(t, checkSYNIsHeld(r))
+}
+
+// checkSYNIsHeld returns an error unless the router's NFQUEUE contains a packet.
+func checkSYNIsHeld(r *router.Router) error {
+	return r.Do(func() error {
+		status, err := os.ReadFile("/proc/thread-self/net/netfilter/nfnetlink_queue")
+		if err != nil {
+			return err
+		}
+		var queue, reader, packets uint32
+		if _, err := fmt.Sscan(string(status), &queue, &reader, &packets); err != nil {
+			return err
+		}
+		if packets == 0 {
+			return errors.New("the queue holds no SYN")
+		}
+		return nil
+	})
 }
