@@ -5,15 +5,18 @@ package peer
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/utils/clock"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -23,6 +26,8 @@ const (
 	// presentPeriod is how soon a gateway presents a new token to the nodes to which it is connected.
 	presentPeriod = 10 * time.Second
 )
+
+var errReplaced = errors.New("the node has published another key or address")
 
 // ClientOptions configure a Client. All fields are required.
 type ClientOptions struct {
@@ -91,7 +96,10 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 	l := lane{owner.Key, owner.Address, target.Protocol}
 	if c.sessions[l] == nil {
 		stream := &pendingStream{}
-		stream.connect = sync.OnceValues(func() (*conn, error) { return c.connect(stream.ctx, l) })
+		stream.connect = sync.OnceValues(func() (*conn, error) {
+			defer stream.dialed.Store(true)
+			return c.connect(stream.ctx, l)
+		})
 		account := c.streams
 		if l.protocol != networkpb.Protocol_PROTOCOL_TCP {
 			account = c.datagrams
@@ -104,13 +112,14 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 }
 
 func (c *Client) run(l lane, node string, session *tunnel.Session, stream *pendingStream) {
-	var cancel context.CancelFunc
-	stream.ctx, cancel = context.WithCancel(c.ctx)
+	var cancel context.CancelCauseFunc
+	stream.ctx, cancel = context.WithCancelCause(c.ctx)
+	c.running.Go(func() { c.cancelStaleDial(l, node, stream, cancel) })
 	if token := c.opts.Hello().GetToken(); token != "" {
 		c.running.Go(func() { c.presentTokens(stream.ctx, l, token) })
 	}
 	err := session.Run(stream.ctx)
-	cancel()
+	cancel(nil)
 	session.Wait()
 	if c.ctx.Err() == nil {
 		c.log.Warn("Connection to a node ended", "node", node, "address", l.address, "error", err)
@@ -119,6 +128,18 @@ func (c *Client) run(l lane, node string, session *tunnel.Session, stream *pendi
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.sessions, l)
+}
+
+// cancelStaleDial ends a lane whose node publishes another record during the dial. The address of a deleted pod does not respond, so
+// the lane's flows would wait for handshakeTimeout, and their clients' retransmissions could not reach the next pod until then.
+func (c *Client) cancelStaleDial(l lane, node string, stream *pendingStream, cancel context.CancelCauseFunc) {
+	for backoff.Sleep(stream.ctx, c.opts.Clock, recordRetryPeriod) && !stream.dialed.Load() {
+		current := c.opts.Directory().byName[node]
+		if current != nil && (current.Key != l.key || current.Address != l.address) {
+			cancel(errReplaced)
+			return
+		}
+	}
 }
 
 // presentTokens keeps a lane's connection valid beyond the expiry of its first token. A node reviews the last token that it got from
@@ -154,6 +175,7 @@ func (c *Client) connect(ctx context.Context, l lane) (*conn, error) {
 type pendingStream struct {
 	ctx     context.Context
 	connect func() (*conn, error)
+	dialed  atomic.Bool // set once connect has returned
 }
 
 func (p *pendingStream) Send(batch *networkpb.Batch) error {

@@ -6,9 +6,14 @@ package peer
 import (
 	"errors"
 	"log/slog"
+	"net/netip"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -52,4 +57,50 @@ func TestFlowsToAllNodesShareOneLimit(t *testing.T) {
 	if total != 8064 {
 		t.Errorf("all sources got %d flows, want 8064", total)
 	}
+}
+
+// patientClock is a real clock on which no handshake times out.
+type patientClock struct{ clock.RealClock }
+
+func (c patientClock) AfterFunc(_ time.Duration, f func()) clock.Timer {
+	return c.RealClock.AfterFunc(time.Hour, f)
+}
+
+func TestNewRecordEndsOnlyTheFlowsThatWaitForAConnection(t *testing.T) {
+	a, id := &authority{}, newIdentity(t)
+	hello := &networkpb.PeerHello{Token: a.issue(id, time.Hour, true)}
+	var directory atomic.Pointer[Directory]
+	client := NewClient(ClientOptions{
+		Identity: id, Directory: directory.Load, Hello: func() *networkpb.PeerHello { return hello }, Metrics: tunnel.NewMetrics(nil),
+		Clock: patientClock{}, Logger: slog.New(slog.DiscardHandler),
+	})
+	defer client.Close()
+	open := func(d *Directory) *tunnel.Flow {
+		directory.Store(d)
+		flow, err := client.Open(flowTo(0, 1))
+		must(t, err)
+		t.Cleanup(flow.Close)
+		return flow
+	}
+	established := open(startNodes(t, 1, a)())
+	must(t, established.AwaitConfirmation())
+
+	// Like the address of a deleted pod, this listener never responds.
+	silent, err := Listen(t.Context(), "127.0.0.1:0")
+	must(t, err)
+	defer silent.Close()
+	record := Record{Key: "deleted", Address: netip.MustParseAddrPort(silent.Addr().String())}
+	waiting := open(NewDirectory([]*v1.Node{nodeOf(t, "node-0", 1, record, "10.251.0.0/24")}, nil, pool))
+
+	directory.Store(startNodes(t, 1, a)())
+	select {
+	case <-waiting.Context().Done():
+	case <-time.After(wait.ForeverTestTimeout):
+		t.Fatal("the flow still waits for the previous address")
+	}
+	if err := waiting.AwaitConfirmation(); !errors.Is(err, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)) {
+		t.Errorf("the waiting flow ended with %v, want link_down so that its client retries", err)
+	}
+	must(t, open(directory.Load()).AwaitConfirmation())
+	must(t, established.Context().Err())
 }
