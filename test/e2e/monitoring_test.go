@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
@@ -45,8 +46,9 @@ func TestMonitoring(t *testing.T) {
 	p := startPrometheus(t, k.env.cluster, targets, []string{kubeletAPIAddress(k), kubeletAPIAddress(cluster)})
 	p.awaitValue(t, "sum(up)", strconv.Itoa(len(targets)+2))
 
-	// The autoscaler keeps a machine that it did not create until a host has connected to the pool.
+	// The autoscaler keeps a machine that it did not create and whose host has not connected. Only a deletion in the cloud ends the alert.
 	p.awaitAlert(t, strandedAlert, "pending", "Machine spot-stray of pool spot may still be billed (no_host_connected).")
+	must(t, os.WriteFile(spot.machines, nil, 0o644))
 
 	// The series of traffic and failures exist only after the first event.
 	spot.join(t)
@@ -71,6 +73,16 @@ func TestMonitoring(t *testing.T) {
 		for title, want := range map[string]string{"Nodes": "3", "Links down": "0", "Runtimes down": "0", "Pods": "1"} {
 			p.awaitValue(t, panelQuery(t, dashboard, title), want)
 		}
+	})
+	t.Run("the alert of a stranded machine resolves after its deletion", func(t *testing.T) {
+		const vanishTime = 3 * time.Minute // how long the autoscaler distrusts a list that omits a machine
+		eventually(t, vanishTime+usual, strandedAlert+" has resolved", func() error {
+			alerts, err := p.query(t.Context(), `ALERTS{alertname="`+strandedAlert+`"}`)
+			if err == nil && len(alerts) > 0 {
+				return errNotYet
+			}
+			return err
+		})
 	})
 	t.Run("a healthy fleet has no alert", func(t *testing.T) {
 		// The container that failed to start leaves one alert pending for five minutes.
@@ -233,9 +245,10 @@ func (p prometheusServer) checkTarget(ctx context.Context, target monitoring.Tar
 
 // watchedPool is a pool with two slots and one host. Its driver lists one machine, which never connects.
 type watchedPool struct {
-	secret  string   // namespace/name
-	metrics []string // --metrics-address by slot, and last that of the autoscaler
-	host    *site
+	secret   string   // namespace/name
+	metrics  []string // --metrics-address by slot, and last that of the autoscaler
+	machines string   // file with the machines that the driver lists
+	host     *site
 }
 
 // startWatchedPool starts the slots' processes and the machine. The host connects to the second slot, which forwards to the first.
@@ -267,7 +280,9 @@ func startWatchedPool(k *tester, name string) *watchedPool {
 	must(k.T, err)
 	pool.metrics = append(pool.metrics, freeAddress())
 	driver := filepath.Join(k.TempDir(), "driver")
-	must(k.T, os.WriteFile(driver, []byte("#!/bin/sh\n[ \"$1\" != list ] || echo \"$TOMBOLO_POOL-stray\"\n"), 0o755))
+	pool.machines = driver + ".list"
+	must(k.T, os.WriteFile(pool.machines, []byte(name+"-stray\n"), 0o644))
+	must(k.T, os.WriteFile(driver, []byte("#!/bin/sh\n[ \"$1\" != list ] || cat \"$0.list\"\n"), 0o755))
 	_, err = c.Run(lease.Name, c.Command(context.Background(), k.env.binary, "autoscale", "--kubeconfig", c.Kubeconfig(),
 		"--pool", name, "--pool-secret", pool.secret, "--driver", driver, "--driver-pool", name,
 		"--max", "0", "--machine-resources", "cpu=1,memory=1Gi",
