@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -31,8 +31,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -73,8 +73,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 automountServiceAccountToken: false
 ---
 # Source: tombolo/templates/serviceaccount.yaml
@@ -87,8 +87,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
     tombolo.dev/node: edge-1
 automountServiceAccountToken: false
 ---
@@ -103,8 +103,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -120,8 +120,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -140,8 +140,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -164,8 +164,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
     tombolo.dev/node: edge-1
 rules:
   - apiGroups: [""]
@@ -186,8 +186,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -206,8 +206,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -226,8 +226,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
     tombolo.dev/node: edge-1
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -249,8 +249,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -267,8 +267,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -287,8 +287,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -310,8 +310,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -327,8 +327,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -348,8 +348,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -369,8 +369,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -390,8 +390,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -412,8 +412,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -434,8 +434,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
     tombolo.dev/node: edge-1
 spec:
   # Only one process may run per node, so the old pod stops before the new one starts. Pods on the host keep running.
@@ -454,8 +454,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo
-        app.kubernetes.io/version: 0.5.0
-        helm.sh/chart: tombolo-0.5.0
+        app.kubernetes.io/version: 0.6.0
+        helm.sh/chart: tombolo-0.6.0
         tombolo.dev/node: edge-1
       annotations:
         kubectl.kubernetes.io/default-container: node
@@ -496,7 +496,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "ghcr.io/tombolo-dev/tombolo:0.5.0"
+          image: "ghcr.io/tombolo-dev/tombolo:0.6.0"
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -606,8 +606,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 spec:
   replicas: 2 # one of them outlives any single machine
   strategy:
@@ -626,8 +626,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo-failover
-        app.kubernetes.io/version: 0.5.0
-        helm.sh/chart: tombolo-0.5.0
+        app.kubernetes.io/version: 0.6.0
+        helm.sh/chart: tombolo-0.6.0
     spec:
       serviceAccountName: "tombolo--failover"
       automountServiceAccountToken: false # the projected volume "account" provides the token
@@ -680,7 +680,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: failover
-          image: "ghcr.io/tombolo-dev/tombolo:0.5.0"
+          image: "ghcr.io/tombolo-dev/tombolo:0.6.0"
           imagePullPolicy: IfNotPresent
           args:
             - failover
@@ -737,8 +737,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -754,8 +754,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -800,8 +800,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -830,8 +830,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 spec:
   policyName: "tombolo-tombolo-nodes"
   validationActions: [Deny]
@@ -845,8 +845,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: tombolo-0.5.0
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
 spec:
   policyName: "tombolo-tombolo-failover"
   validationActions: [Deny]
