@@ -79,7 +79,8 @@
 // These exist since release 0.3. All JSON has version "1".
 //
 //   - The ConfigMap's key state has the machines, the backoffs and the learned template. With another version, the autoscaler changes
-//     nothing. The key driverPool has the value of TOMBOLO_POOL.
+//     nothing. The key driverPool has the value of TOMBOLO_POOL. Since 0.5, a machine's record also has its protection and its
+//     verification, which an earlier release drops.
 //   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
 //     offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's

@@ -48,8 +48,42 @@ func TestRelease03StateKeepsEveryField(t *testing.T) {
 
 // TestRelease04StateKeepsEveryField reads a file that the code of release 0.4 wrote. It must never be regenerated.
 func TestRelease04StateKeepsEveryField(t *testing.T) {
+	requireLosslessState(t, "testdata/release-0.4/state.json")
+}
+
+// TestRelease05StateKeepsEveryField reads a file that the code of release 0.5 wrote. It must never be regenerated.
+func TestRelease05StateKeepsEveryField(t *testing.T) {
+	got := requireLosslessState(t, "testdata/release-0.5/state.json")
+	for name, want := range map[string]bool{"annotated": true, "with-volumes": true, "faulty": false} {
+		if m, ok := got.Machines[name]; !ok || m.protected() != want {
+			t.Errorf("machine %s is %+v, want protected = %t", name, m, want)
+		}
+	}
+}
+
+// TestRelease05UninstallRequestKeepsEveryField reads annotations that the code of release 0.5 wrote. The file must never be regenerated.
+func TestRelease05UninstallRequestKeepsEveryField(t *testing.T) {
 	r := newRig(t)
-	stored, err := os.ReadFile("testdata/release-0.4/state.json")
+	stored, err := os.ReadFile("testdata/release-0.5/uninstall-annotations.json")
+	r.must(err)
+	object := &v1.ConfigMap{}
+	r.must(json.Unmarshal(stored, &object.Annotations))
+	now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
+	want := &uninstallRequest{Version: uninstallVersion, Expires: now.Add(time.Minute), Response: &uninstallResponse{
+		Blockers:  []string{"machine a (node burst-0) runs the pod ns/web"},
+		Removable: 2,
+		Deleted:   []string{"b"},
+	}}
+	if diff := cmp.Diff(want, uninstallRequestOf(object, now)); diff != "" {
+		t.Errorf("request (-want +got):\n%s", diff)
+	}
+}
+
+// requireLosslessState returns the state in a file, and checks that rewriting it changes no field.
+func requireLosslessState(t *testing.T, file string) state {
+	t.Helper()
+	r := newRig(t)
+	stored, err := os.ReadFile(file)
 	r.must(err)
 	r.setConfigMap(map[string]string{stateKey: string(stored)})
 	read, _, err := r.readState(t.Context())
@@ -62,6 +96,7 @@ func TestRelease04StateKeepsEveryField(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("state (-want +got):\n%s", diff)
 	}
+	return read
 }
 
 // drainingByRelease03 returns a rig with one machine, whose idle Node release 0.3 has just cordoned.

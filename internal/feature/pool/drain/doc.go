@@ -5,4 +5,9 @@
 // own credentials.
 //
 // Every call is one idempotent step that waits for nothing. The caller repeats it, and decides when to give up.
+//
+// # Stored formats
+//
+// Since release 0.5, the Node annotation tombolo.dev/defer-daemons-until has the RFC 3339 time until which a cordoned node starts no
+// DaemonSet pod. Another value is ignored.
 package drain

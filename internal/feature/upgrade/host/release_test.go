@@ -16,6 +16,24 @@ const release03 installation = "testdata/release-0.3/tombolo"
 // release04 is an installation whose files the code of release 0.4 wrote. They must never be regenerated.
 const release04 installation = "testdata/release-0.4/tombolo"
 
+// release05 is an installation whose files the code of release 0.5 wrote. They must never be regenerated.
+const release05 installation = "testdata/release-0.5/tombolo"
+
+func TestRelease05ProbationKeepsEveryField(t *testing.T) {
+	want := probation{
+		Version: probationVersion,
+		SHA256:  sumOf([]byte("binary")),
+		Attempt: "2",
+		Until:   time.Date(2026, 12, 2, 0, 0, 0, 0, time.UTC),
+		Started: time.Date(2026, 12, 1, 0, 1, 0, 0, time.UTC),
+		Crashes: 1,
+		BootID:  "0f8fad5b-d9cb-469f-a165-70867728950e",
+	}
+	if got, ok := release05.probation(); !ok || got != want {
+		t.Errorf("the probation is %+v (readable: %t), want %+v", got, ok, want)
+	}
+}
+
 func TestRelease04ProbationKeepsEveryField(t *testing.T) {
 	want := probation{
 		Version: probationVersion,
