@@ -39,7 +39,7 @@ var hiddenAliases = map[string]string{"--log-format": "--logging-format"}
 func TestCommandLine(t *testing.T) {
 	cache, err := testbed.CacheDir()
 	must(t, err)
-	old, err := released.Build(t.Context(), currentTree, released.Commit, cache)
+	old, err := released.Build(t.Context(), currentTree, released.Last().Commit, cache)
 	must(t, err)
 	current := filepath.Join(t.TempDir(), "tombolo")
 	mustRun(t, currentTree, "go", "build", "-ldflags=-s -w", "-o", current, "./cmd/tombolo")

@@ -24,8 +24,9 @@
 // # Upgrade tests
 //
 // In each test of test/e2e/upgrade*_test.go, a released binary writes the state and starts the pods. The test then replaces one process at
-// a time, and fails if that restarts a container. CI includes one test per link. These commands run all of them, and the unit
-// tests that read the testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
+// a time, and fails if that restarts a container. CI includes one test per link, from the last release. Long tests repeat all of
+// them from each earlier release since 0.3, and some from 0.1 and 0.2. These commands run all of them, and the unit tests that
+// read the testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
 //
 //	make e2e E2E=./test/e2e ARGS='-run ^TestUpgrade'
 //	make unit ARGS='-run ^TestRelease0'

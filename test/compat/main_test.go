@@ -31,7 +31,7 @@ const currentTree = "../.."
 func releasedTree(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	must(t, released.Extract(t.Context(), currentTree, released.Commit, dir))
+	must(t, released.Extract(t.Context(), currentTree, released.Last().Commit, dir))
 	return dir
 }
 

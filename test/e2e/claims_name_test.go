@@ -16,13 +16,17 @@ import (
 )
 
 // TestLocalVolumeHasTheKubeletsName reads volumes as Velero's node agent does. Each version of the host also restarts the containers
-// and removes the mounts of a pod that the other version has set up.
+// and removes the mounts of a pod that the other version has set up. A host of release 0.4 does not mount the kubelet's name.
 func TestLocalVolumeHasTheKubeletsName(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
-	old := requireRelease(t, lastRelease)
-	s := e.newSite("strongroom")
+	forEachRelease(t, []string{"0.4", lastRelease}, func(t *testing.T, sitePrefix, old string) {
+		testLocalVolumeName(t, e.newSite(sitePrefix+"strongroom"), old)
+	})
+}
+
+func testLocalVolumeName(t *testing.T, s *site, old string) {
 	s.hostBinary = old
 	s.hostArgs = []string{"--offline-max=1h"}
 	s.nodeArgs = []string{"--offline"}
@@ -68,7 +72,7 @@ func TestLocalVolumeHasTheKubeletsName(t *testing.T) {
 	}
 
 	before := start("before")
-	s.switchHost(t, e.binary)
+	s.switchHost(t, s.env.binary)
 	after := start("after")
 	backUp(after)
 

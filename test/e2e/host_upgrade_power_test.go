@@ -14,11 +14,18 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestHostUpgradeSurvivesPowerCuts cuts the power three times while the new binary is on probation.
+// TestHostUpgradeSurvivesPowerCuts cuts the power three times while the new binary is on probation. Release 0.4, which supervises
+// the upgrade in one case, does not know the boot ID in the probation record.
 func TestHostUpgradeSurvivesPowerCuts(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	s, old := require(t).newSite("blackout"), requireRelease(t, lastRelease)
+	e := require(t)
+	forEachRelease(t, []string{"0.4", lastRelease}, func(t *testing.T, sitePrefix, old string) {
+		testPowerCutsOnProbation(t, e.newSite(sitePrefix+"blackout"), old)
+	})
+}
+
+func testPowerCutsOnProbation(t *testing.T, s *site, old string) {
 	s.startFor(t)
 	k := on(t, s)
 	must(t, s.hostProc.Stop(t.Context()))

@@ -22,7 +22,7 @@ func TestKubeletDirectoryIsMappedOnlyWithPlugins(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	s := require(t).newSite("mapping")
-	s.hostBinary = requireRelease(t, firstRelease)
+	s.hostBinary = requireRelease(t, "0.1")
 	s.startFor(t)
 	k := on(t, s)
 	const dir = "/var/lib/kubelet/plugins/probe"

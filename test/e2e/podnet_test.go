@@ -317,7 +317,7 @@ func testHostReset(k *tester, client *v1.Pod, pristine string) {
 // testHostWithoutNetworkService upgrades a host from release 0.1 under a node that requests the cluster network.
 func testHostWithoutNetworkService(t *testing.T, cluster *tester) {
 	testbed.Long(t)
-	old := requireRelease(t, firstRelease)
+	old := requireRelease(t, "0.1")
 	k := isolatedSite(t, cluster, "first", func(s *site) { s.hostBinary = old })
 	runNode(k, "--cluster-network=on")
 	awaitOffReason(k, 1, "upgrade")

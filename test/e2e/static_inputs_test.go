@@ -39,7 +39,7 @@ func TestStaticPodManifestsAcrossAnUpgradeAndBackupCopies(t *testing.T) {
 	t.Parallel()
 	e := require(t)
 	s := e.newSite("manifests")
-	s.nodeBinary = requireRelease(t, firstRelease)
+	s.nodeBinary = requireRelease(t, "0.1")
 	s.startFor(t)
 	k := on(t, s)
 	dir := t.TempDir()

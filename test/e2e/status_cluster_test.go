@@ -75,7 +75,8 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 	k.awaitStatus(anyReport, []string{s.name, "--as", "status-operator"}, `skipped +daemonsets +you lack the permission to list daemonsets`,
 		`WARNING +networkpolicy .*you lack the permission to list networkpolicies`, `WARNING +pod-ips`)
 
-	s.switchNode(t, requireRelease(t, lastRelease))
+	// Release 0.4 is the last whose node does not report its network.
+	s.switchNode(t, requireRelease(t, "0.4"))
 	k.awaitStatus(anyReport, node, `skipped +pod-ips +the node does not report its network: upgrade it`, `ready on this node: \S+/exporter`)
 
 	k.kubectl("create", "clusterrole", "status-policies", "--verb=get,list,watch", "--resource=pods,nodes,namespaces,networkpolicies")

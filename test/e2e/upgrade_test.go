@@ -15,7 +15,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,41 +24,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/prereq"
-	"github.com/tombolo-dev/tombolo/test/released"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
-
-// Each release is built once for all upgrade tests.
-var (
-	firstRelease  = buildOnce(released.FirstCommit)
-	secondRelease = buildOnce(released.SecondCommit)
-	thirdRelease  = buildOnce(released.ThirdCommit)
-	lastRelease   = buildOnce(released.Commit)
-)
-
-func buildOnce(commit string) func() (string, error) {
-	return sync.OnceValues(func() (string, error) {
-		ctx, cancel := context.WithTimeout(context.Background(), setUpTimeout)
-		defer cancel()
-		cache, err := testbed.CacheDir()
-		if err != nil {
-			return "", err
-		}
-		return released.Build(ctx, ".", commit, cache)
-	})
-}
-
-// requireRelease returns the binary of a release. Only long tests may use another than lastRelease, so that CI builds only one.
-func requireRelease(t *testing.T, build func() (string, error)) string {
-	t.Helper()
-	binary, err := build()
-	if errors.Is(err, released.ErrNoHistory) {
-		prereq.Missing(t, err)
-	}
-	must(t, err)
-	return binary
-}
 
 // switchNode restarts tombolo node from another binary.
 func (s *site) switchNode(t *testing.T, binary string) {
@@ -142,19 +109,27 @@ func (e *environment) allowClusterNetwork(t *testing.T, node string) {
 	}
 }
 
-// TestUpgradeFromTheThirdRelease repeats the tests of the last release with release 0.3.
-func TestUpgradeFromTheThirdRelease(t *testing.T) {
+// TestUpgradeFromEarlierReleases repeats the tests of the last release with each earlier one since 0.3.
+func TestUpgradeFromEarlierReleases(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
-	old := requireRelease(t, thirdRelease)
+	var subnets atomic.Int32
+	forEachRelease(t, earlierReleases("0.3"), func(t *testing.T, sitePrefix, old string) {
+		// The sites share a cluster, so each release needs its own pod CIDR.
+		podCIDR := fmt.Sprintf("10.251.%d.0/24", 252-subnets.Add(1))
+		testUpgradeOfEachFeature(t, e, sitePrefix, old, podCIDR)
+	})
+}
+
+func testUpgradeOfEachFeature(t *testing.T, e *environment, sitePrefix, old, podCIDR string) {
 	for name, test := range map[string]func(*testing.T){
-		"tls":     func(t *testing.T) { testUpgradeOfEitherEnd(t, e.newSite("third-slipway"), old, "10.251.251.0/24") },
-		"reverse": func(t *testing.T) { testUpgradeOfAJoinedHost(t, e.newSite("third-mooring"), old) },
-		"ssh":     func(t *testing.T) { testUpgradeOverSSH(t, e.newSite("third-drydock"), old) },
-		"host":    func(t *testing.T) { testUpgradeOfAHostByItsNode(t, e.newSite("third-graving"), old) },
-		"plugins": func(t *testing.T) { testUpgradeWithPlugins(t, e.newSite("third-plugins"), old) },
-		"offline": func(t *testing.T) { testUpgradeOfOfflineHosts(t, e, "third-", old) },
+		"tls":     func(t *testing.T) { testUpgradeOfEitherEnd(t, e.newSite(sitePrefix+"slipway"), old, podCIDR) },
+		"reverse": func(t *testing.T) { testUpgradeOfAJoinedHost(t, e.newSite(sitePrefix+"mooring"), old) },
+		"ssh":     func(t *testing.T) { testUpgradeOverSSH(t, e.newSite(sitePrefix+"drydock"), old) },
+		"host":    func(t *testing.T) { testUpgradeOfAHostByItsNode(t, e.newSite(sitePrefix+"graving"), old) },
+		"plugins": func(t *testing.T) { testUpgradeWithPlugins(t, e.newSite(sitePrefix+"plugins"), old) },
+		"offline": func(t *testing.T) { testUpgradeOfOfflineHosts(t, e, sitePrefix, old) },
 		"pool":    func(t *testing.T) { testUpgradeOfAPool(t, e.binary, old) },
 		"site":    func(t *testing.T) { testUpgradeOfASite(t, e.binary, old) },
 		"network": func(t *testing.T) { testUpgradeOfTheNetwork(t, e.binary, old) },
@@ -166,15 +141,15 @@ func TestUpgradeFromTheThirdRelease(t *testing.T) {
 	}
 }
 
-// TestUpgradeFromTheSecondRelease covers the pod network and the stored state of release 0.2, and a pool whose pods record no releases.
-func TestUpgradeFromTheSecondRelease(t *testing.T) {
+// TestUpgradeFromRelease02 covers the pod network and the stored state of release 0.2, and a pool whose pods record no releases.
+func TestUpgradeFromRelease02(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
-	old := requireRelease(t, secondRelease)
+	old := requireRelease(t, "0.2")
 	t.Run("tls", func(t *testing.T) {
 		t.Parallel()
-		testUpgradeOfEitherEnd(t, e.newSite("second-slipway"), old, "10.251.252.0/24")
+		testUpgradeOfEitherEnd(t, e.newSite("v02-slipway"), old, "10.251.252.0/24")
 	})
 	t.Run("pool", func(t *testing.T) {
 		t.Parallel()
@@ -184,23 +159,23 @@ func TestUpgradeFromTheSecondRelease(t *testing.T) {
 	})
 }
 
-// TestUpgradeFromTheFirstRelease covers each link of release 0.1.
-func TestUpgradeFromTheFirstRelease(t *testing.T) {
+// TestUpgradeFromRelease01 covers each link of release 0.1.
+func TestUpgradeFromRelease01(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	e := require(t)
-	old := requireRelease(t, firstRelease)
+	old := requireRelease(t, "0.1")
 	t.Run("tls", func(t *testing.T) {
 		t.Parallel()
-		testUpgradeInBothOrders(t, e.newSite("first-slipway"), old)
+		testUpgradeInBothOrders(t, e.newSite("v01-slipway"), old)
 	})
 	t.Run("reverse", func(t *testing.T) {
 		t.Parallel()
-		testUpgradeOfAJoinedHost(t, e.newSite("first-mooring"), old)
+		testUpgradeOfAJoinedHost(t, e.newSite("v01-mooring"), old)
 	})
 	t.Run("ssh", func(t *testing.T) {
 		t.Parallel()
-		testUpgradeOverSSH(t, e.newSite("first-drydock"), old)
+		testUpgradeOverSSH(t, e.newSite("v01-drydock"), old)
 	})
 }
 

@@ -16,17 +16,6 @@ import (
 	"time"
 )
 
-const (
-	// Commit is the last release, 0.4. Update it, and docs/upgrade.md, with each release.
-	Commit = "95804a4b0fe31cc9f0b41762dd1a6854a22b900d"
-	// ThirdCommit is release 0.3, which has no registry mirror, probation after a host upgrade or endpoint announcements.
-	ThirdCommit = "5cf3076ec761d94a5fd3d378d0a545eb4a006d1c"
-	// SecondCommit is release 0.2, which has no autoscaler, host upgrades, sites or host install, and whose pools record no releases.
-	SecondCommit = "da019370aadeb55ed9b8bb7f7ee43efbb761581a"
-	// FirstCommit is release 0.1, which has no pod network, offline operation, plugins or pools.
-	FirstCommit = "5b7372f15f27b7754bf1f28f9ee6340d5031d4aa"
-)
-
 // ErrNoHistory is returned when git is missing or the checkout lacks the commit.
 var ErrNoHistory = errors.New("the released commit is not in this checkout; use a full clone, or run git fetch --unshallow")
 

@@ -58,8 +58,7 @@ func (c card) restarts() bool {
 	return c.kind == faultKill || c.kind == faultStop || c.kind == faultPowerLoss || c.movesPods()
 }
 
-// movesPods reports whether the fault replaces node pods. Two such faults must not overlap: the pods need one worker, and the last release
-// has no failover.
+// movesPods reports whether the fault replaces node pods. Two such faults must not overlap, because the pods need one worker.
 func (c card) movesPods() bool {
 	return slices.Contains([]faultKind{faultWorkerPowerLoss, faultWorkerPartition, faultWorkerDrain, faultRollback}, c.kind)
 }

@@ -57,19 +57,20 @@ type release struct {
 // buildRelease builds the binaries and their images, and imports the images on the workers. The working directory must be the repository.
 func buildRelease(ctx context.Context, cluster *testbed.Cluster, workers []*nodes.Ordinary) (*release, error) {
 	dir := filepath.Join(cluster.StateDir(), "release")
+	commit := released.Last().Commit
 	r := &release{
 		cluster: cluster, dir: dir, workloadArchive: filepath.Join(dir, "workload.tar"), balancers: map[string]*fleet.Balancer{},
-		old:     version{name: "released-" + released.Commit, chart: filepath.Join(dir, "old", "charts", "tombolo")},
+		old:     version{name: "released-" + commit, chart: filepath.Join(dir, "old", "charts", "tombolo")},
 		current: version{name: "soak", binary: filepath.Join(dir, "tombolo"), chart: filepath.Join("charts", "tombolo")},
 	}
 	cache, err := testbed.CacheDir()
 	if err != nil {
 		return nil, err
 	}
-	if r.old.binary, err = released.Build(ctx, ".", released.Commit, cache); err != nil {
+	if r.old.binary, err = released.Build(ctx, ".", commit, cache); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(os.MkdirAll(filepath.Join(dir, "old"), 0o755), released.Extract(ctx, ".", released.Commit, filepath.Join(dir, "old"))); err != nil {
+	if err := errors.Join(os.MkdirAll(filepath.Join(dir, "old"), 0o755), released.Extract(ctx, ".", commit, filepath.Join(dir, "old"))); err != nil {
 		return nil, err
 	}
 	build := exec.CommandContext(ctx, "go", "build", "-o", dir+"/", "-ldflags=-s -w -X main.version="+r.current.name, "./cmd/tombolo", "./test/soak/workload")

@@ -1,0 +1,24 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package released
+
+// A Release is a released version of Tombolo, and the commit that it was built from.
+type Release struct{ Version, Commit string }
+
+// All returns the releases, the oldest first. Each release adds a row, and updates docs/compatibility.md and docs/upgrade.md.
+func All() []Release {
+	return []Release{
+		{"0.1", "5b7372f15f27b7754bf1f28f9ee6340d5031d4aa"},
+		{"0.2", "da019370aadeb55ed9b8bb7f7ee43efbb761581a"}, // adds the pod network, offline operation, plugins and pools
+		{"0.3", "5cf3076ec761d94a5fd3d378d0a545eb4a006d1c"}, // adds the autoscaler, host upgrades, sites and host install
+		{"0.4", "95804a4b0fe31cc9f0b41762dd1a6854a22b900d"}, // adds the registry mirror, upgrade probation and endpoint announcements
+		{"0.5", "e6f1f6ece9ca3e39f46f76cf239f893b35e32284"}, // adds failover, and the kubelet's names for local volumes
+	}
+}
+
+// Last returns the newest release, which is the baseline of the compatibility checks.
+func Last() Release {
+	all := All()
+	return all[len(all)-1]
+}
