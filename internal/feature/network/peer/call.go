@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -37,7 +38,7 @@ func (c call) dial(ctx context.Context) (*conn, *networkpb.PeerWelcome, error) {
 		return nil, nil, err
 	}
 	defer c.clock.AfterFunc(handshakeTimeout, func() { raw.Close() }).Stop()
-	peer := newConn(ctx, tls.Client(raw, c.identity.tlsConfig()))
+	peer := newConn(ctx, tls.Client(liveness.Expose(raw, nil), c.identity.tlsConfig()))
 	if err := peer.HandshakeContext(ctx); err != nil {
 		return nil, nil, fmt.Errorf("TLS handshake: %w", err)
 	}

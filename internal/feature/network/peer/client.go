@@ -104,7 +104,7 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 		if l.protocol != networkpb.Protocol_PROTOCOL_TCP {
 			account = c.datagrams
 		}
-		session := tunnel.NewSession(stream, tunnel.Options{Account: account, Metrics: c.opts.Metrics, Clock: c.opts.Clock})
+		session := tunnel.NewSession(stream, tunnel.Options{Account: account, Metrics: c.opts.Metrics, Clock: c.opts.Clock, LAN: true})
 		c.sessions[l] = session
 		c.running.Go(func() { c.run(l, owner.Name, session, stream) })
 	}

@@ -13,8 +13,11 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
+	"encoding/binary"
 	"fmt"
+	"io"
 	"net"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -25,6 +28,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 const (
@@ -111,18 +115,20 @@ func newConn(ctx context.Context, c *tls.Conn) *conn {
 // key returns the fingerprint of the key that the peer proved in the handshake.
 func (c *conn) key() string { return fingerprint(c.ConnectionState().PeerCertificates[0]) }
 
-// writeBuffers holds encoded messages. An idle connection has no buffer.
-var writeBuffers = sync.Pool{New: func() any { return new([]byte) }}
+// wireBuffers holds encoded messages. An idle connection has no buffer.
+var wireBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
+func getWireBuffer() *[]byte { return wireBuffers.Get().(*[]byte) } //nolint:errcheck // the pool holds only this type
 
 func (c *conn) write(m proto.Message) error {
 	size := proto.Size(m)
-	buffer := writeBuffers.Get().(*[]byte) //nolint:errcheck // the pool holds only this type
-	defer writeBuffers.Put(buffer)
+	buffer := getWireBuffer()
+	defer wireBuffers.Put(buffer)
 	prefix := protowire.AppendVarint((*buffer)[:0], uint64(size)) //nolint:gosec // a size
 	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(prefix, m)
 	if err == nil {
 		*buffer = data
-		_, err = c.Write(data)
+		_, err = liveness.WriteJoined(c.Conn, data)
 	}
 	return err
 }
@@ -140,7 +146,21 @@ func (c *conn) Send(batch *networkpb.Batch) error {
 	return err
 }
 
+// Recv is like read, but reuses the memory of the encoded batch and of its payloads.
 func (c *conn) Recv() (*networkpb.Batch, error) {
+	size, err := binary.ReadUvarint(c.reader)
+	if err != nil {
+		return nil, err
+	}
+	if size > maxMessage {
+		return nil, &protodelim.SizeTooLargeError{Size: size, MaxSize: maxMessage}
+	}
+	buffer := getWireBuffer()
+	defer wireBuffers.Put(buffer)
+	*buffer = slices.Grow((*buffer)[:0], int(size))[:size]
+	if _, err := io.ReadFull(c.reader, *buffer); err != nil {
+		return nil, err
+	}
 	batch := &networkpb.Batch{}
-	return batch, c.read(batch, maxMessage)
+	return batch, batch.Decode(*buffer)
 }

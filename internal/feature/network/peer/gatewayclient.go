@@ -64,7 +64,7 @@ func NewGatewayClient(ctx context.Context, o GatewayClientOptions) *GatewayClien
 	c := &GatewayClient{
 		opts: o,
 		// The host's tunnel counts these flows.
-		sessions: tunnel.Options{Account: tunnel.NewAccount(tunnel.LastHopLimits), Metrics: tunnel.NewMetrics(nil), Clock: o.Clock},
+		sessions: tunnel.Options{Account: tunnel.NewAccount(tunnel.LastHopLimits), Metrics: tunnel.NewMetrics(nil), Clock: o.Clock, LAN: true},
 		gateways: newGateways(&ServerOptions{Gateway: o.Gateway, Reviews: o.Reviews, Clock: o.Clock}, ratelog.New(o.Logger, o.Clock)),
 		links:    map[netip.AddrPort]*gatewayLink{},
 	}

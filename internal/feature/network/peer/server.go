@@ -19,6 +19,7 @@ import (
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -103,7 +104,7 @@ func (s *server) run(ctx context.Context, listener net.Listener) {
 func (s *server) serve(ctx context.Context, raw net.Conn) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c := newConn(ctx, tls.Server(raw, s.Identity.tlsConfig()))
+	c := newConn(ctx, tls.Server(liveness.Expose(raw, nil), s.Identity.tlsConfig()))
 	release, timer := s.pending.Add(raw.RemoteAddr(), cancel), s.Clock.AfterFunc(handshakeTimeout, cancel)
 	mayUse, err := s.welcome(ctx, c)
 	release()
@@ -116,6 +117,7 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 		Account: s.account,
 		Metrics: s.Metrics,
 		Clock:   s.Clock,
+		LAN:     true,
 		Accept: func(flow *tunnel.Flow) {
 			if !mayUse(flow.Source.Addr()) {
 				s.log.Warn("Rejected a flow whose source does not belong to the peer", "from", raw.RemoteAddr().String(), "source", flow.Source)

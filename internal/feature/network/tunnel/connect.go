@@ -82,8 +82,12 @@ func (f *Flow) Splice(next *Flow) {
 
 // copyToFlow passes the flow's data, and then its half-close or abort, to another flow.
 func (f *Flow) copyToFlow(to *Flow) {
+	fast := false
 	for {
 		data, err := f.Receive()
+		if !fast && f.isStream() && len(data) == chunkBytes {
+			fast = to.becomeFast()
+		}
 		switch {
 		case errors.Is(err, io.EOF):
 			to.CloseWrite()

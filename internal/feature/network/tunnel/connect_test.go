@@ -61,3 +61,26 @@ func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
 		})
 	}
 }
+
+func TestForwardMakesABulkFlowFast(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		client, relay := chain(t, func(f *Flow) {
+			f.Confirm()
+			for {
+				if _, err := f.Receive(); err != nil {
+					return
+				}
+			}
+		})
+		flow := client.open(t, 1, holdPort)
+		for want, bytes := range []int{fastAfter / 2, fastAfter} {
+			if err := flow.Send(make([]byte, bytes)); err != nil {
+				t.Fatal(err)
+			}
+			synctest.Wait()
+			if relay.account.fast != want {
+				t.Errorf("the relay has %d fast flows after %d more bytes, want %d", relay.account.fast, bytes, want)
+			}
+		}
+	})
+}

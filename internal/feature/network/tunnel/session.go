@@ -35,13 +35,15 @@ type Stream interface {
 	Recv() (*networkpb.Batch, error)
 }
 
-// Options configure a Session. Only Account and Accept are optional.
+// Options configure a Session. Account, Accept and LAN are optional.
 type Options struct {
 	Limits Limits
 	// Account, if set, replaces Limits with limits that the Session shares with others.
 	Account *Account
 	// EvenIDs must be set at one end of a tunnel if both ends open flows.
 	EvenIDs bool
+	// LAN allows large batches, which save CPU time. On a slow path, or beside the node's calls, they would add latency.
+	LAN bool
 	// Accept handles a flow that the peer opened, in a new goroutine. The flow is closed when Accept returns.
 	Accept  func(*Flow)
 	Metrics *Metrics
@@ -317,9 +319,13 @@ func (s *Session) accept(id uint64, open *networkpb.Open) error {
 
 // write sends batches until ctx is canceled or the stream fails.
 func (s *Session) write(ctx context.Context) {
+	bulkBytes := batchBytes
+	if s.opts.LAN {
+		bulkBytes = burstBytes
+	}
 	for {
 		s.mu.Lock()
-		frames := s.out.next(true, batchBytes)
+		frames := s.out.next(true, bulkBytes)
 		s.mu.Unlock()
 		if len(frames) > 0 {
 			if s.stream.Send(&networkpb.Batch{Frames: frames}) != nil {
