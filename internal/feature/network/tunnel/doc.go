@@ -35,7 +35,8 @@
 // docs/network.md has the numbers of flows. A source also gets at most seven eighths of the flows that the others have left. At each end:
 //
 //   - TCP flows share 32 MiB of buffers, plus 16 KiB per flow, and UDP and DNS share 4 MiB. A TCP flow that sends 8 MiB within a second
-//     gets larger buffers until it ends, and these take at most a quarter of the shared memory.
+//     gets larger buffers until it ends, and these take at most a quarter of the shared memory. Between nodes and gateways, 1 MiB is
+//     enough.
 //   - The replay buffer holds 8 MiB for TCP and 2 MiB for UDP. Up to 9 MiB of each wait for earlier data.
 //   - At most 1,500 TCP flows hold data that is not being read. Beyond that, the pod with the most flows loses its newest stalled ones.
 //

@@ -42,7 +42,7 @@ type Options struct {
 	Account *Account
 	// EvenIDs must be set at one end of a tunnel if both ends open flows.
 	EvenIDs bool
-	// LAN allows large batches, which save CPU time. On a slow path, or beside the node's calls, they would add latency.
+	// LAN allows large batches, and makes flows fast sooner. On a slow path, or beside the node's calls, that would add latency.
 	LAN bool
 	// Accept handles a flow that the peer opened, in a new goroutine. The flow is closed when Accept returns.
 	Accept  func(*Flow)

@@ -22,6 +22,9 @@ import (
 const (
 	// fastAfter is the amount of data that makes a flow fast if it is sent within one sweepPeriod.
 	fastAfter = 8 << 20
+	// lanFastAfter is enough on a LAN. On a busy machine, a flow moves only one small buffer each time that the process gets the CPU, and
+	// may never reach fastAfter.
+	lanFastAfter = 1 << 20
 	// burstBytes is the most data that one system call moves, and maxQueued of a fast flow.
 	burstBytes = rawio.MaxBuffers * chunkBytes
 	// fastSocketBuffer is socketBuffer of a fast flow. The kernel doubles it.
@@ -56,12 +59,20 @@ func (f *Flow) upload(raw syscall.RawConn) error {
 	}
 }
 
-// becomeFast reports whether the flow has just become fast. Fast flows get at most a quarter of the budget.
+// becomeFast reports whether the flow has just become fast. Fast flows get at most a quarter of the budget. Half of that is kept
+// for those that reach fastAfter, because a flow stays fast while it is idle.
 func (f *Flow) becomeFast() bool {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
 	a := f.session.account
-	if f.err != nil || f.sent < fastAfter || (a.fast+1)*fastBytes > a.limits.Budget/4 || a.total.used+f.usage.used+2*fastBytes > a.limits.Budget {
+	var share int
+	switch {
+	case f.sent >= fastAfter:
+		share = a.limits.Budget / 4
+	case f.sent >= lanFastAfter && f.session.opts.LAN:
+		share = a.limits.Budget / 8
+	}
+	if f.err != nil || (a.fast+1)*fastBytes > share || a.total.used+f.usage.used+2*fastBytes > a.limits.Budget {
 		return false
 	}
 	f.fast = true

@@ -119,4 +119,10 @@ func TestFastFlowsStayInTheBudget(t *testing.T) {
 	want("a flow beyond its pod's half of the budget", fastAfter, false)
 	slow.Close()
 	want("a flow after the others were closed", fastAfter, true)
+
+	s = NewSession(nil, Options{Limits: limits, Metrics: NewMetrics(nil), Clock: clock.RealClock{}, LAN: true})
+	want("a slow flow on a LAN", lanFastAfter-1, false)
+	want("the first flow on a LAN", lanFastAfter, true)
+	want("a flow on a LAN beyond an eighth of the budget", fastAfter-1, false)
+	want("a faster flow on a LAN", fastAfter, true)
 }
