@@ -281,7 +281,7 @@ bench-gateway: build ## Measure throughput and latency through the gateway again
 
 .PHONY: bench-datapath
 bench-datapath: build ## Measure the data path's CPU time and rates against HAProxy and kube-proxy; needs root and a quiet machine (ARGS='-rows flow')
-	@$(PARTS) build testbed network
+	@$(PARTS) build testbed network helm
 	@$(PARTS) system haproxy nftables
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/datapath $(ARGS)
 

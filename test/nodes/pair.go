@@ -48,8 +48,6 @@ type PairOptions struct {
 	Plugins []string
 	// Site puts Tombolo's two hosts into one site; see [DirectConnections].
 	Site bool
-	// NodeArgs are flags of tombolo node that override those of the full profile.
-	NodeArgs []string
 }
 
 // StartPair starts the cluster network and the nodes node-1 and node-2, whose pods can reach every pod and Service. It cordons
@@ -145,7 +143,7 @@ func startRemote(ctx context.Context, cluster *testbed.Cluster, host *testbed.Ho
 	)); err != nil {
 		return err
 	}
-	args = slices.Concat(args, fullProfile, o.NodeArgs)
+	args = slices.Concat(args, fullProfile)
 	n := &Node{Kind: TomboloTLS, Host: host, cluster: cluster, machine: machine, address: address, args: args}
 	if o.Site {
 		if err := n.joinSite(ctx); err != nil {

@@ -29,12 +29,13 @@ const (
 	loadUpload      load = "upload"
 	loadDownload    load = "download"
 	loadRequests    load = "requests"
+	loadSequential  load = "sequential"
 	loadConnections load = "connections"
 )
 
 const (
 	flowPort, httpPort = 8080, 8081
-	// concurrency is the number of connections of the HTTP loads.
+	// concurrency is the number of connections of loadRequests and loadConnections.
 	concurrency = 32
 	page        = "hello from the backend\n"
 	// maxDuration is well below the deadline of a connection.
@@ -72,9 +73,11 @@ func runClient(ctx context.Context, out io.Writer, l load, ip, durationText stri
 	case loadDownload:
 		work, err = flow.Download(ctx, flowAddress, duration)
 	case loadRequests:
-		work, err = requests(ctx, httpAddress, duration)
+		work, err = requests(ctx, httpAddress, concurrency, duration)
+	case loadSequential:
+		work, err = requests(ctx, httpAddress, 1, duration)
 	case loadConnections:
-		work, err = repeat(duration, func(int) error { return flow.WithConn(ctx, "tcp", httpAddress, requestOnce) })
+		work, err = repeat(concurrency, duration, func(int) error { return flow.WithConn(ctx, "tcp", httpAddress, requestOnce) })
 	default:
 		err = fmt.Errorf("unknown load %q", l)
 	}
@@ -85,12 +88,12 @@ func runClient(ctx context.Context, out io.Writer, l load, ip, durationText stri
 }
 
 // requests counts HTTP requests on connections that are already open.
-func requests(ctx context.Context, address string, duration time.Duration) (flow.Work, error) {
+func requests(ctx context.Context, address string, connections int, duration time.Duration) (flow.Work, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address, nil)
 	if err != nil {
 		return flow.Work{}, err
 	}
-	var transports [concurrency]http.Transport // one connection each
+	transports := make([]http.Transport, connections) // one connection each
 	get := func(worker int) error {
 		response, err := transports[worker].RoundTrip(request)
 		if err != nil {
@@ -100,7 +103,7 @@ func requests(ctx context.Context, address string, duration time.Duration) (flow
 		return readPage(response.Body)
 	}
 	var warmUp errgroup.Group
-	for worker := range concurrency {
+	for worker := range connections {
 		transports[worker].ResponseHeaderTimeout = httpTimeout
 		defer transports[worker].CloseIdleConnections()
 		warmUp.Go(func() error { return get(worker) })
@@ -108,7 +111,7 @@ func requests(ctx context.Context, address string, duration time.Duration) (flow
 	if err := warmUp.Wait(); err != nil {
 		return flow.Work{}, err
 	}
-	return repeat(duration, get)
+	return repeat(connections, duration, get)
 }
 
 // requestOnce lets the server close first, so that TIME_WAIT does not exhaust the client's ports.
@@ -129,11 +132,11 @@ func readPage(r io.Reader) error {
 
 // repeat counts the calls that concurrent workers complete within a duration. A later completion is not counted, so that one
 // retransmission at the end does not lower the rate of all workers.
-func repeat(duration time.Duration, call func(worker int) error) (flow.Work, error) {
+func repeat(workers int, duration time.Duration, call func(worker int) error) (flow.Work, error) {
 	var count atomic.Int64
 	var group errgroup.Group
 	end := time.Now().Add(duration)
-	for worker := range concurrency {
+	for worker := range workers {
 		group.Go(func() error {
 			for {
 				if err := call(worker); err != nil || time.Now().After(end) {

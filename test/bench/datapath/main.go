@@ -25,10 +25,10 @@ import (
 const clientCommand = "client"
 
 type options struct {
-	tombolo, output, plot, input, profiles string
-	groups                                 []string
-	rounds                                 int
-	duration                               time.Duration
+	tombolo, chart, output, plot, input, profiles string
+	groups                                        []string
+	rounds                                        int
+	duration                                      time.Duration
 }
 
 func main() { command.Run("datapath", run) }
@@ -37,6 +37,9 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	switch {
 	case len(args) == 1 && args[0] == pods.ServerCommand:
 		return serve(ctx)
+	case len(args) == 1 && args[0] == spinCommand:
+		spin(ctx)
+		return nil
 	case len(args) == 4 && args[0] == clientCommand:
 		return runClient(ctx, out, load(args[1]), args[2], args[3])
 	}
@@ -63,13 +66,14 @@ func parseOptions(args []string) (*options, error) {
 	var o options
 	flags := flag.NewFlagSet("datapath", flag.ContinueOnError)
 	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
+	flags.StringVar(&o.chart, "chart", "charts/tombolo", "the chart of the group "+groupBusy)
 	rows := flags.String("rows", strings.Join(allGroups, ","), "comma-separated groups of rows to measure")
 	flags.IntVar(&o.rounds, "rounds", 5, "number of times that each row is measured on each path")
 	flags.DurationVar(&o.duration, "duration", 2*time.Second, "duration of one measurement, at most "+maxDuration.String())
 	flags.StringVar(&o.output, "output", "bin/datapath.json", "file for all samples")
 	flags.StringVar(&o.plot, "plot", "bin/datapath.svg", "file for the plot")
 	flags.StringVar(&o.input, "input", "", "print and plot this file of an earlier run instead of measuring")
-	flags.StringVar(&o.profiles, "profiles", "", "directory for perf profiles of both ends, taken in an extra round; needs an unstripped binary")
+	flags.StringVar(&o.profiles, "profiles", "", "directory for perf profiles of the relays, taken in an extra round; needs an unstripped binary")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
@@ -99,17 +103,48 @@ func (o *options) measure(ctx context.Context, r *report) error {
 	if r.LoadBefore, err = results.LoadAverage(); err != nil {
 		return err
 	}
-	return testbed.With(ctx, testbed.Options{Log: os.Stderr}, func(cluster *testbed.Cluster) error {
-		return o.measureRows(ctx, cluster, binary, r)
-	})
+	if slices.ContainsFunc(o.groups, func(group string) bool { return group != groupBusy }) {
+		err := testbed.With(ctx, testbed.Options{Log: os.Stderr}, func(cluster *testbed.Cluster) error {
+			return o.measureIdle(ctx, cluster, binary, r)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if slices.Contains(o.groups, groupBusy) {
+		err := testbed.With(ctx, testbed.Options{Log: os.Stderr}, func(cluster *testbed.Cluster) error {
+			return o.measureBusy(ctx, cluster, binary, r)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	r.LoadAfter, err = results.LoadAverage()
+	return err
 }
 
-func (o *options) measureRows(ctx context.Context, cluster *testbed.Cluster, binary string, r *report) error {
+func (o *options) measureIdle(ctx context.Context, cluster *testbed.Cluster, binary string, r *report) error {
 	rig, err := startRig(ctx, cluster, binary, slices.Contains(o.groups, groupSite))
 	if err != nil {
 		return err
 	}
-	for _, c := range rig.comparisons() {
+	return o.measureRows(ctx, rig.comparisons(), r)
+}
+
+func (o *options) measureBusy(ctx context.Context, cluster *testbed.Cluster, binary string, r *report) error {
+	rig, err := startBusyRig(ctx, cluster, binary, o.chart)
+	if err != nil {
+		return err
+	}
+	if err := o.measureRows(ctx, rig.comparisons(), r); err != nil {
+		return err
+	}
+	r.PeakRSS, err = peakRSS(ctx, cluster)
+	return err
+}
+
+func (o *options) measureRows(ctx context.Context, comparisons []comparison, r *report) error {
+	for _, c := range comparisons {
 		if !slices.Contains(o.groups, c.group) {
 			continue
 		}
@@ -120,6 +155,5 @@ func (o *options) measureRows(ctx context.Context, cluster *testbed.Cluster, bin
 		}
 		r.Rows = append(r.Rows, rows...)
 	}
-	r.LoadAfter, err = results.LoadAverage()
-	return err
+	return nil
 }

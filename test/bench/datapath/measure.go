@@ -33,6 +33,8 @@ type path struct {
 	ends map[string]int
 	// linkBytes, if set, reads a counter of the bytes on the links.
 	linkBytes func(context.Context) (int64, error)
+	// workload, if set, is a paused pod that keeps its worker busy during each sample.
+	workload *pods.Pod
 }
 
 // A sample is the result of one client on one path.
@@ -41,6 +43,8 @@ type sample struct {
 	// cpu is the CPU time of the path's ends.
 	cpu       time.Duration
 	linkBytes int64
+	// idle is the work of the same client just before the path's workload was resumed.
+	idle flow.Work
 }
 
 // A metric derives a row's value from a sample.
@@ -122,6 +126,19 @@ func (p path) warmUp(ctx context.Context, l load) error {
 }
 
 func (p path) sample(ctx context.Context, l load, duration time.Duration) (sample, error) {
+	idle, err := p.sampleOnce(ctx, l, duration)
+	if err != nil || p.workload == nil {
+		return idle, err
+	}
+	if err := p.workload.Resume(ctx); err != nil {
+		return sample{}, err
+	}
+	busy, err := p.sampleOnce(ctx, l, duration)
+	busy.idle = idle.Work
+	return busy, errors.Join(err, p.workload.Pause(ctx))
+}
+
+func (p path) sampleOnce(ctx context.Context, l load, duration time.Duration) (sample, error) {
 	before, beforeErr := p.counters(ctx)
 	work, err := p.execClient(ctx, l, duration)
 	after, afterErr := p.counters(ctx)
@@ -156,7 +173,7 @@ func (p path) cpuTime() (total time.Duration, err error) {
 	return total, nil
 }
 
-// profile writes <name>-<end>.perf for both ends of the subject. It uses perf, because tombolo host serves no pprof endpoint and much
+// profile writes <name>-<end>.perf for each relay of the subject. It uses perf, because tombolo host serves no pprof endpoint and much
 // of the time is spent in the kernel.
 func (c comparison) profile(ctx context.Context, dir string, duration time.Duration) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {

@@ -6,6 +6,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"text/tabwriter"
 
@@ -18,6 +19,8 @@ type report struct {
 	LoadBefore string `json:"loadBefore"`
 	LoadAfter  string `json:"loadAfter"`
 	Rows       []row  `json:"rows"`
+	// PeakRSS has the most resident memory, in MiB, of each kind of container of the chart.
+	PeakRSS map[string]int `json:"peakRSS,omitempty"`
 }
 
 type row struct {
@@ -63,6 +66,9 @@ func (r *report) print(out io.Writer) error {
 		if links := row.Links; links != nil {
 			fmt.Fprintf(table, "  bytes on both links, for %.1f GB sent\t%d\t%d (%s)\t-\t-\n", float64(links.Payload)/1e9, links.Tombolo, links.Reference, row.Reference)
 		}
+	}
+	for _, container := range slices.Sorted(maps.Keys(r.PeakRSS)) {
+		fmt.Fprintf(table, "Peak RSS of the container %s, MiB\t%d\t-\t-\t-\n", container, r.PeakRSS[container])
 	}
 	fmt.Fprintf(table, "load average: %s before, %s after\n", r.LoadBefore, r.LoadAfter)
 	return table.Flush()

@@ -40,7 +40,7 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string, site
 		return nil, err
 	}
 	r := &rig{cluster: cluster, program: program}
-	pair := nodes.PairOptions{Kind: nodes.TomboloTLS, Binary: binary, Site: site, NodeArgs: []string{"--preserve-source-ip=false"}}
+	pair := nodes.PairOptions{Kind: nodes.TomboloTLS, Binary: binary, Site: site}
 	if err := nodes.StartPair(ctx, cluster, pair); err != nil {
 		return nil, err
 	}
@@ -52,8 +52,7 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string, site
 	if err := cluster.Host(nodes.Worker).ImportImages(ctx, archive); err != nil {
 		return nil, err
 	}
-	clusterIP, err := pods.CreateService(ctx, cluster, backendName,
-		v1.ServicePort{Name: "flow", Port: flowPort}, v1.ServicePort{Name: "http", Port: httpPort})
+	clusterIP, err := createService(ctx, cluster, backendName)
 	if err != nil {
 		return nil, err
 	}
@@ -67,14 +66,21 @@ func startRig(ctx context.Context, cluster *testbed.Cluster, binary string, site
 	}
 	hostPID, hostErr := cluster.PID(clientNode + "-tombolo-host")
 	nodePID, nodeErr := cluster.PID(clientNode + "-tombolo-node")
+	gatewayPID, gatewayErr := cluster.PID(nodes.Worker + "-gateway")
+	ends := map[string]int{"host": hostPID, "node": nodePID, "gateway": gatewayPID}
 	relays, err := r.startHAProxy(ctx, clusterIP)
-	r.tombolo = path{name: "Tombolo", from: client, to: clusterIP, ends: map[string]int{"host": hostPID, "node": nodePID}}
+	r.tombolo = path{name: "Tombolo", from: client, to: clusterIP, ends: ends}
 	r.haproxy = path{name: "HAProxy", from: client, to: r.host.Address().String(), ends: relays}
 	r.kubeProxy = path{name: "kube-proxy", from: neighbor, to: clusterIP}
 	if site && err == nil {
 		err = r.startSitePeer(ctx)
 	}
-	return r, errors.Join(hostErr, nodeErr, err)
+	return r, errors.Join(hostErr, nodeErr, gatewayErr, err)
+}
+
+// createService returns the ClusterIP of a new Service for the pod of the same name.
+func createService(ctx context.Context, cluster *testbed.Cluster, name string) (string, error) {
+	return pods.CreateService(ctx, cluster, name, v1.ServicePort{Name: "flow", Port: flowPort}, v1.ServicePort{Name: "http", Port: httpPort})
 }
 
 // nodeMachine returns the machine that runs the node process of a node of nodes.StartPair.

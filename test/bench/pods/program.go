@@ -50,20 +50,23 @@ func Install(ctx context.Context, cluster *testbed.Cluster) (Program, error) {
 
 // Start creates a pod in the default namespace, on the node of a host, and waits until it runs.
 func (p Program) Start(ctx context.Context, name, node string, host *testbed.Host, ports ...v1.ContainerPort) (Pod, error) {
+	return p.StartContainer(ctx, name, node, host, v1.Container{Args: []string{ServerCommand}, Ports: ports})
+}
+
+// StartContainer is like Start, for a container with its own arguments, ports and resources.
+func (p Program) StartContainer(ctx context.Context, name, node string, host *testbed.Host, c v1.Container) (Pod, error) {
+	c.Name = ServerCommand
+	c.Image = images.Busybox
+	c.ImagePullPolicy = v1.PullIfNotPresent
+	c.Command = []string{pathInPod}
+	c.VolumeMounts = []v1.VolumeMount{{Name: "program", MountPath: pathInPod}}
 	pods := p.cluster.Client().CoreV1().Pods(metav1.NamespaceDefault)
 	object, err := pods.Create(ctx, &v1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{appLabel: name}},
 		Spec: v1.PodSpec{
-			NodeName: node,
-			Containers: []v1.Container{{
-				Name:            ServerCommand,
-				Image:           images.Busybox,
-				ImagePullPolicy: v1.PullIfNotPresent,
-				Command:         []string{pathInPod, ServerCommand},
-				VolumeMounts:    []v1.VolumeMount{{Name: "program", MountPath: pathInPod}},
-				Ports:           ports,
-			}},
-			Volumes: []v1.Volume{{Name: "program", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: p.Path}}}},
+			NodeName:   node,
+			Containers: []v1.Container{c},
+			Volumes:    []v1.Volume{{Name: "program", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: p.Path}}}},
 		},
 	}, metav1.CreateOptions{})
 	if err != nil {
@@ -89,4 +92,15 @@ type Pod struct {
 // Exec runs the binary in the pod and returns its standard output. It bypasses the link, which is being measured.
 func (p Pod) Exec(ctx context.Context, args ...string) (string, error) {
 	return p.Host.Crictl(ctx, append([]string{"exec", p.container, pathInPod}, args...)...)
+}
+
+// Pause freezes the pod's container.
+func (p Pod) Pause(ctx context.Context) error { return p.controlTask(ctx, "pause") }
+
+// Resume reverses Pause.
+func (p Pod) Resume(ctx context.Context) error { return p.controlTask(ctx, "resume") }
+
+func (p Pod) controlTask(ctx context.Context, command string) error {
+	_, err := p.Host.Exec(ctx, "ctr", "--namespace", "k8s.io", "tasks", command, p.container)
+	return err
 }

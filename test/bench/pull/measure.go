@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -21,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/tombolo-dev/tombolo/test/bench/results"
 	"github.com/tombolo-dev/tombolo/test/registry"
 )
 
@@ -101,7 +101,7 @@ func (r *rig) observe(ctx context.Context, run func(context.Context) (time.Durat
 		return p, err
 	}
 	slices.Sort(p.calls)
-	p.peakMiB, err = peakMiB(r.pool.Pods[0].PID())
+	p.peakMiB, err = results.PeakRSS(r.pool.Pods[0].PID())
 	return p, err
 }
 
@@ -160,16 +160,4 @@ func (r *rig) pullViaCluster(ctx context.Context) (took time.Duration, _ error) 
 		return false, failure
 	})
 	return took, err
-}
-
-var highWaterMark = regexp.MustCompile(`VmHWM:\s+(\d+) kB`)
-
-func peakMiB(pid int) (int, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	match := highWaterMark.FindSubmatch(status)
-	if match == nil {
-		return 0, errors.Join(errors.New("the node's status has no VmHWM"), err)
-	}
-	kibibytes, err := strconv.Atoi(string(match[1]))
-	return kibibytes >> 10, err
 }

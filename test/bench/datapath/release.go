@@ -1,0 +1,110 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/test/bench/results"
+	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/fleet"
+	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+const (
+	// releaseName is also the release's namespace.
+	releaseName  = "tombolo"
+	imageTag     = "bench"
+	poolNode     = "burst-0"
+	poolNodePort = 30470
+)
+
+// installChart installs the full profile. Only the gateway runs on the second worker.
+func installChart(ctx context.Context, cluster *testbed.Cluster, binary, chartDir string, first, second *testbed.Host) error {
+	archive := filepath.Join(cluster.StateDir(), "tombolo-image.tar")
+	if err := images.WriteFile(archive, images.Tombolo(binary, imageTag)); err != nil {
+		return err
+	}
+	for _, worker := range []*testbed.Host{first, second} {
+		if err := worker.ImportImages(ctx, archive); err != nil {
+			return err
+		}
+	}
+	if _, err := cluster.Kubectl(ctx, "cordon", second.Name()); err != nil {
+		return err
+	}
+	release := chart.Release{Chart: chartDir, Name: releaseName, Namespace: releaseName, Set: []string{
+		"pools[0].name=burst,pools[0].size=1,profile=full",
+		fmt.Sprintf("pools[0].service.type=NodePort,pools[0].service.nodePort=%d", poolNodePort),
+		"image.tag=" + imageTag,
+	}}
+	_, err := chart.Helm(ctx, append([]string{"install", "--kubeconfig", cluster.Kubeconfig(), "--create-namespace", "--wait"}, release.Args()...)...)
+	return err
+}
+
+// joinHost adds a host that joins the pool at a worker's NodePort, and waits until its Node is Ready.
+func joinHost(ctx context.Context, cluster *testbed.Cluster, binary string, worker *testbed.Host) (*testbed.Host, error) {
+	host, err := cluster.AddHost(ctx, "edge", testbed.HostOptions{Bare: true, Isolated: true})
+	if err != nil {
+		return nil, err
+	}
+	endpoint := netip.AddrPortFrom(worker.Address(), poolNodePort).String()
+	line, err := cluster.Kubectl(ctx, "exec", "-n", releaseName, "statefulset/tombolo-burst", "--",
+		"tombolo", "token", "create", "--endpoint", endpoint)
+	if err != nil {
+		return nil, err
+	}
+	root := filepath.Join(host.Dir(), "tombolo")
+	token := strings.Trim(fleet.PrintedToken.FindString(line), "'")
+	if _, err := host.Exec(ctx, binary, "host", "join", token, "--root", root); err != nil {
+		return nil, err
+	}
+	_, err = host.Run("tombolo-host", host.Command(context.WithoutCancel(ctx), binary, "host", "--connect", endpoint, "--root", root,
+		"--containerd", host.ContainerdSocket(), "--pod-logs-dir", filepath.Join(host.Dir(), "pod-logs"), "--image-gc-high-threshold=100"))
+	if err != nil {
+		return nil, err
+	}
+	_, err = cluster.Kubectl(ctx, "wait", "--for=create", "--for=condition=Ready", "--timeout=2m", "node/"+poolNode)
+	return host, err
+}
+
+// peakRSS returns the most resident memory, in MiB, that a container of each name in the release has had. Unlike a cgroup's working set,
+// it includes the binary's pages even if another cgroup is charged for them.
+func peakRSS(ctx context.Context, cluster *testbed.Cluster) (map[string]int, error) {
+	list, err := cluster.Client().CoreV1().Pods(releaseName).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, err
+	}
+	peaks := map[string]int{}
+	for _, pod := range list.Items {
+		for _, container := range pod.Status.ContainerStatuses {
+			peak, err := containerPeakRSS(ctx, cluster.Host(pod.Spec.NodeName), container.ContainerID)
+			if err != nil {
+				return nil, fmt.Errorf("measuring pod %s: %w", pod.Name, err)
+			}
+			peaks[container.Name] = max(peaks[container.Name], peak)
+		}
+	}
+	return peaks, nil
+}
+
+func containerPeakRSS(ctx context.Context, host *testbed.Host, id string) (int, error) {
+	out, err := host.Crictl(ctx, "inspect", "--output=go-template", "--template={{.info.pid}}", strings.TrimPrefix(id, "containerd://"))
+	if err != nil {
+		return 0, err
+	}
+	pid, err := strconv.Atoi(strings.TrimSpace(out))
+	if err != nil {
+		return 0, err
+	}
+	return results.PeakRSS(pid)
+}
