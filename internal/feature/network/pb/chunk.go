@@ -57,8 +57,8 @@ func decodeFrames(wire []byte, message proto.Message, frames *[]*Frame) error {
 		if n < 0 {
 			return protowire.ParseError(n)
 		}
-		if frame := decodeChunk(wire[:n]); frame != nil {
-			*frames = append(*frames, frame)
+		if flow, offset := chunkHeader(wire[:n]); offset > 0 {
+			*frames = append(*frames, chunkFrame(flow, append(NewChunk()[:0], wire[offset:n]...)))
 		} else if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(wire[:n], message); err != nil {
 			return err
 		}
@@ -67,22 +67,30 @@ func decodeFrames(wire []byte, message proto.Message, frames *[]*Frame) error {
 	return proto.UnmarshalOptions{Merge: true}.Unmarshal(wire, message)
 }
 
-// decodeChunk returns nil unless a well-formed field of a Batch or Segment is a frame with only a flow and a full payload, in this order.
-func decodeChunk(field []byte) *Frame {
-	if field[0] != framesTag {
-		return nil
+// chunkHeader returns the flow and the offset of the payload if a field of a Batch or Segment is a frame with only a flow and a full
+// payload, in this order. The offset is 0 for any other field. The field may be cut off after its header.
+func chunkHeader(field []byte) (flow uint64, offset int) {
+	frameBytes, frame := consumeTagged(field, framesTag)
+	flow, rest := consumeTagged(frame, flowTag)
+	dataBytes, data := consumeTagged(rest, dataTag)
+	if dataBytes != ChunkBytes || frameBytes != uint64(len(frame)-len(data)+ChunkBytes) { //nolint:gosec // data is a suffix of frame
+		return 0, 0
 	}
-	frame, _ := protowire.ConsumeBytes(field[1:])
-	if len(frame) < ChunkBytes || frame[0] != flowTag {
-		return nil
+	return flow, len(field) - len(data)
+}
+
+// consumeTagged returns the varint that follows a tag, and the remaining bytes. Both are empty if wire begins with anything else.
+func consumeTagged(wire []byte, tag byte) (value uint64, rest []byte) {
+	if len(wire) == 0 || wire[0] != tag {
+		return 0, nil
 	}
-	flow, n := protowire.ConsumeVarint(frame[1:])
-	if n < 0 || frame[1+n] != dataTag {
-		return nil
+	value, n := protowire.ConsumeVarint(wire[1:])
+	if n < 0 {
+		return 0, nil
 	}
-	data, m := protowire.ConsumeBytes(frame[2+n:])
-	if len(data) != ChunkBytes || 2+n+m != len(frame) {
-		return nil
-	}
-	return &Frame{Flow: flow, Kind: &Frame_Data{Data: append(NewChunk()[:0], data...)}}
+	return value, wire[1+n:]
+}
+
+func chunkFrame(flow uint64, chunk []byte) *Frame {
+	return &Frame{Flow: flow, Kind: &Frame_Data{Data: chunk}}
 }

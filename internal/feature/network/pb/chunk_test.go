@@ -5,8 +5,10 @@ package pb
 
 import (
 	"bytes"
+	"io"
 	"slices"
 	"testing"
+	"testing/iotest"
 
 	"google.golang.org/grpc/mem"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -45,6 +47,7 @@ func TestDecodeAgreesWithUnmarshal(t *testing.T) {
 	inputs := [][]byte{
 		nil, marshal(t, mixedBatch()), field(framesTag+8, full), field(framesTag, full, []byte{flowTag, 9}), field(framesTag, full[:len(full)-1]),
 		field(framesTag, full[2:], full[:2]), field(framesTag, []byte{flowTag}, bytes.Repeat([]byte{0xff}, ChunkBytes)),
+		field(framesTag, full)[:len(full)], slices.Concat(field(framesTag, full), field(framesTag+8, full), field(framesTag, full)),
 	}
 	wire := field(framesTag, full)
 	for i := range len(wire) - ChunkBytes { // every value of each byte before the payload
@@ -53,11 +56,27 @@ func TestDecodeAgreesWithUnmarshal(t *testing.T) {
 		}
 	}
 	for i, input := range inputs {
-		var got, want Batch
+		var got, read, want Batch
 		wantErr, err := proto.Unmarshal(input, &want), got.Decode(input)
+		const next = "the next message"
+		reader := NewReader(iotest.HalfReader(bytes.NewReader(slices.Concat(input, []byte(next)))))
+		readErr := read.DecodeFrom(reader, len(input))
+		rest, _ := io.ReadAll(reader)
 		clear(input) // the batch must not refer to it
+		if (readErr == nil) != (wantErr == nil) || readErr == nil && (!proto.Equal(&read, &want) || string(rest) != next) {
+			t.Errorf("input %d: DecodeFrom returned %d frames and %v, and left %d bytes", i, len(read.GetFrames()), readErr, len(rest))
+		}
 		if (err == nil) != (wantErr == nil) || err == nil && !proto.Equal(&got, &want) {
 			t.Errorf("input %d: Decode returned %d frames and %v, want %d and %v", i, len(got.GetFrames()), err, len(want.GetFrames()), wantErr)
+		}
+	}
+}
+
+func TestDecodeFromFailsOnATruncatedStream(t *testing.T) {
+	wire := marshal(t, mixedBatch())
+	for _, length := range []int{0, 10, ChunkBytes, len(wire) - 1} {
+		if new(Batch).DecodeFrom(NewReader(bytes.NewReader(wire[:length])), len(wire)) == nil {
+			t.Errorf("DecodeFrom accepted %d of %d bytes", length, len(wire))
 		}
 	}
 }

@@ -15,10 +15,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
-	"io"
 	"net"
-	"slices"
-	"sync"
 	"syscall"
 	"time"
 
@@ -109,21 +106,16 @@ type conn struct {
 // newConn wraps a connection that is closed when ctx is done.
 func newConn(ctx context.Context, c *tls.Conn) *conn {
 	// Closing the TLS connection itself could block on its alert.
-	return &conn{c, bufio.NewReader(c), context.AfterFunc(ctx, func() { c.NetConn().Close() })}
+	return &conn{c, networkpb.NewReader(c), context.AfterFunc(ctx, func() { c.NetConn().Close() })}
 }
 
 // key returns the fingerprint of the key that the peer proved in the handshake.
 func (c *conn) key() string { return fingerprint(c.ConnectionState().PeerCertificates[0]) }
 
-// wireBuffers holds encoded messages. An idle connection has no buffer.
-var wireBuffers = sync.Pool{New: func() any { return new([]byte) }}
-
-func getWireBuffer() *[]byte { return wireBuffers.Get().(*[]byte) } //nolint:errcheck // the pool holds only this type
-
 func (c *conn) write(m proto.Message) error {
 	size := proto.Size(m)
-	buffer := getWireBuffer()
-	defer wireBuffers.Put(buffer)
+	buffer := networkpb.NewWireBuffer()
+	defer networkpb.RecycleWireBuffer(buffer)
 	prefix := protowire.AppendVarint((*buffer)[:0], uint64(size)) //nolint:gosec // a size
 	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(prefix, m)
 	if err == nil {
@@ -146,7 +138,7 @@ func (c *conn) Send(batch *networkpb.Batch) error {
 	return err
 }
 
-// Recv is like read, but reuses the memory of the encoded batch and of its payloads.
+// Recv is like read, but reuses the memory of the payloads.
 func (c *conn) Recv() (*networkpb.Batch, error) {
 	size, err := binary.ReadUvarint(c.reader)
 	if err != nil {
@@ -155,12 +147,6 @@ func (c *conn) Recv() (*networkpb.Batch, error) {
 	if size > maxMessage {
 		return nil, &protodelim.SizeTooLargeError{Size: size, MaxSize: maxMessage}
 	}
-	buffer := getWireBuffer()
-	defer wireBuffers.Put(buffer)
-	*buffer = slices.Grow((*buffer)[:0], int(size))[:size]
-	if _, err := io.ReadFull(c.reader, *buffer); err != nil {
-		return nil, err
-	}
 	batch := &networkpb.Batch{}
-	return batch, batch.Decode(*buffer)
+	return batch, batch.DecodeFrom(c.reader, int(size))
 }

@@ -4,7 +4,6 @@
 package peer
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/binary"
 	"errors"
@@ -17,7 +16,7 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
-func receiving(wire []byte) *conn { return &conn{reader: bufio.NewReader(bytes.NewReader(wire))} }
+func receiving(wire []byte) *conn { return &conn{reader: networkpb.NewReader(bytes.NewReader(wire))} }
 
 func dataBatch(fill byte, sizes ...int) *networkpb.Batch {
 	batch := &networkpb.Batch{}

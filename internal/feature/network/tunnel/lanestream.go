@@ -4,12 +4,11 @@
 package tunnel
 
 import (
+	"bufio"
 	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
-	"slices"
-	"sync"
 
 	"google.golang.org/protobuf/proto"
 
@@ -23,23 +22,21 @@ const (
 	maxSegmentBytes = 1 << 20
 )
 
-// wireBuffers holds encoded segments. A lane that waits holds no buffer.
-var wireBuffers = sync.Pool{New: func() any { return new([]byte) }}
-
-func getWireBuffer() *[]byte { return wireBuffers.Get().(*[]byte) } //nolint:errcheck // the pool holds only this type
-
 // laneStream is a SegmentStream on a connection.
 type laneStream struct {
-	conn net.Conn
-	size [sizeBytes]byte
+	conn   net.Conn
+	reader *bufio.Reader
+	size   [sizeBytes]byte
 }
 
-func newLaneStream(conn net.Conn) *laneStream { return &laneStream{conn: conn} }
+func newLaneStream(conn net.Conn) *laneStream {
+	return &laneStream{conn: conn, reader: networkpb.NewReader(conn)}
+}
 
 // Send closes the connection if it fails, so that Recv fails too.
 func (l *laneStream) Send(segment *networkpb.Segment) error {
-	buffer := getWireBuffer()
-	defer wireBuffers.Put(buffer)
+	buffer := networkpb.NewWireBuffer()
+	defer networkpb.RecycleWireBuffer(buffer)
 	wire, err := proto.MarshalOptions{}.MarshalAppend(append((*buffer)[:0], make([]byte, sizeBytes)...), segment)
 	if err == nil {
 		*buffer = wire
@@ -53,19 +50,13 @@ func (l *laneStream) Send(segment *networkpb.Segment) error {
 }
 
 func (l *laneStream) Recv() (*networkpb.Segment, error) {
-	if _, err := io.ReadFull(l.conn, l.size[:]); err != nil {
+	if _, err := io.ReadFull(l.reader, l.size[:]); err != nil {
 		return nil, err
 	}
 	size := binary.BigEndian.Uint32(l.size[:])
 	if size > maxSegmentBytes {
 		return nil, violation(fmt.Errorf("a segment has %d bytes", size))
 	}
-	buffer := getWireBuffer()
-	defer wireBuffers.Put(buffer)
-	*buffer = slices.Grow((*buffer)[:0], int(size))[:size]
-	if _, err := io.ReadFull(l.conn, *buffer); err != nil {
-		return nil, err
-	}
 	segment := &networkpb.Segment{}
-	return segment, segment.Decode(*buffer)
+	return segment, segment.DecodeFrom(l.reader, int(size))
 }
