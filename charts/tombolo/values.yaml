@@ -45,10 +45,11 @@ pools: []
 
 poolDefaults:
   # -- Resources of each pod of a pool, instead of `nodeDefaults.resources`. A pool runs one pod per slot, also while the slot is free.
+  # [`auto`](../../docs/performance.md#size-the-node-pods) requests 100m and 128Mi.
   resources:
     requests:
-      cpu: 5m
-      memory: 48Mi
+      cpu: auto
+      memory: auto
     limits:
       memory: 512Mi
 
@@ -79,10 +80,11 @@ nodeDefaults:
   extraArgs: []
   # -- Resources of each node pod. Allow about 10 MiB and a little CPU per 100 pods on the host. The node pod also relays the
   # pods' cluster traffic, so its CPU use grows with throughput, and its memory with open connections and the cluster's EndpointSlices.
+  # `auto` requests 100m and 128Mi.
   resources:
     requests:
-      cpu: 50m
-      memory: 96Mi
+      cpu: auto
+      memory: auto
     limits:
       memory: 512Mi
 
@@ -150,10 +152,11 @@ gateway:
   tolerations:
     - operator: Exists
   # -- Resources of each gateway pod. Its CPU use grows with throughput, and its memory with open connections.
+  # `auto` requests 100m and 96Mi.
   resources:
     requests:
-      cpu: 20m
-      memory: 48Mi
+      cpu: auto
+      memory: auto
     limits:
       memory: 512Mi
 
@@ -202,6 +205,13 @@ identity:
     # -- Run [the approver](../../docs/identity.md#the-approver), which approves each node's serving CSRs for its own name and address.
     # Follows `profile`.
     enabled: null
+    # -- Resources of the approver's pod. `auto` requests 25m and 64Mi.
+    resources:
+      requests:
+        cpu: auto
+        memory: auto
+      limits:
+        memory: 256Mi
   # -- Volume source for certificates and keys; defaults to an in-memory emptyDir. With a persistent volume, a new node pod needs no
   # new CSR. Each node uses its own subdirectory, so a claim for several nodes must be ReadWriteMany.
   volume: {}
@@ -275,11 +285,11 @@ failover:
   # -- Replace the node pods of [a lost cluster machine](../../docs/failure-modes.md#a-cluster-machine-is-lost). Defaults to true, unless
   # `rbac.create` or `serviceAccount.create` is false, or `image.tag` is older than 0.5.
   enabled: null
-  # -- Resources of each of the controller's two pods.
+  # -- Resources of each of the controller's two pods. `auto` requests 25m and 64Mi.
   resources:
     requests:
-      cpu: 5m
-      memory: 32Mi
+      cpu: auto
+      memory: auto
     limits:
       memory: 256Mi
 
@@ -288,8 +298,9 @@ podDisruptionBudget:
   # never blocks a drain.
   enabled: false
 
-# -- PriorityClass of the node pods, to protect them from preemption.
-priorityClassName: ""
+# -- PriorityClass of the node pods, the controllers and the uninstall hook; `""` means none. By default, the chart creates a class that
+# preempts ordinary workloads, unless `rbac.create` is false or a ResourceQuota restricts priorities.
+priorityClassName: null
 # -- Node selector of the node pods.
 nodeSelector:
   kubernetes.io/os: linux
@@ -319,6 +330,22 @@ test:
     tag: "1.37"
     # -- Digest of the `helm test` image. Overrides the tag.
     digest: ""
+  # -- Resources of the `helm test` pods. With no CPU request, they also fit on a full host.
+  resources:
+    requests:
+      cpu: 0
+      memory: 16Mi
+    limits:
+      memory: 64Mi
+
+uninstall:
+  # -- Resources of the hook that deletes the machines of autoscaled pools.
+  resources:
+    requests:
+      cpu: 10m
+      memory: 32Mi
+    limits:
+      memory: 256Mi
 
 # -- Extra environment variables of the node pods. A `TOMBOLO_…` variable sets a flag that the chart does not set.
 extraEnv: []

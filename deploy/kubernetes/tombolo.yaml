@@ -1,5 +1,20 @@
 # Generated from charts/tombolo and values.yaml: go test ./test/chart -update
 ---
+# Source: tombolo/templates/priorityclass.yaml
+# A system class would need a quota on GKE, and would keep cluster DNS from preempting a free slot.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: "tombolo-tombolo-critical"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
+value: 1000000000 # the highest that an ordinary workload can have
+description: The pods that Tombolo's hosts depend on.
+---
 # Source: tombolo/templates/failover.yaml
 # The controller listens on no port.
 apiVersion: networking.k8s.io/v1
@@ -464,6 +479,7 @@ spec:
       automountServiceAccountToken: false # the projected volume "account" provides the token
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
+      priorityClassName: "tombolo-tombolo-critical"
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
@@ -553,8 +569,8 @@ spec:
             limits:
               memory: 512Mi
             requests:
-              cpu: 50m
-              memory: 96Mi
+              cpu: 100m
+              memory: 128Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -661,6 +677,7 @@ spec:
             weight: 100
       nodeSelector:
         kubernetes.io/os: linux
+      priorityClassName: tombolo-tombolo-critical
       tolerations:
       - effect: NoExecute
         key: node.kubernetes.io/not-ready
@@ -696,8 +713,8 @@ spec:
             limits:
               memory: 256Mi
             requests:
-              cpu: 5m
-              memory: 32Mi
+              cpu: 25m
+              memory: 64Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

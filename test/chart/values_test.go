@@ -95,7 +95,7 @@ func leaves(t *testing.T) []string {
 	defaults := readYAML(t, filepath.Join(chartDir, "values.yaml"))
 	properties(readSchema(t), "", func(path string, _ map[string]any) {
 		paths = append(paths, path)
-		if strings.Contains(path, "[]") || strings.Contains(path, "Defaults.resources.") || strings.HasPrefix(path, "failover.resources.") {
+		if strings.Contains(path, "[]") || strings.Contains(path, ".resources.") {
 			return
 		}
 		if _, ok := lookup(defaults, path); !ok {

@@ -69,8 +69,21 @@ func (c *failoverCluster) part(t *testing.T) *failoverCluster {
 
 func startFailoverCluster(t *testing.T) *failoverCluster {
 	t.Helper()
+	c := startTwoWorkers(t)
+	c.create(backendPod(c.tester, "far", behind("far"), reserveCPU))
+	createService(c.tester, "far", "far")
+	named := isolatedSite(t, c.tester, "named", func(s *site) { s.bare, s.bootstrap = true, false })
+	c.install(named.site)
+	c.startTraffic(named)
+	c.startTraffic(c.joinPool())
+	return c
+}
+
+// startTwoWorkers returns a failoverCluster without a release. Both workers have Tombolo's image.
+func startTwoWorkers(t *testing.T, kubeletArgs ...string) *failoverCluster {
+	t.Helper()
 	e := ownNetworkEnvironment(t, testbed.Options{})
-	workers, err := nodes.StartWorkers(t.Context(), e.cluster)
+	workers, err := nodes.StartWorkers(t.Context(), e.cluster, kubeletArgs...)
 	must(t, err)
 	c := &failoverCluster{tester: startBackends(t, e, workers[0].Host), survivor: workers[0], victim: workers[1]}
 	c.victimSite = &site{env: e, name: c.victim.Name(), host: c.victim.Host}
@@ -85,13 +98,6 @@ func startFailoverCluster(t *testing.T) *failoverCluster {
 		must(t, worker.Host.ImportImages(t.Context(), archive))
 		logs.Go(func() { wait.Until(worker.KeepPodLogs, time.Second, t.Context().Done()) })
 	}
-
-	c.create(backendPod(c.tester, "far", behind("far"), reserveCPU))
-	createService(c.tester, "far", "far")
-	named := isolatedSite(t, c.tester, "named", func(s *site) { s.bare, s.bootstrap = true, false })
-	c.install(named.site)
-	c.startTraffic(named)
-	c.startTraffic(c.joinPool())
 	return c
 }
 
@@ -168,16 +174,22 @@ func (c *failoverCluster) gatherOnVictim(all bool) []v1.Pod {
 	must(c.T, c.survivor.Drain(c.Context(), "app.kubernetes.io/instance="+c.release.Name))
 	pods := c.awaitNodePodsOn(c.victim)
 	if !all {
-		must(c.T, c.survivor.Uncordon(c.Context()))
-		eventually(c.T, usual, "a failover pod on the survivor", func() error {
-			if !slices.ContainsFunc(c.releasePods(failoverController), func(pod v1.Pod) bool { return isReadyOn(pod, c.survivor) }) {
-				return errNotYet
-			}
-			return nil
-		})
+		c.uncordon(c.survivor)
 	}
 	c.awaitSteadyTraffic(pulseWindow)
 	return pods
+}
+
+// uncordon also waits until a failover pod has moved to the worker, as one does whenever both share a machine.
+func (c *failoverCluster) uncordon(worker *nodes.Ordinary) {
+	c.Helper()
+	must(c.T, worker.Uncordon(c.Context()))
+	eventually(c.T, usual, "a failover pod on "+worker.Name(), func() error {
+		if !slices.ContainsFunc(c.releasePods(failoverController), func(pod v1.Pod) bool { return isReadyOn(pod, worker) }) {
+			return errNotYet
+		}
+		return nil
+	})
 }
 
 // awaitNodePodsOn waits until each host has one node pod, which is ready on the worker.

@@ -27,7 +27,7 @@ func TestPoolUpgradesInBatches(t *testing.T) {
 	const name = "batches"
 	from := require(t).ownSite(t, "batch-home")
 	p, k := installHelmPool(t, from, name), on(t, from)
-	p.Set = append(p.Set, "pools[0].size=20")
+	p.Set = append(p.Set, "pools[0].size=20", "poolDefaults.resources.requests.cpu=10m")
 	p.helm("upgrade", append(p.Args(), "--wait", "--timeout", helmTimeout)...)
 	var last *site
 	for i := range 4 {

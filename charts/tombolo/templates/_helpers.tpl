@@ -305,7 +305,7 @@ admissionregistration.k8s.io/v1beta1
 
 {{/* The pod spec's fields that place the approver and the autoscalers, and pull their images. */}}
 {{- define "tombolo.controllerPlacement" -}}
-{{- with .Values.priorityClassName -}}
+{{- with include "tombolo.priorityClassName" . -}}
 priorityClassName: {{ quote . }}
 {{ end -}}
 {{- range $field := list "imagePullSecrets" "nodeSelector" -}}

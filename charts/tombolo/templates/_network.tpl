@@ -1,6 +1,6 @@
 {{/* The gateway's values, with its name and namespace. The defaults repeat values.yaml, because values reused from an older chart lack them. */}}
 {{- define "tombolo.gateway" -}}
-{{- $resources := dict "requests" (dict "cpu" "20m" "memory" "48Mi") "limits" (dict "memory" "512Mi") -}}
+{{- $resources := dict "requests" (dict "cpu" "auto" "memory" "auto") "limits" (dict "memory" "512Mi") -}}
 {{- $defaults := dict "metricsPort" 8474 "priorityClassName" "system-node-critical" "tolerations" (list (dict "operator" "Exists")) "resources" $resources -}}
 {{- $values := default dict .Values.gateway -}}
 {{- /* The second hyphen keeps this name distinct from that of a node named "gateway". */ -}}

@@ -15,9 +15,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- with .entry }}
 {{- $short := ternary .name (include "tombolo.short" .name) $pool }}
 {{- $listens := or $pool (hasPrefix "reverse://" (default "" .link)) }}
-{{- $resources := $defaults.resources }}
-{{- /* Values reused from an older chart lack poolDefaults. */}}
-{{- if $pool }}{{ $resources = dig "resources" $resources (default dict $root.Values.poolDefaults) }}{{ end }}
+{{- $name := printf "%s-%s" (include "tombolo.fullname" $root) $short }}
 {{- $features := include "tombolo.nodeNetwork" (dict "root" $root "node" .) | fromYaml }}
 {{- $podLabels := dict (ternary "tombolo.dev/pool" "tombolo.dev/node" $pool) $short }}
 {{- range .expose }}{{ $_ := set $podLabels (print "expose.tombolo.dev/" .name) "true" }}{{ end }}
@@ -54,11 +52,11 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
         {{- with $root.Values.kubeletAPI.clientCA }}{{ $_ := set $annotations "checksum/client-ca" (sha256sum . | trunc 16) }}{{ end }}
         {{- include "tombolo.merge" (list $annotations $root.Values.podAnnotations) | nindent 8 }}
     spec:
-      serviceAccountName: "{{ include "tombolo.fullname" $root }}-{{ $short }}"
+      serviceAccountName: {{ quote $name }}
       automountServiceAccountToken: false # the projected volume "account" provides the token
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
-      {{- with $root.Values.priorityClassName }}
+      {{- with include "tombolo.priorityClassName" $root }}
       priorityClassName: {{ . | quote }}
       {{- end }}
       {{- with $root.Values.imagePullSecrets }}
@@ -275,7 +273,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- toYaml (dig "resources" $resources .) | nindent 12 }}
+            {{- include "tombolo.resources" (dict "root" $root "name" $name) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

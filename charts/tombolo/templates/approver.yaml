@@ -141,11 +141,7 @@ spec:
             {{- . | nindent 12 }}
           {{- end }}
           resources:
-            requests:
-              cpu: 10m
-              memory: 32Mi
-            limits:
-              memory: 256Mi
+            {{- include "tombolo.resources" (dict "root" . "name" $name) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -3,6 +3,8 @@
 {{- /* The pods lack the label tombolo.dev/pool, by which users and tools select the slots' pods. */}}
 {{- $selector := set (include "tombolo.autoscalerSelector" $ | fromYaml) "tombolo.dev/autoscaler" .name }}
 {{- $driver := .autoscale.driver }}
+{{- /* No limit: the caches grow with the cluster's pods, and a cloud's CLI may need hundreds of MiB for each call. */}}
+{{- $resources := dig "resources" (dict "requests" (dict "cpu" "50m" "memory" "256Mi")) $driver }}
 {{- $defaults := $.Values.nodeDefaults }}
 {{- $nodeLabels := include "tombolo.nodeLabels" (dict "root" $ "entry" .) | fromYaml }}
 {{- $machine := include "tombolo.merge" (list (dict "pods" (default $defaults.maxPods .maxPods)) .autoscale.resources .capacity) | fromYaml }}
@@ -101,11 +103,7 @@ spec:
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           args: [autoscale, copy-binary, /tombolo/bin/tombolo]
           resources:
-            requests:
-              cpu: 10m
-              memory: 32Mi
-            limits:
-              memory: 256Mi
+            {{- toYaml $resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -188,8 +186,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- /* No limit: the caches grow with the cluster's pods, and a cloud's CLI may need hundreds of MiB for each call. */}}
-            {{- dig "resources" (dict "requests" (dict "cpu" "50m" "memory" "256Mi")) $driver | toYaml | nindent 12 }}
+            {{- toYaml $resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

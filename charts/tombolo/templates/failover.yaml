@@ -10,8 +10,6 @@
 {{- $apart = append $apart (dict "weight" 100 "podAffinityTerm" (dict "topologyKey" . "labelSelector" (dict "matchLabels" $selector))) }}
 {{- end }}
 {{- $_ := set $placement.affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $apart) }}
-{{- /* Values reused from an older chart lack the key. */}}
-{{- $resources := dig "resources" (dict "requests" (dict "cpu" "5m" "memory" "32Mi") "limits" (dict "memory" "256Mi")) (default dict .Values.failover) }}
 {{- if .Values.serviceAccount.create }}
 ---
 apiVersion: v1
@@ -92,7 +90,7 @@ spec:
             {{- . | nindent 12 }}
             {{- end }}
           resources:
-            {{- toYaml $resources | nindent 12 }}
+            {{- include "tombolo.resources" (dict "root" . "name" $name) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -218,7 +218,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- toYaml $gateway.resources | nindent 12 }}
+            {{- include "tombolo.resources" (dict "root" . "name" $name) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -3,6 +3,8 @@
 {{- $name := print (include "tombolo.fullname" $) "--uninstall" }}
 {{- $labels := include "tombolo.selectedLabels" (dict "root" $ "labels" (dict "app.kubernetes.io/name" (print $.Chart.Name "-uninstall"))) }}
 {{- $hook := dict "helm.sh/hook" "pre-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- /* Values reused from an older chart lack the key. */}}
+{{- $resources := dig "resources" (dict "requests" (dict "cpu" "10m" "memory" "32Mi") "limits" (dict "memory" "256Mi")) (default dict $.Values.uninstall) }}
 {{- /* An autoscaler's account has the permissions for its own pool. */}}
 {{- $account := (first $pools).autoscaler }}
 {{- if and $.Values.serviceAccount.create $.Values.rbac.create }}
@@ -112,11 +114,7 @@ spec:
           {{- end }}
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
-            requests:
-              cpu: 10m
-              memory: 32Mi
-            limits:
-              memory: 256Mi
+            {{- toYaml $resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -7,11 +7,14 @@ set:
   networkPolicy: {enabled: false}
 kubernetesProvider:
   scheme:
+    v1/ResourceQuota: {gvr: {version: v1, resource: resourcequotas}, namespaced: true}
     v1/Service: {gvr: {version: v1, resource: services}, namespaced: true}
     coordination.k8s.io/v1/Lease: {gvr: {group: coordination.k8s.io, version: v1, resource: leases}, namespaced: true}
     v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
     v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
   objects:
+    # The fake client lists only the kinds of which it has an object.
+    - {apiVersion: v1, kind: ResourceQuota, metadata: {name: unrelated, namespace: other}}
     - {apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}
     - {apiVersion: v1, kind: Service, metadata: {name: shore-tombolo-pending-link, namespace: coast}, spec: {type: LoadBalancer}}
     - apiVersion: v1

@@ -117,7 +117,7 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: --max-pods=110}
       - equal:
           path: spec.template.spec.containers[0].resources
-          value: {requests: {cpu: 50m, memory: 96Mi}, limits: {memory: 512Mi}}
+          value: {requests: {cpu: 100m, memory: 128Mi}, limits: {memory: 512Mi}}
   - it: has what the values say of all
     template: templates/deployment.yaml
     set:
@@ -135,7 +135,7 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: --pod-max-pids=1000}
       - equal:
           path: spec.template.spec.containers[0].resources
-          value: {requests: {cpu: 10m, memory: 96Mi}, limits: {memory: 1Gi}, claims: [{name: tide}]}
+          value: {requests: {cpu: 10m, memory: 128Mi}, limits: {memory: 1Gi}, claims: [{name: tide}]}
   - it: has what its entry says
     template: templates/deployment.yaml
     set:

@@ -17,7 +17,7 @@ tests:
       - contains:
           path: spec.template.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchExpressions
           content: {key: tombolo.dev/virtual-node, operator: DoesNotExist}
-      - notExists: {path: spec.template.spec.priorityClassName}
+      - matchRegex: {path: spec.template.spec.priorityClassName, pattern: -critical$}
       - equal:
           path: spec.template.spec.tolerations
           value:

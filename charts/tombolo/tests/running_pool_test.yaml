@@ -4,11 +4,14 @@ suite: changes to a pool that is in use
 release: {name: shore, namespace: coast, upgrade: true}
 kubernetesProvider:
   scheme:
+    v1/ResourceQuota: {gvr: {version: v1, resource: resourcequotas}, namespaced: true}
     v1/Service: {gvr: {version: v1, resource: services}, namespaced: true}
     v1/Secret: {gvr: {version: v1, resource: secrets}, namespaced: true}
     v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
     coordination.k8s.io/v1/Lease: {gvr: {group: coordination.k8s.io, version: v1, resource: leases}, namespaced: true}
   objects:
+    # The fake client lists only the kinds of which it has an object.
+    - {apiVersion: v1, kind: ResourceQuota, metadata: {name: unrelated, namespace: other}}
     - apiVersion: v1
       kind: Service
       metadata: {name: shore-tombolo-burst-link, namespace: coast}

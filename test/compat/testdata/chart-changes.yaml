@@ -1,3 +1,62 @@
 # The intended differences between the chart of the last release and this one, as TestChartBehavior prints them: "-" is removed, "+" is
 # added, and "!" is a failure to render. "*" matches any text. "only" and "except" name scenarios.
 # Empty this list with each release.
+
+- reason: >-
+    In a full cluster, a pod without a priority stays Pending after a drain or a failover. The values keep their meaning where they name
+    a class or none, or bring their own RBAC.
+  except: &unchanged [reused-values, reused-digest, own-rbac]
+  changes:
+    - + PriorityClass shore-tombolo-tombolo-critical
+    - + * .spec.template.spec.priorityClassName="shore-tombolo-tombolo-critical"
+
+- reason: >-
+    On a busy worker, the former CPU requests left a host a few requests per second. The former memory requests were below the use with
+    the profile, so memory pressure evicted these pods first. An upgrade keeps them where the larger pods might find no room.
+  except: *unchanged
+  changes:
+    - '- StatefulSet *[node].resources.requests.cpu="5m"'
+    - '- StatefulSet *[node].resources.requests.memory="48Mi"'
+    - '- Deployment *[node].resources.requests.cpu="50m"'
+    - '- Deployment *[node].resources.requests.memory="96Mi"'
+    - + *[node].resources.requests.cpu="100m"
+    - + *[node].resources.requests.memory="128Mi"
+    - '- *[gateway].resources.requests.cpu="20m"'
+    - '- *[gateway].resources.requests.memory="48Mi"'
+    - + *[gateway].resources.requests.cpu="100m"
+    - + *[gateway].resources.requests.memory="96Mi"
+    - '- *[failover].resources.requests.cpu="5m"'
+    - '- *[failover].resources.requests.memory="32Mi"'
+    - + *[failover].resources.requests.cpu="25m"
+    - + *[failover].resources.requests.memory="64Mi"
+    - '- *[approver].resources.requests.cpu="10m"'
+    - '- *[approver].resources.requests.memory="32Mi"'
+    - + *[approver].resources.requests.cpu="25m"
+    - + *[approver].resources.requests.memory="64Mi"
+
+- reason: These defaults let the chart distinguish its own choice from an explicit value, which always wins.
+  changes:
+    - '- default .priorityClassName=""'
+    - + default .priorityClassName=null
+    - '- default .poolDefaults.resources.requests.cpu="5m"'
+    - '- default .poolDefaults.resources.requests.memory="48Mi"'
+    - + default .poolDefaults.resources.requests.*="auto"
+    - '- default .nodeDefaults.resources.requests.cpu="50m"'
+    - '- default .nodeDefaults.resources.requests.memory="96Mi"'
+    - + default .nodeDefaults.resources.requests.*="auto"
+    - '- default .gateway.resources.requests.cpu="20m"'
+    - '- default .gateway.resources.requests.memory="48Mi"'
+    - + default .gateway.resources.requests.*="auto"
+    - '- default .failover.resources.requests.cpu="5m"'
+    - '- default .failover.resources.requests.memory="32Mi"'
+    - + default .failover.resources.requests.*="auto"
+
+- reason: The autoscaler's init container has the driver's resources, so that values can set them. The pod needs no more than before.
+  changes:
+    - "* Deployment *-autoscaler *.initContainers[copy-binary].resources.*"
+
+- reason: A ResourceQuota rejects a pod without requests. The test requests no CPU, so that it still fits on a full host.
+  changes:
+    - + test hook Pod *.resources.limits.memory="64Mi"
+    - + test hook Pod *.resources.requests.cpu=0
+    - + test hook Pod *.resources.requests.memory="16Mi"

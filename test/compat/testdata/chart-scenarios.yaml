@@ -30,7 +30,6 @@ gke: {files: *all, set: [platform=gke, *reverse, gateway.namespace=gateways]}
 k3s: {files: *all, set: [platform=k3s, *reverse]}
 kind: {files: *all, set: [platform=kind, *reverse]}
 openshift: {files: *all, set: [platform=openshift, *reverse]}
-eks-without-scheme: {files: *all, set: [platform=eks, *reverse]}
 eks:
   files: *all
   set:

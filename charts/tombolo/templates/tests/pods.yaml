@@ -43,6 +43,10 @@ spec:
       image: {{ include "tombolo.testImage" $ | quote }}
       imagePullPolicy: IfNotPresent
       command: [sh, -c, 'echo "A pod runs on {{ if $pool }}a node of pool {{ end }}{{ .name }}, Linux $(uname -r)."']
+      {{- with $.Values.test.resources }}
+      resources:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true

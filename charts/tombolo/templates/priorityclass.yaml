@@ -1,0 +1,13 @@
+{{- with include "tombolo.priority" . | fromJson }}
+{{- if .create }}
+# A system class would need a quota on GKE, and would keep cluster DNS from preempting a free slot.
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: {{ quote .name }}
+  labels:
+    {{- include "tombolo.labels" $ | nindent 4 }}
+value: 1000000000 # the highest that an ordinary workload can have
+description: The pods that Tombolo's hosts depend on.
+{{- end }}
+{{- end }}
