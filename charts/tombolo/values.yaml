@@ -333,10 +333,9 @@ test:
   # -- Resources of the `helm test` pods. With no CPU request, they also fit on a full host.
   resources:
     requests:
-      cpu: 0
-      memory: 16Mi
+      memory: 32Mi
     limits:
-      memory: 64Mi
+      memory: 256Mi
 
 uninstall:
   # -- Resources of the hook that deletes the machines of autoscaled pools.

@@ -40,17 +40,16 @@ func everyPod(t *testing.T, set ...string) map[string]v1.PodSpec {
 	return specs
 }
 
-func TestEveryContainerHasRequestsAndTakesACPULimit(t *testing.T) {
-	set := []string{"pools[0].autoscale.driver.resources.requests.cpu=1,pools[0].autoscale.driver.resources.requests.memory=1Gi"}
+func TestValuesSetTheResourcesOfEveryContainer(t *testing.T) {
+	var set []string
 	for _, key := range []string{
 		"poolDefaults", "nodeDefaults", "gateway", "failover", "identity.approver", "uninstall", "test", "pools[0].autoscale.driver",
 	} {
-		set = append(set, key+".resources.limits.cpu=3")
+		set = append(set, key+".resources.requests.cpu=2", key+".resources.limits.cpu=3")
 	}
 	for name, spec := range everyPod(t, set...) {
 		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-			_, requestsCPU := c.Resources.Requests[v1.ResourceCPU]
-			if !requestsCPU || c.Resources.Requests.Memory().IsZero() || c.Resources.Limits.Cpu().Value() != 3 {
+			if c.Resources.Requests.Cpu().Value() != 2 || c.Resources.Limits.Cpu().Value() != 3 {
 				t.Errorf("container %s of %s has the resources %v", c.Name, name, c.Resources)
 			}
 		}

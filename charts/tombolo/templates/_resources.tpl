@@ -18,7 +18,7 @@ approver: {cpu: 10m, memory: 32Mi}
 
 {{/* A resource quantity as a number of CPUs or bytes. */}}
 {{- define "tombolo.number" -}}
-{{- $factors := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 -}}
+{{- $factors := dict "" 1 "n" 1e-9 "u" 1e-6 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "E" 1e18 -}}
 {{- $binary := 1 -}}
 {{- range list "Ki" "Mi" "Gi" "Ti" "Pi" "Ei" -}}
 {{- $binary = mul $binary 1024 -}}
@@ -36,7 +36,7 @@ approver: {cpu: 10m, memory: 32Mi}
 {{/* The workloads whose requests can be "auto", as a JSON list. Values reused from an older chart lack some of the keys. */}}
 {{- define "tombolo.workloads" -}}
 {{- $full := include "tombolo.fullname" . -}}
-{{- $common := dict "kind" "Deployment" "namespace" .Release.Namespace "replicas" 1 "class" (include "tombolo.priorityClassName" .) -}}
+{{- $common := dict "kind" "Deployment" "namespace" .Release.Namespace "replicas" 1 "preempts" (ne (include "tombolo.priorityClassName" .) "") -}}
 {{- $controller := dict "requests" (dict "cpu" "auto" "memory" "auto") "limits" (dict "memory" "256Mi") -}}
 {{- $own := list -}}
 {{- range include "tombolo.entries" . | fromJsonArray -}}
@@ -58,7 +58,9 @@ approver: {cpu: 10m, memory: 32Mi}
 {{- end -}}
 {{- $gateway := include "tombolo.gateway" . | fromYaml -}}
 {{- if $gateway.enabled -}}
-{{- $own = append $own (dict "role" "gateway" "name" $gateway.name "resources" $gateway.resources "kind" "DaemonSet" "namespace" $gateway.namespace "class" $gateway.priorityClassName) -}}
+{{- /* A release without a class keeps all of its requests, so that a restricted installer needs no new permission. */ -}}
+{{- $preempts := and $common.preempts (ne $gateway.priorityClassName "") -}}
+{{- $own = append $own (dict "role" "gateway" "name" $gateway.name "resources" $gateway.resources "kind" "DaemonSet" "namespace" $gateway.namespace "preempts" $preempts) -}}
 {{- end -}}
 {{- $workloads := list -}}
 {{- range $own }}{{ $workloads = append $workloads (include "tombolo.merge" (list $common .) | fromYaml) }}{{ end -}}
@@ -73,7 +75,7 @@ Without access to the cluster, a workload that cannot preempt is assumed to exis
 {{- $_ := set $workload "replicas" (dig "status" "desiredNumberScheduled" $workload.replicas .) -}}
 {{- dig "resources" "requests" dict (first .spec.template.spec.containers) | toJson -}}
 {{- else -}}
-{{- if and (not $workload.class) (not (include "tombolo.readsCluster" .root)) -}}
+{{- if and (not $workload.preempts) (not (include "tombolo.readsCluster" .root)) -}}
 {{- get (include "tombolo.formerRequests" . | fromYaml) $workload.role | toJson -}}
 {{- end -}}
 {{- end -}}
@@ -86,6 +88,7 @@ with larger requests, they keep the current ones, and "obstacle" has the reason.
 {{- $auto := include "tombolo.autoRequests" . | fromYaml -}}
 {{- $resources := dict -}}
 {{- $increases := list -}}
+{{- $obstacle := "" -}}
 {{- range $workload := include "tombolo.workloads" . | fromJsonArray -}}
 {{- $_ := set $resources .name .resources -}}
 {{- $requests := dig "requests" dict (default dict .resources) -}}
@@ -97,15 +100,19 @@ with larger requests, they keep the current ones, and "obstacle" has the reason.
 {{- if and $limit (include "tombolo.less" (list $limit $wanted)) }}{{ $wanted = $limit }}{{ end -}}
 {{- $_ := set $requests $name $wanted -}}
 {{- $now := get $current $name -}}
-{{- if and $now (include "tombolo.less" (list $now $wanted)) -}}
+{{- $grows := and $now (include "tombolo.less" (list $now $wanted)) -}}
+{{- if and $grows (not $workload.preempts) -}}
+{{- $_ := set $requests $name $now -}}
+{{- $obstacle = "larger pods without a PriorityClass may find no room" -}}
+{{- else if $grows -}}
 {{- $each := subf (include "tombolo.number" $wanted) (include "tombolo.number" $now) -}}
 {{- $increases = append $increases (dict "workload" $workload "resource" $name "from" $now "to" $wanted "limit" $limit "total" (mulf $each $workload.replicas)) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- $obstacle := include "tombolo.sizingObstacle" $increases -}}
-{{- if $obstacle -}}
+{{- with include "tombolo.sizingObstacle" (dict "root" . "increases" $increases) -}}
+{{- $obstacle = . -}}
 {{- range $increases }}{{ $_ := set .workload.resources.requests .resource .from }}{{ end -}}
 {{- end -}}
 {{- $_ := set . "tomboloSizing" (dict "resources" $resources "obstacle" $obstacle) -}}
@@ -123,7 +130,7 @@ with larger requests, they keep the current ones, and "obstacle" has the reason.
 {{- $sizing := include "tombolo.sizing" . | fromJson -}}
 {{- $warnings := list -}}
 {{- with $sizing.obstacle -}}
-{{- $warnings = append $warnings (printf "The pods keep their former requests, because %s. A busy node then slows the hosts' traffic. Remove the cause and upgrade again, or set the requests yourself (docs/performance.md#size-the-node-pods)." .) -}}
+{{- $warnings = append $warnings (printf "Pods keep their former requests, because %s. A busy node then slows the hosts' traffic. Remove the cause and upgrade again, or set the requests yourself (docs/performance.md#size-the-node-pods)." .) -}}
 {{- else -}}
 {{- $cpu := (include "tombolo.autoRequests" . | fromYaml).slot.cpu -}}
 {{- range include "tombolo.workloads" . | fromJsonArray -}}

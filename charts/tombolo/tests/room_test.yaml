@@ -22,8 +22,13 @@ kubernetesProvider:
     - {apiVersion: v1, kind: ResourceQuota, metadata: {name: unrelated, namespace: other}}
     - {apiVersion: v1, kind: LimitRange, metadata: {name: unrelated, namespace: other}}
     - {apiVersion: v1, kind: ConfigMap, metadata: {name: kube-root-ca.crt, namespace: coast}}
-    - {apiVersion: v1, kind: Node, metadata: {name: worker}, status: {allocatable: {cpu: "8", memory: 16000000Ki}}}
-    - {apiVersion: v1, kind: Node, metadata: {name: burst-0, labels: {tombolo.dev/virtual-node: "true"}}, status: {allocatable: {cpu: "64", memory: 1Ti}}}
+    - {apiVersion: v1, kind: Node, metadata: {name: worker, labels: &linux {kubernetes.io/os: linux}}, status: {allocatable: {cpu: "8", memory: 16000000Ki}}}
+    - {apiVersion: v1, kind: Node, metadata: {name: burst-0, labels: {<<: *linux, tombolo.dev/virtual-node: "true"}}, status: {allocatable: {cpu: "64", memory: 1Ti}}}
+    - apiVersion: v1
+      kind: Node
+      metadata: {name: gpu, labels: *linux}
+      spec: {taints: [{key: gpu, effect: NoSchedule}]}
+      status: {allocatable: {cpu: "64", memory: 1Ti}}
     - apiVersion: apps/v1
       kind: StatefulSet
       metadata: {name: shore-tombolo-burst, namespace: coast}
@@ -104,4 +109,31 @@ tests:
     set: {pools: [{name: burst, size: 22}]}
     asserts:
       - *kept
-      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: exceeds a quarter of the ordinary nodes' cpu}}
+      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: exceed a quarter of the cpu of their nodes}}
+  - it: counts a Node whose taint the pods tolerate
+    set: {pools: [{name: burst, size: 22}], tolerations: [{key: gpu, operator: Exists}]}
+    asserts: [*raised]
+  - it: counts only the Nodes that nodeSelector selects
+    set: {pools: [{name: burst, size: 21}], nodeSelector: {role: slots}}
+    asserts: [*kept]
+  - it: counts no Node under a required affinity
+    set:
+      pools: [{name: burst, size: 21}]
+      affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: Exists}]}]}}}
+    asserts: [*kept]
+  - it: keeps the memory of a large pool whose CPU is explicit
+    set: {pools: [{name: burst, size: 50}], poolDefaults: {resources: {requests: {cpu: 5m}}}}
+    asserts:
+      - *kept
+      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: exceed a quarter of the memory of their nodes}}
+  - it: raises the requests of the slots if only the gateway has no PriorityClass
+    set: {gateway: {enabled: true, priorityClassName: ""}}
+    kubernetesProvider:
+      objects:
+        - apiVersion: apps/v1
+          kind: DaemonSet
+          metadata: {name: shore-tombolo--gateway, namespace: coast}
+          spec: {template: {spec: {containers: [{resources: {requests: {cpu: 20m, memory: 48Mi}}}]}}}
+    asserts:
+      - *raised
+      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: because larger pods without a PriorityClass may find no room}}

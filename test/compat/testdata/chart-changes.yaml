@@ -55,8 +55,7 @@
   changes:
     - "* Deployment *-autoscaler *.initContainers[copy-binary].resources.*"
 
-- reason: A ResourceQuota rejects a pod without requests. The test requests no CPU, so that it still fits on a full host.
+- reason: The test pods have resources like all others. They request no CPU, so that they still fit on a full host.
   changes:
-    - + test hook Pod *.resources.limits.memory="64Mi"
-    - + test hook Pod *.resources.requests.cpu=0
-    - + test hook Pod *.resources.requests.memory="16Mi"
+    - + test hook Pod *.resources.limits.memory="256Mi"
+    - + test hook Pod *.resources.requests.memory="32Mi"
