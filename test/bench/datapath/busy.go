@@ -92,7 +92,7 @@ func spin(ctx context.Context) {
 	var threads sync.WaitGroup
 	for range runtime.NumCPU() {
 		threads.Go(func() {
-			for ctx.Err() == nil { //nolint:revive // the empty loop is the workload
+			for ctx.Err() == nil { // the empty loop is the workload
 			}
 		})
 	}
