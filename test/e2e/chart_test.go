@@ -66,8 +66,10 @@ func TestAPIServerAcceptsChartManifests(t *testing.T) {
 		})
 		must(t, err)
 		e.awaitAccount(t, namespace)
-		accounts := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool { return o.GetKind() != "ServiceAccount" })
-		must(t, e.apply(t.Context(), accounts)) // pod admission needs them
+		referenced := slices.DeleteFunc(slices.Clone(objects), func(o *unstructured.Unstructured) bool {
+			return o.GetKind() != "ServiceAccount" && o.GetKind() != "PriorityClass"
+		})
+		must(t, e.apply(t.Context(), referenced)) // pod admission needs them
 		if err := e.apply(t.Context(), objects, "--dry-run=server", "--validate=strict", "--server-side"); err != nil {
 			t.Errorf("%s: %v", values, err)
 		}
