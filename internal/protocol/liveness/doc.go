@@ -16,6 +16,10 @@
 // unless the sysctl net.ipv4.tcp_rto_max_ms (Linux 6.15) is lowered on that machine. To leave time for such a sender, the timeout starts
 // again, once, when the other machine acknowledges packets again.
 //
+// The kernel can measure an outage as a round trip. If another outage follows before that estimate has decayed, traffic resumes within
+// about 5 s on Linux 6.15 or later. On an older kernel, the first two retransmission timeouts can then be about once and twice the
+// length of the earlier outage.
+//
 // An application that fills a relay's receive buffer with small writes during an outage can wait as long. That buffer has a fixed size, so
 // the kernel may drop the last segments, and the application's own TCP then backs off. No data is lost.
 //

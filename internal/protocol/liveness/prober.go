@@ -18,8 +18,8 @@ const (
 	// retransmitLimit replaces TCP's limit of two minutes between retransmissions. With that limit, an outage is followed by a delay
 	// of up to the same length.
 	retransmitLimit = 2 * time.Second
-	// fallbackLimit is retransmitLimit for kernels without TCP_RTO_MAX_MS. The kernel drops the connection if this process does not
-	// run for about that long during an outage.
+	// fallbackLimit is retransmitLimit for kernels without TCP_RTO_MAX_MS. Such a kernel drops the connection if this process does not
+	// run for about that long during an outage. It is also the highest limit for a socket with a long RTT.
 	fallbackLimit = 5 * time.Second
 	// probeAfter is how long a socket must be stalled before its peer is probed.
 	probeAfter = 5 * time.Second

@@ -15,6 +15,8 @@ import (
 const (
 	// heldUserTimeout is a TCP_USER_TIMEOUT that never expires before a Conn's own timeout.
 	heldUserTimeout = 2 * MaxTimeout
+	// kernelRTOMax is the default and the highest value of TCP_RTO_MAX_MS.
+	kernelRTOMax = 2 * time.Minute
 	// caRecovery is the lowest tcpi_ca_state in which a socket retransmits.
 	caRecovery = 3
 )
@@ -104,26 +106,37 @@ func (s *socket) pace(info *unix.TCPInfo) {
 		// only 15 probes, so their backoff must stay. Setting this option makes one more attempt.
 		s.set(unix.TCP_NODELAY, 1)
 	}
-	roundTrips := 2 * time.Duration(info.Rtt) * time.Microsecond
 	switch {
-	case info.Retransmits > 0 && s.rtoMax > 0:
-		s.set(unix.TCP_RTO_MAX_MS, min(milliseconds(max(retransmitLimit, roundTrips)), s.rtoMax))
+	case s.rtoMax > 0:
+		s.set(unix.TCP_RTO_MAX_MS, min(milliseconds(rtoLimit(info)), s.rtoMax))
 	case info.Retransmits > 0:
 		// Since Linux 4.19, the retransmission timer fires no later than TCP_USER_TIMEOUT after the first retransmission. If the
 		// timeout has moved by then, the kernel retransmits instead of dropping the connection.
-		s.set(unix.TCP_USER_TIMEOUT, milliseconds(s.clock.Since(s.lossless)+max(fallbackLimit, roundTrips)))
-	case s.paced && s.rtoMax > 0:
-		s.set(unix.TCP_RTO_MAX_MS, s.rtoMax)
+		s.set(unix.TCP_USER_TIMEOUT, milliseconds(s.clock.Since(s.lossless)+fallbackLimit))
 	case s.paced:
 		s.set(unix.TCP_USER_TIMEOUT, milliseconds(heldUserTimeout))
 	}
 	s.paced = info.Retransmits > 0
 }
 
+// rtoLimit returns the TCP_RTO_MAX_MS for a socket's state. A healthy socket has a limit too, because the option does not shorten a
+// running timer, and the first timeout can already be long: the kernel may have measured an earlier outage as a round trip. For the
+// same reason, the RTT raises the limit only up to fallbackLimit.
+func rtoLimit(info *unix.TCPInfo) time.Duration {
+	if info.Probes > 0 && info.Unacked == 0 {
+		return kernelRTOMax // window probes keep their backoff
+	}
+	roundTrips := 2 * time.Duration(info.Rtt) * time.Microsecond
+	return min(max(retransmitLimit, roundTrips), fallbackLimit)
+}
+
 // release prepares the socket for Close. A stalled socket discards its data, which would otherwise reach the peer much later.
 func (s *socket) release() {
 	s.stopProber()
 	s.set(unix.TCP_USER_TIMEOUT, s.userTimeout)
+	if s.rtoMax > 0 {
+		s.set(unix.TCP_RTO_MAX_MS, s.rtoMax) // the kernel drops a closed socket's data once its backoff reaches this limit
+	}
 	if s.stalled > period {
 		_ = s.conn.SetLinger(0)
 	}

@@ -12,6 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/util/wait"
+
 	"github.com/tombolo-dev/tombolo/test/packetloss"
 )
 
@@ -92,10 +95,59 @@ func testResumption(t *testing.T, withoutRTOMax bool) {
 	time.Sleep(outage)
 	end()
 	ended := time.Now()
-	must(t, l.far.SetReadDeadline(ended.Add(fallbackLimit+3*time.Second)))
+	l.receive(t, fallbackLimit+3*time.Second)
+	t.Logf("the data arrived %s after the outage", time.Since(ended))
+}
+
+// await waits until the watched end's socket meets a condition.
+func (l *loopback) await(t *testing.T, condition func(*socket) bool) {
+	t.Helper()
+	must(t, wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, DefaultTimeout, true, func(context.Context) (bool, error) {
+		l.near.mu.Lock()
+		defer l.near.mu.Unlock()
+		return condition(l.near.socket), nil
+	}))
+}
+
+// receive fails the test unless a byte reaches the far end within the limit.
+func (l *loopback) receive(t *testing.T, limit time.Duration) {
+	t.Helper()
+	must(t, l.far.SetReadDeadline(time.Now().Add(limit)))
 	_, err := l.far.Read(make([]byte, 1))
 	must(t, err)
-	t.Logf("the data arrived %s after the outage", time.Since(ended))
+}
+
+// inflateRTT delays one acknowledgment by an outage, which the kernel then measures as a round trip.
+func (l *loopback) inflateRTT(t *testing.T, delay time.Duration) {
+	t.Helper()
+	recovered := func(s *socket) bool { return s.stalled == 0 && s.info().Unacked == 0 }
+	endNear := packetloss.Begin(t, l.near.LocalAddr())
+	send(t, l.near)
+	l.receive(t, DefaultTimeout)
+	endFar := packetloss.Begin(t, l.far.LocalAddr())
+	time.Sleep(delay)
+	endNear()
+	send(t, l.far) // carries the acknowledgment, and echoes a timestamp from before the outage
+	l.await(t, recovered)
+	endFar()
+	// The next acknowledgment makes the kernel compute its retransmission timeout again.
+	send(t, l.near)
+	l.receive(t, DefaultTimeout)
+	l.await(t, recovered)
+}
+
+func testResumptionAfterSecondOutage(t *testing.T) {
+	l := newLoopback(t, DefaultTimeout, false)
+	if l.near.socket.rtoMax == 0 {
+		t.Skip("needs TCP_RTO_MAX_MS")
+	}
+	l.inflateRTT(t, 10*time.Second)
+	end := packetloss.Begin(t, l.far.LocalAddr())
+	send(t, l.near)
+	// Without a limit at the first retransmission, the second one follows more than 20 s later.
+	l.await(t, func(s *socket) bool { return s.info().Retransmits > 0 })
+	end()
+	l.receive(t, 2*fallbackLimit)
 }
 
 // TestPacketLoss runs in real time, because it tests the kernel's timers. Its cases only wait, so -parallel does not limit them.
@@ -105,6 +157,7 @@ func TestPacketLoss(t *testing.T) {
 	for name, test := range map[string]func(*testing.T){
 		"traffic resumes":                        func(t *testing.T) { testResumption(t, false) },
 		"traffic resumes without TCP_RTO_MAX_MS": func(t *testing.T) { testResumption(t, true) },
+		"traffic resumes after a second outage":  testResumptionAfterSecondOutage,
 		"timeout discards unsent data": func(t *testing.T) {
 			l := newLoopback(t, MinTimeout, false)
 			begin, end := time.Now(), packetloss.Begin(t, l.far.LocalAddr())
@@ -114,6 +167,17 @@ func TestPacketLoss(t *testing.T) {
 			must(t, l.far.SetReadDeadline(time.Now().Add(2*retransmitLimit)))
 			if n, _ := l.far.Read(make([]byte, 1)); n > 0 {
 				t.Error("data arrived after the connection was closed")
+			}
+		},
+		"data reaches a slow reader after Close": func(t *testing.T) {
+			l := newLoopback(t, DefaultTimeout, false)
+			must(t, l.near.SetWriteDeadline(time.Now().Add(2*period)))
+			written, _ := l.near.Write(make([]byte, 32<<20)) // more than the buffers hold
+			l.await(t, func(s *socket) bool { return s.stalled == 0 })
+			must(t, l.near.Close())
+			time.Sleep(4 * retransmitLimit)
+			if read, err := io.Copy(io.Discard, l.far); err != nil || read != int64(written) {
+				t.Errorf("read %d of %d bytes: %v", read, written, err)
 			}
 		},
 		"timeout restarts once for the peer's backoff": func(t *testing.T) {
@@ -144,5 +208,23 @@ func TestPacketLoss(t *testing.T) {
 		},
 	} {
 		cases.Go(func() { t.Run(name, test) })
+	}
+}
+
+func TestRTOLimit(t *testing.T) {
+	const second = 1e6 // tcpi_rtt is in microseconds
+	for name, test := range map[string]struct {
+		info unix.TCPInfo
+		want time.Duration
+	}{
+		"healthy":                       {unix.TCPInfo{Rtt: second / 20}, retransmitLimit},
+		"slow path":                     {unix.TCPInfo{Rtt: 2 * second}, 4 * time.Second},
+		"RTT inflated by an outage":     {unix.TCPInfo{Rtt: 10 * second, Unacked: 1, Retransmits: 1}, fallbackLimit},
+		"window probes":                 {unix.TCPInfo{Probes: 1}, kernelRTOMax},
+		"data sent after window probes": {unix.TCPInfo{Probes: 3, Unacked: 1}, retransmitLimit},
+	} {
+		if got := rtoLimit(&test.info); got != test.want {
+			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
 	}
 }
