@@ -200,8 +200,8 @@ func TestPacketLoss(t *testing.T) {
 			l.requireClosed(t, begin, period, SilentAfter/2)
 		},
 		"a dead connection to a reachable peer is closed early": func(t *testing.T) {
+			begin := time.Now() // the checks count from Watch
 			l := newLoopback(t, DefaultTimeout, false)
-			begin := time.Now()
 			packetloss.Begin(t, l.near.LocalAddr())
 			send(t, l.near)
 			l.requireClosed(t, begin, probeAfter+confirmDelay, SilentAfter+5*time.Second)
