@@ -150,6 +150,9 @@ func (b *Balancer) forward(ctx context.Context, client net.Conn) {
 	if err != nil {
 		return
 	}
+	// Closing the client ends neither a read from a backend that has vanished, nor a write to it.
+	defer context.AfterFunc(ctx, func() { backend.Close() })()
+	defer backend.Close()
 	b.running.Go(func() {
 		_, _ = io.Copy(backend, io.TeeReader(client, &b.bytes)) // the peers see a failure as the end of their connection
 		backend.Close()

@@ -7,16 +7,23 @@ import (
 	"context"
 	"os"
 	"testing"
+	"time"
 )
 
 // enableVariable enables the end-to-end tests. They need root and parts that take minutes to build, so go test ./... alone skips them; make
 // e2e sets it.
 const enableVariable = "TOMBOLO_E2E"
 
+// StopTimeout bounds the teardown of a test's testbed, which may have twenty hosts and share the machine with other tests.
+const StopTimeout = 3 * time.Minute
+
+// Enabled reports whether the end-to-end tests are enabled.
+func Enabled() bool { return os.Getenv(enableVariable) != "" }
+
 // RequireE2E skips the test, with a hint on how to run it, unless end-to-end tests are enabled.
 func RequireE2E(t testing.TB) {
 	t.Helper()
-	if os.Getenv(enableVariable) == "" {
+	if !Enabled() {
 		t.Skipf("an end-to-end test: run make e2e, or set %s=1 and run as root", enableVariable)
 	}
 }
@@ -43,7 +50,9 @@ func StartT(t testing.TB, opts Options) *Cluster {
 	}
 	t.Cleanup(func() {
 		// The test's own context is already canceled.
-		if err := c.Stop(context.Background()); err != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), StopTimeout)
+		defer cancel()
+		if err := c.Stop(ctx); err != nil {
 			t.Error(err)
 		}
 		if t.Failed() {
