@@ -6,9 +6,7 @@
 package addons
 
 import (
-	"context"
 	"net/netip"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -87,16 +85,9 @@ func (c cluster) installTombolo(flags ...string) {
 func (c cluster) join() {
 	c.Helper()
 	line := c.await(invitation.String(), "exec", "statefulset/tombolo-burst", "--", "tombolo", "token", "create", "--endpoint", c.endpoint())
-	root := filepath.Join(c.host.Dir(), "tombolo")
-	_, err := c.host.Exec(c.Context(), c.binary(), "host", "join", invitation.FindString(line), "--root", root)
+	launcher := nodes.NewJoiningHost(c.host, c.binary(), c.endpoint())
+	_, err := launcher.Join(c.Context(), invitation.FindString(line))
 	c.must(err)
-	_, err = c.host.Run("tombolo-host", c.host.Command(context.WithoutCancel(c.Context()), c.binary(), "host",
-		"--connect", c.endpoint(),
-		"--root", root,
-		"--containerd", c.host.ContainerdSocket(),
-		"--pod-logs-dir", filepath.Join(c.host.Dir(), "pod-logs"),
-		"--image-gc-high-threshold", "100", // no registry has these images
-	))
-	c.must(err)
+	c.must(launcher.StartHostProcess())
 	c.await(" Ready ", "get", "node", hostNode)
 }

@@ -11,7 +11,6 @@ import (
 	"io"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
@@ -87,24 +86,15 @@ func (d *demo) join(ctx context.Context) error {
 	fmt.Println("\nOn a real machine, this line installs a systemd service. The demo's machine has no systemd, so it runs:")
 
 	fmt.Printf("\nedge# tombolo host join TOKEN@%s\n", d.endpoint())
-	root := filepath.Join(d.host.Dir(), "tombolo")
-	join := d.host.Command(ctx, d.binary, "host", "join", "-", "--root", root)
-	join.Stdin = strings.NewReader(invitation.FindString(line))
-	join.Stdout = os.Stdout
-	join.Stderr = os.Stderr
-	if err := join.Run(); err != nil {
+	launcher := nodes.NewJoiningHost(d.host, d.binary, d.endpoint())
+	joined, err := launcher.Join(ctx, invitation.FindString(line))
+	if err != nil {
 		return fmt.Errorf("joining the pool: %w", err)
 	}
+	fmt.Print(joined)
 
 	fmt.Printf("\nedge# tombolo host --connect %s &\n", d.endpoint())
-	_, err = d.host.Run("tombolo-host", d.host.Command(context.WithoutCancel(ctx), d.binary, "host",
-		"--connect", d.endpoint(),
-		"--root", root,
-		"--containerd", d.host.ContainerdSocket(),
-		"--pod-logs-dir", filepath.Join(d.host.Dir(), "pod-logs"),
-		"--image-gc-high-threshold", "100", // no registry has these images
-	))
-	if err != nil {
+	if err := launcher.StartHostProcess(); err != nil {
 		return err
 	}
 	return d.showNodesWhen(ctx, "Ready")

@@ -7,13 +7,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -55,23 +55,24 @@ func (p *Pool) AddHosts(ctx context.Context, count int, options testbed.HostOpti
 // Node is the name of the host's Node.
 func (h *Host) Node() string { return NodeName(h.Slot) }
 
-// arguments returns the arguments with which env runs "tombolo host" or one of its subcommands, with the paths of this host.
-func (h *Host) arguments(args ...string) []string {
-	return slices.Concat(h.Env, []string{h.pool.options.Binary, "host"}, args, []string{
-		"--root", filepath.Join(h.Dir(), "tombolo"), "--containerd", h.ContainerdSocket(), "--pod-logs-dir", filepath.Join(h.Dir(), "log", "pods"),
-	})
+func (h *Host) launcher() *nodes.Tombolo {
+	l := nodes.NewJoiningHost(h.Host, h.pool.options.Binary, cmp.Or(h.Endpoint, h.pool.Balancer.Address()))
+	l.HostArgs = h.Args
+	l.HostEnv = h.Env
+	return l
 }
 
 // Tombolo runs a subcommand of "tombolo host" on the host, and returns its standard output. The error includes its standard error.
 func (h *Host) Tombolo(ctx context.Context, args ...string) (string, error) {
-	return h.Exec(ctx, "env", h.arguments(args...)...)
+	return h.Exec(ctx, "env", slices.Concat(h.Env, []string{h.pool.options.Binary, "host"}, args, h.launcher().PathFlags())...)
 }
 
 var joinedAs = regexp.MustCompile(`Joined as ` + Name + `-(\d+)\.`)
 
 // Join runs "tombolo host join", and records the slot that it prints.
 func (h *Host) Join(ctx context.Context, invitation string) error {
-	out, err := h.Tombolo(ctx, "join", invitation, "--timeout", awaitTimeout.String())
+	l := h.launcher()
+	out, err := l.Join(ctx, invitation, append(l.PathFlags(), "--timeout", awaitTimeout.String())...)
 	if err != nil {
 		return fmt.Errorf("%s: %w", h.Name(), err)
 	}
@@ -85,10 +86,7 @@ func (h *Host) Join(ctx context.Context, invitation string) error {
 
 // Connect starts "tombolo host --connect" without waiting for it.
 func (h *Host) Connect(ctx context.Context) (err error) {
-	endpoint := cmp.Or(h.Endpoint, h.pool.Balancer.Address())
-	args := h.arguments("--connect", endpoint, "--image-gc-high-threshold=100") // no registry has the images
-	args = append(args, h.Args...)
-	h.Process, err = h.Run("tombolo-host", h.Command(context.WithoutCancel(ctx), "env", args...))
+	h.Process, err = h.Run("tombolo-host", h.launcher().HostCommand(context.WithoutCancel(ctx)))
 	return err
 }
 

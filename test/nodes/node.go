@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"path/filepath"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -46,8 +47,8 @@ type Node struct {
 	args    []string
 	// hostArgs are additional flags of tombolo host.
 	hostArgs []string
-	// startHost starts tombolo host, which is the first of Processes. It is nil for the other kinds.
-	startHost func() (*testbed.Process, error)
+	// tombolo is nil for a kubelet. If it runs tombolo host, that is the first of Processes.
+	tombolo *Tombolo
 	// machine, if set, runs tombolo node, and address is its InternalIP there.
 	machine *testbed.Host
 	address netip.Addr
@@ -93,6 +94,53 @@ func (n *Node) start(ctx context.Context, binary string) error {
 	return nil
 }
 
+// startTombolo starts tombolo node, and tombolo host if the kind has one.
+func (n *Node) startTombolo(ctx context.Context, binary string) error {
+	l := &Tombolo{
+		Setup:       &Setup{Cluster: n.cluster, Binary: binary},
+		NodeName:    n.Name(),
+		Host:        n.Host,
+		InProcess:   n.Kind == TomboloUnix,
+		HostArgs:    n.hostArgs,
+		NodeArgs:    append([]string{"--cluster-domain", "cluster.local", "--max-pods", maxPods}, n.args...),
+		NodeMachine: n.machine,
+		NodeIP:      n.address,
+	}
+	n.tombolo = l
+	if n.relay != nil {
+		address, err := n.relay(l.LinkAddress())
+		if err != nil {
+			return err
+		}
+		l.NodeArgs = append(l.NodeArgs, "--host", "tls://"+address, "--host-server-name", n.Host.Address().String())
+	}
+	if err := l.Setup.CreateCA(ctx, filepath.Join(n.Host.Dir(), "link")); err != nil {
+		return err
+	}
+	if err := l.PrepareNode(ctx); err != nil {
+		return err
+	}
+	if !l.InProcess {
+		if err := l.StartHostProcess(); err != nil {
+			return err
+		}
+		n.Processes = append(n.Processes, l.HostProcess)
+	}
+	if err := l.StartNodeProcess(); err != nil {
+		return err
+	}
+	n.Processes = append(n.Processes, l.NodeProcess)
+	return nil
+}
+
+// RootDir is the root directory of the kubelet or of Tombolo, as the host sees it.
+func (n *Node) RootDir() string {
+	if n.Kind == Kubelet {
+		return kubeletRoot
+	}
+	return n.tombolo.RootDir()
+}
+
 // Name is the name of the node and of its host.
 func (n *Node) Name() string { return n.Host.Name() }
 
@@ -108,17 +156,16 @@ func (n *Node) Stop(ctx context.Context) error {
 // RestartHost replaces the tombolo host process of a TomboloTLS node, without waiting for the link. It must not run concurrently with
 // other methods.
 func (n *Node) RestartHost(ctx context.Context) error {
-	if n.startHost == nil {
+	if n.Kind != TomboloTLS {
 		return fmt.Errorf("restarting the host of %s: the kind must be %s", n.Name(), TomboloTLS)
 	}
 	if err := n.Processes[0].Stop(ctx); err != nil {
 		return err
 	}
-	host, err := n.startHost()
-	if err != nil {
+	if err := n.tombolo.StartHostProcess(); err != nil {
 		return err
 	}
-	n.Processes[0] = host
+	n.Processes[0] = n.tombolo.HostProcess
 	return nil
 }
 

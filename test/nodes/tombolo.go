@@ -4,122 +4,140 @@
 package nodes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
+	"net/netip"
 	"path/filepath"
 	"strconv"
 
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-const linkPort = "8470"
+// The ports on which tombolo host listens, unless its link is reverse:// or ssh://.
+const (
+	LinkPort        = "8470"
+	HostMetricsPort = "8471"
+)
 
-// startTombolo starts tombolo node, and tombolo host if the kind has one.
-func (n *Node) startTombolo(ctx context.Context, binary string) error {
-	args, err := n.tomboloArguments()
-	if err != nil {
-		return err
-	}
-	args = append(args, n.args...)
-	h, lasting := n.Host, context.WithoutCancel(ctx)
-	if n.Kind == TomboloUnix {
-		args = append(args, "--host", "unix://"+h.ContainerdSocket(), "--root-dir", n.RootDir(), "--pod-logs-dir", n.logsDir(), keepImages)
-		p, err := h.Run("tombolo-node", h.Command(lasting, binary, args...))
-		if err != nil {
-			return err
-		}
-		n.Processes = append(n.Processes, p)
-		return nil
-	}
+// A Setup is what the Tombolo nodes of one cluster share.
+type Setup struct {
+	Cluster *testbed.Cluster
+	// Binary is tombolo.
+	Binary string
+	// PKIDir has the link's CA. Hosts that join need none.
+	PKIDir string
+	// Verbose lets both processes log at -v=4.
+	Verbose bool
+}
 
-	link, err := n.linkFiles(ctx, binary)
-	if err != nil {
-		return err
+// CreateCA creates the link's CA in a directory, which becomes PKIDir.
+func (s *Setup) CreateCA(ctx context.Context, dir string) error {
+	s.PKIDir = dir
+	return s.RunTombolo(ctx, "pki", "init", "--dir", dir)
+}
+
+// RunTombolo runs a subcommand that exits by itself.
+func (s *Setup) RunTombolo(ctx context.Context, args ...string) error {
+	return s.RunBinary(ctx, s.Binary, args...)
+}
+
+// RunBinary is RunTombolo for a binary of another version.
+func (s *Setup) RunBinary(ctx context.Context, binary string, args ...string) error {
+	if out, err := s.Cluster.Command(ctx, binary, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("tombolo %v: %w\n%s", args, err, out)
 	}
-	address := net.JoinHostPort(h.Address().String(), linkPort)
-	n.startHost = func() (*testbed.Process, error) {
-		return h.Run("tombolo-host", h.Command(lasting, binary, append([]string{"host", "--containerd", h.ContainerdSocket(),
-			"--root", n.RootDir(), "--pod-logs-dir", n.logsDir(), keepImages, "--listen", address,
-			"--tls-cert-file", link("host-" + n.Name() + ".crt"), "--tls-private-key-file", link("host-" + n.Name() + ".key"),
-			"--client-ca-file", link("ca.crt")}, n.hostArgs...)...))
-	}
-	host, err := n.startHost()
-	if err != nil {
-		return err
-	}
-	n.Processes = append(n.Processes, host)
-	if n.relay != nil {
-		if address, err = n.relay(address); err != nil {
-			return err
-		}
-		args = append(args, "--host-server-name", h.Address().String())
-	}
-	args = append(args, "--host", "tls://"+address, "--host-ca-file", link("ca.crt"),
-		"--host-cert-file", link("node-"+n.Name()+".crt"), "--host-key-file", link("node-"+n.Name()+".key"))
-	command := n.cluster.Command
-	if n.machine != nil {
-		command = n.machine.Command
-	}
-	node, err := n.cluster.Run(n.Name()+"-tombolo-node", command(lasting, binary, args...))
-	if err != nil {
-		return err
-	}
-	n.Processes = append(n.Processes, node)
 	return nil
 }
 
-// keepImages keeps the images for later tests, however full the machine's disk is.
-const keepImages = "--image-gc-high-threshold=100"
-
-// RootDir is the root directory of the kubelet or of Tombolo, as the host sees it.
-func (n *Node) RootDir() string {
-	if n.Kind == Kubelet {
-		return kubeletRoot
+func (s *Setup) logFlags() []string {
+	if s.Verbose {
+		return []string{"-v=4"}
 	}
-	return filepath.Join(n.Host.Dir(), "tombolo")
+	return nil
 }
 
-func (n *Node) logsDir() string { return filepath.Join(n.Host.Dir(), "log", "pods") }
+// A Tombolo launches tombolo node and its tombolo host. The link is tls:// unless InProcess, SSHUser or Reverse is set. For the host of
+// a pool, see [NewJoiningHost].
+type Tombolo struct {
+	Setup    *Setup
+	NodeName string
+	Host     *testbed.Host
+	// HostAddress replaces Host for a machine that starts tombolo host by itself, such as a VM.
+	HostAddress netip.Addr
 
-// tomboloArguments are the flags of tombolo node that do not depend on the link.
-func (n *Node) tomboloArguments() ([]string, error) {
-	c := n.cluster
-	kubeconfig, err := c.NodeKubeconfig(n.Name())
-	if err != nil {
-		return nil, err
-	}
-	address, port := n.Host.Address(), 10250
-	if n.machine != nil {
-		address = n.address
-	} else if n.Kind == TomboloTLS { // in the test's network namespace, where it shares an address with other nodes
-		address = c.Address()
-		if port, err = c.FreePort(); err != nil {
-			return nil, err
-		}
-	}
-	cert, key, err := c.ServingCert(n.Name(), address)
-	if err != nil {
-		return nil, err
-	}
-	return []string{
-		"node", "--name", n.Name(), "--kubeconfig", kubeconfig, "--node-ip", address.String(), "--port", strconv.Itoa(port),
-		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", c.CAFile(), "--register-with-taints=",
-		"--cluster-domain", "cluster.local", "--max-pods", maxPods,
-	}, nil
+	// InProcess runs tombolo node on the host, with the link unix://.
+	InProcess bool
+	// SSHUser is the login user of the link ssh://, whose server is SSH.
+	SSHUser string
+	SSH     *testbed.SSHServer
+	// Reverse lets the host connect to ListenPort of the cluster's address, or to Endpoint if that is set.
+	Reverse    bool
+	ListenPort int
+	Endpoint   string
+	// Joins lets the host of a reverse link get its certificate with a token.
+	Joins bool
+
+	// HostBinary, NodeBinary and PKIDir replace the values of Setup.
+	HostBinary, NodeBinary string
+	PKIDir                 string
+	// DataDir is the parent of the host's root and log directories. The default is the directory of Host.
+	DataDir string
+	// HostArgs and NodeArgs are further flags, which override the launcher's.
+	HostArgs, NodeArgs []string
+	// HostWrapper is a command that runs tombolo host, for example with fewer capabilities.
+	HostWrapper []string
+	// HostEnv is added to the environment of tombolo host and of its join, as NAME=VALUE.
+	HostEnv []string
+	// NodeMachine runs tombolo node in place of the test's network namespace. NodeIP replaces the node's default address.
+	NodeMachine *testbed.Host
+	NodeIP      netip.Addr
+	// Identity replaces the flags of [Tombolo.StaticIdentity].
+	Identity []string
+
+	// NodeCommand has the arguments of tombolo node, after [Tombolo.PrepareNode].
+	NodeCommand              []string
+	HostProcess, NodeProcess *testbed.Process
 }
 
-// linkFiles creates certificates for both ends of the link, and returns their paths by name.
-func (n *Node) linkFiles(ctx context.Context, binary string) (func(name string) string, error) {
-	dir := filepath.Join(n.Host.Dir(), "link")
-	for _, args := range [][]string{
-		{"pki", "init", "--dir", dir},
-		{"pki", "host", "--dir", dir, "--name", n.Name(), "--address", n.Host.Address().String()},
-		{"pki", "node", "--dir", dir, "--name", n.Name()},
-	} {
-		if out, err := n.cluster.Command(ctx, binary, args...).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("tombolo %v: %w\n%s", args, err, out)
-		}
+// Target returns the link as the node names it.
+func (l *Tombolo) Target() string {
+	switch {
+	case l.SSHUser != "":
+		return "ssh://" + l.SSHUser + "@" + l.hostAddress().String()
+	case l.Reverse:
+		return "reverse://" + l.NodeName
+	case l.InProcess:
+		return "unix://" + l.Host.ContainerdSocket()
 	}
-	return func(name string) string { return filepath.Join(dir, name) }, nil
+	return "tls://" + l.LinkAddress()
+}
+
+// LinkAddress is where the host of a tls:// link listens.
+func (l *Tombolo) LinkAddress() string { return net.JoinHostPort(l.hostAddress().String(), LinkPort) }
+
+// ListenAddress is where the node of a reverse link listens.
+func (l *Tombolo) ListenAddress() string {
+	return net.JoinHostPort(l.Setup.Cluster.Address().String(), strconv.Itoa(l.ListenPort))
+}
+
+// LinkFile returns the path of a file among the link's certificates and keys.
+func (l *Tombolo) LinkFile(name string) string { return filepath.Join(l.pkiDir(), name) }
+
+// RootDir is Tombolo's root directory on the host.
+func (l *Tombolo) RootDir() string { return filepath.Join(l.dataDir(), "tombolo") }
+
+// LogsDir is the directory of the pods' logs on the host.
+func (l *Tombolo) LogsDir() string { return filepath.Join(l.dataDir(), "log", "pods") }
+
+func (l *Tombolo) dataDir() string { return cmp.Or(l.DataDir, l.Host.Dir()) }
+
+func (l *Tombolo) pkiDir() string { return cmp.Or(l.PKIDir, l.Setup.PKIDir) }
+
+func (l *Tombolo) hostAddress() netip.Addr {
+	if l.HostAddress.IsValid() {
+		return l.HostAddress
+	}
+	return l.Host.Address()
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -25,11 +26,11 @@ var (
 
 // A machine is a host behind a WAN, with a disk and a supervised tombolo host. Once it has joined, it is safe for concurrent use.
 type machine struct {
-	host *testbed.Host
-	disk disk
-	seed uint64
-	// args are the flags of tombolo host, and node is the name of its Node.
-	args []string
+	host     *testbed.Host
+	disk     disk
+	seed     uint64
+	launcher *nodes.Tombolo
+	// node is the name of the machine's Node.
 	node string
 
 	mu             sync.Mutex
@@ -58,8 +59,9 @@ func (r *run) addMachine(ctx context.Context, name, invitation string, args ...s
 	}
 	m := &machine{host: host, disk: disk{host}, seed: r.seed, stopService: func() {}}
 	_, endpoint, _ := strings.Cut(invitation, "@")
-	m.args = append(args, "--connect", endpoint, "--root", m.disk.path("tombolo"), "--pod-logs-dir", m.disk.path("log", "pods"),
-		"--containerd", host.ContainerdSocket(), "--image-gc-high-threshold=100", fmt.Sprint("--metrics-address=:", metricsPort))
+	m.launcher = nodes.NewJoiningHost(host, m.binary(), endpoint)
+	m.launcher.DataDir = m.disk.path()
+	m.launcher.HostArgs = append(args, fmt.Sprint("--metrics-address=:", metricsPort))
 	if err := m.provision(ctx, r.release, invitation); err != nil {
 		return nil, errors.Join(fmt.Errorf("adding machine %s: %w", name, err), m.remove(context.WithoutCancel(ctx)))
 	}
@@ -78,14 +80,12 @@ func (m *machine) provision(ctx context.Context, release *release, invitation st
 		return err
 	}
 	return await(ctx, convergenceLimit, func() error {
-		cmd := m.host.Command(ctx, m.binary(), "host", "join", "-", "--root", m.disk.path("tombolo"))
-		cmd.Stdin = strings.NewReader(invitation)
-		out, err := cmd.CombinedOutput()
-		match := joinedAs.FindSubmatch(out)
+		out, err := m.launcher.Join(ctx, invitation)
+		match := joinedAs.FindStringSubmatch(out)
 		if err != nil || match == nil {
 			return errors.Join(err, fmt.Errorf("tombolo host join printed: %s", out))
 		}
-		m.node = string(match[1])
+		m.node = match[1]
 		return nil
 	})
 }
@@ -122,7 +122,7 @@ func (m *machine) startService() {
 	supervisor.Go(func() {
 		every(ctx, restartDelay, func() {
 			// The context kills only the main process. A failed start is retried like an exit.
-			if p, err := m.host.Run("tombolo-host", m.host.Command(ctx, m.binary(), append([]string{"host"}, m.args...)...)); err == nil {
+			if p, err := m.host.Run("tombolo-host", m.launcher.HostCommand(ctx)); err == nil {
 				<-p.Done()
 			}
 		})

@@ -40,7 +40,7 @@ func TestAutoscaledMachine(t *testing.T) {
 	dir, started := e.awaitEmulator(qemu)
 	e.Log("The driver has started", filepath.Base(dir))
 
-	e.eventually("the machine has booted", func() error {
+	e.awaitWithNode("the machine has booted", func() error {
 		_, err := e.machine.Run(t.Context(), "test -e /var/lib/cloud/instance/scripts/runcmd")
 		return err
 	})
@@ -75,7 +75,7 @@ func (e *edge) startAutoscaler(endpoint string, qemu hypervisor) {
 	process, err := e.cluster.Run("tombolo-autoscale", cmd)
 	must(e.T, err)
 	e.Cleanup(func() { e.Logf("The autoscaler's log ends with:\n%s", process.LogTail(20)) })
-	e.eventually("the autoscaler leads", func() error {
+	e.awaitWithNode("the autoscaler leads", func() error {
 		if log := process.LogTail(20); !strings.Contains(log, "Leading the pool's autoscaling") {
 			return errors.New(log)
 		}
@@ -99,7 +99,7 @@ func conditionTime(pod *v1.Pod, kind v1.PodConditionType) time.Time {
 // awaitEmulator returns the directory of the only machine, and the time at which its emulator started.
 func (e *edge) awaitEmulator(qemu hypervisor) (dir string, started time.Time) {
 	e.Helper()
-	e.eventually("the driver starts a machine", func() error {
+	e.awaitWithNode("the driver starts a machine", func() error {
 		dirs := qemu.machines()
 		if len(dirs) != 1 {
 			return fmt.Errorf("the machines are %q", dirs)
@@ -125,7 +125,7 @@ func (e *edge) claim() (*poolstore.Claim, error) {
 
 func (e *edge) awaitClaim() (claim *poolstore.Claim) {
 	e.Helper()
-	e.eventually("the host joins", func() (err error) {
+	e.awaitWithNode("the host joins", func() (err error) {
 		if claim, err = e.claim(); err == nil && claim == nil {
 			err = errors.New("the slot is free")
 		}
@@ -178,7 +178,7 @@ func (e *edge) requireCleanUserDataRun(dir string) {
 // awaitNoMachine waits until the emulator, its directory, the claim and the Node are gone.
 func (e *edge) awaitNoMachine(qemu hypervisor, dir string) {
 	e.Helper()
-	e.eventually("the idle machine is deleted", func() error {
+	e.awaitWithNode("the idle machine is deleted", func() error {
 		claim, err := e.claim()
 		if err != nil {
 			return err

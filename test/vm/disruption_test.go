@@ -211,7 +211,7 @@ func (e *edge) configureLogind() {
 
 func (e *edge) awaitInhibitor() {
 	e.Helper()
-	e.eventually("tombolo host holds an inhibitor lock", func() error {
+	e.awaitWithNode("tombolo host holds an inhibitor lock", func() error {
 		_, err := e.machine.Run(e.Context(), "systemd-inhibit --list --no-pager | grep 'tombolo.*shutdown.*delay'")
 		return err
 	})
@@ -244,7 +244,7 @@ func (e *edge) kubectl(args ...string) {
 
 func (e *edge) awaitLog(pod *v1.Pod, text string) {
 	e.Helper()
-	e.eventually("pod "+pod.Name+" logs "+text, func() error {
+	e.awaitWithNode("pod "+pod.Name+" logs "+text, func() error {
 		if log, err := e.cluster.Kubectl(e.Context(), "logs", pod.Name); !strings.Contains(log, text) {
 			return errors.Join(err, fmt.Errorf("its log is %q", log))
 		}
@@ -275,7 +275,7 @@ func (e *edge) awaitFailure(pod *v1.Pod, reason, message string) *v1.Pod {
 
 func (e *edge) awaitCondition(kind v1.NodeConditionType, status v1.ConditionStatus, message string) {
 	e.Helper()
-	e.eventually(fmt.Sprintf("the node has %s=%s", kind, status), func() error {
+	e.awaitWithNode(fmt.Sprintf("the node has %s=%s", kind, status), func() error {
 		node, err := e.cluster.Client().CoreV1().Nodes().Get(e.Context(), nodeName, metav1.GetOptions{})
 		if err != nil {
 			return err
@@ -291,7 +291,7 @@ func (e *edge) awaitCondition(kind v1.NodeConditionType, status v1.ConditionStat
 
 func (e *edge) awaitNodeEvent(kind, reason, message string) {
 	e.Helper()
-	e.eventually("the node has event "+reason, func() error {
+	e.awaitWithNode("the node has event "+reason, func() error {
 		selector := "involvedObject.kind=Node,type=" + kind + ",reason=" + reason
 		list, err := e.cluster.Client().CoreV1().Events("").List(e.Context(), metav1.ListOptions{FieldSelector: selector})
 		if err != nil {

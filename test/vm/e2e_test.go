@@ -179,7 +179,7 @@ func podSlices(e *edge) {
 		e.requireFiles(podSlice(pod), tt.want.pod)
 		e.requireFiles(containerScope(pod), tt.want.container)
 		e.remove(pod)
-		e.eventually("the end of its slice", func() error {
+		e.awaitWithNode("the end of its slice", func() error {
 			if left := e.on("ls -d " + podSlice(pod) + " 2> /dev/null || true"); left != "" {
 				return fmt.Errorf("left: %s", left)
 			}
@@ -258,7 +258,7 @@ func underPressure(e *edge) {
 				e.Errorf("%s of pod %s: %v", resource, pod.Name, err)
 			}
 		}
-		e.eventually("it waits for CPU", func() error {
+		e.awaitWithNode("it waits for CPU", func() error {
 			text := e.on("cat " + dir + "/cpu.pressure")
 			if stalled, err := stalled(text); err != nil || stalled == 0 {
 				return fmt.Errorf("%q, %w", text, err)
@@ -325,7 +325,7 @@ func killed(e *edge) {
 	pod := e.run("lasting", "echo running; exec sleep 1d", func(*v1.Pod) {})
 	requireUsable := func() {
 		e.Helper()
-		e.eventually("its log", func() error {
+		e.awaitWithNode("its log", func() error {
 			if log, err := e.cluster.Kubectl(e.Context(), "logs", pod.Name); err != nil || log != "running\n" {
 				return fmt.Errorf("%q, %w", log, err)
 			}
@@ -339,7 +339,7 @@ func killed(e *edge) {
 	requireUsable()
 	before := e.on("systemctl show --property=MainPID --value tombolo-host")
 	e.on("systemctl kill --signal=KILL tombolo-host")
-	e.eventually("systemd starts tombolo host again", func() error {
+	e.awaitWithNode("systemd starts tombolo host again", func() error {
 		out := e.on("systemctl show --property=MainPID --value tombolo-host; systemctl is-active tombolo-host || true")
 		if pid, state, _ := strings.Cut(out, "\n"); pid == before || pid == "0" || state != "active" {
 			return fmt.Errorf("it is %s with pid %s, was %s", state, pid, before)
@@ -412,7 +412,7 @@ const podCgroups = "find /sys/fs/cgroup -name '*kubepods*pod*.slice' -o -name 'c
 // requireNone waits until a script prints nothing.
 func (e *edge) requireNone(what, script string) {
 	e.Helper()
-	e.eventually("the end of the "+what, func() error {
+	e.awaitWithNode("the end of the "+what, func() error {
 		if left := e.on(script); left != "" {
 			return fmt.Errorf("left: %s", left)
 		}

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,13 +18,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/test/nodes"
+	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 const (
 	enableVariable = "TOMBOLO_E2E_VM"
 	nodeName       = "edge-vm"
-	linkPort       = "8470"
 	// usual is the timeout for steps that take half a minute on an idle machine, because the CPU is emulated.
 	usual = 10 * time.Minute
 	// podPIDs is how many processes a pod may have.
@@ -41,24 +41,16 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// eventually waits until check returns nil and fails the test with its last error otherwise. It fails at once if the node process
-// exits.
-func (e *edge) eventually(what string, check func() error) {
+// awaitWithNode is poll.Eventually, but fails at once if the node process exits.
+func (e *edge) awaitWithNode(what string, check func() error) {
 	e.Helper()
-	begin := time.Now()
-	for {
+	poll.Eventually(e.T, usual, what, func() error {
 		err := check()
 		if exit := e.node.unexpectedExit(); exit != nil {
 			e.Fatalf("%s: %v", what, exit)
 		}
-		if err == nil {
-			return
-		}
-		if time.Since(begin) > usual {
-			e.Fatalf("%s: not within %v: %v", what, usual, err)
-		}
-		time.Sleep(pollInterval)
-	}
+		return err
+	})
 }
 
 // edge is a virtual machine that is a node.
@@ -158,26 +150,23 @@ func (e *edge) on(script string) string {
 	return strings.TrimSpace(out)
 }
 
-// pki is the directory of the link's certificates.
-func (e *edge) pki(name string) string { return filepath.Join(e.cluster.StateDir(), "link", name) }
-
 // installHost follows docs/install-helm.md, and gives the machine swap.
 func (e *edge) installHost() {
 	e.Helper()
-	for _, args := range [][]string{
-		{"pki", "init", "--dir", e.pki("")},
-		{"pki", "host", "--dir", e.pki(""), "--name", nodeName, "--address", e.machine.Address().String()},
-		{"pki", "node", "--dir", e.pki(""), "--name", nodeName},
-	} {
-		if out, err := e.cluster.Command(e.Context(), e.binary, args...).CombinedOutput(); err != nil {
-			e.Fatalf("tombolo %v: %v\n%s", args, err, out)
-		}
+	launcher := &nodes.Tombolo{
+		Setup:       &nodes.Setup{Cluster: e.cluster, Binary: e.binary, Verbose: true},
+		NodeName:    nodeName,
+		HostAddress: e.machine.Address(),
+		NodeArgs:    []string{"--pod-max-pids", strconv.Itoa(podPIDs), "--memory-swap-behavior=LimitedSwap"},
 	}
+	must(e.T, launcher.Setup.CreateCA(e.Context(), filepath.Join(e.cluster.StateDir(), "link")))
+	must(e.T, launcher.PrepareNode(e.Context()))
+	e.node.command = launcher.NodeCommand
 	e.on(fmt.Sprintf("fallocate -l %dM /swap && chmod 600 /swap && mkswap /swap && swapon /swap", swapMiB))
 	e.on("install -m 755 " + payloadDir + "/tombolo /usr/local/bin/tombolo")
 	for path, source := range map[string]string{
-		"/etc/tombolo/ca.crt": e.pki("ca.crt"), "/etc/tombolo/host.crt": e.pki("host-" + nodeName + ".crt"),
-		"/etc/tombolo/host.key":                    e.pki("host-" + nodeName + ".key"),
+		"/etc/tombolo/ca.crt": launcher.LinkFile("ca.crt"), "/etc/tombolo/host.crt": launcher.LinkFile("host-" + nodeName + ".crt"),
+		"/etc/tombolo/host.key":                    launcher.LinkFile("host-" + nodeName + ".key"),
 		"/etc/systemd/system/tombolo-host.service": "../../deploy/systemd/tombolo-host.service",
 	} {
 		data, err := os.ReadFile(source)
@@ -194,25 +183,10 @@ func (e *edge) installHost() {
 // startNode starts tombolo node next to the control plane, with additional flags, and waits until the node is Ready.
 func (e *edge) startNode(flags ...string) {
 	e.Helper()
-	if e.node.command == nil {
-		kubeconfig, err := e.cluster.NodeKubeconfig(nodeName)
-		must(e.T, err)
-		cert, key, err := e.cluster.ServingCert(nodeName, e.cluster.Address())
-		must(e.T, err)
-		port, err := e.cluster.FreePort()
-		must(e.T, err)
-		e.node.command = []string{
-			"node", "--name", nodeName, "--kubeconfig", kubeconfig, "--node-ip", e.cluster.Address().String(), "--port", strconv.Itoa(port),
-			"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", e.cluster.CAFile(), "--register-with-taints=",
-			"--host", "tls://" + net.JoinHostPort(e.machine.Address().String(), linkPort), "--host-ca-file", e.pki("ca.crt"),
-			"--host-cert-file", e.pki("node-" + nodeName + ".crt"), "--host-key-file", e.pki("node-" + nodeName + ".key"),
-			"--pod-max-pids", strconv.Itoa(podPIDs), "--memory-swap-behavior=LimitedSwap", "-v=4",
-		}
-	}
 	begin := time.Now()
 	e.runNode(slices.Concat(e.node.command, flags)...)
 	// The Node can still be Ready from the previous process.
-	e.eventually("the new node process renews the Lease", func() error {
+	e.awaitWithNode("the new node process renews the Lease", func() error {
 		lease, err := e.cluster.Client().CoordinationV1().Leases(v1.NamespaceNodeLease).Get(e.Context(), nodeName, metav1.GetOptions{})
 		if err == nil && (lease.Spec.RenewTime == nil || lease.Spec.RenewTime.Time.Before(begin)) {
 			err = fmt.Errorf("the last renewal was at %v", lease.Spec.RenewTime)
@@ -235,7 +209,7 @@ func (e *edge) runNode(args ...string) {
 
 func (e *edge) awaitNodeReady() {
 	e.Helper()
-	e.eventually("the node is Ready", func() error {
+	e.awaitWithNode("the node is Ready", func() error {
 		_, err := e.readyNode(nodeName)
 		return err
 	})

@@ -198,7 +198,7 @@ func (s *site) requireIdempotentJoin(join joiner, number string) {
 // requireReleased waits until the pool has neither a claimed slot nor a Node.
 func (s *site) requireReleased() {
 	s.Helper()
-	s.eventually("the slot is free", func() error {
+	s.awaitWithNode("the slot is free", func() error {
 		holders, err := s.slots()
 		if err != nil {
 			return err

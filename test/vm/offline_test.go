@@ -116,7 +116,7 @@ func TestOfflineReboot(t *testing.T) {
 			t.Errorf("pod %s runs container %s, but the offline engine started:\n%s", pod.Name, id, offline)
 		}
 	}
-	e.eventually("a valid token replaces the placeholder", func() error {
+	e.awaitWithNode("a valid token replaces the placeholder", func() error {
 		token, err := e.cluster.Kubectl(t.Context(), "exec", app.Name, "--", "cat", tokenFile)
 		if err != nil {
 			return err
@@ -191,7 +191,7 @@ func awaitReset(e *edge, cause func()) {
 	before := boots()
 	cause()
 	e.machine.drop() // the reset would not close the connection
-	e.eventually("the kernel boots", func() error {
+	e.awaitWithNode("the kernel boots", func() error {
 		if boots() == before {
 			return errors.New("the console shows no new boot")
 		}
@@ -203,7 +203,7 @@ func awaitReset(e *edge, cause func()) {
 // awaitOutput waits until a script on the machine prints the text.
 func (e *edge) awaitOutput(script, want string) {
 	e.Helper()
-	e.eventually(script+" prints "+want, func() error {
+	e.awaitWithNode(script+" prints "+want, func() error {
 		got, err := e.machine.Run(e.Context(), script)
 		if got = strings.TrimSpace(got); err == nil && got != want {
 			err = fmt.Errorf("it prints %q", got)

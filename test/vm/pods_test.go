@@ -41,7 +41,7 @@ func (e *edge) start(name, script string, edit func(*v1.Pod)) *v1.Pod {
 		},
 	}
 	edit(pod)
-	e.eventually("pod "+name+" is created", func() (err error) { // a controller creates its service account asynchronously
+	e.awaitWithNode("pod "+name+" is created", func() (err error) { // a controller creates its service account asynchronously
 		pod, err = e.cluster.Client().CoreV1().Pods(pod.Namespace).Create(e.Context(), pod, metav1.CreateOptions{})
 		return err
 	})
@@ -63,7 +63,7 @@ func (e *edge) run(name, script string, edit func(*v1.Pod)) *v1.Pod {
 func (e *edge) await(pod *v1.Pod, what string, check func(*v1.Pod) error) *v1.Pod {
 	e.Helper()
 	var last *v1.Pod
-	e.eventually("pod "+pod.Name+" "+what, func() (err error) {
+	e.awaitWithNode("pod "+pod.Name+" "+what, func() (err error) {
 		if last, err = e.cluster.Client().CoreV1().Pods(pod.Namespace).Get(e.Context(), pod.Name, metav1.GetOptions{}); err != nil {
 			return err
 		}
@@ -113,7 +113,7 @@ func (e *edge) resize(pod *v1.Pod, edit func(*v1.Pod)) {
 func (e *edge) remove(pod *v1.Pod) {
 	e.Helper()
 	must(e.T, e.cluster.Client().CoreV1().Pods(pod.Namespace).Delete(e.Context(), pod.Name, metav1.DeleteOptions{}))
-	e.eventually("pod "+pod.Name+" is gone", func() error {
+	e.awaitWithNode("pod "+pod.Name+" is gone", func() error {
 		_, err := e.cluster.Client().CoreV1().Pods(pod.Namespace).Get(e.Context(), pod.Name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return nil

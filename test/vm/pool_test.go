@@ -99,7 +99,7 @@ func (e *edge) startPool() string {
 		"--register-with-taints=", "--pod-cidr=10.251.0.0/24", "--peer-port=-1",
 	}
 	e.runNode(e.node.command...)
-	e.eventually("the pool has created its CA", func() error {
+	e.awaitWithNode("the pool has created its CA", func() error {
 		secret, err := e.cluster.Client().CoreV1().Secrets(v1.NamespaceDefault).Get(e.Context(), poolName, metav1.GetOptions{})
 		if err == nil && len(secret.Data) == 0 {
 			err = fmt.Errorf("the Secret is empty: %s", e.node.process.LogTail(5))
@@ -122,7 +122,7 @@ func (e *edge) poolToken(args ...string) string {
 // awaitNewPoolNode waits until the slot has a Ready Node other than previous, and returns its UID.
 func (e *edge) awaitNewPoolNode(previous types.UID) (uid types.UID) {
 	e.Helper()
-	e.eventually("a new Node is Ready", func() error {
+	e.awaitWithNode("a new Node is Ready", func() error {
 		node, err := e.readyNode(poolNode)
 		if err != nil {
 			return err

@@ -165,7 +165,7 @@ func (s upgradeSite) offerBadBinary(fault string) {
 
 func (s upgradeSite) awaitState(state upgrade.State, message string) {
 	s.Helper()
-	s.eventually("the upgrade is "+string(state), func() error {
+	s.awaitWithNode("the upgrade is "+string(state), func() error {
 		node, err := s.cluster.Client().CoreV1().Nodes().Get(s.Context(), poolNode, metav1.GetOptions{})
 		if err != nil {
 			return err

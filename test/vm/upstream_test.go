@@ -118,7 +118,7 @@ func (e *edge) startOwnRegistry() http.Handler {
 	must(e.T, os.WriteFile(dir+".yaml", fmt.Appendf(nil, registryConfig, dir, address), 0o644))
 	process, err := e.cluster.Run("registry", e.cluster.Command(context.Background(), "docker-registry", "serve", dir+".yaml"))
 	must(e.T, err)
-	e.eventually("the registry listens", func() error {
+	e.awaitWithNode("the registry listens", func() error {
 		conn, err := (&net.Dialer{}).DialContext(e.Context(), "tcp", address)
 		if err != nil {
 			return fmt.Errorf("%w: %s", err, process.LogTail(5))

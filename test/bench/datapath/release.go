@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -63,14 +64,11 @@ func joinHost(ctx context.Context, cluster *testbed.Cluster, binary string, work
 	if err != nil {
 		return nil, err
 	}
-	root := filepath.Join(host.Dir(), "tombolo")
-	token := strings.Trim(fleet.PrintedToken.FindString(line), "'")
-	if _, err := host.Exec(ctx, binary, "host", "join", token, "--root", root); err != nil {
+	launcher := nodes.NewJoiningHost(host, binary, endpoint)
+	if _, err := launcher.Join(ctx, strings.Trim(fleet.PrintedToken.FindString(line), "'")); err != nil {
 		return nil, err
 	}
-	_, err = host.Run("tombolo-host", host.Command(context.WithoutCancel(ctx), binary, "host", "--connect", endpoint, "--root", root,
-		"--containerd", host.ContainerdSocket(), "--pod-logs-dir", filepath.Join(host.Dir(), "pod-logs"), "--image-gc-high-threshold=100"))
-	if err != nil {
+	if err := launcher.StartHostProcess(); err != nil {
 		return nil, err
 	}
 	_, err = cluster.Kubectl(ctx, "wait", "--for=create", "--for=condition=Ready", "--timeout=2m", "node/"+poolNode)

@@ -6,10 +6,7 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
-	"net"
 	"path/filepath"
-	"strconv"
 
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -27,32 +24,25 @@ func startSite(ctx context.Context, cluster *testbed.Cluster, binary, name strin
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(host.Dir(), "link")
-	file := func(name string) string { return filepath.Join(dir, name) }
-	for _, args := range [][]string{{"init"}, {"host", "--name", name}, {"node", "--name", name}} {
-		if out, err := cluster.Command(ctx, binary, append(append([]string{"pki"}, args...), "--dir", dir)...).CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("tombolo pki %v: %w\n%s", args, err, out)
-		}
-	}
-	kubeconfig, kubeconfigErr := cluster.NodeKubeconfig(name)
-	cert, key, certErr := cluster.ServingCert(name, cluster.Address())
-	apiPort, apiErr := cluster.FreePort()
-	linkPort, linkErr := cluster.FreePort()
-	if err := errors.Join(kubeconfigErr, certErr, apiErr, linkErr, nodes.AuthorizeClusterNetwork(ctx, cluster, name)); err != nil {
+	if err := nodes.AuthorizeClusterNetwork(ctx, cluster, name); err != nil {
 		return nil, err
 	}
-	listen, lasting := net.JoinHostPort(cluster.Address().String(), strconv.Itoa(linkPort)), context.WithoutCancel(ctx)
-	_, nodeErr := cluster.Run(name+"-tombolo-node", cluster.Command(lasting, binary, "node", "--name", name, "--kubeconfig", kubeconfig,
-		"--node-ip", cluster.Address().String(), "--port", strconv.Itoa(apiPort), "--register-with-taints=",
-		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", cluster.CAFile(),
-		"--host", "reverse://"+name, "--listen", listen, "--host-ca-file", file("ca.crt"),
-		"--host-cert-file", file("node-"+name+".crt"), "--host-key-file", file("node-"+name+".key"),
-		"--pod-cidr", host.PodCIDR().String(), "--cluster-network=on", "--offline",
-		"--eviction-hard=memory.available<100Mi,nodefs.available<1%")) // the default evicts the pods on a nearly full disk
-	_, hostErr := host.Run("tombolo-host", host.Command(lasting, binary, "host", "--containerd", host.ContainerdSocket(),
-		"--root", filepath.Join(host.Dir(), "tombolo"), "--pod-logs-dir", filepath.Join(host.Dir(), "log", "pods"),
-		"--connect", listen, "--client-ca-file", file("ca.crt"),
-		"--tls-cert-file", file("host-"+name+".crt"), "--tls-private-key-file", file("host-"+name+".key"),
-		"--image-gc-high-threshold=100", "--offline-max=1h"))
-	return &site{cluster: cluster, host: host}, errors.Join(nodeErr, hostErr)
+	launcher := &nodes.Tombolo{
+		Setup:    &nodes.Setup{Cluster: cluster, Binary: binary},
+		NodeName: name,
+		Host:     host,
+		Reverse:  true,
+		HostArgs: []string{"--offline-max=1h"},
+		NodeArgs: []string{
+			"--pod-cidr", host.PodCIDR().String(), "--cluster-network=on", "--offline",
+			"--eviction-hard=memory.available<100Mi,nodefs.available<1%", // the default evicts the pods on a nearly full disk
+		},
+	}
+	if err := launcher.Setup.CreateCA(ctx, filepath.Join(host.Dir(), "link")); err != nil {
+		return nil, err
+	}
+	if err := launcher.PrepareNode(ctx); err != nil {
+		return nil, err
+	}
+	return &site{cluster: cluster, host: host}, errors.Join(launcher.StartNodeProcess(), launcher.StartHostProcess())
 }
