@@ -14,16 +14,20 @@ PARTS := go run -C $(CURDIR)/tools ./cmd/parts
 WITH_PARTS := PATH="$$($(PARTS) bin):$$PATH"
 WITH_PREBUILT := PATH="$$($(PARTS) -prebuilt bin):$$PATH"
 # Packages and flags for a partial run: make unit PKG=./cri/... ARGS='-run Stop'
-PKG ?= ./...
-E2E ?= ./test/...
+# The end-to-end suites have no unit tests, and linking each of them takes seconds.
+PKG ?= $$(go list -find ./... | grep -v /test/e2e/)
 ARGS ?=
+# End-to-end suites to run, separated by commas. The default is all.
+SUITE ?=
+# Runs make for each of several targets, and reports their times.
+STAGES = .ci/stages
 # Packages to fuzz, and inputs per target. A duration (FUZZTIME=1m) also works, but Go can fail a target that is busy at the deadline.
 # Minimization is capped, because Go spends a minute on each input with nondeterministic coverage.
 FUZZ ?= ./...
 FUZZTIME ?= 3000x
 # The code whose coverage guides the fuzzer: by default all of it. In make test-ci, only Tombolo's, so that the dependencies need no third build.
-FUZZ_COVERAGE := -fuzz Fuzz
-test-ci: FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
+FUZZ_COVERAGE ?= -fuzz Fuzz
+test-ci: export FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
 # Number of random histories. Their seeds are fixed, so Go may cache the result.
 HISTORIES ?= 3000
 
@@ -84,7 +88,7 @@ test: ## Unit tests and, as root, end-to-end tests on the demo's parts
 ifeq ($(shell id -u),0)
 	@test/demo/preflight.sh test 6
 	@$(PARTS) system nftables
-	@$(MAKE) demo-parts $(UNIT) e2e-smoke
+	@$(STAGES) demo-parts $(UNIT) e2e-smoke
 else
 	@$(MAKE) $(UNIT)
 	@echo 'The unit tests passed. Left out, because they need root: the end-to-end tests, the demo, and the unit tests that mount file'
@@ -92,12 +96,13 @@ else
 endif
 
 .PHONY: test-ci
-test-ci: lint compat histories fuzz e2e-quick conformance-quick ## What .ci/run runs after make test, on the newest Kubernetes; needs root
+test-ci: ## What .ci/run runs after make test, on the newest Kubernetes; needs root
+	@$(STAGES) lint compat histories fuzz e2e-quick conformance-quick
 
-# e2e includes test/scenario at its default of 10,000 histories.
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
-test-full: verify lint compat unit fuzz e2e-smoke e2e e2e-vm e2e-addons soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+test-full: HISTORIES := 10000
+test-full: verify lint compat unit histories fuzz e2e-smoke e2e e2e-vm e2e-addons soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group network -site
 	$(WITH_PARTS) go run ./test/conformance -group dra
@@ -222,17 +227,16 @@ drivers: ## Test deploy/drivers with QEMU, and with the AWS CLI against moto on 
 e2e-smoke: demo-parts ## The end-to-end tests listed in test/e2e/smoke.txt, on the demo's parts; needs root
 	@$(PARTS) -prebuilt build gotestsum
 	$(WITH_PREBUILT) TOMBOLO_E2E=1 TOMBOLO_E2E_IMAGES=minimal TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" gotestsum --format testname -- \
-		-count=1 -vet=off -run "^($$(grep '^Test' test/e2e/smoke.txt | paste -sd '|'))\$$" $(ARGS) ./test/demo ./test/e2e
+		-count=1 -vet=off -run "^($$(grep '^Test' test/e2e/smoke.txt | paste -sd '|'))\$$" $(ARGS) ./test/demo ./test/e2e/pod
 
 .PHONY: e2e e2e-quick
 e2e-quick: SHORT := -short
-# The target unit covers the packages that need no testbed, and e2e-smoke covers the demo.
-e2e-quick: E2E = $(sort $(dir $(shell grep -rlE '(RequireE2E|StartT)\b' --include='*_test.go' --exclude-dir=demo ./test)))
 e2e-quick: ## End-to-end tests except the long ones; needs root
-e2e: ## All end-to-end tests on a real control plane and containerd; needs root (E2E=./test/e2e ARGS='-run Logs')
-e2e e2e-quick:
+e2e: ## All end-to-end suites, on a real control plane and containerd; needs root (SUITE=pod ARGS='-v -run Logs')
+# TestFirstHour runs make build as the guide does, which then has nothing to link.
+e2e e2e-quick: build
 	@$(PARTS) build unit testbed network e2e plugins $(if $(SHORT),,e2e-long)
-	$(WITH_PARTS) TOMBOLO_E2E=1 gotestsum --format $(if $(filter -v,$(ARGS)),standard-verbose,testname) -- -count=1 -vet=off -p 1 -timeout 150m $(SHORT) $(ARGS) $(E2E)
+	$(WITH_PARTS) go run ./test/framework/cmd/e2e -suite '$(SUITE)' $(SHORT) $(ARGS)
 
 .PHONY: e2e-vm
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes one to two hours on two cores

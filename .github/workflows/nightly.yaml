@@ -20,7 +20,19 @@ jobs:
           - {target: vulncheck}
           - {target: test} # as a user runs it, without the race detector
           - {target: fuzz, variable: FUZZTIME=100000x}
-          - {target: e2e}
+          - {target: e2e, variable: SUITE=autoscale}
+          - {target: e2e, variable: SUITE=pod}
+          - {target: e2e, variable: SUITE=pool}
+          - {target: e2e, variable: SUITE=upgrade}
+          - {target: e2e, variable: SUITE=install}
+          - {target: e2e, variable: SUITE=network}
+          - {target: e2e, variable: SUITE=link}
+          - {target: e2e, variable: SUITE=plugins}
+          - {target: e2e, variable: SUITE=host}
+          - {target: e2e, variable: SUITE=timing}
+          - {target: e2e, variable: SUITE=failover}
+          - {target: e2e, variable: SUITE=load}
+          - {target: e2e, variable: SUITE=testbed}
           - {target: e2e-vm, debian: true}
           - {target: e2e-addons, debian: true}
           - {target: soak, variable: "SEED=${{ github.run_number }}"} # each run tries another seed

@@ -1,0 +1,5 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package host tests the host's own settings: its policy, offline operation, images, static pods and resource pressure.
+package host

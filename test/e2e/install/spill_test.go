@@ -1,0 +1,62 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package install
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/yaml"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+)
+
+// ordinaryPodCapacity is the pod capacity of the ordinary node.
+const ordinaryPodCapacity = 4
+
+// TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull applies docs/burst.md to one node that the scheduler sees as ordinary, and one that
+// it does not.
+func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
+	t.Parallel()
+	env := framework.SharedEnvironment(t)
+	// The label keeps the Deployment off the nodes of other tests.
+	const label = "tombolo.dev/pool"
+	pool := framework.UniqueName(t)
+	ordinary, burst := env.NewNode(t), env.NewNode(t)
+	ordinary.NodeArgs = []string{"--node-labels", label + "=" + pool, fmt.Sprintf("--max-pods=%d", ordinaryPodCapacity)}
+	burst.NodeArgs = []string{
+		"--node-labels", "type=virtual-kubelet," + label + "=" + pool,
+		"--register-with-taints", strings.Join(burstTaints(t), ","),
+	}
+	ordinary.Start(t)
+	burst.Start(t)
+	f := framework.NewFixture(t, burst)
+	deployment := framework.BurstDeployment(t)
+	deployment.Spec.Template.Spec.NodeSelector = map[string]string{label: pool}
+	deployment.Spec.Template.Spec.TerminationGracePeriodSeconds = ptr.To[int64](1)
+
+	deployment.Spec.Replicas = ptr.To[int32](ordinaryPodCapacity)
+	_, err := f.Client().AppsV1().Deployments(f.Namespace).Create(t.Context(), deployment, metav1.CreateOptions{})
+	framework.Must(t, err)
+	framework.AwaitSpread(f, map[string]int{ordinary.NodeName: ordinaryPodCapacity})
+
+	f.Kubectl("scale", "deployment", deployment.Name, fmt.Sprintf("--replicas=%d", ordinaryPodCapacity+2))
+	framework.AwaitSpread(f, map[string]int{ordinary.NodeName: ordinaryPodCapacity, burst.NodeName: 2})
+}
+
+// burstTaints are the taints that the document gives the node.
+func burstTaints(t *testing.T) []string {
+	t.Helper()
+	var values struct {
+		NodeDefaults struct{ Taints []string }
+	}
+	framework.Must(t, yaml.Unmarshal(framework.DocBlock(t, framework.RepositoryPath("docs/burst.md"), "nodeDefaults:"), &values))
+	if len(values.NodeDefaults.Taints) != 2 {
+		t.Fatalf("the document has the taints %q", values.NodeDefaults.Taints)
+	}
+	return values.NodeDefaults.Taints
+}

@@ -1,0 +1,69 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package network
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/provider/check"
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/framework/testnet"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// TestNetworkAgentIsNotRun creates a stand-in for kube-proxy's DaemonSet before the node registers, as on a real cluster.
+func TestNetworkAgentIsNotRun(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	node := framework.SharedEnvironment(t).NewNode(t)
+	node.Bare, node.NodeArgs = true, []string{"--node-labels=tombolo.dev/virtual-node=true", "--pod-cidr=" + framework.UniquePodCIDR(t), "--cluster-network=off"}
+	node.RemoveAfter(t)
+	framework.Must(t, node.CreateHost(t.Context()))
+	f := framework.NewFixture(t, node)
+	labels := map[string]string{"k8s-app": "kube-proxy"}
+	agent := f.NewPod("overridden", "exec sleep 1d", framework.TolerateAllTaints, func(p *v1.Pod) { p.Spec.HostNetwork = true })
+	_, err := f.Client().AppsV1().DaemonSets(f.Namespace).Create(t.Context(), &appsv1.DaemonSet{
+		ObjectMeta: metav1.ObjectMeta{Name: "kube-proxy"},
+		Spec: appsv1.DaemonSetSpec{
+			Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: agent.Spec},
+		},
+	}, metav1.CreateOptions{})
+	framework.Must(t, err)
+	admin, err := node.Env.Cluster.UserKubeconfig("harbormaster", "system:masters")
+	framework.Must(t, err)
+	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, slices.Concat(node.NodeCommand[1:], []string{"--kubeconfig", admin})...).
+		RequireFinding("network", check.Warning, "DaemonSet "+f.Namespace+"/kube-proxy", "patch daemonset kube-proxy")
+
+	testnet.RunNode(f)
+	framework.Must(t, node.AwaitNodeReady(t.Context()))
+	var held *v1.Pod
+	poll.Eventually(t, framework.Timeout, "the DaemonSet's only pod is held", func() error {
+		list, err := f.Client().CoreV1().Pods(f.Namespace).List(t.Context(), metav1.ListOptions{})
+		if err != nil {
+			return err
+		}
+		if len(list.Items) != 1 {
+			return fmt.Errorf("%d pods", len(list.Items))
+		}
+		if held = &list.Items[0]; held.Status.Phase != v1.PodPending || held.Status.Reason != "NetworkAgentNotRun" {
+			return fmt.Errorf("status %+v", held.Status)
+		}
+		return nil
+	})
+	f.AwaitEvent(held, "NetworkAgentNotRun", "tombolo.dev/run-network-agent=true")
+	agent.Labels, agent.Annotations = map[string]string{"app": "kube-proxy"}, map[string]string{"tombolo.dev/run-network-agent": "true"}
+	f.AwaitPodReady(f.CreatePod(agent))
+
+	_, command, _ := strings.Cut(held.Status.Message, "run: kubectl -n "+f.Namespace)
+	f.Kubectl(strings.Fields(strings.ReplaceAll(command, "'", ""))...)
+	f.AwaitPodGone(held, framework.Timeout)
+}

@@ -1,0 +1,110 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package network
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/framework/testnet"
+	"github.com/tombolo-dev/tombolo/test/framework/testpool"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// TestFullProfileWithHelm checks what users expect of an ordinary node, with no switch but the profile.
+func TestFullProfileWithHelm(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	worker := testnet.StartCluster(t, testbed.Options{})
+	pool := testpool.InstallHelmPool(t, worker.Node, "full")
+	// The release's own namespace is restricted by Pod Security.
+	pool.Set = []string{"profile=full", "pools[0].size=2", "pools[0].releaseAfter=10m", "gateway.namespace=" + worker.Namespace}
+	pool.Helm("upgrade", append(pool.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
+	join := func(t *testing.T, name string, hostArgs ...string) *framework.Fixture {
+		node := pool.Boot(name)
+		node.HostArgs = append(node.HostArgs, hostArgs...)
+		framework.Must(t, pool.Join(node))
+		poll.Eventually(t, framework.Timeout, "the Node "+name, func() error {
+			_, err := worker.Client().CoreV1().Nodes().Get(t.Context(), name, metav1.GetOptions{})
+			return err
+		})
+		return &framework.Fixture{T: t, Node: node, Namespace: worker.Namespace, MarkDir: worker.MarkDir}
+	}
+	f := join(t, "full-0")
+	ordinary := worker.AwaitPodReady(worker.CreatePod(testnet.BackendPod(worker, "ordinary")))
+	client := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "client")))
+	service := "name tcp " + testnet.Address(testnet.ClusterIP(f, "single"), testnet.ServicePort) + " 1"
+
+	t.Run("a NetworkPolicy denies all egress", func(t *testing.T) {
+		f := f.Subtest(t)
+		denyEgress(f, "denied")
+		denied := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "denied", testnet.InGroups("denied"))))
+		testnet.AwaitProbe(f, client, service, "remote-0")
+		for _, probe := range []string{service, nameOfPod(ordinary), nameOfPod(client)} {
+			testnet.RequireProbeFails(f, denied, probe, "refused")
+		}
+	})
+	t.Run("pods reach each other's IPs, and see the real source", func(t *testing.T) {
+		testnet.AwaitProbe(f.Subtest(t), client, "source tcp "+testnet.Address(ordinary.Status.PodIP, testnet.BackendPort), "ordinary "+client.Status.PodIP)
+		testnet.AwaitProbe(worker.Subtest(t), ordinary, nameOfPod(client), "client")
+	})
+	t.Run("a hostNetwork pod reaches a Service, and the cluster reaches it", func(t *testing.T) {
+		f := f.Subtest(t)
+		agent := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "agent", func(p *v1.Pod) {
+			p.Spec.HostNetwork = true
+			p.Spec.DNSPolicy = v1.DNSClusterFirstWithHostNet
+			p.Spec.Containers[0].Ports = []v1.ContainerPort{{ContainerPort: testnet.BackendPort}}
+		})))
+		testnet.AwaitProbe(f, agent, "name tcp single:80 1", "remote-0")
+		name := testnet.RequireProbe(f, agent, "name tcp "+testnet.Address("127.0.0.1", testnet.BackendPort)+" 1")
+		testnet.AwaitProbe(worker.Subtest(t), ordinary, nameOfPod(agent), name)
+	})
+	t.Run("a host policy denies only what it names", func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "policy.yaml")
+		allow := func(network string) {
+			const policy = "apiVersion: tombolo.dev/v1alpha1\nkind: HostPolicy\nallow: {hostPaths: [{path: %q}], network: {%s}}\n"
+			framework.Must(t, os.WriteFile(file, fmt.Appendf(nil, policy, worker.MarkDir, network), 0o600))
+		}
+		allow("installCNI: true")
+		f := join(t, "full-1", "--policy", file)
+		awaitWarning(f, "ClusterNetworkFailed", "allow.network.capturedCIDRs")
+		denyEgress(f, "confined")
+		free := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "free")))
+		confined := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "confined", testnet.InGroups("confined"))))
+		testnet.AwaitProbe(f, free, nameOfPod(confined), "confined")
+		testnet.RequireProbeFails(f, confined, nameOfPod(free), "refused")
+
+		allow(fmt.Sprintf("installCNI: true, capturedCIDRs: [%s]", f.Env.Cluster.ServiceCIDR()))
+		f.SwitchHostBinary(t, f.Env.Binary)
+		testnet.AwaitProbe(f, free, service, "remote-0")
+		for _, text := range []string{"allow.network.hostRoutes", "allow.network.hostInbound", "pods of other nodes"} {
+			awaitWarning(f, "ClusterNetworkFailed", text)
+		}
+	})
+}
+
+// nameOfPod returns the netprobe command that requests a backend's name at its IP.
+func nameOfPod(pod *v1.Pod) string {
+	return "name tcp " + testnet.Address(pod.Status.PodIP, testnet.BackendPort) + " 1"
+}
+
+func denyEgress(f *framework.Fixture, group string) {
+	f.Helper()
+	_, err := f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(f.Context(), &networkingv1.NetworkPolicy{
+		ObjectMeta: metav1.ObjectMeta{Name: group},
+		Spec: networkingv1.NetworkPolicySpec{
+			PodSelector: metav1.LabelSelector{MatchLabels: map[string]string{group: "member"}},
+			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeEgress},
+		},
+	}, metav1.CreateOptions{})
+	framework.Must(f.T, err)
+}

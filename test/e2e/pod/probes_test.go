@@ -1,0 +1,245 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package pod
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+func httpHandler(path string) v1.ProbeHandler {
+	return v1.ProbeHandler{HTTPGet: &v1.HTTPGetAction{Path: path, Port: intstr.FromInt32(framework.HTTPPort)}}
+}
+
+func startup(p *v1.Probe) func(*v1.Pod) {
+	return func(pod *v1.Pod) { pod.Spec.Containers[0].StartupProbe = p }
+}
+
+// runsAgain matches a pod whose main container is running after the given number of restarts.
+func runsAgain(restarts int32) func(*v1.Pod) error {
+	return func(p *v1.Pod) error {
+		if c := p.Status.ContainerStatuses; len(c) > 0 && c[0].RestartCount == restarts && c[0].State.Running != nil {
+			return nil
+		}
+		return fmt.Errorf("containers %+v", p.Status.ContainerStatuses)
+	}
+}
+
+func notReady(pod *v1.Pod) error {
+	if framework.PodReady(pod) == nil {
+		return fmt.Errorf("it is Ready")
+	}
+	return nil
+}
+
+// TestFailedLivenessProbeRestartsTheContainer covers each kind of probe, and expects the kubelet's failure messages.
+func TestFailedLivenessProbeRestartsTheContainer(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	// Each container serves while its mark exists, and recreates the mark when it starts.
+	serve := func(name string) string {
+		return fmt.Sprintf(`touch /marks/%[1]s; httpd -f -p %[2]d -h /marks & while [ -e /marks/%[1]s ]; do sleep 0.1; done; kill $!; exec sleep 1d`, name, framework.HTTPPort)
+	}
+	for _, tc := range []struct {
+		name, script string
+		handler      v1.ProbeHandler
+		output       string
+	}{
+		{"exec", `touch /marks/exec; exec sleep 1d`, framework.ExecHandler(`cat /marks/exec`), "cat: can't open '/marks/exec': No such file or directory"},
+		{"http", fmt.Sprintf(`touch /marks/http; exec httpd -f -p %d -h /marks`, framework.HTTPPort), httpHandler("/http"), "HTTP probe failed with statuscode: 404"},
+		{"tcp", serve("tcp"), v1.ProbeHandler{TCPSocket: &v1.TCPSocketAction{Port: intstr.FromInt32(framework.HTTPPort)}}, ": connect: connection refused"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			f := f.Subtest(t)
+			// A web server needs a moment to start listening, which must not count as a failure.
+			pod := f.AwaitPodReady(f.CreatePod(f.NewPod(tc.name, tc.script, framework.WithLivenessProbe(framework.NewProbe(2, tc.handler)), startup(framework.NewProbe(60, tc.handler)))))
+			framework.Must(t, os.Remove(f.MarkPath(tc.name)))
+			begin := time.Now()
+			pod = f.AwaitPod(pod, framework.Timeout, "was restarted", runsAgain(1))
+			t.Logf("restarted %.1f s after the program had broken", time.Since(begin).Seconds())
+			requireKilledByProbe(f, pod, "Liveness", tc.output)
+			f.AwaitPodReady(pod)
+		})
+	}
+	t.Run("grpc", func(t *testing.T) {
+		f := f.Subtest(t)
+		handler := v1.ProbeHandler{GRPC: &v1.GRPCAction{Port: 5000}}
+		pod := f.AwaitPodReady(f.CreatePod(f.NewPod("grpc", "", framework.WithLivenessProbe(framework.NewProbe(2, handler)), startup(framework.NewProbe(60, handler)), func(p *v1.Pod) {
+			p.Spec.Containers[0].Image, p.Spec.Containers[0].Command = images.Agnhost, nil
+			p.Spec.Containers[0].Args = []string{"grpc-health-checking"} // on port 5000, controlled over HTTP on 8080
+		})))
+		_, err := getPage(f, fmt.Sprintf("http://%s:%d/make-not-serving", pod.Status.PodIP, framework.HTTPPort))
+		framework.Must(t, err)
+		pod = f.AwaitPod(pod, framework.Timeout, "was restarted", runsAgain(1))
+		requireKilledByProbe(f, pod, "Liveness", `service unhealthy (responded with "NOT_SERVING")`)
+		f.AwaitPodReady(pod)
+	})
+}
+
+// requireKilledByProbe checks the events and the status of a container that was restarted once since its probe had failed.
+func requireKilledByProbe(f *framework.Fixture, pod *v1.Pod, kind, output string) {
+	f.Helper()
+	f.AwaitEvent(pod, "Unhealthy", kind+" probe failed: ")
+	f.AwaitEvent(pod, "Unhealthy", output)
+	f.AwaitEvent(pod, "Killing", "Container main failed "+strings.ToLower(kind)+" probe, will be restarted")
+	if last := pod.Status.ContainerStatuses[0].LastTerminationState.Terminated; last == nil || last.ContainerID == pod.Status.ContainerStatuses[0].ContainerID {
+		f.Errorf("last state %+v", last)
+	}
+}
+
+// TestReadinessProbeTogglesPodReadiness also checks that the probe has no other effect.
+func TestReadinessProbeTogglesPodReadiness(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	pod := f.CreatePod(f.NewPod("moody", `exec sleep 1d`, framework.WithReadinessProbe(framework.NewProbe(1, framework.ExecHandler(`cat /marks/ready`)))))
+	pod = f.AwaitPod(pod, framework.Timeout, "runs", runsAgain(0))
+	f.AwaitEvent(pod, "Unhealthy", "Readiness probe failed: cat: can't open '/marks/ready'")
+	f.AwaitPod(pod, framework.Timeout, "is not Ready", notReady)
+	for range 2 {
+		f.PutMark("ready")
+		begin := time.Now()
+		f.AwaitPodReady(pod)
+		in := time.Since(begin)
+		framework.Must(t, os.Remove(f.MarkPath("ready")))
+		begin = time.Now()
+		pod = f.AwaitPod(pod, framework.Timeout, "is not Ready", notReady)
+		t.Logf("in after %.1f s, out after %.1f s", in.Seconds(), time.Since(begin).Seconds())
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == v1.PodReady && (c.Reason != "ContainersNotReady" || c.Message != "containers with unready status: [main]") {
+			t.Errorf("condition %+v", c)
+		}
+	}
+	if c := pod.Status.ContainerStatuses[0]; c.RestartCount != 0 || c.Ready || c.Started == nil || !*c.Started {
+		t.Errorf("container %+v", c)
+	}
+}
+
+// TestRepeatedProbeIsCountedOncePerAttempt compares the node's metric with the attempts that the container saw.
+func TestRepeatedProbeIsCountedOncePerAttempt(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	f.PutMark("healthy")
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("steady", `exec sleep 1d`,
+		framework.WithReadinessProbe(framework.TolerantProbe(framework.ExecHandler(`date; test -e /marks/healthy && echo x >> /marks/successes`))))))
+	poll.Eventually(t, framework.Timeout, "some successes", func() error {
+		if f.MarkLines("successes") < 4 {
+			return poll.ErrNotYet
+		}
+		return nil
+	})
+	if f.HostHasMetrics() {
+		framework.AwaitMetrics(f, f.HostMetrics, `tombolo_host_calls_running{method="Repeat",service="tombolo.proberepeat.`)
+	}
+	framework.Must(t, os.Remove(f.MarkPath("healthy")))
+	f.AwaitPod(pod, framework.Timeout, "is not Ready", notReady)
+	series := fmt.Sprintf(`prober_probe_total{container="main",namespace=%q,pod=%q,pod_uid=%q,probe_type="Readiness",result="successful"}`,
+		pod.Namespace, pod.Name, pod.UID)
+	metrics := f.Kubectl("get", "--raw", "/api/v1/nodes/"+f.NodeName+"/proxy/metrics/probes")
+	if counted, seen := framework.MetricSum(t, metrics, series), f.MarkLines("successes"); int(counted) != seen {
+		t.Errorf("the node counted %v successes, but the container saw %d", counted, seen)
+	}
+}
+
+// TestStartupProbeGatesOtherProbes checks that a container gets no liveness probe and is not ready until its startup probe has succeeded.
+func TestStartupProbeGatesOtherProbes(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	pod := f.CreatePod(f.NewPod("slow", `exec sleep 1d`, startup(framework.NewProbe(60, framework.ExecHandler(`echo x >> /marks/startup; test -e /marks/started`))),
+		framework.WithLivenessProbe(framework.TolerantProbe(framework.ExecHandler(`echo x >> /marks/liveness; test -e /marks/started`)))))
+	poll.Eventually(t, framework.Timeout, "some tries of the startup probe", func() error {
+		if f.MarkLines("startup") < 3 {
+			return poll.ErrNotYet
+		}
+		return nil
+	})
+	got, err := f.GetPod(pod)
+	framework.Must(t, err)
+	if c := got.Status.ContainerStatuses[0]; c.Started == nil || *c.Started || c.Ready || c.RestartCount != 0 {
+		t.Errorf("container that has not started: %+v", c)
+	}
+	if n := f.MarkLines("liveness"); n != 0 {
+		t.Errorf("%d tries of the liveness probe before the container had started", n)
+	}
+	f.PutMark("started")
+	f.AwaitPodReady(pod)
+	f.AwaitMark("liveness")
+	tries := f.MarkLines("startup")
+	time.Sleep(3 * time.Second)
+	if n := f.MarkLines("startup"); n != tries {
+		t.Errorf("%d tries of the startup probe after it had succeeded", n-tries)
+	}
+	f.RequireNeverRestarted(pod)
+}
+
+func TestFailedStartupProbeRestartsTheContainer(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	pod := f.CreatePod(f.NewPod("late", `echo x >> /marks/starts; exec sleep 1d`, startup(framework.NewProbe(2, framework.ExecHandler(`test $(wc -l < /marks/starts) -ge 2`)))))
+	pod = f.AwaitPod(pod, framework.Timeout, "was restarted", runsAgain(1))
+	requireKilledByProbe(f, pod, "Startup", "")
+	f.AwaitPodReady(pod)
+}
+
+// TestHangingExecProbesAreIsolatedAndBounded uses one probe that ignores its timeout, and one that leaves a child holding its output open.
+func TestHangingExecProbesAreIsolatedAndBounded(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	const never = 1000
+	var hung []*v1.Pod
+	scripts := []string{`exec sleep 1000`, `sleep 30 & wait`}
+	for i, script := range scripts {
+		hung = append(hung, f.CreatePod(f.NewPod(fmt.Sprintf("hung-%d", i), `exec sleep 1d`, framework.WithLivenessProbe(framework.NewProbe(never, framework.ExecHandler(script))))))
+	}
+	for _, pod := range hung {
+		f.AwaitPodReady(pod)
+		f.AwaitEvent(pod, "Unhealthy", "Liveness probe failed: command timed out: ")
+	}
+	begin := time.Now()
+	other := f.AwaitPodReady(f.CreatePod(f.NewPod("other", `exec sleep 1d`, framework.WithReadinessProbe(framework.NewProbe(1, framework.ExecHandler("true"))))))
+	t.Logf("another pod was Ready after %.1f s", time.Since(begin).Seconds())
+	most := make([]int, len(hung))
+	for time.Since(begin) < 20*time.Second {
+		for i, pod := range hung {
+			most[i] = max(most[i], strings.Count(f.Kubectl("exec", pod.Name, "--", "ps"), "sleep ")-1)
+		}
+		time.Sleep(time.Second)
+	}
+	t.Logf("at most %v processes of the probes %q", most, scripts)
+	if most[0] > 2 || most[1] > 5 {
+		t.Errorf("processes of probes add up: %v", most)
+	}
+	for _, pod := range append(hung, other) {
+		f.RequireNeverRestarted(pod)
+	}
+}
+
+func TestExecProbeTimeoutIsAFailure(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	for name, script := range map[string]string{"plain": `exec sleep 1000`, "child": `sleep 30 & wait`} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := f.Subtest(t)
+			pod := f.CreatePod(f.NewPod(name, `exec sleep 1d`, framework.WithLivenessProbe(framework.NewProbe(2, framework.ExecHandler(script)))))
+			pod = f.AwaitPod(pod, framework.Timeout, "runs", runsAgain(0))
+			begin := pod.Status.ContainerStatuses[0].State.Running.StartedAt
+			pod = f.AwaitPod(pod, framework.Timeout, "was restarted", runsAgain(1))
+			t.Logf("killed %v after the start", pod.Status.ContainerStatuses[0].LastTerminationState.Terminated.FinishedAt.Sub(begin.Time))
+			requireKilledByProbe(f, pod, "Liveness", "timed out after 1s")
+		})
+	}
+}

@@ -1,0 +1,191 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package pool
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/clock"
+
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/test/fleet"
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/framework/testpool"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// shortestValidity is the minimum of --join-validity.
+const shortestValidity = 3 * time.Minute
+
+// edgeSite is a host of a persistent pool. It runs one pod, which has the site's name and selects it by its label.
+type edgeSite struct {
+	*fleet.Host
+	f    *testpool.Fleet
+	name string
+}
+
+// TestPersistentPool cuts two of three sites off until their certificates have expired. One returns, and the other was revoked.
+func TestPersistentPool(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	binary := framework.TomboloBinary.Path(t)
+	f := &testpool.Fleet{Cluster: testbed.StartT(t, testbed.Options{})}
+	f.Client = f.Cluster.Client()
+	var err error
+	f.Pool, err = fleet.Start(t.Context(), f.Cluster, fleet.Options{Binary: binary, Size: 3, NodeArgs: []string{
+		"--pool-release-after=never", "--offline", "--join-validity=" + shortestValidity.String(),
+	}})
+	framework.Must(t, err)
+	t.Cleanup(f.Close)
+	hosts, err := f.AddHosts(t.Context(), 3, testbed.HostOptions{})
+	framework.Must(t, err)
+	berlin, paris, rome := edgeSite{hosts[0], f, "berlin"}, edgeSite{hosts[1], f, "paris"}, edgeSite{hosts[2], f, "rome"}
+	for _, s := range []edgeSite{berlin, paris, rome} {
+		s.join(t)
+	}
+	for _, s := range []edgeSite{berlin, paris, rome} {
+		s.startPod(t)
+	}
+	f.Members = []*fleet.Host{berlin.Host, paris.Host}
+	before := f.SlotStates(t)
+
+	framework.Must(t, errors.Join(berlin.Disconnect(t.Context()), rome.Disconnect(t.Context())))
+	_, err = f.Token(t.Context(), "revoke", rome.Node())
+	framework.Must(t, err)
+	framework.AwaitLog(t, berlin.Process, framework.LogTakeover)
+	framework.Must(t, os.WriteFile(filepath.Join(testpool.FleetMarks(berlin.Host), "crash-exit"), nil, 0o644))
+	berlin.awaitStarts(t, 2)
+	berlin.reboot(t)
+	berlin.awaitStarts(t, 3)
+
+	for _, s := range []edgeSite{berlin, rome} {
+		poll.Eventually(t, shortestValidity+framework.Timeout, "the certificate of "+s.name+" has expired", func() error {
+			if left := time.Until(s.notAfter(t)); left > -time.Second {
+				return fmt.Errorf("it is valid for %s", left)
+			}
+			return nil
+		})
+	}
+	if f.NodeReady(t.Context(), berlin.Node()) == nil || rome.containers(t) == "" {
+		t.Fatal("a site that is cut off is Ready, or has learned of its revocation")
+	}
+	offline := berlin.containers(t)
+	framework.Must(t, errors.Join(berlin.Reconnect(t.Context()), rome.Reconnect(t.Context())))
+
+	framework.AwaitLog(t, berlin.Process, framework.LogHandBack)
+	poll.Eventually(t, framework.Timeout, "the API shows the offline restarts", func() error {
+		pod := berlin.pod(t)
+		if count := pod.Status.ContainerStatuses[0].RestartCount; count != 2 {
+			return fmt.Errorf("the restart count is %d", count)
+		}
+		return errors.Join(framework.PodReady(pod), f.NodeReady(t.Context(), berlin.Node()))
+	})
+	if notAfter := berlin.notAfter(t); notAfter.Before(time.Now()) {
+		t.Errorf("the returned host's certificate expired at %s", notAfter)
+	}
+	want := before[berlin.Name()]
+	want.Containers = offline
+	before[berlin.Name()] = want
+	for name, got := range f.SlotStates(t) {
+		if got != before[name] {
+			t.Errorf("%s has the claim, Node and containers %+v, want %+v", name, got, before[name])
+		}
+	}
+
+	framework.AwaitLog(t, rome.Process, "Removed the pods of the former node")
+	framework.Must(t, f.IsFree(t.Context(), rome.Slot))
+	if _, err := os.Stat(filepath.Join(rome.root(), "offline")); !errors.Is(err, fs.ErrNotExist) || rome.containers(t) != "" || rome.notAfter(t).After(time.Now()) {
+		t.Errorf("the revoked host has a checkpoint (%v), containers or a new certificate", err)
+	}
+}
+
+func (s edgeSite) root() string { return filepath.Join(s.Dir(), "tombolo") }
+
+func (s edgeSite) join(t *testing.T) {
+	t.Helper()
+	invitation, err := s.f.Invitation(t.Context(), time.Hour, "--uses=1", "--labels=site="+s.name)
+	framework.Must(t, err)
+	s.Args = []string{"--offline-max=1h"}
+	framework.Must(t, s.f.JoinAll(t.Context(), []*fleet.Host{s.Host}, invitation))
+}
+
+// startPod returns when the pod runs on the site's host, and is in its checkpoint.
+func (s edgeSite) startPod(t *testing.T) {
+	t.Helper()
+	marks := testpool.FleetMarks(s.Host)
+	framework.Must(t, os.Mkdir(marks, 0o755))
+	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name}, Spec: v1.PodSpec{
+		NodeSelector: map[string]string{"site": s.name},
+		Containers:   []v1.Container{framework.ShellContainer("main", framework.ExitsOnRequest("crash", 7))},
+		Volumes:      []v1.Volume{{Name: "marks", VolumeSource: v1.VolumeSource{HostPath: &v1.HostPathVolumeSource{Path: marks}}}},
+	}}
+	framework.TolerateNodeOutages(pod)
+	pod, err := s.f.Client.CoreV1().Pods(metav1.NamespaceDefault).Create(t.Context(), pod, metav1.CreateOptions{})
+	framework.Must(t, err)
+	poll.Eventually(t, framework.Timeout, "pod "+s.name+" is in the checkpoint of "+s.Name(), func() error {
+		entry, err := os.ReadFile(filepath.Join(s.root(), "pods", string(pod.UID), "plugins", "checkpoint"))
+		if err == nil && !bytes.Contains(entry, []byte(`"phase":"Running"`)) {
+			err = poll.ErrNotYet
+		}
+		return errors.Join(err, framework.PodReady(s.pod(t)))
+	})
+	if node := s.pod(t).Spec.NodeName; node != s.Node() {
+		t.Fatalf("pod %s runs on %s, want %s", s.name, node, s.Node())
+	}
+}
+
+func (s edgeSite) pod(t *testing.T) *v1.Pod {
+	t.Helper()
+	pod, err := s.f.Client.CoreV1().Pods(metav1.NamespaceDefault).Get(t.Context(), s.name, metav1.GetOptions{})
+	framework.Must(t, err)
+	return pod
+}
+
+func (s edgeSite) containers(t *testing.T) string {
+	t.Helper()
+	ids, err := s.Crictl(t.Context(), "ps", "--quiet")
+	framework.Must(t, err)
+	return ids
+}
+
+func (s edgeSite) notAfter(t *testing.T) time.Time {
+	t.Helper()
+	cert, err := poolhost.JoinedFiles(s.root(), clock.RealClock{}).Leaf()
+	framework.Must(t, err)
+	return cert.NotAfter
+}
+
+func (s edgeSite) awaitStarts(t *testing.T, n int) {
+	t.Helper()
+	poll.Eventually(t, framework.Timeout, fmt.Sprintf("%d starts of the container at %s", n, s.name), func() error {
+		marks, err := os.ReadFile(filepath.Join(testpool.FleetMarks(s.Host), "crash"))
+		if got := bytes.Count(marks, []byte("\n")); err == nil && got != n {
+			err = fmt.Errorf("there are %d", got)
+		}
+		return err
+	})
+}
+
+// reboot ends what a power cut would end: the host process, the sandboxes and the checkpoint's tmpfs. It then starts the process.
+func (s edgeSite) reboot(t *testing.T) {
+	t.Helper()
+	framework.Must(t, s.Process.Kill())
+	sandboxes, err := s.Crictl(t.Context(), "pods", "--quiet")
+	framework.Must(t, err)
+	_, err = s.Crictl(t.Context(), append([]string{"stopp"}, strings.Fields(sandboxes)...)...)
+	framework.Must(t, err)
+	_, err = s.Exec(t.Context(), "umount", filepath.Join(s.root(), "offline", "memory"))
+	framework.Must(t, errors.Join(err, s.Connect(t.Context())))
+}

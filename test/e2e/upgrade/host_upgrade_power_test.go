@@ -1,0 +1,66 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package upgrade
+
+import (
+	"fmt"
+	"os/exec"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// TestHostUpgradeSurvivesPowerCuts cuts the power three times while the new binary is on probation. Release 0.4, which supervises
+// the upgrade in one case, does not know the boot ID in the probation record.
+func TestHostUpgradeSurvivesPowerCuts(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	env := framework.SharedEnvironment(t)
+	forEachRelease(t, []string{"0.4", framework.LastRelease}, func(t *testing.T, old string) {
+		testPowerCutsOnProbation(t, env.NewNode(t), old)
+	})
+}
+
+func testPowerCutsOnProbation(t *testing.T, n *framework.Node, old string) {
+	n.Start(t)
+	f := framework.NewFixture(t, n)
+	framework.Must(t, n.HostProcess.Stop(t.Context()))
+	framework.AllowUpgrades(t, n)
+	_, err := n.Host.Exec(t.Context(), "install", old, n.HostBinary)
+	framework.Must(t, err)
+	framework.Must(t, n.StartHostProcess())
+	runsNewBinary := func() error {
+		return exec.CommandContext(t.Context(), "cmp", n.Env.Binary, fmt.Sprintf("/proc/%d/exe", n.HostProcess.PID())).Run()
+	}
+	poll.Eventually(t, framework.Timeout, "the new binary in the host's main process", runsNewBinary)
+	f.AwaitPodReady(f.CreatePod(f.NewPod("upgraded", idleScript)))
+
+	bootID := func() string {
+		node, err := f.Client().CoreV1().Nodes().Get(t.Context(), n.NodeName, metav1.GetOptions{})
+		framework.Must(t, err)
+		return node.Status.NodeInfo.BootID
+	}
+	for range 3 {
+		before := bootID()
+		framework.Must(t, n.Host.PowerOff(t.Context()))
+		framework.Must(t, n.Host.PowerOn(t.Context()))
+		framework.Must(t, n.Host.StartContainerd(t.Context()))
+		framework.Must(t, n.StartHostProcess())
+		poll.Eventually(t, framework.Timeout, "the Node's new boot ID", func() error {
+			if bootID() == before {
+				return poll.ErrNotYet
+			}
+			return nil
+		})
+		if err := runsNewBinary(); err != nil {
+			t.Fatalf("the host reverted the binary after a power cut: %v", err)
+		}
+	}
+	framework.AwaitUpgradeState(f, n.NodeName, upgrade.Current, "")
+}

@@ -1,0 +1,156 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// The versions of the artifacts that differ from the binary under test.
+const (
+	// NextImageVersion is the tag and the version of NextTomboloImage.
+	NextImageVersion = "e2e-next"
+	// SkewedVersion is the version of SkewedBinary.
+	SkewedVersion = "v99.0.0"
+)
+
+// binaryVariable names a binary to test in place of TomboloBinary.
+const binaryVariable = "TOMBOLO_E2E_BINARY"
+
+// An Artifact is a binary or an image that tests need. It is built once, before any cluster starts.
+type Artifact struct {
+	// file is its path below [OutputPath]. The directory has no other program.
+	file string
+	// long artifacts are not built with -short.
+	long bool
+	// build writes the artifact to an absolute path.
+	build func(ctx context.Context, path string) error
+}
+
+// The artifacts, besides the binaries of [RequireRelease]. A suite lists those that it uses in [Suites].
+var (
+	// TomboloBinary is the binary under test, built like a release.
+	TomboloBinary = &Artifact{file: "tombolo/tombolo", build: buildTombolo}
+	// TomboloImage is the archive that make image assembles, with the tag ImageVersion.
+	TomboloImage     = &Artifact{file: "image/image.tar", build: assembleImage(ImageVersion)}
+	NextTomboloImage = &Artifact{file: "next-image/image.tar", long: true, build: assembleImage(NextImageVersion)}
+	// SkewedBinary is a future binary whose protocol range does not overlap the current one. It is otherwise identical.
+	SkewedBinary   = &Artifact{file: "skewed/tombolo", long: true, build: buildSkewed}
+	NetprobeBinary = &Artifact{file: "netprobe/netprobe", build: buildPackage("./test/framework/netprobe")}
+	ExampleBinary  = &Artifact{file: "example/virtual-kubelet", long: true, build: buildPackage("./examples/virtual-kubelet")}
+
+	kubectlPlugin = &Artifact{file: "plugin/kubectl-tombolo", long: true, build: buildPackage("./cmd/kubectl-tombolo")}
+)
+
+// Path returns the artifact's file. It stops the test unless the suite lists the artifact.
+func (a *Artifact) Path(t *testing.T) string {
+	t.Helper()
+	testbed.RequireE2E(t)
+	if !slices.Contains(current.Artifacts, a) {
+		t.Fatalf("the suite %s does not list the artifact %s: add it in test/framework/suites.go", current.Name, a.file)
+	}
+	if a.long && testing.Short() {
+		t.Fatalf("only long tests may use the artifact %s: call testbed.Long", a.file)
+	}
+	return OutputPath(a.file)
+}
+
+// KubectlPluginDir returns a directory that contains only kubectl-tombolo, for use in PATH.
+func KubectlPluginDir(t *testing.T) string {
+	t.Helper()
+	return filepath.Dir(kubectlPlugin.Path(t))
+}
+
+// BuildArtifacts builds each artifact of the suites once. With short, it leaves out those that only long tests use.
+func BuildArtifacts(ctx context.Context, suites []Suite, short bool) error {
+	built := map[*Artifact]bool{}
+	for _, suite := range suites {
+		for _, a := range suite.Artifacts {
+			if built[a] || short && a.long {
+				continue
+			}
+			begin, path := time.Now(), OutputPath(a.file)
+			if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+				return err
+			}
+			if err := a.build(ctx, path); err != nil {
+				return fmt.Errorf("building %s: %w", a.file, err)
+			}
+			built[a] = true
+			fmt.Printf("built %s (%.1f s)\n", a.file, time.Since(begin).Seconds())
+		}
+	}
+	return nil
+}
+
+func buildTombolo(ctx context.Context, path string) error {
+	if given := os.Getenv(binaryVariable); given != "" {
+		return install(ctx, given, path)
+	}
+	return buildPackage("./cmd/tombolo")(ctx, path)
+}
+
+func buildPackage(pkg string) func(context.Context, string) error {
+	return func(ctx context.Context, path string) error { return goBuild(ctx, path, "-ldflags=-s -w", pkg) }
+}
+
+func assembleImage(version string) func(context.Context, string) error {
+	return func(ctx context.Context, path string) error {
+		return runInRepository(ctx, "go", "run", "-C", "tools", "./cmd/image", "-version", version, "-arch", runtime.GOARCH, "-out", path)
+	}
+}
+
+// protocolRangeLines matches the source lines that define the supported protocol range.
+var protocolRangeLines = regexp.MustCompile(`(?m)^(\t(?:oldest|newest)Protocol = )\d+$`)
+
+func buildSkewed(ctx context.Context, path string) error {
+	source := RepositoryPath("host/remote/protocol.go")
+	text, err := os.ReadFile(source)
+	if err != nil {
+		return err
+	}
+	if n := len(protocolRangeLines.FindAll(text, -1)); n != 2 {
+		return fmt.Errorf("%s has %d lines that define the protocol range, want the oldest and the newest", source, n)
+	}
+	replacement, overlay := path+".source", path+".overlay"
+	if err := os.WriteFile(replacement, protocolRangeLines.ReplaceAll(text, []byte("${1}1000")), 0o600); err != nil {
+		return err
+	}
+	if err := os.WriteFile(overlay, fmt.Appendf(nil, `{"Replace": {%q: %q}}`, source, replacement), 0o600); err != nil {
+		return err
+	}
+	return goBuild(ctx, path, "-overlay", overlay, "-ldflags=-s -w -X main.version="+SkewedVersion, "./cmd/tombolo")
+}
+
+// goBuild links nothing if the file at path is up to date.
+func goBuild(ctx context.Context, path string, args ...string) error {
+	return runInRepository(ctx, "go", append([]string{"build", "-trimpath", "-buildvcs=false", "-tags=grpcnotrace", "-o", path}, args...)...)
+}
+
+// install copies a program. Unlike a write by this process, it cannot leave the file busy for a concurrent exec.
+func install(ctx context.Context, from, to string) error {
+	return runInRepository(ctx, "install", from, to)
+}
+
+func runInRepository(ctx context.Context, name string, args ...string) error {
+	cmd := exec.CommandContext(ctx, name, args...)
+	cmd.Dir = RepositoryPath()
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s %s: %w\n%s", name, strings.Join(args, " "), err, out)
+	}
+	return nil
+}

@@ -1,0 +1,120 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Command e2e runs the end-to-end suites for make e2e. It builds all artifacts and test binaries first, continues after a failure, and
+// ends with one line per suite. The events of each package, with the time of each test, stay in bin/e2e/PACKAGE.json.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+)
+
+// lanes is how many suites run at the same time. With two, the last tests of one suite do not leave the CPUs idle.
+const lanes = 2
+
+type options struct {
+	suites  string
+	short   bool
+	verbose bool
+	run     string
+}
+
+func main() {
+	var o options
+	flag.StringVar(&o.suites, "suite", "", "suites to run, separated by commas; all if empty")
+	flag.BoolVar(&o.short, "short", false, "leave out the long tests")
+	flag.BoolVar(&o.verbose, "v", false, "print the log of each test")
+	flag.StringVar(&o.run, "run", "", "run only the tests that match, as with go test")
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := run(ctx, o)
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "e2e:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, o options) (err error) {
+	begin := time.Now()
+	suites, err := selectSuites(o.suites, o.short)
+	if err != nil {
+		return err
+	}
+	restore, err := framework.PrepareMachine(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, restore()) }()
+	if err := framework.BuildArtifacts(ctx, suites, o.short); err != nil {
+		return err
+	}
+	if err := buildTests(ctx, suites); err != nil {
+		return err
+	}
+	buildTime := time.Since(begin)
+
+	results := runSuites(suites, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
+	failed := slices.ContainsFunc(results, func(r result) bool { return r.err != nil })
+	if failed {
+		printFailures(ctx, results)
+	}
+	fmt.Printf("\n%s in all, of which %s for builds\n", time.Since(begin).Round(time.Second), buildTime.Round(time.Second))
+	for _, r := range results {
+		fmt.Println(r)
+	}
+	if failed {
+		return errors.New("a suite has failed")
+	}
+	return nil
+}
+
+// selectSuites returns the named suites, or all. With short, all does not include those that have only long tests.
+func selectSuites(names string, short bool) (suites []framework.Suite, err error) {
+	if names == "" {
+		return slices.DeleteFunc(framework.Suites(), func(s framework.Suite) bool { return short && s.Long }), nil
+	}
+	for name := range strings.SplitSeq(names, ",") {
+		suite, err := framework.SuiteNamed(name)
+		if err != nil {
+			return nil, err
+		}
+		suites = append(suites, suite)
+	}
+	return suites, nil
+}
+
+// runSuites runs the suites that may share the machine, and then each of the others alone.
+func runSuites(suites []framework.Suite, run func(framework.Suite) result) []result {
+	results := make([]result, len(suites))
+	var together errgroup.Group
+	together.SetLimit(lanes)
+	for i, suite := range suites {
+		if !suite.Alone {
+			together.Go(func() error {
+				results[i] = run(suite)
+				return nil
+			})
+		}
+	}
+	_ = together.Wait() // the results have the errors
+	for i, suite := range suites {
+		if suite.Alone {
+			results[i] = run(suite)
+		}
+	}
+	return results
+}

@@ -1,0 +1,52 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"errors"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+)
+
+func TestAloneSuitesRunLastDespiteAFailure(t *testing.T) {
+	suites := []framework.Suite{{Name: "timing", Alone: true}, {Name: "broken"}, {Name: "pod"}, {Name: "pool"}}
+	var finished atomic.Int32
+	results := runSuites(suites, func(suite framework.Suite) result {
+		defer finished.Add(1)
+		if suite.Alone && finished.Load() != 3 {
+			t.Errorf("%s started after %d of 3 other suites", suite.Name, finished.Load())
+		}
+		if suite.Name == "broken" {
+			return result{suite: suite, err: errors.New("exit status 1")}
+		}
+		return result{suite: suite}
+	})
+	for i, r := range results {
+		if r.suite.Name != suites[i].Name || (r.err != nil) != (r.suite.Name == "broken") {
+			t.Errorf("the result of %s is %v", suites[i].Name, r)
+		}
+	}
+}
+
+func TestSummaryNamesTheFailedTests(t *testing.T) {
+	r := result{suite: framework.Suite{Name: "pod"}, took: 90 * time.Second}
+	err := r.count(strings.NewReader(`{"Action":"pass","Test":"TestA"}
+{"Action":"skip","Test":"TestB"}
+{"Action":"fail","Test":"TestC/step"}
+{"Action":"fail","Test":"TestC"}
+{"Action":"fail"}`))
+	if want := "FAIL pod          1m30s  1 passed, 1 skipped, failed: TestC"; err != nil || r.String() != want {
+		t.Errorf("the line is %q (%v), want %q", r, err, want)
+	}
+}
+
+func TestUnknownSuiteIsRejectedWithTheKnownOnes(t *testing.T) {
+	if _, err := selectSuites("pod,pools", false); err == nil || !strings.Contains(err.Error(), "pod, pool,") {
+		t.Errorf("got %v, want an error that lists the suites", err)
+	}
+}

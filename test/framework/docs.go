@@ -1,0 +1,66 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/tombolo-dev/tombolo/test/poll"
+)
+
+// AwaitSpread waits until the pods of the test's namespace are Ready, so many on each node.
+func AwaitSpread(f *Fixture, want map[string]int) {
+	f.Helper()
+	poll.Eventually(f.T, Timeout, fmt.Sprintf("Ready pods %v", want), func() error {
+		pods, err := f.Client().CoreV1().Pods(f.Namespace).List(f.Context(), metav1.ListOptions{})
+		if err != nil {
+			return err
+		}
+		got := map[string]int{}
+		for _, pod := range pods.Items {
+			if PodReady(&pod) == nil {
+				got[pod.Spec.NodeName]++
+			}
+		}
+		if fmt.Sprint(got) != fmt.Sprint(want) {
+			return fmt.Errorf("there are %v", got)
+		}
+		return nil
+	})
+}
+
+// BurstDeployment is the Deployment of the document.
+func BurstDeployment(t *testing.T) *appsv1.Deployment {
+	t.Helper()
+	d := &appsv1.Deployment{}
+	_, _, err := scheme.Codecs.UniversalDeserializer().Decode(DocBlock(t, RepositoryPath("docs/burst.md"), "kind: Deployment"), nil, d)
+	Must(t, err)
+	if p := d.Spec.Template.Spec; len(p.Containers) != 1 || len(p.Tolerations) != 1 || p.Tolerations[0].Effect != v1.TaintEffectNoSchedule {
+		t.Fatalf("the document has the pods %+v", p)
+	}
+	return d
+}
+
+// DocBlock is the code block of a document that has a line.
+func DocBlock(t *testing.T, file, line string) []byte {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	Must(t, err)
+	for i, part := range bytes.Split(text, []byte("```")) {
+		if i%2 == 1 && bytes.Contains(part, []byte("\n"+line)) {
+			_, code, _ := bytes.Cut(part, []byte("\n"))
+			return code
+		}
+	}
+	t.Fatalf("%s has no code block with %q", file, line)
+	return nil
+}

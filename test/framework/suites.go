@@ -1,0 +1,69 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// A Suite is a group of end-to-end tests that make e2e runs and reports as one.
+type Suite struct {
+	// Name is the suite's directory in test/e2e, unless Dirs is set.
+	Name string
+	// Dirs are the packages of a suite that does not use [Main], relative to the repository.
+	Dirs []string
+	// Parallel is how many of its tests run at the same time. They mostly wait, so it exceeds the number of CPUs.
+	Parallel int
+	// Alone means that no other suite runs meanwhile. Only such a suite may have an upper limit on elapsed time.
+	Alone bool
+	// Long means that all of its tests are long, so -short leaves the suite out.
+	Long bool
+	// Artifacts are all that its tests use.
+	Artifacts []*Artifact
+}
+
+// Suites returns all suites. Those that may run together are ordered so that they end at about the same time.
+func Suites() []Suite {
+	basic := func(more ...*Artifact) []*Artifact { return append(more, TomboloBinary) }
+	helm := func(more ...*Artifact) []*Artifact { return basic(append(more, TomboloImage, NetprobeBinary)...) }
+	everyRelease := slices.Collect(maps.Values(releases))
+	return []Suite{
+		{Name: "autoscale", Parallel: 8, Long: true, Artifacts: helm(kubectlPlugin)},
+		{Name: "pod", Parallel: 5, Artifacts: basic()},
+		{Name: "pool", Parallel: 5, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin)},
+		{Name: "upgrade", Parallel: 5, Artifacts: helm(append(everyRelease, NextTomboloImage)...)},
+		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin, releases["0.4"])},
+		{Name: "network", Parallel: 5, Artifacts: helm(releases["0.1"])},
+		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
+		{Name: "plugins", Parallel: 6, Long: true, Artifacts: basic(releases["0.1"])},
+		{Name: "host", Parallel: 6, Artifacts: basic(releases["0.1"])},
+		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
+		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},
+		{Name: "load", Parallel: 1, Alone: true, Long: true, Artifacts: helm()},
+		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
+	}
+}
+
+// SuiteNamed returns one of [Suites].
+func SuiteNamed(name string) (Suite, error) {
+	var known []string
+	for _, suite := range Suites() {
+		if suite.Name == name {
+			return suite, nil
+		}
+		known = append(known, suite.Name)
+	}
+	return Suite{}, fmt.Errorf("there is no suite %q: test/framework/suites.go has %s", name, strings.Join(known, ", "))
+}
+
+// Packages returns the directories of the suite's packages, relative to the repository.
+func (s Suite) Packages() []string {
+	if s.Dirs != nil {
+		return s.Dirs
+	}
+	return []string{"test/e2e/" + s.Name}
+}

@@ -1,0 +1,65 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func readFiles(t *testing.T, patterns ...string) string {
+	t.Helper()
+	var all strings.Builder
+	for _, pattern := range patterns {
+		files, err := filepath.Glob(RepositoryPath(pattern))
+		Must(t, err)
+		for _, file := range files {
+			text, err := os.ReadFile(file)
+			Must(t, err)
+			all.Write(text)
+		}
+	}
+	return all.String()
+}
+
+// TestSmokeListNamesExistingTests keeps a renamed test from silently leaving make test.
+func TestSmokeListNamesExistingTests(t *testing.T) {
+	source := readFiles(t, "test/e2e/pod/*_test.go", "test/demo/demo_test.go")
+	for line := range strings.Lines(readFiles(t, "test/e2e/smoke.txt")) {
+		name := strings.TrimSuffix(line, "\n")
+		if !strings.HasPrefix(name, "#") && !strings.Contains(source, "\nfunc "+name+"(") {
+			t.Errorf("smoke.txt names %q, which is not a test", name)
+		}
+	}
+}
+
+// TestEachEndToEndPackageIsInASuite keeps a new package from being left out of make e2e.
+func TestEachEndToEndPackageIsInASuite(t *testing.T) {
+	// make e2e-smoke and make e2e-addons run these, and the framework has only unit tests.
+	listed := []string{"test/demo", "test/addons", "test/framework"}
+	for _, suite := range Suites() {
+		listed = append(listed, suite.Packages()...)
+	}
+	needsTestbed := regexp.MustCompile(`\b(RequireE2E|StartT|framework\.Main)\(`)
+	Must(t, fs.WalkDir(os.DirFS(RepositoryPath()), "test", func(dir string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() && needsTestbed.MatchString(readFiles(t, dir+"/*_test.go")) && !slices.Contains(listed, dir) {
+			t.Errorf("no suite has the package %s", dir)
+		}
+		return err
+	}))
+}
+
+func TestNightlyWorkflowRunsEachSuite(t *testing.T) {
+	workflow := readFiles(t, ".github/workflows/nightly.yaml")
+	for _, suite := range Suites() {
+		if !strings.Contains(workflow, "{target: e2e, variable: SUITE="+suite.Name+"}") {
+			t.Errorf("nightly.yaml has no job for the suite %s", suite.Name)
+		}
+	}
+}
