@@ -7,6 +7,6 @@
 // The tests must not depend on the product's internals. They observe the API, kubectl's output, CRI on the host, files that pods write into
 // hostPath volumes, /metrics and user-facing log lines.
 //
-// Two suites run at the same time, so a test waits for a condition, and asserts at most a lower limit on elapsed time. An upper limit
-// belongs into timing, failover or load, each of which runs alone. No test is retried.
+// Several tests and suites run at the same time, so a test waits for a condition, and asserts at most a lower limit on elapsed
+// time. An upper limit belongs in timing, failover or load, each of which runs alone. No test is retried.
 package e2e

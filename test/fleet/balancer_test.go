@@ -42,5 +42,5 @@ func TestBalancerClosesDespiteAStalledBackend(t *testing.T) {
 		balancer.Close()
 		closed.Store(true)
 	}()
-	poll.Eventually(t, time.Minute, "the end of Close", poll.True(closed.Load))
+	poll.Until(t, time.Minute, "the end of Close", closed.Load)
 }

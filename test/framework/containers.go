@@ -104,7 +104,7 @@ func ContainerPID(f *Fixture, pod *v1.Pod) string {
 	return strings.TrimSpace(pid)
 }
 
-// restarted checks that the same containers run, with the same restart counts.
+// A PodSnapshot has a pod's status and its running containers, for [Fixture.RequireUnchanged].
 type PodSnapshot struct {
 	Pod     *v1.Pod
 	Running map[string]string

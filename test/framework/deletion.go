@@ -61,7 +61,7 @@ func (f *Fixture) RequireStopped(d Deletion) {
 	}
 }
 
-// The grace period of the pod of StartStubbornPod, and the duration of its WithPreStop hook.
+// The grace period of the pod of StartStubbornPod, and the duration of its preStop hook.
 const StubbornGrace, StubbornHook = 10 * time.Second, 3 * time.Second
 
 // StartStubbornPod starts a pod that ignores SIGTERM. It writes the marks hook-began, hook-ended and term.

@@ -25,7 +25,7 @@ import (
 const (
 	// PollInterval is for tests that sample a state.
 	PollInterval = 100 * time.Millisecond
-	// Timeout is the timeout for steps that take a second or two on an idle machine; tests may share the machine with a build.
+	// Timeout bounds a wait for a step that takes a second or two on an idle machine. Tests share the machine with each other.
 	Timeout = 3 * time.Minute
 )
 
@@ -110,7 +110,7 @@ func (f *Fixture) Kubectl(args ...string) string {
 	return out
 }
 
-// TryKubectl is kubectl with an input, and with an error instead of a failure.
+// TryKubectl is Kubectl with an input, and with an error instead of a failure.
 func (f *Fixture) TryKubectl(stdin io.Reader, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(f.Context(), 2*Timeout)
 	defer cancel()

@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// WithPreStopOnExit enables WithPreStop hooks after a natural exit.
+// WithPreStopOnExit enables preStop hooks after a natural exit.
 func WithPreStopOnExit(p *v1.Pod) {
 	p.Annotations = map[string]string{"tombolo.dev/prestop-on-exit": "true"}
 }

@@ -60,8 +60,8 @@ func (n *Node) OwnAddress() string {
 // HostHasMetrics reports whether the test can reach the metrics address of tombolo host.
 func (n *Node) HostHasMetrics() bool { return !n.InProcess && n.SSHUser == "" && !n.Reverse }
 
-// KillHostProcess kills tombolo host with SIGKILL until RestartHostProcess is called. Over SSH it also kills the server and the connection, because the
-// node would otherwise restart the host process immediately.
+// KillHostProcess kills tombolo host with SIGKILL until RestartHostProcess is called. Over SSH it also kills the server and the
+// connection, because the node would otherwise restart the host process immediately.
 func (n *Node) KillHostProcess(t *testing.T) {
 	t.Helper()
 	if n.SSHUser == "" {

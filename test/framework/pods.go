@@ -53,7 +53,7 @@ func (f *Fixture) AwaitPod(pod *v1.Pod, timeout time.Duration, what string, chec
 	return last
 }
 
-// AwaitNodeReady waits until the pod is Ready.
+// AwaitPodReady waits until the pod is Ready.
 func (f *Fixture) AwaitPodReady(pod *v1.Pod) *v1.Pod {
 	f.Helper()
 	return f.AwaitPod(pod, Timeout, "is Ready", PodReady)
@@ -166,7 +166,7 @@ func (f *Fixture) EventsOf(pod *v1.Pod, reason string) []v1.Event {
 	return list.Items
 }
 
-// WatchPods watches the pods of the namespace until stop is called, which returns the observations.
+// WatchPods watches the pods of the namespace until stop is called.
 func WatchPods(f *Fixture, seen func(*v1.Pod)) (stop func()) {
 	f.Helper()
 	w, err := f.Client().CoreV1().Pods(f.Namespace).Watch(f.Context(), metav1.ListOptions{TimeoutSeconds: new(int64(3600))})

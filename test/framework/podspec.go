@@ -15,7 +15,7 @@ import (
 // BindToNode binds a pod to the test's node without the scheduler, which waits for claims to be bound.
 func (f *Fixture) BindToNode(p *v1.Pod) { p.Spec.NodeName, p.Spec.NodeSelector = f.NodeName, nil }
 
-// EnvFromField and fromResource are variables that the downward API fills in.
+// EnvFromField returns a variable that the downward API fills in.
 func EnvFromField(name, path string) v1.EnvVar {
 	return v1.EnvVar{Name: name, ValueFrom: &v1.EnvVarSource{FieldRef: &v1.ObjectFieldSelector{FieldPath: path}}}
 }
@@ -92,7 +92,7 @@ func PinnedPod(f *Fixture, name, node string) *v1.Pod {
 	})
 }
 
-// TolerateNodeOutages pods are not evicted from a node that is unreachable.
+// TolerateNodeOutages keeps a pod on a node that is unreachable.
 func TolerateNodeOutages(p *v1.Pod) {
 	for _, key := range []string{v1.TaintNodeNotReady, v1.TaintNodeUnreachable} {
 		p.Spec.Tolerations = append(p.Spec.Tolerations, v1.Toleration{Key: key, Operator: v1.TolerationOpExists})

@@ -26,21 +26,21 @@ type Suite struct {
 	Artifacts []*Artifact
 }
 
-// Suites returns all suites. Those that may run together are ordered so that they end at about the same time.
+// Suites returns all suites. Those with long waits come first, so that others can use the CPUs meanwhile.
 func Suites() []Suite {
 	basic := func(more ...*Artifact) []*Artifact { return append(more, TomboloBinary) }
 	helm := func(more ...*Artifact) []*Artifact { return basic(append(more, TomboloImage, NetprobeBinary)...) }
 	everyRelease := slices.Collect(maps.Values(releases))
 	return []Suite{
 		{Name: "autoscale", Parallel: 8, Long: true, Artifacts: helm(kubectlPlugin)},
-		{Name: "pod", Parallel: 5, Artifacts: basic()},
-		{Name: "pool", Parallel: 5, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin)},
-		{Name: "upgrade", Parallel: 5, Artifacts: helm(append(everyRelease, NextTomboloImage)...)},
+		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(releases["0.1"])},
+		{Name: "pool", Parallel: 6, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin)},
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin, releases["0.4"])},
 		{Name: "network", Parallel: 5, Artifacts: helm(releases["0.1"])},
 		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
-		{Name: "plugins", Parallel: 6, Long: true, Artifacts: basic(releases["0.1"])},
-		{Name: "host", Parallel: 6, Artifacts: basic(releases["0.1"])},
+		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, releases["0.1"])},
+		{Name: "upgrade", Parallel: 5, Artifacts: basic(append(everyRelease, NetprobeBinary)...)},
+		{Name: "pod", Parallel: 5, Artifacts: basic()},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},
 		{Name: "load", Parallel: 1, Alone: true, Long: true, Artifacts: helm()},

@@ -36,14 +36,16 @@ func Eventually(t testing.TB, timeout time.Duration, what string, check func() e
 	}
 }
 
-// True adapts a condition without details to [Eventually].
-func True(condition func() bool) func() error {
-	return func() error {
+
+// Until is [Eventually] for a condition that has no details to report.
+func Until(t testing.TB, timeout time.Duration, what string, condition func() bool) {
+	t.Helper()
+	Eventually(t, timeout, what, func() error {
 		if !condition() {
 			return ErrNotYet
 		}
 		return nil
-	}
+	})
 }
 
 // pause grows with the wait and with the duration of the check, so that polling leaves the CPU to what the test waits for.

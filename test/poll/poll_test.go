@@ -29,12 +29,12 @@ func TestPauseGrowsWithTheWaitAndTheCheck(t *testing.T) {
 	}
 }
 
-func TestEventuallyReturnsAfterTheFirstSuccess(t *testing.T) {
+func TestUntilReturnsAfterTheFirstSuccess(t *testing.T) {
 	calls := 0
-	Eventually(t, time.Minute, "the third call", True(func() bool {
+	Until(t, time.Minute, "the third call", func() bool {
 		calls++
 		return calls == 3
-	}))
+	})
 	if calls != 3 {
 		t.Errorf("the check ran %d times, want 3", calls)
 	}

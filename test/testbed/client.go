@@ -49,7 +49,7 @@ func (c *Cluster) httpClient() (*http.Client, error) {
 
 // KubectlCommand returns a kubectl command for the cluster administrator.
 func (c *Cluster) KubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
-	cmd := c.opts.tuneGC(c.Command(ctx, "kubectl", args...))
+	cmd := c.opts.saveCPU(c.Command(ctx, "kubectl", args...))
 	// Without the second flag, kubectl caches discovery results in the caller's home directory.
 	cmd.Env = append(cmd.Env, "KUBECONFIG="+c.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(c.StateDir(), "kubectl-cache"))
 	return cmd

@@ -37,10 +37,10 @@ func controlPlane() []string {
 	return []string{"kube-scheduler", "kube-controller-manager", "kube-apiserver", "etcd"}
 }
 
-// tuneGC applies Options.SaveCPU to the command of a Go program.
-func (o Options) tuneGC(cmd *exec.Cmd) *exec.Cmd {
+// saveCPU applies Options.SaveCPU to the command of a Go program. With one thread, an idle program spends less time in its scheduler.
+func (o Options) saveCPU(cmd *exec.Cmd) *exec.Cmd {
 	if o.SaveCPU {
-		cmd.Env = append(cmd.Env, "GOGC=400", "GOMEMLIMIT=2GiB")
+		cmd.Env = append(cmd.Env, "GOGC=400", "GOMEMLIMIT=2GiB", "GOMAXPROCS=1")
 	}
 	return cmd
 }
@@ -73,7 +73,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 	}
 	url = fmt.Sprintf("http://127.0.0.1:%d", clientPort)
 	peerURL := fmt.Sprintf("http://127.0.0.1:%d", peerPort)
-	p, err := c.Run("etcd", c.opts.tuneGC(c.Command(context.WithoutCancel(ctx), "etcd",
+	p, err := c.Run("etcd", c.opts.saveCPU(c.Command(context.WithoutCancel(ctx), "etcd",
 		"--name=testbed",
 		"--data-dir="+filepath.Join(c.StateDir(), "etcd"),
 		"--listen-client-urls="+url, "--advertise-client-urls="+url,
@@ -125,7 +125,7 @@ func (c *Cluster) StartAPIServer(ctx context.Context) error {
 		flags = append(flags, "--feature-gates=WatchList=false")
 	}
 	flags = slices.Concat(flags, c.FeatureGateFlags(), c.opts.APIServerFlags)
-	p, err := c.Run("kube-apiserver", c.opts.tuneGC(c.Command(context.WithoutCancel(ctx), "kube-apiserver", flags...)))
+	p, err := c.Run("kube-apiserver", c.opts.saveCPU(c.Command(context.WithoutCancel(ctx), "kube-apiserver", flags...)))
 	if err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (c *Cluster) StartManagers() error {
 		}
 		args = append(args, "--kubeconfig="+kubeconfig, "--leader-elect=false", "--secure-port=0")
 		args = append(args, c.FeatureGateFlags()...)
-		if _, err := c.Run(name, c.opts.tuneGC(c.Command(context.Background(), name, args...))); err != nil {
+		if _, err := c.Run(name, c.opts.saveCPU(c.Command(context.Background(), name, args...))); err != nil {
 			return err
 		}
 	}

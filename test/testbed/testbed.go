@@ -45,8 +45,8 @@ type Options struct {
 	FeatureGates []string
 	// DualStack adds an IPv6 Service CIDR, and IPv6 addresses for the test's network namespace and for hosts that are not behind NAT.
 	DualStack bool
-	// SaveCPU makes the control plane and kubectl collect garbage less often, because CPU time limits the speed of the tests. Benchmarks
-	// leave it unset, since they report the API server's usage.
+	// SaveCPU makes the control plane and kubectl use one thread and collect garbage less often, because CPU time limits the speed of the
+	// tests. Benchmarks leave it unset, since they report the API server's usage.
 	SaveCPU bool
 }
 

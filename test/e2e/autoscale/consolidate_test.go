@@ -158,7 +158,7 @@ func (p *scaledPool) createWebDeployment() {
 	})
 }
 
-// createSoloDeployment creates a single replica whose WithPreStop hook outlasts the start of its replacement, however slow the machine is.
+// createSoloDeployment creates a single replica whose preStop hook outlasts the start of its replacement, however slow the machine is.
 func (p *scaledPool) createSoloDeployment() {
 	p.Helper()
 	const awaitReplacement = `while [ "$(cat /marks/solo)" = "$(hostname)" ]; do sleep 1; done; sleep 15`
@@ -185,7 +185,7 @@ func (p *scaledPool) createMovableDeployment(name string, replicas int32, edit .
 	framework.Must(p.T, err)
 }
 
-// createLogShipper creates a DaemonSet for the pool, whose pods append a line to a mark at their start, in WithPreStop and on SIGTERM.
+// createLogShipper creates a DaemonSet for the pool, whose pods append a line to a mark at their start, in preStop and on SIGTERM.
 func (p *scaledPool) createLogShipper() {
 	p.Helper()
 	const script = `trap 'echo >>/marks/shipper-sigterm; exit' TERM; echo >>/marks/shipper-started; sleep 1d & wait`

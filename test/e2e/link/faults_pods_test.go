@@ -284,3 +284,37 @@ func lostByContainerd(f *framework.Fixture) map[string]bool {
 	}
 	return lost
 }
+
+func nodeKilledDuringHookAfterExit(f *framework.Fixture) {
+	pod := f.CreatePod(framework.ExitHookPod(f, "killed", framework.WithPreStopOnExit))
+	f.AwaitMark("killed-hook")
+	f.KillNodeProcess(f.T)
+	f.RestartNodeProcess(f.T)
+	framework.RequireExitHookRuns(f, pod, 1)
+	// The node is also killed between the container's exit and its hook.
+	pod = f.CreatePod(framework.ExitHookPod(f, "between", framework.WithPreStopOnExit, func(p *v1.Pod) {
+		p.Spec.Containers[0].Command = []string{"sh", "-c", `echo x >> /marks/between-main; echo working; touch /marks/between-up; sleep 3; exit 3`}
+	}))
+	f.AwaitMark("between-up")
+	f.KillNodeProcess(f.T)
+	time.Sleep(5 * time.Second)
+	f.RestartNodeProcess(f.T)
+	framework.RequireExitHookRuns(f, pod, 1)
+}
+
+// nodeKilledDuringResize checks that the next node process recovers the allocated resources and knows which of them were applied.
+func nodeKilledDuringResize(f *framework.Fixture) {
+	held := f.SnapshotPod(f.CreatePod(f.NewPod("elastic", `exec sleep 1d`, framework.WithResources(0, framework.CPUAndMemory("20m", "32Mi"), framework.CPUAndMemory("200m", "64Mi")))))
+	for i := range 3 {
+		cpu := 300 + 100*int64(i)
+		framework.ResizePod(f, held.Pod, framework.WithResources(0, framework.CPUAndMemory("20m", "32Mi"), framework.CPUAndMemory(fmt.Sprintf("%dm", cpu), "96Mi")))
+		time.Sleep(time.Duration(i) * 150 * time.Millisecond)
+		f.KillNodeProcess(f.T)
+		f.RestartNodeProcess(f.T)
+		f.AwaitPod(held.Pod, framework.Timeout, "has what it asks for", framework.PodResized(0))
+		if has := framework.ReadContainerCgroup(f, held.Pod, "main"); has.Cpu != cpu || has.Memory != 96*framework.Mebibyte {
+			f.Errorf("it has %+v, want %dm and 96Mi", has, cpu)
+		}
+	}
+	f.RequireUnchanged(held)
+}

@@ -127,7 +127,7 @@ func TestHostBehindNAT(t *testing.T) {
 	})
 }
 
-// startImpostor starts a tombolo host that connects to the node's node, with a certificate of its own, as if the CA had issued a second
+// startImpostor starts a tombolo host that connects to the node, with a certificate of its own, as if the CA had issued a second
 // one.
 func startImpostor(t *testing.T, node *framework.Node, process, name string) *testbed.Process {
 	t.Helper()

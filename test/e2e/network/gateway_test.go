@@ -5,6 +5,7 @@ package network
 
 import (
 	"fmt"
+	"net/netip"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -127,4 +128,9 @@ func testExpose(m *testnet.Mesh) {
 		m.AwaitSource(m.Machine, testnet.Address(to.Node.NodeIP.String(), exposedByNumber), to)
 		m.AwaitResponse(m.Machine, "name tcp "+testnet.Address(to.Node.NodeIP.String(), exposedByName)+spreadFlows, to.Name)
 	}
+}
+
+// hostAddress is the first address of the /24 that holds a pod's address. The host uses it for its own connections.
+func hostAddress(pod testnet.Peer) string {
+	return netip.PrefixFrom(netip.MustParseAddr(pod.IP), 24).Masked().Addr().Next().String()
 }

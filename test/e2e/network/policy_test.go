@@ -96,7 +96,7 @@ func createPolicy(m *testnet.Mesh, name, group string, spec networkingv1.Network
 	framework.Must(m.T, err)
 }
 
-// allowingSpec allows the backend port between the pod and the group "trusted", its HostPort, the cluster DNS and the internet's web server.
+// allowingSpec allows the backend port between the pod and the group "trusted", its hostPort, the cluster DNS and the internet's web server.
 func allowingSpec(m *testnet.Mesh) networkingv1.NetworkPolicySpec {
 	ports := func(port int32) []networkingv1.NetworkPolicyPort {
 		return []networkingv1.NetworkPolicyPort{{Port: new(intstr.FromInt32(port))}, {Port: new(intstr.FromInt32(port)), Protocol: new(v1.ProtocolUDP)}}

@@ -43,7 +43,7 @@ func TestGracePeriodCoversPreStopHookAndSIGTERM(t *testing.T) {
 	f.AwaitPodCollected(pod)
 }
 
-// TestNaturalExitSkipsPreStopHook checks that WithPreStop runs only for containers that the node stops.
+// TestNaturalExitSkipsPreStopHook checks that preStop runs only for containers that the node stops.
 func TestNaturalExitSkipsPreStopHook(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
@@ -80,3 +80,6 @@ func TestPodRecreatedWithSameNameAfterDeletion(t *testing.T) {
 	f.AwaitPodCollected(old)
 	f.RequireNeverRestarted(successor)
 }
+
+// markTick is the resolution of marked: file times come from the kernel's coarse clock, which advances once per timer tick.
+const markTick = 10 * time.Millisecond

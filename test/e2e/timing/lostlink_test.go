@@ -177,3 +177,6 @@ func TestSSHHostProcessExitsWithItsNode(t *testing.T) {
 	framework.Must(t, node.NodeProcess.Stop(t.Context()))
 	framework.AwaitNoHostProcess(t, node, hostExitTimeout)
 }
+
+// hostExitTimeout is how soon a host process must exit after its connection closes. It is shorter than the idle timeout.
+const hostExitTimeout = 10 * time.Second

@@ -47,7 +47,7 @@ func testUpgradeOfTheNetwork(t *testing.T, current, old string) {
 
 // networkUpgrade is a mesh with a gateway, and with further pods on the host nat.
 type networkUpgrade struct {
-	// published has a HostPort. A NetworkPolicy lets only the mesh's NATPod reach guarded. hostNetwork uses --host-network-routes.
+	// published has a hostPort. A NetworkPolicy lets only the mesh's NATPod reach guarded. hostNetwork uses --host-network-routes.
 	published, guarded, hostNetwork testnet.Peer
 	held                            map[*framework.Node][]framework.PodSnapshot
 	// newest is the pod that the previous step started.

@@ -48,7 +48,7 @@ func requireNothingSkipped(t *testing.T, node *framework.Node) {
 	nodeLog, err := os.ReadFile(node.NodeProcess.LogFile())
 	framework.Must(t, err)
 	for _, line := range skippedState.FindAllString(string(nodeLog)+node.HostLog(t), 10) {
-		t.Errorf("site %s logged: %s", node.NodeName, line)
+		t.Errorf("node %s logged: %s", node.NodeName, line)
 	}
 }
 

@@ -47,8 +47,8 @@ func StartBackends(t *testing.T, env *framework.Environment, host *testbed.Host)
 	return f
 }
 
-// CreateIsolatedHost returns a fixture, in f's namespace, for a new node that has no route to the cluster's pods and Services. The node's host
-// runs, but its node does not. The node gets the chart's RBAC permissions.
+// CreateIsolatedHost returns a fixture, in f's namespace, for a new host that has no route to the cluster's pods and Services.
+// The host runs, but tombolo node does not until RunNode. The node gets the chart's RBAC permissions.
 func CreateIsolatedHost(t *testing.T, f *framework.Fixture, name string, edit func(*framework.Node)) *framework.Fixture {
 	t.Helper()
 	node := f.Env.NewNamedNode(name)

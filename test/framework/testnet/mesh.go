@@ -40,22 +40,22 @@ func BothProtocols() []string { return []string{"tcp", "udp"} }
 // the kubelet node.
 type Mesh struct {
 	*framework.Fixture
-	// NATNode is behind NAT, uses reverse://, and has a host policy. ssh uses ssh://.
+	// NATNode is behind NAT, uses reverse://, and has a host policy. SSHNode uses ssh://.
 	NATNode, SSHNode *framework.Node
-	// Machine is the kubelet node itself, and remote is a pod on it. The other pods are each behind a Service of their own name.
+	// Machine is the kubelet node itself, and Remote is a pod on it. The other pods are each behind a Service of their own name.
 	Machine, Remote, NATPod, NATNeighbor, SSHPod Peer
 	HostPolicy                                   string
 	Gateway                                      **testbed.Process // shared with subtests
 }
 
-// Peer is a client or a server: a pod, or the node's machine if pod is nil.
+// Peer is a client or a server: a pod, or the node's machine if Pod is nil.
 type Peer struct {
 	Node     *framework.Node
 	Pod      *v1.Pod
 	Name, IP string
 }
 
-// Backend is the address of the party's server.
+// Backend is the address of the peer's server.
 func (p Peer) Backend() string { return Address(p.IP, BackendPort) }
 
 // StartMesh adds the two hosts and their pods to the cluster of StartCluster. It starts no gateway.

@@ -19,7 +19,8 @@ import (
 // SiteResync bounds the wait for a state that the node learns in its next periodic reconciliation.
 const SiteResync = time.Minute + framework.Timeout
 
-// Site is two Tombolo hosts in one LAN, which have no route to each other's pods. client and stranger run on east, and server on west.
+// Site is two Tombolo hosts in one LAN, which have no route to each other's pods. ClientPod and StrangerPod run on East, and ServerPod
+// on West.
 type Site struct {
 	*Mesh
 	East, West                        *framework.Node

@@ -62,7 +62,7 @@ func (f *Fleet) IsFree(ctx context.Context, slot int) error {
 	return nil
 }
 
-// StartPods runs a pod on each host. It logs the host's machine ID, and its WithPreStop hook creates a file in the host's directory.
+// StartPods runs a pod on each host. It logs the host's machine ID, and its preStop hook creates a file in the host's directory.
 func (f *Fleet) StartPods(t *testing.T, hosts ...*fleet.Host) {
 	t.Helper()
 	pods := f.Client.CoreV1().Pods(metav1.NamespaceDefault)

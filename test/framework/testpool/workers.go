@@ -35,7 +35,7 @@ const (
 	failoverController = "app.kubernetes.io/component=failover"
 )
 
-// A TwoWorkers has two workers, and a release with two hosts. Its fixture is that of the survivor, which runs the other end of the
+// TwoWorkers is a cluster with two workers, and a release with two hosts. Its fixture is that of the survivor, which runs the other end of the
 // hosts' traffic.
 type TwoWorkers struct {
 	*framework.Fixture

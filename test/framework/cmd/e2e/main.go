@@ -17,13 +17,8 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/tombolo-dev/tombolo/test/framework"
 )
-
-// lanes is how many suites run at the same time. With two, the last tests of one suite do not leave the CPUs idle.
-const lanes = 2
 
 type options struct {
 	suites  string
@@ -67,7 +62,7 @@ func run(ctx context.Context, o options) (err error) {
 	}
 	buildTime := time.Since(begin)
 
-	results := runSuites(suites, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
+	results := runSuites(suites, cpusAreIdle, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
 	failed := slices.ContainsFunc(results, func(r result) bool { return r.err != nil })
 	if failed {
 		printFailures(ctx, results)
@@ -95,26 +90,4 @@ func selectSuites(names string, short bool) (suites []framework.Suite, err error
 		suites = append(suites, suite)
 	}
 	return suites, nil
-}
-
-// runSuites runs the suites that may share the machine, and then each of the others alone.
-func runSuites(suites []framework.Suite, run func(framework.Suite) result) []result {
-	results := make([]result, len(suites))
-	var together errgroup.Group
-	together.SetLimit(lanes)
-	for i, suite := range suites {
-		if !suite.Alone {
-			together.Go(func() error {
-				results[i] = run(suite)
-				return nil
-			})
-		}
-	}
-	_ = together.Wait() // the results have the errors
-	for i, suite := range suites {
-		if suite.Alone {
-			results[i] = run(suite)
-		}
-	}
-	return results
 }

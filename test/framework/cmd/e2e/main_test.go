@@ -5,6 +5,7 @@ package main
 
 import (
 	"errors"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -16,7 +17,7 @@ import (
 func TestAloneSuitesRunLastDespiteAFailure(t *testing.T) {
 	suites := []framework.Suite{{Name: "timing", Alone: true}, {Name: "broken"}, {Name: "pod"}, {Name: "pool"}}
 	var finished atomic.Int32
-	results := runSuites(suites, func(suite framework.Suite) result {
+	results := runSuites(suites, func() bool { return true }, func(suite framework.Suite) result {
 		defer finished.Add(1)
 		if suite.Alone && finished.Load() != 3 {
 			t.Errorf("%s started after %d of 3 other suites", suite.Name, finished.Load())
@@ -46,7 +47,25 @@ func TestSummaryNamesTheFailedTests(t *testing.T) {
 }
 
 func TestUnknownSuiteIsRejectedWithTheKnownOnes(t *testing.T) {
-	if _, err := selectSuites("pod,pools", false); err == nil || !strings.Contains(err.Error(), "pod, pool,") {
+	if _, err := selectSuites("pod,pools", false); err == nil || !strings.Contains(err.Error(), "plugins, pool,") {
 		t.Errorf("got %v, want an error that lists the suites", err)
 	}
+}
+
+func TestSuitesRunOneAtATimeOnBusyCPUs(t *testing.T) {
+	var running, samples atomic.Int32
+	busy := func() bool {
+		samples.Add(1)
+		return false
+	}
+	runSuites([]framework.Suite{{Name: "pod"}, {Name: "pool"}}, busy, func(suite framework.Suite) result {
+		defer running.Add(-1)
+		if running.Add(1) > 1 {
+			t.Errorf("%s runs beside another suite", suite.Name)
+		}
+		for suite.Name == "pod" && samples.Load() < 3 {
+			runtime.Gosched()
+		}
+		return result{}
+	})
 }
