@@ -126,6 +126,9 @@ func rtoLimit(info *unix.TCPInfo) time.Duration {
 	if info.Probes > 0 && info.Unacked == 0 {
 		return kernelRTOMax // window probes keep their backoff
 	}
+	if info.Snd_wnd == 0 {
+		return kernelRTOMax // with data in flight and no window, the kernel drops the connection after twice the limit
+	}
 	roundTrips := 2 * time.Duration(info.Rtt) * time.Microsecond
 	return min(max(retransmitLimit, roundTrips), fallbackLimit)
 }

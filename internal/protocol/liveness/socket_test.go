@@ -213,15 +213,17 @@ func TestPacketLoss(t *testing.T) {
 
 func TestRTOLimit(t *testing.T) {
 	const second = 1e6 // tcpi_rtt is in microseconds
+	const window = 1 << 16
 	for name, test := range map[string]struct {
 		info unix.TCPInfo
 		want time.Duration
 	}{
-		"healthy":                       {unix.TCPInfo{Rtt: second / 20}, retransmitLimit},
-		"slow path":                     {unix.TCPInfo{Rtt: 2 * second}, 4 * time.Second},
-		"RTT inflated by an outage":     {unix.TCPInfo{Rtt: 10 * second, Unacked: 1, Retransmits: 1}, fallbackLimit},
-		"window probes":                 {unix.TCPInfo{Probes: 1}, kernelRTOMax},
-		"data sent after window probes": {unix.TCPInfo{Probes: 3, Unacked: 1}, retransmitLimit},
+		"healthy":                        {unix.TCPInfo{Snd_wnd: window, Rtt: second / 20}, retransmitLimit},
+		"slow path":                      {unix.TCPInfo{Snd_wnd: window, Rtt: 2 * second}, 4 * time.Second},
+		"RTT inflated by an outage":      {unix.TCPInfo{Snd_wnd: window, Rtt: 10 * second, Unacked: 1, Retransmits: 1}, fallbackLimit},
+		"peer shrank its window to zero": {unix.TCPInfo{Unacked: 1}, kernelRTOMax},
+		"window probes":                  {unix.TCPInfo{Probes: 1}, kernelRTOMax},
+		"data sent after window probes":  {unix.TCPInfo{Snd_wnd: window, Probes: 3, Unacked: 1}, retransmitLimit},
 	} {
 		if got := rtoLimit(&test.info); got != test.want {
 			t.Errorf("%s: got %s, want %s", name, got, test.want)
