@@ -23,7 +23,11 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
+
+// pollTimeout bounds each wait for a condition.
+const pollTimeout = 10 * time.Second
 
 const testLog = `2026-05-01T12:00:00.000000001Z stdout F one
 2026-05-01T12:00:01.000000001Z stderr F two
@@ -47,16 +51,6 @@ func (b *safeBuffer) String() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.buf.String()
-}
-
-// eventually waits until a condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within 10 s: %s", what)
-		}
-	}
 }
 
 func logPath(h *Host, name string) string {
@@ -118,7 +112,7 @@ func TestFollowedLogIsCompleteAfterContainerExit(t *testing.T) {
 	go func() {
 		done <- h.ReadLog(t.Context(), host.LogRequest{Path: path, ContainerID: testContainer, Follow: true, TailLines: -1, LimitBytes: -1}, &stdout, &stderr)
 	}()
-	eventually(t, "the log so far", func() bool { return stdout.String() == "one\nthree\n" })
+	poll.Until(t, pollTimeout, "the log so far", func() bool { return stdout.String() == "one\nthree\n" })
 	rt.set(func(r *fakeRuntime) { r.err = errdefs.ErrUnavailable })
 	add := func(line string) {
 		file, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY, 0)
@@ -131,7 +125,7 @@ func TestFollowedLogIsCompleteAfterContainerExit(t *testing.T) {
 		_ = file.Close()
 	}
 	add("while the runtime is away")
-	eventually(t, "what was written while the runtime was away", func() bool { return strings.HasSuffix(stdout.String(), "is away\n") })
+	poll.Until(t, pollTimeout, "what was written while the runtime was away", func() bool { return strings.HasSuffix(stdout.String(), "is away\n") })
 	rt.set(func(r *fakeRuntime) { r.err, r.state = nil, runtimeapi.ContainerState_CONTAINER_EXITED })
 	add("last")
 	if err := <-done; err != nil {
@@ -164,7 +158,7 @@ func TestFollowedLogStopsWhenItsReaderCloses(t *testing.T) {
 	go func() {
 		done <- h.ReadLog(ctx, host.LogRequest{Path: path, ContainerID: testContainer, Follow: true, TailLines: -1, LimitBytes: -1}, &stdout, nil)
 	}()
-	eventually(t, "the log so far", func() bool { return stdout.String() != "" })
+	poll.Until(t, pollTimeout, "the log so far", func() bool { return stdout.String() != "" })
 	cancel()
 	if err := <-done; !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)

@@ -22,6 +22,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // target is a TCP server whose connections the test drives, one at a time.
@@ -201,7 +202,7 @@ func TestClosedStreamIsResetIfTheTargetStaysOpen(t *testing.T) {
 		t.Fatal("read something")
 	}
 	// The EOF was delivered as an EOF; the reset surfaces on further writes.
-	eventually(t, "writing fails", func() bool {
+	poll.Until(t, pollTimeout, "writing fails", func() bool {
 		_, err := far.Write([]byte("x"))
 		return err != nil
 	})
@@ -221,7 +222,7 @@ func TestTargetResetIsNotReportedAsEOF(t *testing.T) {
 	if _, err := near.Read(make([]byte, 1)); err == nil || errors.Is(err, io.EOF) || !errdefs.IsAborted(err) {
 		t.Errorf("read: %v", err)
 	}
-	eventually(t, "writing fails", func() bool {
+	poll.Until(t, pollTimeout, "writing fails", func() bool {
 		_, err := near.Write([]byte("x"))
 		return err != nil
 	})

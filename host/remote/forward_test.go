@@ -24,6 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/test/bubble"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // backend is a runtime that accepts any method: it records each call and responds with empty messages.
@@ -271,7 +272,7 @@ func TestRecoveryIsFastAfterThePeerReturns(t *testing.T) {
 				}
 				up.Store(true)
 				begin := time.Now()
-				eventually(t, "an answer", func() bool {
+				poll.Until(t, pollTimeout, "an answer", func() bool {
 					return second(runtime.Version(t.Context(), &runtimeapi.VersionRequest{})) == nil
 				})
 				if took := time.Since(begin); took > tc.within+50*time.Millisecond {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/test/bubble"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // slowBackend is a runtime whose calls block until they are released. It counts the calls that are cancelled earlier.
@@ -112,16 +113,16 @@ func TestMutationsOutliveTheirCallersAndAreJoined(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			gone := make(chan error, 1)
 			go func() { gone <- call(ctx) }()
-			eventually(t, "the call reaches the runtime", func() bool { n, _ := b.counts(method); return n == 1 })
+			poll.Until(t, pollTimeout, "the call reaches the runtime", func() bool { n, _ := b.counts(method); return n == 1 })
 			l.cut() // the node process dies
 			if err := <-gone; status.Code(err) != codes.Unavailable {
 				t.Errorf("the caller sees %v", err)
 			}
 			cancel()
-			eventually(t, "the host abandons the first caller", func() bool { return l.running(t) == 0 })
+			poll.Until(t, pollTimeout, "the host abandons the first caller", func() bool { return l.running(t) == 0 })
 			again := make(chan error, 1)
 			go func() { again <- call(t.Context()) }()
-			eventually(t, "the second call reaches the host", func() bool { return l.running(t) == 1 })
+			poll.Until(t, pollTimeout, "the second call reaches the host", func() bool { return l.running(t) == 1 })
 			time.Sleep(100 * time.Millisecond) // long enough for a cancellation or a second call to arrive
 			close(b.release)
 			if err := <-again; err != nil {
@@ -149,10 +150,10 @@ func TestReadOnlyCallsAreCancelledWithTheirCallers(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		gone := make(chan error, 1)
 		go func() { gone <- call(ctx) }()
-		eventually(t, "the call reaches the runtime", func() bool { n, _ := b.counts(method); return n == 1 })
+		poll.Until(t, pollTimeout, "the call reaches the runtime", func() bool { n, _ := b.counts(method); return n == 1 })
 		cancel()
 		<-gone
-		eventually(t, method+" ends", func() bool { _, n := b.counts(method); return n == 1 })
+		poll.Until(t, pollTimeout, method+" ends", func() bool { _, n := b.counts(method); return n == 1 })
 	}
 }
 
@@ -164,7 +165,7 @@ func TestJoinedCallerReturnsAtItsDeadline(t *testing.T) {
 	go func() {
 		first <- second(runtime.StartContainer(t.Context(), &runtimeapi.StartContainerRequest{ContainerId: "c"}))
 	}()
-	eventually(t, "the call reaches the runtime", func() bool { n, _ := b.counts("StartContainer"); return n == 1 })
+	poll.Until(t, pollTimeout, "the call reaches the runtime", func() bool { n, _ := b.counts("StartContainer"); return n == 1 })
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if _, err := runtime.StartContainer(ctx, &runtimeapi.StartContainerRequest{ContainerId: "c"}); status.Code(err) != codes.DeadlineExceeded {
@@ -196,7 +197,7 @@ func TestDifferentMutationsAreNotJoined(t *testing.T) {
 	for _, r := range []*runtimeapi.StopContainerRequest{{ContainerId: "c", Timeout: 30}, {ContainerId: "c", Timeout: 2}, {ContainerId: "d", Timeout: 2}} {
 		wg.Go(func() { _, _ = runtime.StopContainer(t.Context(), r) })
 	}
-	eventually(t, "all calls reach the runtime", func() bool {
+	poll.Until(t, pollTimeout, "all calls reach the runtime", func() bool {
 		run, _ := b.counts("RunPodSandbox")
 		create, _ := b.counts("CreateContainer")
 		stop, _ := b.counts("StopContainer")
@@ -212,7 +213,7 @@ func TestServerStopCancelsMutations(t *testing.T) {
 	runtime := runtimeapi.NewRuntimeServiceClient(l.conn)
 	ended := make(chan error, 1)
 	go func() { ended <- second(runtime.StartContainer(t.Context(), &runtimeapi.StartContainerRequest{})) }()
-	eventually(t, "the call reaches the runtime", func() bool { n, _ := b.counts("StartContainer"); return n == 1 })
+	poll.Until(t, pollTimeout, "the call reaches the runtime", func() bool { n, _ := b.counts("StartContainer"); return n == 1 })
 	l.cut()
 	<-ended
 	begin := time.Now()
@@ -220,7 +221,7 @@ func TestServerStopCancelsMutations(t *testing.T) {
 	if took := time.Since(begin); took > stopTimeout+5*time.Second {
 		t.Errorf("the server stopped after %v", took)
 	}
-	eventually(t, "the call is cancelled", func() bool { _, n := b.counts("StartContainer"); return n == 1 })
+	poll.Until(t, pollTimeout, "the call is cancelled", func() bool { _, n := b.counts("StartContainer"); return n == 1 })
 }
 
 func TestNoMutationStartsAfterServerStop(t *testing.T) {

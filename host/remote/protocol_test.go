@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func TestProtocolRangeIsReadFromTheHeader(t *testing.T) {
@@ -199,13 +200,13 @@ func TestProtocolIsRenegotiatedWithAReplacedHost(t *testing.T) {
 	}
 	stop()
 	stop = h.serve(t, protocolRange{"v4", 1, 2})
-	eventually(t, "the new binary is used", func() bool { _, err := node.Facts(t.Context()); return err == nil })
+	poll.Until(t, pollTimeout, "the new binary is used", func() bool { _, err := node.Facts(t.Context()); return err == nil })
 	if report.host != "v4" || report.err != nil {
 		t.Errorf("reported %+v", report)
 	}
 	stop()
 	h.serve(t, protocolRange{"v9", 9, 9})
-	eventually(t, "the next one is rejected", func() bool {
+	poll.Until(t, pollTimeout, "the next one is rejected", func() bool {
 		_, err := node.Facts(t.Context())
 		return err != nil && strings.Contains(err.Error(), "the node is too old")
 	})

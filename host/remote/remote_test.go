@@ -20,6 +20,9 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
+// pollTimeout bounds each wait for a condition.
+const pollTimeout = 10 * time.Second
+
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // fakeHost records requests and returns canned responses.
@@ -228,14 +231,4 @@ func connect(t testing.TB, h host.Host, runtime grpc.ClientConnInterface) *link 
 		l.stop()
 	})
 	return l
-}
-
-// eventually waits until a condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(10 * time.Second); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within 10 s: %s", what)
-		}
-	}
 }

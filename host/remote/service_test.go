@@ -25,6 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // fill sets every field of a struct to a distinct value.
@@ -281,7 +282,7 @@ func TestCallsAreCountedByCode(t *testing.T) {
 # TYPE tombolo_host_calls_total counter
 tombolo_host_calls_total{code="NotFound",method="ReadTail",service="tombolo.host.v1.HostService"} 2
 `
-	eventually(t, "both calls are counted", func() bool {
+	poll.Until(t, pollTimeout, "both calls are counted", func() bool {
 		return testutil.GatherAndCompare(l.metrics, strings.NewReader(want), "tombolo_host_calls_total") == nil
 	})
 	if n, err := testutil.GatherAndCount(l.metrics, "tombolo_host_call_duration_seconds"); n != 1 || err != nil {

@@ -17,6 +17,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func TestWatchDeliversPodsInOrder(t *testing.T) {
@@ -116,7 +117,7 @@ func watchUntil(t *testing.T, l *link, ended <-chan struct{}, end func(cancel fu
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var err error
-	eventually(t, "the host is reached", func() bool {
+	poll.Until(t, pollTimeout, "the host is reached", func() bool {
 		reached := false
 		err = l.client.WatchPods(ctx, host.WatchRequest{}, func(host.PodsChanged) error {
 			reached = true

@@ -27,7 +27,11 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/pki"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
+
+// pollTimeout bounds each wait for a condition.
+const pollTimeout = 15 * time.Second
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
@@ -116,16 +120,6 @@ func runtimeOf(c *Connection) *cri.Client {
 	return cri.NewClient(c.CRI, cri.ClientOptions{Identity: fakecri.DefaultIdentity})
 }
 
-// eventually waits until a condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(15 * time.Second); !holds(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within 15 s: %s", what)
-		}
-	}
-}
-
 func TestMTLSHostConnectsAndReconnects(t *testing.T) {
 	hostFiles, nodeFiles := certificates(t, 9*time.Hour)
 	address, stop := serve(t, hostFiles, "127.0.0.1:0")
@@ -146,7 +140,7 @@ func TestMTLSHostConnectsAndReconnects(t *testing.T) {
 	before := c.State().Since
 
 	stop()
-	eventually(t, "the link is down", func() bool { return !c.State().Up })
+	poll.Until(t, pollTimeout, "the link is down", func() bool { return !c.State().Up })
 	for _, err := range []error{c.Err(), second(runtimeOf(c).Version(t.Context())), second(c.Host.ListPods(t.Context()))} {
 		if !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "tls://"+address) {
 			t.Errorf("while the host is unreachable: %v", err)
@@ -157,7 +151,7 @@ func TestMTLSHostConnectsAndReconnects(t *testing.T) {
 	}
 
 	_, _ = serve(t, hostFiles, address)
-	eventually(t, "a response", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
+	poll.Until(t, pollTimeout, "a response", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
 	if err := c.Err(); err != nil {
 		t.Error(err)
 	}
@@ -188,18 +182,18 @@ func TestDialInHostConnectsAndReconnects(t *testing.T) {
 	address := listener.Addr().String()
 	_ = listener.Close()
 	c := open(t, Options{Target: "reverse://edge-1", Files: nodeFiles, Listen: address})
-	eventually(t, "it reports what it waits for", func() bool { return strings.Contains(c.Err().Error(), "has not connected to "+address) })
+	poll.Until(t, pollTimeout, "it reports what it waits for", func() bool { return strings.Contains(c.Err().Error(), "has not connected to "+address) })
 	if _, err := c.Host.Facts(t.Context()); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "reverse://edge-1") {
 		t.Errorf("before the host is there: %v", err)
 	}
 	for range 3 {
 		stop := connectTo(t, hostFiles, address)
-		eventually(t, "a response", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
+		poll.Until(t, pollTimeout, "a response", func() bool { return second(c.Host.ListPods(t.Context())) == nil })
 		if version, err := runtimeOf(c).Version(t.Context()); err != nil || version.GetRuntimeName() == "" || !c.State().Up {
 			t.Errorf("version %v, %v, %+v", version, err, c.State())
 		}
 		stop()
-		eventually(t, "the link is down", func() bool { return !c.State().Up })
+		poll.Until(t, pollTimeout, "the link is down", func() bool { return !c.State().Up })
 		if _, err := c.Host.Facts(t.Context()); !errdefs.IsUnavailable(err) {
 			t.Errorf("while the host is unreachable: %v", err)
 		}
@@ -239,7 +233,7 @@ func TestNodeReportsRejectedCertificate(t *testing.T) {
 	if _, err := runtimeOf(c).Version(t.Context()); !errdefs.IsUnavailable(err) {
 		t.Errorf("version: %v", err)
 	}
-	eventually(t, "the reason is known", func() bool {
+	poll.Until(t, pollTimeout, "the reason is known", func() bool {
 		return strings.Contains(c.Err().Error(), "refused our certificate: remote error: tls: expired certificate")
 	})
 	if c.State().Up {
@@ -292,7 +286,7 @@ func TestInProcessHostWaitsForRuntime(t *testing.T) {
 	wg.Go(func() { _ = server.Serve(listener) })
 	defer wg.Wait()
 	defer server.Stop()
-	eventually(t, "a response", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
+	poll.Until(t, pollTimeout, "a response", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
 	if err := c.Err(); err != nil {
 		t.Error(err)
 	}
@@ -364,7 +358,7 @@ func TestRuntimeIsDetectedAfterWrongServerOnSocket(t *testing.T) {
 		}
 	})
 	c := open(t, o)
-	eventually(t, "the wrong server is reported", func() bool {
+	poll.Until(t, pollTimeout, "the wrong server is reported", func() bool {
 		err := second(runtimeOf(c).Version(t.Context()))
 		return errdefs.IsUnavailable(err) && strings.Contains(err.Error(), "unexpected peer: ") && strings.Contains(err.Error(), "SSH-2.0")
 	})
@@ -378,5 +372,5 @@ func TestRuntimeIsDetectedAfterWrongServerOnSocket(t *testing.T) {
 	}
 	wg.Go(func() { _ = server.Serve(runtime) })
 	defer server.Stop()
-	eventually(t, "a response", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
+	poll.Until(t, pollTimeout, "a response", func() bool { return second(runtimeOf(c).Version(t.Context())) == nil })
 }

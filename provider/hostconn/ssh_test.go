@@ -20,6 +20,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // sshOptions returns valid options for a host at an address.
@@ -93,7 +94,7 @@ func TestNonSSHServerIsReportedAsLinkDown(t *testing.T) {
 	registry := prometheus.NewPedanticRegistry()
 	o.Registerer = registry
 	c := open(t, o)
-	eventually(t, "the reason is known", func() bool {
+	poll.Until(t, pollTimeout, "the reason is known", func() bool {
 		return strings.Contains(c.Err().Error(), "dialing "+o.Target+": logging in as edge@"+listener.Addr().String()) &&
 			strings.Contains(c.Err().Error(), "closed the connection during login")
 	})
@@ -124,7 +125,7 @@ func TestCallsDoNotWaitForHungLogin(t *testing.T) {
 	}
 	defer listener.Close()
 	c := open(t, sshOptions(t, listener.Addr().String()))
-	eventually(t, "the login has started", func() bool { return strings.Contains(c.Err().Error(), "logging in as") })
+	poll.Until(t, pollTimeout, "the login has started", func() bool { return strings.Contains(c.Err().Error(), "logging in as") })
 	if err := second(c.Host.ListPods(t.Context())); !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "(in progress)") {
 		t.Errorf("a call: %v", err)
 	}

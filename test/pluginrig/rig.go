@@ -31,6 +31,7 @@ import (
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // Rig is a host with a root directory, and the link to it. Set its fields before the call that uses them.
@@ -250,20 +251,16 @@ func (r *Rig) Offer(socket string, info *registerapi.PluginInfo, more ...func(*g
 }
 
 const (
-	pollPeriod = 2 * time.Millisecond
-	timeout    = time.Minute
+	reconnectDelay = 2 * time.Millisecond
+	timeout        = time.Minute
 )
 
-var fastReconnect = grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: pollPeriod, MaxDelay: pollPeriod}, MinConnectTimeout: timeout}
+var fastReconnect = grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: reconnectDelay, MaxDelay: reconnectDelay}, MinConnectTimeout: timeout}
 
-// Eventually waits for a condition.
-func (r *Rig) Eventually(what string, met func() bool) {
+// WaitFor waits for a condition, with the rig's timeout.
+func (r *Rig) WaitFor(what string, met func() bool) {
 	r.t.Helper()
-	for begin := time.Now(); !met(); time.Sleep(pollPeriod) {
-		if time.Since(begin) > timeout {
-			r.t.Fatalf("timed out waiting for %s", what)
-		}
-	}
+	poll.Until(r.t, timeout, what, met)
 }
 
 // Receive waits for a value.

@@ -20,6 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 const uninstallTimeout = 4 * time.Minute
@@ -59,7 +61,7 @@ func (r *rig) runPodOn(node string) {
 	pod := pendingPod("db", "1", r.clock.Now())
 	pod.Spec.NodeName, pod.Status = node, v1.PodStatus{Phase: v1.PodRunning}
 	r.must(r.api.Tracker().Add(pod))
-	r.eventually("the pod is cached", func() bool { return len(r.watches.pods.GetStore().List()) == 1 })
+	poll.Until(r.t, pollTimeout, "the pod is cached", func() bool { return len(r.watches.pods.GetStore().List()) == 1 })
 }
 
 func (r *rig) wantError(err error, parts ...string) {

@@ -25,7 +25,11 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
+
+// pollTimeout bounds each wait for a condition.
+const pollTimeout = 30 * time.Second
 
 // These variables turn the test binary into a process that calls the runtime and is killed during the call.
 const (
@@ -149,16 +153,6 @@ func (c *countedConn) Close() error {
 	return c.Conn.Close()
 }
 
-// eventually waits until a condition holds.
-func eventually(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(30 * time.Second); !holds(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within 30 s: %s", what)
-		}
-	}
-}
-
 // killCaller makes a call from another process, and kills that process as soon as the runtime has received the call.
 func killCaller(t *testing.T, r *slowRuntime, answer string) {
 	t.Helper()
@@ -183,7 +177,7 @@ func TestContainerStartOutlivesItsCaller(t *testing.T) {
 	if err := <-r.done; err != nil {
 		t.Errorf("the start returned %v", err)
 	}
-	eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
+	poll.Until(t, pollTimeout, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 }
 
 func TestExecResponseIsKeptForTheNextProcess(t *testing.T) {
@@ -203,13 +197,13 @@ func TestExecResponseIsKeptForTheNextProcess(t *testing.T) {
 			if err := <-r.done; err != nil {
 				t.Errorf("the command returned %v", err)
 			}
-			eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
+			poll.Until(t, pollTimeout, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 			file, err := os.Open(answer)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer file.Close()
-			eventually(t, "the file is unlocked", func() bool { return unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil })
+			poll.Until(t, pollTimeout, "the file is unlocked", func() bool { return unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil })
 			if got, _, err := ReadResponse(file); err != nil || !proto.Equal(got, want) {
 				t.Errorf("got %.50v, %v", got, err)
 			}
@@ -227,7 +221,7 @@ func TestExecIsCancelledWhenItsResponseIsAbandoned(t *testing.T) {
 	if err := <-r.done; !errors.Is(err, context.Canceled) {
 		t.Errorf("the command returned %v", err)
 	}
-	eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
+	poll.Until(t, pollTimeout, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 }
 
 func TestCancelledCallsLeaveNoState(t *testing.T) {
@@ -241,7 +235,7 @@ func TestCancelledCallsLeaveNoState(t *testing.T) {
 			t.Errorf("got %v", err)
 		}
 	}
-	eventually(t, "no connection is open", func() bool { return r.peers.Load() == 0 })
+	poll.Until(t, pollTimeout, "no connection is open", func() bool { return r.peers.Load() == 0 })
 }
 
 func TestResponseIsLostWhenTheRuntimeExits(t *testing.T) {
@@ -249,7 +243,7 @@ func TestResponseIsLostWhenTheRuntimeExits(t *testing.T) {
 	answer := filepath.Join(t.TempDir(), "answer")
 	killCaller(t, r, answer)
 	r.stop()
-	eventually(t, "the file records it", func() bool {
+	poll.Until(t, pollTimeout, "the file records it", func() bool {
 		file, err := os.Open(answer)
 		if err != nil {
 			t.Fatal(err)
@@ -299,7 +293,7 @@ func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 			if err := <-r.done; (err == nil) != tc.goesOn {
 				t.Errorf("at the runtime, the call returned %v", err)
 			}
-			eventually(t, "the holder has exited", func() bool { return r.peers.Load() == 0 })
+			poll.Until(t, pollTimeout, "the holder has exited", func() bool { return r.peers.Load() == 0 })
 			if err := <-execute(t.Context(), t, h); err == nil {
 				t.Error("a call succeeded after Close")
 			}
@@ -338,7 +332,7 @@ func TestKilledHolderIsReplaced(t *testing.T) {
 		if err := h.child.process.Kill(); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "it is gone", func() bool {
+		poll.Until(t, pollTimeout, "it is gone", func() bool {
 			return errors.Is(packet{Finished: true}.send(h.child.socket), unix.EPIPE)
 		})
 	}
@@ -358,9 +352,9 @@ func TestHolderProcessStopsOnlyWhenIdleAndProtectsTheNextCall(t *testing.T) {
 	// pass returns once the Holder has checked whether its process is idle, and has left it running.
 	pass := func(d time.Duration) {
 		t.Helper()
-		eventually(t, "a check is scheduled", clock.HasWaiters)
+		poll.Until(t, pollTimeout, "a check is scheduled", clock.HasWaiters)
 		clock.Step(d)
-		eventually(t, "the next check is scheduled", clock.HasWaiters)
+		poll.Until(t, pollTimeout, "the next check is scheduled", clock.HasWaiters)
 	}
 
 	ended := execute(t.Context(), t, h)
@@ -377,7 +371,7 @@ func TestHolderProcessStopsOnlyWhenIdleAndProtectsTheNextCall(t *testing.T) {
 		t.Fatal("the holder process was stopped early")
 	}
 	clock.Step(idleTimeout / 2)
-	eventually(t, "the holder process is stopped", func() bool { return current() == nil })
+	poll.Until(t, pollTimeout, "the holder process is stopped", func() bool { return current() == nil })
 	if err := first.process.Signal(unix.Signal(0)); !errors.Is(err, os.ErrProcessDone) {
 		t.Errorf("signaling the stopped process: %v", err)
 	}
@@ -393,7 +387,7 @@ func TestHolderProcessStopsOnlyWhenIdleAndProtectsTheNextCall(t *testing.T) {
 	if err := <-r.done; err != nil {
 		t.Errorf("the call after the idle period returned %v", err)
 	}
-	eventually(t, "the holder process has exited", func() bool { return r.peers.Load() == 0 })
+	poll.Until(t, pollTimeout, "the holder process has exited", func() bool { return r.peers.Load() == 0 })
 }
 
 func TestCallsWorkWithoutAHolder(t *testing.T) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // fileDriver keeps its machines in a file. fault runs first.
@@ -52,7 +54,7 @@ func TestInterruptedCheckCleansUp(t *testing.T) {
 	defer cancel()
 	passed := make(chan bool, 1)
 	go func() { passed <- Check(ctx, d.Path, d.Timeout, t.Output()) }()
-	eventually(t, "the machine exists", func() bool { return written(d, "machines") != "" })
+	poll.Until(t, pollTimeout, "the machine exists", func() bool { return written(d, "machines") != "" })
 	cancel()
 	if <-passed || written(d, "machines") != "" {
 		t.Errorf("the check passed, or left %q", written(d, "machines"))

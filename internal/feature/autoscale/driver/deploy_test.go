@@ -19,6 +19,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // deployed returns a driver of deploy/drivers. The tests that need QEMU or the AWS CLI run only in make drivers.
@@ -311,7 +313,7 @@ func startEC2(t *testing.T) *ec2 {
 	moto := exec.CommandContext(t.Context(), "moto_server", "-H", "127.0.0.1", "-p", strings.TrimPrefix(address, "127.0.0.1:"))
 	must(t, moto.Start())
 	t.Cleanup(func() { _ = moto.Wait() })
-	eventually(t, "moto listens", func() bool {
+	poll.Until(t, pollTimeout, "moto listens", func() bool {
 		conn, err := net.Dial("tcp", address)
 		return err == nil && conn.Close() == nil
 	})

@@ -15,8 +15,11 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/util/wait"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
+
+// pollTimeout bounds each wait for a condition.
+const pollTimeout = 2 * time.Minute
 
 // script returns a driver that runs text in a directory of its own.
 func script(t *testing.T, text string) Driver {
@@ -30,13 +33,6 @@ func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
-	}
-}
-
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	if wait.PollUntilContextTimeout(t.Context(), 5*time.Millisecond, 2*time.Minute, true, func(context.Context) (bool, error) { return is(), nil }) != nil {
-		t.Fatalf("timed out waiting until %s", what)
 	}
 }
 
@@ -114,7 +110,7 @@ const hangingChild = `echo waiting >&2; trap '' TERM; sleep 600 & echo $! >child
 
 func awaitChildExit(t *testing.T, d Driver) {
 	t.Helper()
-	eventually(t, "the driver's child has exited", func() bool {
+	poll.Until(t, pollTimeout, "the driver's child has exited", func() bool {
 		command, _ := os.ReadFile("/proc/" + written(d, "child") + "/cmdline") // empty for a zombie
 		return len(command) == 0
 	})
@@ -141,7 +137,7 @@ func TestCallersDeathKillsProcessGroup(t *testing.T) {
 	caller := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
 	caller.Env = append(os.Environ(), variable+"="+d.Path)
 	must(t, caller.Start())
-	eventually(t, "the driver runs", func() bool { return written(d, "child") != "" })
+	poll.Until(t, pollTimeout, "the driver runs", func() bool { return written(d, "child") != "" })
 	must(t, caller.Process.Kill())
 	_ = caller.Wait()
 	awaitChildExit(t, d)

@@ -19,13 +19,16 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-	"k8s.io/apimachinery/pkg/util/wait"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	imagecredsengine "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/engine"
 	imagecredspb "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/pb"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
+
+// pollTimeout bounds each wait for a condition.
+const pollTimeout = 30 * time.Second
 
 const (
 	testImage    = "r.example.com/team/app:v1"
@@ -87,11 +90,6 @@ func (f *fixture) read(name string) string {
 }
 
 func (f *fixture) executions() int { return strings.Count(f.read("requests"), "\n") }
-
-func eventually(t *testing.T, condition func() bool) {
-	t.Helper()
-	must(t, wait.PollUntilContextTimeout(t.Context(), 5*time.Millisecond, 30*time.Second, true, func(context.Context) (bool, error) { return condition(), nil }))
-}
 
 func TestPluginReceivesRequestArgsAndEnvironment(t *testing.T) {
 	t.Setenv("INHERITED", "host")
@@ -182,7 +180,7 @@ func TestConcurrentPullsShareAnExecutionThatOutlivesItsCaller(t *testing.T) {
 	defer cancel()
 	left := make(chan error)
 	go func() { left <- f.pullImage(first, testImage, nil) }()
-	eventually(t, func() bool { return f.executions() == 1 })
+	poll.Until(t, pollTimeout, "the start of the plugin", func() bool { return f.executions() == 1 })
 	var others sync.WaitGroup
 	for range 10 {
 		others.Go(func() {
@@ -241,9 +239,9 @@ func TestHungPluginIsKilledWithItsChildren(t *testing.T) {
 		var pull sync.WaitGroup
 		defer pull.Wait()
 		pull.Go(func() { _ = f.pullImage(t.Context(), testImage, nil) })
-		eventually(t, func() bool { return f.read("child") != "" })
+		poll.Until(t, pollTimeout, "the plugin's child", func() bool { return f.read("child") != "" })
 		f.Close()
-		eventually(t, func() bool {
+		poll.Until(t, pollTimeout, "the end of the plugin's child", func() bool {
 			command, _ := os.ReadFile("/proc/" + strings.TrimSpace(f.read("child")) + "/cmdline")
 			return len(command) == 0
 		})
