@@ -19,6 +19,7 @@ jobs:
           - {target: verify}
           - {target: vulncheck}
           - {target: test} # as a user runs it, without the race detector
+          - {target: histories, variable: HISTORIES=10000}
           - {target: fuzz, variable: FUZZTIME=100000x}
           - {target: e2e, variable: SUITE=autoscale}
           - {target: e2e, variable: SUITE=pod}

@@ -4,7 +4,7 @@
 // Package compat checks that the working tree is backward compatible with the last release (docs/compatibility.md): the Go API,
 // the protocol, commands, flags, config and policy keys, chart values, metric names and the host's systemd unit. Run it with make compat.
 //
-// The checks read the release from git, so regenerating a golden file cannot make them pass. The upgrade tests in test/e2e cover
+// The checks read the release from git, so regenerating a golden file cannot make them pass. The tests in test/e2e/upgrade cover
 // stored state, version skew and the kubelet API routes, and the tests named TestRelease0N... read files that release 0.N wrote.
 //
 // # Checks
@@ -23,11 +23,11 @@
 //
 // # Upgrade tests
 //
-// In each test of test/e2e/upgrade*_test.go, a released binary writes the state and starts the pods. The test then replaces one process at
-// a time, and fails if that restarts a container. CI includes one test per link, from the last release. Long tests repeat all of
-// them from each earlier release since 0.3, and some from 0.1 and 0.2. These commands run all of them, and the unit tests that
-// read the testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
+// In each test named TestUpgrade…, a released binary writes the state and starts the pods. The test then replaces one process at a time,
+// and fails if that restarts a container. CI includes one test per link, from the last release. Long tests add the other features of that
+// release, and the formats that each earlier release introduced. These commands run all of them, and the unit tests that read the
+// testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
 //
-//	make e2e E2E=./test/e2e ARGS='-run ^TestUpgrade'
+//	make e2e SUITE=upgrade
 //	make unit ARGS='-run ^TestRelease0'
 package compat

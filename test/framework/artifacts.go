@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -53,6 +55,9 @@ var (
 	ExampleBinary  = &Artifact{file: "example/virtual-kubelet", long: true, build: buildPackage("./examples/virtual-kubelet")}
 
 	kubectlPlugin = &Artifact{file: "plugin/kubectl-tombolo", long: true, build: buildPackage("./cmd/kubectl-tombolo")}
+	// The testbed keeps the archives of these images in its own cache.
+	hostImages   = &Artifact{file: "host-images", build: assembleHostImages}
+	pluginImages = &Artifact{file: "plugin-images", long: true, build: assemblePluginImages}
 )
 
 // Path returns the artifact's file. It stops the test unless the suite lists the artifact.
@@ -61,6 +66,9 @@ func (a *Artifact) Path(t *testing.T) string {
 	testbed.RequireE2E(t)
 	if !slices.Contains(current.Artifacts, a) {
 		t.Fatalf("the suite %s does not list the artifact %s: add it in test/framework/suites.go", current.Name, a.file)
+	}
+	if current.Long && testing.Short() {
+		t.Fatalf("make e2e-quick leaves out the suite %s: call testbed.Long, or move the test", current.Name)
 	}
 	if a.long && testing.Short() {
 		t.Fatalf("only long tests may use the artifact %s: call testbed.Long", a.file)
@@ -113,11 +121,20 @@ func assembleImage(version string) func(context.Context, string) error {
 	}
 }
 
+func assembleHostImages(ctx context.Context, _ string) error {
+	return testbed.AssembleImages(ctx, images.Set(os.Getenv(imagesVariable)))
+}
+
+func assemblePluginImages(ctx context.Context, _ string) error {
+	csi := []string{images.HostPathPlugin, images.CSIRegistrar}
+	return testbed.AssembleImages(ctx, images.StandardSet, csi, []string{images.GenericDevicePlugin})
+}
+
 // protocolRangeLines matches the source lines that define the supported protocol range.
 var protocolRangeLines = regexp.MustCompile(`(?m)^(\t(?:oldest|newest)Protocol = )\d+$`)
 
 func buildSkewed(ctx context.Context, path string) error {
-	source := RepositoryPath("host/remote/protocol.go")
+	source := repo.Path("host/remote/protocol.go")
 	text, err := os.ReadFile(source)
 	if err != nil {
 		return err
@@ -147,7 +164,7 @@ func install(ctx context.Context, from, to string) error {
 
 func runInRepository(ctx context.Context, name string, args ...string) error {
 	cmd := exec.CommandContext(ctx, name, args...)
-	cmd.Dir = RepositoryPath()
+	cmd.Dir = repo.Path()
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%s %s: %w\n%s", name, strings.Join(args, " "), err, out)

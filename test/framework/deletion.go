@@ -62,7 +62,10 @@ func (f *Fixture) RequireStopped(d Deletion) {
 }
 
 // The grace period of the pod of StartStubbornPod, and the duration of its preStop hook.
-const StubbornGrace, StubbornHook = 10 * time.Second, 3 * time.Second
+const (
+	StubbornGrace = 10 * time.Second
+	StubbornHook  = 3 * time.Second
+)
 
 // StartStubbornPod starts a pod that ignores SIGTERM. It writes the marks hook-began, hook-ended and term.
 func StartStubbornPod(f *Fixture) *v1.Pod {

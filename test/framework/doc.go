@@ -13,6 +13,11 @@
 // The packages testnet, testpool and testplugin add the fixtures for the pod network, for pools and for plugins. Tests wait with
 // poll.Eventually and [Timeout].
 //
+// # Adding a suite
+//
+// A suite is a directory in test/e2e whose TestMain calls [Main]. It needs an entry in [Suites], and a job in
+// .github/workflows/nightly.yaml.
+//
 // # Concurrency
 //
 // [Main] owns the shared cluster and the shared node. Only the test that has started a node may restart its processes.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 // AwaitSpread waits until the pods of the test's namespace are Ready, so many on each node.
@@ -42,7 +43,7 @@ func AwaitSpread(f *Fixture, want map[string]int) {
 func BurstDeployment(t *testing.T) *appsv1.Deployment {
 	t.Helper()
 	d := &appsv1.Deployment{}
-	_, _, err := scheme.Codecs.UniversalDeserializer().Decode(DocBlock(t, RepositoryPath("docs/burst.md"), "kind: Deployment"), nil, d)
+	_, _, err := scheme.Codecs.UniversalDeserializer().Decode(DocBlock(t, repo.Path("docs/burst.md"), "kind: Deployment"), nil, d)
 	Must(t, err)
 	if p := d.Spec.Template.Spec; len(p.Containers) != 1 || len(p.Tolerations) != 1 || p.Tolerations[0].Effect != v1.TaintEffectNoSchedule {
 		t.Fatalf("the document has the pods %+v", p)

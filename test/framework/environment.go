@@ -26,6 +26,6 @@ func NewEnvironment(t *testing.T, options testbed.Options) *Environment {
 }
 
 func newEnvironment(ctx context.Context, cluster *testbed.Cluster, binary string) (*Environment, error) {
-	env := &Environment{nodes.Setup{Cluster: cluster, Binary: binary, Verbose: true}}
+	env := &Environment{nodes.Setup{Cluster: cluster, Binary: binary, Debug: true}}
 	return env, env.CreateCA(ctx, filepath.Join(cluster.StateDir(), "link"))
 }

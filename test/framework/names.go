@@ -42,6 +42,6 @@ func UniquePodCIDR(t *testing.T) string {
 		t.Fatalf("the suite has used its %d pod CIDRs", maxBlocks)
 	}
 	address := testbed.TomboloPool().Addr().As4()
-	address[2] -= byte(count)
+	address[2] -= byte(count) //nolint:gosec // count is at most maxBlocks
 	return netip.PrefixFrom(netip.AddrFrom4(address), 24).String()
 }

@@ -118,7 +118,9 @@ func (n *Node) RemoveAfter(t *testing.T) {
 			t.Error(err)
 		}
 		if n.Host != nil {
-			Must(t, n.Host.Remove(context.WithoutCancel(t.Context())))
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), testbed.StopTimeout)
+			defer cancel()
+			Must(t, n.Host.Remove(ctx))
 		}
 	})
 }

@@ -24,7 +24,7 @@ const (
 )
 
 // OfflineSecret is the value of the Secrets in the offline tests.
-const OfflineSecret = "ebb-5ec2e7-0ff11ne-c0ffee"
+const OfflineSecret = "ebb-5ec2e7-0ff11ne-c0ffee" //nolint:gosec // a marker that tests search for
 
 // ExitsOnRequest returns a script that adds a line to the mark NAME, and exits once for each mark NAME-exit.
 func ExitsOnRequest(name string, code int) string {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/test/prereq"
 	"github.com/tombolo-dev/tombolo/test/released"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -39,7 +40,7 @@ func buildRelease(ctx context.Context, commit, path string) error {
 	if err != nil {
 		return err
 	}
-	binary, err := released.Build(ctx, RepositoryPath(), commit, cache)
+	binary, err := released.Build(ctx, repo.Path(), commit, cache)
 	if errors.Is(err, released.ErrNoHistory) {
 		return os.RemoveAll(path)
 	}

@@ -61,7 +61,7 @@ func PodResized(container int) func(*v1.Pod) error {
 }
 
 // ContainerCgroup holds a container's cgroup settings: its CPU quota in millicores, its memory limit in bytes, and its relative CPU weight.
-type ContainerCgroup struct{ Cpu, Memory, Weight int64 }
+type ContainerCgroup struct{ CPU, Memory, Weight int64 }
 
 // ReadContainerCgroup reads the files of a container's cgroup, of version 2 or 1.
 func ReadContainerCgroup(f *Fixture, pod *v1.Pod, container string) ContainerCgroup {
@@ -82,7 +82,7 @@ func ReadContainerCgroup(f *Fixture, pod *v1.Pod, container string) ContainerCgr
 		n[i], err = strconv.ParseInt(text[i], 10, 64) // "max" is no number, but nobody here has no limit
 		Must(f.T, err)
 	}
-	return ContainerCgroup{Cpu: n[0] * 1000 / n[1], Memory: n[2], Weight: n[3]}
+	return ContainerCgroup{CPU: n[0] * 1000 / n[1], Memory: n[2], Weight: n[3]}
 }
 
 // Mebibyte is in bytes.

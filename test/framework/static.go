@@ -47,7 +47,7 @@ func StaticManifest(f *Fixture, name, version string) []byte {
 // StaticPod is a static pod as its mirror pod shows it.
 type StaticPod struct {
 	name    string
-	Uid     types.UID
+	UID     types.UID
 	Mirror  *v1.Pod
 	running map[string]string
 }
@@ -61,16 +61,16 @@ func AwaitMirror(f *Fixture, name string, but types.UID) StaticPod {
 		if err != nil {
 			return err
 		}
-		s.Uid = types.UID(s.Mirror.Annotations[configHash])
-		if s.Mirror.Annotations[v1.MirrorPodAnnotationKey] == "" || s.Uid == "" {
+		s.UID = types.UID(s.Mirror.Annotations[configHash])
+		if s.Mirror.Annotations[v1.MirrorPodAnnotationKey] == "" || s.UID == "" {
 			return fmt.Errorf("it is no mirror pod: %v", s.Mirror.Annotations)
 		}
-		if s.Uid == but || s.Mirror.DeletionTimestamp != nil {
+		if s.UID == but || s.Mirror.DeletionTimestamp != nil {
 			return poll.ErrNotYet
 		}
 		return PodReady(s.Mirror)
 	})
-	if s.running = f.RunningContainers(f.T, s.Uid); len(s.running) != 1 {
+	if s.running = f.RunningContainers(f.T, s.UID); len(s.running) != 1 {
 		f.Errorf("containers %v of static pod %s", s.running, name)
 	}
 	return s
@@ -83,7 +83,7 @@ func RequireStaticPodUnchanged(f *Fixture, s StaticPod, version string) {
 	if starts, stops := f.MarkLines(s.name+"-"+version), f.MarkLines(s.name+"-term"); starts != 1 || stops != 0 {
 		f.Errorf("static pod %s was started %d times and told to stop %d times", s.name, starts, stops)
 	}
-	if now := f.RunningContainers(f.T, s.Uid); len(now) != 1 || now["main"] != s.running["main"] {
+	if now := f.RunningContainers(f.T, s.UID); len(now) != 1 || now["main"] != s.running["main"] {
 		f.Errorf("static pod %s: containers %v, were %v", s.name, now, s.running)
 	}
 	for _, c := range s.Mirror.Status.ContainerStatuses {
@@ -96,7 +96,7 @@ func RequireStaticPodUnchanged(f *Fixture, s StaticPod, version string) {
 // AwaitNoMirror waits until a static pod is removed from both the host and the API.
 func AwaitNoMirror(f *Fixture, s StaticPod) {
 	f.Helper()
-	f.AwaitPodCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name, UID: s.Uid}})
+	f.AwaitPodCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: s.name, UID: s.UID}})
 	poll.Eventually(f.T, Timeout, "the mirror pod of "+s.name+" is gone", func() error {
 		_, err := f.Client().CoreV1().Pods(f.Namespace).Get(f.Context(), s.Mirror.Name, metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {

@@ -28,18 +28,18 @@ type Suite struct {
 
 // Suites returns all suites. Those with long waits come first, so that others can use the CPUs meanwhile.
 func Suites() []Suite {
-	basic := func(more ...*Artifact) []*Artifact { return append(more, TomboloBinary) }
+	basic := func(more ...*Artifact) []*Artifact { return append(more, TomboloBinary, hostImages) }
 	helm := func(more ...*Artifact) []*Artifact { return basic(append(more, TomboloImage, NetprobeBinary)...) }
 	everyRelease := slices.Collect(maps.Values(releases))
 	return []Suite{
 		{Name: "autoscale", Parallel: 8, Long: true, Artifacts: helm(kubectlPlugin)},
-		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(releases["0.1"])},
+		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(pluginImages, releases["0.1"])},
 		{Name: "pool", Parallel: 6, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin)},
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin, releases["0.4"])},
 		{Name: "network", Parallel: 5, Artifacts: helm(releases["0.1"])},
 		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
-		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, releases["0.1"])},
-		{Name: "upgrade", Parallel: 5, Artifacts: basic(append(everyRelease, NetprobeBinary)...)},
+		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, releases["0.1"], releases["0.4"], releases[LastRelease])},
+		{Name: "upgrade", Parallel: 5, Artifacts: basic(append(everyRelease, NetprobeBinary, pluginImages)...)},
 		{Name: "pod", Parallel: 5, Artifacts: basic()},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},

@@ -11,13 +11,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 func readFiles(t *testing.T, patterns ...string) string {
 	t.Helper()
 	var all strings.Builder
 	for _, pattern := range patterns {
-		files, err := filepath.Glob(RepositoryPath(pattern))
+		files, err := filepath.Glob(repo.Path(pattern))
 		Must(t, err)
 		for _, file := range files {
 			text, err := os.ReadFile(file)
@@ -47,7 +49,7 @@ func TestEachEndToEndPackageIsInASuite(t *testing.T) {
 		listed = append(listed, suite.Packages()...)
 	}
 	needsTestbed := regexp.MustCompile(`\b(RequireE2E|StartT|framework\.Main)\(`)
-	Must(t, fs.WalkDir(os.DirFS(RepositoryPath()), "test", func(dir string, entry fs.DirEntry, err error) error {
+	Must(t, fs.WalkDir(os.DirFS(repo.Path()), "test", func(dir string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && needsTestbed.MatchString(readFiles(t, dir+"/*_test.go")) && !slices.Contains(listed, dir) {
 			t.Errorf("no suite has the package %s", dir)
 		}

@@ -7,6 +7,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 // UnitFile is the systemd unit of tombolo host.
@@ -15,15 +17,15 @@ const UnitFile = "deploy/systemd/tombolo-host.service"
 // UnitCapabilities returns the wrapper command that runs a binary with only the capabilities that the unit grants.
 func UnitCapabilities(t *testing.T) []string {
 	t.Helper()
-	data, err := os.ReadFile(RepositoryPath(UnitFile))
+	data, err := os.ReadFile(repo.Path(UnitFile))
 	Must(t, err)
 	for line := range strings.Lines(string(data)) {
 		if list, ok := strings.CutPrefix(strings.TrimSpace(line), "CapabilityBoundingSet="); ok {
-			set := "-all"
+			set := []string{"-all"}
 			for capability := range strings.FieldsSeq(list) {
-				set += ",+" + strings.ToLower(strings.TrimPrefix(capability, "CAP_"))
+				set = append(set, "+"+strings.ToLower(strings.TrimPrefix(capability, "CAP_")))
 			}
-			return []string{"setpriv", "--no-new-privs", "--inh-caps=-all", "--bounding-set=" + set}
+			return []string{"setpriv", "--no-new-privs", "--inh-caps=-all", "--bounding-set=" + strings.Join(set, ",")}
 		}
 	}
 	t.Fatalf("%s does not limit capabilities", UnitFile)

@@ -9,12 +9,14 @@ import (
 	"os"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
-// Paths of the files, relative to a package directly below test.
-const (
-	AlertsFile    = "../../deploy/monitoring/alerts.yaml"
-	DashboardFile = "../../deploy/monitoring/dashboard.json"
+// The files that users install.
+var (
+	AlertsFile    = repo.Path("deploy/monitoring/alerts.yaml")
+	DashboardFile = repo.Path("deploy/monitoring/dashboard.json")
 )
 
 // Rules is a Prometheus rule file, and also the spec of a PrometheusRule.

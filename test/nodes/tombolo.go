@@ -28,8 +28,8 @@ type Setup struct {
 	Binary string
 	// PKIDir has the link's CA. Hosts that join need none.
 	PKIDir string
-	// Verbose lets both processes log at -v=4.
-	Verbose bool
+	// Debug lets both processes log at -v=4, and the host of a tls:// link serve its metrics at HostMetricsPort.
+	Debug bool
 }
 
 // CreateCA creates the link's CA in a directory, which becomes PKIDir.
@@ -52,7 +52,7 @@ func (s *Setup) RunBinary(ctx context.Context, binary string, args ...string) er
 }
 
 func (s *Setup) logFlags() []string {
-	if s.Verbose {
+	if s.Debug {
 		return []string{"-v=4"}
 	}
 	return nil

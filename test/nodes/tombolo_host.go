@@ -73,5 +73,8 @@ func (l *Tombolo) hostLinkFlags() []string {
 	case l.Reverse:
 		return append(flags, "--connect", l.ListenAddress())
 	}
-	return append(flags, "--listen", l.LinkAddress(), "--metrics-address", net.JoinHostPort(l.hostAddress().String(), HostMetricsPort))
+	if l.Setup.Debug {
+		flags = append(flags, "--metrics-address", net.JoinHostPort(l.hostAddress().String(), HostMetricsPort))
+	}
+	return append(flags, "--listen", l.LinkAddress())
 }

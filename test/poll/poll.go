@@ -36,7 +36,6 @@ func Eventually(t testing.TB, timeout time.Duration, what string, check func() e
 	}
 }
 
-
 // Until is [Eventually] for a condition that has no details to report.
 func Until(t testing.TB, timeout time.Duration, what string, condition func() bool) {
 	t.Helper()

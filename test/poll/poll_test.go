@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"sync"
 	"testing"
 	"time"
 )
@@ -52,8 +53,12 @@ func (r fatalRecorder) Fatalf(format string, args ...any) {
 }
 
 func TestEventuallyReportsTheLastErrorAfterTheTimeout(t *testing.T) {
-	recorder := fatalRecorder{TB: t, message: make(chan string)}
-	go Eventually(recorder, 0, "a response", func() error { return errors.New("connection refused") })
+	recorder := fatalRecorder{TB: t, message: make(chan string, 1)}
+	var wait sync.WaitGroup
+	wait.Go(func() {
+		Eventually(recorder, 0, "a response", func() error { return errors.New("connection refused") })
+	})
+	wait.Wait()
 	if got, want := <-recorder.message, "a response: not within 0s: connection refused"; got != want {
 		t.Errorf("the message is %q, want %q", got, want)
 	}

@@ -316,6 +316,28 @@ func (c *Cluster) ImageArchive(ctx context.Context) (string, error) {
 	return c.archive, nil
 }
 
+// AssembleImages fills the cache with the archive of a set, and with one archive for each list of plugin images. A testbed would
+// otherwise assemble them on first use.
+func AssembleImages(ctx context.Context, set images.Set, plugins ...[]string) error {
+	bin, err := findBin(ctx, "", set)
+	if err != nil {
+		return err
+	}
+	cache, err := CacheDir()
+	if err != nil {
+		return err
+	}
+	if _, err := images.Archive(ctx, set, bin, cache); err != nil {
+		return err
+	}
+	for _, names := range plugins {
+		if _, err := images.PluginArchive(ctx, bin, cache, names...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // withCRI calls use with a connection to the host's containerd.
 func (h *Host) withCRI(use func(grpc.ClientConnInterface) error) error {
 	conn, err := grpc.NewClient("unix://"+h.ContainerdSocket(), grpc.WithTransportCredentials(insecure.NewCredentials()))

@@ -154,7 +154,7 @@ func (e *edge) on(script string) string {
 func (e *edge) installHost() {
 	e.Helper()
 	launcher := &nodes.Tombolo{
-		Setup:       &nodes.Setup{Cluster: e.cluster, Binary: e.binary, Verbose: true},
+		Setup:       &nodes.Setup{Cluster: e.cluster, Binary: e.binary, Debug: true},
 		NodeName:    nodeName,
 		HostAddress: e.machine.Address(),
 		NodeArgs:    []string{"--pod-max-pids", strconv.Itoa(podPIDs), "--memory-swap-behavior=LimitedSwap"},

@@ -58,7 +58,7 @@ type scaledPool struct {
 	cloud   *testpool.Cloud
 	// args are those of helm install.
 	args []string
-	// StopBalancer takes the pool's endpoint down.
+	// stopBalancer takes the pool's endpoint down.
 	stopBalancer func()
 }
 

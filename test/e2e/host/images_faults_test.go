@@ -133,7 +133,7 @@ func (v *viaClusterTest) testOwnersCache(hub *faultyHub) {
 // faultyHub is a registry that redirects its blobs to another one, which has its own challenge.
 type faultyHub struct {
 	content *images.Registry
-	// NodeBinary runs tombolo with an /etc/hosts that has the names of both registries.
+	// nodeBinary runs tombolo with an /etc/hosts that has the names of both registries.
 	nodeBinary, caFile string
 	// lasting is the status of all blob requests, or zero.
 	lasting atomic.Int64

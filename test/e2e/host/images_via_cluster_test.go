@@ -99,7 +99,7 @@ func startViaClusterTest(t *testing.T) *viaClusterTest {
 	return v
 }
 
-// JoinHost adds the pool's host, whose sandbox image is pause.
+// joinHost adds the pool's host, whose sandbox image is pause.
 func (v *viaClusterTest) joinHost(t *testing.T, e *framework.Environment, pause string) {
 	t.Helper()
 	ctx := t.Context()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 // TestAPIServerAcceptsChartManifests uses strict validation, so that an unknown or misplaced field is an error, and a namespace that
@@ -34,7 +35,7 @@ func TestAPIServerAcceptsChartManifests(t *testing.T) {
 			_ = env.Cluster.Client().CoreV1().Namespaces().Delete(context.WithoutCancel(t.Context()), namespace, metav1.DeleteOptions{})
 		})
 		objects, err := env.Render(t.Context(), chart.Release{
-			Name: "release", Namespace: namespace, Values: []string{framework.RepositoryPath("test/chart/testdata", values+".yaml")}, Set: []string{"metrics.serviceMonitor.enabled=false"},
+			Name: "release", Namespace: namespace, Values: []string{repo.Path("test/chart/testdata", values+".yaml")}, Set: []string{"metrics.serviceMonitor.enabled=false"},
 		})
 		framework.Must(t, err)
 		env.AwaitAccount(t, namespace)

@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/version"
 	"github.com/tombolo-dev/tombolo/test/docs"
 	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 // The documents whose blocks TestFirstHour runs.
@@ -47,7 +48,7 @@ func (g *guide) bootstrapFiles() []string {
 // setting returns the document's file listing that contains a text.
 func (g *guide) setting(document, text string) string {
 	g.Helper()
-	all, err := docs.All(framework.RepositoryPath())
+	all, err := docs.All(repo.Path())
 	framework.Must(g.T, err)
 	for _, b := range all {
 		if b.File == document && b.Language == "yaml" && strings.Contains(b.Text, text) {
@@ -245,9 +246,7 @@ func withHelmOverSSH(g *guide) {
 // linkCharts makes charts/ available in the working directory, as in a checkout.
 func (g *guide) linkCharts() {
 	g.Helper()
-	charts, err := filepath.Abs(framework.RepositoryPath("charts"))
-	framework.Must(g.T, err)
-	framework.Must(g.T, os.Symlink(charts, g.workstation.file("charts")))
+	framework.Must(g.T, os.Symlink(repo.Path("charts"), g.workstation.file("charts")))
 }
 
 // startWorker also makes the workstation a node, whose pods have the testbed's network and the tombolo image.
@@ -268,7 +267,7 @@ func (g *guide) startWorker() {
 // unitCommand is the command of the tombolo host unit, with the binary's path in the testbed.
 func (g *guide) unitCommand() string {
 	g.Helper()
-	_, after, found := strings.Cut(g.read(framework.UnitFile), "ExecStart=/usr/local/bin/")
+	_, after, found := strings.Cut(g.read(repo.Path(framework.UnitFile)), "ExecStart=/usr/local/bin/")
 	command, _, ends := strings.Cut(after, "\n#")
 	if !found || !ends {
 		g.Fatal("the unit starts something else")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -98,10 +99,10 @@ func (g *guide) build() {
 	g.Helper()
 	block := g.block(manualGuide, "make build")
 	cmd := exec.CommandContext(g.Context(), "bash", "-euc", block)
-	cmd.Dir = framework.RepositoryPath()
+	cmd.Dir = repo.Path()
 	g.finish(cmd, block)
 	for _, p := range []*place{g.edge, g.workstation} {
-		g.put(framework.RepositoryPath("bin/tombolo"), filepath.Join(p.binDir(), "tombolo"))
+		g.put(repo.Path("bin/tombolo"), filepath.Join(p.binDir(), "tombolo"))
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/released"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -107,7 +108,7 @@ func startFullCluster(t *testing.T) fullCluster {
 	tree := t.TempDir()
 	for _, r := range released.All() {
 		if r.Version == smallRequestsRelease {
-			framework.Must(t, released.Extract(t.Context(), framework.RepositoryPath(), r.Commit, tree))
+			framework.Must(t, released.Extract(t.Context(), repo.Path(), r.Commit, tree))
 		}
 	}
 	c.Release = chart.Release{Chart: filepath.Join(tree, "charts/tombolo"), Name: "tombolo", Namespace: c.Namespace, Set: []string{

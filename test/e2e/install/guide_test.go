@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/docs"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -51,7 +52,7 @@ type place struct {
 // newGuide creates the reader's cluster and the two machines. test is the name under which test/docs registers the blocks.
 func newGuide(t *testing.T, test string) *guide {
 	t.Helper()
-	left, err := docs.RunBy(framework.RepositoryPath(), test)
+	left, err := docs.RunBy(repo.Path(), test)
 	framework.Must(t, err)
 	// Like those of kubeadm, its API server does not verify the certificates of kubelets.
 	env := framework.NewEnvironment(t, testbed.Options{Log: os.Stdout, APIServerFlags: []string{"--kubelet-certificate-authority="}})
@@ -253,7 +254,7 @@ func prompted(block string) string {
 	return "$ " + strings.ReplaceAll(strings.TrimSpace(block), "\n", "\n> ")
 }
 
-// StartNodeProcess runs a block that starts tombolo node, and follows the instructions in its log.
+// startNode runs a block that starts tombolo node, and follows the instructions in its log.
 func (g *guide) startNode(block string) {
 	g.Helper()
 	g.node.NodeProcess = g.start(g.workstation, "tombolo-node", block)

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 // ordinaryPodCapacity is the pod capacity of the ordinary node.
@@ -54,7 +55,7 @@ func burstTaints(t *testing.T) []string {
 	var values struct {
 		NodeDefaults struct{ Taints []string }
 	}
-	framework.Must(t, yaml.Unmarshal(framework.DocBlock(t, framework.RepositoryPath("docs/burst.md"), "nodeDefaults:"), &values))
+	framework.Must(t, yaml.Unmarshal(framework.DocBlock(t, repo.Path("docs/burst.md"), "nodeDefaults:"), &values))
 	if len(values.NodeDefaults.Taints) != 2 {
 		t.Fatalf("the document has the taints %q", values.NodeDefaults.Taints)
 	}

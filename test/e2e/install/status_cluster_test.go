@@ -71,17 +71,18 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 		t.Errorf("the patched tolerations and terms have the keys %q, want %q", got, keys)
 	}
 
-	st.Kubectl("create", "clusterrole", "status-operator", "--verb=get", "--resource=nodes,nodes/proxy")
-	st.Kubectl("create", "clusterrolebinding", "status-operator", "--clusterrole=status-operator", "--user=status-operator")
-	st.awaitStatus(anyReport, []string{s.NodeName, "--as", "status-operator"}, `skipped +daemonsets +you lack the permission to list daemonsets`,
+	operator, policies := framework.UniqueName(t), framework.UniqueName(t)
+	st.Kubectl("create", "clusterrole", operator, "--verb=get", "--resource=nodes,nodes/proxy")
+	st.Kubectl("create", "clusterrolebinding", operator, "--clusterrole="+operator, "--user="+operator)
+	st.awaitStatus(anyReport, []string{s.NodeName, "--as", operator}, `skipped +daemonsets +you lack the permission to list daemonsets`,
 		`WARNING +networkpolicy .*you lack the permission to list networkpolicies`, `WARNING +pod-ips`)
 
 	// Release 0.4 is the last whose node does not report its network.
 	s.SwitchNodeBinary(t, framework.RequireRelease(t, "0.4"))
 	st.awaitStatus(anyReport, node, `skipped +pod-ips +the node does not report its network: upgrade it`, `ready on this node: \S+/exporter`)
 
-	st.Kubectl("create", "clusterrole", "status-policies", "--verb=get,list,watch", "--resource=pods,nodes,namespaces,networkpolicies")
-	st.Kubectl("create", "clusterrolebinding", "status-policies", "--clusterrole=status-policies", "--user=system:node:"+s.NodeName)
+	st.Kubectl("create", "clusterrole", policies, "--verb=get,list,watch", "--resource=pods,nodes,namespaces,networkpolicies")
+	st.Kubectl("create", "clusterrolebinding", policies, "--clusterrole="+policies, "--user=system:node:"+s.NodeName)
 	s.NodeCommand = append(s.NodeCommand, "--network-policy", "--pod-to-pod", "--host-network-routes")
 	s.SwitchNodeBinary(t, env.Binary)
 	output = st.awaitStatus(anyReport, node, `ok +networkpolicy +this node enforces`, `WARNING +pod-ips .*allow.network.hostRoutes`)

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
 	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -53,10 +54,10 @@ func TestTaskPages(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	env := framework.NewEnvironment(t, testbed.Options{})
-	blocks, err := docs.RunBy(framework.RepositoryPath(), "TestTaskPages")
+	blocks, err := docs.RunBy(repo.Path(), "TestTaskPages")
 	framework.Must(t, err)
 	g, dir := &guide{T: t, left: blocks}, t.TempDir()
-	framework.Must(t, os.Symlink(framework.RepositoryPath("charts"), filepath.Join(dir, "charts")))
+	framework.Must(t, os.Symlink(repo.Path("charts"), filepath.Join(dir, "charts")))
 	framework.Must(t, os.Symlink(framework.KubectlPluginDir(t), filepath.Join(dir, "bin")))
 
 	old := newTaskCluster(g, env, dir)

@@ -42,7 +42,7 @@ import (
 // nodeutil's imports send gRPC's warnings to klog, which would print every connection attempt of every test.
 func init() { grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, os.Stderr)) }
 
-// createEmbeddedHost starts a host without a node. It returns the node and a free address for the kubelet API.
+// createEmbeddedHost starts a host without a node process. It returns the node and a free address for the kubelet API.
 func createEmbeddedHost(t *testing.T, env *framework.Environment) (*framework.Node, string) {
 	t.Helper()
 	node := env.NewNode(t)

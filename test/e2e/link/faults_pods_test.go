@@ -312,7 +312,7 @@ func nodeKilledDuringResize(f *framework.Fixture) {
 		f.KillNodeProcess(f.T)
 		f.RestartNodeProcess(f.T)
 		f.AwaitPod(held.Pod, framework.Timeout, "has what it asks for", framework.PodResized(0))
-		if has := framework.ReadContainerCgroup(f, held.Pod, "main"); has.Cpu != cpu || has.Memory != 96*framework.Mebibyte {
+		if has := framework.ReadContainerCgroup(f, held.Pod, "main"); has.CPU != cpu || has.Memory != 96*framework.Mebibyte {
 			f.Errorf("it has %+v, want %dm and 96Mi", has, cpu)
 		}
 	}

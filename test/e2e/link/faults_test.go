@@ -23,16 +23,16 @@ func TestPodsSurviveProcessRestartsAndLinkOutages(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	framework.RunFaultTests(t, framework.StartOnSelectedLink(t), []framework.FaultTest{
-		{"a killed node process leaves containers alone and catches up", killedNodeCatchesUp},
-		{"a graceful stop of the node process leaves pods running", stoppedNode},
-		{"a node process killed at any moment starts each container once", nodeKilledWhilePodsStart},
-		{"a host process may start before containerd", hostBeforeContainerd},
-		{"a node process killed around an exit hook runs it once", nodeKilledDuringHookAfterExit},
-		{"a killed node process does not change the readiness of probed pods", nodeKilledWhileProbing},
-		{"a node process killed during a postStart hook runs it once", nodeKilledDuringPostStart},
-		{"a node process killed during a resize finishes it", nodeKilledDuringResize},
-		{"a debug container is not run again by a new node process", debugContainerAndNewNode},
-		{"disconnected clients leak nothing", clientsDisconnect},
+		{Name: "a killed node process leaves containers alone and catches up", Run: killedNodeCatchesUp},
+		{Name: "a graceful stop of the node process leaves pods running", Run: stoppedNode},
+		{Name: "a node process killed at any moment starts each container once", Run: nodeKilledWhilePodsStart},
+		{Name: "a host process may start before containerd", Run: hostBeforeContainerd},
+		{Name: "a node process killed around an exit hook runs it once", Run: nodeKilledDuringHookAfterExit},
+		{Name: "a killed node process does not change the readiness of probed pods", Run: nodeKilledWhileProbing},
+		{Name: "a node process killed during a postStart hook runs it once", Run: nodeKilledDuringPostStart},
+		{Name: "a node process killed during a resize finishes it", Run: nodeKilledDuringResize},
+		{Name: "a debug container is not run again by a new node process", Run: debugContainerAndNewNode},
+		{Name: "disconnected clients leak nothing", Run: clientsDisconnect},
 	})
 }
 
@@ -40,11 +40,11 @@ func TestManyPodsSurviveFaults(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	framework.RunFaultTests(t, framework.StartOnSelectedLink(t), []framework.FaultTest{
-		{"a link cut during pod starts, hooks, probes and exits changes nothing", linkCutInTheMiddle},
-		{"both processes are killed repeatedly during pod churn", bothKilledDuringPodChurn},
-		{"containerd restarts repeatedly under thirty pods", containerdRestartsRepeatedly},
-		{"static pods follow their manifest files, with and without the API server", staticPodsFollowManifestFiles},
-		{"a static pod follows its manifest URL", staticPodFollowsManifestURL},
+		{Name: "a link cut during pod starts, hooks, probes and exits changes nothing", Run: linkCutInTheMiddle},
+		{Name: "both processes are killed repeatedly during pod churn", Run: bothKilledDuringPodChurn},
+		{Name: "containerd restarts repeatedly under thirty pods", Run: containerdRestartsRepeatedly},
+		{Name: "static pods follow their manifest files, with and without the API server", Run: staticPodsFollowManifestFiles},
+		{Name: "a static pod follows its manifest URL", Run: staticPodFollowsManifestURL},
 	})
 }
 

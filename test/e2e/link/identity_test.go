@@ -27,8 +27,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// certificateLife is the lifetime of certificates that the cluster of TestNodeTLSBootstrap signs. The signer backdates them by five minutes, and they are
-// renewed after 70 to 90 percent of their lifetime: within 78 seconds, and at least 42 seconds before they expire.
+// certificateLife is the lifetime of certificates that the cluster of TestNodeTLSBootstrap signs. The signer backdates them by five
+// minutes, and they are renewed after 70 to 90 percent of their lifetime: within 78 seconds, and at least 42 seconds before they expire.
 const certificateLife = 2 * time.Minute
 
 // TestNodeTLSBootstrap starts a node with a service account that has the chart's RBAC permissions. The node obtains and keeps its own

@@ -118,7 +118,7 @@ func TestSSHHostNeedsOnlySSHAndContainerd(t *testing.T) {
 	t.Run("alternative SSH settings", func(t *testing.T) { sshWays(t, node) })
 }
 
-// sshFailures starts nodes that cannot reach the host of the node.
+// sshFailures starts further nodes, which cannot reach the node's host.
 func sshFailures(t *testing.T, node *framework.Node) {
 	foreign := filepath.Join(t.TempDir(), "foreign")
 	out, err := node.Env.Cluster.Command(t.Context(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", foreign).CombinedOutput()
@@ -159,7 +159,7 @@ func sshFailures(t *testing.T, node *framework.Node) {
 	}
 }
 
-// sshWays starts nodes that reach the host of the node in other ways: by way of a jump host, and with other identities.
+// sshWays starts further nodes, which reach the node's host through a jump host and with other identities.
 func sshWays(t *testing.T, node *framework.Node) {
 	dir, err := os.MkdirTemp("", "ssh") //nolint:usetesting // the path of a socket must be short
 	framework.Must(t, err)

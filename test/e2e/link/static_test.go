@@ -63,12 +63,12 @@ func staticPodsFollowManifestFiles(f *framework.Fixture) {
 
 	// Another version is another pod.
 	write("still", "two")
-	changed := framework.AwaitMirror(f, "still", still.Uid)
+	changed := framework.AwaitMirror(f, "still", still.UID)
 	f.AwaitMarkLines("still-two", 1)
 	if stops, starts := f.MarkLines("still-term"), f.MarkLines("still-two"); stops != 1 || starts != 1 {
 		f.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)
 	}
-	f.AwaitPodCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "still", UID: still.Uid}})
+	f.AwaitPodCollected(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "still", UID: still.UID}})
 	framework.Must(f.T, os.Remove(file("still")))
 	framework.AwaitNoMirror(f, changed)
 	if n := f.MarkLines("still-term"); n != 2 {
@@ -140,7 +140,7 @@ func staticPodFollowsManifestURL(f *framework.Fixture) {
 	framework.RequireStaticPodUnchanged(f, paged, "one")
 
 	page.set(http.StatusOK, string(framework.StaticManifest(f, "paged", "two"))) // read within 20 s
-	changed := framework.AwaitMirror(f, "paged", paged.Uid)
+	changed := framework.AwaitMirror(f, "paged", paged.UID)
 	f.AwaitMarkLines("paged-two", 1)
 	if stops, starts := f.MarkLines("paged-term"), f.MarkLines("paged-two"); stops != 1 || starts != 1 {
 		f.Errorf("the first version was told to stop %d times, and the second one started %d times", stops, starts)

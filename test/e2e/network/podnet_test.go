@@ -425,8 +425,8 @@ func awaitWarning(f *framework.Fixture, reason, text string) {
 	})
 }
 
-// Ports of netprobe serve, and of the Services in front of it.
-const unlistedPort = 8081 // served, but listed by no Service
+// unlistedPort is a port of netprobe serve that no Service lists.
+const unlistedPort = 8081
 
 // tomboloProcesses returns the command lines of Tombolo's processes on the host.
 func tomboloProcesses(f *framework.Fixture) []string {

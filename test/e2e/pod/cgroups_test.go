@@ -141,7 +141,7 @@ func TestPodLevelResourceLimits(t *testing.T) {
 			cgroupFile(f, pod, "", "memory.limit_in_bytes", "memory.max"))
 		requireOneOf(f, []string{fmt.Sprint("cpu.cfs_quota_us=", next.quota), fmt.Sprintf("cpu.max=%d 100000", next.quota)},
 			cgroupFile(f, pod, "", "cpu.cfs_quota_us", "cpu.max"))
-		if has := framework.ReadContainerCgroup(f, pod, "main"); has.Memory != memory || has.Cpu != int64(next.quota)/100 {
+		if has := framework.ReadContainerCgroup(f, pod, "main"); has.Memory != memory || has.CPU != int64(next.quota)/100 {
 			t.Errorf("its container, which leaves its limits to it, has %+v", has)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 var (
@@ -24,7 +25,7 @@ func TestMetricsReferenceHasScrapedMetrics(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
 	f.AwaitPodReady(f.CreatePod(f.NewPod("measured", "exec sleep 1d")))
-	reference, err := os.ReadFile(framework.RepositoryPath("docs/metrics.md"))
+	reference, err := os.ReadFile(repo.Path("docs/metrics.md"))
 	framework.Must(t, err)
 	scrapes := map[string]string{}
 	for _, path := range []string{"/metrics", "/metrics/resource", "/metrics/cadvisor"} {

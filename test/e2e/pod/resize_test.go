@@ -34,18 +34,18 @@ func TestResizeChangesTheCgroupOfARunningContainer(t *testing.T) {
 	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("elastic", `exec sleep 1d`, framework.WithResources(0, framework.CPUAndMemory("20m", "32Mi"), framework.CPUAndMemory("200m", "64Mi")))))
 	f.AwaitPod(pod, framework.Timeout, "has what it asks for", framework.PodResized(0))
 	before := framework.ReadContainerCgroup(f, pod, "main")
-	if before.Cpu != 200 || before.Memory != 64*framework.Mebibyte {
+	if before.CPU != 200 || before.Memory != 64*framework.Mebibyte {
 		t.Errorf("made with %+v", before)
 	}
 	framework.ResizePod(f, pod, framework.WithResources(0, framework.CPUAndMemory("60m", "48Mi"), framework.CPUAndMemory("400m", "128Mi")))
 	f.AwaitPod(pod, framework.Timeout, "has more", framework.PodResized(0))
-	if more := framework.ReadContainerCgroup(f, pod, "main"); more.Cpu != 400 || more.Memory != 128*framework.Mebibyte || more.Weight <= before.Weight {
+	if more := framework.ReadContainerCgroup(f, pod, "main"); more.CPU != 400 || more.Memory != 128*framework.Mebibyte || more.Weight <= before.Weight {
 		t.Errorf("after it has grown: %+v, was %+v", more, before)
 	}
 	f.AwaitEvent(pod, "ResizeCompleted", `Pod resize completed: {"containers":[{"name":"main","resources":{"limits":{"cpu":"400m","memory":"128Mi"}`)
 	framework.ResizePod(f, pod, framework.WithResources(0, framework.CPUAndMemory("20m", "32Mi"), framework.CPUAndMemory("100m", "48Mi")))
 	f.AwaitPod(pod, framework.Timeout, "has less", framework.PodResized(0))
-	if less := framework.ReadContainerCgroup(f, pod, "main"); less.Cpu != 100 || less.Memory != 48*framework.Mebibyte || less.Weight != before.Weight {
+	if less := framework.ReadContainerCgroup(f, pod, "main"); less.CPU != 100 || less.Memory != 48*framework.Mebibyte || less.Weight != before.Weight {
 		t.Errorf("after it has shrunk: %+v", less)
 	}
 	f.RequireNeverRestarted(pod)

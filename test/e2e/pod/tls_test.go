@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
-// testKubeletAPI calls the node's kubelet API directly, without credentials, and returns the status.
+// kubeletAPI calls the node's kubelet API directly, without credentials, and returns the status.
 func kubeletAPI(f *framework.Fixture, path string) int {
 	f.Helper()
 	node, err := f.Client().CoreV1().Nodes().Get(f.Context(), f.NodeName, metav1.GetOptions{})

@@ -54,7 +54,7 @@ func TestPoolKeepsDataWithoutARelease(t *testing.T) {
 	}
 
 	t.Log("helm upgrade to a smaller pool")
-	p.RequireFailure("upgrade", p.Args(), "would remove the claimed slots of ebb-1;")
+	p.RequireFailure("upgrade", p.Args(), "would remove the claimed slots of "+p.hosts[1].node+";")
 
 	t.Log("helm rollback to a smaller pool")
 	p.Helm("rollback", p.Name, "1", "--namespace", p.Namespace, "--wait", "--timeout", framework.HelmTimeout)

@@ -45,7 +45,6 @@ func TestGracePeriodEndsInTime(t *testing.T) {
 
 // TestDeletionDuringInitIsGraceful uses an init container that cleans up on SIGTERM.
 func TestDeletionDuringInitIsGraceful(t *testing.T) {
-	t.Parallel()
 	f := framework.OnSharedNode(t)
 	pod := f.CreatePod(f.NewPod("early", `touch /marks/main`, framework.WithGracePeriod(15),
 		framework.WithInitContainer("prepare", `trap "sleep 3; touch /marks/cleaned; exit 0" TERM; touch /marks/up; sleep 1d & while :; do wait; done`)))

@@ -88,8 +88,8 @@ func killedHost(f *framework.Fixture) {
 func TestNodeRecoversFromKilledProcessesInTime(t *testing.T) {
 	testbed.Long(t)
 	framework.RunFaultTests(t, framework.StartOnSelectedLink(t), []framework.FaultTest{
-		{"a node process killed during a deletion finishes it with one hook", nodeKilledDuringPodDeletion},
-		{"a killed host process makes the node NotReady and nothing else", killedHost},
-		{"a container whose start outlives the node process and its pod is stopped in order", deletedDuringStartOfKilledNode},
+		{Name: "a node process killed during a deletion finishes it with one hook", Run: nodeKilledDuringPodDeletion},
+		{Name: "a killed host process makes the node NotReady and nothing else", Run: killedHost},
+		{Name: "a container whose start outlives the node process and its pod is stopped in order", Run: deletedDuringStartOfKilledNode},
 	})
 }

@@ -33,8 +33,12 @@ func TestTrafficResumesAfterRestarts(t *testing.T) {
 
 // testStoppedNodeResetsConnections starts no successor, so only the node's exit can cause the reset.
 func testStoppedNodeResetsConnections(m *testnet.Mesh) {
-	f := m.FixtureOn(m.NATNode)
-	echoes := testnet.HoldConnection(f, m.NATPod.Pod)
+	f := testnet.CreateIsolatedHost(m.T, m.Fixture, "tls", func(node *framework.Node) { node.Bare = true })
+	testnet.RunNode(f)
+	framework.Must(m.T, f.AwaitNodeReady(m.Context()))
+	client := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "tls-client")))
+	testnet.AwaitProbe(f, client, "name tcp single:80 1", "remote-0")
+	echoes := testnet.HoldConnection(f, client)
 	framework.Must(m.T, f.NodeProcess.Stop(m.Context()))
 	testnet.AwaitConnectionReset(f, echoes, endLimit)
 }

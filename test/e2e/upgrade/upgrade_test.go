@@ -63,7 +63,7 @@ func testUpgradeOfEitherEnd(t *testing.T, node *framework.Node, old string) {
 	step := func(switchTo func(*testing.T, string), binary string) {
 		v.replace(func() { switchTo(t, binary) })
 		v.requireRoutes()
-		// The carriedPod is new, and the resident has its network from the release.
+		// The carried pod is new, and the resident has its network from the release.
 		for _, pod := range []*v1.Pod{v.carriedPod, resident} {
 			testnet.AwaitExec(v.Fixture, pod, "", "sh", "-c", connectToAPIServer)
 			testnet.AwaitExec(v.Fixture, pod, "hello", "sh", "-c", fmt.Sprintf("nc -w 5 %s %d -e sh -c 'cat > /tmp/greeting' && cat /tmp/greeting", greeter, testnet.ServicePort))
@@ -84,8 +84,9 @@ func testUpgradeOfEitherEnd(t *testing.T, node *framework.Node, old string) {
 // connectToAPIServer is a script that succeeds only with the cluster network.
 const connectToAPIServer = "nc -w 5 $KUBERNETES_SERVICE_HOST $KUBERNETES_SERVICE_PORT -e true"
 
-// TestUpgradeFromEarlierReleases lets releases 0.3 and 0.4 write the formats that they introduced. The tests of the last release cover
-// each link, and those of 0.1 and 0.2 the older formats.
+// TestUpgradeFromEarlierReleases lets releases 0.3 and 0.4 write the formats that they introduced. Release 0.3 also writes the plugin
+// records and the offline journal, of which TestUpgradeFromRelease02 has only a part. The tests of 0.1 and of the last release cover
+// each link.
 func TestUpgradeFromEarlierReleases(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -96,6 +97,8 @@ func TestUpgradeFromEarlierReleases(t *testing.T) {
 		test          func(t *testing.T, old string)
 	}{
 		{"0.3", "host", host},
+		{"0.3", "plugins", func(t *testing.T, old string) { testUpgradeWithPlugins(t, env.NewNode(t), old) }},
+		{"0.3", "offline", func(t *testing.T, old string) { testUpgradeOfOfflineHosts(t, env, old) }},
 		{"0.3", "pool", func(t *testing.T, old string) { testUpgradeOfAPool(t, env.Binary, old) }},
 		{"0.3", "site", func(t *testing.T, old string) { testUpgradeOfASite(t, env.Binary, old) }},
 		{"0.4", "host", host},

@@ -30,13 +30,13 @@ import (
 const (
 	// PoolNodePort is the NodePort of the pool's Service.
 	PoolNodePort = 30470
-	// Selectors of the release's pods.
+	// NodePodSelector and failoverController select the release's pods.
 	NodePodSelector    = "app.kubernetes.io/name=tombolo"
 	failoverController = "app.kubernetes.io/component=failover"
 )
 
-// TwoWorkers is a cluster with two workers, and a release with two hosts. Its fixture is that of the survivor, which runs the other end of the
-// hosts' traffic.
+// TwoWorkers is a cluster with two workers, and a release with two hosts. Its fixture is that of the survivor, which runs the other
+// end of the hosts' traffic.
 type TwoWorkers struct {
 	*framework.Fixture
 	Survivor, Victim *nodes.Ordinary

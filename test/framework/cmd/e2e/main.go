@@ -21,10 +21,11 @@ import (
 )
 
 type options struct {
-	suites  string
-	short   bool
-	verbose bool
-	run     string
+	suites          string
+	short           bool
+	verbose         bool
+	run             string
+	count, parallel int
 }
 
 func main() {
@@ -33,7 +34,13 @@ func main() {
 	flag.BoolVar(&o.short, "short", false, "leave out the long tests")
 	flag.BoolVar(&o.verbose, "v", false, "print the log of each test")
 	flag.StringVar(&o.run, "run", "", "run only the tests that match, as with go test")
+	flag.IntVar(&o.count, "count", 1, "run each test this many times")
+	flag.IntVar(&o.parallel, "parallel", 0, "run this many tests of a suite at the same time, in place of the suite's default")
 	flag.Parse()
+	if flag.NArg() > 0 {
+		fmt.Fprintf(os.Stderr, "e2e: unexpected argument %q: select suites with SUITE=NAME, and tests with ARGS='-run PATTERN'\n", flag.Arg(0))
+		os.Exit(2)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := run(ctx, o)
 	stop()
@@ -62,17 +69,29 @@ func run(ctx context.Context, o options) (err error) {
 	}
 	buildTime := time.Since(begin)
 
-	results := runSuites(suites, cpusAreIdle, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
-	failed := slices.ContainsFunc(results, func(r result) bool { return r.err != nil })
-	if failed {
-		printFailures(ctx, results)
+	results := runSuites(suites, new(idleWatcher).hasRoom, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
+	if ctx.Err() != nil {
+		return errors.New("interrupted: the next run or make clean removes the testbeds")
 	}
+	printFailures(ctx, results)
 	fmt.Printf("\n%s in all, of which %s for builds\n", time.Since(begin).Round(time.Second), buildTime.Round(time.Second))
 	for _, r := range results {
 		fmt.Println(r)
 	}
-	if failed {
-		return errors.New("a suite has failed")
+	return verdict(results)
+}
+
+// verdict returns an error if a suite has failed, or if no test has run.
+func verdict(results []result) error {
+	tests := 0
+	for _, r := range results {
+		if r.err != nil {
+			return fmt.Errorf("the suite %s has failed", r.suite.Name)
+		}
+		tests += r.passed + r.skipped
+	}
+	if tests == 0 {
+		return errors.New("no test has run: check the pattern of -run, and that the test is in one of the selected suites")
 	}
 	return nil
 }

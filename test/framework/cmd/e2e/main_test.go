@@ -69,3 +69,36 @@ func TestSuitesRunOneAtATimeOnBusyCPUs(t *testing.T) {
 		return result{}
 	})
 }
+
+func TestRunWithoutAnyTestFails(t *testing.T) {
+	if err := verdict([]result{{}, {}}); err == nil {
+		t.Error("two suites without tests have passed")
+	}
+	if err := verdict([]result{{}, {passed: 1}}); err != nil {
+		t.Errorf("a pattern that matches in only one suite has failed: %v", err)
+	}
+}
+
+func TestOnlyALastingLullMakesRoom(t *testing.T) {
+	var w idleWatcher
+	var now cpuTimes
+	// secondsUntilRoom returns 0 if there is no room within the limit.
+	secondsUntilRoom := func(idle float64, limit int) int {
+		for second := 1; second <= limit; second++ {
+			now = cpuTimes{idle: now.idle + idle, total: now.total + 1}
+			if w.add(now) {
+				return second
+			}
+		}
+		return 0
+	}
+	if got := secondsUntilRoom(0, 100); got != 0 {
+		t.Errorf("busy CPUs have room after %d s", got)
+	}
+	if got := secondsUntilRoom(1, 100); got != 11 {
+		t.Errorf("idle CPUs have room after %d s, want 11", got)
+	}
+	if got := secondsUntilRoom(1, 100); got != idleSeconds+1 {
+		t.Errorf("the next suite has room after %d s, want a whole new window", got)
+	}
+}

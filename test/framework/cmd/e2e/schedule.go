@@ -15,10 +15,11 @@ import (
 
 const (
 	// maxRunning is how many suites may run at the same time.
-	maxRunning = 3
-	// A further suite starts once the CPUs have been idle for idleShare of idleWindow. On busy CPUs, it would only slow down the others.
-	idleWindow = 10 * time.Second
-	idleShare  = 0.35
+	maxRunning = 2
+	// A further suite starts once the CPUs have been idle for idleShare of the last idleSeconds. On busy CPUs, it would only slow down
+	// the other suite, and most suites have shorter lulls.
+	idleSeconds = 30
+	idleShare   = 0.35
 )
 
 // runSuites runs the suites that may share the machine, and then each of the others alone. hasRoom may block to take a sample.
@@ -30,9 +31,10 @@ func runSuites(suites []framework.Suite, hasRoom func() bool, run func(framework
 		if suite.Alone {
 			continue
 		}
-		for admitted := running.Load() == 0; !admitted; {
-			room := hasRoom()
-			admitted = running.Load() == 0 || room && running.Load() < maxRunning
+		for running.Load() > 0 {
+			if hasRoom() && running.Load() < maxRunning {
+				break
+			}
 		}
 		running.Add(1)
 		together.Go(func() {
@@ -49,20 +51,39 @@ func runSuites(suites []framework.Suite, hasRoom func() bool, run func(framework
 	return results
 }
 
-// cpusAreIdle watches the CPUs for idleWindow. If it cannot read their times, the suites run one at a time.
-func cpusAreIdle() bool {
-	idleBefore, totalBefore := cpuTimes()
-	time.Sleep(idleWindow)
-	idle, total := cpuTimes()
-	return idle-idleBefore > idleShare*(total-totalBefore)
+// cpuTimes has the CPU time since the boot, and its idle part.
+type cpuTimes struct{ idle, total float64 }
+
+// An idleWatcher has the samples of the last idleSeconds.
+type idleWatcher struct{ samples []cpuTimes }
+
+// hasRoom takes a sample after one second.
+func (w *idleWatcher) hasRoom() bool {
+	time.Sleep(time.Second)
+	return w.add(readCPUTimes())
 }
 
-// cpuTimes returns the CPU time since the boot, and its idle part.
-func cpuTimes() (unused, total float64) {
+// add reports whether the CPUs have been idle enough. It then discards the samples, which do not include the next suite.
+func (w *idleWatcher) add(now cpuTimes) bool {
+	w.samples = append(w.samples, now)
+	if len(w.samples) <= idleSeconds {
+		return false
+	}
+	before := w.samples[0]
+	w.samples = w.samples[1:]
+	if now.idle-before.idle <= idleShare*(now.total-before.total) {
+		return false
+	}
+	w.samples = nil
+	return true
+}
+
+// readCPUTimes returns zero if it cannot read the times. The suites then run one at a time.
+func readCPUTimes() cpuTimes {
 	text, _ := os.ReadFile("/proc/stat")
 	var user, nice, system, idle, ioWait, irq, softIRQ float64
 	if _, err := fmt.Sscanf(string(text), "cpu %f %f %f %f %f %f %f", &user, &nice, &system, &idle, &ioWait, &irq, &softIRQ); err != nil {
-		return 0, 0
+		return cpuTimes{}
 	}
-	return idle + ioWait, user + nice + system + idle + ioWait + irq + softIRQ
+	return cpuTimes{idle: idle + ioWait, total: user + nice + system + idle + ioWait + irq + softIRQ}
 }

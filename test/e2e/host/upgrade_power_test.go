@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-package upgrade
+package host
 
 import (
 	"fmt"
@@ -39,7 +39,7 @@ func testPowerCutsOnProbation(t *testing.T, n *framework.Node, old string) {
 		return exec.CommandContext(t.Context(), "cmp", n.Env.Binary, fmt.Sprintf("/proc/%d/exe", n.HostProcess.PID())).Run()
 	}
 	poll.Eventually(t, framework.Timeout, "the new binary in the host's main process", runsNewBinary)
-	f.AwaitPodReady(f.CreatePod(f.NewPod("upgraded", idleScript)))
+	f.AwaitPodReady(f.CreatePod(f.NewPod("upgraded", "exec sleep 1d")))
 
 	bootID := func() string {
 		node, err := f.Client().CoreV1().Nodes().Get(t.Context(), n.NodeName, metav1.GetOptions{})
