@@ -90,6 +90,7 @@ linters:
             - github.com/tombolo-dev/tombolo/internal
             - github.com/tombolo-dev/tombolo/link/safetext # has no dependency on links
             - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" denies it elsewhere
+            - github.com/tombolo-dev/tombolo/test/poll # the same
         link:
           list-mode: lax
           files: ["**/link/**"]
@@ -282,6 +283,11 @@ linters:
         linters: [gosec]
         text: G(110|204|301|302|306|702|703)
         # Starting commands with computed arguments and writing public files is what the testbed and the builder are for.
+
+      - path: ^test/e2e/link/
+        linters: [depguard]
+        text: from list '(link|core)'
+        # The end-to-end suite only has the name of package link.
 
       - path: (^|/)test/|_test\.go$
         linters: [errcheck]
