@@ -150,6 +150,12 @@ func testResumptionAfterSecondOutage(t *testing.T) {
 	l.receive(t, 2*fallbackLimit)
 }
 
+func (l *loopback) isStalled() bool {
+	l.near.mu.Lock()
+	defer l.near.mu.Unlock()
+	return l.near.socket.stalled > 0
+}
+
 // TestPacketLoss runs in real time, because it tests the kernel's timers. Its cases only wait, so -parallel does not limit them.
 func TestPacketLoss(t *testing.T) {
 	var cases sync.WaitGroup
@@ -173,7 +179,13 @@ func TestPacketLoss(t *testing.T) {
 			l := newLoopback(t, DefaultTimeout, false)
 			must(t, l.near.SetWriteDeadline(time.Now().Add(2*period)))
 			written, _ := l.near.Write(make([]byte, 32<<20)) // more than the buffers hold
-			l.await(t, func(s *socket) bool { return s.stalled == 0 })
+			// A receiver may drop the last segments that fill its buffer. The sender is then stalled until the receiver reads.
+			for l.isStalled() {
+				read, err := io.CopyN(io.Discard, l.far, 256<<10)
+				must(t, err)
+				written -= int(read)
+				time.Sleep(2 * period)
+			}
 			must(t, l.near.Close())
 			time.Sleep(4 * retransmitLimit)
 			if read, err := io.Copy(io.Discard, l.far); err != nil || read != int64(written) {
