@@ -31,7 +31,6 @@ import (
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // Rig is a host with a root directory, and the link to it. Set its fields before the call that uses them.
@@ -251,16 +250,20 @@ func (r *Rig) Offer(socket string, info *registerapi.PluginInfo, more ...func(*g
 }
 
 const (
-	reconnectDelay = 2 * time.Millisecond
-	timeout        = time.Minute
+	pollPeriod = 2 * time.Millisecond
+	timeout    = time.Minute
 )
 
-var fastReconnect = grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: reconnectDelay, MaxDelay: reconnectDelay}, MinConnectTimeout: timeout}
+var fastReconnect = grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: pollPeriod, MaxDelay: pollPeriod}, MinConnectTimeout: timeout}
 
-// WaitFor waits for a condition, with the rig's timeout.
-func (r *Rig) WaitFor(what string, met func() bool) {
+// Eventually waits for a condition.
+func (r *Rig) Eventually(what string, met func() bool) {
 	r.t.Helper()
-	poll.Until(r.t, timeout, what, met)
+	for begin := time.Now(); !met(); time.Sleep(pollPeriod) {
+		if time.Since(begin) > timeout {
+			r.t.Fatalf("timed out waiting for %s", what)
+		}
+	}
 }
 
 // Receive waits for a value.

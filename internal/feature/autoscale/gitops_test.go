@@ -13,8 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
-
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func TestAutoscalerCreatesItsLeaseByPUT(t *testing.T) {
@@ -32,7 +30,7 @@ func TestAutoscalerCreatesItsLeaseByPUT(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- Run(ctx, r.Options) }()
-	poll.Until(r.t, pollTimeout, "the minimum exists", func() bool { return len(r.machines()) == 1 })
+	r.eventually("the minimum exists", func() bool { return len(r.machines()) == 1 })
 	cancel()
 	<-done
 	lease, err := leases.Get(t.Context(), "state-autoscaler", metav1.GetOptions{})

@@ -28,6 +28,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/client-go/tools/record"
@@ -36,11 +37,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
-
-// pollTimeout bounds each wait for a condition.
-const pollTimeout = time.Minute
 
 // fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb print its input and fail.
 const fileDriver = `#!/bin/sh
@@ -89,7 +86,7 @@ func (r *rig) started() *rig {
 	var running sync.WaitGroup
 	r.t.Cleanup(running.Wait)
 	r.must(r.start(r.t.Context(), &running))
-	poll.Until(r.t, pollTimeout, "the watches run", func() bool {
+	r.eventually("the watches run", func() bool {
 		return len(slices.DeleteFunc(r.api.Actions(), func(a clienttesting.Action) bool { return a.GetVerb() != "watch" })) == 3+len(r.watches.optional)
 	})
 	return r
@@ -99,6 +96,13 @@ func (r *rig) must(err error) {
 	r.t.Helper()
 	if err != nil {
 		r.t.Fatal(err)
+	}
+}
+
+func (r *rig) eventually(what string, is func() bool) {
+	r.t.Helper()
+	if wait.PollUntilContextTimeout(r.t.Context(), 5*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) { return is(), nil }) != nil {
+		r.t.Fatalf("timed out waiting until %s", what)
 	}
 }
 
@@ -120,7 +124,7 @@ func (r *rig) machines() (names []string) {
 
 func (r *rig) awaitEvent(reason, text string) (message string) {
 	r.t.Helper()
-	poll.Until(r.t, pollTimeout, "the event "+reason+" exists", func() bool {
+	r.eventually("the event "+reason+" exists", func() bool {
 		list, err := r.api.CoreV1().Events("").List(r.t.Context(), metav1.ListOptions{})
 		r.must(err)
 		return slices.ContainsFunc(list.Items, func(e v1.Event) bool {
@@ -144,7 +148,7 @@ func (r *rig) join(slot int, token string) {
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: poolstore.NodeLabels("burst", r.Secret)},
 		Status:     v1.NodeStatus{Allocatable: r.Template.Allocatable, Conditions: r.readyNow()},
 	}))
-	poll.Until(r.t, pollTimeout, "the Node is cached", func() bool { _, ok, _ := r.watches.nodes.GetStore().GetByKey(name); return ok })
+	r.eventually("the Node is cached", func() bool { _, ok, _ := r.watches.nodes.GetStore().GetByKey(name); return ok })
 }
 
 // readyNow returns the conditions of a Node whose host reports its status after the autoscaler has started.
@@ -181,7 +185,7 @@ func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 
 	r.join(0, tokens[0].ID)
 	r.must(r.api.CoreV1().Pods("app").Delete(t.Context(), "web", metav1.DeleteOptions{}))
-	poll.Until(r.t, pollTimeout, "the pod is gone", func() bool { return len(r.watches.pods.GetStore().List()) == 0 })
+	r.eventually("the pod is gone", func() bool { return len(r.watches.pods.GetStore().List()) == 0 })
 	r.stepAfter(0)
 	r.stepAfter(time.Hour)
 	if ready, seconds := valueOf(r.metrics.machines.WithLabelValues(stateReady)), valueOf(r.metrics.seconds); ready != 1 || seconds != 3600 {
@@ -201,7 +205,7 @@ func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 		},
 	}))
 	r.api.Unlock()
-	poll.Until(r.t, pollTimeout, "the cordon is cached", func() bool {
+	r.eventually("the cordon is cached", func() bool {
 		return slices.ContainsFunc(cached[*v1.Node](r.watches.nodes), func(n *v1.Node) bool { return n.Spec.Unschedulable })
 	})
 	r.stepAfter(time.Minute)
@@ -210,7 +214,7 @@ func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 	}
 	hidden.Store(false)
 
-	poll.Until(r.t, pollTimeout, "the machine is deleted", func() bool { r.stepAfter(time.Minute); return len(r.machines()) == 1 })
+	r.eventually("the machine is deleted", func() bool { r.stepAfter(time.Minute); return len(r.machines()) == 1 })
 	r.stepAfter(0)
 	tokens, slots, err := r.store.Read(t.Context())
 	r.must(err)
@@ -286,7 +290,7 @@ func TestRunLeadsAndGivesUpTheLease(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- Run(ctx, r.Options) }()
-	poll.Until(r.t, pollTimeout, "the minimum exists", func() bool { return len(r.machines()) == 1 })
+	r.eventually("the minimum exists", func() bool { return len(r.machines()) == 1 })
 	cancel()
 	err := <-done
 	lease, getErr := r.api.CoordinationV1().Leases("ns").Get(t.Context(), "state-autoscaler", metav1.GetOptions{})

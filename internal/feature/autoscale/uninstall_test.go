@@ -20,8 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 const uninstallTimeout = 4 * time.Minute
@@ -61,7 +59,7 @@ func (r *rig) runPodOn(node string) {
 	pod := pendingPod("db", "1", r.clock.Now())
 	pod.Spec.NodeName, pod.Status = node, v1.PodStatus{Phase: v1.PodRunning}
 	r.must(r.api.Tracker().Add(pod))
-	poll.Until(r.t, pollTimeout, "the pod is cached", func() bool { return len(r.watches.pods.GetStore().List()) == 1 })
+	r.eventually("the pod is cached", func() bool { return len(r.watches.pods.GetStore().List()) == 1 })
 }
 
 func (r *rig) wantError(err error, parts ...string) {

@@ -312,7 +312,7 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 
 	offline := func(when string) {
 		t.Helper()
-		m.retry(func() error {
+		m.eventually(func() error {
 			if err := c.connectBriefly("10.96.0.20:80"); !os.IsTimeout(err) {
 				return fmt.Errorf("%s, a remote Service: %w, want a timeout", when, err)
 			}
@@ -350,7 +350,7 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 	m.stopAndResolve(c, "tcp")
 	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
 	m.requireUntouched()
-	m.retry(noFallback)
+	m.eventually(noFallback)
 }
 
 func noFallback() error {

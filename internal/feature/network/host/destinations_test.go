@@ -268,7 +268,7 @@ func TestBusyUDPClientLeavesARemovedDestination(t *testing.T) {
 		web.Spec.ExternalIPs = step.addresses
 		m.configure()
 		m.dialer.Prune()
-		m.retry(func() error {
+		m.eventually(func() error {
 			response := make([]byte, 100)
 			_, writeErr := conn.Write([]byte("?"))
 			must(t, conn.SetDeadline(time.Now().Add(100*time.Millisecond)))
@@ -341,7 +341,7 @@ func TestEgressCIDRsWithinTheHostPolicy(t *testing.T) {
 	m.mu.Lock()
 	m.podIPs = nil
 	m.mu.Unlock()
-	m.retry(func() error {
+	m.eventually(func() error {
 		if _, err := a.dial("tcp", "10.20.0.5:80"); !errors.Is(err, syscall.ECONNREFUSED) {
 			return fmt.Errorf("a listed destination does not lead through the node: %w", err)
 		}

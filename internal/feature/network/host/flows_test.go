@@ -69,7 +69,7 @@ func TestOneWayUDPFlowsAreEvictedBeforeDNSFlows(t *testing.T) {
 		must(t, err)
 		time.Sleep(time.Millisecond)
 	}
-	m.retry(func() error {
+	m.eventually(func() error {
 		if n := received.Load(); n < datagrams*95/100 {
 			return fmt.Errorf("%d of %d datagrams arrived", n, datagrams)
 		}

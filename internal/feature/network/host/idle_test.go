@@ -54,7 +54,7 @@ func TestIdleHostStopsItsPingsAndStillFailsOver(t *testing.T) {
 	m.tunnels.Close()
 	m.client = link
 	m.connect()
-	m.retry(func() error {
+	m.eventually(func() error {
 		if last := link.pinged.Load(); last == nil || time.Since(*last) < 2*time.Second {
 			return errors.New("the idle host still pings every second")
 		}
@@ -71,7 +71,7 @@ func TestIdleHostStopsItsPingsAndStillFailsOver(t *testing.T) {
 		})
 	}
 	clients.Wait()
-	m.retry(func() error {
+	m.eventually(func() error {
 		if link.pinged.Load().Before(cut) {
 			return errors.New("the host has not pinged again")
 		}

@@ -41,7 +41,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 const (
@@ -228,7 +227,7 @@ func (m *machine) addAddress(text string) netip.Addr {
 	addr := netip.MustParseAddr(text)
 	must(m.T, netlink.AddrAdd(lo, &netlink.Addr{IPNet: router.IPNet(router.Single(addr)), Flags: unix.IFA_F_NODAD}))
 	// The kernel adds the local route of an IPv6 address asynchronously.
-	m.retry(func() error { _, err := netlink.RouteGet(addr.AsSlice()); return err })
+	m.eventually(func() error { _, err := netlink.RouteGet(addr.AsSlice()); return err })
 	return addr
 }
 
@@ -360,16 +359,22 @@ func (p *pod) resolve(network, name string) string {
 	return answer.Answer[0].(*dns.A).A.String()
 }
 
-// retry calls check until it returns nil.
-func (m *machine) retry(check func() error) {
+// eventually retries check until it returns nil.
+func (m *machine) eventually(check func() error) {
 	m.Helper()
-	poll.Eventually(m.T, timeout, "the expected state", check)
+	for deadline := time.Now().Add(timeout); ; time.Sleep(20 * time.Millisecond) {
+		if err := check(); err == nil {
+			return
+		} else if time.Now().After(deadline) {
+			m.Fatal(err)
+		}
+	}
 }
 
 // awaitTunnels waits until the host has both tunnels, using a Service with a remote backend.
 func (m *machine) awaitTunnels(p *pod, address string) {
 	m.Helper()
-	m.retry(func() error { _, err := p.ask("tcp", address); return err })
+	m.eventually(func() error { _, err := p.ask("tcp", address); return err })
 }
 
 // connectTo joins a namespace to the test's own with a veth. Both ends get an address, and the namespace a default route.

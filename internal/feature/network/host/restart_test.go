@@ -124,7 +124,7 @@ func TestSYNOnAnUnresponsiveLinkGetsALocalBackend(t *testing.T) {
 	m.tunnels.Close()
 	m.client = link
 	m.connect()
-	m.retry(func() error {
+	m.eventually(func() error {
 		if got, err := a.ask("tcp", "10.96.0.31:80"); !strings.HasPrefix(got, "remote") {
 			return errors.Join(err, errors.New("the remote backend is not in use"))
 		}
@@ -161,7 +161,7 @@ func TestRepeatedEnableInboundKeepsAHeldSYN(t *testing.T) {
 
 	link.muted.Store(true)
 	go a.ask("tcp", farService) //nolint:errcheck // the node never confirms the connection
-	m.retry(func() error { return checkSYNIsHeld(r) })
+	m.eventually(func() error { return checkSYNIsHeld(r) })
 	must(t, r.EnableInbound())
 	must(t, checkSYNIsHeld(r))
 }

@@ -166,7 +166,7 @@ func (s *testSite) open(network, address string) net.Conn {
 func (s *testSite) awaitLargeDatagram(p *sitePeer) {
 	s.Helper()
 	conn, datagram := s.open("udp", p.address(echoPort)), make([]byte, 20000)
-	s.retry(func() error {
+	s.eventually(func() error {
 		_, writeErr := conn.Write(datagram)
 		deadlineErr := conn.SetReadDeadline(time.Now().Add(200 * time.Millisecond))
 		_, err := io.ReadFull(conn, datagram)
@@ -213,7 +213,7 @@ func (w warningTap) Recv() (*networkpb.Batch, error) {
 // await waits until a new connection from the pod is answered by the named server.
 func (s *testSite) await(address, name string) {
 	s.Helper()
-	s.retry(func() error {
+	s.eventually(func() error {
 		if got, err := s.pod.ask("tcp", address); !strings.HasPrefix(got, name+" ") {
 			return fmt.Errorf("%s: got %q, want %s: %w", address, got, name, err)
 		}
@@ -295,7 +295,7 @@ func TestSiteCarriesPodTrafficWithoutTheLink(t *testing.T) {
 
 	s.stop()
 	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: s.cni}))
-	s.retry(func() error {
+	s.eventually(func() error {
 		if !sitePortIsFree() || hasSiteTable() {
 			return errors.New("the port or the table remains after Remove")
 		}
@@ -331,7 +331,7 @@ func TestSiteFallsBackToTheLinkAndReturns(t *testing.T) {
 	s.await(service, "peer")
 	held, busy := s.open("tcp", p.address(echoPort)), s.open("udp", service)
 	awaitBusy := func(name string) {
-		s.retry(func() error {
+		s.eventually(func() error {
 			response := make([]byte, 100)
 			_, writeErr := busy.Write([]byte("?"))
 			deadlineErr := busy.SetReadDeadline(time.Now().Add(200 * time.Millisecond))

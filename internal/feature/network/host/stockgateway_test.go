@@ -155,7 +155,7 @@ func TestGatewayConntrackTimeouts(t *testing.T) {
 		conn, err := client.dial("tcp", address)
 		must(t, err)
 		defer conn.Close()
-		m.retry(func() error { // the server has closed its side
+		m.eventually(func() error { // the server has closed its side
 			var flows []*netlink.ConntrackFlow
 			must(t, gateway.Do(func() (err error) { flows, err = netlink.ConntrackTableList(netlink.ConntrackTable, af); return err }))
 			timeouts := map[uint8]uint32{}
@@ -199,7 +199,7 @@ func TestGatewayHandOverMakesClientsWait(t *testing.T) {
 			})
 		}
 	}
-	m.retry(func() error {
+	m.eventually(func() error {
 		if rules := m.shell(nil, "nft list table inet t"); strings.Contains(rules, "packets 0 ") || strings.Contains(rules, "packets 1 ") {
 			return fmt.Errorf("not all clients have sent a SYN:\n%s", rules)
 		}

@@ -109,7 +109,7 @@ func TestHostProcessRestoresIPForwarding(t *testing.T) {
 	m.start()
 	m.connect()
 	m.shell(nil, "echo 0 > /proc/sys/net/ipv4/ip_forward; echo 0 > /proc/sys/net/ipv6/conf/all/forwarding")
-	m.retry(func() error {
+	m.eventually(func() error {
 		if got := m.shell(nil, "cat /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding"); got != "1\n1\n" {
 			return fmt.Errorf("forwarding: %q", got)
 		}
@@ -304,7 +304,7 @@ func TestHostNetworkRoutesPrecedeOtherRules(t *testing.T) {
 	m.start()
 	m.connect()
 	m.shell(nil, "ip rule del pref 1; ip rule del pref 5270")
-	m.retry(func() error {
+	m.eventually(func() error {
 		if rules := m.shell(nil, "ip rule"); strings.Count(rules, "8467:") != 2 {
 			return errors.New(rules)
 		}

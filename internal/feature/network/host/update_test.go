@@ -205,7 +205,7 @@ func TestDeferredFilesFollowTheUpdates(t *testing.T) {
 	m.start()
 	_, err := m.update(m.send(&networkpb.ConfigureRequest{Cluster: before, StoreLists: true}).GetVersion(), before, after)
 	must(t, err)
-	m.retry(func() error {
+	m.eventually(func() error {
 		stored, err := router.ReadState[struct{ Endpoints []string }](path)
 		if err == nil && (!m.storedZone().Services[name] || len(stored.Endpoints) != 1) {
 			err = fmt.Errorf("the files lack the update: %v", stored)

@@ -65,7 +65,7 @@ func TestHostRunsWhileItCannotCreateItsSocket(t *testing.T) {
 	r.StartHost()
 	client := r.NewClient()
 	r.Go(func(ctx context.Context) { client.Run(ctx, nil) })
-	r.WaitFor("a session", func() bool { return client.State().Connected })
+	r.Eventually("a session", func() bool { return client.State().Connected })
 	r.Must(os.Remove(obstacle))
 	_, err := r.StartDevicePlugin("example.com/gpu", "a.sock", pluginrig.NewDevicePlugin("a"))
 	r.Must(err)
@@ -79,11 +79,11 @@ func TestRepeatedRegisterReplacesTheStream(t *testing.T) {
 	r.Go(func(ctx context.Context) { client.Run(ctx, nil) })
 	_, err := r.StartDevicePlugin("example.com/gpu", "a.sock", pluginrig.NewDevicePlugin("a"))
 	r.Must(err)
-	r.WaitFor("the plugin", func() bool { return len(client.State().Plugins) == 1 })
+	r.Eventually("the plugin", func() bool { return len(client.State().Plugins) == 1 })
 	first := client.State().Plugins[0].GetInstance()
 	request := &deviceapi.RegisterRequest{Version: deviceapi.Version, ResourceName: "example.com/gpu", Endpoint: "a.sock"}
 	r.Must(pluginrig.RegisterDevicePlugin(t.Context(), r.RootDir, request, func() {}))
-	r.WaitFor("one new instance", func() bool {
+	r.Eventually("one new instance", func() bool {
 		all := client.State().Plugins
 		return len(all) == 1 && all[0].GetInstance() != first
 	})

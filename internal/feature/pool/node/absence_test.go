@@ -14,7 +14,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func TestReleasesPauseWhileMostHostsAreAbsent(t *testing.T) {
@@ -31,7 +30,7 @@ func TestReleasesPauseWhileMostHostsAreAbsent(t *testing.T) {
 			for i := range c.absent {
 				p.must(conns[i].Close())
 				m := p.members[i]
-				poll.Until(p.t, pollTimeout, "the host is disconnected", func() bool { return !m.slot.connected() })
+				p.eventually("the host is disconnected", func() bool { return !m.slot.connected() })
 				// The fake clock is too fast for the pods to poll in step.
 				m.slot.takeSeen()
 				m.slot.publishPresence(t.Context(), presence{claimID: m.slot.claim().ID, absent: true})
@@ -87,7 +86,7 @@ func TestProtectedAutoscaledMachineKeepsItsSlot(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newTestPool(t, 2).published().useLimit(store.TokenLimit{Uses: 2, Machine: "machine"})
 			p.annotateSecret("tombolo.dev/pool-autoscaled", "true")
-			poll.Until(p.t, pollTimeout, "the pod knows of the autoscaler", p.members[0].view.hasAutoscaler)
+			p.eventually("the pod knows of the autoscaler", p.members[0].view.hasAutoscaler)
 			conn := p.connect(p.join(0), 0)
 			<-p.members[0].conns
 			p.connect(p.join(0), 1)

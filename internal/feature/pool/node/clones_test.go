@@ -22,7 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/hostid"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 var (
@@ -86,7 +85,7 @@ func TestCloneDoesNotDisplaceTheOriginal(t *testing.T) {
 	p.must(err)
 	_, err = original.Read(make([]byte, 1))
 	p.must(err)
-	poll.Until(p.t, pollTimeout, "the Node has an event with both addresses and the remedy", func() bool {
+	p.eventually("the Node has an event with both addresses and the remedy", func() bool {
 		return p.hasEvent(metav1.NamespaceDefault, hostid.ReasonCloned, "the machines at "+original.LocalAddr().String()+" and 127.0.0.1:") &&
 			p.hasEvent(metav1.NamespaceDefault, hostid.ReasonCloned, "tombolo host reset")
 	})
@@ -113,7 +112,7 @@ func TestCopiedMachineConnectsAloneAndYieldsToTheOriginal(t *testing.T) {
 	if _, err := copied.Read(make([]byte, 1)); err == nil {
 		t.Error("the copy is still connected")
 	}
-	poll.Until(p.t, pollTimeout, "the Node has an event that names the clone", func() bool {
+	p.eventually("the Node has an event that names the clone", func() bool {
 		return p.hasEvent(metav1.NamespaceDefault, hostid.ReasonCloned, copied.LocalAddr().String()+" is a clone")
 	})
 }
@@ -138,7 +137,7 @@ func TestAutoscaledCloneDoesNotReleaseTheOriginal(t *testing.T) {
 	var err error
 	joiner.Token, err = p.store.CreateToken(t.Context(), store.TokenLimit{Uses: 1, Machine: "new"}.Token(p.clock.Now().Add(time.Hour)))
 	p.must(err)
-	poll.Until(p.t, pollTimeout, "the pool knows the machine's token", func() bool {
+	p.eventually("the pool knows the machine's token", func() bool {
 		_, err := link.InspectToken(t.Context(), joiner.Address, nil, joiner.Token)
 		return err == nil
 	})

@@ -16,7 +16,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func TestEveryPodServesDownloadsWithThePinnedKey(t *testing.T) {
@@ -60,7 +59,7 @@ func TestDownloadersDoNotEvictJoins(t *testing.T) {
 func TestDownloadsKnowOnlyValidTokens(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	hash := func() []byte { return p.members[0].secretHash(p.token.ID) }
-	poll.Until(p.t, pollTimeout, "the pod knows the token", func() bool { return bytes.Equal(hash(), p.token.SecretHash()) })
+	p.eventually("the pod knows the token", func() bool { return bytes.Equal(hash(), p.token.SecretHash()) })
 	p.must(p.store.DeleteToken(t.Context(), p.token.ID))
-	poll.Until(p.t, pollTimeout, "the pod knows the deletion", func() bool { return hash() == nil })
+	p.eventually("the pod knows the deletion", func() bool { return hash() == nil })
 }

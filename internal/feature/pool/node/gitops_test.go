@@ -14,7 +14,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func (p *testPool) annotateSecret(key, value string) {
@@ -27,7 +26,7 @@ func (p *testPool) annotateSecret(key, value string) {
 // resize changes the pool's size as a GitOps tool does, which leaves the Leases alone.
 func (p *testPool) resize(size int) {
 	p.annotateSecret("tombolo.dev/pool-size", strconv.Itoa(size))
-	poll.Until(p.t, pollTimeout, "the first pod has the size", func() bool {
+	p.eventually("the first pod has the size", func() bool {
 		return p.members[0].view.isBeyondSize(size) && !p.members[0].view.isBeyondSize(size-1)
 	})
 }
@@ -43,7 +42,7 @@ func TestRunningPodRecreatesItsLeaseWithTheClaim(t *testing.T) {
 	host := p.withPod()
 	before := p.slot(0).Claim
 	p.deleteLease(0)
-	poll.Until(p.t, pollTimeout, "the Lease exists", func() bool { return p.hasLease(0) })
+	p.eventually("the Lease exists", func() bool { return p.hasLease(0) })
 	p.published().requireBack(host)
 	if after := p.slot(0).Claim; after.ID != before.ID || p.members[0].runs.Load() != 1 {
 		t.Errorf("claim = %+v after %d runs of the node", after, p.members[0].runs.Load())
@@ -60,7 +59,7 @@ func TestNewPodCreatesItsLeaseAndReservesItForItsHost(t *testing.T) {
 	p.members[0].stop()
 	p.deleteLease(0)
 	p.members[0] = p.start(0)
-	poll.Until(p.t, pollTimeout, "the Lease exists", func() bool { return p.hasLease(0) })
+	p.eventually("the Lease exists", func() bool { return p.hasLease(0) })
 	if claim := p.published().slot(0).Claim; claim == nil || !claim.Lost {
 		t.Errorf("claim = %+v, want a placeholder", claim)
 	}
@@ -103,5 +102,5 @@ func TestLeasesLeftByAShrinkAreNoSlots(t *testing.T) {
 func TestPodReportsAnAutoscalerThatHasNeverCreatedItsLease(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	p.annotateSecret("tombolo.dev/pool-autoscaled", "true")
-	poll.Until(p.t, pollTimeout, "the pod reports the autoscaler", p.members[0].view.hasAutoscaler)
+	p.eventually("the pod reports the autoscaler", p.members[0].view.hasAutoscaler)
 }

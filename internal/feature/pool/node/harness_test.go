@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
@@ -32,11 +33,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
-
-// pollTimeout bounds each wait for a condition.
-const pollTimeout = time.Minute
 
 // testReleaseAfter is short, so that the fake clock stays within the backdating of certificates. It spans four polls.
 const testReleaseAfter = 40 * time.Millisecond
@@ -121,7 +118,7 @@ func newTestPool(t *testing.T, size int, objects ...runtime.Object) *testPool {
 	for i := range size {
 		p.members = append(p.members, p.start(i))
 	}
-	poll.Until(p.t, pollTimeout, "the first pod is ready", func() bool { return p.members[0].Ready() == nil })
+	p.eventually("the first pod is ready", func() bool { return p.members[0].Ready() == nil })
 	var err error
 	p.token, err = p.store.CreateToken(t.Context(), store.Token{Expires: p.clock.Now().Add(time.Hour)})
 	p.must(err)
@@ -193,7 +190,7 @@ func (p *testPool) listen() net.Listener {
 // published waits until the running pod of each slot has published its address.
 func (p *testPool) published() *testPool {
 	for i, m := range p.members {
-		poll.Until(p.t, pollTimeout, "the address is published", func() bool { return p.slot(i).Address == m.o.PeerAddress })
+		p.eventually("the address is published", func() bool { return p.slot(i).Address == m.o.PeerAddress })
 	}
 	return p
 }
@@ -205,10 +202,17 @@ func (p *testPool) must(err error) {
 	}
 }
 
+func (p *testPool) eventually(what string, is func() bool) {
+	p.t.Helper()
+	if wait.PollUntilContextTimeout(p.t.Context(), time.Millisecond, time.Minute, true, func(context.Context) (bool, error) { return is(), nil }) != nil {
+		p.t.Fatalf("timed out waiting until %s", what)
+	}
+}
+
 // advance steps the clock by one poll of a claimed slot at a time.
 func (p *testPool) advance(what string, is func() bool) {
 	p.t.Helper()
-	poll.Until(p.t, pollTimeout, what, func() bool { p.clock.Step(testReleaseAfter / 4); return is() })
+	p.eventually(what, func() bool { p.clock.Step(testReleaseAfter / 4); return is() })
 }
 
 // polls advances the clock until the pods have tried to read their slots n more times.

@@ -15,7 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // persist restarts the pods with ReleaseAfter set to Never.
@@ -54,9 +53,9 @@ func TestPersistentPoolKeepsAnAbsentHost(t *testing.T) {
 	<-p.members[1].conns
 	for range 20 {
 		reads := p.reads.Load()
-		poll.Until(p.t, pollTimeout, "the slots were polled", func() bool { p.clock.Step(claimedPeriod); return p.reads.Load() > reads+2 })
+		p.eventually("the slots were polled", func() bool { p.clock.Step(claimedPeriod); return p.reads.Load() > reads+2 })
 	}
-	poll.Until(p.t, pollTimeout, "the absence is published", func() bool { p.clock.Step(claimedPeriod); return p.slot(0).Absent })
+	p.eventually("the absence is published", func() bool { p.clock.Step(claimedPeriod); return p.slot(0).Absent })
 	if claim := p.slot(0).Claim; claim.Released != "" || p.members[0].absence.paused.Load() || !p.exists("nodes", "", "burst-0") {
 		t.Errorf("the slot was released or paused, or its Node is gone: %+v", claim)
 	}

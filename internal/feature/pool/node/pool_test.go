@@ -26,7 +26,6 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func podOn(node, name string) *v1.Pod {
@@ -211,7 +210,7 @@ func TestHostThatNeverConnectsIsReleased(t *testing.T) {
 	p.connect(p.join(0), 0)
 	p.join(0)
 	released := p.members[1].metrics.releases.WithLabelValues(store.ReasonAbsent)
-	poll.Until(p.t, pollTimeout, "the slot is released", func() bool { p.clock.Step(100 * time.Millisecond); return testutil.ToFloat64(released) == 1 })
+	p.eventually("the slot is released", func() bool { p.clock.Step(100 * time.Millisecond); return testutil.ToFloat64(released) == 1 })
 }
 
 func TestRevokedHostIsDisconnected(t *testing.T) {
@@ -245,7 +244,7 @@ func TestLeaveDrainsAndFreesTheSlot(t *testing.T) {
 	if status.Left || !slices.Equal(status.Pods, []string{"app/web"}) || !node.Spec.Unschedulable || !p.exists("pods", "app", "web") {
 		t.Fatalf("with a disruption budget: status = %+v, cordoned = %t", status, node.Spec.Unschedulable)
 	}
-	poll.Until(p.t, pollTimeout, "the host has left", func() bool {
+	p.eventually("the host has left", func() bool {
 		status, err := host.Leave(t.Context(), p.members[0].address, nil, join.LeaveDelete)
 		p.must(err)
 		return status.Left
@@ -283,7 +282,7 @@ func TestLeaveWaitsUntilVolumesAreUnpublishedAndUnstaged(t *testing.T) {
 	p.must(p.api.CoreV1().Pods("app").Delete(t.Context(), "db", metav1.DeleteOptions{}))
 	wantWaitingFor("volume kubernetes.io/csi/d^1")
 	setInUse()
-	poll.Until(p.t, pollTimeout, "the host has left", func() bool {
+	p.eventually("the host has left", func() bool {
 		status, err := host.Leave(t.Context(), p.members[0].address, nil, join.LeaveDelete)
 		p.must(err)
 		return status.Left
@@ -294,7 +293,7 @@ func TestLeftoverNodes(t *testing.T) {
 	p := newTestPool(t, 2,
 		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0", Labels: store.NodeLabels("burst", types.NamespacedName{Namespace: "other", Name: "state"})}},
 		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-1", Labels: store.NodeLabels("burst", testSecret)}})
-	poll.Until(p.t, pollTimeout, "the second slot has an address", func() bool { return p.slot(1).Address != "" })
+	p.eventually("the second slot has an address", func() bool { return p.slot(1).Address != "" })
 	p.join(0)
 	if !p.exists("nodes", "", "burst-0") || p.slot(0).Claim != nil {
 		t.Error("the pool took over a Node that is not its own")

@@ -17,7 +17,6 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 const testProviderID = "aws:///eu-west-1a/i-0abc"
@@ -29,7 +28,7 @@ func (p *testPool) requestAs(providerID string) join.Request {
 }
 
 func (p *testPool) firstNode() *v1.Node {
-	poll.Until(p.t, pollTimeout, "the Node exists", func() bool { return p.exists("nodes", "", "burst-0") })
+	p.eventually("the Node exists", func() bool { return p.exists("nodes", "", "burst-0") })
 	node, err := p.api.CoreV1().Nodes().Get(p.t.Context(), "burst-0", metav1.GetOptions{})
 	p.must(err)
 	return node

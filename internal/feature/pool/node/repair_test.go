@@ -17,7 +17,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // withPod connects a new host to slot 0, and binds a pod to its Node.
@@ -54,7 +53,7 @@ func (p *testPool) loseClaimAndPod() { p.whileStopped(0, func() { p.replaceLease
 func (p *testPool) revoke(index int) {
 	p.must(p.store.Release(p.t.Context(), index, p.slot(index).Claim.ID, store.ReasonRevoked))
 	p.must(p.members[index].slot.refresh(p.t.Context()))
-	poll.Until(p.t, pollTimeout, "the slot is free", func() bool { return p.members[index].slot.claim() == nil })
+	p.eventually("the slot is free", func() bool { return p.members[index].slot.claim() == nil })
 }
 
 func (p *testPool) secretData() map[string][]byte {
@@ -112,7 +111,7 @@ func TestJoinBeforeClaimRestoreDoesNotDisplaceTheHolder(t *testing.T) {
 	p.must(err)
 	p.replaceLease(0, map[string]string{annotationClaim: string(other)})
 	p.published().requireBack(host)
-	poll.Until(p.t, pollTimeout, "the other claim's release is stored", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), "other") })
+	p.eventually("the other claim's release is stored", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), "other") })
 }
 
 func TestSlotWithPodsIsReservedForItsHost(t *testing.T) {
@@ -175,7 +174,7 @@ func TestRevokedHostStaysRevoked(t *testing.T) {
 	p.revoke(0)
 	for what, data := range map[string]map[string][]byte{"restored": secret, "emptied": nil} {
 		p.setSecretData(data)
-		poll.Until(p.t, pollTimeout, "the "+what+" Secret is repaired", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), store.ReasonRevoked) })
+		p.eventually("the "+what+" Secret is repaired", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), store.ReasonRevoked) })
 	}
 	p.loseClaimAndPod()
 	p.requireRevoked(host)
@@ -190,7 +189,7 @@ func TestHostOfARemovedSlotIsRevokedOnlyByARecord(t *testing.T) {
 	claim := p.slot(1).Claim
 	p.members[1].stop()
 	p.deleteLease(1)
-	poll.Until(p.t, pollTimeout, "the watch has the deletion", func() bool { _, exists, _ := p.members[0].view.route(1); return !exists })
+	p.eventually("the watch has the deletion", func() bool { _, exists, _ := p.members[0].view.route(1); return !exists })
 	p.requireWaiting(host, "burst-1", "the slot has no Lease")
 	p.must(p.store.Record(t.Context(), store.ReleaseOf(1, claim, store.ReasonRevoked)))
 	if p.connect(host, 0) != nil {

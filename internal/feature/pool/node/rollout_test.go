@@ -18,13 +18,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/reverse"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // reportReady sets the Ready condition of a slot's Node with a new heartbeat, as its node does.
 func (p *testPool) reportReady(index int, status v1.ConditionStatus) {
 	name := store.NodeName("burst", index)
-	poll.Until(p.t, pollTimeout, "the Node exists", func() bool { return p.exists("nodes", "", name) })
+	p.eventually("the Node exists", func() bool { return p.exists("nodes", "", name) })
 	node, err := p.api.CoreV1().Nodes().Get(p.t.Context(), name, metav1.GetOptions{})
 	p.must(err)
 	heartbeat := p.clock.Now()
@@ -49,7 +48,7 @@ func (p *testPool) withReadyHosts() (hosts []*link.Certificates) {
 // awaitReadiness advances the clock until the readiness check of a slot's pod returns want.
 func (p *testPool) awaitReadiness(index int, want error) {
 	p.t.Helper()
-	poll.Until(p.t, pollTimeout, fmt.Sprintf("the readiness of pod %d is %v", index, want), func() bool {
+	p.eventually(fmt.Sprintf("the readiness of pod %d is %v", index, want), func() bool {
 		p.clock.Step(rolloutPeriod / 4)
 		return errors.Is(p.members[index].Ready(), want)
 	})
@@ -57,7 +56,7 @@ func (p *testPool) awaitReadiness(index int, want error) {
 
 func (p *testPool) awaitBlockedEvent(text string) {
 	p.t.Helper()
-	poll.Until(p.t, pollTimeout, "the Node has an event", func() bool {
+	p.eventually("the Node has an event", func() bool {
 		p.clock.Step(rolloutPeriod)
 		return p.hasEvent(metav1.NamespaceDefault, reasonBlocked, text)
 	})
@@ -215,7 +214,7 @@ func newPoolAtRevision(t *testing.T, revision string) (*testPool, []*link.Certif
 	t.Setenv(revisionVariable, revision)
 	p := newTestPool(t, 4).published()
 	for i := range p.members {
-		poll.Until(p.t, pollTimeout, "the revision is recorded", func() bool { return p.slot(i).Revision == revision })
+		p.eventually("the revision is recorded", func() bool { return p.slot(i).Revision == revision })
 	}
 	return p, p.withReadyHosts()
 }

@@ -23,14 +23,13 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/reverse"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func TestUnauthenticatedPeersCauseNoAPIRequests(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.members[1].stop()
 	// A request from the start of a pod may fall into the first round.
-	poll.Until(p.t, pollTimeout, "a round of unauthenticated peers causes no API request", func() bool { return p.requestsForStrangers() == 0 })
+	p.eventually("a round of unauthenticated peers causes no API request", func() bool { return p.requestsForStrangers() == 0 })
 }
 
 func (p *testPool) requestsForStrangers() int {
@@ -61,12 +60,12 @@ func TestViewFollowsTheAutoscalersLease(t *testing.T) {
 	}
 	p := newTestPool(t, 1, lease("state-autoscaler"), lease("other-autoscaler")).published()
 	autoscaled, leases := &p.members[0].view.autoscaled, p.api.CoordinationV1().Leases("ns")
-	poll.Until(p.t, pollTimeout, "the pod reports the autoscaler", autoscaled.Load)
+	p.eventually("the pod reports the autoscaler", autoscaled.Load)
 	p.must(leases.Delete(t.Context(), "state-autoscaler", metav1.DeleteOptions{}))
-	poll.Until(p.t, pollTimeout, "the pod reports no autoscaler", func() bool { return !autoscaled.Load() })
+	p.eventually("the pod reports no autoscaler", func() bool { return !autoscaled.Load() })
 	_, err := leases.Create(t.Context(), lease("state-autoscaler"), metav1.CreateOptions{})
 	p.must(err)
-	poll.Until(p.t, pollTimeout, "the pod reports the new autoscaler", autoscaled.Load)
+	p.eventually("the pod reports the new autoscaler", autoscaled.Load)
 }
 
 func TestPoolWorksWithoutPermissionToWatch(t *testing.T) {

@@ -17,7 +17,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func volumeOn(name, key string, nodes ...string) *v1.PersistentVolume {
@@ -110,7 +109,7 @@ func TestSlotWithABoundVolumeIsReusedOnlyWithConsent(t *testing.T) {
 		t.Error("the autoscaler would count the slot as free")
 	}
 	const remedy = "lease state-1 tombolo.dev/pool-reuse=once"
-	poll.Until(p.t, pollTimeout, "the Node and the claim have an event", func() bool {
+	p.eventually("the Node and the claim have an event", func() bool {
 		return p.hasEvent(metav1.NamespaceDefault, reasonKept, remedy) && p.hasEvent("app", reasonKept, remedy)
 	})
 	var table strings.Builder
@@ -138,12 +137,12 @@ func TestSlotWithABoundVolumeIsReusedOnlyWithConsent(t *testing.T) {
 
 func TestKeptSlotIsFreeOnceItsLastVolumeIsGone(t *testing.T) {
 	p := newTestPool(t, 1, volumeOn("a", v1.LabelHostname, "burst-0"), volumeOn("b", v1.LabelHostname, "burst-0")).published()
-	poll.Until(p.t, pollTimeout, "the starting pod has found a volume", func() bool { return p.slot(0).Kept() })
+	p.eventually("the starting pod has found a volume", func() bool { return p.slot(0).Kept() })
 	for range 2 {
 		p.requireKept()
 		volume := p.slot(0).Volume
 		p.must(p.api.CoreV1().PersistentVolumes().Delete(t.Context(), volume, metav1.DeleteOptions{}))
-		poll.Until(p.t, pollTimeout, "the pod has noticed the deletion", func() bool {
+		p.eventually("the pod has noticed the deletion", func() bool {
 			p.clock.Step(100 * time.Millisecond)
 			return p.slot(0).Volume != volume
 		})
@@ -155,7 +154,7 @@ func TestJoinFindsAVolumeThatWasBoundWhileTheSlotWasFree(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.must(p.api.Tracker().Add(volumeOn("db", v1.LabelHostname, "burst-0")))
 	p.requireJoinAs("burst-1")
-	poll.Until(p.t, pollTimeout, "the Node has an event", func() bool { return p.hasEvent(metav1.NamespaceDefault, reasonKept, "PersistentVolume db") })
+	p.eventually("the Node has an event", func() bool { return p.hasEvent(metav1.NamespaceDefault, reasonKept, "PersistentVolume db") })
 }
 
 func TestHostRestoresItsLostClaimDespiteItsVolume(t *testing.T) {

@@ -14,7 +14,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 func (p *testPool) requireRefused(request join.Request, reason string) {
@@ -50,7 +49,7 @@ func TestDeletedTokenStaysDeletedAfterARestore(t *testing.T) {
 			p.setSecretData(nil)
 			p.setSecretData(maps.Clone(backup))
 			p.requireRefused(p.request(), "unknown token")
-			poll.Until(p.t, pollTimeout, "the Secret is repaired", func() bool { return p.storedToken() == "" })
+			p.eventually("the Secret is repaired", func() bool { return p.storedToken() == "" })
 
 			p.whileStopped(0, func() {}) // the next pod knows the deletion from the Secret
 			p.setSecretData(maps.Clone(backup))
@@ -76,7 +75,7 @@ func TestUsedTokenStaysUsedAfterARestore(t *testing.T) {
 	p.requireRefused(p.request(), "no uses left")
 	p.setSecretData(backup)
 	p.requireRefused(p.request(), "no uses left")
-	poll.Until(p.t, pollTimeout, "the Secret is repaired", func() bool { return p.storedToken() == used })
+	p.eventually("the Secret is repaired", func() bool { return p.storedToken() == used })
 	p.joinWith(0, first)
 }
 

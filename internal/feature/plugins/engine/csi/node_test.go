@@ -126,7 +126,7 @@ func TestVolumeIsInUseFromBeforeAttachUntilUnstage(t *testing.T) {
 	pv := w.putVolume("pv")
 	result := make(chan error, 1)
 	go func() { result <- w.publish("a", pv) }()
-	w.WaitFor("volumesInUse", w.inUse)
+	w.Eventually("volumesInUse", w.inUse)
 	w.wantCalls()
 	w.putAttachment(storagev1.VolumeAttachmentStatus{Attached: true, AttachmentMetadata: map[string]string{"lun": "3"}})
 	_, err := w.api.CoreV1().Nodes().Patch(t.Context(), "n", types.MergePatchType,
@@ -144,7 +144,7 @@ func TestVolumeIsInUseFromBeforeAttachUntilUnstage(t *testing.T) {
 		t.Errorf("the volume is not in use while it is staged (%v)", err)
 	}
 	release()
-	w.WaitFor("an empty volumesInUse", func() bool { return len(w.node().Status.VolumesInUse) == 0 })
+	w.Eventually("an empty volumesInUse", func() bool { return len(w.node().Status.VolumesInUse) == 0 })
 }
 
 func TestVolumesStayInUseWhileARecordIsDamaged(t *testing.T) {
@@ -165,15 +165,15 @@ func TestAttachWaitStopsWhenAttachIsNoLongerRequired(t *testing.T) {
 	pv := w.putVolume("pv")
 	result := make(chan error, 1)
 	go func() { result <- w.publish("a", pv) }()
-	w.WaitFor("volumesInUse", w.inUse)
-	w.WaitFor("the new CSIDriver", func() bool { // the fake client drops changes that precede the watch
+	w.Eventually("volumesInUse", w.inUse)
+	w.Eventually("the new CSIDriver", func() bool { // the fake client drops changes that precede the watch
 		_, err := w.api.StorageV1().CSIDrivers().Patch(t.Context(), driverName, types.MergePatchType, []byte(`{"spec": {"attachRequired": false}}`), metav1.PatchOptions{})
 		spec, getErr := w.manager.drivers.get(t.Context(), driverName)
 		w.Must(errors.Join(err, getErr))
 		return spec.AttachRequired != nil
 	})
 	w.Must(w.whileElapsing(func() error { return <-result }))
-	w.WaitFor("an empty volumesInUse", func() bool { return len(w.node().Status.VolumesInUse) == 0 })
+	w.Eventually("an empty volumesInUse", func() bool { return len(w.node().Status.VolumesInUse) == 0 })
 }
 
 func TestVolumeLimitIsUpdatedAndFailsAPodThatExceedsIt(t *testing.T) {
@@ -204,5 +204,5 @@ func TestNodeUpdateConflictIsRetried(t *testing.T) {
 		})
 	})
 	w.Must(w.manager.store(t.Context(), &Volume{Driver: driverName, Handle: "h-pv", Attached: true, Users: []User{{Pod: "a"}}}))
-	w.WaitFor("volumesInUse without a backoff", w.inUse)
+	w.Eventually("volumesInUse without a backoff", w.inUse)
 }

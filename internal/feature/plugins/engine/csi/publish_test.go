@@ -171,7 +171,7 @@ func TestHangingVolumeDelaysNoOtherAndIsUndoneAfterALostLink(t *testing.T) {
 	pluginrig.Receive(w.Rig, arrived)
 	w.hook("stage", nil)
 	w.Must(errors.Join(w.publish("b", other), w.release("b")))
-	w.WaitFor("the other volume", func() bool { return len(w.manager.records.Cached()) == 1 })
+	w.Eventually("the other volume", func() bool { return len(w.manager.records.Cached()) == 1 })
 	w.CutLink()
 	if err := pluginrig.Receive(w.Rig, result); !errdefs.IsUnavailable(err) {
 		t.Errorf("got %v, want a link failure", err)

@@ -103,7 +103,7 @@ func (w *world) startNode(online bool) {
 
 func (w *world) awaitDriver() {
 	client := w.manager.opts.Client
-	w.WaitFor("the driver", func() bool {
+	w.Eventually("the driver", func() bool {
 		ctx, cancel := context.WithTimeout(w.t.Context(), 10*time.Millisecond)
 		defer cancel()
 		state, err := client.Connected(ctx) // retries at once, also with a fake clock
@@ -114,7 +114,7 @@ func (w *world) awaitDriver() {
 // elapse moves the clock until a condition is met.
 func (w *world) elapse(what string, met func() bool) {
 	w.t.Helper()
-	w.WaitFor(what, func() bool { w.clock.Step(time.Second); return met() })
+	w.Eventually(what, func() bool { w.clock.Step(time.Second); return met() })
 }
 
 // whileElapsing moves the clock until a function has returned.
@@ -298,7 +298,7 @@ func (w *world) release(uid types.UID) error { return w.manager.Release(w.t.Cont
 func (w *world) refresh(pod *v1.Pod) {
 	w.manager.Refresh(pod)
 	tasks := w.manager.tasks
-	w.WaitFor("the refresh", func() bool {
+	w.Eventually("the refresh", func() bool {
 		tasks.mu.Lock()
 		defer tasks.mu.Unlock()
 		return tasks.byKey[refreshTask(pod.UID)] == nil
@@ -308,7 +308,7 @@ func (w *world) refresh(pod *v1.Pod) {
 // awaitClean waits until no record is left, and checks that no file of a volume is.
 func (w *world) awaitClean() {
 	w.t.Helper()
-	w.WaitFor("the last record", func() bool { return len(w.manager.records.Cached()) == 0 })
+	w.Eventually("the last record", func() bool { return len(w.manager.records.Cached()) == 0 })
 	for _, pattern := range []string{"pods/*/*/*/*", "plugins/kubernetes.io/csi/" + driverName + "/*", "plugins/kubernetes.io/csi/volumeDevices/*/*", "plugin-records/*/*"} {
 		if left, _ := filepath.Glob(filepath.Join(w.RootDir, pattern)); len(left) > 0 {
 			w.t.Errorf("%q are left", left)

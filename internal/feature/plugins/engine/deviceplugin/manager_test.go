@@ -71,7 +71,7 @@ func newWorld(t *testing.T, configure ...func(*world)) *world {
 	w.StartHost()
 	w.startNode()
 	w.startPlugin()
-	w.WaitFor("the resource's record", func() bool { return len(w.manager.lists.Cached()) == 1 })
+	w.Eventually("the resource's record", func() bool { return len(w.manager.lists.Cached()) == 1 })
 	return w
 }
 
@@ -120,14 +120,14 @@ func (w *world) startPlugin() {
 func (w *world) restartHost() {
 	w.Helper()
 	w.StopHost()
-	w.WaitFor("the end of the session", func() bool { return !w.manager.view().Connected })
+	w.Eventually("the end of the session", func() bool { return !w.manager.view().Connected })
 	w.StartHost()
 	w.awaitPlugin(false)
 }
 
 func (w *world) awaitPlugin(registered bool) {
 	w.Helper()
-	w.WaitFor(fmt.Sprint("registered = ", registered), func() bool {
+	w.Eventually(fmt.Sprint("registered = ", registered), func() bool {
 		_, err := w.manager.opts.Client.Connected(w.Context())
 		v := w.manager.view()
 		return err == nil && v.Connected && (v.inventory[gpu].plugin != nil) == registered
@@ -137,7 +137,7 @@ func (w *world) awaitPlugin(registered bool) {
 // awaitResources waits for the allocatable and the capacity of gpu, as in "2/3".
 func (w *world) awaitResources(want string) {
 	w.Helper()
-	w.WaitFor("the resources "+want, func() bool {
+	w.Eventually("the resources "+want, func() bool {
 		capacity, allocatable, known := w.manager.Resources()
 		all, healthy := capacity[gpu], allocatable[gpu]
 		return known && want == fmt.Sprintf("%d/%d", healthy.Value(), all.Value())
@@ -149,7 +149,7 @@ func (w *world) awaitWake(pod *v1.Pod, cause func()) {
 	w.Helper()
 	w.locked(func() { clear(w.woken) })
 	cause()
-	w.WaitFor("a refresh of pod "+pod.Name, func() (woken bool) {
+	w.Eventually("a refresh of pod "+pod.Name, func() (woken bool) {
 		w.locked(func() { woken = w.woken[pod.UID] })
 		return woken
 	})
@@ -312,7 +312,7 @@ func TestResourceExpiresWithoutItsPlugin(t *testing.T) {
 	w.wantFailure(waiting, ReasonWaiting, "not registered")
 	w.awaitWake(waiting, w.outlastGracePeriod)
 	w.awaitResources("0/0")
-	w.WaitFor("the removal of the record", func() bool { return len(w.manager.lists.Cached()) == 0 })
+	w.Eventually("the removal of the record", func() bool { return len(w.manager.lists.Cached()) == 0 })
 	w.wantFailure(waiting, ReasonUnexpected, "cannot allocate unregistered device example.com/gpu")
 	w.start(running, "a")
 	w.startPlugin()
@@ -451,7 +451,7 @@ func TestResourcesWithoutAPlugin(t *testing.T) {
 	if _, err := w.StartDevicePlugin("example.com/denied", "denied.sock", w.plugin); err == nil || !strings.Contains(err.Error(), "is not listed") {
 		t.Errorf("Register() = %v", err)
 	}
-	w.WaitFor("the Node's event", func() bool { return len(w.Warnings()) == 1 })
+	w.Eventually("the Node's event", func() bool { return len(w.Warnings()) == 1 })
 	w.wantFailure(requesting("example.com/denied"), ReasonUnexpected, "example.com/denied is not listed")
 	w.wantCalls()
 }

@@ -75,7 +75,7 @@ func (w *world) startNode(online bool) {
 	w.stopNode = w.Go(w.manager.Run, func(ctx context.Context) {
 		client.Run(ctx, map[string]pluginclient.Registrar{plugins.TypeDRA: Register})
 	})
-	w.WaitFor("the driver", func() bool {
+	w.Eventually("the driver", func() bool {
 		_, _ = client.Connected(w.t.Context()) // retries at once, also with a fake clock
 		return connectedDrivers(client.State())[driverName]
 	})
@@ -307,7 +307,7 @@ func TestSlicesOfAbsentDriversAreDeletedAfterConnectedTime(t *testing.T) {
 	client := w.manager.opts.Client
 	wantDeletion := func(want string, since time.Duration) {
 		t.Helper()
-		w.WaitFor("a deletion", func() bool { clock.Step(time.Second); return len(deleted) > 0 })
+		w.Eventually("a deletion", func() bool { clock.Step(time.Second); return len(deleted) > 0 })
 		if got, waited := <-deleted, client.ConnectedTime()-since; got != want || waited < sliceGracePeriod {
 			t.Errorf("deleted the slices of %q after %s, want those of %q after the grace period", got, waited, want)
 		}
@@ -315,9 +315,9 @@ func TestSlicesOfAbsentDriversAreDeletedAfterConnectedTime(t *testing.T) {
 	wantDeletion("n gone", 0)
 
 	w.registration.Stop()
-	w.WaitFor("the deregistration", func() bool { return len(client.State().Plugins) == 0 })
+	w.Eventually("the deregistration", func() bool { return len(client.State().Plugins) == 0 })
 	w.CutLink()
-	w.WaitFor("the end of the session", func() bool { return !client.State().Connected })
+	w.Eventually("the end of the session", func() bool { return !client.State().Connected })
 	since := client.ConnectedTime()
 	clock.Step(time.Hour)
 	w.RestoreLink()

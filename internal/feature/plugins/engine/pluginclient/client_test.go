@@ -62,7 +62,7 @@ func info(name, endpoint string) *registerapi.PluginInfo {
 func (w *world) awaitRegistered(name string, count int) []*pluginspb.Plugin {
 	w.Helper()
 	var found []*pluginspb.Plugin
-	w.WaitFor(fmt.Sprintf("%d connected plugins named %s", count, name), func() bool {
+	w.Eventually(fmt.Sprintf("%d connected plugins named %s", count, name), func() bool {
 		state := w.client.State()
 		found = state.Registered(plugins.TypeDRA, name)
 		return state.Connected && len(found) == count && !slices.ContainsFunc(found, func(p *pluginspb.Plugin) bool { return !p.GetConnected() })
@@ -211,7 +211,7 @@ func TestPluginsAreUnaffectedByLinkLossOrNodeRestart(t *testing.T) {
 	registration := w.Offer("a.sock", info("a", ""))
 	before := w.awaitRegistered("a", 1)[0]
 	w.CutLink()
-	w.WaitFor("the end of the session", func() bool { return !w.client.State().Connected })
+	w.Eventually("the end of the session", func() bool { return !w.client.State().Connected })
 	if connected := w.client.ConnectedTime(); len(w.client.State().Registered(plugins.TypeDRA, "a")) != 1 || connected != w.client.ConnectedTime() {
 		t.Error("without the link, the plugin is gone or the connected time advances")
 	}
@@ -320,7 +320,7 @@ func TestRecordsSurviveRestartsAndDamageIsReported(t *testing.T) {
 		t.Errorf("Damaged() = %v", err)
 	}
 	w.Must(pluginclient.Records[string]{Client: w.client, Kind: "others"}.Damaged())
-	w.WaitFor("the event", func() bool {
+	w.Eventually("the event", func() bool {
 		return len(w.Warnings()) == 1 && strings.HasPrefix(w.Warnings()[0], pluginclient.ReasonDamagedRecord)
 	})
 }

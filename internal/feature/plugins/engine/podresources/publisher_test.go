@@ -92,7 +92,7 @@ func TestTableIsKeptFromTheFirstCallAndServedWithoutTheNode(t *testing.T) {
 	api := dial(r, t)
 	awaitList := func(want string) {
 		t.Helper()
-		r.WaitFor(want, func() bool {
+		r.Eventually(want, func() bool {
 			list, err := api.List(t.Context(), &podresourcesapi.ListPodResourcesRequest{})
 			return err == nil && is(t, list, want)
 		})
@@ -140,7 +140,7 @@ func TestAllocatableDevicesAndRateLimit(t *testing.T) {
 	_, err := r.StartDevicePlugin("example.com/gpu", "gpu.sock", plugin)
 	r.Must(err)
 	api := dial(r, t)
-	r.WaitFor("the healthy device", func() bool {
+	r.Eventually("the healthy device", func() bool {
 		got, err := api.GetAllocatableResources(t.Context(), &podresourcesapi.AllocatableResourcesRequest{})
 		r.Must(err)
 		clock.Step(time.Second)
