@@ -138,6 +138,7 @@ func RunBy(root, test string) (map[Key]Block, error) {
 func NotRun() map[Key]string {
 	return map[Key]string{
 		{"CONTRIBUTING.md", "make check"}:                     makeTargets,
+		{"CONTRIBUTING.md", "make e2e   # all suites"}:        makeTargets,
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
 
 		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}:         "the tutorial has the same commands",

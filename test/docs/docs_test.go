@@ -76,9 +76,13 @@ func TestEveryShellBlockIsTestedOrExempt(t *testing.T) {
 
 // TestRegisteredTestsExist checks that the registered end-to-end tests exist. Each of them fails unless it runs all of its blocks.
 func TestRegisteredTestsExist(t *testing.T) {
-	files, err := filepath.Glob(filepath.Join(repository, "test/*/*_test.go"))
-	if err != nil {
-		t.Fatal(err)
+	var files []string
+	for _, pattern := range []string{"test/*/*_test.go", "test/e2e/*/*_test.go"} {
+		matches, err := filepath.Glob(filepath.Join(repository, pattern))
+		if err != nil {
+			t.Fatal(err)
+		}
+		files = append(files, matches...)
 	}
 	var source strings.Builder
 	for _, file := range files {
