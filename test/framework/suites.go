@@ -26,12 +26,16 @@ type Suite struct {
 	Artifacts []*Artifact
 }
 
-// Suites returns all suites. Those with long waits come first, so that others can use the CPUs meanwhile.
+// Suites returns all suites. Of those that share the machine, the ones with long waits come first, so that others can use the CPUs meanwhile.
 func Suites() []Suite {
 	basic := func(more ...*Artifact) []*Artifact { return append(more, TomboloBinary, hostImages) }
 	helm := func(more ...*Artifact) []*Artifact { return basic(append(more, TomboloImage, NetprobeBinary)...) }
 	everyRelease := slices.Collect(maps.Values(releases))
 	return []Suite{
+		{Name: "load", Parallel: 1, Alone: true, Long: true, Artifacts: helm()},
+		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},
+		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
+		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
 		{Name: "autoscale", Parallel: 8, Long: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(pluginImages, releases["0.1"])},
 		{Name: "pool", Parallel: 6, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin)},
@@ -41,10 +45,6 @@ func Suites() []Suite {
 		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, releases["0.1"], releases["0.4"], releases[LastRelease])},
 		{Name: "upgrade", Parallel: 5, Artifacts: basic(append(everyRelease, NetprobeBinary, pluginImages)...)},
 		{Name: "pod", Parallel: 5, Artifacts: basic()},
-		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
-		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},
-		{Name: "load", Parallel: 1, Alone: true, Long: true, Artifacts: helm()},
-		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
 	}
 }
 

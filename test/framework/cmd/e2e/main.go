@@ -69,7 +69,8 @@ func run(ctx context.Context, o options) (err error) {
 	}
 	buildTime := time.Since(begin)
 
-	results := runSuites(suites, new(idleWatcher).hasRoom, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
+	newWatcher := func() func() bool { return new(idleWatcher).hasRoom }
+	results := runSuites(suites, newWatcher, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
 	if ctx.Err() != nil {
 		return errors.New("interrupted: the next run or make clean removes the testbeds")
 	}

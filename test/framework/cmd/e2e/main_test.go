@@ -14,13 +14,18 @@ import (
 	"github.com/tombolo-dev/tombolo/test/framework"
 )
 
-func TestAloneSuitesRunLastDespiteAFailure(t *testing.T) {
-	suites := []framework.Suite{{Name: "timing", Alone: true}, {Name: "broken"}, {Name: "pod"}, {Name: "pool"}}
+// always returns a constructor of watchers that all use hasRoom.
+func always(hasRoom func() bool) func() func() bool {
+	return func() func() bool { return hasRoom }
+}
+
+func TestAloneSuitesRunFirstAndAFailureStopsNoSuite(t *testing.T) {
+	suites := []framework.Suite{{Name: "pod"}, {Name: "broken", Alone: true}, {Name: "pool"}, {Name: "timing", Alone: true}}
 	var finished atomic.Int32
-	results := runSuites(suites, func() bool { return true }, func(suite framework.Suite) result {
+	results := runSuites(suites, always(func() bool { return true }), func(suite framework.Suite) result {
 		defer finished.Add(1)
-		if suite.Alone && finished.Load() != 3 {
-			t.Errorf("%s started after %d of 3 other suites", suite.Name, finished.Load())
+		if !suite.Alone && finished.Load() < 2 {
+			t.Errorf("%s started after %d of 2 suites that run alone", suite.Name, finished.Load())
 		}
 		if suite.Name == "broken" {
 			return result{suite: suite, err: errors.New("exit status 1")}
@@ -58,7 +63,7 @@ func TestSuitesRunOneAtATimeOnBusyCPUs(t *testing.T) {
 		samples.Add(1)
 		return false
 	}
-	runSuites([]framework.Suite{{Name: "pod"}, {Name: "pool"}}, busy, func(suite framework.Suite) result {
+	runSuites([]framework.Suite{{Name: "pod"}, {Name: "pool"}}, always(busy), func(suite framework.Suite) result {
 		defer running.Add(-1)
 		if running.Add(1) > 1 {
 			t.Errorf("%s runs beside another suite", suite.Name)
@@ -98,6 +103,7 @@ func TestOnlyALastingLullMakesRoom(t *testing.T) {
 	if got := secondsUntilRoom(1, 100); got != 11 {
 		t.Errorf("idle CPUs have room after %d s, want 11", got)
 	}
+	w = idleWatcher{}
 	if got := secondsUntilRoom(1, 100); got != idleSeconds+1 {
 		t.Errorf("the next suite has room after %d s, want a whole new window", got)
 	}

@@ -22,15 +22,23 @@ const (
 	idleShare   = 0.35
 )
 
-// runSuites runs the suites that may share the machine, and then each of the others alone. hasRoom may block to take a sample.
-func runSuites(suites []framework.Suite, hasRoom func() bool, run func(framework.Suite) result) []result {
+// runSuites first runs each suite that needs the machine alone, and then those that may share it. newWatcher returns a function that
+// may block to take a sample.
+func runSuites(suites []framework.Suite, newWatcher func() (hasRoom func() bool), run func(framework.Suite) result) []result {
 	results := make([]result, len(suites))
+	for i, suite := range suites {
+		if suite.Alone {
+			results[i] = run(suite)
+		}
+	}
 	var together sync.WaitGroup
 	var running atomic.Int32
 	for i, suite := range suites {
 		if suite.Alone {
 			continue
 		}
+		// Older samples would not include the suite that has just started.
+		hasRoom := newWatcher()
 		for running.Load() > 0 {
 			if hasRoom() && running.Load() < maxRunning {
 				break
@@ -43,11 +51,6 @@ func runSuites(suites []framework.Suite, hasRoom func() bool, run func(framework
 		})
 	}
 	together.Wait()
-	for i, suite := range suites {
-		if suite.Alone {
-			results[i] = run(suite)
-		}
-	}
 	return results
 }
 
@@ -63,7 +66,7 @@ func (w *idleWatcher) hasRoom() bool {
 	return w.add(readCPUTimes())
 }
 
-// add reports whether the CPUs have been idle enough. It then discards the samples, which do not include the next suite.
+// add reports whether the CPUs have been idle enough.
 func (w *idleWatcher) add(now cpuTimes) bool {
 	w.samples = append(w.samples, now)
 	if len(w.samples) <= idleSeconds {
@@ -71,11 +74,7 @@ func (w *idleWatcher) add(now cpuTimes) bool {
 	}
 	before := w.samples[0]
 	w.samples = w.samples[1:]
-	if now.idle-before.idle <= idleShare*(now.total-before.total) {
-		return false
-	}
-	w.samples = nil
-	return true
+	return now.idle-before.idle > idleShare*(now.total-before.total)
 }
 
 // readCPUTimes returns zero if it cannot read the times. The suites then run one at a time.
