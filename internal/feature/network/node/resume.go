@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -48,7 +49,11 @@ func OpenResumableTunnels(ctx context.Context, host networkpb.NetworkServiceClie
 		})
 		t.running.Go(func() {
 			err := r.tunnel.Run(t.ctx)
-			logger.Debug("Tunnel ended", "protocol", protocol.Network(), "reason", err)
+			level := slog.LevelDebug
+			if errdefs.IsInvalidArgument(err) { // a protocol violation, which has reset all flows
+				level = slog.LevelWarn
+			}
+			logger.Log(t.ctx, level, "Tunnel ended", "protocol", protocol.Network(), "reason", err)
 			t.cancel(err)
 			endCalls()
 			r.tunnel.Wait()

@@ -44,7 +44,8 @@ func (s *Session) sweep() (watches []func()) {
 		}
 		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && f.sent == 0 && f.queued == 0 {
 			f.credit -= excess
-			s.out.control(&networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
+			// After later data, the receiver could shrink the window, and would then reject the release.
+			s.out.announce(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
 		}
 		f.sent = 0
 	}
