@@ -26,6 +26,8 @@ type admitter struct {
 	*podView
 	// handlers run in order for every new pod. The first rejection wins.
 	handlers admission.Handlers
+	// first is Options.Admit, which may be nil.
+	first    admission.Handler
 	facts    func() admission.Facts
 	status   *status.Manager
 	killer   *podKiller
@@ -39,12 +41,16 @@ type admitter struct {
 // admit runs admission for a stored pod and reports whether it may start now. Otherwise the pod is rejected, or deferred until
 // housekeeping calls admitDeferred. A NodeAffinity rejection is deferred unless final is set, because the cached Node may be older
 // than the pod.
-//
-// A pod that this or an earlier node process admitted is never rejected later. Such a pod has a start time in its status or, if the
-// process exited before writing it, may have sandboxes or containers.
 func (a *admitter) admit(pod *v1.Pod, final bool) bool {
-	if pod.DeletionTimestamp != nil || pod.Status.StartTime != nil || podrules.Terminal(pod.Status.Phase) || a.inRuntime(pod.UID) {
+	switch {
+	case a.substitute(pod):
+		return false
+	case pod.DeletionTimestamp != nil, a.admittedEarlier(pod):
 		return true
+	case podrules.Substituted(&pod.Status): // a worker would take its containers for ones that have run and vanished
+		a.status.EndSubstitution(pod)
+		a.pods.MarkDeferred(pod.UID)
+		return false
 	}
 	facts := a.facts()
 	facts.ActivePods = a.afterPreemptions(a.allocated())
@@ -60,6 +66,12 @@ func (a *admitter) admit(pod *v1.Pod, final bool) bool {
 		a.reject(pod, rejection)
 	}
 	return false
+}
+
+// admittedEarlier reports whether this or an earlier node process has admitted a pod, which is then never rejected. Such a pod has a
+// start time in its status or, if the process exited before writing it, may have sandboxes or containers.
+func (a *admitter) admittedEarlier(pod *v1.Pod) bool {
+	return pod.Status.StartTime != nil || podrules.Terminal(pod.Status.Phase) || a.inRuntime(pod.UID)
 }
 
 // admitDeferred reports whether a pod without a worker may start. If its admission was deferred, it is repeated once the pods that

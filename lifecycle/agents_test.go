@@ -4,28 +4,57 @@
 package lifecycle
 
 import (
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-func TestNetworkAgentStaysPendingUnlessItAlreadyRuns(t *testing.T) {
-	agent := func(p *v1.Pod) {
-		p.OwnerReferences = []metav1.OwnerReference{{Kind: "DaemonSet", Name: "kube-proxy", Controller: new(true)}}
-		p.Labels, p.Spec.HostNetwork = map[string]string{"k8s-app": "kube-proxy"}, true
+func agentOf(controller string) func(*v1.Pod) {
+	return func(p *v1.Pod) {
+		p.OwnerReferences = []metav1.OwnerReference{{Kind: controller, Name: "kube-proxy", Controller: new(true)}}
+		p.Labels = map[string]string{"k8s-app": "kube-proxy"}
+		p.Spec.HostNetwork = true
 	}
+}
+
+// restartWithAgentCheck restarts the engine for a host with the built-in pod network, which it learns of once known is set.
+func (w *world) restartWithAgentCheck(known *atomic.Bool) {
+	w.admit = agents.Handler(func() (bool, bool) { return known.Load(), known.Load() })
+	w.node = func() *v1.Node { return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}} }
+	w.restart()
+}
+
+// substituted returns a condition: the pod is available in the API, and has neither an IP nor a container.
+func (w *world) substituted(uid types.UID) func() bool {
+	return func() bool {
+		status := w.api.get(uid).Status
+		ready := slices.ContainsFunc(status.Conditions, func(c v1.PodCondition) bool {
+			return c.Type == v1.PodReady && c.Status == v1.ConditionTrue
+		})
+		return ready && podrules.Substituted(&status) && status.PodIP == "" && len(w.cri.Containers(uid)) == 0
+	}
+}
+
+func (w *world) overrideAgentCheck(uid types.UID) {
+	w.api.edit(uid, func(p *v1.Pod) { p.Annotations = map[string]string{agents.AnnotationRun: "true"} })
+	w.api.publish(PodUpdated, w.api.get(uid))
+}
+
+func TestNetworkAgentOfADeploymentStaysPendingUnlessItAlreadyRuns(t *testing.T) {
+	agent := agentOf("ReplicaSet")
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("old", agent))
 		w.eventually("the old pod runs", 10*time.Second, w.running("old"))
 		var known atomic.Bool
-		w.admit = agents.Handler(func() (bool, bool) { return known.Load(), known.Load() })
-		w.node = func() *v1.Node { return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}} }
-		w.restart()
+		w.restartWithAgentCheck(&known)
 		w.api.create(testPod("new", agent))
 		w.api.create(testPod("deleted", agent))
 		time.Sleep(time.Minute)
@@ -42,8 +71,66 @@ func TestNetworkAgentStaysPendingUnlessItAlreadyRuns(t *testing.T) {
 		if !w.running("old")() || len(w.cri.Calls("RunPodSandbox")) != 1 {
 			t.Errorf("the old pod has the status %+v, sandboxes %v", w.api.get("old").Status, w.cri.Calls("RunPodSandbox"))
 		}
-		w.api.edit("new", func(p *v1.Pod) { p.Annotations = map[string]string{agents.AnnotationRun: "true"} })
-		w.api.publish(PodUpdated, w.api.get("new"))
+		w.overrideAgentCheck("new")
 		w.eventually("the pod with the override runs", 10*time.Second, w.running("new"))
+	})
+}
+
+func TestNetworkAgentOfADaemonSetIsAvailableWithoutRunning(t *testing.T) {
+	heldByRelease05 := func(p *v1.Pod) { p.Status = v1.PodStatus{Phase: v1.PodPending, Reason: agents.Reason} }
+	inWorld(t, func(w *world) {
+		var known atomic.Bool
+		known.Store(true)
+		w.restartWithAgentCheck(&known)
+		w.api.create(testPod("new", agentOf("DaemonSet")))
+		w.api.create(testPod("held", agentOf("DaemonSet"), heldByRelease05))
+		w.eventually("the new pod is available", time.Second, w.substituted("new"))
+		w.eventually("the pod of an earlier release is available", time.Second, w.substituted("held"))
+		written := w.api.get("new").ResourceVersion
+		w.restart()
+		time.Sleep(time.Minute)
+		if got := w.api.get("new"); got.ResourceVersion != written || len(w.cri.Calls("RunPodSandbox")) > 0 {
+			t.Errorf("after a restart, the pod has the status %+v, and the sandboxes are %v", got.Status, w.cri.Calls("RunPodSandbox"))
+		}
+		w.api.delete("held", 30)
+		w.eventually("the deleted pod is gone", time.Second, w.gone("held"))
+
+		w.overrideAgentCheck("new")
+		w.eventually("the pod with the override has a container", 10*time.Second, func() bool { return len(w.cri.Containers("new")) > 0 })
+		time.Sleep(time.Minute)
+		got := w.api.get("new").Status
+		if c := got.ContainerStatuses[0]; got.Reason != "" || c.ContainerID == "" || c.RestartCount != 0 || c.LastTerminationState.Terminated != nil {
+			t.Errorf("the pod with the override has the status %+v", got)
+		}
+	})
+}
+
+func TestNetworkAgentRollsOutWhileTheHostIsUnreachable(t *testing.T) {
+	inWorld(t, func(w *world) {
+		var known atomic.Bool
+		known.Store(true)
+		w.restartWithAgentCheck(&known)
+		w.api.create(testPod("old", agentOf("DaemonSet")))
+		w.eventually("the old pod is available", time.Second, w.substituted("old"))
+
+		w.cri.Cut()
+		w.unreachable = func() bool { return !known.Load() }
+		known.Store(false)
+		w.restartWithAgentCheck(&known)
+		time.Sleep(time.Minute)
+		if !w.substituted("old")() {
+			t.Errorf("during the outage, the old pod has the status %+v", w.api.get("old").Status)
+		}
+		w.api.delete("old", 30)
+		w.eventually("the old pod is gone", 5*time.Second, w.gone("old"))
+		w.api.create(testPod("new", agentOf("DaemonSet")))
+		w.eventually("the new pod is available", 5*time.Second, w.substituted("new"))
+
+		w.cri.Mend()
+		known.Store(true)
+		time.Sleep(time.Minute)
+		if !w.substituted("new")() {
+			t.Errorf("after the outage, the new pod has the status %+v", w.api.get("new").Status)
+		}
 	})
 }

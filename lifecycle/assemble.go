@@ -97,7 +97,7 @@ func assemble(o Options) *Engine {
 		probes: steps.probes, exits: steps.exits, gc: collector, orphans: orphans, pressure: nodePressure,
 		killer: killer, podIPs: steps.publisher.podIPs, publisher: steps.publisher, steps: steps, shutdown: shutdown,
 		admitter: &admitter{
-			handlers: handlers, facts: facts, podView: view, status: statuses, killer: killer,
+			handlers: handlers, first: o.Admit, facts: facts, podView: view, status: statuses, killer: killer,
 			recorder: recorder, metrics: metrics, preemptions: map[types.UID][]types.UID{},
 		},
 		resizeAdmitter: &resizeAdmitter{

@@ -28,6 +28,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 		}
 	}
 	e.killReplacedStaticPods(desired)
+	e.reviewSubstitutions(desired)
 	e.startMissingWorkers(desired)
 	if !synced {
 		return

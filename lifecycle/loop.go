@@ -72,10 +72,14 @@ func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
 // could mistake a running pod for a new one and reject it.
 func (e *Engine) awaitFirstRelist(ctx context.Context) {
 	var added []types.UID
+	tick := e.clock.NewTicker(housekeepingPeriod)
+	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
+		case <-tick.C():
+			e.substituteEarly(added)
 		case ev := <-e.opts.Source.Events():
 			switch ev.Type {
 			case PodAdded:
@@ -91,7 +95,7 @@ func (e *Engine) awaitFirstRelist(ctx context.Context) {
 		case <-e.pleg.Observed():
 			e.heartbeat.beat()
 			for _, uid := range added {
-				if pod, ok := e.pods.Get(uid); ok {
+				if pod, ok := e.pods.Get(uid); ok && !e.pods.Rejected(uid) {
 					e.handlePodAdded(pod)
 				}
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/provider/check"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -103,6 +104,9 @@ func (h *statusHandler) offlineState(ctx context.Context, link string) string {
 func countPods(view PodView) *diagnostics.Pods {
 	count := &diagnostics.Pods{}
 	for _, pod := range podsWithStatus(view) {
+		if podrules.Substituted(&pod.Status) {
+			continue
+		}
 		if pod.Status.Phase == v1.PodRunning {
 			count.Running++
 		}

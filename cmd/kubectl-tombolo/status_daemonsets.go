@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 const (
@@ -28,13 +29,15 @@ func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 	if err := cmp.Or(v.daemonSetsErr, v.podsErr); err != nil {
 		return checkDaemonSets.skip(err.Error())
 	}
-	var ready, elsewhere []string
+	var ready, substituted, elsewhere []string
 	for i := range v.daemonSets {
 		ds := &v.daemonSets[i]
 		pod := v.podOf(ds)
 		place := placementOf(ds, v.node)
 		switch {
 		case ds.DeletionTimestamp != nil:
+		case pod != nil && podrules.Substituted(&pod.Status):
+			substituted = append(substituted, qualifiedName(ds))
 		case pod != nil && isPodReady(pod):
 			ready = append(ready, qualifiedName(ds))
 		case pod != nil:
@@ -46,6 +49,9 @@ func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 		}
 	}
 	summary := "ready on this node: " + cmp.Or(strings.Join(ready, ", "), "none")
+	if len(substituted) > 0 {
+		summary += "; replaced by the built-in pod network: " + strings.Join(substituted, ", ")
+	}
 	if len(elsewhere) > 0 {
 		summary += "; meant for other nodes: " + strings.Join(elsewhere, ", ")
 	}
@@ -90,7 +96,7 @@ func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) []diagnostics.F
 	switch denial := v.denialOf(pod); {
 	case pod.Status.Reason == agents.Reason:
 		return checkDaemonSets.warn(subject+isNetworkAgent+", which the built-in pod network replaces ("+agents.Reason+")",
-			"its Pending pod can stall a rollout, and only hosts with their own CNI may need it; "+keepAway)
+			"its Pending pod can stall a rollout: upgrade the node, which then reports that pod as available")
 	case denial != "":
 		return checkDaemonSets.warn(subject+" is blocked: "+denial, "ask the host's owner to allow this (docs/host-policy.md); or, "+keepAway)
 	case pod.Status.Reason != "" && pod.Status.Phase != v1.PodRunning:

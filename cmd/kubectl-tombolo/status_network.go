@@ -144,7 +144,7 @@ func (v *clusterView) hostNetworkFindings(n *diagnostics.Network) (findings []di
 	var clients, servers []string
 	for i := range v.pods {
 		pod := &v.pods[i]
-		if !pod.Spec.HostNetwork || pod.Status.Phase != v1.PodRunning {
+		if !pod.Spec.HostNetwork || pod.Status.Phase != v1.PodRunning || podrules.Substituted(&pod.Status) {
 			continue
 		}
 		clients = append(clients, qualifiedName(pod))

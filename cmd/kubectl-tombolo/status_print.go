@@ -107,7 +107,7 @@ func (p *process) printDetails(d statusDetails) error {
 	return nil
 }
 
-// allFindings omits the node's warning about a networking agent if the plugin has one, whose patch fits the DaemonSet's affinity.
+// allFindings omits an older node's warning about a networking agent if the plugin has one.
 func (d *statusDetails) allFindings() []diagnostics.Finding {
 	repeated := func(f diagnostics.Finding) bool {
 		workload, _, isAgent := strings.Cut(f.Message, isNetworkAgent)

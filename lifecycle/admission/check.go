@@ -29,6 +29,9 @@ type Rejection struct {
 	Message string
 	// Undecided means that the check lacks a fact. The pod then waits, and is checked again.
 	Undecided bool
+	// Substituted means that the node does the pod's job in another way. The pod is not started, but is reported as Running and Ready
+	// with Reason and Message. The engine repeats the check, and accepts this result only from its option Admit.
+	Substituted bool
 }
 
 // Facts are the node state that admission checks a pod against.

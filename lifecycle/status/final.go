@@ -16,6 +16,10 @@ import (
 // terminated, with ContainerStatusUnknown if its exit was not observed.
 func final(pod *v1.Pod, last *v1.PodStatus, now time.Time) v1.PodStatus {
 	status := *last.DeepCopy()
+	if podrules.Substituted(last) { // no container has run
+		status.Phase = v1.PodSucceeded
+		status.ContainerStatuses = nil
+	}
 	if wasInitialized(pod, &status) {
 		terminateAll(status.ContainerStatuses)
 	}

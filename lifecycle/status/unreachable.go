@@ -6,6 +6,8 @@ package status
 import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // ReasonHostLinkDown is the reason of a pod's Ready condition while the cluster cannot reach the pod.
@@ -18,7 +20,7 @@ func (m *Manager) SetUnreachable(pods []*v1.Pod) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, pod := range pods {
-		if m.pods[pod.UID] == nil && readyIsTrue(&pod.Status) {
+		if m.pods[pod.UID] == nil && dependsOnHost(&pod.Status) {
 			e := m.addEntry(pod)
 			e.status = *pod.Status.DeepCopy()
 			e.version++
@@ -41,7 +43,7 @@ func (m *Manager) setUnreachable(unreachable bool) {
 	}
 	m.unreachable = unreachable
 	for _, e := range m.pods {
-		if readyIsTrue(&e.status) {
+		if dependsOnHost(&e.status) {
 			// Controllers count minReadySeconds from this time.
 			e.status = *e.status.DeepCopy()
 			condition(e.status.Conditions, v1.PodReady).LastTransitionTime = metav1.NewTime(m.clock.Now()).Rfc3339Copy()
@@ -51,14 +53,15 @@ func (m *Manager) setUnreachable(unreachable bool) {
 	}
 }
 
-func readyIsTrue(status *v1.PodStatus) bool {
+// dependsOnHost reports whether a pod is ready only while its host is reachable.
+func dependsOnHost(status *v1.PodStatus) bool {
 	ready := condition(status.Conditions, v1.PodReady)
-	return ready != nil && ready.Status == v1.ConditionTrue
+	return ready != nil && ready.Status == v1.ConditionTrue && !podrules.Substituted(status)
 }
 
 // asUnreachable returns the status to write for a pod that the cluster cannot reach.
 func asUnreachable(status v1.PodStatus) v1.PodStatus {
-	if !readyIsTrue(&status) {
+	if !dependsOnHost(&status) {
 		return status
 	}
 	status = *status.DeepCopy()

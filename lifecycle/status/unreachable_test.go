@@ -43,7 +43,7 @@ func TestUnreachablePodsAreNotReadyInTheAPI(t *testing.T) {
 			expect("known", v1.ConditionFalse, ReasonHostLinkDown, lost)
 			expect("earlier", v1.ConditionFalse, ReasonHostLinkDown, lost)
 		}
-		if cached, _ := b.Get(known.UID); !readyIsTrue(&cached) {
+		if cached, _ := b.Get(known.UID); !dependsOnHost(&cached) {
 			t.Errorf("the cached status is %+v", cached)
 		}
 		b.SetReachable()

@@ -30,7 +30,8 @@ type networkAgent struct {
 	spec     v1.PodSpec
 }
 
-// findAgents lists the cluster's workloads. A node may not do that, so it falls back to the pods that are bound to the node.
+// findAgents lists the cluster's Deployments. A node may not do that, so it falls back to the pods that are bound to the node. It omits
+// DaemonSets, whose pods count as available.
 func findAgents(ctx context.Context, credentials []credential, node string) []networkAgent {
 	for _, c := range credentials {
 		if found, err := listAgentWorkloads(ctx, c); err == nil {
@@ -46,32 +47,18 @@ func findAgents(ctx context.Context, credentials []credential, node string) []ne
 }
 
 func listAgentWorkloads(ctx context.Context, c credential) (found []networkAgent, err error) {
-	add := func(kind string, meta *metav1.ObjectMeta, template *v1.PodTemplateSpec) {
-		if agents.Blocked(&template.ObjectMeta, &template.Spec) != "" && template.Spec.NodeName == "" {
-			found = append(found, networkAgent{agents.Workload{Kind: kind, Namespace: meta.Namespace, Name: meta.Name}, template.Spec})
-		}
+	list := func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
+		return c.AppsV1().Deployments("").List(ctx, o)
 	}
-	for _, list := range []pager.ListPageFunc{
-		func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			return c.AppsV1().DaemonSets("").List(ctx, o)
-		},
-		func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			return c.AppsV1().Deployments("").List(ctx, o)
-		},
-	} {
-		if err := pager.New(list).EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
-			switch w := object.(type) {
-			case *appsv1.DaemonSet:
-				add("DaemonSet", &w.ObjectMeta, &w.Spec.Template)
-			case *appsv1.Deployment:
-				add("Deployment", &w.ObjectMeta, &w.Spec.Template)
-			}
-			return nil
-		}); err != nil {
-			return nil, err
+	err = pager.New(list).EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
+		d, ok := object.(*appsv1.Deployment)
+		if ok && agents.Blocked(&d.Spec.Template.ObjectMeta, &d.Spec.Template.Spec) != "" && d.Spec.Template.Spec.NodeName == "" {
+			workload := agents.Workload{Kind: "Deployment", Namespace: d.Namespace, Name: d.Name}
+			found = append(found, networkAgent{workload, d.Spec.Template.Spec})
 		}
-	}
-	return found, nil
+		return nil
+	})
+	return found, err
 }
 
 func listAgentPods(ctx context.Context, c credential, node string) (found []networkAgent, err error) {
@@ -85,6 +72,9 @@ func listAgentPods(ctx context.Context, c credential, node string) (found []netw
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		workload := agents.WorkloadOf(pod)
+		if workload.IsDaemonSet() {
+			continue
+		}
 		listed := slices.ContainsFunc(found, func(a networkAgent) bool { return a.workload == workload })
 		if !listed && agents.Blocked(&pod.ObjectMeta, &pod.Spec) != "" && !podrules.Static(pod) && !podrules.Terminal(pod.Status.Phase) {
 			found = append(found, networkAgent{workload, pod.Spec})

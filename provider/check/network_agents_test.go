@@ -27,24 +27,28 @@ func TestNetworkAgentsThatReachTheNodeAreListed(t *testing.T) {
 	}
 	intolerant, elsewhere := template("flannel"), template("cilium")
 	intolerant.Spec.Tolerations, elsewhere.Spec.NodeSelector["pool"] = nil, "cloud"
-	pod := &v1.Pod{ObjectMeta: meta("kube-proxy-x"), Spec: template("kube-proxy").Spec}
-	pod.Spec.NodeName, pod.OwnerReferences = "edge-1", []metav1.OwnerReference{{Kind: "DaemonSet", Name: "kube-proxy", Controller: new(true)}}
+	podOf := func(kind, name string) *v1.Pod {
+		pod := &v1.Pod{ObjectMeta: meta(name + "-x"), Spec: template(name).Spec}
+		pod.Spec.NodeName = "edge-1"
+		pod.OwnerReferences = []metav1.OwnerReference{{Kind: kind, Name: name, Controller: new(true)}}
+		return pod
+	}
 	admin := fake.NewClientset(
 		&appsv1.DaemonSet{ObjectMeta: meta("kube-proxy"), Spec: appsv1.DaemonSetSpec{Template: template("kube-proxy")}},
-		&appsv1.DaemonSet{ObjectMeta: meta("exporter"), Spec: appsv1.DaemonSetSpec{Template: template("node-exporter")}},
-		&appsv1.DaemonSet{ObjectMeta: meta("intolerant"), Spec: appsv1.DaemonSetSpec{Template: intolerant}},
-		&appsv1.DaemonSet{ObjectMeta: meta("elsewhere"), Spec: appsv1.DaemonSetSpec{Template: elsewhere}},
+		&appsv1.Deployment{ObjectMeta: meta("exporter"), Spec: appsv1.DeploymentSpec{Template: template("node-exporter")}},
+		&appsv1.Deployment{ObjectMeta: meta("intolerant"), Spec: appsv1.DeploymentSpec{Template: intolerant}},
+		&appsv1.Deployment{ObjectMeta: meta("elsewhere"), Spec: appsv1.DeploymentSpec{Template: elsewhere}},
 		&appsv1.Deployment{ObjectMeta: meta("typha"), Spec: appsv1.DeploymentSpec{Template: template("calico/typha")}},
 	)
-	node := fake.NewClientset(pod)
-	node.PrependReactor("list", "daemonsets", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, errors.New("forbidden") })
+	node := fake.NewClientset(podOf("DaemonSet", "kube-proxy"), podOf("ReplicaSet", "tigera-operator"))
+	node.PrependReactor("list", "deployments", func(clienttesting.Action) (bool, runtime.Object, error) { return true, nil, errors.New("forbidden") })
 
 	for _, tc := range []struct {
 		credentials []credential
 		want        []string
 	}{
-		{[]credential{{Interface: node}, {Interface: admin}}, []string{"DaemonSet kube-system/kube-proxy", "Deployment kube-system/typha"}},
-		{[]credential{{Interface: node}}, []string{"DaemonSet kube-system/kube-proxy"}},
+		{[]credential{{Interface: node}, {Interface: admin}}, []string{"Deployment kube-system/typha"}},
+		{[]credential{{Interface: node}}, []string{"ReplicaSet kube-system/tigera-operator"}},
 	} {
 		o := &Observed{
 			Node: "edge-1", network: observedNetwork{agents: findAgents(t.Context(), tc.credentials, "edge-1")},

@@ -76,6 +76,9 @@ func (h *containerLogHandler) findLog(r *http.Request) (host.LogRequest, error) 
 		return none, errNoContainer(pod, container)
 	}
 	status := h.pods.podStatus(pod)
+	if podrules.Substituted(&status) { // an error status would end kubectl logs --selector for the pods on all other nodes
+		return none, statusErrorf(http.StatusOK, "%s\n", status.Message)
+	}
 	source, err := selectLog(pod.Name, &status, container, opts.Previous)
 	if err != nil {
 		return none, err

@@ -45,6 +45,9 @@ func (f podFinder) streamPod(r *http.Request) (*v1.Pod, error) {
 	if uid := types.UID(r.PathValue("uid")); uid != "" && uid != pod.UID {
 		return nil, statusErrorf(http.StatusNotFound, "pod not found: %s/%s has the UID %s", pod.Namespace, pod.Name, pod.UID)
 	}
+	if status := f.podStatus(pod); podrules.Substituted(&status) {
+		return nil, statusErrorf(http.StatusBadRequest, "pod %q has no containers: %s", pod.Name, status.Message)
+	}
 	return pod, nil
 }
 

@@ -52,9 +52,9 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 		subject+`/privileged is blocked: host policy does not allow .*allow.privileged`,
 		subject+`/host-path is blocked: host policy does not allow .*allow.hostPaths`,
 		subject+`/nfs is blocked \(UnsupportedPodSpec\): .*nfs`,
-		subject+`/proxy is a networking agent.*NetworkAgentNotRun`)
-	if n := strings.Count(output, st.Namespace+"/proxy is a networking agent"); n != 1 {
-		t.Errorf("the networking agent has %d warnings", n)
+		`ok +daemonsets .*replaced by the built-in pod network: `+st.Namespace+`/proxy`)
+	if strings.Contains(output, "is a networking agent") {
+		t.Error("the status warns of a networking agent that counts as available")
 	}
 	patches := regexp.MustCompile(`run: kubectl -n ` + st.Namespace + ` (patch daemonset .*) '(.*)'`)
 	for _, match := range patches.FindAllStringSubmatch(output, -1) {
@@ -64,7 +64,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 			t.Errorf("an outdated patch was applied: %s", match[0])
 		}
 	}
-	st.awaitStatus(anyReport, node, `ready on this node: \S+/exporter, \S+/logs; meant for .*/host-path, \S+/nfs, \S+/privileged, \S+/proxy`,
+	st.awaitStatus(anyReport, node, `ready on this node: \S+/exporter, \S+/logs; .*meant for .*/host-path, \S+/nfs, \S+/privileged`,
 		`hostNetwork pods cannot reach .*/exporter-.*\n.*cluster.hostNetworkRoutes`, `/exporter-.*\n.*cluster.hostNetworkInbound`)
 	const keys = "dedicated virtual-kubelet.io/provider;type tombolo.dev/virtual-node"
 	if got := st.Kubectl("get", "daemonset", "exporter", "-o", "jsonpath={..tolerations[*].key};{..matchExpressions[*].key}"); got != keys {

@@ -20,8 +20,9 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestNetworkAgentIsNotRun creates a stand-in for kube-proxy's DaemonSet before the node registers, as on a real cluster.
-func TestNetworkAgentIsNotRun(t *testing.T) {
+// TestNetworkAgentOfADeploymentIsNotRun creates a stand-in for Typha before the node registers, as on a real cluster. The suite clusters
+// covers the pods of a DaemonSet.
+func TestNetworkAgentOfADeploymentIsNotRun(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	node := framework.SharedEnvironment(t).NewNode(t)
@@ -29,11 +30,12 @@ func TestNetworkAgentIsNotRun(t *testing.T) {
 	node.RemoveAfter(t)
 	framework.Must(t, node.CreateHost(t.Context()))
 	f := framework.NewFixture(t, node)
-	labels := map[string]string{"k8s-app": "kube-proxy"}
+	labels := map[string]string{"k8s-app": "calico-typha"}
 	agent := f.NewPod("overridden", "exec sleep 1d", framework.TolerateAllTaints, func(p *v1.Pod) { p.Spec.HostNetwork = true })
-	_, err := f.Client().AppsV1().DaemonSets(f.Namespace).Create(t.Context(), &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "kube-proxy"},
-		Spec: appsv1.DaemonSetSpec{
+	_, err := f.Client().AppsV1().Deployments(f.Namespace).Create(t.Context(), &appsv1.Deployment{
+		ObjectMeta: metav1.ObjectMeta{Name: "typha"},
+		Spec: appsv1.DeploymentSpec{
+			Strategy: appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType},
 			Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: agent.Spec},
 		},
 	}, metav1.CreateOptions{})
@@ -41,12 +43,12 @@ func TestNetworkAgentIsNotRun(t *testing.T) {
 	admin, err := node.Env.Cluster.UserKubeconfig("harbormaster", "system:masters")
 	framework.Must(t, err)
 	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, slices.Concat(node.NodeCommand[1:], []string{"--kubeconfig", admin})...).
-		RequireFinding("network", check.Warning, "DaemonSet "+f.Namespace+"/kube-proxy", "patch daemonset kube-proxy")
+		RequireFinding("network", check.Warning, "Deployment "+f.Namespace+"/typha", "patch deployment typha")
 
 	testnet.RunNode(f)
 	framework.Must(t, node.AwaitNodeReady(t.Context()))
 	var held *v1.Pod
-	poll.Eventually(t, framework.Timeout, "the DaemonSet's only pod is held", func() error {
+	poll.Eventually(t, framework.Timeout, "the Deployment's only pod is held", func() error {
 		list, err := f.Client().CoreV1().Pods(f.Namespace).List(t.Context(), metav1.ListOptions{})
 		if err != nil {
 			return err

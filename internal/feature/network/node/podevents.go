@@ -18,6 +18,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
@@ -85,7 +86,8 @@ func (p *podWarner) podWarnings(network hostNetwork, table *services.Table) map[
 		found[podWarning{pod, ReasonUnreachable}] = fmt.Sprintf(selected+" unless they have a route to the host, because it has hostNetwork: %s", service, remedy)
 	}
 	for _, pod := range p.pods() {
-		if !p.settings.HostRoutes && pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet {
+		needsHostRoutes := pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet && pod.Status.Reason != agents.Reason
+		if needsHostRoutes && !p.settings.HostRoutes {
 			ref := v1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}
 			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod has hostNetwork, so it reaches neither the cluster DNS nor Services: " +
 				"set --host-network-routes (chart: cluster.hostNetworkRoutes), and recreate the pod"

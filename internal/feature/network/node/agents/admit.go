@@ -5,6 +5,7 @@ package agents
 
 import (
 	"fmt"
+	"sync/atomic"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -18,15 +19,24 @@ const Reason = "NetworkAgentNotRun"
 // Handler returns the admission check. builtIn reports whether the host has the built-in pod network, and whether that is known yet.
 // Static pods are admitted, because their manifests were written for this node.
 func Handler(builtIn func() (yes, known bool)) admission.Handler {
+	// A pod with Reason shows that an earlier process has seen the built-in pod network, whereas this one may never reach the host.
+	var wasBuiltIn atomic.Bool
 	return func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
 		agent := Blocked(&pod.ObjectMeta, &pod.Spec)
 		if agent == "" || podrules.Static(pod) {
 			return nil
 		}
+		if pod.Status.Reason == Reason {
+			wasBuiltIn.Store(true)
+		}
 		yes, known := builtIn()
 		switch {
 		case known && !yes:
 			return nil
+		case WorkloadOf(pod).IsDaemonSet() && (known || wasBuiltIn.Load()):
+			return &admission.Rejection{Reason: Reason, Substituted: true, Message: fmt.Sprintf(
+				"%s is not started on this host, because Tombolo's built-in pod network does its job. The pod counts as available. %s",
+				agent, override)}
 		case !known || facts.Node == nil:
 			return &admission.Rejection{Reason: Reason, Undecided: true}
 		}

@@ -32,10 +32,18 @@ var images = []string{
 	"multus-cni", "tigera-operator", "weave-kube",
 }
 
-// Blocked returns the name of the agent that a pod or a pod template runs. It returns "" for any other pod, and for an agent with
-// AnnotationRun. Every agent uses the host network, so a pod without it is none, whatever its image.
+// Blocked is like Name, but returns "" for an agent with AnnotationRun.
 func Blocked(meta *metav1.ObjectMeta, spec *v1.PodSpec) string {
-	if !spec.HostNetwork || meta.Annotations[AnnotationRun] == "true" {
+	if meta.Annotations[AnnotationRun] == "true" {
+		return ""
+	}
+	return Name(meta, spec)
+}
+
+// Name returns the name of the agent that a pod or a pod template runs, and "" for any other pod. Every agent uses the host network,
+// so a pod without it is none, whatever its image.
+func Name(meta *metav1.ObjectMeta, spec *v1.PodSpec) string {
+	if !spec.HostNetwork {
 		return ""
 	}
 	for _, key := range nameLabels {

@@ -25,6 +25,9 @@ type Workload struct{ Kind, Namespace, Name string }
 // String returns the kind, namespace and name.
 func (w Workload) String() string { return w.Kind + " " + w.Namespace + "/" + w.Name }
 
+// IsDaemonSet reports whether the workload has a pod on each node, which serves only that node.
+func (w Workload) IsDaemonSet() bool { return w.Kind == "DaemonSet" }
+
 // WorkloadOf returns the workload of a pod.
 func WorkloadOf(pod *v1.Pod) Workload {
 	owner := metav1.GetControllerOfNoCopy(pod)
