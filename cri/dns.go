@@ -74,6 +74,9 @@ func DNSConfig(in DNSInput) (*runtimeapi.DNSConfig, []Problem) {
 // baseDNS returns the config that dnsPolicy alone yields, before dnsConfig is merged in.
 func baseDNS(in DNSInput) (*runtimeapi.DNSConfig, []Problem) {
 	pod, host := in.Pod, parseResolvConf(in.ResolvConf)
+	if !pod.Spec.HostNetwork {
+		host.Servers = slices.DeleteFunc(host.Servers, hasZone)
+	}
 	searches := host.GetSearches()
 	if in.NoResolvConf {
 		host, searches = loopbackDNS(in.HostIPs), nil
@@ -96,6 +99,9 @@ func baseDNS(in DNSInput) (*runtimeapi.DNSConfig, []Problem) {
 	}
 	return &runtimeapi.DNSConfig{Servers: slices.Clone(in.ClusterDNS), Searches: searches, Options: []string{"ndots:5"}}, nil
 }
+
+// hasZone reports whether a nameserver, such as fe80::1%3, names an interface, which exists only in the host's network namespace.
+func hasZone(server string) bool { return strings.Contains(server, "%") }
 
 // loopbackDNS returns the config that effectively disables lookups, as the kubelet builds it.
 func loopbackDNS(hostIPs []string) *runtimeapi.DNSConfig {

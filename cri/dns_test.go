@@ -115,6 +115,18 @@ func TestDNSConfigByPolicy(t *testing.T) {
 	}
 }
 
+func TestNameserverWithAZoneStaysInTheHostNetwork(t *testing.T) {
+	for hostNetwork, want := range map[bool]string{false: "192.0.2.1 192.0.2.2 192.0.2.3", true: "fe80::1%3 192.0.2.1 192.0.2.2"} {
+		got, _ := DNSConfig(DNSInput{
+			Pod:        &v1.Pod{Spec: v1.PodSpec{DNSPolicy: v1.DNSDefault, HostNetwork: hostNetwork}},
+			ResolvConf: "nameserver fe80::1%3\nnameserver 192.0.2.1\nnameserver 192.0.2.2\nnameserver 192.0.2.3",
+		})
+		if servers := strings.Join(got.GetServers(), " "); servers != want {
+			t.Errorf("hostNetwork %t: the nameservers are %q, want %q", hostNetwork, servers, want)
+		}
+	}
+}
+
 func TestDNSConfigIsTruncatedToLimits(t *testing.T) {
 	pod := func(c v1.PodDNSConfig) DNSInput {
 		return DNSInput{Pod: &v1.Pod{Spec: v1.PodSpec{DNSPolicy: v1.DNSNone, DNSConfig: &c}}}
