@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"sync"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -26,6 +27,15 @@ type lastHopRouter interface {
 type lastHop struct {
 	router lastHopRouter
 	pods   *localPods
+	// ciliumDevice is the path in sysfs that exists if the node has Cilium.
+	ciliumDevice string
+}
+
+// hasCilium is called for each flow, because Cilium may start after the gateway. Cilium derives identities from its own objects, so it
+// would take a pod on a host for a client outside the cluster. The node dials such a flow itself.
+func (h lastHop) hasCilium() bool {
+	_, err := os.Lstat(h.ciliumDevice)
+	return err == nil
 }
 
 // serve handles a flow whose source belongs to the calling node.
@@ -43,7 +53,7 @@ func (h lastHop) refusal(ctx context.Context, t tunnel.Target) networkpb.Reason 
 	switch {
 	case !h.router.Captures(source) || source.Is4() != pod.Is4(): // no reply would arrive
 		return networkpb.Reason_REASON_UNKNOWN_SOURCE
-	case h.router.Captures(pod) || !h.pods.await(ctx, pod):
+	case h.hasCilium(), h.router.Captures(pod), !h.pods.await(ctx, pod):
 		return networkpb.Reason_REASON_UNKNOWN_DESTINATION
 	}
 	return networkpb.Reason_REASON_UNSPECIFIED
@@ -67,12 +77,13 @@ func (g *gateway) attach(ctx context.Context, running *sync.WaitGroup, r *router
 		listener.Close()
 		return err
 	}
+	hop := lastHop{router: r, pods: g.pods, ciliumDevice: "/sys/class/net/cilium_host"}
 	token := func() string { return g.hello.Load().GetToken() }
 	running.Go(func() {
 		peer.ServeNodes(ctx, listener, token, peer.ServerOptions{
 			Identity:  g.identity,
 			Directory: g.directory.Load,
-			Accept:    drainer.GateAccept(lastHop{router: r, pods: g.pods}.serve, 0),
+			Accept:    drainer.GateAccept(hop.serve, 0),
 			Metrics:   g.metrics,
 			Clock:     g.Clock,
 			Logger:    g.Logger,

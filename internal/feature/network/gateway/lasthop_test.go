@@ -70,4 +70,8 @@ func TestLastHopLeadsOnlyToThePodsOfTheNode(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, got, tc.want)
 		}
 	}
+	ownPod := tunnel.Target{Source: netip.MustParseAddrPort("10.251.1.2:1"), Destination: netip.MustParseAddrPort("10.244.1.2:80")}
+	if got := (lastHop{router: poolRouter{}, pods: pods, ciliumDevice: t.TempDir()}).refusal(noWait, ownPod); got != badDestination {
+		t.Errorf("with Cilium: got %v, want %v", got, badDestination)
+	}
 }

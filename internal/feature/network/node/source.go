@@ -77,7 +77,7 @@ func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target) {
 }
 
 func (s *sourcePreserver) report(m machine, cause error) {
-	if errors.Is(cause, peer.ErrNotLocal) || !s.events.AllowN(s.clock.Now(), 1) { // the former is a pod that has just ended
+	if errors.Is(cause, peer.ErrNotLocal) || !s.events.AllowN(s.clock.Now(), 1) { // the former is a pod that has just ended, or Cilium
 		return
 	}
 	s.event(v1.EventTypeWarning, networkpb.ReasonSourceIPNotPreserved, fmt.Sprintf(

@@ -28,7 +28,7 @@ const (
 	confirmTimeout = 15 * time.Second
 )
 
-// ErrNotLocal means that the destination is not a pod of the gateway's node.
+// ErrNotLocal means that the destination is not a pod of the gateway's node, or that this node has Cilium.
 var ErrNotLocal = errors.New("the destination is not a pod of the gateway's node")
 
 // GatewayClientOptions configure a GatewayClient. All fields are required.
