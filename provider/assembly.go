@@ -137,7 +137,8 @@ func (a *assembly) nodeStatus(host *engine.Assembly, e *engine.Handle, hooks *co
 			ResolvConf: host.ResolvConf.Path, KubeletVersion: nodestatus.KubeletVersion(o.Version),
 		},
 		Machine: host.Monitor, SetPodCIDRs: host.Runtime.SetPodCIDRs, External: o.frontend.nodeController(),
-		Engine: func() error { return cmp.Or(hooks.Ready(), e.Healthy()) }, Pressure: e.Pressure, Devices: e.DeviceResources,
+		AddressType: a.detectAddressType(e.Pods),
+		Engine:      func() error { return cmp.Or(hooks.Ready(), e.Healthy()) }, Pressure: e.Pressure, Devices: e.DeviceResources,
 		Client: a.clients.heartbeat, Watches: a.clients.general, Recorder: recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
 	})
 }

@@ -47,7 +47,7 @@ type Options struct {
 	Taints []v1.Taint
 	// HostIPs are the host's IPs, at most one per IP family. They default to those of the host's default route.
 	HostIPs []string
-	// AddressType is the type of NodeIP in status.addresses. It defaults to InternalIP.
+	// AddressType is the type of NodeIP in status.addresses. It defaults to InternalIP, unless that harms other software in the cluster.
 	AddressType v1.NodeAddressType
 	// ProviderID is the spec.providerID of a new Node. It defaults to tombolo://<Name>, and "none" leaves it empty.
 	ProviderID string

@@ -3,8 +3,8 @@
 # -- Condition (`tombolo.enabled`) for parent charts that depend on this one. This chart does not read it.
 enabled: true
 
-# -- Kind of cluster, for the settings that it needs: `eks`, `gke`, `aks`, `k3s` (also for RKE2), `kind` or `openshift`. Other values
-# override these settings. See [Platforms](../../docs/platforms.md).
+# -- Kind of cluster, for the settings that it needs: `eks`, `gke`, `aks`, `k3s` (also for RKE2), `kind` or `openshift`. `auto` detects
+# it, and "" applies no preset. Other values override these settings. See [Platforms](../../docs/platforms.md).
 platform: ""
 
 # -- `full` gives the hosts [all that an ordinary node has](../../docs/network.md#the-full-profile). It turns on the values that are marked
@@ -106,7 +106,7 @@ cluster:
   podToPod: null
   # -- Let pods on the hosts reach each endpoint of a Service at its own address and port, as mesh sidecars do. Follows `profile`.
   directEndpoints: null
-  # -- With a gateway, let pods on ordinary nodes see the IP of a pod on a host as the source. It must be off with Cilium.
+  # -- With a gateway, let pods on ordinary nodes see the IP of a pod on a host as the source. It has no effect with Cilium.
   # Follows `profile`, unless Helm detects Cilium.
   preserveSourceIP: null
   # -- Enforce [NetworkPolicy](../../docs/network-policy.md) for pods on the hosts. The nodes can then read all pods, including their

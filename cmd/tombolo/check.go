@@ -16,7 +16,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
@@ -178,9 +177,9 @@ func (o *checkOptions) registration() check.Registration {
 	r := check.Registration{
 		Labels:      o.node.labels,
 		ProviderID:  o.node.providerID,
-		AddressType: v1.NodeAddressType(o.node.nodeIPType),
 		ServingFile: o.node.certFile != "",
 	}
+	r.AddressType, _ = o.node.checkAddressType()                // tombolo node reports an invalid type
 	r.Taints, _ = parseTaints(strings.Join(o.node.taints, ",")) // tombolo node reports invalid taints
 	if o.node.identity.rotateServing {
 		r.ServingSigner = o.node.identity.servingSigner

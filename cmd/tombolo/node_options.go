@@ -139,7 +139,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	o.ssh.addFlags(fs)
 
 	fs.StringVar(&o.nodeIP, "node-ip", "", "IP address of this process at which the API server reaches the kubelet API, or a comma-separated dual-stack pair; defaults to the source address used to reach the API server. 0.0.0.0 or :: prefers a detected address of that family")
-	fs.StringVar(&o.nodeIPType, "node-ip-type", string(v1.NodeInternalIP), "type of --node-ip in the Node's status.addresses: InternalIP or ExternalIP. Use ExternalIP with kind, whose network agent fails on the InternalIP of a remote node")
+	fs.StringVar(&o.nodeIPType, "node-ip-type", autoAddressType, "type of --node-ip in the Node's status.addresses: InternalIP, ExternalIP, Hostname, or auto for InternalIP except with kindnet, k3s, RKE2 and some modes of Calico, which would take it for a machine's address")
 	fs.StringSliceVar(&o.hostIPs, "host-ip", nil, "IP addresses of the host, at most one per IP family, used for status.hostIP and hostNetwork pods; defaults to the addresses of the host's default route")
 	fs.StringVar(&o.address, "address", defaultKubeletAddress, "IP address on which to serve the kubelet API")
 	fs.IntVar(&o.port, "port", defaultKubeletPort, "port on which to serve the kubelet API")
@@ -272,12 +272,18 @@ func (o *nodeOptions) checkHostIPs() (ips []string, problems []error) {
 	return ips, append(problems, errorIf(len(o.hostIPs) > 0 && o.network.hostInbound, "--host-ip and --host-network-inbound both set status.hostIP: omit one")...)
 }
 
+// autoAddressType is the default of --node-ip-type.
+const autoAddressType = "auto"
+
+// checkAddressType returns "" for autoAddressType.
 func (o *nodeOptions) checkAddressType() (v1.NodeAddressType, []error) {
 	switch kind := v1.NodeAddressType(o.nodeIPType); kind {
-	case v1.NodeInternalIP, v1.NodeExternalIP:
+	case autoAddressType:
+		return "", nil
+	case v1.NodeInternalIP, v1.NodeExternalIP, v1.NodeHostName:
 		return kind, nil
 	}
-	return "", []error{fmt.Errorf("--node-ip-type %q: must be InternalIP or ExternalIP", o.nodeIPType)}
+	return "", []error{fmt.Errorf("--node-ip-type %q: must be auto, InternalIP, ExternalIP or Hostname", o.nodeIPType)}
 }
 
 func (o *nodeOptions) checkServing() []error {

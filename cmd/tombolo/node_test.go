@@ -101,7 +101,7 @@ func TestNodeFlagsParsing(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			tc.want.addressType, tc.want.eviction = v1.NodeInternalIP, evict.DefaultPolicy()
+			tc.want.eviction = evict.DefaultPolicy()
 			slices.SortFunc(tc.want.eviction.Thresholds, func(a, b evict.Threshold) int { return strings.Compare(string(a.Signal), string(b.Signal)) })
 			tc.want.eviction.SystemReserved, tc.want.eviction.KubeReserved = v1.ResourceList{}, v1.ResourceList{}
 			tc.want.network.Mode, tc.want.network.Pool = "auto", []netip.Prefix{netip.MustParsePrefix("10.251.0.0/16")}
@@ -152,7 +152,7 @@ func TestNodeFlagsValidation(t *testing.T) {
 		"images, upside down": {[]string{"--image-gc-low-threshold=90"}, "--image-gc-low-threshold 90: must be a percentage below"},
 		"disk unused":         {[]string{"--host=reverse://edge-1", "--host-ca-file=ca", "--host-cert-file=c", "--host-key-file=k", "--container-log-max-files=9"}, "--container-log-max-files applies only to unix:// or ssh://"},
 		"node IP":             {[]string{"--node-ip=far"}, `--node-ip "far"`},
-		"type of node IP":     {[]string{"--node-ip-type=Hostname"}, `--node-ip-type "Hostname": must be InternalIP or ExternalIP`},
+		"type of node IP":     {[]string{"--node-ip-type=InternalDNS"}, `--node-ip-type "InternalDNS": must be auto, InternalIP`},
 		"host IP":             {[]string{"--host-ip=127.0.0.1"}, `--host-ip "127.0.0.1": must be an IP address at which the host is reachable`},
 		"host IP with a zone": {[]string{"--host-ip=fe80::1%eth0"}, `--host-ip "fe80::1%eth0": must be an IP address`},
 		"two host IPs":        {[]string{"--host-ip=192.0.2.1,2001:db8::1,192.0.2.2"}, `--host-ip "192.0.2.2": set at most one address per IP family`},

@@ -145,6 +145,24 @@ rules:
     resources: [leases]
     verbs: [get]
 ---
+# Source: tombolo/templates/rbac-address.yaml
+# Lets the nodes see whether Calico would take their address for a machine's.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "tombolo-tombolo:address-type"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
+rules:
+  - apiGroups: [crd.projectcalico.org, projectcalico.org]
+    resources: [felixconfigurations]
+    resourceNames: [default]
+    verbs: [get]
+---
 # Source: tombolo/templates/rbac-network.yaml
 # Lets the nodes find the Service endpoints that they dial for their pods. The Node authorizer does not grant this.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -211,6 +229,24 @@ subjects:
   - kind: ServiceAccount
     name: "tombolo--failover"
     namespace: "tombolo"
+---
+# Source: tombolo/templates/rbac-address.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "tombolo-tombolo:address-type"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "tombolo-tombolo:address-type"
+subjects:
+  - {kind: ServiceAccount, name: "tombolo-edge-1", namespace: "tombolo"}
 ---
 # Source: tombolo/templates/rbac-network.yaml
 apiVersion: rbac.authorization.k8s.io/v1

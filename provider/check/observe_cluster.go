@@ -4,16 +4,23 @@
 package check
 
 import (
+	"cmp"
 	"context"
-	"net/http"
 	"slices"
+	"strings"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
+	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
+
+	"github.com/tombolo-dev/tombolo/internal/platform"
 )
+
+const servicesPerPage = 500
 
 // observeCluster collects the data for the platform and topology checks with the first credential that works, preferably the
 // node's own. It returns nil if none works.
@@ -32,35 +39,12 @@ func (o *Options) observeCluster(ctx context.Context) *observedCluster {
 		}
 		config := rest.CopyConfig(s.Config)
 		config.Timeout, config.UserAgent = requestTimeout, "tombolo-check/"+o.Host.Version
-		c := &observedCluster{Registration: o.Registration}
-		if c.observeServer(ctx, config) == nil {
+		if server, err := platform.ObserveServer(ctx, config); err == nil {
+			c := &observedCluster{Registration: o.Registration, version: server.Version, groups: server.Groups, serverNames: server.Names}
 			c.observeNode(ctx, config, o.Node)
+			c.observeTopology(ctx, config)
 			return c
 		}
-	}
-	return nil
-}
-
-// observeServer records what identifies the platform. It does not impersonate the node, because some platforms forbid that.
-func (c *observedCluster) observeServer(ctx context.Context, config *rest.Config) error {
-	config = rest.CopyConfig(config)
-	config.Impersonate = rest.ImpersonationConfig{}
-	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return nameRecorder{next, &c.serverNames} })
-	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		return err
-	}
-	version, err := client.Discovery().ServerVersionWithContext(ctx)
-	if err != nil {
-		return err
-	}
-	groups, err := client.Discovery().ServerGroupsWithContext(ctx)
-	if err != nil {
-		return err
-	}
-	c.version = version.GitVersion
-	for _, group := range groups.Groups {
-		c.groups = append(c.groups, group.Name)
 	}
 	return nil
 }
@@ -91,20 +75,27 @@ func (c *observedCluster) observeNode(ctx context.Context, config *rest.Config, 
 	}
 }
 
-// nameRecorder stores the DNS names of the server's certificate. Its requests must not be concurrent.
-type nameRecorder struct {
-	next  http.RoundTripper
-	names *[]string
-}
-
-// RoundTrip implements http.RoundTripper.
-func (r nameRecorder) RoundTrip(request *http.Request) (*http.Response, error) {
-	response, err := r.next.RoundTrip(request)
-	if err == nil && response.TLS != nil && len(response.TLS.PeerCertificates) > 0 {
-		*r.names = response.TLS.PeerCertificates[0].DNSNames
+// observeTopology reads the Services in pages, until one uses Topology Aware Routing.
+func (c *observedCluster) observeTopology(ctx context.Context, config *rest.Config) {
+	client, err := metadata.NewForConfig(config)
+	if err != nil {
+		return
 	}
-	return response, err
+	options := metav1.ListOptions{Limit: servicesPerPage}
+	for {
+		list, err := client.Resource(v1.SchemeGroupVersion.WithResource("services")).List(ctx, options)
+		if err != nil || slices.ContainsFunc(list.Items, usesTopology) {
+			return
+		}
+		if list.Continue == "" {
+			c.topologyUnused = true
+			return
+		}
+		options.Continue = list.Continue
+	}
 }
 
-// WrappedRoundTripper lets client-go reach the underlying transport to cancel requests.
-func (r nameRecorder) WrappedRoundTripper() http.RoundTripper { return r.next }
+func usesTopology(service metav1.PartialObjectMetadata) bool {
+	mode := cmp.Or(service.Annotations[v1.DeprecatedAnnotationTopologyAwareHints], service.Annotations[v1.AnnotationTopologyMode])
+	return strings.EqualFold(mode, "Auto")
+}

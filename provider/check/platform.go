@@ -13,17 +13,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 
+	platforms "github.com/tombolo-dev/tombolo/internal/platform"
 	"github.com/tombolo-dev/tombolo/provider/nodestatus"
-)
-
-// The platforms that the check detects, named as in the chart value "platform".
-const (
-	platformEKS       = "eks"
-	platformGKE       = "gke"
-	platformAKS       = "aks"
-	platformK3s       = "k3s"
-	platformKind      = "kind"
-	platformOpenShift = "openshift"
 )
 
 const (
@@ -35,15 +26,16 @@ const (
 
 // servingSigners maps each platform whose API server verifies kubelet certificates to the signer that issues one to a Tombolo node.
 var servingSigners = map[string]string{
-	platformEKS:       eksSigner,
-	platformK3s:       certificatesv1.KubeletServingSignerName,
-	platformOpenShift: certificatesv1.KubeletServingSignerName,
+	platforms.EKS:       eksSigner,
+	platforms.K3s:       certificatesv1.KubeletServingSignerName,
+	platforms.OpenShift: certificatesv1.KubeletServingSignerName,
 }
 
 // Registration holds the node's settings that a platform has requirements for.
 type Registration struct {
-	Labels      map[string]string
-	ProviderID  string
+	Labels     map[string]string
+	ProviderID string
+	// AddressType is "" if the node chooses it.
 	AddressType v1.NodeAddressType
 	// ServingSigner is the signer from which the node requests its serving certificate, or "" if it requests none.
 	ServingSigner string
@@ -63,29 +55,13 @@ type observedCluster struct {
 	node *v1.Node
 	// servingCSR is the node's latest serving CSR, or nil.
 	servingCSR *certificatesv1.CertificateSigningRequest
+	// topologyUnused is set if the Services were read, and none uses Topology Aware Routing.
+	topologyUnused bool
 }
 
-// platform returns the detected platform, or "". It uses only what every authenticated user can read, because a node may not list
-// other Nodes.
+// platform returns the detected platform, or "".
 func (c *observedCluster) platform() string {
-	named := func(suffix string) bool {
-		return slices.ContainsFunc(c.serverNames, func(name string) bool { return strings.HasSuffix(name, suffix) })
-	}
-	switch {
-	case slices.Contains(c.groups, "config.openshift.io"):
-		return platformOpenShift
-	case strings.Contains(c.version, "-eks-"):
-		return platformEKS
-	case strings.Contains(c.version, "-gke."):
-		return platformGKE
-	case strings.Contains(c.version, "+k3s"), strings.Contains(c.version, "+rke2"):
-		return platformK3s
-	case named(".azmk8s.io"):
-		return platformAKS
-	case named("-control-plane") && slices.Contains(c.serverNames, "localhost"):
-		return platformKind
-	}
-	return ""
+	return platforms.Server{Version: c.version, Groups: c.groups, Names: c.serverNames}.Platform()
 }
 
 // labels returns the Node's labels, and the configured ones that it does not have yet.
@@ -117,9 +93,9 @@ func (c *observedCluster) evaluateServing(platform string) []Finding {
 	switch {
 	case verifies && c.ServingSigner == "" && !c.ServingFile:
 		return []Finding{failed(checkPlatform, platform+" verifies kubelet certificates and the node's is self-signed, so kubectl logs and exec fail with x509 errors", remedy)}
-	case platform == platformEKS && builtIn:
+	case platform == platforms.EKS && builtIn:
 		return []Finding{failed(checkPlatform, "eks signs "+c.ServingSigner+" CSRs only for its own kubelets", remedy)}
-	case platform == platformGKE && builtIn:
+	case platform == platforms.GKE && builtIn:
 		return []Finding{warning(checkPlatform, "gke denies the serving CSRs of nodes that are not its VMs",
 			"omit --rotate-server-certificates (chart: identity.servingCertificate); see docs/platforms.md")}
 	case c.ServingSigner == "" || c.servingCSR == nil || len(c.servingCSR.Status.Certificate) > 0:
@@ -136,7 +112,7 @@ func (c *observedCluster) evaluateServing(platform string) []Finding {
 
 // evaluateProviderID warns if the platform's cloud controller would delete the Node during an outage.
 func (c *observedCluster) evaluateProviderID(platform string) []Finding {
-	if platform != platformEKS && platform != platformGKE && platform != platformAKS {
+	if platform != platforms.EKS && platform != platforms.GKE && platform != platforms.AKS {
 		return nil
 	}
 	const message = "the Node has no provider ID, so the cloud controller may delete it and its pods while it is NotReady"
@@ -152,7 +128,7 @@ func (c *observedCluster) evaluateProviderID(platform string) []Finding {
 
 // evaluateClusterAutoscaler warns on GKE, where Google runs cluster-autoscaler in a version that the cluster cannot read.
 func evaluateClusterAutoscaler(platform string) []Finding {
-	if platform != platformGKE {
+	if platform != platforms.GKE {
 		return nil
 	}
 	return []Finding{warning(checkPlatform,
@@ -163,20 +139,23 @@ func evaluateClusterAutoscaler(platform string) []Finding {
 // evaluateQuirks reports the requirements that only one platform has.
 func (c *observedCluster) evaluateQuirks(platform string, identities []Identity) []Finding {
 	switch platform {
-	case platformAKS:
+	case platforms.AKS:
 		if c.labels()[labelAzureManaged] != "false" {
 			return []Finding{warning(checkPlatform, "the Node lacks the label "+labelAzureManaged+"=false, so Azure's controllers treat it as one of their VMs",
 				"set the chart value platform=aks, or add the label to --node-labels")}
 		}
-	case platformKind:
-		if c.AddressType != v1.NodeExternalIP {
+	case platforms.Kind:
+		if c.AddressType == v1.NodeInternalIP {
 			return []Finding{failed(checkPlatform, "kindnet crashes on every node if it cannot route to a Node's InternalIP",
-				"set the chart value platform=kind, or set --node-ip-type=ExternalIP")}
+				"omit --node-ip-type")}
 		}
-	case platformK3s:
-		return []Finding{warning(checkPlatform, "k3s and RKE2 tunnel kubectl logs and exec through an agent that this node lacks, unless the tunnel is disabled; this check cannot read that setting",
-			"set egress-selector-mode: disabled on the servers")}
-	case platformGKE:
+	case platforms.K3s:
+		if c.AddressType == v1.NodeInternalIP || c.AddressType == v1.NodeExternalIP {
+			return []Finding{warning(checkPlatform,
+				"for an "+string(c.AddressType)+", k3s and RKE2 tunnel kubectl logs and exec through an agent that this node lacks",
+				"omit --node-ip-type, unless the servers have egress-selector-mode: disabled")}
+		}
+	case platforms.GKE:
 		if slices.ContainsFunc(identities, func(id Identity) bool { return id.Err != nil && strings.Contains(id.Err.Error(), autopilotDenial) }) {
 			return []Finding{failed(checkPlatform, "GKE Autopilot forbids the impersonation of nodes", "use a GKE Standard cluster; see docs/platforms.md")}
 		}
@@ -187,6 +166,9 @@ func (c *observedCluster) evaluateQuirks(platform string, identities []Identity)
 func (c *observedCluster) evaluateTopology() Finding {
 	if zone := c.labels()[v1.LabelTopologyZone]; zone != "" {
 		return ok(checkTopology, "the Node is in zone "+zone)
+	}
+	if c.topologyUnused {
+		return ok(checkTopology, "no Service uses Topology Aware Routing, so the Node needs no zone label")
 	}
 	return warning(checkTopology, "the Node has no zone label, which disables Topology Aware Routing for the whole cluster while the Node is Ready",
 		"if a Service has the annotation service.kubernetes.io/topology-mode, add "+v1.LabelTopologyZone+" to --node-labels (chart: labels of the node or pool); see docs/platforms.md")

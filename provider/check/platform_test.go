@@ -18,18 +18,20 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	certutil "k8s.io/client-go/util/cert"
+
+	platforms "github.com/tombolo-dev/tombolo/internal/platform"
 )
 
 // TestPlatformIsDetected uses a simulated API server that, like GKE Autopilot, denies impersonation.
 func TestPlatformIsDetected(t *testing.T) {
 	for _, tc := range []struct{ version, group, name, want string }{
-		{"v1.34.1-eks-bc4871b", "apps", "kubernetes", platformEKS},
-		{"v1.35.7-gke.1027000", "apps", "kubernetes", platformGKE},
-		{"v1.34.1", "apps", "demo-abc.hcp.westeurope.azmk8s.io", platformAKS},
-		{"v1.34.1+k3s1", "apps", "kubernetes", platformK3s},
-		{"v1.34.1+rke2r1", "apps", "kubernetes", platformK3s},
-		{"v1.34.1", "apps", "kind-control-plane", platformKind},
-		{"v1.34.1", "config.openshift.io", "kubernetes", platformOpenShift},
+		{"v1.34.1-eks-bc4871b", "apps", "kubernetes", platforms.EKS},
+		{"v1.35.7-gke.1027000", "apps", "kubernetes", platforms.GKE},
+		{"v1.34.1", "apps", "demo-abc.hcp.westeurope.azmk8s.io", platforms.AKS},
+		{"v1.34.1+k3s1", "apps", "kubernetes", platforms.K3s},
+		{"v1.34.1+rke2r1", "apps", "kubernetes", platforms.K3s},
+		{"v1.34.1", "apps", "kind-control-plane", platforms.Kind},
+		{"v1.34.1", "config.openshift.io", "kubernetes", platforms.OpenShift},
 		{"v1.34.1", "apps", "kubernetes", ""},
 	} {
 		t.Run(tc.want, func(t *testing.T) {
@@ -85,18 +87,26 @@ func TestPlatformRequirements(t *testing.T) {
 		"eks, preset":       {cluster: observedCluster{version: eks, Registration: Registration{ServingSigner: eksSigner}}},
 		"eks, own file":     {cluster: observedCluster{version: eks, Registration: Registration{ServingFile: true}}},
 		"openshift":         {cluster: observedCluster{groups: []string{"config.openshift.io"}}, want: "failed platform=openshift"},
-		"k3s":               {cluster: observedCluster{version: "v1.34.1+k3s1", Registration: Registration{ServingSigner: builtIn}}, want: "warning egress-selector-mode"},
-		"gke":               {cluster: observedCluster{version: gke}},
-		"gke, serving CSR":  {cluster: observedCluster{version: gke, Registration: Registration{ServingSigner: builtIn}}, want: "warning omit --rotate-server-certificates"},
-		"gke, older Node":   {cluster: observedCluster{version: gke, node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1"}}}, want: "warning tombolo://edge-1"},
-		"gke, no ID":        {cluster: observedCluster{version: gke, Registration: Registration{ProviderID: "none"}}, want: "warning omit --provider-id"},
-		"autopilot":         {cluster: observedCluster{version: gke}, err: errors.New("[denied by user-impersonation-limitation]"), want: "failed GKE Standard"},
-		"aks":               {cluster: observedCluster{serverNames: aks}, want: "warning platform=aks"},
-		"aks, preset":       {cluster: observedCluster{serverNames: aks, Registration: Registration{Labels: map[string]string{labelAzureManaged: "false"}}}},
-		"kind":              {cluster: observedCluster{serverNames: kind}, want: "failed platform=kind"},
-		"kind, preset":      {cluster: observedCluster{serverNames: kind, Registration: Registration{AddressType: v1.NodeExternalIP}}},
-		"pending CSR":       {cluster: observedCluster{servingCSR: pending, Registration: Registration{ServingSigner: builtIn}}, want: "warning certificate approve csr-1"},
-		"unsigned CSR":      {cluster: observedCluster{servingCSR: approved, Registration: Registration{ServingSigner: builtIn}}, want: "warning describe csr csr-1"},
+		"k3s":               {cluster: observedCluster{version: "v1.34.1+k3s1", Registration: Registration{ServingSigner: builtIn}}},
+		"k3s, InternalIP": {
+			cluster: observedCluster{version: "v1.34.1+k3s1", Registration: Registration{ServingSigner: builtIn, AddressType: v1.NodeInternalIP}},
+			want:    "warning omit --node-ip-type",
+		},
+		"gke":              {cluster: observedCluster{version: gke}},
+		"gke, serving CSR": {cluster: observedCluster{version: gke, Registration: Registration{ServingSigner: builtIn}}, want: "warning omit --rotate-server-certificates"},
+		"gke, older Node":  {cluster: observedCluster{version: gke, node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1"}}}, want: "warning tombolo://edge-1"},
+		"gke, no ID":       {cluster: observedCluster{version: gke, Registration: Registration{ProviderID: "none"}}, want: "warning omit --provider-id"},
+		"autopilot":        {cluster: observedCluster{version: gke}, err: errors.New("[denied by user-impersonation-limitation]"), want: "failed GKE Standard"},
+		"aks":              {cluster: observedCluster{serverNames: aks}, want: "warning platform=aks"},
+		"aks, preset":      {cluster: observedCluster{serverNames: aks, Registration: Registration{Labels: map[string]string{labelAzureManaged: "false"}}}},
+		"kind":             {cluster: observedCluster{serverNames: kind}},
+		"kind, InternalIP": {
+			cluster: observedCluster{serverNames: kind, Registration: Registration{AddressType: v1.NodeInternalIP}},
+			want:    "failed omit --node-ip-type",
+		},
+		"kind, preset": {cluster: observedCluster{serverNames: kind, Registration: Registration{AddressType: v1.NodeExternalIP}}},
+		"pending CSR":  {cluster: observedCluster{servingCSR: pending, Registration: Registration{ServingSigner: builtIn}}, want: "warning certificate approve csr-1"},
+		"unsigned CSR": {cluster: observedCluster{servingCSR: approved, Registration: Registration{ServingSigner: builtIn}}, want: "warning describe csr csr-1"},
 	} {
 		problems := slices.DeleteFunc(evaluateCluster(&Observed{cluster: &tc.cluster, Identities: []Identity{{Err: tc.err}}}), func(f Finding) bool {
 			return f.Check != checkPlatform || f.Status == OK || isAboutScaleUps(f)
@@ -126,6 +136,7 @@ func TestMissingZoneIsAWarning(t *testing.T) {
 		want    Status
 	}{
 		"no zone":     {observedCluster{node: &v1.Node{}}, Warning},
+		"not needed":  {observedCluster{topologyUnused: true}, OK},
 		"flag":        {observedCluster{Registration: Registration{Labels: zone}}, OK},
 		"on the Node": {observedCluster{node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: zone}}}, OK},
 	} {

@@ -41,12 +41,14 @@ type Machine interface {
 	Changes() <-chan struct{}
 }
 
-// Options configure a Controller. All fields except SetPodCIDRs, Devices, External and Logger are required.
+// Options configure a Controller. All fields except AddressType, SetPodCIDRs, Devices, External and Logger are required.
 type Options struct {
 	Config  Config
 	Machine Machine
 	// Engine returns nil while the lifecycle engine is healthy. An error makes the node NotReady and appears in the condition.
 	Engine func() error
+	// AddressType, if set, replaces Config.AddressType before each update. current is the type that the Node has, or "".
+	AddressType func(ctx context.Context, current v1.NodeAddressType) v1.NodeAddressType
 	// SetPodCIDRs, if set, passes the node's pod CIDRs to the container runtime.
 	SetPodCIDRs func(ctx context.Context, cidrs []string) error
 	// TellPodRanges is used if SetPodCIDRs is nil.
@@ -149,10 +151,11 @@ func (c *Controller) Run(ctx context.Context) {
 
 // syncNode computes the Node once, publishes it and records events. It returns the maximum delay until the next sync.
 func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Duration {
-	if _, synced := c.view.get(); synced {
+	if api, synced := c.view.get(); synced {
 		if err := c.server.refresh(ctx, c.opts.Client.Discovery(), c.opts.Clock.Now()); err != nil {
 			c.logger.Debug("Failed to get the API server's version, will retry", "error", err)
 		}
+		c.refreshAddressType(ctx, api)
 	}
 	state := c.opts.Machine.State()
 	node := c.compute(&state)
@@ -178,6 +181,18 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 		return notReadyPeriod
 	}
 	return updatePeriod
+}
+
+// refreshAddressType applies Options.AddressType. api is the Node in the API, or nil.
+func (c *Controller) refreshAddressType(ctx context.Context, api *v1.Node) {
+	if c.opts.AddressType == nil {
+		return
+	}
+	current := c.opts.Config.AddressType
+	if current == "" && api != nil && len(api.Status.Addresses) > 0 {
+		current = api.Status.Addresses[0].Type
+	}
+	c.opts.Config.AddressType = c.opts.AddressType(ctx, current)
 }
 
 // compute builds the desired Node. It returns nil until the Node watch has synced and the host has reported its state, with two

@@ -127,7 +127,7 @@ func (c *Config) skeleton(os, arch string) *v1.Node {
 		},
 		Spec: v1.NodeSpec{ProviderID: c.providerID(""), Taints: slices.Clone(c.Taints)},
 		Status: v1.NodeStatus{
-			// No Hostname address: by default the API server would prefer it, and the kubelet API is not served there.
+			// The host's name is no address: by default the API server would prefer it, and the kubelet API is not served there.
 			Addresses:        c.addresses(),
 			DaemonEndpoints:  v1.NodeDaemonEndpoints{KubeletEndpoint: v1.DaemonEndpoint{Port: c.Port}},
 			DeclaredFeatures: slices.Clone(declaredFeatures),

@@ -17,6 +17,7 @@ import (
 
 // dualStackClient repairs the status patches of a Node that has, or had, two addresses of one type. A strategic merge patch keys
 // status.addresses by type and would merge the two, so the patch has to replace the whole list, as the kubelet's does.
+// The same holds if the type has changed: virtual-kubelet would not remove an address with which it has created the Node.
 type dualStackClient struct {
 	corev1client.NodeInterface
 	controller *Controller
@@ -26,7 +27,9 @@ func (c dualStackClient) Patch(
 	ctx context.Context, name string, kind types.PatchType, patch []byte, options metav1.PatchOptions, subresources ...string,
 ) (*v1.Node, error) {
 	desired := c.controller.newestNode()
-	if kind == types.StrategicMergePatchType && slices.Contains(subresources, "status") && (dualStack(desired) || dualStack(c.controller.Node())) {
+	current := c.controller.Node()
+	replace := dualStack(desired) || dualStack(current) || typeChanged(current, desired)
+	if kind == types.StrategicMergePatchType && slices.Contains(subresources, "status") && replace {
 		var err error
 		if patch, err = replaceAddresses(patch, desired.Status.Addresses); err != nil {
 			return nil, fmt.Errorf("adding the addresses to the Node's status patch: %w", err)
@@ -38,6 +41,15 @@ func (c dualStackClient) Patch(
 // dualStack reports whether the first two addresses of a Node, which may be nil, have the same type.
 func dualStack(node *v1.Node) bool {
 	return node != nil && len(node.Status.Addresses) > 1 && node.Status.Addresses[0].Type == node.Status.Addresses[1].Type
+}
+
+// typeChanged reports whether the current Node has the desired address with another type. Both Nodes may be nil.
+func typeChanged(current, desired *v1.Node) bool {
+	if current == nil || desired == nil || len(desired.Status.Addresses) == 0 {
+		return false
+	}
+	want := desired.Status.Addresses[0]
+	return slices.ContainsFunc(current.Status.Addresses, func(a v1.NodeAddress) bool { return a.Address == want.Address && a.Type != want.Type })
 }
 
 // replaceAddresses makes a strategic merge patch replace status.addresses.

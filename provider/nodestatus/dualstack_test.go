@@ -5,10 +5,13 @@ package nodestatus
 
 import (
 	"fmt"
+	"maps"
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -32,6 +35,29 @@ func TestNodeAddressesFollowTheConfigurationAcrossRestarts(t *testing.T) {
 				t.Fatalf("addresses %s, want %s\n%s", got, want, c.log)
 			}
 			existing = []runtime.Object{c.node()}
+		}
+	})
+}
+
+func TestNewAddressTypeReplacesTheOneOfTheRegistration(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		ip := netip.MustParseAddr("10.1.2.3")
+		first := newCluster(t, testState())
+		first.config.NodeIP = func() netip.Addr { return ip }
+		first.start()
+		first.after(time.Minute)
+		first.stop()
+		registered := first.node()
+		// virtual-kubelet records what it has applied only with its first patch.
+		maps.DeleteFunc(registered.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "virtual-kubelet.io/") })
+
+		c := newCluster(t, testState(), registered)
+		c.config.NodeIP, c.config.AddressType = first.config.NodeIP, v1.NodeExternalIP
+		c.start()
+		c.after(time.Minute)
+		c.stop()
+		if got := fmt.Sprint(c.node().Status.Addresses); got != "[{ExternalIP 10.1.2.3}]" {
+			t.Errorf("the addresses are %s\n%s", got, c.log)
 		}
 	})
 }

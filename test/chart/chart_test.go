@@ -264,7 +264,9 @@ func TestNodeCannotActAsAnotherNode(t *testing.T) {
 			t.Errorf("%s: may be %s, and is for %s", role, users[role], accounts[role])
 		}
 	}
-	delete(accounts, "shore-tombolo-tombolo:cluster-network") // shared by the nodes; TestRBACPermissions lists its verbs
+	// The nodes share these roles. TestRBACPermissions lists their verbs.
+	delete(accounts, "shore-tombolo-tombolo:cluster-network")
+	delete(accounts, "shore-tombolo-tombolo:address-type")
 	if got := accounts["shore-tombolo-tombolo:failover"]; got != "ServiceAccount shore-tombolo--failover" {
 		t.Errorf("the failover controller's role is bound to %q", got)
 	}

@@ -110,7 +110,7 @@ func (c *Cluster) StartAPIServer(ctx context.Context) error {
 		"--service-account-issuer=https://kubernetes.default.svc.cluster.local",
 		"--service-account-key-file=" + account.cert, "--service-account-signing-key-file=" + account.key,
 		"--kubelet-client-certificate=" + kubeletClient.cert, "--kubelet-client-key=" + kubeletClient.key,
-		"--kubelet-certificate-authority=" + c.CAFile(), "--kubelet-preferred-address-types=InternalIP,Hostname",
+		"--kubelet-certificate-authority=" + c.CAFile(), "--kubelet-preferred-address-types=InternalIP,ExternalIP,Hostname",
 		"--requestheader-client-ca-file=" + c.pair("front-proxy-ca").cert, "--requestheader-allowed-names=" + frontProxyUser,
 		"--requestheader-username-headers=X-Remote-User", "--requestheader-group-headers=X-Remote-Group",
 		"--requestheader-extra-headers-prefix=X-Remote-Extra-",

@@ -78,7 +78,7 @@ account (the name of its ServiceAccount and of its workload) and objectLabels. *
 {{- toYaml .Values.podSecurityContext -}}
 {{- else -}}
 runAsNonRoot: true
-{{- if ne (default "" .Values.platform) "openshift" }}
+{{- if ne (include "tombolo.platform" .) "openshift" }}
 runAsUser: 65532
 runAsGroup: 65532
 fsGroup: 65532
@@ -112,7 +112,7 @@ seccompProfile:
 
 {{/* "true" if the platform's API server verifies kubelet certificates. */}}
 {{- define "tombolo.platformVerifies" -}}
-{{- if has .Values.platform (list "eks" "k3s" "openshift") }}true{{ end -}}
+{{- if has (include "tombolo.platform" .) (list "eks" "k3s" "openshift") }}true{{ end -}}
 {{- end -}}
 
 {{/* "true" if image.tag names a release before 0.5, or if --reuse-values may have kept the digest that such a chart was published with. */}}
@@ -136,7 +136,7 @@ seccompProfile:
 {{- end -}}
 
 {{- define "tombolo.servingSigner" -}}
-{{- .Values.identity.servingSigner | default (ternary "beta.eks.amazonaws.com/app-serving" "kubernetes.io/kubelet-serving" (eq (default "" .Values.platform) "eks")) -}}
+{{- .Values.identity.servingSigner | default (ternary "beta.eks.amazonaws.com/app-serving" "kubernetes.io/kubelet-serving" (eq (include "tombolo.platform" .) "eks")) -}}
 {{- end -}}
 
 {{- define "tombolo.image" -}}
@@ -323,6 +323,6 @@ affinity:
 
 {{/* The labels that the Nodes of .entry register with. */}}
 {{- define "tombolo.nodeLabels" -}}
-{{- $platform := ternary (dict "kubernetes.azure.com/managed" "false") dict (eq (default "" .root.Values.platform) "aks") -}}
+{{- $platform := ternary (dict "kubernetes.azure.com/managed" "false") dict (eq (include "tombolo.platform" .root) "aks") -}}
 {{- include "tombolo.merge" (list $platform .root.Values.nodeDefaults.labels .entry.labels (dict "tombolo.dev/virtual-node" "true")) -}}
 {{- end -}}

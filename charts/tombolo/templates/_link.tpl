@@ -61,7 +61,7 @@ imply that scheme: release 0.3 set none, and 0.4 a public one. */}}
 {{- $scheme := "service.beta.kubernetes.io/aws-load-balancer-scheme" -}}
 {{- $internal := "service.beta.kubernetes.io/aws-load-balancer-internal" -}}
 {{- $stated := pick $annotations $scheme $internal -}}
-{{- if and (eq (default "" .root.Values.platform) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") (not $stated) -}}
+{{- if and (eq (include "tombolo.platform" .root) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") (not $stated) -}}
 {{- $current := lookup "v1" "Service" .root.Release.Namespace .name -}}
 {{- $kept := pick (dig "metadata" "annotations" dict $current) $scheme $internal -}}
 {{- if or $kept (eq (dig "spec" "type" "" $current) "LoadBalancer") -}}

@@ -33,6 +33,8 @@
 {{- $nodePorts := and $relays (dig "nodePorts" true $cluster) -}}
 {{- $env := dict -}}
 {{- if $relays -}}
+{{- /* hostNetworkInbound replaces the host's IP, so the profile yields to an explicit one. */ -}}
+{{- $hostInbound := and $switches.hostNetworkInbound (or $cluster.hostNetworkInbound (not (include "tombolo.setsHostIP" .))) -}}
 {{- $expose := list -}}
 {{- range .node.expose }}{{ $expose = append $expose (printf "%d=%s" (int .port) .target) }}{{ end -}}
 {{- range $name, $value := dict
@@ -44,7 +46,7 @@
   "TOMBOLO_PRESERVE_SOURCE_IP" (and (include "tombolo.gatewayAccount" .root) $switches.preserveSourceIP)
   "TOMBOLO_NETWORK_POLICY" $switches.enforceNetworkPolicy
   "TOMBOLO_HOST_NETWORK_ROUTES" $switches.hostNetworkRoutes
-  "TOMBOLO_HOST_NETWORK_INBOUND" $switches.hostNetworkInbound
+  "TOMBOLO_HOST_NETWORK_INBOUND" $hostInbound
   "TOMBOLO_HOST_NODE_PORTS" $cluster.hostNodePorts
   "TOMBOLO_EGRESS_CIDRS" (join "," ($cluster.egressCIDRs | default list))
   "TOMBOLO_EXPOSE" (join "," $expose) -}}
@@ -52,6 +54,14 @@
 {{- end -}}
 {{- end -}}
 {{- toYaml (dict "relays" $relays "peers" $peers "nodePorts" $nodePorts "env" $env) -}}
+{{- end -}}
+
+{{/* "true" if extraArgs or extraEnv set --host-ip for .node. */}}
+{{- define "tombolo.setsHostIP" -}}
+{{- range concat .root.Values.nodeDefaults.extraArgs (default list .node.extraArgs) -}}
+{{- if regexMatch "^--host-ip($|=.)" . }}true{{ end -}}
+{{- end -}}
+{{- range .root.Values.extraEnv }}{{ if eq .name "TOMBOLO_HOST_IP" }}true{{ end }}{{ end -}}
 {{- end -}}
 
 {{/* The NodePort range as NetworkPolicy ports. The TCP ranges leave out the ports that other rules restrict. */}}

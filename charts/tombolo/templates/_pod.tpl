@@ -7,7 +7,9 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- /* Settings that depend on the platform are variables, which both extraArgs and extraEnv override. */}}
 {{- $platformEnv := dict }}
 {{- with $root }}
-{{- if eq (default "" .Values.platform) "kind" }}{{ $_ := set $platformEnv "TOMBOLO_NODE_IP_TYPE" "ExternalIP" }}{{ end }}
+{{- /* The node chooses the type by itself, but not up to release 0.5. With Calico, ExternalIP may be the wrong choice. */}}
+{{- $calico := .Capabilities.APIVersions.Has "crd.projectcalico.org/v1" }}
+{{- if and (eq (include "tombolo.platform" .) "kind") (not $calico) }}{{ $_ := set $platformEnv "TOMBOLO_NODE_IP_TYPE" "ExternalIP" }}{{ end }}
 {{- if include "tombolo.servingCertificate" . }}{{ $_ := set $platformEnv "TOMBOLO_ROTATE_SERVER_CERTIFICATES" "true" }}{{ end }}
 {{- if or (include "tombolo.servingCertificate" .) .Values.identity.servingSigner }}{{ $_ := set $platformEnv "TOMBOLO_SERVING_SIGNER_NAME" (include "tombolo.servingSigner" .) }}{{ end }}
 {{- range .Values.extraEnv }}{{ $_ := unset $platformEnv .name }}{{ end }}

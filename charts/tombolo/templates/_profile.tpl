@@ -13,7 +13,7 @@ out, so that it never makes them invalid. Values reused from an older chart lack
 {{- $hasPeers := and (include "tombolo.podPool" .) (ne (include "tombolo.peerPort" .) "-1") -}}
 {{- $_ := set $switches "gateway" (list $gateway.enabled (and $full $hasPeers (not $gateway.external))) -}}
 {{- $identity := .Values.identity -}}
-{{- $unsigned := or (eq (toString $identity.servingCertificate) "false") (eq (default "" .Values.platform) "gke") -}}
+{{- $unsigned := or (eq (toString $identity.servingCertificate) "false") (eq (include "tombolo.platform" .) "gke") -}}
 {{- $unconfined := and $identity.autoApprove (not $identity.impersonate) .Values.nodes -}}
 {{- $_ := set $switches "approver" (list (dig "approver" "enabled" nil $identity) (and $full (not $unsigned) (not $unconfined))) -}}
 {{- range $name, $pair := $switches }}

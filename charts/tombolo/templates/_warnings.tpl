@@ -15,7 +15,7 @@
 {{- end -}}
 {{- $warnings := list -}}
 {{- range $services -}}
-{{- if and (eq (default "" $.Values.platform) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") -}}
+{{- if and (eq (include "tombolo.platform" $) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") -}}
 {{- if not (include "tombolo.linkAnnotations" (set . "root" $) | regexMatch "aws-load-balancer-(scheme|internal):") -}}
 {{- $warnings = append $warnings (printf "The load balancer of Service %s keeps its scheme, which may be internal. For hosts outside the VPC, set service.beta.kubernetes.io/aws-load-balancer-scheme: internet-facing in its service.annotations. A new scheme changes its address." .name) -}}
 {{- end -}}
@@ -26,7 +26,7 @@
 
 {{/* The routes of pools that a cloud's own controller serves with unsuitable defaults. Without a class, the platform decides. */}}
 {{- define "tombolo.routeWarnings" -}}
-{{- $platform := default "" .Values.platform -}}
+{{- $platform := include "tombolo.platform" . -}}
 {{- $warnings := list -}}
 {{- range $pool := .Values.pools -}}
 {{- with .ingress -}}
@@ -69,6 +69,19 @@
 {{- $block := ternary 64 24 (contains ":" .) -}}
 {{- if gt (splitList "/" . | last | atoi) (sub $block $bits) -}}
 {{- $warnings = append $warnings (printf "Each of the %d nodes and slots needs a /%d of %s, so some hosts would get no pod CIDR. Set cluster.podPool to a /%d or larger." $count $block . (sub $block $bits)) -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $warnings -}}
+{{- end -}}
+
+{{/* The values whose ipBlock rules must match nodes, which Cilium's do not. */}}
+{{- define "tombolo.ciliumWarnings" -}}
+{{- $warnings := list -}}
+{{- if and .Values.networkPolicy.enabled (.Capabilities.APIVersions.Has "cilium.io/v2") -}}
+{{- range $name, $effect := dict "apiServerCIDRs" "kubectl logs and exec" "peerCIDRs" "the gateways" -}}
+{{- if get $.Values.networkPolicy $name -}}
+{{- $warnings = append $warnings (printf "With Cilium, an ipBlock matches no node of the cluster, so networkPolicy.%s can block %s. Omit it, or set Cilium's policyCIDRMatchMode to nodes." $name $effect) -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- toJson $warnings -}}

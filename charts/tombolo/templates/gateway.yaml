@@ -4,7 +4,7 @@
 {{- $namespace := $gateway.namespace }}
 {{- $role := printf "%s-%s:gateway" (include "tombolo.fullname" .) .Release.Namespace }}
 {{- $preserves := (include "tombolo.switches" . | fromYaml).preserveSourceIP }}
-{{- $platform := default "" .Values.platform }}
+{{- $platform := include "tombolo.platform" . }}
 {{- /* These labels must not match the selectors of the node pods. */}}
 {{- $selector := dict "app.kubernetes.io/name" (print .Chart.Name "-gateway") "app.kubernetes.io/instance" .Release.Name }}
 {{- /* Pod Security accepts a DaemonSet and rejects only its pods, so the release would seem to succeed. */}}

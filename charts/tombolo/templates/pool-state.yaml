@@ -17,6 +17,8 @@ metadata:
   annotations:
     tombolo.dev/release: {{ quote $.Release.Name }}
     tombolo.dev/pool-size: {{ int .size | quote }}
+    # kubectl tombolo add compares this with the cluster.
+    tombolo.dev/platform: {{ include "tombolo.platform" $ | quote }}
     {{- if .autoscale }}
     tombolo.dev/pool-autoscaled: "true"
     {{- end }}

@@ -112,7 +112,7 @@ tests:
     asserts:
       - hasDocuments: {count: 4}
       - notExists: {path: data}
-      - equal: {path: metadata.annotations, value: {tombolo.dev/pool-labels: 'tombolo.dev/virtual-node,type', tombolo.dev/pool-size: "3", tombolo.dev/release: shore}}
+      - equal: {path: metadata.annotations, value: {tombolo.dev/platform: "", tombolo.dev/pool-labels: 'tombolo.dev/virtual-node,type', tombolo.dev/pool-size: "3", tombolo.dev/release: shore}}
         documentIndex: 0
       - notExists: {path: metadata.annotations}
         documentSelector: {path: kind, value: Lease, matchMany: true}

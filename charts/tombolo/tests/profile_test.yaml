@@ -33,6 +33,18 @@ tests:
     capabilities: {apiVersions: [cilium.io/v2]}
     asserts:
       - notContains: {path: *env, content: {name: TOMBOLO_PRESERVE_SOURCE_IP, value: 'true'}}
+  - it: keeps an explicit --host-ip
+    template: templates/deployment.yaml
+    set: {nodeDefaults: {extraArgs: [--host-ip=10.8.0.2]}}
+    asserts:
+      - notContains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_INBOUND, value: 'true'}}
+      - contains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_ROUTES, value: 'true'}}
+  - it: warns that an ipBlock matches no node with Cilium
+    template: templates/NOTES.txt
+    capabilities: {apiVersions: [cilium.io/v2]}
+    set: {networkPolicy: {enabled: true, apiServerCIDRs: [10.0.0.0/24], peerCIDRs: [10.0.0.0/24]}}
+    asserts:
+      - matchRegexRaw: {pattern: 'apiServerCIDRs can block kubectl logs and exec(.|\n)*peerCIDRs can block the gateways'}
   - it: uses another release's gateway
     template: templates/gateway.yaml
     set: {gateway: {external: other/gateway}}

@@ -59,3 +59,12 @@
   changes:
     - + test hook Pod *.resources.limits.memory="256Mi"
     - + test hook Pod *.resources.requests.memory="32Mi"
+
+- reason: With Calico's eBPF data plane, other nodes could lose the node pod, so the node reads whether to report another type of address.
+  changes:
+    - + ClusterRole *:address-type
+    - + ClusterRoleBinding *:address-type
+
+- reason: The annotation lets kubectl tombolo add name a missing preset.
+  changes:
+    - + Secret *tombolo.dev/platform*

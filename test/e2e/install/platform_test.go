@@ -45,6 +45,8 @@ func TestDeletedNodeReturnsWithItsMetadata(t *testing.T) {
 	if first.Spec.ProviderID != "tombolo://"+n.NodeName || first.Labels["node.kubernetes.io/exclude-disruption"] == "" {
 		t.Errorf("the new Node has the provider ID %q and the labels %v", first.Spec.ProviderID, first.Labels)
 	}
+	f.Kubectl("create", "service", "clusterip", "zoned", "--tcp=80")
+	f.Kubectl("annotate", "service", "zoned", v1.AnnotationTopologyMode+"=Auto")
 	c := framework.RunCheck(t, env.Cluster.Command, env.Binary, n.NodeCommand[1:]...)
 	c.RequireOK("platform")
 	c.RequireFinding("topology", check.Warning, "Topology Aware Routing", v1.LabelTopologyZone)

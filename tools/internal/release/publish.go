@@ -10,6 +10,8 @@ import (
 	"io"
 	"os"
 	"path"
+	"path/filepath"
+	"regexp"
 	"time"
 
 	"github.com/google/go-containerregistry/pkg/authn"
@@ -25,6 +27,10 @@ const pingTimeout = 30 * time.Second
 func (r *Release) Publish(ctx context.Context, out io.Writer) error {
 	if r.Repository.RegistryStr() == name.DefaultRegistry || r.host() == "registry-1.docker.io" {
 		return errors.New("REGISTRY names Docker Hub, which has no nested repositories such as charts/tombolo: use another registry, for example ghcr.io")
+	}
+	values, err := r.recommendedValues()
+	if err != nil {
+		return err
 	}
 	plainHTTP, err := r.checkRegistry(ctx)
 	if err != nil {
@@ -61,9 +67,24 @@ func (r *Release) Publish(ctx context.Context, out io.Writer) error {
 	_, err = fmt.Fprintf(out, `Published the image %s@%s and its chart. To install it with a pool:
 
   helm install tombolo %s/tombolo --version %s%s --namespace tombolo --create-namespace --wait \
-    --set 'pools[0].name=burst,pools[0].size=3,gateway.enabled=true'
-`, tag, built.digest, charts, bare(r.Stamp.Version), flags)
+    %s
+`, tag, built.digest, charts, bare(r.Stamp.Version), flags, values)
 	return err
+}
+
+var setFlag = regexp.MustCompile(`--set '[^']+'`)
+
+// recommendedValues returns the flag --set of the README's helm install command.
+func (r *Release) recommendedValues() (string, error) {
+	readme, err := os.ReadFile(filepath.Join(r.Source, "README.md"))
+	if err != nil {
+		return "", err
+	}
+	flag := setFlag.Find(readme)
+	if flag == nil {
+		return "", errors.New("README.md has no helm install command with --set '…'")
+	}
+	return string(flag), nil
 }
 
 // checkRegistry fails before the build if the push would be rejected. It reports whether the registry serves only plain HTTP, which

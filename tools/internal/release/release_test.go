@@ -109,6 +109,9 @@ func TestPublishPushesChartThatNamesImageByDigest(t *testing.T) {
 		t.Fatalf("the output has no helm install command:\n%s", &out)
 	}
 	rendered := output(t, t.TempDir(), "sh", "-c", "helm template "+install)
+	if !strings.Contains(rendered, "TOMBOLO_NETWORK_POLICY") {
+		t.Errorf("unlike the README's command, this one enforces no NetworkPolicy: helm install %s", install)
+	}
 	if want := fmt.Sprintf(`image: "%s/team/tombolo@%s"`, address, pushed.Digest); !strings.Contains(rendered, want) {
 		t.Errorf("the published chart does not render %s", want)
 	}

@@ -1,0 +1,35 @@
+{{- $apis := .Capabilities.APIVersions }}
+{{- /* Without a cluster, Helm knows no kinds, and Calico cannot be ruled out. */}}
+{{- $calico := or ($apis.Has "crd.projectcalico.org/v1") ($apis.Has "projectcalico.org/v3") (not ($apis.Has "v1/Node")) }}
+{{- if and .Values.rbac.create $calico }}
+{{- $prefix := printf "%s-%s:" (include "tombolo.fullname" .) .Release.Namespace }}
+{{- with include "tombolo.entries" . | fromJsonArray }}
+# Lets the nodes see whether Calico would take their address for a machine's.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "{{ $prefix }}address-type"
+  labels:
+    {{- include "tombolo.labels" $ | nindent 4 }}
+rules:
+  - apiGroups: [crd.projectcalico.org, projectcalico.org]
+    resources: [felixconfigurations]
+    resourceNames: [default]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "{{ $prefix }}address-type"
+  labels:
+    {{- include "tombolo.labels" $ | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "{{ $prefix }}address-type"
+subjects:
+  {{- range . }}
+  - {kind: ServiceAccount, name: {{ quote .account }}, namespace: {{ quote $.Release.Namespace }}}
+  {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,20 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package platform recognizes the kind of a cluster, and chooses the type of a Node's address for it. It builds for every operating
+// system, because the kubectl plugin uses it. The chart's tombolo.platform repeats the detection with what Helm can read.
+//
+// # The Node's address
+//
+// The address is that of the node process, which is usually a pod IP. Other software takes it for a machine's:
+//
+//   - kindnetd routes each Node's pod CIDR through its InternalIP, and panics on every node if that fails
+//     (https://github.com/liqotech/liqo/issues/1091). It skips a Node without one.
+//   - The API server of k3s and RKE2 dials through a proxy, which needs an agent's tunnel for the kubelet port at an InternalIP or an
+//     ExternalIP (https://github.com/liqotech/liqo/issues/3099). It dials any other IP directly.
+//   - Calico's Felix takes the InternalIP, or else the ExternalIP, for a machine. With its eBPF data plane, or if it programs the routes
+//     between nodes, the other nodes can then lose the node pod (https://github.com/projectcalico/calico/issues/12847).
+//
+// An IP of the type Hostname avoids all three, and the API server and metrics-server accept it. The Prometheus Operator's kubelet
+// endpoints omit such a Node, so it is used only where the other types do harm.
+package platform
