@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -19,6 +20,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/rootshell"
 )
@@ -38,6 +41,10 @@ type addOptions struct {
 	timeout                time.Duration
 	sshOptions, identities []string
 	sshConfig              string
+
+	// nodePorts are the pool's addresses if it has no other. nodePortReported is set once a machine has chosen one.
+	nodePorts        []endpoint.Endpoint
+	nodePortReported bool
 }
 
 func newAddCommand(p *process) *cobra.Command {
@@ -47,6 +54,8 @@ func newAddCommand(p *process) *cobra.Command {
 		Short: "Make machines nodes of a pool, over SSH",
 		Long: `Runs the join line on each machine through the system's ssh, and waits until its Node is Ready. A machine needs Linux, systemd
 and curl, and the user must be root or have sudo. If sudo needs a password, it is read from the terminal, or else from stdin.
+
+Without a load balancer, a machine joins at the pool's node port on a node of the cluster that it can reach.
 
 Each machine gets its own token, which is deleted afterwards unless --leave-on-shutdown needs it. The machines are added in turn,
 and a failure does not stop the others. The command can be repeated. Flags after -- are passed to 'tombolo host install'.`,
@@ -110,11 +119,16 @@ func (o *addOptions) sshArguments() (args []string) {
 
 // run adds the machines in turn, because ssh and sudo may prompt on the one terminal. Only the summary goes to stdout.
 func (o *addOptions) run(ctx context.Context, p *process, destinations []string) error {
-	pool, err := o.openPool(ctx, p)
+	pool, err := p.selectPool(ctx)
 	if err != nil {
 		return err
 	}
-	if _, err := pool.store.Tokens(ctx); err != nil { // fails before any prompt if the user cannot read the Secret
+	secret, err := pool.store.ReadSecret(ctx) // fails before any prompt if the user cannot read the Secret
+	if err != nil {
+		return err
+	}
+	p.warnOfMissingPreset(ctx, pool.client, secret)
+	if err := o.findAddress(ctx, p, pool); err != nil {
 		return err
 	}
 	passwords := newPasswordReader(p.stdin, p.stderr)
@@ -165,6 +179,9 @@ func (m *machine) add(interrupt context.Context, passwords *passwordReader) erro
 				m.node, m.joined = match[1], true
 			}
 			m.report(line)
+			if address, chosen := strings.CutPrefix(line, joinscript.ChosenPrefix); chosen {
+				m.warnOfNodePort(m.process, address)
+			}
 		},
 	}.Run(ctx)
 	m.disposeToken(ctx)
@@ -185,6 +202,9 @@ func (m *machine) joinLine(ctx context.Context) (string, error) {
 	invitation, err := m.invite(ctx, m.process, m.pool)
 	if m.tokenID = invitation.Token.ID; err != nil {
 		return "", err
+	}
+	if len(m.nodePorts) > 0 {
+		return invitation.FirstReachable(m.nodePorts), nil
 	}
 	return invitation.Line(), nil
 }

@@ -21,8 +21,8 @@ import (
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
-// fakePrograms imitate the machines. ssh runs the remote command locally, and curl returns an installer that only records its input.
-// The user and the host of the destination select the behavior.
+// fakePrograms imitate the machines. ssh runs the remote command locally, and curl returns an installer that only records its input,
+// except from 192.0.2.9. The user and the host of the destination select the behavior.
 var fakePrograms = map[string]string{
 	"ssh": `while [ "$1" != -- ]; do shift; done
 export user=${2%@*} host=${2#*@}
@@ -39,7 +39,8 @@ while [ "$user" = ada ]; do
 done
 shift 3
 user=root exec "$@"`,
-	"curl": `cat <<'END'
+	"curl": `case $* in *192.0.2.9*) exit 28 ;; esac
+cat <<'END'
 [ "$user" = root ] || exit 9
 read -r invitation
 echo "$invitation" >"$RECORDS/invitation"

@@ -30,6 +30,8 @@ type clusterOptions struct {
 	kubeconfig string
 	overrides  clientcmd.ConfigOverrides
 	pool       string
+	// server is the URL of the API server, once connect has loaded it.
+	server string
 }
 
 func (o *clusterOptions) addFlags(fs *pflag.FlagSet) {
@@ -54,6 +56,7 @@ func (p *process) connect(configure func(*rest.Config)) (kubernetes.Interface, c
 	if err != nil {
 		return nil, nil, fmt.Errorf("loading the kubeconfig: %w", err)
 	}
+	p.cluster.server = config.Host
 	timeout := cmp.Or(config.Timeout, defaultRequestTimeout)
 	configure(config)
 	config.Timeout, config.UserAgent = timeout, "kubectl-tombolo/"+buildVersion()

@@ -25,7 +25,7 @@ type invitationOptions struct {
 	proxy           string
 	limit           poolstore.TokenLimit
 
-	// installFlags and at are set by complete and by openPool.
+	// installFlags is set by complete. So is at, unless the address comes from the cluster.
 	installFlags []string
 	at           endpoint.Endpoint
 }
@@ -71,7 +71,7 @@ const leaveOnShutdownFlag = "--leave-on-shutdown"
 func (o *invitationOptions) openPool(ctx context.Context, p *process) (*selectedPool, error) {
 	pool, err := p.selectPool(ctx)
 	if err == nil && o.endpoint == "" {
-		o.at, err = discovery.Endpoint(ctx, pool.client, pool.Secret)
+		o.at, err = discovery.EndpointOrHint(ctx, pool.client, pool.Secret)
 	}
 	return pool, err
 }

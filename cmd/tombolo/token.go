@@ -194,7 +194,7 @@ func (o *tokenOptions) invite(ctx context.Context, p *process, installFlags []st
 	}
 	var at endpoint.Endpoint
 	if o.endpoint == "" {
-		at, err = discovery.Endpoint(ctx, client, secret)
+		at, err = discovery.EndpointOrHint(ctx, client, secret)
 	} else {
 		at, err = endpoint.Parse(o.endpoint)
 	}

@@ -39,10 +39,11 @@ import (
 	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
-// fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb print its input and fail.
+// fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb fail, and print the
+// start of each line of its input, which includes the token.
 const fileDriver = `#!/bin/sh
 cd "${0%/*}/machines" || exit
-[ ! -e "../fail-$1" ] || { echo "quota exceeded" >&2; cat >&2; exit 1; }
+[ ! -e "../fail-$1" ] || { echo "quota exceeded" >&2; cut -c -200 >&2; exit 1; }
 case $1 in
 create) cat >"$2" ;;
 delete) rm -f "$2" ;;

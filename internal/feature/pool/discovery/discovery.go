@@ -28,10 +28,13 @@ const (
 	annotationEndpoint = "tombolo.dev/endpoint"
 )
 
-const remedy = "set --endpoint to HOST:PORT or wss://HOST[/PATH], or set endpoint, ingress or httpRoute for the pool in the chart's values"
+// StableAddressRemedy explains how to give a pool an address that does not depend on one node of the cluster.
+const StableAddressRemedy = "set endpoint, ingress or httpRoute for the pool in the chart's values"
+
+const remedy = "set --endpoint to HOST:PORT or wss://HOST[/PATH], or " + StableAddressRemedy
 
 // Endpoint returns the address of the pool whose Secret is secret: the one that the chart states, or else that of the Service's
-// load balancer. It needs permission to get that Service. Errors name the remedy.
+// load balancer. It needs permission to get that Service. Errors name the remedy, and are a *NoAddressError if there is a node port.
 func Endpoint(ctx context.Context, client kubernetes.Interface, secret types.NamespacedName) (endpoint.Endpoint, error) {
 	name := types.NamespacedName{Namespace: secret.Namespace, Name: secret.Name + serviceSuffix}
 	service, err := client.CoreV1().Services(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
@@ -40,9 +43,12 @@ func Endpoint(ctx context.Context, client kubernetes.Interface, secret types.Nam
 	}
 	e, err := endpointOf(service)
 	if err != nil {
-		return e, fmt.Errorf("the pool's address is unknown: the Service %s %w", name, err)
+		err = fmt.Errorf("the pool's address is unknown: the Service %s %w", name, err)
 	}
-	return e, nil
+	if errdefs.IsFailedPrecondition(err) && nodePortOf(service) != 0 {
+		return e, &NoAddressError{service: service, cause: err}
+	}
+	return e, err
 }
 
 // endpointOf returns the address that a Service states. An error continues a sentence about the Service.

@@ -65,17 +65,29 @@ func (i Invitation) Render(format Format) string {
 func (i Invitation) Line() string {
 	// Without -L, curl would print the body of a redirect, and the shell would run it.
 	curl := []string{"curl", "-fsSgL", "--max-redirs", "0", "-m30", "--retry", "3", "--retry-connrefused"}
+	// An address that drops packets gets two attempts, and fails after 25 s.
+	curl = append(curl, "--connect-timeout", "12", "--retry-max-time", "15")
 	curl = append(curl, "-H", ProofHeader+":"+Proof(i.Token.ID, i.Token.SecretHash()))
-	if !i.Endpoint.WebSocket {
-		curl = append(curl, "-k", "--pinnedpubkey", i.Pin.String()) // -k skips only the chain, not the pin
-	}
-	if proxy := valueOf("--proxy", i.Flags); proxy != "" {
-		curl = append(curl, "--noproxy", "", "-x", proxy)
-	}
+	curl = append(curl, i.connectionFlags()...)
 	curl = append(curl, i.Endpoint.URL()+"/"+ScriptFile)
 	// A complete script exits by itself, so "exit 1" ends only a failed or empty download.
-	return fmt.Sprintf(`echo %s | sh -c "$(%s; echo exit 1)" %s`,
-		quote(i.Token.Text()+"@"+i.Endpoint.String()), quote(curl...), quote(append([]string{"sh"}, i.Flags...)...))
+	return fmt.Sprintf(`echo %s | sh -c "$(%s; %s; echo exit 1)" %s`,
+		quote(i.Token.Text()+"@"+i.Endpoint.String()), quote(curl...), printRemedy, quote(append([]string{"sh"}, i.Flags...)...))
+}
+
+// printRemedy follows curl's own message if the name does not resolve (6), or the connection fails (7) or times out (28).
+const printRemedy = `case $? in (6|7|28) echo 'Error: cannot reach the pool: open the firewalls, wait for a new load balancer, ` +
+	`or set another --endpoint' >&2;; esac`
+
+// connectionFlags returns the flags with which curl reaches and authenticates the pool.
+func (i Invitation) connectionFlags() (flags []string) {
+	if !i.Endpoint.WebSocket {
+		flags = append(flags, "-k", "--pinnedpubkey", i.Pin.String()) // -k skips only the chain, not the pin
+	}
+	if proxy := valueOf("--proxy", i.Flags); proxy != "" {
+		flags = append(flags, "--noproxy", "", "-x", proxy)
+	}
+	return flags
 }
 
 // UserData returns a cloud-config that runs the line at the first boot. cloud-init runs runcmd as a script that only root can read.

@@ -1,0 +1,103 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"strings"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	apiversion "k8s.io/apimachinery/pkg/version"
+	fakediscovery "k8s.io/client-go/discovery/fake"
+	clienttesting "k8s.io/client-go/testing"
+)
+
+// useNodePort gives the pool's Service a node port in place of an address, and adds a Ready Node for each IP.
+func (m *machines) useNodePort(kind v1.ServiceType, ips ...string) *v1.Service {
+	service := &v1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: burst.Secret.Namespace, Name: burst.Secret.Name + "-link"},
+		Spec:       v1.ServiceSpec{Type: kind, Ports: []v1.ServicePort{{Name: "link", Port: 8470, NodePort: 30470}}},
+	}
+	_, err := m.CoreV1().Services(service.Namespace).Update(m.t.Context(), service, metav1.UpdateOptions{})
+	must(m.t, err)
+	for i, ip := range ips {
+		node := poolNode("worker-"+string(rune('a'+i)), v1.ConditionTrue)
+		node.Labels = nil
+		node.Status.Addresses = []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: ip}}
+		m.add(node)
+	}
+	return service
+}
+
+func TestAddUsesTheFirstNodePortThatTheMachineReaches(t *testing.T) {
+	m := newMachines(t)
+	m.useNodePort(v1.ServiceTypeNodePort, "192.0.2.9", "192.0.2.2", "192.0.2.3")
+	got := m.run("add", "root@burst-0", "nopasswd@burst-0").expect(0, "joins at the node port 192.0.2.2:30470")
+	if invitation := m.record("invitation"); !strings.HasSuffix(invitation, "@192.0.2.2:30470") || strings.Count(got.stderr, "Warning") != 1 {
+		t.Errorf("the installer got %q, and the output is:\n%s", invitation, got.stderr)
+	}
+	m.expectNoToken()
+}
+
+func TestAddWaitsForALoadBalancer(t *testing.T) {
+	m := newMachines(t)
+	service := m.useNodePort(v1.ServiceTypeLoadBalancer, "192.0.2.2")
+	service.Status.LoadBalancer.Ingress = []v1.LoadBalancerIngress{{IP: "192.0.2.80"}}
+	reads := 0
+	m.PrependReactor("get", "services", func(clienttesting.Action) (bool, runtime.Object, error) {
+		reads++
+		return reads > 1, service, nil
+	})
+	got := m.run("add", "root@burst-0").expect(0, "Waiting for the address")
+	if invitation := m.record("invitation"); !strings.HasSuffix(invitation, "@192.0.2.80:8470") || strings.Contains(got.stderr, "Warning") {
+		t.Errorf("the installer got %q, and the output is:\n%s", invitation, got.stderr)
+	}
+}
+
+func TestAddNamesTheRemedyForAnUnreachableAddress(t *testing.T) {
+	m := newMachines(t)
+	m.useNodePort(v1.ServiceTypeNodePort, "192.0.2.9")
+	m.run("add", "root@burst-0").expect(exitFailure, "Error: root@burst-0: the machine reaches the pool's node port at none of 192.0.2.9:30470")
+	m.run("add", "root@burst-0", "--endpoint", "192.0.2.9:1").expect(exitFailure, "Error: root@burst-0: cannot reach the pool: open")
+	m.expectNoToken()
+}
+
+func TestTokenCreatePrintsTheEndpointOfANodePort(t *testing.T) {
+	m := newMachines(t)
+	m.useNodePort(v1.ServiceTypeLoadBalancer, "192.0.2.2")
+	m.run("token", "create").expect(exitFailure, "set --endpoint 192.0.2.2:30470")
+	m.expectNoToken()
+}
+
+func TestAddNamesAMissingPresetBeforeItConnects(t *testing.T) {
+	for name, tc := range map[string]struct {
+		version, server string
+		annotations     map[string]string
+		want            string
+	}{
+		"no preset":      {version: "v1.34.1-eks-1", annotations: map[string]string{annotationPlatform: ""}, want: "platform=eks"},
+		"another preset": {version: "v1.34.1+k3s1", annotations: map[string]string{annotationPlatform: "gke"}, want: "platform=k3s"},
+		"AKS":            {server: "https://a.hcp.westeurope.azmk8s.io", annotations: map[string]string{annotationPlatform: ""}, want: "platform=aks"},
+		"right preset":   {version: "v1.34.1-eks-1", annotations: map[string]string{annotationPlatform: "eks"}},
+		"plain cluster":  {version: "v1.34.1", annotations: map[string]string{annotationPlatform: ""}},
+		"older chart":    {version: "v1.34.1-eks-1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachines(t)
+			m.Discovery().(*fakediscovery.FakeDiscovery).FakedServerVersion = &apiversion.Info{GitVersion: tc.version}
+			secrets := m.CoreV1().Secrets(burst.Secret.Namespace)
+			secret, err := secrets.Get(t.Context(), burst.Secret.Name, metav1.GetOptions{})
+			must(t, err)
+			secret.Annotations = tc.annotations
+			_, err = secrets.Update(t.Context(), secret, metav1.UpdateOptions{})
+			must(t, err)
+			first, _, _ := strings.Cut(m.run("add", "root@burst-0", "--server="+tc.server).expect(0).stderr, "\n")
+			if warned := strings.HasPrefix(first, "Warning"); warned != (tc.want != "") || !strings.Contains(first, tc.want) {
+				t.Errorf("the first line is %q, want a warning only for %q", first, tc.want)
+			}
+		})
+	}
+}
