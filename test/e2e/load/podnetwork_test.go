@@ -116,6 +116,7 @@ func testLoad(f *framework.Fixture, worker *framework.Fixture, releaseNamespace 
 	})
 	if out := f.ReadMark(name); load.Status.Phase != v1.PodSucceeded || out != "loaded\n" {
 		f.Errorf("the load pod is %s: %s", load.Status.Phase, out)
+		logResets(f)
 	}
 
 	if now, err := f.ReadyCondition(f.Context()); err != nil || now.Status != v1.ConditionTrue || !now.LastTransitionTime.Equal(&ready.LastTransitionTime) {
@@ -127,6 +128,15 @@ func testLoad(f *framework.Fixture, worker *framework.Fixture, releaseNamespace 
 	f.Logf("peak memory of the node pod: %d MiB (%s); limit: %s", total>>20, detail, limit)
 	if total >= limit.Value() {
 		f.Error("the node pod reached its memory limit")
+	}
+}
+
+// logResets logs how many flows the relays have reset for each reason.
+func logResets(f *framework.Fixture) {
+	for line := range strings.Lines(f.Kubectl("get", "--raw", "/api/v1/nodes/"+f.NodeName+"/proxy/metrics")) {
+		if strings.HasPrefix(line, "tombolo_network_flow_resets_total") {
+			f.Log(line)
+		}
 	}
 }
 
