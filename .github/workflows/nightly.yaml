@@ -26,6 +26,7 @@ jobs:
           - {target: e2e, variable: SUITE=pool}
           - {target: e2e, variable: SUITE=upgrade}
           - {target: e2e, variable: SUITE=install}
+          - {target: e2e, variable: SUITE=clusters}
           - {target: e2e, variable: SUITE=network}
           - {target: e2e, variable: SUITE=link}
           - {target: e2e, variable: SUITE=plugins}

@@ -53,6 +53,13 @@ var (
 	SkewedBinary   = &Artifact{file: "skewed/tombolo", long: true, build: buildSkewed}
 	NetprobeBinary = &Artifact{file: "netprobe/netprobe", build: buildPackage("./test/framework/netprobe")}
 	ExampleBinary  = &Artifact{file: "example/virtual-kubelet", long: true, build: buildPackage("./examples/virtual-kubelet")}
+	// ControlPlaneImages and KubeProxyImage are the archives that nodes.StartKubeadm needs.
+	ControlPlaneImages = &Artifact{
+		file:  "control-plane/images.tar",
+		long:  true,
+		build: assembleKubeadmImages("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"),
+	}
+	KubeProxyImage = &Artifact{file: "kube-proxy/image.tar", long: true, build: assembleKubeadmImages("kube-proxy")}
 
 	kubectlPlugin = &Artifact{file: "plugin/kubectl-tombolo", long: true, build: buildPackage("./cmd/kubectl-tombolo")}
 	// The testbed keeps the archives of these images in its own cache.
@@ -128,6 +135,20 @@ func assembleHostImages(ctx context.Context, _ string) error {
 func assemblePluginImages(ctx context.Context, _ string) error {
 	csi := []string{images.HostPathPlugin, images.CSIRegistrar}
 	return testbed.AssembleImages(ctx, images.StandardSet, csi, []string{images.GenericDevicePlugin})
+}
+
+func assembleKubeadmImages(programs ...string) func(context.Context, string) error {
+	return func(ctx context.Context, path string) error {
+		parts, err := testbed.FindBin(ctx)
+		if err != nil {
+			return err
+		}
+		all, err := images.Kubeadm(ctx, parts, programs...)
+		if err != nil {
+			return err
+		}
+		return images.WriteFile(path, all...)
+	}
 }
 
 // protocolRangeLines matches the source lines that define the supported protocol range.

@@ -73,13 +73,15 @@ func (o *Ordinary) start(ctx context.Context) error {
 	return awaitClusterDNS(ctx, o.cluster, o.Host)
 }
 
-// routeToPeer lets the pods reach those of the other worker. It must precede the first pod, whose masquerading rule would otherwise win.
-func (o *Ordinary) routeToPeer(ctx context.Context) error {
-	pods := o.peer.PodCIDR()
-	if _, err := o.Host.Exec(ctx, "iptables", "-t", "nat", "-A", "POSTROUTING", "-d", pods.String(), "-j", "ACCEPT"); err != nil {
+func (o *Ordinary) routeToPeer(ctx context.Context) error { return routeToPods(ctx, o.Host, o.peer) }
+
+// routeToPods lets a host's pods reach those of a peer. It must precede the first pod, whose masquerading rule would otherwise win.
+func routeToPods(ctx context.Context, host, peer *testbed.Host) error {
+	pods := peer.PodCIDR()
+	if _, err := host.Exec(ctx, "iptables", "-t", "nat", "-A", "POSTROUTING", "-d", pods.String(), "-j", "ACCEPT"); err != nil {
 		return err
 	}
-	return errors.Join(o.Host.AddRoute(ctx, pods, o.peer), o.Host.PinNeighbor(ctx, o.peer))
+	return errors.Join(host.AddRoute(ctx, pods, peer), host.PinNeighbor(ctx, peer))
 }
 
 // KeepPodLogs links the logs of the node's current containers into the log directory, where they outlast their pods. It may run during

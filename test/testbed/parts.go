@@ -27,6 +27,9 @@ func requiredBinaries(set images.Set) []string {
 	return append(required, "crictl", "bandwidth", "pause", "agnhost")
 }
 
+// FindBin returns what [Cluster.Bin] returns with the default options.
+func FindBin(ctx context.Context) (string, error) { return findBin(ctx, "", images.StandardSet) }
+
 // findBin returns the directory of the binaries and checks that it has all of them, because a binary from elsewhere on the PATH would have
 // an unknown version.
 func findBin(ctx context.Context, bin string, set images.Set) (string, error) {

@@ -45,6 +45,8 @@ type Options struct {
 	FeatureGates []string
 	// DualStack adds an IPv6 Service CIDR, and IPv6 addresses for the test's network namespace and for hosts that are not behind NAT.
 	DualStack bool
+	// WithoutControlPlane leaves the control plane to the caller, who must sign it with CAFile and CAKeyFile, and call UseServer.
+	WithoutControlPlane bool
 	// SaveCPU makes the control plane and kubectl use one thread and collect garbage less often, because CPU time limits the speed of the
 	// tests. Benchmarks leave it unset, since they report the API server's usage.
 	SaveCPU bool
@@ -164,21 +166,26 @@ func (c *Cluster) start(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := c.createPKI(); err != nil || c.opts.WithoutControlPlane {
+		return err
+	}
 	port, err := freePort()
 	if err != nil {
 		return err
 	}
-	server := "https://" + net.JoinHostPort(c.Address().String(), strconv.Itoa(port))
-	if err := c.store.update(func(s *state) { s.Server = server }); err != nil {
-		return err
-	}
-	if err := c.createPKI(); err != nil {
-		return err
-	}
-	if _, err := c.UserKubeconfig(adminUser, "system:masters"); err != nil {
+	if err := c.UseServer("https://" + net.JoinHostPort(c.Address().String(), strconv.Itoa(port))); err != nil {
 		return err
 	}
 	return c.startControlPlane(ctx)
+}
+
+// UseServer sets the URL of the API server, and writes the administrator's kubeconfig. It is called once.
+func (c *Cluster) UseServer(url string) error {
+	if err := c.store.update(func(s *state) { s.Server = url }); err != nil {
+		return err
+	}
+	_, err := c.UserKubeconfig(adminUser, "system:masters")
+	return err
 }
 
 // Stop stops everything and removes everything but the logs.
@@ -211,6 +218,9 @@ func (c *Cluster) ServiceCIDR() netip.Prefix { return c.addresses().services() }
 
 // CAFile is the CA that signs the API server's certificate, all clients' and, with ServingCert, the kubelets'.
 func (c *Cluster) CAFile() string { return c.pair("ca").cert }
+
+// CAKeyFile is the private key of CAFile.
+func (c *Cluster) CAKeyFile() string { return c.pair("ca").key }
 
 // FreePort returns a TCP port that nothing listens on at the moment, at any address of the test's network namespace.
 func (c *Cluster) FreePort() (int, error) { return freePort() }

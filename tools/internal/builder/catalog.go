@@ -108,6 +108,8 @@ func pluginPart(name, module, dir string) Part {
 func Catalogue() []Part {
 	crictl := goPart("crictl", "crictl", "sigs.k8s.io/cri-tools", "cmd/crictl")
 	crictl.Vars = []string{"sigs.k8s.io/cri-tools/pkg/version.Version={version}"}
+	kubeadm := kubernetesPart("kubeadm", "cmd/kubeadm")
+	kubeadm.Folder = "kubeadm"
 	helm := goPart("helm", "helm", "helm.sh/helm/v4", "cmd/helm")
 	helm.Vars = []string{"helm.sh/helm/v4/internal/version.version={version}"}
 	gotestsum := goPart("gotestsum", "gotestsum", "gotest.tools/gotestsum", "")
@@ -156,6 +158,7 @@ func Catalogue() []Part {
 		kubernetesPart("agnhost", "test/images/agnhost"),
 		kubernetesPart("kubelet", "cmd/kubelet"),
 		kubernetesPart("kube-proxy", "cmd/kube-proxy"),
+		kubeadm,
 		{Name: "coredns", Folder: "coredns", Module: "github.com/coredns/coredns", Package: "."},
 		goPart("sample-apiserver", "sample-apiserver", "k8s.io/sample-apiserver", ""),
 		kubernetesTest("e2e.test", "test/e2e"),
@@ -206,7 +209,11 @@ func Sets() []Set {
 			Why:   "make e2e: SSH, a proxy and Prometheus, after testbed",
 			Needs: []string{"nftables", "openssh-server", "prometheus", "sudo", "tinyproxy-bin"},
 		},
-		{Name: "e2e-long", Why: "make e2e: the programs that only long tests use, after e2e", Needs: []string{"docker-registry", "nginx", "zstd"}},
+		{
+			Name: "e2e-long", Why: "make e2e: the programs that only long tests use, after e2e",
+			Parts: []string{"kubeadm"},
+			Needs: []string{"curl", "docker-registry", "nginx", "openssh-client", "zstd"},
+		},
 		{
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",
 			Parts: []string{"e2e.test", "ginkgo", "sample-apiserver"},
