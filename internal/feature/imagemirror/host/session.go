@@ -5,10 +5,8 @@ package host
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/netip"
-	"sync/atomic"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -19,8 +17,6 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
-	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -39,73 +35,40 @@ var (
 // session is the tunnel of one node process.
 type session struct {
 	*settings
-	tunnel      *tunnel.Resumable
-	credentials lanes.Credentials
+	tunnel *tunnel.Accepted
 	// ctx is canceled when the tunnel has ended.
-	ctx context.Context
-	// caller describes the latest call.
-	caller atomic.Pointer[caller.Info]
-	clock  clock.Clock
+	ctx   context.Context
+	clock clock.Clock
 }
 
 // carry makes a call the main carrier of a new tunnel or of the current one.
 func (m *Mirror) carry(stream imagemirrorpb.ImageMirrorService_TunnelServer) error {
-	first, err := stream.Recv()
-	if err != nil {
-		return tunnel.CallEnded(err)
-	}
-	from := caller.FromContext(stream.Context())
-	s, err := m.sessionFor(first.GetGreeting(), from)
-	if err != nil {
-		return err
-	}
-	if err := stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{Key: s.credentials.Key[:]}}); err != nil {
-		return tunnel.CallEnded(err)
-	}
-	return tunnel.CallEnded(s.tunnel.Carry(tunnel.Main{Stream: stream, Credentials: s.credentials, LastSeen: from.LastSeen}))
+	return tunnel.Acceptor{Current: m.currentTunnel, Start: m.startSession}.Serve(stream, caller.FromContext(stream.Context()))
 }
 
-// sessionFor finds or starts the tunnel that a greeting names.
-func (m *Mirror) sessionFor(greeting *networkpb.Greeting, from caller.Info) (*session, error) {
-	id := greeting.GetId()
-	switch {
-	case len(id) != len(lanes.Secret{}):
-		return nil, fmt.Errorf("the greeting needs an ID of 16 bytes: %w", errdefs.ErrInvalidArgument)
-	case from.Fenced(): // since the call was admitted
-		return nil, fmt.Errorf("another node process has taken over the host: %w", errdefs.ErrUnavailable)
-	case !greeting.GetResume():
-		return m.startSession(lanes.Secret(id), time.Duration(greeting.GetTimeoutSeconds())*time.Second, from)
+func (m *Mirror) currentTunnel(networkpb.Protocol) *tunnel.Accepted {
+	if s := m.session.Load(); s != nil {
+		return s.tunnel
 	}
-	s := m.session.Load()
-	if s == nil || s.tunnel.Err() != nil || !s.credentials.ID.Matches(id) {
-		return nil, lanes.ErrUnknownTunnel
-	}
-	if owner := s.caller.Load(); owner.Node != from.Node || owner.Process != from.Process {
-		return nil, lanes.ErrUnknownTunnel
-	}
-	s.caller.Store(&from)
-	return s, nil
+	return nil
 }
 
 // startSession replaces the current tunnel.
-func (m *Mirror) startSession(id lanes.Secret, timeout time.Duration, from caller.Info) (*session, error) {
+func (m *Mirror) startSession(request tunnel.Request) (*tunnel.Accepted, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.settings == nil || m.ctx.Err() != nil {
 		return nil, fmt.Errorf("the registry mirror is not running: %w", errdefs.ErrUnavailable)
 	}
 	ctx, ended := context.WithCancel(m.ctx)
-	s := &session{settings: m.settings, credentials: lanes.Credentials{ID: id, Key: lanes.NewSecret()}, ctx: ctx, clock: m.opts.Clock}
-	s.caller.Store(&from)
-	s.tunnel = tunnel.NewResumable(tunnel.ResumableOptions{
+	s := &session{settings: m.settings, ctx: ctx, clock: m.opts.Clock}
+	s.tunnel = request.Accept(tunnel.ResumableOptions{
 		Options: tunnel.Options{Limits: imagemirror.Limits, Metrics: tunnel.NewMetrics(nil), Clock: m.opts.Clock},
 		Hub:     m.opts.Lanes,
-		Timeout: liveness.ClampTimeout(timeout),
-		Fenced:  from.Fenced,
 		Logger:  m.opts.Logger,
 	})
 	if previous := m.session.Swap(s); previous != nil {
-		previous.tunnel.End(errors.New("a newer tunnel has replaced this one"))
+		previous.tunnel.End(tunnel.ErrReplaced)
 	}
 	m.running.Go(func() {
 		m.opts.Logger.Debug("Tunnel ended", "reason", s.tunnel.Run(m.ctx))
@@ -113,12 +76,12 @@ func (m *Mirror) startSession(id lanes.Secret, timeout time.Duration, from calle
 		ended()
 		s.tunnel.Wait()
 	})
-	return s, nil
+	return s.tunnel, nil
 }
 
 // lost reports whether the tunnel has ended, or the node has been silent for too long.
 func (s *session) lost() bool {
-	lastSeen := s.caller.Load().LastSeen()
+	lastSeen := s.tunnel.Caller().LastSeen()
 	return s.tunnel.Err() != nil || !lastSeen.IsZero() && s.clock.Since(lastSeen) > maxSilence
 }
 

@@ -20,7 +20,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -144,50 +143,17 @@ func (l *link) serve(ctx context.Context) {
 		Timeout: l.timeout,
 		Logger:  l.logger,
 	})
-	// The calls outlive ctx, because they carry the tunnel's goodbye.
-	calls, endCalls := context.WithCancel(context.WithoutCancel(ctx))
-	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() {
-		l.logger.Debug("Tunnel ended", "reason", t.Run(ctx))
-		endCalls()
-		t.Wait()
+	defer t.Wait()
+	err := t.RunCalls(ctx, tunnel.Calls{
+		Protocol: networkpb.Protocol_PROTOCOL_TCP,
+		Start: func(ctx context.Context) (tunnel.SegmentStream, error) {
+			return l.host.Tunnel(ctx, calllimit.SurviveSilence{})
+		},
+		Classify: func(ctx context.Context, err error) error { return safetext.ExcerptError(grpcutil.ToNative(ctx, err)) },
+		LastSeen: l.lastSeen,
+		// After a restart of the host, the waiting calls get a new tunnel instead of an error.
+		Attempted: l.finish,
+		Detached:  l.disconnected,
 	})
-	greeter := tunnel.NewGreeter(networkpb.Protocol_PROTOCOL_TCP, l.timeout)
-	for {
-		l.call(calls, t, greeter)
-		if t.Err() != nil || !backoff.Sleep(ctx, l.clock, tunnel.ResumePeriod) {
-			return
-		}
-	}
-}
-
-// call makes one call the tunnel's main carrier, and ends the tunnel if no later call can resume it.
-func (l *link) call(ctx context.Context, t *tunnel.Resumable, greeter *tunnel.Greeter) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	main, err := l.greet(ctx, greeter)
-	switch {
-	case err == nil:
-		l.finish(nil)
-		_ = t.Carry(main) // t.Err decides what follows
-		l.disconnected()
-	case !greeter.Created():
-		l.finish(err)
-		t.End(err)
-	case !greeter.CanResume(err):
-		t.End(err) // the host has restarted, and the waiting calls get a new tunnel
-	default:
-		l.finish(err)
-	}
-}
-
-// greet starts a call and exchanges the greetings.
-func (l *link) greet(ctx context.Context, greeter *tunnel.Greeter) (tunnel.Main, error) {
-	stream, err := l.host.Tunnel(ctx, calllimit.SurviveSilence{})
-	if err != nil {
-		return tunnel.Main{}, grpcutil.ToNative(ctx, err)
-	}
-	credentials, err := greeter.Greet(stream, func(err error) error { return safetext.ExcerptError(grpcutil.ToNative(ctx, err)) })
-	return tunnel.Main{Stream: stream, Credentials: credentials, LastSeen: l.lastSeen}, err
+	l.logger.Debug("Tunnel ended", "reason", err)
 }

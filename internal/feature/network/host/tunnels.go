@@ -5,7 +5,6 @@ package host
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"sync/atomic"
@@ -16,14 +15,9 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
-	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
-var (
-	errReadOnly = fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
-	errReplaced = errors.New("a newer tunnel has replaced this one")
-)
+var errReadOnly = fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
 
 // hostTunnel is the current tunnel of one protocol.
 type hostTunnel struct {
@@ -31,11 +25,8 @@ type hostTunnel struct {
 	end     func(cause error)
 	// linkSeen returns when the connection of the tunnel's call last received any data.
 	linkSeen func() time.Time
-
-	// The remaining fields are set only for a resumable tunnel.
-	resumable   *tunnel.Resumable
-	credentials lanes.Credentials
-	owner       caller.Info
+	// resumable is nil for a tunnel that ends with its call.
+	resumable *tunnel.Accepted
 }
 
 // current returns the tunnel's session, or nil for a nil tunnel.
@@ -65,7 +56,7 @@ func (a *Agent) tunnelOptions(protocol networkpb.Protocol, policy Policy) tunnel
 func (a *Agent) install(protocol networkpb.Protocol, t *hostTunnel) (uninstall func()) {
 	slot := a.slot(protocol)
 	if previous := slot.Swap(t); previous != nil {
-		previous.end(errReplaced)
+		previous.end(tunnel.ErrReplaced)
 	}
 	return func() {
 		slot.CompareAndSwap(t, nil)
@@ -95,58 +86,32 @@ func (a *Agent) serveResumable(stream networkpb.NetworkService_ResumableTunnelSe
 	case a.opts.Lanes == nil:
 		return fmt.Errorf("the host process does not outlive its link: %w", errdefs.ErrNotImplemented)
 	}
-	first, err := stream.Recv()
-	if err != nil {
-		return tunnel.CallEnded(err)
-	}
-	greeting, from := first.GetGreeting(), caller.FromContext(stream.Context())
-	t, err := a.tunnelFor(greeting, from, policy)
-	if err != nil {
-		return err
-	}
-	if err := stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{Key: t.credentials.Key[:]}}); err != nil {
-		return tunnel.CallEnded(err)
-	}
 	defer a.renewRemote()
-	return tunnel.CallEnded(t.resumable.Carry(tunnel.Main{Stream: stream, Credentials: t.credentials, LastSeen: from.LastSeen}))
+	acceptor := tunnel.Acceptor{
+		Current: a.currentResumable,
+		Start:   func(request tunnel.Request) (*tunnel.Accepted, error) { return a.startResumable(request, policy), nil },
+	}
+	return acceptor.Serve(stream, caller.FromContext(stream.Context()))
 }
 
-// tunnelFor finds or starts the tunnel that a greeting names.
-func (a *Agent) tunnelFor(greeting *networkpb.Greeting, from caller.Info, policy Policy) (*hostTunnel, error) {
-	protocol, id := greeting.GetProtocol(), greeting.GetId()
-	if len(id) != len(lanes.Secret{}) || protocol != networkpb.Protocol_PROTOCOL_TCP && protocol != networkpb.Protocol_PROTOCOL_UDP {
-		return nil, fmt.Errorf("the greeting needs the protocol TCP or UDP, and an ID of 16 bytes: %w", errdefs.ErrInvalidArgument)
+func (a *Agent) currentResumable(protocol networkpb.Protocol) *tunnel.Accepted {
+	if t := a.slot(protocol).Load(); t != nil {
+		return t.resumable
 	}
-	if from.Fenced() { // since the call was admitted
-		return nil, fmt.Errorf("another node process has taken over the host: %w", errdefs.ErrUnavailable)
-	}
-	if greeting.GetResume() {
-		t := a.slot(protocol).Load()
-		if t == nil || t.resumable == nil || t.resumable.Err() != nil ||
-			!t.credentials.ID.Matches(id) || t.owner.Node != from.Node || t.owner.Process != from.Process {
-			return nil, lanes.ErrUnknownTunnel
-		}
-		return t, nil
-	}
-	resumable := tunnel.NewResumable(tunnel.ResumableOptions{
-		Options: a.tunnelOptions(protocol, policy),
-		Hub:     a.opts.Lanes,
-		Timeout: liveness.ClampTimeout(time.Duration(greeting.GetTimeoutSeconds()) * time.Second),
-		Fenced:  from.Fenced,
-		Logger:  a.opts.Logger,
-	})
-	t := &hostTunnel{
-		session: resumable.Session, end: resumable.End, linkSeen: resumable.LastSeen, resumable: resumable, owner: from,
-		credentials: lanes.Credentials{ID: lanes.Secret(id), Key: lanes.NewSecret()},
-	}
-	uninstall := a.install(protocol, t)
+	return nil
+}
+
+func (a *Agent) startResumable(request tunnel.Request, policy Policy) *tunnel.Accepted {
+	protocol := request.Protocol
+	resumable := request.Accept(tunnel.ResumableOptions{Options: a.tunnelOptions(protocol, policy), Hub: a.opts.Lanes, Logger: a.opts.Logger})
+	uninstall := a.install(protocol, &hostTunnel{session: resumable.Session, end: resumable.End, linkSeen: resumable.LastSeen, resumable: resumable})
 	a.running.Go(func() {
 		err := resumable.Run(a.ctx)
 		a.opts.Logger.Debug("Tunnel ended", "protocol", protocol.Network(), "reason", err)
 		uninstall()
 		resumable.Wait()
 	})
-	return t, nil
+	return resumable
 }
 
 func (a *Agent) openFlow(target tunnel.Target) (*tunnel.Flow, error) {

@@ -15,7 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // Link is what resumable tunnels need from the link. Without Lanes, the tunnels end with the link's connection.
@@ -31,65 +30,25 @@ func OpenResumableTunnels(ctx context.Context, host networkpb.NetworkServiceClie
 	t := newTunnels(ctx)
 	for _, protocol := range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_TCP, networkpb.Protocol_PROTOCOL_UDP} {
 		o.Limits, o.EvenIDs = tunnel.LinkLimits(protocol), true
-		r := &resumer{
-			tunnel:  tunnel.NewResumable(tunnel.ResumableOptions{Options: o, Hub: link.Lanes, Timeout: link.Timeout, Logger: logger}),
-			host:    host,
-			link:    link,
-			greeter: tunnel.NewGreeter(protocol, link.Timeout),
-		}
-		t.sessions[protocol] = r.tunnel.Session
-		// The calls outlive ctx, because they carry the tunnel's goodbye.
-		calls, endCalls := context.WithCancel(context.WithoutCancel(ctx))
+		r := tunnel.NewResumable(tunnel.ResumableOptions{Options: o, Hub: link.Lanes, Timeout: link.Timeout, Logger: logger})
+		t.sessions[protocol] = r.Session
 		t.running.Go(func() {
-			for r.call(calls) {
-				if !backoff.Sleep(t.ctx, o.Clock, tunnel.ResumePeriod) {
-					return
-				}
-			}
-		})
-		t.running.Go(func() {
-			err := r.tunnel.Run(t.ctx)
+			err := r.RunCalls(t.ctx, tunnel.Calls{
+				Protocol: protocol,
+				Start: func(ctx context.Context) (tunnel.SegmentStream, error) {
+					return host.ResumableTunnel(ctx, calllimit.SurviveSilence{})
+				},
+				Classify: func(_ context.Context, err error) error { return errgrpc.ToNative(err) },
+				LastSeen: link.LastSeen,
+			})
 			level := slog.LevelDebug
 			if errdefs.IsInvalidArgument(err) { // a protocol violation, which has reset all flows
 				level = slog.LevelWarn
 			}
 			logger.Log(t.ctx, level, "Tunnel ended", "protocol", protocol.Network(), "reason", err)
 			t.cancel(err)
-			endCalls()
-			r.tunnel.Wait()
+			r.Wait()
 		})
 	}
 	return t
-}
-
-// resumer provides the main carrier of one tunnel.
-type resumer struct {
-	tunnel  *tunnel.Resumable
-	host    networkpb.NetworkServiceClient
-	link    Link
-	greeter *tunnel.Greeter
-}
-
-// call serves one call, and reports whether another one may resume the tunnel.
-func (r *resumer) call(ctx context.Context) (again bool) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	main, err := r.greet(ctx)
-	switch {
-	case err == nil:
-		_ = r.tunnel.Carry(main)
-	case !r.greeter.CanResume(err):
-		r.tunnel.End(err)
-	}
-	return r.tunnel.Err() == nil
-}
-
-// greet starts a call and exchanges the greetings.
-func (r *resumer) greet(ctx context.Context) (tunnel.Main, error) {
-	stream, err := r.host.ResumableTunnel(ctx, calllimit.SurviveSilence{})
-	if err != nil {
-		return tunnel.Main{}, errgrpc.ToNative(err)
-	}
-	credentials, err := r.greeter.Greet(stream, errgrpc.ToNative)
-	return tunnel.Main{Stream: stream, Credentials: credentials, LastSeen: r.link.LastSeen}, err
 }
