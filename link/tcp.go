@@ -11,7 +11,7 @@ import (
 )
 
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
-	dialer := net.Dialer{Control: setDialOptions}
+	dialer := net.Dialer{Control: setDialOptions, Resolver: resolver}
 	conn, err := dialer.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err

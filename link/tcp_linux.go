@@ -5,10 +5,13 @@ package link
 
 import (
 	"errors"
+	"net"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/linkmark"
 )
 
 // tcpUserTimeout is the TCP_USER_TIMEOUT: how long sent data may stay unacknowledged before the kernel drops the connection. Without
@@ -27,7 +30,15 @@ const synRetries = 1
 func setDialOptions(network, address string, raw syscall.RawConn) error {
 	var failed error
 	err := raw.Control(func(fd uintptr) { failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_SYNCNT, synRetries) })
-	return errors.Join(err, failed, setSocketOptions(network, address, raw))
+	return errors.Join(err, failed, markSocket(network, address, raw), setSocketOptions(network, address, raw))
+}
+
+// resolver resolves the addresses that a link dials.
+var resolver = &net.Resolver{Dial: (&net.Dialer{Control: markSocket}).DialContext}
+
+// markSocket sets linkmark.Bit. A process that lacks the privilege for that does not run the cluster network either.
+func markSocket(_, _ string, raw syscall.RawConn) error {
+	return raw.Control(func(fd uintptr) { _ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_MARK, linkmark.Bit) })
 }
 
 // setSocketOptions sets TCP_USER_TIMEOUT and TCP_NOTSENT_LOWAT, and requests BBR, which does not slow down for random losses.

@@ -5,7 +5,12 @@
 
 package link
 
-import "syscall"
+import (
+	"net"
+	"syscall"
+)
 
 // Links run only on Linux. On other systems, for which kubectl-tombolo is built, sockets keep their default options.
 var setDialOptions, setSocketOptions func(network, address string, raw syscall.RawConn) error
+
+var resolver = net.DefaultResolver

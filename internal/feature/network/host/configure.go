@@ -141,7 +141,10 @@ func checkInstall(s *setup, podCIDRs, serviceCIDRs []netip.Prefix, policy Policy
 	for _, used := range []struct {
 		what     string
 		prefixes []netip.Prefix
-	}{{"the host's subnet", subnets}, {"the host's route to", routes}, {"the Service CIDR", serviceCIDRs}} {
+	}{
+		{"the host's subnet", subnets}, {"the host's route to", routes}, {"the Service CIDR", serviceCIDRs},
+		{"the link's peer or nameserver", s.linkAddresses},
+	} {
 		for _, cidr := range podCIDRs {
 			if index := slices.IndexFunc(used.prefixes, cidr.Overlaps); index >= 0 && !slices.Contains(s.network.PodCIDRs, cidr) {
 				return fmt.Errorf("pod CIDR %s overlaps %s %s: set another --pod-cidr or --pod-network-pool: %w",

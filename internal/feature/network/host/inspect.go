@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"slices"
 	"strings"
@@ -31,6 +32,7 @@ type setup struct {
 	kind    networkpb.PodNetwork
 	// installProblem and captureProblem are as in InspectResponse.
 	installProblem, captureProblem string
+	linkAddresses                  []netip.Prefix
 }
 
 func (a *Agent) readSetup(ctx context.Context, policy Policy) (*setup, error) {
@@ -42,6 +44,7 @@ func (a *Agent) readSetup(ctx context.Context, policy Policy) (*setup, error) {
 	if s.network, err = cni.Inspect(runtime); err != nil {
 		return nil, err
 	}
+	s.linkAddresses = linkAddresses(ctx, s.network.PodCIDRs)
 	s.classify(a.opts.RootDir, a.opts.Program != "", policy)
 	if s.kind == networkpb.PodNetwork_POD_NETWORK_UNSPECIFIED && s.installProblem == "" {
 		s.installProblem, err = a.findOtherNetwork(ctx)
@@ -149,7 +152,7 @@ func (a *Agent) inspect(ctx context.Context, policy Policy) (*networkpb.InspectR
 		if err != nil {
 			return nil, err
 		}
-		resp.Routes = networkpb.Strings(routes)
+		resp.Routes = networkpb.Strings(append(routes, s.linkAddresses...))
 	}
 	// Listing the firewall is costly on a busy host, and fails without CAP_NET_ADMIN, which the owner's CNI does not need.
 	if _, noRouter := router.Current(); noRouter == nil || a.opts.ReadOnly || s.kind != networkpb.PodNetwork_POD_NETWORK_EXTERNAL {

@@ -4,10 +4,16 @@
 package host
 
 import (
+	"context"
+	"net"
 	"net/netip"
 	"slices"
 
 	"github.com/miekg/dns"
+	"google.golang.org/grpc/peer"
+
+	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 )
 
 // hostNameservers returns the nameservers on which the host depends, including those behind systemd-resolved.
@@ -26,19 +32,29 @@ func hostNameservers() (servers []netip.Addr) {
 	return servers
 }
 
-// excludeAddresses returns prefixes that cover a masked IPv4 prefix, except for the given addresses.
-func excludeAddresses(prefix netip.Prefix, excluded []netip.Addr) []netip.Prefix {
-	if !slices.ContainsFunc(excluded, prefix.Contains) {
-		return []netip.Prefix{prefix}
+// neededNameservers returns the nameservers that must stay outside the cluster network. The owner may list the cluster DNS beside
+// another server. If there is no other one, the node has named the host's own.
+func neededNameservers(own, clusterDNS []netip.Addr) []netip.Addr {
+	others := slices.DeleteFunc(slices.Clone(own), func(addr netip.Addr) bool { return addr.IsLoopback() || slices.Contains(clusterDNS, addr) })
+	if len(others) == 0 {
+		return own
 	}
-	if prefix.IsSingleIP() {
-		return nil
+	return others
+}
+
+// linkAddresses returns the addresses on which the link of a call depends: its peer or proxy, and the nameservers. No new pod CIDR may
+// contain one of them. Those in the installed CIDRs belong to pods, and are omitted.
+func linkAddresses(ctx context.Context, installed []netip.Prefix) (addresses []netip.Prefix) {
+	all := hostNameservers()
+	if from, ok := peer.FromContext(ctx); ok {
+		if tcp, ok := from.Addr.(*net.TCPAddr); ok {
+			all = append(all, tcp.AddrPort().Addr().Unmap())
+		}
 	}
-	bits := prefix.Bits()
-	upper := prefix.Addr().As4()
-	upper[bits/8] |= 0x80 >> (bits % 8)
-	return slices.Concat(
-		excludeAddresses(netip.PrefixFrom(prefix.Addr(), bits+1), excluded),
-		excludeAddresses(netip.PrefixFrom(netip.AddrFrom4(upper), bits+1), excluded),
-	)
+	for _, addr := range all {
+		if addr.IsGlobalUnicast() && !networkpb.Contains(installed, addr) {
+			addresses = append(addresses, router.Single(addr))
+		}
+	}
+	return addresses
 }

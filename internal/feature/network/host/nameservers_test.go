@@ -24,3 +24,18 @@ func TestHostRoutesOmitTheHostsNameserver(t *testing.T) {
 		}
 	}
 }
+
+func TestHostRoutesOmitOnlyWhatTheHostNeeds(t *testing.T) {
+	resolver := netip.MustParseAddr("10.96.0.10")
+	var p plan
+	p.capture.Prefixes = parsePrefixes("10.96.0.0/12")
+	p.addHostRoutes(surroundings{
+		hostRoutes: true, podCIDRs: parsePrefixes("10.251.0.0/24"), subnets: parsePrefixes("10.98.0.0/24"),
+		nameservers: []netip.Addr{netip.MustParseAddr("127.0.0.53"), resolver},
+	}, []netip.Addr{resolver})
+	for ip, want := range map[string]bool{"10.96.0.1": true, "10.98.1.0": true, "10.98.0.7": false, resolver.String(): false} {
+		if routed := networkpb.Contains(p.hostRoutes, netip.MustParseAddr(ip)); routed != want {
+			t.Errorf("%s is routed to the cluster: %t", ip, routed)
+		}
+	}
+}

@@ -59,6 +59,7 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 		}
 	}
 	services := slices.Clone(p.capture.Prefixes)
+	p.warnOfCollisions(services, host)
 	p.addDestinations("pods of other nodes", pods, host)
 	capturedPods := slices.Clone(p.capture.Prefixes[len(services):])
 	p.addPeers(cluster.GetSitePeers(), services, host)
@@ -131,8 +132,15 @@ func (p *plan) addServiceCIDR(cidr netip.Prefix, host surroundings) {
 	if !whole {
 		p.warn(networkpb.ReasonClusterNetworkFailed, "The host policy does not allow capturing all of Service CIDR %s: add it to allow.network.capturedCIDRs", cidr)
 	}
-	if index := slices.IndexFunc(host.subnets, cidr.Overlaps); index >= 0 && whole {
-		p.warn(networkpb.ReasonOverlap, "Service CIDR %s overlaps the host's subnet %s: at these addresses, pods reach Services instead of the host's network", cidr, host.subnets[index])
+}
+
+// warnOfCollisions reports the host's subnets that contain captured Service addresses. A current node sends only the ClusterIPs there.
+func (p *plan) warnOfCollisions(services []netip.Prefix, host surroundings) {
+	for _, subnet := range host.subnets {
+		if index := slices.IndexFunc(services, subnet.Overlaps); index >= 0 {
+			p.warn(networkpb.ReasonOverlap, "Service addresses such as %s overlap the host's subnet %s: at these addresses, pods reach Services, "+
+				"and pods with hostNetwork reach the host's network", services[index], subnet)
+		}
 	}
 }
 
@@ -143,12 +151,15 @@ func (p *plan) addHostRoutes(host surroundings, clusterDNS []netip.Addr) {
 		p.warn(networkpb.ReasonClusterNetworkFailed, "Pods with hostNetwork cannot reach the cluster: the host needs the built-in pod network, and allow.network.hostRoutes if it has a policy")
 		return
 	}
-	nameservers := slices.DeleteFunc(slices.Clone(host.nameservers), func(addr netip.Addr) bool { return slices.Contains(clusterDNS, addr) })
+	exempt := slices.Clone(host.subnets)
+	for _, addr := range neededNameservers(host.nameservers, clusterDNS) {
+		exempt = append(exempt, router.Single(addr))
+	}
 	for _, prefix := range p.capture.Prefixes {
-		if !prefix.Addr().Is4() || slices.ContainsFunc(host.subnets, prefix.Overlaps) {
+		if !prefix.Addr().Is4() {
 			continue
 		}
-		for _, route := range excludeAddresses(prefix, nameservers) {
+		for _, route := range networkpb.Subtract(prefix, exempt) {
 			if !slices.Contains(p.hostRoutes, route) {
 				p.hostRoutes = append(p.hostRoutes, route)
 			}

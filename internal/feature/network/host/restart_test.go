@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"strings"
 	"sync"
@@ -142,8 +143,8 @@ func TestSYNOnAnUnresponsiveLinkGetsALocalBackend(t *testing.T) {
 	clients.Wait()
 }
 
-// A new host process calls EnableInbound while its proxy already holds SYNs.
-func TestRepeatedEnableInboundKeepsAHeldSYN(t *testing.T) {
+// A new host process calls EnableInbound while its proxy already holds SYNs, and a policy can change at any time.
+func TestRewrittenRulesKeepAHeldSYN(t *testing.T) {
 	if !isolate(t) {
 		return
 	}
@@ -159,11 +160,21 @@ func TestRepeatedEnableInboundKeepsAHeldSYN(t *testing.T) {
 	must(t, err)
 	defer r.Close()
 
+	filter := &router.Filter{OpenEgress: a.ips, Ingress: []router.FilterRule{{Sources: &router.Addresses{
+		CIDR: netip.MustParsePrefix("10.0.0.0/8"), Except: []netip.Prefix{netip.MustParsePrefix("10.1.0.0/16")},
+	}}}}
+	must(t, os.MkdirAll(rootDir, 0o700))
+	must(t, r.SetFilter(filter))
+
 	link.muted.Store(true)
 	go a.ask("tcp", farService) //nolint:errcheck // the node never confirms the connection
 	m.eventually(func() error { return checkSYNIsHeld(r) })
 	must(t, r.EnableInbound())
 	must(t, checkSYNIsHeld(r))
+	for _, next := range []*router.Filter{filter, {OpenEgress: a.ips}} {
+		must(t, r.SetFilter(next))
+		must(t, checkSYNIsHeld(r))
+	}
 }
 
 // checkSYNIsHeld returns an error unless the router's NFQUEUE contains a packet.

@@ -87,11 +87,9 @@ func (r *Router) ClearCapture() error {
 	}))
 }
 
-// addCaptureRules flushes the table instead of recreating it: deleting a base chain drops the SYNs in the queue.
 func (r *Router) addCaptureRules(conn *nftables.Conn, c Capture, queue expr.Any) {
 	existing, _ := conn.GetSets(inetTable(captureTable)) // fails if the table does not exist yet
-	table := conn.AddTable(inetTable(captureTable))
-	conn.FlushTable(table)
+	table := flushTable(conn, captureTable)
 	r.addServices(conn, table, c.Services, existing)
 
 	// A verdict from the queue resumes at the next chain, so holding and diverting are separate chains. Both follow DNAT.

@@ -179,12 +179,10 @@ func addElements(conn *nftables.Conn, set *nftables.Set, elements []nftables.Set
 	}
 }
 
-// addDestinationRules flushes the table instead of recreating it: deleting a base chain drops the SYNs in the queue. With keepSets,
-// the sets keep their elements.
+// addDestinationRules replaces the rules. With keepSets, the sets keep their elements.
 func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []PortRange, keepSets bool) {
 	existing, _ := conn.GetSets(inetTable(destinationTable)) // fails if the table does not exist yet
-	table := conn.AddTable(inetTable(destinationTable))
-	conn.FlushTable(table)
+	table := flushTable(conn, destinationTable)
 	for _, set := range existing {
 		if set.Table = table; !keepSets {
 			conn.DelSet(set)

@@ -27,7 +27,8 @@
 //   - The nftables table "inet tombolo" does masquerading, hostPort and MSS clamping. Even without peers, a host drops a pod's packets that
 //     have the UDP port and the VNI of a site (both 8470).
 //   - The table "inet tombolo-ports" leads ports of the host into the router. It exists only with --host-node-ports, --host-network-routes,
-//     or the owner's CNI and the cluster network. The last two also add ip rules and routing table 8470.
+//     or the owner's CNI and the cluster network. The last two also add ip rules and routing table 8470. Neither applies to a packet
+//     with linkmark.Bit from the host itself.
 //   - The table "inet tombolo-site", a VXLAN socket on UDP port 8470 and the file site-addresses in the root directory exist only while the
 //     host has peers in a site.
 //   - Two rules with the comment "tombolo" are in iptables' filter table if its FORWARD chain denies by default.

@@ -77,8 +77,8 @@ func (r *Router) closeIfFiltered() error {
 func (r *Router) writeFilter(f *Filter) error {
 	return r.Do(func() error {
 		return applyRules(func(conn *nftables.Conn) {
-			deleteTable(conn, filterTable)
-			table := conn.AddTable(inetTable(filterTable))
+			table := flushTable(conn, filterTable)
+			deleteExceptionChains(conn, table)
 			// Both chains follow DNAT, so they see a Service's backend. An accept in one chain continues in the next.
 			egress := addChain(conn, table, "egress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
 			ingress := addChain(conn, table, "ingress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter+1)
@@ -114,6 +114,16 @@ func (r *Router) writeFilter(f *Filter) error {
 			}
 		})
 	})
+}
+
+// deleteExceptionChains deletes the chains that acceptance has added to the previous filter.
+func deleteExceptionChains(conn *nftables.Conn, table *nftables.Table) {
+	chains, _ := conn.ListChainsOfTableFamily(table.Family) // a chain that stays is empty, and can be reused
+	for _, c := range chains {
+		if c.Table.Name == table.Name && c.Hooknum == nil {
+			conn.DelChain(c)
+		}
+	}
 }
 
 // dropUnknownSitePods makes a peer's new pod retry, because it can connect before its address has reached this filter.

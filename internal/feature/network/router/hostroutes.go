@@ -9,10 +9,12 @@ import (
 	"slices"
 
 	"github.com/vishvananda/netlink"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/linkmark"
 )
 
 // SetHostRoutes routes the IPv4 connections that the host opens to prefixes into the router. The rules match only unbound sockets and
-// the host's address in the pod CIDR, so replies on accepted connections, such as the link, keep their route.
+// the host's address in the pod CIDR, so replies on accepted connections keep their route. So do the connections that the link dials.
 func (r *Router) SetHostRoutes(prefixes []netip.Prefix) error {
 	index := slices.IndexFunc(r.config.PodCIDRs, func(cidr netip.Prefix) bool { return cidr.Addr().Is4() })
 	if index < 0 {
@@ -27,7 +29,7 @@ func (r *Router) SetHostRoutes(prefixes []netip.Prefix) error {
 	var rules []hostRule
 	if len(prefixes) > 0 {
 		for _, source := range []netip.Addr{netip.IPv4Unspecified(), own} {
-			rules = append(rules, hostRule{af: ipv4.af, table: bridgeTable, source: Single(source)})
+			rules = append(rules, hostRule{af: ipv4.af, table: bridgeTable, source: Single(source), unmarked: linkmark.Bit})
 		}
 	}
 	return errors.Join(err, syncHostRules(rules))

@@ -77,8 +77,21 @@ func writeHostTable(c Config) error {
 			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
 		}
 		addHostPorts(addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT), pods, local)
-		addHostPorts(addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT), pods, local)
+		output := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT)
+		exemptLink(output, local)
+		addHostPorts(output, pods, local)
 	})
+}
+
+// exemptLink keeps a hostPort whose hostIP is another machine's from taking the link's connections. Those to the host itself are still
+// translated, because the owner's resolver or proxy can be a pod.
+func exemptLink(output chain, local []term) {
+	exemption := chain{output.conn, output.conn.AddChain(&nftables.Chain{Table: output.chain.Table, Name: "link"})}
+	for _, destination := range local {
+		exemption.add(destination, verdict(expr.VerdictReturn))
+	}
+	exemption.add(verdict(expr.VerdictAccept))
+	output.add(isLink(), term{&expr.Verdict{Kind: expr.VerdictJump, Chain: exemption.chain.Name}})
 }
 
 // addClampChain keeps TCP through an interface from depending on path MTU discovery, which fails where ICMP is filtered.

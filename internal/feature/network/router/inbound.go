@@ -29,10 +29,7 @@ func (r *Router) EnableInbound() error {
 			return err
 		}
 		return applyRules(func(conn *nftables.Conn) {
-			// The chains stay. Deleting a base chain drops the SYNs in the queue, and a SYN that gets its verdict at that moment is
-			// refused: it resumes at its old position in the shorter list of hooks, which skips the chain "divert".
-			table := conn.AddTable(inetTable(inboundTable))
-			conn.FlushTable(table)
+			table := flushTable(conn, inboundTable)
 			addChain(conn, table, "requests", nftables.ChainTypeFilter, nftables.ChainHookOutput, priorityMangle).
 				add(markIs(markInbound), term{&expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}})
 			addChain(conn, table, "replies", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle).

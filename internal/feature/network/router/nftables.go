@@ -13,6 +13,8 @@ import (
 	"github.com/google/nftables/expr"
 	mdnetlink "github.com/mdlayher/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/linkmark"
 )
 
 // Chain priorities, as in nft(8).
@@ -60,6 +62,14 @@ func inetTable(name string) *nftables.Table {
 // deleteTable deletes a table if it exists.
 func deleteTable(conn *nftables.Conn, name string) { conn.DelTable(conn.AddTable(inetTable(name))) }
 
+// flushTable creates a table, or removes its rules. Its chains stay, because deleting any base chain of the namespace drops the SYNs in
+// the queue. A SYN that gets its verdict at that moment is even refused: it resumes at its old position in the shorter list of hooks.
+func flushTable(conn *nftables.Conn, name string) *nftables.Table {
+	table := conn.AddTable(inetTable(name))
+	conn.FlushTable(table)
+	return table
+}
+
 // chain adds rules to a base chain within a transaction.
 type chain struct {
 	conn  *nftables.Conn
@@ -98,6 +108,11 @@ func outputIs(name string) term { return term{meta(expr.MetaKeyOIFNAME), equal([
 func toRouter() term            { return outputIs(hostUplink) }
 func markIs(mark uint32) term   { return term{meta(expr.MetaKeyMARK), equal(native(mark))} }
 func protocolIs(p uint8) term   { return term{meta(expr.MetaKeyL4PROTO), equal([]byte{p})} }
+
+// isLink matches the packets of the connections that the link dials.
+func isLink() term {
+	return term{meta(expr.MetaKeyMARK), masked(native(linkmark.Bit)), notEqual(native(0))}
+}
 
 func (f *family) matches() term { return term{meta(expr.MetaKeyNFPROTO), equal([]byte{byte(f.af)})} } //nolint:gosec // AF_INET or AF_INET6
 

@@ -107,7 +107,7 @@ func Detach(id string) error {
 	namespace, err := Open()
 	if err == nil {
 		defer namespace.Close()
-		err = namespace.Do(func() error { return errors.Join(deleteLink(record.veth()), deleteLink(record.ifb())) })
+		err = namespace.Do(record.disconnect)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -118,6 +118,22 @@ func Detach(id string) error {
 	}
 	defer unlock()
 	return release(record)
+}
+
+// disconnect deletes the pod's interfaces and conntrack entries. The filter accepts the packets of an established flow, so a client that
+// keeps sending would reach the next pod with that address. It runs inside the router.
+func (p podRecord) disconnect() error {
+	if err := errors.Join(deleteLink(p.veth()), deleteLink(p.ifb())); err != nil {
+		return err
+	}
+	state, _ := ReadState[podState](p.path()) // a pod whose record is incomplete was never connected
+	// A kernel without nf_conntrack_netlink must still release the pod.
+	_ = deleteConntrack(func(flow *netlink.ConntrackFlow) bool {
+		return slices.ContainsFunc(state.Addresses, func(addr netip.Addr) bool {
+			return flow.Forward.SrcIP.Equal(addr.AsSlice()) || flow.Reverse.SrcIP.Equal(addr.AsSlice())
+		})
+	})
+	return nil
 }
 
 // release removes a record's hostPorts and then the record, so that a failure can be retried.
@@ -191,7 +207,7 @@ func (r *Router) allocate(pod Pod, reserved map[string]int) (podRecord, error) {
 	for _, record := range records {
 		err := r.Do(func() error { _, err := netlink.LinkByName(record.veth()); return err })
 		if errors.As(err, &netlink.LinkNotFoundError{}) {
-			if err := r.Do(func() error { return deleteLink(record.ifb()) }); err != nil {
+			if err := r.Do(record.disconnect); err != nil {
 				return podRecord{}, err
 			}
 			return podRecord{record.offset, pod.ID}, release(record)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+	"k8s.io/utils/ptr"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
@@ -60,6 +61,8 @@ type hostRule struct {
 	af, table           int
 	input               string
 	source, destination netip.Prefix
+	// unmarked holds the bits that a packet's mark must not have.
+	unmarked uint32
 }
 
 // isHostRule also recognizes the rules of releases that set no protocol.
@@ -93,13 +96,16 @@ func syncHostRules(want []hostRule) error {
 	for _, wanted := range want {
 		priority := rulePriority(wanted.af, rules)
 		if i := slices.IndexFunc(stale, func(r netlink.Rule) bool {
-			return r.Priority == priority && wanted == hostRule{r.Family, r.Table, r.IifName, prefixOf(r.Src), prefixOf(r.Dst)}
+			return r.Priority == priority && wanted == hostRule{r.Family, r.Table, r.IifName, prefixOf(r.Src), prefixOf(r.Dst), ptr.Deref(r.Mask, 0)}
 		}); i >= 0 {
 			stale = slices.Delete(stale, i, i+1)
 			continue
 		}
 		rule := netlink.NewRule()
 		rule.Family, rule.Table, rule.IifName, rule.Priority, rule.Protocol = wanted.af, wanted.table, wanted.input, priority, routeProtocol
+		if wanted.unmarked != 0 {
+			rule.Mask = &wanted.unmarked
+		}
 		if wanted.source.IsValid() {
 			rule.Src = IPNet(wanted.source)
 		}

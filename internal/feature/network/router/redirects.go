@@ -90,6 +90,7 @@ func (r *Router) addRedirects(conn *nftables.Conn, rules []redirect) {
 	own := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT+1)
 	snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-2)
 	others.add(isSiteVXLAN(), verdict(expr.VerdictAccept)) // a NodePort must not take the site's traffic
+	own.add(isLink(), verdict(expr.VerdictAccept))
 	for _, rule := range rules {
 		to := netip.AddrPortFrom(UplinkAddress(rule.from.Addr()), rule.from.Port())
 		translate := slices.Concat(portIs(rule.protocol, to.Port()), destinationIn(Single(rule.from.Addr())), dnat(to))

@@ -28,13 +28,6 @@ func deleteSiteTable() error {
 	return applyRules(func(conn *nftables.Conn) { deleteTable(conn, siteTable) })
 }
 
-// flushSiteTable keeps the chains, because deleting a base chain drops the SYNs in the queue.
-func flushSiteTable(conn *nftables.Conn) *nftables.Table {
-	table := conn.AddTable(inetTable(siteTable))
-	conn.FlushTable(table)
-	return table
-}
-
 // writeSiteHostRules admits outer packets only from the peers and to own, because the kernel's socket listens at all addresses.
 func writeSiteHostRules(own netip.Addr, peers []Peer) error {
 	f, sources := familyOf(own), &Addresses{}
@@ -42,7 +35,7 @@ func writeSiteHostRules(own netip.Addr, peers []Peer) error {
 		sources.Pods = append(sources.Pods, p.Address)
 	}
 	return applyRules(func(conn *nftables.Conn) {
-		c := addChain(conn, flushSiteTable(conn), siteChain, nftables.ChainTypeFilter, nftables.ChainHookInput, priorityFilter)
+		c := addChain(conn, flushTable(conn, siteTable), siteChain, nftables.ChainTypeFilter, nftables.ChainHookInput, priorityFilter)
 		c.add(isSiteVXLAN(), destinationIn(Single(own)), sources.match(c, f, f.sourceOffset), verdict(expr.VerdictAccept))
 		c.add(isSiteVXLAN(), verdict(expr.VerdictDrop))
 	})
@@ -52,7 +45,7 @@ func writeSiteHostRules(own netip.Addr, peers []Peer) error {
 func (r *Router) writeSiteRules(s Site, mtu int) error {
 	accept, drop := verdict(expr.VerdictAccept), verdict(expr.VerdictDrop)
 	return applyRules(func(conn *nftables.Conn) {
-		table := flushSiteTable(conn)
+		table := flushTable(conn, siteTable)
 		admit := addChain(conn, table, siteChain, nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle)
 		admit.add(not(inputIs(siteLink)), accept)
 		for _, cidr := range r.config.PodCIDRs {

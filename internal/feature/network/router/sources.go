@@ -49,8 +49,7 @@ func (r *Router) admitSource(pod podRecord) error {
 // writeListedSources allows each veth in pods only its own addresses. A veth's name determines them, so a stale entry is harmless.
 func writeListedSources(podCIDRs []netip.Prefix, pods map[string][]Address) error {
 	return applyRules(func(conn *nftables.Conn) {
-		table := conn.AddTable(inetTable(sourcesTable))
-		conn.FlushTable(table)
+		table := flushTable(conn, sourcesTable)
 		c := addChain(conn, table, listedSourcesChain, nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw)
 		accept, drop := verdict(expr.VerdictAccept), verdict(expr.VerdictDrop)
 		for _, cidr := range podCIDRs {
