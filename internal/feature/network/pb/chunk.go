@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"google.golang.org/protobuf/encoding/protowire"
-	"google.golang.org/protobuf/proto"
 )
 
 // ChunkBytes is the size of the payloads whose memory is reused. A bulk transfer consists almost only of these.
@@ -41,30 +40,33 @@ func (b *Batch) Recycle() {
 	b.Frames = nil
 }
 
-// Decode is like proto.Unmarshal for an empty batch, but copies full payloads into chunks.
-func (b *Batch) Decode(wire []byte) error { return decodeFrames(wire, b, &b.Frames) }
+// Decode is like proto.Unmarshal for an empty batch, but copies full payloads into chunks, and enforces MaxElements.
+func (b *Batch) Decode(wire []byte) error {
+	return decodeFrames(wire, &decoder{message: b, frames: &b.Frames})
+}
 
 // Recycle does nothing, because the sender keeps a segment's frames until they are acknowledged.
 func (*Segment) Recycle() {}
 
 // Decode is like Batch.Decode.
-func (s *Segment) Decode(wire []byte) error { return decodeFrames(wire, s, &s.Frames) }
+func (s *Segment) Decode(wire []byte) error {
+	return decodeFrames(wire, &decoder{message: s, frames: &s.Frames})
+}
 
-// decodeFrames decodes a message whose first field is frames.
-func decodeFrames(wire []byte, message proto.Message, frames *[]*Frame) error {
+func decodeFrames(wire []byte, d *decoder) error {
 	for len(wire) > ChunkBytes {
 		_, _, n := protowire.ConsumeField(wire)
 		if n < 0 {
 			return protowire.ParseError(n)
 		}
 		if flow, offset := chunkHeader(wire[:n]); offset > 0 {
-			*frames = append(*frames, chunkFrame(flow, append(NewChunk()[:0], wire[offset:n]...)))
-		} else if err := (proto.UnmarshalOptions{Merge: true}).Unmarshal(wire[:n], message); err != nil {
+			d.addChunk(flow, append(NewChunk()[:0], wire[offset:n]...))
+		} else if err := d.merge(wire[:n]); err != nil {
 			return err
 		}
 		wire = wire[n:]
 	}
-	return proto.UnmarshalOptions{Merge: true}.Unmarshal(wire, message)
+	return d.merge(wire)
 }
 
 // chunkHeader returns the flow and the offset of the payload if a field of a Batch or Segment is a frame with only a flow and a full
@@ -89,8 +91,4 @@ func consumeTagged(wire []byte, tag byte) (value uint64, rest []byte) {
 		return 0, nil
 	}
 	return value, wire[1+n:]
-}
-
-func chunkFrame(flow uint64, chunk []byte) *Frame {
-	return &Frame{Flow: flow, Kind: &Frame_Data{Data: chunk}}
 }

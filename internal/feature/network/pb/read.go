@@ -9,8 +9,6 @@ import (
 	"io"
 	"slices"
 	"sync"
-
-	"google.golang.org/protobuf/proto"
 )
 
 const (
@@ -32,14 +30,16 @@ func RecycleWireBuffer(buffer *[]byte) { wireBuffers.Put(buffer) }
 func NewReader(conn io.Reader) *bufio.Reader { return bufio.NewReaderSize(conn, readerBytes) }
 
 // DecodeFrom is like Decode for the next size bytes of r. It reads full payloads directly into chunks, which saves a copy.
-func (b *Batch) DecodeFrom(r *bufio.Reader, size int) error { return readFrames(r, size, b, &b.Frames) }
+func (b *Batch) DecodeFrom(r *bufio.Reader, size int) error {
+	return readFrames(r, size, &decoder{message: b, frames: &b.Frames})
+}
 
 // DecodeFrom is like Batch.DecodeFrom.
 func (s *Segment) DecodeFrom(r *bufio.Reader, size int) error {
-	return readFrames(r, size, s, &s.Frames)
+	return readFrames(r, size, &decoder{message: s, frames: &s.Frames})
 }
 
-func readFrames(r *bufio.Reader, size int, message proto.Message, frames *[]*Frame) error {
+func readFrames(r *bufio.Reader, size int, d *decoder) error {
 	for size > ChunkBytes {
 		head, err := r.Peek(maxChunkHeader)
 		if err != nil {
@@ -54,26 +54,26 @@ func readFrames(r *bufio.Reader, size int, message proto.Message, frames *[]*Fra
 		if flow, offset := chunkHeader(head); offset > 0 {
 			_, _ = r.Discard(offset) // these bytes are in the buffer
 			chunk := NewChunk()
-			*frames = append(*frames, chunkFrame(flow, chunk))
+			d.addChunk(flow, chunk)
 			_, err = io.ReadFull(r, chunk)
 		} else {
-			err = mergeFrom(r, fieldBytes, message)
+			err = mergeFrom(r, fieldBytes, d)
 		}
 		if err != nil {
 			return err
 		}
 		size -= fieldBytes
 	}
-	return mergeFrom(r, size, message)
+	return mergeFrom(r, size, d)
 }
 
 // mergeFrom adds the fields in the next size bytes of r to a message.
-func mergeFrom(r io.Reader, size int, message proto.Message) error {
+func mergeFrom(r io.Reader, size int, d *decoder) error {
 	buffer := NewWireBuffer()
 	defer RecycleWireBuffer(buffer)
 	*buffer = slices.Grow((*buffer)[:0], size)[:size]
 	if _, err := io.ReadFull(r, *buffer); err != nil {
 		return err
 	}
-	return proto.UnmarshalOptions{Merge: true}.Unmarshal(*buffer, message)
+	return d.merge(*buffer)
 }
