@@ -116,6 +116,14 @@ func (d *Directory) Owner(addr netip.Addr) *Member {
 	return d.blocks[index].owner
 }
 
+// PodCIDRs returns the pod CIDRs that the named node holds.
+func (d *Directory) PodCIDRs(name string) []netip.Prefix {
+	if member := d.byName[name]; member != nil {
+		return member.PodCIDRs
+	}
+	return nil
+}
+
 // Reachable returns the pod CIDRs of the nodes, other than the named one, that accept connections.
 func (d *Directory) Reachable(except string) (cidrs []netip.Prefix) {
 	for _, block := range d.blocks {

@@ -38,8 +38,8 @@
 //     that asks.
 //
 // The node keeps trying, with pauses of up to 10 s. It also dials itself while it cannot review the token of a gateway that it has not
-// used for an hour, if the machine has its own route to the source, and beyond a limit. A gateway accepts 7,168 flows and 896 for DNS, at
-// most 4,096 of them from one node. The first two limits also apply to a node's flows to all gateways.
+// used for an hour, and if the machine has its own route to the source. A gateway accepts 7,168 flows and 896 for DNS, at most 4,096 of
+// them from one node, and refuses further ones. The first two limits also apply to a node's flows to all gateways.
 //
 // # The flow budget
 //

@@ -130,15 +130,14 @@ func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, targe
 	}
 }
 
-// declined returns why the node must dial a flow that a gateway has not confirmed, or nil if the client must get the error.
+// declined returns why the node must dial a flow that a gateway has not confirmed, or nil if the client must get the error. A flow
+// beyond a limit is refused, or a pod could fill the limit in order to connect as the node pod.
 func declined(target tunnel.Target, err error) error {
 	switch reason := tunnel.ReasonOf(err); {
 	case reason == networkpb.Reason_REASON_UNKNOWN_DESTINATION:
 		return ErrNotLocal
 	case reason == networkpb.Reason_REASON_UNKNOWN_SOURCE:
 		return errors.New("the gateway does not route the pod's address to this node")
-	case reason == networkpb.Reason_REASON_FLOW_LIMIT:
-		return errors.New("the gateway has too many flows")
 	case reason == networkpb.Reason_REASON_LINK_DOWN && target.IsDNS(): // the host would answer as it does without a link
 		return err
 	}

@@ -136,7 +136,7 @@ func TestNodeDialsOnlyWhatTheGatewayDeclines(t *testing.T) {
 		}
 		for reason, want := range map[networkpb.Reason]string{
 			networkpb.Reason_REASON_UNKNOWN_DESTINATION: "direct: " + ErrNotLocal.Error() + ": hello",
-			networkpb.Reason_REASON_FLOW_LIMIT:          "direct: the gateway has too many flows",
+			networkpb.Reason_REASON_FLOW_LIMIT:          "flow aborted: flow_limit",
 			networkpb.Reason_REASON_REFUSED:             "flow aborted: refused",
 			networkpb.Reason_REASON_TIMEOUT:             "flow aborted: timeout",
 			networkpb.Reason_REASON_LINK_DOWN:           "flow aborted: link_down", // a gateway that drains
@@ -260,4 +260,13 @@ func TestPatienceDependsOnTheFirstResponse(t *testing.T) {
 			t.Errorf("%s: flows wait for %v, want %v", name, got, tc.want)
 		}
 	}
+}
+
+func TestOnePodCannotTakeAllFlowsOfItsHostAtAGateway(t *testing.T) {
+	b := newLastHopBed(t, gatewayUser, clock.RealClock{})
+	for range maxNodeFlows * sourceShare / (sourceShare + 1) {
+		b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, 80), viaGateway)
+	}
+	b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, ownPod, 80), "flow aborted: flow_limit")
+	b.expect(b.send(networkpb.Protocol_PROTOCOL_TCP, "10.251.1.3", 80), viaGateway)
 }

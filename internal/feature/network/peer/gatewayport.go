@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"sync"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -19,13 +20,15 @@ const (
 	// One node's share of a gateway. It needs one connection, but those of its previous processes can linger.
 	maxNodeConnections = 8
 	maxNodeFlows       = 4096
+	// sourceShare stops a pod at seven eighths of the flows that the other pods of its host have left.
+	sourceShare = 7
 )
 
 // ServeNodes is Serve for a gateway. It accepts only nodes, to which it presents the result of token. It needs neither o.Reviews nor
 // o.Pool.
 func ServeNodes(ctx context.Context, listener net.Listener, token func() string, o ServerOptions) {
 	connections := &shares{limit: maxNodeConnections, used: map[string]int{}}
-	flows := &shares{limit: maxNodeFlows, used: map[string]int{}}
+	flows := &flowShares{byNode: map[string]int{}, bySource: map[netip.Addr]int{}}
 	s := newServer(o)
 	s.Gateway = ""
 	s.account = tunnel.NewAccount(tunnel.LastHopLimits)
@@ -40,10 +43,10 @@ func ServeNodes(ctx context.Context, listener net.Listener, token func() string,
 		switch owner := o.Directory().Owner(flow.Source.Addr()); {
 		case owner == nil: // the Node was just deleted
 			flow.Abort(networkpb.Reason_REASON_UNKNOWN_SOURCE)
-		case !flows.take(owner.Name):
+		case !flows.take(owner.Name, flow.Source.Addr()):
 			flow.Abort(networkpb.Reason_REASON_FLOW_LIMIT)
 		default:
-			defer flows.release(owner.Name)
+			defer flows.release(owner.Name, flow.Source.Addr())
 			o.Accept(flow)
 		}
 	}
@@ -71,8 +74,37 @@ func (s *shares) take(node string) bool {
 func (s *shares) release(node string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.used[node]--
-	if s.used[node] == 0 {
-		delete(s.used, node)
+	decrement(s.used, node)
+}
+
+// flowShares limits the flows of each node, and shares them among its pods.
+type flowShares struct {
+	mu       sync.Mutex
+	byNode   map[string]int
+	bySource map[netip.Addr]int
+}
+
+func (s *flowShares) take(node string, source netip.Addr) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.bySource[source] >= sourceShare*(maxNodeFlows-s.byNode[node]) {
+		return false
+	}
+	s.byNode[node]++
+	s.bySource[source]++
+	return true
+}
+
+func (s *flowShares) release(node string, source netip.Addr) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	decrement(s.byNode, node)
+	decrement(s.bySource, source)
+}
+
+func decrement[K comparable](counts map[K]int, key K) {
+	counts[key]--
+	if counts[key] == 0 {
+		delete(counts, key)
 	}
 }
