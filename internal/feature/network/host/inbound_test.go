@@ -169,7 +169,8 @@ func TestFilterHoldsWithoutTheHostProcess(t *testing.T) {
 			}},
 		}},
 	}, nil, known)
-	resp, err := m.client.Configure(t.Context(), &networkpb.ConfigureRequest{Filter: policies.Filter(local, nil, nil, nil)})
+	filter, _ := policies.Filter(local, nil, nil, nil)
+	resp, err := m.client.Configure(t.Context(), &networkpb.ConfigureRequest{Filter: filter})
 	if err != nil || !resp.GetFiltered() {
 		t.Fatalf("Configure: %v, %v", resp, err)
 	}

@@ -94,7 +94,7 @@ func (c *Controller) assembleState() {
 		runningPods: o.LocalPods,
 		setPolicies: c.dialer.SetPolicies,
 	}
-	c.host = &hostClient{NetworkServiceClient: o.Host, hostDown: o.HostDown, running: &c.running, clock: o.Clock}
+	c.host = &hostClient{NetworkServiceClient: o.Host, hostDown: o.HostDown, waiting: c.refreshPolicies, clock: o.Clock}
 	c.sender = &stateSender{host: c.host, index: c.tables.index, storeLists: snapshots, logger: o.Logger}
 	c.snapshots = &snapshotter{sender: c.sender, dns: c.dns, changed: o.SnapshotChanged, logger: o.Logger}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -18,6 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
 // clusterWatch owns the informers, and the directory of peers that it derives from them.
@@ -37,6 +40,9 @@ type clusterWatch struct {
 	peersDenied bool
 	// directory is also read by the peers' connections.
 	directory atomic.Pointer[peer.Directory]
+	// hostCIDRs is that of the last topology. filtered is what it leaves of the pods in unfiltered.
+	hostCIDRs            services.HostCIDRs
+	unfiltered, filtered *podindex.Index
 }
 
 // watch starts the informers on first use, and waits for their first lists. connected is whether the tunnels run.
@@ -48,13 +54,7 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 		if err != nil {
 			return err
 		}
-		c.watcher = w
-		w.track(c.signal.wake)
-		objectcache.Group{w.services, w.slices}.Start(ctx, c.running, func() {})
-		w.others().Start(ctx, c.running, c.signal.notify)
-		if w.pods != nil {
-			w.pods.Start(ctx, c.running, c.signal.notifyPods)
-		}
+		c.start(ctx, w)
 	}
 	informers := append(c.watcher.others(), c.watcher.services, c.watcher.slices)
 	// A denied request is repeated only while traffic flows, so that an API outage does not hold up a reconnection.
@@ -91,6 +91,16 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	return nil
 }
 
+func (c *clusterWatch) start(ctx context.Context, w *watcher) {
+	c.watcher = w
+	w.track(c.signal.wake)
+	objectcache.Group{w.services, w.slices}.Start(ctx, c.running, func() {})
+	w.others().Start(ctx, c.running, c.signal.notify)
+	if w.pods != nil {
+		w.pods.Start(ctx, c.running, c.signal.notifyPods)
+	}
+}
+
 // hasPeerRecord reports whether the Node has the peer annotation, as it does from the previous process after a restart.
 func (c *clusterWatch) hasPeerRecord() bool {
 	if c.peers == nil {
@@ -106,6 +116,7 @@ type topology struct {
 	serviceCIDRs, peers []netip.Prefix
 	site                []*networkpb.SitePeer
 	machines            []*v1.Node
+	hostCIDRs           services.HostCIDRs
 }
 
 // readTopology also updates the directory and the address scope.
@@ -115,9 +126,32 @@ func (c *clusterWatch) readTopology(network hostNetwork) topology {
 		t.machines = objectcache.List[*v1.Node](c.peers.Nodes)
 		directory := c.peers.Directory(WholePool(c.settings.Pool))
 		c.scope.setOtherNodes(directory.Others(c.nodeName), t.machines)
+		t.hostCIDRs = c.hostCIDRsOf(t.machines, directory)
+		c.hostCIDRs, c.unfiltered = t.hostCIDRs, nil
 		if c.directory.Store(directory); c.settings.usesPeerPort(network) {
 			t.peers, t.site = directory.Reachable(c.nodeName), network.site.peers(directory, c.nodeName)
 		}
 	}
 	return t
+}
+
+// hostCIDRsOf lets each other Tombolo node use the CIDRs that it has claimed, those of its Node's spec, and the allowed ones.
+func (c *clusterWatch) hostCIDRsOf(nodes []*v1.Node, directory *peer.Directory) services.HostCIDRs {
+	hosts := services.HostCIDRs{}
+	for _, node := range nodes {
+		if node.Name != c.nodeName && services.IsTombolo(node) {
+			assigned, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
+			hosts[node.Name] = slices.Concat(directory.PodCIDRs(node.Name), assigned, c.settings.AllowedHostCIDRs)
+		}
+	}
+	return hosts
+}
+
+// pods returns the cached pods at the addresses that count. It returns the same pointer until they or the topology change.
+func (c *clusterWatch) pods() *podindex.Index {
+	all := c.watcher.pods.Snapshot()
+	if all != c.unfiltered {
+		c.unfiltered, c.filtered = all, c.hostCIDRs.Filter(all)
+	}
+	return c.filtered
 }

@@ -23,9 +23,11 @@ import (
 const (
 	// sourceMaxAge is how long the list of pod IPs is trusted.
 	sourceMaxAge = time.Second
-	// A node that has just started may not have observed a pod yet, so an unknown source is looked up again for a while.
-	sourceRetries     = 30
-	sourceRetryPeriod = 100 * time.Millisecond
+	// The node may not have observed a pod yet, so it looks up an unknown address again for a while.
+	observationTimeout = 3 * time.Second
+	observationPeriod  = 100 * time.Millisecond
+	// newPodTimeout is how long after the start of a container a busy kubelet may take to report the pod's address.
+	newPodTimeout = 10 * time.Second
 	// inheritedGrace is how long a new engine may take to observe all pods.
 	inheritedGrace = time.Minute
 )
@@ -55,6 +57,7 @@ type selections struct {
 	mu        sync.Mutex
 	sticky    map[client]stickiness
 	endpoints map[*tunnel.Flow]netip.AddrPort // of the open flows
+	receivers map[*tunnel.Flow]netip.Addr     // of the UDP flows to this node's pods
 }
 
 // client is a pod as the client of one Service port.
@@ -71,7 +74,7 @@ type stickiness struct {
 // NewDialer returns a Dialer whose clients must retry until it has a table. podIPs returns the IPs of the node's running pods.
 func NewDialer(podIPs func() []netip.Addr, clk clock.Clock) *Dialer {
 	d := &Dialer{podIPs: podIPs, clock: clk}
-	d.selections = &selections{sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}}
+	d.selections = &selections{sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}, receivers: map[*tunnel.Flow]netip.Addr{}}
 	d.table.Store(&services.Table{})
 	return d
 }
@@ -117,19 +120,26 @@ func (d *Dialer) pick(flow *tunnel.Flow, backends services.Backends) netip.AddrP
 	return endpoint
 }
 
+func (d *Dialer) setReceiver(flow *tunnel.Flow, pod netip.Addr) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.receivers[flow] = pod
+}
+
 func (d *Dialer) forget(flow *tunnel.Flow) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.endpoints, flow)
+	delete(d.receivers, flow)
 }
 
 // Prune ends the flows of pods that are gone, and the UDP flows whose endpoint is gone so that the next datagram gets another.
-// TCP connections outlive their endpoint's removal, as they do with kube-proxy, and so do UDP flows to a pod's own address.
+// TCP connections outlive their endpoint's removal, as they do with kube-proxy, and so do UDP flows to the address of a pod on another node.
 func (d *Dialer) Prune() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	table := d.table.Load()
-	if len(d.endpoints) == 0 && len(d.sticky) == 0 || !d.inheritedUntil.IsZero() && table.Cluster == nil {
+	if len(d.endpoints)+len(d.sticky)+len(d.receivers) == 0 || !d.inheritedUntil.IsZero() && table.Cluster == nil {
 		return
 	}
 	now, running := d.clock.Now(), map[netip.Addr]bool{}
@@ -139,6 +149,11 @@ func (d *Dialer) Prune() {
 	gone := func(c client) bool {
 		unobserved := now.Before(d.inheritedUntil) && table.Reported(c.source)
 		return !isListener(c.destination) && !running[c.source] && !unobserved && !isHost(table, c.source)
+	}
+	for flow, pod := range d.receivers {
+		if gone(client{source: pod}) { // the next pod with that address has its own policies
+			flow.Abort(networkpb.Reason_REASON_UNSPECIFIED)
+		}
 	}
 	maps.DeleteFunc(d.sticky, func(c client, s stickiness) bool { return gone(c) || now.After(s.expires) })
 	for flow, endpoint := range d.endpoints {

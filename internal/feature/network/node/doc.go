@@ -42,6 +42,9 @@
 // A connection to a Service without a usable endpoint is refused. If an endpoint does not respond within 10 s, the pod's connection keeps
 // waiting, and its next retransmission selects an endpoint again. tombolo_network_dial_errors_total counts both.
 //
+// A kubelet reports a pod's IP only after its container has started. A flow that the policies deny therefore waits for newPodTimeout if
+// its source may be such a pod. A flow to an endpoint waits until the pod cache has that pod, whose policies are unknown until then.
+//
 // # Stored formats
 //
 // These exist since release 0.2:

@@ -47,6 +47,7 @@ func (c *Controller) updateFilterOnly(ctx context.Context) error {
 }
 
 func (c *Controller) rebuildFilter() *networkpb.Filter {
-	c.policies.rebuildPolicies(c.cluster.watcher, &services.Table{}, c.network.ownCIDRs)
+	c.policies.rebuildPolicies(c.cluster, &services.Table{}, c.network.ownCIDRs)
+	c.warnings.reportLimits(nil, c.policies.overLimit)
 	return c.policies.filter
 }

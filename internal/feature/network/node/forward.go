@@ -7,6 +7,7 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"time"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
@@ -63,7 +64,13 @@ func isHost(table *services.Table, addr netip.Addr) bool {
 
 // serveService selects an endpoint for the flow's destination.
 func (d *Dialer) serveService(flow *tunnel.Flow) {
-	backends, known := lookup(d.table.Load(), destinationOf(flow))
+	var backends services.Backends
+	var known bool
+	d.await(flow.Context(), func() bool {
+		table := d.table.Load()
+		backends, known = lookup(table, destinationOf(flow))
+		return known || !table.MayBecomeReachable(flow.Destination.Addr())
+	})
 	switch {
 	case !known:
 		flow.Abort(d.unknown(netip.Addr{}, networkpb.Reason_REASON_UNKNOWN_DESTINATION))
@@ -85,11 +92,17 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 	case local && !toHost && !d.await(flow.Context(), func() bool { return d.isPod(endpoint.Addr()) && d.policyKnows(endpoint.Addr()) }):
 		flow.Abort(d.unknown(endpoint.Addr(), networkpb.Reason_REASON_UNKNOWN_DESTINATION))
+	case table.IsPodEndpoint(endpoint.Addr()) && !d.await(flow.Context(), func() bool { return d.policyKnows(endpoint.Addr()) }):
+		flow.Abort(networkpb.Reason_REASON_LINK_DOWN) // the pod may be gone, and the client's retry can get another endpoint
 	case !d.allowed(flow.Context(), table, next):
 		flow.Abort(networkpb.Reason_REASON_NETWORK_POLICY)
 	case isKubelet:
 		flow.Connect(net.Dialer{}, kubeletAPI)
 	case local:
+		if flow.Protocol == networkpb.Protocol_PROTOCOL_UDP && !toHost {
+			d.setReceiver(flow, endpoint.Addr())
+			defer d.forget(flow)
+		}
 		flow.Forward(d.ToHost, next)
 	case networkpb.Contains(table.Peers, endpoint.Addr()):
 		// A peer accepts only this node's own addresses, so a client of a NodePort is masqueraded, as it is by kube-proxy.
@@ -106,30 +119,41 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	}
 }
 
-// policyKnows reports whether the NetworkPolicies of a pod on this node can be evaluated, or need not be.
+// policyKnows reports whether the NetworkPolicies of a pod can be evaluated, or need not be.
 func (d *Dialer) policyKnows(pod netip.Addr) bool {
 	policies := d.policies.Load()
 	return policies == nil || policies.Knows(pod)
 }
 
+// allowed reports whether the NetworkPolicies allow a flow. A new pod can connect, or be dialed, before its status has reached this node,
+// so a denial waits for that status.
 func (d *Dialer) allowed(ctx context.Context, table *services.Table, t tunnel.Target) (allowed bool) {
-	source := t.Source.Addr()
-	// A new pod on another host can connect before its status has reached this node, so its denial waits for that status.
-	d.await(ctx, func() bool {
+	source, destination := t.Source.Addr(), t.Destination.Addr()
+	d.awaitFor(ctx, newPodTimeout, func() bool {
 		policies := d.policies.Load()
 		allowed = policies == nil || policies.Allows(t.Protocol, source, t.Destination)
-		return allowed || policies.Knows(source) || !networkpb.Contains(table.Peers, source)
+		if allowed {
+			return true
+		}
+		mayBeNew := func(addr netip.Addr) bool { return !policies.Knows(addr) && table.MayBePod(addr) }
+		premature := mayBeNew(source) || mayBeNew(destination) && networkpb.Contains(table.Peers, destination)
+		return !premature
 	})
 	return allowed
 }
 
-// await polls a condition for a few seconds, and reports whether it came true.
+// await is awaitFor with observationTimeout.
 func (d *Dialer) await(ctx context.Context, done func() bool) bool {
-	for attempt := 0; !done(); attempt++ {
-		if attempt == sourceRetries || ctx.Err() != nil {
+	return d.awaitFor(ctx, observationTimeout, done)
+}
+
+// awaitFor polls a condition, and reports whether it came true in time.
+func (d *Dialer) awaitFor(ctx context.Context, timeout time.Duration, done func() bool) bool {
+	for waited := time.Duration(0); !done(); waited += observationPeriod {
+		if waited >= timeout || ctx.Err() != nil {
 			return false
 		}
-		d.clock.Sleep(sourceRetryPeriod)
+		d.clock.Sleep(observationPeriod)
 	}
 	return true
 }

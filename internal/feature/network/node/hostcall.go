@@ -5,7 +5,6 @@ package node
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/containerd/errdefs/pkg/errgrpc"
@@ -22,36 +21,42 @@ const (
 	hostTimeout = time.Minute
 	// hostDownTimeout replaces hostTimeout while the host does not respond.
 	hostDownTimeout = 2 * time.Second
+	waitingPeriod   = 250 * time.Millisecond
 )
 
 // hostClient holds what callHost needs for a unary call to the host.
 type hostClient struct {
 	networkpb.NetworkServiceClient
 	hostDown func() time.Time
-	running  *sync.WaitGroup
-	clock    clock.WithTicker
+	// waiting is called in the caller's goroutine, every waitingPeriod of a call.
+	waiting func()
+	clock   clock.WithTicker
 }
 
 // callHost gives up early while the host is down, because the NodePorts' backends must follow the cluster in the meantime.
 func callHost[Req, Resp proto.Message](
 	ctx context.Context, h *hostClient, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
-) (Resp, error) {
+) (resp Resp, err error) {
 	ctx, cancel := context.WithTimeout(poll.Mark(ctx), hostTimeout)
 	defer cancel()
-	h.running.Go(func() {
-		ticker := h.clock.NewTicker(hostDownTimeout)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticker.C():
-				if !h.hostDown().IsZero() {
-					cancel()
-				}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		resp, err = rpc(ctx, req)
+	}()
+	checks, pauses := h.clock.NewTicker(hostDownTimeout), h.clock.NewTicker(waitingPeriod)
+	defer checks.Stop()
+	defer pauses.Stop()
+	for {
+		select {
+		case <-done:
+			return resp, errgrpc.ToNative(err)
+		case <-pauses.C():
+			h.waiting()
+		case <-checks.C():
+			if !h.hostDown().IsZero() {
+				cancel()
 			}
 		}
-	})
-	resp, err := rpc(ctx, req)
-	return resp, errgrpc.ToNative(err)
+	}
 }

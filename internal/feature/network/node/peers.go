@@ -100,7 +100,8 @@ func (p *peerPort) record(network hostNetwork, clusterNetwork bool) *string {
 	return new(string(text))
 }
 
-// publish writes the Node's annotation if it differs.
+// publish writes the Node's annotation if it differs. It uses the status subresource, as a kubelet does, because a webhook for Nodes
+// can run on this host, and is unreachable until the write has succeeded.
 func (p *peerPort) publish(ctx context.Context, network hostNetwork, clusterNetwork bool) {
 	node := p.node()
 	if node == nil || p.clock.Since(p.publishedAt) < publishPeriod {
@@ -114,7 +115,7 @@ func (p *peerPort) publish(ctx context.Context, network hostNetwork, clusterNetw
 	patch, _ := json.Marshal(map[string]map[string]map[string]*string{"metadata": {"annotations": {networkpb.AnnotationPeer: want}}}) // as above
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	if _, err := p.client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+	if _, err := p.client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}, "status"); err != nil {
 		p.publishedAt = p.clock.Now().Add(apiTimeout) // a slow API server must not stall the loop
 		p.logger.Warn("Failed to publish the node's peer address, will retry", "error", err)
 	}

@@ -5,6 +5,7 @@ package node
 
 import (
 	"maps"
+	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -12,22 +13,29 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
+// podState is what a rebuild needs to know of a pod beyond the EndpointSlices.
+type podState struct {
+	// running holds the names of the running containers of a pod on the host network.
+	running string
+	ready   bool
+}
+
 // podTracker detects the changes of the node's pods that need a rebuild. Its methods take services.Table.Stale of the current table.
 type podTracker struct {
 	pods        func() []*v1.Pod
 	podsVersion func() uint64
 	statuses    func() ([]*v1.Pod, bool)
 
-	// podState is the result of describePods at the last rebuild.
-	podState map[types.UID]bool
-	// confirmed is set if a comparison since that rebuild has found podState current, for the pods of confirmedVersion.
+	// states is the result of describePods at the last rebuild.
+	states map[types.UID]podState
+	// confirmed is set if a comparison since that rebuild has found states current, for the pods of confirmedVersion.
 	confirmed        bool
 	confirmedVersion uint64
 }
 
 // record must precede a rebuild's own reading of the pods.
 func (p *podTracker) record(stale bool) {
-	p.podState, p.confirmed = p.describePods(stale), false
+	p.states, p.confirmed = p.describePods(stale), false
 }
 
 // changed reports whether the pods differ from those of the last rebuild. Readiness has no version, so it is compared for as
@@ -37,23 +45,22 @@ func (p *podTracker) changed(stale bool) bool {
 	if p.confirmed && version == p.confirmedVersion && !stale {
 		return false
 	}
-	p.confirmed, p.confirmedVersion = maps.Equal(p.podState, p.describePods(stale)), version
+	p.confirmed, p.confirmedVersion = maps.Equal(p.states, p.describePods(stale)), version
 	return !p.confirmed
 }
 
-// describePods returns what a rebuild needs to know of the pods beyond the EndpointSlices: which pods use the host network and, while
-// the slices are stale, which are ready.
-func (p *podTracker) describePods(stale bool) map[types.UID]bool {
-	state := map[types.UID]bool{}
+// describePods returns the states of the pods that use the host network and, while the slices are stale, of all pods.
+func (p *podTracker) describePods(stale bool) map[types.UID]podState {
+	state := map[types.UID]podState{}
 	for _, pod := range p.pods() {
 		if pod.Spec.HostNetwork {
-			state[pod.UID] = false
+			state[pod.UID] = podState{running: strings.Join(services.RunningContainers(pod), ",")}
 		}
 	}
 	if stale {
 		pods, _ := p.statuses()
 		for _, pod := range pods {
-			state[pod.UID] = services.IsReady(pod)
+			state[pod.UID] = podState{running: state[pod.UID].running, ready: services.IsReady(pod)}
 		}
 	}
 	return state

@@ -109,22 +109,30 @@ type policyBuilder struct {
 	// filter and localPods are those of the last rebuild. filter is nil if the node enforces no policies.
 	filter    *networkpb.Filter
 	localPods map[netip.Addr]types.UID
+	// overLimit holds the namespaces whose rules the filter lacks in part.
+	overLimit []string
 }
 
 // rebuildPolicies gives the dialer the current policies, and computes the host's filter.
-func (b *policyBuilder) rebuildPolicies(w *watcher, table *services.Table, ownCIDRs []netip.Prefix) {
+func (b *policyBuilder) rebuildPolicies(cluster *clusterWatch, table *services.Table, ownCIDRs []netip.Prefix) {
 	if !b.enforced {
 		if b.snapshots {
 			_, b.localPods = indexPods(podindex.New(), b.runningPods(), b.nodeName, nil)
 		}
 		return
 	}
-	var pods *podindex.Index
-	pods, b.localPods = indexPods(w.pods.Snapshot(), b.runningPods(), b.nodeName, ownCIDRs)
-	policies := netpolicy.New(objectcache.List[*networkingv1.NetworkPolicy](w.policies), objectcache.List[*v1.Namespace](w.namespaces), pods)
+	var policies *netpolicy.Evaluator
+	policies, b.localPods = b.evaluator(cluster, ownCIDRs)
 	b.setPolicies(policies)
 	site := networkpb.SiteCIDRs(table.Cluster.GetSitePeers())
-	b.filter = policies.Filter(slices.Collect(maps.Keys(b.localPods)), site, table.Cluster.GetDnsServers(), table.DNSEndpoints)
+	b.filter, b.overLimit = policies.Filter(slices.Collect(maps.Keys(b.localPods)), site, table.Cluster.GetDnsServers(), table.DNSEndpoints)
+}
+
+// evaluator returns the current policies, and the UIDs of the pods on this node that they cover.
+func (b *policyBuilder) evaluator(cluster *clusterWatch, ownCIDRs []netip.Prefix) (*netpolicy.Evaluator, map[netip.Addr]types.UID) {
+	pods, local := indexPods(cluster.pods(), b.runningPods(), b.nodeName, ownCIDRs)
+	policies := objectcache.List[*networkingv1.NetworkPolicy](cluster.watcher.policies)
+	return netpolicy.New(policies, objectcache.List[*v1.Namespace](cluster.watcher.namespaces), pods), local
 }
 
 // indexPods returns the pods as the policies must see them, and the UIDs of those on this node. running holds this node's sandboxes, which

@@ -21,12 +21,17 @@ import (
 // apiTimeout is short, because pod traffic waits for a reconciliation after each reconnection.
 const apiTimeout = 5 * time.Second
 
+// maxHostSubnets bounds the work that a host's report causes.
+const maxHostSubnets = 64
+
 // hostNetwork is what the reconciliations have established about the host's pod network.
 type hostNetwork struct {
 	// ownCIDRs are those of the built-in pod network, and hostAccepts is whether the host takes flows to them.
 	ownCIDRs    []netip.Prefix
 	hostAccepts bool
 	externalCNI bool
+	// subnets are the networks that the host is attached to.
+	subnets []netip.Prefix
 	// claimPending is set while a transient error keeps ownCIDRs unknown, as when a restarted process reaches its host before its Node.
 	claimPending bool
 	// filterOnly is set if the host enforces the NetworkPolicies without the cluster network, as when its policy denies that.
@@ -81,6 +86,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	decision := c.opts.Decide(host)
 	c.status.builtIn.Store(new(decision.BuiltIn))
 	c.network.site = c.opts.siteOf(host)
+	c.network.subnets, _ = networkpb.Parse(host.GetSubnets()[:min(len(host.GetSubnets()), maxHostSubnets)], netip.ParsePrefix)
 	addProblems(found, host, decision)
 	c.network.externalCNI, c.network.hostAccepts = host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL, host.GetAcceptsInbound()
 	if c.network.externalCNI && c.opts.NetworkPolicy {

@@ -34,7 +34,7 @@ func (c *Controller) publishReport() {
 
 // messages returns the sorted messages of the current warnings that have one of the reasons.
 func (r *warningReporter) messages(reasons ...string) (messages []string) {
-	for _, set := range []warnings{r.problems, r.hostWarnings} {
+	for _, set := range []warnings{r.problems, r.hostWarnings, r.limits} {
 		for w := range set {
 			if slices.Contains(reasons, w.reason) {
 				messages = append(messages, w.message)

@@ -23,20 +23,31 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 		c.dialer.preserver.locator.Store(newPodLocator(c.cluster.watcher.pods.Snapshot, c.tables.topology.machines, c.opts.NodeIP()))
 	}
 	if c.opts.PodToPod && (othersChanged || podsChanged) {
-		c.tables.pods.current = c.cluster.watcher.pods.Snapshot()
+		c.tables.pods.current = c.cluster.pods()
 	}
 	c.tables.pods.advance(c.opts.Clock.Now(), c.tables.table)
 	previous := c.tables.table
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, &c.cluster.watcher.serviceChanges)
 	if othersChanged || podsChanged || !c.opts.NetworkPolicy || !sameDNS(previous, table) {
-		c.policies.rebuildPolicies(c.cluster.watcher, table, c.network.ownCIDRs)
+		c.policies.rebuildPolicies(c.cluster, table, c.network.ownCIDRs)
 	}
 	req := &networkpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.policies.filter}
 	c.dialer.SetTable(table)
 	c.listeners.sync(ctx, table.Listeners)
 	c.podWarner.warnPods(ctx, c.network, table)
+	c.warnings.reportLimits(table.OverLimit, c.policies.overLimit)
 	return req
+}
+
+// refreshPolicies gives the dialer the current policies while a call to the host is outstanding, so that a host cannot keep an old
+// policy in effect by stalling. The changes stay marked for the next rebuild.
+func (c *Controller) refreshPolicies() {
+	changed := c.signal.othersChanged.Load() || c.signal.podsChanged.Load()
+	if changed && c.dialer.policies.Load() != nil {
+		policies, _ := c.policies.evaluator(c.cluster, c.network.ownCIDRs)
+		c.dialer.SetPolicies(policies)
+	}
 }
 
 // sameDNS reports whether two tables agree in all that the filter takes from the Services.

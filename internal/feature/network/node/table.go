@@ -6,6 +6,7 @@ package node
 import (
 	"net"
 	"net/netip"
+	"slices"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -40,6 +41,12 @@ func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges
 		PodCIDRs: network.ownCIDRs, Inbound: network.hostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
 		ClusterDNS: b.clusterDNS, Domain: b.domain, Egress: b.settings.Egress, KubeletAPI: b.kubeletAPI,
 		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts, DirectEndpoints: b.settings.DirectEndpoints,
+		HostCIDRs: b.topology.hostCIDRs, NetworkPolicy: b.settings.NetworkPolicy,
+	}
+	for _, subnet := range network.subnets { // the others come and go with the host's containers, and must not outdate the table
+		if slices.ContainsFunc(in.ServiceCIDRs, subnet.Overlaps) {
+			in.HostSubnets = append(in.HostSubnets, subnet)
+		}
 	}
 	in.OwnPods, _ = b.statuses()
 	in.HostIPs, _ = networkpb.Parse(b.hostIPs.HostIPs(), netip.ParseAddr) // they are validated already

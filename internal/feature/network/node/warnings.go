@@ -8,6 +8,7 @@ import (
 	"log/slog"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
@@ -32,8 +33,8 @@ type warningReporter struct {
 	logger      *slog.Logger
 	siteMetrics siteMetrics
 
-	// problems, hostWarnings and siteWarnings hold the warnings that have been reported and still apply.
-	problems, hostWarnings, siteWarnings warnings
+	// These hold the warnings that have been reported and still apply.
+	problems, hostWarnings, siteWarnings, limits warnings
 }
 
 // report logs and records the warnings that are not in previous, and returns current.
@@ -64,6 +65,20 @@ func (r *warningReporter) reportHostWarnings(all []*networkpb.Warning) {
 	}
 	r.siteMetrics.blocked.Set(blocked)
 	r.hostWarnings = r.report(r.hostWarnings, found)
+}
+
+// reportLimits reports the namespaces whose Services or NetworkPolicies exceed their limits.
+func (r *warningReporter) reportLimits(services []types.NamespacedName, policies []string) {
+	found := warnings{}
+	for _, service := range services[:min(len(services), maxHostWarnings)] {
+		found.add(networkpb.ReasonClusterNetworkFailed, "Namespace %s exceeds the limits on Services and endpoints, so pods on this host cannot reach "+
+			"some of them, such as %s: reduce them, or move some to another namespace", service.Namespace, service.Name)
+	}
+	for _, namespace := range policies[:min(len(policies), maxHostWarnings)] {
+		found.add(networkpb.ReasonNetworkPolicyFailed, "Namespace %s exceeds the limits on NetworkPolicy rules, so the host denies some of the traffic "+
+			"that they allow: reduce their peers and ports", namespace)
+	}
+	r.limits = r.report(r.limits, found)
 }
 
 // reportSite records an event if the Node names a site in which its host cannot take part because of problem.

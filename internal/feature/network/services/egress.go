@@ -65,7 +65,7 @@ func (b *builder) addInternal() {
 		return
 	}
 	services, _ := networkpb.Parse(b.table.Cluster.GetServiceCidrs(), netip.ParsePrefix) // they include the ClusterIPs outside ServiceCIDRs
-	b.table.internal = slices.Concat(b.Pool, b.PodCIDRs, services)
+	b.table.internal = slices.Concat(b.Pool, b.PodCIDRs, b.ServiceCIDRs, services)
 	for _, addr := range b.Own {
 		b.table.internal = append(b.table.internal, router.Single(addr))
 	}

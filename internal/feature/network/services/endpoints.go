@@ -29,6 +29,8 @@ type endpoint struct {
 	local, ready, draining bool
 	// site is true for an endpoint on another host of the site.
 	site bool
+	// rejected is true if the endpoint's host has no right to its address.
+	rejected bool
 	// readyOnHost is true for a pod of this node that is ready by its own latest status.
 	readyOnHost bool
 	hints       discoveryv1.EndpointHints
@@ -113,7 +115,8 @@ func (b *builder) endpoint(slice *discoveryv1.EndpointSlice, e *discoveryv1.Endp
 	return endpoint{
 		address:  address,
 		local:    local,
-		site:     !local && networkpb.Contains(b.site, address.Addr()),
+		site:     !local && b.inSite(address.Addr()),
+		rejected: b.HostCIDRs.Rejects(ptr.Deref(e.NodeName, ""), address.Addr()),
 		ready:    ptr.Deref(e.Conditions.Ready, true),
 		draining: ptr.Deref(e.Conditions.Serving, true) && ptr.Deref(e.Conditions.Terminating, false),
 		hints:    ptr.Deref(e.Hints, discoveryv1.EndpointHints{}),
@@ -123,6 +126,8 @@ func (b *builder) endpoint(slice *discoveryv1.EndpointSlice, e *discoveryv1.Endp
 			slices.Contains(b.ready[e.TargetRef.Namespace+"/"+e.TargetRef.Name], address.Addr()),
 	}
 }
+
+func (b *builder) inSite(addr netip.Addr) bool { return networkpb.Contains(b.site, addr) }
 
 func isPod(target *v1.ObjectReference) bool { return target != nil && target.Kind == "Pod" }
 

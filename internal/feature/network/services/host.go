@@ -11,6 +11,7 @@ import (
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // kubeletPort is the port that monitoring agents assume.
@@ -35,12 +36,29 @@ func (t *Table) setOwnPods(in *Input) {
 		if !in.HostInbound || !pod.Spec.HostNetwork {
 			continue
 		}
+		running := RunningContainers(pod)
 		for _, container := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
+			if !slices.Contains(running, container.Name) { // the port may belong to a process of the host's owner
+				continue
+			}
 			for _, port := range container.Ports {
 				t.hostPorts[Port{protocols[port.Protocol], uint16(port.ContainerPort)}] = true //nolint:gosec // the API server validates ports
 			}
 		}
 	}
+}
+
+// RunningContainers returns the names of the containers that run, according to a pod's status.
+func RunningContainers(pod *v1.Pod) (names []string) {
+	if podrules.Substituted(&pod.Status) {
+		return nil
+	}
+	for _, status := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if status.State.Running != nil {
+			names = append(names, status.Name)
+		}
+	}
+	return names
 }
 
 // IsReady reports whether a pod serves. It ignores the Ready condition, which is also false while the pod's node or host is unreachable.

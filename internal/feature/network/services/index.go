@@ -40,6 +40,7 @@ type Index struct {
 	pods, merged *Table
 	// contested holds the destinations that merged would lose to a part that has them.
 	contested map[Destination]bool
+	budgets   budgets
 }
 
 // NewIndex returns an Index without Services.
@@ -53,6 +54,7 @@ func NewIndex() *Index {
 		addresses: newCounted[netip.Addr](),
 		names:     newCounted[string](),
 		pods:      &Table{},
+		budgets:   budgets{costs: map[types.NamespacedName]cost{}, used: map[string]cost{}, excluded: map[string]map[string]bool{}},
 	}
 }
 
@@ -72,7 +74,7 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 	all, dependents := x.setInput(in)
 	if all { // the earlier Tables keep their destinations, which match their Peers and PodCIDRs
 		x.merged = nil
-		x.shared = &destinations{owners: map[Destination][]*part{}, endpoints: map[Destination]int{}}
+		x.shared = &destinations{owners: map[Destination][]*part{}, endpoints: map[Destination]int{}, pods: map[netip.Addr]int{}}
 		changed = slices.AppendSeq(changed, maps.Keys(x.sources))
 		for _, p := range x.parts {
 			x.count(p, -1)
@@ -86,6 +88,7 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 			}
 		}
 	}
+	changed = append(changed, x.applyLimits(changed)...)
 	done := map[types.NamespacedName]bool{}
 	for _, name := range changed {
 		if !done[name] {
@@ -101,6 +104,7 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 	}
 	table := *x.merged
 	table.pods = in.Pods
+	table.OverLimit = x.budgets.examples()
 	table.setOwnPods(&in)
 	added, removed := x.addresses.takeChanges()
 	table.Added = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(added)}
@@ -185,7 +189,11 @@ func (x *Index) rebuild(name types.NamespacedName) {
 	delete(x.parts, name)
 	delete(x.toMerge, name)
 	if s, exists := x.sources[name]; exists {
-		next = x.b.buildService(s)
+		if x.budgets.excluded[name.Namespace][name.Name] {
+			next = x.b.buildExcluded(s.service)
+		} else {
+			next = x.b.buildService(s)
+		}
 		if x.parts[name] = next; next.needsMerge() {
 			x.toMerge[name] = next
 		}

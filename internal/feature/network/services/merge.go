@@ -22,8 +22,13 @@ func (x *Index) merge() *Table {
 	t := b.table
 	t.PodCIDRs, t.Peers, t.shared = b.PodCIDRs, b.Peers, x.shared
 	t.node, t.nodes, t.kubelet = b.Node, x.pods.nodes, map[netip.AddrPort]bool{}
+	t.machines = b.machines
+	var captured []netip.Prefix
+	for _, cidr := range b.ServiceCIDRs {
+		captured = append(captured, networkpb.Subtract(cidr, b.HostSubnets)...)
+	}
 	t.Cluster = &networkpb.Cluster{
-		ServiceCidrs: networkpb.Strings(b.ServiceCIDRs),
+		ServiceCidrs: networkpb.Strings(captured),
 		PodCidrs:     x.pods.Cluster.GetPodCidrs(),
 		Domain:       b.Domain,
 		DnsServers:   b.ClusterDNS,

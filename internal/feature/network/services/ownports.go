@@ -18,14 +18,13 @@ func (b *builder) addOwnPorts(protocol networkpb.Protocol, all []endpoint) {
 		addr := e.address.Addr()
 		serving := e.ready || e.draining
 		hasPodIP := isPod(e.target) && !b.machines[addr]
-		if serving && !hasPodIP && !e.direct() && b.mayCapture(addr) {
+		if serving && !hasPodIP && !e.direct() && !e.rejected && b.mayCapture(addr) {
 			b.ownPorts = append(b.ownPorts, Destination{protocol, e.address})
 		}
 	}
 }
 
-// captureOwnPorts adds the ownPorts of all Services to Cluster.Ports. A host never routes its own connections by that list, so the link
-// keeps its path even if it leads to an endpoint.
+// captureOwnPorts adds the ownPorts of all Services to Cluster.Ports. A host never routes its own connections by that list.
 func (b *builder) captureOwnPorts() {
 	t := b.table
 	t.ownPorts = make(map[Destination]bool, len(b.ownPorts))

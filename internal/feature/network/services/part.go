@@ -26,6 +26,8 @@ type part struct {
 	// ownPorts are the endpoints for Input.DirectEndpoints.
 	ownPorts []Destination
 	claims   []claim
+	// pods are the addresses for Table.IsPodEndpoint.
+	pods []netip.Addr
 	// dependent is set if an endpoint is on this host or in ServiceCIDRs, so that the part depends on OwnPods or on the ClusterIPs.
 	dependent bool
 }
@@ -63,6 +65,7 @@ type destinations struct {
 	// owners has two parts for a frontend while a deleted Service and the next one with its address or NodePort are both known.
 	owners    map[Destination][]*part
 	endpoints map[Destination]int
+	pods      map[netip.Addr]int
 }
 
 func (d *destinations) lookup(to Destination) (Backends, bool) {
@@ -99,6 +102,15 @@ func (d *destinations) replace(old, next *part) {
 	for _, to := range old.endpointPorts {
 		if d.endpoints[to]--; d.endpoints[to] == 0 {
 			delete(d.endpoints, to)
+		}
+	}
+	for _, addr := range next.pods {
+		d.pods[addr]++
+	}
+	for _, addr := range old.pods {
+		d.pods[addr]--
+		if d.pods[addr] == 0 {
+			delete(d.pods, addr)
 		}
 	}
 }

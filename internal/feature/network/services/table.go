@@ -10,6 +10,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
@@ -22,6 +23,8 @@ type Input struct {
 	Services     []*v1.Service
 	Slices       []*discoveryv1.EndpointSlice
 	ServiceCIDRs []netip.Prefix
+	// HostSubnets are the networks that the host is attached to. In them, it captures only the ClusterIPs that exist.
+	HostSubnets []netip.Prefix
 	// Node and Zone are the node's name and topology zone.
 	Node, Zone string
 	// Own are the addresses of the node process. Dialing them would bypass the NetworkPolicy that protects it.
@@ -44,6 +47,10 @@ type Input struct {
 	DirectEndpoints bool
 	// Machines are all Nodes, if the node may watch them. They show which endpoints are pods with their own address.
 	Machines []*v1.Node
+	// HostCIDRs limits the endpoints that the host captures. Pods and CapturedPods must have passed its Filter.
+	HostCIDRs HostCIDRs
+	// NetworkPolicy enables Table.IsPodEndpoint.
+	NetworkPolicy bool
 	// OwnPods are this node's unfinished pods, with their latest status.
 	OwnPods []*v1.Pod
 	// Egress holds the destinations outside the cluster that the node dials for pods.
@@ -94,6 +101,8 @@ type Table struct {
 	Stale bool
 	// DNSEndpoints are the UDP backends of the cluster DNS, on any node.
 	DNSEndpoints []netip.AddrPort
+	// OverLimit holds one Service of each namespace in which some have no endpoints because of namespaceLimit.
+	OverLimit []types.NamespacedName
 
 	// backends holds the destinations that shared does not.
 	backends map[Destination]Backends
@@ -101,8 +110,8 @@ type Table struct {
 	// node and pods are those of the Input.
 	node string
 	pods *podindex.Index
-	// nodes holds the addresses at which the NodePorts are.
-	nodes map[netip.Addr]bool
+	// nodes holds the addresses at which the NodePorts are, and machines all addresses of Nodes.
+	nodes, machines map[netip.Addr]bool
 	// ownPorts holds the destinations of Input.DirectEndpoints.
 	ownPorts map[Destination]bool
 	// egress and pods are dialed except at the addresses in internal.
@@ -174,12 +183,14 @@ func (b *builder) buildService(s source) *part {
 	}
 	b.addInbound(s.service, s.slices)
 	b.addExternal(s.service, s.slices)
+	b.addPodEndpoints(s.slices)
 	return b.part
 }
 
 func (b *builder) addClusterIP(service *v1.Service, ip netip.Addr, own []*discoveryv1.EndpointSlice) {
 	cluster := b.table.Cluster
-	if !networkpb.Contains(b.ServiceCIDRs, ip) { // the ServiceCIDR API is absent or not readable
+	// ServiceCIDRs are empty if that API is absent or not readable.
+	if !networkpb.Contains(b.ServiceCIDRs, ip) || networkpb.Contains(b.HostSubnets, ip) {
 		cluster.ServiceCidrs = append(cluster.ServiceCidrs, netip.PrefixFrom(ip, ip.BitLen()).String())
 	}
 	for _, port := range service.Spec.Ports {
@@ -252,8 +263,9 @@ func (b *builder) addHeadless(service *v1.Service, own []*discoveryv1.EndpointSl
 			addr, local, usable := b.locate(service, &e)
 			switch {
 			case !usable:
-			case local || networkpb.Contains(b.site, addr):
+			case local || b.inSite(addr):
 				b.addMember(service, slice, &e, addr, local)
+			case b.HostCIDRs.Rejects(ptr.Deref(e.NodeName, ""), addr):
 			default:
 				// A slice also lacks ports if its pods lack the Service's named target ports.
 				portless := len(slice.Ports) == 0 && len(service.Spec.Ports) == 0

@@ -9,16 +9,31 @@ import (
 	"net/netip"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 )
 
-// maxPolicyRules limits the peers times the ports times the exceptions of one policy and direction, so that the filter fits into one
-// message and one nftables transaction.
-const maxPolicyRules = 4096
+// These limits apply to each direction, so that the filter fits into one message and one nftables transaction. The number of rules is
+// that of the peers times the ports times the exceptions. docs/network-policy.md states the limits.
+const (
+	maxPolicyRules    = 4096
+	maxNamespaceRules = 8192
+	maxNamespaceBytes = 3 << 20
+)
+
+// budget is what remains of a namespace's limits.
+type budget struct {
+	rules, bytes int
+	exceeded     bool
+}
 
 // Filter returns what the policies allow among the pods at local, and between them and the pods in the CIDRs of site or addresses that
 // belong to no pod. A pod may query dnsServers if it may send to one of their endpoints. Equal inputs give equal messages.
-func (e *Evaluator) Filter(local []netip.Addr, site []netip.Prefix, dnsServers []string, dnsEndpoints []netip.AddrPort) *networkpb.Filter {
+// overLimit holds the namespaces of which the filter lacks some rules, so that it denies their traffic.
+func (e *Evaluator) Filter(
+	local []netip.Addr, site []netip.Prefix, dnsServers []string, dnsEndpoints []netip.AddrPort,
+) (_ *networkpb.Filter, overLimit []string) {
 	local = slices.SortedFunc(slices.Values(local), netip.Addr.Compare)
 	f := &networkpb.Filter{DnsServers: dnsServers}
 	var inSite []netip.Addr
@@ -29,8 +44,9 @@ func (e *Evaluator) Filter(local []netip.Addr, site []netip.Prefix, dnsServers [
 	inSite = slices.Compact(inSite)
 	direct := slices.Concat(local, inSite)
 	var openIngress, openEgress []netip.Addr
-	f.Ingress, openIngress = e.filterRules(e.ingress, true, local, direct)
-	f.Egress, openEgress = e.filterRules(e.egress, false, local, direct)
+	exceeded := map[string]bool{}
+	f.Ingress, openIngress = e.filterRules(e.ingress, true, local, direct, exceeded)
+	f.Egress, openEgress = e.filterRules(e.egress, false, local, direct, exceeded)
 	f.OpenIngress, f.OpenEgress = networkpb.Strings(openIngress), networkpb.Strings(openEgress)
 	if len(f.Ingress) > 0 { // otherwise, a new pod in the site need not change the filter
 		f.SitePods = networkpb.Strings(inSite)
@@ -40,7 +56,7 @@ func (e *Evaluator) Filter(local []netip.Addr, site []netip.Prefix, dnsServers [
 			return e.allows(e.egress, pod, to.Addr(), networkpb.Protocol_PROTOCOL_UDP, to)
 		})
 	}))
-	return f
+	return f, slices.Sorted(maps.Keys(exceeded))
 }
 
 func where(addresses []netip.Addr, keep func(netip.Addr) bool) []netip.Addr {
@@ -48,12 +64,13 @@ func where(addresses []netip.Addr, keep func(netip.Addr) bool) []netip.Addr {
 }
 
 // filterRules returns the rules of one direction, and the local pods that no policy of that direction selects. direct holds the pods
-// that the local ones reach without the link, including themselves.
+// that the local ones reach without the link, including themselves. It adds the namespaces that exceed a limit to exceeded.
 func (e *Evaluator) filterRules(
-	direction map[string][]policy, ingress bool, local, direct []netip.Addr,
+	direction map[string][]policy, ingress bool, local, direct []netip.Addr, exceeded map[string]bool,
 ) (rules []*networkpb.FilterRule, open []netip.Addr) {
 	isolated := map[netip.Addr]bool{}
 	for _, namespace := range slices.Sorted(maps.Keys(direction)) {
+		left := budget{rules: maxNamespaceRules, bytes: maxNamespaceBytes}
 		for _, p := range direction[namespace] {
 			subjects := where(local, func(addr netip.Addr) bool { return p.selects(e.pods.At(addr)) })
 			if len(subjects) == 0 {
@@ -62,7 +79,10 @@ func (e *Evaluator) filterRules(
 			for _, addr := range subjects {
 				isolated[addr] = true
 			}
-			rules = append(rules, e.policyRules(&p, ingress, group{&networkpb.Addresses{Pods: networkpb.Strings(subjects)}, subjects}, direct)...)
+			rules = append(rules, e.policyRules(&p, ingress, group{&networkpb.Addresses{Pods: networkpb.Strings(subjects)}, subjects}, direct, &left)...)
+		}
+		if left.exceeded {
+			exceeded[namespace] = true
 		}
 	}
 	for _, addr := range where(local, func(addr netip.Addr) bool { return isolated[addr] }) { // a pod reaches itself through a Service
@@ -72,8 +92,8 @@ func (e *Evaluator) filterRules(
 	return rules, where(local, func(addr netip.Addr) bool { return !isolated[addr] })
 }
 
-// policyRules returns the rules of one policy, up to maxPolicyRules. What it leaves out is rejected.
-func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, direct []netip.Addr) (rules []*networkpb.FilterRule) {
+// policyRules returns the rules of one policy, up to the limits. What it leaves out is rejected.
+func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, direct []netip.Addr, left *budget) (rules []*networkpb.FilterRule) {
 	size := 0
 	for _, r := range p.rules {
 		for _, other := range e.groups(p, r.peers, direct) {
@@ -82,9 +102,14 @@ func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, direct 
 				sources, destinations = other, subjects
 			}
 			more := e.rulesBetween(sources, destinations, &r)
-			if size += len(more) * (1 + len(other.addresses.GetExcept())); size > maxPolicyRules {
+			count, bytes := len(more)*(1+len(other.addresses.GetExcept())), proto.Size(&networkpb.Filter{Ingress: more})
+			size += count
+			if size > maxPolicyRules || count > left.rules || bytes > left.bytes {
+				left.exceeded = true
 				return rules
 			}
+			left.rules -= count
+			left.bytes -= bytes
 			rules = append(rules, more...)
 		}
 	}

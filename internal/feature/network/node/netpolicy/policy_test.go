@@ -98,12 +98,12 @@ func TestPoliciesAndTheirFilterAgree(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := evaluator(t, tc.specs...)
-			filter := e.Filter(local, nil, nil, nil)
+			filter, _ := e.Filter(local, nil, nil, nil)
 			// In a site, each pod has a host of its own, which filters only that pod's end of a flow.
 			hosts := map[netip.Addr]*networkpb.Filter{}
 			for _, pod := range local {
 				others := slices.DeleteFunc(slices.Clone(local), func(addr netip.Addr) bool { return addr == pod })
-				hosts[pod] = e.Filter([]netip.Addr{pod}, []netip.Prefix{netip.PrefixFrom(others[0], 32), netip.PrefixFrom(others[1], 32)}, nil, nil)
+				hosts[pod], _ = e.Filter([]netip.Addr{pod}, []netip.Prefix{netip.PrefixFrom(others[0], 32), netip.PrefixFrom(others[1], 32)}, nil, nil)
 			}
 			var denied []string
 			for from, source := range addresses {
@@ -130,8 +130,20 @@ func TestPoliciesAndTheirFilterAgree(t *testing.T) {
 
 func TestOnlyPodsThatMayReachTheDNSEndpointsUseTheCache(t *testing.T) {
 	e := evaluator(t, `{policyTypes: [Egress]}`, `{podSelector: {matchLabels: {app: b}}, policyTypes: [Egress], egress: [{ports: [{protocol: UDP, port: 53}]}]}`)
-	filter := e.Filter([]netip.Addr{addresses["x/a"], addresses["x/b"], addresses["y/a"]}, nil, []string{"10.96.0.10"}, []netip.AddrPort{netip.MustParseAddrPort("10.244.0.2:53")})
+	filter, _ := e.Filter([]netip.Addr{addresses["x/a"], addresses["x/b"], addresses["y/a"]}, nil, []string{"10.96.0.10"}, []netip.AddrPort{netip.MustParseAddrPort("10.244.0.2:53")})
 	if got := filter.GetDnsClients(); !slices.Equal(got, []string{"10.251.0.3", "10.251.0.4"}) {
 		t.Errorf("DNS clients: %v", got)
+	}
+}
+
+func TestManyPoliciesOfOneNamespaceFailClosed(t *testing.T) {
+	spec := "{policyTypes: [Ingress], ingress: [{from: [" + strings.Repeat("{ipBlock: {cidr: 192.0.2.0/24}},", 50) + "], ports: [" +
+		strings.Repeat("{port: 80},", 50) + "]}]}"
+	filter, overLimit := evaluator(t, slices.Repeat([]string{spec}, 20)...).Filter([]netip.Addr{addresses["x/a"], addresses["y/a"]}, nil, nil, nil)
+	if len(filter.GetIngress()) > maxNamespaceRules+1 || !slices.Equal(overLimit, []string{"x"}) {
+		t.Errorf("the filter has %d rules, and the namespaces beyond the limit are %v", len(filter.GetIngress()), overLimit)
+	}
+	if open := filter.GetOpenIngress(); !slices.Equal(open, []string{addresses["y/a"].String()}) {
+		t.Errorf("the open pods are %v, want only the other namespace's", open)
 	}
 }
