@@ -53,6 +53,7 @@ func TestImagesViaClusterFaults(t *testing.T) {
 	v.restartHost(filepath.Join(v.Host.Dir(), "registries"))
 	v.AwaitEvent(v.pulling("typo", "typo:1"), "Failed", "404 Not Found") // the sandbox image is present from here on
 	v.Kubectl("delete", "pod", "typo")
+	v.testEarlyReports(hub)
 
 	for _, status := range []int{http.StatusTooManyRequests, http.StatusServiceUnavailable} {
 		name := fmt.Sprint("lasting-", status)
@@ -85,6 +86,28 @@ func TestImagesViaClusterFaults(t *testing.T) {
 		}
 	}
 	v.testOwnersCache(hub)
+}
+
+// testEarlyReports checks that a pod gets the registry's response before its pull has ended.
+func (v *viaClusterTest) testEarlyReports(hub *faultyHub) {
+	requireReport := func(name, image, text string) {
+		v.AwaitEvent(v.pulling(name, image), "RegistryError", text)
+		if events := v.failedEvents(name); events != "" {
+			v.Errorf("the pull of %s has already failed: %s", name, events)
+		}
+		v.Kubectl("delete", "pod", name)
+	}
+	// The first two rules accept loopback and the pool.
+	_, err := v.machine.ExecInNetwork(v.Context(), "iptables", "-I", "OUTPUT", "3", "-j", "DROP")
+	framework.Must(v.T, err)
+	requireReport("dropped", "typo:2", "404 Not Found")
+	_, err = v.machine.ExecInNetwork(v.Context(), "iptables", "-D", "OUTPUT", "-j", "DROP")
+	framework.Must(v.T, err)
+
+	hub.mu.Lock()
+	hub.faults = map[string][]http.HandlerFunc{"manifest": {busy(http.StatusTooManyRequests, "60")}}
+	hub.mu.Unlock()
+	requireReport("quota", "typo:3", "429 Too Many Requests")
 }
 
 func (v *viaClusterTest) failedEvents(pod string) string {

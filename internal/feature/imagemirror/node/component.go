@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
@@ -54,6 +55,7 @@ func Component(s Settings) component.Component {
 			lastSeen:    env.LastSeen,
 			linkTimeout: env.LinkTimeout,
 			warn:        func(message string) { env.Status.Event(v1.EventTypeWarning, "ImagesViaClusterUnavailable", message) },
+			recorder:    env.EngineOptions.Recorder,
 			forbidden:   imagemirror.Forbidden,
 			proxy:       http.ProxyFromEnvironment,
 			resolver:    net.DefaultResolver,
@@ -80,6 +82,7 @@ type options struct {
 	linkTimeout time.Duration
 	// warn records why the host cannot serve the mirror.
 	warn       func(message string)
+	recorder   record.EventRecorder
 	forbidden  func(netip.Addr) bool
 	proxy      proxyFunc
 	resolver   *net.Resolver
@@ -103,6 +106,7 @@ func newPuller(o options) (*puller, error) {
 		sources:    &sources{settings: o.Settings, guard: guarded, clock: o.clock},
 		grants:     &grants{key: rand.Text(), clock: o.clock, byID: map[string]*grant{}},
 		metrics:    newMetrics(o.registerer),
+		reporter:   reporter{recorder: o.recorder, clock: o.clock},
 	}
 	configuration := &imagemirrorpb.ConfigureRequest{}
 	for _, text := range o.PauseRepositories {

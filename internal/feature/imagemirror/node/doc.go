@@ -16,6 +16,8 @@
 // registry, its token server or a redirect's target. containerd itself requests the rest of a truncated body. The challenge of a
 // redirect's target gets an anonymous response.
 //
+// Retries and a direct attempt can take minutes, so a registry's error that lasts for a few seconds becomes an event of the pod at once.
+//
 // Pods choose the image names, and registries the redirects and token realms. Every connection is therefore checked after name
 // resolution, and plain HTTP needs an entry for that host. Errors reach pod events without credentials or signed URLs, and never the host.
 //

@@ -104,6 +104,16 @@ func (h hold) release(linger bool) (used bool, failure error) {
 	return granted.requests > h.since, failure
 }
 
+// failures returns the error of a request that is being repeated, and the last one that has failed during the hold. Either can be nil.
+func (h hold) failures() (pending, final error) {
+	h.grants.mu.Lock()
+	defer h.grants.mu.Unlock()
+	if h.grant.failedAt > h.since {
+		final = viaCluster(h.grant.failure)
+	}
+	return h.grant.source.pendingFailure(), final
+}
+
 func (h hold) endIfUnheld() {
 	if h.grant.holders == 0 && h.grants.byID[h.id] == h.grant {
 		delete(h.grants.byID, h.id)

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -42,11 +43,12 @@ type puller struct {
 	runtime    runtime
 	registries imagemirror.Registries
 	// pause holds the pause repositories that are in a listed registry.
-	pause   []reference.Named
-	sources *sources
-	grants  *grants
-	link    *link
-	metrics *metrics
+	pause    []reference.Named
+	sources  *sources
+	grants   *grants
+	link     *link
+	metrics  *metrics
+	reporter reporter
 }
 
 // listed parses an image name, and reports whether its registry is listed.
@@ -68,7 +70,9 @@ func (p *puller) pullImage(ctx context.Context, request *runtimeapi.PullImageReq
 	if !tryDirect {
 		return ref, err
 	}
+	stop := p.reporter.watch(ctx, request.GetSandboxConfig(), named.String(), "trying directly from the host", func() error { return err })
 	ref, directErr := p.runtime.PullImage(ctx, request)
+	stop()
 	if directErr != nil && interrupted(ctx, directErr) {
 		return "", directErr
 	}
@@ -91,7 +95,10 @@ func (p *puller) pullViaCluster(
 		return "", true, viaCluster(err)
 	}
 	source := p.sources.open(named, request.GetAuth())
-	if err := resolve(ctx, source, named); err != nil {
+	stop := p.reporter.watch(ctx, request.GetSandboxConfig(), named.String(), "retrying", source.pendingFailure)
+	err = resolve(ctx, source, named)
+	stop()
+	if err != nil {
 		rejectedSecret := request.GetAuth() != nil && statusOf(err) == http.StatusUnauthorized
 		return "", ownerMirrors || !rejectedSecret, viaCluster(err)
 	}
@@ -103,7 +110,9 @@ func (p *puller) pullViaCluster(
 	if ownerMirrors {
 		routed.Auth.Auth = encodeLogin(request.GetAuth())
 	}
+	stop = p.watchHold(ctx, request.GetSandboxConfig(), named, hold)
 	ref, err = p.runtime.PullImage(ctx, routed)
+	stop()
 	used, failure := hold.release(linkLost(ctx, err))
 	switch {
 	case err == nil || interrupted(ctx, err):
@@ -115,6 +124,11 @@ func (p *puller) pullViaCluster(
 	}
 	// The host may reach a server that the node cannot, such as the one to which the blobs are redirected.
 	return "", failure != nil, explain(err, failure)
+}
+
+// watchHold reports the errors of containerd's requests. After one that has failed for good, containerd tries the registry directly.
+func (p *puller) watchHold(ctx context.Context, sandbox *runtimeapi.PodSandboxConfig, image reference.Named, h hold) (stop func()) {
+	return p.reporter.watch(ctx, sandbox, image.String(), "the pull continues", func() error { return cmp.Or(h.failures()) })
 }
 
 // encodeLogin returns a pod's credentials, which may be nil, for the owner's mirrors. It returns "" for those that containerd cannot
@@ -153,7 +167,10 @@ func (p *puller) runSandbox(ctx context.Context, config *runtimeapi.PodSandboxCo
 	_ = p.link.await(ctx) // without the mirror, the image is present or containerd pulls it directly
 	var holds []hold
 	for _, repository := range p.pause {
-		holds = append(holds, p.grants.acquire(sandboxGrant(repository.Name()), p.sources.open(repository, nil)))
+		hold := p.grants.acquire(sandboxGrant(repository.Name()), p.sources.open(repository, nil))
+		holds = append(holds, hold)
+		stop := p.watchHold(ctx, config, repository, hold)
+		defer stop()
 	}
 	id, err := p.runtime.RunSandbox(ctx, config, handler)
 	lost := linkLost(ctx, err)
@@ -172,7 +189,7 @@ func explain(err, failure error) error {
 	if failure == nil {
 		return err
 	}
-	return fmt.Errorf("%s; containerd: %w", viaCluster(failure).Error(), err)
+	return fmt.Errorf("%w; containerd: %w", viaCluster(failure), err)
 }
 
 // interrupted reports whether the engine repeats a call without counting a failure.

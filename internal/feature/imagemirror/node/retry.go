@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"slices"
@@ -128,6 +129,18 @@ func (rs *retries) load(key string) retry {
 		return retry{}
 	}
 	return r
+}
+
+// pending returns the last response to a request that has not succeeded since, or nil.
+func (rs *retries) pending() error {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	for _, key := range slices.Sorted(maps.Keys(rs.byKey)) {
+		if err := rs.byKey[key].err; statusOf(err) != 0 {
+			return err
+		}
+	}
+	return nil
 }
 
 func (rs *retries) store(key string, r retry) {

@@ -28,6 +28,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
+	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
@@ -150,6 +151,7 @@ func newRig(t *testing.T, registry http.HandlerFunc, edit ...func(*rig, *options
 		forbidden: func(addr netip.Addr) bool { return addr.Unmap().String() != allowedIP && imagemirror.Forbidden(addr) },
 		proxy:     http.ProxyURL(nil),
 		resolver:  startResolver(t),
+		recorder:  &record.FakeRecorder{},
 		clock:     clock.RealClock{},
 		logger:    slog.New(slog.DiscardHandler),
 	}

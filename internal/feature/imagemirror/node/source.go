@@ -87,6 +87,14 @@ func (s *source) fetch(ctx context.Context, request *imagemirrorpb.FetchRequest,
 	return response, err
 }
 
+// pendingFailure returns the error of a request that is being repeated, or nil.
+func (s *source) pendingFailure() error {
+	if err := s.retries.pending(); err != nil {
+		return viaCluster(s.describe(err))
+	}
+	return nil
+}
+
 // fetchOnce tries the credentials until the registry accepts one.
 func (s *source) fetchOnce(ctx context.Context, request *imagemirrorpb.FetchRequest, repeated bool) (response *http.Response, err error) {
 	ctx = auth.WithScopes(ctx, auth.ScopeRepository(strings.TrimPrefix(s.base.Path, "/v2/"), auth.ActionPull))

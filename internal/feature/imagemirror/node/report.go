@@ -1,0 +1,57 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/record"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const (
+	// reasonRegistryError differs from the engine's reason Failed, because the pull can still succeed.
+	reasonRegistryError = "RegistryError"
+	// reportPeriod is the time between two checks of a pull. An error that two checks in a row find is reported.
+	reportPeriod = 2 * time.Second
+)
+
+// reporter records a registry's error as an event of the pod while the pull continues, which can take minutes.
+type reporter struct {
+	recorder record.EventRecorder
+	clock    clock.Clock
+}
+
+// watch reports each lasting result of failure that is a registry's response, until stop is called. next says how the pull continues.
+func (r reporter) watch(ctx context.Context, sandbox *runtimeapi.PodSandboxConfig, image, next string, failure func() error) (stop func()) {
+	meta := sandbox.GetMetadata()
+	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: meta.GetNamespace(), Name: meta.GetName(), UID: types.UID(meta.GetUid())}}
+	ctx, cancel := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		var previous, reported int
+		for meta != nil && backoff.Sleep(ctx, r.clock, reportPeriod) {
+			err := failure()
+			status := statusOf(err)
+			if status != 0 && previous != 0 && status != reported {
+				r.recorder.Event(pod, v1.EventTypeWarning, reasonRegistryError, fmt.Sprintf("Pulling image %q: %v; %s", image, err, next))
+				reported = status
+			}
+			previous = status
+		}
+	})
+	return func() {
+		cancel()
+		watching.Wait()
+	}
+}
