@@ -35,6 +35,7 @@ const (
 	checkPodIPs     clusterCheck = "pod-ips"
 	checkMetrics    clusterCheck = "metrics"
 	checkDaemonSets clusterCheck = "daemonsets"
+	checkWebhooks   clusterCheck = "webhooks"
 )
 
 func (c clusterCheck) ok(message string) []diagnostics.Finding {

@@ -193,12 +193,14 @@ func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
 	a["/nodes/burst-0/proxy"+diagnostics.PathHostLog] = "newest\n"
 	a[metricsAPI+"/nodes/burst-0"] = struct{}{}
 	a["/apis/apps/v1/daemonsets"] = forbidden("daemonsets")
+	a["/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"] = forbidden("validatingwebhookconfigurations")
 	const end = `
 ok       rights        2 permission checks passed; -o json lists them
 ok       metrics       the resource metrics API has this node
 skipped  networkpolicy the node does not report its network: upgrade it, or try again if it has just started
 skipped  pod-ips       the node does not report its network: upgrade it, or try again if it has just started
 skipped  daemonsets    you lack the permission to list daemonsets in all namespaces
+skipped  webhooks      you lack the permission to list validatingwebhookconfigurations
 
 Host log:
 newest
