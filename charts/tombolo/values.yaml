@@ -107,7 +107,7 @@ cluster:
   # -- Let pods on the hosts reach each endpoint of a Service at its own address and port, as mesh sidecars do. Follows `profile`.
   directEndpoints: null
   # -- With a gateway, let pods on ordinary nodes see the IP of a pod on a host as the source. It has no effect with Cilium.
-  # Follows `profile`, unless Helm detects Cilium.
+  # Follows `profile`, unless Helm detects Cilium or `networkPolicy.egress` is set.
   preserveSourceIP: null
   # -- Enforce [NetworkPolicy](../../docs/network-policy.md) for pods on the hosts. The nodes can then read all pods, including their
   # `env`, and all namespaces and NetworkPolicies.

@@ -141,9 +141,6 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch]
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [get]
 ---
 # Source: tombolo/templates/rbac-address.yaml
 # Lets the nodes see whether Calico would take their address for a machine's.
@@ -308,6 +305,23 @@ rules:
     verbs: [list, watch]
 ---
 # Source: tombolo/templates/failover-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo-tombolo:failover:leases"
+  namespace: kube-node-lease
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+---
+# Source: tombolo/templates/failover-rbac.yaml
 # An admission policy limits the deletions to the release's node pods and the controller's own.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -387,6 +401,27 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: "tombolo-edge-1"
+    namespace: "tombolo"
+---
+# Source: tombolo/templates/failover-rbac.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo-tombolo:failover:leases"
+  namespace: kube-node-lease
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.6.0
+    helm.sh/chart: tombolo-0.6.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo-tombolo:failover:leases"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--failover"
     namespace: "tombolo"
 ---
 # Source: tombolo/templates/failover-rbac.yaml

@@ -23,3 +23,35 @@ an older chart lack the key. */}}
 {{- end -}}
 {{- toYaml $all -}}
 {{- end -}}
+
+{{/* Lets a ServiceAccount read the kubelets' Leases, and no others. Takes a dict with root, role, account and labels. */}}
+{{- define "tombolo.nodeLeaseReader" }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "{{ .role }}:leases"
+  namespace: kube-node-lease
+  labels:
+    {{- .labels | nindent 4 }}
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "{{ .role }}:leases"
+  namespace: kube-node-lease
+  labels:
+    {{- .labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "{{ .role }}:leases"
+subjects:
+  - kind: ServiceAccount
+    name: {{ quote .account }}
+    namespace: {{ quote .root.Release.Namespace }}
+{{- end }}

@@ -8,7 +8,9 @@ out, so that it never makes them invalid. Values reused from an older chart lack
 {{- end -}}
 {{- /* Cilium derives identities from its own objects, so it would take a pod on a host for a client outside the cluster. */ -}}
 {{- $cilium := .Capabilities.APIVersions.Has "cilium.io/v2" -}}
-{{- $_ := set $switches "preserveSourceIP" (list .Values.cluster.preserveSourceIP (and $full (not $cilium))) -}}
+{{- /* Through a gateway, a node pod reaches pods that its egress rules exclude. */ -}}
+{{- $restricted := and .Values.networkPolicy.enabled .Values.networkPolicy.egress -}}
+{{- $_ := set $switches "preserveSourceIP" (list .Values.cluster.preserveSourceIP (and $full (not $cilium) (not $restricted))) -}}
 {{- $gateway := default dict .Values.gateway -}}
 {{- $hasPeers := and (include "tombolo.podPool" .) (ne (include "tombolo.peerPort" .) "-1") -}}
 {{- $_ := set $switches "gateway" (list $gateway.enabled (and $full $hasPeers (not $gateway.external))) -}}
@@ -27,6 +29,9 @@ out, so that it never makes them invalid. Values reused from an older chart lack
 {{- $warnings := list -}}
 {{- if and (not $switches.enforceNetworkPolicy) (or .Values.nodes .Values.pools) -}}
 {{- $warnings = append $warnings "NetworkPolicies are not enforced for pods on the hosts. Set profile to full, or cluster.enforceNetworkPolicy to true." -}}
+{{- end -}}
+{{- if and $switches.preserveSourceIP .Values.networkPolicy.enabled .Values.networkPolicy.egress -}}
+{{- $warnings = append $warnings "cluster.preserveSourceIP contradicts networkPolicy.egress. It works only if that list allows TCP port 8475 of the ordinary nodes, and pods on the hosts then reach pods that the list excludes. Remove one of the two values." -}}
 {{- end -}}
 {{- $_ := set $switches "gateway" (include "tombolo.gatewayAccount" .) -}}
 {{- $paths := dict "gateway" "gateway.enabled" "approver" "identity.approver.enabled" -}}

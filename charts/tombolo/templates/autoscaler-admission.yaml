@@ -8,6 +8,43 @@ A label on the Eviction spares other clients that cost, and the first policy mak
 {{- $user := printf "system:serviceaccount:%s:%s" $.Release.Namespace .autoscaler }}
 {{- $labelPolicy := print $prefix "-eviction-label-" .name }}
 {{- $nodePolicy := print $prefix "-eviction-node-" .name }}
+{{- $patchPolicy := print $prefix "-autoscaler-patch-" .name }}
+---
+# NodeRestriction does not apply to the autoscaler, which could otherwise attract pods with labels under node-restriction.kubernetes.io.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ quote $patchPolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [nodes]
+  matchConditions:
+    - name: is-the-autoscaler
+      expression: request.userInfo.username == '{{ $user }}'
+  validations:
+    - expression: >-
+        object.metadata.?labels.orValue({}) == oldObject.metadata.?labels.orValue({}) &&
+        object.metadata.?annotations[?'tombolo.dev/peer'] == oldObject.metadata.?annotations[?'tombolo.dev/peer'] &&
+        object.spec.?podCIDRs.orValue([]) == oldObject.spec.?podCIDRs.orValue([])
+      message: the autoscaler may not change a Node's labels, peer record or pod CIDRs
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ quote $patchPolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ quote $patchPolicy }}
+  validationActions: [Deny]
 {{- if $labeled }}
 ---
 # Subjects each of the autoscaler's evictions to the policy {{ $nodePolicy }}.
@@ -31,6 +68,9 @@ spec:
   validations:
     - expression: object.metadata.?labels[?'tombolo.dev/pool'].orValue('') == '{{ .name }}'
       message: the autoscaler's Eviction objects must have the label tombolo.dev/pool={{ .name }}
+      reason: Forbidden
+    - expression: object.?deleteOptions.?preconditions.?uid.orValue('') != ''
+      message: the autoscaler's Eviction objects must have a UID precondition
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -76,6 +116,10 @@ spec:
     - expression: >-
         params.spec.?nodeName.orValue('') in {{ include "tombolo.perSlot" (list .name .size) }}
       message: the autoscaler may evict only the pods on the nodes of the pool {{ .name }}
+      reason: Forbidden
+    # The parameters come from a cache, which can still have an earlier pod of that name.
+    - expression: object.?deleteOptions.?preconditions.?uid.orValue(params.metadata.uid) == params.metadata.uid
+      message: the Eviction's UID precondition is not that of the pod
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

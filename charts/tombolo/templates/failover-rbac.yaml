@@ -50,9 +50,7 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch]
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [get]
+{{- include "tombolo.nodeLeaseReader" (dict "root" $ "role" $role "account" $name "labels" (include "tombolo.labels" $)) }}
 ---
 # An admission policy limits the deletions to the release's node pods and the controller's own.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -64,17 +64,5 @@ spec:
   {{- with .Values.networkPolicy.egress }}
   egress:
     {{- toYaml . | nindent 4 }}
-    {{- if and (include "tombolo.gatewayAccount" $) (include "tombolo.switches" $ | fromYaml).preserveSourceIP }}
-    # The gateways, which open the last hop to the pods on their nodes.
-    - ports:
-        - port: 8475
-      {{- with $.Values.networkPolicy.peerCIDRs }}
-      to:
-        {{- range . }}
-        - ipBlock:
-            cidr: {{ . | quote }}
-        {{- end }}
-      {{- end }}
-    {{- end }}
   {{- end }}
 {{- end }}

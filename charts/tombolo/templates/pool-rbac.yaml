@@ -29,12 +29,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get, list]
-  {{- if include "tombolo.failover" $ }}
-  # A pod releases no slot while the Lease of its own kubelet is stale.
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [get]
-  {{- end }}
+{{- /* A pod releases no slot while the Lease of its own kubelet is stale. */}}
+{{- if include "tombolo.failover" $ }}
+{{- include "tombolo.nodeLeaseReader" (dict "root" $ "role" $role "account" $name "labels" $labels) }}
+{{- end }}
 ---
 # Lets the pool's pods keep the CA, the tokens and the claims.
 apiVersion: rbac.authorization.k8s.io/v1

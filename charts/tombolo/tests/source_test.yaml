@@ -1,7 +1,7 @@
 # Copyright The Tombolo Authors.
 # SPDX-License-Identifier: Apache-2.0
 suite: source IPs
-templates: [templates/gateway.yaml, templates/networkpolicy.yaml]
+templates: [templates/gateway.yaml, templates/networkpolicy.yaml, templates/NOTES.txt]
 set:
   gateway: {enabled: true}
   cluster: {preserveSourceIP: true}
@@ -28,10 +28,21 @@ tests:
     set: {cluster: {preserveSourceIP: false}}
     asserts:
       - notContains: {path: rules, content: *pods}
-  - it: adds the gateways to the egress rules
+  - it: adds nothing to the egress rules
     template: templates/networkpolicy.yaml
     set: {networkPolicy: {egress: [{ports: [{port: 443}]}], peerCIDRs: [10.0.0.0/16]}}
     asserts:
       - equal:
           path: spec.egress
-          value: [{ports: [{port: 443}]}, {ports: [{port: 8475}], to: [{ipBlock: {cidr: 10.0.0.0/16}}]}]
+          value: [{ports: [{port: 443}]}]
+  - it: warns that the value contradicts the egress rules
+    template: templates/NOTES.txt
+    set: {networkPolicy: {egress: [{ports: [{port: 443}]}]}}
+    asserts:
+      - matchRegexRaw: {pattern: cluster.preserveSourceIP contradicts networkPolicy.egress}
+  - it: is omitted by the profile if there are egress rules
+    template: templates/gateway.yaml
+    documentSelector: {path: kind, value: ClusterRole}
+    set: {profile: full, cluster: {preserveSourceIP: null}, networkPolicy: {egress: [{ports: [{port: 443}]}]}}
+    asserts:
+      - notContains: {path: rules, content: *pods}

@@ -16,6 +16,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
@@ -70,11 +71,16 @@ func (p *scaledPool) requireOnlyOwnPodsEvictable(own *v1.Pod) {
 	config := rest.AnonymousClientConfig(p.Env.Cluster.RESTConfig())
 	config.BearerToken = strings.TrimSpace(p.inRelease("create", "token", account))
 	autoscaler := kubernetes.NewForConfigOrDie(config)
-	evict := func(client kubernetes.Interface, pod string, labels map[string]string) error {
+	evictWith := func(client kubernetes.Interface, pod string, labels map[string]string, uid *types.UID) error {
 		return client.CoreV1().Pods(p.Namespace).EvictV1(p.Context(), &policyv1.Eviction{
 			ObjectMeta:    metav1.ObjectMeta{Namespace: p.Namespace, Name: pod, Labels: labels},
-			DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}},
+			DeleteOptions: &metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}, Preconditions: &metav1.Preconditions{UID: uid}},
 		})
+	}
+	evict := func(client kubernetes.Interface, name string, labels map[string]string) error {
+		pod, err := p.Client().CoreV1().Pods(p.Namespace).Get(p.Context(), name, metav1.GetOptions{})
+		framework.Must(p.T, err)
+		return evictWith(client, name, labels, &pod.UID)
 	}
 	labeled := map[string]string{poolstore.LabelPool: scaledPoolName}
 	unscheduled := p.CreatePod(burstPod(p.Fixture, "unscheduled", "65Ti"))
@@ -88,6 +94,16 @@ func (p *scaledPool) requireOnlyOwnPodsEvictable(own *v1.Pod) {
 		}
 	}
 	framework.Must(p.T, evict(autoscaler, own.Name, labeled))
+	for _, uid := range []*types.UID{nil, &unscheduled.UID} {
+		if err := evictWith(autoscaler, own.Name, labeled, uid); !apierrors.IsForbidden(err) {
+			p.Errorf("an eviction without the pod's UID returns %v, want a denial", err)
+		}
+	}
+	const label = `{"metadata": {"labels": {"node-restriction.kubernetes.io/trusted": "true"}}}`
+	dryRun := metav1.PatchOptions{DryRun: []string{metav1.DryRunAll}}
+	if _, err := autoscaler.CoreV1().Nodes().Patch(p.Context(), own.Spec.NodeName, types.MergePatchType, []byte(label), dryRun); !apierrors.IsForbidden(err) {
+		p.Errorf("adding a label to the Node returns %v, want a denial", err)
+	}
 
 	p.Kubectl("create", "poddisruptionbudget", "own", "--selector=own", "--min-available=1")
 	p.Kubectl("wait", "poddisruptionbudget/own", "--for=jsonpath={.status.currentHealthy}=1", "--timeout", framework.HelmTimeout)
