@@ -147,6 +147,12 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/upgrade/node, desc: *node}
+        imagemirror:
+          list-mode: lax
+          files: ["**/internal/feature/imagemirror/**"]
+          deny:
+            - pkg: github.com/tombolo-dev/tombolo/internal/feature/network
+              desc: the mirror works without the cluster network; their tunnel is in internal/protocol
         autoscale:
           list-mode: lax
           files: ["**/internal/feature/autoscale/*.go", "!$test"]

@@ -11,7 +11,7 @@ modules:
   - path: internal/feature/imagemirror/pb
   - path: internal/feature/eviction/pb
   - path: internal/feature/failover/pb
-  - path: internal/feature/network/pb
+  - path: internal/protocol/networkpb
   - path: internal/feature/offline/pb
   - path: internal/feature/plugins/pb
   - path: internal/feature/pool/pb
@@ -26,9 +26,9 @@ lint:
   except:
     - PACKAGE_DIRECTORY_MATCH # the folder is named after the Go package, not after tombolo/host/v1
   ignore_only: # both directions of a tunnel carry the same message type
-    RPC_REQUEST_RESPONSE_UNIQUE: [internal/feature/network/pb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
-    RPC_REQUEST_STANDARD_NAME: [internal/feature/network/pb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
-    RPC_RESPONSE_STANDARD_NAME: [internal/feature/network/pb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
+    RPC_REQUEST_RESPONSE_UNIQUE: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
+    RPC_REQUEST_STANDARD_NAME: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
+    RPC_RESPONSE_STANDARD_NAME: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
   disallow_comment_ignores: true
 breaking:
   use:
@@ -38,7 +38,7 @@ breaking:
       - internal/protocol/batch/batchpb/batch.proto
       - internal/feature/eviction/pb/imagereclaim.proto
       - internal/feature/imagecreds/pb/credentials.proto
-      - internal/feature/network/pb/network.proto
+      - internal/protocol/networkpb/network.proto
       - internal/feature/nodelogs/pb/nodelogs.proto
       - internal/feature/offline/pb/offline.proto
       - internal/feature/plugins/pb/plugin.proto

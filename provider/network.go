@@ -12,8 +12,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // Network configures the built-in pod network and the cluster network. With the zero value, the node leaves the host's network alone.

@@ -15,9 +15,9 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/provider"
 )
 

@@ -16,7 +16,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // credentialWithout returns a credential that may do everything except with the given resources.

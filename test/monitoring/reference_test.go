@@ -54,7 +54,7 @@ var sections = []section{
 	{
 		title: "Node, host and gateway",
 		text:  "The node's values include the host's DNS queries and flow limit resets. Traffic that stays on a host is not counted.",
-		from:  []string{"internal/feature/network/tunnel/"},
+		from:  []string{"internal/protocol/tunnel/"},
 	},
 	{
 		title: hostSection,

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"io"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 // TokenUser is the username of a CRI pull whose password is a token for the mirror. It is part of the protocol.

@@ -10,7 +10,7 @@
 package pb
 
 import (
-	pb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	networkpb "github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
@@ -583,7 +583,7 @@ var file_imagemirror_proto_goTypes = []any{
 	nil,                           // 7: tombolo.imagemirror.v1.FetchResponse.HeadersEntry
 	(*RuntimePlugins_Plugin)(nil), // 8: tombolo.imagemirror.v1.RuntimePlugins.Plugin
 	nil,                           // 9: tombolo.imagemirror.v1.RuntimePlugins.Plugin.ExportsEntry
-	(*pb.Segment)(nil),            // 10: tombolo.network.v1.Segment
+	(*networkpb.Segment)(nil),     // 10: tombolo.network.v1.Segment
 }
 var file_imagemirror_proto_depIdxs = []int32{
 	7,  // 0: tombolo.imagemirror.v1.FetchResponse.headers:type_name -> tombolo.imagemirror.v1.FetchResponse.HeadersEntry

@@ -11,7 +11,7 @@ package pb
 
 import (
 	context "context"
-	pb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	networkpb "github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
@@ -44,7 +44,7 @@ type ImageMirrorServiceClient interface {
 	Configure(ctx context.Context, in *ConfigureRequest, opts ...grpc.CallOption) (*ConfigureResponse, error)
 	// Tunnel is like NetworkService.ResumableTunnel, and fails with UNAVAILABLE before Configure. The host opens one TCP flow per
 	// request, sends a FetchRequest and half-closes it. The node sends a FetchResponse behind its size as a varint, and then the body.
-	Tunnel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[pb.Segment, pb.Segment], error)
+	Tunnel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[networkpb.Segment, networkpb.Segment], error)
 }
 
 type imageMirrorServiceClient struct {
@@ -75,18 +75,18 @@ func (c *imageMirrorServiceClient) Configure(ctx context.Context, in *ConfigureR
 	return out, nil
 }
 
-func (c *imageMirrorServiceClient) Tunnel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[pb.Segment, pb.Segment], error) {
+func (c *imageMirrorServiceClient) Tunnel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[networkpb.Segment, networkpb.Segment], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &ImageMirrorService_ServiceDesc.Streams[0], ImageMirrorService_Tunnel_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
-	x := &grpc.GenericClientStream[pb.Segment, pb.Segment]{ClientStream: stream}
+	x := &grpc.GenericClientStream[networkpb.Segment, networkpb.Segment]{ClientStream: stream}
 	return x, nil
 }
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type ImageMirrorService_TunnelClient = grpc.BidiStreamingClient[pb.Segment, pb.Segment]
+type ImageMirrorService_TunnelClient = grpc.BidiStreamingClient[networkpb.Segment, networkpb.Segment]
 
 // ImageMirrorServiceServer is the server API for ImageMirrorService service.
 // All implementations must embed UnimplementedImageMirrorServiceServer
@@ -104,7 +104,7 @@ type ImageMirrorServiceServer interface {
 	Configure(context.Context, *ConfigureRequest) (*ConfigureResponse, error)
 	// Tunnel is like NetworkService.ResumableTunnel, and fails with UNAVAILABLE before Configure. The host opens one TCP flow per
 	// request, sends a FetchRequest and half-closes it. The node sends a FetchResponse behind its size as a varint, and then the body.
-	Tunnel(grpc.BidiStreamingServer[pb.Segment, pb.Segment]) error
+	Tunnel(grpc.BidiStreamingServer[networkpb.Segment, networkpb.Segment]) error
 	mustEmbedUnimplementedImageMirrorServiceServer()
 }
 
@@ -121,7 +121,7 @@ func (UnimplementedImageMirrorServiceServer) Inspect(context.Context, *InspectRe
 func (UnimplementedImageMirrorServiceServer) Configure(context.Context, *ConfigureRequest) (*ConfigureResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Configure not implemented")
 }
-func (UnimplementedImageMirrorServiceServer) Tunnel(grpc.BidiStreamingServer[pb.Segment, pb.Segment]) error {
+func (UnimplementedImageMirrorServiceServer) Tunnel(grpc.BidiStreamingServer[networkpb.Segment, networkpb.Segment]) error {
 	return status.Error(codes.Unimplemented, "method Tunnel not implemented")
 }
 func (UnimplementedImageMirrorServiceServer) mustEmbedUnimplementedImageMirrorServiceServer() {}
@@ -182,11 +182,11 @@ func _ImageMirrorService_Configure_Handler(srv interface{}, ctx context.Context,
 }
 
 func _ImageMirrorService_Tunnel_Handler(srv interface{}, stream grpc.ServerStream) error {
-	return srv.(ImageMirrorServiceServer).Tunnel(&grpc.GenericServerStream[pb.Segment, pb.Segment]{ServerStream: stream})
+	return srv.(ImageMirrorServiceServer).Tunnel(&grpc.GenericServerStream[networkpb.Segment, networkpb.Segment]{ServerStream: stream})
 }
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
-type ImageMirrorService_TunnelServer = grpc.BidiStreamingServer[pb.Segment, pb.Segment]
+type ImageMirrorService_TunnelServer = grpc.BidiStreamingServer[networkpb.Segment, networkpb.Segment]
 
 // ImageMirrorService_ServiceDesc is the grpc.ServiceDesc for ImageMirrorService service.
 // It's only intended for direct use with grpc.RegisterService,

@@ -30,8 +30,8 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func TestSelfTestLeavesNothingBehind(t *testing.T) {

@@ -22,9 +22,9 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 const echoingPort = 7

@@ -14,7 +14,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // pingClient is a muteClient that records when the host last pinged.

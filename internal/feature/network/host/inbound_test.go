@@ -23,10 +23,10 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 // askInbound opens a flow from the node to a server of serve, and returns the response or the error.

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"testing"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func TestMissingModulesBecomeProblems(t *testing.T) {

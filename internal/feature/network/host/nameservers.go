@@ -12,8 +12,8 @@ import (
 	"github.com/miekg/dns"
 	"google.golang.org/grpc/peer"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // hostNameservers returns the nameservers on which the host depends, including those behind systemd-resolved.

@@ -7,7 +7,7 @@ import (
 	"net/netip"
 	"testing"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func TestHostRoutesOmitTheHostsNameserver(t *testing.T) {

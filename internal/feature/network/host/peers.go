@@ -8,8 +8,8 @@ import (
 	"net/netip"
 	"slices"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // addPeers adds the site's peers that are in the owner's LAN, and whose pod CIDRs the host may capture and knows no other use of.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func parsePrefixes(text string) (all []netip.Prefix) {

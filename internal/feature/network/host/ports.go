@@ -11,8 +11,8 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // linkScoped are the addresses that mean something only on the host's own links, such as that of a metadata service.

@@ -20,8 +20,8 @@ import (
 	"github.com/miekg/dns"
 	"google.golang.org/grpc"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func TestRestartsRefuseNoConnectionAndLoseNoQuery(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 const selfTestTimeout = 10 * time.Second

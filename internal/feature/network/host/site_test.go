@@ -27,9 +27,9 @@ import (
 	"k8s.io/utils/clock"
 
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 const echoPort = 7

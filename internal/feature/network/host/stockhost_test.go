@@ -17,8 +17,8 @@ import (
 
 	"github.com/vishvananda/netlink"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // shell runs a script in a pod's namespace, or in the test's own. The test is skipped without the tools that administrators use.

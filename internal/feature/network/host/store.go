@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 var errReadOnly = fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)

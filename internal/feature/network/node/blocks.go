@@ -9,7 +9,7 @@ import (
 	"net/netip"
 	"slices"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // The default pools. The IPv6 pool applies in a cluster with an IPv6 Service CIDR.

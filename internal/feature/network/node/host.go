@@ -9,8 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // ReasonInvalidHostIP is the reason of the event on a Node whose host reports an address that it may not have.

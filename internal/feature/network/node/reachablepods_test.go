@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func TestReachablePodsSpaceTheUpdatesOfALargeCapture(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"errors"
 	"testing"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 func TestRestartedNodeSendsNoStateWithoutItsPeers(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // publishReport stores the network's state for kubectl tombolo status. It does nothing before the first complete reconciliation.

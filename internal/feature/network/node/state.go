@@ -7,8 +7,8 @@ import (
 	"context"
 	"slices"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // rebuild updates the node's own state from the informers, and returns the host's part of it without the lists that services.Index

@@ -12,7 +12,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 func TestDialerPrunesAnInheritedClientOnlyOnceItsPodIsKnownToBeGone(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/vishvananda/netlink"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // A pod has the same offset in each pod CIDR. Offset 0 is the network address, and offset 1 belongs to the host.

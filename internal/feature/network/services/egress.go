@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // Egress is a range of TCP and UDP ports at the addresses of a CIDR.

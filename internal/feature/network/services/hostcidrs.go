@@ -6,8 +6,8 @@ package services
 import (
 	"net/netip"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // HostCIDRs holds, for each other Tombolo node, the CIDRs in which the addresses of its pods count. A host with its own CNI can report

@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // merge combines the parts that need it. If Services share a port of an external address, the oldest has it.

@@ -4,8 +4,8 @@
 package services
 
 import (
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // addOwnPorts makes the serving endpoints of a Service port reachable at their own address and port, if they are outside the pod network.

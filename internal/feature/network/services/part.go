@@ -11,8 +11,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // part is what one Service contributes to a Table. It depends on no other part, and is not modified once it is built.

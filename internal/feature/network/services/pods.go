@@ -11,8 +11,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // PodAddresses returns the addresses that a pod holds. A pod on the host network or in a terminal phase holds none.

@@ -12,7 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // buildInSite builds the table of a host whose site has the pods in 10.251.1.0/24. Those in 10.251.2.0/24 are in another site.

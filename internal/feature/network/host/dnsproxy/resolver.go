@@ -14,7 +14,7 @@ import (
 	"github.com/miekg/dns"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	networkpb "github.com/tombolo-dev/tombolo/internal/feature/network/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // These limits apply to each direction, so that the filter fits into one message and one nftables transaction. The number of rules is

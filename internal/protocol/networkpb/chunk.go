@@ -1,0 +1,94 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package networkpb
+
+import (
+	"sync"
+
+	"google.golang.org/protobuf/encoding/protowire"
+)
+
+// ChunkBytes is the size of the payloads whose memory is reused. A bulk transfer consists almost only of these.
+const ChunkBytes = 16 << 10
+
+// The tags of the frames of a Batch or Segment, Frame.flow and Frame.data.
+const (
+	framesTag = 1<<3 | byte(protowire.BytesType)
+	flowTag   = 1<<3 | byte(protowire.VarintType)
+	dataTag   = 4<<3 | byte(protowire.BytesType)
+)
+
+var chunks = sync.Pool{New: func() any { return new([ChunkBytes]byte) }}
+
+// NewChunk returns ChunkBytes of memory with old content, which the caller must overwrite.
+func NewChunk() []byte { return chunks.Get().(*[ChunkBytes]byte)[:] } //nolint:errcheck // the pool holds only this type
+
+// RecycleChunk reuses the memory of a payload if it has ChunkBytes. Only the payload's owner may call it, as its last use. Not calling
+// it is always safe.
+func RecycleChunk(data []byte) {
+	if len(data) == ChunkBytes {
+		chunks.Put((*[ChunkBytes]byte)(data))
+	}
+}
+
+// Recycle empties a batch that has been encoded, and reuses its chunks.
+func (b *Batch) Recycle() {
+	for _, frame := range b.GetFrames() {
+		RecycleChunk(frame.GetData())
+	}
+	b.Frames = nil
+}
+
+// Decode is like proto.Unmarshal for an empty batch, but copies full payloads into chunks, and enforces MaxElements.
+func (b *Batch) Decode(wire []byte) error {
+	return decodeFrames(wire, &decoder{message: b, frames: &b.Frames})
+}
+
+// Recycle does nothing, because the sender keeps a segment's frames until they are acknowledged.
+func (*Segment) Recycle() {}
+
+// Decode is like Batch.Decode.
+func (s *Segment) Decode(wire []byte) error {
+	return decodeFrames(wire, &decoder{message: s, frames: &s.Frames})
+}
+
+func decodeFrames(wire []byte, d *decoder) error {
+	for len(wire) > ChunkBytes {
+		_, _, n := protowire.ConsumeField(wire)
+		if n < 0 {
+			return protowire.ParseError(n)
+		}
+		if flow, offset := chunkHeader(wire[:n]); offset > 0 {
+			d.addChunk(flow, append(NewChunk()[:0], wire[offset:n]...))
+		} else if err := d.merge(wire[:n]); err != nil {
+			return err
+		}
+		wire = wire[n:]
+	}
+	return d.merge(wire)
+}
+
+// chunkHeader returns the flow and the offset of the payload if a field of a Batch or Segment is a frame with only a flow and a full
+// payload, in this order. The offset is 0 for any other field. The field may be cut off after its header.
+func chunkHeader(field []byte) (flow uint64, offset int) {
+	frameBytes, frame := consumeTagged(field, framesTag)
+	flow, rest := consumeTagged(frame, flowTag)
+	dataBytes, data := consumeTagged(rest, dataTag)
+	if dataBytes != ChunkBytes || frameBytes != uint64(len(frame)-len(data)+ChunkBytes) { //nolint:gosec // data is a suffix of frame
+		return 0, 0
+	}
+	return flow, len(field) - len(data)
+}
+
+// consumeTagged returns the varint that follows a tag, and the remaining bytes. Both are empty if wire begins with anything else.
+func consumeTagged(wire []byte, tag byte) (value uint64, rest []byte) {
+	if len(wire) == 0 || wire[0] != tag {
+		return 0, nil
+	}
+	value, n := protowire.ConsumeVarint(wire[1:])
+	if n < 0 {
+		return 0, nil
+	}
+	return value, wire[1+n:]
+}

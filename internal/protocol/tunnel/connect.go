@@ -1,0 +1,146 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/netip"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+const dialTimeout = 10 * time.Second
+
+// Connect dials an address for a flow that the peer opened, reports the result, and relays the flow until it ends.
+func (f *Flow) Connect(dialer net.Dialer, to netip.AddrPort) {
+	dialer.Timeout, dialer.KeepAlive = dialTimeout, time.Minute
+	ctx := f.ctx
+	if !f.isStream() { // the datagrams that preceded an abort are still delivered
+		ctx = context.WithoutCancel(ctx)
+	}
+	conn, err := dialer.DialContext(ctx, f.Protocol.Network(), to.String())
+	var timeout net.Error
+	switch {
+	case err == nil:
+		f.Confirm()
+	case errors.Is(err, syscall.ECONNREFUSED):
+		f.Abort(networkpb.Reason_REASON_REFUSED)
+	case errors.As(err, &timeout) && timeout.Timeout():
+		f.Abort(networkpb.Reason_REASON_TIMEOUT)
+	default:
+		f.Abort(networkpb.Reason_REASON_UNREACHABLE)
+	}
+	switch conn := conn.(type) {
+	case *net.TCPConn:
+		f.RelayTCP(conn)
+	case *net.UDPConn:
+		f.RelayUDP(conn)
+	}
+}
+
+// Forward continues a flow that the peer opened on another tunnel, and relays it until it ends. The next hop's confirmation or refusal
+// is passed back, so the client still sees the backend's real response.
+func (f *Flow) Forward(open func(Target) (*Flow, error), to Target) {
+	next, err := open(to)
+	if err != nil {
+		f.Abort(ReasonOf(err))
+		return
+	}
+	defer next.Close()
+	if f.isStream() { // a datagram must not wait a round trip for the confirmation
+		stop := context.AfterFunc(f.ctx, next.Close)
+		err := next.AwaitConfirmation()
+		if stop(); err != nil {
+			f.Abort(ReasonOf(err))
+			return
+		}
+	}
+	f.Splice(next)
+}
+
+// Splice confirms a flow that the peer opened, and relays it to its next hop until it ends. The caller must close next.
+func (f *Flow) Splice(next *Flow) {
+	f.Confirm()
+	var copying sync.WaitGroup
+	for from, to := range map[*Flow]*Flow{f: next, next: f} {
+		// The copy does not see an abort after a half-close, or while it waits for credit.
+		defer context.AfterFunc(from.ctx, func() { f.session.opts.Clock.AfterFunc(drainTimeout, func() { to.Abort(from.reason()) }) })()
+		if from.isStream() {
+			from.forwardKeepAlive(to)
+		}
+		copying.Go(func() { from.copyToFlow(to) })
+	}
+	copying.Wait()
+}
+
+// copyToFlow passes the flow's data, and then its half-close or abort, to another flow.
+func (f *Flow) copyToFlow(to *Flow) {
+	fast := false
+	for {
+		data, err := f.Receive()
+		if !fast && f.isStream() && len(data) == chunkBytes {
+			fast = to.becomeFast()
+		}
+		switch {
+		case errors.Is(err, io.EOF):
+			to.CloseWrite()
+			return
+		case err != nil:
+			to.Abort(ReasonOf(err))
+			return
+		case to.Send(data) != nil:
+			return
+		}
+	}
+}
+
+// reason returns why a flow has ended.
+func (f *Flow) reason() networkpb.Reason {
+	f.session.mu.Lock()
+	defer f.session.mu.Unlock()
+	return ReasonOf(f.err)
+}
+
+// ReasonOf returns the reason of an AbortError, and REASON_UNREACHABLE for any other error.
+func ReasonOf(err error) networkpb.Reason {
+	if abort, ok := errors.AsType[AbortError](err); ok {
+		return networkpb.Reason(abort)
+	}
+	return networkpb.Reason_REASON_UNREACHABLE
+}
+
+// Pipe returns the two ends of an in-memory tunnel, which fail when ctx is done.
+func Pipe(ctx context.Context) (Stream, Stream) {
+	there, back := make(chan *networkpb.Batch), make(chan *networkpb.Batch)
+	return pipe{ctx, there, back}, pipe{ctx, back, there}
+}
+
+type pipe struct {
+	ctx     context.Context
+	out, in chan *networkpb.Batch
+}
+
+func (p pipe) Send(batch *networkpb.Batch) error {
+	select {
+	case p.out <- batch:
+		return nil
+	case <-p.ctx.Done():
+		return p.ctx.Err()
+	}
+}
+
+func (p pipe) Recv() (*networkpb.Batch, error) {
+	select {
+	case batch := <-p.in:
+		return batch, nil
+	case <-p.ctx.Done():
+		return nil, p.ctx.Err()
+	}
+}

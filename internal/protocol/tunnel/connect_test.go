@@ -1,0 +1,86 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/test/bubble"
+)
+
+// chain connects a client to a backend through a relay that forwards each flow.
+func chain(t *testing.T, backend func(*Flow)) (client, relay *end) {
+	relay, _ = connect(t, StreamLimits, StreamLimits, backend)
+	client, _ = connect(t, StreamLimits, StreamLimits, func(f *Flow) { f.Forward(relay.Open, f.Target) })
+	return client, relay
+}
+
+func TestForwardCarriesDataAndHalfCloses(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		client, relay := chain(t, serve)
+		wantEcho(t, client.open(t, 1, echoPort))
+		if synctest.Wait(); len(relay.Flows()) > 0 {
+			t.Error("the relay keeps the flow")
+		}
+	})
+}
+
+func TestForwardPropagatesConnectionRefused(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		client, _ := chain(t, func(f *Flow) { f.Abort(networkpb.Reason_REASON_REFUSED) })
+		if err := client.open(t, 1, echoPort).AwaitConfirmation(); !errors.Is(err, AbortError(networkpb.Reason_REASON_REFUSED)) {
+			t.Errorf("got %v, want the backend's refusal", err)
+		}
+	})
+}
+
+func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
+	for name, tc := range map[string]struct {
+		backend func(*Flow)
+		before  func(*Flow)
+	}{
+		"before the confirmation":         {func(f *Flow) { <-f.Context().Done() }, func(*Flow) {}},
+		"after a half-close":              {hold, (*Flow).CloseWrite},
+		"while the backend does not read": {hold, func(f *Flow) { go flood(f) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				client, relay := chain(t, tc.backend)
+				flow := client.open(t, 1, holdPort)
+				tc.before(flow)
+				synctest.Wait()
+				flow.Close()
+				if elapse(2 * drainTimeout); len(relay.Flows()) > 0 {
+					t.Error("the relay keeps the flow")
+				}
+			})
+		})
+	}
+}
+
+func TestForwardMakesABulkFlowFast(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		client, relay := chain(t, func(f *Flow) {
+			f.Confirm()
+			for {
+				if _, err := f.Receive(); err != nil {
+					return
+				}
+			}
+		})
+		flow := client.open(t, 1, holdPort)
+		for want, bytes := range []int{fastAfter / 2, fastAfter} {
+			if err := flow.Send(make([]byte, bytes)); err != nil {
+				t.Fatal(err)
+			}
+			synctest.Wait()
+			if relay.account.fast != want {
+				t.Errorf("the relay has %d fast flows after %d more bytes, want %d", relay.account.fast, bytes, want)
+			}
+		}
+	})
+}

@@ -1,0 +1,188 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const (
+	// stopGrace is how long a stopping process waits for its active flows. New connections wait for this time too, and then for the
+	// next process. That one should serve the SYN that a client retransmits after 7 s, because the next follows after 11 or 15 s.
+	stopGrace = 2 * time.Second
+	// A flow that has moved no data for more than graceSweeps carries no request that is shorter than stopGrace.
+	graceSweeps = int(stopGrace / sweepPeriod)
+	// drainPeriod is the time between two checks, and what the peer gets to write the last data to its sockets.
+	drainPeriod = 50 * time.Millisecond
+)
+
+// OpenFunc starts a flow without blocking. The error is an AbortError.
+type OpenFunc = func(Target) (*Flow, error)
+
+// Drainer lets the TCP flows of a process finish before it stops. It knows the Sessions whose flows have passed its wrappers.
+type Drainer struct {
+	clock  clock.Clock
+	logger *slog.Logger
+
+	mu        sync.Mutex // precedes a Session's mutex
+	startedAt time.Time  // zero until Drain is called
+	sessions  map[*Session]struct{}
+}
+
+// NewDrainer returns a Drainer that admits all flows until Drain is called.
+func NewDrainer(clk clock.Clock, logger *slog.Logger) *Drainer {
+	return &Drainer{clock: clk, logger: logger, sessions: map[*Session]struct{}{}}
+}
+
+// drains reports whether a drain applies to a flow. UDP and DNS are served until the process stops.
+func (t Target) drains() bool {
+	return t.Protocol == networkpb.Protocol_PROTOCOL_TCP && t.Destination.Port() != dnsPort
+}
+
+// GateOpen wraps the function that opens captured flows. During a drain, it fails as if the link were down.
+func (d *Drainer) GateOpen(open OpenFunc) OpenFunc {
+	return func(target Target) (*Flow, error) {
+		if !target.drains() {
+			return open(target)
+		}
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		if !d.startedAt.IsZero() {
+			return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
+		}
+		flow, err := open(target)
+		if err == nil {
+			d.track(flow.session)
+		}
+		return flow, err
+	}
+}
+
+// GateAccept wraps an Options.Accept. From delay after the start of a drain, it aborts new flows as if the link were down.
+func (d *Drainer) GateAccept(accept func(*Flow), delay time.Duration) func(*Flow) {
+	return func(flow *Flow) {
+		if flow.drains() && !d.admit(flow, delay) {
+			flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
+			return
+		}
+		accept(flow)
+	}
+}
+
+func (d *Drainer) admit(flow *Flow, delay time.Duration) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.track(flow.session)
+	return d.startedAt.IsZero() || d.clock.Since(d.startedAt) < delay
+}
+
+// Track wraps a function that opens another hop of a flow that a gate admits. A drain waits for that hop too.
+func (d *Drainer) Track(open OpenFunc) OpenFunc {
+	return func(target Target) (*Flow, error) {
+		flow, err := open(target)
+		if err == nil && target.drains() {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			d.track(flow.session)
+		}
+		return flow, err
+	}
+}
+
+// track adds a Session until it ends. The caller must hold the mutex.
+func (d *Drainer) track(s *Session) {
+	if _, known := d.sessions[s]; known {
+		return
+	}
+	d.sessions[s] = struct{}{}
+	context.AfterFunc(s.lifetime, func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		delete(d.sessions, s)
+	})
+}
+
+// Drain closes the gates for good, and returns when no flow is active, stopGrace has passed or ctx is done.
+func (d *Drainer) Drain(ctx context.Context) {
+	start := d.clock.Now()
+	d.mu.Lock()
+	d.startedAt = start
+	d.mu.Unlock()
+	if !d.step() {
+		return
+	}
+	d.logger.Info("Draining the pods' connections", "timeout", stopGrace.String())
+	for busy := true; backoff.Sleep(ctx, d.clock, drainPeriod); busy = d.step() {
+		if !busy {
+			d.logger.Info("Drained the pods' connections", "duration", d.clock.Since(start).String())
+			return
+		}
+		if d.clock.Since(start) >= stopGrace {
+			d.logger.Info("Resetting the pods' connections that are still active")
+			return
+		}
+	}
+}
+
+// step resets the idle flows, and reports whether the drain must continue.
+func (d *Drainer) step() (busy bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for s := range d.sessions {
+		s.resetIdleFlows()
+		if s.busy() {
+			busy = true
+		}
+	}
+	return busy
+}
+
+// resetIdleFlows keeps clients from starting a request on a keep-alive connection that is about to end. They connect again, and wait.
+func (s *Session) resetIdleFlows() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, f := range s.flows {
+		if f.drains() && f.idleSweeps > graceSweeps {
+			f.abort(networkpb.Reason_REASON_LINK_DOWN)
+		}
+	}
+}
+
+// busy reports whether closing the Session now could fail a request. An established flow also counts without a carrier, because the
+// pool pod that forwards the link may be stopping at the same time.
+func (s *Session) busy() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	pending := s.undelivered()
+	for _, f := range s.flows {
+		if !f.drains() || f.err != nil {
+			continue
+		}
+		if f.opened {
+			return true
+		}
+		pending = true
+	}
+	return pending && s.responsive()
+}
+
+// undelivered reports whether stream data is on its way to the peer. The last frames of a flow outlive it.
+func (s *Session) undelivered() bool {
+	queued := len(s.out.pods) > 0 || slices.ContainsFunc(s.out.urgent, func(q queuedFrame) bool { return isContent(q.frame) })
+	if queued || s.sent == nil {
+		return queued
+	}
+	return slices.ContainsFunc(s.sent.span, func(f *sentFrame) bool { return !f.acknowledged && isContent(f.frame) })
+}
+
+func isContent(frame *networkpb.Frame) bool { return len(frame.GetData()) > 0 || frame.GetFin() }

@@ -1,0 +1,162 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+// DNSResult is where the answer to a pod's DNS query came from.
+type DNSResult string
+
+// The values of the label "result".
+const (
+	DNSCached       DNSResult = "cached"
+	DNSForwarded    DNSResult = "forwarded"
+	DNSLocal        DNSResult = "local"
+	DNSStale        DNSResult = "stale"
+	DNSHostResolver DNSResult = "host_resolver"
+	DNSFailed       DNSResult = "failed"
+)
+
+var (
+	dnsResults     = []DNSResult{DNSCached, DNSForwarded, DNSLocal, DNSStale, DNSHostResolver, DNSFailed}
+	protocolLabels = map[networkpb.Protocol]string{networkpb.Protocol_PROTOCOL_TCP: "tcp", networkpb.Protocol_PROTOCOL_UDP: "udp"}
+)
+
+// maxWarnings limits the warnings that wait for a tunnel.
+const maxWarnings = 16
+
+// Metrics counts the traffic of all tunnels of a process. The host also reports DNS queries and flow limit resets to the node,
+// because a host behind ssh:// or NAT cannot be scraped.
+type Metrics struct {
+	// Warned is set when the peer reports a warning. The node fetches the warnings from the host, and resets it.
+	Warned atomic.Bool
+
+	flows                                *prometheus.GaugeVec
+	total, resets, dials, queries, bytes *prometheus.CounterVec
+	sent, received, resumptions          prometheus.Counter
+	lanes                                prometheus.Gauge
+
+	mu     sync.Mutex
+	report *networkpb.Report // nil if there is nothing to report
+}
+
+// NewMetrics returns the metrics and registers them, unless registerer is nil.
+func NewMetrics(registerer prometheus.Registerer) *Metrics {
+	counter := func(name, label, help string) *prometheus.CounterVec {
+		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help}, []string{label})
+	}
+	bytes := counter("tombolo_network_bytes_total", "direction", "Payload bytes of pod traffic that this process sent or received over the link.")
+	m := &Metrics{
+		flows: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "tombolo_network_flows", Help: "Number of open pod flows on the link, by protocol.",
+		}, []string{"protocol"}),
+		total:   counter("tombolo_network_flows_total", "protocol", "Number of pod flows opened on the link, by protocol."),
+		resets:  counter("tombolo_network_flow_resets_total", "reason", "Number of pod flows that were reset after they were established or because of a limit, by reason."),
+		dials:   counter("tombolo_network_dial_errors_total", "reason", "Number of pod flows that were rejected or failed to connect, by reason."),
+		queries: counter("tombolo_network_dns_queries_total", "result", "Number of pod queries to the cluster DNS address, by source of the answer."),
+		bytes:   bytes, sent: bytes.WithLabelValues("sent"), received: bytes.WithLabelValues("received"),
+		resumptions: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "tombolo_network_tunnel_resumptions_total",
+			Help: "Number of times that the TCP or the UDP tunnel continued with its flows after the link's main connection was replaced.",
+		}),
+		lanes: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "tombolo_network_lanes", Help: "Number of TCP connections that carry pod traffic in addition to the link's main connection.",
+		}),
+	}
+	// A series must start at zero, or an alert on increase() misses the first burst of resets.
+	for _, reason := range []networkpb.Reason{networkpb.Reason_REASON_FLOW_LIMIT, networkpb.Reason_REASON_MEMORY_LIMIT} {
+		m.resets.WithLabelValues(reasonLabel(reason))
+	}
+	m.Register(registerer)
+	return m
+}
+
+// Register registers the metrics, unless registerer is nil.
+func (m *Metrics) Register(registerer prometheus.Registerer) {
+	if registerer != nil {
+		registerer.MustRegister(m.flows, m.total, m.resets, m.dials, m.queries, m.resumptions, m.lanes, m.bytes)
+	}
+}
+
+// DNSQuery counts a query that the host answered.
+func (m *Metrics) DNSQuery(result DNSResult) {
+	m.queries.WithLabelValues(string(result)).Inc()
+	m.updateReport(func(r *networkpb.Report) { r.DnsQueries[string(result)]++ })
+}
+
+// ReportWarning adds a warning to the next report. If that is lost with the link, the node gets the warning from its next Configure.
+func (m *Metrics) ReportWarning(w *networkpb.Warning) {
+	m.updateReport(func(r *networkpb.Report) {
+		r.Warnings = append(r.Warnings[max(len(r.Warnings)-maxWarnings+1, 0):], w)
+	})
+}
+
+func (m *Metrics) reportOverLimit() { m.updateReport(func(r *networkpb.Report) { r.OverLimit++ }) }
+
+func (m *Metrics) updateReport(update func(*networkpb.Report)) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.report == nil {
+		m.report = &networkpb.Report{DnsQueries: map[string]uint64{}}
+	}
+	update(m.report)
+}
+
+func (m *Metrics) takeReport() (report *networkpb.Report) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	report, m.report = m.report, nil
+	return report
+}
+
+// addReport adds the peer's counts. It ignores unknown labels, so that the peer cannot create time series.
+func (m *Metrics) addReport(report *networkpb.Report) {
+	for result, count := range report.GetDnsQueries() {
+		if slices.Contains(dnsResults, DNSResult(result)) {
+			m.queries.WithLabelValues(result).Add(float64(count))
+		}
+	}
+	if len(report.GetWarnings()) > 0 {
+		m.Warned.Store(true)
+	}
+	if count := report.GetOverLimit(); count > 0 {
+		m.resets.WithLabelValues(reasonLabel(networkpb.Reason_REASON_FLOW_LIMIT)).Add(float64(count))
+	}
+}
+
+func (m *Metrics) opened(protocol networkpb.Protocol) {
+	m.flows.WithLabelValues(protocolLabels[protocol]).Inc()
+	m.total.WithLabelValues(protocolLabels[protocol]).Inc()
+}
+
+func (m *Metrics) closed(protocol networkpb.Protocol) {
+	m.flows.WithLabelValues(protocolLabels[protocol]).Dec()
+}
+
+func (m *Metrics) aborted(reason networkpb.Reason, established bool) {
+	switch {
+	case reason == networkpb.Reason_REASON_UNSPECIFIED:
+	case established || reason == networkpb.Reason_REASON_FLOW_LIMIT:
+		m.resets.WithLabelValues(reasonLabel(reason)).Inc()
+	default:
+		m.dials.WithLabelValues(reasonLabel(reason)).Inc()
+	}
+}
+
+func reasonLabel(reason networkpb.Reason) string {
+	name, known := networkpb.Reason_name[int32(reason)]
+	if !known {
+		return "unknown"
+	}
+	return strings.ToLower(strings.TrimPrefix(name, "REASON_"))
+}

@@ -1,0 +1,137 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+const (
+	// socketBuffer fixes each TCP socket's receive buffer. Autotuning would let a stalled flow pin megabytes, which count against
+	// the node pod's memory limit. Both sockets of a flow have nearby peers, so this size does not limit throughput.
+	socketBuffer = 64 << 10
+	// drainTimeout is how long data that preceded a reset may take to be delivered.
+	drainTimeout = time.Second
+	maxDatagram  = 64 << 10
+)
+
+var buffers = sync.Pool{New: func() any { return new([maxDatagram]byte) }}
+
+// RelayTCP copies data between the flow and conn, and passes half-closes and resets through. It closes both.
+func (f *Flow) RelayTCP(conn *net.TCPConn) {
+	defer f.Close()
+	defer conn.Close()
+	raw, err := conn.SyscallConn()
+	if err != nil {
+		return
+	}
+	// Until both directions have ended, closing the socket sends a reset. A killed process thus never signals a complete stream.
+	_ = conn.SetLinger(0)
+	f.setWatch((&socketWatch{flow: f, conn: conn, raw: raw}).check)
+	// Failing to shrink the buffers only costs memory.
+	_ = conn.SetReadBuffer(socketBuffer)
+	_ = raw.Control(func(fd uintptr) {
+		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, chunkBytes)
+	})
+	defer context.AfterFunc(f.ctx, func() {
+		now := time.Now() //nolint:forbidigo // socket deadlines use the real clock
+		_, _ = conn.SetReadDeadline(now), conn.SetWriteDeadline(now.Add(drainTimeout))
+	})()
+
+	var writeFailed atomic.Bool
+	uploaded := make(chan struct{})
+	go func() {
+		defer close(uploaded)
+		// A failed write consumes the socket's error, after which a read returns EOF instead of the reset.
+		if err := f.upload(raw); errors.Is(err, io.EOF) && !writeFailed.Load() {
+			f.CloseWrite()
+		} else {
+			f.Abort(networkpb.Reason_REASON_RESET)
+		}
+	}()
+	err = f.download(raw)
+	if errors.Is(err, io.EOF) {
+		_ = conn.CloseWrite() // if the peer is gone, the read reports it
+	} else if writeFailed.Store(true); f.ctx.Err() == nil {
+		// The socket's peer may have sent a response before its reset, so the read side gets time to forward it.
+		timer := f.session.opts.Clock.AfterFunc(drainTimeout, func() { f.Abort(networkpb.Reason_REASON_RESET) })
+		defer timer.Stop()
+	}
+	<-uploaded
+	if writeFailed.Load() || f.ctx.Err() != nil {
+		f.Abort(networkpb.Reason_REASON_RESET)
+	} else {
+		_ = conn.SetLinger(-1)
+	}
+}
+
+// RelayUDP copies datagrams between the flow and a connected socket until the flow ends or the socket fails. It closes both.
+func (f *Flow) RelayUDP(conn *net.UDPConn) {
+	defer f.Close()
+	raw, err := conn.SyscallConn()
+	if err != nil {
+		conn.Close()
+		return
+	}
+	var upload sync.WaitGroup
+	upload.Go(func() {
+		_ = f.copyFrom(raw)
+		f.Abort(networkpb.Reason_REASON_REFUSED) // the socket reports ICMP errors as read errors
+	})
+	_ = f.copyTo(conn)
+	f.Abort(networkpb.Reason_REASON_REFUSED)
+	conn.Close()
+	upload.Wait()
+}
+
+func (f *Flow) copyTo(conn net.Conn) error {
+	for {
+		data, err := f.Receive()
+		if err == nil {
+			_, err = conn.Write(data)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// copyFrom sends the socket's datagrams to the flow. It holds no buffer while it waits, so an idle flow costs little memory.
+func (f *Flow) copyFrom(raw syscall.RawConn) error {
+	var data []byte
+	var readErr error
+	read := func(fd uintptr) (done bool) {
+		buffer := buffers.Get().(*[maxDatagram]byte) //nolint:errcheck // the pool holds only this type
+		defer buffers.Put(buffer)
+		var n int
+		n, readErr = unix.Read(int(fd), buffer[:])
+		data = bytes.Clone(buffer[:max(n, 0)])
+		return !errors.Is(readErr, unix.EAGAIN)
+	}
+	for {
+		waitErr := raw.Read(read)
+		switch err := cmp.Or(waitErr, readErr); {
+		case errors.Is(err, unix.EINTR):
+			continue
+		case err != nil:
+			return err
+		}
+		if err := f.Send(data); err != nil {
+			return err
+		}
+	}
+}

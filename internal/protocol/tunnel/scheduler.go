@@ -1,0 +1,116 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import "github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+
+const (
+	// batchBytes is the amount of bulk data per message, and thus what an urgent frame waits for.
+	batchBytes = 32 << 10
+	// smallFrame is the largest payload that overtakes bulk data, if its flow has nothing else queued.
+	smallFrame = 2 << 10
+	// frameOverhead is charged per frame, so that empty and tiny frames also count against the limits.
+	frameOverhead = 64
+	// maxUrgent bounds the replies to a peer that sends without reading.
+	maxUrgent = 1 << 17
+)
+
+// scheduler orders the outgoing frames: urgent ones first, then one frame per pod in turn, and within a pod one per flow.
+type scheduler struct {
+	urgent []queuedFrame
+	pods   []*pod // those with ready flows
+	// signal is called after a frame was queued.
+	signal func()
+}
+
+type queuedFrame struct {
+	frame *networkpb.Frame
+	flow  *Flow // nil for a control frame
+	cost  int   // charged to flow.queued
+}
+
+func cost(data []byte) int { return len(data) + frameOverhead }
+
+// control queues a frame that may overtake the data of its flow.
+func (s *scheduler) control(frame *networkpb.Frame) {
+	s.urgent = append(s.urgent, queuedFrame{frame: frame})
+	s.signal()
+}
+
+// announce queues a control frame that the later frames of its flow must not overtake.
+func (s *scheduler) announce(f *Flow, frame *networkpb.Frame) {
+	f.urgent++
+	s.urgent = append(s.urgent, queuedFrame{frame: frame, flow: f})
+	s.signal()
+}
+
+// enqueue queues a frame behind the earlier frames of its flow.
+func (s *scheduler) enqueue(f *Flow, frame *networkpb.Frame) {
+	if f.queued == 0 && len(frame.GetData()) <= smallFrame {
+		f.urgent++
+		s.urgent = append(s.urgent, queuedFrame{frame, f, cost(frame.GetData())})
+	} else if f.outbox = append(f.outbox, frame); len(f.outbox) == 1 {
+		if f.pod.ready = append(f.pod.ready, f); len(f.pod.ready) == 1 {
+			s.pods = append(s.pods, f.pod)
+		}
+	}
+	f.queued += cost(frame.GetData())
+	s.signal()
+}
+
+// notify wakes the goroutine that waits on a channel with a capacity of one.
+func notify(wake chan<- struct{}) {
+	select {
+	case wake <- struct{}{}:
+	default:
+	}
+}
+
+// next removes and returns the frames of one batch: urgent ones if that is set, and bulk data until the batch has bulkBytes. Urgent
+// frames get at most half of batchBytes, so they cannot starve bulk data.
+func (s *scheduler) next(urgent bool, bulkBytes int) (frames []*networkpb.Frame) {
+	size := 0
+	take := func(q queuedFrame) {
+		frames = append(frames, q.frame)
+		size += cost(q.frame.GetData())
+		if q.flow != nil {
+			q.flow.queued -= q.cost
+			q.flow.changed.Broadcast()
+		}
+	}
+	for urgent && len(s.urgent) > 0 && size < batchBytes/2 {
+		q := shift(&s.urgent)
+		if take(q); q.flow != nil {
+			q.flow.urgent--
+		}
+	}
+	for turns := 0; len(s.pods) > 0 && size < bulkBytes && turns < batchBytes/smallFrame; turns++ {
+		p := shift(&s.pods)
+		f := shift(&p.ready)
+		if f.urgent == 0 {
+			frame := shift(&f.outbox)
+			take(queuedFrame{frame, f, cost(frame.GetData())})
+		}
+		if len(f.outbox) > 0 {
+			p.ready = append(p.ready, f)
+		}
+		if len(p.ready) > 0 {
+			s.pods = append(s.pods, p)
+		}
+	}
+	return frames
+}
+
+// shift removes the first element, and clears its slot so that the backing array does not retain it. A queue that becomes empty
+// keeps that slot, so one that rarely has two elements does not allocate.
+func shift[T any](queue *[]T) T {
+	first := (*queue)[0]
+	clear((*queue)[:1])
+	if len(*queue) == 1 {
+		*queue = (*queue)[:0]
+	} else {
+		*queue = (*queue)[1:]
+	}
+	return first
+}

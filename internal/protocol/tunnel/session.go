@@ -1,0 +1,343 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"runtime"
+	"sync"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+const (
+	// pingAfter is how long the peer must be silent before Responsive sends a ping.
+	pingAfter = 250 * time.Millisecond
+	// minPongTimeout is the shortest wait for a pong. It covers one TCP retransmission and scheduling delays.
+	minPongTimeout = 2 * time.Second
+	// maxPongTimeout keeps a pong that an outage delayed from inflating the next wait.
+	maxPongTimeout = 10 * time.Second
+	// A Session is idle after more than busySweeps without a new flow or data.
+	busySweeps = 10
+)
+
+// Stream is either end of a tunnel RPC. A batch and its payloads belong to Send once it is called, and to the caller of Recv.
+type Stream interface {
+	Send(*networkpb.Batch) error
+	Recv() (*networkpb.Batch, error)
+}
+
+// Options configure a Session. Account, Accept and LAN are optional.
+type Options struct {
+	Limits Limits
+	// Account, if set, replaces Limits with limits that the Session shares with others.
+	Account *Account
+	// EvenIDs must be set at one end of a tunnel if both ends open flows.
+	EvenIDs bool
+	// LAN allows large batches, and makes flows fast sooner. On a slow path, or beside the node's calls, that would add latency.
+	LAN bool
+	// Accept handles a flow that the peer opened, in a new goroutine. The flow is closed when Accept returns.
+	Accept  func(*Flow)
+	Metrics *Metrics
+	Clock   clock.WithTickerAndDelayedExecution
+}
+
+// Session is one end of a tunnel.
+type Session struct {
+	stream  Stream
+	opts    Options
+	running sync.WaitGroup
+	account *Account
+	wake    chan struct{} // signals queued frames to write
+	// lifetime is canceled when the Session closes.
+	lifetime    context.Context
+	endLifetime context.CancelFunc
+
+	mu     *sync.Mutex // the account's
+	closed bool
+	// detached is set while a Resumable has lost all of its carriers.
+	detached bool
+	nextID   uint64
+	flows    map[uint64]*Flow
+	pods     map[netip.Addr]*pod
+	out      scheduler
+	sent     *replay // nil unless the Session belongs to a Resumable
+	// idleSweeps counts the sweeps since a flow last opened, sent or received data.
+	idleSweeps int
+
+	lastSeen, pingSent time.Time
+	awaitingPong       bool
+	roundTrip          time.Duration
+}
+
+// pod schedules the flows of one source address.
+type pod struct {
+	flows int
+	ready []*Flow // the flows with frames in their outbox
+}
+
+// NewSession returns a Session on stream. Flows make progress only while Run runs.
+func NewSession(stream Stream, o Options) *Session {
+	account := o.Account
+	if account == nil {
+		account = NewAccount(o.Limits)
+	}
+	s := &Session{
+		stream: stream, opts: o, account: account, mu: &account.mu, nextID: 1, flows: map[uint64]*Flow{}, pods: map[netip.Addr]*pod{},
+		wake: make(chan struct{}, 1),
+	}
+	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
+	s.out.signal = func() { notify(s.wake) }
+	if o.EvenIDs {
+		s.nextID = 2
+	}
+	return s
+}
+
+// Run serves the tunnel until ctx is canceled or the stream fails, then aborts all flows. The caller must end the RPC and call Wait.
+func (s *Session) Run(ctx context.Context) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	s.Responsive() // measures the round trip
+	s.running.Go(func() { stop(s.read()) })
+	s.running.Go(func() { s.write(ctx) })
+	return s.sweepUntilDone(ctx)
+}
+
+// sweepUntilDone does the periodic work until ctx is canceled, and then aborts all flows.
+func (s *Session) sweepUntilDone(ctx context.Context) error {
+	ticker := s.opts.Clock.NewTicker(sweepPeriod)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ticker.C():
+			for _, watch := range s.sweep() {
+				watch()
+			}
+		case <-ctx.Done():
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			s.closed = true
+			s.endLifetime()
+			for _, f := range s.flows {
+				f.fail(networkpb.Reason_REASON_LINK_DOWN)
+			}
+			return context.Cause(ctx)
+		}
+	}
+}
+
+// Wait waits for the Session's goroutines, including the calls of Options.Accept.
+func (s *Session) Wait() { s.running.Wait() }
+
+// Open starts a flow without waiting for the peer. The caller must close the flow. The error is an AbortError.
+func (s *Session) Open(t Target) (*Flow, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	// Flows that time out during a long silence leave their frames in the queue, which must stay below maxUrgent.
+	if s.closed || s.detached || len(s.out.urgent) > maxUrgent/2 {
+		return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	}
+	// The flows that wait for one silent peer must leave room for the other Sessions.
+	if s.opts.Account != nil && len(s.flows) >= s.account.limits.Flows/silentShare && !s.responsive() {
+		return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	}
+	for s.flows[s.nextID] != nil { // the peer used one of this end's IDs
+		s.nextID += 2
+	}
+	f := s.add(s.nextID, t, true)
+	if f == nil && !s.responsive() { // the flows that wait for a silent peer have filled the quota
+		return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	} else if f == nil {
+		s.opts.Metrics.aborted(networkpb.Reason_REASON_FLOW_LIMIT, true)
+		if !s.opts.EvenIDs { // the node exports the host's counts, but not the reverse
+			s.opts.Metrics.reportOverLimit()
+		}
+		return nil, AbortError(networkpb.Reason_REASON_FLOW_LIMIT)
+	}
+	s.nextID += 2
+	open := &networkpb.Open{Protocol: t.Protocol, Source: t.Source.String(), Destination: t.Destination.String()}
+	s.out.announce(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Open{Open: open}})
+	f.resize(openingWindow)
+	return f, nil
+}
+
+// Responsive reports whether the peer answers. It pings a silent peer and returns false once the pong is overdue, which detects
+// a cut link many seconds before the link's keepalive does.
+func (s *Session) Responsive() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.responsive()
+}
+
+// ResponsiveWhileIdle is like Responsive, but sends no ping while the node's polls arrive. linkSeen is when the link last received any
+// data, or the zero time if that is unknown.
+func (s *Session) ResponsiveWhileIdle(linkSeen time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.checkPeer(latest(s.lastSeen, linkSeen).Add(idleSilence))
+}
+
+// Idle reports whether no flow has opened or moved data for about ten seconds. An attempt on a cut link ends the idle time too.
+func (s *Session) Idle() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.idleSweeps > busySweeps
+}
+
+func (s *Session) responsive() bool { return s.checkPeer(s.lastSeen.Add(pingAfter)) }
+
+// checkPeer reports whether the peer answers, and pings it if pingAt has passed.
+func (s *Session) checkPeer(pingAt time.Time) bool {
+	now := s.opts.Clock.Now()
+	switch {
+	case s.closed || s.detached:
+		return false
+	case s.awaitingPong:
+		return min(now.Sub(s.pingSent), now.Sub(s.lastSeen)) < min(max(minPongTimeout, 4*s.roundTrip), maxPongTimeout)
+	case now.After(pingAt):
+		s.awaitingPong, s.pingSent = true, now
+		s.out.control(&networkpb.Frame{Kind: &networkpb.Frame_Ping{Ping: true}})
+	}
+	return true
+}
+
+// add registers a flow, which this end opens if own is set. It returns nil if the flow would exceed a limit.
+func (s *Session) add(id uint64, t Target, own bool) *Flow {
+	f := &Flow{Target: t, session: s, id: id, own: own, credit: initialWindow, window: initialWindow}
+	if !s.account.admit(f) {
+		return nil
+	}
+	if f.pod = s.pods[t.Source.Addr()]; f.pod == nil {
+		f.pod = &pod{}
+	}
+	f.changed.L = s.mu
+	f.ctx, f.cancel = context.WithCancel(context.Background())
+	f.pod.flows++
+	s.idleSweeps = 0
+	s.flows[id], s.pods[t.Source.Addr()] = f, f.pod
+	s.opts.Metrics.opened(t.Protocol)
+	return f
+}
+
+// remove unregisters a flow and returns its share of the budget.
+func (s *Session) remove(f *Flow) {
+	s.account.release(f)
+	delete(s.flows, f.id)
+	if f.pod.flows--; f.pod.flows == 0 {
+		delete(s.pods, f.Source.Addr())
+	}
+	s.opts.Metrics.closed(f.Protocol)
+}
+
+// read dispatches frames until the stream fails. It never waits for a flow's owner.
+func (s *Session) read() error {
+	for {
+		batch, err := s.stream.Recv()
+		if err != nil {
+			return err
+		}
+		if err := s.dispatch(batch); err != nil {
+			return violation(err)
+		}
+	}
+}
+
+func violation(err error) error {
+	return fmt.Errorf("the peer violated the tunnel protocol: %w: %w", err, errdefs.ErrInvalidArgument)
+}
+
+func (s *Session) dispatch(batch *networkpb.Batch) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return nil
+	}
+	return s.handleFrames(batch.GetFrames(), s.opts.Clock.Now())
+}
+
+// handleFrames applies frames from the peer. An error is a protocol violation.
+func (s *Session) handleFrames(frames []*networkpb.Frame, now time.Time) error {
+	s.lastSeen = now
+	for _, frame := range frames {
+		if len(s.out.urgent) > maxUrgent {
+			return errors.New("replies are not being read")
+		}
+		var err error
+		switch kind := frame.GetKind().(type) {
+		case *networkpb.Frame_Ping:
+			s.out.control(&networkpb.Frame{Kind: &networkpb.Frame_Pong{Pong: true}})
+		case *networkpb.Frame_Pong:
+			s.awaitingPong, s.roundTrip = false, s.lastSeen.Sub(s.pingSent)
+		case *networkpb.Frame_Report:
+			s.opts.Metrics.addReport(kind.Report)
+		case *networkpb.Frame_Open:
+			err = s.accept(frame.GetFlow(), kind.Open)
+		default:
+			if f := s.flows[frame.GetFlow()]; f != nil && f.err == nil {
+				err = f.handle(frame)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// accept starts the handler of a flow that the peer opened, or rejects the flow.
+func (s *Session) accept(id uint64, open *networkpb.Open) error {
+	source, sourceErr := netip.ParseAddrPort(open.GetSource())
+	destination, destinationErr := netip.ParseAddrPort(open.GetDestination())
+	if sourceErr != nil || destinationErr != nil || s.flows[id] != nil {
+		return fmt.Errorf("flow %d has an invalid address or is already open", id)
+	}
+	if _, known := protocolLabels[open.GetProtocol()]; !known || s.opts.Accept == nil {
+		s.out.control(abortFrame(id, networkpb.Reason_REASON_UNKNOWN_DESTINATION))
+		return nil
+	}
+	f := s.add(id, Target{Protocol: open.GetProtocol(), Source: source, Destination: destination}, false)
+	if f == nil {
+		s.opts.Metrics.aborted(networkpb.Reason_REASON_FLOW_LIMIT, true)
+		s.out.control(abortFrame(id, networkpb.Reason_REASON_FLOW_LIMIT))
+		return nil
+	}
+	s.running.Go(func() {
+		defer f.Close()
+		s.opts.Accept(f)
+	})
+	return nil
+}
+
+// write sends batches until ctx is canceled or the stream fails.
+func (s *Session) write(ctx context.Context) {
+	bulkBytes := batchBytes
+	if s.opts.LAN {
+		bulkBytes = burstBytes
+	}
+	for {
+		s.mu.Lock()
+		frames := s.out.next(true, bulkBytes)
+		s.mu.Unlock()
+		if len(frames) > 0 {
+			if s.stream.Send(&networkpb.Batch{Frames: frames}) != nil {
+				return // Recv fails too, and returns the RPC's status
+			}
+			continue
+		}
+		select {
+		case <-s.wake:
+			runtime.Gosched() // lets the other flows that are ready join the batch
+		case <-ctx.Done():
+			return
+		}
+	}
+}
