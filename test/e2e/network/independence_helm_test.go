@@ -136,9 +136,11 @@ func testNewJob(h fullProfileHost) {
 // testReusedAddress adds a host that has five pod addresses, which it assigns in turn.
 func testReusedAddress(h fullProfileHost) {
 	f := testnet.CreateIsolatedHost(h.T, h.worker, "small", func(node *framework.Node) { node.Bare = true })
+	f.Kubectl("create", "clusterrole", "policies", "--verb=list,watch", "--resource=pods,namespaces,networkpolicies.networking.k8s.io")
+	f.Kubectl("create", "clusterrolebinding", "policies", "--clusterrole=policies", "--serviceaccount="+f.AccountNamespace+":"+f.ServiceAccount)
 	testnet.RunNode(f, "--network-policy", "--pod-cidr=10.251.255.0/29")
 	first := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "first")))
-	script := fmt.Sprintf("while sleep 0.1; do echo | nc -u -p 5000 -w 1 %s %d; echo; done >/marks/sender", first.Status.PodIP, testnet.BackendPort)
+	script := fmt.Sprintf("exec %s datagrams %s >/marks/sender", testnet.Netprobe, testnet.Address(first.Status.PodIP, testnet.BackendPort))
 	f.CreatePod(f.NewPod("sender", script, framework.TolerateAllTaints))
 	awaitAttempts := func() { f.AwaitMarkLines("sender", strings.Count(f.ReadMark("sender"), "\n")+3) }
 	for i := range 3 {

@@ -11,6 +11,7 @@
 //	sample ADDRESS                    like steady, but 10 a second without waiting for each other; each line begins with the Unix time in ms
 //	slow ADDRESS                      start 5 requests of 1 s a second; print, in order, their start and wait in ms, and "ok" or the error
 //	pulse ADDRESS                     like sample, but with a timeout of 3 s; print the start, the end, true or false, and the error
+//	datagrams ADDRESS                 send 10 datagrams a second from one socket, and print the response or the error of each
 //	hold ADDRESS                      use one TCP connection until it fails, and print a line for each echoed byte
 //	kubelet ADDRESS                   print the status codes of a kubelet API's /pods, without and with the pod's token
 //	connect ADDRESS                   open a TCP connection and send nothing

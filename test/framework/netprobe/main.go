@@ -25,6 +25,7 @@ var addressCommands = map[string]func(address string) error{
 	"sample":      sample,
 	"slow":        slow,
 	"pulse":       pulse,
+	"datagrams":   datagrams,
 	"connect":     connect,
 	"stream-up":   streamUp,
 	"stream-down": streamDown,

@@ -32,26 +32,34 @@ type reporter struct {
 	clock    clock.Clock
 }
 
-// watch reports each lasting result of failure that is a registry's response, until stop is called. next says how the pull continues.
+// watch reports each lasting result of failure, until stop is called. next says how the pull continues.
 func (r reporter) watch(ctx context.Context, sandbox *runtimeapi.PodSandboxConfig, image, next string, failure func() error) (stop func()) {
 	meta := sandbox.GetMetadata()
 	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: meta.GetNamespace(), Name: meta.GetName(), UID: types.UID(meta.GetUid())}}
 	ctx, cancel := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
-		var previous, reported int
+		var previous error
+		reported := map[int]bool{}
 		for meta != nil && backoff.Sleep(ctx, r.clock, reportPeriod) {
 			err := failure()
-			status := statusOf(err)
-			if status != 0 && previous != 0 && status != reported {
-				r.recorder.Event(pod, v1.EventTypeWarning, reasonRegistryError, fmt.Sprintf("Pulling image %q: %v; %s", image, err, next))
-				reported = status
+			if err != nil && previous != nil && !reported[statusOf(err)] {
+				r.recorder.Event(pod, eventType(err), reasonRegistryError, fmt.Sprintf("Pulling image %q: %v; %s", image, err, next))
+				reported[statusOf(err)] = true
 			}
-			previous = status
+			previous = err
 		}
 	})
 	return func() {
 		cancel()
 		watching.Wait()
 	}
+}
+
+// eventType is Normal for a registry that the node cannot reach, because it can be in the host's own network.
+func eventType(err error) string {
+	if statusOf(err) == 0 {
+		return v1.EventTypeNormal
+	}
+	return v1.EventTypeWarning
 }

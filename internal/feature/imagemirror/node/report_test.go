@@ -16,16 +16,16 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestLastingResponseOfARegistryIsReportedOnceWithinTenSeconds(t *testing.T) {
+func TestLastingErrorOfAPullIsReportedOnceWithinTenSeconds(t *testing.T) {
 	quota := &fetchError{status: http.StatusTooManyRequests, text: "quota exceeded"}
 	for name, tc := range map[string]struct {
 		err    error
 		lasts  time.Duration
 		events int
 	}{
-		"a used-up quota":              {quota, time.Hour, 1},
-		"a brief rate limit":           {quota, reportPeriod + time.Second, 0},
-		"a registry of the host's LAN": {errors.New("no such host"), time.Hour, 0},
+		"a used-up quota":    {quota, time.Hour, 1},
+		"a brief rate limit": {quota, reportPeriod + time.Second, 0},
+		"an unknown name":    {errors.New("no such host"), time.Hour, 1},
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			recorder, start := record.NewFakeRecorder(100), time.Now()

@@ -92,7 +92,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 	case local && !toHost && !d.await(flow.Context(), func() bool { return d.isPod(endpoint.Addr()) && d.policyKnows(endpoint.Addr()) }):
 		flow.Abort(d.unknown(endpoint.Addr(), networkpb.Reason_REASON_UNKNOWN_DESTINATION))
-	case table.IsPodEndpoint(endpoint.Addr()) && !d.await(flow.Context(), func() bool { return d.policyKnows(endpoint.Addr()) }):
+	case table.IsPodEndpoint(endpoint.Addr()) && !d.awaitPod(flow.Context(), endpoint.Addr()):
 		flow.Abort(networkpb.Reason_REASON_LINK_DOWN) // the pod may be gone, and the client's retry can get another endpoint
 	case !d.allowed(flow.Context(), table, next):
 		flow.Abort(networkpb.Reason_REASON_NETWORK_POLICY)
@@ -113,7 +113,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 		}
 		flow.Forward(d.ToPeer, next)
 	case d.preserver != nil && !isListener(destinationOf(flow)) && networkpb.Contains(table.PodCIDRs, flow.Source.Addr()):
-		d.preserver.connect(flow, next)
+		d.preserver.connect(flow, next, table.DNSEndpoints)
 	default:
 		flow.Connect(net.Dialer{}, endpoint)
 	}
@@ -123,6 +123,11 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 func (d *Dialer) policyKnows(pod netip.Addr) bool {
 	policies := d.policies.Load()
 	return policies == nil || policies.Knows(pod)
+}
+
+// awaitPod waits until the node knows the policies and the machine of a pod on an ordinary node.
+func (d *Dialer) awaitPod(ctx context.Context, pod netip.Addr) bool {
+	return d.await(ctx, func() bool { return d.policyKnows(pod) && !d.preserver.awaits(pod) })
 }
 
 // allowed reports whether the NetworkPolicies allow a flow. A new pod can connect, or be dialed, before its status has reached this node,
@@ -136,7 +141,8 @@ func (d *Dialer) allowed(ctx context.Context, table *services.Table, t tunnel.Ta
 			return true
 		}
 		mayBeNew := func(addr netip.Addr) bool { return !policies.Knows(addr) && table.MayBePod(addr) }
-		premature := mayBeNew(source) || mayBeNew(destination) && networkpb.Contains(table.Peers, destination)
+		premature := mayBeNew(source) && policies.AdmitsSomePods(destination) ||
+			mayBeNew(destination) && networkpb.Contains(table.Peers, destination)
 		return !premature
 	})
 	return allowed

@@ -5,12 +5,14 @@ package node
 
 import (
 	"maps"
+	"slices"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // podState is what a rebuild needs to know of a pod beyond the EndpointSlices.
@@ -31,6 +33,8 @@ type podTracker struct {
 	// confirmed is set if a comparison since that rebuild has found states current, for the pods of confirmedVersion.
 	confirmed        bool
 	confirmedVersion uint64
+	// static is set if a static pod uses the host network. Its status changes neither the pod nor the version.
+	static bool
 }
 
 // record must precede a rebuild's own reading of the pods.
@@ -42,7 +46,7 @@ func (p *podTracker) record(stale bool) {
 // long as the table is stale.
 func (p *podTracker) changed(stale bool) bool {
 	version := p.podsVersion() // read before the pods, so that the next call sees a concurrent change
-	if p.confirmed && version == p.confirmedVersion && !stale {
+	if p.confirmed && version == p.confirmedVersion && !stale && !p.static {
 		return false
 	}
 	p.confirmed, p.confirmedVersion = maps.Equal(p.states, p.describePods(stale)), version
@@ -51,17 +55,20 @@ func (p *podTracker) changed(stale bool) bool {
 
 // describePods returns the states of the pods that use the host network and, while the slices are stale, of all pods.
 func (p *podTracker) describePods(stale bool) map[types.UID]podState {
-	state := map[types.UID]podState{}
-	for _, pod := range p.pods() {
+	pods := p.pods()
+	p.static = slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return pod.Spec.HostNetwork && podrules.Static(pod) })
+	if stale || p.static {
+		pods, _ = p.statuses()
+	}
+	states := map[types.UID]podState{}
+	for _, pod := range pods {
+		state := podState{ready: stale && services.IsReady(pod)}
 		if pod.Spec.HostNetwork {
-			state[pod.UID] = podState{running: strings.Join(services.RunningContainers(pod), ",")}
+			state.running = strings.Join(services.RunningContainers(pod), ",")
+		}
+		if stale || pod.Spec.HostNetwork {
+			states[pod.UID] = state
 		}
 	}
-	if stale {
-		pods, _ := p.statuses()
-		for _, pod := range pods {
-			state[pod.UID] = podState{running: state[pod.UID].running, ready: services.IsReady(pod)}
-		}
-	}
-	return state
+	return states
 }

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -54,8 +55,8 @@ func newSourcePreserver(o *Options, identity *peer.Identity, drainer *tunnel.Dra
 	}
 }
 
-// connect relays a flow from the built-in pod network to an authorized endpoint, until it ends.
-func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target) {
+// connect relays a flow from the built-in pod network to an authorized endpoint, until it ends. dns holds the endpoints of the cluster DNS.
+func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target, dns []netip.AddrPort) {
 	locator := s.locator.Load()
 	if locator == nil {
 		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
@@ -63,6 +64,10 @@ func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target) {
 	}
 	m, isPod := locator.locate(next.Destination.Addr())
 	direct := func(cause error) {
+		if errors.Is(cause, peer.ErrDNSLimit) && !slices.Contains(dns, next.Destination) {
+			flow.Abort(networkpb.Reason_REASON_FLOW_LIMIT)
+			return
+		}
 		s.report(m, cause)
 		flow.Connect(net.Dialer{}, next.Destination)
 	}
@@ -74,6 +79,15 @@ func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target) {
 	default:
 		s.gateways.Forward(flow, netip.AddrPortFrom(m.address, peer.GatewayPort), next, direct)
 	}
+}
+
+// awaits reports whether s, which may be nil, has yet to observe a pod on an ordinary node.
+func (s *sourcePreserver) awaits(pod netip.Addr) bool {
+	if s == nil {
+		return false
+	}
+	locator := s.locator.Load()
+	return locator != nil && locator.pods().At(pod) == nil
 }
 
 func (s *sourcePreserver) report(m machine, cause error) {

@@ -41,7 +41,7 @@ func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges
 		PodCIDRs: network.ownCIDRs, Inbound: network.hostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
 		ClusterDNS: b.clusterDNS, Domain: b.domain, Egress: b.settings.Egress, KubeletAPI: b.kubeletAPI,
 		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts, DirectEndpoints: b.settings.DirectEndpoints,
-		HostCIDRs: b.topology.hostCIDRs, NetworkPolicy: b.settings.NetworkPolicy,
+		HostCIDRs: b.topology.hostCIDRs, PodEndpoints: b.settings.NetworkPolicy || b.settings.PreserveSourceIP,
 	}
 	for _, subnet := range network.subnets { // the others come and go with the host's containers, and must not outdate the table
 		if slices.ContainsFunc(in.ServiceCIDRs, subnet.Overlaps) {

@@ -31,6 +31,9 @@ const (
 // ErrNotLocal means that the destination is not a pod of the gateway's node, or that this node has Cilium.
 var ErrNotLocal = errors.New("the destination is not a pod of the gateway's node")
 
+// ErrDNSLimit means that a flow to port 53 exceeds a limit. Any pod can fill that limit, so the cluster DNS must not depend on it.
+var ErrDNSLimit = errors.New("the gateway has too many flows to port 53")
+
 // GatewayClientOptions configure a GatewayClient. All fields are required.
 type GatewayClientOptions struct {
 	Identity *Identity
@@ -138,6 +141,8 @@ func declined(target tunnel.Target, err error) error {
 		return ErrNotLocal
 	case reason == networkpb.Reason_REASON_UNKNOWN_SOURCE:
 		return errors.New("the gateway does not route the pod's address to this node")
+	case reason == networkpb.Reason_REASON_FLOW_LIMIT && target.IsDNS():
+		return ErrDNSLimit
 	case reason == networkpb.Reason_REASON_LINK_DOWN && target.IsDNS(): // the host would answer as it does without a link
 		return err
 	}

@@ -19,7 +19,11 @@ const (
 	vxlanChain = "pod-vxlan"
 )
 
-var localhost = netip.MustParsePrefix("127.0.0.0/8")
+var (
+	localhost = netip.MustParsePrefix("127.0.0.0/8")
+	// resolvedStub is the address of systemd-resolved.
+	resolvedStub = netip.MustParsePrefix("127.0.0.53/32")
+)
 
 // HostPort forwards a port of the host to a pod.
 type HostPort struct {
@@ -76,22 +80,27 @@ func writeHostTable(c Config) error {
 			snat.add(toRouter(), sourceIn(cidr), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
 			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
 		}
-		addHostPorts(addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT), pods, local)
+		onlyLocal := addOnlyLocalChain(conn, table, local)
+		prerouting := addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT)
 		output := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT)
-		exemptLink(output, local)
-		addHostPorts(output, pods, local)
+		// The link's queries to any other local address are translated, because the owner's resolver can be a pod.
+		output.add(isLink(), destinationIn(resolvedStub), verdict(expr.VerdictAccept))
+		for _, c := range []chain{prerouting, output} {
+			c.add(onlyLocal)
+			addHostPorts(c, pods, local)
+		}
 	})
 }
 
-// exemptLink keeps a hostPort whose hostIP is another machine's from taking the link's connections. Those to the host itself are still
-// translated, because the owner's resolver or proxy can be a pod.
-func exemptLink(output chain, local []term) {
-	exemption := chain{output.conn, output.conn.AddChain(&nftables.Chain{Table: output.chain.Table, Name: "link"})}
+// addOnlyLocalChain returns a statement that accepts the packets for other machines. Without it, a pod could take the link or the host's
+// DNS queries with another machine's address as its hostIP.
+func addOnlyLocalChain(conn *nftables.Conn, table *nftables.Table, local []term) term {
+	c := chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: "only-local"})}
 	for _, destination := range local {
-		exemption.add(destination, verdict(expr.VerdictReturn))
+		c.add(destination, verdict(expr.VerdictReturn))
 	}
-	exemption.add(verdict(expr.VerdictAccept))
-	output.add(isLink(), term{&expr.Verdict{Kind: expr.VerdictJump, Chain: exemption.chain.Name}})
+	c.add(verdict(expr.VerdictAccept))
+	return term{&expr.Verdict{Kind: expr.VerdictJump, Chain: c.chain.Name}}
 }
 
 // addClampChain keeps TCP through an interface from depending on path MTU discovery, which fails where ICMP is filtered.

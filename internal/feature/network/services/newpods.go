@@ -26,7 +26,7 @@ func (t *Table) IsPodEndpoint(addr netip.Addr) bool {
 
 // addPodEndpoints trusts only the EndpointSlice controller, because other slices can list a pod's secondary addresses.
 func (b *builder) addPodEndpoints(own []*discoveryv1.EndpointSlice) {
-	if !b.NetworkPolicy {
+	if !b.PodEndpoints {
 		return
 	}
 	for _, slice := range own {

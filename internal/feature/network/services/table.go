@@ -49,8 +49,8 @@ type Input struct {
 	Machines []*v1.Node
 	// HostCIDRs limits the endpoints that the host captures. Pods and CapturedPods must have passed its Filter.
 	HostCIDRs HostCIDRs
-	// NetworkPolicy enables Table.IsPodEndpoint.
-	NetworkPolicy bool
+	// PodEndpoints enables Table.IsPodEndpoint.
+	PodEndpoints bool
 	// OwnPods are this node's unfinished pods, with their latest status.
 	OwnPods []*v1.Pod
 	// Egress holds the destinations outside the cluster that the node dials for pods.

@@ -132,6 +132,15 @@ func (e *Evaluator) Allows(protocol networkpb.Protocol, source netip.Addr, desti
 // Knows reports whether a pod has the address. The policies of an unknown pod cannot be evaluated.
 func (e *Evaluator) Knows(addr netip.Addr) bool { return e.pods.At(addr) != nil }
 
+// AdmitsSomePods reports whether an ingress rule of the pod at an address has a selector, so that a source's labels can matter.
+func (e *Evaluator) AdmitsSomePods(addr netip.Addr) bool {
+	pod := e.pods.At(addr)
+	hasSelector := func(r rule) bool { return slices.ContainsFunc(r.peers, func(p peer) bool { return p.block == nil }) }
+	return pod != nil && slices.ContainsFunc(e.ingress[pod.Namespace()], func(p policy) bool {
+		return p.selects(pod) && slices.ContainsFunc(p.rules, hasSelector)
+	})
+}
+
 // allows evaluates one direction for the pod at subject.
 func (e *Evaluator) allows(direction map[string][]policy, subject, other netip.Addr, protocol networkpb.Protocol, destination netip.AddrPort) bool {
 	pod := e.pods.At(subject)
