@@ -97,12 +97,16 @@ func (v *viaClusterTest) testEarlyReports(hub *faultyHub) {
 		}
 		v.Kubectl("delete", "pod", name)
 	}
-	// The first two rules accept loopback and the pool.
-	_, err := v.machine.ExecInNetwork(v.Context(), "iptables", "-I", "OUTPUT", "3", "-j", "DROP")
-	framework.Must(v.T, err)
+	// A datagram that OUTPUT drops fails at once, so the host's queries are dropped on loopback instead.
+	dropQueries := func(action string) {
+		_, err := v.machine.ExecInNetwork(v.Context(), "sh", "-ec", `iptables -t nat "$1" OUTPUT -p udp --dport 53 -j REDIRECT --to-ports 1
+			iptables "$1" OUTPUT -p udp --dport 1 -j ACCEPT
+			iptables "$1" INPUT -p udp --dport 1 -j DROP`, "sh", action)
+		framework.Must(v.T, err)
+	}
+	dropQueries("-I")
 	requireReport("dropped", "typo:2", "404 Not Found")
-	_, err = v.machine.ExecInNetwork(v.Context(), "iptables", "-D", "OUTPUT", "-j", "DROP")
-	framework.Must(v.T, err)
+	dropQueries("-D")
 
 	hub.mu.Lock()
 	hub.faults = map[string][]http.HandlerFunc{"manifest": {busy(http.StatusTooManyRequests, "60")}}
