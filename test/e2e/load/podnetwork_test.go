@@ -116,7 +116,7 @@ func testLoad(f *framework.Fixture, worker *framework.Fixture, releaseNamespace 
 	})
 	if out := f.ReadMark(name); load.Status.Phase != v1.PodSucceeded || out != "loaded\n" {
 		f.Errorf("the load pod is %s: %s", load.Status.Phase, out)
-		logResets(f)
+		logResets(f, nodePod)
 	}
 
 	if now, err := f.ReadyCondition(f.Context()); err != nil || now.Status != v1.ConditionTrue || !now.LastTransitionTime.Equal(&ready.LastTransitionTime) {
@@ -132,8 +132,12 @@ func testLoad(f *framework.Fixture, worker *framework.Fixture, releaseNamespace 
 }
 
 // logResets logs how many flows the relays have reset for each reason.
-func logResets(f *framework.Fixture) {
-	for line := range strings.Lines(f.Kubectl("get", "--raw", "/api/v1/nodes/"+f.NodeName+"/proxy/metrics")) {
+func logResets(f *framework.Fixture, nodePod *v1.Pod) {
+	metrics, err := f.Env.Cluster.Host(nodePod.Spec.NodeName).Exec(f.Context(), "curl", "-sS", "--noproxy", "*", nodePod.Status.PodIP+":8472/metrics")
+	if err != nil {
+		f.Log(err)
+	}
+	for line := range strings.Lines(metrics) {
 		if strings.HasPrefix(line, "tombolo_network_flow_resets_total") {
 			f.Log(line)
 		}
