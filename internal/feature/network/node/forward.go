@@ -99,11 +99,7 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	case isKubelet:
 		flow.Connect(net.Dialer{}, kubeletAPI)
 	case local:
-		if flow.Protocol == networkpb.Protocol_PROTOCOL_UDP && !toHost {
-			d.setReceiver(flow, endpoint.Addr())
-			defer d.forget(flow)
-		}
-		flow.Forward(d.ToHost, next)
+		d.forwardToHost(flow, table, next)
 	case networkpb.Contains(table.Peers, endpoint.Addr()):
 		// A peer accepts only this node's own addresses, so a client of a NodePort is masqueraded, as it is by kube-proxy.
 		for _, cidr := range table.PodCIDRs {
@@ -117,6 +113,15 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	default:
 		flow.Connect(net.Dialer{}, endpoint)
 	}
+}
+
+// forwardToHost lets Prune end a UDP flow with its pod.
+func (d *Dialer) forwardToHost(flow *tunnel.Flow, table *services.Table, next tunnel.Target) {
+	if pod := next.Destination.Addr(); flow.Protocol == networkpb.Protocol_PROTOCOL_UDP && !table.IsHost(pod) {
+		d.setReceiver(flow, pod)
+		defer d.forget(flow)
+	}
+	flow.Forward(d.ToHost, next)
 }
 
 // policyKnows reports whether the NetworkPolicies of a pod can be evaluated, or need not be.

@@ -49,7 +49,7 @@ func (c call) dial(ctx context.Context) (*conn, *networkpb.PeerWelcome, error) {
 	if err := peer.write(c.hello); err != nil {
 		return nil, nil, err
 	}
-	if err := peer.read(welcome, maxHello); err != nil {
+	if err := peer.read(welcome); err != nil {
 		return nil, nil, err
 	}
 	if refusal := welcome.GetRefusal(); refusal != "" {

@@ -125,8 +125,9 @@ func (c *conn) write(m proto.Message) error {
 	return err
 }
 
-func (c *conn) read(m proto.Message, limit int64) error {
-	return protodelim.UnmarshalOptions{MaxSize: limit}.UnmarshalFrom(c.reader, m)
+// read reads a hello or a welcome.
+func (c *conn) read(m proto.Message) error {
+	return protodelim.UnmarshalOptions{MaxSize: maxHello}.UnmarshalFrom(c.reader, m)
 }
 
 func (c *conn) Send(batch *networkpb.Batch) error {

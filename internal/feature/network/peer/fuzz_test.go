@@ -44,8 +44,8 @@ func FuzzDecoders(f *testing.F) {
 		}
 		wire := append(binary.AppendUvarint(nil, uint64(len(message))), message...)
 		allocated := allocatedBy(func() {
-			_ = receiving(wire).read(&networkpb.PeerHello{}, maxHello)
-			_ = receiving(wire).read(&networkpb.PeerWelcome{}, maxHello)
+			_ = receiving(wire).read(&networkpb.PeerHello{})
+			_ = receiving(wire).read(&networkpb.PeerWelcome{})
 			_, _ = receiving(wire).Recv()
 		})
 		if allocated > maxDecodingBytes {

@@ -129,7 +129,7 @@ func (p *memoryPort) call(from string, id *Identity, token string) (isOpen func(
 	p.conns <- connFrom{far, netip.MustParseAddr(from)}
 	c := newConn(p.t.Context(), tls.Client(near, id.tlsConfig()))
 	must(p.t, c.write(&networkpb.PeerHello{Token: token}))
-	must(p.t, c.read(&networkpb.PeerWelcome{}, maxHello))
+	must(p.t, c.read(&networkpb.PeerWelcome{}))
 	var closed atomic.Bool
 	go func() {
 		_, _ = io.Copy(io.Discard, c)

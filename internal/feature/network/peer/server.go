@@ -138,7 +138,7 @@ func (s *server) welcome(ctx context.Context, c *conn) (mayUse func(netip.Addr) 
 	if err := c.HandshakeContext(ctx); err != nil {
 		return nil, fmt.Errorf("TLS handshake: %w", err)
 	}
-	if err := c.read(hello, maxHello); err != nil {
+	if err := c.read(hello); err != nil {
 		return nil, err
 	}
 	key := c.key()
