@@ -63,7 +63,7 @@ func typeAliases(t *testing.T) map[string]string {
 }
 
 func TestProtocol(t *testing.T) {
-	// buf compares module by module. The release may have fewer modules than the current tree, and in other directories.
+	// buf compares module by module, so it skips imports. The release may have fewer modules than the current tree, and in other directories.
 	old := releasedTree(t)
 	released, current := protoModules(t, old), protoModules(t, currentTree)
 	if len(released) == 0 {
@@ -74,7 +74,7 @@ func TestProtocol(t *testing.T) {
 			t.Errorf("the released protocol %s is missing", file)
 			continue
 		}
-		mustRun(t, currentTree, "buf", "breaking", current[file], "--against", filepath.Join(old, dir))
+		mustRun(t, currentTree, "buf", "breaking", current[file], "--exclude-imports", "--against", filepath.Join(old, dir))
 	}
 }
 

@@ -68,3 +68,14 @@
 - reason: The annotation lets kubectl tombolo add name a missing preset.
   changes:
     - + Secret *tombolo.dev/platform*
+
+- reason: The failover controller and the pools read only the kubelets' Leases, but could read all.
+  changes:
+    - + Role kube-node-lease/*:leases
+    - + RoleBinding kube-node-lease/*:leases
+    - '- ClusterRole *"resources":["leases"],"verbs":["get"]}'
+
+- reason: The autoscaler's account could set labels that attract pods, and evict a pod that replaced one of its own.
+  changes:
+    - + ValidatingAdmissionPolicy* *-autoscaler-patch-*
+    - + ValidatingAdmissionPolicy *-eviction-* .spec.validations*UID precondition*
