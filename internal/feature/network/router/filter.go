@@ -59,10 +59,10 @@ func (r *Router) SetFilter(f *Filter) error {
 		return os.RemoveAll(marker)
 	}
 	if _, err := os.Lstat(marker); err != nil {
+		// The write is durable: a marker that a power loss removed would leave the pods unfiltered.
 		if err := WriteState(marker, true); err != nil {
 			return err
 		}
-		unix.Sync() // a marker that a power loss removed would leave the pods unfiltered
 	}
 	return r.writeFilter(f)
 }
