@@ -173,6 +173,7 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/network/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/nfs/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/offline/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/plugins/host, desc: *host}

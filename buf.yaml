@@ -17,6 +17,7 @@ modules:
   - path: internal/feature/pool/pb
   - path: internal/feature/shutdown/pb
   - path: internal/feature/resolvconf/pb
+  - path: internal/feature/nfs/pb
   - path: internal/feature/nodelogs/pb
   - path: internal/feature/upgrade/pb
 lint:

@@ -82,6 +82,8 @@ const (
 	ProjectedVolume   VolumeKind = "projected"
 	// LocalVolumeMount is a pod's bind mount of a local volume. This kind is used only for subPaths.
 	LocalVolumeMount VolumeKind = "local-volume"
+	// NFSMount is a pod's mount of an NFS share. This kind is used only for subPaths, whose HostPath then ends in the mount's name.
+	NFSMount VolumeKind = "nfs"
 )
 
 // Limits of a FileSet. Each source object is at most 1 MiB.

@@ -175,6 +175,7 @@ func newPodSteps(
 	volumes := volume.New(volume.Options{
 		Dirs: o.Host, Files: o.Host, Objects: o.Objects, Claims: o.Objects, Bundles: o.Objects, Keys: o.Objects, NodeLabels: node.labels,
 		CSI: o.Plugins.Volumes, Parallel: parallelVolumes, Allocatable: node.allocatable, Recorder: o.Recorder, Clock: o.Clock,
+		NFS: o.NFS, Services: o.Objects, ClusterDomain: o.ClusterDomain,
 	})
 	var cgroups podsync.Cgroups
 	if !o.NoPodCgroups {

@@ -34,6 +34,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
+	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
 // Runtime combines the CRI methods that the engine's components declare.
@@ -93,6 +94,8 @@ type Options struct {
 	ReuseImages bool
 	// CredentialProviders describes the host's image credential providers. It may be nil.
 	CredentialProviders image.CredentialProviders
+	// NFS mounts nfs volumes. If it is nil, pods with such a volume wait with the event FailedMount.
+	NFS volume.NFSMounter
 	// Profiles provides the Localhost seccomp profiles that are stored with the node process. It may be nil.
 	Profiles podsync.Profiles
 	// NoPodCgroups disables pod and QoS cgroups and leaves cgroup placement to the runtime.

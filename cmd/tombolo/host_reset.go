@@ -36,7 +36,7 @@ func newHostResetCommand(p *process) *cobra.Command {
 from 'tombolo host join' and the offline checkpoint, the pod network, and the binaries that ssh:// cached for the current user or
 the user who ran sudo.
 
-It keeps images, the data of hostPath and local volumes, other containers, the pods of other root directories, and the files that
+It keeps images, the data of hostPath, local and NFS volumes, other containers, the pods of other root directories, and the files that
 you installed, such as /etc/tombolo, the systemd unit and this binary. IP forwarding stays enabled. After
 'tombolo host install', use 'tombolo host uninstall', which also removes the units and Tombolo's containerd.
 

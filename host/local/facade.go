@@ -62,6 +62,12 @@ func (h *Host) EnsureVolume(ctx context.Context, uid types.UID, volume host.Volu
 	return h.volumes.EnsureVolume(ctx, uid, volume)
 }
 
+// EnsureNFSMount calls mount with a pod's mount point unless a share is mounted there, and returns the path of the mount point. mount
+// outlives ctx, and a repeated call joins it. RemovePod cancels it, and unmounts the share.
+func (h *Host) EnsureNFSMount(ctx context.Context, uid types.UID, name string, mount func(ctx context.Context, target string) error) (string, error) {
+	return h.volumes.EnsureNFSMount(ctx, uid, name, mount)
+}
+
 // EnsureSubPath bind-mounts a subPath of a volume and returns the mount point.
 func (h *Host) EnsureSubPath(ctx context.Context, uid types.UID, part host.SubPath) (string, error) {
 	return h.volumes.EnsureSubPath(ctx, uid, part)

@@ -15,6 +15,7 @@
 // # What every policy denies
 //
 //   - Checkpoints, CRI mount options and containerd.io/ labels.
+//   - The NFS mount options addr, mountaddr and mounthost, which name another server.
 //   - Pod logs outside --pod-logs-dir, and mounts of the host's root directory other than the parts that the host created for pods and
 //     those that plugins need.
 //   - A cgroup parent outside Tombolo's cgroup (/tombolo or tombolo.slice).

@@ -48,6 +48,8 @@ type allow struct {
 	HostNamespaces []string `json:"hostNamespaces"`
 	// HostPaths are the directory trees that pods may mount from.
 	HostPaths []hostPath `json:"hostPaths"`
+	// NFSServers are the hostnames, IP addresses and CIDRs of the servers whose shares pods may mount.
+	NFSServers []string `json:"nfsServers"`
 	// HostPorts are the ports, or ranges such as 8000-8100, that may be forwarded to pods, with any protocol.
 	HostPorts []string `json:"hostPorts"`
 	// Capabilities are the capabilities that containers may add, without the CAP_ prefix; "*" allows all.

@@ -47,6 +47,7 @@ func (r *report) validate(f *file) {
 			r.add("allow.hostPaths[%d].path %s: must be a clean absolute path", i, quote(dir.Path))
 		}
 	}
+	r.each("nfsServers", a.NFSServers, "a hostname, an IP address, or a CIDR without host bits, such as 192.168.1.0/24", isNFSServer)
 	isPortRange := func(text string) bool {
 		_, _, ok := portRange(text)
 		return ok

@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	evictionengine "github.com/tombolo-dev/tombolo/internal/feature/eviction/engine"
 	imagecredsengine "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/engine"
+	nfsengine "github.com/tombolo-dev/tombolo/internal/feature/nfs/engine"
 	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
 	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
@@ -88,6 +89,7 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	e.Runtime, e.Host, e.Machine, e.LastSeen = a.Runtime, o.Host, a.Monitor, o.LastSeen
 	e.Polls = a.Monitor.Schedule()
 	e.Plugins, e.CredentialProviders = plugins.ForEngine(), imagecredsengine.NewClient(o.Extensions)
+	e.NFS = nfsengine.NewClient(o.Extensions)
 	e.ResolvConf = podsync.ResolvConf{Read: a.ResolvConf.Reader(), None: a.ResolvConf.Path == ""}
 	if o.Settings.Eviction != nil {
 		e.NodePressure = &lifecycle.NodePressure{

@@ -19,12 +19,14 @@ import (
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
+	nfshost "github.com/tombolo-dev/tombolo/internal/feature/nfs/host"
 	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
 // builtins lists the components of a Stack in the order in which they open. Those after openMachine may use Stack.machine.
@@ -42,6 +44,7 @@ var builtins = []struct {
 	{open: openResolvConf, inspect: true},
 	{open: openEviction},
 	{open: openStats},
+	{open: openNFS},
 	{open: openNodeLogs},
 	{open: openShutdown},
 	{open: openUpgrade},
@@ -160,6 +163,12 @@ func openEviction(_ context.Context, s *Stack) (component, error) {
 
 func openStats(_ context.Context, s *Stack) (component, error) {
 	return component{service: func(*policy.Policy) remote.Extensions { return s.machine.StatsService(s.runtime) }}, nil
+}
+
+func openNFS(_ context.Context, s *Stack) (component, error) {
+	return component{service: func(p *policy.Policy) remote.Extensions {
+		return &nfshost.Service{Dirs: s.machine, Policy: p, Logger: ratelog.New(s.options.Logger, s.options.Clock)}
+	}}, nil
 }
 
 func openNodeLogs(_ context.Context, s *Stack) (component, error) {

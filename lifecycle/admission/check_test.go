@@ -119,12 +119,12 @@ func TestCheckListsEveryUnsupportedField(t *testing.T) {
 metadata: {annotations: {tombolo.dev/prestop-on-exit: "yes"}}
 spec:
 	resourceClaims: [{name: c}]
-	volumes: [{name: s, nfs: {server: x}}]
+	volumes: [{name: s, iscsi: {iqn: x}}]
 	containers: [{name: a, stdin: true, resources: {claims: [{name: d}]}}, {name: b, ports: [{hostPort: 1}]}]
 `)
 	const want = "the pod uses fields that this node does not support: " +
 		"metadata.annotations[tombolo.dev/prestop-on-exit] (must be true or false; if true, preStop also runs after a container exits on its own); " +
-		"spec.volumes[0].nfs (mount it on the host and use a hostPath); " +
+		"spec.volumes[0].iscsi (mount it on the host and use a hostPath); " +
 		"spec.containers[0].resources.claims (needs plugins: upgrade the host or set --plugins); " +
 		"spec.resourceClaims (needs plugins: upgrade the host or set --plugins)"
 	r := Check(pod, Facts{})

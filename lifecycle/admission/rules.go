@@ -120,7 +120,7 @@ var volumeRules = []rule{
 	{path: "ephemeral", verdict: supported, note: claimsNote},
 	{path: "csi", verdict: needsPlugins, note: "requires a [CSI driver](storage.md) on the node"},
 	{path: "image", verdict: supported, note: "requires containerd 2.1 or later, and 2.2 or later for `subPath`"},
-	{path: "nfs", note: "mount it on the host and use a hostPath"},
+	{path: "nfs", verdict: supported, note: "requires [`mount.nfs` on the host](storage.md#nfs)"},
 	{path: "iscsi", note: "mount it on the host and use a hostPath"},
 	{path: "fc", note: "mount it on the host and use a hostPath"},
 	{path: "gitRepo", note: "clone the repository into an emptyDir from an init container"},
@@ -257,6 +257,6 @@ const (
 	seccompOnHost  = "`Localhost` profiles are copied to the host from the node's `--seccomp-profile-dir`, or read from `seccomp` in the host's root directory"
 	appArmorOnHost = "`Localhost` profiles must be loaded on the host; the pod is rejected if the host has no AppArmor"
 	noStorage      = "volume type not supported; use a CSI driver, a hostPath volume, or a claim bound to a local or hostPath PersistentVolume"
-	claimsNote     = "must be bound to a [`csi`](storage.md), `local` or `hostPath` PersistentVolume; other types produce a `FailedMount` event with the remedy"
+	claimsNote     = "must be bound to a [`csi`](storage.md), `nfs`, `local` or `hostPath` PersistentVolume; other types produce a `FailedMount` event with the remedy"
 	withDRA        = "requires a [DRA driver](gpus.md) on the node"
 )

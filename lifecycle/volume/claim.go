@@ -64,6 +64,9 @@ func (s *setUp) setUpClaim(ctx context.Context, v *v1.Volume) (location, error) 
 		label := pv.Spec.Local != nil && !readOnly && !block
 		return location{path: path, readOnly: readOnly, block: block, label: label, bound: pv}, nil
 	}
+	if pv.Spec.NFS != nil && !block {
+		return s.setUpNFSClaim(ctx, v, pv, readOnly)
+	}
 	if pv.Spec.CSI != nil && s.opts.CSI != nil {
 		published, err := s.publish(ctx, v, pv)
 		return location{path: published.Path, readOnly: readOnly, block: block, label: published.Relabel, bound: pv}, err

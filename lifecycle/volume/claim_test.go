@@ -270,9 +270,9 @@ func TestPVCErrorsAreReported(t *testing.T) {
 		"a driver": {func(_ *v1.Pod, _ *v1.PersistentVolumeClaim, v *v1.PersistentVolume) {
 			v.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{CSI: &v1.CSIPersistentVolumeSource{Driver: "ebs.csi.aws.com"}}
 		}, `FailedMount MountVolume.SetUp failed for volume "disk-1" : PersistentVolumes of type csi (driver "ebs.csi.aws.com") are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`},
-		"nfs": {func(_ *v1.Pod, _ *v1.PersistentVolumeClaim, v *v1.PersistentVolume) {
-			v.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{NFS: &v1.NFSVolumeSource{}}
-		}, `FailedMount MountVolume.SetUp failed for volume "disk-1" : PersistentVolumes of type nfs are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`},
+		"iscsi": {func(_ *v1.Pod, _ *v1.PersistentVolumeClaim, v *v1.PersistentVolume) {
+			v.Spec.PersistentVolumeSource = v1.PersistentVolumeSource{ISCSI: &v1.ISCSIPersistentVolumeSource{}}
+		}, `FailedMount MountVolume.SetUp failed for volume "disk-1" : PersistentVolumes of type iscsi are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`},
 		"a disk by a path": {func(p *v1.Pod, c *v1.PersistentVolumeClaim, v *v1.PersistentVolume) {
 			asBlock(p, c, v)
 			withHostPath(p, c, v)

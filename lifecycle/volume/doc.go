@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package volume sets up a pod's volumes on the host, keeps their contents current, and computes container mounts. It supports
-// emptyDir, hostPath, configMap, secret, downwardAPI, projected and CSI volumes, and PVCs bound to a PV that a Plugin supports.
-// Package admission rejects pods with other volume types.
+// emptyDir, hostPath, configMap, secret, downwardAPI, projected, NFS and CSI volumes, and PVCs bound to an NFS or CSI PV, or to one
+// that a Plugin supports. Package admission rejects pods with other volume types.
 //
 // All file operations are delegated to the host. The caller drives the lifecycle: Prepare before creating containers, Refresh
 // when a volume's source changes, and Cleanup after the last container has stopped. Volume contents are never retained or
@@ -36,6 +36,8 @@
 //     mounts it under the name of the pod's volume, which containers use, because hosts up to 0.4 know only that name and a host may
 //     revert to them. The kubelet's name is omitted if another claim's volume in the pod has that name, and both mounts are if the host
 //     policy allows only reading the path.
+//   - When an NFS PersistentVolume sets readOnly, the kubelet follows only the claim. Tombolo mounts it read-only, as the API documents.
+//   - When an NFS server is the DNS name of a Service, the kubelet's node usually cannot resolve it. Tombolo uses the Service's ClusterIP.
 //   - When a huge pages emptyDir has a sizeLimit, the kubelet evicts the pod that exceeds it. Tombolo sets the filesystem size to the
 //     limit, which the kernel enforces immediately.
 //

@@ -39,7 +39,7 @@ type Objects interface {
 	Token(ctx context.Context, pod *v1.Pod, audience string, expirationSeconds int64) (string, error)
 }
 
-// Options configures a Manager. All fields except Plugins, CSI and Parallel are required.
+// Options configures a Manager. All fields except Plugins, CSI, NFS, Services, ClusterDomain and Parallel are required.
 type Options struct {
 	Dirs    Dirs
 	Files   host.Volumes
@@ -51,6 +51,11 @@ type Options struct {
 	Plugins []Plugin
 	// CSI sets up inline CSI volumes, and the CSI PersistentVolumes that no Plugin supports.
 	CSI plugins.VolumeManager
+	// NFS mounts nfs volumes and PersistentVolumes.
+	NFS NFSMounter
+	// Services and ClusterDomain resolve an NFS server that is named as a Service.
+	Services      Services
+	ClusterDomain string
 	// Parallel limits the concurrent host calls of one Prepare. Zero means one.
 	Parallel int
 	// NodeLabels returns the Node's labels, or nil until they are known.

@@ -226,7 +226,7 @@ func TestPrepareLostConnectionIsNotAVolumeError(t *testing.T) {
 
 func TestPrepareRejectsUnsupportedVolumes(t *testing.T) {
 	pod := testPod()
-	pod.Spec.Volumes[0] = v1.Volume{Name: "cache", VolumeSource: v1.VolumeSource{NFS: &v1.NFSVolumeSource{}}}
+	pod.Spec.Volumes[0] = v1.Volume{Name: "cache", VolumeSource: v1.VolumeSource{ISCSI: &v1.ISCSIVolumeSource{}}}
 	if err := newManager(&fakeDirs{}, nil).Prepare(t.Context(), pod, false); !errdefs.IsNotImplemented(err) {
 		t.Errorf("got %v, want NotImplemented", err)
 	}

@@ -141,7 +141,7 @@ func (e localPlugin) warnSlowOwnershipChange(pod *v1.Pod, pv string, done <-chan
 	}
 }
 
-// sourceName returns the API field name of pv's volume source, such as "nfs".
+// sourceName returns the API field name of pv's volume source, such as "iscsi".
 func sourceName(pv *v1.PersistentVolume) string {
 	if csi := pv.Spec.CSI; csi != nil {
 		return fmt.Sprintf("csi (driver %q)", csi.Driver)

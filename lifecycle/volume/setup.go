@@ -117,6 +117,8 @@ func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 	switch {
 	case podvolume.ClaimName(s.pod, v) != "":
 		at, err = s.setUpClaim(ctx, v)
+	case v.NFS != nil:
+		at, err = s.mountNFS(ctx, v.Name, v.NFS, nil, false)
 	case v.CSI != nil && s.opts.CSI != nil:
 		var published plugins.PublishedVolume
 		published, err = s.publish(ctx, v, nil)

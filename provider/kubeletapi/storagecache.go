@@ -180,11 +180,12 @@ func (c *storageCache) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry 
 	}
 }
 
-// claimMounts returns one mount of each claim-backed volume, by volume name.
+// claimMounts returns one mount of each claim-backed or NFS volume, by volume name.
 func claimMounts(pod *v1.Pod, status *cri.PodStatus) map[string]*statspb.Mount {
 	claims := map[string]bool{}
 	for i := range pod.Spec.Volumes {
-		claims[pod.Spec.Volumes[i].Name] = podvolume.ClaimName(pod, &pod.Spec.Volumes[i]) != ""
+		volume := &pod.Spec.Volumes[i]
+		claims[volume.Name] = podvolume.ClaimName(pod, volume) != "" || volume.NFS != nil
 	}
 	out := map[string]*statspb.Mount{}
 	for _, spec := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {

@@ -129,10 +129,10 @@ func TestAdmissionCountsAndPreempts(t *testing.T) {
 func TestUnsupportedDeploymentKeepsOnePendingPod(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
-	labels := map[string]string{"app": "nfs"}
-	spec := f.NewPod("nfs", "exec sleep 1d", framework.WithVolumes(map[string]v1.VolumeSource{"nfs": {NFS: &v1.NFSVolumeSource{Server: "192.0.2.1", Path: "/"}}})).Spec
+	labels := map[string]string{"app": "iscsi"}
+	spec := f.NewPod("iscsi", "exec sleep 1d", framework.WithVolumes(map[string]v1.VolumeSource{"iscsi": {ISCSI: &v1.ISCSIVolumeSource{TargetPortal: "192.0.2.1", IQN: "iqn.2026-01.com.example:disk"}}})).Spec
 	_, err := f.Client().AppsV1().Deployments(f.Namespace).Create(t.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "nfs"},
+		ObjectMeta: metav1.ObjectMeta{Name: "iscsi"},
 		Spec: appsv1.DeploymentSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels}, Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec},
 		},
@@ -152,7 +152,7 @@ func TestUnsupportedDeploymentKeepsOnePendingPod(t *testing.T) {
 		}
 		return nil
 	})
-	f.AwaitEvent(pod, "UnsupportedPodSpec", "spec.volumes[1].nfs")
-	f.Kubectl("delete", "deployment", "nfs")
+	f.AwaitEvent(pod, "UnsupportedPodSpec", "spec.volumes[1].iscsi")
+	f.Kubectl("delete", "deployment", "iscsi")
 	f.AwaitPodGone(pod, framework.Timeout)
 }

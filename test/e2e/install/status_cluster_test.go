@@ -51,7 +51,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 		subject+`/exporter is absent: its node affinity excludes type=virtual-kubelet, and it does not tolerate`,
 		subject+`/privileged is blocked: host policy does not allow .*allow.privileged`,
 		subject+`/host-path is blocked: host policy does not allow .*allow.hostPaths`,
-		subject+`/nfs is blocked \(UnsupportedPodSpec\): .*nfs`,
+		subject+`/iscsi is blocked \(UnsupportedPodSpec\): .*iscsi`,
 		`ok +daemonsets .*replaced by the built-in pod network: `+st.Namespace+`/proxy`)
 	if strings.Contains(output, "is a networking agent") {
 		t.Error("the status warns of a networking agent that counts as available")
@@ -64,7 +64,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 			t.Errorf("an outdated patch was applied: %s", match[0])
 		}
 	}
-	st.awaitStatus(anyReport, node, `ready on this node: \S+/exporter, \S+/logs; .*meant for .*/host-path, \S+/nfs, \S+/privileged`,
+	st.awaitStatus(anyReport, node, `ready on this node: \S+/exporter, \S+/logs; .*meant for .*/host-path, \S+/iscsi, \S+/privileged`,
 		`hostNetwork pods cannot reach .*/exporter-.*\n.*cluster.hostNetworkRoutes`, `/exporter-.*\n.*cluster.hostNetworkInbound`)
 	const keys = "dedicated virtual-kubelet.io/provider;type tombolo.dev/virtual-node"
 	if got := st.Kubectl("get", "daemonset", "exporter", "-o", "jsonpath={..tolerations[*].key};{..matchExpressions[*].key}"); got != keys {
@@ -116,7 +116,7 @@ func (s statusTest) createAddOns() {
 		},
 		"privileged": func(p *v1.Pod) { p.Spec.Containers[0].SecurityContext = &v1.SecurityContext{Privileged: new(true)} },
 		"host-path":  framework.WithVolumes(map[string]v1.VolumeSource{"data": {HostPath: &v1.HostPathVolumeSource{Path: s.MarkDir}}}),
-		"nfs":        framework.WithVolumes(map[string]v1.VolumeSource{"data": {NFS: &v1.NFSVolumeSource{Server: "127.0.0.1", Path: "/"}}}),
+		"iscsi":      framework.WithVolumes(map[string]v1.VolumeSource{"data": {ISCSI: &v1.ISCSIVolumeSource{TargetPortal: "192.0.2.1", IQN: "iqn.2026-01.com.example:disk"}}}),
 		"proxy": func(p *v1.Pod) {
 			p.Spec.HostNetwork = true
 			p.Labels["k8s-app"] = "kube-proxy"

@@ -144,12 +144,12 @@ func TestPVCErrorsAreReported(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	dir := filepath.Join(f.MarkDir, "late")
 	framework.Must(t, os.Mkdir(dir, 0o777))
-	framework.CreatePVAndPVC(f, "shared", v1.PersistentVolumeSource{NFS: &v1.NFSVolumeSource{Server: "192.0.2.9", Path: "/x"}}, v1.PersistentVolumeFilesystem)
+	framework.CreatePVAndPVC(f, "shared", v1.PersistentVolumeSource{ISCSI: &v1.ISCSIPersistentVolumeSource{TargetPortal: "192.0.2.1", IQN: "iqn.2026-01.com.example:disk"}}, v1.PersistentVolumeFilesystem)
 	framework.CreatePVAndPVC(f, "lost", v1.PersistentVolumeSource{Local: &v1.LocalVolumeSource{Path: filepath.Join(f.MarkDir, "missing")}}, v1.PersistentVolumeFilesystem)
 	for name, text := range map[string]string{
 		"none":   "failed to process volumes=[data]: error processing PVC " + f.Namespace + `/none: failed to fetch PVC from API server: persistentvolumeclaims "none" `,
 		"late":   "error processing PVC " + f.Namespace + `/late: failed to fetch PVC from API server: `,
-		"shared": `MountVolume.SetUp failed for volume "` + f.Namespace + `-shared" : PersistentVolumes of type nfs are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`,
+		"shared": `MountVolume.SetUp failed for volume "` + f.Namespace + `-shared" : PersistentVolumes of type iscsi are not supported by this node; mount the filesystem on the host and use a local or hostPath volume`,
 		"lost":   `MountVolume.SetUp failed for volume "` + f.Namespace + `-lost" : path "` + filepath.Join(f.MarkDir, "missing") + `" does not exist`,
 	} {
 		pod := f.CreatePod(f.NewPod(name, "exec sleep 1d", framework.WithVolumes(map[string]v1.VolumeSource{"data": framework.ClaimVolume(name, false)}), f.BindToNode))

@@ -171,14 +171,14 @@ func TestUnsupportedFieldsAreRejectedByName(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	pod := f.CreatePod(f.NewPod("wants-more", "exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.Volumes = append(p.Spec.Volumes,
-			v1.Volume{Name: "nfs", VolumeSource: v1.VolumeSource{NFS: &v1.NFSVolumeSource{Server: "192.0.2.1", Path: "/"}}},
+			v1.Volume{Name: "iscsi", VolumeSource: v1.VolumeSource{ISCSI: &v1.ISCSIVolumeSource{TargetPortal: "192.0.2.1", IQN: "iqn.2026-01.com.example:disk"}}},
 			v1.Volume{Name: "fc", VolumeSource: v1.VolumeSource{FC: &v1.FCVolumeSource{TargetWWNs: []string{"x"}, Lun: ptr.To[int32](0)}}})
 	}))
 	pod = f.AwaitPhase(pod, v1.PodFailed)
 	if pod.Status.Reason != "UnsupportedPodSpec" || !strings.HasPrefix(pod.Status.Message, "Pod was rejected: ") {
 		t.Errorf("status %s: %s", pod.Status.Reason, pod.Status.Message)
 	}
-	for _, part := range []string{"spec.volumes[1].nfs", "mount it on the host and use a hostPath", "spec.volumes[2].fc"} {
+	for _, part := range []string{"spec.volumes[1].iscsi", "mount it on the host and use a hostPath", "spec.volumes[2].fc"} {
 		if !strings.Contains(pod.Status.Message, part) {
 			t.Errorf("the message does not name %s: %s", part, pod.Status.Message)
 		}

@@ -32,5 +32,5 @@ func (m *Manager) SetCSIGroup(ctx context.Context, uid types.UID, name string, g
 		}
 		return err
 	}
-	return m.changes.join(ctx, changeKey{uid, rel}, func() (task, error) { return change, nil })
+	return m.tasks.join(ctx, taskKey{uid, rel}, func() (task, error) { return change, nil })
 }

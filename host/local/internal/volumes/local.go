@@ -117,7 +117,7 @@ func (m *Manager) applyFSGroup(ctx context.Context, uid types.UID, volume host.V
 
 // joinOwnershipChange starts the ownership change of an open directory, or joins the one in flight, and waits for it.
 func (m *Manager) joinOwnershipChange(ctx context.Context, uid types.UID, volume host.Volume, file *os.File) error {
-	return m.changes.join(ctx, changeKey{uid, volume.Name}, func() (task, error) {
+	return m.tasks.join(ctx, taskKey{uid, volume.Name}, func() (task, error) {
 		own, err := fsutil.Dup(file) // the change can outlive the caller, which closes file
 		return func(ctx context.Context) error {
 			defer own.Close()

@@ -9,94 +9,11 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"sync"
 
 	"golang.org/x/sys/unix"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/host/local/internal/fsutil"
 )
-
-// ownershipChanges tracks the fsGroup ownership changes in flight. On a volume with many files, a change can outlast the
-// caller's deadline; it then continues in the background and the next call joins it. The zero value is ready to use.
-type ownershipChanges struct {
-	mu      sync.Mutex
-	running map[changeKey]*ownershipChange
-}
-
-type changeKey struct {
-	uid    types.UID
-	volume string
-}
-
-type ownershipChange struct {
-	cancel context.CancelFunc
-	done   chan struct{} // closed when err is set
-	err    error
-}
-
-type task func(context.Context) error
-
-// join waits for the ownership change of a volume. If none is in flight, it starts the task that prepare returns.
-func (c *ownershipChanges) join(ctx context.Context, key changeKey, prepare func() (task, error)) error {
-	run, err := c.start(ctx, key, prepare)
-	if err != nil {
-		return err
-	}
-	select {
-	case <-run.done:
-		return run.err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (c *ownershipChanges) start(ctx context.Context, key changeKey, prepare func() (task, error)) (*ownershipChange, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if run := c.running[key]; run != nil {
-		return run, nil
-	}
-	do, err := prepare()
-	if err != nil {
-		return nil, err
-	}
-	own, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	run := &ownershipChange{cancel: cancel, done: make(chan struct{})}
-	if c.running == nil {
-		c.running = map[changeKey]*ownershipChange{}
-	}
-	c.running[key] = run
-	go func() { // stop waits for this goroutine
-		defer cancel()
-		run.err = do(own)
-		c.mu.Lock()
-		delete(c.running, key)
-		c.mu.Unlock()
-		close(run.done)
-	}()
-	return run, nil
-}
-
-// stop cancels the changes of a pod, or of all pods if uid is "". It waits for them only until ctx is done: a disk may hang.
-func (c *ownershipChanges) stop(ctx context.Context, uid types.UID) {
-	c.mu.Lock()
-	var stopping []*ownershipChange
-	for key, run := range c.running {
-		if uid == "" || key.uid == uid {
-			run.cancel()
-			stopping = append(stopping, run)
-		}
-	}
-	c.mu.Unlock()
-	for _, run := range stopping {
-		select {
-		case <-run.done:
-		case <-ctx.Done():
-			return
-		}
-	}
-}
 
 // The permission bits that the kubelet adds for the fsGroup.
 const (

@@ -15,8 +15,8 @@ import (
 
 func TestOwnershipChangeOutlivesItsCallerAndIsJoined(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		var g ownershipChanges
-		runs, key := 0, changeKey{"u", "v"}
+		var g tasks
+		runs, key := 0, taskKey{"u", "v"}
 		long := func() (task, error) {
 			return func(ctx context.Context) error {
 				runs++

@@ -36,11 +36,8 @@ func (m *Manager) EnsureSubPath(ctx context.Context, uid types.UID, part host.Su
 	}
 	defer m.Dirs.Lock(uid)()
 	base, noLinks := part.HostPath, part.NoLinks
-	if part.Kind == csipath.VolumeKind {
-		name, _ := csipath.PublishedName(uid, part.HostPath, false)
-		base, noLinks = filepath.Join(m.Dirs.RealRoot, csipath.PublishedPath(uid, name, false)), true
-	} else if part.Kind != "" {
-		base, noLinks = filepath.Join(m.Dirs.RealRoot, poddir.VolumePath(uid, part.Kind, part.Volume)), true
+	if part.Kind != "" {
+		base, noLinks = filepath.Join(m.Dirs.RealRoot, volumeDir(uid, part)), true
 	}
 	source, err := openSubPath(ctx, base, noLinks, part.Path, !part.ReadOnly)
 	if err != nil {
@@ -57,22 +54,45 @@ func (m *Manager) EnsureSubPath(ctx context.Context, uid types.UID, part host.Su
 	return m.Dirs.Abs(target), nil
 }
 
+// volumeDir returns the directory of a volume under the pod directory, relative to the root directory.
+func volumeDir(uid types.UID, part host.SubPath) string {
+	switch part.Kind {
+	case csipath.VolumeKind:
+		name, _ := csipath.PublishedName(uid, part.HostPath, false)
+		return csipath.PublishedPath(uid, name, false)
+	case host.NFSMount:
+		return poddir.VolumePath(uid, part.Kind, filepath.Base(part.HostPath))
+	default:
+		return poddir.VolumePath(uid, part.Kind, part.Volume)
+	}
+}
+
 func checkSubPath(uid types.UID, part host.SubPath) error {
 	if err := errors.Join(validate.UID(uid), validate.Label("volume", part.Volume), validate.Label("container", part.Container)); err != nil {
 		return err
 	}
-	if part.Kind == csipath.VolumeKind {
-		if _, ok := csipath.PublishedName(uid, part.HostPath, false); !ok {
-			return fmt.Errorf("%s is not a CSI volume of pod %s: %w", part.HostPath, uid, errdefs.ErrInvalidArgument)
-		}
-	} else if part.Kind != "" && part.Kind != host.LocalVolumeMount {
-		if err := checkKind(part.Volume, part.Kind); err != nil {
-			return err
-		}
-	} else if err := checkHostPath(part.HostPath); part.Kind == "" && err != nil {
+	if err := checkSubPathVolume(uid, part); err != nil {
 		return err
 	}
 	return errors.Join(checkMountIndex(part.Container, part.Mount), checkRelativePath(part.Volume, part.Path))
+}
+
+func checkSubPathVolume(uid types.UID, part host.SubPath) error {
+	switch part.Kind {
+	case "":
+		return checkHostPath(part.HostPath)
+	case host.LocalVolumeMount:
+		return nil
+	case host.NFSMount:
+		return validate.PersistentVolumeName(filepath.Base(part.HostPath))
+	case csipath.VolumeKind:
+		if _, ok := csipath.PublishedName(uid, part.HostPath, false); !ok {
+			return fmt.Errorf("%s is not a CSI volume of pod %s: %w", part.HostPath, uid, errdefs.ErrInvalidArgument)
+		}
+		return nil
+	default:
+		return checkKind(part.Volume, part.Kind)
+	}
 }
 
 func checkMountIndex(container string, index int) error {

@@ -34,15 +34,15 @@ type Manager struct {
 	SystemRoot string
 	Logger     *slog.Logger
 
-	claims  sync.Mutex // serializes claims on local volumes; taken after the pod's lock
-	changes ownershipChanges
+	claims sync.Mutex // serializes claims on local volumes; taken after the pod's lock
+	tasks  tasks
 }
 
-// CancelPod cancels the pod's fsGroup ownership changes and waits for them until ctx is done. Do not hold the pod's lock.
-func (m *Manager) CancelPod(ctx context.Context, uid types.UID) { m.changes.stop(ctx, uid) }
+// CancelPod cancels the pod's ownership changes and NFS mounts, and waits for them until ctx is done. Do not hold the pod's lock.
+func (m *Manager) CancelPod(ctx context.Context, uid types.UID) { m.tasks.stop(ctx, uid) }
 
-// Close cancels all fsGroup ownership changes and waits for them until ctx is done.
-func (m *Manager) Close(ctx context.Context) { m.changes.stop(ctx, "") }
+// Close cancels all ownership changes and NFS mounts, and waits for them until ctx is done.
+func (m *Manager) Close(ctx context.Context) { m.tasks.stop(ctx, "") }
 
 // Default modes of emptyDir volumes, writable by any container user.
 const (

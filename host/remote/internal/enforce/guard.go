@@ -6,6 +6,7 @@ package enforce
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"strings"
 
 	"github.com/containerd/errdefs"
@@ -94,6 +95,9 @@ func (g Guard) Volume(ctx context.Context, uid string, v host.Volume) (host.Volu
 func (g Guard) SubPath(ctx context.Context, uid string, sub host.SubPath) (host.SubPath, error) {
 	if g.Policy != nil && strings.HasSuffix(sub.HostPath, "/"+uid+"/volumes/kubernetes.io~local-volume/"+sub.Volume) {
 		sub.Kind, sub.HostPath = host.LocalVolumeMount, "" // checked when it was mounted; the host finds it by volume name
+	}
+	if g.Policy != nil && strings.HasSuffix(filepath.Dir(sub.HostPath), "/"+uid+"/volumes/kubernetes.io~nfs") {
+		sub.Kind = host.NFSMount // checked when it was mounted; the host takes only the mount's name from the path
 	}
 	if _, own := csipath.PublishedName(types.UID(uid), sub.HostPath, false); own && g.Policy != nil {
 		sub.Kind = csipath.VolumeKind // the host takes only the volume's name from the path

@@ -1,0 +1,62 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"runtime"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/containerd/errdefs"
+)
+
+const (
+	helperName = "mount.nfs"
+	// mountTimeout is shorter than the call's deadline, so that the pod's event names the server instead of the link.
+	mountTimeout = time.Minute
+	// outputWait bounds the wait for the helper's output, which a daemon that it has started can keep open.
+	outputWait = time.Second
+	// maxOutput is how much of the helper's output goes into an error.
+	maxOutput = 600
+)
+
+// findHelper returns the path of mount.nfs. The PATH of an SSH session may lack the sbin directories.
+func findHelper() (string, error) {
+	for _, name := range []string{helperName, "/usr/sbin/" + helperName, "/sbin/" + helperName} {
+		if path, err := exec.LookPath(name); err == nil {
+			return path, nil
+		}
+	}
+	return "", fmt.Errorf("the host has no %s; install the package nfs-common (Debian, Ubuntu), nfs-utils (Fedora, RHEL) or nfs-client (SUSE) on it: %w",
+		helperName, errdefs.ErrFailedPrecondition)
+}
+
+// runHelper mounts a share at target. It returns only after the helper has exited.
+func runHelper(ctx context.Context, helper string, s share, target string, timeout time.Duration) error {
+	timed, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	cmd := exec.CommandContext(timed, helper, s.arguments(target)...) //nolint:gosec // parseShare has validated the arguments
+	cmd.Dir = "/"
+	cmd.WaitDelay = outputWait
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	runtime.LockOSThread() // Pdeathsig refers to the thread that has started the process
+	defer runtime.UnlockOSThread()
+	output, err := cmd.CombinedOutput()
+	switch {
+	case err == nil, errors.Is(err, exec.ErrWaitDelay):
+		return nil
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case timed.Err() != nil:
+		return fmt.Errorf("mounting %s timed out after %s; check that the server runs and that the host reaches it: %w",
+			s.source(), timeout, errdefs.ErrFailedPrecondition)
+	}
+	text := strings.ToValidUTF8(string(output[:min(len(output), maxOutput)]), "")
+	return fmt.Errorf("mounting %s failed: %w: %s: %w", s.source(), err, strings.Join(strings.Fields(text), " "), errdefs.ErrFailedPrecondition)
+}
