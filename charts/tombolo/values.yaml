@@ -166,9 +166,10 @@ burst:
   admissionPolicy: true
 
 offline:
-  # -- Create a MutatingAdmissionPolicy that keeps an outage from evicting the new pods that select a node with `offline.enabled`. Needs
-  # Kubernetes 1.36 or later. See [Offline operation](../../docs/offline.md#tolerations).
-  admissionPolicy: false
+  # -- Create a MutatingAdmissionPolicy that keeps an outage from evicting the new pods that select a node with `offline.enabled`. `true`
+  # needs Kubernetes 1.36 or later. If unset, the policy covers the pools with `profile: edge`, where the cluster serves that API. See
+  # [Offline operation](../../docs/offline.md#tolerations).
+  admissionPolicy: null
 
 images:
   # -- Registries that hosts [pull from through their node](../../docs/images.md#pull-through-the-cluster), such as `ghcr.io`,

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/rootshell"
@@ -128,6 +129,10 @@ func (o *addOptions) run(ctx context.Context, p *process, destinations []string)
 		return err
 	}
 	p.warnOfMissingPreset(ctx, pool.client, secret)
+	if flags := poolstore.DefaultJoinFlags(secret, o.installFlags); len(flags) > 0 {
+		fmt.Fprintf(p.stderr, "The pool's profile installs with %s. To override a flag, set it after --, as in -- --allow-upgrades=false.\n",
+			printable(strings.Join(flags, " ")))
+	}
 	if err := o.findAddress(ctx, p, pool); err != nil {
 		return err
 	}

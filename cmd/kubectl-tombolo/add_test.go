@@ -14,6 +14,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
 	clienttesting "k8s.io/client-go/testing"
@@ -201,4 +202,28 @@ func TestAddGivesEachMachineTheLabels(t *testing.T) {
 		t.Errorf("the pool has %d tokens, want 2", len(tokens))
 	}
 	m.run("add", "root@burst-2", "--labels", "site=paris").expect(exitFailure, "already joined as node burst-2, which lacks the labels site=paris")
+}
+
+func TestJoinLinesHaveThePoolsFlagsUnlessTheUserSetsThem(t *testing.T) {
+	m := newMachines(t)
+	secrets := m.CoreV1().Secrets(burst.Secret.Namespace)
+	secret, err := secrets.Get(t.Context(), burst.Secret.Name, metav1.GetOptions{})
+	must(t, err)
+	secret.Annotations = map[string]string{"tombolo.dev/pool-join-flags": "--offline-max=720h --allow-upgrades"}
+	_, err = secrets.Update(t.Context(), secret, metav1.UpdateOptions{})
+	must(t, err)
+	for own, want := range map[string]string{
+		"":                       "--offline-max=720h --allow-upgrades",
+		"--allow-upgrades=false": "--offline-max=720h --allow-upgrades=false",
+		"--offline-max 24h":      "--allow-upgrades --offline-max 24h",
+	} {
+		line := m.run(append([]string{"token", "create", "--"}, strings.Fields(own)...)...).expect(0).stdout
+		if !strings.HasSuffix(line, `" sh `+want+"\n") {
+			t.Errorf("with %q, the line does not end with %q: %s", own, want, line)
+		}
+	}
+	progress := m.run("add", "root@burst-0", "--", "--offline-max=0").expect(0).stderr
+	if !strings.Contains(progress, "installs with --allow-upgrades. To override") {
+		t.Errorf("add does not name the pool's flag:\n%s", progress)
+	}
 }

@@ -144,7 +144,7 @@ func NotRun() map[Key]string {
 		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}:         "the tutorial has the same commands",
 		{readme, "make test    # the unit tests and, as root, end-to-end tests on the demo's programs"}: makeTargets,
 
-		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --pool edge --labels site=berlin -- --offline-max 720h --allow-upgrades"}: "it needs a machine with systemd; TestPersistentPool and TestHostUpgrade join hosts with these settings",
+		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --labels site=berlin"}: "it needs the reader's machine; TestREADMEOnKubeadm adds one to such a pool",
 
 		{"docs/burst.md", `   kubectl tombolo token create --output cloud-init --validity 8760h -- \`}: "its output needs EC2",
 

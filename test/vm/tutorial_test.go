@@ -22,9 +22,9 @@ func TestTutorial(t *testing.T) {
 		transcript += s.do(block.Text) + "\n"
 	}
 	for _, promised := range []string{
-		`(?m) burst-0 +Ready$`,
+		`(?m) edge-0 +Ready$`,
 		`(?m)^backend-\S+ +1/1 +Running .* worker `,
-		`(?m)^web-\S+ +1/1 +Running .* burst-0 `,
+		`(?m)^web-\S+ +1/1 +Running .* edge-0 `,
 		`Hello from backend-`,
 		`"GET / HTTP/1.1" 200 .*"Wget"`,
 	} {

@@ -41,10 +41,10 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- with $images.pauseRepositories }}{{ $_ := set $features.env "TOMBOLO_IMAGES_PAUSE_REPOSITORIES" (join "," .) }}{{ end }}
 {{- if $images.existingSecret }}{{ $_ := set $features.env "TOMBOLO_IMAGES_CREDENTIALS_FILE" "/etc/tombolo/image-credentials/.dockerconfigjson" }}{{ end }}
 {{- if $images.ca }}{{ $_ := set $features.env "TOMBOLO_IMAGES_CA_FILE" "/etc/tombolo/image-ca/ca.crt" }}{{ end }}
-{{- if dig "offline" "enabled" false . }}
+{{- if include "tombolo.offline" . }}
 {{- $_ := set $labels "tombolo.dev/offline-node" "true" }}
 {{- $_ := set $features.env "TOMBOLO_OFFLINE" "true" }}
-{{- if .offline.persistSecrets }}{{ $_ := set $features.env "TOMBOLO_OFFLINE_PERSIST_SECRETS" "true" }}{{ end }}
+{{- if dig "offline" "persistSecrets" false . }}{{ $_ := set $features.env "TOMBOLO_OFFLINE_PERSIST_SECRETS" "true" }}{{ end }}
 {{- end }}
     metadata:
       labels:
@@ -189,7 +189,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             {{- if $pool }}
             - {name: TOMBOLO_POOL_LISTEN, value: ":8473"}
             {{- end }}
-            {{- with .releaseAfter }}
+            {{- with include "tombolo.releaseAfter" . }}
             - {name: TOMBOLO_POOL_RELEASE_AFTER, value: {{ quote . }}}
             {{- end }}
             {{- with .providerIDPrefix }}

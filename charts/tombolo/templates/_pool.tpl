@@ -86,7 +86,7 @@ kustomize.toolkit.fluxcd.io/prune: disabled
 {{/* "true" if an uninstall keeps the Service of the pool .entry: the pool is persistent, and its hosts know an address that Kubernetes
 has allocated. A DNS name can be pointed at a new load balancer, so the old one need not stay and be billed. */}}
 {{- define "tombolo.keepsPoolService" -}}
-{{- if eq (default "" .entry.releaseAfter) "never" -}}
+{{- if eq (include "tombolo.releaseAfter" .entry) "never" -}}
 {{- $type := include "tombolo.poolServiceType" . -}}
 {{- $named := regexMatch "^(wss://)?[0-9.-]*[A-Za-z][A-Za-z0-9.-]*(:[0-9]+)?(/|$)" (default "" .entry.endpoint) -}}
 {{- if or (eq $type "NodePort") (and (eq $type "LoadBalancer") (not $named)) }}true{{ end -}}
@@ -146,14 +146,17 @@ has allocated. A DNS name can be pointed at a new load balancer, so the old one 
 {{- end -}}
 {{- end -}}
 {{- $args := concat $.Values.nodeDefaults.extraArgs (default list .extraArgs) -}}
-{{- $persistent := eq (default "" .releaseAfter) "never" -}}
+{{- $persistent := eq (include "tombolo.releaseAfter" .) "never" -}}
+{{- if and .profile .autoscale -}}
+{{- fail (printf "pools: %s cannot use autoscale with profile: edge, which is for machines that you add by hand; omit one of them" .name) -}}
+{{- end -}}
 {{- if and (not $persistent) (or (dig "offline" "enabled" false .) (has "--offline" $args) (has "--offline=true" $args)) -}}
 {{- fail (printf "pools: %s cannot use offline operation, because it releases a disconnected host; set releaseAfter: never and omit autoscale, or omit offline and --offline" .name) -}}
 {{- end -}}
 {{- if and $persistent .autoscale -}}
 {{- fail (printf "pools: %s cannot use autoscale with releaseAfter: never, because the autoscaler deletes disconnected machines; omit autoscale, or omit releaseAfter and offline" .name) -}}
 {{- end -}}
-{{- if and (dig "offline" "persistSecrets" false .) (not (dig "offline" "enabled" false .)) -}}
+{{- if and (dig "offline" "persistSecrets" false .) (not (include "tombolo.offline" .)) -}}
 {{- fail (printf "pools: offline.persistSecrets of %s requires offline.enabled; set both or neither" .name) -}}
 {{- end -}}
 {{- if hasKey . "expose" -}}

@@ -1,14 +1,25 @@
+{{- /* The policy covers $names and $pools. The label of all offline nodes may select a pod's node only if it covers each of them. */}}
 {{- $names := list }}
-{{- range .Values.nodes }}{{ if dig "offline" "enabled" false . }}{{ $names = append $names .name }}{{ end }}{{ end }}
-{{- range .Values.pools }}
-{{- if dig "offline" "enabled" false . }}{{ $names = concat $names (include "tombolo.perSlot" (list .name .size) | fromJsonArray) }}{{ end }}
+{{- $pools := list }}
+{{- $coversAll := true }}
+{{- range include "tombolo.entries" . | fromJsonArray }}
+{{- if include "tombolo.toleratesOutages" (dict "root" $ "entry" .) }}
+{{- $names = concat $names (ternary (include "tombolo.perSlot" (list .name .size) | fromJsonArray) (list .name) (eq .kind "Pool")) }}
+{{- if .profile }}{{ $pools = append $pools .name }}{{ end }}
+{{- else if include "tombolo.offline" . }}
+{{- $coversAll = false }}
 {{- end }}
-{{- if and $names (dig "admissionPolicy" false (default dict .Values.offline)) }}
+{{- end }}
+{{- if $names }}
+{{- $version := include "tombolo.mutatingPolicyVersion" . }}
+{{- if dig "admissionPolicy" false (default dict .Values.offline) }}
+{{- $version = "admissionregistration.k8s.io/v1" }}
 {{- if semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version }}
 {{- fail (printf "offline.admissionPolicy: Kubernetes %s lacks the MutatingAdmissionPolicy API v1, which needs 1.36 or later; omit the value and set the tolerations in the workloads (docs/offline.md), or run helm template with --kube-version" .Capabilities.KubeVersion.Version) }}
 {{- end }}
+{{- end }}
 {{- $name := printf "%s-%s-offline" (include "tombolo.fullname" .) .Release.Namespace }}
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicy
 metadata:
   name: {{ quote $name }}
@@ -29,7 +40,12 @@ spec:
     - name: selects-an-offline-node
       expression: >-
         object.spec.?nodeName.orValue('') != '' ? object.spec.nodeName in {{ toJson $names }} :
+        {{- if $coversAll }}
         object.spec.?nodeSelector[?'tombolo.dev/offline-node'].orValue('') == 'true' ||
+        {{- end }}
+        {{- with $pools }}
+        object.spec.?nodeSelector[?'tombolo.dev/pool'].orValue('') in {{ toJson . }} ||
+        {{- end }}
         object.spec.?nodeSelector[?'kubernetes.io/hostname'].orValue('') in {{ toJson $names }}
     - name: has-not-opted-out
       expression: object.metadata.?annotations[?'tombolo.dev/offline'].orValue('') != 'never'
@@ -56,7 +72,7 @@ spec:
           variables.uncovered.map(taint,
             JSONPatch{op: 'add', path: '/spec/tolerations/0', value: {'key': string(taint), 'operator': 'Exists', 'effect': 'NoExecute'}})
 ---
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicyBinding
 metadata:
   name: {{ quote $name }}

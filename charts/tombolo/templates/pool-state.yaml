@@ -24,7 +24,11 @@ metadata:
     {{- end }}
     # A token may not set these labels.
     tombolo.dev/pool-labels: {{ include "tombolo.nodeLabels" (dict "root" $ "entry" .) | fromYaml | keys | sortAlpha | join "," | quote }}
-    {{- if eq (default "" .releaseAfter) "never" }}
+    {{- with include "tombolo.joinFlags" . }}
+    # Each join line passes these flags to tombolo host install.
+    tombolo.dev/pool-join-flags: {{ quote . }}
+    {{- end }}
+    {{- if eq (include "tombolo.releaseAfter" .) "never" }}
     # With the same CA, a new installation restores each claim from its host's certificate.
     {{- include "tombolo.keep" $ | nindent 4 }}
     {{- end }}

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	v1 "k8s.io/api/core/v1"
+
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/nodes"
@@ -22,8 +24,8 @@ import (
 // The names that the README's commands lead to.
 const (
 	releaseNamespace = "tombolo"
-	hostNode         = "burst-0"
-	slotPod          = "tombolo-burst-0"
+	hostNode         = "edge-0"
+	slotPod          = "tombolo-edge-0"
 )
 
 // kubeadmCluster is a cluster without a load balancer, and a machine with an SSH server that is to join it. The fixture's node is the
@@ -46,12 +48,7 @@ func startKubeadmCluster(t *testing.T) *kubeadmCluster {
 	for _, host := range hosts {
 		framework.Must(t, host.ImportImages(t.Context(), framework.TomboloImage.Path(t)))
 	}
-	machine, err := env.Cluster.AddHost(t.Context(), "machine", testbed.HostOptions{Bare: true})
-	framework.Must(t, err)
-	framework.Must(t, machine.PrepareForInstaller(t.Context()))
-	ssh, err := machine.StartSSH(t.Context())
-	framework.Must(t, err)
-	f := framework.NewFixture(t, env.AttachNode(t, hostNode, machine))
+	f, ssh := startMachine(t, env, hostNode)
 	t.Cleanup(func() {
 		if !t.Failed() {
 			return
@@ -62,6 +59,17 @@ func startKubeadmCluster(t *testing.T) *kubeadmCluster {
 		}
 	})
 	return &kubeadmCluster{Fixture: f, controlPlane: hosts[0], workers: hosts[1:], ssh: ssh}
+}
+
+// startMachine starts a machine with an SSH server, and returns a fixture for the Node that it will become.
+func startMachine(t *testing.T, env *framework.Environment, node string) (*framework.Fixture, *testbed.SSHServer) {
+	t.Helper()
+	machine, err := env.Cluster.AddHost(t.Context(), "machine-"+node, testbed.HostOptions{Bare: true})
+	framework.Must(t, err)
+	framework.Must(t, machine.PrepareForInstaller(t.Context()))
+	ssh, err := machine.StartSSH(t.Context())
+	framework.Must(t, err)
+	return framework.NewFixture(t, env.AttachNode(t, node, machine)), ssh
 }
 
 // step runs a subtest, and ends the test if it fails, because each step builds on the earlier ones.
@@ -86,6 +94,7 @@ func (c *kubeadmCluster) installAsTheREADME() {
 	}
 	args := []string{"install", "tombolo", framework.ChartPath(), "--kubeconfig", c.Env.Cluster.Kubeconfig()}
 	args = append(args, strings.Fields(strings.ReplaceAll(string(command[1]), "'", ""))...)
+	args = append(args, "--values", "testdata/short-release.yaml")
 	notes, err := chart.Helm(c.Context(), append(args, "--set", "image.pullPolicy=Never,image.tag="+framework.ImageVersion)...)
 	framework.Must(c.T, err)
 	c.Log(notes)
@@ -116,6 +125,11 @@ func awaitOutput(f *framework.Fixture, want string, args ...string) {
 		}
 		return err
 	})
+}
+
+func awaitReadyCondition(f *framework.Fixture, want v1.ConditionStatus) {
+	f.Helper()
+	awaitOutput(f, string(want), "get", "node", f.NodeName, "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].status}`)
 }
 
 // awaitAddressType waits until the fixture's Node has one address, of this type.

@@ -4,7 +4,6 @@
 package clusters
 
 import (
-	"fmt"
 	"net/netip"
 	"strings"
 	"testing"
@@ -16,7 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/nodes"
-	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -37,10 +35,11 @@ func TestREADMEOnKubeadm(t *testing.T) {
 	c.step("kindnet sees no InternalIP", simulateKindnet)
 	c.step("Calico with eBPF sees neither IP type", simulateCalico)
 	c.step("kube-proxy rolls out while the host is offline", rollOutWithoutTheHost)
+	c.step("one of two hosts outlasts an outage", outlastAnOutage)
 }
 
 func joinWithoutLoadBalancer(c *kubeadmCluster) {
-	port := c.Kubectl("-n", releaseNamespace, "get", "service", "tombolo-burst-link", "-o", "jsonpath={.spec.ports[0].nodePort}")
+	port := c.Kubectl("-n", releaseNamespace, "get", "service", "tombolo-edge-link", "-o", "jsonpath={.spec.ports[0].nodePort}")
 	preferred := c.controlPlane.Address().String() + ":" + port
 	if out, err := c.plugin("token", "create"); err == nil || !strings.Contains(out, "set --endpoint "+preferred) {
 		c.Errorf("token create returned %v without the endpoint %s", err, preferred)
@@ -165,13 +164,7 @@ func simulateCalico(c *kubeadmCluster) {
 func rollOutWithoutTheHost(c *kubeadmCluster) {
 	framework.Must(c.T, c.Host.Disconnect(c.Context()))
 	c.Kubectl("-n", releaseNamespace, "delete", "pod", slotPod)
-	poll.Eventually(c.T, framework.Timeout, "the Node is not Ready", func() error {
-		ready, err := c.ReadyCondition(c.Context())
-		if err == nil && ready.Status != v1.ConditionFalse {
-			return fmt.Errorf("its condition is %+v", ready)
-		}
-		return err
-	})
+	awaitReadyCondition(c.Fixture, v1.ConditionFalse)
 	restartKubeProxy(c)
 }
 

@@ -24,6 +24,7 @@
 //     keys that a token may not set.
 //   - Since 0.4: deleted-ID, with a deleted token's expiry, and the chart's annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled
 //     and tombolo.dev/release. The last names the release that may adopt a created Lease, and is also on the chart's ConfigMaps.
+//   - Since 0.6: the chart's annotation tombolo.dev/pool-join-flags.
 //
 // A slot's Lease has these annotations below tombolo.dev/. Release 0.3 keeps but ignores the later ones.
 //

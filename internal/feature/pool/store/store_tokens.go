@@ -140,7 +140,8 @@ func (s *Store) CreateToken(ctx context.Context, record Token) (token join.Token
 	return token, err
 }
 
-// Invite calls CreateToken, and returns the token with everything else that the join line needs. flags are for "tombolo host install".
+// Invite calls CreateToken, and returns the token with everything else that the join line needs. flags are for "tombolo host install",
+// and follow the pool's own.
 func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
 	if err := joinscript.CheckFlags(flags); err != nil {
 		return none, err
@@ -153,6 +154,7 @@ func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, 
 	if err != nil {
 		return none, err
 	}
+	flags = append(DefaultJoinFlags(secret, flags), flags...)
 	identity, err := download.NewIdentity(ca)
 	if err != nil {
 		return none, err
