@@ -244,7 +244,7 @@ e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root 
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 180m $(ARGS) ./test/vm
 
 .PHONY: e2e-addons
-e2e-addons: build ## Run metrics-server, Prometheus, Ray and kube-network-policies with the chart; needs root on Debian, and micromamba (ARGS='-run TestAddons/Ray')
+e2e-addons: build ## Run monitoring, policy and storage add-ons, Ray and an NFS server with the chart; needs root on Debian, and micromamba (ARGS='-run TestAddons/Ray')
 	@$(PARTS) -prebuilt build addons-conda
 	@$(PARTS) build gotestsum helm testbed network vm addons
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" \
