@@ -12,8 +12,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/yamlspace"
 )
 
-// whitespaceError names the tab, Unicode space or invisible character that causes a problem in a file, or returns nil. If flags is nil,
-// only the problems that Parse reports count.
+// whitespaceError names the tab, Unicode space, invisible character or Markdown fence that causes a problem in a file, or returns nil. If
+// flags is nil, only the problems that Parse reports count.
 func whitespaceError(path string, data []byte, flags *pflag.FlagSet) error {
 	cause := yamlspace.Diagnose(data, func(data []byte) int {
 		f, err := parse(path, data)

@@ -16,14 +16,17 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// maxBytes is the size of the largest file that is diagnosed, because a diagnosis parses it up to 25 times.
+// maxBytes is the size of the largest file that is diagnosed, because a diagnosis parses it up to 33 times.
 const maxBytes = 256 << 10
 
-// Diagnose returns a message with the position, the name and the remedy of a character that causes a problem in data, or "" if it
-// finds none. countProblems returns the number of problems in a file with valid YAML syntax, and must have no side effects.
+// Diagnose returns a message with the position, the name and the remedy of a character or fence that causes a problem in data, or ""
+// if it finds none. countProblems returns the number of problems in a file with valid YAML syntax, and must have no side effects.
 func Diagnose(data []byte, countProblems func([]byte) int) string {
 	if len(data) > maxBytes || !utf8.Valid(data) {
 		return ""
+	}
+	if cause := diagnoseFence(data); cause != "" {
+		return cause
 	}
 	suspects := findSuspects(data)
 	if len(suspects) == 0 {

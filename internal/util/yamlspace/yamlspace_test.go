@@ -29,8 +29,9 @@ func countProblems(data []byte) int {
 
 func TestDiagnose(t *testing.T) {
 	const (
-		tab  = ": unexpected tab (U+0009): indent with spaces"
-		nbsp = ": unexpected non-breaking space (U+00A0): replace it with an ordinary space"
+		tab    = ": unexpected tab (U+0009): indent with spaces"
+		nbsp   = ": unexpected non-breaking space (U+00A0): replace it with an ordinary space"
+		fenced = ": unexpected Markdown code fence (```): remove the fences, and keep only the YAML between them"
 		// innocent is two valid lines.
 		innocent = "\ufeff# a\u00a0b\tc\nname:\ta\u00a0b\tc\u200d\n"
 	)
@@ -52,6 +53,10 @@ func TestDiagnose(t *testing.T) {
 		{"ideographic space", "port:\u30001\n", "line 1, column 6: unexpected Unicode space (U+3000): replace it with an ordinary space"},
 		{"zero-width space", "port\u200b: 1\n", "line 1, column 5: unexpected zero-width space (U+200B): remove it"},
 		{"soft hyphen", "po\u00adrt: 1\n", "line 1, column 3: unexpected invisible character (U+00AD): remove it"},
+		{"both fences", "```yaml\nport: 1\n```\n", "line 1" + fenced},
+		{"fence after a byte order mark, with CRLF", "\ufeff```\r\nport: 1\r\n```\r\n", "line 1" + fenced},
+		{"closing fence after one in a block scalar", "name: |\n  ```\n```", "line 3" + fenced},
+		{"fence in a block scalar", "name: |\n  ```\nlist: [a\n", ""},
 		{"valid file", innocent, ""},
 		{"unrelated syntax error", innocent + "list: [a\n", ""},
 		{"unrelated unknown key", innocent + "other: a\u00a0b\n", ""},
