@@ -27,6 +27,7 @@ const (
 	manualGuide = "docs/install-manual.md"
 	identity    = "docs/identity.md"
 	offline     = "docs/offline.md"
+	platforms   = "docs/platforms.md"
 	pools       = "docs/pools.md"
 	reverse     = "docs/link-reverse.md"
 	ssh         = "docs/link-ssh.md"
@@ -35,6 +36,7 @@ const (
 	firstHour   = "TestFirstHour"
 	demo        = "TestDemo"
 	poolSteps   = "it needs a load balancer; TestPoolWithHelm runs these commands with its own names and address"
+	thatCluster = "it needs a cluster of that platform"
 	makeTargets = "it runs the test suite, which includes this test"
 )
 
@@ -136,6 +138,7 @@ func RunBy(root, test string) (map[Key]Block, error) {
 // NotRun are the other shell blocks, each with the reason why no test runs it. The shell still checks the syntax of all of them, and
 // tombolo checks their tombolo commands.
 func NotRun() map[Key]string {
+	published := "helm install tombolo oci://registry.example.com/team/charts/tombolo --version " + version.Number()
 	return map[Key]string{
 		{"CONTRIBUTING.md", "make check"}:                     makeTargets,
 		{"CONTRIBUTING.md", "make e2e   # all suites"}:        makeTargets,
@@ -143,6 +146,8 @@ func NotRun() map[Key]string {
 
 		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}:         "the tutorial has the same commands",
 		{readme, "make test    # the unit tests and, as root, end-to-end tests on the demo's programs"}: makeTargets,
+
+		{readme, "helm registry login registry.example.com --registry-config ~/.docker/config.json"}: "it needs the reader's registry and password",
 
 		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --labels site=berlin"}: "it needs the reader's machine; TestREADMEOnKubeadm adds one to such a pool",
 
@@ -157,8 +162,22 @@ func NotRun() map[Key]string {
 		{pools, "kubectl tombolo token create --validity 720h"}:                                                         "it needs a load balancer; TestKubectlPlugin runs it with its own address",
 		{pools, "kubectl get nodes -l tombolo.dev/pool=burst -o wide"}:                                                  poolSteps,
 		{pools, "kubectl tombolo token revoke --absent"}:                                                                "it needs absent hosts; TestPoolKeepsDataWithoutARelease runs tombolo token revoke --absent",
-		{pools, "tombolo host join TOKEN@pool.example.com:8470 --install-service"}:                                      "it needs systemd: make e2e-vm",
-		{pools, "tombolo host join - --install-service --leave-on-shutdown < token"}:                                    "it needs systemd: make e2e-vm",
+		{pools, "kubectl tombolo add admin@192.0.2.10"}:                                                                 "it needs the reader's machine; the tutorial has the same command",
+		{pools, "kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown"}:                 "its output needs a machine with cloud-init",
+
+		{pools, published + ` \`}: "it needs the reader's registry and machine",
+
+		{platforms, "   make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}: "the tutorial has the same commands",
+		{platforms, "   kubectl tombolo add admin@192.0.2.10"}:                                        "the tutorial has the same command",
+
+		{platforms, published + ` --set platform=k3s \`}:       thatCluster,
+		{platforms, published + ` --set platform=eks \`}:       thatCluster,
+		{platforms, published + ` --set platform=gke \`}:       thatCluster,
+		{platforms, published + ` --set platform=aks \`}:       thatCluster,
+		{platforms, published + ` --set platform=openshift \`}: thatCluster,
+		{platforms, published + ` --set platform=kind \`}:      thatCluster,
+
+		{"docs/network.md", "kubectl tombolo status edge-0"}: "it needs the reader's node",
 
 		{burstGuide, "kubectl create namespace tombolo"}:                                                                 "it needs AWS credentials",
 		{burstGuide, `helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values burst.yaml \`}: "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",
