@@ -36,7 +36,13 @@ type cluster struct {
 
 func TestAddons(t *testing.T) {
 	c := startCluster(t)
-	for name, test := range map[string]func(cluster){"MetricsServer": testMetricsServer, "Prometheus": testPrometheus, "Ray": testRay} {
+	for name, test := range map[string]func(cluster){
+		"MetricsServer": testMetricsServer,
+		"Prometheus":    testPrometheus,
+		"Ray":           testRay,
+		"LocalPath":     testLocalPath,
+		"SecretsStore":  testSecretsStore,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(c.inNewNamespace(t, strings.ToLower(name)))
@@ -47,17 +53,25 @@ func TestAddons(t *testing.T) {
 // startCluster installs the chart in a new cluster, and joins a host.
 func startCluster(t *testing.T) cluster {
 	t.Helper()
+	c := startClusterWithoutHost(t)
+	var err error
+	c.host, err = c.bed.AddHost(t.Context(), "edge", testbed.HostOptions{BehindNAT: true, Bare: true, Isolated: true})
+	c.must(err)
+	c.join()
+	return c
+}
+
+// startClusterWithoutHost installs the chart in a new cluster, with additional flags for Helm.
+func startClusterWithoutHost(t *testing.T, flags ...string) cluster {
+	t.Helper()
 	// The control plane has no kube-proxy, so it must reach metrics-server at its endpoints.
 	bed := testbed.StartT(t, testbed.Options{Images: images.MinimalSet, APIServerFlags: []string{"--enable-aggregator-routing"}})
 	c := cluster{bed: bed}.inNewNamespace(t, "tombolo")
 	worker, err := nodes.StartClusterNetwork(t.Context(), bed)
 	c.must(err)
 	c.worker = worker.Host
-	c.host, err = bed.AddHost(t.Context(), "edge", testbed.HostOptions{BehindNAT: true, Bare: true, Isolated: true})
-	c.must(err)
 	c.importImage(images.Tombolo(c.binary(), imageTag), c.worker)
-	c.installTombolo()
-	c.join()
+	c.installTombolo(flags...)
 	return c
 }
 

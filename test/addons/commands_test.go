@@ -18,8 +18,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/chart"
 )
 
-// timeout bounds each command and each wait.
-const timeout = 3 * time.Minute
+// timeout bounds each command and each wait. It allows for two emulated machines on two CPUs.
+const timeout = 6 * time.Minute
 
 func (c cluster) must(err error) {
 	c.Helper()

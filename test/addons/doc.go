@@ -7,8 +7,10 @@
 //	make e2e-addons
 //	make e2e-addons ARGS='-run TestAddons/Ray'
 //
-// metrics-server and kube-network-policies are installed from the manifests in their Go modules. The other manifests are in testdata.
+// metrics-server, kube-network-policies, local-path-provisioner and the Secrets Store CSI Driver are installed from the manifests or
+// charts in their Go modules. The other manifests are in testdata.
 // The tests assemble all images, and every node's default gateway is the testbed's internet, which forwards nothing.
 //
-// kube-network-policies needs CONFIG_NFT_QUEUE, which not every kernel has, so its node is a machine of package vm.
+// kube-network-policies needs CONFIG_NFT_QUEUE, which not every kernel has, so its node is a machine of package vm. For the same
+// reason, TestNFS has two such machines: the host, and an ordinary node that also runs the kernel's NFS server.
 package addons

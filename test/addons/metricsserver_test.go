@@ -19,7 +19,7 @@ func testMetricsServer(c cluster) {
 	c.importImage(image, c.worker)
 	c.apply("testdata/autoscaled.yaml")
 	c.await("^"+nodes.Worker+"$", "get", "pods", "--selector", "app=busy", "--output", "jsonpath={..nodeName}")
-	c.installChart("metrics-server", filepath.Join(c.sources("metrics-server"), "charts/metrics-server"),
+	c.installChart("metrics-server", filepath.Join(c.sources("sigs.k8s.io/metrics-server"), "charts/metrics-server"),
 		"--set", "image.repository=registry.test/metrics-server,image.tag="+imageTag)
 	c.Log(c.await(hostNode+` +[1-9]\d*m +\d+% +[1-9]\d*Mi`, "top", "nodes"))
 

@@ -16,11 +16,11 @@ import (
 // TestKubeNetworkPolicies protects a database on an ordinary node with a policy that selects its clients by label.
 func TestKubeNetworkPolicies(t *testing.T) {
 	release := startCluster(t)
-	release.addVMNode(release.partImage("kube-network-policies", "/bin/netpol"))
+	release.joinVMNode(release.startVMNode(nil, release.partImage("kube-network-policies", "/bin/netpol")))
 	system := release
 	system.namespace = "kube-system"
 	t.Cleanup(system.reportFailure)
-	system.apply(filepath.Join(system.sources("kube-network-policies"), "install.yaml"),
+	system.apply(filepath.Join(system.sources("sigs.k8s.io/kube-network-policies"), "install.yaml"),
 		"registry.k8s.io/networking/kube-network-policies:v0.7.0", imageName("kube-network-policies"),
 		"kubernetes.io/os: linux", "kubernetes.io/hostname: "+vmNode)
 

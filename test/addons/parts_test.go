@@ -47,10 +47,10 @@ func (c cluster) debianProgram(name string) string {
 	return filepath.Join(c.cacheDir(), "debian", name, "usr/bin", name)
 }
 
-// sources returns the directory of a part's pinned module in sigs.k8s.io.
-func (c cluster) sources(part string) string {
+// sources returns the directory of a part's pinned module. The last element of the module's path is the part's name.
+func (c cluster) sources(path string) string {
 	c.Helper()
-	out, err := c.bed.Command(c.Context(), "go", "-C", "../../tools/parts/"+part, "mod", "download", "-json", "sigs.k8s.io/"+part).Output()
+	out, err := c.bed.Command(c.Context(), "go", "-C", "../../tools/parts/"+filepath.Base(path), "mod", "download", "-json", path).Output()
 	c.must(err)
 	var module struct{ Dir string }
 	c.must(json.Unmarshal(out, &module))

@@ -37,12 +37,11 @@ systemd-run --unit kubelet /opt/vm/kubelet --kubeconfig /opt/vm/kubelet.conf --c
 systemd-run --unit kube-proxy /opt/vm/kube-proxy --kubeconfig /opt/vm/kube-proxy.conf
 `
 
-// addVMNode adds an ordinary node with Debian's kernel. It has Tombolo's image and the given one.
-func (c cluster) addVMNode(image images.Image) {
+// startVMNode boots the machine of an ordinary node with Debian's kernel. It has additional Debian packages, and images besides Tombolo's.
+func (c cluster) startVMNode(packages []string, more ...images.Image) *vm.Machine {
 	c.Helper()
-	ctx := c.Context()
-	machine, err := vm.Start(ctx, c.bed, vm.Options{Name: vmNode, Log: c.Output(), Files: []vm.File{
-		{Path: "/addons.tar", Source: c.archive(image, images.Tombolo(c.binary(), imageTag))},
+	machine, err := vm.Start(c.Context(), c.bed, vm.Options{Name: vmNode, Packages: packages, Log: c.Output(), Files: []vm.File{
+		{Path: "/addons.tar", Source: c.archive(append(more, images.Tombolo(c.binary(), imageTag))...)},
 		{Path: "/ca.crt", Source: c.bed.CAFile()},
 		{Path: "/kubelet", Mode: 0o755, Source: filepath.Join(c.bed.Bin(), "kubelet")},
 		{Path: "/kubelet.conf", Data: c.portableKubeconfig("system:node:"+vmNode, "system:nodes")},
@@ -58,7 +57,13 @@ func (c cluster) addVMNode(image images.Image) {
 			c.Log(machine.Run(ctx, "journalctl --unit kubelet --unit kube-proxy --lines 40 --no-pager; ip route"))
 		}
 	})
+	return machine
+}
 
+// joinVMNode starts the kubelet and kube-proxy on a machine from startVMNode.
+func (c cluster) joinVMNode(machine *vm.Machine) {
+	c.Helper()
+	ctx := c.Context()
 	cert, key, err := c.bed.ServingCert(vmNode, machine.Address())
 	c.must(err)
 	c.must(machine.Put(ctx, vm.File{Path: "/etc/kubelet.crt", Data: c.readFile(cert)}))

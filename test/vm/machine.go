@@ -34,6 +34,8 @@ type Options struct {
 	Name string
 	// Files are files that it only reads: they appear below /opt/vm.
 	Files []File
+	// Packages are additional Debian packages. Each list has its own cached disk.
+	Packages []string
 	// NoCNI omits the CNI plugins and their configuration, so that a node installs the built-in pod network.
 	NoCNI bool
 	// NoContainerd omits containerd, runc, the CNI plugins and the images, as on a newly installed machine. See [Machine.AptRepository].
@@ -66,7 +68,7 @@ func Start(ctx context.Context, cluster *testbed.Cluster, o Options) (*Machine, 
 	if err != nil {
 		return nil, err
 	}
-	img, err := provideImage(ctx, cache, o.Log)
+	img, err := provideImage(ctx, cache, o.Log, o.Packages...)
 	if err != nil {
 		return nil, err
 	}
@@ -188,6 +190,7 @@ func (m *Machine) AptRepository() string { return m.image.repository() }
 
 // ConsoleFile is the file with the machine's console output.
 func (m *Machine) ConsoleFile() string { return m.process.LogFile() }
+
 
 // Stop switches the machine off, as if its power failed, and removes it.
 func (m *Machine) Stop(ctx context.Context) error {

@@ -4,11 +4,9 @@
 package vm
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -95,7 +93,7 @@ func TestOfflineReboot(t *testing.T) {
 
 	e.stopNode()
 	registry.Close()
-	e.reset()
+	must(t, e.machine.Reset(t.Context()))
 	e.awaitOutput("cat "+marksDir+"/app", "configured xx persisted-in-a-secret")
 	e.awaitOutput("cat "+marksDir+"/token", "unavailable-while-the-host-is-offline")
 	e.awaitOutput("cat "+marksDir+"/opted-in", "started")
@@ -174,31 +172,7 @@ func (e *edge) put(path, data string) {
 	must(e.T, e.machine.Put(e.Context(), File{Path: path, Data: data}))
 }
 
-// reset reboots the machine without stopping any process, and waits until it is back.
-func (e *edge) reset() {
-	e.Helper()
-	awaitReset(e, func() { e.on("sync; (sleep 1; echo b > /proc/sysrq-trigger) < /dev/null > /dev/null 2>&1 &") })
-}
 
-// awaitReset calls cause, and waits until the machine has booted again.
-func awaitReset(e *edge, cause func()) {
-	e.Helper()
-	boots := func() int {
-		console, err := os.ReadFile(e.machine.ConsoleFile())
-		must(e.T, err)
-		return strings.Count(string(console), "Linux version")
-	}
-	before := boots()
-	cause()
-	e.machine.drop() // the reset would not close the connection
-	e.awaitWithNode("the kernel boots", func() error {
-		if boots() == before {
-			return errors.New("the console shows no new boot")
-		}
-		return nil
-	})
-	must(e.T, e.machine.awaitLogin(e.Context()))
-}
 
 // awaitOutput waits until a script on the machine prints the text.
 func (e *edge) awaitOutput(script, want string) {

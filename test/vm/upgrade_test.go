@@ -129,10 +129,11 @@ func (s upgradeSite) powerCuts() {
 func (s upgradeSite) cutPower(script string, start func()) {
 	s.Helper()
 	s.put("/run/cut", script+"\necho b > /proc/sysrq-trigger\n")
-	awaitReset(s.edge, func() {
+	must(s.T, s.machine.awaitReboot(s.Context(), func() error {
 		s.on("sync; setsid bash /run/cut < /dev/null > /dev/null 2>&1 &")
 		start()
-	})
+		return nil
+	}))
 }
 
 // build returns a tombolo binary with a variable set.

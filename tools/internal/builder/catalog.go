@@ -170,6 +170,9 @@ func Catalogue() []Part {
 		kubernetesPart("sample-device-plugin", "test/images/sample-device-plugin"),
 		goPart("metrics-server", "metrics-server", "sigs.k8s.io/metrics-server", "cmd/metrics-server"),
 		goPart("kube-network-policies", "kube-network-policies", "sigs.k8s.io/kube-network-policies", "cmd"),
+		goPart("local-path-provisioner", "local-path-provisioner", "github.com/rancher/local-path-provisioner", ""),
+		goPart("secrets-store-csi-driver", "secrets-store-csi-driver", "sigs.k8s.io/secrets-store-csi-driver", "cmd/secrets-store-csi-driver"),
+		{Name: "secrets-store-provider", Folder: "secrets-store-csi-driver", Module: "sigs.k8s.io/secrets-store-csi-driver", Package: "./provider"},
 	}
 }
 
@@ -234,7 +237,10 @@ func Sets() []Set {
 		},
 		{
 			Name: "addons", Why: "make e2e-addons: the add-ons, after testbed, network and vm",
-			Parts: []string{"metrics-server", "kube-network-policies"},
+			Parts: []string{
+				"metrics-server", "kube-network-policies", "local-path-provisioner",
+				"secrets-store-csi-driver", "secrets-store-provider", "csi-node-driver-registrar", "livenessprobe",
+			},
 			Needs: []string{"prometheus-node-exporter"},
 		},
 		{Name: "addons-conda", Why: "make e2e-addons: the add-ons from conda-forge, with -prebuilt", Packaged: []string{"prometheus", "ray"}},
