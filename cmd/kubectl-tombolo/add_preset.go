@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/platform"
 )
 
-// annotationPlatform is the preset that the chart has applied, on the pool's Secret. The charts up to release 0.5 do not set it.
+// annotationPlatform is the preset that the chart has applied, on the pool's Secret. An older chart does not set it.
 const annotationPlatform = "tombolo.dev/platform"
 
 // warnOfMissingPreset does not fail, because other values may have the same effect as the preset.

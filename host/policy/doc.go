@@ -59,7 +59,7 @@
 //   - Image credential providers, if the host has any: pull the images that the host's own credentials can read.
 //   - The node's --resolv-conf: read the resolver directives, such as nameserver lines, of any file on the host.
 //
-// A node of release 0.1 does not identify the probed pod, so its probes can reach any Tombolo pod on the host.
+// An older node does not identify the probed pod, so its probes can reach any Tombolo pod on the host.
 //
 // # Concurrency
 //

@@ -6,7 +6,7 @@
 //
 // # Stored formats
 //
-// These are all entries of the root directory. JSON has "version: 1" unless stated otherwise. Since release 0.1, without a version:
+// These are all entries of the root directory. Package internal/version shows which release added each. These have no format version:
 //
 //   - pods/UID has the volumes, etc-hosts and termination messages, in the kubelet's layout. Its entries userns and plugins are the user
 //     namespace ID range and the local volume records, in JSON. Its directory hooks has the hook records in JSON, and the responses that
@@ -15,7 +15,7 @@
 //   - leader names the node and the processes that own the host, in four lines of text.
 //   - link has the identity from a join: ca.crt and host.pem in PEM, and the token's ID as text in token.
 //
-// Since 0.2:
+// In the other entries, JSON has "version: 1" unless stated otherwise:
 //
 //   - pods/UID/volumes/kubernetes.io~csi, pods/UID/volumeDevices and plugins/kubernetes.io/csi have the CSI mount points and vol_data.json,
 //     in the kubelet's layout.
@@ -25,16 +25,10 @@
 //   - network-policy marks that the pods' traffic is filtered. Only its existence is read.
 //   - offline and pods/UID/plugins/checkpoint have the files of package checkpoint. Their JSON is encrypted for persisted Secrets, and a
 //     newer version is skipped.
-//
-// Since 0.3:
-//
 //   - site-addresses has the address of each pod on a host in a site. A damaged file reserves nothing.
 //   - network-lists.json has the headless endpoints' addresses and the Services' names. Without it or with another version, the offline
 //     engine runs without these lists.
-//
-// Since 0.4 (release 0.3 ignores both):
-//
 //   - link/machine.json has the IDs of the machine that joined, which its clones lack. Without it, the host records its own machine when it
-//     starts. Release 0.3 also ignores the ALPN entry tombolo-machine/1/... that carries them.
-//   - link/endpoints.json has the addresses of the host's pool. Without it, the host uses only --connect.
+//     starts. An older host ignores the file, and an older node the ALPN entry tombolo-machine/1/... that carries them.
+//   - link/endpoints.json has the addresses of the host's pool. Without it, the host uses only --connect, as an older host does.
 package rootdir

@@ -24,14 +24,14 @@ const (
 	greetingAccepted = "welcome"
 	greetingRejected = "refused "
 	// codeSeparator precedes a code at the end of a rejection. A reason contains no tab, so a name that it quotes cannot add a code.
-	// Hosts up to release 0.3 take the code for a part of the reason.
+	// Older hosts take the code for a part of the reason.
 	codeSeparator = "\tcode="
 	codeRevoked   = "revoked"
 	// maxGreeting is the size limit of a greeting in bytes, including the newline.
 	maxGreeting = 1024
 )
 
-// revokedReason matches the text by which peers up to release 0.3, which know no codes, report and recognize a revoked certificate. It
+// revokedReason matches the text by which older peers, which know no codes, report and recognize a revoked certificate. It
 // is anchored, because other reasons quote names and paths.
 var revokedReason = regexp.MustCompile(`^certificate [0-9a-f]+ of the host: the certificate was revoked\b`)
 

@@ -43,7 +43,7 @@ type Status struct {
 	// These are the expiration times of the link's two certificates.
 	NodeCertificateExpires time.Time `json:"nodeCertificateExpires,omitzero"`
 	HostCertificateExpires time.Time `json:"hostCertificateExpires,omitzero"`
-	// Network is nil until the node has inspected its host, and for nodes up to 0.4.
+	// Network is nil until the node has inspected its host, and for an older node.
 	Network *Network `json:"network,omitempty"`
 }
 

@@ -46,5 +46,5 @@
 //
 // Package rootdir lists the records. The Node annotation tombolo.dev/device-plugin-resources has the comma-separated resources that device
 // plugins serve. In /var/lib/kubelet, plugins/NAME is a symlink to a DRA driver's directory, and the empty marker .created-by-tombolo is in
-// each directory that the host created. All exist since release 0.2.
+// each directory that the host created.
 package plugins

@@ -11,12 +11,12 @@
 //
 // # Stored formats
 //
-// /etc/tombolo/install.json (since release 0.3) has the containerd socket, the directories, and what an uninstall removes. It is JSON with
-// "version: 1", and the local commands reject another version. Of package service's files (since 0.2), joined.env is a systemd environment
+// /etc/tombolo/install.json has the containerd socket, the directories, and what an uninstall removes. It is JSON with
+// "version: 1", and the local commands reject another version. Of package service's files, joined.env is a systemd environment
 // file, and pool-token has TOKEN@HOST:PORT, whose prefix tombolo1 is the version.
 //
-// Since 0.4, the config_path of a new containerd instance is /etc/tombolo/containerd/certs.d: a symlink to /etc/containerd/certs.d, or into
-// certs.d.mirror during a pull through the cluster. An instance from release 0.3 keeps its path, where the host adds only missing entries.
+// The config_path of a new containerd instance is /etc/tombolo/containerd/certs.d: a symlink to /etc/containerd/certs.d, or into
+// certs.d.mirror during a pull through the cluster. An older instance keeps its path, where the host adds only missing entries.
 //
 // # The containerd instance
 //

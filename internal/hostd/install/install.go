@@ -249,7 +249,7 @@ func (i *Installer) setUp(ctx context.Context, o Options, joined bool) error {
 }
 
 // canJoinAgain reports whether a repetition could succeed after a rollback, which deletes the host's key. A single node's token has one
-// use. So may the token of a pool up to release 0.3, which rejects the inspection.
+// use. So may the token of an older pool, which rejects the inspection.
 func (i *Installer) canJoinAgain(ctx context.Context, j poolhost.Joiner) bool {
 	if !i.Machine.Membership().Exists() {
 		return false

@@ -8,7 +8,7 @@ import imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemir
 const (
 	// registryDir is the config_path in containerd.toml.
 	registryDir = configDir + "/certs.d"
-	// ownerRegistryDir holds the owner's entries. The instances of release 0.3 read it directly.
+	// ownerRegistryDir holds the owner's entries. Older containerd instances read it directly.
 	ownerRegistryDir = "/etc/containerd/certs.d"
 )
 

@@ -21,10 +21,10 @@ type Request struct {
 	// Request is the PEM-encoded CSR of a join or a renewal.
 	Request []byte `json:"request"`
 	// Pools is true if the host can connect to a pool. Hostname identifies the machine to the pool's operator.
-	// Only pools receive these fields, because nodes of release 0.1 reject unknown ones.
+	// Only pools receive these fields, because older nodes reject unknown ones.
 	Pools    bool   `json:"pools,omitempty"`
 	Hostname string `json:"hostname,omitempty"`
-	// ProviderID is the requested spec.providerID of the Node. It replaces Pools, so that a pool of release 0.2, which would
+	// ProviderID is the requested spec.providerID of the Node. It replaces Pools, so that an older pool, which would
 	// ignore the ID, rejects the join.
 	ProviderID string `json:"providerID,omitempty"`
 	// Leave, if set, is the join.LeaveMode of a request to leave a pool.

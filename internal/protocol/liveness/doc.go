@@ -23,7 +23,7 @@
 // An application that fills a relay's receive buffer with small writes during an outage can wait as long. That buffer has a fixed size, so
 // the kernel may drop the last segments, and the application's own TCP then backs off. No data is lost.
 //
-// An end that runs release 0.2 or earlier closes a silent connection after 15 s.
+// An older node or host closes a silent connection after 15 s.
 //
 // # Connections that cannot recover
 //

@@ -11,8 +11,9 @@
 //   - A process starts only after it has read its pod. A partitioned kubelet restarts the container of a deleted pod, and fencing would
 //     take that process for the newest.
 //
-// A reverse:// host of release 0.4 cannot look for a successor. The process closes the main connection to such a host periodically, and
-// the host then finds the successor or resumes its tunnels. An older host keeps its connection, because its flows would not survive.
+// An older reverse:// host cannot look for a successor. If such a host can resume its tunnels, the process closes the main connection to it
+// periodically, and the host then finds the successor or resumes them. Any other such host keeps its connection, because its flows would
+// not survive.
 //
 // A Guard is safe for concurrent use.
 package node

@@ -27,8 +27,8 @@
 //   - For a Node's addresses or pod CIDRs, a ServiceCIDR or the address of the DNS Service, it recomputes all Services and sends the
 //     difference. The host rewrites all captured addresses if a CIDR changed.
 //
-// The node sends the full state after a reconnection, a restart of either process or a failed call, and always to a host of release 0.2 or
-// earlier. The state takes about 15 bytes per IPv4 address of a headless endpoint, and 45 per Service. A message may have 16 MiB.
+// The node sends the full state after a reconnection, a restart of either process or a failed call, and always to an older host. The state
+// takes about 15 bytes per IPv4 address of a headless endpoint, and 45 per Service. A message may have 16 MiB.
 //
 // With its own CNI, the host checks one route per captured address every 15 s. The host delays two files by 1 ms per entry, and writes them
 // when it exits: the records for tombolo-dns, and the addresses and names for offline operation. If it is killed, they lack those last
@@ -47,7 +47,7 @@
 //
 // # Stored formats
 //
-// These exist since release 0.2:
+// The network stores the following in the API and on the host:
 //
 //   - A Lease tombolo-pod-cidr-* in kube-node-lease is a claim, with the CIDR in the annotation tombolo.dev/pod-cidr and the node in
 //     holderIdentity. A Node holds at most two blocks of each pool CIDR, and avoids the CIDRs that other Nodes publish.

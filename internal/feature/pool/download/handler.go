@@ -94,8 +94,8 @@ func (h *Handler) classify(r *http.Request) (_ *queue, account string) {
 	return h.tokenQueue, id
 }
 
-// serveText does not wait in the queue, so that a join line always starts. The script is available beyond the budget, because the
-// lines of release 0.3 request it without a proof.
+// serveText does not wait in the queue, so that a join line always starts. The script is available beyond the budget, because older join
+// lines request it without a proof.
 func (h *Handler) serveText(w http.ResponseWriter, r *http.Request, name, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	q, account := h.classify(r)

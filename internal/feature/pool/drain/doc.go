@@ -8,6 +8,6 @@
 //
 // # Stored formats
 //
-// Since release 0.5, the Node annotation tombolo.dev/defer-daemons-until has the RFC 3339 time until which a cordoned node starts no
-// DaemonSet pod. Another value is ignored.
+// The Node annotation tombolo.dev/defer-daemons-until has the RFC 3339 time until which a cordoned node starts no DaemonSet pod. Another
+// value is ignored.
 package drain

@@ -112,7 +112,7 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 		id, err := j.atIssuer(ctx, func(address string) (*join.Identity, error) {
 			return certificates.Renew(ctx, address, j.Proxy, cert.Subject.CommonName)
 		})
-		if expired && isBadCertificate(err) { // up to release 0.3, only a persistent pool renews an expired certificate
+		if expired && isBadCertificate(err) { // an older pool renews an expired certificate only if it is persistent
 			return nil, join.ErrRevoked
 		}
 		return id, err

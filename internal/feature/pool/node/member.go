@@ -249,7 +249,7 @@ func (m *Member) serveClaim(ctx context.Context, claim *store.Claim) error {
 func (m *Member) free(ctx context.Context, claim *store.Claim) error {
 	reason := claim.Released
 	m.slot.acceptor.Load().Revoke()
-	// A command of release 0.2 marks only the Lease.
+	// An older command marks only the Lease.
 	if err := m.o.Store.Record(ctx, store.ReleaseOf(m.o.Slot, claim, reason)); err != nil {
 		return err
 	}

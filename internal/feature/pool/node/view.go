@@ -23,7 +23,7 @@ type watchState int
 const (
 	stale watchState = iota
 	current
-	// forbidden means that the pod has the RBAC permissions of release 0.2, and reads the API on demand.
+	// forbidden means that the pod has the RBAC permissions of an older chart, and reads the API on demand.
 	forbidden
 )
 

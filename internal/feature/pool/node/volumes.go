@@ -48,7 +48,7 @@ type volumes struct {
 	reportedAt time.Time
 }
 
-// find returns one volume for each slot that has any. Without the permission, which release 0.3 did not need, it finds none.
+// find returns one volume for each slot that has any. Without the permission, which an older pod did not need, it finds none.
 func (v *volumes) find(ctx context.Context) (map[int]string, error) {
 	found := map[int]string{}
 	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {

@@ -8,32 +8,32 @@
 //
 // Only a release ends a claim, and the Secret records it. Only the slot's pod frees the slot, after it has removed the Node.
 //
-// The Secret also records the deletion and the uses of each token until it expires (see Withdrawals). A command of release 0.3, or an
-// edit of the Secret, deletes a token without a record.
+// The Secret also records the deletion and the uses of each token until it expires (see Withdrawals). An older command, or an edit of the
+// Secret, deletes a token without a record.
 //
 // # Stored formats
 //
 // The Secret has PEM, JSON and RFC 3339 values. Its key "version" is 1, and another version is rejected.
 //
-//   - Since release 0.2: ca.crt, ca.key, and token-ID with each token's hash and expiry.
-//   - Since 0.3: releases, with the last four releases of each slot, which stays below 512 KiB for 1,000 slots. The release status of
+//   - ca.crt and ca.key are the CA, and token-ID has each token's hash and expiry.
+//   - The key releases has the last four releases of each slot, and stays below 512 KiB for 1,000 slots. The release status of
 //     an older claim is unknown, so the pool rejects its host.
-//   - Since 0.3: the field limit in token-ID, with version "1", has the hash, the number of uses, the keys that have joined, the labels and
-//     the machine's name. A pod of 0.2, or one that reads another version, rejects such a token. The claim repeats the labels and the name,
+//   - The field limit in token-ID, with version "1", has the hash, the number of uses, the keys that have joined, the labels and
+//     the machine's name. An older pod, or one that reads another version, rejects such a token. The claim repeats the labels and the name,
 //     and the host's certificate has an organizational unit "label KEY=VALUE" per label. The annotation tombolo.dev/pool-labels lists the
 //     keys that a token may not set.
-//   - Since 0.4: deleted-ID, with a deleted token's expiry, and the chart's annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled
-//     and tombolo.dev/release. The last names the release that may adopt a created Lease, and is also on the chart's ConfigMaps.
-//   - Since 0.6: the chart's annotation tombolo.dev/pool-join-flags.
+//   - The key deleted-ID has a deleted token's expiry. The chart sets the annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled,
+//     tombolo.dev/pool-join-flags and tombolo.dev/release. The last names the release that may adopt a created Lease, and is also on the
+//     chart's ConfigMaps.
 //
-// A slot's Lease has these annotations below tombolo.dev/. Release 0.3 keeps but ignores the later ones.
+// A slot's Lease has these annotations below tombolo.dev/. An older pod keeps but ignores those that it does not know.
 //
-//   - Since 0.2: pool-address (IP:port), and pool-claim in JSON with version "1". A slot with another version is neither claimed nor
+//   - pool-address (IP:port), and pool-claim in JSON with version "1". A slot with another version is neither claimed nor
 //     released.
-//   - Since 0.3: pool-absent (a claim's ID) and pool-recorder (an address).
-//   - Since 0.4: pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
+//   - pool-absent (a claim's ID) and pool-recorder (an address).
+//   - pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
 //     whose Node a new pod waits for).
-//   - Since 0.5: pool-revision (a StatefulSet revision), and pool-witnessed (the ID of the claim whose absent host the slot's pod has seen).
+//   - pool-revision (a StatefulSet revision), and pool-witnessed (the ID of the claim whose absent host the slot's pod has seen).
 //
 // # Concurrency
 //

@@ -35,7 +35,7 @@ const (
 	annotationAbsent = "tombolo.dev/pool-absent"
 	// annotationWitnessed repeats annotationAbsent if the host has been connected to the slot's current pod.
 	annotationWitnessed = "tombolo.dev/pool-witnessed"
-	// annotationRecorder repeats the address of a pod that records its releases. A pod of release 0.2 changes only the address.
+	// annotationRecorder repeats the address of a pod that records its releases. An older pod changes only the address.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
 	annotationVolume = "tombolo.dev/pool-volume"
@@ -79,7 +79,7 @@ type Slot struct {
 	Witnessed bool
 	// Awaited is true if AnnotationAwaited names the active claim.
 	Awaited bool
-	// Revision is the value of annotationRevision. A pod of release 0.4 does not change it.
+	// Revision is the value of annotationRevision. An older pod does not change it.
 	Revision string
 	// Recorder is the value of annotationRecorder.
 	Recorder string
@@ -120,7 +120,7 @@ type Claim struct {
 	Replaces string `json:"replaces,omitempty"`
 }
 
-// TokenOf returns the ID of the token in a claim's ID. It is empty for a claim of release 0.2.
+// TokenOf returns the ID of the token in a claim's ID. It is empty for a claim that an older pod created.
 func TokenOf(claimID string) string {
 	_, token, _ := strings.Cut(claimID, "-")
 	return token
@@ -302,7 +302,7 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 		}
 		retrying = true
 		for i, slot := range slots {
-			// A pod of release 0.2 would register the Node without the labels, so its slot counts as not started.
+			// An older pod would register the Node without the labels, so its slot counts as not started.
 			if len(claim.Labels) > 0 && slot.Claim == nil && slot.Recorder != slot.Address {
 				slots[i].Address = ""
 			}

@@ -35,8 +35,8 @@
 //     fails.
 //   - .tombolo.upgrade, beside the binary, has the candidate (tombolo), the replaced binary (previous) and the last failure (failure.json).
 //     A record of another version is ignored.
-//   - Since release 0.4, it also has a new binary's crashes (probation.json) and an interrupted upload
-//     (partial-SHA256). Release 0.3 ignores both. A record of another version reverts nothing.
-//   - Release 0.4 ignores the probation's bootID and the fatal error of the last process (crash.log).
+//   - It also has a new binary's crashes (probation.json) and an interrupted upload (partial-SHA256). An older host ignores both. A record
+//     of another version reverts nothing.
+//   - An older host may read the probation, but ignore its bootID and the fatal error of the last process (crash.log).
 //   - The node recognizes an inconclusive failure by the beginning of its reason, so a reason must keep its wording.
 package host

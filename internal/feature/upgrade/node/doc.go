@@ -5,7 +5,7 @@
 // another one, and confirms the binary once it works. The nodes of a release take turns through one Lease.
 //
 // A node keeps its turn for an hour after its host has soaked, and records in it whether the host is healthy. It records an absence at
-// once, because a pool stops the node of a host that stays away. Nodes of release 0.3 ignore these phases, apart from their expiry.
+// once, because a pool stops the node of a host that stays away. Older nodes ignore these phases, apart from their expiry.
 //
 // The package calls the host only after a connection is established and during an upgrade. All state belongs to one goroutine.
 //
@@ -16,7 +16,7 @@
 // the host or its node starts the soak over, and a lost link pauses it.
 //
 // The binary is compressed with gzip. The node adapts its rate to the link's latency, aiming to add at most 100 ms to other calls. An
-// interrupted transfer starts over only if either end runs release 0.3. One that made no progress backs off for 1 minute, doubling up to a
+// interrupted transfer starts over only with an older node or host. One that made no progress backs off for 1 minute, doubling up to a
 // day, or for 30 s, growing by a quarter up to an hour, if it sent at most 64 KiB. If a node process crashes during a transfer,
 // the rollout continues within 2 minutes.
 //
@@ -39,7 +39,6 @@
 // # Stored formats
 //
 // The Lease's annotation tombolo.dev/host-upgrades has each node's turn or failure, in JSON with version "1". With another version, no
-// upgrade starts. The phases soaking, healthy and unhealthy and the field until were added in release 0.4. So was the ConfigMap with the
-// Lease's name, whose annotations for the limit and the soak time apply instead of the Lease's if the node can get it. Releases 0.3
-// and 0.4 keep a turn in the phase suspect, and count it toward the limit until it expires.
+// upgrade starts. The ConfigMap with the Lease's name has annotations for the limit and the soak time, which apply instead of the Lease's
+// if the node can get it. An older node keeps a turn in the phase suspect, and counts it toward the limit until it expires.
 package node

@@ -40,7 +40,7 @@ type turn struct {
 	Target  string    `json:"target"`
 	Phase   phase     `json:"phase"`
 	Expires time.Time `json:"expires,omitzero"`
-	// Until is when the node gives up a healthy turn. Release 0.3 would count a turn with such a late Expires toward the limit.
+	// Until is when the node gives up a healthy turn. An older node would count a turn with such a late Expires toward the limit.
 	Until time.Time `json:"until,omitzero"`
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // inconclusiveReason matches the failures that an outage, a kill or a full disk also causes with a good binary. It matches text, because
-// the binary that is being replaced reports them, and releases 0.3 and 0.4 report nothing else.
+// the binary that is being replaced reports them, and an older one reports nothing else.
 var inconclusiveReason = regexp.MustCompile(`^(` + strings.Join([]string{
 	`the node did not confirm the new binary`,
 	`starting the new binary`,
