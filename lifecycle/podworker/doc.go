@@ -19,6 +19,13 @@
 // each phase. This package decides which step runs when and with what deadline, and ensures that a step never sees a runtime status
 // older than the previous step's changes. It must not depend on what a step does, the runtime, the API client or volumes.
 //
+// # The termination deadline
+//
+// The deadline is absolute and only moves earlier, with one exception. If the host is unreachable across the deadline, the first step that
+// reaches it restores the lost time, once: at most lateGrace, or the grace period if that is shorter. If the grace period was shortened and
+// the original deadline is still ahead, the extension ends there. A forced deletion gets no extension. Without this rule, a link outage
+// would cost a container the hook and the graceful stop that it keeps across a restart of the node process.
+//
 // # Concurrency
 //
 // Workers is safe for concurrent use, and Update never blocks. The steps of one pod run serially; the latest update wins and

@@ -8,10 +8,13 @@
 //	Killing event ─► preStop hook ─► stop signal … kill ─┼─► StopSandbox, sequentially
 //	              (all containers in parallel)           ─┘
 //
-// All hooks start in parallel. A sidecar's stop signal waits, until the deadline at most, for the regular containers and the
-// later sidecars in the spec to exit. Each call derives this order from the runtime status, so it survives errors and restarts
-// of the node process. An orphaned pod's sidecars cannot be identified, so all its containers are signaled together. A container
-// whose start may be in flight is awaited briefly and keeps its place in the order.
+// All hooks start in parallel. A sidecar's stop signal waits, until the deadline at most, for the regular containers and the later sidecars
+// in the spec to exit. Each call derives this order from the runtime status, so it survives errors and restarts of the node process. An
+// orphaned pod's sidecars cannot be identified, so all its containers are signaled together.
+//
+// A container start can outlive the link and the node process, and CRI shows it only on completion. Termination therefore waits for a
+// created container that may be starting, for at most startTimeout and not past the deadline, and the container keeps its place in the
+// order. A slower start fails when its sandbox stops, or is stopped as soon as the container is seen running.
 //
 // Every step is idempotent: after an error or a cancellation the caller retries with a fresh runtime status, and completed steps
 // are not repeated. host.HookRunner runs a hook once per container and lets later calls join it. While other containers of the pod

@@ -4,7 +4,23 @@
 // Package plugins describes how Tombolo runs CSI drivers, device plugins and DRA drivers. The code is in its subpackages.
 //
 // The host (plugins/host) owns sockets, files and mounts. The node (plugins/engine, with one package for each plugin type) makes the
-// decisions and accesses the API. Their contract with lifecycle and host is in internal/plugins.
+// decisions and accesses the API, and the offline engine uses the same assembly. Their contract with lifecycle and host is in
+// internal/plugins.
+//
+// # Design
+//
+//   - /var/lib/kubelet is mapped, not linked: the host rewrites volume paths into its root directory. A symlink would break mount
+//     propagation in drivers, and a kubelet on the same machine would remove Tombolo's pod directories as orphans. Only a DRA driver's own
+//     directory gets a symlink (package kubeletlinks), and only without a kubelet, because the runtime resolves the paths in CDI specs.
+//   - The host's records are the node's only state. A record is written before the call that it describes, and removed after the call that
+//     undoes it. An interrupted call is therefore always repeated or undone.
+//   - A call that changes a volume or claim belongs to the host, and outlives the link. A repeated call joins it, and any other call for
+//     that volume or claim waits for it.
+//   - Each watch starts a session. The host rejects the requests of earlier sessions, so the records that the node reads at the start are
+//     exact. A failed record write ends the session.
+//   - A plugin's status travels in the response body, so UNAVAILABLE still means that the link is down.
+//   - Devices are released before the terminal phase, and volumes before the API object is deleted. Garbage collection does both for pods
+//     that no longer exist.
 //
 // # Differences from the kubelet
 //

@@ -7,5 +7,8 @@
 //     confirmed with a live API read before a running orphan is killed, or one that this process never saw is removed.
 //   - A stray is a sandbox or container that started after its pod had finished, such as the result of an abandoned RunPodSandbox.
 //
+// A pod that the API source never reported is stopped as an orphan only after a complete observation shows it running. A static pod is also
+// stopped when a manifest defines a new pod with its name.
+//
 // A Manager is safe for concurrent use and never blocks its caller: API and runtime calls run in one goroutine per pod.
 package orphan

@@ -3,9 +3,10 @@
 
 // Package capture turns the connections and datagrams that the router diverts into tunnel flows.
 //
-// The kernel holds each SYN in NFQUEUE while the node dials. The pod's connect therefore succeeds or is refused as the backend's
-// does, after one link round trip. TPROXY then delivers the connection with its original destination. While the link or a
-// process on the path is down, the SYN is retried for most of a second and then dropped, so that the client retransmits it.
+// The kernel holds each SYN in NFQUEUE while the node dials. The pod's connect therefore succeeds or is refused as the backend's does,
+// after one link round trip. TPROXY then delivers the connection with its original destination. While the link or a process on the path is
+// down, the SYN is retried for most of a second and then dropped, so that the client retransmits it. An interruption thus never refuses a
+// connection; only the destination does.
 //
 // # Keepalive
 //

@@ -4,6 +4,9 @@
 // Package gateway is "tombolo gateway": it captures an ordinary node's traffic to the pods on Tombolo hosts, and passes each flow to
 // the node that holds its destination. kube-proxy has already chosen the backend, so the gateway knows nothing about Services.
 //
+// The gateway is a router namespace without pods. Capturing in the node's own namespace would need no CAP_SYS_ADMIN, but TPROXY does not
+// work behind a bridge with br_netfilter. The gateway pins one thread in its namespace and then drops that capability.
+//
 // # Objects on the node
 //
 //   - The veth tombolo-gw, with link-local addresses and routes to each CIDR of the pool, leads traffic into the gateway's own network
@@ -19,8 +22,9 @@
 // # The last hop
 //
 // With --node-name, the gateway also connects pods on hosts to the pods on its node, from the client's address. It dials in its own
-// namespace, so the packets pass the node's forward hook and its reverse path filter like those of any remote pod. The table keeps the
-// CNI from masquerading them, on Linux 5.5 and later. As for any new pod, the CNI admits a client only once its IP is in its status.
+// namespace, so the packets pass the node's forward hook and its reverse path filter like those of any remote pod. Replies to the client's
+// address follow the pool's route, and the CNI filters the flow, which it would not do for the node's own sockets. The table keeps the CNI
+// from masquerading these packets, on Linux 5.5 and later. As for any new pod, the CNI admits a client only once its IP is in its status.
 // Over IPv6, path MTU discovery costs the first datagram that exceeds the pod's MTU.
 //
 // # Stopping

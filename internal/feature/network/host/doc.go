@@ -17,6 +17,10 @@
 //
 // # Sites
 //
+// The hosts of a site use kernel VXLAN, which outlives every process. The routes to a peer always exist, and a flow's conntrack mark
+// selects between them and capture, so a failed probe moves no established TCP connection. The host applies DNAT to a site's backend on
+// either path, so the node needs no state about the paths.
+//
 // The host sends each peer a full-size probe over VXLAN about once a second. The peer's kernel responds, so a peer whose host process is
 // restarting stays reachable. While no host process runs, the paths do not change.
 //

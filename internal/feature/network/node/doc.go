@@ -5,7 +5,20 @@
 // network, claims the host's pod CIDR, sends the Service state to the host, and connects flows to their endpoints: those of the
 // host's pods, of gateways and other nodes, and of its own NodePorts. It evaluates the NetworkPolicies for each of them.
 //
-// The node needs no privilege for this: it only opens ordinary sockets.
+// The link carries flows, not packets, because an unprivileged node pod can only open ordinary sockets. Package tunnel multiplexes the
+// flows, packages router and capture intercept them on the host, and package peer carries them between nodes and gateways.
+//
+// # The host's state
+//
+// The node sends differences against a version that the host has confirmed. Update is a method of its own, because an older host would take
+// a partial Configure for the whole state. Two lists grow with the cluster: the headless endpoints and the Service names. Both ends keep
+// them apart from the rest of the state, and the host stores them itself, so that they are not in the offline checkpoint.
+//
+// The pods of an unreachable host are not ready only in the API. The engine's statuses keep what it last observed, and the node builds the
+// host's Service state from those, because the EndpointSlices are stale until after the reconnection.
+//
+// A node finds its peers in a site by a label and the peer annotation, whatever a Node's readiness. A node that does not know its pod CIDRs
+// yet sends no state.
 //
 // # The cost of a change
 //

@@ -4,10 +4,14 @@
 // Package peer carries flows from gateways and other nodes to the node that owns their destination, and from nodes to the gateway
 // on their destination's machine.
 //
-// Each process generates a TLS key at startup. A node publishes the key's fingerprint, its pod CIDRs and its address in an annotation
-// of its Node, which no other node can write. Callers pin that key, and a node recognizes other nodes by theirs. A gateway has no Node:
-// it presents a service account token whose audience names its key, so a node cannot replay the token to another node.
-// A node reviews the token again while the gateway is connected, so deleting the gateway's pod closes its connections.
+// Each process generates a TLS key at startup. A node publishes the key's fingerprint, its pod CIDRs and its address in an annotation of
+// its Node, which no other node can write. Callers pin that key instead of trusting a CA, and a node recognizes other nodes by theirs, so
+// nodes authenticate each other without the API server. A gateway has no Node: it presents a service account token whose audience names its
+// key, so a node cannot replay the token to another node. A node reviews the token again while the gateway is connected, so deleting the
+// gateway's pod closes its connections.
+//
+// The connections between nodes and gateways stay within the cluster, so they use package tunnel's fast path for a LAN, with its large
+// batches.
 //
 // # Gateway tokens
 //
@@ -27,8 +31,8 @@
 // # Calling a gateway
 //
 // With --preserve-source-ip, a node connects to GatewayPort at an ordinary node's InternalIP when a flow first leads to a pod there, and
-// disconnects after five minutes without flows. The gateway recognizes the node by its key, and responds with its token. The node reviews
-// that once per connection, because the gateway can open no flow on it.
+// disconnects after idleTimeout without flows, because a full mesh would not scale. The gateway recognizes the node by its key, and
+// responds with its token. The node reviews that once per connection, because the gateway can open no flow on it.
 //
 // A NetworkPolicy may deny a flow that the node dials itself, so new flows first wait for the gateway:
 //

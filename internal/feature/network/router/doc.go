@@ -8,8 +8,10 @@
 //	pod ──veth──┐
 //	pod ──veth──┤ router: source validation, DNAT to local backends, capture ├──veth tombolo0── host: masquerading, hostPort
 //
-// Captured destinations are local routes in the router, so their traffic never reaches the host's firewall or routing table.
-// With the owner's bridge CNI, an ip rule on the host sends that traffic from the bridge into the router.
+// Captured destinations are local routes in the router, so their traffic never reaches the host's firewall or routing table, even while no
+// host process runs, and the link cannot be captured by its own rules. The router captures a flow by its conntrack mark. The first packet
+// decides, so a flow outlives the destination that admitted it. With the owner's bridge CNI, an ip rule on the host sends the captured
+// traffic from the bridge into the router.
 //
 // In a site, the router also has a VXLAN interface with a route to each peer's pod CIDRs. A flow's conntrack mark records whether it takes
 // that path or is captured.
@@ -53,8 +55,9 @@
 // the Node gets the event ForwardingBlocked instead.
 //
 // A host's routes to its pod CIDRs, and a gateway's to the pool, have a copy in the local table, which the kernel consults before other
-// software's ip rules. "ip route show table local proto 84" lists the copies. From the next repair on, the gateway's copy omits the more
-// specific routes of the main table. Tombolo's own ip rules have priority 8470, or stand just ahead of the first rule of other software.
+// software's ip rules. A low-numbered rule in its place would reorder the rules that are added without a priority. "ip route show table
+// local proto 84" lists the copies. From the next repair on, the gateway's copy omits the more specific routes of the main table. Tombolo's
+// own ip rules have priority 8470, or stand just ahead of the first rule of other software.
 //
 // # Optional modules
 //

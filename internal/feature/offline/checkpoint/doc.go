@@ -6,6 +6,8 @@
 // A checkpoint is a set of entries: one for the node, one for each pod, and one for each object that a pod references. The node
 // encodes them and the offline engine decodes them. A Store treats them as opaque bytes.
 //
+// A pod's entry is in the pod's directory, which is removed before the API object, so a stale checkpoint cannot revive a deleted pod.
+//
 // # Files
 //
 //	pods/UID/plugins/checkpoint  a pod's entry, which is removed with the pod's volumes, before its API object

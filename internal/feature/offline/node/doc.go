@@ -5,7 +5,9 @@
 // the host's offline engine.
 //
 // An engine that ran before the offline engine has stale statuses and probe results. So the node stops its engine when Agent.Run returns
-// ErrTakeover, calls Agent.Resume, and starts a new engine. The hand-back thus equals a restart of the node process.
+// ErrTakeover, calls Agent.Resume, and starts a new engine. The hand-back thus equals a restart of the node process: the node replaces all
+// of its components, and only the tunnels pass to the new ones. The process itself does not restart, because it would lose a client
+// certificate that is only in memory.
 //
 // # Concurrency
 //

@@ -12,6 +12,9 @@
 // A join removes nothing until it has the new certificate. A host that may still hold a slot does not request one, unless the pool
 // confirms that its autoscaler issued the token for a new machine.
 //
+// A host learns the pool's endpoint over the link (package announce), and prefers it only after a test renewal has succeeded there. It
+// keeps its earlier addresses as fallbacks for the link, renewals, leaving and joining.
+//
 // A join records the machine's DMI UUID and machine ID. A machine that finds other IDs there is a copy, and never frees the slot.
 // Repeating the join does not change the record, because a clone with --leave-on-shutdown repeats it at boot.
 package host

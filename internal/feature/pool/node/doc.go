@@ -10,10 +10,20 @@
 // A Member has one type per concern: router, requests with joins and leaves, authorizer, issuer, repairer, absence, volumes, rollout
 // and downloads. They share the slotState of the pod's own slot and the view of all slots and tokens.
 //
-// Only a release ends a claim, and the Secret records it. A Member restores a claim that its Lease has lost, from memory or from the
-// host's certificate. Members watch both kinds of objects, so that unauthenticated peers cause no API request.
+// Only a release ends a claim, and the Secret records it. A Member restores a claim that its Lease has lost, from memory or from the host's
+// certificate. Members watch both kinds of objects, so that unauthenticated peers cause no API request. Claims and releases use fresh
+// reads.
 //
 // If a Member stops during a release, the slot stays claimed and the certificate revoked until the next Member finishes the release.
+//
+// A free slot runs no node. Its Member reads the Lease when a host connects, and every freePeriod to find a host that never does.
+//
+// # Certificates
+//
+// A certificate names its claim. Ending the claim thus revokes all of its certificates, and a renewal needs no write.
+//
+// A Member checks the expiry after the handshake. An expired certificate therefore reaches the revocation check and the renewal, but opens
+// no link. The rejection makes the host renew at once, whatever its clock says.
 //
 // # Joins
 //
@@ -24,18 +34,32 @@
 // A pod serves at most 48 joins and connections for unknown slots at once, and closes the oldest of the busiest source beyond that. They do
 // not displace the handshake of a slot's host.
 //
-// A token's labels belong to the claim, so they outlast the token, the slot's pod, a deleted Node and a lost claim. They win over a key
-// that is later added to the pool's labels. Changes with kubectl label last until the Node is deleted while the slot's pod is down.
+// A token's labels belong to the claim, so they outlast the token, the slot's pod, a deleted Node and a lost claim: the claim copies them,
+// and its certificates repeat them. They win over a key that is later added to the pool's labels. Changes with kubectl label last until the
+// Node is deleted while the slot's pod is down.
 //
 // # Releases and lost claims
 //
 // A host counts as disconnected once its connection is silent. For the pause of releases, it counts as present until its slot's pod has
 // reported it absent. If a leave is interrupted and the host stays connected, the Member uncordons the Node after about 40 s.
 //
+// A Member counts its host's absence in memory, in successful reads of the Lease. An outage of the slot's pod or of the API server restarts
+// the count. So does the absence of most hosts, which each pod publishes in its Lease.
+//
 // A claim that is restored from a certificate lacks the hostname and the address. A reserved slot is released like that of an absent host.
 // A host whose slot another host has taken cannot return after five releases in that slot.
 //
+// Only a slot's Member frees the slot, after it has stopped the node and deleted the Node and its pods. This is the one case in which a
+// pod's API object is deleted while its containers may run, as when a cloud controller deletes a Node. A free slot whose Node a bound
+// volume names is marked in its Lease, so that both joins and the autoscaler skip it.
+//
+// # Rollouts
+//
+// A new pod is ready only once a Node that worked before is Ready again, so the StatefulSet stops a bad rollout. The Lease records the
+// wait, which also suspends the release. It also records the last revision that passed, which distinguishes a rollout from a failover or a
+// rollback. The pool's Service includes pods that are not ready.
+//
 // # Concurrency
 //
-// All types are safe for concurrent use. Only a slot's Member frees the slot, after it has removed the Node and its pods.
+// All types are safe for concurrent use.
 package node

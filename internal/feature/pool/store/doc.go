@@ -1,15 +1,19 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package store keeps a pool's state in the Kubernetes API: the CA, the token hashes and the record of releases in a Secret, and each
-// slot in a Lease, so that a claim is a compare-and-swap. The pool's pods, the autoscaler and the administrator's commands share it.
+// Package store keeps a pool's state in the Kubernetes API: the CA, the token hashes and the record of releases in a Secret, and each slot
+// in a Lease, so that a claim is a compare-and-swap. The pool's pods, the autoscaler and the administrator's commands share it. The chart
+// creates the Secret and the Leases, so RBAC can name them.
 //
-// The chart states the pool's size on the Secret, and Leases beyond it are ignored. A slot's pod creates its Lease if that is missing.
+// A slot's pod creates its Lease if that is missing (package chartlease), because Argo CD applies no Leases. Argo CD deletes none either,
+// so the chart states the pool's size on the Secret, and Leases beyond it are ignored.
 //
-// Only a release ends a claim, and the Secret records it. Only the slot's pod frees the slot, after it has removed the Node.
+// Only a release ends a claim, and the Secret records it. That record is bounded, and its copies merge in any order. A claim that is older
+// than the record is neither accepted nor reported as revoked. Only the slot's pod frees the slot, after it has removed the Node.
 //
-// The Secret also records the deletion and the uses of each token until it expires (see Withdrawals). An older command, or an edit of the
-// Secret, deletes a token without a record.
+// The Secret also records the deletion and the uses of each token until it expires (see Withdrawals). A use is a key in the Secret, which
+// is added by compare-and-swap after the claim. The pods write back the records that a restore loses, so a withdrawn token stays withdrawn.
+// A token without uses left only repeats an active claim. An older command, or an edit of the Secret, deletes a token without a record.
 //
 // # Stored formats
 //

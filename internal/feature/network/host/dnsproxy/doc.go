@@ -7,9 +7,10 @@
 // the records of local Services, from expired cache entries, and through the host's resolver, in that order. Any other query for a name
 // that may exist gets SERVFAIL, which clients retry.
 //
-// The host process binds the cluster DNS addresses. The DNS fallback, a detached process, holds sockets on the wildcard address, so the
-// kernel passes queries to it whenever the host process is not running. With ssh://, that is the case during every link outage.
-// The fallback reads the zone and the cache from files.
+// The host process binds the cluster DNS addresses. The DNS fallback, the detached process tombolo-dns, holds sockets on the wildcard
+// address, so the kernel passes queries to it whenever the host process is not running, without a handover. With ssh://, that is the case
+// during every link outage. The fallback reads the zone and the cache from files. A new host process replaces it only at the next repair,
+// because it may still hold queries.
 //
 // # Concurrency
 //

@@ -28,8 +28,9 @@
 //
 // After a restart, the node repeats NodeStageVolume and NodePublishVolume once for running pods, as a kubelet does.
 //
-// Teardown removes only empty directories and Tombolo's own files from a volume's paths. A pod's directory stays while a volume may be
-// published in it, even if nothing is mounted; only the pod's emptyDir volumes are removed meanwhile.
+// Teardown removes only empty directories and Tombolo's own files from a volume's paths. A volume's entry in the pod's directory exists
+// from before it is published until it is unpublished. It blocks the removal of that directory, even without a record or a mount; only the
+// pod's emptyDir volumes are removed meanwhile.
 //
 // # Concurrency
 //

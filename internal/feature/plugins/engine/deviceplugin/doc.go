@@ -7,6 +7,10 @@
 // Devices are recorded for a pod before the plugin's Allocate is called, and stay recorded until the pod's containers have stopped, so
 // no device is assigned twice. Every restart of the host process makes the plugins register again; pods wait for that.
 //
+// Devices are allocated in the pod's worker, because admission must not block. Admission counts them against the capacity, because
+// allocatable is 0 while a plugin registers again. The capacity is patched outside virtual-kubelet's NodeController, which would delete an
+// entry that it stops owning.
+//
 // # Failures
 //
 //   - A new pod fails with UnexpectedAdmissionError if the plugin returns an error. If a force-deleted pod still has the devices, the new
