@@ -33,6 +33,8 @@
 //
 //   - When the runtime has a pod that the pod list lacks, the kubelet stops and removes it after the first list. Tombolo first confirms its
 //     absence with a live API read. A truncated list must not stop pods.
+//   - When "tombolo host" restarts during an httpGet hook, Tombolo does not resend the request, because hooks are rarely safe to run twice.
+//     It replaces the container after postStart, or stops it after preStop. A restarted kubelet loses the hook, and reruns preStop.
 //
 // # Concurrency
 //

@@ -63,6 +63,35 @@
 //     host's own CNI, and also those inside the pool.
 //   - If the host's own CNI overlaps --pod-network-pool, it accepts the IP that the pod's status already has.
 //
+// The node accepts no flow from a rejected pod IP, and a pod keeps its previous pod IP or host IP. Other Tombolo nodes route a host's pod
+// IP, and match it in policies, only within the pod CIDRs that its node has claimed, the Node's spec.podCIDRs and their own
+// --allowed-host-cidrs. The names of pod CIDR Leases are not known in advance, so a compromised node process could claim all free pod
+// CIDRs.
+//
+// # Threats
+//
+//   - Containers have the runtime's isolation: namespaces and, if the pod requests them, seccomp and user namespaces. Kernel and runtime
+//     bugs can allow an escape, as on any node.
+//   - The host confines each file operation to a directory, and validates volumes again when it mounts them. This prevents path traversal
+//     with symlinks, "..", swapped directories or file names in images.
+//   - A pod cannot read another pod's Secrets, because each has its own tmpfs volumes, which are removed with the pod. Root on the host can
+//     read them, as on any node.
+//   - The node pulls only from the listed registries, checks each resolved address, and keeps credentials from other servers. Redirects,
+//     and image names under "*", can still reach private addresses over verified HTTPS.
+//   - The failover controller reads only Nodes, the kubelets' Leases and the pods of the release's namespace. An admission policy limits
+//     its deletions to the release's node pods and its own replicas. A compromised controller can still restart those pods repeatedly.
+//   - A compromised node process cannot get a serving certificate for another name or address: no node can approve a CSR, and the approver
+//     accepts only the node's name and its pod's address. A certificate for a former pod address stays valid until it expires.
+//
+// # Failures
+//
+//   - If the link fails during an image pull, the host keeps pulling for two minutes, except over ssh://. The next attempt joins that pull.
+//   - If the link or the host is overloaded, the Node stays Ready as long as any data arrives within 4 s and the runtime reports its status
+//     within 30 s.
+//   - If one CRI call hangs, only that pod's status is stale. The call times out and is retried.
+//   - A power loss equals a reboot. ConfigMap files, fsGroup changes and Tombolo's records are synced before they are used, so no container
+//     starts on empty files.
+//
 // # Concurrency
 //
 // Run owns all components and waits for them before it returns; Embedded.Wait waits likewise. A Provider and an

@@ -26,6 +26,11 @@
 //   - When log verbosity is 8 or higher, the kubelet logs API responses, including Secrets. Tombolo does not log them. Secrets must never
 //     be logged.
 //
+// # Input limits
+//
+// The size limits of config files and static pod manifests also apply to the text that YAML aliases expand to. An error lists the first 20
+// unknown or duplicate keys of a config file, and at most 50 problems in all. Control characters appear as escape sequences.
+//
 // # Concurrency
 //
 // Each process runs one subcommand, started by run. The first SIGINT or SIGTERM cancels the subcommand's context; a second one

@@ -36,6 +36,9 @@
 // as Unhealthy, but the container keeps running and keeps its readiness. After FailedPostStartHook the container is stopped, and after
 // FailedPreStopHook termination continues.
 //
+// A denied probe neither succeeds nor fails, so a new container with a denied startup or readiness probe does not become ready. A denied
+// hook counts as failed.
+//
 // # What no policy checks
 //
 // Each item names parts of a request, and what the node can do with them.
@@ -60,6 +63,20 @@
 //   - The node's --resolv-conf: read the resolver directives, such as nameserver lines, of any file on the host.
 //
 // An older node does not identify the probed pod, so its probes can reach any Tombolo pod on the host.
+//
+// # Guarantees
+//
+//   - A node cannot exec into, stop or add to containers and sandboxes that Tombolo did not create, such as those of a kubelet on the same
+//     containerd. It can read and delete their logs if these are in --pod-logs-dir.
+//   - A path cannot be swapped after the check (TOCTOU). The host resolves symlinks, checks the result, and bind-mounts it under
+//     volume-hostpaths in the pod directory, where no pod can rename it. If the path is replaced by a symlink in between, the container is
+//     denied. This requires Linux 5.12 or later.
+//
+// # The network
+//
+// Removing network.installCNI does not uninstall the pod network. Captured CIDRs, host routes and NodePorts are kernel state, so a stricter
+// policy removes them only when a node or the offline engine next configures the host. The NetworkPolicy filter needs no field, because it
+// only restricts pods.
 //
 // # Concurrency
 //

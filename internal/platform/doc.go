@@ -17,4 +17,16 @@
 //
 // An IP of the type Hostname avoids all three, and the API server and metrics-server accept it. The Prometheus Operator's kubelet
 // endpoints omit such a Node, so it is used only where the other types do harm.
+//
+// # Reasons for the presets
+//
+// The chart's platform=auto reads the API server's version, its API groups and the Nodes. No preset enables the approver, because it holds
+// a cluster-wide permission.
+//
+//   - EKS signs kubelet-serving CSRs only for its own kubelets (https://github.com/admiraltyio/admiralty/issues/120). Fargate runs no
+//     DaemonSets, so the gateway avoids it.
+//   - GKE's cloud controller treats a Node without a provider ID as a missing VM, and so does Azure's unless the Node is unmanaged.
+//   - The API servers of k3s and OpenShift verify kubelet certificates. For OpenShift, see bindata/assets/config/defaultconfig.yaml in
+//     https://github.com/openshift/cluster-kube-apiserver-operator/tree/005a95607cf9f8db490e962b549811d8bc0c5eaf.
+//   - On OpenShift, the gateway needs ipForwarding: Global, because the node must forward packets from the gateway's veth.
 package platform

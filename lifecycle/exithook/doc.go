@@ -25,6 +25,9 @@
 //   - A node process that starts after the pod's deletion has to infer whether the pod completed first. It runs the hooks if one has
 //     already started, or if the containers exited before the second in which the deletion was requested. After a forced deletion, that
 //     process has no pod object, and stops any running hook.
+//   - A container that never started gets no hook.
+//   - If the pod is deleted after it has completed, the hooks still run, within the shorter of the pod's and the deletion's grace periods.
+//   - The hook's container uses the exited container's image without a pull.
 //
 // # Concurrency
 //

@@ -5,8 +5,9 @@
 // tag, pull backoff, events and waiting reasons match the kubelet's. Image storage and transport are left to the runtime;
 // image volumes and image garbage collection are out of scope.
 //
-// Pulls differ from the kubelet's defaults in three ways: pods pull in parallel, so that a hung registry does not block the node; a
-// pull is canceled as soon as its pod is deleted; and a pull that takes minutes emits progress events.
+// Pulls differ from the kubelet's defaults in three ways: pods pull in parallel, so that a hung registry does not block the node; a pull is
+// canceled as soon as its pod is deleted; and a pull that takes minutes emits a Pulling event, "Still pulling image", every minute, so that
+// a slow registry does not look like a dead node.
 //
 // # Credential verification
 //
@@ -31,6 +32,8 @@
 //     Tombolo requires them only under the pulled name. One pod's pull must not lock out another pod.
 //   - The kubelet records Secret names and credential hashes on disk. Tombolo stores the names on the host and the hashes only in memory,
 //     because a weak password can be recovered from its hash.
+//   - When image garbage collection cannot free enough space, the kubelet records FreeDiskSpaceFailed and ImageGCFailed. Tombolo logs a
+//     warning on the host, which collects images even without a node. The Node still reports DiskPressure.
 //
 // # Concurrency
 //

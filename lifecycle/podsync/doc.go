@@ -39,6 +39,12 @@
 //     because the node process stores no pod state. The kubelet checkpoints them in files.
 //   - When an optional fileKeyRef names a missing file, the kubelet reports CreateContainerConfigError. Tombolo omits the variable, as the
 //     API documents.
+//   - When a container needs a missing ConfigMap, Secret or key, the kubelet retries about every 10 s. Tombolo retries as soon as the
+//     object exists, because it already watches the object.
+//   - When the host uses systemd-resolved, the kubelet gives pods the unreachable loopback address, unless resolvConf is set. Tombolo gives
+//     pods the upstream servers, as kubeadm configures it, so that DNS works without configuration.
+//   - When a pod sets hostUsers: false, the kubelet uses the IDs from "getsubids kubelet", or from 65536 up. Tombolo prefers the user
+//     tombolo in /etc/subuid and /etc/subgid, because a kubelet on the same machine needs its own range, and otherwise does as the kubelet.
 //
 // # Concurrency
 //

@@ -34,6 +34,7 @@
 //     container's readiness from the API, because a restart must not make pods unready and clocks may differ.
 //   - When a pod is deleted before its startup probe succeeds, the kubelet treats the probe as succeeded. Tombolo keeps the pod unready.
 //     The pod must not receive traffic.
+//   - The kubelet counts initialDelaySeconds from the container's start time, which Tombolo cannot use (see Clocks).
 //
 // # Concurrency
 //

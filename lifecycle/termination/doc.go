@@ -38,6 +38,8 @@
 //     the hook, and reruns preStop.
 //   - When the node process restarts during the preStop hook for a failed liveness probe, and the container has recovered by then, the
 //     container keeps running and gets no second preStop hook. A hook runs once per container.
+//   - When a failed liveness or startup probe terminates the pod, the kubelet uses the pod's grace period. Tombolo uses the probe's grace
+//     period, because that field is meant for hung containers.
 //
 // # Concurrency
 //

@@ -28,6 +28,13 @@
 // prevent a rollback to such a node or a join with it, so a host sends the fields for pools only to a pool. A pool rejects a host that
 // predates pools.
 //
+// # Errors and their remedies
+//
+//   - "the pool assigns the host's name", "host name mismatch": omit --name. If the machine has joined under another name, run "tombolo
+//     host reset".
+//   - "an interrupted join of this host had a token with other labels": revoke the node that the message names, and join again.
+//   - "waiting for another process to release the lock": stop the hung "tombolo token" command that holds the join directory.
+//
 // # Concurrency
 //
 // All types are safe for concurrent use, and several processes may share a Store's directory. The package starts no goroutines.

@@ -40,6 +40,20 @@
 // If only the node notices that a connection failed, the old host process exits once it has been idle for 15 s and a new one waits, or
 // after the link timeout. Two processes therefore never share a root directory.
 //
+// # Errors and their remedies
+//
+// The node backs off for up to one minute after a rejected host key or login, so that the server does not ban it, and for up to ten minutes
+// after a failed upload.
+//
+//   - "requires a certificate", "whose certificate failed verification", "its CA must be in TrustedUserCAKeys": check the OpenSSH
+//     certificate's CA, principals and validity, and the host's sshd_config.
+//   - "jump host … does not forward to": set AllowTcpForwarding yes on the jump host, and check PermitOpen.
+//   - "a command that is forced in authorized_keys or sshd_config": remove the forced command, because Tombolo needs a shell.
+//   - "may be mounted noexec", "is owned or writable by another user", "the host's disk is full", "checksum mismatch after the upload":
+//     repair the cache directory, or set another --host-ssh-cache-dir.
+//   - "the host is linux/… but this binary is linux/…": provide a binary for that architecture.
+//   - "in use by another tombolo process": stop the other process, or set another --root-dir.
+//
 // # Concurrency
 //
 // A Dialer is safe for concurrent use. Each connection runs one goroutine, which Close waits for.

@@ -55,7 +55,8 @@
 // # Logs
 //
 // A followed container log continues with the new file after a rotation. sinceSeconds uses the host's clock, which also timestamps the
-// lines. The log of a container that containerd has removed is available for as long as its file exists.
+// lines. The log of a container that containerd has removed is available for as long as its file exists. A log record rarely reaches the
+// size limit, because containerd splits long lines into records of 16 KiB, unless its max_container_log_line_size is changed.
 //
 // /logs/{path} returns a file, with support for Range requests, or lists a directory. It follows symlinks within /var/log, and ignores the
 // log query parameters, like a kubelet without enableSystemLogQuery. Its errors are:
@@ -72,8 +73,12 @@
 // pings until containerd has been idle for one second, because a ping that arrives while containerd closes the connection would discard
 // unread output.
 //
-// While the host is unreachable, streams return 503. Logs return 500, because the API server passes the text of that status on to the user.
-// /pods, /healthz/ping and /metrics keep working, the last without its claim and log metrics.
+// While the host is unreachable, new requests fail within 10 seconds and state the cause. Streams return 503. Logs return 500, because the
+// API server passes the text of that status on to the user. /pods, /healthz/ping and /metrics keep working, the last without its claim and
+// log metrics.
+//
+// kubectl logs exits with 0 after an interruption, because the API server forwards only the text. If the node process is killed during a
+// stream, the connection closes and kubectl reports success, as with a kubelet.
 //
 // # Differences from the kubelet
 //

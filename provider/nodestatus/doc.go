@@ -15,6 +15,12 @@
 //     NotReady Node without one.
 //   - When the host's resolv.conf has too many search domains, the kubelet records CheckLimitsForResolvConf at startup. Tombolo also
 //     records it when the file changes. The file is already polled.
+//   - The kubelet publishes the machine's hostname as an address. Tombolo omits it, because the API server would look for the kubelet API
+//     on the host.
+//   - When memory is reserved, the kubelet also limits the cgroup of all pods. Tombolo only evicts, because several nodes can share a host
+//     and its cgroups.
+//   - The kubelet counts active page cache as used memory. Tombolo uses the kernel's MemAvailable, also for kubectl top node, because
+//     reclaimable cache is not memory pressure.
 //
 // # Concurrency
 //

@@ -46,6 +46,19 @@
 //     concurrently. Tombolo gives the old pod its grace period, then starts the new pod. A restart must not change the outcome.
 //   - When a manifest is removed and restored while its pod is stopping, the kubelet may leave the mirror pod in a terminal phase. Tombolo
 //     replaces the mirror pod. A terminal phase cannot be reverted.
+//   - When two files define the same pod, the kubelet uses one of them, depending on their names and the order of changes. Tombolo keeps
+//     the file of the existing pod, because a backup copy must change nothing.
+//   - When a file has several YAML documents, the kubelet reads only the first. Tombolo reads all of them, so that no pod is dropped
+//     silently.
+//   - When a manifest has an unknown field, the kubelet ignores the field. Tombolo rejects the document, because a misspelled field must
+//     not go unnoticed.
+//   - When --manifest-url returns an empty body, the kubelet stops its pods. Tombolo keeps them, because a broken server must not stop
+//     pods. An empty PodList stops them.
+//
+// # Manifest URLs
+//
+// Logs and events show the URL without its user, password and query, and never show the headers. An https:// URL is verified against the
+// system's CAs or, if there are none, as in the container image, against built-in public CAs.
 //
 // # Concurrency
 //

@@ -34,6 +34,8 @@
 // -rounds, -bursts, -singles, -idle and -targets select the measurements, and a JSON file holds every sample. -plot names the SVG file, and
 // -input plots the JSON file of an earlier run.
 //
+// One pod's start waits for three round trips. A burst saturates the CPUs, so the round trip has no visible effect on it.
+//
 // # Concurrency
 //
 // One target works at a time. Pods of a burst are created by one goroutine each, and one goroutine watches them.

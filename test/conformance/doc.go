@@ -89,6 +89,14 @@
 //	apt-get download containerd && dpkg-deb -x containerd_*.deb DIR
 //	make conformance-quick ARGS="-components DIR/usr/bin -focus sig-node -skip DRA"
 //
+// # Failures that the testbed causes
+//
+// These tests fail on both sides:
+//
+//   - "PrivilegedPod should enable privileged commands" needs the dummy network driver.
+//   - "A read only busybox container should not write to root filesystem" expects the error message of busybox sh, and the images use bash.
+//   - 20 Slow pod resize tests set an OOM score adjustment of -997, which needs CAP_SYS_RESOURCE.
+//
 // # Concurrency
 //
 // One side runs at a time. While it does, one goroutine watches pods and one the output of the suite; both end with it.

@@ -23,6 +23,8 @@
 // The instance keeps its CNI plugin in /opt/tombolo/cni, and its unit raises fs.inotify.max_user_instances to at least 8192. The
 // installation writes its proxy and NO_PROXY to /etc/tombolo/containerd/environment for image pulls, unless that file exists.
 //
+// If the installation adds the containerd package, it leaves the package's containerd.service disabled.
+//
 // # Failed installations
 //
 // If a first installation fails before it waits for the connection, it frees the slot and undoes all but the packages. If the token has no

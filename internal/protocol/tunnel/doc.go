@@ -76,6 +76,9 @@
 //
 // A lane carries no gRPC, because HTTP/2's fixed windows would limit a long path. Each carrier's window follows the measured rate instead.
 //
+// Lanes also keep the node's calls from queueing behind the pods' data. If a firewall limits the connections per client, the traffic uses
+// the lanes that it gets.
+//
 // # Concurrency
 //
 // A Session is safe for concurrent use. A Flow supports one sender and one receiver at a time, and Close from any goroutine.

@@ -32,12 +32,20 @@
 // The client, the backend, the relays and the control plane share the CPUs. The rates are therefore bound by their total CPU time, and the
 // request ratios also depend on the cost of the client and the server.
 //
+// The chart's default memory requests cover the peak RSS of the group busy, because under memory pressure the kubelet first evicts the pods
+// that exceed their requests.
+//
 // # Options
 //
 //   - -tombolo FILE measures another binary, which must have the flags of the full profile. -chart installs another chart.
 //   - -output and -plot name the JSON file with every sample and the SVG plot, by default in bin/. -input prints and plots an earlier JSON
 //     file.
 //   - -profiles DIR records each relay with perf in an extra round. It needs an unstripped binary, such as one from "go build".
+//
+// # Targets
+//
+// The targets are at most 1.5 times the reference's CPU time, and at least 0.8 times its rate for one flow, 0.6 for requests and 0.5 for
+// new connections. On a busy worker, a pod on a host should keep at least half of the share of its idle rate that an ordinary pod keeps.
 //
 // # Concurrency
 //

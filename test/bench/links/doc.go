@@ -22,6 +22,8 @@
 //   - Round trips are the median of 20 samples, divided by the median time of a one-byte echo on an open connection. A new connection's
 //     extra round trips exclude the echo itself.
 //
+// A new connection takes one extra round trip. An uncached DNS response takes one round trip, and a cached one none.
+//
 // # Concurrency
 //
 // One call is in flight at a time, together with at most one stream or one set of flows. A relay has two goroutines per connection.

@@ -19,6 +19,8 @@
 //     these events.
 //   - Every 10 s, a slot with a host renews its Node's Lease and reads its own. It reports the Node's status every 5 minutes. A free slot
 //     reads its Lease once a minute, so a shorter window can miss that request.
+//   - A join costs about 74 API requests, a pod's start 10, and a reconnection one. Each ConfigMap or Secret that a host's pods reference
+//     adds one watch.
 //   - The hosts join in waves. If 100 join at once on 2 CPUs and the API server has no CPU priority, they get their slots, but API requests
 //     then time out and many Nodes are not Ready minutes later.
 //

@@ -28,6 +28,11 @@
 //
 // -tombolo, -output, -plot and -input are as for command datapath.
 //
+// # Targets
+//
+// The targets are at least 0.7 times plain TCP's rate (0.8 on "fast") and 0.6 times its requests per second, at most twice its median
+// latency, and at most 3 times the idle latency of calls and DNS queries on a saturated path.
+//
 // # Concurrency
 //
 // A path carries one measurement at a time. The links are measured concurrently, except on a profile that needs the whole machine.

@@ -12,7 +12,8 @@
 //   - The veth tombolo-gw, with link-local addresses and routes to each CIDR of the pool, leads traffic into the gateway's own network
 //     namespace. The IPv6 pool defaults to fd74:6f6d:626f::/48.
 //   - The nftables table "inet tombolo-gw" keeps kube-proxy and the CNI from masquerading the clients, and clamps the MSS. After SIGKILL
-//     only this table stays, and it has no effect without the veth.
+//     only this table stays, and it has no effect without the veth. If other software removes the table or a route, the gateway restores it
+//     within 15 s. Until then, clients on that node are masqueraded, or cannot reach pods on the hosts.
 //   - A listener on 127.0.0.1:8474 (chart: gateway.metricsPort) serves probes and metrics.
 //   - With --node-name, a listener on TCP port 8475 accepts the Tombolo nodes. If the port is taken, the gateway runs without it.
 //
@@ -33,6 +34,18 @@
 // does not respond, the table stays and drops the traffic to the pool until the next gateway runs, for at most five minutes. A node
 // that the DaemonSet no longer selects keeps that table, without effect. On a node without a default route, clients get
 // ENETUNREACH between two gateways. The table also keeps port 8475 from refusing connections.
+//
+// # Threats
+//
+//   - Port 8475 is open on the ordinary node's own addresses, and requires TLS 1.3. The gateway accepts only a key that a Node publishes,
+//     and limits each node's connections and flows. Both this port and a node's peer port count a message's elements before they decode it.
+//   - With --preserve-source-ip, a gateway accepts only sources in the caller's pod CIDRs, and only its own node's pods as destinations. A
+//     compromised ordinary node can still read all pods, and attract the hosts' flows by reporting their destination as a pod IP.
+//   - A gateway's token is bound to its pod, and nodes review it repeatedly, so neither the token nor the connections outlive the pod. The
+//     exceptions are an API outage, and a token that a compromised gateway bound to no pod. A node's own connection to a gateway is not
+//     reviewed again, but the gateway can open no flow on it.
+//   - A token that a Tombolo node receives is useless without the gateway's key, and the DaemonSet avoids Tombolo nodes. A node that no
+//     chart installed can still remove its own labels, and then gets a gateway pod and its ServiceAccount.
 //
 // # Concurrency
 //

@@ -69,6 +69,54 @@
 //   - On the host, 00-tombolo.conflist has "formatVersion: 1". Until a reboot, /run/tombolo has the router's settings, the pod addresses,
 //     the DNS records and cache, and the interfaces that keep accept_ra=2, in JSON with "version: 1".
 //
+// # Pod CIDRs
+//
+// A new pod CIDR must not overlap a Service CIDR, a subnet that the host is attached to, the host's nameservers, the link's peer, or a
+// route of the host, in any table, that is no broader than a /16 (IPv6: /48). The node skips such blocks of the pool.
+//
+// # Host routes
+//
+// --host-network-routes covers ClusterIPs, pod IPs and the kubelet API. It omits the host's subnets and nameservers, node and load balancer
+// addresses, external IPs, --direct-endpoints and --egress-cidrs. The routes never apply to the link: its connections have linkmark.Bit,
+// and other packets with that bit are exempt too.
+//
+// # Cluster DNS
+//
+// The node looks in kube-system for a Service named kube-dns, labeled k8s-app=kube-dns or named coredns, and then for
+// openshift-dns/dns-default.
+//
+// # Differences from the kubelet
+//
+// The reference is a kubelet node with kube-proxy.
+//
+//   - When a client connects to a Service's endpoint on a lost node, kube-proxy sends its retransmissions to the same endpoint. With
+//     Tombolo they may get another endpoint, so most requests succeed before the pod has left the Service.
+//   - When a pod outside loadBalancerSourceRanges connects to the load balancer's address, kube-proxy drops its packets. Tombolo sends them
+//     to the load balancer, which may admit the host's public address.
+//   - A NodePort at the host's address needs --host-node-ports and reaches only backends on the host, because a host's networks may be
+//     public.
+//   - The cluster reaches a hostNetwork pod only with --host-network-inbound, and only at declared ports, because the host's other services
+//     belong to its owner.
+//
+// # Threats
+//
+//   - The peer port requires TLS 1.3, and limits unauthenticated connections. A node must hold the key that its Node publishes, and a
+//     gateway its ServiceAccount's token. NodePorts and exposed ports remain unauthenticated, like any Service.
+//   - A pod cannot spoof another pod's address: the router validates source addresses and drops packets that imitate a site's VXLAN
+//     traffic, and the node accepts flows only from its running pods. With the host's own bridge CNI, pods on the bridge can still spoof
+//     each other.
+//   - A pod cannot exhaust the link, because flows and memory are limited, and pods take turns to send. Each further pod can still take
+//     seven eighths of the remaining flows.
+//   - A pod cannot cut off the host with an external IP, an endpoint or a hostIP: the link's connections are never captured, and a hostPort
+//     applies only to the host's own addresses.
+//   - Limits per namespace, which fail closed, keep Services and policies from filling the host's state. Several namespaces together can
+//     still exceed the size of one message.
+//   - The cluster can direct VXLAN packets only at addresses in --site-cidr, and a peer's pod CIDRs must be in allow.network.capturedCIDRs.
+//     The cluster still chooses the peers within that LAN, and with ssh://, the node sets the flag.
+//   - A compromised node process cannot impersonate or intercept another host's pods: a node may use only addresses in its own pod CIDRs,
+//     and the holder of a block's Lease owns the block. The process can still send as any pod on its own host, ignore those pods' policies,
+//     and take over a --pod-cidr that no Lease protects.
+//
 // # Structure
 //
 // Controller holds the loop and the order of the steps. Each other concern is a type that owns its state, and assemble.go creates them:

@@ -13,4 +13,13 @@
 // it capture the whole address. A pod counts as being on the host network if its address is that of a Node. A NodePort, an external IP or a
 // load balancer with the same address and port takes precedence. The pods' traffic to a manual endpoint needs the link, even if the address
 // is public.
+//
+// # Destinations
+//
+// The node dials an endpoint, never the ClusterIP. An endpoint of a headless Service is reachable on any port if it is a pod with its own
+// IP, which the node verifies by watching Nodes. Other endpoints are reachable on the Service's ports, and any pod on all ports if the
+// Service lists none.
+//
+// At a load balancer address or an external IP, the host captures only the Service's ports, so the other ports take the host's own route.
+// The node dials a load balancer with ipMode Proxy if its address is private.
 package services

@@ -12,6 +12,20 @@
 // as a node, over an in-memory connection, so the host policy and the once-only hooks apply to it. It never confirms a deletion, so it
 // leaves a pod alone whose entry is missing or damaged.
 //
+// After a start of the host process, the Supervisor waits as long as in an outage, so that a reachable node can report deletions first.
+// Until the hand-back, it rejects a node process even if the checkpoint was cleared or has expired.
+//
+// # Clocks
+//
+// The host measures the outage by its uptime, and the engine continues the node's clock. Time without power counts only if the kernel
+// reports a synchronized clock both before and after it.
+//
+// # Failures
+//
+//   - The engine logs and skips an entry that is damaged or was encrypted with another key. Containers that need the entry keep running,
+//     but are not restarted until the node replaces it.
+//   - If the link or a process fails during the hand-back, the offline engine takes over again, and the node later repeats the hand-back.
+//
 // # Concurrency
 //
 // A Supervisor is safe for concurrent use. Admit, which every node call passes, does not wait for the disk unless the host changes

@@ -9,6 +9,9 @@
 // of its components, and only the tunnels pass to the new ones. The process itself does not restart, because it would lose a client
 // certificate that is only in memory.
 //
+// If the API server was down before the link, an eviction that the node could not report is lost, and that pod runs again. A pod whose
+// deletion began just before the outage may have been restarted by the offline engine, and terminates after the hand-back.
+//
 // # Concurrency
 //
 // Run and Resume must not be called concurrently. Changed may be called at any time.

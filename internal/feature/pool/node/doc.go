@@ -11,12 +11,15 @@
 // and downloads. They share the slotState of the pod's own slot and the view of all slots and tokens.
 //
 // Only a release ends a claim, and the Secret records it. A Member restores a claim that its Lease has lost, from memory or from the host's
-// certificate. Members watch both kinds of objects, so that unauthenticated peers cause no API request. Claims and releases use fresh
-// reads.
+// certificate, without disconnecting the host. Members watch both kinds of objects, so that unauthenticated peers cause no API request.
+// Claims and releases use fresh reads.
 //
 // If a Member stops during a release, the slot stays claimed and the certificate revoked until the next Member finishes the release.
 //
 // A free slot runs no node. Its Member reads the Lease when a host connects, and every freePeriod to find a host that never does.
+//
+// The host's node name is visible in the ClientHello. The port between the Members (--pool-listen) accepts a claimed source address for
+// logs and connection limits, so the chart's NetworkPolicy restricts it to the pool.
 //
 // # Certificates
 //
@@ -52,6 +55,8 @@
 // Only a slot's Member frees the slot, after it has stopped the node and deleted the Node and its pods. This is the one case in which a
 // pod's API object is deleted while its containers may run, as when a cloud controller deletes a Node. A free slot whose Node a bound
 // volume names is marked in its Lease, so that both joins and the autoscaler skip it.
+//
+// cluster-autoscaler's deletion taint exempts a Node with a provider ID from the pause of releases, so that such a pool returns to zero.
 //
 // # Rollouts
 //

@@ -39,6 +39,16 @@
 //     whose Node a new pod waits for).
 //   - pool-revision (a StatefulSet revision), and pool-witnessed (the ID of the claim whose absent host the slot's pod has seen).
 //
+// # What a credential allows
+//
+//   - A host's certificate can connect as its own slot, renew, and drain and release that slot. An expired certificate can do so after a
+//     renewal. A certificate can take the slot back if its claim was lost and the slot is reserved or free, but an expired one takes a free
+//     slot only in a persistent pool.
+//   - A certificate cannot act for another slot, or for a later host of the same slot. Nor can it return after a release or revocation,
+//     unless the Secret is restored from an older backup while no pod of the pool runs.
+//   - An autoscaled machine's token can join one machine before the join timeout, so the user data is worthless once its machine has
+//     joined.
+//
 // # Concurrency
 //
 // A Store is safe for concurrent use, also by several processes.
