@@ -35,6 +35,10 @@
 //     absence with a live API read. A truncated list must not stop pods.
 //   - When "tombolo host" restarts during an httpGet hook, Tombolo does not resend the request, because hooks are rarely safe to run twice.
 //     It replaces the container after postStart, or stops it after preStop. A restarted kubelet loses the hook, and reruns preStop.
+//   - When a running pod would no longer be admitted after a restart, for example because a node label was removed, the kubelet fails the
+//     pod. Tombolo keeps it running, because a restart must not affect pods.
+//   - When a container with imagePullPolicy Always restarts while the registry is unreachable, the kubelet fails the restart. The offline
+//     engine reuses the image of the previous run, because an outage usually includes the registry.
 //
 // # Concurrency
 //

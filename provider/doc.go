@@ -91,6 +91,7 @@
 //   - If one CRI call hangs, only that pod's status is stale. The call times out and is retried.
 //   - A power loss equals a reboot. ConfigMap files, fsGroup changes and Tombolo's records are synced before they are used, so no container
 //     starts on empty files.
+//   - A peer that fencing rejects never disturbs the host's current owner.
 //
 // # Concurrency
 //

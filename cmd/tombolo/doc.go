@@ -28,6 +28,10 @@
 //
 // # Input limits
 //
+// A config file, host policy or seccomp profile may have 1 MiB, a link's certificate or key file 4 MiB, a static pod manifest 10 MiB per
+// file or URL, and a known_hosts file 16 MiB. A larger file is rejected with an error. kubectl logs truncates a log record above 16 MiB,
+// prints an error line, and continues.
+//
 // The size limits of config files and static pod manifests also apply to the text that YAML aliases expand to. An error lists the first 20
 // unknown or duplicate keys of a config file, and at most 50 problems in all. Control characters appear as escape sequences.
 //

@@ -29,4 +29,7 @@
 //   - The API servers of k3s and OpenShift verify kubelet certificates. For OpenShift, see bindata/assets/config/defaultconfig.yaml in
 //     https://github.com/openshift/cluster-kube-apiserver-operator/tree/005a95607cf9f8db490e962b549811d8bc0c5eaf.
 //   - On OpenShift, the gateway needs ipForwarding: Global, because the node must forward packets from the gateway's veth.
+//
+// The tests check each preset's manifests, its detection against a simulated API server, and kubectl logs and exec behind a proxy with
+// k3s's rule.
 package platform

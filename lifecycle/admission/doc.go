@@ -12,4 +12,7 @@
 // An admitted pod is never checked again. An unsupported update only produces a warning (CheckUpdate), because killing the pod would
 // be worse than ignoring the update. All functions are pure: they perform no I/O and neither keep nor modify their arguments. The
 // package must not depend on how a field is implemented.
+//
+// A request for an extended resource that the Node does not declare, or that a DRA driver serves, is not counted. A critical pod that
+// preempts other pods starts when they have stopped.
 package admission

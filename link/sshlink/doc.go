@@ -54,6 +54,11 @@
 //   - "the host is linux/… but this binary is linux/…": provide a binary for that architecture.
 //   - "in use by another tombolo process": stop the other process, or set another --root-dir.
 //
+// # Throughput
+//
+// An SSH server can buffer megabytes of a log stream or a port-forward, which would delay every RPC behind it. Tombolo therefore limits the
+// data in flight from the host.
+//
 // # Concurrency
 //
 // A Dialer is safe for concurrent use. Each connection runs one goroutine, which Close waits for.

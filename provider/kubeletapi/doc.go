@@ -80,6 +80,8 @@
 // kubectl logs exits with 0 after an interruption, because the API server forwards only the text. If the node process is killed during a
 // stream, the connection closes and kubectl reports success, as with a kubelet.
 //
+// After a start of the node process, log and stream requests wait until it has loaded its pods.
+//
 // # Differences from the kubelet
 //
 //   - When a log is rotated while kubectl logs -f lags behind, the kubelet sends nothing more, or one file twice. Tombolo sends the rest of

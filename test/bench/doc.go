@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command bench measures a node's overhead: the lifecycle of one pod and of a burst of pods, a restart, and idle usage. It measures bare
-// CRI, the real kubelet, Tombolo over a unix socket, over TLS and over TLS with a 50 and a 150 ms round trip in rotating order, on identical
-// hosts of one control plane. It prints each result with its ratio to bare CRI, because absolute numbers vary between machines and runs,
-// and plots the main ones as SVG.
+// CRI, the real kubelet, Tombolo over a unix socket, over TLS and over TLS with a 50 and a 150 ms round trip in rotating order, on
+// identical hosts of one control plane. It prints each result with its ratio to bare CRI, because absolute numbers vary between machines
+// and runs, and plots the main ones as SVG.
 //
 // With -sandboxes, it compares the start of a pod sandbox with the built-in CNI plugin and with the bridge plugin instead.
 //

@@ -30,4 +30,33 @@
 //
 //	make e2e SUITE=upgrade
 //	make unit ARGS='-run ^TestRelease0'
+//
+// # Stored formats
+//
+// All formats are at version 1, and a new format must have a version field. Readers of stored JSON ignore unknown fields, so that a
+// rollback survives an added field, which the older version drops when it rewrites the file.
+//
+// A binary that was just upgraded must write nothing that the previous version cannot read, because the host may still revert to it. A
+// migration must wait until 24 hours after the confirmation.
+//
+// These packages describe their formats:
+//
+//   - internal/rootdir has the host's root directory (--root), and internal/hostd/install has /etc/tombolo.
+//   - link/join has the join directory (--join-dir).
+//   - internal/feature/pool/store has a pool's Secret and Leases, pool/download its join lines, and pool/drain the Node annotation
+//     tombolo.dev/defer-daemons-until.
+//   - internal/feature/autoscale has the autoscaler's ConfigMap and its machines' names.
+//   - internal/feature/upgrade/host has a host upgrade's files, and upgrade/node its Lease.
+//   - internal/feature/network/node has the pod CIDR claims, the peer records and the CNI configuration.
+//   - internal/feature/plugins has the plugins' annotations and links.
+//
+// The other formats are:
+//
+//   - Config and policy files are YAML of the version tombolo.dev/v1alpha1.
+//   - CRI labels and annotations have the kubelet's io.kubernetes.* keys, and tombolo.dev/* keys whose values are strings, some of them
+//     JSON.
+//   - The PKI directory (tombolo pki --dir) has ca, host-NAME and node-NAME, each as .crt and .key in PEM.
+//   - The certificate directory (--cert-dir) is client-go's store, with client-current.pem, serving-current.pem and
+//     signer-HASH-serving-current.pem.
+//   - The static pod annotation tombolo.dev/manifest-file has the file's name, URL-escaped.
 package compat

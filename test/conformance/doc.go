@@ -62,9 +62,10 @@
 //
 // # The network group
 //
-// The kubelet node runs kube-proxy in iptables mode. The hosts have no route to a Service, to another node's pods or to a Tombolo Node's
-// InternalIP, and only the gateway has a route to their pods, also for the API server. Each node process has its own network namespace and
-// a tls:// link, and runs with the network settings of the chart's full profile. The group takes 10 minutes with -procs 10.
+// The kubelet node is cordoned, and runs CoreDNS, the gateway and kube-proxy in iptables mode. The hosts have no route to a Service, to
+// another node's pods or to a Tombolo Node's InternalIP, and only the gateway has a route to their pods, also for the API server. Each node
+// process has its own network namespace and a tls:// link, and runs with the network settings of the chart's full profile. The group takes
+// 10 minutes with -procs 10.
 //
 // The command fails if a test other than HostPort fails only with Tombolo. Netpol runs only with Tombolo, because the bridge plugin does
 // not implement NetworkPolicy. With -site, it also fails unless each host has received TCP connections over VXLAN, or if a Node has the

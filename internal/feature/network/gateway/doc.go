@@ -46,6 +46,7 @@
 //     reviewed again, but the gateway can open no flow on it.
 //   - A token that a Tombolo node receives is useless without the gateway's key, and the DaemonSet avoids Tombolo nodes. A node that no
 //     chart installed can still remove its own labels, and then gets a gateway pod and its ServiceAccount.
+//   - The DaemonSet lists the release's nodes by name, because a node can change its own labels.
 //
 // # Concurrency
 //

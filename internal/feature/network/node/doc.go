@@ -20,6 +20,10 @@
 // A node finds its peers in a site by a label and the peer annotation, whatever a Node's readiness. A node that does not know its pod CIDRs
 // yet sends no state.
 //
+// --pod-to-pod has no effect on direct traffic within a site.
+//
+// With offline operation, the last NetworkPolicy rules follow the host's pods to their new IPs.
+//
 // # The cost of a change
 //
 // The node processes changes of Services and EndpointSlices up to ten times per second:
@@ -58,6 +62,14 @@
 // A kubelet reports a pod's IP only after its container has started. A flow that the policies deny therefore waits for newPodTimeout if
 // its source may be such a pod. A flow to an endpoint waits until the pod cache has that pod, whose policies are unknown until then.
 //
+// The node records UnreachableFromCluster once for each pod that a Service selects, if there is no gateway or the host accepts no inbound
+// connections. It does not record the event for exposed Services, or while the cluster network is off.
+//
+// An open connection continues when its endpoint or its Service is removed.
+//
+// At an exposed port, the node accepts a TCP connection before it dials the backend, and resets it if the host has none. While the link is
+// down, the connection waits for up to a minute.
+//
 // # Stored formats
 //
 // The network stores the following in the API and on the host:
@@ -73,6 +85,9 @@
 //
 // A new pod CIDR must not overlap a Service CIDR, a subnet that the host is attached to, the host's nameservers, the link's peer, or a
 // route of the host, in any table, that is no broader than a /16 (IPv6: /48). The node skips such blocks of the pool.
+//
+// If the node cannot claim a pod CIDR or install the pod network, it records PodNetworkFailed and retries. A host without a pod network is
+// NotReady.
 //
 // # Host routes
 //
@@ -97,6 +112,10 @@
 //     public.
 //   - The cluster reaches a hostNetwork pod only with --host-network-inbound, and only at declared ports, because the host's other services
 //     belong to its owner.
+//   - When the far end of a connection with TCP keepalive stops responding, the application's settings apply on a kubelet node: 150 s in Go
+//     programs by default. Tombolo resets the connection after about 25 s, because the relay sees the probes, but not their count.
+//   - When the control plane marks a pod unready because its node is unreachable, local clients lose the backend if kube-proxy still sees
+//     the API. With Tombolo, clients on the host keep using it, because the pod still serves them.
 //
 // # Threats
 //
@@ -116,6 +135,11 @@
 //   - A compromised node process cannot impersonate or intercept another host's pods: a node may use only addresses in its own pod CIDRs,
 //     and the holder of a block's Lease owns the block. The process can still send as any pod on its own host, ignore those pods' policies,
 //     and take over a --pod-cidr that no Lease protects.
+//
+// # MTU
+//
+// The host and the gateway's node clamp the MSS of forwarded TCP connections to the route, in both directions and IP families, so TCP does
+// not depend on ICMP.
 //
 // # Structure
 //

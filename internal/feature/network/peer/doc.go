@@ -13,6 +13,8 @@
 // The connections between nodes and gateways stay within the cluster, so they use package tunnel's fast path for a LAN, with its large
 // batches.
 //
+// A connection on the peer port survives 60 s of packet loss. A connection to a pool address that no node holds times out.
+//
 // # Gateway tokens
 //
 // In a pod, a gateway binds its token to the pod, which it identifies with a SelfSubjectReview. It renews the token every 2.4 hours, and
@@ -49,11 +51,14 @@
 //
 // docs/network.md has the limits on flows. These limits apply besides:
 //
-//   - A source address gets at most seven eighths of the flows that the others have left.
+//   - A source address gets at most seven eighths of the flows that the others have left. Of a gateway's or a node's flows to all hosts,
+//     that is 6,272 for TCP and 2,304 for UDP. Of a host's flows through one gateway, it is 3,584.
 //   - At most 576 TCP and 192 UDP flows wait for a node that does not respond. Further ones are dropped.
 //   - TCP flows share 16 MiB of buffers, plus 16 KiB per flow, and UDP flows share 4 MiB. One source gets half.
 //   - At most 512 TCP and 128 UDP flows hold data without making progress. Further TCP flows are reset, and further UDP flows drop
 //     datagrams.
+//
+// Besides this budget, each upload takes up to 128 KiB of a gateway's socket buffers.
 //
 // # Concurrency
 //

@@ -22,4 +22,14 @@
 //
 // At a load balancer address or an external IP, the host captures only the Service's ports, so the other ports take the host's own route.
 // The node dials a load balancer with ipMode Proxy if its address is private.
+//
+// # Limits per namespace
+//
+// A namespace's newest Services refuse connections if it exceeds one of these limits:
+//
+//   - 20,000 Services.
+//   - 500,000 endpoints, each counted once per port and external address.
+//   - 100,000 endpoints of headless Services.
+//   - 10,000 ports of external addresses, of direct endpoints, and of backends on the host or in its site. A backend counts five times with
+//     session affinity.
 package services

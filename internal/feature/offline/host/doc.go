@@ -15,6 +15,10 @@
 // After a start of the host process, the Supervisor waits as long as in an outage, so that a reachable node can report deletions first.
 // Until the hand-back, it rejects a node process even if the checkpoint was cleared or has expired.
 //
+// The journal outlives a checkpoint that has expired, was cleared by command, or was erased after a named node's revocation. It is erased
+// with the checkpoint when the host leaves its pool or is released, when a node without offline operation or another node connects, and
+// when the host starts without --offline-max.
+//
 // # Clocks
 //
 // The host measures the outage by its uptime, and the engine continues the node's clock. Time without power counts only if the kernel

@@ -12,6 +12,9 @@
 // If the API server was down before the link, an eviction that the node could not report is lost, and that pod runs again. A pod whose
 // deletion began just before the outage may have been restarted by the offline engine, and terminates after the hand-back.
 //
+// If the host cannot write the checkpoint, the Node gets the event OfflineOperationFailed, the previous entries remain, and the node
+// retries every 10 s.
+//
 // # Concurrency
 //
 // Run and Resume must not be called concurrently. Changed may be called at any time.

@@ -17,4 +17,6 @@
 //
 // A join records the machine's DMI UUID and machine ID. A machine that finds other IDs there is a copy, and never frees the slot.
 // Repeating the join does not change the record, because a clone with --leave-on-shutdown repeats it at boot.
+//
+// After a pool has moved, joined.env and the startup log keep the address that the host joined.
 package host

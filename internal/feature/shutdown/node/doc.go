@@ -7,6 +7,9 @@
 //
 // Manager.Err is safe for concurrent use. All other state belongs to the goroutine of Manager.Run.
 //
+// A cancellation spares the priority groups that have not started to terminate. With ssh:// and unix://, the host's lock ends with the SSH
+// connection or the node process.
+//
 // # The reserve
 //
 // The last 3 s of the total delay, at most a quarter, are reserved for killing the remaining containers and reporting their exits.

@@ -7,4 +7,6 @@
 // Nothing is computed or written until the API is first called on that host. No pod waits for the table.
 //
 // While the link is down, the table stays as it was. The host accepts 100 calls per second, in bursts of 10.
+//
+// The first call needs the link, and a call can miss a pod that is just starting.
 package podresources
