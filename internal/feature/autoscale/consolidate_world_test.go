@@ -233,9 +233,9 @@ func (f *fleet) schedule(pod *v1.Pod) {
 func (f *fleet) observe(pool string) observation {
 	o := observation{
 		listedAt: f.now, now: f.now, listed: map[string]bool{}, members: map[string]member{}, freeSlots: 10, results: map[string]result{},
-		pending: f.podsWhere(isPending),
-		witness: witness{since: f.restarted},
-		cluster: cluster{nodes: f.nodes, budgets: f.budgets, pods: f.podsWhere(func(pod *v1.Pod) bool { return pod.Spec.NodeName != "" })},
+		pending:      f.podsWhere(isPending),
+		verification: verification{since: f.restarted},
+		cluster:      cluster{nodes: f.nodes, budgets: f.budgets, pods: f.podsWhere(func(pod *v1.Pod) bool { return pod.Spec.NodeName != "" })},
 	}
 	if text := f.states[pool]; text != nil {
 		if err := json.Unmarshal(text, &o.state); err != nil {

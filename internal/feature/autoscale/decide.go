@@ -38,7 +38,7 @@ type Policy struct {
 	Min, Max                                           int
 	IdleTime, ScaleUpDelay, JoinTimeout, DriverTimeout time.Duration
 	Template                                           Template
-	// ConsolidateAfter is how long a machine's pods must fit elsewhere until they are moved. Zero turns consolidation off.
+	// ConsolidateAfter is how long a machine's pods must fit elsewhere until they are evicted. Zero turns consolidation off.
 	ConsolidateAfter time.Duration
 	// PriorityCutoff is the least priority of a pod that starts or keeps a machine.
 	PriorityCutoff int32
@@ -50,8 +50,8 @@ type Policy struct {
 type observation struct {
 	state state
 	// results holds, by machine, the outcomes of the driver calls since the state was stored. A restart loses them.
-	results map[string]result
-	witness witness
+	results      map[string]result
+	verification verification
 	// listed holds the names with the pool's prefix from a call of list that began at listedAt. It is nil if the call failed.
 	listedAt time.Time
 	listed   map[string]bool
@@ -98,8 +98,8 @@ type member struct {
 	// nodeName is empty without a claim. absent is true if the slot's pod reports the host as disconnected.
 	nodeName string
 	absent   bool
-	// witnessed is true if the absent host has been connected to the slot's current pod.
-	witnessed bool
+	// wasConnected is true if the absent host has been connected to the slot's current pod.
+	wasConnected bool
 	// awaited is true while a new pod of the slot waits for the Node to be Ready again.
 	awaited bool
 	// node is nil unless a claim's Node exists. It and pods are fresh reads if the record's phase is not running.
@@ -120,8 +120,8 @@ type claim struct {
 
 // plan is the output of a decision. Its effects may be executed only after its state has been stored.
 type plan struct {
-	state   state
-	witness witness
+	state        state
+	verification verification
 	// create and remove name machines. A removal deletes the token, releases the claims and then calls delete.
 	create, remove []string
 	// release is like remove without the call of delete. reuse has the kept slots that the next host may take.
@@ -192,7 +192,7 @@ func decide(policy Policy, o observation) plan {
 		for _, name := range d.names {
 			d.judge(name)
 		}
-		d.followMoves()
+		d.followConsolidations()
 		needed := d.scaleUp()
 		if d.paused() {
 			d.probe()
@@ -259,7 +259,7 @@ func (d *decision) adopt() {
 			m.Adopted = view.used || !view.token
 			d.machines[name] = m
 			if len(view.claims) == 0 { // only the lost record knew whether something protects the machine
-				delete(d.plan.witness.verified, name)
+				delete(d.plan.verification.verified, name)
 			}
 			d.notify(v1.EventTypeNormal, "AdoptedMachine", "Machine %s had no record", name)
 		}
@@ -305,7 +305,7 @@ func (d *decision) forget(name string) {
 		return
 	}
 	delete(d.machines, name)
-	delete(d.plan.witness.verified, name)
+	delete(d.plan.verification.verified, name)
 }
 
 // continueDeletion repeats the removal of a machine, or drops its record once the machine is gone for good.
@@ -323,7 +323,7 @@ func (d *decision) continueDeletion(name string) {
 	// Only a call of delete that began when the machine could no longer appear is final.
 	if !remains && d.state.Machines[name].Appears.IsZero() && d.results[name] == deleted {
 		delete(d.machines, name)
-		delete(d.plan.witness.verified, name)
+		delete(d.plan.verification.verified, name)
 		return
 	}
 	// The machine may run the pods of a Node whose claim is lost.

@@ -20,8 +20,8 @@ import (
 // maxPlacements limits the pods that one step simulates. The machines with the most pods wait until the others are gone.
 const maxPlacements = 5000
 
-// consolidation is the work in progress of consolidate.
-type consolidation struct {
+// consolidator is the work in progress of consolidate.
+type consolidator struct {
 	*decision
 	rules *disruptions
 	sim   *fit.Cluster
@@ -33,20 +33,20 @@ type consolidation struct {
 	staying, placements int
 }
 
-// podsToMove returns the pods that must get another node before their machine is deleted.
-func podsToMove(view member) []*v1.Pod {
+// reschedulablePods returns the pods that must get another node before their machine is deleted.
+func reschedulablePods(view member) []*v1.Pod {
 	return slices.DeleteFunc(slices.Clone(view.workloads), isTerminating)
 }
 
 // keptBecause returns a clause that says why a busy machine is kept. It is valid once the decision is complete.
 func (d *decision) keptBecause(name string) string {
-	if d.machines[name].moving() {
+	if d.machines[name].consolidating() {
 		return "its pods are moving to other nodes"
 	}
 	if why := d.obstacles[name]; why != "" {
 		return why
 	}
-	switch n := len(podsToMove(d.members[name])); n {
+	switch n := len(reschedulablePods(d.members[name])); n {
 	case 0:
 		return "its pods are terminating"
 	case 1:
@@ -62,16 +62,16 @@ func (d *decision) stays(name string) bool {
 	return d.machines[name].Phase != deleting && view.connected() && (view.busy() || d.machines[name].protected())
 }
 
-// consolidate continues the move of a machine's pods, or starts one. needed has the machines that pending pods wait for.
+// consolidate continues the consolidation of a machine's pods, or starts one. needed has the machines that pending pods wait for.
 func (d *decision) consolidate(needed map[string]bool) {
 	d.obstacles = map[string]string{}
 	var candidates []string
-	moving, counts := "", map[string]int{}
+	consolidating, counts := "", map[string]int{}
 	for _, name := range d.names {
 		m := d.machines[name]
-		counts[name] = len(podsToMove(d.members[name]))
-		if m.moving() {
-			moving = name
+		counts[name] = len(reschedulablePods(d.members[name]))
+		if m.consolidating() {
+			consolidating = name
 		} else if d.ConsolidateAfter > 0 && d.stays(name) && m.Settled && counts[name] > 0 {
 			candidates = append(candidates, name)
 			continue
@@ -79,17 +79,17 @@ func (d *decision) consolidate(needed map[string]bool) {
 		m.Movable = time.Time{}
 		d.machines[name] = m
 	}
-	if moving == "" && len(candidates) == 0 {
+	if consolidating == "" && len(candidates) == 0 {
 		return
 	}
-	c := d.newConsolidation()
-	if moving != "" && !d.unverified(moving) {
-		c.continueMove(moving, needed[moving])
+	c := d.newConsolidator()
+	if consolidating != "" && !d.unverified(consolidating) {
+		c.continueConsolidation(consolidating, needed[consolidating])
 	}
 	slices.SortStableFunc(candidates, func(a, b string) int { return cmp.Compare(counts[a], counts[b]) })
 	occupied := d.occupied(needed)
 	for _, name := range candidates {
-		pods, why := c.trackMovable(name)
+		pods, why := c.trackConsolidatable(name)
 		why = cmp.Or(why, occupied)
 		if why == "" && d.unverified(name) {
 			why = "the autoscaler has only just started"
@@ -98,7 +98,7 @@ func (d *decision) consolidate(needed map[string]bool) {
 			why = c.deferral(pods)
 		}
 		if why == "" {
-			d.startMove(name)
+			d.startConsolidation(name)
 			occupied = d.occupied(needed)
 		}
 		d.obstacles[name] = why
@@ -121,7 +121,7 @@ func (d *decision) occupied(needed map[string]bool) string {
 	return ""
 }
 
-// rival returns the first Node that another pool's autoscaler is emptying, or "". Two moves would count on the same room, and might
+// rival returns the first Node that another pool's autoscaler is emptying, or "". Two consolidations would count on the same room, and might
 // evict the replicas of one controller together.
 func (d *decision) rival() string {
 	own := map[string]bool{}
@@ -139,8 +139,8 @@ func (d *decision) rival() string {
 	return ""
 }
 
-func (d *decision) newConsolidation() *consolidation {
-	c := &consolidation{decision: d, rules: newDisruptions(d.cluster, d.volumes, d.now), sim: d.simulate()}
+func (d *decision) newConsolidator() *consolidator {
+	c := &consolidator{decision: d, rules: newDisruptions(d.cluster, d.volumes, d.now), sim: d.simulate()}
 	for _, pod := range d.cluster.pods {
 		if d.expendable(pod, d.now) {
 			c.sim.Unplace(pod, assignedNode(pod))
@@ -148,7 +148,7 @@ func (d *decision) newConsolidation() *consolidation {
 		}
 	}
 	for _, name := range d.names {
-		if view := d.members[name]; view.connected() && !d.stays(name) { // scaleDown cordons the idle machines during a move
+		if view := d.members[name]; view.connected() && !d.stays(name) { // scaleDown cordons the idle machines during a consolidation
 			simulateCordon(c.sim, view.node.Name)
 		}
 	}
@@ -158,7 +158,7 @@ func (d *decision) newConsolidation() *consolidation {
 		}
 	}
 	for name, view := range d.members {
-		// A host without a record has joined by hand. Moving pods to an idle machine would only keep that one instead.
+		// A host without a record has joined by hand. Rescheduling pods onto an idle machine would only keep that one instead.
 		if m, recorded := d.machines[name]; !recorded && view.connected() || m.Phase == running && d.stays(name) {
 			c.own = append(c.own, view.node.Name)
 		}
@@ -168,9 +168,9 @@ func (d *decision) newConsolidation() *consolidation {
 	return c
 }
 
-// trackMovable updates the time since which a machine's pods have fitted elsewhere, which a new pod restarts. It returns the pods once
+// trackConsolidatable updates the time since which a machine's pods have fitted elsewhere, which a new pod restarts. It returns the pods once
 // that time suffices.
-func (c *consolidation) trackMovable(name string) (pods []*v1.Pod, why string) {
+func (c *consolidator) trackConsolidatable(name string) (pods []*v1.Pod, why string) {
 	m := c.machines[name]
 	pods, why = c.assess(name)
 	m.Movable = c.since(why == "", m.Movable)
@@ -184,8 +184,8 @@ func (c *consolidation) trackMovable(name string) (pods []*v1.Pod, why string) {
 	return pods, why
 }
 
-// assess returns a machine's pods in the order of their eviction, or why they cannot all move.
-func (c *consolidation) assess(name string) (pods []*v1.Pod, why string) {
+// assess returns a machine's pods in the order of their eviction, or why they cannot all be rescheduled.
+func (c *consolidator) assess(name string) (pods []*v1.Pod, why string) {
 	view := c.members[name]
 	if why := cmp.Or(c.machineObstacle(name), c.podObstacle(view)); why != "" {
 		return nil, why
@@ -193,17 +193,17 @@ func (c *consolidation) assess(name string) (pods []*v1.Pod, why string) {
 	if c.placements >= maxPlacements {
 		return nil, "machines with fewer pods are consolidated first"
 	}
-	pods = c.inEvictionOrder(podsToMove(view))
-	if why := c.simulateMove(name, pods); why != "" {
+	pods = c.inEvictionOrder(reschedulablePods(view))
+	if why := c.simulateDrain(name, pods); why != "" {
 		return nil, why
 	}
 	return pods, ""
 }
 
-// simulateMove cordons a machine's node and moves its pods in order. It returns why one of them cannot move, or "".
-func (c *consolidation) simulateMove(name string, pods []*v1.Pod) string {
+// simulateDrain cordons a machine's node and reschedules its pods in order. It returns why one of them cannot be rescheduled, or "".
+func (c *consolidator) simulateDrain(name string, pods []*v1.Pod) string {
 	m, node := c.machines[name], c.members[name].node.Name
-	begun := m.moving() && m.Move.Progress.After(m.Move.Started)
+	begun := m.consolidating() && m.Move.Progress.After(m.Move.Started)
 	defer c.sim.Undo(c.sim.Mark())
 	if slices.ContainsFunc(pods, neverPreempts) {
 		for _, pod := range c.preempted {
@@ -212,7 +212,7 @@ func (c *consolidation) simulateMove(name string, pods []*v1.Pod) string {
 	}
 	held := map[*v1.Pod]fit.Preferences{}
 	for _, pod := range pods {
-		if !begun { // a preference that holds only halfway through the move must not stop it
+		if !begun { // a preference that holds only halfway through the consolidation must not stop it
 			held[pod] = c.sim.Held(pod, node)
 		}
 	}
@@ -247,7 +247,7 @@ func neverPreempts(pod *v1.Pod) bool {
 
 func assignedNode(pod *v1.Pod) string { return cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName) }
 
-func (c *consolidation) machineObstacle(name string) string {
+func (c *consolidator) machineObstacle(name string) string {
 	switch m := c.machines[name]; {
 	case len(c.cluster.unreadable) > 0:
 		return "consolidation needs the RBAC permission to list and watch " + strings.Join(c.cluster.unreadable, ", ")
@@ -264,7 +264,7 @@ func (c *consolidation) machineObstacle(name string) string {
 }
 
 // podObstacle names the first pod by name that keeps its machine, so that the reason is the same in each step.
-func (c *consolidation) podObstacle(view member) (first string) {
+func (c *consolidator) podObstacle(view member) (first string) {
 	for _, pod := range view.indispensable() {
 		if pod.DeletionTimestamp != nil {
 			continue
@@ -285,7 +285,7 @@ func (c *consolidation) podObstacle(view member) (first string) {
 }
 
 // deferral returns why the evictions must wait, or "". Unlike an obstacle of assess, such a reason is expected after each eviction.
-func (c *consolidation) deferral(pods []*v1.Pod) string {
+func (c *consolidator) deferral(pods []*v1.Pod) string {
 	for _, pod := range pods {
 		if why := c.rules.defers(pod); why != "" {
 			return "pod " + podName(pod) + " " + why
@@ -294,8 +294,8 @@ func (c *consolidation) deferral(pods []*v1.Pod) string {
 	return ""
 }
 
-// inEvictionOrder puts the pods first whose move is most likely to fail, which spares the others: those that failed before, and large ones.
-func (c *consolidation) inEvictionOrder(pods []*v1.Pod) []*v1.Pod {
+// inEvictionOrder puts the pods first whose consolidation is most likely to fail, which spares the others: those that failed before, and large ones.
+func (c *consolidator) inEvictionOrder(pods []*v1.Pod) []*v1.Pod {
 	keys := make(map[*v1.Pod][]int64, len(pods))
 	for _, pod := range pods {
 		requests := fit.Requests(pod)

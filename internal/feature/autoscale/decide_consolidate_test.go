@@ -169,10 +169,10 @@ func TestConsolidationKeepsPodsOffIdleMachines(t *testing.T) {
 	}
 }
 
-func TestFailedMoveUncordonsAndBacksOff(t *testing.T) {
+func TestFailedConsolidationUncordonsAndBacksOff(t *testing.T) {
 	for want, c := range map[string]struct {
 		setup func(*fleet, *workload)
-		// attempts limits the moves in 12 hours.
+		// attempts limits the consolidations in 12 hours.
 		attempts int
 	}{
 		"fits on no other node": {func(f *fleet, _ *workload) {
@@ -205,7 +205,7 @@ func TestFailedMoveUncordonsAndBacksOff(t *testing.T) {
 	}
 }
 
-func TestMoveYieldsToPendingPods(t *testing.T) {
+func TestConsolidationYieldsToPendingPods(t *testing.T) {
 	f := afterPeak(t, "2", "m")
 	f.pools["a"].ScaleUpDelay = 0
 	f.deploy("web", "1", nil, "m", "m")
@@ -218,7 +218,7 @@ func TestMoveYieldsToPendingPods(t *testing.T) {
 	}
 }
 
-func TestMoveIsCheckedBeforeEachEviction(t *testing.T) {
+func TestConsolidationIsCheckedBeforeEachEviction(t *testing.T) {
 	for name, change := range map[string]func(*fleet){
 		"annotation": func(f *fleet) {
 			for _, pod := range f.podsOn("m") {
@@ -241,7 +241,7 @@ func TestMoveIsCheckedBeforeEachEviction(t *testing.T) {
 	}
 }
 
-func TestMoveCompletesIfItsControllerShrinks(t *testing.T) {
+func TestConsolidationCompletesIfItsControllerShrinks(t *testing.T) {
 	f := afterPeak(t, "4", "m")
 	web := f.deploy("web", "1", nil, "m", "m")
 	f.runUntil("an eviction", func() bool { return f.evictions > 0 })
@@ -250,7 +250,7 @@ func TestMoveCompletesIfItsControllerShrinks(t *testing.T) {
 	f.expect(0, 2, 0)
 }
 
-func TestMoveContinuesAfterARestart(t *testing.T) {
+func TestConsolidationContinuesAfterARestart(t *testing.T) {
 	for _, declined := range []bool{false, true} {
 		f := afterPeak(t, "4", "m")
 		f.accepts = func(_ *v1.Pod, n *v1.Node) bool { return !declined || n.Name != "home" }
@@ -270,7 +270,7 @@ func TestMoveContinuesAfterARestart(t *testing.T) {
 	}
 }
 
-func TestTwoPoolsMoveOneAfterTheOther(t *testing.T) {
+func TestTwoPoolsConsolidateOneAfterTheOther(t *testing.T) {
 	f := newFleet(t, "a", "b")
 	f.addNode("", "home", "8")
 	f.addNode("a", "a-0", "4")

@@ -10,14 +10,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// removable reports whether a machine has been idle for long enough or emptied by a move, and nothing protects it.
+// removable reports whether a machine has been idle for long enough or emptied by a consolidation, and nothing protects it.
 func (d *decision) removable(name string) bool {
 	m, view := d.machines[name], d.members[name]
 	// The removal waits until trackUnlisted knows whether the list misses the machine, which a call of delete would miss too.
 	doubted := view.connected() && !d.listed[name] && !m.Unlisted
 	// The deletion of a disconnected machine that the list has only begun to omit could miss it in the same way.
 	doubted = doubted || !view.connected() && !m.Missing.IsZero() && !m.Unlisted && !d.lasted(m.Missing, vanishTime)
-	// After a failed move, the evicted pod may have to return.
+	// After a failed consolidation, the evicted pod may have to return.
 	unused := m.emptied(view) || m.Move.Started.IsZero() && d.lasted(m.Idle, d.IdleTime)
 	return m.Settled && unused && !m.protected() && !d.unverified(name) && !view.blocksRollout() && !doubted
 }
@@ -25,14 +25,14 @@ func (d *decision) removable(name string) bool {
 // scaleDown drains and deletes the machines that are idle or whose pods fit elsewhere, except those in needed.
 func (d *decision) scaleDown(needed map[string]bool) {
 	d.consolidate(needed)
-	moving := d.count(func(m machine, _ member) bool { return m.moving() }) > 0
+	consolidating := d.count(func(m machine, _ member) bool { return m.consolidating() }) > 0
 	spare := d.count(func(m machine, view member) bool { return m.Phase != deleting && view.ready() }) - d.Min
 	// The minimum keeps the oldest machines, which have the images, and not a probe.
 	newestFirst := slices.Clone(d.names)
 	slices.SortStableFunc(newestFirst, func(a, b string) int { return d.machines[b].Created.Compare(d.machines[a].Created) })
 	for _, name := range newestFirst {
 		m, view := d.machines[name], d.members[name]
-		if m.Phase == deleting || m.moving() && (!m.emptied(view) || d.unverified(name)) {
+		if m.Phase == deleting || m.consolidating() && (!m.emptied(view) || d.unverified(name)) {
 			continue
 		}
 		switch {
@@ -43,7 +43,7 @@ func (d *decision) scaleDown(needed map[string]bool) {
 			if view.ready() {
 				spare--
 			}
-		case moving && !m.moving() && view.connected() && !d.stays(name):
+		case consolidating && !m.consolidating() && view.connected() && !d.stays(name):
 			m.Phase = draining // the scheduler would prefer this empty node for the evicted pods
 		default:
 			m.Phase, m.Cordoned = running, time.Time{}
@@ -65,7 +65,7 @@ func (d *decision) retire(name string) phase {
 		return draining
 	}
 	why := "it has been idle for " + d.IdleTime.String()
-	if m.moving() {
+	if m.consolidating() {
 		why = "its pods have moved to other nodes"
 	}
 	d.notify(v1.EventTypeNormal, "ScaleDown", "Deleting machine %s, because %s", name, why)

@@ -85,7 +85,7 @@ func (d *decision) purpose(name string, needed bool) string {
 		return "the driver has not listed it since " + timestamp(m.Missing)
 	case m.Ready.IsZero() && !view.ready() && !m.Adopted:
 		return "it has until " + timestamp(m.Created.Add(d.JoinTimeout)) + " to become Ready"
-	case view.ready() && view.busy() || m.moving():
+	case view.ready() && view.busy() || m.consolidating():
 		return d.keptBecause(name)
 	case d.paused():
 		return "most of the pool's hosts have failed, so it stays until they return or a new one is Ready, at most until " +

@@ -44,23 +44,23 @@ type pause struct {
 	Recovered time.Time `json:"recovered,omitzero"`
 }
 
-// witness is what one process has seen for itself. It is not stored, because a restored copy of the cluster would inherit it.
-type witness struct {
+// verification is what one process has seen for itself. It is not stored, because a restored copy of the cluster would inherit it.
+type verification struct {
 	// since is when the process became the leader.
 	since time.Time
 	// verified has the machines that the process has started, or whose hosts have been connected to this cluster.
 	verified map[string]bool
 }
 
-// watchHosts updates the witness. A restored Node or Lease misleads until the slot's pod or the node controller corrects it.
+// watchHosts updates the verification. A restored Node or Lease misleads until the slot's pod or the node controller corrects it.
 func (d *decision) watchHosts() {
-	d.plan.witness = witness{since: d.witness.since, verified: map[string]bool{}}
-	maps.Copy(d.plan.witness.verified, d.witness.verified)
-	corrected := d.lasted(d.witness.since, noticeTime)
+	d.plan.verification = verification{since: d.verification.since, verified: map[string]bool{}}
+	maps.Copy(d.plan.verification.verified, d.verification.verified)
+	corrected := d.lasted(d.verification.since, noticeTime)
 	for name, view := range d.members {
-		reported := view.linked() && view.readiness().LastHeartbeatTime.After(d.witness.since)
-		if reported || corrected && (view.linked() || view.witnessed) {
-			d.plan.witness.verified[name] = true
+		reported := view.linked() && view.readiness().LastHeartbeatTime.After(d.verification.since)
+		if reported || corrected && (view.linked() || view.wasConnected) {
+			d.plan.verification.verified[name] = true
 		}
 	}
 }
@@ -69,9 +69,9 @@ func (d *decision) watchHosts() {
 func (d *decision) unverified(name string) bool {
 	m, view := d.machines[name], d.members[name]
 	unfinished := !m.Adopted && m.Ready.IsZero() && (view.token && !view.used || len(view.claims) > 0)
-	startedHere := unfinished && m.Created.After(d.witness.since.Add(-max(d.JoinTimeout, recentTime)))
-	inherited := (unfinished || !m.Ready.IsZero()) && m.Verified.After(d.witness.since.Add(-recentTime))
-	return !d.plan.witness.verified[name] && !startedHere && !inherited
+	startedHere := unfinished && m.Created.After(d.verification.since.Add(-max(d.JoinTimeout, recentTime)))
+	inherited := (unfinished || !m.Ready.IsZero()) && m.Verified.After(d.verification.since.Add(-recentTime))
+	return !d.plan.verification.verified[name] && !startedHere && !inherited
 }
 
 // trackVerified passes the verification of a disconnected machine on to the next process, which could not repeat it. A connected
@@ -87,11 +87,11 @@ func (d *decision) trackVerified(name string) {
 	d.machines[name] = m
 }
 
-// census counts the hosts that should work.
-type census struct{ working, absent, broken int }
+// hostCounts counts the hosts that should work.
+type hostCounts struct{ working, absent, broken int }
 
-// cause returns why the census calls for a pause, or "". One broken machine is no pattern, but one absent host may be the whole pool.
-func (c census) cause() pauseCause {
+// cause returns why the counts call for a pause, or "". One broken machine is no pattern, but one absent host may be the whole pool.
+func (c hostCounts) cause() pauseCause {
 	total := c.working + c.absent + c.broken
 	switch failed := c.absent + c.broken; {
 	case 2*c.absent > total:
@@ -102,8 +102,8 @@ func (c census) cause() pauseCause {
 	return ""
 }
 
-// takeCensus also reports whether every machine that has joined works, listed or not.
-func (d *decision) takeCensus() (c census, complete bool) {
+// countHosts also reports whether every machine that has joined works, listed or not.
+func (d *decision) countHosts() (c hostCounts, complete bool) {
 	complete = true
 	for name, view := range d.members {
 		if _, recorded := d.machines[name]; !recorded && view.connected() {
@@ -132,7 +132,7 @@ func (d *decision) takeCensus() (c census, complete bool) {
 // trackPause starts and ends the pause.
 func (d *decision) trackPause() {
 	d.markFaulty()
-	c, complete := d.takeCensus()
+	c, complete := d.countHosts()
 	p, cause := d.state.Pause, c.cause()
 	p.Recovered = d.since(p.Cause != "" && cause == "", p.Recovered)
 	full := d.count(machine.joined) >= max(d.Max, 1)

@@ -204,7 +204,7 @@ func TestMachineThatIsNeverListedIsDeletedByName(t *testing.T) {
 func (w *world) restoredCopy(backup []byte, inBackup []string) *world {
 	c := newWorld(w.t, 2)
 	c.Policy, c.now, c.stored, c.evicts, c.serial = w.Policy, w.now, backup, true, w.serial+1_000_000
-	c.witness, c.outage = witness{since: c.now}, c.now.Add(1000*time.Hour)
+	c.verification, c.outage = verification{since: c.now}, c.now.Add(1000*time.Hour)
 	for _, name := range w.alive() {
 		m := *w.vms[name]
 		m.boots, m.terminating, m.foreign = time.Time{}, nil, true
@@ -349,12 +349,12 @@ func TestRestoredNodeThatStillLooksReadyIsNotDrained(t *testing.T) {
 	w.run(time.Hour)
 	w.Min = 0
 	o := w.observe()
-	o.witness = witness{since: w.now.Add(time.Hour)}
-	o.now = o.witness.since.Add(noticeTime - period)
+	o.verification = verification{since: w.now.Add(time.Hour)}
+	o.now = o.verification.since.Add(noticeTime - period)
 	if p := decide(w.Policy, o); len(p.cordon)+len(p.remove) > 0 {
 		t.Errorf("cordon = %v and remove = %v before any host has connected", p.cordon, p.remove)
 	}
-	o.now = o.witness.since.Add(noticeTime)
+	o.now = o.verification.since.Add(noticeTime)
 	if p := decide(w.Policy, o); len(p.cordon) != 1 {
 		t.Errorf("cordon = %v, although the Node has stayed Ready", p.cordon)
 	}

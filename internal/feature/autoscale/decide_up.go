@@ -72,7 +72,7 @@ func (d *decision) countTowardMinimum() (n int) {
 func (d *decision) start(why string) string {
 	name := d.newNames[len(d.plan.create)]
 	d.machines[name] = d.newMachine()
-	d.plan.witness.verified[name] = true
+	d.plan.verification.verified[name] = true
 	d.plan.create = append(d.plan.create, name)
 	d.plan.next = shortPeriod
 	d.notify(v1.EventTypeNormal, "ScaleUp", "Creating machine %s for %s", name, why)

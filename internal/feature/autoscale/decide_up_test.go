@@ -28,7 +28,7 @@ type scene struct {
 
 func newScene(t testing.TB) *scene {
 	s := &scene{t: t, Policy: testPolicy(), o: observation{now: epoch, listed: map[string]bool{}, members: map[string]member{}, freeSlots: 1000}}
-	s.Max, s.IdleTime, s.o.witness.since = 10, 24*time.Hour, epoch.Add(-time.Hour)
+	s.Max, s.IdleTime, s.o.verification.since = 10, 24*time.Hour, epoch.Add(-time.Hour)
 	return s
 }
 

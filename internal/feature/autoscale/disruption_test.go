@@ -14,14 +14,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// moveCase sets up a fleet with the ordinary node "home" and the machine "m".
-type moveCase struct {
+// consolidationCase sets up a fleet with the ordinary node "home" and the machine "m".
+type consolidationCase struct {
 	setup func(*fleet)
 	// kept is part of the reason, and empty if the machine is deleted.
 	kept string
 }
 
-func runMoveCases(t *testing.T, cases map[string]moveCase) {
+func runConsolidationCases(t *testing.T, cases map[string]consolidationCase) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			f := afterPeak(t, "4", "m")
@@ -46,14 +46,14 @@ func (f *fleet) deployUnready(name, node string) *workload {
 	return w
 }
 
-func TestMoveLeavesARolloutAlone(t *testing.T) {
+func TestConsolidationLeavesARolloutAlone(t *testing.T) {
 	rollout := func(newNode string, oldNodes ...string) func(*fleet) {
 		return func(f *fleet) {
 			f.deploy("old", "1", withAnnotation(annotationSafeToEvict, "true"), oldNodes...).deployment = "web"
 			f.deployUnready("new", newNode).deployment = "web"
 		}
 	}
-	runMoveCases(t, map[string]moveCase{
+	runConsolidationCases(t, map[string]consolidationCase{
 		"both pods on the machine":   {rollout("m", "m"), "rollout"},
 		"the old pod on the machine": {rollout("home", "m"), "rollout"},
 		"the new pod on the machine": {rollout("m", "home"), "rollout"},
@@ -98,7 +98,7 @@ func TestNewPodRestartsTheConsolidationTimer(t *testing.T) {
 	f.expect(0, 2, 0)
 }
 
-func TestMoveJudgesAnUnreadyPodLikeTheEvictionAPI(t *testing.T) {
+func TestConsolidationJudgesAnUnreadyPodLikeTheEvictionAPI(t *testing.T) {
 	budget := func(edit func(*policyv1.PodDisruptionBudget, *v1.Pod)) func(*fleet) {
 		return func(f *fleet) {
 			f.deployUnready("web", "m")
@@ -107,7 +107,7 @@ func TestMoveJudgesAnUnreadyPodLikeTheEvictionAPI(t *testing.T) {
 			edit(f.budgets[0], f.pods[0])
 		}
 	}
-	runMoveCases(t, map[string]moveCase{
+	runConsolidationCases(t, map[string]consolidationCase{
 		"the budget is unhealthy": {budget(func(*policyv1.PodDisruptionBudget, *v1.Pod) {}), "PodDisruptionBudget"},
 		"the budget is healthy":   {setup: budget(func(b *policyv1.PodDisruptionBudget, _ *v1.Pod) { b.Status.CurrentHealthy = 1 })},
 		"the pod is Pending":      {setup: budget(func(_ *policyv1.PodDisruptionBudget, pod *v1.Pod) { pod.Status.Phase = v1.PodPending })},
@@ -130,8 +130,8 @@ func webSpread(action v1.UnsatisfiableConstraintAction, taints v1.NodeInclusionP
 	}
 }
 
-func TestMoveJudgesAPodLikeTheSchedulerAfterTheCordon(t *testing.T) {
-	runMoveCases(t, map[string]moveCase{
+func TestConsolidationJudgesAPodLikeTheSchedulerAfterTheCordon(t *testing.T) {
+	runConsolidationCases(t, map[string]consolidationCase{
 		"the spread honors the cordon": {setup: func(f *fleet) {
 			f.deploy("web", "1", webSpread(v1.DoNotSchedule, v1.NodeInclusionPolicyHonor), "home", "m")
 		}},
@@ -154,14 +154,14 @@ func TestHostPathPersistentVolumeCountsAsLocalStorage(t *testing.T) {
 			withAnnotation(annotationSafeVolumes, safeVolumes)(f.pods[0])
 		}
 	}
-	runMoveCases(t, map[string]moveCase{
+	runConsolidationCases(t, map[string]consolidationCase{
 		"by default":                       {setup(false, ""), "PersistentVolume pv"},
 		"only idle machines may lose data": {setup(true, ""), "has the local volume data"},
 		"the pod calls the volume safe":    {setup: setup(false, "data")},
 	})
 }
 
-func TestMoveBreaksNoPreferenceThatHolds(t *testing.T) {
+func TestConsolidationKeepsSatisfiedPreferences(t *testing.T) {
 	web := []v1.WeightedPodAffinityTerm{{Weight: 1, PodAffinityTerm: v1.PodAffinityTerm{
 		TopologyKey: v1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "web"}},
 	}}}
@@ -180,7 +180,7 @@ func TestMoveBreaksNoPreferenceThatHolds(t *testing.T) {
 		return func(f *fleet) { f.deploy("web", "1", func(pod *v1.Pod) { pod.Spec.Affinity = affinity }, "m") }
 	}
 	const broken = "preference"
-	runMoveCases(t, map[string]moveCase{
+	runConsolidationCases(t, map[string]consolidationCase{
 		"replicas are apart":            {func(f *fleet) { f.deploy("web", "1", apart, "home", "m") }, broken},
 		"replicas are together already": {setup: func(f *fleet) { f.deploy("web", "1", apart, "m", "m") }},
 		"pods that attract each other move together": {setup: func(f *fleet) {

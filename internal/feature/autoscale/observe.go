@@ -35,7 +35,7 @@ func (s *scaler) tokenID(machine string) string {
 
 // observe reads everything but the state, which the caller must have read before.
 func (s *scaler) observe(ctx context.Context, stored state) (observation, error) {
-	o := observation{state: stored, results: s.results, witness: s.witness, listedAt: s.Clock.Now()}
+	o := observation{state: stored, results: s.results, verification: s.verification, listedAt: s.Clock.Now()}
 	if names, err := s.driver.List(ctx); s.called(ctx, verbList, err) {
 		o.listed = map[string]bool{}
 		for _, name := range names {
@@ -108,7 +108,7 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 		// The Node of a host that lost the competition for the token is not the machine's. A restored claim may have a renewed key.
 		if len(view.claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
 			view.absent, view.awaited, view.nodeName = slot.Absent, slot.Awaited, poolstore.NodeName(s.Pool, slot.Index)
-			view.witnessed = slot.Witnessed
+			view.wasConnected = slot.Witnessed
 		}
 		o.members[name], owners[poolstore.NodeName(s.Pool, slot.Index)] = view, name
 	}

@@ -61,8 +61,8 @@ type scaler struct {
 	events  *events
 	metrics *metrics
 	// clusterTag is the tag that is derived from this cluster.
-	clusterTag string
-	witness    witness
+	clusterTag   string
+	verification verification
 	// results holds the outcomes of driver calls until a stored state reflects them.
 	results map[string]result
 	// orderSince is when this leader first read the offers of the pools.
@@ -144,7 +144,7 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
 	if err != nil {
 		return fmt.Errorf("reading the namespace kube-system, whose UID identifies the cluster: %w", apierr.Classify(err))
 	}
-	s.clusterTag, s.witness = driverPool(s.Pool, s.Secret, cluster.UID), witness{since: s.Clock.Now()}
+	s.clusterTag, s.verification = driverPool(s.Pool, s.Secret, cluster.UID), verification{since: s.Clock.Now()}
 	s.driver = driver.Driver{Path: s.Driver, Pool: cmp.Or(s.DriverPool, s.clusterTag), Timeout: s.DriverTimeout}
 	s.store, s.events = poolstore.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
 	s.driver.Warn = s.events.driverWarning
@@ -173,7 +173,7 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		return period, err
 	}
 	p, responded := decideOn(object, s.Policy, o)
-	s.witness = p.witness
+	s.verification = p.verification
 	if o.listed == nil { // without a list, the plan only explains why pods wait
 		s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))
 		s.report(o.now, p)

@@ -42,7 +42,7 @@ type phase string
 
 const (
 	running phase = "running"
-	// draining means that the node is being cordoned, and then checked again or emptied by a move.
+	// draining means that the node is being cordoned, and then checked again or emptied by a consolidation.
 	draining phase = "draining"
 	deleting phase = "deleting"
 )
@@ -77,10 +77,10 @@ type machine struct {
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`
-	// Movable is the time since which the pods have fitted elsewhere. Move is their move, and Moves delays the next after one has failed.
-	Movable time.Time `json:"movable,omitzero"`
-	Move    move      `json:"move,omitzero"`
-	Moves   retry     `json:"moves,omitzero"`
+	// Movable is the time since which the pods have fitted elsewhere. Move is their consolidation, and Moves delays the next after one has failed.
+	Movable time.Time     `json:"movable,omitzero"`
+	Move    consolidation `json:"move,omitzero"`
+	Moves   retry         `json:"moves,omitzero"`
 	// Shutdown is the progress of the evictions that precede the release and the call of delete.
 	Shutdown shutdown `json:"shutdown,omitzero"`
 	// Deleted is true once a call of delete has succeeded.

@@ -78,7 +78,7 @@ func decideOn(object *v1.ConfigMap, policy Policy, o observation) (p plan, respo
 // decideUninstall decides for a pool that needs no machine and waits for none. Everything that protects a machine still applies.
 func decideUninstall(policy Policy, o observation) plan {
 	policy.Min, policy.Max, policy.IdleTime, policy.JoinTimeout = 0, 0, 0, 0
-	policy.ConsolidateAfter = 0 // without the minimum and the pending pods, a move would evict pods that should stay
+	policy.ConsolidateAfter = 0 // without the minimum and the pending pods, a consolidation would evict pods that should stay
 	o.pending = nil
 	p := decide(policy, o)
 	// A boot that was cut short is no failure, and must neither raise an alert nor delay the next machine if the pool stays.
@@ -120,7 +120,7 @@ func deletedMachines(p plan, o observation, previous *uninstallResponse) (names 
 // uninstallBlocker returns why a machine stays however long an uninstall waits, or "". Terminating pods are worth waiting for.
 func (m member) uninstallBlocker() string {
 	var pods []string
-	for _, pod := range podsToMove(m) {
+	for _, pod := range reschedulablePods(m) {
 		pods = append(pods, podName(pod))
 	}
 	switch {

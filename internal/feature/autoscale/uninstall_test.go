@@ -212,7 +212,7 @@ func TestUninstallWaitsForAllPools(t *testing.T) {
 	}
 }
 
-func TestUninstallMovesNoPod(t *testing.T) {
+func TestUninstallDoesNotConsolidate(t *testing.T) {
 	f := afterPeak(t, "4", "m")
 	f.deploy("web", "1", nil, "m")
 	policy := f.pools["a"]

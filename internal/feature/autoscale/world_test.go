@@ -80,16 +80,16 @@ type vm struct {
 type world struct {
 	t testing.TB
 	Policy
-	now     time.Time
-	random  *rand.Rand
-	slots   int
-	vms     map[string]*vm
-	pods    []*v1.Pod
-	stored  []byte
-	results map[string]result
-	witness witness
-	serial  int
-	last    plan
+	now          time.Time
+	random       *rand.Rand
+	slots        int
+	vms          map[string]*vm
+	pods         []*v1.Pod
+	stored       []byte
+	results      map[string]result
+	verification verification
+	serial       int
+	last         plan
 	// before and after are the pools that are preferred to this one, and the others.
 	before, after []*world
 	backup        backup
@@ -118,7 +118,7 @@ type backup struct {
 
 func newWorld(t testing.TB, seed uint64) *world {
 	return &world{
-		t: t, Policy: testPolicy(), now: epoch, witness: witness{since: epoch}, random: rand.New(rand.NewPCG(seed, 0)), slots: 10, vms: map[string]*vm{},
+		t: t, Policy: testPolicy(), now: epoch, verification: verification{since: epoch}, random: rand.New(rand.NewPCG(seed, 0)), slots: 10, vms: map[string]*vm{},
 		places: func(*v1.Pod, []*v1.Pod) bool { return true },
 	}
 }
@@ -218,13 +218,13 @@ func (w *world) lists(m *vm) bool {
 }
 
 func (w *world) observe() observation {
-	o := observation{results: w.results, witness: w.witness, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
+	o := observation{results: w.results, verification: w.verification, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
 	if w.stored != nil {
 		if err := json.Unmarshal(w.stored, &o.state); err != nil {
 			w.t.Fatal(err)
 		}
 	}
-	o.order = order{before: peers(w.before), after: peers(w.after), own: w.last.offer, since: w.witness.since}
+	o.order = order{before: peers(w.before), after: peers(w.after), own: w.last.offer, since: w.verification.since}
 	if !w.listFails && !w.fault() {
 		o.listed = map[string]bool{}
 	}
@@ -252,7 +252,7 @@ func (w *world) observe() observation {
 				view.named, view.awaited = true, m.awaited
 				view.claims, view.absent, view.node, view.pods = []claim{{id: name}}, !w.connected(m), w.nodeOf(name), w.podsOn(name)
 				view.pods = append(view.pods, m.terminating...)
-				view.nodeName, view.witnessed = name, view.absent && !m.foreign
+				view.nodeName, view.wasConnected = name, view.absent && !m.foreign
 			}
 		}
 		o.members[name] = view
@@ -288,7 +288,7 @@ func (w *world) nodeOf(name string) *v1.Node {
 func (w *world) step() {
 	o := w.observe()
 	p := decide(w.Policy, o)
-	w.last, w.witness = p, p.witness
+	w.last, w.verification = p, p.verification
 	text, _ := json.Marshal(p.state)
 	if o.listed == nil {
 		o.state.Version = stateVersion
@@ -329,7 +329,7 @@ func (w *world) step() {
 // restart replaces the autoscaler's process.
 func (w *world) restart() {
 	w.advance(15 * time.Second)
-	w.results, w.witness = nil, witness{since: w.now}
+	w.results, w.verification = nil, verification{since: w.now}
 }
 
 func (w *world) create(name string) {

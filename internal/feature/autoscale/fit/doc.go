@@ -6,7 +6,7 @@
 // It covers resources, taints, cordons, node selectors and node affinity, host ports, required pod affinity and anti-affinity,
 // DoNotSchedule topology spread, and the binding, topology and ReadWriteOncePod mode of volumes. It omits DRA, the attach limits and
 // storage capacity of CSI drivers, preemption and scoring. Two unbound claims may count on the same static volume.
-// In place of scoring, Held and Satisfying find the nodes to which a pod can move without breaking a preference.
+// In place of scoring, Held and Satisfying find the nodes that can take a pod without breaking a preference.
 //
 // The package is pure: it reads no clock, calls no API and changes none of its inputs, which must not change either while a Cluster is
 // in use. A Cluster is not safe for concurrent use.

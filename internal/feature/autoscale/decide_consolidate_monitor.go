@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// stallTime is how long a move may be unable to evict its next pod, and how long a pod may outlast its grace period.
+	// stallTime is how long a consolidation may be unable to evict its next pod, and how long a pod may outlast its grace period.
 	stallTime = time.Minute
 	// replaceTime is how long a replacement may take to become Ready, which is a Deployment's default progress deadline.
 	replaceTime     = 10 * time.Minute
@@ -23,20 +23,20 @@ const (
 	// endpointTime is how long the proxies get to learn of a replacement before the next pod is evicted.
 	endpointTime = 4 * time.Second
 
-	// A failed move delays its machine. If it has cost a replica, it also delays that controller's pods on every machine, for longer.
-	moveBackoff, maxMoveBackoff       = 5 * time.Minute, 2 * time.Hour
-	replicaBackoff, maxReplicaBackoff = 30 * time.Minute, 24 * time.Hour
+	// A failed consolidation delays its machine. If it has cost a replica, it also delays that controller's pods on every machine, for longer.
+	consolidationBackoff, maxConsolidationBackoff = 5 * time.Minute, 2 * time.Hour
+	replicaBackoff, maxReplicaBackoff             = 30 * time.Minute, 24 * time.Hour
 )
 
-// move records the consolidation of a machine, which is in the phase draining meanwhile. Its pods are evicted one by one, each when the
+// consolidation records the progress of emptying a busy machine, which is in the phase draining meanwhile. Its pods are evicted one by one, each when the
 // replacement of the previous one is available, so that a Service keeps its other endpoints without a PodDisruptionBudget.
-type move struct {
+type consolidation struct {
 	Started time.Time `json:"started"`
 	// Progress is when the last eviction was decided, or its replacement became available.
 	Progress time.Time `json:"progress"`
 	// Evicted is the pod whose replacement is awaited.
 	Evicted evicted `json:"evicted,omitzero"`
-	// Ended is set once the move is given up. The record stays while the scheduler puts pods back on the node.
+	// Ended is set once the consolidation is given up. The record stays while the scheduler puts pods back on the node.
 	Ended time.Time `json:"ended,omitzero"`
 }
 
@@ -53,13 +53,13 @@ type evicted struct {
 	Deadline time.Time `json:"deadline"`
 }
 
-func (m machine) moving() bool {
+func (m machine) consolidating() bool {
 	return m.Phase == draining && !m.Move.Started.IsZero() && m.Move.Ended.IsZero()
 }
 
-// emptied reports whether a move is complete: the machine has no workload, and the last replacement is available.
+// emptied reports whether a consolidation is complete: the machine has no workload, and the last replacement is available.
 func (m machine) emptied(view member) bool {
-	return m.moving() && !view.busy() && m.Move.Evicted.UID == ""
+	return m.consolidating() && !view.busy() && m.Move.Evicted.UID == ""
 }
 
 // find returns the evicted pod if it still exists.
@@ -79,31 +79,31 @@ func countGroup(pods []*v1.Pod, group string) (n int) {
 	return n
 }
 
-func (d *decision) startMove(name string) {
+func (d *decision) startConsolidation(name string) {
 	m := d.machines[name]
-	m.Phase, m.Move = draining, move{Started: d.now, Progress: d.now}
+	m.Phase, m.Move = draining, consolidation{Started: d.now, Progress: d.now}
 	d.machines[name] = m
 	d.notify(v1.EventTypeNormal, "Consolidating", "Draining machine %s, because its pods have fitted on other nodes for %s", name, d.ConsolidateAfter)
 }
 
-// failMove gives up a move, which uncordons the node.
-func (d *decision) failMove(name, why string) {
+// failConsolidation gives up a consolidation, which uncordons the node.
+func (d *decision) failConsolidation(name, why string) {
 	m := d.machines[name]
 	m.Phase, m.Cordoned, m.Move.Ended = running, time.Time{}, d.now
-	m.Moves = m.Moves.fail(d.now, moveBackoff, maxMoveBackoff)
+	m.Moves = m.Moves.fail(d.now, consolidationBackoff, maxConsolidationBackoff)
 	d.machines[name] = m
 	d.notify(v1.EventTypeWarning, "ConsolidationFailed", "Machine %s is kept, because %s", name, why)
 }
 
-// failReplacement is failMove for an evicted pod that got no proper replacement.
+// failReplacement is failConsolidation for an evicted pod that got no proper replacement.
 func (d *decision) failReplacement(name, why string) {
 	e, backoffs := d.machines[name].Move.Evicted, d.plan.state.Moves
 	backoffs[e.Group] = backoffs[e.Group].fail(d.now, replicaBackoff, maxReplicaBackoff)
-	d.failMove(name, "the replacement of pod "+e.Name+" "+why)
+	d.failConsolidation(name, "the replacement of pod "+e.Name+" "+why)
 }
 
-// followMoves judges what has become of the moves. It precedes scaleUp, from which it withholds the pods that an uncordon satisfies.
-func (d *decision) followMoves() {
+// followConsolidations judges what has become of the consolidations. It precedes scaleUp, from which it withholds the pods that an uncordon satisfies.
+func (d *decision) followConsolidations() {
 	d.plan.state.Moves = map[string]retry{}
 	maps.Copy(d.plan.state.Moves, d.state.Moves)
 	// A backoff is remembered beyond its end, so that the next one is longer.
@@ -113,38 +113,38 @@ func (d *decision) followMoves() {
 		switch {
 		case m.Move.Started.IsZero() || m.Phase == deleting:
 		case !m.Move.Ended.IsZero():
-			d.followEndedMove(name)
+			d.followEndedConsolidation(name)
 		case m.Phase != draining || d.ConsolidateAfter <= 0:
-			m.Phase, m.Cordoned, m.Move = running, time.Time{}, move{}
+			m.Phase, m.Cordoned, m.Move = running, time.Time{}, consolidation{}
 			d.machines[name] = m
 		case !view.connected():
-			d.failMove(name, "its node is no longer Ready")
+			d.failConsolidation(name, "its node is no longer Ready")
 		case d.paused():
-			d.failMove(name, "most of the pool's hosts have failed")
+			d.failConsolidation(name, "most of the pool's hosts have failed")
 		default:
 			d.followEviction(name)
-			if pod := d.reserve(name); pod != nil && d.machines[name].moving() {
-				d.failMove(name, "the Pending pod "+podName(pod)+" needs it")
+			if pod := d.reserve(name); pod != nil && d.machines[name].consolidating() {
+				d.failConsolidation(name, "the Pending pod "+podName(pod)+" needs it")
 			}
 		}
 	}
 }
 
-func (d *decision) followEndedMove(name string) {
+func (d *decision) followEndedConsolidation(name string) {
 	m, view := d.machines[name], d.members[name]
 	// The replacement may need the room of the evicted pod.
 	if pod := m.Move.Evicted.find(view); pod != nil && pod.DeletionTimestamp != nil && d.now.Before(pod.DeletionTimestamp.Time) {
 		m.Move.Ended = d.now
 	}
 	if d.lasted(m.Move.Ended, settleTime) || !view.connected() {
-		m.Move = move{}
+		m.Move = consolidation{}
 	} else {
 		d.reserve(name)
 	}
 	d.machines[name] = m
 }
 
-// reserve withholds the pods from scaleUp that have become Pending during a move and fit on its node. It returns one of them, or nil.
+// reserve withholds the pods from scaleUp that have become Pending during a consolidation and fit on its node. It returns one of them, or nil.
 func (d *decision) reserve(name string) (reserved *v1.Pod) {
 	view, start := d.members[name], d.machines[name].Move.Started.Add(-bindTime)
 	isNew := func(pod *v1.Pod) bool { return !d.belowCutoff(pod) && !unschedulableSince(pod).Before(start) }
@@ -166,7 +166,7 @@ func (d *decision) reserve(name string) (reserved *v1.Pod) {
 	return reserved
 }
 
-// followEviction completes the last eviction once its replacement is available, or fails the move.
+// followEviction completes the last eviction once its replacement is available, or fails the consolidation.
 func (d *decision) followEviction(name string) {
 	m, view := d.machines[name], d.members[name]
 	e := m.Move.Evicted
@@ -205,21 +205,21 @@ func (d *decision) onNewNode(pods []*v1.Pod, after time.Time) bool {
 	})
 }
 
-// continueMove evicts the next pod of a machine if nothing speaks against it. It checks the machine again before each eviction.
-func (c *consolidation) continueMove(name string, needed bool) {
+// continueConsolidation evicts the next pod of a machine if nothing speaks against it. It checks the machine again before each eviction.
+func (c *consolidator) continueConsolidation(name string, needed bool) {
 	m, view := c.machines[name], c.members[name]
 	awaited := m.Move.Evicted.find(view)
 	denied := awaited != nil && awaited.DeletionTimestamp == nil
 	switch {
 	case needed:
-		c.failMove(name, "Pending pods need it")
+		c.failConsolidation(name, "Pending pods need it")
 		return
 	case m.Move.Evicted.UID != "" && !denied, !view.busy():
 		return
 	}
 	pods, why := c.assess(name)
 	if why != "" {
-		c.failMove(name, why)
+		c.failConsolidation(name, why)
 		return
 	}
 	if len(pods) == 0 {
@@ -229,7 +229,7 @@ func (c *consolidation) continueMove(name string, needed bool) {
 	if rival := c.rival(); rival != "" && m.Move.Progress.Equal(m.Move.Started) {
 		why = "node " + rival + " of another pool is consolidated first"
 		if rival < view.node.Name { // both have started at once, and one yields
-			m.Phase, m.Cordoned, m.Move = running, time.Time{}, move{}
+			m.Phase, m.Cordoned, m.Move = running, time.Time{}, consolidation{}
 			c.machines[name], c.obstacles[name] = m, why
 			return
 		}
@@ -240,9 +240,9 @@ func (c *consolidation) continueMove(name string, needed bool) {
 	why = cmp.Or(why, c.deferral(pods))
 	switch stalled := c.lasted(m.Move.Progress, stallTime); {
 	case stalled && why != "":
-		c.failMove(name, why)
+		c.failConsolidation(name, why)
 	case stalled && denied:
-		c.failMove(name, "the eviction of pod "+podName(awaited)+" is denied")
+		c.failConsolidation(name, "the eviction of pod "+podName(awaited)+" is denied")
 	case why != "":
 	case denied:
 		c.plan.evict = append(c.plan.evict, eviction{pod: awaited})
@@ -251,17 +251,17 @@ func (c *consolidation) continueMove(name string, needed bool) {
 	}
 }
 
-// awaitTermination fails a move if a pod outlasts its grace period.
-func (c *consolidation) awaitTermination(name string) {
+// awaitTermination fails a consolidation if a pod outlasts its grace period.
+func (c *consolidator) awaitTermination(name string) {
 	for _, pod := range c.members[name].workloads {
 		if c.lasted(pod.DeletionTimestamp.Time, stallTime) {
-			c.failMove(name, "pod "+podName(pod)+" does not terminate")
+			c.failConsolidation(name, "pod "+podName(pod)+" does not terminate")
 			return
 		}
 	}
 }
 
-func (c *consolidation) evict(name string, pod *v1.Pod) {
+func (c *consolidator) evict(name string, pod *v1.Pod) {
 	m, group := c.machines[name], groupOf(pod)
 	e := evicted{Name: podName(pod), UID: pod.UID, Group: group, Left: countGroup(c.members[name].pods, group) - 1}
 	e.Deadline = c.now.Add(gracePeriod(pod, maxAwaitedGrace) + replaceTime)
