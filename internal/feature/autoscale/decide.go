@@ -242,11 +242,6 @@ func (d *decision) since(holds bool, previous time.Time) time.Time {
 	return previous
 }
 
-// newMachine returns the record of a machine whose call of create may still be ahead.
-func (d *decision) newMachine() machine {
-	return machine{Phase: running, Created: d.now, Appears: d.now.Add(d.DriverTimeout + listLag)}
-}
-
 // adopt adds a record for each machine that the list, a token or a claim names. Its timeouts start now, as the state may just have been lost.
 func (d *decision) adopt() {
 	known := maps.Clone(d.listed)
@@ -255,7 +250,7 @@ func (d *decision) adopt() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(known)) {
 		if _, recorded := d.machines[name]; known[name] && !recorded {
-			m, view := d.newMachine(), d.members[name]
+			m, view := newMachine(d.now, d.DriverTimeout), d.members[name]
 			m.Adopted = view.used || !view.token
 			d.machines[name] = m
 			if len(view.claims) == 0 { // only the lost record knew whether something protects the machine

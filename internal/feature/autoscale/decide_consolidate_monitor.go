@@ -81,7 +81,7 @@ func countGroup(pods []*v1.Pod, group string) (n int) {
 
 func (d *decision) startConsolidation(name string) {
 	m := d.machines[name]
-	m.Phase, m.Move = draining, consolidation{Started: d.now, Progress: d.now}
+	m.beginConsolidation(d.now)
 	d.machines[name] = m
 	d.notify(v1.EventTypeNormal, "Consolidating", "Draining machine %s, because its pods have fitted on other nodes for %s", name, d.ConsolidateAfter)
 }
@@ -89,8 +89,7 @@ func (d *decision) startConsolidation(name string) {
 // failConsolidation gives up a consolidation, which uncordons the node.
 func (d *decision) failConsolidation(name, why string) {
 	m := d.machines[name]
-	m.Phase, m.Cordoned, m.Move.Ended = running, time.Time{}, d.now
-	m.Moves = m.Moves.fail(d.now, consolidationBackoff, maxConsolidationBackoff)
+	m.failConsolidation(d.now)
 	d.machines[name] = m
 	d.notify(v1.EventTypeWarning, "ConsolidationFailed", "Machine %s is kept, because %s", name, why)
 }
@@ -115,7 +114,7 @@ func (d *decision) followConsolidations() {
 		case !m.Move.Ended.IsZero():
 			d.followEndedConsolidation(name)
 		case m.Phase != draining || d.ConsolidateAfter <= 0:
-			m.Phase, m.Cordoned, m.Move = running, time.Time{}, consolidation{}
+			m.cancelConsolidation()
 			d.machines[name] = m
 		case !view.connected():
 			d.failConsolidation(name, "its node is no longer Ready")
@@ -229,7 +228,7 @@ func (c *consolidator) continueConsolidation(name string, needed bool) {
 	if rival := c.rival(); rival != "" && m.Move.Progress.Equal(m.Move.Started) {
 		why = "node " + rival + " of another pool is consolidated first"
 		if rival < view.node.Name { // both have started at once, and one yields
-			m.Phase, m.Cordoned, m.Move = running, time.Time{}, consolidation{}
+			m.cancelConsolidation()
 			c.machines[name], c.obstacles[name] = m, why
 			return
 		}

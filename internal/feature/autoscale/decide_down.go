@@ -5,7 +5,6 @@ package autoscale
 
 import (
 	"slices"
-	"time"
 
 	v1 "k8s.io/api/core/v1"
 )
@@ -37,16 +36,16 @@ func (d *decision) scaleDown(needed map[string]bool) {
 		}
 		switch {
 		case needed[name]:
-			m.Phase, m.Cordoned = running, time.Time{}
+			m.cancelDrain()
 		case d.surplus(name, spare) && d.removable(name):
-			m.Phase = d.retire(name)
+			d.retire(name, &m)
 			if view.ready() {
 				spare--
 			}
 		case consolidating && !m.consolidating() && view.connected() && !d.stays(name):
-			m.Phase = draining // the scheduler would prefer this empty node for the evicted pods
+			m.beginDrain() // the scheduler would prefer this empty node for the evicted pods
 		default:
-			m.Phase, m.Cordoned = running, time.Time{}
+			m.cancelDrain()
 		}
 		d.machines[name] = m
 	}
@@ -58,16 +57,16 @@ func (d *decision) surplus(name string, spare int) bool {
 	return spare > 0 || !d.members[name].ready() && (spare == 0 || d.lasted(d.machines[name].NotReady, d.IdleTime))
 }
 
-// retire returns the next phase of a removable machine, which is deleted once no binding can be in flight.
-func (d *decision) retire(name string) phase {
-	m := d.machines[name]
+// retire drains a removable machine, and deletes it once no binding can be in flight.
+func (d *decision) retire(name string, m *machine) {
 	if nodeGone := m.Phase == draining && d.members[name].node == nil; !nodeGone && !d.lasted(m.Cordoned, bindTime) {
-		return draining
+		m.beginDrain()
+		return
 	}
 	why := "it has been idle for " + d.IdleTime.String()
 	if m.consolidating() {
 		why = "its pods have moved to other nodes"
 	}
 	d.notify(v1.EventTypeNormal, "ScaleDown", "Deleting machine %s, because %s", name, why)
-	return deleting
+	m.beginDeletion()
 }

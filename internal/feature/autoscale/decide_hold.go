@@ -215,7 +215,7 @@ func (d *decision) creationPause() string {
 func (d *decision) cancelDrains() {
 	for name, m := range d.machines {
 		if m.Phase == draining {
-			m.Phase, m.Cordoned = running, time.Time{}
+			m.cancelDrain()
 			d.machines[name] = m
 		}
 	}

@@ -109,14 +109,14 @@ func (d *decision) judge(name string) {
 	switch reason, why := d.failure(name); {
 	case m.Phase == deleting:
 		if view.connected() && view.busy() {
-			m.Phase, m.Deleted = running, false
+			m.cancelDeletion()
 			d.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", name, view.node.Name)
 		} else if m.protected() && !m.Deleted && !d.vanished(name) {
-			m.Phase = running
+			m.cancelDeletion()
 			d.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", name, m.protection())
 		}
 	case reason != "":
-		m.Phase = deleting
+		m.beginDeletion()
 		d.notify(v1.EventTypeWarning, reason, "Deleting machine %s, because %s", name, why)
 		if reason == reasonNeverJoined {
 			d.plan.joinFailures++

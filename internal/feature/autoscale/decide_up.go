@@ -71,7 +71,7 @@ func (d *decision) countTowardMinimum() (n int) {
 // start records a new machine, and returns its name.
 func (d *decision) start(why string) string {
 	name := d.newNames[len(d.plan.create)]
-	d.machines[name] = d.newMachine()
+	d.machines[name] = newMachine(d.now, d.DriverTimeout)
 	d.plan.verification.verified[name] = true
 	d.plan.create = append(d.plan.create, name)
 	d.plan.next = shortPeriod

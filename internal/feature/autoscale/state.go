@@ -38,15 +38,6 @@ type state struct {
 	Moves map[string]retry `json:"moves,omitempty"`
 }
 
-type phase string
-
-const (
-	running phase = "running"
-	// draining means that the node is being cordoned, and then checked again or emptied by a consolidation.
-	draining phase = "draining"
-	deleting phase = "deleting"
-)
-
 // machine is the record of one machine.
 type machine struct {
 	inventory.Status
