@@ -11,6 +11,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 // cluster is what the scheduler knows.
@@ -29,17 +30,38 @@ type cluster struct {
 	unreadable []string
 }
 
-// simulate returns a new simulation of the cluster. The members' Nodes and pods override the cache, because they may be fresh reads.
-func (d *decision) simulate() *fit.Cluster {
-	objects := d.cluster.objects
-	objects.Volumes = d.simulatedVolumes()
-	sim := fit.New(d.cluster.nodes, d.cluster.pods, objects)
-	for _, name := range d.names {
-		if view := d.members[name]; view.node != nil && (sim.Node(view.node.Name) != view.node || d.machines[name].Phase != running) {
-			sim.AddNode(view.node, view.pods...)
+// newSimulation returns a simulation of the cluster. The machines' Nodes and pods override the cache, because they may be fresh reads.
+func newSimulation(in *snapshot, machines *machineSet) *fit.Cluster {
+	objects := in.cluster.objects
+	objects.Volumes = in.simulatedVolumes()
+	sim := fit.New(in.cluster.nodes, in.cluster.pods, objects)
+	for _, m := range machines.all {
+		if node := m.view.node; node != nil && (sim.Node(node.Name) != node || m.Phase != running) {
+			sim.AddNode(node, m.view.pods...)
 		}
 	}
 	return sim
+}
+
+// simulatedVolumes returns the cluster's volumes. One that names a reusable slot fits every new machine, because the next host gets
+// such a slot first.
+func (s *snapshot) simulatedVolumes() []*v1.PersistentVolume {
+	if len(s.reusable) == 0 {
+		return s.cluster.objects.Volumes
+	}
+	isNew := v1.NodeSelectorRequirement{Key: v1.LabelHostname, Operator: v1.NodeSelectorOpNotIn}
+	for _, node := range s.cluster.nodes {
+		isNew.Values = append(isNew.Values, node.Labels[v1.LabelHostname])
+	}
+	terms := []v1.NodeSelectorTerm{{MatchExpressions: []v1.NodeSelectorRequirement{isNew}}}
+	volumes := slices.Clone(s.cluster.objects.Volumes)
+	for i, volume := range volumes {
+		if slices.ContainsFunc(poolstore.NodesNamedBy(volume), func(node string) bool { return slices.Contains(s.reusable, node) }) {
+			volumes[i] = new(*volume)
+			volumes[i].Spec.NodeAffinity = &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: terms}}
+		}
+	}
+	return volumes
 }
 
 // simulateCordon cordons a node of a simulation, with the taint that the node controller adds.

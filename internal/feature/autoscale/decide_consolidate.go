@@ -5,133 +5,104 @@ package autoscale
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
-	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-// maxPlacements limits the pods that one step simulates. The machines with the most pods wait until the others are gone.
-const maxPlacements = 5000
-
-// consolidator is the work in progress of consolidate.
+// consolidator empties one busy machine at a time whose pods fit on other nodes. The idleRemover then deletes it.
 type consolidator struct {
-	*decision
-	rules *disruptions
-	sim   *fit.Cluster
-	// preempted has the expendable pods, which sim lacks, because the scheduler preempts them for any other.
-	preempted []*v1.Pod
-	// ordinary and own name the Nodes outside and inside the pool that may take pods.
-	ordinary, own []string
-	// staying counts the machines that stay, and placements the pods that were simulated.
-	staying, placements int
+	in       *snapshot
+	machines *machineSet
+	verifier *verifier
+	plan     *plan
+	// needed has the machines that pending pods wait for.
+	needed map[string]bool
+
+	// consolidate sets these. simulator is expensive, and stays nil if there is nothing to simulate.
+	simulator *drainSimulator
+	obstacles map[string]string
 }
 
-// reschedulablePods returns the pods that must get another node before their machine is deleted.
-func reschedulablePods(view member) []*v1.Pod {
-	return slices.DeleteFunc(slices.Clone(view.workloads), isTerminating)
-}
-
-// keptBecause returns a clause that says why a busy machine is kept. It is valid once the decision is complete.
-func (d *decision) keptBecause(name string) string {
-	if d.machines[name].consolidating() {
-		return "its pods are moving to other nodes"
-	}
-	if why := d.obstacles[name]; why != "" {
-		return why
-	}
-	switch n := len(reschedulablePods(d.members[name])); n {
-	case 0:
-		return "its pods are terminating"
-	case 1:
-		return "it runs 1 pod"
-	default:
-		return fmt.Sprintf("it runs %d pods", n)
-	}
-}
-
-// stays reports whether a machine is a working node that scaleDown keeps.
-func (d *decision) stays(name string) bool {
-	view := d.members[name]
-	return d.machines[name].Phase != deleting && view.connected() && (view.busy() || d.machines[name].protected())
-}
-
-// consolidate continues the consolidation of a machine's pods, or starts one. needed has the machines that pending pods wait for.
-func (d *decision) consolidate(needed map[string]bool) {
-	d.obstacles = map[string]string{}
-	var candidates []string
-	consolidating, counts := "", map[string]int{}
-	for _, name := range d.names {
-		m := d.machines[name]
-		counts[name] = len(reschedulablePods(d.members[name]))
+// consolidate continues the consolidation of a machine, or starts one. It returns, by machine, why the others are kept.
+func (c *consolidator) consolidate() (obstacles map[string]string) {
+	var current *poolMachine
+	var candidates []*poolMachine
+	counts := map[string]int{}
+	for _, m := range c.machines.all {
+		counts[m.name] = len(reschedulablePods(m.view))
 		if m.consolidating() {
-			consolidating = name
-		} else if d.ConsolidateAfter > 0 && d.stays(name) && m.Settled && counts[name] > 0 {
-			candidates = append(candidates, name)
+			current = m
+		} else if c.in.ConsolidateAfter > 0 && m.stays() && m.Settled && counts[m.name] > 0 {
+			candidates = append(candidates, m)
 			continue
 		}
 		m.Movable = time.Time{}
-		d.machines[name] = m
 	}
-	if consolidating == "" && len(candidates) == 0 {
-		return
+	if current == nil && len(candidates) == 0 {
+		return nil
 	}
-	c := d.newConsolidator()
-	if consolidating != "" && !d.unverified(consolidating) {
-		c.continueConsolidation(consolidating, needed[consolidating])
+	c.simulator = newDrainSimulator(c.in, c.machines, c.plan.state.Moves)
+	c.obstacles = map[string]string{}
+	if current != nil && !c.verifier.unverified(current) {
+		c.proceed(current)
 	}
-	slices.SortStableFunc(candidates, func(a, b string) int { return cmp.Compare(counts[a], counts[b]) })
-	occupied := d.occupied(needed)
-	for _, name := range candidates {
-		pods, why := c.trackConsolidatable(name)
+	slices.SortStableFunc(candidates, func(a, b *poolMachine) int { return cmp.Compare(counts[a.name], counts[b.name]) })
+	c.startFirst(candidates)
+	return c.obstacles
+}
+
+// startFirst starts the consolidation of the first candidate without an obstacle, and records the obstacles of the others.
+func (c *consolidator) startFirst(candidates []*poolMachine) {
+	occupied := c.occupied()
+	for _, m := range candidates {
+		pods, why := c.trackConsolidatable(m)
 		why = cmp.Or(why, occupied)
-		if why == "" && d.unverified(name) {
+		if why == "" && c.verifier.unverified(m) {
 			why = "the autoscaler has only just started"
 		}
 		if why == "" {
-			why = c.deferral(pods)
+			why = c.simulator.deferral(pods)
 		}
 		if why == "" {
-			d.startConsolidation(name)
-			occupied = d.occupied(needed)
+			m.beginConsolidation(c.in.now)
+			c.plan.notify(v1.EventTypeNormal, "Consolidating", "Draining machine %s, because its pods have fitted on other nodes for %s",
+				m.name, c.in.ConsolidateAfter)
+			occupied = c.occupied()
 		}
-		d.obstacles[name] = why
+		c.obstacles[m.name] = why
 	}
 }
 
-// occupied returns why no move may start now, or "".
-func (d *decision) occupied(needed map[string]bool) string {
-	for _, name := range d.names {
-		if m := d.machines[name]; !m.Move.Started.IsZero() && !m.Deleted {
-			return "machine " + name + " is consolidated first"
+// occupied returns why no consolidation may start now, or "".
+func (c *consolidator) occupied() string {
+	for _, m := range c.machines.all {
+		if !m.Move.Started.IsZero() && !m.Deleted {
+			return "machine " + m.name + " is consolidated first"
 		}
 	}
-	if rival := d.rival(); rival != "" {
+	if rival := c.rival(); rival != "" {
 		return "node " + rival + " of another pool is consolidated first"
 	}
-	if len(needed)+len(d.plan.create) > 0 {
+	if len(c.needed)+len(c.plan.create) > 0 {
 		return "the pool is scaling up"
 	}
 	return ""
 }
 
-// rival returns the first Node that another pool's autoscaler is emptying, or "". Two consolidations would count on the same room, and might
-// evict the replicas of one controller together.
-func (d *decision) rival() string {
+// rival returns the first Node that another pool's autoscaler is emptying, or "". Two consolidations would count on the same room, and
+// might evict the replicas of one controller together.
+func (c *consolidator) rival() string {
 	own := map[string]bool{}
-	for _, name := range d.cordoned {
+	for _, name := range c.in.cordoned {
 		own[name] = true
 	}
-	for _, node := range d.cluster.nodes {
+	for _, node := range c.in.cluster.nodes {
 		if !own[node.Name] && node.Spec.Unschedulable && metav1.HasAnnotation(node.ObjectMeta, annotationCordon) &&
-			slices.ContainsFunc(d.cluster.pods, func(pod *v1.Pod) bool {
-				return pod.Spec.NodeName == node.Name && d.keepsMachine(pod, d.now) && !isTerminating(pod)
+			slices.ContainsFunc(c.in.cluster.pods, func(pod *v1.Pod) bool {
+				return pod.Spec.NodeName == node.Name && c.in.keepsMachine(pod, c.in.now) && !isTerminating(pod)
 			}) {
 			return node.Name
 		}
@@ -139,168 +110,89 @@ func (d *decision) rival() string {
 	return ""
 }
 
-func (d *decision) newConsolidator() *consolidator {
-	c := &consolidator{decision: d, rules: newDisruptions(d.cluster, d.volumes, d.now), sim: d.simulate()}
-	for _, pod := range d.cluster.pods {
-		if d.expendable(pod, d.now) {
-			c.sim.Unplace(pod, assignedNode(pod))
-			c.preempted = append(c.preempted, pod)
-		}
-	}
-	for _, name := range d.names {
-		if view := d.members[name]; view.connected() && !d.stays(name) { // scaleDown cordons the idle machines during a consolidation
-			simulateCordon(c.sim, view.node.Name)
-		}
-	}
-	for _, node := range d.cluster.nodes {
-		if !metav1.HasLabel(node.ObjectMeta, poolstore.LabelPool) && (member{node: node}).ready() {
-			c.ordinary = append(c.ordinary, node.Name)
-		}
-	}
-	for name, view := range d.members {
-		// A host without a record has joined by hand. Rescheduling pods onto an idle machine would only keep that one instead.
-		if m, recorded := d.machines[name]; !recorded && view.connected() || m.Phase == running && d.stays(name) {
-			c.own = append(c.own, view.node.Name)
-		}
-	}
-	c.staying = len(slices.DeleteFunc(slices.Clone(d.names), func(name string) bool { return !d.stays(name) }))
-	slices.Sort(c.own)
-	return c
-}
-
-// trackConsolidatable updates the time since which a machine's pods have fitted elsewhere, which a new pod restarts. It returns the pods once
-// that time suffices.
-func (c *consolidator) trackConsolidatable(name string) (pods []*v1.Pod, why string) {
-	m := c.machines[name]
-	pods, why = c.assess(name)
-	m.Movable = c.since(why == "", m.Movable)
+// trackConsolidatable updates the time since which a machine's pods have fitted elsewhere, which a new pod restarts. It returns the pods
+// once that time suffices.
+func (c *consolidator) trackConsolidatable(m *poolMachine) (pods []*v1.Pod, why string) {
+	pods, why = c.simulator.assess(m)
+	m.Movable = c.in.since(why == "", m.Movable)
 	for _, pod := range pods {
 		m.Movable = latest(m.Movable, scheduledAt(pod))
 	}
-	c.machines[name] = m
-	if why == "" && !c.lasted(m.Movable, c.ConsolidateAfter) {
-		return nil, "its pods fit elsewhere, and move at " + timestamp(m.Movable.Add(c.ConsolidateAfter))
+	if why == "" && !c.in.lasted(m.Movable, c.in.ConsolidateAfter) {
+		return nil, "its pods fit elsewhere, and move at " + timestamp(m.Movable.Add(c.in.ConsolidateAfter))
 	}
 	return pods, why
 }
 
-// assess returns a machine's pods in the order of their eviction, or why they cannot all be rescheduled.
-func (c *consolidator) assess(name string) (pods []*v1.Pod, why string) {
-	view := c.members[name]
-	if why := cmp.Or(c.machineObstacle(name), c.podObstacle(view)); why != "" {
-		return nil, why
+// proceed takes the next step of a consolidation. It checks the machine again before each eviction.
+func (c *consolidator) proceed(m *poolMachine) {
+	awaited := m.Move.Evicted.find(m.view)
+	denied := awaited != nil && awaited.DeletionTimestamp == nil
+	switch {
+	case c.needed[m.name]:
+		c.fail(m, "Pending pods need it")
+		return
+	case m.Move.Evicted.UID != "" && !denied, !m.view.busy():
+		return
 	}
-	if c.placements >= maxPlacements {
-		return nil, "machines with fewer pods are consolidated first"
+	pods, why := c.simulator.assess(m)
+	if why != "" {
+		c.fail(m, why)
+		return
 	}
-	pods = c.inEvictionOrder(reschedulablePods(view))
-	if why := c.simulateDrain(name, pods); why != "" {
-		return nil, why
+	if len(pods) == 0 {
+		c.awaitTermination(m)
+		return
 	}
-	return pods, ""
+	if rival := c.rival(); rival != "" && m.Move.Progress.Equal(m.Move.Started) {
+		why = "node " + rival + " of another pool is consolidated first"
+		if rival < m.view.node.Name { // both have started at once, and one yields
+			m.cancelConsolidation()
+			c.obstacles[m.name] = why
+			return
+		}
+	}
+	if m.Cordoned.IsZero() {
+		why = "its node could not be cordoned"
+	}
+	why = cmp.Or(why, c.simulator.deferral(pods))
+	switch stalled := c.in.lasted(m.Move.Progress, stallTime); {
+	case stalled && why != "":
+		c.fail(m, why)
+	case stalled && denied:
+		c.fail(m, "the eviction of pod "+podName(awaited)+" is denied")
+	case why != "":
+	case denied:
+		c.plan.evict = append(c.plan.evict, eviction{pod: awaited})
+	case c.in.lasted(m.Cordoned, bindTime) && c.in.lasted(m.Move.Progress, endpointTime):
+		c.evict(m, pods[0])
+	}
 }
 
-// simulateDrain cordons a machine's node and reschedules its pods in order. It returns why one of them cannot be rescheduled, or "".
-func (c *consolidator) simulateDrain(name string, pods []*v1.Pod) string {
-	m, node := c.machines[name], c.members[name].node.Name
-	begun := m.consolidating() && m.Move.Progress.After(m.Move.Started)
-	defer c.sim.Undo(c.sim.Mark())
-	if slices.ContainsFunc(pods, neverPreempts) {
-		for _, pod := range c.preempted {
-			c.sim.Place(pod, assignedNode(pod))
+// awaitTermination fails a consolidation if a pod outlasts its grace period.
+func (c *consolidator) awaitTermination(m *poolMachine) {
+	for _, pod := range m.view.workloads {
+		if c.in.lasted(pod.DeletionTimestamp.Time, stallTime) {
+			c.fail(m, "pod "+podName(pod)+" does not terminate")
+			return
 		}
 	}
-	held := map[*v1.Pod]fit.Preferences{}
-	for _, pod := range pods {
-		if !begun { // a preference that holds only halfway through the consolidation must not stop it
-			held[pod] = c.sim.Held(pod, node)
-		}
-	}
-	simulateCordon(c.sim, node)
-	machines := slices.DeleteFunc(slices.Clone(c.own), func(other string) bool { return other == node })
-	destinations := map[*v1.Pod]string{}
-	for _, pod := range pods {
-		c.placements++
-		c.sim.Unplace(pod, node)
-		// If an ordinary node has room, the machines' PreferNoSchedule taint outweighs the pod's preferences.
-		nodes := slices.Concat(c.sim.Satisfying(held[pod], c.ordinary), c.ordinary, c.sim.Satisfying(held[pod], machines), machines)
-		i := c.sim.FirstFit(pod, nodes)
-		if i < 0 {
-			return "pod " + podName(pod) + " fits on no other node"
-		}
-		destinations[pod] = nodes[i]
-		c.sim.Place(pod, nodes[i])
-	}
-	for _, pod := range pods {
-		c.sim.Unplace(pod, destinations[pod])
-		if len(c.sim.Satisfying(held[pod], []string{destinations[pod]})) == 0 {
-			return "a move of pod " + podName(pod) + " would break a scheduling preference"
-		}
-		c.sim.Place(pod, destinations[pod])
-	}
-	return ""
 }
 
-func neverPreempts(pod *v1.Pod) bool {
-	return pod.Spec.PreemptionPolicy != nil && *pod.Spec.PreemptionPolicy == v1.PreemptNever
+// evict plans an eviction, and records what the consolidationMonitor needs to recognize the replacement.
+func (c *consolidator) evict(m *poolMachine, pod *v1.Pod) {
+	group := groupOf(pod)
+	e := evicted{Name: podName(pod), UID: pod.UID, Group: group, Left: countGroup(m.view.pods, group) - 1}
+	e.Deadline = c.in.now.Add(gracePeriod(pod, maxAwaitedGrace) + replaceTime)
+	if group != string(pod.UID) { // nothing replaces a pod without a controller
+		e.Before = c.simulator.rules.replicasOf(group)
+		e.Controlled = c.simulator.rules.controllers[group] != nil
+	}
+	m.Move.Evicted = e
+	m.Move.Progress = c.in.now
+	c.plan.evict = append(c.plan.evict, eviction{pod: pod})
 }
 
-func assignedNode(pod *v1.Pod) string { return cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName) }
-
-func (c *consolidator) machineObstacle(name string) string {
-	switch m := c.machines[name]; {
-	case len(c.cluster.unreadable) > 0:
-		return "consolidation needs the RBAC permission to list and watch " + strings.Join(c.cluster.unreadable, ", ")
-	case m.protected():
-		return m.protection()
-	case !c.listed[name]:
-		return "the driver does not list it"
-	case c.now.Before(m.Moves.Until):
-		return "its last consolidation failed; the next attempt is at " + timestamp(m.Moves.Until)
-	case c.Min > 0 && c.staying <= c.Min:
-		return fmt.Sprintf("the pool's minimum is %d", c.Min)
-	}
-	return ""
-}
-
-// podObstacle names the first pod by name that keeps its machine, so that the reason is the same in each step.
-func (c *consolidator) podObstacle(view member) (first string) {
-	for _, pod := range view.indispensable() {
-		if pod.DeletionTimestamp != nil {
-			continue
-		}
-		why := c.rules.pins(pod)
-		if until := c.plan.state.Moves[groupOf(pod)].Until; why == "" && c.now.Before(until) {
-			why = "belongs to a controller whose last move failed; the next attempt is at " + timestamp(until)
-		}
-		if why == "" {
-			continue
-		}
-		why = "pod " + podName(pod) + " " + why
-		if first == "" || why < first {
-			first = why
-		}
-	}
-	return first
-}
-
-// deferral returns why the evictions must wait, or "". Unlike an obstacle of assess, such a reason is expected after each eviction.
-func (c *consolidator) deferral(pods []*v1.Pod) string {
-	for _, pod := range pods {
-		if why := c.rules.defers(pod); why != "" {
-			return "pod " + podName(pod) + " " + why
-		}
-	}
-	return ""
-}
-
-// inEvictionOrder puts the pods first whose consolidation is most likely to fail, which spares the others: those that failed before, and large ones.
-func (c *consolidator) inEvictionOrder(pods []*v1.Pod) []*v1.Pod {
-	keys := make(map[*v1.Pod][]int64, len(pods))
-	for _, pod := range pods {
-		requests := fit.Requests(pod)
-		keys[pod] = []int64{int64(c.plan.state.Moves[groupOf(pod)].Failures), requests.Cpu().MilliValue(), requests.Memory().Value()}
-	}
-	slices.SortFunc(pods, func(a, b *v1.Pod) int { return cmp.Or(slices.Compare(keys[b], keys[a]), cmp.Compare(a.UID, b.UID)) })
-	return pods
+func (c *consolidator) fail(m *poolMachine, why string) {
+	abortConsolidation(c.plan, m, c.in.now, why)
 }

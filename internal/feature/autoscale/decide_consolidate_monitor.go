@@ -4,177 +4,100 @@
 package autoscale
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 )
 
-const (
-	// stallTime is how long a consolidation may be unable to evict its next pod, and how long a pod may outlast its grace period.
-	stallTime = time.Minute
-	// replaceTime is how long a replacement may take to become Ready, which is a Deployment's default progress deadline.
-	replaceTime     = 10 * time.Minute
-	maxAwaitedGrace = time.Hour
-	// endpointTime is how long the proxies get to learn of a replacement before the next pod is evicted.
-	endpointTime = 4 * time.Second
-
-	// A failed consolidation delays its machine. If it has cost a replica, it also delays that controller's pods on every machine, for longer.
-	consolidationBackoff, maxConsolidationBackoff = 5 * time.Minute, 2 * time.Hour
-	replicaBackoff, maxReplicaBackoff             = 30 * time.Minute, 24 * time.Hour
-)
-
-// consolidation records the progress of emptying a busy machine, which is in the phase draining meanwhile. Its pods are evicted one by one, each when the
-// replacement of the previous one is available, so that a Service keeps its other endpoints without a PodDisruptionBudget.
-type consolidation struct {
-	Started time.Time `json:"started"`
-	// Progress is when the last eviction was decided, or its replacement became available.
-	Progress time.Time `json:"progress"`
-	// Evicted is the pod whose replacement is awaited.
-	Evicted evicted `json:"evicted,omitzero"`
-	// Ended is set once the consolidation is given up. The record stays while the scheduler puts pods back on the node.
-	Ended time.Time `json:"ended,omitzero"`
+// consolidationMonitor checks what has become of the consolidations of earlier steps. It runs before the provisioner, from which it
+// withholds the pods that an uncordon satisfies.
+type consolidationMonitor struct {
+	in       *snapshot
+	machines *machineSet
+	plan     *plan
+	// pending has the pending pods that are not withheld.
+	pending []*v1.Pod
 }
 
-type evicted struct {
-	Name  string    `json:"name"`
-	UID   types.UID `json:"uid"`
-	Group string    `json:"group"`
-	// Before counts the group's pods before the eviction, and Left those that it leaves on the machine.
-	Before replicas `json:"before,omitzero"`
-	Left   int      `json:"left,omitempty"`
-	// Controlled is true if the group's controller was watched, so that its absence means that it has been deleted.
-	Controlled bool `json:"controlled,omitempty"`
-	// Deadline is when the replacement must be available. It includes the grace period, which a StatefulSet waits for.
-	Deadline time.Time `json:"deadline"`
-}
-
-func (m machine) consolidating() bool {
-	return m.Phase == draining && !m.Move.Started.IsZero() && m.Move.Ended.IsZero()
-}
-
-// emptied reports whether a consolidation is complete: the machine has no workload, and the last replacement is available.
-func (m machine) emptied(view member) bool {
-	return m.consolidating() && !view.busy() && m.Move.Evicted.UID == ""
-}
-
-// find returns the evicted pod if it still exists.
-func (e evicted) find(view member) *v1.Pod {
-	if i := slices.IndexFunc(view.pods, func(pod *v1.Pod) bool { return e.UID != "" && pod.UID == e.UID }); i >= 0 {
-		return view.pods[i]
-	}
-	return nil
-}
-
-func countGroup(pods []*v1.Pod, group string) (n int) {
-	for _, pod := range pods {
-		if pod.DeletionTimestamp == nil && groupOf(pod) == group {
-			n++
-		}
-	}
-	return n
-}
-
-func (d *decision) startConsolidation(name string) {
-	m := d.machines[name]
-	m.beginConsolidation(d.now)
-	d.machines[name] = m
-	d.notify(v1.EventTypeNormal, "Consolidating", "Draining machine %s, because its pods have fitted on other nodes for %s", name, d.ConsolidateAfter)
-}
-
-// failConsolidation gives up a consolidation, which uncordons the node.
-func (d *decision) failConsolidation(name, why string) {
-	m := d.machines[name]
-	m.failConsolidation(d.now)
-	d.machines[name] = m
-	d.notify(v1.EventTypeWarning, "ConsolidationFailed", "Machine %s is kept, because %s", name, why)
-}
-
-// failReplacement is failConsolidation for an evicted pod that got no proper replacement.
-func (d *decision) failReplacement(name, why string) {
-	e, backoffs := d.machines[name].Move.Evicted, d.plan.state.Moves
-	backoffs[e.Group] = backoffs[e.Group].fail(d.now, replicaBackoff, maxReplicaBackoff)
-	d.failConsolidation(name, "the replacement of pod "+e.Name+" "+why)
-}
-
-// followConsolidations judges what has become of the consolidations. It precedes scaleUp, from which it withholds the pods that an uncordon satisfies.
-func (d *decision) followConsolidations() {
-	d.plan.state.Moves = map[string]retry{}
-	maps.Copy(d.plan.state.Moves, d.state.Moves)
+// follow advances, cancels or fails each consolidation, and returns the pods that remain for the provisioner.
+func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
+	c.plan.state.Moves = map[string]retry{}
+	maps.Copy(c.plan.state.Moves, c.in.state.Moves)
 	// A backoff is remembered beyond its end, so that the next one is longer.
-	maps.DeleteFunc(d.plan.state.Moves, func(_ string, b retry) bool { return d.lasted(b.Until, maxReplicaBackoff) })
-	for _, name := range d.names {
-		m, view := d.machines[name], d.members[name]
+	maps.DeleteFunc(c.plan.state.Moves, func(_ string, b retry) bool { return c.in.lasted(b.Until, maxReplicaBackoff) })
+	for _, m := range c.machines.all {
 		switch {
 		case m.Move.Started.IsZero() || m.Phase == deleting:
 		case !m.Move.Ended.IsZero():
-			d.followEndedConsolidation(name)
-		case m.Phase != draining || d.ConsolidateAfter <= 0:
+			c.followFailed(m)
+		case m.Phase != draining || c.in.ConsolidateAfter <= 0:
 			m.cancelConsolidation()
-			d.machines[name] = m
-		case !view.connected():
-			d.failConsolidation(name, "its node is no longer Ready")
-		case d.paused():
-			d.failConsolidation(name, "most of the pool's hosts have failed")
+		case !m.view.connected():
+			c.fail(m, "its node is no longer Ready")
+		case c.plan.state.Pause.active(c.in.now):
+			c.fail(m, "most of the pool's hosts have failed")
 		default:
-			d.followEviction(name)
-			if pod := d.reserve(name); pod != nil && d.machines[name].consolidating() {
-				d.failConsolidation(name, "the Pending pod "+podName(pod)+" needs it")
+			c.followEviction(m)
+			reserved := c.reserve(m)
+			if reserved != nil && m.consolidating() {
+				c.fail(m, "the Pending pod "+podName(reserved)+" needs it")
 			}
 		}
 	}
+	return c.pending
 }
 
-func (d *decision) followEndedConsolidation(name string) {
-	m, view := d.machines[name], d.members[name]
+// followFailed keeps the record of a failed consolidation while the scheduler puts pods back on the node.
+func (c *consolidationMonitor) followFailed(m *poolMachine) {
 	// The replacement may need the room of the evicted pod.
-	if pod := m.Move.Evicted.find(view); pod != nil && pod.DeletionTimestamp != nil && d.now.Before(pod.DeletionTimestamp.Time) {
-		m.Move.Ended = d.now
+	if pod := m.Move.Evicted.find(m.view); pod != nil && pod.DeletionTimestamp != nil && c.in.now.Before(pod.DeletionTimestamp.Time) {
+		m.Move.Ended = c.in.now
 	}
-	if d.lasted(m.Move.Ended, settleTime) || !view.connected() {
+	if c.in.lasted(m.Move.Ended, settleTime) || !m.view.connected() {
 		m.Move = consolidation{}
 	} else {
-		d.reserve(name)
+		c.reserve(m)
 	}
-	d.machines[name] = m
 }
 
-// reserve withholds the pods from scaleUp that have become Pending during a consolidation and fit on its node. It returns one of them, or nil.
-func (d *decision) reserve(name string) (reserved *v1.Pod) {
-	view, start := d.members[name], d.machines[name].Move.Started.Add(-bindTime)
-	isNew := func(pod *v1.Pod) bool { return !d.belowCutoff(pod) && !unschedulableSince(pod).Before(start) }
-	adminCordon := view.node.Spec.Unschedulable && !metav1.HasAnnotation(view.node.ObjectMeta, annotationCordon)
-	if adminCordon || !slices.ContainsFunc(d.pending, isNew) {
+// reserve withholds the pods that have become Pending during a consolidation and fit on its node. It returns one of them, or nil.
+func (c *consolidationMonitor) reserve(m *poolMachine) (reserved *v1.Pod) {
+	start := m.Move.Started.Add(-bindTime)
+	isNew := func(pod *v1.Pod) bool { return !c.in.belowCutoff(pod) && !unschedulableSince(pod).Before(start) }
+	adminCordon := m.view.node.Spec.Unschedulable && !metav1.HasAnnotation(m.view.node.ObjectMeta, annotationCordon)
+	if adminCordon || !slices.ContainsFunc(c.pending, isNew) {
 		return nil
 	}
-	node := uncordoned(view.node)
-	sim := d.simulate()
-	sim.AddNode(node, slices.DeleteFunc(view.indispensable(), isTerminating)...)
-	d.pending = slices.DeleteFunc(slices.Clone(d.pending), func(pod *v1.Pod) bool {
+	node := uncordoned(m.view.node)
+	sim := newSimulation(c.in, c.machines)
+	sim.AddNode(node, slices.DeleteFunc(m.view.indispensable(), isTerminating)...)
+	var remaining []*v1.Pod
+	for _, pod := range c.pending {
 		if !isNew(pod) || sim.FirstFit(pod, []string{node.Name}) < 0 {
-			return false
+			remaining = append(remaining, pod)
+			continue
 		}
 		sim.Place(pod, node.Name)
 		reserved = pod
-		return true
-	})
+	}
+	c.pending = remaining
 	return reserved
 }
 
 // followEviction completes the last eviction once its replacement is available, or fails the consolidation.
-func (d *decision) followEviction(name string) {
-	m, view := d.machines[name], d.members[name]
+func (c *consolidationMonitor) followEviction(m *poolMachine) {
 	e := m.Move.Evicted
-	old := e.find(view)
+	old := e.find(m.view)
 	if e.UID == "" || old != nil && old.DeletionTimestamp == nil {
 		return
 	}
-	rules := newDisruptions(d.cluster, d.volumes, d.now)
-	siblings, count, want := rules.groups[e.Group], rules.replicasOf(e.Group), e.Before
+	rules := newDisruptions(c.in.cluster, c.in.volumes, c.in.now)
+	siblings := rules.groups[e.Group]
+	count := rules.replicasOf(e.Group)
+	want := e.Before
 	if owner := rules.controllers[e.Group]; owner != nil { // the controller may have been scaled down
 		want = replicas{Bound: min(want.Bound, owner.desired), Ready: min(want.Ready, owner.desired)}
 	} else if e.Controlled {
@@ -183,91 +106,36 @@ func (d *decision) followEviction(name string) {
 	// The watch may lag behind the fresh read of the node's pods.
 	stale := slices.ContainsFunc(siblings, func(pod *v1.Pod) bool { return pod.UID == e.UID })
 	switch {
-	case slices.ContainsFunc(d.pending, func(pod *v1.Pod) bool { return groupOf(pod) == e.Group }) && count.Bound < want.Bound:
-		d.failReplacement(name, "fits on no other node")
-	case countGroup(view.pods, e.Group) > e.Left:
-		d.failReplacement(name, "has returned to it")
-	case d.onNewNode(siblings, m.Move.Progress):
-		d.failReplacement(name, "has needed a new node")
+	case slices.ContainsFunc(c.pending, func(pod *v1.Pod) bool { return groupOf(pod) == e.Group }) && count.Bound < want.Bound:
+		c.failReplacement(m, "fits on no other node")
+	case countGroup(m.view.pods, e.Group) > e.Left:
+		c.failReplacement(m, "has returned to it")
+	case c.onNewNode(siblings, m.Move.Progress):
+		c.failReplacement(m, "has needed a new node")
 	case !stale && count.Bound >= want.Bound && count.Ready >= want.Ready:
-		m.Move.Evicted, m.Move.Progress = evicted{}, d.now
-		d.machines[name] = m
-	case d.now.After(e.Deadline):
-		d.failReplacement(name, "is not Ready after "+replaceTime.String())
+		m.Move.Evicted = evicted{}
+		m.Move.Progress = c.in.now
+	case c.in.now.After(e.Deadline):
+		c.failReplacement(m, "is not Ready after "+replaceTime.String())
 	}
 }
 
 // onNewNode reports whether one of pods runs on a Node that was created after a time.
-func (d *decision) onNewNode(pods []*v1.Pod, after time.Time) bool {
-	return slices.ContainsFunc(d.cluster.nodes, func(node *v1.Node) bool {
-		return node.CreationTimestamp.After(after) && slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return pod.Spec.NodeName == node.Name })
+func (c *consolidationMonitor) onNewNode(pods []*v1.Pod, after time.Time) bool {
+	return slices.ContainsFunc(c.in.cluster.nodes, func(node *v1.Node) bool {
+		onNode := func(pod *v1.Pod) bool { return pod.Spec.NodeName == node.Name }
+		return node.CreationTimestamp.After(after) && slices.ContainsFunc(pods, onNode)
 	})
 }
 
-// continueConsolidation evicts the next pod of a machine if nothing speaks against it. It checks the machine again before each eviction.
-func (c *consolidator) continueConsolidation(name string, needed bool) {
-	m, view := c.machines[name], c.members[name]
-	awaited := m.Move.Evicted.find(view)
-	denied := awaited != nil && awaited.DeletionTimestamp == nil
-	switch {
-	case needed:
-		c.failConsolidation(name, "Pending pods need it")
-		return
-	case m.Move.Evicted.UID != "" && !denied, !view.busy():
-		return
-	}
-	pods, why := c.assess(name)
-	if why != "" {
-		c.failConsolidation(name, why)
-		return
-	}
-	if len(pods) == 0 {
-		c.awaitTermination(name)
-		return
-	}
-	if rival := c.rival(); rival != "" && m.Move.Progress.Equal(m.Move.Started) {
-		why = "node " + rival + " of another pool is consolidated first"
-		if rival < view.node.Name { // both have started at once, and one yields
-			m.cancelConsolidation()
-			c.machines[name], c.obstacles[name] = m, why
-			return
-		}
-	}
-	if m.Cordoned.IsZero() {
-		why = "its node could not be cordoned"
-	}
-	why = cmp.Or(why, c.deferral(pods))
-	switch stalled := c.lasted(m.Move.Progress, stallTime); {
-	case stalled && why != "":
-		c.failConsolidation(name, why)
-	case stalled && denied:
-		c.failConsolidation(name, "the eviction of pod "+podName(awaited)+" is denied")
-	case why != "":
-	case denied:
-		c.plan.evict = append(c.plan.evict, eviction{pod: awaited})
-	case c.lasted(m.Cordoned, bindTime) && c.lasted(m.Move.Progress, endpointTime):
-		c.evict(name, pods[0])
-	}
+func (c *consolidationMonitor) fail(m *poolMachine, why string) {
+	abortConsolidation(c.plan, m, c.in.now, why)
 }
 
-// awaitTermination fails a consolidation if a pod outlasts its grace period.
-func (c *consolidator) awaitTermination(name string) {
-	for _, pod := range c.members[name].workloads {
-		if c.lasted(pod.DeletionTimestamp.Time, stallTime) {
-			c.failConsolidation(name, "pod "+podName(pod)+" does not terminate")
-			return
-		}
-	}
-}
-
-func (c *consolidator) evict(name string, pod *v1.Pod) {
-	m, group := c.machines[name], groupOf(pod)
-	e := evicted{Name: podName(pod), UID: pod.UID, Group: group, Left: countGroup(c.members[name].pods, group) - 1}
-	e.Deadline = c.now.Add(gracePeriod(pod, maxAwaitedGrace) + replaceTime)
-	if group != string(pod.UID) { // nothing replaces a pod without a controller
-		e.Before, e.Controlled = c.rules.replicasOf(group), c.rules.controllers[group] != nil
-	}
-	m.Move.Evicted, m.Move.Progress = e, c.now
-	c.machines[name] = m
-	c.plan.evict = append(c.plan.evict, eviction{pod: pod})
+// failReplacement is fail for an evicted pod that got no proper replacement.
+func (c *consolidationMonitor) failReplacement(m *poolMachine, why string) {
+	e := m.Move.Evicted
+	backoffs := c.plan.state.Moves
+	backoffs[e.Group] = backoffs[e.Group].fail(c.in.now, replicaBackoff, maxReplicaBackoff)
+	c.fail(m, "the replacement of pod "+e.Name+" "+why)
 }

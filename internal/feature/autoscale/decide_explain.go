@@ -22,61 +22,71 @@ const (
 	strandedPods       strandCause = "pods_not_terminating"
 )
 
-// explain records in each machine's status why it exists, and lists the stranded machines.
-func (d *decision) explain(needed map[string]bool) {
-	d.plan.stranded = map[string]strandCause{}
-	for name, m := range d.machines {
-		view := d.members[name]
-		cause, reason := d.stranded(name)
+// explainer reports why each machine exists, once the decision is complete. It changes only the machines' status.
+type explainer struct {
+	in       *snapshot
+	machines *machineSet
+	verifier *verifier
+	pause    pause
+	// needed has the machines that pending pods wait for, and obstacles the reasons for which the consolidator keeps a machine.
+	needed    map[string]bool
+	obstacles map[string]string
+}
+
+// explain sets each machine's status, and returns the stranded machines.
+func (e *explainer) explain() map[string]strandCause {
+	stranded := map[string]strandCause{}
+	for _, m := range e.machines.all {
+		cause, reason := e.stranded(m)
 		if cause != "" {
-			d.plan.stranded[name] = cause
+			stranded[m.name] = cause
 		} else {
-			reason = d.purpose(name, needed[name])
+			reason = e.purpose(m)
 		}
-		m.Status = inventory.Status{State: m.state(view), Node: view.nodeName, Reason: reason}
-		d.machines[name] = m
+		m.Status = inventory.Status{State: m.state(), Node: m.view.nodeName, Reason: reason}
 	}
+	return stranded
 }
 
 // stranded returns why only an administrator can end a machine, or "". A pause has an alert of its own.
-func (d *decision) stranded(name string) (_ strandCause, reason string) {
-	switch m, view := d.machines[name], d.members[name]; {
+func (e *explainer) stranded(m *poolMachine) (_ strandCause, reason string) {
+	switch view := m.view; {
 	case m.Unlisted:
 		return strandedUnlisted, "the driver does not list it, although its host has been connected"
-	case d.mayBeInUse(view) && !m.Deleted && (m.Adopted || !m.Ready.IsZero()):
+	case e.in.mayBeInUse(view) && !m.Deleted && (m.Adopted || !m.Ready.IsZero()):
 		return strandedUnclaimed, "it has no slot, and may run the pods of a Node whose claim is lost"
-	case m.Phase == deleting || d.paused():
-	case d.unverified(name) && !view.linked():
+	case m.Phase == deleting || e.pause.active(e.in.now):
+	case e.verifier.unverified(m) && !view.linked():
 		return strandedUnverified, "its host has not connected since the autoscaler started, so this cluster may be a restored copy; " +
 			"if it is not, delete the machine by hand"
 	case view.blocksRollout():
 		return strandedRollout, "its node has not been Ready since the slot's pod was replaced; see the Node's event PoolRolloutBlocked"
 	default:
-		return d.strandedByContent(name)
+		return e.strandedByContent(m)
 	}
 	return "", ""
 }
 
 // strandedByContent is stranded for the causes on the machine itself.
-func (d *decision) strandedByContent(name string) (_ strandCause, reason string) {
-	switch m, view := d.machines[name], d.members[name]; {
+func (e *explainer) strandedByContent(m *poolMachine) (_ strandCause, reason string) {
+	switch view := m.view; {
 	case m.protected() && len(view.claims) == 0:
 		return strandedNotReady, "it has no slot, and stays unless it is deleted in the cloud, because " + m.protection()
 	case m.protected() && !view.ready():
 		return strandedNotReady, "its node is not Ready, but " + m.protection()
-	case m.Annotation == "" && m.protected() && d.lasted(m.Idle, d.IdleTime) && !d.atMinimum():
+	case m.Annotation == "" && m.protected() && e.in.lasted(m.Idle, e.in.IdleTime) && !e.atMinimum():
 		return strandedVolume, "it is idle, but " + m.protection()
-	case !view.ready() && !view.evictedBy(d.now):
+	case !view.ready() && !view.evictedBy(e.in.now):
 		return strandedNotReady, "its node is not Ready, but has pods that are not evicted"
-	case view.busy() && view.evictedBy(d.now.Add(-d.IdleTime)):
+	case view.busy() && view.evictedBy(e.in.now.Add(-e.in.IdleTime)):
 		return strandedPods, "its pods are deleted, but do not terminate"
 	}
 	return "", ""
 }
 
 // purpose returns the ordinary reason for which a machine exists. It states times and not durations, so that it rarely changes.
-func (d *decision) purpose(name string, needed bool) string {
-	switch m, view := d.machines[name], d.members[name]; {
+func (e *explainer) purpose(m *poolMachine) string {
+	switch view := m.view; {
 	case m.Phase == deleting && m.Delete.Failures > 0:
 		return "the driver fails to delete it; the next attempt is at " + timestamp(m.Delete.Until)
 	case m.Phase == deleting:
@@ -84,37 +94,55 @@ func (d *decision) purpose(name string, needed bool) string {
 	case !m.Missing.IsZero() && !view.linked():
 		return "the driver has not listed it since " + timestamp(m.Missing)
 	case m.Ready.IsZero() && !view.ready() && !m.Adopted:
-		return "it has until " + timestamp(m.Created.Add(d.JoinTimeout)) + " to become Ready"
+		return "it has until " + timestamp(m.Created.Add(e.in.JoinTimeout)) + " to become Ready"
 	case view.ready() && view.busy() || m.consolidating():
-		return d.keptBecause(name)
-	case d.paused():
+		return e.busyPurpose(m)
+	case e.pause.active(e.in.now):
 		return "most of the pool's hosts have failed, so it stays until they return or a new one is Ready, at most until " +
-			timestamp(d.plan.state.Pause.Since.Add(maxPause))
+			timestamp(e.pause.Since.Add(maxPause))
 	case len(view.claims) == 0:
-		return "it has no slot, and stays until " + timestamp(m.Unclaimed.Add(d.JoinTimeout))
+		return "it has no slot, and stays until " + timestamp(m.Unclaimed.Add(e.in.JoinTimeout))
 	case !view.ready():
 		return "its node has not been Ready since " + timestamp(m.NotReady)
 	}
-	return d.idlePurpose(name, needed)
+	return e.idlePurpose(m)
 }
 
-func (d *decision) atMinimum() bool {
-	return d.count(func(m machine, view member) bool { return m.Phase == running && view.ready() }) <= d.Min
+// busyPurpose is purpose for a node with workloads.
+func (e *explainer) busyPurpose(m *poolMachine) string {
+	if m.consolidating() {
+		return "its pods are moving to other nodes"
+	}
+	if why := e.obstacles[m.name]; why != "" {
+		return why
+	}
+	switch n := len(reschedulablePods(m.view)); n {
+	case 0:
+		return "its pods are terminating"
+	case 1:
+		return "it runs 1 pod"
+	default:
+		return fmt.Sprintf("it runs %d pods", n)
+	}
 }
 
 // idlePurpose is purpose for a Ready node without workloads.
-func (d *decision) idlePurpose(name string, needed bool) string {
-	switch m := d.machines[name]; {
+func (e *explainer) idlePurpose(m *poolMachine) string {
+	switch {
 	case m.Phase == draining:
 		return "it is idle, and is being drained"
 	case m.protected():
 		return m.protection()
-	case needed:
+	case e.needed[m.name]:
 		return "Pending pods fit on it"
-	case d.atMinimum():
-		return fmt.Sprintf("the pool's minimum is %d", d.Min)
-	case !d.lasted(m.Idle, d.IdleTime):
-		return "it is idle, and stays until " + timestamp(m.Idle.Add(d.IdleTime))
+	case e.atMinimum():
+		return fmt.Sprintf("the pool's minimum is %d", e.in.Min)
+	case !e.in.lasted(m.Idle, e.in.IdleTime):
+		return "it is idle, and stays until " + timestamp(m.Idle.Add(e.in.IdleTime))
 	}
 	return "it is idle, but it or the autoscaler has only just started"
+}
+
+func (e *explainer) atMinimum() bool {
+	return e.machines.count(func(m *poolMachine) bool { return m.Phase == running && m.view.ready() }) <= e.in.Min
 }

@@ -4,7 +4,6 @@
 package autoscale
 
 import (
-	"cmp"
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
@@ -97,25 +96,6 @@ func (l localVolumes) on(view member) []string {
 	return names
 }
 
-// trackProtection records what protects a machine, so that the protection outlasts the machine's Node, its claim and its pods.
-func (d *decision) trackProtection(name string) {
-	m, view := d.machines[name], d.members[name]
-	if view.node != nil {
-		m.Annotation = poolstore.ProtectingAnnotation(view.node)
-	}
-	view.nodeName = cmp.Or(view.nodeName, m.Node) // the claim may have ended since the last step
-	switch {
-	case d.DeleteLocalVolumes:
-		m.Volumes = nil
-	case !slices.Contains(d.cluster.unreadable, resourceVolumes):
-		names := slices.Concat(m.Volumes, d.volumes.on(view))
-		names = slices.DeleteFunc(names, func(volume string) bool { return !d.volumes.bound[volume] })
-		slices.Sort(names)
-		m.Volumes = slices.Compact(names)
-	}
-	d.machines[name] = m
-}
-
 // protection returns why the machine may not be deleted in any state, or "".
 func (m machine) protection() string {
 	switch {
@@ -128,24 +108,3 @@ func (m machine) protection() string {
 }
 
 func (m machine) protected() bool { return m.protection() != "" }
-
-// simulatedVolumes returns the cluster's volumes. One that names a reusable slot fits every new machine, because the next host gets
-// such a slot first.
-func (d *decision) simulatedVolumes() []*v1.PersistentVolume {
-	if len(d.reusable) == 0 {
-		return d.cluster.objects.Volumes
-	}
-	isNew := v1.NodeSelectorRequirement{Key: v1.LabelHostname, Operator: v1.NodeSelectorOpNotIn}
-	for _, node := range d.cluster.nodes {
-		isNew.Values = append(isNew.Values, node.Labels[v1.LabelHostname])
-	}
-	terms := []v1.NodeSelectorTerm{{MatchExpressions: []v1.NodeSelectorRequirement{isNew}}}
-	volumes := slices.Clone(d.cluster.objects.Volumes)
-	for i, volume := range volumes {
-		if slices.ContainsFunc(poolstore.NodesNamedBy(volume), func(node string) bool { return slices.Contains(d.reusable, node) }) {
-			volumes[i] = new(*volume)
-			volumes[i].Spec.NodeAffinity = &v1.VolumeNodeAffinity{Required: &v1.NodeSelector{NodeSelectorTerms: terms}}
-		}
-	}
-	return volumes
-}

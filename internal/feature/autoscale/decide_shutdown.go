@@ -46,30 +46,36 @@ func gracePeriod(pod *v1.Pod, limit time.Duration) time.Duration {
 
 func isToBeDeleted(taint v1.Taint) bool { return taint.Key == taintToBeDeleted }
 
-// shutDown evicts the pods that remain on a machine in the phase deleting, and reports whether its removal must wait for them.
-func (d *decision) shutDown(name string) (waiting bool) {
-	m, view := d.machines[name], d.members[name]
+// shutdownEvictor terminates the pods that remain on a machine in the phase deleting, wave by wave.
+type shutdownEvictor struct {
+	now  time.Time
+	plan *plan
+}
+
+// shutDown takes one step of a machine's shutdown, and reports whether its removal must wait for pods.
+func (e shutdownEvictor) shutDown(m *poolMachine) (waiting bool) {
+	view := m.view
 	vanished := !m.Missing.IsZero() && !view.ready()
 	if view.node == nil || view.absent || vanished {
 		return false
 	}
-	for m.Shutdown.Wave < drain.WaveNone && !d.continueWave(&m.Shutdown, view) {
+	for m.Shutdown.Wave < drain.WaveNone && !e.continueWave(&m.Shutdown, view) {
 		m.Shutdown = shutdown{Wave: m.Shutdown.Wave + 1}
 	}
-	d.machines[name] = m
 	if m.Shutdown.Wave >= drain.WaveNone {
 		return false
 	}
 	if !slices.ContainsFunc(view.node.Spec.Taints, isToBeDeleted) {
-		d.plan.taint = append(d.plan.taint, view.node)
+		e.plan.taint = append(e.plan.taint, view.node)
 	}
-	d.plan.next = shortPeriod
+	e.plan.next = shortPeriod
 	return true
 }
 
 // continueWave takes one step of a wave, and reports whether the wave needs more.
-func (d *decision) continueWave(s *shutdown, view member) (waiting bool) {
-	first, patient := s.Steps == 0, s.Steps < waveSteps
+func (e shutdownEvictor) continueWave(s *shutdown, view member) (waiting bool) {
+	first := s.Steps == 0
+	patient := s.Steps < waveSteps
 	s.Steps = min(s.Steps+1, waveSteps)
 	for _, pod := range view.pods {
 		created := pod.CreationTimestamp.Time
@@ -79,20 +85,21 @@ func (d *decision) continueWave(s *shutdown, view member) (waiting bool) {
 		if created.After(s.Newest) {
 			s.Newest = created
 		}
-		grace, evicts := gracePeriod(pod, drain.MaxShutdownGrace), pod.DeletionTimestamp == nil && patient
+		grace := gracePeriod(pod, drain.MaxShutdownGrace)
+		evicts := pod.DeletionTimestamp == nil && patient
 		if evicts {
-			d.plan.evict = append(d.plan.evict, eviction{pod, new(int64(grace / time.Second))})
+			e.plan.evict = append(e.plan.evict, eviction{pod, new(int64(grace / time.Second))})
 		}
 		if first || evicts {
-			s.await(pod, d.now.Add(grace))
+			s.await(pod, e.now.Add(grace))
 		}
-		waiting = waiting || evicts || pod.DeletionTimestamp != nil && d.now.Before(s.Until)
+		waiting = waiting || evicts || pod.DeletionTimestamp != nil && e.now.Before(s.Until)
 	}
 	if waiting || s.Wave != drain.WaveOthers || len(drain.Volumes(view.node, view.pods)) == 0 {
 		return waiting
 	}
 	// The volumes of the last pod are unstaged only after it has ended.
-	return patient || d.now.Before(s.Until)
+	return patient || e.now.Before(s.Until)
 }
 
 // await extends the wave until a pod's grace period has ended, which is at the latest at end.
@@ -103,12 +110,10 @@ func (s *shutdown) await(pod *v1.Pod, end time.Time) {
 	s.Until = latest(s.Until, end.Add(drain.GraceMargin))
 }
 
-// cancelShutdown undoes shutDown for a machine that is not being deleted.
-func (d *decision) cancelShutdown(name string) {
-	m, node := d.machines[name], d.members[name].node
+// cancel undoes shutDown for a machine that is not being deleted.
+func (e shutdownEvictor) cancel(m *poolMachine) {
 	m.Shutdown = shutdown{}
-	d.machines[name] = m
-	if node != nil && slices.ContainsFunc(node.Spec.Taints, isToBeDeleted) {
-		d.plan.untaint = append(d.plan.untaint, node)
+	if node := m.view.node; node != nil && slices.ContainsFunc(node.Spec.Taints, isToBeDeleted) {
+		e.plan.untaint = append(e.plan.untaint, node)
 	}
 }

@@ -27,8 +27,9 @@ const (
 
 // doomed is a machine in the phase deleting, with a node that terminates evicted pods.
 type doomed struct {
-	d    *decision
-	view member
+	evictor shutdownEvictor
+	machine *poolMachine
+	view    member
 	// denied rejects all evictions, stuck keeps pods from ending, and recreates replaces each pod that has ended.
 	denied, stuck, recreates bool
 	// evictions has the names of the evicted pods, one element for each step that evicted any.
@@ -38,15 +39,17 @@ type doomed struct {
 func newDoomed(pods ...*v1.Pod) *doomed {
 	node := &v1.Node{Status: v1.NodeStatus{Conditions: []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue}}}}
 	return &doomed{
-		d:    &decision{observation: observation{now: epoch}, machines: map[string]machine{"m": {Phase: deleting}}},
-		view: member{node: node, pods: pods},
+		evictor: shutdownEvictor{now: epoch},
+		machine: &poolMachine{machine: machine{Phase: deleting}},
+		view:    member{node: node, pods: pods},
 	}
 }
 
 func (m *doomed) step() (waiting bool) {
-	m.d.plan, m.d.members = plan{}, map[string]member{"m": m.view}
-	waiting = m.d.shutDown("m")
-	m.d.now = m.d.now.Add(shortPeriod)
+	m.evictor.plan = &plan{}
+	m.machine.view = m.view
+	waiting = m.evictor.shutDown(m.machine)
+	m.evictor.now = m.evictor.now.Add(shortPeriod)
 	for i, pod := range m.view.pods {
 		if pod.DeletionTimestamp == nil || m.stuck {
 			continue
@@ -54,14 +57,14 @@ func (m *doomed) step() (waiting bool) {
 		m.view.pods[i] = nil
 		if m.recreates {
 			m.view.pods[i] = pod.DeepCopy()
-			m.view.pods[i].DeletionTimestamp, m.view.pods[i].CreationTimestamp = nil, metav1.NewTime(m.d.now)
+			m.view.pods[i].DeletionTimestamp, m.view.pods[i].CreationTimestamp = nil, metav1.NewTime(m.evictor.now)
 		}
 	}
 	m.view.pods = slices.DeleteFunc(m.view.pods, func(pod *v1.Pod) bool { return pod == nil })
 	var names []string
-	for _, e := range m.d.plan.evict {
+	for _, e := range m.evictor.plan.evict {
 		if !m.denied {
-			e.pod.DeletionTimestamp = new(metav1.NewTime(m.d.now))
+			e.pod.DeletionTimestamp = new(metav1.NewTime(m.evictor.now))
 			names = append(names, fmt.Sprint(e.pod.Name, ":", *e.graceSeconds))
 		}
 	}
@@ -133,7 +136,7 @@ func TestShutDown(t *testing.T) {
 			setup: func(m *doomed) {
 				m.denied = true
 				m.step()
-				m.denied, m.d.now = false, m.d.now.Add(time.Hour)
+				m.denied, m.evictor.now = false, m.evictor.now.Add(time.Hour)
 			},
 		},
 	} {

@@ -4,143 +4,120 @@
 package autoscale
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	v1 "k8s.io/api/core/v1"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 )
 
-func (d *decision) reject(pod *v1.Pod, why string) {
-	d.plan.verdicts = append(d.plan.verdicts, verdict{pod: pod, message: "Pool " + d.Pool + " starts no machine for this pod: " + why})
-}
-
-// leave rejects a pod in favor of another pool, without declining it to the pools that come later.
-func (d *decision) leave(pod *v1.Pod, why string) {
-	d.reject(pod, why)
-	d.plan.verdicts[len(d.plan.verdicts)-1].deferred = true
+// provisioner finds machines for the pending pods.
+type provisioner struct {
+	in       *snapshot
+	machines *machineSet
+	launcher *launcher
+	plan     *plan
 }
 
 // scaleUp packs the pending pods onto booting and new machines, keeps the minimum, and returns the machines that pods wait for.
-func (d *decision) scaleUp() (needed map[string]bool) {
-	if len(d.cluster.unreadable) > 0 && len(d.pending) > 0 {
-		d.notify(v1.EventTypeWarning, "PermissionsMissing", "Machines may start in vain, or be deleted with local volumes: "+
-			"let the autoscaler's service account list and watch %s",
-			strings.Join(d.cluster.unreadable, ", "))
+func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
+	if unreadable := p.in.cluster.unreadable; len(unreadable) > 0 && len(pending) > 0 {
+		p.plan.notify(v1.EventTypeWarning, "PermissionsMissing", "Machines may start in vain, or be deleted with local volumes: "+
+			"let the autoscaler's service account list and watch %s", strings.Join(unreadable, ", "))
 	}
-	d.keepBackoffs()
-	settling, daemons := d.settle(), d.cluster.admitted(d.daemons)
-	template := d.learn(daemons, settling)
-	allowed, limit := d.allowance()
-	if why := d.creationPause(); why != "" {
-		allowed, limit = 0, why
+	p.plan.state.Groups = remainingBackoffs(p.in.state.Groups, pending, p.in.now)
+	settling := p.settle()
+	daemons := p.in.cluster.admitted(p.in.daemons)
+	learner := templateLearner{configured: p.in.Template, daemons: daemons, now: p.in.now}
+	p.plan.state.Learned = learner.learn(p.in.state.Learned, p.machines.all, settling)
+
+	allowed, limit := p.launcher.allowance()
+	if why := p.plan.state.Pause.creationObstacle(p.in.now); why != "" {
+		allowed = 0
+		limit = why
 	}
-	needed = map[string]bool{}
-	if candidates := d.candidates(); len(candidates) > 0 {
-		p := &packing{decision: d, sim: d.simulate(), shape: newShape(template, daemons), allowed: allowed, limit: limit, needed: needed}
-		if l := d.plan.state.Learned; l.Template != nil {
-			p.configured = new(newShape(d.Template, daemons))
-		}
-		p.backOffDeclined(candidates, settling)
+	if candidates := p.candidates(pending); len(candidates) > 0 {
+		packer := p.newPacker(daemons, allowed, limit)
+		backoff := podBackoff{in: p.in, machines: p.machines, plan: p.plan, sim: packer.sim, settling: settling}
+		backoff.delayDeclined(candidates, packer.shape)
 		// A new node that contradicts the template has just changed it. The pods that it was started for need a backoff too.
-		if l := d.state.Learned; len(settling) > 0 && l.Template != nil && l.Values == d.plan.state.Learned.Values {
-			promised := *p
-			promised.shape = newShape(*l.Template, daemons)
-			promised.backOffDeclined(candidates, settling)
+		if l := p.in.state.Learned; len(settling) > 0 && l.Template != nil && l.Values == p.plan.state.Learned.Values {
+			backoff.delayDeclined(candidates, newShape(*l.Template, daemons))
 		}
-		p.pack(candidates)
+		needed = packer.pack(candidates)
 	}
-	for d.countTowardMinimum() < d.Min && len(d.plan.create) < allowed {
-		d.start(fmt.Sprintf("the minimum of %d", d.Min))
-	}
+	p.launcher.keepMinimum(allowed)
 	return needed
 }
 
-// countTowardMinimum omits the machines that are kept although they have not worked for the idle time.
-func (d *decision) countTowardMinimum() (n int) {
-	for name, m := range d.machines {
-		lost := (m.protected() || d.unverified(name)) && d.lasted(m.NotReady, max(d.IdleTime, noticeTime))
-		if m.Phase != deleting && !lost {
-			n++
+// settle returns the machines for which the scheduler's time to use a new node ends in this step.
+func (p *provisioner) settle() (settling map[string]bool) {
+	settling = map[string]bool{}
+	for _, m := range p.machines.all {
+		// A device plugin publishes its resources only some time after the node is Ready.
+		complete := p.in.Template.offeredBy(m.view.node) || p.in.lasted(m.Created, p.in.JoinTimeout)
+		if !m.Settled && p.in.lasted(m.Ready, settleTime) && complete {
+			m.Settled = true
+			settling[m.name] = true
 		}
 	}
-	return n
+	return settling
 }
 
-// start records a new machine, and returns its name.
-func (d *decision) start(why string) string {
-	name := d.newNames[len(d.plan.create)]
-	d.machines[name] = newMachine(d.now, d.DriverTimeout)
-	d.plan.verification.verified[name] = true
-	d.plan.create = append(d.plan.create, name)
-	d.plan.next = shortPeriod
-	d.notify(v1.EventTypeNormal, "ScaleUp", "Creating machine %s for %s", name, why)
-	return name
-}
-
-func timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
-
-func (d *decision) count(match func(machine, member) bool) (n int) {
-	for name, m := range d.machines {
-		if match(m, d.members[name]) {
-			n++
+// candidates returns the pods to pack: by turn, by priority, and then the largest first, which packs tightly.
+func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
+	blind := slices.ContainsFunc(p.in.cluster.unreadable, func(resource string) bool {
+		return resource == resourceClaims || resource == resourceVolumes || resource == resourceStorageClasses
+	})
+	for _, pod := range pending {
+		turn, other := p.in.order.turnFor(pod, p.in.now)
+		switch {
+		case p.in.belowCutoff(pod):
+			p.plan.reject(p.in.Pool, pod, fmt.Sprintf("the pod's priority is below %d (autoscale.priorityCutoff)", p.in.PriorityCutoff))
+		case turn == turnTaken:
+			p.plan.leave(p.in.Pool, pod, "pool "+other+" starts one")
+		default:
+			if blind {
+				pod = new(*pod)
+				pod.Spec.Volumes = nil
+			}
+			requests := fit.Requests(pod)
+			candidates = append(candidates, candidate{
+				pod:    pod,
+				cpu:    requests.Cpu().MilliValue(),
+				memory: requests.Memory().Value(),
+				turn:   turn,
+				other:  other,
+			})
 		}
 	}
-	return n
+	slices.SortFunc(candidates, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(a.turn, b.turn), cmp.Compare(corev1helpers.PodPriority(b.pod), corev1helpers.PodPriority(a.pod)),
+			cmp.Compare(b.cpu, a.cpu), cmp.Compare(b.memory, a.memory), cmp.Compare(a.pod.UID, b.pod.UID))
+	})
+	return candidates
 }
 
-// allowance returns how many machines this step may create, and why no more. The reason is empty if the next step may continue.
-func (d *decision) allowance() (allowed int, limit string) {
-	allowed = len(d.newNames)
-	bound := func(n int, why string) {
-		n = max(n, 0)
-		if n < allowed || n == allowed && limit == "" {
-			allowed, limit = n, why
-		}
+// newPacker takes the admitted pods of all DaemonSets, and the launcher's allowance.
+func (p *provisioner) newPacker(daemons []*v1.Pod, allowed int, limit string) *packer {
+	packer := &packer{
+		in:       p.in,
+		machines: p.machines,
+		launcher: p.launcher,
+		plan:     p.plan,
+		sim:      newSimulation(p.in, p.machines),
+		shape:    newShape(p.in.Template, daemons),
+		allowed:  allowed,
+		limit:    limit,
+		needed:   map[string]bool{},
 	}
-	if r := d.plan.state.Create; d.now.Before(r.Until) {
-		bound(0, "the last machine failed to start; the next attempt is at "+timestamp(r.Until))
-	} else if r.Failures > 0 {
-		bound(1-d.count(d.starting), "after a failure, it starts one machine at a time")
+	if template := p.plan.state.Learned.Template; template != nil {
+		packer.configured = new(packer.shape)
+		packer.shape = newShape(*template, daemons)
 	}
-	bound(d.Max-len(d.machines), fmt.Sprintf("it has reached its maximum of %d machines", d.Max))
-	bound(d.freeSlots-d.count(d.needsSlot), "it has no free slot; raise its size")
-	return allowed, limit
-}
-
-// starting reports whether a machine that the autoscaler has created may still become Ready for the first time.
-func (d *decision) starting(m machine, _ member) bool {
-	return m.Phase == running && m.Ready.IsZero() && !m.Adopted && !d.lasted(m.Created, d.JoinTimeout)
-}
-
-// needsSlot reports whether a machine without a slot may still claim one.
-func (d *decision) needsSlot(m machine, view member) bool {
-	return m.Phase == running && len(view.claims) == 0 && !view.released && !d.lasted(m.Unclaimed, d.JoinTimeout)
-}
-
-// boots reports whether a machine is expected to become a node that the scheduler has yet to fill.
-func (d *decision) boots(name string) bool {
-	m, view := d.machines[name], d.members[name]
-	return !m.Settled && m.Phase != deleting && (m.Missing.IsZero() || view.connected()) &&
-		(view.token || len(view.claims) > 0) && !d.lasted(m.Created, d.JoinTimeout)
-}
-
-// booting reports whether any machine boots, or is created in this step.
-func (d *decision) booting() bool {
-	for name := range d.machines {
-		if d.boots(name) {
-			return true
-		}
-	}
-	return len(d.plan.create) > 0
-}
-
-// usable reports whether a machine has settled and accepts pods, or would once the autoscaler has removed its own cordon.
-func (d *decision) usable(name string) bool {
-	m, view := d.machines[name], d.members[name]
-	if !m.Settled || m.Phase == deleting || !view.connected() {
-		return false
-	}
-	return !view.node.Spec.Unschedulable || m.Phase != running || slices.Contains(d.cordoned, view.node.Name)
+	return packer
 }

@@ -10,6 +10,21 @@
 // A machine's name ends in the ID of its single-use token, and so does the ID of its claim. The list and the claims therefore suffice
 // to map machines to Nodes after the state is lost.
 //
+// # The parts of a decision
+//
+// Each concern is a small type, and reconcile runs them in this order. They share a read-only snapshot of the inputs, the machineSet
+// with the records, and the plan. A machine's phase changes only through the transitions in phase.go.
+//
+//	tracker, verifier     update the records, and know which machines belong to this cluster
+//	outageDetector        pauses deletion while most hosts have failed
+//	failureHandler        deletes the machines that never joined, have vanished or have stopped working
+//	consolidationMonitor  awaits the replacement of an evicted pod
+//	provisioner           scales up, with the templateLearner, the podBackoff, the packer and the launcher
+//	consolidator          evicts the pods of a machine that the drainSimulator can place elsewhere
+//	idleRemover           drains and deletes idle machines
+//	terminator            derives the effects from the phases, with the shutdownEvictor
+//	explainer             reports why each machine exists
+//
 // # The template
 //
 // The configured Template describes a new machine until one is Ready. From then on, the majority of the machines' Nodes corrects it, and

@@ -101,16 +101,16 @@ func (o order) turnFor(pod *v1.Pod, now time.Time) (_ turn, other string) {
 	return turnOpen, ""
 }
 
-// makeOffer derives the offer from the verdicts.
-func (d *decision) makeOffer() {
-	if len(d.order.before)+len(d.order.after) == 0 {
-		return
+// makeOffer derives the offer from the verdicts. It is zero if there is no other pool.
+func makeOffer(in *snapshot, machines *machineSet, verdicts []verdict) offer {
+	if len(in.order.before)+len(in.order.after) == 0 {
+		return offer{}
 	}
 	// A call of create and one of list lie between two offers. The rounding limits the writes of an unchanged offer to one a minute.
-	o := offer{Version: offerVersion, Pool: d.Pool, Until: d.now.Truncate(time.Minute).Add(2*time.Minute + 2*d.DriverTimeout).UTC()}
-	for _, v := range d.plan.verdicts {
+	o := offer{Version: offerVersion, Pool: in.Pool, Until: in.now.Truncate(time.Minute).Add(2*time.Minute + 2*in.DriverTimeout).UTC()}
+	for _, v := range verdicts {
 		switch {
-		case v.starting || d.listed == nil && listsPod(d.order.own.Starting, v.pod) && d.booting():
+		case v.starting || in.listed == nil && listsPod(in.order.own.Starting, v.pod) && machines.anyBoots():
 			o.Starting = append(o.Starting, keyOf(v.pod))
 		case !v.deferred:
 			o.Declined = append(o.Declined, keyOf(v.pod))
@@ -118,9 +118,10 @@ func (d *decision) makeOffer() {
 	}
 	o.Starting = o.Starting[:min(len(o.Starting), maxOfferPods)]
 	if len(o.Declined) > maxOfferPods {
-		o.Declined, o.DeclinesRest = nil, true
+		o.Declined = nil
+		o.DeclinesRest = true
 	}
 	slices.Sort(o.Starting)
 	slices.Sort(o.Declined)
-	d.plan.offer = o
+	return o
 }

@@ -55,25 +55,31 @@ func (t Template) hash() string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// learn updates the learned template, and returns the template of a new machine. settling has the machines that settle in this step.
-func (d *decision) learn(daemons []*v1.Pod, settling map[string]bool) Template {
-	l, values := d.state.Learned, d.Template.hash()
-	if l.Values != values {
-		l = learned{Values: values, Since: d.now}
+// templateLearner corrects the configured template with what the machines' Nodes show.
+type templateLearner struct {
+	configured Template
+	// daemons has the admitted pods of all DaemonSets.
+	daemons []*v1.Pod
+	now     time.Time
+}
+
+// learn returns l with the evidence of this step. settling has the machines that settle in it.
+func (t templateLearner) learn(l learned, machines []*poolMachine, settling map[string]bool) learned {
+	if values := t.configured.hash(); l.Values != values {
+		l = learned{Values: values, Since: t.now}
 	}
 	var samples []Template
-	for _, name := range d.names {
-		m, view := d.machines[name], d.members[name]
-		if !view.connected() || m.Ready.IsZero() || m.Created.Before(l.Since) {
+	for _, m := range machines {
+		if !m.view.connected() || m.Ready.IsZero() || m.Created.Before(l.Since) {
 			continue
 		}
 		if !m.Settled && l.Template != nil { // agents may still be adding labels and resources
 			continue
 		}
-		s := d.sample(view, daemons)
+		s := t.sample(m.view)
 		// Only the taints of a new node are typical. An administrator has set those that appear later.
-		s.Taints = slices.DeleteFunc(s.Taints, func(t v1.Taint) bool {
-			return !settling[name] && (l.Template == nil || !slices.Contains(l.Template.Taints, t))
+		s.Taints = slices.DeleteFunc(s.Taints, func(taint v1.Taint) bool {
+			return !settling[m.name] && (l.Template == nil || !slices.Contains(l.Template.Taints, taint))
 		})
 		if len(s.Labels)+len(s.Taints)+len(s.Allocatable) <= maxSampleEntries {
 			samples = append(samples, s)
@@ -81,16 +87,12 @@ func (d *decision) learn(daemons []*v1.Pod, settling map[string]bool) Template {
 		}
 	}
 	if len(samples) > 0 {
-		l.Template = new(d.Template.corrected(samples))
+		l.Template = new(t.configured.corrected(samples))
 	}
 	if len(samples) > 1 {
-		l.Confirmed = latest(l.Confirmed, d.now.Truncate(trustTime/4)) // the rounding spares writes of the state
+		l.Confirmed = latest(l.Confirmed, t.now.Truncate(trustTime/4)) // the rounding spares writes of the state
 	}
-	d.plan.state.Learned = l
-	if l.Template == nil {
-		return d.Template
-	}
-	return *l.Template
+	return l
 }
 
 func latest(a, b time.Time) time.Time {
@@ -101,7 +103,7 @@ func latest(a, b time.Time) time.Time {
 }
 
 // sample returns a machine's Node as a template.
-func (d *decision) sample(view member, daemons []*v1.Pod) Template {
+func (t templateLearner) sample(view member) Template {
 	s := Template{Labels: map[string]string{}, Allocatable: v1.ResourceList{}}
 	for key, value := range view.node.Labels {
 		s.Labels[key] = strings.ReplaceAll(value, view.node.Name, namePlaceholder)
@@ -113,14 +115,14 @@ func (d *decision) sample(view member, daemons []*v1.Pod) Template {
 		}
 	}
 	// A configured resource that the node lacks may yet come from a device plugin.
-	maps.Copy(s.Allocatable, d.Template.Allocatable)
+	maps.Copy(s.Allocatable, t.configured.Allocatable)
 	for name, quantity := range view.node.Status.Allocatable {
 		if !quantity.IsZero() {
 			s.Allocatable[name] = quantity
 		}
 	}
 	for _, pod := range view.pods {
-		for name, quantity := range unforeseenRequests(pod, daemons) {
+		for name, quantity := range unforeseenRequests(pod, t.daemons) {
 			if left, ok := s.Allocatable[name]; ok && quantity.Sign() > 0 {
 				left = left.DeepCopy()
 				left.Sub(quantity)

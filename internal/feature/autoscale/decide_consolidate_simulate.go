@@ -1,0 +1,190 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+)
+
+// maxPlacements limits the pods that one step simulates. The machines with the most pods wait until the others are gone.
+const maxPlacements = 5000
+
+// drainSimulator finds out whether all pods of a machine may be evicted and fit on other nodes. It changes neither a record nor the plan.
+type drainSimulator struct {
+	in    *snapshot
+	rules *disruptions
+	// backoffs delays, by group, the pods whose last replacement failed.
+	backoffs map[string]retry
+	sim      *fit.Cluster
+	// preempted has the expendable pods, which sim lacks, because the scheduler preempts them for any other.
+	preempted []*v1.Pod
+	// ordinary and own name the Nodes outside and inside the pool that may take pods.
+	ordinary, own []string
+	// staying counts the machines that stay, and placements the pods that were simulated.
+	staying, placements int
+}
+
+func newDrainSimulator(in *snapshot, machines *machineSet, backoffs map[string]retry) *drainSimulator {
+	s := &drainSimulator{
+		in:       in,
+		rules:    newDisruptions(in.cluster, in.volumes, in.now),
+		backoffs: backoffs,
+		sim:      newSimulation(in, machines),
+		staying:  machines.count((*poolMachine).stays),
+	}
+	for _, pod := range in.cluster.pods {
+		if in.expendable(pod, in.now) {
+			s.sim.Unplace(pod, assignedNode(pod))
+			s.preempted = append(s.preempted, pod)
+		}
+	}
+	for _, node := range in.cluster.nodes {
+		if !metav1.HasLabel(node.ObjectMeta, poolstore.LabelPool) && (member{node: node}).ready() {
+			s.ordinary = append(s.ordinary, node.Name)
+		}
+	}
+	for _, m := range machines.all {
+		switch {
+		case m.view.connected() && !m.stays():
+			// The idleRemover cordons an idle machine during a consolidation, because pods on it would only keep that one instead.
+			simulateCordon(s.sim, m.view.node.Name)
+		case m.Phase == running && m.stays():
+			s.own = append(s.own, m.view.node.Name)
+		}
+	}
+	for _, host := range machines.manualHosts() {
+		s.own = append(s.own, host.node.Name)
+	}
+	slices.Sort(s.own)
+	return s
+}
+
+// assess returns a machine's pods in the order of their eviction, or why they cannot all be rescheduled.
+func (s *drainSimulator) assess(m *poolMachine) (pods []*v1.Pod, why string) {
+	if why := cmp.Or(s.machineObstacle(m), s.podObstacle(m.view)); why != "" {
+		return nil, why
+	}
+	if s.placements >= maxPlacements {
+		return nil, "machines with fewer pods are consolidated first"
+	}
+	pods = s.inEvictionOrder(reschedulablePods(m.view))
+	if why := s.simulateDrain(m, pods); why != "" {
+		return nil, why
+	}
+	return pods, ""
+}
+
+// simulateDrain cordons a machine's node and reschedules its pods in order. It returns why one of them cannot be rescheduled, or "".
+func (s *drainSimulator) simulateDrain(m *poolMachine, pods []*v1.Pod) string {
+	node := m.view.node.Name
+	begun := m.consolidating() && m.Move.Progress.After(m.Move.Started)
+	defer s.sim.Undo(s.sim.Mark())
+	if slices.ContainsFunc(pods, neverPreempts) {
+		for _, pod := range s.preempted {
+			s.sim.Place(pod, assignedNode(pod))
+		}
+	}
+	held := map[*v1.Pod]fit.Preferences{}
+	for _, pod := range pods {
+		if !begun { // a preference that holds only halfway through the consolidation must not stop it
+			held[pod] = s.sim.Held(pod, node)
+		}
+	}
+	simulateCordon(s.sim, node)
+	machines := slices.DeleteFunc(slices.Clone(s.own), func(other string) bool { return other == node })
+	destinations := map[*v1.Pod]string{}
+	for _, pod := range pods {
+		s.placements++
+		s.sim.Unplace(pod, node)
+		// If an ordinary node has room, the machines' PreferNoSchedule taint outweighs the pod's preferences.
+		nodes := slices.Concat(s.sim.Satisfying(held[pod], s.ordinary), s.ordinary, s.sim.Satisfying(held[pod], machines), machines)
+		i := s.sim.FirstFit(pod, nodes)
+		if i < 0 {
+			return "pod " + podName(pod) + " fits on no other node"
+		}
+		destinations[pod] = nodes[i]
+		s.sim.Place(pod, nodes[i])
+	}
+	for _, pod := range pods {
+		s.sim.Unplace(pod, destinations[pod])
+		if len(s.sim.Satisfying(held[pod], []string{destinations[pod]})) == 0 {
+			return "a move of pod " + podName(pod) + " would break a scheduling preference"
+		}
+		s.sim.Place(pod, destinations[pod])
+	}
+	return ""
+}
+
+func neverPreempts(pod *v1.Pod) bool {
+	return pod.Spec.PreemptionPolicy != nil && *pod.Spec.PreemptionPolicy == v1.PreemptNever
+}
+
+func assignedNode(pod *v1.Pod) string { return cmp.Or(pod.Spec.NodeName, pod.Status.NominatedNodeName) }
+
+func (s *drainSimulator) machineObstacle(m *poolMachine) string {
+	switch {
+	case len(s.in.cluster.unreadable) > 0:
+		return "consolidation needs the RBAC permission to list and watch " + strings.Join(s.in.cluster.unreadable, ", ")
+	case m.protected():
+		return m.protection()
+	case !s.in.listed[m.name]:
+		return "the driver does not list it"
+	case s.in.now.Before(m.Moves.Until):
+		return "its last consolidation failed; the next attempt is at " + timestamp(m.Moves.Until)
+	case s.in.Min > 0 && s.staying <= s.in.Min:
+		return fmt.Sprintf("the pool's minimum is %d", s.in.Min)
+	}
+	return ""
+}
+
+// podObstacle names the first pod by name that keeps its machine, so that the reason is the same in each step.
+func (s *drainSimulator) podObstacle(view member) (first string) {
+	for _, pod := range view.indispensable() {
+		if pod.DeletionTimestamp != nil {
+			continue
+		}
+		why := s.rules.pins(pod)
+		if until := s.backoffs[groupOf(pod)].Until; why == "" && s.in.now.Before(until) {
+			why = "belongs to a controller whose last move failed; the next attempt is at " + timestamp(until)
+		}
+		if why == "" {
+			continue
+		}
+		why = "pod " + podName(pod) + " " + why
+		if first == "" || why < first {
+			first = why
+		}
+	}
+	return first
+}
+
+// deferral returns why the evictions must wait, or "". Unlike an obstacle of assess, such a reason is expected after each eviction.
+func (s *drainSimulator) deferral(pods []*v1.Pod) string {
+	for _, pod := range pods {
+		if why := s.rules.defers(pod); why != "" {
+			return "pod " + podName(pod) + " " + why
+		}
+	}
+	return ""
+}
+
+// inEvictionOrder puts the pods first that are hardest to replace, which spares the others: those that failed before, and large ones.
+func (s *drainSimulator) inEvictionOrder(pods []*v1.Pod) []*v1.Pod {
+	keys := make(map[*v1.Pod][]int64, len(pods))
+	for _, pod := range pods {
+		requests := fit.Requests(pod)
+		keys[pod] = []int64{int64(s.backoffs[groupOf(pod)].Failures), requests.Cpu().MilliValue(), requests.Memory().Value()}
+	}
+	slices.SortFunc(pods, func(a, b *v1.Pod) int { return cmp.Or(slices.Compare(keys[b], keys[a]), cmp.Compare(a.UID, b.UID)) })
+	return pods
+}

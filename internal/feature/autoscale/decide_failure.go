@@ -1,0 +1,104 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import v1 "k8s.io/api/core/v1"
+
+const reasonNeverJoined = "MachineNeverJoined"
+
+// failureHandler deletes the machines that were not created, never joined, have vanished or have stopped working.
+type failureHandler struct {
+	in       *snapshot
+	verifier *verifier
+	plan     *plan
+	// listDoubted is true if the list lacks a machine whose host is connected, so that it proves the absence of no other.
+	listDoubted bool
+}
+
+// handle deletes a machine that has failed, or reconsiders its deletion.
+func (h *failureHandler) handle(m *poolMachine) {
+	if m.Phase == deleting {
+		h.reconsider(m)
+		return
+	}
+	reason, why := h.failure(m)
+	if reason == "" {
+		return
+	}
+	m.beginDeletion()
+	h.plan.notify(v1.EventTypeWarning, reason, "Deleting machine %s, because %s", m.name, why)
+	if reason == reasonNeverJoined {
+		h.plan.joinFailures++
+	}
+	if reason == reasonNeverJoined && h.plan.state.Pause.active(h.in.now) {
+		h.plan.state.Pause.Since = h.in.now
+	}
+	if reason == reasonNeverJoined || h.in.results[m.name] == createFailed {
+		h.plan.state.Create = h.plan.state.Create.fail(h.in.now, createBackoff, maxCreateBackoff)
+	}
+}
+
+// reconsider cancels the deletion of a machine that has turned out to be in use or protected.
+func (h *failureHandler) reconsider(m *poolMachine) {
+	switch {
+	case m.view.connected() && m.view.busy():
+		m.cancelDeletion()
+		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", m.name, m.view.node.Name)
+	case m.protected() && !m.Deleted && !h.vanished(m):
+		m.cancelDeletion()
+		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", m.name, m.protection())
+	}
+}
+
+// failure returns the event reason and the explanation for deleting a machine other than for idleness, or "".
+func (h *failureHandler) failure(m *poolMachine) (reason, why string) {
+	claimed := len(m.view.claims) > 0
+	switch {
+	case h.in.results[m.name] == createFailed && !claimed:
+		return "MachineNotCreated", "its creation failed"
+	case h.in.mayBeInUse(m.view):
+	case h.vanished(m):
+		return classifyFailure(m, "MachineVanished", "the driver does not list it")
+	case h.verifier.unverified(m), m.protected():
+	case m.view.released && !claimed:
+		return classifyFailure(m, "MachineReleased", "the pool has released its host")
+	case h.plan.state.Pause.keeps(m, h.in.now):
+	case claimed:
+		return h.nodeFailure(m)
+	case h.in.lasted(m.Unclaimed, h.in.JoinTimeout):
+		return classifyFailure(m, "MachineUnclaimed", "it has held no slot for "+h.in.JoinTimeout.String())
+	}
+	return "", ""
+}
+
+// classifyFailure returns a failure as it is, or as a join failure if the machine has never been Ready.
+func classifyFailure(m *poolMachine, reason, why string) (string, string) {
+	if m.Ready.IsZero() && m.view.token {
+		return reasonNeverJoined, "it has never been a Ready node, and " + why
+	}
+	return reason, why
+}
+
+// vanished reports whether the list has lacked a machine for long enough, and can be trusted.
+func (h *failureHandler) vanished(m *poolMachine) bool {
+	wait := vanishTime
+	if !m.Listed && m.view.token && !m.view.used {
+		wait = noShowTime
+	}
+	return h.in.lasted(m.Missing, wait) && !m.Unlisted && !h.listDoubted
+}
+
+// nodeFailure is failure for a machine with a claim. A node that is not Ready may never confirm the termination of its evicted pods.
+func (h *failureHandler) nodeFailure(m *poolMachine) (reason, why string) {
+	switch view := m.view; {
+	case view.blocksRollout() || view.busy() && !view.evictedBy(h.in.now):
+	case m.Ready.IsZero():
+		if h.in.lasted(m.Created, h.in.JoinTimeout) {
+			return reasonNeverJoined, "its node is not Ready after " + h.in.JoinTimeout.String()
+		}
+	case !view.absent && view.busy() && h.in.lasted(m.NotReady, h.in.IdleTime): // the idleRemover deletes those that count as idle
+		return "MachineNotReady", "its node has not been Ready for " + h.in.IdleTime.String() + ", and its pods are evicted"
+	}
+	return "", ""
+}

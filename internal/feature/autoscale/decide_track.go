@@ -1,0 +1,131 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+)
+
+const reasonListIncomplete = "DriverListIncomplete"
+
+// tracker brings the records up to date with the observation. It changes no phase.
+type tracker struct {
+	in       *snapshot
+	machines *machineSet
+	verifier *verifier
+	plan     *plan
+}
+
+// adopt adds a record for each machine that the list, a token or a claim names. Its timeouts start now, as the state may just have been lost.
+func (t *tracker) adopt() {
+	known := maps.Clone(t.in.listed)
+	for name, view := range t.in.members {
+		known[name] = known[name] || view.token || view.named
+	}
+	for _, name := range slices.Sorted(maps.Keys(known)) {
+		if !known[name] || t.machines.has(name) {
+			continue
+		}
+		m := t.machines.add(name, newMachine(t.in.now, t.in.DriverTimeout))
+		m.Adopted = m.view.used || !m.view.token
+		if len(m.view.claims) == 0 { // only the lost record knew whether something protects the machine
+			t.verifier.forget(name)
+		}
+		t.plan.notify(v1.EventTypeNormal, "AdoptedMachine", "Machine %s had no record", name)
+	}
+}
+
+// track updates all records. It reports whether the list lacks a machine whose host is connected, and so proves the absence of no other.
+func (t *tracker) track() (listDoubted bool) {
+	for _, m := range t.machines.all {
+		t.trackDriver(m)
+		t.trackNode(m)
+		if t.trackUnlisted(m) {
+			listDoubted = true
+		}
+		t.trackProtection(m)
+		t.verifier.track(m)
+	}
+	return listDoubted
+}
+
+// trackDriver records the outcome of the last driver call, and whether the list shows the machine.
+func (t *tracker) trackDriver(m *poolMachine) {
+	switch t.in.results[m.name] {
+	case created, createFailed:
+		m.Appears = t.in.listedAt.Add(listLag)
+	case deleted:
+		m.Deleted = true
+		m.Delete = retry{}
+	case deleteFailed:
+		m.Delete = m.Delete.fail(t.in.now, deleteBackoff, maxDeleteBackoff)
+	}
+	listed := t.in.listed[m.name]
+	if listed || !t.in.listedAt.Before(m.Appears) {
+		m.Appears = time.Time{}
+	}
+	if listed {
+		m.Listed = true
+		m.Unlisted = false
+	}
+	m.Missing = t.in.since(!listed && m.Appears.IsZero(), m.Missing)
+}
+
+// trackNode updates the times that depend on the machine's claim, Node and pods.
+func (t *tracker) trackNode(m *poolMachine) {
+	view := m.view
+	if m.Ready.IsZero() && view.ready() && m.Phase == running {
+		m.Ready = t.in.now
+		t.plan.state.Create.Failures = 0
+		bootTime := t.in.now.Sub(m.Created).Round(time.Second)
+		t.plan.notify(v1.EventTypeNormal, "MachineReady", "Machine %s is node %s after %s", m.name, view.node.Name, bootTime)
+	}
+	m.Unclaimed = t.in.since(len(view.claims) == 0, m.Unclaimed)
+	m.NotReady = t.in.since(!view.ready(), m.NotReady)
+	m.Cordoned = t.in.since(m.Phase == draining && view.node != nil && view.node.Spec.Unschedulable, m.Cordoned)
+	m.Idle = t.in.since(len(view.claims) > 0 && !view.busy(), m.Idle)
+	if !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {
+		m.Idle = view.lastBusy
+	}
+}
+
+// trackUnlisted reports whether the driver omits a machine although its host is connected, and marks the machine once that has lasted.
+func (t *tracker) trackUnlisted(m *poolMachine) (omitted bool) {
+	omitted = m.Phase != deleting && !m.Missing.IsZero() && m.view.linked()
+	if omitted && t.in.lasted(m.Missing, noticeTime) {
+		m.Unlisted = true
+	}
+	if m.Unlisted {
+		t.plan.listErrors = 1
+		t.plan.notify(v1.EventTypeWarning, reasonListIncomplete,
+			"The driver did not list machine %s while its host was connected, so it counts toward the maximum: "+
+				"correct the driver's list, or delete the machine by hand and then remove the key %s from this ConfigMap", m.name, stateKey)
+	}
+	return omitted
+}
+
+// trackProtection records what protects a machine, so that the protection outlasts the machine's Node, its claim and its pods.
+func (t *tracker) trackProtection(m *poolMachine) {
+	view := m.view
+	if view.node != nil {
+		m.Annotation = poolstore.ProtectingAnnotation(view.node)
+	}
+	view.nodeName = cmp.Or(view.nodeName, m.Node) // the claim may have ended since the last step
+	switch {
+	case t.in.DeleteLocalVolumes:
+		m.Volumes = nil
+	case !slices.Contains(t.in.cluster.unreadable, resourceVolumes):
+		names := slices.Concat(m.Volumes, t.in.volumes.on(view))
+		names = slices.DeleteFunc(names, func(volume string) bool { return !t.in.volumes.bound[volume] })
+		slices.Sort(names)
+		m.Volumes = slices.Compact(names)
+	}
+}

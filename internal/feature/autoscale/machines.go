@@ -1,0 +1,124 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// poolMachine joins the record of a machine, which a decision changes, with the read-only view of its host.
+type poolMachine struct {
+	machine
+	name string
+	view member
+}
+
+// state returns the value of the label "state" and of the machine's status.
+func (m *poolMachine) state() string {
+	switch {
+	case m.Phase == deleting:
+		return stateDeleting
+	case m.view.ready():
+		return stateReady
+	case m.Ready.IsZero():
+		return stateBooting
+	}
+	return stateNotReady
+}
+
+// joined reports whether the machine's host has been part of the pool.
+func (m *poolMachine) joined() bool {
+	return !m.Ready.IsZero() || m.Adopted && len(m.view.claims) > 0
+}
+
+// stays reports whether the machine is a working node that the idleRemover keeps.
+func (m *poolMachine) stays() bool {
+	return m.Phase != deleting && m.view.connected() && (m.view.busy() || m.protected())
+}
+
+// machineSet owns the records of one decision. It works on copies, so the observed state stays unchanged.
+type machineSet struct {
+	in *snapshot
+	// all is ordered by name, so that a decision is deterministic.
+	all []*poolMachine
+}
+
+func newMachineSet(in *snapshot) *machineSet {
+	s := &machineSet{in: in}
+	for _, name := range slices.Sorted(maps.Keys(in.state.Machines)) {
+		s.add(name, in.state.Machines[name])
+	}
+	return s
+}
+
+// search returns the position that a name has or would have in all.
+func (s *machineSet) search(name string) (i int, found bool) {
+	return slices.BinarySearchFunc(s.all, name, func(m *poolMachine, name string) int { return strings.Compare(m.name, name) })
+}
+
+func (s *machineSet) has(name string) bool {
+	_, found := s.search(name)
+	return found
+}
+
+// add records a machine with an unused name. The caller must not be iterating over all.
+func (s *machineSet) add(name string, record machine) *poolMachine {
+	m := &poolMachine{machine: record, name: name, view: s.in.members[name]}
+	i, _ := s.search(name)
+	s.all = slices.Insert(s.all, i, m)
+	return m
+}
+
+// drop removes a record. The caller must not be iterating over all.
+func (s *machineSet) drop(name string) {
+	if i, found := s.search(name); found {
+		s.all = slices.Delete(s.all, i, i+1)
+	}
+}
+
+// records returns the machines as the state stores them.
+func (s *machineSet) records() map[string]machine {
+	records := make(map[string]machine, len(s.all))
+	for _, m := range s.all {
+		records[m.name] = m.machine
+	}
+	return records
+}
+
+func (s *machineSet) count(match func(*poolMachine) bool) (n int) {
+	for _, m := range s.all {
+		if match(m) {
+			n++
+		}
+	}
+	return n
+}
+
+// manualHosts returns the connected hosts without a record, which have joined by hand, in no particular order.
+func (s *machineSet) manualHosts() (hosts []member) {
+	for name, view := range s.in.members {
+		if !s.has(name) && view.connected() {
+			hosts = append(hosts, view)
+		}
+	}
+	return hosts
+}
+
+// boots reports whether a machine is expected to become a node that the scheduler has yet to fill.
+func (s *machineSet) boots(m *poolMachine) bool {
+	return !m.Settled && m.Phase != deleting && (m.Missing.IsZero() || m.view.connected()) &&
+		(m.view.token || len(m.view.claims) > 0) && !s.in.lasted(m.Created, s.in.JoinTimeout)
+}
+
+func (s *machineSet) anyBoots() bool { return slices.ContainsFunc(s.all, s.boots) }
+
+// usable reports whether a machine has settled and accepts pods, or would once the autoscaler has removed its own cordon.
+func (s *machineSet) usable(m *poolMachine) bool {
+	if !m.Settled || m.Phase == deleting || !m.view.connected() {
+		return false
+	}
+	return !m.view.node.Spec.Unschedulable || m.Phase != running || slices.Contains(s.in.cordoned, m.view.node.Name)
+}

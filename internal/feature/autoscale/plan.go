@@ -1,0 +1,66 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"fmt"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+)
+
+// plan is the output of a decision. Its effects may be executed only after its state has been stored.
+type plan struct {
+	state        state
+	verification verification
+	// create and remove name machines. A removal deletes the token, releases the claims and then calls delete.
+	create, remove []string
+	// release is like remove without the call of delete. reuse has the kept slots that the next host may take.
+	release []string
+	reuse   []int
+	// cordon and uncordon name Nodes.
+	cordon, uncordon []string
+	// taint and untaint have the Nodes that get and lose taintToBeDeleted.
+	taint, untaint []*v1.Node
+	evict          []eviction
+	notices        []notice
+	// verdicts explains the decision for each of the pending pods that has waited long enough.
+	verdicts []verdict
+	// offer is for the other pools. It is zero if there are none.
+	offer offer
+	// counts has the number of machines by state, and next is the time until the next step.
+	counts map[string]int
+	next   time.Duration
+	// stranded has the machines that only an administrator can end.
+	stranded map[string]strandCause
+	// joinFailures counts the machines that are deleted because they never joined. listErrors is 1 if the driver's list is incomplete.
+	joinFailures, listErrors int
+}
+
+// notice is an event about a machine.
+type notice struct{ kind, reason, message string }
+
+type verdict struct {
+	pod *v1.Pod
+	// starting is true if a machine is started for the pod, and deferred if the pod is left to another pool.
+	starting, deferred bool
+	message            string
+}
+
+func (p *plan) notify(kind, reason, format string, args ...any) {
+	p.notices = append(p.notices, notice{kind, reason, fmt.Sprintf(format, args...)})
+}
+
+// reject records that a pool starts no machine for a pod.
+func (p *plan) reject(pool string, pod *v1.Pod, why string) {
+	p.verdicts = append(p.verdicts, verdict{pod: pod, message: "Pool " + pool + " starts no machine for this pod: " + why})
+}
+
+// leave rejects a pod in favor of another pool, without declining it to the pools that come later.
+func (p *plan) leave(pool string, pod *v1.Pod, why string) {
+	p.reject(pool, pod, why)
+	p.verdicts[len(p.verdicts)-1].deferred = true
+}
+
+func timestamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
