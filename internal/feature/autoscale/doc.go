@@ -25,6 +25,22 @@
 //	terminator            derives the effects from the phases, with the shutdownEvictor
 //	explainer             reports why each machine exists
 //
+// # Creation and deletion
+//
+// A machine counts toward the maximum from before its create until delete has succeeded and the list lacks it. Effects follow from the
+// stored phases, so the next process repeats those that were interrupted.
+//
+// An idle machine is cordoned, checked with fresh reads, drained of its DaemonSet pods, released and then deleted. A pod that arrives
+// before the release keeps the machine.
+//
+// A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected. No machine counts as vanished or
+// unclaimed while a Node without a claim has pods.
+//
+// # Simulation
+//
+// Package fit simulates the scheduler's filters over all Nodes and pods, except for DRA and CSI limits. The scheduler's decision prevails:
+// pods that a new node leaves Pending get a backoff.
+//
 // # The template
 //
 // The configured Template describes a new machine until one is Ready. From then on, the majority of the machines' Nodes corrects it, and
@@ -32,25 +48,43 @@
 // if a Node has it when it settles, and for as long as it keeps it. Static pods, and requests that a webhook adds to DaemonSet pods, reduce
 // the allocatable resources. A change of the configured Template discards what was learned, and disqualifies the existing machines.
 //
+// Unless several Nodes confirm the learned template, one machine per trustTime tests it against the configured Template, so neither a host
+// that lies nor stale data blocks a pool permanently.
+//
+// # Consolidation
+//
+// Consolidation evicts one pod at a time. It records the pod first, and simulates the remaining pods again before the next eviction. The
+// machine is in the phase draining, which an older autoscaler cancels. Idle machines are cordoned meanwhile, and other pools wait when they
+// see the cordon.
+//
 // # Several pools
 //
 // Each pool has its own process. After each step, it publishes an offer: the pods for which a machine boots, and those that it declines.
 // A pool starts a machine for a pod only if every preferred pool has declined the pod or has stopped working, and no pool boots one for it.
+// The offers of the other pools are an input of decide. A lost offer costs at most a second machine for a pod.
 //
 // # What keeps a failed machine
 //
 //   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node. If
 //     such a machine vanishes from the list, its slot is released without a call of delete.
-//   - A pause, while most machines have failed. One probe machine at a time tests the pool. The machines that had failed before a new
-//     one became Ready do not count toward a pause. In a full pool, a host that works for 5 minutes replaces the probe.
+//   - A pause, while most machines have failed, which is attributed to the pool and not to the machines. One probe machine at a time
+//     tests the pool. The machines that had failed before a new one became Ready do not count toward a pause. In a full pool, a host
+//     that works for 5 minutes replaces the probe. The end of a pause restarts the machines' timers.
 //   - Missing verification. A restored copy of the cluster lists the same machines as the original. A process therefore deletes a machine
 //     only if it has started it, or if it or the slot's current pod has seen the host connected. A machine that has never been Ready also
 //     counts if it was created shortly before the process became the leader: within JoinTimeout or 15 minutes, whichever is longer.
 //     A process that starts within 15 minutes of its predecessor inherits the verification of the disconnected machines.
+//     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
 //
 // # Incomplete lists
 //
 // Once the driver has omitted a connected machine for 2 minutes, each list counts as an error until it shows that machine.
+//
+// # Uninstalling
+//
+// An uninstall only files a request. Its Helm hook puts an annotation with an expiry on the state's ConfigMap, and waits until the state
+// has no machine. Meanwhile the autoscaler decides with the minimum, the maximum and the waiting times at 0, and responds with the machines
+// that are in use.
 //
 // # Permissions
 //
@@ -94,8 +128,8 @@
 // These exist since release 0.3. All JSON has version "1".
 //
 //   - The ConfigMap's key state has the machines, the backoffs and the learned template. With another version, the autoscaler changes
-//     nothing. The key driverPool has the value of TOMBOLO_POOL. Since 0.5, a machine's record also has its protection and its
-//     verification, which an earlier release drops.
+//     nothing. The key driverPool has the value of TOMBOLO_POOL. A machine's record also has its protection and its
+//     verification, which an older autoscaler drops.
 //   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
 //     offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's

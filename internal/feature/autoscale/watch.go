@@ -41,7 +41,7 @@ const (
 // watches caches the cluster's objects, with only the fields that decisions use.
 type watches struct {
 	pods, nodes, daemonSets cache.SharedIndexInformer
-	// optional holds, by resource, the watches that release 0.3 had no permission for. Scaling continues without them.
+	// optional holds, by resource, the watches that the RBAC permissions of an older autoscaler lack. Scaling continues without them.
 	optional map[string]cache.SharedIndexInformer
 	// disruptions has those of them that only consolidation needs.
 	disruptions map[string]cache.SharedIndexInformer
