@@ -31,7 +31,8 @@
 // stored phases, so the next process repeats those that were interrupted.
 //
 // An idle machine is cordoned, checked with fresh reads, drained of its DaemonSet pods, released and then deleted. A pod that arrives
-// before the release keeps the machine.
+// before the release keeps the machine. Before a deletion, the autoscaler evicts a connected machine's remaining pods in three groups: those
+// below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
 //
 // A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected. No machine counts as vanished or
 // unclaimed while a Node without a claim has pods.
@@ -55,7 +56,7 @@
 //
 // Consolidation evicts one pod at a time. It records the pod first, and simulates the remaining pods again before the next eviction. The
 // machine is in the phase draining, which an older autoscaler cancels. Idle machines are cordoned meanwhile, and other pools wait when they
-// see the cordon.
+// see the cordon. A new pod on a machine restarts the time for which the machine's pods must fit elsewhere.
 //
 // # Several pools
 //
@@ -85,6 +86,12 @@
 // An uninstall only files a request. Its Helm hook puts an annotation with an expiry on the state's ConfigMap, and waits until the state
 // has no machine. Meanwhile the autoscaler decides with the minimum, the maximum and the waiting times at 0, and responds with the machines
 // that are in use.
+//
+// # Threats
+//
+// The autoscaler decides from the pool's records and the Node, so a host can keep its own machine alive, but cannot get another one
+// deleted. The only host of a pool can misreport its capacity, and so block new machines for an hour, or cause extra ones up to the maximum.
+// Anyone who can create pods that tolerate the pool's taints can start machines, up to the maximum.
 //
 // # Permissions
 //
@@ -125,7 +132,7 @@
 //
 // # Stored formats
 //
-// These exist since release 0.3. All JSON has version "1".
+// All JSON has version "1".
 //
 //   - The ConfigMap's key state has the machines, the backoffs and the learned template. With another version, the autoscaler changes
 //     nothing. The key driverPool has the value of TOMBOLO_POOL. A machine's record also has its protection and its
@@ -133,7 +140,7 @@
 //   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
 //     offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's
-//     Secret. aws.sh sets and finds the EC2 tag keys of both 0.3 and 0.4.
+//     Secret. aws.sh sets and finds the EC2 tag keys of all versions.
 //   - The Node annotation tombolo.dev/autoscaler-cordon marks a cordon that the autoscaler set, and the taint
 //     ToBeDeletedByClusterAutoscaler a machine whose last pods it evicts.
 //
