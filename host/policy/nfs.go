@@ -25,7 +25,7 @@ func (p *Policy) AllowsNFSServer(server string) bool {
 // parseAddresses parses an IP address, or a CIDR without host bits.
 func parseAddresses(text string) (netip.Prefix, bool) {
 	if address, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(address, address.BitLen()), address.Zone() == ""
+		return netip.PrefixFrom(address, address.BitLen()), address.Zone() == "" && !address.Is4In6()
 	}
 	cidr, err := netip.ParsePrefix(text)
 	return cidr, err == nil && cidr == cidr.Masked()

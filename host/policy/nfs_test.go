@@ -36,7 +36,7 @@ func TestNFSServersMustBeListed(t *testing.T) {
 }
 
 func TestInvalidNFSServerNamesItsField(t *testing.T) {
-	for _, server := range []string{"", "*", "nas:/export", "nas:2049", "10.96.0.1/12", "fe80::1%eth0"} {
+	for _, server := range []string{"", "*", "nas:/export", "nas:2049", "10.96.0.1/12", "fe80::1%eth0", "192.168.1.300", "::ffff:192.0.2.1"} {
 		_, err := Parse(fmt.Appendf(nil, "%sallow: {nfsServers: [nas, %q]}", header, server), Dirs{})
 		if !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), "allow.nfsServers[1]") {
 			t.Errorf("server %q: got %v, want InvalidArgument with the field's name", server, err)

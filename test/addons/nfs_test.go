@@ -95,9 +95,10 @@ func stopTheServer(s nfsSite) {
 		_, err := s.machine.Run(s.Context(), "grep -q rpc_wait /proc/$(systemctl show --value --property=MainPID tombolo-host)/task/*/wchan")
 		return err
 	})
-	if out := s.run(s.machine, "systemctl restart tombolo-host; journalctl --unit tombolo-host"); strings.Contains(out, "timed out. Killing") {
-		s.Errorf("systemd had to kill the host:\n%s", out)
+	if result := s.run(s.machine, "systemctl stop tombolo-host && systemctl show --value --property=Result tombolo-host"); result != "success" {
+		s.Errorf("the host stopped with the result %q", result)
 	}
+	s.run(s.machine, "systemctl start tombolo-host")
 	s.start("bystander", "emptyDir: {}")
 	s.await(`"name": ?"bystander"`, summary...)
 	s.kubectl("delete", "pods", "bystander", "waiting")

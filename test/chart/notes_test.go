@@ -70,3 +70,26 @@ func TestNotesNameTheRemediesOfPlatforms(t *testing.T) {
 		}
 	}
 }
+
+func TestNotesOfAnEdgePoolHaveItsFlagsAndTolerations(t *testing.T) {
+	const (
+		flags      = "--offline-max=720h --allow-upgrades."
+		toleration = "{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute}"
+	)
+	for values, want := range map[string][]string{
+		"pools[0].profile=edge":                          {flags, toleration},
+		"pools[0].profile=edge,pools[0].releaseAfter=1h": {"add set --allow-upgrades."},
+	} {
+		r := release("", "pools[0].name=edge,pools[0].size=1", values)
+		out, err := Helm(t.Context(), append([]string{"install", "--dry-run=client"}, r.Args()...)...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, notes, _ := strings.Cut(out, "NOTES:\n")
+		for _, text := range want {
+			if !strings.Contains(notes, text) {
+				t.Errorf("%s: the notes lack %q:\n%s", values, text, notes)
+			}
+		}
+	}
+}

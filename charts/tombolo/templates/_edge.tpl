@@ -39,8 +39,7 @@ true
 {{- $keyFile := dig "offline" "persistSecrets" false $entry -}}
 {{- $edge := eq (default "" $entry.profile) "edge" -}}
 {{- if $edge -}}
-The join lines of {{ $entry.name }} and kubectl tombolo add set {{ include "tombolo.joinFlags" $entry }}, with which the cluster can
-replace the host's binary. To override these flags, pass others after --{{ if $keyFile }}, where you must also set --offline-key-file{{ end }}.
+The hosts of {{ $entry.name }} restart their containers during an outage.{{ if $keyFile }} Run the join line with --offline-key-file.{{ end }}
 {{- else -}}
 For offline operation of {{ $entry.name }}, {{ ternary "run the join line" "start tombolo host" (eq $entry.kind "Pool") }} with --offline-max{{ if $keyFile }} and --offline-key-file{{ end }}.
 {{- end }}

@@ -34,7 +34,6 @@ func (m *Manager) EnsureSubPath(ctx context.Context, uid types.UID, part host.Su
 	if err := checkSubPath(uid, part); err != nil {
 		return "", err
 	}
-	defer m.Dirs.Lock(uid)()
 	base, noLinks := part.HostPath, part.NoLinks
 	if part.Kind != "" {
 		base, noLinks = filepath.Join(m.Dirs.RealRoot, volumeDir(uid, part)), true
@@ -44,6 +43,7 @@ func (m *Manager) EnsureSubPath(ctx context.Context, uid types.UID, part host.Su
 		return "", fmt.Errorf("resolving %q in volume %q: %w", part.Path, part.Volume, err)
 	}
 	defer source.Close()
+	defer m.Dirs.Lock(uid)() // only now, so that a volume that hangs cannot block the pod's removal
 	target := filepath.Join(poddir.Path(uid), poddir.SubPathsDir, part.Volume, part.Container, strconv.Itoa(part.Mount))
 	if part.ReadOnly {
 		target += host.ReadOnlySubPathSuffix
