@@ -50,7 +50,7 @@ func testLocalPath(c cluster) {
 // testSecretsStore mounts a secret from a provider on the host, synchronizes it to a Secret, and rotates it.
 func testSecretsStore(c cluster) {
 	driver := c.upstreamImage("secrets-store-csi-driver", "registry.k8s.io/csi-secrets-store/driver:v1.6.0")
-	driver.Layers = append(c.glibcImage("mount", "/usr/bin/mount", "/usr/bin/umount").Layers, driver.Layers...)
+	driver.Layers = append(c.glibcImage("busybox").Layers, driver.Layers...) // the driver runs mount and umount
 	for _, image := range []images.Image{
 		driver,
 		c.upstreamImage("csi-node-driver-registrar", "registry.k8s.io/sig-storage/csi-node-driver-registrar:v2.16.0"),
