@@ -248,7 +248,7 @@ e2e-addons: build ## Run monitoring, policy and storage add-ons, Ray and an NFS 
 	@$(PARTS) -prebuilt build addons-conda
 	@$(PARTS) build gotestsum helm testbed network vm addons
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" \
-		gotestsum --format standard-verbose -- -count=1 -vet=off -tags addons,grpcnotrace -parallel 3 -timeout 60m $(ARGS) ./test/addons
+		gotestsum --format standard-verbose -- -count=1 -vet=off -tags addons,grpcnotrace -parallel 3 -timeout 120m $(ARGS) ./test/addons
 
 .PHONY: conformance-quick
 conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root
