@@ -63,7 +63,6 @@ func rejectMounts(s nfsSite) {
 	s.kubectl("delete", "pod", "typo")
 }
 
-
 func applySettings(s nfsSite) {
 	s.awaitOn(s.machine, "grep -c '/kubernetes.io~nfs/share nfs4 rw,noatime,vers=4.1,' /proc/mounts", "1")
 	s.await(`kubelet_volume_stats_capacity_bytes\S*persistentvolumeclaim="share"`, "get", "--raw", "/api/v1/nodes/"+hostNode+"/proxy/metrics")

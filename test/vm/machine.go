@@ -191,7 +191,6 @@ func (m *Machine) AptRepository() string { return m.image.repository() }
 // ConsoleFile is the file with the machine's console output.
 func (m *Machine) ConsoleFile() string { return m.process.LogFile() }
 
-
 // Stop switches the machine off, as if its power failed, and removes it.
 func (m *Machine) Stop(ctx context.Context) error {
 	m.drop()

@@ -172,8 +172,6 @@ func (e *edge) put(path, data string) {
 	must(e.T, e.machine.Put(e.Context(), File{Path: path, Data: data}))
 }
 
-
-
 // awaitOutput waits until a script on the machine prints the text.
 func (e *edge) awaitOutput(script, want string) {
 	e.Helper()
