@@ -79,3 +79,8 @@
   changes:
     - + ValidatingAdmissionPolicy* *-autoscaler-patch-*
     - + ValidatingAdmissionPolicy *-eviction-* .spec.validations*UID precondition*
+
+- reason: Unset, the value creates the policy only for pools with the new profile edge. An explicit value keeps its meaning.
+  changes:
+    - '- default .offline.admissionPolicy=false'
+    - + default .offline.admissionPolicy=null
