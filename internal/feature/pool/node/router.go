@@ -45,6 +45,9 @@ const (
 	maxPeerGreeting = 256
 )
 
+// errSlotMoved ends a dial whose slot has a new pod.
+var errSlotMoved = errors.New("the slot's pod has been replaced")
+
 // router brings each connection to the pod of the slot that it names.
 type router struct {
 	*env
@@ -192,6 +195,8 @@ func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.
 	switch {
 	case err == nil:
 		return peer, nil
+	case errors.Is(err, errSlotMoved) && address != "": // a slot beyond the pool's size never gets an address
+		return r.dialSlot(ctx, index, source)
 	case state != forbidden && !exists:
 		return nil, r.o.Store.ErrNoLease(index)
 	case state != forbidden:
@@ -208,12 +213,19 @@ func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.
 	return r.dialRelay(ctx, relayTarget{slot: index, address: slot.Address}, greeting)
 }
 
+// dialRelay returns errSlotMoved as soon as the slot has another address. A deleted pod's address usually does not respond, so the host
+// would otherwise wait for peerTimeout while the new pod is ready.
 func (r *router) dialRelay(ctx context.Context, target relayTarget, greeting string) (net.Conn, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	releaseDial := r.view.trackRelay(target, func() { cancel(errSlotMoved) })
+	defer releaseDial()
 	peer, err := dialPeer(ctx, target.address, greeting)
 	if err != nil {
-		return nil, err
+		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	return r.view.trackRelay(peer, target), nil
+	release := r.view.trackRelay(target, func() { _ = peer.Close() })
+	return limitedConn{Conn: peer, release: release}, nil
 }
 
 func greetingFor(node, source string) string { return peerGreeting + " " + node + " " + source + "\n" }

@@ -6,7 +6,6 @@ package node
 import (
 	"maps"
 	"math"
-	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,8 +38,8 @@ type view struct {
 	size int
 	// addresses holds the last address of each slot. A pod still runs when its Lease is lost.
 	addresses map[int]string
-	// relays holds the connections that this pod has opened to the pods of other slots.
-	relays map[net.Conn]relayTarget
+	// relays holds the connections that this pod has opened, or is opening, to the pods of other slots.
+	relays map[*trackedRelay]struct{}
 	// releases holds every release that this pod has seen, even if the Secret has lost it.
 	releases store.Releases
 	// withdrawals does the same for the deletions and the uses of tokens.
@@ -56,13 +55,18 @@ type relayTarget struct {
 	address string
 }
 
+type trackedRelay struct {
+	relayTarget
+	end func()
+}
+
 func newView() *view {
 	return &view{
 		tokensChanged: make(chan struct{}),
 		slots:         map[int]store.Slot{},
 		size:          math.MaxInt,
 		addresses:     map[int]string{},
-		relays:        map[net.Conn]relayTarget{},
+		relays:        map[*trackedRelay]struct{}{},
 		secretDamaged: make(chan struct{}, 1),
 	}
 }
@@ -137,29 +141,30 @@ func (v *view) setSlots(all bool, slots ...store.Slot) {
 			v.addresses[slot.Index] = slot.Address
 		}
 	}
-	v.closeOutdatedRelays()
+	v.endOutdatedRelays()
 }
 
-// trackRelay returns peer as a connection that is closed once its slot has another address. The former pod may be lost or partitioned,
-// and would then keep the host from its successor.
-func (v *view) trackRelay(peer net.Conn, target relayTarget) net.Conn {
+// trackRelay calls end once the target's slot has another address, unless release is called first. The former pod may be gone or
+// partitioned, and would then keep the host from its successor. end must not use the view.
+func (v *view) trackRelay(target relayTarget, end func()) (release func()) {
+	tracked := &trackedRelay{relayTarget: target, end: end}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.relays[peer] = target
-	v.closeOutdatedRelays()
-	return limitedConn{Conn: peer, release: func() {
+	v.relays[tracked] = struct{}{}
+	v.endOutdatedRelays()
+	return func() {
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		delete(v.relays, peer)
-	}}
+		delete(v.relays, tracked)
+	}
 }
 
-// closeOutdatedRelays requires mu.
-func (v *view) closeOutdatedRelays() {
-	for peer, target := range v.relays {
-		if v.addresses[target.slot] != target.address {
-			_ = peer.Close()
-			delete(v.relays, peer)
+// endOutdatedRelays requires mu.
+func (v *view) endOutdatedRelays() {
+	for tracked := range v.relays {
+		if v.addresses[tracked.slot] != tracked.address {
+			tracked.end()
+			delete(v.relays, tracked)
 		}
 	}
 }
