@@ -47,7 +47,7 @@ type silence struct {
 	answered uint8
 }
 
-// observe takes the socket's state at one sweep, and reports whether the peer is dead. heard means a response since the last sweep.
+// observe takes the socket's state at one sweep, and reports whether the peer is dead. heard means a segment since the last sweep.
 func (s *silence) observe(heard bool, probes, retransmits uint8) bool {
 	if heard || retransmits < s.answered {
 		s.answered = retransmits
@@ -73,7 +73,8 @@ func (w *socketWatch) check() {
 	// A probe lies outside the window, so the kernel counts the segment without recording an acknowledgment or data.
 	quiet := time.Duration(min(info.Last_ack_recv, info.Last_data_recv)) * time.Millisecond
 	heard := quiet-tickError <= now.Sub(w.checkedAt)
-	if info.Segs_in != w.segments && !heard {
+	probed := info.Segs_in != w.segments && !heard
+	if probed {
 		w.flow.reportKeepAlive()
 	}
 	if w.checkedAt, w.segments = now, info.Segs_in; !received {
@@ -82,7 +83,8 @@ func (w *socketWatch) check() {
 	if !w.probing {
 		w.probing = w.conn.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: probePeriod, Interval: probePeriod}) == nil
 	}
-	if w.silence.observe(heard, info.Probes, info.Retransmits) {
+	// The peer's own probe also proves that it is alive. A kernel drops a probe without a response if a later acknowledgment overtakes it.
+	if w.silence.observe(heard || probed, info.Probes, info.Retransmits) {
 		w.flow.Abort(networkpb.Reason_REASON_TIMEOUT)
 	}
 }

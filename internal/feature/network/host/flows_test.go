@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/test/packetloss"
 )
 
 const (
@@ -239,6 +240,15 @@ func TestFlowTimeouts(t *testing.T) {
 		time.Sleep(21 * time.Second)
 		_, err = io.CopyN(io.Discard, s.server, int64(sent))
 		must(t, err)
+	})
+	withSession("keepalive spares a server that misses probes but sends its own", func(t *testing.T, s *session) {
+		keepAlive(t, s.client)
+		time.Sleep(8 * time.Second)
+		must(t, s.server.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: 3 * time.Second, Interval: 3 * time.Second, Count: 30}))
+		end := packetloss.Begin(t, s.server.LocalAddr())
+		time.Sleep(35 * time.Second)
+		end()
+		requireTransfer(t, s.client, s.server)
 	})
 	withSession("a connection without keepalive outlasts its server's outage", func(t *testing.T, s *session) {
 		requireTransfer(t, s.client, s.server)
