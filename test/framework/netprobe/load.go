@@ -100,13 +100,24 @@ func flood(ctx context.Context, conn *net.TCPConn) error {
 	return err
 }
 
+// checkAll reports how many flows have failed, which distinguishes the reset of a flow from that of its tunnel.
 func checkAll(conns []*net.TCPConn, check func(*net.TCPConn) error) error {
 	var group errgroup.Group
 	group.SetLimit(parallelDials)
+	var failed atomic.Int64
 	for _, conn := range conns {
-		group.Go(func() error { return errors.Join(conn.SetDeadline(time.Now().Add(dialTimeout)), check(conn)) })
+		group.Go(func() error {
+			err := errors.Join(conn.SetDeadline(time.Now().Add(dialTimeout)), check(conn))
+			if err != nil {
+				failed.Add(1)
+			}
+			return err
+		})
 	}
-	return group.Wait()
+	if err := group.Wait(); err != nil {
+		return fmt.Errorf("%d of %d flows failed, first by %w", failed.Load(), len(conns), err)
+	}
+	return nil
 }
 
 func echoByte(conn *net.TCPConn) error {
