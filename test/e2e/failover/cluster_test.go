@@ -33,9 +33,15 @@ nodes:
   - name: named
 `
 
+// untranslatedTable is formatted with the Service CIDR. Its chain follows kube-proxy's REJECT rules.
+const untranslatedTable = `table ip testbed-untranslated {
+	chain forward { type filter hook forward priority 1; ip daddr %s counter drop; }
+}`
+
 func startFailoverCluster(t *testing.T) *testpool.TwoWorkers {
 	t.Helper()
 	c := testpool.StartTwoWorkers(t)
+	dropUntranslatedPackets(c)
 	c.CreatePod(testnet.BackendPod(c.Fixture, "far", testnet.InGroups("far"), reserveCPU))
 	testnet.CreateService(c.Fixture, "far", "far")
 	named := testnet.CreateIsolatedHost(t, c.Fixture, "named", func(node *framework.Node) { node.Bare, node.Bootstrap = true, false })
@@ -43,6 +49,15 @@ func startFailoverCluster(t *testing.T) *testpool.TwoWorkers {
 	startTraffic(c, named)
 	startTraffic(c, c.JoinPool())
 	return c
+}
+
+// dropUntranslatedPackets closes a race of kube-proxy's iptables mode (kubernetes/kubernetes#48719). When a Service gets its first
+// endpoint, kube-proxy removes the REJECT rule before it adds the DNAT rule. A SYN in between leaves a conntrack entry without DNAT,
+// which makes each connection from the same port time out for two minutes. A dropped SYN leaves no entry.
+func dropUntranslatedPackets(c *testpool.TwoWorkers) {
+	c.Helper()
+	_, err := c.Survivor.Host.ExecInNetwork(c.Context(), "nft", fmt.Sprintf(untranslatedTable, c.Env.Cluster.ServiceCIDR()))
+	framework.Must(c.T, err)
 }
 
 // installOnVictim starts the release's pods on the victim.
