@@ -5,6 +5,7 @@ package autoscale
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"slices"
 	"strings"
@@ -61,9 +62,14 @@ func TestConsolidationWithHelm(t *testing.T) {
 		}
 	}
 	shrunk := time.Now()
-	p.Kubectl("scale", "deployment", "web", fmt.Sprint("--replicas=", homeReplicas))
-	p.requireServed(p.awaitPlacement(homeReplicas, 0))
+	fewest := p.fewestAvailableReplicas("web", func() {
+		p.Kubectl("scale", "deployment", "web", fmt.Sprint("--replicas=", homeReplicas))
+		p.requireServed(p.awaitPlacement(homeReplicas, 0))
+	})
 	t.Logf("the pool was empty %.0f s after the Deployment had shrunk", time.Since(shrunk).Seconds())
+	if fewest != homeReplicas-1 {
+		t.Errorf("the fewest available replicas were %d, want %d, because the pods move one at a time", fewest, homeReplicas-1)
+	}
 	p.requireCreated(scaledPoolMax)
 	if events := p.machineEvents(); strings.Count(events, "its pods have moved") < homeReplicas || strings.Contains(events, "ConsolidationFailed") {
 		t.Errorf("want at least %d moves and no failure:\n%s", homeReplicas, events)
@@ -146,11 +152,34 @@ func (p *scaledPool) requireNoLoss(deployment string) {
 	}
 }
 
+// fewestAvailableReplicas returns the lowest number of available replicas that a Deployment reports during an action.
+func (p *scaledPool) fewestAvailableReplicas(name string, action func()) int32 {
+	p.Helper()
+	watcher, err := p.Client().AppsV1().Deployments(p.Namespace).Watch(p.Context(), metav1.SingleObject(metav1.ObjectMeta{Name: name}))
+	framework.Must(p.T, err)
+	defer watcher.Stop()
+	result := make(chan int32, 1)
+	go func() {
+		lowest := int32(math.MaxInt32)
+		for event := range watcher.ResultChan() {
+			if deployment, ok := event.Object.(*appsv1.Deployment); ok {
+				lowest = min(lowest, deployment.Status.AvailableReplicas)
+			}
+		}
+		result <- lowest
+	}()
+	action()
+	watcher.Stop()
+	return <-result
+}
+
+// createWebDeployment creates replicas whose preStop hook lasts until the client's requests go elsewhere, however slow kube-proxy is.
 func (p *scaledPool) createWebDeployment() {
 	p.Helper()
+	const awaitNoRequests = `sleep 5; while tail -n 100 /marks/client-web | grep -qx "$(hostname)"; do sleep 1; done`
 	home, err := p.Client().CoreV1().Nodes().Get(p.Context(), p.NodeName, metav1.GetOptions{})
 	framework.Must(p.T, err)
-	p.createMovableDeployment("web", homeReplicas, framework.WithGracePeriod(30), framework.WithPreStop("sleep 5"), func(pod *v1.Pod) {
+	p.createMovableDeployment("web", homeReplicas, framework.WithGracePeriod(120), framework.WithPreStop(awaitNoRequests), func(pod *v1.Pod) {
 		pod.Spec.Containers[0].Resources.Requests = v1.ResourceList{
 			v1.ResourceCPU:    resource.MustParse("200m"),
 			v1.ResourceMemory: *resource.NewQuantity(home.Status.Allocatable.Memory().Value()/(homeReplicas+1)+1, resource.BinarySI),
