@@ -210,6 +210,30 @@ func TestMSSIsClampedToTheRoute(t *testing.T) {
 	}
 }
 
+// removeOnlyLocalChain makes the host's table like that of a release without this chain.
+const removeOnlyLocalChain = `for chain in prerouting output; do
+		handle=$(nft --handle list chain inet tombolo $chain | sed -n 's/.*jump only-local # handle //p')
+		nft delete rule inet tombolo $chain handle $handle
+	done
+	nft 'flush chain inet tombolo only-local; delete chain inet tombolo only-local'`
+
+func TestUpgradeEndsAHostPortAtAnotherMachinesAddress(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m, _, _ := newStockHost(t, "")
+	b := m.addPod("b", `{"portMappings": [
+		{"HostPort": 80, "ContainerPort": 80, "Protocol": "tcp", "HostIP": "192.168.5.2"},
+		{"HostPort": 80, "ContainerPort": 80, "Protocol": "udp", "HostIP": "192.168.5.2"}]}`)
+	m.serve(b, b.ips[0], "b")
+	m.shell(nil, removeOnlyLocalChain)
+	m.expect(nil, "192.168.5.2:80", "b ")
+
+	m.repairHost()
+	m.expect(nil, "192.168.5.2:80", "lan ")
+	m.expect(nil, "192.168.5.1:8080", "a ")
+}
+
 // sinkRules send all traffic into a VPN that delivers nothing. The first set is wg-quick's, which has no priorities.
 var sinkRules = []string{
 	"$ip rule add not fwmark 51820 table 51820; $ip rule add table main suppress_prefixlength 0",

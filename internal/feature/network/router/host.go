@@ -75,6 +75,9 @@ func (r *Router) hostIsSetUp() bool {
 			return false
 		}
 	}
+	if r.config.Bridge == "" && !hasChain(hostTable, onlyLocalChain) {
+		return false
+	}
 	return hasChain(hostTable, clampChain) && hasChain(hostTable, vxlanChain)
 }
 

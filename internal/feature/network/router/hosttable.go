@@ -14,9 +14,10 @@ import (
 
 const (
 	// hostTable is Tombolo's nftables table in the host's namespace.
-	hostTable  = "tombolo"
-	clampChain = "mss"
-	vxlanChain = "pod-vxlan"
+	hostTable      = "tombolo"
+	clampChain     = "mss"
+	vxlanChain     = "pod-vxlan"
+	onlyLocalChain = "only-local"
 )
 
 var (
@@ -95,7 +96,7 @@ func writeHostTable(c Config) error {
 // addOnlyLocalChain returns a statement that accepts the packets for other machines. Without it, a pod could take the link or the host's
 // DNS queries with another machine's address as its hostIP.
 func addOnlyLocalChain(conn *nftables.Conn, table *nftables.Table, local []term) term {
-	c := chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: "only-local"})}
+	c := chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: onlyLocalChain})}
 	for _, destination := range local {
 		c.add(destination, verdict(expr.VerdictReturn))
 	}
