@@ -59,6 +59,8 @@ type Flow struct {
 	finSent, finReceived bool
 	err                  error
 	idleSweeps           int
+	// heldSweeps counts the consecutive sweeps at which a TCP flow has held data.
+	heldSweeps int
 
 	// source counts the flow against its quota, or is nil once the flow has left it. place is a UDP flow's element in a list of source.
 	source   *source
@@ -94,9 +96,15 @@ func (f *Flow) isStream() bool { return f.Protocol == networkpb.Protocol_PROTOCO
 // isIdle reports whether the flow has moved no data in the last seconds.
 func (f *Flow) isIdle() bool { return f.idleSweeps > stalledSweeps }
 
-// isStalled reports whether an open TCP flow holds data without making progress.
+// holdsData reports whether a TCP flow has unread or unsent data. A queued FIN costs only frameOverhead, and pins no socket buffer.
+func (f *Flow) holdsData() bool {
+	return f.buffered > 0 || f.credit == 0 || f.queued > frameOverhead
+}
+
+// isStalled reports whether an open TCP flow has held data for a while without making progress. Its idle time alone would count a
+// long-idle flow as soon as a message arrives.
 func (f *Flow) isStalled() bool {
-	return f.err == nil && f.isIdle() && (f.buffered > 0 || f.credit == 0 || f.queued > 0)
+	return f.err == nil && f.isIdle() && f.holdsData() && f.heldSweeps > stalledSweeps
 }
 
 // Confirm reports to the opener that the destination accepted the flow.

@@ -33,13 +33,18 @@ func (s *Session) sweep() (watches []func()) {
 		if f.idleSweeps++; f.watch != nil {
 			watches = append(watches, f.watch)
 		}
-		switch {
-		case !f.isStream():
+		if !f.isStream() {
 			if f.idleSweeps > udpIdleSweeps || !f.answered && f.idleSweeps > udpUnansweredSweeps {
 				f.abort(networkpb.Reason_REASON_UNSPECIFIED)
 			}
 			continue
-		case f.isStalled():
+		}
+		if f.holdsData() {
+			f.heldSweeps++
+		} else {
+			f.heldSweeps = 0
+		}
+		if f.isStalled() {
 			stalled, s.account.stalled[f] = true, struct{}{}
 		}
 		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && f.sent == 0 && f.queued == 0 {

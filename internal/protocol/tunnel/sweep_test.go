@@ -46,3 +46,72 @@ func TestReleaseArrivesBeforeLaterData(t *testing.T) {
 		t.Errorf("the receiver got %d bytes and has a window of %d, want %d and %d", received, receiving.window, chunkBytes, initialWindow)
 	}
 }
+
+// longIdleFlows returns more flows than may be stalled, on a Session that neither sends nor sweeps by itself.
+func longIdleFlows() (*Session, []*Flow) {
+	limits := StreamLimits
+	limits.Stalled = 1
+	s := NewSession(nil, Options{Limits: limits, Metrics: NewMetrics(nil), Clock: clock.RealClock{}})
+	flows := []*Flow{s.add(1, target(1, 1), true), s.add(3, target(1, 1), true), s.add(5, target(1, 1), true)}
+	sweepTimes(s, 10*stalledSweeps)
+	return s, flows
+}
+
+func sweepTimes(s *Session, n int) {
+	for range n {
+		s.sweep()
+	}
+}
+
+func countAborted(flows []*Flow) (n int) {
+	for _, f := range flows {
+		if f.Context().Err() != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// TestIdleFlowsGetTimeToReadABroadcast models a server that sends one message to each of its idle clients.
+func TestIdleFlowsGetTimeToReadABroadcast(t *testing.T) {
+	s, flows := longIdleFlows()
+	for _, f := range flows {
+		frame := &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Data{Data: []byte("news")}}
+		if err := s.dispatch(&networkpb.Batch{Frames: []*networkpb.Frame{frame}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	sweepTimes(s, stalledSweeps)
+	if n := countAborted(flows); n != 0 {
+		t.Fatalf("%d flows were reset before they had time to read", n)
+	}
+	s.sweep()
+	if n, want := countAborted(flows), len(flows)-1; n != want {
+		t.Errorf("%d flows that do not read were reset, want %d", n, want)
+	}
+}
+
+// TestQueuedFINsDoNotCountAsStalled models a pod that closes all of its idle connections while the link is busy or down.
+func TestQueuedFINsDoNotCountAsStalled(t *testing.T) {
+	s, flows := longIdleFlows()
+	for _, f := range flows {
+		f.CloseWrite()
+	}
+	sweepTimes(s, 10*stalledSweeps)
+	if n := countAborted(flows); n != 0 {
+		t.Errorf("%d flows without data were reset", n)
+	}
+}
+
+func TestOneQueuedByteCountsAsStalled(t *testing.T) {
+	s, flows := longIdleFlows()
+	for _, f := range flows {
+		if err := f.Send([]byte{0}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	sweepTimes(s, stalledSweeps+1)
+	if n, want := countAborted(flows), len(flows)-1; n != want {
+		t.Errorf("%d flows with unsent data were reset, want %d", n, want)
+	}
+}
