@@ -71,7 +71,14 @@ func load(ctx context.Context, address string, bulk, stalled, idle int) error {
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	return errors.Join(checkAll(idleConns, echoByte), checkAll(unread, resume))
+	if err := checkAll(idleConns, echoByte); err != nil {
+		return err
+	}
+	// The stalled flows must survive when all idle flows close at once.
+	if err := checkAll(idleConns, (*net.TCPConn).Close); err != nil {
+		return err
+	}
+	return checkAll(unread, resume)
 }
 
 func openAll(address string, n int, r request) ([]*net.TCPConn, error) {
@@ -81,7 +88,10 @@ func openAll(address string, n int, r request) ([]*net.TCPConn, error) {
 	for i := 0; i < n && ctx.Err() == nil; i++ {
 		group.Go(func() (err error) {
 			conns[i], err = open(address, dialTimeout, r)
-			return err
+			if err != nil {
+				return err
+			}
+			return limitBuffers(conns[i])
 		})
 	}
 	return conns, group.Wait()
@@ -90,7 +100,7 @@ func openAll(address string, n int, r request) ([]*net.TCPConn, error) {
 // flood writes until ctx ends, and then interrupts the connection's reader too.
 func flood(ctx context.Context, conn *net.TCPConn) error {
 	context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Now()) })
-	err := conn.SetWriteBuffer(sendBuffer)
+	var err error
 	for chunk := make([]byte, bulkChunk); err == nil; {
 		_, err = conn.Write(chunk)
 	}

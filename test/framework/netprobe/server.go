@@ -42,8 +42,13 @@ const (
 	opSlowName                  // respond with the host name after slowTime
 )
 
-// sendBuffer limits the kernel memory of a stalled sender, which would otherwise grow to several MiB.
-const sendBuffer = 128 << 10
+const socketBuffer = 128 << 10
+
+// limitBuffers keeps a socket's buffers from growing to several MiB. All machines of a testbed share one kernel, which drops packets of
+// any connection once their buffers together exceed net.ipv4.tcp_mem.
+func limitBuffers(conn *net.TCPConn) error {
+	return errors.Join(conn.SetReadBuffer(socketBuffer), conn.SetWriteBuffer(socketBuffer))
+}
 
 // payload is the same endless stream in each process.
 func payload() io.Reader { return rand.NewChaCha8([32]byte{}) }
@@ -136,12 +141,14 @@ func (s *server) handle(conn *net.TCPConn) error {
 			_, err = io.WriteString(conn, sum)
 		}
 	case opSend:
-		if err = conn.SetWriteBuffer(sendBuffer); err == nil {
+		if err = limitBuffers(conn); err == nil {
 			_, err = io.CopyN(conn, payload(), r.Size)
 		}
 	case opEcho:
-		// The wrappers prevent splice, which needs a pipe for each connection.
-		_, err = io.CopyBuffer(struct{ io.Writer }{conn}, struct{ io.Reader }{conn}, make([]byte, r.Size))
+		if err = limitBuffers(conn); err == nil {
+			// The wrappers prevent splice, which needs a pipe for each connection.
+			_, err = io.CopyBuffer(struct{ io.Writer }{conn}, struct{ io.Reader }{conn}, make([]byte, r.Size))
+		}
 	case opReset:
 		if _, err = conn.Read(make([]byte, 1)); err == nil {
 			err = conn.SetLinger(0)
