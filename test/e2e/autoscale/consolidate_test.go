@@ -157,20 +157,13 @@ func (p *scaledPool) fewestAvailableReplicas(name string, action func()) int32 {
 	p.Helper()
 	watcher, err := p.Client().AppsV1().Deployments(p.Namespace).Watch(p.Context(), metav1.SingleObject(metav1.ObjectMeta{Name: name}))
 	framework.Must(p.T, err)
-	defer watcher.Stop()
-	result := make(chan int32, 1)
-	go func() {
-		lowest := int32(math.MaxInt32)
-		for event := range watcher.ResultChan() {
-			if deployment, ok := event.Object.(*appsv1.Deployment); ok {
-				lowest = min(lowest, deployment.Status.AvailableReplicas)
-			}
-		}
-		result <- lowest
-	}()
-	action()
-	watcher.Stop()
-	return <-result
+	versions, err := framework.VersionsDuring[*appsv1.Deployment](watcher, action)
+	framework.Must(p.T, err)
+	fewest := int32(math.MaxInt32)
+	for _, deployment := range versions {
+		fewest = min(fewest, deployment.Status.AvailableReplicas)
+	}
+	return fewest
 }
 
 // createWebDeployment creates replicas whose preStop hook lasts until the client's requests go elsewhere, however slow kube-proxy is.

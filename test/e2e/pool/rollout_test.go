@@ -13,7 +13,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
@@ -89,25 +88,17 @@ func requireUnavailable(p *testpool.HelmPool, what string, want int32, step func
 	options := metav1.ListOptions{FieldSelector: "metadata.name=" + p.Object}
 	watcher, err := p.Env.Cluster.Client().AppsV1().StatefulSets(p.Namespace).Watch(p.Context(), options)
 	framework.Must(p.T, err)
-	defer watcher.Stop()
-	peak := make(chan int32, 1)
-	go func() { peak <- peakUnavailable(watcher) }()
 	begin := time.Now()
-	step()
+	versions, err := framework.VersionsDuring[*appsv1.StatefulSet](watcher, step)
+	framework.Must(p.T, err)
 	p.Logf("%s took %.0f s", what, time.Since(begin).Seconds())
-	watcher.Stop()
-	if got := <-peak; got != want {
-		p.Errorf("during %s, up to %d pods were not ready, want %d", what, got, want)
+	var peak int32
+	for _, set := range versions {
+		peak = max(peak, *set.Spec.Replicas-set.Status.ReadyReplicas)
 	}
-}
-
-func peakUnavailable(watcher watch.Interface) (peak int32) {
-	for event := range watcher.ResultChan() {
-		if set, ok := event.Object.(*appsv1.StatefulSet); ok {
-			peak = max(peak, *set.Spec.Replicas-set.Status.ReadyReplicas)
-		}
+	if peak != want {
+		p.Errorf("during %s, up to %d pods were not ready, want %d", what, peak, want)
 	}
-	return peak
 }
 
 // balanceToFirstPod sends all hosts through the pod of slot 0, so that no other host reaches its own pod by chance.
