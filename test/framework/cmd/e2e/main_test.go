@@ -51,6 +51,13 @@ func TestSummaryNamesTheFailedTests(t *testing.T) {
 	}
 }
 
+func TestSummaryOfASuiteWithoutTestsIsNotOK(t *testing.T) {
+	r := result{suite: framework.Suite{Name: "pod"}}
+	if want := "?    pod        no test has run"; r.String() != want {
+		t.Errorf("the line is %q, want %q", r, want)
+	}
+}
+
 func TestUnknownSuiteIsRejectedWithTheKnownOnes(t *testing.T) {
 	if _, err := selectSuites("pod,pools", false); err == nil || !strings.Contains(err.Error(), "plugins, pool,") {
 		t.Errorf("got %v, want an error that lists the suites", err)

@@ -64,6 +64,8 @@ func (r result) String() string {
 		return fmt.Sprintf("FAIL %s, failed: %s", line, strings.Join(r.failed, ", "))
 	case r.err != nil:
 		return fmt.Sprintf("FAIL %s, %v", line, r.err)
+	case r.passed+r.skipped == 0:
+		return fmt.Sprintf("?    %-10s no test has run", r.suite.Name)
 	}
 	return "ok   " + line
 }
