@@ -18,6 +18,8 @@
 // Up to release 0.5:
 //
 //   - cmd/kubectl-tombolo: The chart does not set tombolo.dev/platform on a pool's Secret.
+//   - network/router: A host's nftables table lacks the chain only-local. A newer host replaces that table, unless the owner's CNI
+//     provides the pod network.
 //   - pool/store: The chart does not set tombolo.dev/pool-join-flags on a pool's Secret.
 //
 // Up to release 0.4:

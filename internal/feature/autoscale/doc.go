@@ -34,8 +34,9 @@
 // before the release keeps the machine. Before a deletion, the autoscaler evicts a connected machine's remaining pods in three groups: those
 // below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
 //
-// A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected. No machine counts as vanished or
-// unclaimed while a Node without a claim has pods.
+// A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected. While a Node without a claim has
+// pods, any machine without a claim may be running them, unless its token is still unused. Such a machine does not count as vanished,
+// released or unclaimed.
 //
 // # Simulation
 //
@@ -70,16 +71,16 @@
 //     such a machine vanishes from the list, its slot is released without a call of delete.
 //   - A pause, while most machines have failed, which is attributed to the pool and not to the machines. One probe machine at a time
 //     tests the pool. The machines that had failed before a new one became Ready do not count toward a pause. In a full pool, a host
-//     that works for 5 minutes replaces the probe. The end of a pause restarts the machines' timers.
+//     that works for reachedTime replaces the probe. The end of a pause restarts the machines' timers.
 //   - Missing verification. A restored copy of the cluster lists the same machines as the original. A process therefore deletes a machine
 //     only if it has started it, or if it or the slot's current pod has seen the host connected. A machine that has never been Ready also
-//     counts if it was created shortly before the process became the leader: within JoinTimeout or 15 minutes, whichever is longer.
-//     A process that starts within 15 minutes of its predecessor inherits the verification of the disconnected machines.
+//     counts if it was created shortly before the process became the leader: within JoinTimeout or recentTime, whichever is longer.
+//     A process that starts within recentTime of its predecessor inherits the verification of the disconnected machines.
 //     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
 //
 // # Incomplete lists
 //
-// Once the driver has omitted a connected machine for 2 minutes, each list counts as an error until it shows that machine.
+// Once the driver has omitted a connected machine for noticeTime, each list counts as an error until it shows that machine.
 //
 // # Uninstalling
 //
@@ -90,8 +91,8 @@
 // # Threats
 //
 // The autoscaler decides from the pool's records and the Node, so a host can keep its own machine alive, but cannot get another one
-// deleted. The only host of a pool can misreport its capacity, and so block new machines for an hour, or cause extra ones up to the maximum.
-// Anyone who can create pods that tolerate the pool's taints can start machines, up to the maximum.
+// deleted. The only host of a pool can misreport its capacity, and so block new machines for trustTime, or cause extra ones up to the
+// maximum. Anyone who can create pods that tolerate the pool's taints can start machines, up to the maximum.
 //
 // # Permissions
 //
@@ -119,16 +120,17 @@
 //
 // # Backoffs
 //
-//   - A failed create, or a machine that is not Ready in time: 30 s, doubling up to 30 minutes, with one machine at a time.
-//   - A failed delete: 30 s, doubling up to 15 minutes, for that machine.
-//   - A new node that leaves a pod Pending: 5 minutes, and up to 2 hours after repetitions, for the pods of its controller or CronJob.
-//   - A pod that fits the configured Template but not the learned one: one machine an hour.
-//   - A consolidation whose eviction is denied for a minute, or whose machine Pending pods need: 5 minutes, doubling up to 2 hours.
-//   - A replacement that stays Pending, needs a new node or is not Ready within 10 minutes: 30 minutes, doubling up to a day, for its
-//     controller's pods.
+// Each backoff grows with repeated failures, up to the constant of the same name with the prefix max.
 //
-// A preferred pool counts as not working after 45 s. Before a deletion, each group of the remaining pods gets its grace period, up to 3
-// minutes, and a denied eviction is retried for 30 s.
+//   - createBackoff follows a failed create, or a machine that is not Ready in time. Machines then start one at a time.
+//   - deleteBackoff follows a failed delete, and applies to that machine.
+//   - groupBackoff follows a new node that leaves a pod Pending, and applies to the pods of its controller or CronJob.
+//   - consolidationBackoff follows a consolidation whose eviction is denied for stallTime, or whose machine Pending pods need.
+//   - replicaBackoff follows a replacement that stays Pending, needs a new node or is not Ready within replaceTime. It applies to the
+//     pods of that controller.
+//
+// A preferred pool counts as not working after restartTime. Before a deletion, each group of the remaining pods gets its grace period, up
+// to drain.MaxShutdownGrace, and a denied eviction is retried for waveSteps steps.
 //
 // # Stored formats
 //
