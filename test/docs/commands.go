@@ -167,8 +167,8 @@ func NotRun() map[Key]string {
 
 		{pools, published + ` \`}: "it needs the reader's registry and machine",
 
-		{platforms, "   make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}: "the tutorial has the same commands",
-		{platforms, "   kubectl tombolo add admin@192.0.2.10"}:                                        "the tutorial has the same command",
+		{platforms, "   helm registry login registry.example.com --registry-config ~/.docker/config.json"}: "it needs the reader's registry; the tutorial has the other commands",
+		{platforms, "   kubectl tombolo add admin@192.0.2.10"}:                                             "the tutorial has the same command",
 
 		{platforms, published + ` --set platform=k3s \`}:       thatCluster,
 		{platforms, published + ` --set platform=eks \`}:       thatCluster,
