@@ -72,15 +72,29 @@ func countAborted(flows []*Flow) (n int) {
 	return n
 }
 
-// TestIdleFlowsGetTimeToReadABroadcast models a server that sends one message to each of its idle clients.
-func TestIdleFlowsGetTimeToReadABroadcast(t *testing.T) {
-	s, flows := longIdleFlows()
+// broadcast models a server that sends one message to each of its clients.
+func broadcast(t *testing.T, s *Session, flows []*Flow) {
+	t.Helper()
 	for _, f := range flows {
 		frame := &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Data{Data: []byte("news")}}
 		if err := s.dispatch(&networkpb.Batch{Frames: []*networkpb.Frame{frame}}); err != nil {
 			t.Fatal(err)
 		}
 	}
+}
+
+func TestIdleFlowsGetTimeToReadEachBroadcast(t *testing.T) {
+	s, flows := longIdleFlows()
+	broadcast(t, s, flows)
+	sweepTimes(s, stalledSweeps)
+	for _, f := range flows {
+		if _, err := f.Receive(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	sweepTimes(s, 10*stalledSweeps)
+
+	broadcast(t, s, flows)
 	sweepTimes(s, stalledSweeps)
 	if n := countAborted(flows); n != 0 {
 		t.Fatalf("%d flows were reset before they had time to read", n)
