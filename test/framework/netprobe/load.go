@@ -71,14 +71,11 @@ func load(ctx context.Context, address string, bulk, stalled, idle int) error {
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	if err := checkAll(idleConns, echoByte); err != nil {
-		return err
-	}
-	// The stalled flows must survive when all idle flows close at once.
-	if err := checkAll(idleConns, (*net.TCPConn).Close); err != nil {
-		return err
-	}
-	return checkAll(unread, resume)
+	idleErr := checkAll(idleConns, echoByte)
+	// The garbage collector would otherwise close the idle flows at a random time.
+	closeErr := checkAll(idleConns, (*net.TCPConn).Close)
+	stalledErr := checkAll(unread, resume)
+	return errors.Join(idleErr, closeErr, stalledErr)
 }
 
 func openAll(address string, n int, r request) ([]*net.TCPConn, error) {
