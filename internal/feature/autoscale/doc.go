@@ -34,9 +34,10 @@
 // before the release keeps the machine. Before a deletion, the autoscaler evicts a connected machine's remaining pods in three groups: those
 // below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
 //
-// A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected. While a Node without a claim has
-// pods, any machine without a claim may be running them, unless its token is still unused. Such a machine does not count as vanished,
-// released or unclaimed.
+// A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected.
+//
+// While a Node without a claim has pods, a machine without a claim may be running them. That machine does not count as vanished, released
+// or unclaimed, and a deletion that has begun waits. A machine whose token is still unused cannot have joined, and is exempt.
 //
 // # Simulation
 //
@@ -120,7 +121,7 @@
 //
 // # Backoffs
 //
-// Each backoff grows with repeated failures, up to the constant of the same name with the prefix max.
+// Each backoff doubles with repeated failures, up to the constant of the same name with the prefix max.
 //
 //   - createBackoff follows a failed create, or a machine that is not Ready in time. Machines then start one at a time.
 //   - deleteBackoff follows a failed delete, and applies to that machine.
