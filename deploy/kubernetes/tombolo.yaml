@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 value: 1000000000 # the highest that an ordinary workload can have
 description: The pods that Tombolo's hosts depend on.
 ---
@@ -26,8 +26,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 spec:
   podSelector:
     matchLabels:
@@ -46,8 +46,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 automountServiceAccountToken: false
 ---
 # Source: tombolo/templates/serviceaccount.yaml
@@ -102,8 +102,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
     tombolo.dev/node: edge-1
 automountServiceAccountToken: false
 ---
@@ -118,8 +118,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -135,8 +135,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -152,8 +152,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [crd.projectcalico.org, projectcalico.org]
     resources: [felixconfigurations]
@@ -170,8 +170,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -194,8 +194,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
     tombolo.dev/node: edge-1
 rules:
   - apiGroups: [""]
@@ -216,8 +216,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -236,8 +236,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -254,8 +254,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -274,8 +274,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
     tombolo.dev/node: edge-1
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -297,8 +297,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -314,8 +314,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -332,8 +332,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -352,8 +352,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -375,8 +375,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -392,8 +392,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -413,8 +413,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -434,8 +434,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -455,8 +455,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -476,8 +476,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -498,8 +498,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -520,8 +520,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
     tombolo.dev/node: edge-1
 spec:
   # Only one process may run per node, so the old pod stops before the new one starts. Pods on the host keep running.
@@ -540,8 +540,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo
-        app.kubernetes.io/version: 0.6.0
-        helm.sh/chart: tombolo-0.6.0
+        app.kubernetes.io/version: 0.7.0
+        helm.sh/chart: tombolo-0.7.0
         tombolo.dev/node: edge-1
       annotations:
         kubectl.kubernetes.io/default-container: node
@@ -583,7 +583,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "ghcr.io/tombolo-dev/tombolo:0.6.0"
+          image: "ghcr.io/tombolo-dev/tombolo:0.7.0"
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -693,8 +693,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 spec:
   replicas: 2 # one of them outlives any single machine
   strategy:
@@ -713,8 +713,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo-failover
-        app.kubernetes.io/version: 0.6.0
-        helm.sh/chart: tombolo-0.6.0
+        app.kubernetes.io/version: 0.7.0
+        helm.sh/chart: tombolo-0.7.0
     spec:
       serviceAccountName: "tombolo--failover"
       automountServiceAccountToken: false # the projected volume "account" provides the token
@@ -768,7 +768,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: failover
-          image: "ghcr.io/tombolo-dev/tombolo:0.6.0"
+          image: "ghcr.io/tombolo-dev/tombolo:0.7.0"
           imagePullPolicy: IfNotPresent
           args:
             - failover
@@ -825,8 +825,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -842,8 +842,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -888,8 +888,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -918,8 +918,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 spec:
   policyName: "tombolo-tombolo-nodes"
   validationActions: [Deny]
@@ -933,8 +933,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.6.0
-    helm.sh/chart: tombolo-0.6.0
+    app.kubernetes.io/version: 0.7.0
+    helm.sh/chart: tombolo-0.7.0
 spec:
   policyName: "tombolo-tombolo-failover"
   validationActions: [Deny]

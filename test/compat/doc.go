@@ -58,5 +58,6 @@
 //   - The PKI directory (tombolo pki --dir) has ca, host-NAME and node-NAME, each as .crt and .key in PEM.
 //   - The certificate directory (--cert-dir) is client-go's store, with client-current.pem, serving-current.pem and
 //     signer-HASH-serving-current.pem.
+//   - An NFS mount point is volumes/kubernetes.io~nfs/NAME in its pod's directory, since release 0.6. The mount table is its only record.
 //   - The static pod annotation tombolo.dev/manifest-file has the file's name, URL-escaped.
 package compat

@@ -14,6 +14,7 @@ func All() []Release {
 		{"0.3", "5cf3076ec761d94a5fd3d378d0a545eb4a006d1c"}, // adds the autoscaler, host upgrades, sites and host install
 		{"0.4", "95804a4b0fe31cc9f0b41762dd1a6854a22b900d"}, // adds the registry mirror, upgrade probation and endpoint announcements
 		{"0.5", "e6f1f6ece9ca3e39f46f76cf239f893b35e32284"}, // adds failover, and the kubelet's names for local volumes
+		{"0.6", "9a739d6e8e8125602ade77630c14a26bf16a3ab9"}, // adds NFS volumes, the profile edge and joins at a node port
 	}
 }
 

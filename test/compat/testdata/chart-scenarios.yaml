@@ -16,6 +16,7 @@ consolidation:
   files: [autoscale.yaml]
   set: ["pools[0].autoscale.consolidateAfter=5m", "pools[0].autoscale.min=1", "images.viaCluster={docker.io}"]
 persistent: {files: [pool.yaml], set: ["pools[0].releaseAfter=never"]}
+edge: {set: [profile=full, "pools[0].name=edge", "pools[0].size=3", "pools[0].profile=edge"]}
 ingress: {files: [pool.yaml], set: [platform=eks, "pools[0].ingress.host=pool.example.com"]}
 http-route: {files: [pool.yaml], set: ["pools[0].httpRoute.host=pool.example.com", "pools[0].httpRoute.parentRefs[0].name=outer"]}
 monitoring: {files: [autoscale.yaml], set: [metrics.prometheusRule.enabled=true, metrics.serviceMonitor.enabled=true]}
