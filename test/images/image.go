@@ -6,6 +6,7 @@ package images
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -25,6 +26,8 @@ type Image struct {
 	Layers []Layer
 	// Settings are the image's defaults for a container.
 	Settings Settings
+	// Arch is the architecture of the image's binaries. It defaults to that of this machine.
+	Arch string
 }
 
 // Settings are the parts of an OCI image configuration that the images use; the field tags are the specification's names.
@@ -144,7 +147,7 @@ type archive struct {
 
 // image writes an image's blobs and returns the descriptor of its manifest.
 func (a *archive) image(image Image) (descriptor, error) {
-	here := platform{Architecture: runtime.GOARCH, OS: "linux"}
+	here := platform{Architecture: cmp.Or(image.Arch, runtime.GOARCH), OS: "linux"}
 	c := configuration{
 		Created: created, Architecture: here.Architecture, OS: here.OS, Config: image.Settings,
 		RootFS: rootFS{Type: "layers", DiffIDs: []string{}},

@@ -130,7 +130,7 @@ func (e *edge) boot(o Options) {
 func (e *edge) report() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	out, err := e.machine.Run(ctx, "systemctl --failed --no-pager; journalctl --no-pager --boot")
+	out, err := e.machine.Run(ctx, "systemctl --failed --no-pager; journalctl --no-pager")
 	file := filepath.Join(e.cluster.LogDir(), nodeName+"-journal.log")
 	err = errors.Join(err, os.WriteFile(file, []byte(out), 0o644))
 	e.Logf("journal of the machine: %s (%v), console: %s", file, err, e.machine.ConsoleFile())

@@ -12,17 +12,28 @@ import (
 
 // The VM's size. More vCPUs would only compete for the physical CPUs.
 const (
-	vCPUs        = 2
-	memoryMiB    = 2048
-	emulator     = "qemu-system-x86_64"
-	kernelOutput = "ttyS0"
+	vCPUs     = 2
+	memoryMiB = 2048
 )
+
+// board has the settings that depend on the architecture.
+type board struct{ emulator, machine, cpu, console string }
+
+func boardOf(arch string) board {
+	if arch == "arm64" {
+		// A Raspberry Pi 4 has this CPU.
+		return board{emulator: "qemu-system-aarch64", machine: "virt", cpu: "cortex-a72", console: "ttyAMA0"}
+	}
+	// Five-level paging makes each lookup a fifth slower on an emulated CPU.
+	return board{emulator: "qemu-system-x86_64", machine: "q35", cpu: "max,la57=off", console: "ttyS0"}
+}
 
 // hardware describes a machine's virtual hardware.
 type hardware struct {
 	name    string
 	image   image
 	payload string // the disk with the files of this run
+	disk    string // the machine's own copy of the image's disk, if it has one
 	tap     string
 	address netip.Prefix
 	gateway netip.Addr
@@ -31,10 +42,15 @@ type hardware struct {
 
 // command is the command line of the emulator. The console is its standard output.
 func (h hardware) command() []string {
+	disk := "snapshot=on,file=" + h.image.disk()
+	if h.disk != "" {
+		// The page cache of the machine that runs the tests outlives the emulator, so a flush need not reach the physical disk.
+		disk = "cache=unsafe,file=" + h.disk
+	}
 	return append([]string{
 		// Other processes get priority over the emulator.
-		"nice", "-n", "10", emulator, "-name", h.name, "-nodefaults", "-display", "none", "-serial", "stdio",
-		"-drive", "if=virtio,format=raw,snapshot=on,file=" + h.image.disk(),
+		"nice", "-n", "10", boardOf(h.image.arch).emulator, "-name", h.name, "-nodefaults", "-display", "none", "-serial", "stdio",
+		"-drive", "if=virtio,format=raw," + disk,
 	}, h.arguments()...)
 }
 
@@ -45,10 +61,10 @@ func (h hardware) arguments() []string {
 	if h.reboots {
 		onReboot = "reset"
 	}
+	board := boardOf(h.image.arch)
 	return []string{
-		"-machine", "q35", "-accel", "tcg,thread=multi",
-		// Five-level paging makes each lookup a fifth slower on an emulated CPU.
-		"-cpu", "max,la57=off", "-smp", strconv.Itoa(vCPUs), "-m", strconv.Itoa(memoryMiB),
+		"-machine", board.machine, "-accel", "tcg,thread=multi",
+		"-cpu", board.cpu, "-smp", strconv.Itoa(vCPUs), "-m", strconv.Itoa(memoryMiB),
 		"-no-user-config", "-action", "reboot=" + onReboot, "-monitor", "none",
 		"-kernel", h.image.kernel(), "-initrd", h.image.initrd(), "-append", h.kernelArguments(),
 		"-drive", "if=virtio,format=raw,readonly=on,file=" + h.payload,
@@ -61,7 +77,8 @@ func (h hardware) arguments() []string {
 // kernelArguments are read by the kernel, by systemd, and, if they begin with vm., by the init script.
 func (h hardware) kernelArguments() string {
 	return strings.Join([]string{
-		"console=" + kernelOutput, "panic=-1", "mitigations=off", "nokaslr",
+		// With random addresses, the emulator would translate the code of each process again.
+		"console=" + boardOf(h.image.arch).console, "panic=-1", "mitigations=off", "nokaslr", "norandmaps",
 		"systemd.unified_cgroup_hierarchy=1", "systemd.hostname=" + h.name, "systemd.show_status=1",
 		"vm.address=" + h.address.String(), "vm.gateway=" + h.gateway.String(),
 	}, " ")

@@ -37,7 +37,7 @@ func (e *edge) prepareHypervisor() hypervisor {
 	e.Helper()
 	cache, err := testbed.CacheDir()
 	must(e.T, err)
-	img, err := provideImage(e.Context(), cache, os.Stdout, "cloud-init")
+	img, err := provideImage(e.Context(), cache, os.Stdout, system{extra: []string{"cloud-init"}})
 	must(e.T, err)
 	port, err := e.cluster.AddPort(e.Context(), nodeName)
 	must(e.T, err)

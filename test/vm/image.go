@@ -5,6 +5,7 @@ package vm
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	_ "embed" // the scripts
@@ -37,7 +38,14 @@ func packages() []string {
 }
 
 // image is a machine's boot image.
-type image struct{ dir string }
+type image struct{ dir, arch string }
+
+// system selects an image. The suite and the architecture default to those of the machine that runs the tests.
+type system struct {
+	suite, arch string
+	// extra are additional packages.
+	extra []string
+}
 
 func (i image) disk() string   { return filepath.Join(i.dir, "disk.ext4") }
 func (i image) kernel() string { return filepath.Join(i.dir, "vmlinuz") }
@@ -45,6 +53,9 @@ func (i image) initrd() string { return filepath.Join(i.dir, "initrd") }
 
 // repository is a flat apt repository with Debian's containerd and the packages that it needs on this image.
 func (i image) repository() string { return filepath.Join(i.dir, "apt") }
+
+// containerRoot is a directory with busybox, nginx and its libraries, for container images of the machine's architecture.
+func (i image) containerRoot() string { return filepath.Join(i.dir, "container") }
 
 // packageList returns the packages of an image with extra ones, in mmdebstrap's format.
 func packageList(extra []string) string { return strings.Join(append(packages(), extra...), ",") }
@@ -63,12 +74,13 @@ const buildTimeout = 30 * time.Minute
 
 // provideImage returns the image from the cache directory, and builds it if it is missing. It writes each step to log. Each set of
 // extra packages has its own image.
-func provideImage(ctx context.Context, cache string, log io.Writer, extra ...string) (image, error) {
-	suite, files, err := sources("/")
+func provideImage(ctx context.Context, cache string, log io.Writer, s system) (image, error) {
+	ownSuite, files, err := sources("/")
 	if err != nil {
 		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
-	img := image{dir: filepath.Join(cache, "vm", imageKey(suite, runtime.GOARCH, extra...))}
+	s.suite, s.arch = cmp.Or(s.suite, ownSuite), cmp.Or(s.arch, runtime.GOARCH)
+	img := image{dir: filepath.Join(cache, "vm", imageKey(s.suite, s.arch, s.extra...)), arch: s.arch}
 	if _, err := os.Stat(img.dir); err == nil {
 		return img, nil
 	}
@@ -86,7 +98,11 @@ func provideImage(ctx context.Context, cache string, log io.Writer, extra ...str
 	if err := os.Chmod(work, 0o755); err != nil {
 		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
-	if err := build(ctx, work, filepath.Join(cache, "logs", "vm-image.log"), suite, packageList(extra), files, log); err != nil {
+	files, err = copySources(files, work, ownSuite, s.suite)
+	if err != nil {
+		return image{}, fmt.Errorf("building the VM image: %w", err)
+	}
+	if err := build(ctx, work, filepath.Join(cache, "logs", "vm-image.log"), s, files, log); err != nil {
 		return image{}, fmt.Errorf("building the VM image: %w", err)
 	}
 	if err := os.Rename(work, img.dir); err != nil && !errors.Is(err, os.ErrExist) {
@@ -96,7 +112,7 @@ func provideImage(ctx context.Context, cache string, log io.Writer, extra ...str
 }
 
 // build runs the script in new namespaces, so that its mounts and processes never outlive it.
-func build(ctx context.Context, work, logFile, suite, include string, files []string, progress io.Writer) error {
+func build(ctx context.Context, work, logFile string, s system, files []string, progress io.Writer) error {
 	begin := time.Now()
 	scripts := map[string]string{"build.sh": buildScript, "init.sh": initScript}
 	for name, text := range scripts {
@@ -113,7 +129,7 @@ func build(ctx context.Context, work, logFile, suite, include string, files []st
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "unshare", append([]string{
 		"--mount", "--propagation", "private", "--pid", "--fork", "--kill-child", "--mount-proc",
-		"sh", filepath.Join(work, "build.sh"), work, suite, include, filepath.Join(work, "init.sh"),
+		"sh", filepath.Join(work, "build.sh"), work, s.suite, s.arch, packageList(s.extra), filepath.Join(work, "init.sh"),
 	}, files...)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	cmd.Stderr = log

@@ -29,7 +29,7 @@ const (
 // TestHostInstall joins one machine to a pool of one slot again and again: first without containerd, and then with a containerd that is
 // configured like Docker's.
 func TestHostInstall(t *testing.T) {
-	s := startSite(t)
+	s := startSite(t, runtime.GOARCH)
 	s.do("go install ./cmd/kubectl-tombolo")
 	s.deploy(version.Number())
 	line := s.joinLine("")

@@ -36,23 +36,30 @@ type Options struct {
 	Files []File
 	// Packages are additional Debian packages. Each list has its own cached disk.
 	Packages []string
+	// Suite is a Debian release such as trixie, and Arch is amd64 or arm64. Both default to those of the machine that runs the tests.
+	// Another architecture needs NoContainerd.
+	Suite, Arch string
 	// NoCNI omits the CNI plugins and their configuration, so that a node installs the built-in pod network.
 	NoCNI bool
 	// NoContainerd omits containerd, runc, the CNI plugins and the images, as on a newly installed machine. See [Machine.AptRepository].
 	NoContainerd bool
 	// Reboots lets the machine reboot. Otherwise a reboot, which also follows a kernel panic, powers it off.
 	Reboots bool
+	// PersistentDisk gives the machine a disk that keeps its writes after [Machine.CutPower].
+	PersistentDisk bool
 	// Log receives progress messages with durations.
 	Log io.Writer
 }
 
 // A Machine is a running virtual machine.
 type Machine struct {
-	name    string
-	image   image
-	port    *testbed.Port
-	process *testbed.Process
-	login   login
+	name     string
+	image    image
+	cluster  *testbed.Cluster
+	hardware hardware
+	port     *testbed.Port
+	process  *testbed.Process
+	login    login
 
 	mu     sync.Mutex
 	client *ssh.Client
@@ -61,14 +68,14 @@ type Machine struct {
 // Start boots a machine and returns when root can log in and its containerd, if any, is ready and has the test images. The machine stops
 // with the cluster.
 func Start(ctx context.Context, cluster *testbed.Cluster, o Options) (*Machine, error) {
-	if _, err := exec.LookPath(emulator); err != nil {
+	if _, err := exec.LookPath(boardOf(o.Arch).emulator); err != nil {
 		return nil, fmt.Errorf("booting a virtual machine: %w: run go run -C tools ./cmd/parts build vm", err)
 	}
 	cache, err := testbed.CacheDir()
 	if err != nil {
 		return nil, err
 	}
-	img, err := provideImage(ctx, cache, o.Log, o.Packages...)
+	img, err := provideImage(ctx, cache, o.Log, system{suite: o.Suite, arch: o.Arch, extra: o.Packages})
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +84,7 @@ func Start(ctx context.Context, cluster *testbed.Cluster, o Options) (*Machine, 
 	if err != nil {
 		return nil, err
 	}
-	m := &Machine{name: o.Name, image: img, port: port}
+	m := &Machine{name: o.Name, image: img, cluster: cluster, port: port}
 	err = m.boot(ctx, cluster, o)
 	if err == nil {
 		fmt.Fprintf(o.Log, "virtual machine: %s is up at %s (%.0f s)\n", o.Name, m.Address(), time.Since(begin).Seconds())
@@ -113,16 +120,17 @@ func (m *Machine) boot(ctx context.Context, cluster *testbed.Cluster, o Options)
 	if err != nil {
 		return err
 	}
-	line := hardware{
+	m.hardware = hardware{
 		name: m.name, image: m.image, payload: payload, tap: m.port.Interface(), address: m.port.Address(), gateway: cluster.Address(),
 		reboots: o.Reboots,
-	}.command()
-	cmd := cluster.Command(context.WithoutCancel(ctx), line[0], line[1:]...)
-	cmd.Env = append(cmd.Env, "TMPDIR="+dir) // the overlay that takes the machine's writes
-	if m.process, err = cluster.Run(m.name+"-console", cmd); err != nil {
-		return err
 	}
-	return m.awaitLogin(ctx)
+	if o.PersistentDisk {
+		m.hardware.disk = filepath.Join(dir, "disk.ext4")
+		if err := m.Reimage(ctx); err != nil {
+			return err
+		}
+	}
+	return m.PowerOn(ctx)
 }
 
 // runtimeFiles returns the files of the container runtime that the options select.

@@ -9,7 +9,9 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -43,7 +45,21 @@ type site struct {
 	upstream netip.Addr
 }
 
-func startSite(t *testing.T) *site {
+func startSite(t *testing.T, arch string) *site {
+	t.Helper()
+	s := startSiteCluster(t)
+	s.boot(Options{NoContainerd: true, Arch: arch})
+	upstream := s.upstream
+	if arch != runtime.GOARCH {
+		upstream = s.serveMachineImages()
+	}
+	s.servePackages(upstream)
+	s.provision(upstream)
+	return s
+}
+
+// startSiteCluster returns a site that has no machine yet.
+func startSiteCluster(t *testing.T) *site {
 	t.Helper()
 	// Like that of kubeadm, the API server does not verify the certificates of kubelets.
 	s := &site{edge: startCluster(t, testbed.Options{APIServerFlags: []string{"--kubelet-certificate-authority="}})}
@@ -58,13 +74,21 @@ func startSite(t *testing.T) *site {
 		_, err := host.Exec(t.Context(), "sh", "-c", s.upstreamSetup(upstream))
 		must(t, err)
 	}
+	return s
+}
 
-	s.boot(Options{NoContainerd: true})
+// servePackages serves the machine's apt repository.
+func (s *site) servePackages(upstream netip.Addr) {
+	s.Helper()
 	s.newServer(netip.AddrPortFrom(upstream, 80), http.FileServer(http.Dir(s.machine.AptRepository()))).Start()
+}
+
+// provision makes a new machine use the servers at upstream, and adds its user.
+func (s *site) provision(upstream netip.Addr) {
+	s.Helper()
 	s.put("/etc/apt/sources.list", "deb [trusted=yes] http://"+packageServer+"/ ./\n")
 	s.on(s.upstreamSetup(upstream) + " && echo 127.0.1.1 localhost $(hostname) >> /etc/hosts")
 	s.addSudoUser()
-	return s
 }
 
 // step runs a subtest, and stops the test if it fails, because each step builds on the previous one.
@@ -127,11 +151,9 @@ func (s *site) addSudoUser() {
 // programs is a directory on the workstation's PATH.
 func (s *site) programs() string { return filepath.Join(s.workstation.Dir(), "programs") }
 
-// try runs shell commands in the workstation's checkout, up to the first that fails, and returns their stdout and stderr.
-func (s *site) try(commands string) (string, error) {
+// shell returns a shell that runs commands in the workstation's checkout, up to the first that fails.
+func (s *site) shell(ctx context.Context, commands string) *exec.Cmd {
 	s.Helper()
-	ctx, cancel := context.WithTimeout(s.Context(), publishTimeout)
-	defer cancel()
 	dir := s.workstation.Dir()
 	checkout, err := filepath.Abs(repository)
 	must(s.T, err)
@@ -139,8 +161,16 @@ func (s *site) try(commands string) (string, error) {
 		"bash", "-euo", "pipefail", "-c", commands)
 	cmd.Env = append(cmd.Env, "KUBECONFIG="+s.cluster.Kubeconfig(), "GOBIN="+s.programs(), "KUBECACHEDIR="+filepath.Join(dir, "kubectl"),
 		"HELM_CACHE_HOME="+filepath.Join(dir, "helm"), "HELM_CONFIG_HOME="+filepath.Join(dir, "helm"), "DOCKER_CONFIG="+filepath.Join(dir, "docker"))
+	return cmd
+}
+
+// try runs commands in the workstation's shell, and returns their stdout and stderr.
+func (s *site) try(commands string) (string, error) {
+	s.Helper()
+	ctx, cancel := context.WithTimeout(s.Context(), publishTimeout)
+	defer cancel()
 	begin := time.Now()
-	out, err := cmd.CombinedOutput()
+	out, err := s.shell(ctx, commands).CombinedOutput()
 	s.Logf("$ %s\n%s(%.0f s)", strings.TrimSpace(commands), out, time.Since(begin).Seconds())
 	return strings.TrimSpace(string(out)), err
 }

@@ -47,6 +47,23 @@ func sources(root string) (suite string, files []string, err error) {
 	return suite, files, nil
 }
 
+// copySources copies apt's sources files into dir with another suite, and returns the copies.
+func copySources(files []string, dir, from, to string) ([]string, error) {
+	var copies []string
+	for _, file := range files {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		name := filepath.Join(dir, filepath.Base(file))
+		if err := os.WriteFile(name, bytes.ReplaceAll(data, []byte(from), []byte(to)), 0o644); err != nil {
+			return nil, err
+		}
+		copies = append(copies, name)
+	}
+	return copies, nil
+}
+
 // assigned returns the value of a variable in a file of shell assignments.
 func assigned(data []byte, name string) string {
 	for line := range bytes.Lines(data) {

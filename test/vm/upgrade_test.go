@@ -137,14 +137,14 @@ func (s upgradeSite) cutPower(script string, start func()) {
 }
 
 // build returns a tombolo binary with a variable set.
-func (s upgradeSite) build(variable string, flags ...string) string {
-	s.Helper()
-	binary := filepath.Join(s.TempDir(), "tombolo")
+func (e *edge) build(variable string, flags ...string) string {
+	e.Helper()
+	binary := filepath.Join(e.TempDir(), "tombolo")
 	args := slices.Concat([]string{"build", "-trimpath", "-ldflags=-s -w -X " + variable, "-o", binary}, flags, []string{"../../cmd/tombolo"})
-	build := s.cluster.Command(s.Context(), "go", args...)
+	build := e.cluster.Command(e.Context(), "go", args...)
 	build.Env = append(build.Env, "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
-		s.Fatalf("building tombolo: %v\n%s", err, out)
+		e.Fatalf("building tombolo: %v\n%s", err, out)
 	}
 	return binary
 }
@@ -179,10 +179,10 @@ func (s upgradeSite) awaitState(state upgrade.State, message string) {
 }
 
 // sum returns what sha256sum prints for a local file on its stdin.
-func (s upgradeSite) sum(file string) string {
-	s.Helper()
+func (e *edge) sum(file string) string {
+	e.Helper()
 	data, err := os.ReadFile(file)
-	must(s.T, err)
+	must(e.T, err)
 	return fmt.Sprintf("%x  -", sha256.Sum256(data))
 }
 

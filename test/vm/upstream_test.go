@@ -8,6 +8,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -35,8 +36,6 @@ const (
 // serveUpstreams starts the registries, and returns their address.
 func (e *edge) serveUpstreams() netip.Addr {
 	e.Helper()
-	address, err := e.cluster.AddAddress(e.Context())
-	must(e.T, err)
 	archive, err := e.cluster.ImageArchive(e.Context())
 	must(e.T, err)
 	standard := e.openRegistry(archive)
@@ -45,8 +44,15 @@ func (e *edge) serveUpstreams() netip.Addr {
 	mux.Handle(k8sRegistry+"/", asOrigin(k8sRegistry, standard))
 	mux.Handle(dockerHub+"/", asOrigin("docker.io", standard))
 	mux.Handle(dockerHub+"/v2/library/nginx/", asOrigin("docker.io", e.openRegistry(e.nginxArchive())))
+	return e.serveRegistries(mux)
+}
 
-	server := e.newServer(netip.AddrPortFrom(address, 443), mux)
+// serveRegistries serves the registries' names at a new address, and returns it.
+func (e *edge) serveRegistries(handler http.Handler) netip.Addr {
+	e.Helper()
+	address, err := e.cluster.AddAddress(e.Context())
+	must(e.T, err)
+	server := e.newServer(netip.AddrPortFrom(address, 443), handler)
 	server.TLS = &tls.Config{MinVersion: tls.VersionTLS12}
 	for _, name := range []string{ownRegistry, k8sRegistry, dockerHub} {
 		certFile, keyFile, err := e.cluster.ServingCert(name)
@@ -77,12 +83,46 @@ func (e *edge) openRegistry(archive string) *images.Registry {
 	return registry
 }
 
+// registryOf returns a registry that has only these images.
+func (e *edge) registryOf(all ...images.Image) *images.Registry {
+	e.Helper()
+	archive := filepath.Join(e.TempDir(), "images.tar")
+	must(e.T, images.WriteFile(archive, all...))
+	return e.openRegistry(archive)
+}
+
+// nginxImage is the tutorial's image.
+const nginxImage = "docker.io/library/nginx:1.28"
+
+// serveMachineImages starts registries with the sandbox image and nginx for the machine's architecture, and returns their address.
+func (e *edge) serveMachineImages() netip.Addr {
+	e.Helper()
+	root := e.machine.image.containerRoot()
+	var programs images.Layer
+	must(e.T, filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			programs = append(programs, images.File{Path: strings.TrimPrefix(path, root), Source: path})
+		}
+		return err
+	}))
+	all := images.Minimal(images.Programs{Busybox: filepath.Join(root, "bin/busybox"), Applets: []string{"/bin/sleep"}})
+	all = append(all, images.NginxFrom(programs, nginxImage))
+	for i := range all {
+		all[i].Arch = e.machine.image.arch
+	}
+	registry := e.registryOf(all...)
+	mux := http.NewServeMux()
+	mux.Handle(k8sRegistry+"/", asOrigin(k8sRegistry, registry))
+	mux.Handle(dockerHub+"/", asOrigin("docker.io", registry))
+	return e.serveRegistries(mux)
+}
+
 // nginxArchive builds the tutorial's image from Debian's package, and returns the path of its archive.
 func (e *edge) nginxArchive() string {
 	e.Helper()
 	cache, err := testbed.CacheDir()
 	must(e.T, err)
-	image, err := images.Nginx(e.Context(), filepath.Join(cache, "debian/nginx/usr/sbin/nginx"), "docker.io/library/nginx:1.28")
+	image, err := images.Nginx(e.Context(), filepath.Join(cache, "debian/nginx/usr/sbin/nginx"), nginxImage)
 	must(e.T, err)
 	file, err := os.Create(filepath.Join(e.cluster.StateDir(), "nginx.tar"))
 	must(e.T, err)

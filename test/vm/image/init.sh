@@ -6,7 +6,7 @@ set -e
 export PATH=/bin
 mount -t devtmpfs none /dev
 mount -t proc none /proc
-for module in /modules/*; do insmod "$module"; done
+for module in /modules/*; do insmod "$module" || true; done # the CPU may lack what a module needs
 for word in $(cat /proc/cmdline); do
 	case $word in
 	vm.address=*) address=${word#*=} ;;
@@ -20,7 +20,12 @@ done
 mount -t ext4 -o noatime,noinit_itable /dev/vda /new
 mkdir -p /new/opt/vm
 mount -t ext4 -o ro /dev/vdb /new/opt/vm
-cp -af /new/opt/vm/files/. /new/ # after a reboot, the files exist
+# Later boots leave the disk as it is, so that they repair nothing that a power cut has damaged.
+if [ ! -e /new/etc/vm-provisioned ]; then
+	cp -af /new/opt/vm/files/. /new/
+	touch /new/etc/vm-provisioned
+	sync
+fi
 
 ip link set lo up
 ip address add "$address" dev eth0

@@ -233,7 +233,10 @@ func Sets() []Set {
 		},
 		{
 			Name: "vm", Why: "make e2e-vm: a virtual machine and the tutorial's servers, after testbed",
-			Needs: []string{"docker-registry", "dpkg-dev", "e2fsprogs", "mmdebstrap", "nginx", "openssh-client", "qemu-system-x86"},
+			Needs: []string{
+				"arch-test", "docker-registry", "dpkg-dev", "e2fsprogs", "mmdebstrap", "nginx", "openssh-client",
+				"qemu-system-arm", "qemu-system-x86", "qemu-user-static",
+			},
 		},
 		{
 			Name: "addons", Why: "make e2e-addons: the add-ons, after testbed, network and vm",

@@ -28,6 +28,7 @@ type probe struct {
 // known returns how the presence of each package is seen.
 func known() map[string]probe {
 	return map[string]probe{
+		"arch-test":                 {command: "arch-test"},
 		"bash-static":               {files: []string{"/bin/bash-static", "/usr/bin/bash-static"}, static: true},
 		"bind9-dnsutils":            {files: []string{"/usr/bin/dig"}},
 		"busybox-static":            {files: []string{"/bin/busybox", "/usr/bin/busybox"}, static: true}, // the package busybox is not
@@ -52,7 +53,9 @@ func known() map[string]probe {
 		"nftables":                  {command: "nft"},
 		"openssh-client":            {command: "ssh-keygen"},
 		"pkg-config":                {command: "pkg-config"},
+		"qemu-system-arm":           {command: "qemu-system-aarch64"},
 		"qemu-system-x86":           {command: "qemu-system-x86_64"},
+		"qemu-user-static":          {files: []string{"/usr/lib/binfmt.d/qemu-aarch64.conf"}},
 		"sudo":                      {command: "sudo"},
 		"tinyproxy-bin":             {command: "tinyproxy"},
 		"util-linux":                {command: "nsenter"},
