@@ -17,7 +17,9 @@ func (p *pass) restartAll(ctx context.Context) error {
 			return err
 		}
 		if err := p.opts.Runtime.RemoveContainer(ctx, instance.ID); err != nil {
-			return fmt.Errorf("removing container %q for RestartAllContainers: %w", instance.Name, err)
+			err = fmt.Errorf("removing container %q for RestartAllContainers: %w", instance.Name, err)
+			p.reportKillError(ctx, err)
+			return err
 		}
 		p.result.Acted = true
 		p.syncer.reasons.Set(p.pod.UID, instance.Name, waiting{podrules.ReasonRestartingAll, podrules.MessageRestartingAll})

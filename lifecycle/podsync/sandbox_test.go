@@ -46,6 +46,23 @@ func TestRunOncePodRetriesIfSandboxDiesBeforeFirstRun(t *testing.T) {
 	})
 }
 
+func TestSandboxThatCannotBeStoppedIsReported(t *testing.T) {
+	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
+		b := newBench(rt, v1.RestartPolicyAlways, "web")
+		b.mustSync(t)
+		b.exit(t, "web", 255)
+		rt.KillSandbox(rt.Sandboxes(b.pod.UID)[0].ID)
+		rt.Inject(fakecri.Fault{Method: "StopPodSandbox", Err: errors.New("unexpected end of JSON input"), Times: 1})
+		b.events.take()
+		result := b.sync(t)
+		if result.Err == nil {
+			t.Fatal("the sync succeeded although the sandbox did not stop")
+		}
+		b.wantEvents(t, "SandboxChanged: Pod sandbox changed, it will be killed and re-created.",
+			"FailedKillPod: error killing pod: "+result.Err.Error())
+	})
+}
+
 func TestFinishedPodGetsNoSecondSandbox(t *testing.T) {
 	for _, policy := range []v1.RestartPolicy{v1.RestartPolicyOnFailure, v1.RestartPolicyNever} {
 		t.Run(string(policy), func(t *testing.T) {

@@ -6,6 +6,7 @@ package podsync
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 
@@ -107,7 +108,16 @@ func (p *pass) kill(ctx context.Context) error {
 	}
 	wg.Wait()
 	p.result.Acted = p.result.Acted || len(errs) > 0
-	return errors.Join(errs...)
+	err := errors.Join(errs...)
+	p.reportKillError(ctx, err)
+	return err
+}
+
+// reportKillError records the kubelet's event for a container or sandbox that cannot be stopped or removed.
+func (p *pass) reportKillError(ctx context.Context, err error) {
+	if err != nil && !unreportable(ctx, err) {
+		p.event(v1.EventTypeWarning, "FailedKillPod", fmt.Sprintf("error killing pod: %v", err))
+	}
 }
 
 func (s *Syncer) killContainer(ctx context.Context, pod *v1.Pod, podIP string, k ContainerKill) error {
@@ -126,6 +136,7 @@ func (p *pass) killPod(ctx context.Context) error {
 		Status: p.status,
 		Notice: p.syncer.Interrupts(p.pod),
 	}); err != nil {
+		p.reportKillError(ctx, err)
 		return err
 	}
 	p.result.Acted = p.result.Acted || anyMayRun(p.status) || p.status.ReadySandbox() != nil

@@ -128,16 +128,16 @@ func (w *Workers) dispatch(wk *worker, j job, status *cri.PodStatus) (acted time
 	}
 }
 
-// logFailure logs the first of consecutive failures as a warning. A step that a newer update interrupted is not a failure.
+// logFailure logs a failure as a warning, unless it repeats the previous one. A step that a newer update interrupted is not a failure.
 func (w *Workers) logFailure(wk *worker, j job, err error) {
 	if wk.pending != nil || errors.Is(err, context.Canceled) {
 		return
 	}
 	log := w.opts.Logger.Warn
-	if wk.failing {
+	if wk.lastError == err.Error() {
 		log = w.opts.Logger.Debug
 	}
-	wk.failing = true
+	wk.lastError = err.Error()
 	log("Failed to sync pod; retrying", "uid", wk.uid, "phase", j.phase.String(), "error", err)
 }
 
@@ -200,7 +200,7 @@ func (w *Workers) advance(wk *worker, j job, err error) (time.Duration, bool) {
 		}
 		return wk.state.untilDue(w.retryDelay(j.phase, err, now), now), false
 	}
-	wk.failing = false
+	wk.lastError = ""
 	switch {
 	case j.pod == nil:
 		wk.state.terminatedAt = now

@@ -60,7 +60,7 @@ type worker struct {
 	runtime    *RuntimePod
 	restart    bool               // the pod was added again, with the same UID, while terminating
 	begun      bool               // the first step has started
-	failing    bool               // the last step failed
+	lastError  string             // of the last step, or "" if it succeeded
 	cancelStep context.CancelFunc // cancels the running step; nil between steps
 	wake       chan struct{}
 }
