@@ -116,5 +116,5 @@ func (r *Rotator) write(name string, from io.Reader, mode fs.FileMode) error {
 	}
 	zip := gzip.NewWriter(to)
 	_, err = io.Copy(zip, from)
-	return errors.Join(err, zip.Close(), to.Close())
+	return errors.Join(err, zip.Close(), to.Sync(), to.Close()) // the caller removes the original
 }

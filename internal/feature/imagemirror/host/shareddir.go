@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
 const (
@@ -62,7 +64,7 @@ func (d sharedDir) add(registry string, to endpoint) error {
 	if err != nil {
 		return err
 	}
-	err = os.WriteFile(filepath.Join(staging, markerFile), []byte(d.rootDir), 0o600)
+	err = d.mark(staging)
 	if err == nil {
 		err = writeEntry(staging, owners, to)
 	}
@@ -72,9 +74,22 @@ func (d sharedDir) add(registry string, to endpoint) error {
 	return errors.Join(err, os.RemoveAll(staging))
 }
 
+// mark syncs the marker. If a power cut left it empty, the entry would count as the owner's and block every later pull.
+func (d sharedDir) mark(entry string) error {
+	root, err := os.OpenRoot(entry)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return atomicfile.Stage(root, markerFile, []byte(d.rootDir), 0o600)
+}
+
 // remove renames an entry first, because an empty one would hide the owner's default entry.
 func (d sharedDir) remove(name string) error {
 	doomed := filepath.Join(d.dir, stagingPrefix+name)
+	if err := os.RemoveAll(doomed); err != nil { // the rest of an interrupted removal
+		return err
+	}
 	if err := os.Rename(filepath.Join(d.dir, name), doomed); err != nil {
 		return err
 	}
