@@ -24,7 +24,9 @@ import (
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -39,6 +41,7 @@ var builtins = []struct {
 	{open: openImageCredentials, inspect: true},
 	{open: openMachine, inspect: true},
 	{open: checkSocketAccess},
+	{open: openDurability},
 	{open: openImageMirror, inspect: true},
 	{open: openPlugins, inspect: true},
 	{open: openResolvConf, inspect: true},
@@ -104,6 +107,15 @@ func openImageCredentials(ctx context.Context, s *Stack) (component, error) {
 		interceptCRI: providers.Conn,
 		close:        infallible(providers.Close),
 	}, nil
+}
+
+func openDurability(_ context.Context, s *Stack) (component, error) {
+	o := s.options
+	guard := durability.New(durability.Options{
+		Runtime: s.conn, Socket: o.Socket, RootDir: filepath.Clean(o.RootDir), BootID: bootid.Read(),
+		Observer: o.CRIObserver, Clock: o.Clock, Logger: o.Logger,
+	})
+	return component{interceptCRI: guard.Conn, close: infallible(guard.Start())}, nil
 }
 
 func openImageMirror(_ context.Context, s *Stack) (component, error) {

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -21,7 +22,7 @@ func openMachine(ctx context.Context, s *Stack) (_ component, err error) {
 	o := s.options
 	options := local.Options{
 		RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version, Clock: o.Clock, Logger: o.Logger,
-		Runtime: s.runtime, Commands: s.holder, SharedRoot: s.rootMount,
+		Runtime: durability.NewPinningClient(s.conn, s.runtime), Commands: s.holder, SharedRoot: s.rootMount,
 	}
 	if o.Inspect {
 		s.Facts, err = local.NewReader(options)

@@ -178,6 +178,9 @@ func (h *Host) writeContainerdConfig(ctx context.Context) (string, error) {
 	return file, nil
 }
 
+// SetPause changes containerd's sandbox image from its next start on, as an upgrade of containerd does.
+func (h *Host) SetPause(image string) { h.opts.Pause = image }
+
 func (h *Host) containerdName() string { return h.name + "-containerd" }
 
 // StartContainerd starts containerd and returns when it serves CRI requests. It returns an error if containerd is already running.

@@ -5,9 +5,11 @@ package daemon
 
 import (
 	"context"
+	"log/slog"
 	"net"
 	"path/filepath"
 
+	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
@@ -15,8 +17,10 @@ import (
 	"github.com/tombolo-dev/tombolo/host/remote"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 )
 
 // Machine locates a host's pods and state, whether or not a host process is running.
@@ -29,14 +33,18 @@ type Machine struct {
 
 // Dial returns a CRI client whose calls fail fast if containerd is unreachable.
 func (m Machine) Dial() (client *cri.Client, closeClient func(), err error) {
-	conn, err := remote.NewConn(remote.ConnOptions{
-		Name: "containerd at " + m.Socket, Local: true,
-		Dial: func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "unix", m.Socket) },
-	})
+	conn, err := m.connect()
 	if err != nil {
 		return nil, nil, err
 	}
 	return cri.NewClient(conn, cri.ClientOptions{Clock: m.Clock}), func() { _ = conn.Close() }, nil
+}
+
+func (m Machine) connect() (*grpc.ClientConn, error) {
+	return remote.NewConn(remote.ConnOptions{
+		Name: "containerd at " + m.Socket, Local: true,
+		Dial: func(ctx context.Context) (net.Conn, error) { return new(net.Dialer).DialContext(ctx, "unix", m.Socket) },
+	})
 }
 
 // Membership returns the machine's membership in a pool.
@@ -45,32 +53,37 @@ func (m Machine) Membership() poolhost.Membership {
 }
 
 func (m Machine) removeNode(ctx context.Context) error {
-	client, closeClient, err := m.Dial()
+	conn, err := m.connect()
 	if err != nil {
 		return err
 	}
-	defer closeClient()
-	return hostreset.RemoveNode(ctx, m.resetOptions(client, false))
+	defer conn.Close()
+	return hostreset.RemoveNode(ctx, m.resetOptions(conn, false))
 }
 
 // Reset removes everything that Tombolo put on the machine, including the ssh:// caches in cacheDirs.
 func (m Machine) Reset(ctx context.Context, cacheDirs []string, force bool) (report hostreset.Report, err error) {
-	client, closeClient, err := m.Dial()
+	conn, err := m.connect()
 	if err != nil {
 		return report, err
 	}
-	defer closeClient()
-	options := m.resetOptions(client, true)
+	defer conn.Close()
+	options := m.resetOptions(conn, true)
 	options.CacheDirs, options.Force, options.KubeletDir = cacheDirs, force, plugins.KubeletDir
 	return hostreset.Run(ctx, options)
 }
 
 // resetOptions locates what to remove. If containerd reports no CNI directories, the pod network is removed from the usual ones
 // if guessCNI is set, and otherwise left for the next node to reconfigure.
-func (m Machine) resetOptions(client *cri.Client, guessCNI bool) hostreset.Options {
+func (m Machine) resetOptions(conn *grpc.ClientConn, guessCNI bool) hostreset.Options {
 	rootDir := filepath.Clean(m.RootDir)
+	guard := durability.New(durability.Options{
+		Runtime: conn, Socket: m.Socket, RootDir: rootDir, BootID: bootid.Read(), Clock: m.Clock, Logger: slog.New(slog.DiscardHandler),
+	})
+	client := guard.Client()
 	return hostreset.Options{
 		RootDir: rootDir, PodLogsDir: filepath.Clean(m.PodLogsDir), Runtime: client, Cgroups: podcgroup.Existing(),
+		RemoveLeases: guard.RemoveLeases,
 		RemoveNetwork: func(ctx context.Context) error {
 			cni, _ := client.CNIConfig(ctx)
 			if cni.ConfDir == "" && !guessCNI {

@@ -24,7 +24,7 @@ type Cgroups interface {
 	RemoveParents() (bool, error)
 }
 
-// Options configures Run. All fields except KubeletDir, CacheDirs and Force are required.
+// Options configures Run. All fields except KubeletDir, CacheDirs, Force and RemoveLeases are required.
 type Options struct {
 	RootDir, PodLogsDir string
 	// KubeletDir may have links to the directories of DRA drivers.
@@ -35,6 +35,8 @@ type Options struct {
 	Force   bool
 	Runtime *cri.Client
 	Cgroups Cgroups
+	// RemoveLeases removes the containerd leases of the pulls that a host process did not finish.
+	RemoveLeases func(context.Context) error
 	// RemoveNetwork removes the pod network if it belongs to RootDir.
 	RemoveNetwork func(context.Context) error
 }
@@ -81,6 +83,9 @@ func (r *reset) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	if err := r.removeLeases(ctx, pods.unreachable == nil); err != nil {
+		return err
+	}
 	// The runtime needs the CNI plugin to stop a sandbox, so the network goes after the pods.
 	if err := r.removePods(ctx, machine, pods); err != nil {
 		return err
@@ -112,6 +117,13 @@ func (r *reset) run(ctx context.Context) (err error) {
 	}
 	// The cache goes last, because it may hold the only binary that can repeat a failed run.
 	return r.removeCaches()
+}
+
+func (r *reset) removeLeases(ctx context.Context, runtimeReachable bool) error {
+	if r.RemoveLeases == nil || !runtimeReachable {
+		return nil
+	}
+	return r.RemoveLeases(ctx)
 }
 
 // openHost locks the root directory. local.New creates missing directories, so a temporary directory replaces each missing one.

@@ -6,7 +6,6 @@ package host
 import (
 	"encoding/json"
 	"os"
-	"strings"
 	"time"
 )
 
@@ -64,12 +63,6 @@ func (p probation) stopped(now time.Time) probation {
 }
 
 func (p probation) crashLoop() bool { return p.Crashes >= maxCrashes }
-
-// bootID returns "" if the kernel reports none. A power failure then counts as a kill.
-func bootID() string {
-	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	return strings.TrimSpace(string(id))
-}
 
 // probation returns false unless there is a readable record.
 func (i installation) probation() (p probation, ok bool) {

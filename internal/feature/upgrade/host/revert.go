@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
+	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -56,7 +57,7 @@ func (s *Service) countStart() *crashCounter {
 		_ = lock.Close()
 		return nil
 	}
-	boot := bootID()
+	boot := bootid.Read() // without one, a power failure counts as a kill
 	output, err := os.Stat(binary.path(crashFile))
 	if record.BootID != boot || errors.Is(err, fs.ErrNotExist) {
 		record = record.stopped(now)

@@ -1,0 +1,81 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package durability
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	containersapi "github.com/containerd/containerd/api/services/containers/v1"
+	imagesapi "github.com/containerd/containerd/api/services/images/v1"
+	leasesapi "github.com/containerd/containerd/api/services/leases/v1"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+)
+
+const (
+	namespaceHeader = "containerd-namespace"
+	// criNamespace is the containerd namespace of all CRI objects.
+	criNamespace = "k8s.io"
+	// sandboxFilter selects the containers that are CRI sandboxes.
+	sandboxFilter = `labels."io.cri-containerd.kind"==sandbox`
+)
+
+// containerd has the clients of CRI and of containerd's own API. Their errors have errdefs classes.
+type containerd struct {
+	cri        *cri.Client
+	runtime    runtimeapi.RuntimeServiceClient
+	containers containersapi.ContainersClient
+	images     imagesapi.ImagesClient
+	leases     leasesapi.LeasesClient
+}
+
+func newContainerd(conn grpc.ClientConnInterface, client *cri.Client) containerd {
+	native := nativeConn{conn}
+	return containerd{
+		cri:        client,
+		runtime:    runtimeapi.NewRuntimeServiceClient(native),
+		containers: containersapi.NewContainersClient(native),
+		images:     imagesapi.NewImagesClient(native),
+		leases:     leasesapi.NewLeasesClient(native),
+	}
+}
+
+// nativeConn gives each call the namespace of CRI and a deadline, and classifies its error.
+type nativeConn struct{ grpc.ClientConnInterface }
+
+func (c nativeConn) Invoke(ctx context.Context, method string, args, reply any, options ...grpc.CallOption) error {
+	ctx, cancel := context.WithTimeout(ctx, cri.DefaultTimeout)
+	defer cancel()
+	ctx = metadata.AppendToOutgoingContext(ctx, namespaceHeader, criNamespace)
+	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, options...)
+	return grpcutil.ToNative(ctx, err)
+}
+
+// listImages returns containerd's image records. A CRI image has one record for each tag and digest, and one that is named by its ID.
+func (c containerd) listImages(ctx context.Context) ([]*imagesapi.Image, error) {
+	response, err := c.images.List(ctx, &imagesapi.ListImagesRequest{})
+	if err != nil {
+		return nil, fmt.Errorf("listing containerd's images: %w", err)
+	}
+	return response.GetImages(), nil
+}
+
+// listSandboxes returns the sandboxes of all CRI clients, newest first. Unlike CRI's list, it names their images.
+func (c containerd) listSandboxes(ctx context.Context) ([]*containersapi.Container, error) {
+	response, err := c.containers.List(ctx, &containersapi.ListContainersRequest{Filters: []string{sandboxFilter}})
+	if err != nil {
+		return nil, fmt.Errorf("listing containerd's sandboxes: %w", err)
+	}
+	sandboxes := response.GetContainers()
+	slices.SortFunc(sandboxes, func(a, b *containersapi.Container) int {
+		return b.GetCreatedAt().AsTime().Compare(a.GetCreatedAt().AsTime())
+	})
+	return sandboxes, nil
+}

@@ -1,0 +1,96 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package durability
+
+import (
+	"context"
+	"fmt"
+
+	imagesapi "github.com/containerd/containerd/api/services/images/v1"
+	leasesapi "github.com/containerd/containerd/api/services/leases/v1"
+	"github.com/containerd/errdefs"
+	"k8s.io/apimachinery/pkg/util/sets"
+)
+
+// recoverPulls handles the leases of earlier processes, until it has succeeded once. The error is NotImplemented if the runtime has no
+// leases.
+func (g *Guard) recoverPulls(ctx context.Context) error {
+	if err := g.recovering.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer g.recovering.Release(1)
+	if g.recovered {
+		return nil
+	}
+	response, err := g.containerd.leases.List(ctx, &leasesapi.ListRequest{})
+	if err != nil {
+		return fmt.Errorf("listing containerd's leases: %w", err)
+	}
+	for _, lease := range response.GetLeases() {
+		record, ok := parseRecord(lease.GetLabels())
+		if !ok || record.rootDir != g.opts.RootDir {
+			continue
+		}
+		if record.bootID == g.opts.BootID {
+			g.pulls.abandon(lease.GetID(), record.image)
+			continue
+		}
+		if err := g.rollBack(ctx, lease.GetID(), record); err != nil {
+			return fmt.Errorf("rolling back an image pull that a reboot interrupted: %w", err)
+		}
+	}
+	g.recovered = true
+	return nil
+}
+
+// rollBack undoes a pull. It deletes the lease last, so that it is repeated after an interruption.
+func (g *Guard) rollBack(ctx context.Context, lease string, record pullRecord) error {
+	pull, err := g.containerd.inspectPull(ctx, lease, record)
+	if err != nil {
+		return err
+	}
+	plan := planRollback(pull)
+	for _, id := range plan.removeSandboxes {
+		if err := g.guarded.RemoveSandbox(ctx, id); err != nil {
+			return fmt.Errorf("removing sandbox %s: %w", id, err)
+		}
+	}
+	if plan.restore != nil {
+		if _, err := g.containerd.images.Update(ctx, &imagesapi.UpdateImageRequest{Image: plan.restore}); err != nil {
+			return fmt.Errorf("restoring the tag %s: %w", record.image, err)
+		}
+	}
+	for _, name := range plan.removeImages {
+		if _, err := g.containerd.images.Delete(ctx, &imagesapi.DeleteImageRequest{Name: name}); err != nil && !errdefs.IsNotFound(err) {
+			return fmt.Errorf("removing image %s: %w", name, err)
+		}
+	}
+	// Sync waits for containerd's garbage collector. Otherwise the next pull could reuse the damaged layers.
+	if _, err := g.containerd.leases.Delete(ctx, &leasesapi.DeleteRequest{ID: lease, Sync: true}); err != nil {
+		return fmt.Errorf("deleting containerd lease %s: %w", lease, err)
+	}
+	g.opts.Logger.Info("Rolled back an image pull that a reboot interrupted", "image", record.image, "removed", plan.removeImages)
+	return nil
+}
+
+func (c containerd) inspectPull(ctx context.Context, lease string, record pullRecord) (interruptedPull, error) {
+	pull := interruptedPull{record: record, leased: sets.New[string]()}
+	response, err := c.leases.ListResources(ctx, &leasesapi.ListResourcesRequest{ID: lease})
+	if err != nil {
+		return pull, fmt.Errorf("listing the resources of containerd lease %s: %w", lease, err)
+	}
+	for _, resource := range response.GetResources() {
+		pull.leased.Insert(resource.GetID())
+	}
+	pull.containers, err = c.cri.SelectContainers(ctx, nil)
+	if err != nil {
+		return pull, fmt.Errorf("listing containers: %w", err)
+	}
+	pull.images, err = c.listImages(ctx)
+	if err != nil {
+		return pull, err
+	}
+	pull.sandboxes, err = c.listSandboxes(ctx)
+	return pull, err
+}

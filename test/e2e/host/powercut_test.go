@@ -1,0 +1,126 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+)
+
+// The testbed keeps its page cache, so these tests empty the files that a power cut would lose. Package vm cuts the power of a VM.
+
+const (
+	siteApp      = siteRegistry + "/app:latest"
+	sitePause    = siteRegistry + "/pause:1"
+	siteNewPause = siteRegistry + "/pause:2"
+	countStarts  = "echo x >> /marks/starts; exec sleep 1d"
+)
+
+func TestPowerCutThatEmptiesCNIResultsLetsThePodReturn(t *testing.T) {
+	s := startPowerSite(t)
+	pod := s.CreatePod(s.NewPod("app", countStarts))
+	s.AwaitMarkLines("starts", 1)
+	results := filepath.Join(s.Host.Changes(), "var/lib/cni/results")
+	s.cutPower(results)
+	s.AwaitMarkLines("starts", 2)
+	s.DeletePod(pod)
+	s.AwaitPodGone(pod, framework.Timeout)
+	if left, _ := filepath.Glob(results + "/*"); len(left) > 0 {
+		t.Errorf("the pod has left %v", left)
+	}
+}
+
+func TestPowerCutBeforeTheSyncRemovesOnlyThePulledImage(t *testing.T) {
+	s := startPowerSite(t)
+	s.publish(siteApp, "old")
+	first := s.AwaitPodReady(s.createPodOf("first", siteApp, v1.PullAlways))
+	s.DeletePod(first)
+	s.AwaitPodCollected(first)
+	old := s.imageID(siteApp)
+
+	s.publish(siteApp, "new")
+	s.freezeHostDuringPull()
+	second := s.createPodOf("second", siteApp, v1.PullAlways)
+	s.await("containerd has moved the tag", func() bool { return s.imageID(siteApp) != old })
+	s.content.Store(nil)
+	s.cutPower(s.firstLayer("new"))
+
+	cached := s.createPodOf("cached", siteApp, v1.PullNever)
+	s.AwaitPodLogs("old\n", cached.Name)
+	s.publish(siteApp, "new")
+	s.AwaitPodLogs("new\n", second.Name)
+	if leases := s.ctr("leases", "list", "--quiet"); strings.Contains(leases, "tombolo") {
+		t.Errorf("the pulls have left the leases %s", leases)
+	}
+}
+
+func TestPowerCutBetweenLayersLeavesNoLayerForTheNextPull(t *testing.T) {
+	s := startPowerSite(t)
+	s.publish(siteApp, "half")
+	s.onTopLayer.Store(new(func() { <-t.Context().Done() }))
+	layers := func() int { return strings.Count(s.ctr("snapshots", "list"), "Committed") }
+	before := layers()
+	pod := s.createPodOf("app", siteApp, v1.PullIfNotPresent)
+	s.await("containerd has committed the first layer", func() bool { return layers() > before })
+	s.cutPower(s.firstLayer("half"))
+	s.AwaitPodLogs("half\n", pod.Name)
+}
+
+func TestPowerCutBeforeTheSyncRemovesTheSandboxImage(t *testing.T) {
+	s := startPowerSite(t)
+	s.publish(sitePause, "pause")
+	s.changeSandboxImage(sitePause)
+	s.freezeHostDuringPull()
+	pod := s.CreatePod(s.NewPod("app", countStarts))
+	s.await("containerd has started the sandbox", func() bool { return s.imageID(sitePause) != "" && len(s.Sandboxes(pod)) > 0 })
+	s.cutPower(s.firstLayer("pause"))
+	s.AwaitMarkLines("starts", 1)
+}
+
+func TestPowerCutAfterImageGCNeedsNoRegistry(t *testing.T) {
+	const unused = siteRegistry + "/unused:1"
+	s := startPowerSite(t)
+	s.publish(sitePause, "pause")
+	s.changeSandboxImage(sitePause)
+	s.CreatePod(s.NewPod("app", countStarts))
+	s.AwaitMarkLines("starts", 1)
+	s.publish(unused, "unused")
+	gone := s.AwaitPodReady(s.createPodOf("gone", unused, v1.PullAlways))
+	s.DeletePod(gone)
+	s.AwaitPodCollected(gone)
+	s.content.Store(nil)
+
+	s.HostArgs = append(s.HostArgs, "--image-gc-high-threshold=1", "--image-gc-low-threshold=0")
+	s.StopHostProcess()
+	framework.Must(t, s.StartHostProcess())
+	framework.AwaitLog(t, s.HostProcess, "Failed to free enough disk space")
+	if s.imageID(unused) != "" {
+		t.Error("image garbage collection has kept an unused image")
+	}
+	s.cutPower()
+	s.AwaitMarkLines("starts", 2)
+}
+
+func TestPowerCutAfterTheSandboxImageIsRenamedNeedsNoRegistry(t *testing.T) {
+	s := startPowerSite(t)
+	s.CreatePod(s.NewPod("app", countStarts))
+	s.AwaitMarkLines("starts", 1)
+	s.changeSandboxImage(siteNewPause)
+	s.cutPower()
+	s.AwaitMarkLines("starts", 2)
+	substitute := s.imageID(siteNewPause)
+
+	s.StopHostProcess() // resets the backoff of the pull
+	s.publish(siteNewPause, "pause")
+	framework.Must(t, s.StartHostProcess())
+	s.await("the host has replaced the substitute", func() bool { return s.imageID(siteNewPause) != substitute })
+	if records := s.ctr("images", "list", "name=="+siteNewPause); strings.Contains(records, "substitute") {
+		t.Errorf("the pulled image still counts as a substitute: %s", records)
+	}
+}
