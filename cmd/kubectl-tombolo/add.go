@@ -200,6 +200,10 @@ func (m *machine) add(interrupt context.Context, passwords *passwordReader) erro
 	return m.awaitReady(ctx)
 }
 
+// requireCurl precedes the join line, so that a missing curl is not reported as an unreachable pool.
+const requireCurl = `command -v curl >/dev/null || { echo 'Error: the machine has no curl: install it, and repeat the command' >&2; exit 1; }
+`
+
 // joinLine creates the token, so a machine that rejects the login gets none.
 func (m *machine) joinLine(ctx context.Context) (string, error) {
 	// An interrupted request could create a token whose ID is unknown.
@@ -210,9 +214,9 @@ func (m *machine) joinLine(ctx context.Context) (string, error) {
 		return "", err
 	}
 	if len(m.nodePorts) > 0 {
-		return invitation.FirstReachable(m.nodePorts), nil
+		return requireCurl + invitation.FirstReachable(m.nodePorts), nil
 	}
-	return invitation.Line(), nil
+	return requireCurl + invitation.Line(), nil
 }
 
 // disposeToken deletes the token unless the host needs it, also after an interrupt. A token that remains expires by itself.

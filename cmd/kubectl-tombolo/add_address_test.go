@@ -4,6 +4,9 @@
 package main
 
 import (
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -62,6 +65,23 @@ func TestAddNamesTheRemedyForAnUnreachableAddress(t *testing.T) {
 	m.useNodePort(v1.ServiceTypeNodePort, "192.0.2.9")
 	m.run("add", "root@burst-0").expect(exitFailure, "Error: root@burst-0: the machine reaches the pool's node port at none of 192.0.2.9:30470")
 	m.run("add", "root@burst-0", "--endpoint", "192.0.2.9:1").expect(exitFailure, "Error: root@burst-0: cannot reach the pool: open")
+	m.expectNoToken()
+}
+
+func TestAddNamesAMissingCurl(t *testing.T) {
+	m := newMachines(t)
+	m.useNodePort(v1.ServiceTypeNodePort, "192.0.2.2")
+	bin := filepath.SplitList(os.Getenv("PATH"))[0]
+	must(t, os.Remove(filepath.Join(bin, "curl")))
+	for _, name := range []string{"sh", "sort", "head"} {
+		path, err := exec.LookPath(name)
+		must(t, err)
+		must(t, os.Symlink(path, filepath.Join(bin, name)))
+	}
+	t.Setenv("PATH", bin)
+	const want = "Error: root@burst-0: the machine has no curl"
+	m.run("add", "root@burst-0").expect(exitFailure, want)
+	m.run("add", "root@burst-0", "--endpoint", "192.0.2.2:1").expect(exitFailure, want)
 	m.expectNoToken()
 }
 

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
@@ -329,4 +330,34 @@ func TestLocalCommandsFollowTheInstallRecord(t *testing.T) {
 	m.want(exitSuccess, m.path("other.sock"), "host", "status", "--containerd", m.path("other.sock"))
 	m.write("etc/tombolo/install.json", `{"version": 2}`)
 	m.want(exitFailure, "unknown version 2", "host", "status")
+}
+
+func TestInstallStopsBeforeTheJoinOnA32BitOS(t *testing.T) {
+	m := newBareMachine(t)
+	m.write("usr/bin/systemctl", "\x7fELF\x01\x01\x01")
+	before := m.files()
+	out := m.want(exitFailure, "install a 64-bit OS", m.command("install", m.invitation)...)
+	wantContains(t, out, false, "Joining")
+	m.wantFiles(before)
+}
+
+func TestInstallPrintsTheRemedyForFirewalld(t *testing.T) {
+	for name, c := range map[string]struct{ hasCNI, hasRouter, warns bool }{
+		"first installation":    {warns: true},
+		"repeated installation": {hasCNI: true, hasRouter: true, warns: true},
+		"the owner's CNI":       {hasCNI: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newBareMachine(t)
+			m.effects.system = hostinstall.Runtime{HasCNI: c.hasCNI}
+			m.effects.facts.HasRouter = c.hasRouter
+			m.effects.facts.DroppingChains = []router.ForwardChain{
+				{Name: "inet firewalld filter_FORWARD"},
+				{Name: "ip filter FORWARD", Managed: true},
+			}
+			out := m.want(exitSuccess, "Joined as node", m.command("install", m.invitation)...)
+			wantContains(t, out, c.warns, "firewall-cmd --permanent --zone=trusted --add-interface=tombolo0")
+			wantContains(t, out, false, "ip filter FORWARD")
+		})
+	}
 }

@@ -287,7 +287,7 @@ func (n *observedNetwork) evaluateForwarding() (findings []Finding) {
 		if chain.GetManaged() {
 			findings = append(findings, ok(checkNetwork, fmt.Sprintf("the host's firewall chain %q drops or rejects forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName())))
 		} else {
-			findings = append(findings, failed(checkNetwork, fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), networknode.ForwardingRemedy(chain.GetName())))
+			findings = append(findings, failed(checkNetwork, fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), networkpb.ForwardingRemedy(chain.GetName())))
 		}
 	}
 	return findings

@@ -146,14 +146,15 @@ func (i *Installer) begin(facts Facts) (unlock func(), err error) {
 
 // preflight changes nothing on the machine. It sets Machine.Socket to the containerd that will run the pods.
 func (i *Installer) preflight(ctx context.Context, facts Facts, chosenSocket, first bool) error {
+	if err := i.System.Check(); err != nil {
+		return err
+	}
 	runtime := i.observeRuntime(ctx, chosenSocket)
 	warning, err := facts.check(chosenSocket, runtime.HasCNI)
 	if err != nil {
 		return err
 	}
-	if err := i.System.Check(); err != nil {
-		return err
-	}
+	warning = errors.Join(warning, facts.checkFirewall(runtime.HasCNI))
 	own, err := runtime.needsOwnInstance()
 	if err != nil {
 		return err

@@ -52,6 +52,8 @@ type Local struct{}
 // Facts implements Effects. The kernel loads the network modules that it has.
 func (Local) Facts() Facts {
 	release, _ := os.ReadFile("/proc/sys/kernel/osrelease")
+	_, routerErr := router.Current()
+	chains, _ := router.DroppingChains() // an unreadable firewall causes no warning
 	return Facts{
 		Root:           os.Geteuid() == 0,
 		Systemd:        exists("/run/systemd/system"),
@@ -61,6 +63,8 @@ func (Local) Facts() Facts {
 		Controllers:    cgroupControllers("/sys/fs/cgroup"),
 		PodNetwork:     router.CheckKernel(router.PodNetwork),
 		ClusterNetwork: router.CheckKernel(router.PodNetwork | router.ClusterNetwork),
+		HasRouter:      routerErr == nil,
+		DroppingChains: chains,
 	}
 }
 

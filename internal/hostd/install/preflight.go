@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 const (
@@ -29,6 +31,9 @@ type Facts struct {
 	Controllers []string
 	// PodNetwork and ClusterNetwork name the kernel modules that are missing, with the remedy.
 	PodNetwork, ClusterNetwork error
+	// HasRouter is set if an earlier installation has created the pod network's router.
+	HasRouter      bool
+	DroppingChains []router.ForwardChain
 }
 
 // checkAccess returns the reason why this process can neither install nor uninstall.
@@ -62,6 +67,20 @@ func (f Facts) check(chosenSocket, hasCNI bool) (warning, err error) {
 		return fmt.Errorf("pods will not reach the cluster's Services, because %w", err), nil
 	}
 	return nil, nil
+}
+
+// checkFirewall returns a warning for each chain that would block the built-in pod network, and that Tombolo cannot open.
+func (f Facts) checkFirewall(hasCNI bool) error {
+	if hasCNI && !f.HasRouter { // the pods use the owner's CNI
+		return nil
+	}
+	var warnings []error
+	for _, chain := range f.DroppingChains {
+		if !chain.Managed {
+			warnings = append(warnings, errors.New(networkpb.ForwardingRemedy(chain.Name)))
+		}
+	}
+	return errors.Join(warnings...)
 }
 
 // olderThan is false for a version that it cannot parse.

@@ -4,6 +4,7 @@
 package service
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,8 +17,13 @@ import (
 
 // Check returns the reason why Install would fail, if it is known in advance. It changes nothing.
 func (m System) Check() error {
-	if _, err := exec.LookPath(m.Systemctl); err != nil {
+	systemctl, err := exec.LookPath(m.Systemctl)
+	if err != nil {
 		return fmt.Errorf("this machine has no systemd (%w): run tombolo host join without --install-service, and start tombolo host with its init system", err)
+	}
+	// A 64-bit kernel runs this binary, but a 32-bit systemd would kill the service because of SystemCallArchitectures=native.
+	if is32Bit(systemctl) {
+		return errors.New("this machine runs a 32-bit OS on a 64-bit kernel: install a 64-bit OS, such as Raspberry Pi OS (64-bit)")
 	}
 	dir := filepath.Join(m.Root, unitDir)
 	if err := unix.Access(dir, unix.W_OK); errors.Is(err, unix.EROFS) {
@@ -30,8 +36,14 @@ func (m System) Check() error {
 			return fmt.Errorf("%w: make it a writable directory, or run tombolo host join without --install-service", err)
 		}
 	}
-	_, err := m.chooseBinaryPath()
+	_, err = m.chooseBinaryPath()
 	return err
+}
+
+// is32Bit reports whether a file starts with the ELF magic number and ELFCLASS32.
+func is32Bit(path string) bool {
+	content, err := os.ReadFile(path)
+	return err == nil && bytes.HasPrefix(content, []byte("\x7fELF\x01"))
 }
 
 // chooseBinaryPath returns the first location at which the binary can be written and executed.

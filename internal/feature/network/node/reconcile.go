@@ -176,7 +176,7 @@ func addProblems(found warnings, host *networkpb.InspectResponse, d Decision) {
 	}
 	for _, chain := range host.GetDroppingChains() {
 		if d.BuiltIn && !chain.GetManaged() {
-			found.add(networkpb.ReasonForwardingBlocked, "Forwarding is restricted: %s", ForwardingRemedy(chain.GetName()))
+			found.add(networkpb.ReasonForwardingBlocked, "Forwarding is restricted: %s", networkpb.ForwardingRemedy(chain.GetName()))
 		}
 	}
 }

@@ -15,8 +15,10 @@ check_system() {
 	case $(uname -m) in
 	x86_64 | amd64) arch=amd64 ;;
 	aarch64 | arm64) arch=arm64 ;;
-	*) fail "the architecture $(uname -m) is not supported: use an amd64 or arm64 machine" ;;
+	*) fail "the architecture $(uname -m) is not supported: use an amd64 or arm64 machine with a 64-bit OS" ;;
 	esac
+	[ "$(getconf LONG_BIT 2>/dev/null)" != 32 ] ||
+		fail "this machine runs a 32-bit OS on a 64-bit kernel: install a 64-bit OS, such as Raspberry Pi OS (64-bit)"
 	sudo=
 	if [ "$(id -u)" != 0 ]; then
 		command -v sudo >/dev/null || fail "the installation needs root, and sudo is not installed: run the line as root"
