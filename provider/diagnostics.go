@@ -102,7 +102,7 @@ func (h *statusHandler) offlineState(ctx context.Context, link string) string {
 }
 
 func countPods(view PodView) *diagnostics.Pods {
-	count := &diagnostics.Pods{}
+	count := &diagnostics.Pods{NotReady: map[string]string{}}
 	for _, pod := range podsWithStatus(view) {
 		if podrules.Substituted(&pod.Status) {
 			continue
@@ -110,8 +110,12 @@ func countPods(view PodView) *diagnostics.Pods {
 		if pod.Status.Phase == v1.PodRunning {
 			count.Running++
 		}
-		if pod.Status.Phase != v1.PodSucceeded && pod.Status.Phase != v1.PodFailed {
+		unfinished := !podrules.Terminal(pod.Status.Phase)
+		if unfinished {
 			count.Total++
+		}
+		if problem := diagnostics.ProblemOf(pod); problem != nil && (unfinished || pod.DeletionTimestamp != nil) {
+			count.NotReady[pod.Namespace+"/"+pod.Name] = safetext.Short(problem.Reason)
 		}
 	}
 	return count

@@ -31,7 +31,9 @@ func newStatusCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [NODE]",
 		Short: "Show the links, versions and pods of Tombolo nodes, or check one node",
-		Long: `Prints one row per Tombolo node. With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the
+		Long: `Prints one row per Tombolo node, and names the pods that are not ready.
+
+With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the
 host's recent log if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
 It also warns about unenforced NetworkPolicies, unreachable pod IPs, missing resource metrics, and absent or blocked DaemonSets.
 

@@ -36,6 +36,7 @@ const (
 	checkMetrics    clusterCheck = "metrics"
 	checkDaemonSets clusterCheck = "daemonsets"
 	checkWebhooks   clusterCheck = "webhooks"
+	checkPods       clusterCheck = "pods"
 )
 
 func (c clusterCheck) ok(message string) []diagnostics.Finding {
@@ -54,7 +55,7 @@ func (c clusterCheck) warn(message, remedy string) []diagnostics.Finding {
 type clusterView struct {
 	node *v1.Node
 	row  statusRow
-	// pods are those of the node, and events are those of its DaemonSet pods that are not ready.
+	// pods are those of the node, and events are those of its pods that are not ready.
 	pods       []v1.Pod
 	events     map[types.UID][]v1.Event
 	daemonSets []appsv1.DaemonSet
@@ -83,9 +84,9 @@ func observeCluster(ctx context.Context, client kubernetes.Interface, node *v1.N
 	} else {
 		v.policies = list.Items
 	}
-	for i := range v.daemonSets {
-		pod := v.podOf(&v.daemonSets[i])
-		if pod == nil || isPodReady(pod) {
+	for i := range v.pods {
+		pod := &v.pods[i]
+		if diagnostics.ProblemOf(pod) == nil || hasFailed(pod) {
 			continue
 		}
 		if list, err := client.CoreV1().Events(pod.Namespace).List(ctx, withField("involvedObject.uid", string(pod.UID))); err != nil {
@@ -114,7 +115,7 @@ func requestError(request string, err error) error {
 }
 
 func (v *clusterView) findings() []diagnostics.Finding {
-	return slices.Concat(v.networkFindings(), v.metricsFindings(), v.daemonSetFindings())
+	return slices.Concat(v.networkFindings(), v.metricsFindings(), v.daemonSetFindings(), v.podFindings())
 }
 
 func (v *clusterView) metricsFindings() []diagnostics.Finding {

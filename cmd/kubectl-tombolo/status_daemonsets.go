@@ -116,7 +116,6 @@ func (v *clusterView) denialOf(pod *v1.Pod) string {
 			messages = append(messages, waiting.Message)
 		}
 	}
-	newestFirst := func(a, b v1.Event) int { return b.LastTimestamp.Compare(a.LastTimestamp.Time) }
 	for _, event := range slices.SortedFunc(slices.Values(v.events[pod.UID]), newestFirst) {
 		if pod.Status.Phase == v1.PodPending || event.Reason == "Unhealthy" { // a running pod is past the denials of its setup
 			messages = append(messages, event.Message)

@@ -37,10 +37,12 @@ func (p *process) printRows(rows []statusRow) error {
 			cells[i] = printable(cmp.Or(cell, "-"))
 		}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
-		if row.Error != "" && affected[row.Error] == nil {
-			problems = append(problems, row.Error)
+		for _, problem := range []string{row.Error, row.podWarning()} {
+			if problem != "" && affected[problem] == nil {
+				problems = append(problems, problem)
+			}
+			affected[problem] = append(affected[problem], row.Name)
 		}
-		affected[row.Error] = append(affected[row.Error], row.Name)
 	}
 	err := table.Flush()
 	for _, problem := range problems {

@@ -71,4 +71,6 @@ type Network struct {
 type Pods struct {
 	Running int `json:"running"`
 	Total   int `json:"total"`
+	// NotReady has PodProblem.Reason by namespace/name, also for a finished pod that is still terminating. An older node omits it.
+	NotReady map[string]string `json:"notReady,omitempty"`
 }

@@ -78,6 +78,8 @@ func TestKubectlPluginStatus(t *testing.T) {
 		t.Errorf("the running containers changed from %v to %v", containers, now)
 	}
 
+	s.requireUnreadyPodsNamed(selector)
+
 	s.Kubectl("create", "clusterrole", s.Namespace, "--verb=get,list", "--resource=nodes")
 	s.Kubectl("create", "clusterrolebinding", s.Namespace, "--clusterrole="+s.Namespace, "--user="+s.Namespace)
 	s.awaitStatus(0, []string{"-l", selector, "--as", s.Namespace},
@@ -93,6 +95,24 @@ func TestKubectlPluginStatus(t *testing.T) {
 	guarded.KillNodeProcess(t)
 	s.awaitStatus(0, []string{"-l", selector}, "Warning: "+guarded.NodeName+`: .*the node's process`, open.NodeName+` +- +True +Up`)
 	s.awaitStatus(1, []string{guarded.NodeName}, `the checks did not run: .*the node's process`)
+}
+
+// requireUnreadyPodsNamed creates a pod that crashes, one that lacks a volume and one that does not stop, and removes them again.
+func (s statusTest) requireUnreadyPodsNamed(selector string) {
+	s.CreatePod(s.NewPod("crash", "exit 7"))
+	s.CreatePod(s.NewPod("mount", "exec sleep 1d", framework.WithVolumes(map[string]v1.VolumeSource{
+		"absent": {Secret: &v1.SecretVolumeSource{SecretName: "absent"}},
+	})))
+	s.AwaitPodReady(s.CreatePod(s.NewPod("stuck", "trap '' TERM; exec sleep 1d", framework.WithGracePeriod(3600))))
+	s.Kubectl("delete", "pod", "stuck", "--wait=false")
+	s.awaitStatus(0, []string{"-l", selector},
+		`these pods are not ready: \S+/crash \((CrashLoopBackOff|Error)\), \S+/mount \(ContainerCreating\), \S+/stuck \(Terminating\)\n`)
+	s.awaitStatus(anyReport, []string{s.NodeName},
+		`WARNING +pods +pod \S+/crash: \w+: container main exited with 7`,
+		`WARNING +pods +pod \S+/mount: ContainerCreating.*last warning: FailedMount: .*"absent" not found`,
+		`WARNING +pods +pod \S+/stuck: Terminating`)
+	s.Kubectl("delete", "pods", "crash", "mount", "stuck", "--grace-period=1")
+	s.awaitStatus(anyReport, []string{s.NodeName}, `ok +pods`)
 }
 
 // anyReport accepts the exit codes 0 and 3, because the test machine may fail a check, such as that of its disk.

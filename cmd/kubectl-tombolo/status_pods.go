@@ -1,0 +1,74 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+// podWarning returns the table's warning about the node's pods, or "".
+func (r *statusRow) podWarning() string {
+	if r.Pods == nil || len(r.Pods.NotReady) == 0 {
+		return ""
+	}
+	var pods []string
+	for _, name := range slices.Sorted(maps.Keys(r.Pods.NotReady)) {
+		pods = append(pods, fmt.Sprintf("%s (%s)", name, r.Pods.NotReady[name]))
+	}
+	return "these pods are not ready: " + abbreviate(pods)
+}
+
+// podFindings has a warning for each pod that is not ready. Failed pods share one, because Jobs and evictions can leave many.
+func (v *clusterView) podFindings() (findings []diagnostics.Finding) {
+	if v.podsErr != nil {
+		return checkPods.skip(v.podsErr.Error())
+	}
+	var failed []string
+	for i := range v.pods {
+		pod := &v.pods[i]
+		switch problem := diagnostics.ProblemOf(pod); {
+		case problem == nil:
+		case hasFailed(pod):
+			failed = append(failed, fmt.Sprintf("%s (%s)", qualifiedName(pod), problem.Reason))
+		default:
+			message := "pod " + qualifiedName(pod) + ": " + problem.Explain(v.lastWarning(pod))
+			findings = append(findings, checkPods.warn(message, "run: "+kubectlFor("describe pod", pod))...)
+		}
+	}
+	if len(failed) > 0 {
+		findings = append(findings, checkPods.warn("these pods have failed: "+abbreviate(failed),
+			"run: kubectl get pods -A --field-selector status.phase=Failed,spec.nodeName="+v.node.Name)...)
+	}
+	if v.eventsErr != nil {
+		findings = append(findings, checkPods.skip("the pods' Warning events may be missing: "+v.eventsErr.Error())...)
+	}
+	if len(findings) == 0 {
+		return checkPods.ok("every pod on this node is ready or has succeeded")
+	}
+	return findings
+}
+
+// hasFailed is false for a terminating pod, whose cleanup can still be stuck.
+func hasFailed(pod *v1.Pod) bool {
+	return pod.Status.Phase == v1.PodFailed && pod.DeletionTimestamp == nil
+}
+
+// lastWarning returns the pod's newest Warning event, or "". It ignores the scheduler's events, and the probes of a terminating pod.
+func (v *clusterView) lastWarning(pod *v1.Pod) string {
+	for _, event := range slices.SortedFunc(slices.Values(v.events[pod.UID]), newestFirst) {
+		obsolete := event.Reason == "FailedScheduling" || event.Reason == "Unhealthy" && pod.DeletionTimestamp != nil
+		if event.Type == v1.EventTypeWarning && !obsolete {
+			return event.Reason + ": " + event.Message
+		}
+	}
+	return ""
+}
+
+func newestFirst(a, b v1.Event) int { return b.LastTimestamp.Compare(a.LastTimestamp.Time) }

@@ -1,0 +1,38 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+func TestStatusNamesThePodsThatAreNotReady(t *testing.T) {
+	a := statusAPI{"/nodes/edge/proxy" + diagnostics.PathChecks: "{}"}
+	a.addNode("edge", v1.ConditionTrue, `{"pods": {"running": 2, "total": 2, "notReady": {"a/crash": "CrashLoopBackOff", "b/stuck": "Terminating"}}}`)
+	a.run(t).expect(0, "Warning: edge: these pods are not ready: a/crash (CrashLoopBackOff), b/stuck (Terminating)")
+
+	a["/pods"] = fromYAML[v1.PodList](t, `items:
+- {metadata: {namespace: a, name: crash}, status: {containerStatuses: [{name: app, state: {waiting: {reason: CrashLoopBackOff}}}]}}
+- {metadata: {namespace: a, name: hog}, status: {phase: Failed, reason: Evicted}}
+- metadata: {namespace: b, name: stuck, uid: s, deletionTimestamp: "2026-05-01T11:00:00Z"}
+  status: {conditions: [{type: Ready, status: "True"}]}`)
+	a["/namespaces/a/events"] = forbidden("events")
+	a["/namespaces/b/events"] = fromYAML[v1.EventList](t, `items:
+- {type: Warning, reason: FailedMount, lastTimestamp: "2026-05-01T10:00:00Z"}
+- {type: Warning, reason: FailedKillPod, message: unexpected end of JSON input, lastTimestamp: "2026-05-01T11:01:00Z"}
+- {type: Warning, reason: Unhealthy, lastTimestamp: "2026-05-01T11:02:00Z"}
+- {type: Normal, reason: Killing, lastTimestamp: "2026-05-01T11:03:00Z"}`)
+	a.run(t, "edge").expect(0,
+		"WARNING pods pod a/crash: CrashLoopBackOff: container app -> run: kubectl -n a describe pod crash",
+		"WARNING pods pod b/stuck: Terminating; last warning: FailedKillPod: unexpected end of JSON input",
+		"WARNING pods these pods have failed: a/hog (Evicted)",
+		"skipped pods the pods' Warning events may be missing: you lack the permission")
+
+	a["/pods"] = forbidden("pods")
+	a.run(t, "edge").expect(0, "a/crash (CrashLoopBackOff)", "skipped pods you lack the permission")
+}
