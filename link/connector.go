@@ -83,6 +83,9 @@ type Connector struct {
 
 	// current is the route of the last connection, which the lanes take too.
 	current atomic.Pointer[dialer]
+	// failures has the last error of each address since the last connection.
+	failures   map[string]error
+	failuresMu sync.Mutex
 
 	ctx    context.Context // canceled by Close
 	cancel context.CancelFunc
@@ -108,7 +111,7 @@ func NewConnector(o ConnectorOptions) (*Connector, error) {
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	c := &Connector{
-		o: o, tracker: newTracker(o.Address, o.Clock, o.Logger),
+		o: o, tracker: newTracker(o.Address, o.Clock, o.Logger), failures: map[string]error{},
 		free: make(chan struct{}, 1), backoff: reconnectBackoff(), growsAt: o.Clock.Now().Add(restartWindow),
 	}
 	c.current.Store(first)
@@ -172,6 +175,7 @@ func (c *Connector) round(failedRounds int) []*dialer {
 func (c *Connector) accepted(d *dialer, secured *tls.Conn) net.Conn {
 	c.attempts.WithLabelValues(attemptWelcome).Inc()
 	c.current.Store(d)
+	c.recordAttempt(d.Address, nil)
 	c.tracker.setTarget(d.Address)
 	if c.o.Router != nil {
 		c.o.Router.Connected(d.Route)
@@ -182,7 +186,9 @@ func (c *Connector) accepted(d *dialer, secured *tls.Conn) net.Conn {
 
 func (c *Connector) failed(d *dialer, err error) {
 	c.attempts.WithLabelValues(attemptFailed).Inc()
-	c.tracker.failed(safetext.ExcerptError(fmt.Errorf("dialing %s: %w", d.Address, err)))
+	failure := safetext.ExcerptError(fmt.Errorf("dialing %s: %w", d.Address, err))
+	c.tracker.failed(failure)
+	c.recordAttempt(d.Address, failure)
 	if reverse.IsRevoked(err) {
 		c.growsAt = time.Time{}
 		c.lanes.EndAll(err)

@@ -138,7 +138,7 @@ func (o *Options) run(ctx context.Context, revoked func()) (err error) {
 	if err != nil {
 		return err
 	}
-	stopStatus := o.serveStatus(ctx, server, supervisor, logger)
+	stopStatus := o.serveStatus(ctx, server, supervisor, nodes, logger)
 	defer func() { err = errors.Join(err, stopStatus(), closeStore()) }() // while the root directory is still locked
 	if o.Stdio {
 		return o.serveStdio(ctx, server, logger)
@@ -203,8 +203,10 @@ func (o *Options) serve(
 }
 
 // serveStatus serves "tombolo host status" until stop is called. A failure, as on a full disk, does not keep the host from starting.
-func (o *Options) serveStatus(ctx context.Context, server *remote.Server, supervisor *offlinehost.Supervisor, logger *slog.Logger) (stop func() error) {
-	options := hoststatus.ServerOptions{RootDir: o.Stack.RootDir, Owner: server.Owner, Clock: o.Stack.Clock}
+func (o *Options) serveStatus(
+	ctx context.Context, server *remote.Server, supervisor *offlinehost.Supervisor, nodes *access, logger *slog.Logger,
+) (stop func() error) {
+	options := hoststatus.ServerOptions{RootDir: o.Stack.RootDir, Owner: server.Owner, Routes: nodes.routes, Clock: o.Stack.Clock}
 	if supervisor != nil {
 		options.Supervisor = supervisor
 	}

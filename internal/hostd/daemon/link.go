@@ -46,6 +46,8 @@ type access struct {
 	renew func(context.Context)
 	// endpoints, if set, receives the addresses of a joined host's pool.
 	endpoints remote.Extensions
+	// routes is set with --connect.
+	routes func() []link.RouteState
 	// revoked is called when the node reports that the host's certificate was revoked. It may be set until listen is called.
 	revoked func(context.Context)
 }
@@ -145,6 +147,7 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 	if err != nil {
 		return nil, err
 	}
+	nodes.routes = connector.RouteStates
 	nodes.lanes = connector.Lanes()
 	nodes.credentials = connector.Credentials()
 	nodes.listen = func(context.Context) (net.Listener, error) {

@@ -50,6 +50,8 @@ type Pod struct {
 	Restarts     int64       `json:"restarts"`
 	InCheckpoint bool        `json:"inCheckpoint"`
 	Containers   []Container `json:"containers,omitempty"`
+	// Problem is why the pod does not start or is not ready. It is empty while the node runs the pods.
+	Problem string `json:"problem,omitempty"`
 }
 
 // Container is the latest run of a container.
@@ -60,6 +62,8 @@ type Container struct {
 	// ExitCode is set if the container is Stopped.
 	ExitCode *int32 `json:"exitCode,omitempty"`
 }
+
+func (c Container) failed() bool { return c.ExitCode != nil && *c.ExitCode != 0 }
 
 // listPods returns Tombolo's pods by UID. It omits those without a directory in rootDir, which belong to another root directory.
 func listPods(ctx context.Context, rootDir string, runtime Runtime) (map[string]*Pod, error) {

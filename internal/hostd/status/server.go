@@ -18,11 +18,14 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 // SocketName is the Server's socket in the root directory.
@@ -33,7 +36,8 @@ const (
 	requestTimeout = 30 * time.Second
 	// acceptRetryDelay is the delay after an Accept error such as EMFILE.
 	acceptRetryDelay = time.Second
-	maxMessageBytes  = 64 << 10
+	// maxMessageBytes fits a problem of 2 KiB for each of 1,000 pods.
+	maxMessageBytes = 4 << 20
 )
 
 // The commands of a request.
@@ -47,9 +51,10 @@ type request struct {
 }
 
 type response struct {
-	Error         string        `json:"error,omitempty"`
-	Link          Link          `json:"link"`
-	OfflineEngine OfflineEngine `json:"standby"`
+	Error         string               `json:"error,omitempty"`
+	Link          Link                 `json:"link"`
+	OfflineEngine OfflineEngine        `json:"standby"`
+	Problems      map[types.UID]string `json:"problems,omitempty"`
 }
 
 // Supervisor is implemented by offlinehost.Supervisor.
@@ -58,10 +63,12 @@ type Supervisor interface {
 	Clear(ctx context.Context, reason string) error
 }
 
-// ServerOptions configure a Server. All fields except Supervisor are required.
+// ServerOptions configure a Server. All fields except Routes and Supervisor are required.
 type ServerOptions struct {
 	RootDir string
 	Owner   func() remote.Owner
+	// Routes is nil unless the host dials the node.
+	Routes func() []link.RouteState
 	// Supervisor is nil if offline operation is off.
 	Supervisor Supervisor
 	Clock      clock.Clock
@@ -133,6 +140,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 		return
 	}
 	resp, err := s.handle(ctx, req)
+	resp.Link.Addresses = s.addresses()
 	if err != nil {
 		resp.Error = err.Error()
 	}
@@ -151,6 +159,20 @@ func (s *Server) handle(ctx context.Context, req request) (response, error) {
 	}
 	report, err := s.opts.Supervisor.Report(ctx)
 	return describe(s.opts.Owner(), report, s.opts.Clock.Now()), err
+}
+
+func (s *Server) addresses() (addresses []Address) {
+	if s.opts.Routes == nil {
+		return nil
+	}
+	for _, route := range s.opts.Routes() {
+		address := Address{Address: safetext.Printable(route.Address)}
+		if route.Err != nil {
+			address.LastError = safetext.Excerpt(route.Err.Error())
+		}
+		addresses = append(addresses, address)
+	}
+	return addresses
 }
 
 // describe combines the two sources. The report's Max is zero if offline operation is off.
@@ -174,5 +196,5 @@ func describe(owner remote.Owner, report offlinehost.Report, now time.Time) resp
 	case left <= 0 && !owner.Connected:
 		state.State = EngineExpired
 	}
-	return response{Link: link, OfflineEngine: state}
+	return response{Link: link, OfflineEngine: state, Problems: report.Problems}
 }

@@ -4,12 +4,17 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -49,6 +54,15 @@ type Link struct {
 	LastSeen time.Time `json:"lastSeen,omitzero"`
 	// OfflineSeconds is nil if it is unknown.
 	OfflineSeconds *int64 `json:"offlineSeconds,omitempty"`
+	// Addresses are those that the host dials, the preferred one first.
+	Addresses []Address `json:"addresses,omitempty"`
+}
+
+// Address is an address of the node or of its pool.
+type Address struct {
+	Address string `json:"address"`
+	// LastError is the last failure at this address since the host last connected.
+	LastError string `json:"lastError,omitempty"`
 }
 
 // OfflineEngine is the state of the engine that runs the pods while the node is unreachable.
@@ -76,7 +90,8 @@ func Read(ctx context.Context, rootDir string, runtime Runtime) (*Status, error)
 	}
 	defer lock.Close()
 	s := &Status{Link: Link{State: Unknown}, OfflineEngine: OfflineEngine{State: Unknown}}
-	switch resp, err := call(ctx, rootDir, commandStatus); {
+	resp, err := call(ctx, rootDir, commandStatus)
+	switch {
 	case errors.Is(err, errNoServer):
 		s.warn("The link and the offline engine are unknown: tombolo host is not running, is of an older version, or is not used (unix://). " +
 			"With ssh://, it runs only while the node is connected.")
@@ -104,7 +119,30 @@ func Read(ctx context.Context, rootDir string, runtime Runtime) (*Status, error)
 		s.warn("The state of the pods is unknown: %v: start containerd or correct --containerd", err)
 	}
 	s.Pods = merge(pods, stored, err == nil)
+	for i, pod := range s.Pods {
+		s.Pods[i].Problem = cmp.Or(resp.Problems[types.UID(pod.UID)], s.whyUnattended(pod))
+	}
 	return s, ctx.Err()
+}
+
+// whyUnattended returns why no engine starts a pod's containers, or "".
+func (s *Status) whyUnattended(pod Pod) string {
+	const prefix = "only the node can start it, because "
+	switch {
+	case s.Link.State != LinkDisconnected || pod.State == Unknown:
+		return ""
+	case pod.State == Running && !slices.ContainsFunc(pod.Containers, Container.failed):
+		return ""
+	case s.OfflineEngine.State == EngineDisabled:
+		return prefix + "--offline-max is not set"
+	case s.OfflineEngine.State == EngineExpired:
+		return prefix + "the host has been offline for longer than --offline-max"
+	case !pod.InCheckpoint || !s.Checkpoint.Exists:
+		return prefix + "it is not in the checkpoint"
+	case s.OfflineEngine.State == EngineIdle:
+		return "the offline engine has not taken over yet; it first waits " + offlinehost.TakeoverDelay.String() + " for the node"
+	}
+	return ""
 }
 
 func (s *Status) warn(format string, args ...any) {

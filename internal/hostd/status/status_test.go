@@ -26,6 +26,7 @@ import (
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
+	"github.com/tombolo-dev/tombolo/link"
 )
 
 var now = time.Date(2030, 1, 1, 12, 0, 0, 0, time.UTC)
@@ -99,16 +100,23 @@ func newRoot(t *testing.T) string {
 type fakeSupervisor struct{ clearErr error }
 
 func (fakeSupervisor) Report(context.Context) (offlinehost.Report, error) {
-	return offlinehost.Report{Running: true, SinceCheckpoint: time.Hour, Max: 3 * time.Hour}, nil
+	problems := map[types.UID]string{"web": "CrashLoopBackOff"}
+	return offlinehost.Report{Running: true, SinceCheckpoint: time.Hour, Max: 3 * time.Hour, Problems: problems}, nil
 }
 
 func (f fakeSupervisor) Clear(context.Context, string) error { return f.clearErr }
 
 func listen(t *testing.T, root string, supervisor Supervisor) {
 	t.Helper()
-	server, err := Listen(t.Context(), ServerOptions{RootDir: root, Supervisor: supervisor, Clock: clocktesting.NewFakeClock(now), Owner: func() remote.Owner {
-		return remote.Owner{Node: "node\nedge-1", LastSeen: now.Add(-time.Hour)}
-	}})
+	server, err := Listen(t.Context(), ServerOptions{
+		RootDir:    root,
+		Supervisor: supervisor,
+		Clock:      clocktesting.NewFakeClock(now),
+		Owner:      func() remote.Owner { return remote.Owner{Node: "node\nedge-1", LastSeen: now.Add(-time.Hour)} },
+		Routes: func() []link.RouteState {
+			return []link.RouteState{{Address: "192.0.2.1:30470", Err: errors.New("connection\nrefused")}, {Address: "192.0.2.2:30470"}}
+		},
+	})
 	must(t, err)
 	t.Cleanup(func() { must(t, server.Close()) })
 }
@@ -144,6 +152,9 @@ func TestStatusOfAnOfflineHost(t *testing.T) {
 Node:          node edge-1
 Last seen:     2030-01-01T11:00:00Z
 Offline for:   1h0m0s
+Address:       192.0.2.1:30470
+Last error:    connection refused
+Address:       192.0.2.2:30470
 Standby:       Running for another 2h0m0s, until 2030-01-01T14:00:00Z
 Checkpoint:    2 pod(s)
 
@@ -152,6 +163,12 @@ shop        crash        Waiting (app exited with 1)      7          no
 shop        job          Stopped                          0          no
 shop        secret [2J   Stopped                          0          yes
 shop        web          Running (log  exited with 137)   5          yes
+
+Pod shop/crash: only the node can start it, because it is not in the checkpoint
+
+Pod shop/job: only the node can start it, because it is not in the checkpoint
+
+Pod shop/web: CrashLoopBackOff
 `
 	if diff := cmp.Diff(want, readText(t, root, runtime)); diff != "" {
 		t.Errorf("status (-want +got):\n%s", diff)
@@ -170,6 +187,24 @@ func TestStatusReportsUnknownFields(t *testing.T) {
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing from %q", want, got)
+		}
+	}
+}
+
+func TestStatusExplainsWhyNoEngineStartsAPod(t *testing.T) {
+	for _, c := range []struct{ link, engine, pod, want string }{
+		{LinkDisconnected, EngineDisabled, Stopped, "--offline-max is not set"},
+		{LinkDisconnected, EngineExpired, Waiting, "longer than --offline-max"},
+		{LinkDisconnected, EngineIdle, Stopped, "waits 30s"},
+		{LinkDisconnected, EngineRunning, Stopped, ""},
+		{LinkDisconnected, EngineDisabled, Running, ""},
+		{LinkDisconnected, EngineDisabled, Unknown, ""},
+		{LinkConnected, EngineIdle, Stopped, ""},
+	} {
+		s := Status{Link: Link{State: c.link}, OfflineEngine: OfflineEngine{State: c.engine}, Checkpoint: Checkpoint{Exists: true}}
+		got := s.whyUnattended(Pod{State: c.pod, InCheckpoint: true})
+		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%+v: got %q", c, got)
 		}
 	}
 }

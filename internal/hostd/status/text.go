@@ -26,6 +26,12 @@ func (s *Status) WriteText(out io.Writer) error {
 	if s.Link.State == LinkDisconnected && s.Link.OfflineSeconds != nil {
 		fmt.Fprintf(w, "Offline for:\t%s\n", seconds(*s.Link.OfflineSeconds))
 	}
+	for _, address := range s.Link.Addresses {
+		fmt.Fprintf(w, "Address:\t%s\n", address.Address)
+		if address.LastError != "" {
+			fmt.Fprintf(w, "Last error:\t%s\n", address.LastError)
+		}
+	}
 	fmt.Fprintf(w, "Standby:\t%s\n", s.OfflineEngine.text())
 	if s.Checkpoint.Exists {
 		fmt.Fprintf(w, "Checkpoint:\t%d pod(s)\n", s.Checkpoint.Pods)
@@ -42,6 +48,11 @@ func (s *Status) WriteText(out io.Writer) error {
 			stored = "yes"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", pod.Namespace, pod.Name, pod.stateText(), restarts, stored)
+	}
+	for _, pod := range s.Pods {
+		if pod.Problem != "" {
+			fmt.Fprintf(w, "\nPod %s/%s: %s\n", pod.Namespace, pod.Name, pod.Problem)
+		}
 	}
 	for _, warning := range s.Warnings {
 		fmt.Fprintf(w, "\nWarning: %s\n", warning)
@@ -67,7 +78,7 @@ func (s OfflineEngine) text() string {
 func (p Pod) stateText() string {
 	var failed []string
 	for _, c := range p.Containers {
-		if c.ExitCode != nil && *c.ExitCode != 0 {
+		if c.failed() {
 			failed = append(failed, fmt.Sprintf("%s exited with %d", c.Name, *c.ExitCode))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -187,11 +188,15 @@ func TestOfflineCheckpointIsErased(t *testing.T) {
 		requireOfflineStatus(f, map[string]int64{held.Pod.Name: 0, crash.Name: 1})
 		f.PutMark("crash-exit")
 		framework.AwaitLog(f.T, node.HostProcess, `CreateContainerConfigError: secret \"credentials\" is not available while the host is offline`)
+		awaitHostStatus(f, `Address: +\S+:[0-9]+\nLast error: +dialing `)
+		awaitHostStatus(f, `Pod \S+/crash: .*last warning: Failed: .*secret "credentials" is not available`)
 		runHostCommand(f, "offline", "clear")
 		awaitErased(f, "offline clear", held.Pod)
+		awaitHostStatus(f, `Pod \S+/crash: only the node can start it`)
 		framework.RequireRuns(f, map[string]int{"crash": 2})
 		framework.Must(f.T, node.Host.Reconnect(f.Context()))
 		framework.AwaitHandBack(f, 2)
+		awaitHostStatus(f, `Address: +\S+\nStandby: +Idle`)
 		framework.AwaitRestarts(f, crash, "main", 2, 7)
 	})
 	step("node without --offline", func(f *framework.Fixture) {
@@ -218,6 +223,19 @@ func runHostCommand(f *framework.Fixture, args ...string) string {
 	out, err := f.Host.Exec(f.Context(), f.Env.Binary, slices.Concat([]string{"host"}, args, []string{"--root", f.RootDir()})...)
 	framework.Must(f.T, err)
 	return out
+}
+
+// awaitHostStatus waits until the output of tombolo host status matches a pattern.
+func awaitHostStatus(f *framework.Fixture, pattern string) {
+	f.Helper()
+	poll.Eventually(f.T, framework.Timeout, "tombolo host status matches "+pattern, func() error {
+		out := runHostCommand(f, "status", "--containerd", f.Host.ContainerdSocket())
+		if !regexp.MustCompile(pattern).MatchString(out) {
+			return errors.New(out)
+		}
+		f.Logf("tombolo host status:\n%s", out)
+		return nil
+	})
 }
 
 // requireOfflineStatus checks that tombolo host status shows a running offline engine, and these running pods with their restarts.

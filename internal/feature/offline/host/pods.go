@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -37,6 +38,9 @@ type storedPod struct {
 	pod      *v1.Pod // replaced, never modified
 	revision int
 	unsaved  bool // the journal has the status only in memory
+
+	// lastWarning is the last Warning event. It does not need mu, so that an event never waits for the disk.
+	lastWarning atomic.Pointer[string]
 }
 
 var (

@@ -14,12 +14,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/engine"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 // Backend connects an engine to the host: it sets the options' Runtime, Host and Machine, and may change others. The returned
@@ -36,6 +39,8 @@ type Session struct {
 	Engine *engine.Handle
 
 	pods *pods
+	// held are the pods that must not return after a reboot.
+	held []types.UID
 	stop func()
 }
 
@@ -55,6 +60,7 @@ func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*S
 	s.pods = newPods(slices.DeleteFunc(all, func(pod *v1.Pod) bool {
 		held := rebooted && !returnsAfterReboot(pod)
 		if held {
+			s.held = append(s.held, pod.UID)
 			s.Logger.Warn("Not starting a StatefulSet pod after a reboot, because the cluster may have replaced it",
 				"pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "remedy", "annotate it with "+checkpoint.Annotation+": "+checkpoint.Always)
 		}
@@ -101,10 +107,25 @@ func (s *Session) engineOptions(stored objects) lifecycle.Options {
 		Status:     v1.NodeStatus{Capacity: n.Capacity, Allocatable: n.Allocatable},
 	}
 	return lifecycle.Options{
-		Source: s.pods, Sink: s.pods, Objects: stored, Profiles: stored, RuntimeClasses: stored, Recorder: recorder{s.Logger},
+		Source: s.pods, Sink: s.pods, Objects: stored, Profiles: stored, RuntimeClasses: stored, Recorder: recorder{s.Logger, s.pods},
 		Identity: cri.Identity{Cluster: n.Cluster, Node: n.Name}, Node: func() *v1.Node { return node }, ReuseImages: true,
 		Clock: s.Clock, Logger: s.Logger,
 	}
+}
+
+// problems explains each pod that is not ready.
+func (s *Session) problems() map[types.UID]string {
+	problems := map[types.UID]string{}
+	for _, uid := range s.held {
+		problems[uid] = "after a reboot, a StatefulSet's pod waits for the node unless it has the annotation " +
+			checkpoint.Annotation + ": " + checkpoint.Always
+	}
+	for uid, stored := range s.pods.byUID {
+		if problem := diagnostics.ProblemOf(stored.get()); problem != nil {
+			problems[uid] = safetext.Excerpt(problem.Explain(ptr.Deref(stored.lastWarning.Load(), "")))
+		}
+	}
+	return problems
 }
 
 // flush records the status that the engine has generated for a pod but may not have written yet.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
@@ -267,6 +268,8 @@ type Report struct {
 	SinceCheckpoint, Max time.Duration
 	// Entries is the index of the checkpoint. It is empty if there is none.
 	Entries checkpoint.Index
+	// Problems explains the pods that are not ready, while the offline engine runs.
+	Problems map[types.UID]string
 }
 
 // Report returns the current state.
@@ -278,6 +281,9 @@ func (s *Supervisor) Report(ctx context.Context) (Report, error) {
 	r := Report{Node: s.state.Owner, Running: s.session != nil, Max: s.opts.Max, Entries: s.opts.Store.Index()}
 	if r.Node != "" {
 		r.SinceCheckpoint = s.state.Stopwatch.advance(s.opts.Clocks()).Elapsed
+	}
+	if s.session != nil {
+		r.Problems = s.session.problems()
 	}
 	return r, nil
 }
