@@ -65,6 +65,7 @@ func TestLineRejectsUnsupportedMachines(t *testing.T) {
 		"this machine runs Darwin":              func(m *machine) { m.uname("Darwin", "arm64") },
 		"architecture riscv64 is not supported": func(m *machine) { m.uname("Linux", "riscv64") },
 		"the pool has no binary for linux/":     func(m *machine) { m.uname("Linux", other) },
+		"install a 64-bit OS":                   func(m *machine) { m.stub("getconf", "echo 32") },
 		"does not run systemd":                  func(m *machine) { must(m.T, os.Remove(m.path("bin/systemctl"))) },
 		"sudo is not installed":                 func(m *machine) { m.stub("id", "echo 1"); must(m.T, os.Remove(m.path("bin/sudo"))) },
 		"sudo failed (no password)":             func(m *machine) { m.stub("id", "echo 1"); m.stub("sudo", "echo no password >&2; exit 1") },
