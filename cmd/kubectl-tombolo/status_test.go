@@ -184,6 +184,7 @@ func TestStatusOfOneNodeShowsChecksAndLog(t *testing.T) {
 
 func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
 	a := newFleetAPI()
+	a["/pods"] = v1.PodList{}
 	// Every release of the node responds with one finding per permission.
 	a["/nodes/burst-0/proxy"+diagnostics.PathChecks] = `{"kind": "CheckReport", "findings": [
 		{"check": "disk", "status": "failed", "message": "the disk is full", "remedy": "free some space"},
@@ -197,6 +198,7 @@ func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
 	const end = `
 ok       rights        2 permission checks passed; -o json lists them
 ok       metrics       the resource metrics API has this node
+ok       pods          every pod on this node is ready or has succeeded
 skipped  networkpolicy the node does not report its network: upgrade it, or try again if it has just started
 skipped  pod-ips       the node does not report its network: upgrade it, or try again if it has just started
 skipped  daemonsets    you lack the permission to list daemonsets in all namespaces
