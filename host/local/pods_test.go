@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -198,6 +199,26 @@ func TestTerminationLogIsPerRestartAndKeepsItsContent(t *testing.T) {
 	}
 	if _, err := h.EnsureTerminationLog(t.Context(), testUID, "main", -1); !errdefs.IsInvalidArgument(err) {
 		t.Errorf("negative restart count: %v", err)
+	}
+}
+
+func TestCrashingContainerKeepsOnlyItsLastTerminationLogs(t *testing.T) {
+	h, _ := newTestHost(t)
+	var paths []string
+	for restart := range int32(20) {
+		path, err := h.EnsureTerminationLog(t.Context(), testUID, "main", restart)
+		if err != nil {
+			t.Fatal(err)
+		}
+		paths = append(paths, path)
+	}
+	put(t, paths[0], "left by an earlier release")
+	if _, err := h.EnsureTerminationLog(t.Context(), testUID, "main", 19); err != nil {
+		t.Fatal(err)
+	}
+	got, err := filepath.Glob(filepath.Join(filepath.Dir(paths[0]), "*"))
+	if want := paths[16:]; err != nil || !slices.Equal(got, want) {
+		t.Errorf("the container has %d files, want only %q (error: %v)", len(got), want, err)
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
+	"strings"
 
 	"github.com/containerd/errdefs"
 	"k8s.io/apimachinery/pkg/types"
@@ -39,6 +41,12 @@ const (
 	logDirMode         = 0o755
 	terminationLogMode = 0o666 // writable by any container user
 	hostsFileMode      = 0o644 // readable by any container user
+)
+
+const (
+	terminationLogPrefix = "termination-log-"
+	// keptTerminationLogs covers a container's new instance, the two that a pod status can report, and one whose creation failed.
+	keptTerminationLogs = 4
 )
 
 // Path returns the directory of a pod, relative to the root directory.
@@ -107,7 +115,7 @@ func (m *Manager) checkRoot() error {
 }
 
 // EnsureTerminationLog creates the file for a container's termination message and returns its host path. An existing file is
-// kept, because the container may have written to it.
+// kept, because the container may have written to it. The files of old instances are removed.
 func (m *Manager) EnsureTerminationLog(uid types.UID, container string, restartCount int32) (string, error) {
 	if err := errors.Join(validate.UID(uid), validate.Label("container", container)); err != nil {
 		return "", err
@@ -120,7 +128,8 @@ func (m *Manager) EnsureTerminationLog(uid types.UID, container string, restartC
 	if err := fsutil.EnsureDirs(m.Root, dir, fsutil.PrivateDirMode); err != nil {
 		return "", err
 	}
-	path := filepath.Join(dir, fmt.Sprintf("termination-log-%d", restartCount))
+	m.pruneTerminationLogs(dir, int(restartCount))
+	path := filepath.Join(dir, terminationLogPrefix+strconv.Itoa(int(restartCount)))
 	file, err := m.Root.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, terminationLogMode)
 	switch {
 	case errors.Is(err, fs.ErrExist):
@@ -132,6 +141,18 @@ func (m *Manager) EnsureTerminationLog(uid types.UID, container string, restartC
 		return "", fmt.Errorf("creating the termination log of container %q: %w", container, errors.Join(err, m.Root.Remove(path)))
 	}
 	return m.Abs(path), nil
+}
+
+// pruneTerminationLogs ignores errors, which must not keep the container from starting. The next restart tries again.
+func (m *Manager) pruneTerminationLogs(dir string, restartCount int) {
+	entries, _ := fsutil.ReadDir(m.Root, dir)
+	for _, entry := range entries {
+		suffix, isLog := strings.CutPrefix(entry.Name(), terminationLogPrefix)
+		instance, err := strconv.Atoi(suffix)
+		if isLog && err == nil && instance <= restartCount-keptTerminationLogs {
+			_ = m.Root.Remove(filepath.Join(dir, entry.Name()))
+		}
+	}
 }
 
 // List returns the sorted UIDs of the pods that have a directory.
