@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -29,6 +30,9 @@ type lists struct {
 	// known is false until the lists are set. file schedules saveLists.
 	known bool
 	file  lateFile
+	// endpointsChanged is set if the file, which was written at savedAt, lacks a change of endpoints.
+	endpointsChanged bool
+	savedAt          time.Time
 }
 
 func newLists() *lists { return &lists{endpoints: sets.New[netip.Addr]()} }
@@ -40,6 +44,9 @@ func (l *lists) set(cluster *networkpb.Cluster) error {
 		return err
 	}
 	l.changeEndpoints(all, l.endpoints.Difference(sets.New(all...)).UnsortedList())
+	if l.known && sets.KeySet(l.services).Equal(sets.New(cluster.GetServiceNames()...)) {
+		return nil
+	}
 	l.services, l.known, l.file.outdated = nil, true, true
 	l.changeServices(cluster.GetServiceNames(), nil)
 	return nil
@@ -89,7 +96,8 @@ func (l *lists) changeServices(added, removed []string) {
 }
 
 func (l *lists) count(addr netip.Addr, n int) {
-	if l.file.outdated = true; l.obstacles == nil {
+	l.endpointsChanged = true
+	if l.obstacles == nil {
 		return
 	}
 	o := l.host.obstacleTo(router.Single(addr))

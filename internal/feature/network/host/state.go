@@ -30,8 +30,15 @@ func (s *state) set(req *networkpb.ConfigureRequest) error {
 			return err
 		}
 	}
+	if needsStoredLists(req) != needsStoredLists(s.request) {
+		s.lists.file.outdated = true
+	}
 	if req.GetCluster() != nil {
 		req.Cluster.EndpointAddresses, req.Cluster.ServiceNames = nil, nil
+		// The checkpoint's pod prefixes may be an hour old, and the connections to newer pods must survive a takeover.
+		if current := s.request.GetCluster(); current != nil && req.GetUseStoredLists() {
+			req.Cluster.PodCidrs = current.GetPodCidrs()
+		}
 	}
 	s.request, s.version = req, rand.Uint64()|1 //nolint:gosec // not a secret
 	return nil

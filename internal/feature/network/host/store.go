@@ -20,6 +20,9 @@ import (
 // saveDelayPerEntry spaces the writes of a file by its size, so that their share of the CPU does not grow with the cluster.
 const saveDelayPerEntry = time.Millisecond
 
+// endpointsSavePeriod spaces the writes for the endpoints on other nodes, whose pods come and go while this host is idle.
+const endpointsSavePeriod = time.Hour
+
 // lateFile schedules the writes of a file that only a later process reads.
 type lateFile struct {
 	outdated bool
@@ -65,13 +68,22 @@ func (a *Agent) listsPath() string { return filepath.Join(a.opts.RootDir, rootdi
 
 // saveLists writes the lists for the offline engine of a later process, or removes them if the node has no checkpoint.
 func (a *Agent) saveLists(final bool) error {
-	l, req := a.state.lists, a.state.request
-	return l.file.save(a.opts.Clock.Now(), len(l.endpoints)+len(l.services), final, func() error {
-		if !req.GetStoreLists() && !req.GetUseStoredLists() {
+	l, now := a.state.lists, a.opts.Clock.Now()
+	if l.endpointsChanged && (final || now.Sub(l.savedAt) >= endpointsSavePeriod) {
+		l.file.outdated = true
+	}
+	return l.file.save(now, len(l.endpoints)+len(l.services), final, func() error {
+		l.endpointsChanged = false
+		l.savedAt = now
+		if !needsStoredLists(a.state.request) {
 			return os.RemoveAll(a.listsPath())
 		}
 		return router.WriteState(a.listsPath(), storedLists{l.endpoints.UnsortedList(), slices.Collect(maps.Keys(l.services))})
 	})
+}
+
+func needsStoredLists(req *networkpb.ConfigureRequest) bool {
+	return req.GetStoreLists() || req.GetUseStoredLists()
 }
 
 func (a *Agent) loadLists() error {

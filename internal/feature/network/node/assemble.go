@@ -96,7 +96,7 @@ func (c *Controller) assembleState() {
 	}
 	c.host = &hostClient{NetworkServiceClient: o.Host, hostDown: o.HostDown, waiting: c.refreshPolicies, clock: o.Clock}
 	c.sender = &stateSender{host: c.host, index: c.tables.index, storeLists: snapshots, logger: o.Logger}
-	c.snapshots = &snapshotter{sender: c.sender, dns: c.dns, changed: o.SnapshotChanged, logger: o.Logger}
+	c.snapshots = &snapshotter{sender: c.sender, dns: c.dns, changed: o.SnapshotChanged, clock: o.Clock, logger: o.Logger}
 }
 
 // assemblePorts creates the parts that accept flows from the cluster. It must follow assembleState.

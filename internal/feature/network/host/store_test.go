@@ -1,0 +1,75 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+func TestIdleHostRarelyWritesItsLists(t *testing.T) {
+	repeatState := func(a *Agent, _ int) error {
+		return errors.Join(a.state.set(&networkpb.ConfigureRequest{StoreLists: true}), a.saveLists(true))
+	}
+	addEndpoint := func(a *Agent, minute int) error {
+		added := &networkpb.Cluster{EndpointAddresses: []string{fmt.Sprint("198.51.100.", minute)}}
+		return errors.Join(a.state.lists.change(added, nil), a.saveLists(false))
+	}
+	for name, tc := range map[string]struct {
+		everyMinute func(*Agent, int) error
+		// want includes the writes at the start and at the exit.
+		want int
+	}{
+		"the node repeats a state without the cluster network": {repeatState, 1},
+		"headless endpoints change on other nodes":             {addEndpoint, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clock := clocktesting.NewFakeClock(time.Unix(1e9, 0))
+			a := &Agent{opts: Options{RootDir: t.TempDir(), Clock: clock}, state: state{lists: newLists()}}
+			writes := 0
+			count := func(err error) {
+				if err != nil {
+					t.Fatal(err)
+				}
+				if os.Remove(a.listsPath()) == nil {
+					writes++
+				}
+			}
+			count(repeatState(a, 0))
+			for minute := range 90 {
+				clock.Step(time.Minute)
+				count(tc.everyMinute(a, minute))
+			}
+			count(a.saveLists(true))
+			if writes != tc.want {
+				t.Errorf("the host wrote the file %d times in 90 minutes, want %d", writes, tc.want)
+			}
+		})
+	}
+}
+
+func TestTakeoverKeepsThePodPrefixesThatAreNewerThanTheCheckpoint(t *testing.T) {
+	s := state{lists: newLists()}
+	for _, step := range []struct {
+		offline    bool
+		sent, want string
+	}{
+		{true, "198.51.100.1/32", "198.51.100.1/32"},
+		{false, "198.51.100.2/32", "198.51.100.2/32"},
+		{true, "198.51.100.1/32", "198.51.100.2/32"},
+	} {
+		err := s.set(&networkpb.ConfigureRequest{UseStoredLists: step.offline, Cluster: &networkpb.Cluster{PodCidrs: []string{step.sent}}})
+		if got := s.request.GetCluster().GetPodCidrs(); err != nil || !slices.Equal(got, []string{step.want}) {
+			t.Errorf("after %+v, the host captures %v (error: %v)", step, got, err)
+		}
+	}
+}
