@@ -16,5 +16,6 @@
 //	offline/journal/UID          the pod statuses that the offline engine recorded
 //	offline/state                the offline engine's own state
 //
-// Each file is replaced atomically, and starts with a line that holds the format version and a checksum.
+// Each file is replaced atomically, and starts with a line that holds the format version and a checksum. The exception is
+// offline/memory/.heartbeat, which has the time of the node's last checkpoint, encoded like an entry.
 package checkpoint

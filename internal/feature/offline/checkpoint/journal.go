@@ -65,3 +65,11 @@ func (s *Store) State() ([]byte, error) {
 	_, data, err := readFile(s.root, stateFile)
 	return data, err
 }
+
+// PutHeartbeat keeps data until the next reboot or Erase. It writes in place, so that a failure leaves no outdated data.
+func (s *Store) PutHeartbeat(data []byte) error {
+	return s.root.WriteFile(heartbeatFile, data, 0o600)
+}
+
+// Heartbeat returns the data of the last PutHeartbeat, which is truncated if that call did not complete.
+func (s *Store) Heartbeat() ([]byte, error) { return s.root.ReadFile(heartbeatFile) }

@@ -29,6 +29,8 @@ const (
 	stateFile  = Dir + "/state"
 	// markerFile exists if the node has completed a checkpoint since the last reboot.
 	markerFile = memoryDir + "/.complete"
+	// heartbeatFile changes too often for the disk.
+	heartbeatFile = memoryDir + "/.heartbeat"
 	// podFile is in a directory that exists only from a pod's set-up until its termination, so a late write cannot revive the pod.
 	podFile = "pods/%s/plugins/checkpoint"
 )
@@ -195,6 +197,7 @@ func (s *Store) remove(file string) error {
 func (s *Store) Erase() error {
 	s.Load()
 	errs := []error{s.Remove(NodeKey), s.remove(markerFile)} // without the node's entry, no offline engine starts from the rest
+	errs = append(errs, s.remove(heartbeatFile))
 	for key := range s.index {
 		errs = append(errs, s.Remove(key))
 	}

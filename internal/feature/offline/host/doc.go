@@ -24,6 +24,9 @@
 // The host measures the outage by its uptime, and the engine continues the node's clock. Time without power counts only if the kernel
 // reports a synchronized clock both before and after it.
 //
+// An idle, connected host keeps the time of the last checkpoint on the tmpfs, and saves it every 30 minutes. After a power loss, the
+// outage may therefore have begun that much later than the saved time, and the limit is extended accordingly.
+//
 // # Failures
 //
 //   - The engine logs and skips an entry that is damaged or was encrypted with another key. Containers that need the entry keep running,

@@ -110,7 +110,11 @@ func (s *service) apply(req *offlinepb.CheckpointRequest) (applied bool, problem
 		note(s.opts.Store.Remove(key))
 	}
 	for _, entry := range req.GetPut() {
-		note(s.opts.Store.Put(entry))
+		err := s.opts.Store.Put(entry)
+		note(err)
+		if err == nil && isOnDisk(entry) {
+			s.entriesChanged = true
+		}
 	}
 	return applied, problem
 }
@@ -125,12 +129,13 @@ func (s *service) advance(caller remote.Caller, req *offlinepb.CheckpointRequest
 		}
 		err = cmp.Or(err, s.opts.Store.MarkComplete())
 	}
-	changed := next.Owner != s.state.Owner || next.Open != s.state.Open
 	s.mu.Lock()
 	s.state = next
 	s.mu.Unlock()
-	if changed {
-		s.save()
+	s.saveHeartbeat()
+	if !s.saved.covers(next, s.entriesChanged) {
+		next.Margin = min(idleSavePeriod, s.opts.Max)
+		s.save(next)
 	}
 	return err
 }

@@ -26,8 +26,6 @@ const (
 	// process, so that a reachable node reports deletions first.
 	TakeoverDelay = 30 * time.Second
 	checkPeriod   = time.Second
-	// savePeriod bounds the offline time that a power loss leaves uncounted.
-	savePeriod = time.Minute
 )
 
 // Options configure a Supervisor. All fields are required.
@@ -41,15 +39,6 @@ type Options struct {
 	Logger  *slog.Logger
 }
 
-// state is what the Supervisor stores.
-type state struct {
-	// Owner is the node that wrote the checkpoint.
-	Owner string `json:"owner"`
-	// Open is set from a takeover until the node has the offline engine's results.
-	Open      bool      `json:"open"`
-	Stopwatch stopwatch `json:"stopwatch"`
-}
-
 // Supervisor starts and stops the offline engine, and serves OfflineService.
 type Supervisor struct {
 	opts     Options
@@ -59,7 +48,11 @@ type Supervisor struct {
 	work    chan struct{}
 	session *Session // nil unless the engine runs
 	journal *journal
+	// saved is the last state that this process has stored, and savedAt the time of its last attempt.
+	saved   state
 	savedAt time.Time
+	// entriesChanged is set if an entry on the disk is newer than saved.
+	entriesChanged bool
 
 	// mu guards the fields below. Changing state also requires work.
 	mu    sync.Mutex
@@ -82,6 +75,7 @@ func New(o Options) *Supervisor {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		o.Logger.Warn("Failed to read the offline state; the offline engine stays off until the node's next checkpoint", "error", err)
 	}
+	s.loadHeartbeat()
 	s.state.Open = s.state.Open || len(s.journal.all()) > 0
 	return s
 }
@@ -113,7 +107,7 @@ func (s *Supervisor) Run(ctx context.Context) {
 	defer s.release()
 	s.stop()
 	if s.state.Owner != "" {
-		s.save()
+		s.save(s.state)
 	}
 }
 
@@ -125,14 +119,15 @@ func (s *Supervisor) check(ctx context.Context) {
 	s.mu.Lock()
 	s.state.Stopwatch = s.state.Stopwatch.advance(s.opts.Clocks())
 	silent := s.opts.Clock.Since(s.lastContact) >= TakeoverDelay
-	expired := silent && s.state.Stopwatch.Elapsed >= s.opts.Max
+	expired := silent && s.state.Stopwatch.Elapsed-s.state.Margin >= s.opts.Max
 	takeOver := silent && !expired && s.session == nil && s.opts.Store.Has(checkpoint.NodeKey)
 	if takeOver {
 		s.state.Open, s.resumeToken, s.admitted, s.attending = true, "", "", ""
 	}
 	s.mu.Unlock()
-	if takeOver || s.opts.Clock.Since(s.savedAt) >= savePeriod {
-		s.save()
+	inOutage := s.state.Stopwatch.Elapsed >= TakeoverDelay && s.opts.Store.Has(checkpoint.NodeKey)
+	if takeOver || inOutage && s.opts.Clock.Since(s.savedAt) >= savePeriod {
+		s.save(s.state)
 	}
 	switch {
 	case expired && (s.session != nil || len(s.opts.Store.Index()) > 0):
@@ -169,16 +164,19 @@ func (s *Supervisor) stop() {
 	s.opts.Logger.Info("Stopped the offline engine; pods keep running")
 }
 
-// save stores the state. A failure stops nothing, so that pods are attended on a full disk too.
-func (s *Supervisor) save() {
+// save stores a state. A failure stops nothing, so that pods are attended on a full disk too.
+func (s *Supervisor) save(next state) {
 	s.savedAt = s.opts.Clock.Now()
-	data, err := checkpoint.Encode(s.state, nil)
+	data, err := checkpoint.Encode(next, nil)
 	if err == nil {
 		err = s.opts.Store.PutState(data)
 	}
 	if err != nil {
 		s.warnings.Warn("Failed to save the offline state", "error", err)
+		return
 	}
+	s.saved = next
+	s.entriesChanged = false
 }
 
 // erase stops the engine and deletes the checkpoint. The journal remains for the node's return.
@@ -254,7 +252,7 @@ func (s *Supervisor) disown(ctx context.Context, caller remote.Caller) error {
 	s.mu.Lock()
 	s.state, s.attending = state{}, ""
 	s.mu.Unlock()
-	s.save()
+	s.save(s.state)
 	return nil
 }
 
