@@ -21,6 +21,14 @@ wss://{{ $route.host }}{{ trimSuffix "/" (default "" $route.path) }}
 {{- end -}}
 {{- end -}}
 
+{{/* Not empty if a slot of the pool .entry is claimed. */}}
+{{- define "tombolo.poolHasHosts" -}}
+{{- $slot := printf "^%s-%s-[0-9]+$" (include "tombolo.fullname" .root) .entry.name -}}
+{{- range (lookup "coordination.k8s.io/v1" "Lease" .root.Release.Namespace "").items -}}
+{{- if and (regexMatch $slot .metadata.name) (dig "annotations" "tombolo.dev/pool-claim" "" .metadata) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* The type of the Service of the pool .entry. A route needs no load balancer. A default does not replace the type that hosts may be
 using: while a slot is claimed, and in a Service that an uninstall has kept. */}}
 {{- define "tombolo.poolServiceType" -}}
@@ -31,12 +39,8 @@ using: while a slot is claimed, and in a Service that an uninstall has kept. */}
 {{- $current := dig "spec" "type" $type (lookup "v1" "Service" .root.Release.Namespace (print $name "-link")) -}}
 {{- if .root.Release.IsInstall -}}
 {{- $type = $current -}}
-{{- else if ne $current $type -}}
-{{- range (lookup "coordination.k8s.io/v1" "Lease" .root.Release.Namespace "").items -}}
-{{- if and (regexMatch (printf "^%s-[0-9]+$" $name) .metadata.name) (dig "annotations" "tombolo.dev/pool-claim" "" .metadata) -}}
+{{- else if and (ne $current $type) (include "tombolo.poolHasHosts" .) -}}
 {{- $type = $current -}}
-{{- end -}}
-{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- $type -}}
@@ -119,6 +123,26 @@ has allocated. A DNS name can be pointed at a new load balancer, so the old one 
 {{- end -}}
 {{- with $nodes -}}
 {{- fail (printf "pools: the upgrade would remove the claimed slots of %s; keep the size, or first run tombolo host leave on these hosts or tombolo token revoke %s in a pod of their pool, and wait until the Nodes are gone" (join ", " .) (join " " .)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Fails an upgrade that would shorten releaseAfter of the pool .entry by omission, as --set on one of its fields does. */}}
+{{- define "tombolo.checkPersistence" -}}
+{{- $extra := toJson (list .root.Values.extraEnv .root.Values.nodeDefaults.extraArgs .entry.extraArgs) -}}
+{{- $stated := or (include "tombolo.releaseAfter" .entry) (regexMatch "TOMBOLO_POOL_RELEASE_AFTER|--pool-release-after" $extra) -}}
+{{- if and .root.Release.IsUpgrade (not $stated) (include "tombolo.poolHasHosts" .) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .root.Release.Namespace (printf "%s-%s" (include "tombolo.fullname" .root) .entry.name) -}}
+{{- $default := "10m" -}}
+{{- $before := $default -}}
+{{- range dig "spec" "template" "spec" "containers" list $live -}}
+{{- range .env }}{{ if eq .name "TOMBOLO_POOL_RELEASE_AFTER" }}{{ $before = default $default .value }}{{ end }}{{ end -}}
+{{- range .args }}{{ if hasPrefix "--pool-release-after=" . }}{{ $before = trimPrefix "--pool-release-after=" . }}{{ end }}{{ end -}}
+{{- end -}}
+{{- $now := now -}}
+{{- if or (eq $before "never") ((dateModify $before $now).After (dateModify $default $now)) -}}
+{{- $value := ternary "profile: edge or releaseAfter: never" (print "releaseAfter: " $before) (eq $before "never") -}}
+{{- fail (printf "pools: the upgrade drops %s from pool %s, which would then release a host that is absent for %s; --set replaces the whole list, so repeat every field that helm get values shows, or set releaseAfter explicitly to confirm the change" $value .entry.name $default) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

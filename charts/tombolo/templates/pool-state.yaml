@@ -3,6 +3,7 @@ applies no Leases, so each pod can create its own, and the Secret states how man
 {{- include "tombolo.checkRemovedAutoscalers" . }}
 {{- include "tombolo.checkClaimedSlots" . }}
 {{- range .Values.pools }}
+{{- include "tombolo.checkPersistence" (dict "root" $ "entry" .) }}
 {{- $name := printf "%s-%s" (include "tombolo.fullname" $) .name }}
 {{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
 ---

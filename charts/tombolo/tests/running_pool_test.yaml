@@ -5,6 +5,7 @@ release: {name: shore, namespace: coast, upgrade: true}
 kubernetesProvider:
   scheme:
     v1/ResourceQuota: {gvr: {version: v1, resource: resourcequotas}, namespaced: true}
+    apps/v1/StatefulSet: {gvr: {group: apps, version: v1, resource: statefulsets}, namespaced: true}
     v1/Service: {gvr: {version: v1, resource: services}, namespaced: true}
     v1/Secret: {gvr: {version: v1, resource: secrets}, namespaced: true}
     v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
@@ -180,5 +181,79 @@ tests:
         - apiVersion: v1
           kind: Secret
           metadata: {name: shore-tombolo-burst, namespace: coast, annotations: {tombolo.dev/pool-size: "1"}}
+    asserts:
+      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+
+  - it: rejects an upgrade that drops the persistence of a pool with hosts
+    kubernetesProvider: &persistent
+      objects:
+        - apiVersion: apps/v1
+          kind: StatefulSet
+          metadata: {name: shore-tombolo-burst, namespace: coast}
+          spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: never}]}]}}}
+    set:
+      pools: [{name: burst, size: 5}]
+    asserts:
+      - {template: templates/pool-state.yaml, failedTemplate: {errorPattern: "drops profile: edge or releaseAfter: never from pool burst"}}
+  - it: rejects an upgrade that drops a long releaseAfter
+    kubernetesProvider:
+      objects:
+        - apiVersion: apps/v1
+          kind: StatefulSet
+          metadata: {name: shore-tombolo-burst, namespace: coast}
+          spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: 1h30m}]}]}}}
+    set:
+      pools: [{name: burst, size: 5}]
+    asserts:
+      - {template: templates/pool-state.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 1h30m from pool burst"}}
+  - it: accepts an upgrade that drops a releaseAfter within the default
+    kubernetesProvider:
+      objects:
+        - apiVersion: apps/v1
+          kind: StatefulSet
+          metadata: {name: shore-tombolo-burst, namespace: coast}
+          spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: 600s}]}]}}}
+    set:
+      pools: [{name: burst, size: 5}]
+    asserts:
+      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+  - it: accepts an upgrade that keeps the profile
+    kubernetesProvider: *persistent
+    set:
+      pools: [{name: burst, size: 5, profile: edge}]
+    asserts:
+      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+  - it: accepts an explicit releaseAfter
+    kubernetesProvider: *persistent
+    set:
+      pools: [{name: burst, size: 5, releaseAfter: 5m}]
+    asserts:
+      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+  - it: accepts an upgrade that drops the persistence of a pool without hosts
+    kubernetesProvider:
+      objects:
+        - apiVersion: apps/v1
+          kind: StatefulSet
+          metadata: {name: shore-tombolo-empty, namespace: coast}
+          spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: never}]}]}}}
+    set:
+      pools: [{name: burst, size: 5}, {name: empty, size: 1}]
+    asserts:
+      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+  - it: rejects an upgrade that drops the flag from extraArgs
+    kubernetesProvider: &flag
+      objects:
+        - apiVersion: apps/v1
+          kind: StatefulSet
+          metadata: {name: shore-tombolo-burst, namespace: coast}
+          spec: {template: {spec: {containers: [{name: node, args: [--pool-release-after=24h]}]}}}
+    set:
+      pools: [{name: burst, size: 5}]
+    asserts:
+      - {template: templates/pool-state.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 24h from pool burst"}}
+  - it: accepts an upgrade that keeps the flag in extraArgs
+    kubernetesProvider: *flag
+    set:
+      pools: [{name: burst, size: 5, extraArgs: [--pool-release-after=24h]}]
     asserts:
       - {template: templates/pool-state.yaml, notFailedTemplate: {}}
