@@ -145,11 +145,15 @@ func (c *Connector) Accept() (net.Conn, error) {
 	case <-c.ctx.Done():
 		return nil, net.ErrClosed
 	}
+	lostAt := c.o.Clock.Now()
 	for failedRounds := 0; ; failedRounds++ {
 		if !c.waitBackoff() {
 			return nil, net.ErrClosed
 		}
-		for _, d := range c.round(failedRounds) {
+		for i, d := range c.round(failedRounds) {
+			if i > 0 {
+				d.timeout = fallbackLimit(c.o.Clock.Since(lostAt))
+			}
 			secured, err := c.connect(d)
 			if err == nil {
 				return c.accepted(d, secured), nil

@@ -14,6 +14,12 @@ import (
 // attempt no longer than the backoff may.
 const fallbackTimeout = 10 * time.Second
 
+// fallbackLimit shortens fallbackTimeout early in an outage. The likely cause is then a restart of the node, whose return a fallback that
+// drops packets must not hide for long.
+func fallbackLimit(outage time.Duration) time.Duration {
+	return min(max(outage/2, time.Second), fallbackTimeout)
+}
+
 // A Route is a way to reach a node. Its fields are those of ConnectorOptions.
 type Route struct {
 	Address string

@@ -6,6 +6,7 @@ package link
 import (
 	"slices"
 	"testing"
+	"time"
 )
 
 func TestRoundTriesThePreferredRouteAndOneFallbackInTurn(t *testing.T) {
@@ -22,5 +23,13 @@ func TestRoundTriesThePreferredRouteAndOneFallbackInTurn(t *testing.T) {
 	}
 	if got := roundDialers(routes[:2], 1); len(got) != 1 {
 		t.Errorf("a single valid route is dialed %d times in a round", len(got))
+	}
+}
+
+func TestFallbackGetsMoreTimeAsTheOutageLasts(t *testing.T) {
+	for outage, want := range map[time.Duration]time.Duration{0: time.Second, 6 * time.Second: 3 * time.Second, time.Hour: fallbackTimeout} {
+		if got := fallbackLimit(outage); got != want {
+			t.Errorf("after %s, a fallback gets %s, want %s", outage, got, want)
+		}
 	}
 }

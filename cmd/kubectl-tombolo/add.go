@@ -20,7 +20,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -43,9 +42,8 @@ type addOptions struct {
 	sshOptions, identities []string
 	sshConfig              string
 
-	// nodePorts are the pool's addresses if it has no other. nodePortReported is set once a machine has chosen one.
-	nodePorts        []endpoint.Endpoint
-	nodePortReported bool
+	// nodePorts are the pool's addresses if it has no other.
+	nodePorts []endpoint.Endpoint
 }
 
 func newAddCommand(p *process) *cobra.Command {
@@ -185,9 +183,6 @@ func (m *machine) add(interrupt context.Context, passwords *passwordReader) erro
 				m.node, m.joined = match[1], true
 			}
 			m.report(line)
-			if address, chosen := strings.CutPrefix(line, joinscript.ChosenPrefix); chosen {
-				m.warnOfNodePort(m.process, address)
-			}
 		},
 	}.Run(ctx)
 	m.disposeToken(ctx)

@@ -53,14 +53,3 @@ func waitFor(missing *discovery.NoAddressError) time.Duration {
 	}
 	return 0
 }
-
-// warnOfNodePort prints one warning for all machines.
-func (o *addOptions) warnOfNodePort(p *process, address string) {
-	if o.nodePortReported {
-		return
-	}
-	o.nodePortReported = true
-	fmt.Fprintln(p.stderr, printable(fmt.Sprintf("Warning: the pool has no load balancer address, so the machine joins at the node port %s, "+
-		"and loses its link while that node is down. To avoid this, %s; connected hosts then fail over to that address.",
-		address, discovery.StableAddressRemedy)))
-}

@@ -38,8 +38,8 @@ func (m *machines) useNodePort(kind v1.ServiceType, ips ...string) *v1.Service {
 func TestAddUsesTheFirstNodePortThatTheMachineReaches(t *testing.T) {
 	m := newMachines(t)
 	m.useNodePort(v1.ServiceTypeNodePort, "192.0.2.9", "192.0.2.2", "192.0.2.3")
-	got := m.run("add", "root@burst-0", "nopasswd@burst-0").expect(0, "joins at the node port 192.0.2.2:30470")
-	if invitation := m.record("invitation"); !strings.HasSuffix(invitation, "@192.0.2.2:30470") || strings.Count(got.stderr, "Warning") != 1 {
+	got := m.run("add", "root@burst-0", "nopasswd@burst-0").expect(0, "Reached the pool at 192.0.2.2:30470")
+	if invitation := m.record("invitation"); !strings.HasSuffix(invitation, "@192.0.2.2:30470") || strings.Contains(got.stderr, "Warning") {
 		t.Errorf("the installer got %q, and the output is:\n%s", invitation, got.stderr)
 	}
 	m.expectNoToken()

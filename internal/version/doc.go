@@ -15,6 +15,12 @@
 // each entry with the package that handles it. A package's path omits internal, internal/feature and internal/protocol. An entry does not
 // apply to the releases before its feature existed. docs/compatibility.md has the promises, and each package describes its stored formats.
 //
+// Up to release 0.6:
+//
+//   - network/host: A host's offline engine applies the checkpoint's pod prefixes, which may be an hour old, also if the host has newer ones.
+//   - offline/host: A host saves its state every minute, and ignores the field margin and the file .heartbeat.
+//   - pool/announce, pool/host: A host lacks SetNodePorts, and drops nodePorts from link/endpoints.json.
+//
 // Up to release 0.5:
 //
 //   - cmd/kubectl-tombolo: The chart does not set tombolo.dev/platform on a pool's Secret.

@@ -31,13 +31,14 @@ A subject without a colon is a ServiceAccount in the release's namespace. A rule
 
 // Settings from which the cases are built. They apply on top of testdata/least-rights.yaml.
 const (
-	sshNode     = "nodes[0].name=edge-1,nodes[0].link=ssh://root@192.0.2.10,nodes[0].ssh.existingSecret=key,nodes[0].ssh.hostKeys[0]=SHA256:abc"
-	tlsNode     = "nodes[0].name=edge-1,nodes[0].link=tls://192.0.2.10:8470,nodes[0].tls.existingSecret=link"
-	onePool     = "pools[0].name=burst,pools[0].size=2"
-	nodeAndPool = tlsNode + "," + onePool
-	withPodPool = nodeAndPool + ",cluster.podPool={10.251.0.0/16}"
-	withPeers   = withPodPool + ",cluster.network=auto,cluster.peerPort=8471"
-	autoscaled  = "pools[0].autoscale.resources.cpu=1,pools[0].autoscale.resources.memory=1Gi,pools[0].autoscale.driver.image=cli," +
+	sshNode      = "nodes[0].name=edge-1,nodes[0].link=ssh://root@192.0.2.10,nodes[0].ssh.existingSecret=key,nodes[0].ssh.hostKeys[0]=SHA256:abc"
+	tlsNode      = "nodes[0].name=edge-1,nodes[0].link=tls://192.0.2.10:8470,nodes[0].tls.existingSecret=link"
+	onePool      = "pools[0].name=burst,pools[0].size=2,pools[0].service.type=ClusterIP,pools[0].endpoint=pool.example.com:8470"
+	withNodePort = onePool + ",pools[0].service.type=NodePort"
+	nodeAndPool  = tlsNode + "," + onePool
+	withPodPool  = nodeAndPool + ",cluster.podPool={10.251.0.0/16}"
+	withPeers    = withPodPool + ",cluster.network=auto,cluster.peerPort=8471"
+	autoscaled   = "pools[0].autoscale.resources.cpu=1,pools[0].autoscale.resources.memory=1Gi,pools[0].autoscale.driver.image=cli," +
 		"pools[0].autoscale.driver.script=#!/bin/sh"
 )
 
@@ -51,6 +52,8 @@ var rbacCases = []struct{ title, without, with string }{
 		sshNode + ",identity.impersonate=false", sshNode + ",identity.impersonate=false,identity.autoApprove=true",
 	},
 	{"An entry of `pools`", "", onePool},
+	{"A pool with a LoadBalancer (default) or NodePort Service", onePool, withNodePort},
+	{"A pool with `service.externalTrafficPolicy: Local`", withNodePort, withNodePort + ",pools[0].service.externalTrafficPolicy=Local"},
 	{"`kubeletAPI.clientCAFromCluster` (default)", nodeAndPool, nodeAndPool + ",kubeletAPI.clientCAFromCluster=true"},
 	{"`failover.enabled` (default)", nodeAndPool, nodeAndPool + ",failover.enabled=true"},
 	{"A `cluster.podPool` (default)", nodeAndPool, withPodPool},

@@ -3,7 +3,11 @@
 
 package docs
 
-import "github.com/tombolo-dev/tombolo/internal/version"
+import (
+	"strings"
+
+	"github.com/tombolo-dev/tombolo/internal/version"
+)
 
 // Key names a block of commands by its document and its first line.
 type Key struct{ File, First string }
@@ -164,6 +168,8 @@ func NotRun() map[Key]string {
 		{pools, "kubectl tombolo token revoke --absent"}:                                                                "it needs absent hosts; TestPoolKeepsDataWithoutARelease runs tombolo token revoke --absent",
 		{pools, "kubectl tombolo add admin@192.0.2.10"}:                                                                 "it needs the reader's machine; the tutorial has the same command",
 		{pools, "kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown"}:                 "its output needs a machine with cloud-init",
+
+		{pools, strings.Replace(published, "install", "upgrade", 1) + ` \`}: "it needs the reader's registry; TestSiteOutlastsItsClusterNodes runs its flags",
 
 		{pools, published + ` \`}: "it needs the reader's registry and machine",
 

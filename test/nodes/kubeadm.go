@@ -60,8 +60,8 @@ func StartKubeadm(ctx context.Context, cluster *testbed.Cluster, archives Kubead
 		return nil, err
 	}
 	server := hosts[0]
-	values := kubeadmValues{Server: netip.AddrPortFrom(server.Address(), 6443), ServiceCIDR: cluster.ServiceCIDR(), Token: "abcdef.0123456789abcdef"}
-	if values.Version, err = images.KubeadmVersion(ctx, cluster.Bin()); err != nil {
+	values, err := newKubeadmValues(ctx, cluster, server)
+	if err != nil {
 		return nil, err
 	}
 	if _, err := server.Exec(ctx, "sh", "-ec", useCA, "sh", cluster.CAFile(), cluster.CAKeyFile()); err != nil {
@@ -83,27 +83,58 @@ func StartKubeadm(ctx context.Context, cluster *testbed.Cluster, archives Kubead
 	return hosts, joins.Wait()
 }
 
+// AddKubeadmWorker joins another worker to the cluster of [StartKubeadm]. peers are the running nodes, starting with the control plane.
+func AddKubeadmWorker(ctx context.Context, cluster *testbed.Cluster, name string, archives KubeadmImages, peers []*testbed.Host) (*testbed.Host, error) {
+	values, err := newKubeadmValues(ctx, cluster, peers[0])
+	if err != nil {
+		return nil, err
+	}
+	host, err := addKubeadmHost(ctx, cluster, name, archives, peers)
+	if err != nil {
+		return nil, err
+	}
+	return host, joinWorker(ctx, cluster, host, values)
+}
+
+func newKubeadmValues(ctx context.Context, cluster *testbed.Cluster, server *testbed.Host) (kubeadmValues, error) {
+	version, err := images.KubeadmVersion(ctx, cluster.Bin())
+	return kubeadmValues{
+		Server:      netip.AddrPortFrom(server.Address(), 6443),
+		ServiceCIDR: cluster.ServiceCIDR(),
+		Token:       "abcdef.0123456789abcdef",
+		Version:     version,
+	}, err
+}
+
 // addKubeadmHosts returns three hosts with kubeadm's prerequisites, whose pods reach each other.
 func addKubeadmHosts(ctx context.Context, cluster *testbed.Cluster, archives KubeadmImages) (hosts []*testbed.Host, _ error) {
 	for _, name := range []string{ControlPlane, Worker, SecondWorker} {
-		host, err := cluster.AddHost(ctx, name, testbed.HostOptions{Internet: true})
+		host, err := addKubeadmHost(ctx, cluster, name, archives, hosts)
 		if err != nil {
 			return nil, err
-		}
-		if err := installKubelet(ctx, host); err != nil {
-			return nil, err
-		}
-		if err := host.ImportImages(ctx, archives.KubeProxy); err != nil {
-			return nil, err
-		}
-		for _, peer := range hosts {
-			if err := errors.Join(routeToPods(ctx, host, peer), routeToPods(ctx, peer, host)); err != nil {
-				return nil, err
-			}
 		}
 		hosts = append(hosts, host)
 	}
 	return hosts, hosts[0].ImportImages(ctx, archives.ControlPlane)
+}
+
+func addKubeadmHost(ctx context.Context, cluster *testbed.Cluster, name string, archives KubeadmImages, peers []*testbed.Host) (*testbed.Host, error) {
+	host, err := cluster.AddHost(ctx, name, testbed.HostOptions{Internet: true})
+	if err != nil {
+		return nil, err
+	}
+	if err := installKubelet(ctx, host); err != nil {
+		return nil, err
+	}
+	if err := host.ImportImages(ctx, archives.KubeProxy); err != nil {
+		return nil, err
+	}
+	for _, peer := range peers {
+		if err := errors.Join(routeToPods(ctx, host, peer), routeToPods(ctx, peer, host)); err != nil {
+			return nil, err
+		}
+	}
+	return host, nil
 }
 
 func installKubelet(ctx context.Context, host *testbed.Host) error {

@@ -29,6 +29,12 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get, list]
+  {{- if ne (include "tombolo.poolServiceType" (dict "root" $ "entry" .)) "ClusterIP" }}
+  # Without a load balancer, the hosts learn which nodes serve the node port.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list, watch]
+  {{- end }}
 {{- /* A pod releases no slot while the Lease of its own kubelet is stale. */}}
 {{- if include "tombolo.failover" $ }}
 {{- include "tombolo.nodeLeaseReader" (dict "root" $ "role" $role "account" $name "labels" $labels) }}
@@ -60,6 +66,12 @@ rules:
     resources: [services]
     resourceNames: ["{{ $name }}-link"]
     verbs: [get]
+  {{- if eq (dig "service" "externalTrafficPolicy" "" .) "Local" }}
+  # Only the nodes with a pod of the pool serve its node port.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  {{- end }}
   {{- if include "tombolo.failover" $ }}
   # A process exits when its own pod is deleted.
   - apiGroups: [""]

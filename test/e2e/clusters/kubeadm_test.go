@@ -51,8 +51,8 @@ func joinWithoutLoadBalancer(c *kubeadmCluster) {
 	}
 	out, err := c.add()
 	framework.Must(c.T, err)
-	if strings.Count(out, "Warning") != 1 || !strings.Contains(out, "joins at the node port") || strings.Contains(out, preferred) {
-		c.Error("add must choose a worker's node port, with one warning")
+	if strings.Contains(out, "Warning") || !strings.Contains(out, "Reached the pool at") || strings.Contains(out, preferred) {
+		c.Error("add must choose a worker's node port, without a warning")
 	}
 	awaitAddressType(c.Fixture, "InternalIP")
 }

@@ -46,6 +46,7 @@ func Component(secret types.NamespacedName) component.Component {
 	return func(env *component.Env) (component.Run, error) {
 		a := &announcer{env: env, secret: secret, host: poolpb.NewEndpointServiceClient(env.Host), linkDown: env.Monitor.LinkDown}
 		return component.Infallible(func(ctx context.Context) {
+			defer a.nodePorts.watch.Wait()
 			for backoff.Sleep(ctx, env.Clock, stepPeriod) {
 				a.step(ctx)
 			}
@@ -59,7 +60,9 @@ type announcer struct {
 	host     poolpb.EndpointServiceClient
 	linkDown func() error
 
-	// endpoint is from the last successful read of the Service. The next read is at readAt.
+	nodePorts nodePorts
+	// service and endpoint are from the last successful read of the Service. The next read is at readAt.
+	service  *v1.Service
 	endpoint string
 	readAt   time.Time
 	// The next call is at callAt, unless that is zero. linkAt identifies the connection.
@@ -73,13 +76,17 @@ type announcer struct {
 
 func (a *announcer) step(ctx context.Context) {
 	now, before := a.env.Clock.Now(), a.endpoint
-	if !now.Before(a.readAt) {
+	readDue := !now.Before(a.readAt)
+	if readDue {
 		a.readAt = now.Add(apiPeriod)
 		a.read(ctx)
 	}
 	if changed := a.env.LinkChanged(); a.endpoint != before || !changed.Equal(a.linkAt) {
 		a.linkAt, a.callAt, a.calls = changed, now, backoff.Exponential(minBackoff, maxBackoff)
+		a.nodePorts.sent = nil
 	}
+	a.findNodePorts(ctx, readDue)
+	a.sendNodePorts(ctx)
 	if a.endpoint != "" && !a.callAt.IsZero() && !now.Before(a.callAt) && a.linkDown() == nil {
 		a.callAt = time.Time{}
 		if err := a.announce(ctx); err != nil {
@@ -94,7 +101,12 @@ func (a *announcer) step(ctx context.Context) {
 func (a *announcer) read(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if at, err := discovery.Endpoint(ctx, cmp.Or(a.env.Account, a.env.Client), a.secret); err == nil {
+	service, err := discovery.Service(ctx, cmp.Or(a.env.Account, a.env.Client), a.secret)
+	if err != nil {
+		return
+	}
+	a.service = service
+	if at, err := discovery.ServiceEndpoint(service); err == nil {
 		a.endpoint = at.String()
 	}
 }

@@ -33,6 +33,7 @@ type slot struct {
 	failure       string
 	err           error
 	calls, events int
+	nodePorts     []string
 }
 
 func newSlot(t *testing.T) *slot {

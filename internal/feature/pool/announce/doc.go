@@ -5,5 +5,9 @@
 // on the Node whether the host has reached the pool there.
 //
 // It calls the host once per connection and per change of the endpoint, and with a backoff while the host cannot reach the endpoint.
-// All state belongs to one goroutine.
+//
+// If the pool has only a node port, the component watches the Nodes, and sends that port at several of them. A connected host thus follows
+// a replacement of all of the cluster's nodes.
+//
+// All state except the cache of the Nodes belongs to one goroutine.
 package announce

@@ -28,22 +28,36 @@ const (
 	annotationEndpoint = "tombolo.dev/endpoint"
 )
 
-// StableAddressRemedy explains how to give a pool an address that does not depend on one node of the cluster.
-const StableAddressRemedy = "set endpoint, ingress or httpRoute for the pool in the chart's values"
+// stableAddressRemedy explains how to give a pool an address that does not depend on the nodes of the cluster.
+const stableAddressRemedy = "set endpoint, ingress or httpRoute for the pool in the chart's values"
 
-const remedy = "set --endpoint to HOST:PORT or wss://HOST[/PATH], or " + StableAddressRemedy
+const remedy = "set --endpoint to HOST:PORT or wss://HOST[/PATH], or " + stableAddressRemedy
 
 // Endpoint returns the address of the pool whose Secret is secret: the one that the chart states, or else that of the Service's
 // load balancer. It needs permission to get that Service. Errors name the remedy, and are a *NoAddressError if there is a node port.
 func Endpoint(ctx context.Context, client kubernetes.Interface, secret types.NamespacedName) (endpoint.Endpoint, error) {
+	service, err := Service(ctx, client, secret)
+	if err != nil {
+		return endpoint.Endpoint{}, err
+	}
+	return ServiceEndpoint(service)
+}
+
+// Service returns the Service of the pool whose Secret is secret.
+func Service(ctx context.Context, client kubernetes.Interface, secret types.NamespacedName) (*v1.Service, error) {
 	name := types.NamespacedName{Namespace: secret.Namespace, Name: secret.Name + serviceSuffix}
 	service, err := client.CoreV1().Services(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
 	if err != nil {
-		return endpoint.Endpoint{}, fmt.Errorf("reading the pool's address from the Service %s: %w; set --endpoint", name, apierr.Classify(err))
+		return nil, fmt.Errorf("reading the pool's address from the Service %s: %w; set --endpoint", name, apierr.Classify(err))
 	}
+	return service, nil
+}
+
+// ServiceEndpoint is like Endpoint, for a Service that has been read.
+func ServiceEndpoint(service *v1.Service) (endpoint.Endpoint, error) {
 	e, err := endpointOf(service)
 	if err != nil {
-		err = fmt.Errorf("the pool's address is unknown: the Service %s %w", name, err)
+		err = fmt.Errorf("the pool's address is unknown: the Service %s/%s %w", service.Namespace, service.Name, err)
 	}
 	if errdefs.IsFailedPrecondition(err) && nodePortOf(service) != 0 {
 		return e, &NoAddressError{service: service, cause: err}

@@ -47,7 +47,7 @@ func (e *NoAddressError) NodePorts(ctx context.Context, client kubernetes.Interf
 	if err != nil {
 		return nil, fmt.Errorf("%w (listing the Nodes: %w)", e.withHint("NODE_IP:"+strconv.Itoa(nodePortOf(e.service))), err)
 	}
-	nodes := slices.DeleteFunc(list.Items, func(node v1.Node) bool { return !servesNodePorts(&node) })
+	nodes := slices.DeleteFunc(list.Items, func(node v1.Node) bool { return isVirtual(&node) || !isReady(&node) })
 	if e.service.Spec.ExternalTrafficPolicy == v1.ServiceExternalTrafficPolicyLocal {
 		nodes = withBackends(ctx, client, e.service, nodes)
 	}
@@ -70,8 +70,8 @@ func (e *NoAddressError) withHint(address string) error {
 	case e.Pending():
 		problem = "has no load balancer address yet; wait if the cluster provides load balancers. Otherwise,"
 	}
-	return fmt.Errorf("the Service %s/%s %s set --endpoint %s to use its node port (the hosts then depend on that node), or %s: %w",
-		e.service.Namespace, e.service.Name, problem, address, StableAddressRemedy, errdefs.ErrFailedPrecondition)
+	return fmt.Errorf("the Service %s/%s %s set --endpoint %s to use its node port, or %s: %w",
+		e.service.Namespace, e.service.Name, problem, address, stableAddressRemedy, errdefs.ErrFailedPrecondition)
 }
 
 // EndpointOrHint is like Endpoint. For a Service with only a node port, its error has the exact --endpoint to use.
@@ -98,11 +98,12 @@ func nodePortOf(service *v1.Service) int {
 	return 0
 }
 
-// servesNodePorts reports whether a Node is a Ready machine of the cluster.
-func servesNodePorts(node *v1.Node) bool {
-	if node.Labels["type"] == "virtual-kubelet" || strings.Contains(node.Status.NodeInfo.KubeletVersion, "-tombolo") {
-		return false
-	}
+// isVirtual reports whether a Node is no machine of the cluster.
+func isVirtual(node *v1.Node) bool {
+	return node.Labels["type"] == "virtual-kubelet" || strings.Contains(node.Status.NodeInfo.KubeletVersion, "-tombolo")
+}
+
+func isReady(node *v1.Node) bool {
 	return slices.ContainsFunc(node.Status.Conditions, func(c v1.NodeCondition) bool {
 		return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue
 	})

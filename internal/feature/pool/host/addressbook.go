@@ -5,6 +5,7 @@ package host
 
 import (
 	"encoding/json"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -17,6 +18,8 @@ const (
 	addressBookVersion = 1
 	// maxReached bounds the addresses of earlier moves.
 	maxReached = 3
+	// maxNodePorts bounds what a node can make the host store.
+	maxNodePorts = 64
 )
 
 // addressBook holds the addresses of the host's pool. It outlives a slot claim, because a host that leaves at shutdown joins again at
@@ -31,17 +34,39 @@ type addressBook struct {
 	Reached []string `json:"reached,omitempty"`
 	// Follows is set once the host has used an announced address. Until then, it prefers the other route that its owner has chosen.
 	Follows bool `json:"follows,omitempty"`
+	// NodePorts has the pool's node port at several nodes of the cluster, as last announced.
+	NodePorts []string `json:"nodePorts,omitempty"`
 }
 
 // addresses returns the addresses in the order in which to try them.
 func (b addressBook) addresses() []string {
-	list := slices.Clone(b.Reached)
-	for _, address := range []string{b.Connect, b.Announced} {
+	all := slices.Concat(b.Reached, []string{b.Connect, b.Announced})
+	if len(b.NodePorts) > 0 { // the current nodes precede the former ones
+		all = slices.Concat([]string{all[0], b.Announced}, similarFirst(b.NodePorts, all[0]), all)
+	}
+	var list []string
+	for _, address := range all {
 		if address != "" && !slices.Contains(list, address) {
 			list = append(list, address)
 		}
 	}
 	return list
+}
+
+// similarFirst starts with the addresses that have the IP family and scope of one that has worked. A host rarely reaches both the
+// external and the internal addresses of the nodes.
+func similarFirst(addresses []string, reached string) []string {
+	model, _ := netip.ParseAddrPort(reached) // a DNS name resembles no address
+	var similar, others []string
+	for _, address := range addresses {
+		at, _ := netip.ParseAddrPort(address)
+		if at.Addr().BitLen() == model.Addr().BitLen() && at.Addr().IsPrivate() == model.Addr().IsPrivate() {
+			similar = append(similar, address)
+		} else {
+			others = append(others, address)
+		}
+	}
+	return append(similar, others...)
 }
 
 // connected returns the book after the host has connected to address.

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
@@ -66,7 +67,7 @@ func (e *Endpoints) current() addressBook {
 	return e.book
 }
 
-// update changes the book, and stores it once the pool has announced an endpoint.
+// update changes the book, and stores it once the pool has announced an address.
 func (e *Endpoints) update(change func(addressBook) addressBook) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -75,7 +76,8 @@ func (e *Endpoints) update(change func(addressBook) addressBook) error {
 	if preferred := e.book.addresses()[0]; preferred != before {
 		e.o.Logger.Info("Changed the preferred address of the pool", "address", preferred, "former", before)
 	}
-	if e.book.Announced == "" || reflect.DeepEqual(e.book, e.stored) {
+	hasAnnouncement := e.book.Announced != "" || len(e.book.NodePorts) > 0
+	if !hasAnnouncement || reflect.DeepEqual(e.book, e.stored) {
 		return nil
 	}
 	if err := e.o.Member.storeAddressBook(e.book); err != nil {
@@ -135,6 +137,24 @@ func (e *Endpoints) Announce(ctx context.Context, req *poolpb.AnnounceRequest) (
 		return &poolpb.AnnounceResponse{Failure: err.Error()}, nil //nolint:nilerr // the result of the test
 	}
 	return &poolpb.AnnounceResponse{}, grpcutil.ToStatus(e.update(func(b addressBook) addressBook { return b.tested(address) }))
+}
+
+// SetNodePorts implements EndpointService. It tests no address, because a node may serve the port only later.
+func (e *Endpoints) SetNodePorts(_ context.Context, req *poolpb.SetNodePortsRequest) (*poolpb.SetNodePortsResponse, error) {
+	addresses := req.GetAddresses()
+	if len(addresses) > maxNodePorts {
+		return nil, grpcutil.ToStatus(fmt.Errorf("the request has more than %d addresses: %w", maxNodePorts, errdefs.ErrInvalidArgument))
+	}
+	for _, address := range addresses {
+		if _, err := endpoint.Parse(address); err != nil {
+			return nil, grpcutil.ToStatus(fmt.Errorf("node port %w", err))
+		}
+	}
+	err := e.update(func(b addressBook) addressBook {
+		b.NodePorts = addresses
+		return b
+	})
+	return &poolpb.SetNodePortsResponse{}, grpcutil.ToStatus(err)
 }
 
 // test returns nil if the host's pool responds at address. A renewal authenticates both ends and changes nothing, whereas a

@@ -183,3 +183,47 @@ func TestAnnounceFailsUnlessTheEndpointIsValidAndStored(t *testing.T) {
 		t.Error("the host acknowledged an endpoint that it has not stored")
 	}
 }
+
+func (p *movingPool) setNodePorts(addresses ...string) {
+	p.Helper()
+	if _, err := p.host.SetNodePorts(p.Context(), &poolpb.SetNodePortsRequest{Addresses: addresses}); err != nil {
+		p.Fatal(err)
+	}
+}
+
+func TestHostFollowsAReplacementOfAllNodes(t *testing.T) {
+	const joined = "192.0.2.1:1"
+	p := newMovingPool(t, joined, "192.0.2.2:1")
+	for _, added := range []string{"192.0.2.3:1", "192.0.2.4:1", "192.0.2.5:1", "192.0.2.6:1"} {
+		p.setNodePorts(p.open...)
+		p.open = []string{p.open[1], added}
+		p.start(joined)
+	}
+	p.setNodePorts(p.open...)
+	p.want("192.0.2.5:1", "192.0.2.6:1", "192.0.2.4:1", "192.0.2.3:1", joined)
+	p.open = p.open[1:]
+	if _, err := p.host.Renew(t.Context(), "burst-0"); err != nil {
+		t.Errorf("renewing: %v", err)
+	}
+	if _, err := (Joiner{Member: p.member, Address: joined}).atIssuer(t.Context(), p.respond); err != nil {
+		t.Errorf("joining at the replaced node: %v", err)
+	}
+}
+
+func TestHostTriesTheEndpointAndThenTheNodePortsThatResembleItsOwn(t *testing.T) {
+	p := newMovingPool(t, "192.0.2.1:1", "pool:1")
+	p.setNodePorts("192.0.2.1:1", "10.0.0.1:1", "[2001:db8::2]:1", "192.0.2.2:1")
+	p.announce("pool:1")
+	p.want("192.0.2.1:1", "pool:1", "192.0.2.2:1", "10.0.0.1:1", "[2001:db8::2]:1")
+}
+
+func TestInvalidNodePortsDisplaceNoAddress(t *testing.T) {
+	p := newMovingPool(t, "192.0.2.1:1")
+	p.setNodePorts("192.0.2.2:1")
+	for _, addresses := range [][]string{{"192.0.2.3:1", "no port"}, slices.Repeat([]string{"192.0.2.3:1"}, maxNodePorts+1)} {
+		if _, err := p.host.SetNodePorts(t.Context(), &poolpb.SetNodePortsRequest{Addresses: addresses}); status.Code(err) != codes.InvalidArgument {
+			t.Errorf("%q returned %v", addresses, err)
+		}
+	}
+	p.want("192.0.2.1:1", "192.0.2.2:1")
+}

@@ -11,8 +11,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
 
-// ChosenPrefix starts the line on which the script of FirstReachable prints its choice.
-const ChosenPrefix = "Reached the pool at "
+// chosenPrefix starts the line on which the script of FirstReachable prints its choice.
+const chosenPrefix = "Reached the pool at "
 
 // maxCandidates limits the concurrent probes.
 const maxCandidates = 32
@@ -27,7 +27,7 @@ func (i Invitation) FirstReachable(candidates []endpoint.Endpoint) string {
 		i.Endpoint = at
 		curl := slices.Concat([]string{"curl", "-sg", "-m10"}, i.connectionFlags(), []string{at.URL() + "/"})
 		fmt.Fprintf(&probes, "%s >/dev/null && echo %d &\n", quote(curl...), n)
-		fmt.Fprintf(&branches, "%d) echo %s; %s ;;\n", n, quote(ChosenPrefix+at.String()), i.Line())
+		fmt.Fprintf(&branches, "%d) echo %s; %s ;;\n", n, quote(chosenPrefix+at.String()), i.Line())
 		addresses = append(addresses, at.String())
 	}
 	failure := fmt.Sprintf("Error: the machine reaches the pool's node port at none of %s: open the firewalls to one of them, or set --endpoint",

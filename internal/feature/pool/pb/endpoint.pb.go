@@ -116,6 +116,89 @@ func (x *AnnounceResponse) GetFailure() string {
 	return ""
 }
 
+// SetNodePortsRequest has the pool's node port at several current nodes of the cluster.
+type SetNodePortsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Each is IP:PORT. Those that are most likely to work come first.
+	Addresses     []string `protobuf:"bytes,1,rep,name=addresses,proto3" json:"addresses,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetNodePortsRequest) Reset() {
+	*x = SetNodePortsRequest{}
+	mi := &file_endpoint_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetNodePortsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetNodePortsRequest) ProtoMessage() {}
+
+func (x *SetNodePortsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_endpoint_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetNodePortsRequest.ProtoReflect.Descriptor instead.
+func (*SetNodePortsRequest) Descriptor() ([]byte, []int) {
+	return file_endpoint_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *SetNodePortsRequest) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
+	}
+	return nil
+}
+
+// SetNodePortsResponse means that the host has stored the addresses.
+type SetNodePortsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetNodePortsResponse) Reset() {
+	*x = SetNodePortsResponse{}
+	mi := &file_endpoint_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetNodePortsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetNodePortsResponse) ProtoMessage() {}
+
+func (x *SetNodePortsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_endpoint_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetNodePortsResponse.ProtoReflect.Descriptor instead.
+func (*SetNodePortsResponse) Descriptor() ([]byte, []int) {
+	return file_endpoint_proto_rawDescGZIP(), []int{3}
+}
+
 var File_endpoint_proto protoreflect.FileDescriptor
 
 const file_endpoint_proto_rawDesc = "" +
@@ -124,9 +207,13 @@ const file_endpoint_proto_rawDesc = "" +
 	"\x0fAnnounceRequest\x12\x1a\n" +
 	"\bendpoint\x18\x01 \x01(\tR\bendpoint\",\n" +
 	"\x10AnnounceResponse\x12\x18\n" +
-	"\afailure\x18\x01 \x01(\tR\afailure2b\n" +
+	"\afailure\x18\x01 \x01(\tR\afailure\"3\n" +
+	"\x13SetNodePortsRequest\x12\x1c\n" +
+	"\taddresses\x18\x01 \x03(\tR\taddresses\"\x16\n" +
+	"\x14SetNodePortsResponse2\xbf\x01\n" +
 	"\x0fEndpointService\x12O\n" +
-	"\bAnnounce\x12 .tombolo.pool.v1.AnnounceRequest\x1a!.tombolo.pool.v1.AnnounceResponseB9Z7github.com/tombolo-dev/tombolo/internal/feature/pool/pbb\x06proto3"
+	"\bAnnounce\x12 .tombolo.pool.v1.AnnounceRequest\x1a!.tombolo.pool.v1.AnnounceResponse\x12[\n" +
+	"\fSetNodePorts\x12$.tombolo.pool.v1.SetNodePortsRequest\x1a%.tombolo.pool.v1.SetNodePortsResponseB9Z7github.com/tombolo-dev/tombolo/internal/feature/pool/pbb\x06proto3"
 
 var (
 	file_endpoint_proto_rawDescOnce sync.Once
@@ -140,16 +227,20 @@ func file_endpoint_proto_rawDescGZIP() []byte {
 	return file_endpoint_proto_rawDescData
 }
 
-var file_endpoint_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_endpoint_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_endpoint_proto_goTypes = []any{
-	(*AnnounceRequest)(nil),  // 0: tombolo.pool.v1.AnnounceRequest
-	(*AnnounceResponse)(nil), // 1: tombolo.pool.v1.AnnounceResponse
+	(*AnnounceRequest)(nil),      // 0: tombolo.pool.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),     // 1: tombolo.pool.v1.AnnounceResponse
+	(*SetNodePortsRequest)(nil),  // 2: tombolo.pool.v1.SetNodePortsRequest
+	(*SetNodePortsResponse)(nil), // 3: tombolo.pool.v1.SetNodePortsResponse
 }
 var file_endpoint_proto_depIdxs = []int32{
 	0, // 0: tombolo.pool.v1.EndpointService.Announce:input_type -> tombolo.pool.v1.AnnounceRequest
-	1, // 1: tombolo.pool.v1.EndpointService.Announce:output_type -> tombolo.pool.v1.AnnounceResponse
-	1, // [1:2] is the sub-list for method output_type
-	0, // [0:1] is the sub-list for method input_type
+	2, // 1: tombolo.pool.v1.EndpointService.SetNodePorts:input_type -> tombolo.pool.v1.SetNodePortsRequest
+	1, // 2: tombolo.pool.v1.EndpointService.Announce:output_type -> tombolo.pool.v1.AnnounceResponse
+	3, // 3: tombolo.pool.v1.EndpointService.SetNodePorts:output_type -> tombolo.pool.v1.SetNodePortsResponse
+	2, // [2:4] is the sub-list for method output_type
+	0, // [0:2] is the sub-list for method input_type
 	0, // [0:0] is the sub-list for extension type_name
 	0, // [0:0] is the sub-list for extension extendee
 	0, // [0:0] is the sub-list for field type_name
@@ -166,7 +257,7 @@ func file_endpoint_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_endpoint_proto_rawDesc), len(file_endpoint_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -22,7 +22,8 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	EndpointService_Announce_FullMethodName = "/tombolo.pool.v1.EndpointService/Announce"
+	EndpointService_Announce_FullMethodName     = "/tombolo.pool.v1.EndpointService/Announce"
+	EndpointService_SetNodePorts_FullMethodName = "/tombolo.pool.v1.EndpointService/SetNodePorts"
 )
 
 // EndpointServiceClient is the client API for EndpointService service.
@@ -35,6 +36,9 @@ type EndpointServiceClient interface {
 	// Announce makes the host store the pool's endpoint beside the addresses that it knows, and test it unless it has reached the pool
 	// there before. It is idempotent, and the node repeats it. It returns INVALID_ARGUMENT for a malformed endpoint.
 	Announce(ctx context.Context, in *AnnounceRequest, opts ...grpc.CallOption) (*AnnounceResponse, error)
+	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
+	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64. An older host that has Announce may lack it.
+	SetNodePorts(ctx context.Context, in *SetNodePortsRequest, opts ...grpc.CallOption) (*SetNodePortsResponse, error)
 }
 
 type endpointServiceClient struct {
@@ -55,6 +59,16 @@ func (c *endpointServiceClient) Announce(ctx context.Context, in *AnnounceReques
 	return out, nil
 }
 
+func (c *endpointServiceClient) SetNodePorts(ctx context.Context, in *SetNodePortsRequest, opts ...grpc.CallOption) (*SetNodePortsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetNodePortsResponse)
+	err := c.cc.Invoke(ctx, EndpointService_SetNodePorts_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // EndpointServiceServer is the server API for EndpointService service.
 // All implementations must embed UnimplementedEndpointServiceServer
 // for forward compatibility.
@@ -65,6 +79,9 @@ type EndpointServiceServer interface {
 	// Announce makes the host store the pool's endpoint beside the addresses that it knows, and test it unless it has reached the pool
 	// there before. It is idempotent, and the node repeats it. It returns INVALID_ARGUMENT for a malformed endpoint.
 	Announce(context.Context, *AnnounceRequest) (*AnnounceResponse, error)
+	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
+	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64. An older host that has Announce may lack it.
+	SetNodePorts(context.Context, *SetNodePortsRequest) (*SetNodePortsResponse, error)
 	mustEmbedUnimplementedEndpointServiceServer()
 }
 
@@ -77,6 +94,9 @@ type UnimplementedEndpointServiceServer struct{}
 
 func (UnimplementedEndpointServiceServer) Announce(context.Context, *AnnounceRequest) (*AnnounceResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Announce not implemented")
+}
+func (UnimplementedEndpointServiceServer) SetNodePorts(context.Context, *SetNodePortsRequest) (*SetNodePortsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetNodePorts not implemented")
 }
 func (UnimplementedEndpointServiceServer) mustEmbedUnimplementedEndpointServiceServer() {}
 func (UnimplementedEndpointServiceServer) testEmbeddedByValue()                         {}
@@ -117,6 +137,24 @@ func _EndpointService_Announce_Handler(srv interface{}, ctx context.Context, dec
 	return interceptor(ctx, in, info, handler)
 }
 
+func _EndpointService_SetNodePorts_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetNodePortsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(EndpointServiceServer).SetNodePorts(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: EndpointService_SetNodePorts_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(EndpointServiceServer).SetNodePorts(ctx, req.(*SetNodePortsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // EndpointService_ServiceDesc is the grpc.ServiceDesc for EndpointService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -127,6 +165,10 @@ var EndpointService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Announce",
 			Handler:    _EndpointService_Announce_Handler,
+		},
+		{
+			MethodName: "SetNodePorts",
+			Handler:    _EndpointService_SetNodePorts_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
