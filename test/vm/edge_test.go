@@ -18,6 +18,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -95,7 +96,7 @@ func startCluster(t *testing.T, o testbed.Options) *edge {
 	if os.Getenv(enableVariable) == "" {
 		t.Skipf("an end-to-end test on a virtual machine: run make e2e-vm, or set %s=1 and run as root", enableVariable)
 	}
-	o.Log = os.Stdout
+	o.Log, o.Images = os.Stdout, images.Set(os.Getenv("TOMBOLO_E2E_IMAGES"))
 	return &edge{T: t, cluster: testbed.StartT(t, o), node: &nodeProcess{}}
 }
 

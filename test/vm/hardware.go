@@ -4,6 +4,7 @@
 package vm
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"strconv"
@@ -24,8 +25,8 @@ func boardOf(arch string) board {
 		// A Raspberry Pi 4 has this CPU.
 		return board{emulator: "qemu-system-aarch64", machine: "virt", cpu: "cortex-a72", console: "ttyAMA0"}
 	}
-	// Five-level paging makes each lookup a fifth slower on an emulated CPU.
-	return board{emulator: "qemu-system-x86_64", machine: "q35", cpu: "max,la57=off", console: "ttyS0"}
+	// With the model "max", Linux rejects the TSC, and each reading of the clock becomes a slow access to an emulated device.
+	return board{emulator: "qemu-system-x86_64", machine: "q35", cpu: "Westmere", console: "ttyS0"}
 }
 
 // hardware describes a machine's virtual hardware.
@@ -38,6 +39,7 @@ type hardware struct {
 	address netip.Prefix
 	gateway netip.Addr
 	reboots bool
+	cpus    int
 }
 
 // command is the command line of the emulator. The console is its standard output.
@@ -61,10 +63,14 @@ func (h hardware) arguments() []string {
 	if h.reboots {
 		onReboot = "reset"
 	}
+	threads := "multi"
+	if h.cpus == 1 {
+		threads = "single"
+	}
 	board := boardOf(h.image.arch)
 	return []string{
-		"-machine", board.machine, "-accel", "tcg,thread=multi",
-		"-cpu", board.cpu, "-smp", strconv.Itoa(vCPUs), "-m", strconv.Itoa(memoryMiB),
+		"-machine", board.machine, "-accel", "tcg,thread=" + threads,
+		"-cpu", board.cpu, "-smp", strconv.Itoa(cmp.Or(h.cpus, vCPUs)), "-m", strconv.Itoa(memoryMiB),
 		"-no-user-config", "-action", "reboot=" + onReboot, "-monitor", "none",
 		"-kernel", h.image.kernel(), "-initrd", h.image.initrd(), "-append", h.kernelArguments(),
 		"-drive", "if=virtio,format=raw,readonly=on,file=" + h.payload,

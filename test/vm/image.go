@@ -69,8 +69,9 @@ func imageKey(suite, arch string, extra ...string) string {
 	return hex.EncodeToString(h.Sum(nil))[:12]
 }
 
-// buildTimeout bounds an image build, which takes two or three minutes on an idle machine.
-const buildTimeout = 30 * time.Minute
+// buildTimeout bounds an image build, which takes two or three minutes on an idle machine, and several times as long for another
+// architecture.
+const buildTimeout = time.Hour
 
 // provideImage returns the image from the cache directory, and builds it if it is missing. It writes each step to log. Each set of
 // extra packages has its own image.

@@ -47,6 +47,8 @@ type Options struct {
 	Reboots bool
 	// PersistentDisk gives the machine a disk that keeps its writes after [Machine.CutPower].
 	PersistentDisk bool
+	// CPUs defaults to 2. A single CPU is cheaper to emulate.
+	CPUs int
 	// Log receives progress messages with durations.
 	Log io.Writer
 }
@@ -122,7 +124,7 @@ func (m *Machine) boot(ctx context.Context, cluster *testbed.Cluster, o Options)
 	}
 	m.hardware = hardware{
 		name: m.name, image: m.image, payload: payload, tap: m.port.Interface(), address: m.port.Address(), gateway: cluster.Address(),
-		reboots: o.Reboots,
+		reboots: o.Reboots, cpus: o.CPUs,
 	}
 	if o.PersistentDisk {
 		m.hardware.disk = filepath.Join(dir, "disk.ext4")

@@ -185,7 +185,7 @@ func (s *powerSite) beginJoin() operation {
 		stop: func() {
 			must(s.T, add.Stop(s.Context()))
 			s.joined = strings.Contains(add.LogTail(100), "Joined as node")
-			s.Log(add.LogTail(100))
+			s.Log(strings.Join(linesWith(add.LogTail(100), sshHost+": "), "\n"))
 		},
 	}
 }

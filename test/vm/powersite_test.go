@@ -66,7 +66,7 @@ func startPowerSite(t *testing.T) *powerSite {
 		}
 		s.registries.ServeHTTP(w, r)
 	}))
-	s.boot(Options{NoContainerd: true, PersistentDisk: true, Suite: os.Getenv("TOMBOLO_VM_DEBIAN")})
+	s.boot(Options{NoContainerd: true, PersistentDisk: true, CPUs: 1, Suite: os.Getenv("TOMBOLO_VM_DEBIAN")})
 	t.Cleanup(s.reportDamage)
 	s.servePackages(s.uplink)
 	s.provisionDurably()

@@ -48,7 +48,7 @@ type site struct {
 func startSite(t *testing.T, arch string) *site {
 	t.Helper()
 	s := startSiteCluster(t)
-	s.boot(Options{NoContainerd: true, Arch: arch})
+	s.boot(Options{NoContainerd: true, CPUs: 1, Arch: arch})
 	upstream := s.upstream
 	if arch != runtime.GOARCH {
 		upstream = s.serveMachineImages()
