@@ -15,6 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	nfspb "github.com/tombolo-dev/tombolo/internal/feature/nfs/pb"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -59,6 +60,10 @@ func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.ping(ctx, &s)
 	}
 	s.Offline = h.offlineState(ctx, s.Link)
+	if s.Link == diagnostics.LinkUp {
+		nfs, _ := nfspb.NewNFSServiceClient(h.conn.Extensions).Inspect(ctx, &nfspb.InspectRequest{}) // an unknown value is omitted
+		s.NFSClientID = safetext.Short(nfs.GetClientId())
+	}
 	if h.network != nil {
 		s.Network = h.network()
 	} else {

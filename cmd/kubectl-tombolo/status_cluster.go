@@ -37,6 +37,7 @@ const (
 	checkDaemonSets clusterCheck = "daemonsets"
 	checkWebhooks   clusterCheck = "webhooks"
 	checkPods       clusterCheck = "pods"
+	checkNFS        clusterCheck = "nfs"
 )
 
 func (c clusterCheck) ok(message string) []diagnostics.Finding {

@@ -116,6 +116,7 @@ func queryNode(ctx context.Context, client kubernetes.Interface, node *v1.Node) 
 func queryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Node) statusDetails {
 	d := statusDetails{TypeMeta: typeMeta("NodeStatus"), statusRow: queryNode(ctx, client, node)}
 	d.ClusterChecks = append(observeCluster(ctx, client, node, d.statusRow).findings(), webhookFindings(ctx, client, node)...)
+	d.ClusterChecks = append(d.ClusterChecks, nfsFindings(ctx, client, d.statusRow)...)
 	if d.Error != "" {
 		d.ChecksError, d.HostLogError = d.Error, d.Error
 		return d

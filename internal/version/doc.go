@@ -17,7 +17,10 @@
 //
 // Up to release 0.6:
 //
+//   - diagnostics: A node's status lacks NFSClientID and Pods.NotReady.
+//   - hostd/status: A host process reports neither its addresses nor the pods' problems.
 //   - network/host: A host's offline engine applies the checkpoint's pod prefixes, which may be an hour old, also if the host has newer ones.
+//   - nfs/pb: A host lacks Inspect.
 //   - offline/host: A host saves its state every minute, and ignores the field margin and the file .heartbeat.
 //   - pool/announce, pool/host: A host lacks SetNodePorts, and drops nodePorts from link/endpoints.json.
 //

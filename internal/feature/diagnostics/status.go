@@ -45,6 +45,8 @@ type Status struct {
 	HostCertificateExpires time.Time `json:"hostCertificateExpires,omitzero"`
 	// Network is nil until the node has inspected its host, and for an older node.
 	Network *Network `json:"network,omitempty"`
+	// NFSClientID stands for the host's NFSv4 client identity, while the host mounts such a share.
+	NFSClientID string `json:"nfsClientID,omitempty"`
 }
 
 // Network is the state of the host's network, as the node last configured it.

@@ -149,6 +149,89 @@ func (x *MountResponse) GetPath() string {
 	return ""
 }
 
+// InspectRequest is empty.
+type InspectRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InspectRequest) Reset() {
+	*x = InspectRequest{}
+	mi := &file_nfs_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InspectRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InspectRequest) ProtoMessage() {}
+
+func (x *InspectRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nfs_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InspectRequest.ProtoReflect.Descriptor instead.
+func (*InspectRequest) Descriptor() ([]byte, []int) {
+	return file_nfs_proto_rawDescGZIP(), []int{2}
+}
+
+// InspectResponse describes the machine's NFS client.
+type InspectResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Equal for machines that have the same NFSv4 client identity. Empty unless an NFSv4 share is mounted.
+	ClientId      string `protobuf:"bytes,1,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InspectResponse) Reset() {
+	*x = InspectResponse{}
+	mi := &file_nfs_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InspectResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InspectResponse) ProtoMessage() {}
+
+func (x *InspectResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nfs_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InspectResponse.ProtoReflect.Descriptor instead.
+func (*InspectResponse) Descriptor() ([]byte, []int) {
+	return file_nfs_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *InspectResponse) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 var File_nfs_proto protoreflect.FileDescriptor
 
 const file_nfs_proto_rawDesc = "" +
@@ -161,10 +244,14 @@ const file_nfs_proto_rawDesc = "" +
 	"\x04path\x18\x04 \x01(\tR\x04path\x12\x18\n" +
 	"\aoptions\x18\x05 \x03(\tR\aoptions\"#\n" +
 	"\rMountResponse\x12\x12\n" +
-	"\x04path\x18\x01 \x01(\tR\x04path2R\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\"\x10\n" +
+	"\x0eInspectRequest\".\n" +
+	"\x0fInspectResponse\x12\x1b\n" +
+	"\tclient_id\x18\x01 \x01(\tR\bclientId2\x9e\x01\n" +
 	"\n" +
 	"NFSService\x12D\n" +
-	"\x05Mount\x12\x1c.tombolo.nfs.v1.MountRequest\x1a\x1d.tombolo.nfs.v1.MountResponseB8Z6github.com/tombolo-dev/tombolo/internal/feature/nfs/pbb\x06proto3"
+	"\x05Mount\x12\x1c.tombolo.nfs.v1.MountRequest\x1a\x1d.tombolo.nfs.v1.MountResponse\x12J\n" +
+	"\aInspect\x12\x1e.tombolo.nfs.v1.InspectRequest\x1a\x1f.tombolo.nfs.v1.InspectResponseB8Z6github.com/tombolo-dev/tombolo/internal/feature/nfs/pbb\x06proto3"
 
 var (
 	file_nfs_proto_rawDescOnce sync.Once
@@ -178,16 +265,20 @@ func file_nfs_proto_rawDescGZIP() []byte {
 	return file_nfs_proto_rawDescData
 }
 
-var file_nfs_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_nfs_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_nfs_proto_goTypes = []any{
-	(*MountRequest)(nil),  // 0: tombolo.nfs.v1.MountRequest
-	(*MountResponse)(nil), // 1: tombolo.nfs.v1.MountResponse
+	(*MountRequest)(nil),    // 0: tombolo.nfs.v1.MountRequest
+	(*MountResponse)(nil),   // 1: tombolo.nfs.v1.MountResponse
+	(*InspectRequest)(nil),  // 2: tombolo.nfs.v1.InspectRequest
+	(*InspectResponse)(nil), // 3: tombolo.nfs.v1.InspectResponse
 }
 var file_nfs_proto_depIdxs = []int32{
 	0, // 0: tombolo.nfs.v1.NFSService.Mount:input_type -> tombolo.nfs.v1.MountRequest
-	1, // 1: tombolo.nfs.v1.NFSService.Mount:output_type -> tombolo.nfs.v1.MountResponse
-	1, // [1:2] is the sub-list for method output_type
-	0, // [0:1] is the sub-list for method input_type
+	2, // 1: tombolo.nfs.v1.NFSService.Inspect:input_type -> tombolo.nfs.v1.InspectRequest
+	1, // 2: tombolo.nfs.v1.NFSService.Mount:output_type -> tombolo.nfs.v1.MountResponse
+	3, // 3: tombolo.nfs.v1.NFSService.Inspect:output_type -> tombolo.nfs.v1.InspectResponse
+	2, // [2:4] is the sub-list for method output_type
+	0, // [0:2] is the sub-list for method input_type
 	0, // [0:0] is the sub-list for extension type_name
 	0, // [0:0] is the sub-list for extension extendee
 	0, // [0:0] is the sub-list for field type_name
@@ -204,7 +295,7 @@ func file_nfs_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nfs_proto_rawDesc), len(file_nfs_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

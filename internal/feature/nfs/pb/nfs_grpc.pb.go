@@ -19,7 +19,8 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	NFSService_Mount_FullMethodName = "/tombolo.nfs.v1.NFSService/Mount"
+	NFSService_Mount_FullMethodName   = "/tombolo.nfs.v1.NFSService/Mount"
+	NFSService_Inspect_FullMethodName = "/tombolo.nfs.v1.NFSService/Inspect"
 )
 
 // NFSServiceClient is the client API for NFSService service.
@@ -31,6 +32,8 @@ type NFSServiceClient interface {
 	// Mount mounts a share in a pod's directory, unless one is mounted there. The mount outlives the call, and a repeated call joins it.
 	// The removal of the pod's directory unmounts the share.
 	Mount(ctx context.Context, in *MountRequest, opts ...grpc.CallOption) (*MountResponse, error)
+	// Inspect describes the machine's NFS client, and contacts no server. An older host returns UNIMPLEMENTED.
+	Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error)
 }
 
 type nFSServiceClient struct {
@@ -51,6 +54,16 @@ func (c *nFSServiceClient) Mount(ctx context.Context, in *MountRequest, opts ...
 	return out, nil
 }
 
+func (c *nFSServiceClient) Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(InspectResponse)
+	err := c.cc.Invoke(ctx, NFSService_Inspect_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // NFSServiceServer is the server API for NFSService service.
 // All implementations must embed UnimplementedNFSServiceServer
 // for forward compatibility.
@@ -60,6 +73,8 @@ type NFSServiceServer interface {
 	// Mount mounts a share in a pod's directory, unless one is mounted there. The mount outlives the call, and a repeated call joins it.
 	// The removal of the pod's directory unmounts the share.
 	Mount(context.Context, *MountRequest) (*MountResponse, error)
+	// Inspect describes the machine's NFS client, and contacts no server. An older host returns UNIMPLEMENTED.
+	Inspect(context.Context, *InspectRequest) (*InspectResponse, error)
 	mustEmbedUnimplementedNFSServiceServer()
 }
 
@@ -72,6 +87,9 @@ type UnimplementedNFSServiceServer struct{}
 
 func (UnimplementedNFSServiceServer) Mount(context.Context, *MountRequest) (*MountResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Mount not implemented")
+}
+func (UnimplementedNFSServiceServer) Inspect(context.Context, *InspectRequest) (*InspectResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Inspect not implemented")
 }
 func (UnimplementedNFSServiceServer) mustEmbedUnimplementedNFSServiceServer() {}
 func (UnimplementedNFSServiceServer) testEmbeddedByValue()                    {}
@@ -112,6 +130,24 @@ func _NFSService_Mount_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
+func _NFSService_Inspect_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(InspectRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(NFSServiceServer).Inspect(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: NFSService_Inspect_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(NFSServiceServer).Inspect(ctx, req.(*InspectRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // NFSService_ServiceDesc is the grpc.ServiceDesc for NFSService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -122,6 +158,10 @@ var NFSService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Mount",
 			Handler:    _NFSService_Mount_Handler,
+		},
+		{
+			MethodName: "Inspect",
+			Handler:    _NFSService_Inspect_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
