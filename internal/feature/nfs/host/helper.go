@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"regexp"
 	"runtime"
 	"strings"
 	"syscall"
@@ -24,7 +25,13 @@ const (
 	outputWait = time.Second
 	// maxOutput is how much of the helper's output goes into an error.
 	maxOutput = 600
+	// unreachableRemedy ends the error for a server that does not respond.
+	unreachableRemedy = "check that the server runs and that the host reaches it; cluster.egressCIDRs does not apply to mounts, " +
+		"so mount a server that only the cluster reaches through a Service without a selector (docs/storage.md)"
 )
+
+// unreachable matches the helper's output if it has not reached the server.
+var unreachable = regexp.MustCompile(`timed out|No route to host|Network is unreachable|Connection refused|Failed to resolve`)
 
 // findHelper returns the path of mount.nfs. The PATH of an SSH session may lack the sbin directories.
 func findHelper() (string, error) {
@@ -54,9 +61,11 @@ func runHelper(ctx context.Context, helper string, s share, target string, timeo
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case timed.Err() != nil:
-		return fmt.Errorf("mounting %s timed out after %s; check that the server runs and that the host reaches it: %w",
-			s.source(), timeout, errdefs.ErrFailedPrecondition)
+		return fmt.Errorf("mounting %s timed out after %s; %s: %w", s.source(), timeout, unreachableRemedy, errdefs.ErrFailedPrecondition)
 	}
 	text := strings.ToValidUTF8(string(output[:min(len(output), maxOutput)]), "")
+	if unreachable.MatchString(text) {
+		text = strings.TrimSpace(text) + "; " + unreachableRemedy
+	}
 	return fmt.Errorf("mounting %s failed: %w: %s: %w", s.source(), err, strings.Join(strings.Fields(text), " "), errdefs.ErrFailedPrecondition)
 }
