@@ -8,6 +8,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/containerd/errdefs"
@@ -98,5 +99,25 @@ func TestRemovePodCancelsAnNFSMountThatOutlivedItsCaller(t *testing.T) {
 	case <-stopped:
 	default:
 		t.Error("the mount is still in flight")
+	}
+}
+
+func TestRemovePodKeepsAndReportsTheFilesInAnUnmountedMountPoint(t *testing.T) {
+	h := newMountingHost(t)
+	_, point := mountShare(t, h)
+	if err := unix.Unmount(point, unix.MNT_DETACH); err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(point, "part", "local")
+	put(t, file, "precious")
+	mountShare(t, h) // hides the file
+	if err := h.RemovePod(t.Context(), testUID, true); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), point) {
+		t.Errorf("got %v, want FailedPrecondition with the mount point", err)
+	}
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	if err := h.RemovePod(t.Context(), testUID, true); err != nil || h.dirs.Exists(testUID) {
+		t.Errorf("an empty directory in the mount point keeps the pod's directory: %v", err)
 	}
 }

@@ -62,7 +62,7 @@ type Options struct {
 	NodeLabels func() map[string]string
 	// Allocatable returns the node's allocatable resources, or nil until they are known.
 	Allocatable func() v1.ResourceList
-	// Recorder receives events about slow or conflicting fsGroup ownership changes.
+	// Recorder receives events about slow or conflicting fsGroup ownership changes, and about shares that cannot be mounted again.
 	Recorder record.EventRecorder
 	Clock    clock.Clock
 }
@@ -95,6 +95,8 @@ type location struct {
 	label bool
 	// bound is the backing PersistentVolume, or nil.
 	bound *v1.PersistentVolume
+	// share is the backing NFS share, or nil. Its server is not resolved.
+	share *NFSShare
 }
 
 // New returns a Manager.

@@ -51,9 +51,34 @@ func (s *setUp) mountNFS(ctx context.Context, name string, source *v1.NFSVolumeS
 	if readOnly {
 		options = append(options, "ro")
 	}
-	share := NFSShare{Name: name, Server: s.resolveService(ctx, source.Server), Path: source.Path, Options: options}
-	path, err := s.opts.NFS.Mount(ctx, s.pod.UID, share)
-	return location{path: path, readOnly: readOnly}, err
+	share := NFSShare{Name: name, Server: source.Server, Path: source.Path, Options: options}
+	path, err := s.mountShare(ctx, s.pod.UID, share)
+	return location{path: path, readOnly: readOnly, share: &share}, err
+}
+
+func (m *Manager) mountShare(ctx context.Context, uid types.UID, share NFSShare) (path string, err error) {
+	share.Server = m.resolveService(ctx, share.Server)
+	return m.opts.NFS.Mount(ctx, uid, share)
+}
+
+// ensureShares mounts a container's shares again if the host's owner has unmounted them. The container would otherwise write to the
+// host's disk. The check follows the image pull, which can end long after Prepare.
+func (m *Manager) ensureShares(ctx context.Context, pod *v1.Pod, container *v1.Container, locations map[string]location) error {
+	for _, v := range pod.Spec.Volumes {
+		share := locations[v.Name].share
+		used := slices.ContainsFunc(container.VolumeMounts, func(mount v1.VolumeMount) bool { return mount.Name == v.Name })
+		if share == nil || !used {
+			continue
+		}
+		if _, err := m.mountShare(ctx, pod.UID, *share); err != nil {
+			failure := &SetUpError{Volume: share.Name, Err: err}
+			if !interrupted(ctx, err) {
+				m.opts.Recorder.Event(pod, v1.EventTypeWarning, ReasonMount, failure.Error())
+			}
+			return failure
+		}
+	}
+	return nil
 }
 
 // setUpNFSClaim mounts the PersistentVolume of a claim.
@@ -81,12 +106,12 @@ func nfsMountName(pod *v1.Pod, v *v1.Volume, pv *v1.PersistentVolume) string {
 
 // resolveService returns the ClusterIP of a server that is named NAME.NAMESPACE.svc, with or without the cluster domain, because the host
 // does not use the cluster's DNS. It returns any other server unchanged, and also a Service that is unknown, whose share may be mounted.
-func (s *setUp) resolveService(ctx context.Context, server string) string {
-	labels := strings.Split(strings.TrimSuffix(dnsname.Normalize(server), "."+dnsname.Normalize(s.opts.ClusterDomain)), ".")
-	if len(labels) != 3 || labels[2] != "svc" || s.opts.Services == nil {
+func (m *Manager) resolveService(ctx context.Context, server string) string {
+	labels := strings.Split(strings.TrimSuffix(dnsname.Normalize(server), "."+dnsname.Normalize(m.opts.ClusterDomain)), ".")
+	if len(labels) != 3 || labels[2] != "svc" || m.opts.Services == nil {
 		return server
 	}
-	services, _ := s.opts.Services.Services(ctx, labels[1])
+	services, _ := m.opts.Services.Services(ctx, labels[1])
 	for _, service := range services {
 		if _, err := netip.ParseAddr(service.Spec.ClusterIP); err == nil && service.Name == labels[0] {
 			return service.Spec.ClusterIP

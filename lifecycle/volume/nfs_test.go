@@ -5,6 +5,7 @@ package volume
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 
@@ -13,6 +14,9 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/record"
+
+	"github.com/tombolo-dev/tombolo/host"
 )
 
 type fakeNFS struct {
@@ -113,6 +117,49 @@ func TestNFSServerThatNamesAServiceBecomesItsClusterIP(t *testing.T) {
 	for _, server := range []string{"nfs", "nfs.storage", "nfs.storage.svc.example.com", "nfs.other.svc", "headless.storage.svc"} {
 		if got := s.resolveService(t.Context(), server); got != server {
 			t.Errorf("%s became %s", server, got)
+		}
+	}
+}
+
+func TestContainerGetsNoMountsUntilItsShareIsMountedAgain(t *testing.T) {
+	pod, objects := claimed(withNFS)
+	m, nfs, recorder := newManager(&fakeDirs{}, objects), &fakeNFS{}, record.NewFakeRecorder(1)
+	m.opts.NFS, m.opts.Recorder = nfs, recorder
+	if err := m.Prepare(t.Context(), pod, true); err != nil {
+		t.Fatal(err)
+	}
+	in := MountInput{Pod: pod, Container: &pod.Spec.Containers[0], RestartCount: 1}
+	nfs.err = fmt.Errorf("timed out: %w", errdefs.ErrFailedPrecondition)
+	if _, err := m.Mounts(t.Context(), in); err == nil || len(recorder.Events) == 0 {
+		t.Fatalf("got %v, want an error and an event", err)
+	}
+	if event := <-recorder.Events; event != `Warning FailedMount MountVolume.SetUp failed for volume "disk-1" : timed out` {
+		t.Errorf("got the event %q", event)
+	}
+	nfs.err = errdefs.ErrUnavailable
+	if _, err := m.Mounts(t.Context(), in); !errdefs.IsUnavailable(err) || len(recorder.Events) > 0 {
+		t.Errorf("got %v, want Unavailable without an event", err)
+	}
+	nfs.err = nil
+	if _, err := m.Mounts(t.Context(), in); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(nfs.shares[0], nfs.shares[3]); diff != "" {
+		t.Errorf("share (-first +last):\n%s", diff)
+	}
+}
+
+func TestSubPathFailureHasItsCauseButNoHostPath(t *testing.T) {
+	for want, cause := range map[string]error{
+		`failed to create subPath directory for volumeMount "v" of container "web": permission denied`: fmt.Errorf(
+			"%w: creating directory new: permission denied", errdefs.ErrAborted),
+		`failed to prepare subPath for volumeMount "v" of container "web": stale file handle`: errors.New("lstat /data/new: stale file handle"),
+		`failed to prepare subPath for volumeMount "v" of container "web"`:                    errors.New("lstat /etc/shadow/x: not a directory"),
+	} {
+		m := newManager(&fakeDirs{fail: map[string]error{"part new": cause}}, &fakeObjects{})
+		_, err := m.ensureSubPath(t.Context(), "u", &v1.Volume{Name: "v"}, host.SubPath{Path: "new", Container: "web"})
+		if err == nil || err.Error() != want {
+			t.Errorf("got %v, want %s", err, want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -70,10 +71,24 @@ func (m *Manager) ensureSubPath(ctx context.Context, uid types.UID, v *v1.Volume
 	case interrupted(ctx, err):
 		return "", fmt.Errorf("preparing subPath for volumeMount %q of container %q: %w", v.Name, want.Container, err)
 	case errdefs.IsAborted(err):
-		return "", fmt.Errorf("failed to create subPath directory for volumeMount %q of container %q", v.Name, want.Container)
+		return "", fmt.Errorf("failed to create subPath directory for volumeMount %q of container %q%s", v.Name, want.Container, storageCause(err))
 	case errdefs.IsPermissionDenied(err): // denied by the host's policy; the user needs the reason
 		return "", fmt.Errorf("failed to prepare subPath for volumeMount %q of container %q: %w", v.Name, want.Container, err)
 	default:
-		return "", fmt.Errorf("failed to prepare subPath for volumeMount %q of container %q", v.Name, want.Container)
+		return "", fmt.Errorf("failed to prepare subPath for volumeMount %q of container %q%s", v.Name, want.Container, storageCause(err))
 	}
+}
+
+// storageCause returns ": " and the storage's error in a host error, or "". Only the text crosses the link. Errors such as ENOTDIR are
+// omitted, because a pod could probe the host's paths with a symlink.
+func storageCause(err error) string {
+	for _, errno := range []syscall.Errno{
+		syscall.EACCES, syscall.EPERM, syscall.EROFS, syscall.ENOSPC, syscall.EDQUOT, syscall.ESTALE, syscall.EIO, syscall.ETIMEDOUT,
+		syscall.ENAMETOOLONG, syscall.EMLINK,
+	} {
+		if cause := ": " + errno.Error(); strings.Contains(err.Error(), cause) {
+			return cause
+		}
+	}
+	return ""
 }

@@ -51,6 +51,7 @@ func (m *Manager) Remove(ctx context.Context, uid types.UID, keep bool) error {
 
 // removeMountPoints removes the mount points of a pod's bind mounts and shares. It fails if one is still mounted, so that the recursive
 // removal cannot delete their files. The mount table is no proof: before Linux 5.8, concurrent unmounts can hide an entry.
+// It also fails if a mount point has files of its own, which were meant for the volume.
 func (m *Manager) removeMountPoints(uid types.UID) error {
 	for _, pattern := range []string{
 		filepath.Join(VolumesDir, PluginPrefix+string(host.LocalVolumeMount), "*"),
@@ -63,12 +64,29 @@ func (m *Manager) removeMountPoints(uid types.UID) error {
 			return err
 		}
 		for _, point := range points {
-			if err := m.Root.Remove(point); errors.Is(err, unix.EBUSY) {
+			err := m.Root.Remove(point)
+			if errors.Is(err, unix.EBUSY) {
 				return fmt.Errorf("%s is still mounted: %w", m.Abs(point), errdefs.ErrFailedPrecondition)
+			}
+			if err != nil && m.HasFiles(point) {
+				return fmt.Errorf("%s has files that were written while its volume was not mounted; move or delete them on the host: %w",
+					m.Abs(point), errdefs.ErrFailedPrecondition)
 			}
 		}
 	}
 	return nil
+}
+
+// HasFiles reports whether an unmounted mount point, relative to the root directory, may hold anything but directories. The runtime and
+// subPaths create empty directories, which are not data.
+func (m *Manager) HasFiles(point string) bool {
+	err := fs.WalkDir(m.Root.FS(), point, func(_ string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			return fs.ErrExist
+		}
+		return err
+	})
+	return err != nil && !errors.Is(err, fs.ErrNotExist)
 }
 
 // removeAllBut empties dir, which is relative to the root directory, except for the named entries.

@@ -35,6 +35,9 @@ func (m *Manager) EnsureNFSMount(ctx context.Context, uid types.UID, name string
 		if err != nil {
 			return err
 		}
+		if m.Dirs.HasFiles(rel) {
+			m.Logger.Warn("Mounting an NFS share over files that were written while it was not mounted; they are kept", "uid", uid, "path", m.Dirs.Abs(rel))
+		}
 		if err := mount(ctx, filepath.Join(m.Dirs.RealRoot, rel)); err != nil {
 			return err
 		}
