@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 	"google.golang.org/grpc"
 
+	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	evictionhost "github.com/tombolo-dev/tombolo/internal/feature/eviction/host"
@@ -25,6 +26,7 @@ import (
 	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
+	"github.com/tombolo-dev/tombolo/internal/hostd/poweroff"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
@@ -53,6 +55,7 @@ var builtins = []struct {
 	{open: openUpgrade},
 	{open: openEndpoints},
 	{open: openFailover},
+	{open: openPowerOff},
 }
 
 // component is the open host side of a feature. All fields are optional.
@@ -198,6 +201,21 @@ func openShutdown(_ context.Context, s *Stack) (component, error) {
 		close:      infallible(inhibitor.Close),
 		closePhase: closeAfterUnlock, // the machine's shutdown stays delayed while hooks finish
 	}, nil
+}
+
+func openPowerOff(_ context.Context, s *Stack) (component, error) {
+	o, unit := s.options, poweroff.OwnUnit()
+	if unit == "" || o.Program == "" {
+		return component{}, nil
+	}
+	handler := poweroff.Start(poweroff.Options{
+		Unit:    unit,
+		PodsDir: filepath.Join(o.RootDir, local.PodsDir),
+		Runtime: s.runtime,
+		Clock:   o.Clock,
+		Logger:  o.Logger,
+	})
+	return component{interceptCRI: handler.Conn, close: infallible(handler.Close)}, nil
 }
 
 func openUpgrade(_ context.Context, s *Stack) (component, error) {

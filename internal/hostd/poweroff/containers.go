@@ -1,0 +1,104 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package poweroff
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const (
+	// minGrace is the kubelet's minimum grace period, and maxGrace is when systemd kills a container's scope by default.
+	minGrace = 2 * time.Second
+	maxGrace = 90 * time.Second
+	// killTimeout bounds the wait for a killed container, which cannot exit while it has unwritten data.
+	killTimeout = 5 * time.Second
+	pollPeriod  = 500 * time.Millisecond
+)
+
+// Runtime is the part of cri.Client that a Handler uses.
+type Runtime interface {
+	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
+	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
+	StopContainer(ctx context.Context, id string, grace time.Duration) error
+}
+
+// runningContainers returns the running containers of the pods in PodsDir. Another host process may use the same runtime.
+func (h *Handler) runningContainers(ctx context.Context) []*runtimeapi.Container {
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	containers, err := h.opts.Runtime.SelectContainers(ctx, nil)
+	if err != nil {
+		h.opts.Logger.Warn("Failed to list containers", "error", err)
+	}
+	return slices.DeleteFunc(containers, func(c *runtimeapi.Container) bool {
+		_, err := os.Lstat(filepath.Join(h.opts.PodsDir, c.GetLabels()[cri.LabelPodUID]))
+		return err != nil || !cri.IsLabelled(c.GetLabels()) || c.GetState() != runtimeapi.ContainerState_CONTAINER_RUNNING
+	})
+}
+
+// stopContainers stops all containers in parallel. jobs is the result of shutdownJobs.
+func (h *Handler) stopContainers(ctx context.Context, jobs []string) {
+	var stopping sync.WaitGroup
+	for _, c := range h.runningContainers(ctx) {
+		stopping.Go(func() {
+			grace := gracePeriod(c)
+			ctx, cancel := context.WithTimeout(ctx, grace+killTimeout)
+			defer cancel()
+			// systemd signals the containers whose scopes it stops, and a second SIGTERM makes many programs exit without cleanup.
+			if slices.Contains(jobs, "cri-containerd-"+c.GetId()+".scope") {
+				h.awaitExit(ctx, c.GetId(), grace)
+				grace = 0
+			}
+			h.stopContainer(ctx, c, grace)
+		})
+	}
+	stopping.Wait()
+}
+
+// killContainers waits for the killed containers that are still writing, and kills those whose start was in flight.
+func (h *Handler) killContainers(ctx context.Context) {
+	var killing sync.WaitGroup
+	for _, c := range h.runningContainers(ctx) {
+		killing.Go(func() { h.stopContainer(ctx, c, 0) })
+	}
+	killing.Wait()
+}
+
+func (h *Handler) stopContainer(ctx context.Context, c *runtimeapi.Container, grace time.Duration) {
+	if err := h.opts.Runtime.StopContainer(ctx, c.GetId(), grace); err != nil {
+		pod := c.GetLabels()[cri.LabelPodNamespace] + "/" + c.GetLabels()[cri.LabelPodName]
+		h.opts.Logger.Warn("Failed to stop container", "pod", pod, "container", c.GetMetadata().GetName(), "error", err)
+	}
+}
+
+func (h *Handler) awaitExit(ctx context.Context, id string, timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	for backoff.Sleep(ctx, h.opts.Clock, pollPeriod) {
+		status, err := h.opts.Runtime.ContainerStatus(ctx, id)
+		if err == nil && status.GetState() != runtimeapi.ContainerState_CONTAINER_RUNNING {
+			return
+		}
+	}
+}
+
+// gracePeriod returns the terminationGracePeriodSeconds of a container's pod, between minGrace and maxGrace.
+func gracePeriod(c *runtimeapi.Container) time.Duration {
+	seconds, err := strconv.ParseInt(c.GetAnnotations()[cri.AnnotationPodTerminationGrace], 10, 32)
+	if err != nil {
+		return maxGrace
+	}
+	return min(max(time.Duration(seconds)*time.Second, minGrace), maxGrace)
+}

@@ -1,0 +1,166 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package poweroff
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/test/bubble"
+)
+
+// fakeRuntime has containers that run until StopContainer is called. The container "hung" never exits.
+type fakeRuntime struct {
+	grpc.ClientConnInterface
+	mu      sync.Mutex
+	running []*runtimeapi.Container
+	stopped map[string]time.Duration
+}
+
+func (*fakeRuntime) Invoke(context.Context, string, any, any, ...grpc.CallOption) error { return nil }
+
+func (r *fakeRuntime) SelectContainers(context.Context, map[string]string) ([]*runtimeapi.Container, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.running), nil
+}
+
+func (*fakeRuntime) ContainerStatus(context.Context, string) (*runtimeapi.ContainerStatus, error) {
+	return &runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_RUNNING}, nil
+}
+
+func (r *fakeRuntime) StopContainer(ctx context.Context, id string, grace time.Duration) error {
+	if id == "hung" {
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.stopped[id] = grace
+	r.running = slices.DeleteFunc(r.running, func(c *runtimeapi.Container) bool { return c.GetId() == id })
+	return nil
+}
+
+func container(id, grace string) *runtimeapi.Container {
+	return &runtimeapi.Container{
+		Id:          id,
+		State:       runtimeapi.ContainerState_CONTAINER_RUNNING,
+		Labels:      map[string]string{cri.LabelCluster: "cluster", cri.LabelNode: "node", cri.LabelPodUID: "uid"},
+		Annotations: map[string]string{cri.AnnotationPodTerminationGrace: grace},
+	}
+}
+
+func newHandler(t *testing.T, running ...*runtimeapi.Container) (*Handler, *fakeRuntime) {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, "uid"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	runtime := &fakeRuntime{running: running, stopped: map[string]time.Duration{}}
+	return &Handler{opts: Options{PodsDir: dir, Runtime: runtime, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)}}, runtime
+}
+
+// fakeSystemd replaces systemd's commands with shell scripts.
+func fakeSystemd(t *testing.T, systemdRun, systemctl string) {
+	t.Helper()
+	dir := t.TempDir()
+	for name, script := range map[string]string{"systemd-run": systemdRun, "systemctl": systemctl} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	t.Setenv("PATH", dir)
+}
+
+const (
+	stoppedScope = "echo; read line"
+	rebootJobs   = "echo 7 shutdown.target start waiting"
+)
+
+func TestShutdownStopsOnlyTheHostsContainersAndRejectsStarts(t *testing.T) {
+	foreign, otherRoot := container("foreign", "30"), container("other-root", "30")
+	foreign.Labels = nil
+	otherRoot.Labels[cri.LabelPodUID] = "other"
+	h, runtime := newHandler(t, container("short", "0"), container("usual", "30"), container("long", "3600"), foreign, otherRoot)
+	fakeSystemd(t, stoppedScope, rebootJobs)
+	h.run(t.Context())
+	if diff := cmp.Diff(map[string]time.Duration{"short": minGrace, "usual": 30 * time.Second, "long": maxGrace}, runtime.stopped); diff != "" {
+		t.Errorf("grace periods (-want +got):\n%s", diff)
+	}
+	err := h.Conn(runtime).Invoke(t.Context(), runtimeapi.RuntimeService_StartContainer_FullMethodName, nil, nil)
+	if status.Code(err) != codes.Unavailable {
+		t.Errorf("a start returns %v, want Unavailable", err)
+	}
+}
+
+func TestContainersKeepRunningWithoutAConfirmedShutdown(t *testing.T) {
+	for name, tc := range map[string]struct{ systemdRun, systemctl, want string }{
+		"the owner stops the scope": {stoppedScope, "echo 7 tombolo-shutdown-a.scope stop running", "not shutting down"},
+		"systemctl fails":           {stoppedScope, "exit 1", "listing systemd's jobs"},
+		"systemd-run fails":         {"echo Access denied >&2; exit 1", rebootJobs, "Access denied"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, runtime := newHandler(t, container("main", "30"))
+			fakeSystemd(t, tc.systemdRun, tc.systemctl)
+			if err := holdScope(t.Context(), "host.service", h.shutDown); err == nil || !strings.Contains(err.Error(), tc.want) {
+				t.Errorf("got %v, want %q", err, tc.want)
+			}
+			err := h.Conn(runtime).Invoke(t.Context(), runtimeapi.RuntimeService_StartContainer_FullMethodName, nil, nil)
+			if err != nil || len(runtime.stopped) > 0 {
+				t.Errorf("a start returns %v, and the stopped containers are %v", err, runtime.stopped)
+			}
+		})
+	}
+}
+
+func TestContainerThatSystemdSignalsGetsNoSecondSignal(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		h, runtime := newHandler(t, container("main", "30"))
+		start := time.Now()
+		h.stopContainers(t.Context(), []string{"cri-containerd-main.scope"})
+		if grace, killed := runtime.stopped["main"]; !killed || grace != 0 || time.Since(start) != 30*time.Second {
+			t.Errorf("got the stops %v after %s, want a kill after the grace period", runtime.stopped, time.Since(start))
+		}
+	})
+}
+
+func TestHungContainerDelaysTheShutdownLessThanTheScopeAllows(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		h, _ := newHandler(t, container("hung", "3600"))
+		start := time.Now()
+		h.stopContainers(t.Context(), nil)
+		h.releaseShares(t.Context())
+		if took := time.Since(start); took < maxGrace+flushTimeout || took+2*queryTimeout > scopeTimeout {
+			t.Errorf("the delay is %s", took)
+		}
+	})
+}
+
+func TestUnitOfACgroupIsItsOutermostServiceOrScope(t *testing.T) {
+	for cgroups, want := range map[string]string{
+		"0::/system.slice/tombolo-host.service\n":                                       "tombolo-host.service",
+		"0::/user.slice/user-0.slice/user@0.service/app.slice/a.scope\n":                "user@0.service",
+		"2:cpu:/system.slice/ssh.service\n1:name=systemd:/user.slice/session-3.scope\n": "session-3.scope",
+		"0::/\n": "",
+	} {
+		if got := unitOf(cgroups); got != want {
+			t.Errorf("unitOf(%q) is %q, want %q", cgroups, got, want)
+		}
+	}
+}
