@@ -12,5 +12,5 @@
 // The tests assemble all images, and every node's default gateway is the testbed's internet, which forwards nothing.
 //
 // kube-network-policies needs CONFIG_NFT_QUEUE, which not every kernel has, so its node is a machine of package vm. For the same
-// reason, TestNFS has two such machines: the host, and an ordinary node that also runs the kernel's NFS server.
+// reason, each NFS test has two such machines: the host, and an ordinary node that also runs the kernel's NFS server.
 package addons

@@ -19,6 +19,14 @@ func (m *Machine) Reset(ctx context.Context) error {
 	})
 }
 
+// Reboot is like Reset, with an orderly shutdown.
+func (m *Machine) Reboot(ctx context.Context) error {
+	return m.awaitReboot(ctx, func() error {
+		_, err := m.Run(ctx, "(sleep 1; systemctl reboot) < /dev/null > /dev/null 2>&1 &")
+		return err
+	})
+}
+
 // awaitReboot calls cause, and waits until the machine has booted again.
 func (m *Machine) awaitReboot(ctx context.Context, cause func() error) error {
 	before, err := m.boots()
