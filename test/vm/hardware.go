@@ -85,6 +85,8 @@ func (h hardware) kernelArguments() string {
 	return strings.Join([]string{
 		// With random addresses, the emulator would translate the code of each process again.
 		"console=" + boardOf(h.image.arch).console, "panic=-1", "mitigations=off", "nokaslr", "norandmaps",
+		// High-resolution timers would let the Go runtime cause hundreds of interrupts per second.
+		"highres=off",
 		"systemd.unified_cgroup_hierarchy=1", "systemd.hostname=" + h.name, "systemd.show_status=1",
 		"vm.address=" + h.address.String(), "vm.gateway=" + h.gateway.String(),
 	}, " ")

@@ -95,6 +95,7 @@ func (s *powerSite) interrupt(c cut) {
 	}))
 	time.Sleep(c.delay)
 	must(s.T, s.machine.CutPower())
+	s.lastCut = time.Now()
 	for _, pod := range s.pods {
 		s.refresh(pod)
 	}
@@ -148,7 +149,12 @@ func (s *powerSite) awaitLogged(what string, check func() error) {
 	s.Helper()
 	begin := time.Now()
 	logged := begin
-	for err := check(); err != nil; err = check() {
+	for {
+		attempt := time.Now()
+		err := check()
+		if err == nil {
+			break
+		}
 		if time.Since(begin) > usual {
 			s.Fatalf("%s: not within %s: %v", what, usual, err)
 		}
@@ -156,7 +162,7 @@ func (s *powerSite) awaitLogged(what string, check func() error) {
 			s.Logf("Still waiting until %s: %v", what, err)
 			logged = time.Now()
 		}
-		time.Sleep(2 * time.Second)
+		time.Sleep(min(time.Second+5*time.Since(attempt), 8*time.Second))
 	}
 	s.Logf("After %.0f s, %s", time.Since(begin).Seconds(), what)
 }
@@ -190,10 +196,10 @@ func (s *powerSite) beginJoin() operation {
 	}
 }
 
-// succeeds returns a condition that runs a script on the machine.
-func (s *powerSite) succeeds(script string) func() bool {
+// succeeds returns a condition that tries a command on the machine for some seconds. It pauses without starting a process, which is slow.
+func (s *powerSite) succeeds(command string) func() bool {
 	return func() bool {
-		_, err := s.machine.Run(s.Context(), script)
+		_, err := s.machine.Run(s.Context(), "exec 3<> <(:); until "+command+"; do ((SECONDS < 15)) || exit; read -t 0.2 -u 3; done")
 		return err == nil
 	}
 }
@@ -208,14 +214,22 @@ func (s *powerSite) event(pod *sitePod, reason string) stage {
 	}}
 }
 
+// rollOut creates a pod, which replaces the newer one of two. Each further pod would slow down every boot.
+func (s *powerSite) rollOut(image *siteImage) *sitePod {
+	if live := s.livePods(); len(live) > 1 {
+		s.deletePod(live[1])
+	}
+	return s.createPod(image)
+}
+
 func (s *powerSite) beginPull() operation {
 	image := s.publishImage()
-	pod := s.createPod(image)
+	pod := s.rollOut(image)
 	return operation{stages: []stage{accepted(), {"the registry gets a request", image.requested.Load}, s.event(pod, "Pulled")}}
 }
 
 func (s *powerSite) beginStart() operation {
-	pod := s.createPod(s.livePods()[0].image)
+	pod := s.rollOut(s.livePods()[0].image)
 	return operation{stages: []stage{accepted(), s.event(pod, "Created"), s.event(pod, "Started")}}
 }
 
@@ -261,10 +275,11 @@ func (s *powerSite) beginUpgrade() operation {
 	s.deployVersion("")
 	connected := func() bool { return s.checkUpgrade("", s.version) == nil }
 	received := s.succeeds("test -e " + upgradeDir + "/tombolo")
+	renamed := s.succeeds("test ! -e " + upgradeDir + "/tombolo")
 	return operation{stages: []stage{
 		{"the transfer starts", func() bool { return connected() || s.checkUpgrade(upgrade.Upgrading, "") == nil }},
 		{"the host has received the binary", func() bool { return connected() || received() }},
 		{"the new binary connects", connected},
-		{"the new binary is installed", func() bool { return connected() && !received() }},
+		{"the new binary is installed", func() bool { return connected() && renamed() }},
 	}}
 }

@@ -176,6 +176,11 @@ func (s *powerSite) containers() (map[string]siteContainer, error) {
 
 // checkPods returns an error unless the right pods run with the right files. With an uplink, the API must also report them.
 func (s *powerSite) checkPods() error {
+	if !s.offline.Load() {
+		if err := s.checkAPI(); err != nil {
+			return err
+		}
+	}
 	running, err := s.containers()
 	if err != nil {
 		return err
@@ -191,8 +196,8 @@ func (s *powerSite) checkPods() error {
 		case pod.state == podRunning:
 			problems = append(problems, fmt.Errorf("%s does not run", pod.Name))
 		}
-		if !s.offline.Load() {
-			problems = append(problems, s.checkStatus(pod, container))
+		if !s.offline.Load() && !pod.deleted() {
+			problems = append(problems, checkContainerID(pod, container))
 		}
 	}
 	return errors.Join(problems...)
@@ -208,16 +213,27 @@ func (s *powerSite) checkFiles(pod *sitePod, c siteContainer) error {
 	return nil
 }
 
-func (s *powerSite) checkStatus(pod *sitePod, c siteContainer) error {
-	if pod.state == podGone || s.refresh(pod) == podGone {
-		return nil
+// checkAPI returns an error unless the deleted pods are gone, and the others are Ready with a container of this boot.
+func (s *powerSite) checkAPI() error {
+	for _, pod := range s.pods {
+		if pod.state == podGone || s.refresh(pod) == podGone {
+			continue
+		}
+		if pod.deleted() {
+			return fmt.Errorf("%s is still terminating", pod.Name)
+		}
+		if err := ready(pod.Pod); err != nil {
+			return fmt.Errorf("%s is not Ready: %w", pod.Name, err)
+		}
+		running := pod.Status.ContainerStatuses[0].State.Running
+		if running == nil || running.StartedAt.Time.Before(s.lastCut) {
+			return fmt.Errorf("%s has its status from before the power cut", pod.Name)
+		}
 	}
-	if pod.deleted() {
-		return fmt.Errorf("%s is still terminating", pod.Name)
-	}
-	if err := ready(pod.Pod); err != nil {
-		return fmt.Errorf("%s is not Ready: %w", pod.Name, err)
-	}
+	return nil
+}
+
+func checkContainerID(pod *sitePod, c siteContainer) error {
 	id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
 	if !strings.Contains(c.cgroup, id) {
 		return fmt.Errorf("the status of %s has the container %s, which does not run", pod.Name, id)

@@ -29,7 +29,8 @@ type powerSite struct {
 	// sums has the checksum of each version's binary.
 	sums map[string]string
 
-	joined bool
+	joined  bool
+	lastCut time.Time
 	// pods are all pods that the current machine has had, including the deleted ones.
 	pods []*sitePod
 	// names counts the pods and images.
