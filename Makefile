@@ -239,9 +239,9 @@ e2e e2e-quick: build
 	$(WITH_PARTS) go run ./test/framework/cmd/e2e -suite '$(SUITE)' $(SHORT) $(ARGS)
 
 .PHONY: e2e-vm
-e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes one to two hours on two cores
+e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes three to four hours on two cores
 	@$(PARTS) build unit testbed network vm
-	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -timeout 180m $(ARGS) ./test/vm
+	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -vet=off -timeout 360m $(ARGS) ./test/vm
 
 .PHONY: e2e-addons
 e2e-addons: build ## Run monitoring, policy and storage add-ons, Ray and an NFS server with the chart; needs root on Debian, and micromamba (ARGS='-run TestAddons/Ray')

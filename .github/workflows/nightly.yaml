@@ -35,7 +35,8 @@ jobs:
           - {target: e2e, variable: SUITE=failover}
           - {target: e2e, variable: SUITE=load}
           - {target: e2e, variable: SUITE=testbed}
-          - {target: e2e-vm, debian: true}
+          - {target: e2e-vm, variable: ARGS=-skip TestPowerCuts, debian: true}
+          - {target: e2e-vm, variable: ARGS=-run TestPowerCuts, debian: true}
           - {target: e2e-addons, debian: true}
           - {target: soak, variable: "SEED=${{ github.run_number }}"} # each run tries another seed
           - {target: drivers}

@@ -18,15 +18,22 @@
 //	<cache>/vm/<key>/vmlinuz     Debian's kernel for clouds, booted directly
 //	<cache>/vm/<key>/initrd      loads drivers, puts the files of this run onto the disk and hands over to systemd
 //	<cache>/vm/<key>/apt         Debian's containerd, for a machine that starts without one
+//	<cache>/vm/<key>/container   busybox and nginx, for images of the machine's architecture
 //	<cache>/logs/vm-image.log    what making them has printed
 //
-// The key covers the scripts and the list of packages, not their versions: remove the directory to get newer ones. The autoscaler's test
-// adds cloud-init, and thus has its own disk. A machine writes to a temporary overlay, so the cached disk never changes.
+// The key covers the scripts and the list of packages, not their versions: remove the directory to get newer ones. Each Debian release,
+// architecture and list of packages has its own disk. A machine writes to an overlay or a copy, so the cached disk never changes.
 //
 // Nothing is left behind: the emulator process, its network device and the files of the run belong to the testbed and are removed with it,
 // also after a crash. Its console is <LogDir>/<name>-console.log.
 //
+// # Power cuts
+//
+// [Machine.CutPower] kills the emulator. The machine loses its page cache, and a persistent disk keeps every write that it has received.
+// This does not model a disk that loses or reorders the writes in its own cache, or that damages other blocks, as an SD card can.
+//
 // # Concurrency
 //
-// A Machine is safe for concurrent use. If several processes build the disk concurrently, one of them wins.
+// A Machine is safe for concurrent use, except for [Machine.PowerOn] and [Machine.Reimage].
+// If several processes build the disk concurrently, one of them wins.
 package vm

@@ -4,6 +4,7 @@
 package vm
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/netip"
@@ -67,7 +68,7 @@ func startPowerSite(t *testing.T) *powerSite {
 		}
 		s.registries.ServeHTTP(w, r)
 	}))
-	s.boot(Options{NoContainerd: true, PersistentDisk: true, CPUs: 1, Suite: os.Getenv("TOMBOLO_VM_DEBIAN")})
+	s.boot(Options{NoContainerd: true, PersistentDisk: true, CPUs: 1, Suite: cmp.Or(os.Getenv("TOMBOLO_VM_DEBIAN"), "bookworm")})
 	t.Cleanup(s.reportDamage)
 	s.servePackages(s.uplink)
 	s.provisionDurably()
