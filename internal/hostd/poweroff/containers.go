@@ -48,10 +48,22 @@ func (h *Handler) runningContainers(ctx context.Context) []*runtimeapi.Container
 	})
 }
 
+// byPod groups containers by pod UID.
+func byPod(containers []*runtimeapi.Container) map[string][]*runtimeapi.Container {
+	pods := map[string][]*runtimeapi.Container{}
+	for _, c := range containers {
+		uid := c.GetLabels()[cri.LabelPodUID]
+		pods[uid] = append(pods[uid], c)
+	}
+	return pods
+}
+
 // stopContainers stops all containers in parallel. jobs is the result of shutdownJobs.
 func (h *Handler) stopContainers(ctx context.Context, jobs []string) {
+	running := h.runningContainers(ctx)
 	var stopping sync.WaitGroup
-	for _, c := range h.runningContainers(ctx) {
+	stopping.Go(func() { h.recordInterrupted(running) })
+	for _, c := range running {
 		stopping.Go(func() {
 			grace := gracePeriod(c)
 			ctx, cancel := context.WithTimeout(ctx, grace+killTimeout)
@@ -68,9 +80,9 @@ func (h *Handler) stopContainers(ctx context.Context, jobs []string) {
 }
 
 // killContainers waits for the killed containers that are still writing, and kills those whose start was in flight.
-func (h *Handler) killContainers(ctx context.Context) {
+func (h *Handler) killContainers(ctx context.Context, containers []*runtimeapi.Container) {
 	var killing sync.WaitGroup
-	for _, c := range h.runningContainers(ctx) {
+	for _, c := range containers {
 		killing.Go(func() { h.stopContainer(ctx, c, 0) })
 	}
 	killing.Wait()

@@ -12,6 +12,11 @@
 // reverse order, so it signals that child first, and leaves those units alone until the child has exited. The child never outlives the
 // host process, so nothing is installed, and a restart of the service does not involve this package.
 //
+// # Stored format
+//
+// pods/UID/interrupted.json, of version 1, lists the containers that the last shutdown stopped. None of them counts as successful after
+// the boot. An earlier release ignores the file, and removes it with the pod.
+//
 // # Concurrency
 //
 // A Handler is safe for concurrent use. A goroutine that is stuck in the kernel on a share is abandoned, and ends with the process.

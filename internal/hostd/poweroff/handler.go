@@ -13,6 +13,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -85,18 +86,22 @@ func (h *Handler) shutDown(ctx context.Context) error {
 // Conn wraps the CRI connection of the node and the offline engine. During a shutdown, the runtime is unavailable to them, so that they
 // start no container, and do not treat the exits as failures of the pods.
 func (h *Handler) Conn(runtime grpc.ClientConnInterface) grpc.ClientConnInterface {
-	return gatedConn{ClientConnInterface: runtime, closed: &h.shuttingDown}
+	return gatedConn{ClientConnInterface: runtime, handler: h}
 }
 
 type gatedConn struct {
 	grpc.ClientConnInterface
-	closed *atomic.Bool
+	handler *Handler
 }
 
 // Invoke implements grpc.ClientConnInterface.
 func (c gatedConn) Invoke(ctx context.Context, method string, args, reply any, options ...grpc.CallOption) error {
-	if c.closed.Load() {
+	if c.handler.shuttingDown.Load() {
 		return grpcutil.ToStatus(fmt.Errorf("the host is shutting down: %w", errdefs.ErrUnavailable))
 	}
-	return c.ClientConnInterface.Invoke(ctx, method, args, reply, options...)
+	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, options...)
+	if response, ok := reply.(*runtimeapi.ContainerStatusResponse); ok && err == nil {
+		c.handler.correctExit(response.GetStatus())
+	}
+	return err
 }

@@ -109,6 +109,21 @@ func TestShutdownStopsOnlyTheHostsContainersAndRejectsStarts(t *testing.T) {
 	}
 }
 
+func TestContainerThatAShutdownStopsDoesNotCountAsSuccessful(t *testing.T) {
+	h, runtime := newHandler(t, container("interrupted", "30"))
+	h.stopContainers(t.Context(), nil)
+	afterBoot := &Handler{opts: h.opts}
+	for id, want := range map[string]int32{"interrupted": 255, "completed": 0} {
+		response := &runtimeapi.ContainerStatusResponse{Status: &runtimeapi.ContainerStatus{
+			Id: id, State: runtimeapi.ContainerState_CONTAINER_EXITED, Labels: container(id, "30").Labels,
+		}}
+		err := afterBoot.Conn(runtime).Invoke(t.Context(), runtimeapi.RuntimeService_ContainerStatus_FullMethodName, nil, response)
+		if got := response.Status.ExitCode; err != nil || got != want {
+			t.Errorf("container %s has the exit code %d, want %d: %v", id, got, want, err)
+		}
+	}
+}
+
 func TestContainersKeepRunningWithoutAConfirmedShutdown(t *testing.T) {
 	for name, tc := range map[string]struct{ systemdRun, systemctl, want string }{
 		"the owner stops the scope": {stoppedScope, "echo 7 tombolo-shutdown-a.scope stop running", "not shutting down"},

@@ -34,8 +34,12 @@ var (
 func (h *Handler) releaseShares(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout+abortTimeout)
 	defer cancel()
-	exited := background(func() { h.killContainers(ctx) })
-	defer func() { <-exited }()
+	// A share waits only for its own pod, because a container on a hung share cannot exit.
+	exited := map[string]<-chan struct{}{}
+	for uid, containers := range byPod(h.runningContainers(ctx)) {
+		exited[uid] = background(func() { h.killContainers(ctx, containers) })
+		defer func() { <-exited[uid] }()
+	}
 	dir, err := filepath.EvalSymlinks(h.opts.PodsDir)
 	var mounts []*mountinfo.Info
 	if err == nil {
@@ -48,8 +52,9 @@ func (h *Handler) releaseShares(ctx context.Context) {
 	for _, mount := range mounts {
 		switch rel := strings.TrimPrefix(mount.Mountpoint, dir+"/"); {
 		case volumePoint.MatchString(rel):
+			uid, _, _ := strings.Cut(rel, "/")
 			releasing.Go(func() {
-				h.flush(ctx, mount, exited)
+				h.flush(ctx, mount, exited[uid])
 				h.unmount(mount)
 			})
 		case subPathPoint.MatchString(rel):
@@ -71,7 +76,9 @@ func (h *Handler) flush(ctx context.Context, mount *mountinfo.Info, exited <-cha
 		if busy, err := os.OpenFile(mount.Mountpoint, unix.O_PATH, 0); err == nil {
 			defer busy.Close()
 		}
-		<-exited
+		if exited != nil { // nil if the pod has no running container
+			<-exited
+		}
 		// root_squash can deny this. The unmount then writes the data.
 		if fd, err := unix.Open(mount.Mountpoint, unix.O_DIRECTORY|unix.O_CLOEXEC, 0); err == nil {
 			_ = unix.Syncfs(fd)

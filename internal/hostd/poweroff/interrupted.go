@@ -1,0 +1,79 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package poweroff
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
+	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
+)
+
+const (
+	// interruptedFile is in a pod's directory.
+	interruptedFile    = "interrupted.json"
+	interruptedVersion = 1
+	// containerd reports this exit code and reason for a container that was running when the machine stopped.
+	unknownExitCode   = 255
+	unknownExitReason = "Unknown"
+)
+
+// interruptedRecord lists the IDs of a pod's containers that the last shutdown stopped.
+type interruptedRecord struct {
+	Version    int      `json:"version"`
+	Containers []string `json:"containers"`
+}
+
+// recordInterrupted only logs a failure, because the shutdown stops the containers regardless.
+func (h *Handler) recordInterrupted(containers []*runtimeapi.Container) {
+	for uid, ofPod := range byPod(containers) {
+		record := interruptedRecord{Version: interruptedVersion}
+		for _, c := range ofPod {
+			record.Containers = append(record.Containers, c.GetId())
+		}
+		if err := writeInterrupted(filepath.Join(h.opts.PodsDir, uid), record); err != nil {
+			h.opts.Logger.Warn("Failed to record the containers that the shutdown stops", "uid", uid, "error", err)
+		}
+	}
+}
+
+func writeInterrupted(podDir string, record interruptedRecord) error {
+	data, err := json.Marshal(record)
+	if err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(podDir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return atomicfile.Write(root, interruptedFile, rootdir.TempPrefix+interruptedFile, data, 0o600)
+}
+
+// correctExit replaces the exit code 0 of a container that a shutdown has stopped. Many programs exit with 0 at SIGTERM, and an
+// unfinished Job would then count as complete.
+func (h *Handler) correctExit(status *runtimeapi.ContainerStatus) {
+	uid := status.GetLabels()[cri.LabelPodUID]
+	if status.GetState() != runtimeapi.ContainerState_CONTAINER_EXITED || status.GetExitCode() != 0 || !filepath.IsLocal(uid) {
+		return
+	}
+	data, err := os.ReadFile(filepath.Join(h.opts.PodsDir, uid, interruptedFile))
+	if err != nil {
+		return
+	}
+	var record interruptedRecord
+	if err := json.Unmarshal(data, &record); err != nil || record.Version != interruptedVersion {
+		return
+	}
+	if slices.Contains(record.Containers, status.GetId()) {
+		status.ExitCode = unknownExitCode
+		status.Reason = unknownExitReason
+	}
+}
