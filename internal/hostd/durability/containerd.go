@@ -11,6 +11,7 @@ import (
 	containersapi "github.com/containerd/containerd/api/services/containers/v1"
 	imagesapi "github.com/containerd/containerd/api/services/images/v1"
 	leasesapi "github.com/containerd/containerd/api/services/leases/v1"
+	snapshotsapi "github.com/containerd/containerd/api/services/snapshots/v1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -34,6 +35,7 @@ type containerd struct {
 	containers containersapi.ContainersClient
 	images     imagesapi.ImagesClient
 	leases     leasesapi.LeasesClient
+	snapshots  snapshotsapi.SnapshotsClient
 }
 
 func newContainerd(conn grpc.ClientConnInterface, client *cri.Client) containerd {
@@ -44,6 +46,7 @@ func newContainerd(conn grpc.ClientConnInterface, client *cri.Client) containerd
 		containers: containersapi.NewContainersClient(native),
 		images:     imagesapi.NewImagesClient(native),
 		leases:     leasesapi.NewLeasesClient(native),
+		snapshots:  snapshotsapi.NewSnapshotsClient(native),
 	}
 }
 

@@ -26,8 +26,8 @@ type interruptedPull struct {
 
 // rollbackPlan lists the changes that undo a pull.
 type rollbackPlan struct {
-	// removeSandboxes has the IDs of the sandboxes that would keep the layers of a removed image.
-	removeSandboxes []string
+	// removeSnapshots has the sandboxes whose snapshots would keep the layers of a removed image.
+	removeSnapshots []*containersapi.Container
 	// restore is the pulled tag with its previous target, or nil.
 	restore *imagesapi.Image
 	// removeImages has the names of image records.
@@ -50,7 +50,7 @@ func planRollback(p interruptedPull) rollbackPlan {
 	for _, sandbox := range p.sandboxes {
 		manifest := findImage(p.images, sandbox.GetImage()).GetTarget().GetDigest()
 		if added.Has(manifest) && !p.inUse(sandbox) {
-			plan.removeSandboxes = append(plan.removeSandboxes, sandbox.GetID())
+			plan.removeSnapshots = append(plan.removeSnapshots, sandbox)
 		}
 	}
 	return plan

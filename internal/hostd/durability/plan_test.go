@@ -49,10 +49,10 @@ func TestRollbackRemovesOnlyWhatThePullAdded(t *testing.T) {
 			after:  append(records("other", oldID), pulled...),
 			want:   rollbackPlan{restore: records("other", tag)[0], removeImages: []string{newID}},
 		},
-		"a sandbox without containers is removed with its image": {
+		"a sandbox without containers loses its snapshot": {
 			after:     pulled,
 			sandboxes: ownSandbox,
-			want:      rollbackPlan{removeSandboxes: []string{"sandbox"}, removeImages: []string{tag, newID}},
+			want:      rollbackPlan{removeSnapshots: ownSandbox, removeImages: []string{tag, newID}},
 		},
 		"a sandbox with a container keeps its image": {
 			after:      pulled,

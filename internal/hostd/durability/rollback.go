@@ -9,6 +9,7 @@ import (
 
 	imagesapi "github.com/containerd/containerd/api/services/images/v1"
 	leasesapi "github.com/containerd/containerd/api/services/leases/v1"
+	snapshotsapi "github.com/containerd/containerd/api/services/snapshots/v1"
 	"github.com/containerd/errdefs"
 	"k8s.io/apimachinery/pkg/util/sets"
 )
@@ -51,9 +52,11 @@ func (g *Guard) rollBack(ctx context.Context, lease string, record pullRecord) e
 		return err
 	}
 	plan := planRollback(pull)
-	for _, id := range plan.removeSandboxes {
-		if err := g.guarded.RemoveSandbox(ctx, id); err != nil {
-			return fmt.Errorf("removing sandbox %s: %w", id, err)
+	// The engine removes the sandboxes themselves. That needs the CNI, whose agent may be a pod that waits for this rollback.
+	for _, sandbox := range plan.removeSnapshots {
+		request := &snapshotsapi.RemoveSnapshotRequest{Snapshotter: sandbox.GetSnapshotter(), Key: sandbox.GetSnapshotKey()}
+		if _, err := g.containerd.snapshots.Remove(ctx, request); err != nil && !errdefs.IsNotFound(err) {
+			return fmt.Errorf("removing the snapshot of sandbox %s: %w", sandbox.GetID(), err)
 		}
 	}
 	if plan.restore != nil {

@@ -81,6 +81,8 @@ func TestPowerCutBeforeTheSyncRemovesTheSandboxImage(t *testing.T) {
 	s.await("containerd has started the sandbox", func() bool { return s.imageID(sitePause) != "" && len(s.Sandboxes(pod)) > 0 })
 	s.cutPower(s.firstLayer("pause"))
 	s.AwaitMarkLines("starts", 1)
+	s.DeletePod(pod)
+	s.AwaitPodCollected(pod)
 }
 
 func TestPowerCutAfterImageGCNeedsNoRegistry(t *testing.T) {
