@@ -89,6 +89,9 @@ func (m Membership) drain(ctx context.Context, o LeaveOptions) error {
 			return certificates.Leave(ctx, address, proxies[address], mode)
 		})
 	}
+	// The drain checks its timeouts only between steps, and one step tries the addresses of many nodes.
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout+2*releaseTimeout)
+	defer cancel()
 	if err := (Drain{Leave: leave, Timeout: o.Timeout, Clock: m.Files.Clock, Progress: o.Out}).Run(ctx); err != nil {
 		return fmt.Errorf("leaving the pool at %s: %w", addresses[0], err)
 	}
