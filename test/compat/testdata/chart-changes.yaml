@@ -1,3 +1,7 @@
 # The intended differences between the chart of the last release and this one, as TestChartBehavior prints them: "-" is removed, "+" is
 # added, and "!" is a failure to render. "*" matches any text. "only" and "except" name scenarios.
 # Empty this list with each release.
+
+- reason: Without a load balancer, a pool's hosts must learn which nodes serve its node port.
+  changes:
+    - '+ ClusterRole *:pool-* .rules[]={"apiGroups":[""],"resources":["nodes"],"verbs":["list","watch"]}'
