@@ -22,9 +22,9 @@ const (
 	// scopeScript prints a line at SIGTERM, and exits when its standard input closes. The signal interrupts the first read.
 	scopeScript = "trap echo TERM; read line; read line"
 	// scopeTimeout is when systemd stops waiting for a host process that hangs. It exceeds the sum of this package's timeouts.
-	scopeTimeout = 200 * time.Second
-	// queryTimeout bounds a query to systemd or to the runtime.
-	queryTimeout = 15 * time.Second
+	scopeTimeout = 5 * time.Minute
+	// queryTimeout bounds a query to systemd or to the runtime. Both are busy during a shutdown, and a failed query can cost data.
+	queryTimeout = time.Minute
 )
 
 // OwnUnit returns the systemd unit of this process, or "" if the machine has no systemd or the process may not create units.
