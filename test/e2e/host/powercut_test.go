@@ -52,8 +52,10 @@ func TestPowerCutBeforeTheSyncRemovesOnlyThePulledImage(t *testing.T) {
 	s.cutPower(s.firstLayer("new"))
 
 	cached := s.createPodOf("cached", siteApp, v1.PullNever)
+	s.AwaitPodReady(cached)
 	s.AwaitPodLogs("old\n", cached.Name)
 	s.publish(siteApp, "new")
+	s.AwaitPodReady(second)
 	s.AwaitPodLogs("new\n", second.Name)
 	if leases := s.ctr("leases", "list", "--quiet"); strings.Contains(leases, "tombolo") {
 		t.Errorf("the pulls have left the leases %s", leases)
@@ -69,6 +71,7 @@ func TestPowerCutBetweenLayersLeavesNoLayerForTheNextPull(t *testing.T) {
 	pod := s.createPodOf("app", siteApp, v1.PullIfNotPresent)
 	s.await("containerd has committed the first layer", func() bool { return layers() > before })
 	s.cutPower(s.firstLayer("half"))
+	s.AwaitPodReady(pod)
 	s.AwaitPodLogs("half\n", pod.Name)
 }
 
