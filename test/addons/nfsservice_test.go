@@ -51,7 +51,7 @@ func TestNFSBehindAService(t *testing.T) {
 	s.awaitOn(s.machine, "cat "+point+"/local", "precious")
 
 	t.Log("The event for a subPath that root_squash denies has the cause")
-	s.run(s.server, "sed -i s/no_root_squash/root_squash/ /etc/exports && exportfs -r")
+	s.run(s.server, "sed -i s/no_root_squash/root_squash/ /etc/exports && exportfs -r") //nolint:misspell // the name of a program
 	s.create("squashed", "nfs: {server: nas.files.svc, path: /srv/share}")
 	s.await("failed to create subPath directory .*: permission denied", "get", "events", "--field-selector", "involvedObject.name=squashed")
 }

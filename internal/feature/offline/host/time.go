@@ -4,12 +4,12 @@
 package host
 
 import (
-	"os"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 )
 
 // Reading is a reading of the host's clocks.
@@ -23,9 +23,9 @@ type Reading struct {
 
 // SystemClocks returns a function that reads the kernel's clocks.
 func SystemClocks(wall clock.PassiveClock) func() Reading {
-	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // without it, only a lower uptime shows a reboot
+	id := bootid.Read() // without it, only a lower uptime shows a reboot
 	return func() Reading {
-		r := Reading{BootID: strings.TrimSpace(string(id))}
+		r := Reading{BootID: id}
 		var uptime unix.Timespec
 		if unix.ClockGettime(unix.CLOCK_BOOTTIME, &uptime) == nil {
 			r.Uptime = time.Duration(uptime.Nano())
