@@ -39,6 +39,7 @@ const corefile = `. {
 	kubernetes cluster.local in-addr.arpa ip6.arpa {
 		kubeconfig %s
 		pods insecure
+		ttl 30
 	}
 	forward . ` + testbed.InternetResolver + `
 }

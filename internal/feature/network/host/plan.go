@@ -71,7 +71,7 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
 	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
 	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !networkpb.Contains(services, addr) })
-	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster)); err != nil {
+	if err := errors.Join(p.addPorts(cluster.GetPorts(), host), p.addKubelet(cluster.GetKubeletAddresses(), host), p.addZone(cluster, cidrs)); err != nil {
 		return nil, err
 	}
 	for _, local := range cluster.GetLocalServices() {
@@ -91,12 +91,13 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	return p, nil
 }
 
-func (p *plan) addZone(cluster *networkpb.Cluster) error {
+func (p *plan) addZone(cluster *networkpb.Cluster, serviceCIDRs []netip.Prefix) error {
 	p.zone = dnsproxy.Zone{
-		Domain:   dnsproxy.Canonical(cluster.GetDomain()),
-		Services: p.lists.services,
-		Names:    map[string][]netip.Addr{},
-		SRV:      map[string][]dnsproxy.SRV{},
+		Domain:       dnsproxy.Canonical(cluster.GetDomain()),
+		Services:     p.lists.services,
+		ServiceCIDRs: serviceCIDRs,
+		Names:        map[string][]netip.Addr{},
+		SRV:          map[string][]dnsproxy.SRV{},
 	}
 	for _, name := range cluster.GetNames() {
 		addresses, err := networkpb.Parse(name.GetAddresses(), netip.ParseAddr)

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/containerd/errdefs"
 	"google.golang.org/protobuf/proto"
@@ -78,6 +79,9 @@ func (a *Agent) configure(ctx context.Context, req *networkpb.ConfigureRequest, 
 	if err := a.state.set(req); err != nil {
 		return nil, err
 	}
+	if a.plane != nil {
+		a.plane.resolver.InvalidateAll()
+	}
 	defer a.saveFiles(true)
 	return a.applyState(ctx, policy)
 }
@@ -87,6 +91,9 @@ func (a *Agent) update(ctx context.Context, req *networkpb.UpdateRequest, policy
 	defer a.mu.Unlock()
 	if err := a.state.change(req); err != nil {
 		return nil, err
+	}
+	if a.plane != nil {
+		a.plane.resolver.Invalidate(slices.Concat(req.GetAdded().GetServiceNames(), req.GetRemoved().GetServiceNames()))
 	}
 	return a.applyState(ctx, policy)
 }

@@ -66,6 +66,7 @@ func ServiceOf(slice *discoveryv1.EndpointSlice) types.NamespacedName {
 // Update returns the next Table. in.Services holds only the new and changed Services, and in.Slices all their slices. in.CapturedPods,
 // in.Nodes and in.Machines count as changed unless they are the very values of the previous call.
 func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
+	readdressed := x.readdressed(in.Services)
 	changed := x.setSources(&in, deleted)
 	podsChanged := in.CapturedPods != x.b.CapturedPods || !identical(in.Nodes, x.b.Nodes)
 	if x.b.Pods == nil && in.Pods != nil { // merged may lack the internal addresses
@@ -110,7 +111,24 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 	table.Added = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(added)}
 	table.Removed = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(removed)}
 	table.Added.ServiceNames, table.Removed.ServiceNames = x.names.takeChanges()
+	for _, name := range readdressed { // the host removes names before it adds names, so only its DNS cache changes
+		if x.names.has(name) && !slices.Contains(table.Added.ServiceNames, name) {
+			table.Removed.ServiceNames = append(table.Removed.ServiceNames, name)
+			table.Added.ServiceNames = append(table.Added.ServiceNames, name)
+		}
+	}
 	return &table
+}
+
+// readdressed returns the DNS names of the known Services whose ClusterIPs differ in changed, as after kubectl replace --force.
+func (x *Index) readdressed(changed []*v1.Service) (names []string) {
+	for _, service := range changed {
+		old, known := x.sources[types.NamespacedName{Namespace: service.Namespace, Name: service.Name}]
+		if known && !slices.Equal(old.service.Spec.ClusterIPs, service.Spec.ClusterIPs) {
+			names = append(names, x.b.name(service, ""))
+		}
+	}
+	return names
 }
 
 // Complete returns the Cluster of the last Table with the lists that Update leaves out.

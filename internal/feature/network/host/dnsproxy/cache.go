@@ -132,7 +132,12 @@ func (c *cache) lookup(k key, now time.Time) *entry {
 
 // get returns a copy of the stored answer, or nil, and whether it is within its TTL.
 func (c *cache) get(k key, now time.Time) (answer *dns.Msg, fresh bool) {
-	e, answer := c.lookup(k, now), new(dns.Msg)
+	return c.lookup(k, now).unpack(k.qtype, now)
+}
+
+// unpack is get for an entry, which may be nil.
+func (e *entry) unpack(qtype uint16, now time.Time) (answer *dns.Msg, fresh bool) {
+	answer = new(dns.Msg)
 	if e == nil || e.packed == nil || answer.Unpack(e.packed) != nil {
 		return nil, false
 	}
@@ -144,7 +149,7 @@ func (c *cache) get(k key, now time.Time) (answer *dns.Msg, fresh bool) {
 		record.Header().Ttl = ttl
 	}
 	// A CNAME chain keeps its order.
-	if !slices.ContainsFunc(answer.Answer, func(r dns.RR) bool { return r.Header().Rrtype != k.qtype }) {
+	if !slices.ContainsFunc(answer.Answer, func(r dns.RR) bool { return r.Header().Rrtype != qtype }) {
 		shuffle(answer.Answer)
 	}
 	return answer, fresh

@@ -7,6 +7,10 @@
 // the records of local Services, from expired cache entries, and through the host's resolver, in that order. Any other query for a name
 // that may exist gets SERVFAIL, which clients retry.
 //
+// The node reports each Service that is created, deleted or given another ClusterIP. The cache therefore serves a ClusterIP, and a miss of
+// the search path, until its TTL ends or its Service changes. The node does not report the pods behind a name, so the cache serves every
+// other cluster name and each reverse name for only volatileTTL. Clients always get the TTL of the cluster DNS.
+//
 // The host process binds the cluster DNS addresses. The DNS fallback, the detached process tombolo-dns, holds sockets on the wildcard
 // address, so the kernel passes queries to it whenever the host process is not running, without a handover. With ssh://, that is the case
 // during every link outage. The fallback reads the zone and the cache from files. A new host process replaces it only at the next repair,

@@ -25,9 +25,9 @@ const (
 	// maxQueries bounds the queries that wait for an upstream.
 	maxQueries  = 1024
 	hostTimeout = 2 * time.Second
+	// revalidationTimeout exceeds the round trip of a satellite link.
+	revalidationTimeout = 750 * time.Millisecond
 )
-
-var errBusy = errors.New("too many queries are waiting")
 
 // Options configure a Resolver. All fields are required.
 type Options struct {
@@ -45,11 +45,12 @@ type Resolver struct {
 	opts    Options
 	cache   *cache
 	waiting *shares
+	changes serviceChanges
 }
 
 // NewResolver returns a Resolver with an empty cache.
 func NewResolver(o Options) *Resolver {
-	return &Resolver{opts: o, cache: newCache(), waiting: newShares(maxQueries)}
+	return &Resolver{opts: o, cache: newCache(), waiting: newShares(maxQueries), changes: serviceChanges{byName: map[string]time.Time{}}}
 }
 
 // ServeDNS answers one query. The server has already checked that it has exactly one question.
@@ -76,33 +77,69 @@ func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunn
 	if len(query.Question) != 1 || query.Opcode != dns.OpcodeQuery || query.Question[0].Qtype == dns.TypeAXFR || query.Question[0].Qtype == dns.TypeIXFR {
 		return withCode(dns.RcodeNotImplemented), tunnel.DNSFailed
 	}
-	key := keyOf(query)
-	cached, fresh := r.cache.get(key, r.opts.Clock.Now())
-	if fresh {
+	key, now := keyOf(query), r.opts.Clock.Now()
+	entry := r.cache.lookup(key, now)
+	cached, fresh := entry.unpack(key.qtype, now)
+	switch {
+	case fresh && r.isCurrent(key, cached, entry.stored):
 		return cached, tunnel.DNSCached
+	case fresh && !r.opts.Zone().contradicts(key.name, cached):
+		return r.revalidate(key, target, cached)
 	}
-	// Local and stale answers need no upstream, so a query beyond the limit still gets them.
-	err := errBusy
-	if source := target.Source.Addr(); r.waiting.acquire(source) {
-		defer r.waiting.release(source)
-		var answer *dns.Msg
-		answer, err = r.askCluster(key.query(), target)
-		switch {
-		case err != nil:
-		case isFinal(answer):
-			// After an outage, the cluster DNS lacks the host's pods until their EndpointSlices have caught up.
-			if len(answer.Answer) == 0 {
-				if local := r.opts.Zone().answer(key); local != nil && len(local.Answer) > 0 {
-					return local, tunnel.DNSLocal
-				}
+	response := r.forward(key, target)
+	if response.answer == nil {
+		return r.fallBack(key, cached, response.unreachable)
+	}
+	return response.answer, response.result
+}
+
+// response is the outcome of a query to the cluster DNS. Its answer is nil after a failure.
+type response struct {
+	answer      *dns.Msg
+	result      tunnel.DNSResult
+	unreachable bool
+}
+
+// forward queries the cluster DNS, and caches its answer.
+func (r *Resolver) forward(k key, target tunnel.Target) response {
+	source := target.Source.Addr()
+	if !r.waiting.acquire(source) { // the query can still get a local or stale answer
+		return response{}
+	}
+	defer r.waiting.release(source)
+	answer, err := r.askCluster(k.query(), target)
+	switch {
+	case err != nil:
+	case isFinal(answer):
+		// After an outage, the cluster DNS lacks the host's pods until their EndpointSlices have caught up.
+		if len(answer.Answer) == 0 {
+			if local := r.opts.Zone().answer(k); local != nil && len(local.Answer) > 0 {
+				return response{answer: local, result: tunnel.DNSLocal}
 			}
-			r.cache.put(key, answer, r.opts.Clock.Now())
-			return answer, tunnel.DNSForwarded
-		case answer.Rcode == dns.RcodeRefused:
-			return answer, tunnel.DNSForwarded
 		}
+		r.cache.put(k, answer, r.opts.Clock.Now())
+		return response{answer: answer, result: tunnel.DNSForwarded}
+	case answer.Rcode == dns.RcodeRefused:
+		return response{answer: answer, result: tunnel.DNSForwarded}
 	}
-	return r.fallBack(key, cached, errors.Is(err, errUnreachable))
+	return response{unreachable: errors.Is(err, errUnreachable)}
+}
+
+// revalidate prefers a new answer to a cached one that is within its TTL, but does not wait for an outage to be detected. The query
+// continues for at most clusterTimeout, so that a late answer serves the next client.
+func (r *Resolver) revalidate(k key, target tunnel.Target, cached *dns.Msg) (*dns.Msg, tunnel.DNSResult) {
+	done := make(chan response, 1)
+	go func() { done <- r.forward(k, target) }()
+	timer := r.opts.Clock.NewTimer(revalidationTimeout)
+	defer timer.Stop()
+	select {
+	case response := <-done:
+		if response.answer != nil {
+			return response.answer, response.result
+		}
+	case <-timer.C():
+	}
+	return cached, tunnel.DNSCached
 }
 
 // fallBack answers a query that the cluster DNS did not answer. stale is the expired answer, or nil. While the cluster DNS is reachable,

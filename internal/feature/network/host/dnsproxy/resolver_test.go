@@ -82,6 +82,7 @@ func newFixture(t *testing.T, clk clock.WithTickerAndDelayedExecution) *fixture 
 	f.session = start(down, up)
 	zone := &Zone{Domain: "cluster.local.", Names: map[string][]netip.Addr{localName: {netip.MustParseAddr("10.96.0.2")}}}
 	zone.Services = map[string]bool{localName: true, remoteName: true}
+	zone.ServiceCIDRs = []netip.Prefix{netip.MustParsePrefix("10.96.0.0/16")}
 	f.zone = zone
 	f.Resolver = NewResolver(Options{
 		Session: func() *tunnel.Session { return f.session }, Zone: func() *Zone { return zone },

@@ -21,6 +21,8 @@ type Zone struct {
 	SRV map[string][]SRV `json:"srv,omitempty"`
 	// Services holds the names of all Services of the cluster, as service.namespace.svc.domain. It is nil if the node does not report them.
 	Services map[string]bool `json:"services,omitempty"`
+	// ServiceCIDRs contain the ClusterIPs. The fallback does not need them.
+	ServiceCIDRs []netip.Prefix `json:"-"`
 }
 
 // SRV is the data of one SRV record.
