@@ -97,10 +97,12 @@ func (a *Agent) findOtherNetwork(ctx context.Context) (problem string, err error
 
 // classify decides from the configuration alone what provides the pod network and what the agent may do.
 func (s *setup) classify(rootDir string, hasProgram bool, policy Policy) {
+	// The configuration of Multus stays when a reset removes the built-in one, to which it delegates.
+	lacksDelegate := s.network.Delegates && s.network.RootDir == ""
 	switch {
 	case s.network.RootDir == rootDir:
 		s.kind = networkpb.PodNetwork_POD_NETWORK_BUILT_IN
-	case s.network.File != "" || s.runtime.ConfTemplate != "" || s.runtime.Ready:
+	case !lacksDelegate && (s.network.File != "" || s.runtime.ConfTemplate != "" || s.runtime.Ready):
 		s.kind = networkpb.PodNetwork_POD_NETWORK_EXTERNAL
 	case s.runtime.ConfDir == "" || len(s.runtime.BinDirs) == 0:
 		s.installProblem = "the container runtime does not report its CNI directories: install a CNI configuration"

@@ -28,14 +28,16 @@ const (
 	ReasonUnreachable = "UnreachableFromCluster"
 	// ReasonNoHostRoutes is the reason of the event on a hostNetwork pod that asks for the cluster DNS but cannot reach the cluster.
 	ReasonNoHostRoutes = "ClusterUnreachable"
+	// ReasonNetworksMissing is the reason of the event on a pod that has started without its additional networks.
+	ReasonNetworksMissing = "AdditionalNetworksMissing"
 
 	hostInboundRemedy = "the host needs the built-in pod network, a current tombolo host, and allow.network.inbound and " +
 		"allow.network.hostInbound if it has a policy"
 )
 
-var eventPrefixes = map[string]string{ReasonUnreachable: "unreachable-", ReasonNoHostRoutes: "no-host-routes-"}
+var eventPrefixes = map[string]string{ReasonUnreachable: "unreachable-", ReasonNoHostRoutes: "no-host-routes-", ReasonNetworksMissing: "networks-"}
 
-// podWarner records events on the pods that the cluster cannot reach, or that cannot reach the cluster.
+// podWarner records events on the pods that the cluster cannot reach, that cannot reach the cluster, or that lack a network.
 type podWarner struct {
 	settings *Settings
 	nodeName string
@@ -86,9 +88,12 @@ func (p *podWarner) podWarnings(network hostNetwork, table *services.Table) map[
 		found[podWarning{pod, ReasonUnreachable}] = fmt.Sprintf(selected+" unless they have a route to the host, because it has hostNetwork: %s", service, remedy)
 	}
 	for _, pod := range p.pods() {
+		ref := v1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}
+		if agents.LacksNetworks(pod) && !network.externalCNI {
+			found[podWarning{ref, ReasonNetworksMissing}] = agents.MissingNetworksMessage
+		}
 		needsHostRoutes := pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet && pod.Status.Reason != agents.Reason
 		if needsHostRoutes && !p.settings.HostRoutes {
-			ref := v1.ObjectReference{APIVersion: "v1", Kind: "Pod", Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID}
 			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod has hostNetwork, so it reaches neither the cluster DNS nor Services: " +
 				"set --host-network-routes (chart: cluster.hostNetworkRoutes), and recreate the pod"
 		}

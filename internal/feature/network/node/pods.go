@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -18,8 +19,9 @@ import (
 // podState is what a rebuild needs to know of a pod beyond the EndpointSlices.
 type podState struct {
 	// running holds the names of the running containers of a pod on the host network.
-	running string
-	ready   bool
+	running       string
+	ready         bool
+	lacksNetworks bool
 }
 
 // podTracker detects the changes of the node's pods that need a rebuild. Its methods take services.Table.Stale of the current table.
@@ -53,7 +55,7 @@ func (p *podTracker) changed(stale bool) bool {
 	return !p.confirmed
 }
 
-// describePods returns the states of the pods that use the host network and, while the slices are stale, of all pods.
+// describePods returns the states of the pods that use the host network or lack a network and, while the slices are stale, of all pods.
 func (p *podTracker) describePods(stale bool) map[types.UID]podState {
 	pods := p.pods()
 	p.static = slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return pod.Spec.HostNetwork && podrules.Static(pod) })
@@ -62,11 +64,11 @@ func (p *podTracker) describePods(stale bool) map[types.UID]podState {
 	}
 	states := map[types.UID]podState{}
 	for _, pod := range pods {
-		state := podState{ready: stale && services.IsReady(pod)}
+		state := podState{ready: stale && services.IsReady(pod), lacksNetworks: agents.LacksNetworks(pod)}
 		if pod.Spec.HostNetwork {
 			state.running = strings.Join(services.RunningContainers(pod), ",")
 		}
-		if stale || pod.Spec.HostNetwork {
+		if stale || pod.Spec.HostNetwork || state.lacksNetworks {
 			states[pod.UID] = state
 		}
 	}

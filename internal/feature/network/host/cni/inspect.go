@@ -24,6 +24,8 @@ type Network struct {
 	// RootDir and PodCIDRs are set for the built-in pod network.
 	RootDir  string
 	PodCIDRs []netip.Prefix
+	// Delegates is set if File belongs to a meta plugin, such as Multus, whose default network is the built-in one.
+	Delegates bool
 	// Bridge is set if the configuration uses the bridge plugin as the pods' gateway.
 	Bridge string
 	// Missing lists the required plugins that are in none of the plugin directories.
@@ -39,6 +41,24 @@ type anyPlugin struct {
 	IPAM             struct {
 		Type string `json:"type"`
 	} `json:"ipam"`
+	// Plugins is set if the entry is a whole list.
+	Plugins []anyPlugin `json:"plugins"`
+	// Multus has its default network as the first of Delegates, or refers to that network's name or file in ClusterNetwork.
+	Delegates      []anyPlugin `json:"delegates"`
+	ClusterNetwork string      `json:"clusterNetwork"`
+}
+
+// usesBuiltIn reports whether a pod's default network comes from Tombolo's plugin.
+func (p *anyPlugin) usesBuiltIn() bool {
+	switch {
+	case len(p.Plugins) > 0:
+		return p.Plugins[0].usesBuiltIn()
+	case p.ClusterNetwork != "": // the directory is that of Multus' container
+		return p.ClusterNetwork == pluginType || filepath.Base(p.ClusterNetwork) == configName
+	case len(p.Delegates) > 0:
+		return p.Delegates[0].usesBuiltIn()
+	}
+	return p.Type == pluginType
 }
 
 // Inspect reads the configuration that containerd uses: the first file in lexical order. A malformed file of the owner still counts.
@@ -55,23 +75,20 @@ func Inspect(runtime cri.CNIConfig) (Network, error) {
 	}
 	n := Network{File: filepath.Join(runtime.ConfDir, entries[index].Name())}
 	data, _ := os.ReadFile(n.File)
-	if entries[index].Name() == configName {
-		config, err := parseConfig(data)
-		if err != nil {
-			return n, fmt.Errorf("reading %s: %w; delete the file to have it written again", n.File, err)
-		}
-		n.RootDir, n.PodCIDRs = config.RootDir, config.PodCIDRs
-	}
-	var list struct {
-		anyPlugin
-		Plugins []anyPlugin `json:"plugins"`
-	}
+	var list anyPlugin
 	_ = json.Unmarshal(data, &list) // containerd reports a malformed file in its NetworkReady condition
 	var required []string
+	if own := entries[index].Name() == configName; own || list.usesBuiltIn() {
+		n.Delegates = !own
+		required = append(required, pluginType)
+		if err := n.readBuiltIn(runtime.ConfDir); err != nil {
+			return n, err
+		}
+	}
 	if !runtime.InternalLoopback {
 		required = append(required, loopbackType)
 	}
-	for _, plugin := range append(list.Plugins, list.anyPlugin) {
+	for _, plugin := range append(list.Plugins, list) {
 		required = append(required, plugin.Type, plugin.IPAM.Type)
 		if plugin.Type == "bridge" && (plugin.IsGateway || plugin.IsDefaultGateway) {
 			n.Bridge = cmp.Or(plugin.Bridge, "cni0")
@@ -83,6 +100,21 @@ func Inspect(runtime cri.CNIConfig) (Network, error) {
 		}
 	}
 	return n, nil
+}
+
+// readBuiltIn reads Tombolo's own configuration, if it exists. A meta plugin's copy of it may be outdated.
+func (n *Network) readBuiltIn(dir string) error {
+	file := filepath.Join(dir, configName)
+	data, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	config, err := parseConfig(data)
+	if err != nil {
+		return fmt.Errorf("reading %s: %w; delete the file to have it written again", file, err)
+	}
+	n.RootDir, n.PodCIDRs = config.RootDir, config.PodCIDRs
+	return nil
 }
 
 func parseConfig(data []byte) (*pluginConfig, error) {
