@@ -21,6 +21,9 @@ const (
 	// deadSweeps is how long a socket's peer may leave probes or data unacknowledged once the far application uses keepalive.
 	// TCP_USER_TIMEOUT would also reset a live peer that does not read.
 	deadSweeps = 20
+	// slowDeadSweeps replaces deadSweeps without keepalive. The kernel's own probes end an idle connection after the same time, but the
+	// kernel would retransmit data for 15 minutes.
+	slowDeadSweeps = 195
 	// deadAttempts is how many of them must be lost too. The kernel probes a peer that does not read up to two minutes apart, so a
 	// single lost segment can outlast deadSweeps.
 	deadAttempts = 3
@@ -47,27 +50,28 @@ type silence struct {
 	answered uint8
 }
 
-// observe takes the socket's state at one sweep, and reports whether the peer is dead. heard means a segment since the last sweep.
-func (s *silence) observe(heard bool, probes, retransmits uint8) bool {
+// observe takes the socket's state at one sweep, and reports whether the peer is dead. heard means a segment since the last sweep, and
+// limit is the number of silent sweeps that a dead peer needs.
+func (s *silence) observe(heard bool, probes, retransmits uint8, limit int) bool {
 	if heard || retransmits < s.answered {
 		s.answered = retransmits
 	}
 	attempts := int(probes) + int(retransmits-s.answered)
-	if s.sweeps++; heard || attempts == 0 {
+	s.sweeps++
+	if heard || attempts == 0 {
 		s.sweeps = 0
 	}
-	return s.sweeps >= deadSweeps && attempts >= deadAttempts
+	return s.sweeps >= limit && attempts >= deadAttempts
 }
 
 func (w *socketWatch) check() {
-	sent, received := w.flow.keepAlives()
-	if sent && !received {
-		return
-	}
 	var info *unix.TCPInfo
 	var err error
 	if w.raw.Control(func(fd uintptr) { info, err = unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO) }) != nil || err != nil {
 		return // the socket is closed
+	}
+	if info.State == unix.BPF_TCP_CLOSE && w.hasUnacknowledgedData() {
+		w.flow.abortIfHalfClosed()
 	}
 	now := time.Now() //nolint:forbidigo // the kernel's times follow the real clock
 	// A probe lies outside the window, so the kernel counts the segment without recording an acknowledgment or data.
@@ -77,15 +81,36 @@ func (w *socketWatch) check() {
 	if probed {
 		w.flow.reportKeepAlive()
 	}
-	if w.checkedAt, w.segments = now, info.Segs_in; !received {
-		return
-	}
-	if !w.probing {
+	w.checkedAt = now
+	w.segments = info.Segs_in
+	if !w.probing && w.flow.peerUsesKeepAlive() {
 		w.probing = w.conn.SetKeepAliveConfig(net.KeepAliveConfig{Enable: true, Idle: probePeriod, Interval: probePeriod}) == nil
 	}
+	limit := slowDeadSweeps
+	if w.probing {
+		limit = deadSweeps
+	}
 	// The peer's own probe also proves that it is alive. A kernel drops a probe without a response if a later acknowledgment overtakes it.
-	if w.silence.observe(heard || probed, info.Probes, info.Retransmits) {
+	if w.silence.observe(heard || probed, info.Probes, info.Retransmits, limit) {
 		w.flow.Abort(networkpb.Reason_REASON_TIMEOUT)
+	}
+}
+
+// hasUnacknowledgedData separates a reset that answered the far application's data from one that answered the relay's own keepalive
+// probe. After the latter, a slow reader must still get the rest of the stream.
+func (w *socketWatch) hasUnacknowledgedData() bool {
+	bytes := 0
+	_ = w.raw.Control(func(fd uintptr) { bytes, _ = unix.IoctlGetInt(int(fd), unix.SIOCOUTQ) }) // a closed socket has none
+	return bytes > 0
+}
+
+// abortIfHalfClosed passes on a reset that followed the socket's FIN, because no read remains to report it. The far application would
+// otherwise lose another write.
+func (f *Flow) abortIfHalfClosed() {
+	f.session.mu.Lock()
+	defer f.session.mu.Unlock()
+	if f.finSent && !f.finReceived {
+		f.abort(networkpb.Reason_REASON_RESET)
 	}
 }
 
@@ -96,10 +121,10 @@ func (f *Flow) setWatch(watch func()) {
 	f.watch = watch
 }
 
-func (f *Flow) keepAlives() (sent, received bool) {
+func (f *Flow) peerUsesKeepAlive() bool {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
-	return f.keepAliveSent, f.keepAliveReceived
+	return f.keepAliveReceived
 }
 
 // reportKeepAlive notifies the peer, once, that the application at this end uses keepalive.
@@ -115,7 +140,7 @@ func (f *Flow) reportKeepAlive() {
 // forwardKeepAlive passes the peer's report on to the next hop.
 func (f *Flow) forwardKeepAlive(to *Flow) {
 	f.setWatch(func() {
-		if _, received := f.keepAlives(); received {
+		if f.peerUsesKeepAlive() {
 			to.reportKeepAlive()
 		}
 	})

@@ -30,7 +30,7 @@ func TestSilenceNeedsTimeAndSeveralLostSegments(t *testing.T) {
 			dead := false
 			for _, p := range tt.phases {
 				for range p.sweeps {
-					dead = s.observe(p.heard, p.probes, p.retransmits) || dead
+					dead = s.observe(p.heard, p.probes, p.retransmits, deadSweeps) || dead
 				}
 			}
 			if dead != tt.dead {

@@ -151,10 +151,10 @@ func TestForwardPropagatesKeepAlive(t *testing.T) {
 		far := <-accepted
 		for _, pair := range [][2]*Flow{{near, far}, {far, near}} {
 			elapse(2 * sweepPeriod)
-			_, before := pair[1].keepAlives()
+			before := pair[1].peerUsesKeepAlive()
 			pair[0].reportKeepAlive()
 			elapse(sweepPeriod)
-			if _, after := pair[1].keepAlives(); before || !after {
+			if after := pair[1].peerUsesKeepAlive(); before || !after {
 				t.Errorf("the other end knows of the keepalive: %t before the report, %t after it", before, after)
 			}
 		}
