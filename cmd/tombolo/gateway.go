@@ -34,7 +34,7 @@ func newGatewayCommand(p *process) *cobra.Command {
 		Short: "Let an ordinary node and its pods connect to the pods on Tombolo hosts",
 		Long: `Routes this machine's traffic to the pod network pool into a network namespace of its own, and passes each TCP or UDP flow to the
 Tombolo node that runs its destination. Run it on every ordinary node, on the host network, with the capabilities NET_ADMIN,
-NET_BIND_SERVICE and SYS_ADMIN. It drops SYS_ADMIN once the namespace exists, and removes its route when it exits.
+NET_BIND_SERVICE, NET_RAW and SYS_ADMIN. It drops the last two once the namespace exists, and removes its route when it exits.
 
 The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 		Example: `  tombolo gateway --service-account tombolo/tombolo--gateway`,

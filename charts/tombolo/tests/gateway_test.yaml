@@ -17,7 +17,7 @@ tests:
     asserts:
       - equal:
           path: spec.template.spec.containers[0].securityContext
-          value: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL], add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}}
+          value: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL], add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}}
       - lengthEqual: {path: spec.template.spec.volumes, count: 1}
       - exists: {path: 'spec.template.spec.volumes[0].projected'}
   - it: runs only on ordinary Linux nodes

@@ -33,10 +33,22 @@ func Strings[T fmt.Stringer](values []T) []string {
 
 // Network returns the protocol's name in package net.
 func (p Protocol) Network() string {
-	if p == Protocol_PROTOCOL_UDP {
+	switch p {
+	case Protocol_PROTOCOL_UDP:
 		return "udp"
+	case Protocol_PROTOCOL_ICMP:
+		return "icmp" // a dial fails with this name
+	default:
+		return "tcp"
 	}
-	return "tcp"
+}
+
+// Tunnel returns the protocol of the tunnel that carries this protocol's flows.
+func (p Protocol) Tunnel() Protocol {
+	if p == Protocol_PROTOCOL_ICMP {
+		return Protocol_PROTOCOL_UDP
+	}
+	return p
 }
 
 // Parse converts the text form of addresses or CIDRs. The error is InvalidArgument.

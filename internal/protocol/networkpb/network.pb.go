@@ -83,6 +83,9 @@ type Protocol int32
 const (
 	// Invalid.
 	Protocol_PROTOCOL_UNSPECIFIED Protocol = 0
+	// One ICMP or ICMPv6 echo, only in Open. The source port is the identifier, and the destination port is zero. The request and the
+	// reply are each one datagram, with the sequence number and the data. An older peer aborts with REASON_UNKNOWN_DESTINATION.
+	Protocol_PROTOCOL_ICMP Protocol = 1
 	// TCP.
 	Protocol_PROTOCOL_TCP Protocol = 6
 	// UDP.
@@ -93,11 +96,13 @@ const (
 var (
 	Protocol_name = map[int32]string{
 		0:  "PROTOCOL_UNSPECIFIED",
+		1:  "PROTOCOL_ICMP",
 		6:  "PROTOCOL_TCP",
 		17: "PROTOCOL_UDP",
 	}
 	Protocol_value = map[string]int32{
 		"PROTOCOL_UNSPECIFIED": 0,
+		"PROTOCOL_ICMP":        1,
 		"PROTOCOL_TCP":         6,
 		"PROTOCOL_UDP":         17,
 	}
@@ -142,7 +147,7 @@ const (
 	Reason_REASON_REFUSED Reason = 2
 	// The backend did not respond in time.
 	Reason_REASON_TIMEOUT Reason = 3
-	// The dial failed for another reason.
+	// No pod has the destination's address, or the dial failed for another reason.
 	Reason_REASON_UNREACHABLE Reason = 4
 	// The Service has no usable endpoint.
 	Reason_REASON_NO_ENDPOINTS Reason = 5
@@ -2202,9 +2207,11 @@ type Report struct {
 	// Flows that the host reset because of a flow limit.
 	OverLimit uint64 `protobuf:"varint,2,opt,name=over_limit,json=overLimit,proto3" json:"over_limit,omitempty"`
 	// The problems that arose since the last Configure, such as a blocked site peer. Configure repeats them while they last.
-	Warnings      []*Warning `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Warnings []*Warning `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// Dropped datagrams by reason.
+	DroppedDatagrams map[string]uint64 `protobuf:"bytes,4,rep,name=dropped_datagrams,json=droppedDatagrams,proto3" json:"dropped_datagrams,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Report) Reset() {
@@ -2254,6 +2261,13 @@ func (x *Report) GetOverLimit() uint64 {
 func (x *Report) GetWarnings() []*Warning {
 	if x != nil {
 		return x.Warnings
+	}
+	return nil
+}
+
+func (x *Report) GetDroppedDatagrams() map[string]uint64 {
+	if x != nil {
+		return x.DroppedDatagrams
 	}
 	return nil
 }
@@ -2413,23 +2427,28 @@ const file_network_proto_rawDesc = "" +
 	"\x04Open\x128\n" +
 	"\bprotocol\x18\x01 \x01(\x0e2\x1c.tombolo.network.v1.ProtocolR\bprotocol\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x12 \n" +
-	"\vdestination\x18\x03 \x01(\tR\vdestination\"\xec\x01\n" +
+	"\vdestination\x18\x03 \x01(\tR\vdestination\"\x90\x03\n" +
 	"\x06Report\x12K\n" +
 	"\vdns_queries\x18\x01 \x03(\v2*.tombolo.network.v1.Report.DnsQueriesEntryR\n" +
 	"dnsQueries\x12\x1d\n" +
 	"\n" +
 	"over_limit\x18\x02 \x01(\x04R\toverLimit\x127\n" +
-	"\bwarnings\x18\x03 \x03(\v2\x1b.tombolo.network.v1.WarningR\bwarnings\x1a=\n" +
+	"\bwarnings\x18\x03 \x03(\v2\x1b.tombolo.network.v1.WarningR\bwarnings\x12]\n" +
+	"\x11dropped_datagrams\x18\x04 \x03(\v20.tombolo.network.v1.Report.DroppedDatagramsEntryR\x10droppedDatagrams\x1a=\n" +
 	"\x0fDnsQueriesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\x1aC\n" +
+	"\x15DroppedDatagramsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01*]\n" +
 	"\n" +
 	"PodNetwork\x12\x1b\n" +
 	"\x17POD_NETWORK_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14POD_NETWORK_BUILT_IN\x10\x01\x12\x18\n" +
-	"\x14POD_NETWORK_EXTERNAL\x10\x02*H\n" +
+	"\x14POD_NETWORK_EXTERNAL\x10\x02*[\n" +
 	"\bProtocol\x12\x18\n" +
-	"\x14PROTOCOL_UNSPECIFIED\x10\x00\x12\x10\n" +
+	"\x14PROTOCOL_UNSPECIFIED\x10\x00\x12\x11\n" +
+	"\rPROTOCOL_ICMP\x10\x01\x12\x10\n" +
 	"\fPROTOCOL_TCP\x10\x06\x12\x10\n" +
 	"\fPROTOCOL_UDP\x10\x11*\xbf\x02\n" +
 	"\x06Reason\x12\x16\n" +
@@ -2469,7 +2488,7 @@ func file_network_proto_rawDescGZIP() []byte {
 }
 
 var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_network_proto_goTypes = []any{
 	(PodNetwork)(0),           // 0: tombolo.network.v1.PodNetwork
 	(Protocol)(0),             // 1: tombolo.network.v1.Protocol
@@ -2499,6 +2518,7 @@ var file_network_proto_goTypes = []any{
 	(*Open)(nil),              // 25: tombolo.network.v1.Open
 	(*Report)(nil),            // 26: tombolo.network.v1.Report
 	nil,                       // 27: tombolo.network.v1.Report.DnsQueriesEntry
+	nil,                       // 28: tombolo.network.v1.Report.DroppedDatagramsEntry
 }
 var file_network_proto_depIdxs = []int32{
 	0,  // 0: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
@@ -2530,25 +2550,26 @@ var file_network_proto_depIdxs = []int32{
 	1,  // 26: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
 	27, // 27: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
 	18, // 28: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
-	3,  // 29: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
-	6,  // 30: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
-	7,  // 31: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
-	21, // 32: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
-	21, // 33: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
-	22, // 34: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
-	21, // 35: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
-	4,  // 36: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
-	17, // 37: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
-	17, // 38: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
-	21, // 39: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
-	21, // 40: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
-	22, // 41: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
-	21, // 42: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
-	36, // [36:43] is the sub-list for method output_type
-	29, // [29:36] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	28, // 29: tombolo.network.v1.Report.dropped_datagrams:type_name -> tombolo.network.v1.Report.DroppedDatagramsEntry
+	3,  // 30: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
+	6,  // 31: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
+	7,  // 32: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
+	21, // 33: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
+	21, // 34: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
+	22, // 35: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
+	21, // 36: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
+	4,  // 37: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
+	17, // 38: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
+	17, // 39: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
+	21, // 40: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
+	21, // 41: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
+	22, // 42: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
+	21, // 43: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
+	37, // [37:44] is the sub-list for method output_type
+	30, // [30:37] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_network_proto_init() }
@@ -2574,7 +2595,7 @@ func file_network_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_network_proto_rawDesc), len(file_network_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

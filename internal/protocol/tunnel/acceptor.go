@@ -75,7 +75,7 @@ func (a Acceptor) tunnelFor(greeting *networkpb.Greeting, from caller.Info) (*Ac
 	protocol, id := greeting.GetProtocol(), greeting.GetId()
 	_, known := protocolLabels[protocol]
 	switch {
-	case len(id) != len(lanes.Secret{}) || !known:
+	case len(id) != len(lanes.Secret{}) || !known || protocol != protocol.Tunnel():
 		return nil, fmt.Errorf("the greeting needs the protocol TCP or UDP, and an ID of 16 bytes: %w", errdefs.ErrInvalidArgument)
 	case from.Fenced(): // since the call was admitted
 		return nil, fmt.Errorf("another node process has taken over the host: %w", errdefs.ErrUnavailable)

@@ -20,28 +20,43 @@ const dialTimeout = 10 * time.Second
 
 // Connect dials an address for a flow that the peer opened, reports the result, and relays the flow until it ends.
 func (f *Flow) Connect(dialer net.Dialer, to netip.AddrPort) {
+	f.relay(f.dial(dialer, to))
+}
+
+func (f *Flow) dial(dialer net.Dialer, to netip.AddrPort) (net.Conn, error) {
 	dialer.Timeout, dialer.KeepAlive = dialTimeout, time.Minute
 	ctx := f.ctx
 	if !f.isStream() { // the datagrams that preceded an abort are still delivered
 		ctx = context.WithoutCancel(ctx)
 	}
-	conn, err := dialer.DialContext(ctx, f.Protocol.Network(), to.String())
-	var timeout net.Error
-	switch {
-	case err == nil:
-		f.Confirm()
-	case errors.Is(err, syscall.ECONNREFUSED):
-		f.Abort(networkpb.Reason_REASON_REFUSED)
-	case errors.As(err, &timeout) && timeout.Timeout():
-		f.Abort(networkpb.Reason_REASON_TIMEOUT)
-	default:
-		f.Abort(networkpb.Reason_REASON_UNREACHABLE)
+	return dialer.DialContext(ctx, f.Protocol.Network(), to.String())
+}
+
+// relay reports the result of a dial to the peer, and relays the connection until the flow ends.
+func (f *Flow) relay(conn net.Conn, err error) {
+	if err != nil {
+		f.Abort(reasonOfSocket(err))
+		return
 	}
+	f.Confirm()
 	switch conn := conn.(type) {
 	case *net.TCPConn:
 		f.RelayTCP(conn)
 	case *net.UDPConn:
 		f.RelayUDP(conn)
+	}
+}
+
+// reasonOfSocket converts the error of a dial or of a UDP socket.
+func reasonOfSocket(err error) networkpb.Reason {
+	var timeout net.Error
+	switch {
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return networkpb.Reason_REASON_REFUSED
+	case errors.As(err, &timeout) && timeout.Timeout():
+		return networkpb.Reason_REASON_TIMEOUT
+	default:
+		return networkpb.Reason_REASON_UNREACHABLE
 	}
 }
 

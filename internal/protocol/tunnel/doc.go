@@ -11,8 +11,8 @@
 // Each direction, each source address and DNS have a share of the flows, so that none can block the others. At its limit, a TCP flow is
 // rejected, and a UDP flow replaces the oldest unanswered one.
 //
-// A link has one tunnel for the pods' TCP flows, and one for UDP and DNS, so that these do not queue behind bulk TCP. It has a third if the
-// host pulls images through it.
+// A link has one tunnel for the pods' TCP flows, and one for UDP, ICMP and DNS, so that these do not queue behind bulk TCP. It has a third
+// if the host pulls images through it.
 //
 // # Buffers
 //
@@ -58,6 +58,8 @@
 //   - TCP flows share 32 MiB of buffers, plus 16 KiB per flow, and UDP and DNS share 4 MiB. A TCP flow that sends 8 MiB within a second
 //     gets larger buffers until it ends, and these take at most a quarter of the shared memory. Between nodes and gateways, 1 MiB is
 //     enough.
+//   - A UDP flow queues 32 KiB, and takes up to 1 MiB per direction from the shared memory for a burst. Its socket's buffer shrinks
+//     while that queue is full.
 //   - The replay buffer holds 8 MiB for TCP and 2 MiB for UDP. Up to 9 MiB of each wait for earlier data.
 //   - At most 1,500 TCP flows hold data that is not being read. Beyond that, the pod with the most flows loses its newest stalled ones.
 //

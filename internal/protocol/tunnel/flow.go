@@ -24,8 +24,6 @@ const (
 	chunkBytes = networkpb.ChunkBytes
 	// maxQueued is the amount of unsent data at which a flow's sender blocks.
 	maxQueued = 32 << 10
-	// maxDatagramBacklog is the amount of received data at which a UDP flow drops datagrams.
-	maxDatagramBacklog = 128 << 10
 )
 
 // Target identifies a flow as the pod addressed it.
@@ -42,7 +40,7 @@ type AbortError networkpb.Reason
 
 func (e AbortError) Error() string { return "flow aborted: " + reasonLabel(networkpb.Reason(e)) }
 
-// Flow is one TCP connection or UDP session in a tunnel.
+// Flow is one TCP connection, UDP session or ICMP echo in a tunnel.
 type Flow struct {
 	Target
 	session *Session
@@ -79,6 +77,8 @@ type Flow struct {
 	urgent int // number of frames in the urgent queue that the outbox must not overtake
 	sent   int // bytes since the last sweep
 	fast   bool
+	// borrowed is the part of charged that pays for the queued datagrams beyond maxQueued.
+	borrowed int
 
 	// Receiving. The window is the sum of the peer's credit, the data in flight, buffered and unreturned.
 	inbox      [][]byte
@@ -134,12 +134,8 @@ func (f *Flow) AwaitConfirmation() error {
 func (f *Flow) Send(data []byte) error {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
-	if a := f.session.opts.Account; a != nil && !f.isStream() && f.err == nil && f.queued > 0 {
-		if a.waiting >= a.limits.Stalled {
-			return nil // the datagram is dropped, because the socket of each waiting flow fills its buffer
-		}
-		a.waiting++
-		defer func() { a.waiting-- }()
+	if !f.isStream() {
+		return f.sendDatagram(data)
 	}
 	limit := maxQueued
 	if f.fast {
@@ -152,24 +148,12 @@ func (f *Flow) Send(data []byte) error {
 		if f.err != nil {
 			return f.err
 		}
-		n := len(data)
-		if f.isStream() {
-			n = min(n, f.credit, chunkBytes)
-			f.credit -= n
-		}
+		n := min(len(data), f.credit, chunkBytes)
+		f.credit -= n
 		f.enqueueData(data[:n:n])
 		if data = data[n:]; len(data) == 0 {
 			return nil
 		}
-	}
-}
-
-// Offer queues a datagram, or drops it if the queue is full. It takes ownership of datagram.
-func (f *Flow) Offer(datagram []byte) {
-	f.session.mu.Lock()
-	defer f.session.mu.Unlock()
-	if f.err == nil && f.queued < maxQueued {
-		f.enqueueData(datagram)
 	}
 }
 
@@ -258,6 +242,9 @@ func (f *Flow) Close() {
 		f.fail(networkpb.Reason_REASON_UNSPECIFIED)
 	}
 	f.abort(networkpb.Reason_REASON_UNSPECIFIED)
+	if !f.isStream() {
+		f.countUndelivered()
+	}
 	f.closed, f.inbox = true, nil
 	f.session.remove(f)
 }
@@ -317,12 +304,7 @@ func (f *Flow) buffer(data []byte) error {
 	f.session.opts.Metrics.received.Add(float64(len(data)))
 	f.session.idleSweeps = 0
 	if !f.isStream() {
-		f.touch(false)
-		// The pod's usage counts twice, so that one pod never holds more than half of the budget.
-		if a := f.session.account; f.charged < maxDatagramBacklog && a.total.used+f.usage.used+cost(data) <= a.limits.Budget {
-			f.inbox = append(f.inbox, data)
-			f.charge(cost(data))
-		}
+		f.bufferDatagram(data)
 		return nil
 	}
 	if f.buffered += len(data); f.buffered+f.unreturned > f.window {

@@ -21,7 +21,7 @@ type Limits struct {
 	// Stalled limits the flows that hold data without making progress. Each pins socket buffers. In a shared Account, it also
 	// limits the UDP flows that wait for queue space; the others drop datagrams instead.
 	Stalled int
-	// Budget limits, in bytes, the windows beyond their initial size, the buffers of fast flows and the received datagrams.
+	// Budget limits, in bytes, the windows beyond their initial size, the buffers of fast flows and the backlogs of datagrams.
 	Budget int
 	// Replay limits, in bytes, the frames that a Resumable keeps until its peer has received them. It must stay below maxSpanBytes.
 	Replay int

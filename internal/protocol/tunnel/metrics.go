@@ -27,9 +27,29 @@ const (
 	DNSFailed       DNSResult = "failed"
 )
 
+// DropReason is why a datagram was dropped.
+type DropReason string
+
+// The values of the label "reason" of dropped datagrams.
+const (
+	// DropQueueFull means that the flow's backlog or the shared memory was exhausted.
+	DropQueueFull DropReason = "queue_full"
+	// DropSocketFull means that the kernel dropped the datagram at a relay's socket.
+	DropSocketFull DropReason = "socket_full"
+	// DropUndeliverable means that the flow was rejected or had ended, or that the link was down.
+	DropUndeliverable DropReason = "undeliverable"
+	// DropRateLimit applies only to echo requests.
+	DropRateLimit DropReason = "rate_limit"
+)
+
 var (
+	dropReasons    = []DropReason{DropQueueFull, DropSocketFull, DropUndeliverable, DropRateLimit}
 	dnsResults     = []DNSResult{DNSCached, DNSForwarded, DNSLocal, DNSStale, DNSHostResolver, DNSFailed}
-	protocolLabels = map[networkpb.Protocol]string{networkpb.Protocol_PROTOCOL_TCP: "tcp", networkpb.Protocol_PROTOCOL_UDP: "udp"}
+	protocolLabels = map[networkpb.Protocol]string{
+		networkpb.Protocol_PROTOCOL_TCP:  "tcp",
+		networkpb.Protocol_PROTOCOL_UDP:  "udp",
+		networkpb.Protocol_PROTOCOL_ICMP: "icmp",
+	}
 )
 
 // maxWarnings limits the warnings that wait for a tunnel.
@@ -40,9 +60,12 @@ const maxWarnings = 16
 type Metrics struct {
 	// Warned is set when the peer reports a warning. The node fetches the warnings from the host, and resets it.
 	Warned atomic.Bool
+	// ReportDrops adds the dropped datagrams to the reports. The host sets it before it uses the Metrics.
+	ReportDrops bool
 
 	flows                                *prometheus.GaugeVec
 	total, resets, dials, queries, bytes *prometheus.CounterVec
+	drops                                *prometheus.CounterVec
 	sent, received, resumptions          prometheus.Counter
 	lanes                                prometheus.Gauge
 
@@ -64,6 +87,7 @@ func NewMetrics(registerer prometheus.Registerer) *Metrics {
 		resets:  counter("tombolo_network_flow_resets_total", "reason", "Number of pod flows that were reset after they were established or because of a limit, by reason."),
 		dials:   counter("tombolo_network_dial_errors_total", "reason", "Number of pod flows that were rejected or failed to connect, by reason."),
 		queries: counter("tombolo_network_dns_queries_total", "result", "Number of pod queries to the cluster DNS address, by source of the answer."),
+		drops:   counter("tombolo_network_dropped_datagrams_total", "reason", "Number of pod datagrams that the relays dropped, by reason. A node includes those of its host."),
 		bytes:   bytes, sent: bytes.WithLabelValues("sent"), received: bytes.WithLabelValues("received"),
 		resumptions: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_network_tunnel_resumptions_total",
@@ -77,14 +101,35 @@ func NewMetrics(registerer prometheus.Registerer) *Metrics {
 	for _, reason := range []networkpb.Reason{networkpb.Reason_REASON_FLOW_LIMIT, networkpb.Reason_REASON_MEMORY_LIMIT} {
 		m.resets.WithLabelValues(reasonLabel(reason))
 	}
+	for _, reason := range dropReasons {
+		m.drops.WithLabelValues(string(reason))
+	}
 	m.Register(registerer)
 	return m
+}
+
+// DropsOnly returns the Metrics for another hop of the flows that m counts. Only its dropped datagrams are added to m.
+func (m *Metrics) DropsOnly() *Metrics {
+	hop := NewMetrics(nil)
+	hop.drops = m.drops
+	return hop
+}
+
+// Dropped counts dropped datagrams.
+func (m *Metrics) Dropped(reason DropReason, count int) {
+	if count <= 0 {
+		return
+	}
+	m.drops.WithLabelValues(string(reason)).Add(float64(count))
+	if m.ReportDrops {
+		m.updateReport(func(r *networkpb.Report) { r.DroppedDatagrams[string(reason)] += uint64(count) }) //nolint:gosec // positive
+	}
 }
 
 // Register registers the metrics, unless registerer is nil.
 func (m *Metrics) Register(registerer prometheus.Registerer) {
 	if registerer != nil {
-		registerer.MustRegister(m.flows, m.total, m.resets, m.dials, m.queries, m.resumptions, m.lanes, m.bytes)
+		registerer.MustRegister(m.flows, m.total, m.resets, m.dials, m.queries, m.resumptions, m.lanes, m.bytes, m.drops)
 	}
 }
 
@@ -107,7 +152,7 @@ func (m *Metrics) updateReport(update func(*networkpb.Report)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.report == nil {
-		m.report = &networkpb.Report{DnsQueries: map[string]uint64{}}
+		m.report = &networkpb.Report{DnsQueries: map[string]uint64{}, DroppedDatagrams: map[string]uint64{}}
 	}
 	update(m.report)
 }
@@ -125,6 +170,9 @@ func (m *Metrics) addReport(report *networkpb.Report) {
 		if slices.Contains(dnsResults, DNSResult(result)) {
 			m.queries.WithLabelValues(result).Add(float64(count))
 		}
+	}
+	for _, reason := range dropReasons {
+		m.drops.WithLabelValues(string(reason)).Add(float64(report.GetDroppedDatagrams()[string(reason)]))
 	}
 	if len(report.GetWarnings()) > 0 {
 		m.Warned.Store(true)

@@ -4,15 +4,11 @@
 package tunnel
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net"
-	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -26,10 +22,7 @@ const (
 	socketBuffer = 64 << 10
 	// drainTimeout is how long data that preceded a reset may take to be delivered.
 	drainTimeout = time.Second
-	maxDatagram  = 64 << 10
 )
-
-var buffers = sync.Pool{New: func() any { return new([maxDatagram]byte) }}
 
 // RelayTCP copies data between the flow and conn, and passes half-closes and resets through. It closes both.
 func (f *Flow) RelayTCP(conn *net.TCPConn) {
@@ -76,62 +69,5 @@ func (f *Flow) RelayTCP(conn *net.TCPConn) {
 		f.Abort(networkpb.Reason_REASON_RESET)
 	} else {
 		_ = conn.SetLinger(-1)
-	}
-}
-
-// RelayUDP copies datagrams between the flow and a connected socket until the flow ends or the socket fails. It closes both.
-func (f *Flow) RelayUDP(conn *net.UDPConn) {
-	defer f.Close()
-	raw, err := conn.SyscallConn()
-	if err != nil {
-		conn.Close()
-		return
-	}
-	var upload sync.WaitGroup
-	upload.Go(func() {
-		_ = f.copyFrom(raw)
-		f.Abort(networkpb.Reason_REASON_REFUSED) // the socket reports ICMP errors as read errors
-	})
-	_ = f.copyTo(conn)
-	f.Abort(networkpb.Reason_REASON_REFUSED)
-	conn.Close()
-	upload.Wait()
-}
-
-func (f *Flow) copyTo(conn net.Conn) error {
-	for {
-		data, err := f.Receive()
-		if err == nil {
-			_, err = conn.Write(data)
-		}
-		if err != nil {
-			return err
-		}
-	}
-}
-
-// copyFrom sends the socket's datagrams to the flow. It holds no buffer while it waits, so an idle flow costs little memory.
-func (f *Flow) copyFrom(raw syscall.RawConn) error {
-	var data []byte
-	var readErr error
-	read := func(fd uintptr) (done bool) {
-		buffer := buffers.Get().(*[maxDatagram]byte) //nolint:errcheck // the pool holds only this type
-		defer buffers.Put(buffer)
-		var n int
-		n, readErr = unix.Read(int(fd), buffer[:])
-		data = bytes.Clone(buffer[:max(n, 0)])
-		return !errors.Is(readErr, unix.EAGAIN)
-	}
-	for {
-		waitErr := raw.Read(read)
-		switch err := cmp.Or(waitErr, readErr); {
-		case errors.Is(err, unix.EINTR):
-			continue
-		case err != nil:
-			return err
-		}
-		if err := f.Send(data); err != nil {
-			return err
-		}
 	}
 }

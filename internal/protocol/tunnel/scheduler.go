@@ -76,6 +76,7 @@ func (s *scheduler) next(urgent bool, bulkBytes int) (frames []*networkpb.Frame)
 		size += cost(q.frame.GetData())
 		if q.flow != nil {
 			q.flow.queued -= q.cost
+			q.flow.chargeQueue()
 			q.flow.changed.Broadcast()
 		}
 	}

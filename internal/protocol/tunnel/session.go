@@ -70,6 +70,8 @@ type Session struct {
 	pods     map[netip.Addr]*pod
 	out      scheduler
 	sent     *replay // nil unless the Session belongs to a Resumable
+	// carriesTCP is set by the first TCP flow other than DNS. Until then, data for a flow that has ended counts as a dropped datagram.
+	carriesTCP bool
 	// idleSweeps counts the sweeps since a flow last opened, sent or received data.
 	idleSweeps int
 
@@ -222,6 +224,7 @@ func (s *Session) add(id uint64, t Target, own bool) *Flow {
 	f.changed.L = s.mu
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.pod.flows++
+	s.carriesTCP = s.carriesTCP || f.isStream() && !t.IsDNS()
 	s.idleSweeps = 0
 	s.flows[id], s.pods[t.Source.Addr()] = f, f.pod
 	s.opts.Metrics.opened(t.Protocol)
@@ -284,6 +287,8 @@ func (s *Session) handleFrames(frames []*networkpb.Frame, now time.Time) error {
 		default:
 			if f := s.flows[frame.GetFlow()]; f != nil && f.err == nil {
 				err = f.handle(frame)
+			} else if len(frame.GetData()) > 0 && !s.carriesTCP {
+				s.opts.Metrics.Dropped(DropUndeliverable, 1)
 			}
 		}
 		if err != nil {

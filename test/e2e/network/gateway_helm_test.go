@@ -101,7 +101,7 @@ func requireConfinedGateway(f *framework.Fixture) {
 	framework.Must(f.T, err)
 	const kept = 1<<unix.CAP_NET_ADMIN | 1<<unix.CAP_NET_BIND_SERVICE
 	for _, want := range []string{
-		fmt.Sprintf("CapPrm:\t%016x\n", kept), fmt.Sprintf("CapBnd:\t%016x\n", kept|1<<unix.CAP_SYS_ADMIN), "NoNewPrivs:\t1\n", "Seccomp:\t2\n",
+		fmt.Sprintf("CapPrm:\t%016x\n", kept), fmt.Sprintf("CapBnd:\t%016x\n", kept|1<<unix.CAP_NET_RAW|1<<unix.CAP_SYS_ADMIN), "NoNewPrivs:\t1\n", "Seccomp:\t2\n",
 	} {
 		if !strings.Contains(string(status), want) {
 			f.Errorf("the status of the gateway's process lacks %q:\n%s", want, status)

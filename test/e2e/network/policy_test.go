@@ -121,15 +121,11 @@ func allowingSpec(m *testnet.Mesh) networkingv1.NetworkPolicySpec {
 // policyVerdict returns an error unless a path works or is denied, as given.
 func policyVerdict(m *testnet.Mesh, p policyPath, allowed bool) error {
 	m.Helper()
-	switch {
-	case allowed:
-		_, err := m.Probe(p.from, p.args)
-		return err
-	case !p.local && strings.HasPrefix(p.args, "name udp"):
-		return m.CheckFailure(p.from, p.args, "timeout") // a node drops the datagrams that it denies
-	default:
+	if !allowed {
 		return m.CheckFailure(p.from, p.args, "connection refused")
 	}
+	_, err := m.Probe(p.from, p.args)
+	return err
 }
 
 // awaitVerdicts probes several paths at a time, because some wait for a timeout.

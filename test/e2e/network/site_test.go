@@ -58,7 +58,7 @@ func testConsent(l testnet.Site) {
 
 func testDirect(l testnet.Site) {
 	l.AwaitRoute(true)
-	_, err := testnet.ExecIn(l.FixtureOn(l.East), l.ClientPod.Pod, "ping", "-c1", "-W10", l.ServerPod.IP) // the link carries no ICMP
+	_, err := testnet.ExecIn(l.FixtureOn(l.East), l.ClientPod.Pod, "ping", "-c1", "-W10", l.ServerPod.IP)
 	framework.Must(l.T, err)
 	testnet.CreateService(l.Fixture, "headless", "server", func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
 	l.AwaitSource(l.ClientPod, testnet.Address("headless", testnet.BackendPort), l.ServerPod)

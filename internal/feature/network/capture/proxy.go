@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
@@ -25,15 +26,18 @@ import (
 // errorDelay keeps a persistent socket error, such as a lack of file descriptors, from spinning a loop.
 const errorDelay = 100 * time.Millisecond
 
-// Options configure a Proxy. Only Dropping is optional.
+// Options configure a Proxy. Dropping, ICMP and Metrics are optional.
 type Options struct {
 	Namespace *router.Namespace
 	// Open starts a flow on the current tunnel, or fails if there is none.
 	Open func(tunnel.Target) (*tunnel.Flow, error)
 	// Dropping is called before the SYN of a flow that was interrupted is dropped.
 	Dropping func(tunnel.Target)
-	Clock    clock.WithDelayedExecution
-	Logger   *slog.Logger
+	// ICMP is run by the Proxy.
+	ICMP    *icmprelay.Relay
+	Metrics *tunnel.Metrics
+	Clock   clock.WithDelayedExecution
+	Logger  *slog.Logger
 }
 
 // Proxy serves the diverted traffic of one router.
@@ -47,16 +51,23 @@ type Proxy struct {
 
 	mu         sync.Mutex
 	handshakes map[tunnel.Target]*handshake
-	datagrams  map[tunnel.Target]*tunnel.Flow
+	datagrams  map[tunnel.Target]*session
 }
 
 // Start opens the listeners and the queue.
 func Start(o Options) (*Proxy, error) {
+	if o.Metrics == nil {
+		o.Metrics = tunnel.NewMetrics(nil)
+	}
+	if o.ICMP == nil {
+		o.ICMP = icmprelay.New(o.Metrics, o.Clock)
+	}
 	p := &Proxy{
 		opts: o, log: ratelog.New(o.Logger, o.Clock),
-		handshakes: map[tunnel.Target]*handshake{}, datagrams: map[tunnel.Target]*tunnel.Flow{},
+		handshakes: map[tunnel.Target]*handshake{}, datagrams: map[tunnel.Target]*session{},
 	}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
+	p.running.Go(func() { o.ICMP.Run(p.ctx, p.open) })
 	err := o.Namespace.Do(func() error {
 		err := p.listen("4")
 		if err == nil && router.SupportsIPv6() {

@@ -26,8 +26,8 @@ const (
 	// handshakeTimeout bounds the time from a SYN to its accepted connection. It exceeds the node's dial timeout, so it expires
 	// only on a silent link. The client's next retransmission then starts another handshake.
 	handshakeTimeout = 20 * time.Second
-	// headerBytes covers the longest IPv4 header and the ports.
-	headerBytes  = 64
+	// headerBytes covers the longest IPv4 header, the ports and the sequence number.
+	headerBytes  = 68
 	queueBuffer  = 8 << 20
 	bindAttempts = 20
 	// While the link is down, a SYN is tried again every retryPeriod, because the client's backoff grows to many seconds. retryTime ends
@@ -67,7 +67,7 @@ func (p *Proxy) bindQueue() error {
 	_, _ = queue.Con.SetReadBuffer(queueBuffer), queue.SetOption(netlink.NoENOBUFS, true)
 	err = queue.RegisterWithErrorFunc(p.ctx, func(packet nfqueue.Attribute) int {
 		if packet.PacketID != nil && packet.Payload != nil {
-			p.hold(heldSYN{queue, *packet.PacketID}, *packet.Payload)
+			p.hold(heldSYN{queue: queue, id: *packet.PacketID}, *packet.Payload)
 		}
 		return 0
 	}, func(err error) int {
@@ -87,8 +87,9 @@ func (p *Proxy) bindQueue() error {
 
 // heldSYN is a packet in the queue. A verdict fails only if the queue is closed, which drops the packet.
 type heldSYN struct {
-	queue *nfqueue.Nfqueue
-	id    uint32
+	queue    *nfqueue.Nfqueue
+	id       uint32
+	sequence uint32
 }
 
 func (s heldSYN) approve() {
@@ -106,6 +107,12 @@ func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
 			p.opts.Dropping(target)
 		}
 		s.drop()
+	case networkpb.Reason_REASON_UNREACHABLE: // a reset would suggest a live machine, as to Java's isReachable
+		if p.opts.ICMP.RejectSYN(target, s.sequence) {
+			s.drop()
+		} else {
+			s.refuse()
+		}
 	default:
 		s.refuse()
 	}
@@ -113,11 +120,12 @@ func (p *Proxy) fail(s heldSYN, target tunnel.Target, err error) {
 
 // hold opens a flow for a SYN. It does not block.
 func (p *Proxy) hold(syn heldSYN, packet []byte) {
-	target, ok := parseSYN(packet)
+	target, sequence, ok := parseSYN(packet)
 	if !ok {
 		syn.refuse()
 		return
 	}
+	syn.sequence = sequence
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if pending := p.handshakes[target]; pending != nil { // a retransmission
@@ -243,8 +251,8 @@ func newTarget(protocol networkpb.Protocol, source, destination netip.AddrPort) 
 	return tunnel.Target{Protocol: protocol, Source: unmap(source), Destination: unmap(destination)}
 }
 
-// parseSYN reads the addresses and ports of a TCP packet. It rejects IPv6 extension headers.
-func parseSYN(packet []byte) (tunnel.Target, bool) {
+// parseSYN reads the addresses, the ports and the sequence number of a TCP packet. It rejects IPv6 extension headers.
+func parseSYN(packet []byte) (tunnel.Target, uint32, bool) {
 	var addresses, ports []byte
 	switch {
 	case len(packet) >= 20 && packet[0]>>4 == 4:
@@ -252,11 +260,12 @@ func parseSYN(packet []byte) (tunnel.Target, bool) {
 	case len(packet) >= 40 && packet[0]>>4 == 6 && packet[6] == router.TCP:
 		addresses, ports = packet[8:40], packet[40:]
 	}
-	if len(ports) < 4 {
-		return tunnel.Target{}, false
+	if len(ports) < 8 {
+		return tunnel.Target{}, 0, false
 	}
 	source, _ := netip.AddrFromSlice(addresses[:len(addresses)/2])
 	destination, _ := netip.AddrFromSlice(addresses[len(addresses)/2:])
-	return newTarget(networkpb.Protocol_PROTOCOL_TCP,
-		netip.AddrPortFrom(source, binary.BigEndian.Uint16(ports)), netip.AddrPortFrom(destination, binary.BigEndian.Uint16(ports[2:]))), true
+	target := newTarget(networkpb.Protocol_PROTOCOL_TCP,
+		netip.AddrPortFrom(source, binary.BigEndian.Uint16(ports)), netip.AddrPortFrom(destination, binary.BigEndian.Uint16(ports[2:])))
+	return target, binary.BigEndian.Uint32(ports[4:]), true
 }

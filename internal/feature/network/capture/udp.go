@@ -5,9 +5,9 @@ package capture
 
 import (
 	"bytes"
-	"errors"
 	"net"
 	"net/netip"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 
@@ -16,18 +16,23 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
-// listenerBuffer holds a burst of datagrams from new sockets, each of which waits while its session starts.
-const listenerBuffer = 2 << 20
-
 // receive handles the datagrams that belong to no session socket yet.
 func (p *Proxy) receive(listener *net.UDPConn) {
-	if raw, err := listener.SyscallConn(); err == nil { // the default size only drops more of a burst
-		_ = raw.Control(func(fd uintptr) {
-			_ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, listenerBuffer)
-		})
-	}
+	queue := tunnel.NewReceiveBuffer(listener, p.opts.Metrics)
 	buffer, control := make([]byte, 64<<10), make([]byte, unix.CmsgSpace(unix.SizeofSockaddrInet6))
+	// The newest session starts after the listener has passed on its datagrams, so that its first burst stays in order.
+	var newest *session
+	startNewest := func() {
+		if s := newest; s != nil {
+			p.running.Go(func() { p.relayUDP(s) })
+		}
+		newest = nil
+	}
+	defer startNewest()
 	for {
+		if newest != nil && queue.IsEmpty() {
+			startNewest()
+		}
 		n, controlLength, _, source, err := listener.ReadMsgUDPAddrPort(buffer, control)
 		if err != nil {
 			if p.survives(err) {
@@ -35,33 +40,59 @@ func (p *Proxy) receive(listener *net.UDPConn) {
 			}
 			return
 		}
+		queue.CountDrops()
 		destination, ok := originalDestination(control[:controlLength])
 		if !ok {
 			continue
 		}
-		if flow := p.session(newTarget(networkpb.Protocol_PROTOCOL_UDP, source, destination)); flow != nil {
-			flow.Offer(bytes.Clone(buffer[:n]))
+		target := newTarget(networkpb.Protocol_PROTOCOL_UDP, source, destination)
+		s := p.findSession(target)
+		if s != newest {
+			startNewest()
 		}
+		if s == nil {
+			s = p.openSession(target)
+			newest = s
+		}
+		if s == nil {
+			p.opts.Metrics.Dropped(tunnel.DropUndeliverable, 1)
+			continue
+		}
+		s.flow.Offer(bytes.Clone(buffer[:n]))
 	}
 }
 
-// session returns the flow of a UDP 4-tuple, and starts one if needed. It returns nil if the datagram must be dropped.
-func (p *Proxy) session(target tunnel.Target) *tunnel.Flow {
+// session is the flow of a UDP 4-tuple. Its socket sends replies from the original destination, and TPROXY prefers that socket for the
+// client's further datagrams.
+type session struct {
+	flow *tunnel.Flow
+	conn *net.UDPConn
+}
+
+// findSession returns the session of a target, or nil if it has none whose flow is open.
+func (p *Proxy) findSession(target tunnel.Target) *session {
 	p.mu.Lock()
-	flow := p.datagrams[target]
-	p.mu.Unlock()
-	if flow != nil && flow.Context().Err() == nil {
-		return flow
+	defer p.mu.Unlock()
+	if s := p.datagrams[target]; s != nil && s.flow.Context().Err() == nil {
+		return s
 	}
+	return nil
+}
+
+// openSession returns a session that the caller must pass to relayUDP, or nil if the datagram must be dropped.
+func (p *Proxy) openSession(target tunnel.Target) *session {
 	flow, err := p.open(target)
 	if err != nil {
+		p.opts.ICMP.RejectUDP(target, tunnel.ReasonOf(err))
 		return nil
 	}
-	// The session socket sends replies from the original destination, and TPROXY prefers it for the pod's further datagrams.
-	var conn net.Conn
+	dialer := net.Dialer{Control: func(network, address string, raw syscall.RawConn) error {
+		tunnel.AllowBursts(raw)
+		return transparent(network, address, raw)
+	}}
+	s := &session{flow: flow}
 	err = p.opts.Namespace.Do(func() (err error) {
-		dialer := net.Dialer{LocalAddr: net.UDPAddrFromAddrPort(target.Destination), Control: transparent}
-		conn, err = dialer.DialContext(p.ctx, "udp", target.Source.String())
+		s.conn, err = dialer.DialUDP(p.ctx, "udp", target.Destination, target.Source)
 		return err
 	})
 	if err != nil {
@@ -71,22 +102,26 @@ func (p *Proxy) session(target tunnel.Target) *tunnel.Flow {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.datagrams[target] = flow
-	p.running.Go(func() {
-		flow.RelayUDP(conn.(*net.UDPConn)) //nolint:errcheck // the network is UDP
-		// The destination may no longer be captured, but a busy client would keep its conntrack mark forever.
-		if _, err := flow.Receive(); errors.Is(err, tunnel.AbortError(networkpb.Reason_REASON_UNKNOWN_DESTINATION)) {
-			if err := p.opts.Namespace.Do(func() error { return router.ForgetFlow(router.UDP, target.Source, target.Destination) }); err != nil {
-				p.log.Warn("Failed to delete a conntrack entry", "error", err)
-			}
+	p.datagrams[target] = s
+	return s
+}
+
+// relayUDP serves a session until it ends, and passes the destination's error to the client.
+func (p *Proxy) relayUDP(s *session) {
+	target := s.flow.Target
+	reason := s.flow.RelayUDP(s.conn)
+	p.opts.ICMP.RejectUDP(target, reason)
+	// The destination may no longer be captured, but a busy client would keep its conntrack mark forever.
+	if reason == networkpb.Reason_REASON_UNKNOWN_DESTINATION || reason == networkpb.Reason_REASON_UNREACHABLE {
+		if err := p.opts.Namespace.Do(func() error { return router.ForgetFlow(router.UDP, target.Source, target.Destination) }); err != nil {
+			p.log.Warn("Failed to delete a conntrack entry", "error", err)
 		}
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		if p.datagrams[target] == flow {
-			delete(p.datagrams, target)
-		}
-	})
-	return flow
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.datagrams[target] == s {
+		delete(p.datagrams, target)
+	}
 }
 
 func originalDestination(control []byte) (netip.AddrPort, bool) {

@@ -5,7 +5,8 @@
 // the node that holds its destination. kube-proxy has already chosen the backend, so the gateway knows nothing about Services.
 //
 // The gateway is a router namespace without pods. Capturing in the node's own namespace would need no CAP_SYS_ADMIN, but TPROXY does not
-// work behind a bridge with br_netfilter. The gateway pins one thread in its namespace and then drops that capability.
+// work behind a bridge with br_netfilter. The gateway pins one thread in its namespace and then drops that capability. It drops
+// CAP_NET_RAW too, once it has the raw sockets for ICMP.
 //
 // # Objects on the node
 //

@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -59,6 +60,7 @@ type gateway struct {
 	hello     atomic.Pointer[networkpb.PeerHello]
 	renewAt   time.Time
 	metrics   *tunnel.Metrics
+	icmp      *icmprelay.Relay
 	pods      *localPods // nil without NodeName
 }
 
@@ -71,13 +73,18 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	r, err := router.NewGateway(router.UsableCIDRs(o.Pool))
 	if errors.Is(err, unix.EPERM) {
-		return fmt.Errorf("%w; run the gateway on the host network with the capabilities NET_ADMIN, NET_BIND_SERVICE and SYS_ADMIN", err)
+		return fmt.Errorf("%w; run the gateway on the host network with the capabilities NET_ADMIN, NET_BIND_SERVICE, NET_RAW and SYS_ADMIN", err)
 	} else if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, g.closeRouter(ctx, r)) }()
-	if err := dropSysAdmin(); err != nil {
-		o.Logger.Warn("Failed to drop CAP_SYS_ADMIN", "error", err)
+	g.icmp = icmprelay.New(g.metrics, o.Clock)
+	defer g.icmp.Close()
+	if err := g.icmp.Listen(r.Router); err != nil {
+		o.Logger.Warn("Failed to relay ICMP, so this node cannot ping the pods on hosts", "error", err)
+	}
+	if err := dropSetupCapabilities(); err != nil {
+		o.Logger.Warn("Failed to drop CAP_SYS_ADMIN and CAP_NET_RAW", "error", err)
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -104,6 +111,8 @@ func Run(ctx context.Context, o Options) (err error) {
 		Namespace: r.Namespace,
 		Open:      drainer.GateOpen(client.Open),
 		Dropping:  g.forgetAttempt,
+		ICMP:      g.icmp,
+		Metrics:   g.metrics,
 		Clock:     o.Clock,
 		Logger:    o.Logger,
 	})
@@ -175,16 +184,16 @@ func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed ch
 	}
 }
 
-// dropSysAdmin removes CAP_SYS_ADMIN from all threads, before the process handles any traffic.
-func dropSysAdmin() error {
+// dropSetupCapabilities removes CAP_SYS_ADMIN and CAP_NET_RAW from all threads, before the process handles any traffic.
+func dropSetupCapabilities() error {
 	header, data := &unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, new([2]unix.CapUserData)
 	if err := unix.Capget(header, &data[0]); err != nil {
 		return err
 	}
-	const sysAdmin = 1 << unix.CAP_SYS_ADMIN
-	data[0].Effective &^= sysAdmin
-	data[0].Permitted &^= sysAdmin
-	data[0].Inheritable &^= sysAdmin
+	const dropped = 1<<unix.CAP_SYS_ADMIN | 1<<unix.CAP_NET_RAW
+	data[0].Effective &^= dropped
+	data[0].Permitted &^= dropped
+	data[0].Inheritable &^= dropped
 	//nolint:gosec // capset takes pointers
 	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_CAPSET, uintptr(unsafe.Pointer(header)), uintptr(unsafe.Pointer(data)), 0); errno != 0 {
 		return errno

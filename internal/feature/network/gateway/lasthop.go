@@ -11,6 +11,7 @@ import (
 	"os"
 	"sync"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -27,6 +28,8 @@ type lastHopRouter interface {
 type lastHop struct {
 	router lastHopRouter
 	pods   *localPods
+	icmp   *icmprelay.Relay
+	ports  *tunnel.SourcePorts
 	// ciliumDevice is the path in sysfs that exists if the node has Cilium.
 	ciliumDevice string
 }
@@ -44,7 +47,11 @@ func (h lastHop) serve(flow *tunnel.Flow) {
 		flow.Abort(reason)
 		return
 	}
-	flow.Connect(h.router.LastHopDialer(flow.Protocol.Network(), flow.Source.Addr(), flow.Destination.Addr()), flow.Destination)
+	if flow.Protocol == networkpb.Protocol_PROTOCOL_ICMP {
+		h.icmp.Serve(flow, flow.Source.Addr())
+		return
+	}
+	h.ports.Connect(flow, h.router.LastHopDialer(flow.Protocol.Network(), flow.Source.Addr(), flow.Destination.Addr()))
 }
 
 // refusal returns why the gateway must not dial a target, or REASON_UNSPECIFIED.
@@ -77,7 +84,7 @@ func (g *gateway) attach(ctx context.Context, running *sync.WaitGroup, r *router
 		listener.Close()
 		return err
 	}
-	hop := lastHop{router: r, pods: g.pods, ciliumDevice: "/sys/class/net/cilium_host"}
+	hop := lastHop{router: r, pods: g.pods, icmp: g.icmp, ports: &tunnel.SourcePorts{}, ciliumDevice: "/sys/class/net/cilium_host"}
 	token := func() string { return g.hello.Load().GetToken() }
 	running.Go(func() {
 		peer.ServeNodes(ctx, listener, token, peer.ServerOptions{

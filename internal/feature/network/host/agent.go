@@ -93,8 +93,8 @@ type Agent struct {
 	// instance is InspectResponse.tunnel_instance.
 	instance           uint64
 	streams, datagrams atomic.Pointer[hostTunnel]
-	// inbound is the router while it takes flows from the node.
-	inbound atomic.Pointer[router.Router]
+	// inbound is the data plane while it takes flows from the node.
+	inbound atomic.Pointer[dataPlane]
 
 	mu     sync.Mutex
 	router *router.Router // nil until Configure needs one
@@ -110,6 +110,7 @@ type Agent struct {
 // New returns an Agent, which is idle until the node configures it.
 func New(o Options) *Agent {
 	a := &Agent{opts: o, log: ratelog.New(o.Logger, o.Clock), metrics: tunnel.NewMetrics(o.Registerer), state: state{lists: newLists()}}
+	a.metrics.ReportDrops = true
 	a.drainer = tunnel.NewDrainer(o.Clock, o.Logger)
 	a.ctx, a.cancel = context.WithCancel(context.Background())
 	if o.Lanes != nil {

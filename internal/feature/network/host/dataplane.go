@@ -12,6 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
@@ -21,6 +22,8 @@ import (
 type dataPlane struct {
 	router   *router.Router
 	proxy    *capture.Proxy
+	icmp     *icmprelay.Relay
+	ports    tunnel.SourcePorts
 	resolver *dnsproxy.Resolver
 	dns      *dnsproxy.Server
 	zone     atomic.Pointer[dnsproxy.Zone]
@@ -72,7 +75,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 		if err := a.router.EnableInbound(); err != nil {
 			p.warn(networkpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
 		} else {
-			a.inbound.Store(a.router)
+			a.inbound.Store(a.plane)
 		}
 	}
 	a.renewRemoteLocked()
@@ -84,16 +87,22 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 }
 
 func (a *Agent) startPlane() (*dataPlane, error) {
+	icmp := icmprelay.New(a.metrics, a.opts.Clock)
+	if err := icmp.Listen(a.router); err != nil {
+		a.opts.Logger.Warn("Failed to relay ICMP, so pings do not cross the link", "error", err)
+	}
 	proxy, err := capture.Start(capture.Options{
 		Namespace: a.router.Namespace,
 		Open:      a.drainer.GateOpen(a.openFlow),
+		ICMP:      icmp,
+		Metrics:   a.metrics,
 		Clock:     a.opts.Clock,
 		Logger:    a.opts.Logger,
 	})
 	if err != nil {
 		return nil, err
 	}
-	d := &dataPlane{router: a.router, proxy: proxy, redirector: router.Redirector{Router: a.router}}
+	d := &dataPlane{router: a.router, proxy: proxy, icmp: icmp, redirector: router.Redirector{Router: a.router}}
 	d.site = site{router: a.router, clock: a.opts.Clock, logFailure: a.logFailure}
 	d.resolver = dnsproxy.NewResolver(dnsproxy.Options{
 		Session: func() *tunnel.Session { return a.datagrams.Load().current() },

@@ -6,7 +6,6 @@ package host
 import (
 	"context"
 	"fmt"
-	"net"
 	"sync/atomic"
 	"time"
 
@@ -115,27 +114,10 @@ func (a *Agent) startResumable(request tunnel.Request, policy Policy) *tunnel.Ac
 }
 
 func (a *Agent) openFlow(target tunnel.Target) (*tunnel.Flow, error) {
-	if session := a.slot(target.Protocol).Load().current(); session != nil {
+	if session := a.slot(target.Protocol.Tunnel()).Load().current(); session != nil {
 		return session.Open(target)
 	}
 	return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
-}
-
-// serveInbound connects a flow that the node opened to a pod.
-func (a *Agent) serveInbound(flow *tunnel.Flow, policy Policy) {
-	switch r := a.inbound.Load(); {
-	case !policy.Inbound:
-		flow.Abort(networkpb.Reason_REASON_HOST_POLICY)
-	case r == nil: // the node opens its tunnels before it configures this process
-		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
-	case policy.HostInbound && r.IsHostAddress(flow.Destination.Addr()):
-		// The host could not route its reply to the client's address, so the connection comes from the host itself.
-		flow.Connect(net.Dialer{}, flow.Destination)
-	case !r.IsPodAddress(flow.Destination.Addr()):
-		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
-	default:
-		flow.Connect(r.PodDialer(flow.Protocol.Network(), flow.Source.Addr(), flow.Destination.Addr()), flow.Destination)
-	}
 }
 
 // linkResponds pings on the datagram tunnel, where no bulk TCP data delays the pong.

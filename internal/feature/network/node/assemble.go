@@ -20,12 +20,13 @@ func New(o Options) (*Controller, error) {
 	}
 	c := &Controller{opts: o, dialer: NewDialer(o.PodIPs, o.Clock), signal: &changeSignal{changed: make(chan struct{}, 1)}}
 	c.opts.Previous = nil // a stopped Controller must be garbage-collected
+	c.dialer.statuses = o.Statuses
 	c.assembleStatus()
 	c.assembleState()
 	c.tunnels = newTunnelManager(&o, c.dialer)
 	c.assemblePorts(identity)
 	if o.PreserveSourceIP {
-		c.dialer.preserver = newSourcePreserver(&o, identity, c.tunnels.traffic.drainer)
+		c.dialer.preserver = newSourcePreserver(&o, identity, c.tunnels.traffic)
 	}
 	return c, nil
 }
@@ -103,9 +104,11 @@ func (c *Controller) assembleState() {
 func (c *Controller) assemblePorts(identity *peer.Identity) {
 	o := &c.opts
 	drainer := c.tunnels.traffic.drainer
+	metrics := c.tunnels.traffic.metrics.DropsOnly()
 	c.listeners = &listeners{
 		nodeIP:  o.NodeIP,
 		accept:  drainer.GateAccept(c.dialer.serveService, endpointRemovalTime),
+		metrics: metrics,
 		running: &c.running,
 		clock:   o.Clock,
 		logger:  o.Logger,
@@ -121,6 +124,7 @@ func (c *Controller) assemblePorts(identity *peer.Identity) {
 		identity: identity,
 		cluster:  c.cluster,
 		accept:   drainer.GateAccept(c.dialer.ServePeer, 0),
+		metrics:  metrics,
 		running:  &c.running,
 		clock:    o.Clock,
 		logger:   o.Logger,

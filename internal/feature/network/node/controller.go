@@ -23,7 +23,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
-	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
 const (
@@ -132,7 +131,7 @@ func (c *Controller) Run(ctx context.Context) {
 	hello := &networkpb.PeerHello{Node: c.opts.NodeName}
 	peers := peer.NewClient(peer.ClientOptions{
 		Identity: c.peerPort.identity, Directory: c.cluster.directory.Load, Hello: func() *networkpb.PeerHello { return hello },
-		Metrics: tunnel.NewMetrics(nil), Clock: c.opts.Clock, Logger: c.opts.Logger, // the host's tunnel counts these flows
+		Metrics: c.tunnels.traffic.metrics.DropsOnly(), Clock: c.opts.Clock, Logger: c.opts.Logger,
 	})
 	defer peers.Close()
 	c.dialer.ToPeer = c.tunnels.traffic.drainer.Track(peers.Open)

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
@@ -38,7 +39,8 @@ type Dialer struct {
 	ToHost, ToPeer func(tunnel.Target) (*tunnel.Flow, error)
 
 	podIPs   func() []netip.Addr
-	clock    clock.Clock
+	statuses func() ([]*v1.Pod, bool) // Options.Statuses, or nil
+	clock    clock.WithDelayedExecution
 	table    atomic.Pointer[services.Table]
 	policies atomic.Pointer[netpolicy.Evaluator] // nil if NetworkPolicy is not enforced
 
@@ -72,7 +74,7 @@ type stickiness struct {
 }
 
 // NewDialer returns a Dialer whose clients must retry until it has a table. podIPs returns the IPs of the node's running pods.
-func NewDialer(podIPs func() []netip.Addr, clk clock.Clock) *Dialer {
+func NewDialer(podIPs func() []netip.Addr, clk clock.WithDelayedExecution) *Dialer {
 	d := &Dialer{podIPs: podIPs, clock: clk}
 	d.selections = &selections{sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}, receivers: map[*tunnel.Flow]netip.Addr{}}
 	d.table.Store(&services.Table{})

@@ -112,8 +112,8 @@
 //     public.
 //   - The cluster reaches a hostNetwork pod only with --host-network-inbound, and only at declared ports, because the host's other services
 //     belong to its owner.
-//   - When the far end of a connection with TCP keepalive stops responding, the application's settings apply on a kubelet node: 150 s in Go
-//     programs by default. Tombolo resets the connection after about 25 s, because the relay sees the probes, but not their count.
+//   - kube-proxy drops the traffic to a port that a Service lacks, or leaves it to the default route. Tombolo refuses it.
+//   - A datagram to a closed port behind one of the node's own NodePorts causes no ICMP error, because the node pod has no raw socket.
 //   - When the control plane marks a pod unready because its node is unreachable, local clients lose the backend if kube-proxy still sees
 //     the API. With Tombolo, clients on the host keep using it, because the pod still serves them.
 //

@@ -9,6 +9,9 @@ import (
 	"net/netip"
 	"time"
 
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -72,6 +75,8 @@ func (d *Dialer) serveService(flow *tunnel.Flow) {
 		return known || !table.MayBecomeReachable(flow.Destination.Addr())
 	})
 	switch {
+	case !known && d.table.Load().MayBecomeReachable(flow.Destination.Addr()): // no pod has the address
+		flow.Abort(networkpb.Reason_REASON_UNREACHABLE)
 	case !known:
 		flow.Abort(d.unknown(netip.Addr{}, networkpb.Reason_REASON_UNKNOWN_DESTINATION))
 	case len(backends.Addresses) == 0:
@@ -84,14 +89,18 @@ func (d *Dialer) serveService(flow *tunnel.Flow) {
 
 // forward applies the NetworkPolicies, and connects the flow to an endpoint: through the host, another node or a gateway, or directly.
 func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
-	table, next := d.table.Load(), tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
+	table := d.table.Load()
+	endpoint, known := d.translateHostPort(table, services.Destination{Protocol: flow.Protocol, Address: endpoint})
+	next := tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
 	local, toHost := networkpb.Contains(table.PodCIDRs, endpoint.Addr()), table.IsHost(endpoint.Addr())
 	kubeletAPI, isKubelet := table.KubeletAPI(services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	switch {
+	case !known:
+		flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
 	case toHost && !isKubelet && !table.HostPortOpen(services.Port{Protocol: flow.Protocol, Number: endpoint.Port()}):
 		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 	case local && !toHost && !d.await(flow.Context(), func() bool { return d.isPod(endpoint.Addr()) && d.policyKnows(endpoint.Addr()) }):
-		flow.Abort(d.unknown(endpoint.Addr(), networkpb.Reason_REASON_UNKNOWN_DESTINATION))
+		flow.Abort(d.unknown(endpoint.Addr(), networkpb.Reason_REASON_UNREACHABLE))
 	case table.IsPodEndpoint(endpoint.Addr()) && !d.awaitPod(flow.Context(), endpoint.Addr()):
 		flow.Abort(networkpb.Reason_REASON_LINK_DOWN) // the pod may be gone, and the client's retry can get another endpoint
 	case !d.allowed(flow.Context(), table, next):
@@ -101,18 +110,31 @@ func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
 	case local:
 		d.forwardToHost(flow, table, next)
 	case networkpb.Contains(table.Peers, endpoint.Addr()):
-		// A peer accepts only this node's own addresses, so a client of a NodePort is masqueraded, as it is by kube-proxy.
-		for _, cidr := range table.PodCIDRs {
-			if cidr.Addr().Is4() == endpoint.Addr().Is4() && !cidr.Contains(flow.Source.Addr()) {
-				next.Source = netip.AddrPortFrom(router.HostAddress(cidr), flow.Source.Port())
-			}
-		}
-		flow.Forward(d.ToPeer, next)
+		d.forwardToPeer(flow, table, next)
 	case d.preserver != nil && !isListener(destinationOf(flow)) && networkpb.Contains(table.PodCIDRs, flow.Source.Addr()):
 		d.preserver.connect(flow, next, table.DNSEndpoints)
 	default:
-		flow.Connect(net.Dialer{}, endpoint)
+		connectDirectly(flow, endpoint, d.clock)
 	}
+}
+
+// forwardToPeer masquerades the client of a NodePort, as kube-proxy does, because a peer accepts only this node's own addresses.
+func (d *Dialer) forwardToPeer(flow *tunnel.Flow, table *services.Table, next tunnel.Target) {
+	for _, cidr := range table.PodCIDRs {
+		if cidr.Addr().Is4() == next.Destination.Addr().Is4() && !cidr.Contains(flow.Source.Addr()) {
+			next.Source = netip.AddrPortFrom(router.HostAddress(cidr), flow.Source.Port())
+		}
+	}
+	flow.Forward(d.ToPeer, next)
+}
+
+// connectDirectly relays a flow from the node pod's own address.
+func connectDirectly(flow *tunnel.Flow, endpoint netip.AddrPort, clk clock.WithDelayedExecution) {
+	if flow.Protocol == networkpb.Protocol_PROTOCOL_ICMP { // no Service translates its destination
+		icmprelay.ServeUnprivileged(flow, clk)
+		return
+	}
+	flow.Connect(net.Dialer{}, endpoint)
 }
 
 // forwardToHost lets Prune end a UDP flow with its pod.

@@ -38,6 +38,7 @@ const (
 type listeners struct {
 	nodeIP  func() netip.Addr
 	accept  func(*tunnel.Flow)
+	metrics *tunnel.Metrics
 	running *sync.WaitGroup
 	clock   clock.WithTickerAndDelayedExecution
 	logger  *slog.Logger
@@ -72,7 +73,7 @@ func (l *listeners) sync(ctx context.Context, want map[services.Port]services.Ba
 func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, error) {
 	if l.entries[port.Protocol] == nil {
 		near, far := tunnel.Pipe(ctx)
-		o := tunnel.Options{Limits: tunnel.ListenerLimits, Metrics: tunnel.NewMetrics(nil), Clock: l.clock}
+		o := tunnel.Options{Limits: tunnel.ListenerLimits, Metrics: l.metrics, Clock: l.clock}
 		l.entries[port.Protocol] = tunnel.NewSession(near, o)
 		o.Accept = l.accept
 		for _, session := range []*tunnel.Session{l.entries[port.Protocol], tunnel.NewSession(far, o)} {
@@ -164,6 +165,7 @@ func (l *listeners) connect(ctx context.Context, client netip.AddrPort, open ope
 func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
 	var mu sync.Mutex
 	flows := map[netip.AddrPort]*tunnel.Flow{}
+	queue := tunnel.NewReceiveBuffer(conn, l.metrics)
 	buffer := make([]byte, 64<<10)
 	for {
 		n, client, err := conn.ReadFromUDPAddrPort(buffer)
@@ -173,6 +175,7 @@ func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
 			}
 			return // the flows end when they are idle
 		}
+		queue.CountDrops()
 		mu.Lock()
 		flow := flows[client]
 		if flow == nil || flow.Context().Err() != nil {
@@ -181,7 +184,9 @@ func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
 				l.running.Go(func() {
 					defer flow.Close()
 					for reply, err := flow.Receive(); err == nil; reply, err = flow.Receive() {
-						_, _ = conn.WriteToUDPAddrPort(reply, client) // a datagram may be lost
+						if _, err := conn.WriteToUDPAddrPort(reply, client); err != nil {
+							l.metrics.Dropped(tunnel.DropUndeliverable, 1)
+						}
 					}
 					mu.Lock()
 					defer mu.Unlock()
@@ -191,8 +196,11 @@ func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
 				})
 			}
 		}
-		if mu.Unlock(); flow != nil {
-			flow.Offer(bytes.Clone(buffer[:n]))
+		mu.Unlock()
+		if flow == nil {
+			l.metrics.Dropped(tunnel.DropUndeliverable, 1)
+			continue
 		}
+		flow.Offer(bytes.Clone(buffer[:n]))
 	}
 }

@@ -26,7 +26,7 @@ func TestListenerWaitsForTheLinkButNotForEndpoints(t *testing.T) {
 		var attempts atomic.Int32
 		l := &listeners{
 			clock: clock.RealClock{}, nodeIP: func() netip.Addr { return netip.MustParseAddr("127.0.0.1") },
-			running: &sync.WaitGroup{}, entries: map[networkpb.Protocol]*tunnel.Session{},
+			running: &sync.WaitGroup{}, metrics: tunnel.NewMetrics(nil), entries: map[networkpb.Protocol]*tunnel.Session{},
 			accept: func(flow *tunnel.Flow) {
 				if attempts.Add(1) == 1 {
 					flow.Abort(reason)

@@ -51,6 +51,7 @@ type peerPort struct {
 	identity *peer.Identity
 	cluster  *clusterWatch
 	accept   func(*tunnel.Flow)
+	metrics  *tunnel.Metrics
 	running  *sync.WaitGroup
 	clock    clock.WithTickerAndDelayedExecution
 	logger   *slog.Logger
@@ -76,9 +77,9 @@ func (p *peerPort) listenForPeers(ctx context.Context, network hostNetwork) erro
 		Reviews:   p.client.AuthenticationV1().TokenReviews(),
 		Pool:      WholePool(p.settings.Pool),
 		Accept:    p.accept,
-		Metrics:   tunnel.NewMetrics(nil),
+		Metrics:   p.metrics,
 		Clock:     p.clock,
-		Logger:    p.logger, // the host's tunnel counts these flows
+		Logger:    p.logger,
 	}
 	p.running.Go(func() { peer.Serve(ctx, listener, o) })
 	return nil

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/netip"
 	"slices"
 	"sync/atomic"
@@ -33,18 +32,19 @@ type sourcePreserver struct {
 	locator  atomic.Pointer[podLocator] // nil while the Controller does not run
 	event    func(kind, reason, message string)
 	events   *rate.Limiter
-	clock    clock.PassiveClock
+	clock    clock.WithDelayedExecution
 }
 
 // newSourcePreserver returns a sourcePreserver whose flows, like those of the tunnels, last until Options.Lifetime is canceled.
-func newSourcePreserver(o *Options, identity *peer.Identity, drainer *tunnel.Drainer) *sourcePreserver {
+func newSourcePreserver(o *Options, identity *peer.Identity, t *traffic) *sourcePreserver {
 	return &sourcePreserver{
 		gateways: peer.NewGatewayClient(cmp.Or(o.Lifetime, context.Background()), peer.GatewayClientOptions{
 			Identity: identity,
 			Node:     o.NodeName,
 			Gateway:  o.gatewayUser(),
 			Reviews:  o.Client.AuthenticationV1().TokenReviews(),
-			Drainer:  drainer,
+			Drainer:  t.drainer,
+			Metrics:  t.metrics.DropsOnly(),
 			Clock:    o.Clock,
 			Logger:   o.Logger,
 		}),
@@ -69,11 +69,11 @@ func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target, dns []n
 			return
 		}
 		s.report(m, cause)
-		flow.Connect(net.Dialer{}, next.Destination)
+		connectDirectly(flow, next.Destination, s.clock)
 	}
 	switch {
 	case !isPod:
-		flow.Connect(net.Dialer{}, next.Destination)
+		connectDirectly(flow, next.Destination, s.clock)
 	case !networkpb.Contains(s.pool, next.Source.Addr()):
 		direct(errors.New("the pod CIDR is outside --pod-network-pool"))
 	default:

@@ -61,10 +61,11 @@ func (t *Tunnels) start(
 // Open starts a flow to a pod on the host. It fails with a tunnel.AbortError, also if t is nil. A connection does not wait for a silent
 // host, so that its client's retry can get another endpoint.
 func (t *Tunnels) Open(target tunnel.Target) (*tunnel.Flow, error) {
-	if t == nil || t.sessions[target.Protocol] == nil || target.Protocol == networkpb.Protocol_PROTOCOL_TCP && !t.sessions[target.Protocol].Responsive() {
+	protocol := target.Protocol.Tunnel()
+	if t == nil || t.sessions[protocol] == nil || target.Protocol != networkpb.Protocol_PROTOCOL_UDP && !t.sessions[protocol].Responsive() {
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	}
-	return t.sessions[target.Protocol].Open(target)
+	return t.sessions[protocol].Open(target)
 }
 
 // Err returns why the tunnels ended, or nil while they run.

@@ -93,7 +93,7 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 	if c.ctx.Err() != nil {
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	}
-	l := lane{owner.Key, owner.Address, target.Protocol}
+	l := lane{owner.Key, owner.Address, target.Protocol.Tunnel()}
 	if c.sessions[l] == nil {
 		stream := &pendingStream{}
 		stream.connect = sync.OnceValues(func() (*conn, error) {

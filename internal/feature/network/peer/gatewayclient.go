@@ -42,6 +42,7 @@ type GatewayClientOptions struct {
 	Reviews       authenticationclient.TokenReviewInterface
 	// Drainer waits for the flows before the process stops.
 	Drainer *tunnel.Drainer
+	Metrics *tunnel.Metrics
 	Clock   clock.WithTickerAndDelayedExecution
 	Logger  *slog.Logger
 }
@@ -65,9 +66,8 @@ type GatewayClient struct {
 // end by themselves.
 func NewGatewayClient(ctx context.Context, o GatewayClientOptions) *GatewayClient {
 	c := &GatewayClient{
-		opts: o,
-		// The host's tunnel counts these flows.
-		sessions: tunnel.Options{Account: tunnel.NewAccount(tunnel.LastHopLimits), Metrics: tunnel.NewMetrics(nil), Clock: o.Clock, LAN: true},
+		opts:     o,
+		sessions: tunnel.Options{Account: tunnel.NewAccount(tunnel.LastHopLimits), Metrics: o.Metrics, Clock: o.Clock, LAN: true},
 		gateways: newGateways(&ServerOptions{Gateway: o.Gateway, Reviews: o.Reviews, Clock: o.Clock}, ratelog.New(o.Logger, o.Clock)),
 		links:    map[netip.AddrPort]*gatewayLink{},
 	}

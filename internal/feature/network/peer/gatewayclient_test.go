@@ -54,6 +54,7 @@ func newLastHopBed(t *testing.T, user string, clk clock.WithTickerAndDelayedExec
 	b.client = NewGatewayClient(t.Context(), GatewayClientOptions{
 		Identity: node,
 		Node:     "node",
+		Metrics:  tunnel.NewMetrics(nil),
 		Gateway:  gatewayUser,
 		Reviews:  reviews{},
 		Drainer:  tunnel.NewDrainer(clk, logger),

@@ -40,7 +40,7 @@ type traits struct {
 
 // layout is the part of traits that many workloads have in common.
 type layout struct {
-	// keys holds the keys of the labels, and ports the named ports as name/protocol=number.
+	// keys holds the keys of the labels, and ports the named ports and the hostPorts as name/protocol=number.
 	keys, ports list
 	// uid is set only if Pod.id cannot hold it.
 	uid types.UID
@@ -55,6 +55,9 @@ func NewPod(pod *v1.Pod, addr netip.Addr) *Pod {
 				ports = append(ports, fmt.Sprintf("%s=%d", portKey(port.Name, port.Protocol), port.ContainerPort))
 			}
 		}
+	}
+	for _, port := range HostPorts(pod) {
+		ports = append(ports, hostPortEntries(port, addr)...)
 	}
 	keys := slices.Sorted(maps.Keys(pod.Labels))
 	values := make([]string, len(keys))

@@ -105,13 +105,16 @@ func (r *Router) addCaptureRules(conn *nftables.Conn, c Capture, queue expr.Any)
 	captured := conntrackMarkIs(markCaptured)
 	hold.add(isSYN(), captured, term{queue})
 	divert.add(isSYN(), captured, not(markIs(MarkApproved)), setMark(markUnserved), verdict(expr.VerdictAccept))
+	tproxy := term{&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1}}
 	for _, protocol := range []uint8{TCP, UDP} {
-		tproxy := term{&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1}}
 		divert.add(protocolIs(protocol), captured, tproxy, setMark(markDiverted), verdict(expr.VerdictAccept))
 	}
+	// The conntrack entry of an inbound UDP flow outlives its socket. A later datagram to the client's port then starts a new flow.
+	divert.add(protocolIs(UDP), conntrackMarkIs(markInbound), tproxy, verdict(expr.VerdictAccept))
 	// TPROXY does not match while the proxy is down. New flows then wait for it, and the kernel resets the connections that it had.
 	divert.add(isSYN(), captured, verdict(expr.VerdictDrop))
 	divert.add(protocolIs(UDP), captured, verdict(expr.VerdictDrop))
+	divert.add(protocolIs(UDP), conntrackMarkIs(markInbound), verdict(expr.VerdictDrop))
 	divert.add(captured, setMark(markUnserved))
 	input.add(markIs(markDiverted), verdict(expr.VerdictAccept))
 	input.add(isSYN(), resetTCP())

@@ -13,6 +13,8 @@
 // decides, so a flow outlives the destination that admitted it. With the owner's bridge CNI, an ip rule on the host sends the captured
 // traffic from the bridge into the router.
 //
+// While it has a filter, the router itself translates the hostPorts for its pods.
+//
 // In a site, the router also has a VXLAN interface with a route to each peer's pod CIDRs. A flow's conntrack mark records whether it takes
 // that path or is captured.
 //

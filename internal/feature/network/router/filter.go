@@ -64,6 +64,11 @@ func (r *Router) SetFilter(f *Filter) error {
 			return err
 		}
 	}
+	unlock, err := lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	return r.writeFilter(f)
 }
 
@@ -74,11 +79,17 @@ func (r *Router) closeIfFiltered() error {
 	return r.writeFilter(&Filter{})
 }
 
+// writeFilter needs the lock, because the CNI plugin writes the hostPorts into the same table.
 func (r *Router) writeFilter(f *Filter) error {
+	hostPorts, err := readPodHostPorts()
+	if err != nil {
+		return err
+	}
 	return r.Do(func() error {
 		return applyRules(func(conn *nftables.Conn) {
 			table := flushTable(conn, filterTable)
 			deleteExceptionChains(conn, table)
+			hostPorts.replaceRules(conn)
 			// Both chains follow DNAT, so they see a Service's backend. An accept in one chain continues in the next.
 			egress := addChain(conn, table, "egress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
 			ingress := addChain(conn, table, "ingress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter+1)
@@ -95,7 +106,7 @@ func (r *Router) writeFilter(f *Filter) error {
 			}
 			r.addFilterRules(egress, append([]FilterRule{{Sources: &Addresses{Pods: f.OpenEgress}}}, f.Egress...))
 			r.addFilterRules(ingress, []FilterRule{{Destinations: &Addresses{Pods: f.OpenIngress}}})
-			for _, family := range r.families() { // a pod that connects to a hostPort is masqueraded, so its policies cannot be applied
+			for _, family := range r.families() { // the host has replaced the source of this hostPort's client, so no policy applies
 				ingress.refuse(sourceIn(Single(family.host.Addr())))
 			}
 			r.addFilterRules(ingress, f.Ingress)
@@ -129,12 +140,7 @@ func deleteExceptionChains(conn *nftables.Conn, table *nftables.Table) {
 // dropUnknownSitePods makes a peer's new pod retry, because it can connect before its address has reached this filter.
 func (r *Router) dropUnknownSitePods(c chain, known *Addresses) {
 	for _, f := range r.families() {
-		unknown := f.matches()
-		if known.includes(f) {
-			unknown = known.match(c, f, f.sourceOffset)
-			unknown[len(unknown)-1].(*expr.Lookup).Invert = true //nolint:errcheck // the match of pods ends in a lookup
-		}
-		c.add(inputIs(siteLink), unknown, verdict(expr.VerdictDrop))
+		c.add(inputIs(siteLink), known.excludes(c, f, f.sourceOffset), verdict(expr.VerdictDrop))
 	}
 }
 
@@ -212,6 +218,16 @@ func (a *Addresses) match(c chain, f *family, offset uint32) term {
 	}
 	_ = c.conn.AddSet(set, elements) // Flush reports errors
 	return append(f.load(offset), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID})
+}
+
+// excludes matches the packets of an IP family whose address at an offset is not in Pods.
+func (a *Addresses) excludes(c chain, f *family, offset uint32) term {
+	if !a.includes(f) {
+		return f.matches()
+	}
+	match := a.match(c, f, offset)
+	match[len(match)-1].(*expr.Lookup).Invert = true //nolint:errcheck // the match of pods ends in a lookup
+	return match
 }
 
 func (f *family) addressType() nftables.SetDatatype {

@@ -137,7 +137,11 @@ func (r *Router) RepairForwarding() error {
 	if changed || hostPortsListAddresses() {
 		err = errors.Join(err, writeHostTable(r.config))
 	}
-	return err
+	ports, portsErr := readPodHostPorts()
+	if len(ports.pods) > 0 { // the host's addresses may have changed
+		portsErr = ports.write()
+	}
+	return errors.Join(err, portsErr)
 }
 
 func revokeForwarding() error {

@@ -93,16 +93,12 @@ func (g *Gateway) setUp() error {
 	g.findSources()
 	err := g.Do(func() error {
 		setTimeoutPolicies()
-		return errors.Join(SetLoopbackUp(), applyRules(func(conn *nftables.Conn) {
-			// The pool is local here, but a ping must not suggest that a pod has answered.
-			input := addChain(conn, conn.AddTable(inetTable("gateway")), "input", nftables.ChainTypeFilter, nftables.ChainHookInput, priorityFilter-1)
-			for protocol, echoRequest := range map[uint8]byte{unix.IPPROTO_ICMP: 8, unix.IPPROTO_ICMPV6: 128} {
-				icmpType := &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Len: 1}
-				input.add(protocolIs(protocol), term{icmpType, equal([]byte{echoRequest})}, verdict(expr.VerdictDrop))
-			}
-		}))
+		return SetLoopbackUp()
 	})
 	if err != nil {
+		return err
+	}
+	if err := g.SetEchoRules(false); err != nil {
 		return err
 	}
 	if err := g.SetCaptureRules(Capture{}); err != nil {

@@ -78,7 +78,7 @@ func writeHostTable(c Config) error {
 		snat.add(toRouter(), sourceIn(localhost), masquerade())
 		for _, cidr := range c.PodCIDRs {
 			// A pod that connects to a hostPort gets the uplink's address. Masquerading could pick the one that probes come from.
-			snat.add(toRouter(), sourceIn(cidr), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
+			snat.add(toRouter(), sourceIn(cidr), not(sourceIn(Single(HostAddress(cidr)))), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
 			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
 		}
 		onlyLocal := addOnlyLocalChain(conn, table, local)

@@ -32,8 +32,10 @@ func (r *Router) EnableInbound() error {
 			table := flushTable(conn, inboundTable)
 			addChain(conn, table, "requests", nftables.ChainTypeFilter, nftables.ChainHookOutput, priorityMangle).
 				add(markIs(markInbound), term{&expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}})
-			addChain(conn, table, "replies", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle).
-				add(conntrackMarkIs(markInbound), setMark(markDiverted))
+			replies := addChain(conn, table, "replies", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle)
+			// A UDP flow or a ping keeps its conntrack entry when it moves from the link to the site's direct path.
+			replies.add(conntrackMarkIs(markInbound), inputIs(siteLink), setConntrackMark(markDirect))
+			replies.add(conntrackMarkIs(markInbound), setMark(markDiverted))
 		})
 	})
 }
@@ -55,17 +57,22 @@ func (r *Router) IsHostAddress(addr netip.Addr) bool {
 	return slices.ContainsFunc(r.config.PodCIDRs, func(cidr netip.Prefix) bool { return addr == HostAddress(cidr) })
 }
 
-// PodDialer returns a dialer for the network "tcp" or "udp" whose connection to a pod comes from source. If the pod could not reply to
-// that address, the connection comes from the router.
+// SourceFor returns the address from which a client's flow reaches a pod: the client's, or the router's if the pod could not reply to that.
+func SourceFor(client, pod netip.Addr) netip.Addr {
+	if !client.IsGlobalUnicast() || client.Is4() != pod.Is4() || client.Is4In6() || client == pod {
+		return UplinkAddress(pod)
+	}
+	return client
+}
+
+// PodDialer returns a dialer for the network "tcp" or "udp" whose connection to a pod comes from SourceFor(source, pod).
 func (r *Router) PodDialer(network string, source, pod netip.Addr) net.Dialer {
 	level, transparent, kind := unix.SOL_IP, unix.IP_TRANSPARENT, unix.SOCK_STREAM
 	if pod.Is6() {
 		level, transparent = unix.SOL_IPV6, unix.IPV6_TRANSPARENT
 	}
 	var dialer net.Dialer
-	if !source.IsGlobalUnicast() || source.Is4() != pod.Is4() || source.Is4In6() || source == pod {
-		source = familyOf(pod).router.Addr()
-	}
+	source = SourceFor(source, pod)
 	if dialer.LocalAddr = (&net.TCPAddr{IP: source.AsSlice()}); network == "udp" {
 		dialer.LocalAddr, kind = &net.UDPAddr{IP: source.AsSlice()}, unix.SOCK_DGRAM
 	}

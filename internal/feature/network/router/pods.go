@@ -104,12 +104,7 @@ func Detach(id string) error {
 	}
 	record := records[index]
 	// Deleting an interface takes tens of milliseconds, so it happens outside the lock.
-	namespace, err := Open()
-	if err == nil {
-		defer namespace.Close()
-		err = namespace.Do(record.disconnect)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := inRouter(record.disconnect); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	unlock, err := lock()
@@ -161,6 +156,13 @@ func updateHostPorts(c Config, changed []HostPort) error {
 	if err := writeHostTable(c); err != nil {
 		return err
 	}
+	ports, err := readPodHostPorts()
+	if err != nil {
+		return err
+	}
+	if err := ports.write(); err != nil {
+		return err
+	}
 	if !slices.ContainsFunc(changed, func(p HostPort) bool { return p.Protocol == UDP }) {
 		return nil
 	}
@@ -168,10 +170,11 @@ func updateHostPorts(c Config, changed []HostPort) error {
 	if err != nil {
 		return err
 	}
-	return deleteUDPConntrack(func(destination, _ netip.AddrPort) bool {
+	stale := func(destination, _ netip.AddrPort) bool {
 		return (local[destination.Addr()] || destination.Addr().IsLoopback()) &&
 			slices.ContainsFunc(changed, func(p HostPort) bool { return p.Protocol == UDP && p.HostPort == destination.Port() })
-	})
+	}
+	return errors.Join(deleteUDPConntrack(stale), inRouter(func() error { return deleteUDPConntrack(stale) }))
 }
 
 func localAddresses() (map[netip.Addr]bool, error) {

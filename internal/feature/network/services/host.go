@@ -29,6 +29,7 @@ func readyAddresses(pods []*v1.Pod) map[string][]netip.Addr {
 
 func (t *Table) setOwnPods(in *Input) {
 	t.hostPorts, t.reported = map[Port]bool{}, map[netip.Addr]bool{}
+	t.hostPorts[Port{Protocol: networkpb.Protocol_PROTOCOL_ICMP}] = in.HostInbound
 	for _, pod := range in.OwnPods {
 		for _, addr := range PodAddresses(pod) {
 			t.reported[addr] = true

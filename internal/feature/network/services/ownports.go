@@ -29,7 +29,7 @@ func (b *builder) captureOwnPorts() {
 	t := b.table
 	t.ownPorts = make(map[Destination]bool, len(b.ownPorts))
 	for _, to := range b.ownPorts {
-		captured := t.ownPorts[to] || t.nodes[to.Address.Addr()]
+		captured := t.ownPorts[to] || t.isNode(to.Address.Addr())
 		t.ownPorts[to] = true
 		if captured {
 			continue

@@ -4,6 +4,7 @@
 package services
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"sort"
@@ -55,26 +56,34 @@ func (b *builder) indexMachines() {
 
 // buildPods computes what the host captures for the pods of other nodes and for the nodes' NodePorts. previous holds its last PodCidrs.
 func (b *builder) buildPods(previous []string) *Table {
-	table := &Table{Cluster: &networkpb.Cluster{}, nodes: map[netip.Addr]bool{}}
+	table := &Table{Cluster: &networkpb.Cluster{}, nodes: map[netip.Addr]string{}}
 	cidrs := map[string][]netip.Prefix{}
 	for _, node := range b.Nodes {
 		cidrs[node.Name], _ = networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
 		for _, address := range node.Status.Addresses {
 			if addr, valid := parseAddress(address.Address); valid && address.Type == v1.NodeInternalIP && b.mayCapture(addr) {
-				table.nodes[addr] = true
+				table.nodes[addr] = cmp.Or(table.nodes[addr], ordinaryName(node))
 			}
 		}
 	}
-	captured := append(b.podPrefixes(cidrs, table.nodes, previous), networkpb.Strings(b.Peers)...)
+	captured := append(b.podPrefixes(cidrs, table.isNode, previous), networkpb.Strings(b.Peers)...)
 	slices.Sort(captured)
 	table.Cluster.PodCidrs = slices.Compact(captured)
 	return table
 }
 
+// ordinaryName returns a Node's name, or "" for a Tombolo node, whose address is not that of its host.
+func ordinaryName(node *v1.Node) string {
+	if IsTombolo(node) {
+		return ""
+	}
+	return node.Name
+}
+
 // podPrefixes returns prefixes that cover the pods of other nodes. It takes a node's whole pod CIDR if one of the node's pods uses it, so
 // that a new pod changes nothing on the host, and skips the other pods in that CIDR. Without such CIDRs there is one prefix per pod, so the
 // result shares the strings of previous, which is sorted.
-func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, nodes map[netip.Addr]bool, previous []string) []string {
+func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, isNode func(netip.Addr) bool, previous []string) []string {
 	prefixes := make([]string, 0, len(previous))
 	var text []byte
 	add := func(prefix netip.Prefix) {
@@ -91,7 +100,7 @@ func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, nodes map[netip.A
 		next = netip.Addr{}
 		b.CapturedPods.Walk(from, func(pod *podindex.Pod) bool {
 			addr := pod.Address
-			if pod.Node() == b.Node || !b.mayCapture(addr) || slices.Contains(b.Own, addr) || nodes[addr] {
+			if pod.Node() == b.Node || !b.mayCapture(addr) || slices.Contains(b.Own, addr) || isNode(addr) {
 				return true
 			}
 			for _, cidr := range cidrs[pod.Node()] {
@@ -125,7 +134,7 @@ func addressAfter(cidr netip.Prefix) netip.Addr {
 func (t *Table) allowsPod(addr netip.Addr) bool {
 	elsewhere := func(pod *podindex.Pod) bool { return pod.Node() != t.node }
 	return slices.ContainsFunc(t.pods.In(netip.PrefixFrom(addr, addr.BitLen())), elsewhere) &&
-		dialable(addr) && !t.nodes[addr] && !networkpb.Contains(t.internal, addr)
+		dialable(addr) && !t.isNode(addr) && !networkpb.Contains(t.internal, addr)
 }
 
 // mayCapture reports whether an address that a node reported leaves the Services and the Tombolo hosts alone.

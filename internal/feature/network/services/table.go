@@ -110,8 +110,10 @@ type Table struct {
 	// node and pods are those of the Input.
 	node string
 	pods *podindex.Index
-	// nodes holds the addresses at which the NodePorts are, and machines all addresses of Nodes.
-	nodes, machines map[netip.Addr]bool
+	// nodes holds the addresses at which the NodePorts are, with the Node's name if it is an ordinary one.
+	nodes map[netip.Addr]string
+	// machines holds all addresses of Nodes.
+	machines map[netip.Addr]bool
 	// ownPorts holds the destinations of Input.DirectEndpoints.
 	ownPorts map[Destination]bool
 	// egress and pods are dialed except at the addresses in internal.
@@ -134,8 +136,11 @@ func (t *Table) Lookup(d Destination) (Backends, bool) {
 	if backends, ok := t.shared.lookup(d); ok && !addr.IsUnspecified() {
 		return backends, true
 	}
-	if backends, ok := t.shared.lookup(nodePortKey(d)); ok && t.nodes[addr] {
+	if backends, ok := t.shared.lookup(nodePortKey(d)); ok && t.isNode(addr) {
 		return backends, true
+	}
+	if to, ok := t.lookupHostPort(d); ok {
+		return Backends{Addresses: []netip.AddrPort{to}}, true
 	}
 	_, anyPort := t.shared.lookup(allPorts(addr))
 	if anyPort || t.ownPorts[d] || t.allowsPod(addr) || networkpb.Contains(t.Peers, addr) || t.allowsEgress(d.Address) {

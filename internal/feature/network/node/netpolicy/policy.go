@@ -132,6 +132,9 @@ func (e *Evaluator) Allows(protocol networkpb.Protocol, source netip.Addr, desti
 // Knows reports whether a pod has the address. The policies of an unknown pod cannot be evaluated.
 func (e *Evaluator) Knows(addr netip.Addr) bool { return e.pods.At(addr) != nil }
 
+// PodsIn returns the pods in a CIDR.
+func (e *Evaluator) PodsIn(cidr netip.Prefix) []*podindex.Pod { return e.pods.In(cidr) }
+
 // AdmitsSomePods reports whether an ingress rule of the pod at an address has a selector, so that a source's labels can matter.
 func (e *Evaluator) AdmitsSomePods(addr netip.Addr) bool {
 	pod := e.pods.At(addr)

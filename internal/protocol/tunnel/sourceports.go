@@ -1,0 +1,69 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package tunnel
+
+import (
+	"errors"
+	"net"
+	"sync"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+// SourcePorts lets the UDP flows that are dialed in one network namespace keep their source ports. The zero value is ready for
+// concurrent use.
+type SourcePorts struct {
+	mu      sync.Mutex
+	holders map[Target]*Flow
+}
+
+// Connect is Flow.Connect to the flow's own destination, with a dialer that has a Control function. If the dialer has a UDP flow's source
+// IP, the flow also keeps its source port. As with kube-proxy, it gets another port if an open flow has the same addresses and ports,
+// which happens when one socket reaches a pod through two Services.
+func (s *SourcePorts) Connect(f *Flow, dialer net.Dialer) {
+	local, isUDP := dialer.LocalAddr.(*net.UDPAddr)
+	if !isUDP || local.AddrPort().Addr() != f.Source.Addr() || !s.acquire(f) {
+		f.Connect(dialer, f.Destination)
+		return
+	}
+	defer s.release(f)
+	bound := dialer
+	bound.LocalAddr = net.UDPAddrFromAddrPort(f.Source)
+	bound.Control = func(network, address string, raw syscall.RawConn) error {
+		err := dialer.Control(network, address, raw)
+		if err != nil {
+			return err
+		}
+		// The client's flows to other destinations have the same local address.
+		controlErr := raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEADDR, 1) })
+		return errors.Join(controlErr, err)
+	}
+	conn, err := f.dial(bound, f.Destination)
+	if errors.Is(err, unix.EADDRINUSE) { // the kernel has given this port to a flow that could not keep its own
+		conn, err = f.dial(dialer, f.Destination)
+	}
+	f.relay(conn, err)
+}
+
+func (s *SourcePorts) acquire(f *Flow) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if holder := s.holders[f.Target]; holder != nil && holder.ctx.Err() == nil {
+		return false
+	}
+	if s.holders == nil {
+		s.holders = map[Target]*Flow{}
+	}
+	s.holders[f.Target] = f
+	return true
+}
+
+func (s *SourcePorts) release(f *Flow) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.holders[f.Target] == f {
+		delete(s.holders, f.Target)
+	}
+}
