@@ -50,9 +50,10 @@ var (
 	TomboloImage     = &Artifact{file: "image/image.tar", build: assembleImage(ImageVersion)}
 	NextTomboloImage = &Artifact{file: "next-image/image.tar", long: true, build: assembleImage(NextImageVersion)}
 	// SkewedBinary is a future binary whose protocol range does not overlap the current one. It is otherwise identical.
-	SkewedBinary   = &Artifact{file: "skewed/tombolo", long: true, build: buildSkewed}
-	NetprobeBinary = &Artifact{file: "netprobe/netprobe", build: buildPackage("./test/framework/netprobe")}
-	ExampleBinary  = &Artifact{file: "example/virtual-kubelet", long: true, build: buildPackage("./examples/virtual-kubelet")}
+	SkewedBinary    = &Artifact{file: "skewed/tombolo", long: true, build: buildSkewed}
+	NetprobeBinary  = &Artifact{file: "netprobe/netprobe", build: buildPackage("./test/framework/netprobe")}
+	SockprobeBinary = &Artifact{file: "sockprobe/sockprobe", long: true, build: buildPackage("./test/framework/sockprobe")}
+	ExampleBinary   = &Artifact{file: "example/virtual-kubelet", long: true, build: buildPackage("./examples/virtual-kubelet")}
 	// ControlPlaneImages and KubeProxyImage are the archives that nodes.StartKubeadm needs.
 	ControlPlaneImages = &Artifact{
 		file:  "control-plane/images.tar",

@@ -124,7 +124,7 @@ func (h *Host) cniNetwork() ([]byte, error) {
 	ranges, routes := [][]object{{{"subnet": h.PodCIDR().String()}}}, []object{{"dst": "0.0.0.0/0"}}
 	further := []object{{"type": "portmap", "capabilities": object{"portMappings": true}}}
 	if h.opts.DualStack {
-		ranges, routes = append(ranges, []object{{"subnet": h.podCIDR6().String()}}), append(routes, object{"dst": "::/0"})
+		ranges, routes = append(ranges, []object{{"subnet": h.PodCIDR6().String()}}), append(routes, object{"dst": "::/0"})
 		further = append(further, object{"type": "bandwidth", "capabilities": object{"bandwidth": true}})
 	}
 	return json.MarshalIndent(object{

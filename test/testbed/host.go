@@ -271,7 +271,7 @@ func (h *Host) Remove(ctx context.Context) error {
 		}
 	}
 	if c.opts.DualStack {
-		if err := ip(ctx, "-6 route flush exact "+h.podCIDR6().String()); err != nil {
+		if err := ip(ctx, "-6 route flush exact "+h.PodCIDR6().String()); err != nil {
 			return fmt.Errorf("removing host %s: %w", h.name, err)
 		}
 	}
@@ -354,7 +354,7 @@ func (h *Host) connect(ctx context.Context, pid int) error {
 		if h.gateway != nil {
 			script += fmt.Sprintf(" && ip -6 route add default via %s", h.gateway.address6())
 		}
-		routes = append(routes, fmt.Sprintf("route replace %s via %s dev %s", h.podCIDR6(), h.address6(), bridgeName(id)))
+		routes = append(routes, fmt.Sprintf("route replace %s via %s dev %s", h.PodCIDR6(), h.address6(), bridgeName(id)))
 	}
 	if _, err := h.Exec(ctx, "sh", "-c", script); err != nil || h.opts.Isolated {
 		return err

@@ -40,9 +40,9 @@ func (h *Host) address6() netip.Addr {
 	return netip.MustParseAddr(fmt.Sprintf("%s%x", h.cluster.subnet6(0).Addr(), 1+h.index))
 }
 
-// podCIDR6 is the IPv6 CIDR of the pods of a dual-stack host. In a single-stack cluster no other machine sees it, so all hosts
+// PodCIDR6 is the IPv6 CIDR of the pods of a dual-stack host. In a single-stack cluster no other machine sees it, so all hosts
 // have the same.
-func (h *Host) podCIDR6() netip.Prefix {
+func (h *Host) PodCIDR6() netip.Prefix {
 	if !h.cluster.opts.DualStack {
 		return netip.MustParsePrefix("fd00::/64")
 	}
