@@ -323,6 +323,22 @@ func TestWatchBacksOffAndWorksWithoutRuntimeEvents(t *testing.T) {
 	})
 }
 
+func TestWatchSubscribesOnceToARuntimeThatHasNoEvents(t *testing.T) {
+	watchTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
+		attempts := make(chan struct{}, 1000)
+		rt.events = func(context.Context, func(*runtimeapi.ContainerEventResponse)) error {
+			attempts <- struct{}{}
+			return errdefs.ErrNotImplemented
+		}
+		w := startWatch(t, h)
+		time.Sleep(10 * time.Minute)
+		w.stop()
+		if len(attempts) != 1 || rt.listed() < 500 {
+			t.Errorf("the watch subscribed %d times, and relisted %d times", len(attempts), rt.listed())
+		}
+	})
+}
+
 func TestWatchFailsOnAnUnresponsiveRuntimeAndRestarts(t *testing.T) {
 	for name, class := range map[string]error{"unreachable": errdefs.ErrUnavailable, "silent": context.DeadlineExceeded} {
 		t.Run(name, func(t *testing.T) {

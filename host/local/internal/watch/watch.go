@@ -242,6 +242,10 @@ func (w *podWatch) followEvents(ctx context.Context) {
 			delays = eventBackoff
 			w.requestRelist() // events may have been lost
 		}
+		// containerd 1.6 logs an error for each attempt, which would make an idle machine write its journal twice a minute.
+		if errdefs.IsNotImplemented(err) {
+			return
+		}
 		delay := delays.Step()
 		w.Logger.Debug("Failed to receive runtime events", "retry_in", delay.String(), "error", err)
 		if w.wait(ctx, delay, nil) != nil {
