@@ -58,7 +58,7 @@ func startNFSSite(release cluster) nfsSite {
 			s.Log(s.machine.Run(ctx, "journalctl --unit tombolo-host --lines 60 --no-pager; dmesg | tail -n 20; grep nfs /proc/mounts"))
 		}
 	})
-	s.run(s.machine, "systemctl disable --now nfs-server; echo 127.0.1.1 localhost $(hostname) >> /etc/hosts")
+	s.run(s.machine, "systemctl disable --now nfs-server; systemctl stop nfsdcld; echo 127.0.1.1 localhost $(hostname) >> /etc/hosts")
 	return s
 }
 

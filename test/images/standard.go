@@ -36,7 +36,8 @@ func Minimal(p Programs) []Image {
 	base := userland(p)
 	sandbox := pauseImage(p)
 	sandbox.Layers = []Layer{base}
-	sandbox.Settings.Entrypoint = []string{"/bin/sleep", "infinity"}
+	// As PID 1, sleep would ignore SIGTERM, and delay the shutdown of a machine by 90 s.
+	sandbox.Settings.Entrypoint = []string{"/bin/sh", "-c", "trap exit TERM; /bin/sleep infinity & wait"}
 	return []Image{sandbox, busyboxImage(base)}
 }
 
