@@ -105,7 +105,7 @@ func (e *edge) serveMachineImages() netip.Addr {
 		}
 		return err
 	}))
-	all := images.Minimal(images.Programs{Busybox: filepath.Join(root, "bin/busybox"), Applets: []string{"/bin/sleep"}})
+	all := images.Minimal(images.Programs{Busybox: filepath.Join(root, "bin/busybox"), Applets: []string{"/bin/sh", "/bin/sleep"}})
 	all = append(all, images.NginxFrom(programs, nginxImage))
 	for i := range all {
 		all[i].Arch = e.machine.image.arch
