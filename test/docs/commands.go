@@ -148,6 +148,8 @@ func NotRun() map[Key]string {
 		{"CONTRIBUTING.md", "make e2e   # all suites"}:        makeTargets,
 		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
 
+		{"CONTRIBUTING.md", "make e2e-vm ARGS='-run TestPowerCuts' TOMBOLO_VM_DEBIAN=trixie TOMBOLO_VM_CUTS=10"}: makeTargets,
+
 		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}:         "the tutorial has the same commands",
 		{readme, "make test    # the unit tests and, as root, end-to-end tests on the demo's programs"}: makeTargets,
 
