@@ -51,11 +51,11 @@ func setReceiveBuffer(raw syscall.RawConn, size int) {
 	})
 }
 
-// IsEmpty reports whether a read would block, or would return an empty datagram.
+// IsEmpty reports whether a read would block or fail.
 func (b *ReceiveBuffer) IsEmpty() bool {
-	next := 0
-	_ = b.raw.Control(func(fd uintptr) { next, _ = unix.IoctlGetInt(int(fd), unix.SIOCINQ) }) // a closed socket counts as empty
-	return next == 0
+	var peekErr error
+	err := b.raw.Control(func(fd uintptr) { _, _, peekErr = unix.Recvfrom(int(fd), nil, unix.MSG_PEEK|unix.MSG_DONTWAIT) })
+	return err != nil || peekErr != nil
 }
 
 // CountDrops adds the kernel's drops since the last call to the metrics.

@@ -16,23 +16,32 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
+// These limits bound the delay of a new session while a flood keeps the listener busy.
+const (
+	maxWaitingSessions = 64
+	maxWaitingReads    = 4096
+)
+
 // receive handles the datagrams that belong to no session socket yet.
 func (p *Proxy) receive(listener *net.UDPConn) {
 	queue := tunnel.NewReceiveBuffer(listener, p.opts.Metrics)
 	buffer, control := make([]byte, 64<<10), make([]byte, unix.CmsgSpace(unix.SizeofSockaddrInet6))
-	// The newest session starts after the listener has passed on its datagrams, so that its first burst stays in order.
-	var newest *session
-	startNewest := func() {
-		if s := newest; s != nil {
+	// A new session waits until the listener has passed on its datagrams, so that its first burst stays in order.
+	var waiting []*session
+	reads := 0
+	startWaiting := func() {
+		for _, s := range waiting {
 			p.running.Go(func() { p.relayUDP(s) })
 		}
-		newest = nil
+		waiting = nil
+		reads = 0
 	}
-	defer startNewest()
+	defer startWaiting()
 	for {
-		if newest != nil && queue.IsEmpty() {
-			startNewest()
+		if len(waiting) == 0 || len(waiting) >= maxWaitingSessions || reads >= maxWaitingReads || queue.IsEmpty() {
+			startWaiting()
 		}
+		reads++
 		n, controlLength, _, source, err := listener.ReadMsgUDPAddrPort(buffer, control)
 		if err != nil {
 			if p.survives(err) {
@@ -47,16 +56,13 @@ func (p *Proxy) receive(listener *net.UDPConn) {
 		}
 		target := newTarget(networkpb.Protocol_PROTOCOL_UDP, source, destination)
 		s := p.findSession(target)
-		if s != newest {
-			startNewest()
-		}
 		if s == nil {
 			s = p.openSession(target)
-			newest = s
-		}
-		if s == nil {
-			p.opts.Metrics.Dropped(tunnel.DropUndeliverable, 1)
-			continue
+			if s == nil {
+				p.opts.Metrics.Dropped(tunnel.DropUndeliverable, 1)
+				continue
+			}
+			waiting = append(waiting, s)
 		}
 		s.flow.Offer(bytes.Clone(buffer[:n]))
 	}
