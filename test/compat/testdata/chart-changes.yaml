@@ -5,3 +5,6 @@
 - reason: Without a load balancer, a pool's hosts must learn which nodes serve its node port.
   changes:
     - '+ ClusterRole *:pool-* .rules[]={"apiGroups":[""],"resources":["nodes"],"verbs":["list","watch"]}'
+- reason: The gateway opens raw sockets for pings and ICMP errors, and drops the capability before it handles traffic.
+  changes:
+    - '+ DaemonSet *--gateway .spec.template.spec.containers[gateway].securityContext.capabilities.add[]="NET_RAW"'
