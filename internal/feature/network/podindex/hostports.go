@@ -9,12 +9,14 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // HostPorts returns the ports that a pod's sidecars and containers publish on its machine.
 func HostPorts(pod *v1.Pod) (ports []v1.ContainerPort) {
 	for _, container := range pod.Spec.InitContainers {
-		if container.RestartPolicy != nil && *container.RestartPolicy == v1.ContainerRestartPolicyAlways {
+		if podrules.IsSidecar(&container) {
 			ports = append(ports, container.Ports...)
 		}
 	}
