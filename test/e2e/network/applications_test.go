@@ -40,7 +40,7 @@ type app struct {
 func (p app) backend() string          { return testnet.Address(p.Status.PodIP, testnet.BackendPort) }
 func (p app) hostPort(port int) string { return testnet.Address(p.Status.HostIP, port) }
 
-// TestApplications checks that an application cannot tell that it runs on a host.
+// TestApplications checks that an application observes the same network on a host as on an ordinary node.
 func TestApplications(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
