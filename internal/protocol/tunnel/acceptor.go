@@ -17,12 +17,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// ErrReplaced ends a host's tunnel when a node has opened the next one.
+// ErrReplaced is the error with which the host closes a tunnel when a node has opened a newer one.
 var ErrReplaced = errors.New("a newer tunnel has replaced this one")
 
-// Acceptor is the host's side of the calls that RunCalls makes.
+// Acceptor is the host's handler of the RPCs with which a node creates and resumes tunnels. RunCalls is the client side.
 type Acceptor struct {
-	// Current returns the tunnel of a protocol, or nil.
+	// Current returns the host's active tunnel for a protocol, or nil.
 	Current func(networkpb.Protocol) *Accepted
 	// Start accepts a request, runs the new tunnel and makes it the current one.
 	Start func(Request) (*Accepted, error)
@@ -43,7 +43,7 @@ type Accepted struct {
 	from        atomic.Pointer[caller.Info]
 }
 
-// Accept returns the requested tunnel. It sets o.Timeout and o.Fenced.
+// Accept creates the host's end of the tunnel that the node requested. It overrides o.Timeout and o.Fenced with the request's values.
 func (r Request) Accept(o ResumableOptions) *Accepted {
 	o.Timeout, o.Fenced = r.timeout, r.from.Fenced
 	t := &Accepted{Resumable: NewResumable(o), credentials: lanes.Credentials{ID: r.id, Key: lanes.NewSecret()}}
@@ -51,10 +51,11 @@ func (r Request) Accept(o ResumableOptions) *Accepted {
 	return t
 }
 
-// Caller describes the latest call of the tunnel.
+// Caller describes the client of the RPC that most recently created or resumed the tunnel.
 func (t *Accepted) Caller() *caller.Info { return t.from.Load() }
 
-// Serve makes a call the main carrier of a new tunnel or of the current one, until either ends.
+// Serve handles one tunnel RPC: it creates or resumes the requested tunnel, and uses the stream as its main connection. It returns when the
+// RPC or the tunnel terminates.
 func (a Acceptor) Serve(stream SegmentStream, from caller.Info) error {
 	first, err := stream.Recv()
 	if err != nil {
@@ -70,14 +71,15 @@ func (a Acceptor) Serve(stream SegmentStream, from caller.Info) error {
 	return CallEnded(t.Carry(Main{Stream: stream, Credentials: t.credentials, LastSeen: from.LastSeen}))
 }
 
-// tunnelFor finds or starts the tunnel that a greeting names. Only the process that has created a tunnel can resume it.
+// tunnelFor creates or resumes the tunnel that the node's handshake message requests. Only the node process that created a tunnel can
+// resume it.
 func (a Acceptor) tunnelFor(greeting *networkpb.Greeting, from caller.Info) (*Accepted, error) {
 	protocol, id := greeting.GetProtocol(), greeting.GetId()
 	_, known := protocolLabels[protocol]
 	switch {
 	case len(id) != len(lanes.Secret{}) || !known || protocol != protocol.Tunnel():
 		return nil, fmt.Errorf("the greeting needs the protocol TCP or UDP, and an ID of 16 bytes: %w", errdefs.ErrInvalidArgument)
-	case from.Fenced(): // since the call was admitted
+	case from.Fenced(): // another node process has taken over the host since this RPC was admitted
 		return nil, fmt.Errorf("another node process has taken over the host: %w", errdefs.ErrUnavailable)
 	case !greeting.GetResume():
 		timeout := liveness.ClampTimeout(time.Duration(greeting.GetTimeoutSeconds()) * time.Second)
@@ -91,7 +93,7 @@ func (a Acceptor) tunnelFor(greeting *networkpb.Greeting, from caller.Info) (*Ac
 	return t, nil
 }
 
-// CallEnded returns the error with which the host ends a tunnel's call.
+// CallEnded returns the Unavailable error with which the host terminates a tunnel RPC, so that the node reconnects.
 func CallEnded(cause error) error {
 	return fmt.Errorf("the tunnel closed: %v: %w", cause, errdefs.ErrUnavailable) //nolint:errorlint // any cause means that the node reconnects
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// silentShare is the fraction of a shared Account's flows at which a Session with a silent peer opens no more.
-const silentShare = 16
+// A Session whose peer is unresponsive opens no more flows once it holds 1/unresponsiveShare of the flow limit that it shares with other
+// Sessions.
+const unresponsiveShare = 16
 
 // Account applies one set of Limits to the flows of any number of Sessions. Its mutex guards these Sessions and their flows.
 type Account struct {
@@ -23,13 +24,13 @@ type Account struct {
 	mu      sync.Mutex
 	total   usage
 	sources map[netip.Addr]*usage
-	// general and dns count the flows against Limits.Flows and Limits.DNSFlows.
+	// general is the quota that enforces Limits.Flows, and dns the one that enforces Limits.DNSFlows.
 	general, dns quota
-	// stalled holds the flows that were stalled at their Session's last sweep.
+	// stalled holds the TCP flows that had pending data but made no progress at their Session's last periodic check.
 	stalled map[*Flow]struct{}
-	waiting int    // number of UDP flows that wait in Send
-	serial  uint64 // of the newest flow
-	fast    int    // number of fast flows
+	waiting int    // number of UDP flows that are blocked in Send on a full queue
+	serial  uint64 // sequence number of the most recently admitted flow
+	fast    int    // number of high-throughput flows that have enlarged buffers
 }
 
 // usage counts the flows that are not closed yet, and their part of Limits.Budget.
@@ -49,11 +50,13 @@ func (a *Account) admit(f *Flow) bool {
 	if a.dns.limit > 0 && f.Destination.Port() == dnsPort {
 		quota = &a.dns
 	}
-	// A UDP flow leaves its quota when it is aborted, but uses memory until its owner closes it.
+	// The flows that are not closed yet are capped at twice the quotas, because an aborted UDP flow no longer counts against its quota, but
+	// uses memory until it is closed.
 	if a.total.flows >= 2*(a.general.limit+a.dns.limit) || !quota.admit(f) {
 		return false
 	}
-	if f.usage = a.sources[f.Source.Addr()]; f.usage == nil {
+	f.usage = a.sources[f.Source.Addr()]
+	if f.usage == nil {
 		f.usage = &usage{}
 		a.sources[f.Source.Addr()] = f.usage
 	}
@@ -64,7 +67,7 @@ func (a *Account) admit(f *Flow) bool {
 	return true
 }
 
-// release reverses admit, and returns the flow's share of the budget.
+// release frees the quota and the buffer memory of a flow that is being closed.
 func (a *Account) release(f *Flow) {
 	f.leaveQuota()
 	f.charge(-f.charged)
@@ -73,19 +76,21 @@ func (a *Account) release(f *Flow) {
 	}
 	delete(a.stalled, f)
 	a.total.flows--
-	if f.usage.flows--; f.usage.flows == 0 {
+	f.usage.flows--
+	if f.usage.flows == 0 {
 		delete(a.sources, f.Source.Addr())
 	}
 }
 
-// countFast changes the number of fast flows, and their part of the budget.
+// countFast charges (change = 1) or refunds (change = -1) the enlarged buffers of a high-throughput flow to the memory budget.
 func (a *Account) countFast(f *Flow, change int) {
 	a.fast += change
 	a.total.used += change * fastBytes
 	f.usage.used += change * fastBytes
 }
 
-// limitStalled enforces Limits.Stalled. The source with the most flows loses its newest ones first.
+// limitStalled resets the stalled flows in excess of Limits.Stalled, starting with the newest ones of the source address that has the most
+// flows.
 func (a *Account) limitStalled() {
 	maps.DeleteFunc(a.stalled, func(f *Flow, _ struct{}) bool { return !f.isStalled() })
 	if len(a.stalled) <= a.limits.Stalled {

@@ -72,13 +72,13 @@ func TestUnresponsivePeerDoesNotExhaustASharedAccount(t *testing.T) {
 		account := NewAccount(Limits{Flows: 160, PodFlows: 100})
 		silent, healthy := share(t, account, 1, nil)[0], share(t, account, 1, hold)[0]
 		time.Sleep(maxPongTimeout)
-		for range 160 / silentShare {
+		for range 160 / unresponsiveShare {
 			silent.open(t, 1, holdPort)
 		}
 		if _, err := silent.Open(target(1, holdPort)); !errors.Is(err, AbortError(networkpb.Reason_REASON_LINK_DOWN)) {
 			t.Errorf("a further flow to the silent peer got %v", err)
 		}
-		for range 100 - 160/silentShare {
+		for range 100 - 160/unresponsiveShare {
 			healthy.open(t, 1, holdPort)
 		}
 	})

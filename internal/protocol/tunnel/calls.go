@@ -16,36 +16,39 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-// resumePeriod is the time between two attempts to resume a tunnel. They fail without traffic while the link is down.
+// resumePeriod is the interval between attempts to resume a tunnel. While the link is down, an attempt fails without causing network
+// traffic.
 const resumePeriod = 200 * time.Millisecond
 
 // Calls describes the RPC with which a node creates and resumes a tunnel. Attempted and Detached are optional.
 type Calls struct {
 	Protocol networkpb.Protocol
 	Start    func(context.Context) (SegmentStream, error)
-	// Classify converts an error of the RPC.
+	// Classify converts an error of the RPC to an errdefs class.
 	Classify func(context.Context, error) error
 	// LastSeen returns when the link last received data.
 	LastSeen func() time.Time
-	// Attempted gets the result of each greeting, unless the host has lost the tunnel. Detached is called when a greeted call ends.
+	// Attempted is called with the result of each handshake, unless the host no longer knows the tunnel. Detached is called when an RPC
+	// terminates after a successful handshake.
 	Attempted func(error)
 	Detached  func()
 }
 
-// RunCalls is Run for the node's end. It provides the main carrier with one call after another.
+// RunCalls runs the node's end of the tunnel, like Run. It also starts the RPC that serves as the main connection, and restarts it whenever
+// it fails.
 func (r *Resumable) RunCalls(ctx context.Context, calls Calls) error {
 	if calls.Attempted == nil {
 		calls.Attempted = func(error) {}
 	}
-	g := &greeter{Calls: calls, tunnel: r, credentials: lanes.Credentials{ID: lanes.NewSecret()}}
-	// The calls outlive ctx, because they carry the tunnel's goodbye.
+	h := &handshaker{Calls: calls, tunnel: r, credentials: lanes.Credentials{ID: lanes.NewSecret()}}
+	// The RPCs outlive ctx, because they must still deliver the tunnel's shutdown notification to the host.
 	lifetime, endCalls := context.WithCancel(context.WithoutCancel(ctx))
 	var calling sync.WaitGroup
 	defer calling.Wait()
 	defer endCalls()
 	calling.Go(func() {
 		for {
-			g.call(lifetime)
+			h.call(lifetime)
 			if r.Err() != nil || !backoff.Sleep(lifetime, r.opts.Clock, resumePeriod) || ctx.Err() != nil {
 				return
 			}
@@ -54,59 +57,61 @@ func (r *Resumable) RunCalls(ctx context.Context, calls Calls) error {
 	return r.Run(ctx)
 }
 
-// greeter is the node's side of the greetings that start each call.
-type greeter struct {
+// handshaker performs the node's side of the handshake (an exchange of Greeting messages) that starts each tunnel RPC.
+type handshaker struct {
 	Calls
 	tunnel *Resumable
-	// created is set once the host has the tunnel, and credentials has its key.
+	// created is set once the host has created the tunnel and returned its key. Later handshakes resume that tunnel.
 	created     bool
 	credentials lanes.Credentials
 }
 
-// call serves one call, and ends the tunnel if no later one can resume it.
-func (g *greeter) call(ctx context.Context) {
+// call runs one tunnel RPC until it terminates. It closes the tunnel if the handshake shows that no later RPC can resume it.
+func (h *handshaker) call(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	switch stream, err := g.greet(ctx); {
+	switch stream, err := h.handshake(ctx); {
 	case err == nil:
-		g.Attempted(nil)
-		_ = g.tunnel.Carry(Main{Stream: stream, Credentials: g.credentials, LastSeen: g.LastSeen}) // Err decides what follows
-		if g.Detached != nil {
-			g.Detached()
+		h.Attempted(nil)
+		// The RPC's error is ignored, because RunCalls retries for as long as the tunnel itself is open.
+		_ = h.tunnel.Carry(Main{Stream: stream, Credentials: h.credentials, LastSeen: h.LastSeen})
+		if h.Detached != nil {
+			h.Detached()
 		}
-	case !g.created:
-		g.Attempted(err)
-		g.tunnel.End(err)
-	case errdefs.IsNotFound(err), errdefs.IsNotImplemented(err), errdefs.IsInvalidArgument(err): // the host has restarted
-		g.tunnel.End(err)
+	case !h.created:
+		h.Attempted(err)
+		h.tunnel.End(err)
+	case errdefs.IsNotFound(err), errdefs.IsNotImplemented(err), errdefs.IsInvalidArgument(err):
+		// These errors mean that the host has restarted, so the tunnel cannot be resumed.
+		h.tunnel.End(err)
 	default:
-		g.Attempted(err)
+		h.Attempted(err)
 	}
 }
 
-// greet starts a call, and creates the tunnel at the host or resumes it.
-func (g *greeter) greet(ctx context.Context) (SegmentStream, error) {
-	stream, err := g.Start(ctx)
+// handshake starts a tunnel RPC, and requests that the host create or resume the tunnel.
+func (h *handshaker) handshake(ctx context.Context) (SegmentStream, error) {
+	stream, err := h.Start(ctx)
 	if err != nil {
-		return nil, g.Classify(ctx, err)
+		return nil, h.Classify(ctx, err)
 	}
-	// If Send fails, Recv returns the status.
+	// The error of Send is ignored, because the following Recv returns the RPC's status.
 	_ = stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{
-		Protocol:       g.Protocol,
-		Id:             g.credentials.ID[:],
-		Resume:         g.created,
-		TimeoutSeconds: uint32(g.tunnel.opts.Timeout.Seconds()),
+		Protocol:       h.Protocol,
+		Id:             h.credentials.ID[:],
+		Resume:         h.created,
+		TimeoutSeconds: uint32(h.tunnel.opts.Timeout.Seconds()),
 	}})
 	response, err := stream.Recv()
 	if err != nil {
-		return nil, g.Classify(ctx, err)
+		return nil, h.Classify(ctx, err)
 	}
 	switch key := response.GetGreeting().GetKey(); {
 	case len(key) != len(lanes.Secret{}):
 		return nil, fmt.Errorf("the host's greeting has no valid key: %w", errdefs.ErrInvalidArgument)
-	case !g.created:
-		g.created, g.credentials.Key = true, lanes.Secret(key)
-	case !g.credentials.Key.Matches(key):
+	case !h.created:
+		h.created, h.credentials.Key = true, lanes.Secret(key)
+	case !h.credentials.Key.Matches(key):
 		return nil, lanes.ErrUnknownTunnel
 	}
 	return stream, nil

@@ -26,7 +26,8 @@ func (f *Flow) Connect(dialer net.Dialer, to netip.AddrPort) {
 func (f *Flow) dial(dialer net.Dialer, to netip.AddrPort) (net.Conn, error) {
 	dialer.Timeout, dialer.KeepAlive = dialTimeout, time.Minute
 	ctx := f.ctx
-	if !f.isStream() { // the datagrams that preceded an abort are still delivered
+	// An abort does not cancel a UDP dial, so that the datagrams received before the abort are still delivered.
+	if !f.isStream() {
 		ctx = context.WithoutCancel(ctx)
 	}
 	return dialer.DialContext(ctx, f.Protocol.Network(), to.String())
@@ -47,7 +48,7 @@ func (f *Flow) relay(conn net.Conn, err error) {
 	}
 }
 
-// reasonOfSocket converts the error of a dial or of a UDP socket.
+// reasonOfSocket maps the error of a dial or of a UDP socket to the abort reason that is sent to the peer.
 func reasonOfSocket(err error) networkpb.Reason {
 	var timeout net.Error
 	switch {
@@ -69,10 +70,12 @@ func (f *Flow) Forward(open func(Target) (*Flow, error), to Target) {
 		return
 	}
 	defer next.Close()
-	if f.isStream() { // a datagram must not wait a round trip for the confirmation
+	// Only TCP waits for the next hop to confirm the flow. Waiting would delay a datagram by a round trip.
+	if f.isStream() {
 		stop := context.AfterFunc(f.ctx, next.Close)
 		err := next.AwaitConfirmation()
-		if stop(); err != nil {
+		stop()
+		if err != nil {
 			f.Abort(ReasonOf(err))
 			return
 		}
@@ -85,7 +88,8 @@ func (f *Flow) Splice(next *Flow) {
 	f.Confirm()
 	var copying sync.WaitGroup
 	for from, to := range map[*Flow]*Flow{f: next, next: f} {
-		// The copy does not see an abort after a half-close, or while it waits for credit.
+		// An abort is also propagated to the other hop by a timer, because the copying goroutine misses it after a half-close or while it
+		// is blocked by flow control.
 		defer context.AfterFunc(from.ctx, func() { f.session.opts.Clock.AfterFunc(drainTimeout, func() { to.Abort(from.reason()) }) })()
 		if from.isStream() {
 			from.forwardKeepAlive(to)

@@ -23,7 +23,8 @@ func TestForwardCarriesDataAndHalfCloses(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		client, relay := chain(t, serve)
 		wantEcho(t, client.open(t, 1, echoPort))
-		if synctest.Wait(); len(relay.Flows()) > 0 {
+		synctest.Wait()
+		if len(relay.Flows()) > 0 {
 			t.Error("the relay keeps the flow")
 		}
 	})
@@ -54,7 +55,8 @@ func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
 				tc.before(flow)
 				synctest.Wait()
 				flow.Close()
-				if elapse(2 * drainTimeout); len(relay.Flows()) > 0 {
+				elapse(2 * drainTimeout)
+				if len(relay.Flows()) > 0 {
 					t.Error("the relay keeps the flow")
 				}
 			})

@@ -3,8 +3,8 @@
 
 package tunnel
 
-// maxDatagramBacklog limits a flow's unsent datagrams, and its unread ones. With frameOverhead, it holds a burst of 512 KiB in datagrams
-// of 64 bytes or more.
+// maxDatagramBacklog limits, in bytes, a UDP flow's send queue and its receive queue. Allowing for the overhead per frame, each holds a
+// burst of 512 KiB in datagrams of 64 bytes or more.
 const maxDatagramBacklog = 1 << 20
 
 // Offer queues a datagram, or drops it if the queue is full. It takes ownership of datagram.
@@ -31,11 +31,13 @@ func (f *Flow) trySend(datagram []byte) bool {
 	return true
 }
 
-// sendDatagram is Send for a datagram. The caller holds the Session's lock.
+// sendDatagram queues a datagram, and blocks while the queue is full. If too many flows of a shared Account are blocked, it drops the
+// datagram instead. The caller must hold the Session's mutex.
 func (f *Flow) sendDatagram(datagram []byte) error {
 	a, metrics := f.session.account, f.session.opts.Metrics
 	for f.err == nil && !f.hasRoomFor(datagram) {
-		if f.session.opts.Account != nil && a.waiting >= a.limits.Stalled { // the socket of each waiting flow fills its buffer
+		// The number of blocked UDP flows is limited, because each stops reading its socket, whose kernel buffer then fills up.
+		if f.session.opts.Account != nil && a.waiting >= a.limits.Stalled {
 			metrics.Dropped(DropQueueFull, 1)
 			return nil
 		}
@@ -52,18 +54,20 @@ func (f *Flow) sendDatagram(datagram []byte) error {
 	return nil
 }
 
-// hasRoomFor reports whether the flow may queue another datagram. Queues leave a quarter of the budget to received datagrams, so that
-// a congested uplink does not drop DNS responses.
+// hasRoomFor reports whether the flow may queue another datagram. Send queues leave a quarter of the memory budget to received datagrams,
+// so that a congested uplink does not drop DNS responses.
 func (f *Flow) hasRoomFor(datagram []byte) bool {
 	return f.queued < maxQueued || f.queued < maxDatagramBacklog && f.fitsInto(f.session.account.limits.Budget*3/4, datagram)
 }
 
-// fitsInto counts the usage of the flow's source twice, so that one source never holds more than half of a budget.
+// fitsInto reports whether a datagram fits into a memory budget. It counts the usage of the flow's source address twice, so that one source
+// never holds more than half of the budget.
 func (f *Flow) fitsInto(budget int, datagram []byte) bool {
 	return f.session.account.total.used+f.usage.used+cost(datagram) <= budget
 }
 
-// chargeQueue updates the budget after the length of the flow's queue has changed.
+// chargeQueue charges the part of a UDP flow's send queue beyond maxQueued to the memory budget. It must be called after the queue's size
+// has changed.
 func (f *Flow) chargeQueue() {
 	if f.isStream() || f.closed {
 		return
@@ -73,7 +77,7 @@ func (f *Flow) chargeQueue() {
 	f.borrowed = borrowed
 }
 
-// bufferDatagram adds a received datagram to the inbox, or drops it.
+// bufferDatagram appends a datagram to the flow's receive queue, or drops it if that queue or the memory budget is full.
 func (f *Flow) bufferDatagram(datagram []byte) {
 	f.touch(false)
 	if f.charged-f.borrowed >= maxDatagramBacklog || !f.fitsInto(f.session.account.limits.Budget, datagram) {
@@ -84,7 +88,8 @@ func (f *Flow) bufferDatagram(datagram []byte) {
 	f.charge(cost(datagram))
 }
 
-// countUndelivered counts the datagrams that are lost when the flow is closed. A Session that still runs sends the queued ones.
+// countUndelivered adds a closing flow's unread datagrams to the drop metric. Unsent ones count only if the Session has closed, because a
+// running Session still sends them.
 func (f *Flow) countUndelivered() {
 	lost := len(f.inbox)
 	if f.session.closed {

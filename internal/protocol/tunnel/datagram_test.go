@@ -26,7 +26,8 @@ func TestBurstsStayWithinTheBudgetAndDropsAreCounted(t *testing.T) {
 		to := target(pod, holdPort)
 		to.Protocol = networkpb.Protocol_PROTOCOL_UDP
 		var err error
-		if last, err = s.Open(to); err != nil {
+		last, err = s.Open(to)
+		if err != nil {
 			t.Fatal(err)
 		}
 		for range burst {

@@ -1,46 +1,50 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package tunnel multiplexes TCP and UDP flows over one stream (Session), or over a changing set of connections (Resumable).
+// Package tunnel multiplexes TCP and UDP flows over one stream (Session), or over a changing set of connections (Resumable). A flow is one
+// TCP connection, UDP session or ICMP echo. The link is the connection between a node and its host, and the peer is the other end of a
+// tunnel.
 //
-// Each TCP flow has its own credit, so a stalled reader blocks no other flow. A window starts small and grows out of a budget that all
-// flows share, and an idle sender returns its credit. This bounds memory at thousands of flows; yamux needs 256 KiB per flow, and smux has
-// neither a reset nor a bound that isolates stalled flows. A gRPC stream per flow would not work, because only the node can open streams.
-// The writer serves pods in turn, and sends control frames and small writes first.
+// Each TCP flow has its own credit-based flow control, so a stalled reader blocks no other flow. A receive window starts small and grows
+// out of a memory budget that all flows share, and an idle sender returns its credit. This bounds memory at thousands of flows; yamux needs
+// 256 KiB per flow, and smux has neither a reset nor a bound that isolates stalled flows. A gRPC stream per flow would not work, because
+// only the node can open streams. The sender serves pods round-robin, and sends control frames and small writes first.
 //
-// Each direction, each source address and DNS have a share of the flows, so that none can block the others. At its limit, a TCP flow is
-// rejected, and a UDP flow replaces the oldest unanswered one.
+// Each direction, each source address and DNS have a quota of flows, so that none can starve the others. When a quota is full, a new TCP
+// flow is rejected, and a new UDP flow evicts the oldest one that has seen no reply.
 //
 // A link has one tunnel for the pods' TCP flows, and one for UDP, ICMP and DNS, so that these do not queue behind bulk TCP. It has a third
 // if the host pulls images through it.
 //
 // # Buffers
 //
-// The relay reuses only full chunks of networkpb.ChunkBytes. A payload has one owner at a time, and its last owner, the link's codec or the
-// socket's writer, recycles it. Shorter payloads are allocated at their size, so the limits count the real memory. The relay and the link's
-// socket use package rawio, whose nonblocking system calls bypass the Go scheduler.
+// The relay, which copies data between a socket and a flow, pools only full buffers of networkpb.ChunkBytes. A payload has one owner at a
+// time, and its last owner, the link's codec or the socket's writer, recycles it. Shorter payloads are allocated at their size, so the
+// limits count the real memory. The relay and the link's socket use package rawio, whose nonblocking system calls bypass the Go scheduler.
 //
 // # Resumption
 //
-// A Resumable's carriers are the main carrier, which is a call on the link's connection, and up to maxLanes lanes. The sender numbers each
-// frame, sends it in a segment, and keeps it until the carrier that took it has acknowledged it by count. The frames of a carrier that ends
-// go to another one, and the receiver drops duplicates. This one mechanism spreads the load and survives a replaced connection. A frame
-// waits only for the earlier frames of its flow, so a lost packet delays only the flows in its segment.
+// A Resumable sends over several connections, called carriers: the main carrier, which is a streaming RPC on the link's gRPC connection,
+// and up to maxLanes lanes, which are additional mTLS connections. The sender numbers each frame, sends frames in messages called segments,
+// and keeps them until the peer acknowledges the segment. Acknowledgments are cumulative per carrier. When a carrier closes, its
+// unacknowledged frames are retransmitted on another one, and the receiver drops duplicates. This one mechanism spreads the load and
+// survives a reconnect. A frame waits only for the earlier frames of its flow, so a lost packet delays only the flows in its segment.
 //
-// A carrier with a segment in flight that receives nothing for three round trips has stalled: its frames are repeated on the others, and it
-// takes no more until it responds. If no carrier is responsive, the end that dials opens a lane. That end also probes a silent link,
-// because it may have nothing to send. A stalled main connection is bypassed and not closed, because it may only be backing off, and
-// kubectl sessions would end with it.
+// A connection has stalled if it has a segment in flight and receives nothing for three round trips. Its frames are retransmitted on the
+// others, and it gets no more until it responds. If all connections have stalled, the dialing end opens a lane. That end also probes an
+// idle link, because without data to send it would not notice a failure. A stalled main connection is bypassed and not closed, because TCP
+// may only be backing off, and closing it would terminate kubectl sessions.
 //
-// The sender keeps at most Limits.Replay, and acknowledgments are not frames, so they pass a full replay buffer. The frames that the
-// receiver holds out of order lie within their flows' windows, and the protocol's span limits a peer that ignores those.
+// The sender keeps at most Limits.Replay bytes for retransmission. Acknowledgments are not frames, so a full replay buffer does not block
+// them. The flows' windows bound the frames that the receiver buffers out of order, and maxSpanBytes bounds them if a peer ignores the
+// windows.
 //
-// An end that stops sends a goodbye. A killed process is indistinguishable from an outage until its successor responds.
+// A process that shuts down notifies its peer. A killed process is indistinguishable from an outage until its replacement responds.
 //
-// Only the main carrier creates or resumes a tunnel, so the version gate, fencing and the offline gate apply. A lane needs mTLS and the
-// tunnel's random key, and outlives the main carrier only by laneGrace, or by listenerGrace at the end that listens. QUIC is no
-// alternative, because it would cross neither an ingress nor a CONNECT proxy. A resumable stream below TLS would skip the certificate
-// checks on resumption.
+// Only an RPC on the main connection creates or resumes a tunnel, so the host's checks of RPCs apply: the version gate, fencing and the
+// offline engine's gate. A lane needs mTLS and the tunnel's random key, and outlives that RPC only by laneGrace, or by listenerGrace at the
+// listening end. QUIC is no alternative, because it would cross neither an ingress nor a CONNECT proxy. A resumable stream below TLS would
+// skip the certificate checks on resumption.
 //
 // The package must not know about Services or the kernel's packet path.
 //
@@ -53,14 +57,15 @@
 //
 // # Limits
 //
-// docs/network.md has the numbers of flows. A source also gets at most seven eighths of the flows that the others have left. At each end:
+// docs/network.md lists the maximum numbers of flows. A source address also gets at most seven eighths of the flow capacity that other
+// sources do not use. These memory limits apply at each end:
 //
 //   - TCP flows share 32 MiB of buffers, plus 16 KiB per flow, and UDP and DNS share 4 MiB. A TCP flow that sends 8 MiB within a second
-//     gets larger buffers until it ends, and these take at most a quarter of the shared memory. Between nodes and gateways, 1 MiB is
-//     enough.
+//     gets larger buffers until it ends, and these take at most a quarter of the shared memory. Between nodes and gateways, the
+//     threshold is 1 MiB.
 //   - A UDP flow queues 32 KiB, and takes up to 1 MiB per direction from the shared memory for a burst. Its socket's buffer shrinks
 //     while that queue is full.
-//   - The replay buffer holds 8 MiB for TCP and 2 MiB for UDP. Up to 9 MiB of each wait for earlier data.
+//   - The replay buffer holds 8 MiB for TCP and 2 MiB for UDP. The receiver buffers up to 9 MiB of each out of order.
 //   - At most 1,500 TCP flows hold data that is not being read. Beyond that, the pod with the most flows loses its newest stalled ones.
 //
 // After five minutes without pod traffic, the link is probed less often, so data from the end that does not dial can wait for 8 s after the
@@ -68,17 +73,18 @@
 //
 // # Lanes
 //
-// A path with a round trip of lanRoundTrip or more gets one lane per busy flow, so the tunnel competes as the flows would over plain TCP.
-// Small frames stay on the main carrier, which then has no queue. A lane closes after laneIdleTimeout without data. Both ends request BBR
-// congestion control for their sockets. A shorter path gets one lane once it carries fastRate, and sends batches of burstBytes on it, which
-// saves CPU time.
+// A network path with an RTT of lanRoundTrip or more gets one lane per busy flow, so the tunnel competes for bandwidth as the flows would
+// over plain TCP. Small frames stay on the main connection, which then has no queue. A lane closes after laneIdleTimeout without data. Both
+// ends request BBR congestion control for their sockets. A path with a lower RTT gets one lane once its throughput reaches fastRate, and
+// sends batches of burstBytes on it, which saves CPU time.
 //
-// All carriers serve one scheduler, in which pods take turns, so a pod's share does not depend on its number of connections. Binding flows
-// to connections would give a pod with many flows most of the path.
+// All connections take frames from one scheduler, which serves pods round-robin, so a pod's bandwidth does not depend on its number of
+// flows. Binding flows to connections would give a pod with many flows most of the bandwidth.
 //
-// A lane carries no gRPC, because HTTP/2's fixed windows would limit a long path. Each carrier's window follows the measured rate instead.
+// A lane does not use gRPC, because HTTP/2's fixed windows would limit throughput at a high RTT. Each connection's send window follows the
+// measured rate instead.
 //
-// Lanes also keep the node's calls from queueing behind the pods' data. If a firewall limits the connections per client, the traffic uses
+// Lanes also keep the node's RPCs from queueing behind the pods' data. If a firewall limits the connections per client, the traffic uses
 // the lanes that it gets.
 //
 // # Concurrency

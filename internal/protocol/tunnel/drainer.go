@@ -17,24 +17,28 @@ import (
 )
 
 const (
-	// stopGrace is how long a stopping process waits for its active flows. New connections wait for this time too, and then for the
-	// next process. That one should serve the SYN that a client retransmits after 7 s, because the next follows after 11 or 15 s.
+	// stopGrace is how long a terminating process waits for its active flows. It is short because new connections wait until the
+	// replacement process runs. That process should be up for the SYN that a client retransmits after 7 s, because the next SYN follows
+	// only after 11 or 15 s.
 	stopGrace = 2 * time.Second
-	// A flow that has moved no data for more than graceSweeps carries no request that is shorter than stopGrace.
+	// A drain resets the flows that have been idle for more than graceSweeps sweeps (one per second), because any request on them already
+	// takes longer than stopGrace.
 	graceSweeps = int(stopGrace / sweepPeriod)
-	// drainPeriod is the time between two checks, and what the peer gets to write the last data to its sockets.
+	// drainPeriod is the polling interval of a drain. It is also the time that the peer gets at the end to write the last data to its
+	// sockets.
 	drainPeriod = 50 * time.Millisecond
 )
 
 // OpenFunc starts a flow without blocking. The error is an AbortError.
 type OpenFunc = func(Target) (*Flow, error)
 
-// Drainer lets the TCP flows of a process finish before it stops. It knows the Sessions whose flows have passed its wrappers.
+// Drainer lets the TCP flows of a process finish before it exits. It tracks each Session that has had a flow pass through GateOpen,
+// GateAccept or Track.
 type Drainer struct {
 	clock  clock.Clock
 	logger *slog.Logger
 
-	mu        sync.Mutex // precedes a Session's mutex
+	mu        sync.Mutex // lock order: acquire before any Session's mutex
 	startedAt time.Time  // zero until Drain is called
 	sessions  map[*Session]struct{}
 }
@@ -49,7 +53,8 @@ func (t Target) drains() bool {
 	return t.Protocol == networkpb.Protocol_PROTOCOL_TCP && t.Destination.Port() != dnsPort
 }
 
-// GateOpen wraps the function that opens captured flows. During a drain, it fails as if the link were down.
+// GateOpen wraps a function that opens flows for intercepted connections. During a drain, the wrapper rejects new TCP flows other than DNS
+// as if the link were down.
 func (d *Drainer) GateOpen(open OpenFunc) OpenFunc {
 	return func(target Target) (*Flow, error) {
 		if !target.drains() {
@@ -68,7 +73,8 @@ func (d *Drainer) GateOpen(open OpenFunc) OpenFunc {
 	}
 }
 
-// GateAccept wraps an Options.Accept. From delay after the start of a drain, it aborts new flows as if the link were down.
+// GateAccept wraps a handler of incoming flows (Options.Accept). Once a drain has run for delay, the wrapper aborts new TCP flows other
+// than DNS as if the link were down.
 func (d *Drainer) GateAccept(accept func(*Flow), delay time.Duration) func(*Flow) {
 	return func(flow *Flow) {
 		if flow.drains() && !d.admit(flow, delay) {
@@ -86,7 +92,8 @@ func (d *Drainer) admit(flow *Flow, delay time.Duration) bool {
 	return d.startedAt.IsZero() || d.clock.Since(d.startedAt) < delay
 }
 
-// Track wraps a function that opens another hop of a flow that a gate admits. A drain waits for that hop too.
+// Track wraps a function that forwards already admitted flows over another tunnel, so that a drain waits for that tunnel too. The wrapper
+// rejects no flow.
 func (d *Drainer) Track(open OpenFunc) OpenFunc {
 	return func(target Target) (*Flow, error) {
 		flow, err := open(target)
@@ -99,7 +106,7 @@ func (d *Drainer) Track(open OpenFunc) OpenFunc {
 	}
 }
 
-// track adds a Session until it ends. The caller must hold the mutex.
+// track registers a Session for draining until the Session closes. The caller must hold the mutex.
 func (d *Drainer) track(s *Session) {
 	if _, known := d.sessions[s]; known {
 		return
@@ -112,7 +119,7 @@ func (d *Drainer) track(s *Session) {
 	})
 }
 
-// Drain closes the gates for good, and returns when no flow is active, stopGrace has passed or ctx is done.
+// Drain makes GateOpen and GateAccept reject new flows permanently. It returns when no flow is active, stopGrace has passed or ctx is done.
 func (d *Drainer) Drain(ctx context.Context) {
 	start := d.clock.Now()
 	d.mu.Lock()
@@ -147,7 +154,8 @@ func (d *Drainer) step() (busy bool) {
 	return busy
 }
 
-// resetIdleFlows keeps clients from starting a request on a keep-alive connection that is about to end. They connect again, and wait.
+// resetIdleFlows resets idle TCP flows during a drain, so that no client starts a request on a keep-alive connection that is about to
+// close. The clients reconnect instead, and wait for the replacement process.
 func (s *Session) resetIdleFlows() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -158,8 +166,8 @@ func (s *Session) resetIdleFlows() {
 	}
 }
 
-// busy reports whether closing the Session now could fail a request. An established flow also counts without a carrier, because the
-// pool pod that forwards the link may be stopping at the same time.
+// busy reports whether closing the Session now could fail a request. An established flow counts even while the tunnel is disconnected,
+// because the link may run through another node pod of the pool that is terminating at the same time.
 func (s *Session) busy() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -176,7 +184,7 @@ func (s *Session) busy() bool {
 	return pending && s.responsive()
 }
 
-// undelivered reports whether stream data is on its way to the peer. The last frames of a flow outlive it.
+// undelivered reports whether any data or FIN is still queued or unacknowledged, including that of flows that are already closed.
 func (s *Session) undelivered() bool {
 	queued := len(s.out.pods) > 0 || slices.ContainsFunc(s.out.urgent, func(q queuedFrame) bool { return isContent(q.frame) })
 	if queued || s.sent == nil {

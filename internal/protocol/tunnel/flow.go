@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	// initialWindow is the credit that each direction of a TCP flow always has. It is part of the protocol.
+	// initialWindow is the initial and minimum flow-control window of each direction of a TCP flow. It is part of the wire protocol.
 	initialWindow = 16 << 10
-	// openingWindow is the window of a new flow if the budget allows it, so that a typical response takes one round trip.
+	// openingWindow is the receive window that a new flow gets if memory allows, so that a typical response takes one round trip.
 	openingWindow = 128 << 10
 	// chunkBytes is the largest payload of a TCP flow's frame.
 	chunkBytes = networkpb.ChunkBytes
@@ -26,7 +26,7 @@ const (
 	maxQueued = 32 << 10
 )
 
-// Target identifies a flow as the pod addressed it.
+// Target identifies a flow by its protocol, its source and the destination that the pod dialed.
 type Target struct {
 	Protocol            networkpb.Protocol
 	Source, Destination netip.AddrPort
@@ -45,10 +45,10 @@ type Flow struct {
 	Target
 	session *Session
 	pod     *pod
-	usage   *usage // of the source, in all Sessions of the Account
+	usage   *usage // resource usage of the flow's source address, across all Sessions of the Account
 	id      uint64
-	serial  uint64 // orders the flows of the Account by age
-	own     bool   // whether this end opened the flow
+	serial  uint64 // sequence number within the Account; a newer flow has a higher one
+	local   bool   // whether this end opened the flow
 	ctx     context.Context
 	cancel  context.CancelFunc
 	changed sync.Cond
@@ -57,35 +57,38 @@ type Flow struct {
 	finSent, finReceived bool
 	err                  error
 	idleSweeps           int
-	// heldSweeps counts the consecutive sweeps at which a TCP flow has held data.
+	// heldSweeps counts the consecutive sweeps (one per second) that found unread or unsent data in this TCP flow.
 	heldSweeps int
 
-	// source counts the flow against its quota, or is nil once the flow has left it. place is a UDP flow's element in a list of source.
+	// source is the per-address quota entry that counts this flow, or nil once the flow has released its quota. lruEntry is a UDP flow's
+	// element in one of that entry's eviction lists.
 	source   *source
-	place    *list.Element
+	lruEntry *list.Element
 	answered bool
 
-	// watch, if set, is called after each sweep without the Session's lock.
+	// watch is an optional callback that the Session runs once per sweepPeriod, without holding its mutex.
 	watch func()
-	// These are set once the application at this end, and at the far end, is known to use TCP keepalive.
+	// keepAliveSent is set once the local application is known to use TCP keepalive, and keepAliveReceived once the remote one is.
 	keepAliveSent, keepAliveReceived bool
 
-	// Sending.
+	// The flow's send state.
 	credit int
 	outbox []*networkpb.Frame
-	queued int // cost of the frames in the scheduler
-	urgent int // number of frames in the urgent queue that the outbox must not overtake
-	sent   int // bytes since the last sweep
+	queued int // bytes waiting to be sent, including frameOverhead per frame
+	urgent int // number of this flow's frames in the priority queue; its bulk data waits until they are sent
+	sent   int // bytes sent in the current sweepPeriod
 	fast   bool
-	// borrowed is the part of charged that pays for the queued datagrams beyond maxQueued.
+	// borrowed is the number of bytes by which a UDP flow's send queue exceeds maxQueued. They come from the shared memory budget, and are
+	// included in the field charged.
 	borrowed int
 
-	// Receiving. The window is the sum of the peer's credit, the data in flight, buffered and unreturned.
+	// The flow's receive state. The receive window is the sum of the sender's unused credit, the bytes in flight, the buffered bytes, and
+	// the bytes that were read but not yet credited back.
 	inbox      [][]byte
 	window     int
 	buffered   int
-	unreturned int // consumed, but not yet returned as credit
-	charged    int // to Limits.Budget
+	unreturned int // bytes that were read, but not yet returned to the sender as flow-control credit
+	charged    int // bytes that this flow has taken from the shared memory budget (Limits.Budget)
 }
 
 // Context is canceled when the flow is aborted or closed.
@@ -93,16 +96,16 @@ func (f *Flow) Context() context.Context { return f.ctx }
 
 func (f *Flow) isStream() bool { return f.Protocol == networkpb.Protocol_PROTOCOL_TCP }
 
-// isIdle reports whether the flow has moved no data in the last seconds.
+// isIdle reports whether the flow has transferred no data for the last 2 to 3 s.
 func (f *Flow) isIdle() bool { return f.idleSweeps > stalledSweeps }
 
-// holdsData reports whether a TCP flow has unread or unsent data. A queued FIN costs only frameOverhead, and pins no socket buffer.
+// holdsData reports whether a TCP flow has unread or unsent data. A queued FIN alone does not count, because it pins no socket buffer.
 func (f *Flow) holdsData() bool {
 	return f.buffered > 0 || f.credit == 0 || f.queued > frameOverhead
 }
 
-// isStalled reports whether an open TCP flow has held data for a while without making progress. Its idle time alone would count a
-// long-idle flow as soon as a message arrives.
+// isStalled reports whether an open TCP flow has had unread or unsent data for 2 to 3 s without making progress. It checks the data's age
+// as well as the idle time, because a long-idle flow would otherwise count as stalled as soon as a message arrives.
 func (f *Flow) isStalled() bool {
 	return f.err == nil && f.isIdle() && f.holdsData() && f.heldSweeps > stalledSweeps
 }
@@ -111,8 +114,9 @@ func (f *Flow) isStalled() bool {
 func (f *Flow) Confirm() {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
-	if f.opened = true; f.err == nil {
-		f.session.out.announce(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Opened{Opened: true}})
+	f.opened = true
+	if f.err == nil {
+		f.session.out.orderedControl(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Opened{Opened: true}})
 		f.resize(openingWindow)
 	}
 }
@@ -151,7 +155,8 @@ func (f *Flow) Send(data []byte) error {
 		n := min(len(data), f.credit, chunkBytes)
 		f.credit -= n
 		f.enqueueData(data[:n:n])
-		if data = data[n:]; len(data) == 0 {
+		data = data[n:]
+		if len(data) == 0 {
 			return nil
 		}
 	}
@@ -183,7 +188,7 @@ func (f *Flow) Receive() ([]byte, error) {
 	return data, nil
 }
 
-// awaitData blocks until the inbox has data, or returns why it will get none.
+// awaitData blocks until the flow has received data. If no more can arrive, it returns the abort error, or io.EOF after a half-close.
 func (f *Flow) awaitData() error {
 	for len(f.inbox) == 0 {
 		switch {
@@ -197,7 +202,7 @@ func (f *Flow) awaitData() error {
 	return nil
 }
 
-// consume records that stream data has left the flow.
+// consume records that the reader has taken bytes from a TCP flow's receive buffer, and returns credit to the sender if that is due.
 func (f *Flow) consume(bytes int) {
 	f.idleSweeps = 0
 	f.buffered -= bytes
@@ -222,7 +227,7 @@ func (f *Flow) Abort(reason networkpb.Reason) {
 	f.abort(reason)
 }
 
-// AbortIfIdle is like Abort, but spares a flow that has moved data in the last seconds.
+// AbortIfIdle is like Abort, but does nothing if the flow has transferred data in the last 2 to 3 s.
 func (f *Flow) AbortIfIdle(reason networkpb.Reason) {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
@@ -256,12 +261,14 @@ func (f *Flow) abort(reason networkpb.Reason) {
 	}
 }
 
-// fail ends the flow at this end only.
+// fail aborts the flow locally, without notifying the peer.
 func (f *Flow) fail(reason networkpb.Reason) {
 	if f.err == nil {
 		f.err = AbortError(reason)
 		f.session.opts.Metrics.aborted(reason, f.opened)
-		if f.cancel(); !f.isStream() { // the flow that replaces it may be next in the batch
+		f.cancel()
+		// A UDP flow releases its quota before Close, because the next frame from the peer may open the flow that evicted it.
+		if !f.isStream() {
 			f.leaveQuota()
 		}
 		f.changed.Broadcast()
@@ -299,7 +306,7 @@ func (f *Flow) handle(frame *networkpb.Frame) error {
 	return nil
 }
 
-// buffer adds received data to the inbox.
+// buffer appends data from the peer to the flow's receive queue. It fails if TCP data exceeds the receive window.
 func (f *Flow) buffer(data []byte) error {
 	f.session.opts.Metrics.received.Add(float64(len(data)))
 	f.session.idleSweeps = 0
@@ -307,10 +314,11 @@ func (f *Flow) buffer(data []byte) error {
 		f.bufferDatagram(data)
 		return nil
 	}
-	if f.buffered += len(data); f.buffered+f.unreturned > f.window {
+	f.buffered += len(data)
+	if f.buffered+f.unreturned > f.window {
 		return errors.New("data exceeds the flow's credit")
 	}
-	// Small frames are merged, because each element of the inbox costs memory that the window does not count.
+	// Small payloads are merged, because each entry of the receive queue has a memory overhead that flow control does not count.
 	if last := len(f.inbox) - 1; last >= 0 && len(f.inbox[last])+len(data) <= smallFrame {
 		f.inbox[last] = append(f.inbox[last], data...)
 	} else {
@@ -331,15 +339,17 @@ func (f *Flow) returnCredit() {
 	}
 }
 
-// resize moves a TCP flow's window toward want and grants the resulting credit. A flow gets at most a quarter of the free budget
-// less its pod's usage. Flows therefore converge on equal windows, and one pod never holds more than half of the budget.
+// resize moves a TCP flow's receive window toward want, and grants the resulting credit to the sender. Beyond initialWindow, a flow gets at
+// most (free memory budget - its pod's usage) / 4, both computed without the flow itself. Flows therefore converge on equal windows, and
+// one pod never holds more than half of the budget.
 func (f *Flow) resize(want int) {
 	if !f.isStream() || f.err != nil {
 		return
 	}
 	s := f.session
 	share := (s.account.limits.Budget - s.account.total.used - f.usage.used + 2*f.charged) / 4
-	window := max(min(want, initialWindow+share), initialWindow, f.window-f.unreturned) // granted credit cannot be revoked
+	// The window shrinks by no more than the bytes already read, because credit that the sender holds cannot be revoked.
+	window := max(min(want, initialWindow+share), initialWindow, f.window-f.unreturned)
 	credit := f.unreturned + window - f.window
 	f.charge(window - f.window)
 	f.window, f.unreturned = window, 0

@@ -13,25 +13,26 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// The relay's own kernel answers an application's TCP keepalive probes, so they do not test the far end. A relay that sees probes
-// therefore reports them with a credit of zero, which an older peer ignores, and the relay at the far end then probes its own socket.
-// A connection without keepalive outlasts longer outages of either machine, as it does through kube-proxy.
+// The tunnel terminates TCP at each end, so the local kernel answers an application's keepalive probes, and they do not test the remote
+// application. A relay that detects probes therefore signals them with a Credit frame of zero, which older releases ignore, and the remote
+// relay then probes its own socket. A connection without keepalive survives longer outages of either machine, as it does through
+// kube-proxy.
 const (
 	probePeriod = 5 * time.Second
-	// deadSweeps is how long a socket's peer may leave probes or data unacknowledged once the far application uses keepalive.
-	// TCP_USER_TIMEOUT would also reset a live peer that does not read.
+	// deadSweeps is how many sweeps (one per second) a socket's peer may leave probes or data unacknowledged, if the application across the
+	// tunnel uses keepalive. TCP_USER_TIMEOUT is not used, because it would also reset a live peer that does not read.
 	deadSweeps = 20
-	// slowDeadSweeps replaces deadSweeps without keepalive. The kernel's own probes end an idle connection after the same time, but the
-	// kernel would retransmit data for 15 minutes.
+	// slowDeadSweeps is the dead-peer timeout, in sweeps (one per second), if the application does not use keepalive. The kernel's own
+	// probes close an idle connection after the same time, but the kernel would retransmit data for 15 minutes.
 	slowDeadSweeps = 195
-	// deadAttempts is how many of them must be lost too. The kernel probes a peer that does not read up to two minutes apart, so a
-	// single lost segment can outlast deadSweeps.
+	// deadAttempts is how many probes or retransmissions must go unanswered before a socket's peer counts as dead. A timeout alone is not
+	// enough: zero-window probes are up to two minutes apart, so a single lost segment could exceed it.
 	deadAttempts = 3
 	// tickError covers the resolution of the times in TCP_INFO.
 	tickError = 100 * time.Millisecond
 )
 
-// socketWatch compares the successive states of a relayed socket.
+// socketWatch polls TCP_INFO of a relayed socket to detect the application's keepalive probes, resets and a dead peer.
 type socketWatch struct {
 	flow      *Flow
 	conn      *net.TCPConn
@@ -39,29 +40,30 @@ type socketWatch struct {
 	checkedAt time.Time // zero before the first check
 	segments  uint32
 	probing   bool
-	silence   silence
+	detector  deadPeerDetector
 }
 
-// silence tracks the probes and retransmissions that a socket's peer has not acknowledged.
-type silence struct {
+// deadPeerDetector tracks the probes and retransmissions that a socket's peer has not acknowledged.
+type deadPeerDetector struct {
 	sweeps int
 	// answered is the number of retransmissions that the peer has responded to. The kernel keeps counting them until new data is
 	// acknowledged, which a peer with a full buffer does not do.
 	answered uint8
 }
 
-// observe takes the socket's state at one sweep, and reports whether the peer is dead. heard means a segment since the last sweep, and
-// limit is the number of silent sweeps that a dead peer needs.
-func (s *silence) observe(heard bool, probes, retransmits uint8, limit int) bool {
-	if heard || retransmits < s.answered {
-		s.answered = retransmits
+// observe records one periodic sample of a socket's TCP_INFO counters, and reports whether the socket's peer is dead. received is true if a
+// segment has arrived since the last sample. limit is the number of consecutive samples without a response after which the peer can count
+// as dead.
+func (d *deadPeerDetector) observe(received bool, probes, retransmits uint8, limit int) bool {
+	if received || retransmits < d.answered {
+		d.answered = retransmits
 	}
-	attempts := int(probes) + int(retransmits-s.answered)
-	s.sweeps++
-	if heard || attempts == 0 {
-		s.sweeps = 0
+	attempts := int(probes) + int(retransmits-d.answered)
+	d.sweeps++
+	if received || attempts == 0 {
+		d.sweeps = 0
 	}
-	return s.sweeps >= limit && attempts >= deadAttempts
+	return d.sweeps >= limit && attempts >= deadAttempts
 }
 
 func (w *socketWatch) check() {
@@ -74,10 +76,11 @@ func (w *socketWatch) check() {
 		w.flow.abortIfHalfClosed()
 	}
 	now := time.Now() //nolint:forbidigo // the kernel's times follow the real clock
-	// A probe lies outside the window, so the kernel counts the segment without recording an acknowledgment or data.
+	// A keepalive probe lies outside the TCP window, so it shows in TCP_INFO as an incoming segment that updates neither the time of the
+	// last ACK nor that of the last data.
 	quiet := time.Duration(min(info.Last_ack_recv, info.Last_data_recv)) * time.Millisecond
-	heard := quiet-tickError <= now.Sub(w.checkedAt)
-	probed := info.Segs_in != w.segments && !heard
+	received := quiet-tickError <= now.Sub(w.checkedAt)
+	probed := info.Segs_in != w.segments && !received
 	if probed {
 		w.flow.reportKeepAlive()
 	}
@@ -90,22 +93,24 @@ func (w *socketWatch) check() {
 	if w.probing {
 		limit = deadSweeps
 	}
-	// The peer's own probe also proves that it is alive. A kernel drops a probe without a response if a later acknowledgment overtakes it.
-	if w.silence.observe(heard || probed, info.Probes, info.Retransmits, limit) {
+	// An incoming keepalive probe also proves that the socket's peer is alive. Responses alone are not reliable, because a kernel drops a
+	// probe without responding if a later acknowledgment overtakes it.
+	if w.detector.observe(received || probed, info.Probes, info.Retransmits, limit) {
 		w.flow.Abort(networkpb.Reason_REASON_TIMEOUT)
 	}
 }
 
-// hasUnacknowledgedData separates a reset that answered the far application's data from one that answered the relay's own keepalive
-// probe. After the latter, a slow reader must still get the rest of the stream.
+// hasUnacknowledgedData reports whether the socket's send queue is not empty. That distinguishes a reset caused by relayed data from one
+// caused by the relay's own keepalive probe. After the latter, a slow reader across the tunnel must still get the rest of the stream.
 func (w *socketWatch) hasUnacknowledgedData() bool {
 	bytes := 0
-	_ = w.raw.Control(func(fd uintptr) { bytes, _ = unix.IoctlGetInt(int(fd), unix.SIOCOUTQ) }) // a closed socket has none
+	// The errors are ignored, because a closed socket has no unacknowledged data.
+	_ = w.raw.Control(func(fd uintptr) { bytes, _ = unix.IoctlGetInt(int(fd), unix.SIOCOUTQ) })
 	return bytes > 0
 }
 
-// abortIfHalfClosed passes on a reset that followed the socket's FIN, because no read remains to report it. The far application would
-// otherwise lose another write.
+// abortIfHalfClosed propagates a TCP reset that arrived after the socket's FIN. The relay has stopped reading by then, so no read reports
+// the reset, and the remote application would lose another write before it noticed.
 func (f *Flow) abortIfHalfClosed() {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
@@ -137,7 +142,7 @@ func (f *Flow) reportKeepAlive() {
 	}
 }
 
-// forwardKeepAlive passes the peer's report on to the next hop.
+// forwardKeepAlive propagates the notification that the application uses TCP keepalive from f to the flow's next hop.
 func (f *Flow) forwardKeepAlive(to *Flow) {
 	f.setWatch(func() {
 		if f.peerUsesKeepAlive() {

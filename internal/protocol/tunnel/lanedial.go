@@ -16,52 +16,56 @@ import (
 )
 
 const (
-	// maxDials limits the concurrent dials for bulk data. The peer limits its unauthenticated connections, and a whole site can share
-	// one address.
+	// maxDials limits the concurrent dials of additional connections for bulk data, because the peer limits unauthenticated connections,
+	// and all hosts of a site can share one IP address.
 	maxDials        = 4
 	laneDialTimeout = 10 * time.Second
-	// A failed dial delays the next one for bulk data, because the path may allow no further connection.
+	// The bounds of the backoff after a failed dial of an additional connection for bulk data. The network may allow no more connections.
 	minDialBackoff = time.Second
 	maxDialBackoff = time.Minute
-	// rescuePeriod is the time between the dials that replace a stalled main carrier. They overlap, because each can hang.
-	rescuePeriod = 1500 * time.Millisecond
-	// idleRescueAfter is the silence after which a tunnel without traffic dials too, to find the successor of a lost node process.
-	idleRescueAfter = 30 * time.Second
+	// failoverPeriod is the interval between dials while all of the tunnel's connections are stalled. The dials overlap, because each can
+	// hang.
+	failoverPeriod = 1500 * time.Millisecond
+	// idleFailoverAfter is how long a tunnel without pod traffic must receive nothing before it also dials a failover connection. That dial
+	// detects whether a new node process has replaced a lost one.
+	idleFailoverAfter = 30 * time.Second
 )
 
-// laneDialer decides when the end that dials opens lanes.
+// laneDialer decides when the dialing end of a tunnel opens additional connections (lanes).
 type laneDialer struct {
 	dialing int
-	// peerDemand is the number of lanes that the peer could use at peerDemandAt.
+	// peerDemand is the number of additional connections that the peer last requested, and peerDemandAt the time of that request.
 	peerDemand   int
 	peerDemandAt time.Time
-	// delays is nil unless the last dial for bulk data has failed.
+	// delays is the dial backoff. It is nil unless the last dial of a connection for bulk data has failed.
 	delays *wait.Backoff
-	// retryAt is the end of the backoff, and rescueAt the earliest time of the next dial for a stalled main carrier.
-	retryAt, rescueAt time.Time
+	// retryAt is the earliest time of the next dial for bulk data, and failoverAt that of the next dial to replace a stalled main
+	// connection.
+	retryAt, failoverAt time.Time
 }
 
-// setPeerDemand records how many lanes the peer can use, and reports whether that number has grown.
+// setPeerDemand records how many additional connections the peer requests, and reports whether that number has grown.
 func (d *laneDialer) setPeerDemand(count int, now time.Time) (grown bool) {
 	grown = count > d.peerDemand
 	d.peerDemand, d.peerDemandAt = count, now
 	return grown
 }
 
-// forgetPeerDemand drops the demand of a peer that has stopped sending.
+// forgetPeerDemand expires the peer's request for additional connections once the peer has sent nothing for estimateTTL.
 func (d *laneDialer) forgetPeerDemand(now time.Time) {
-	if now.Sub(d.peerDemandAt) >= pathMemory {
+	if now.Sub(d.peerDemandAt) >= estimateTTL {
 		d.peerDemand = 0
 	}
 }
 
-// due returns the number of dials to start. rescue is set if the tunnel needs a lane because no carrier is responsive.
-func (d *laneDialer) due(demand, open int, rescue bool, now time.Time) int {
-	if rescue {
-		if now.Before(d.rescueAt) {
+// due returns how many additional connections to dial now, given how many are wanted (demand) and open. failover is true if the tunnel
+// needs one because none of its connections is responsive.
+func (d *laneDialer) due(demand, open int, failover bool, now time.Time) int {
+	if failover {
+		if now.Before(d.failoverAt) {
 			return 0
 		}
-		d.rescueAt = now.Add(rescuePeriod)
+		d.failoverAt = now.Add(failoverPeriod)
 		return 1
 	}
 	limit := maxDials
@@ -75,12 +79,12 @@ func (d *laneDialer) due(demand, open int, rescue bool, now time.Time) int {
 }
 
 // finished records the result of a dial.
-func (d *laneDialer) finished(ok, rescue bool, now time.Time) {
+func (d *laneDialer) finished(ok, failover bool, now time.Time) {
 	d.dialing--
 	switch {
 	case ok:
 		d.delays, d.retryAt = nil, time.Time{}
-	case !rescue && !now.Before(d.retryAt):
+	case !failover && !now.Before(d.retryAt):
 		if d.delays == nil {
 			d.delays = new(backoff.Exponential(minDialBackoff, maxDialBackoff))
 		}
@@ -88,33 +92,33 @@ func (d *laneDialer) finished(ok, rescue bool, now time.Time) {
 	}
 }
 
-// dialLanes starts the dials that are due.
+// dialLanes starts dialing the additional connections that the tunnel needs for bulk data or for failover.
 func (r *Resumable) dialLanes(now time.Time) {
 	inUse := len(r.flows) > 0 || now.Sub(r.activeAt) < activeFor
-	overdue := now.Sub(r.lastData()) >= idleRescueAfter
-	rescue := (inUse || overdue) && !slices.ContainsFunc(r.carriers(), (*carrier).responsive)
-	// A stalled lane is replaced only once it is closed, because a congested path would otherwise get ever more connections.
+	overdue := now.Sub(r.lastData()) >= idleFailoverAfter
+	failover := (inUse || overdue) && !slices.ContainsFunc(r.carriers(), (*carrier).responsive)
+	// A stalled connection counts as open until it is closed. Replacing it earlier would add ever more connections to a congested path.
 	credentials := *r.credentials
-	for range r.dialer.due(r.path.lanes, len(r.lanes), rescue, now) {
+	for range r.dialer.due(r.path.lanes, len(r.lanes), failover, now) {
 		r.dialer.dialing++
-		r.running.Go(func() { r.dialLane(credentials, rescue) })
+		r.running.Go(func() { r.dialLane(credentials, failover) })
 	}
 }
 
-func (r *Resumable) dialLane(credentials lanes.Credentials, rescue bool) {
+func (r *Resumable) dialLane(credentials lanes.Credentials, failover bool) {
 	ctx, cancel := context.WithTimeout(r.ctx, laneDialTimeout)
 	defer cancel()
 	conn, err := r.opts.Hub.Dial(ctx, credentials)
 	switch {
 	case err == nil:
 		r.AddLane(conn)
-	case rescue && errors.Is(err, lanes.ErrUnknownTunnel):
-		r.End(err) // the peer has restarted
+	case failover && errors.Is(err, lanes.ErrUnknownTunnel):
+		r.End(err) // the peer no longer knows the tunnel, so it has restarted
 	case r.ctx.Err() == nil:
 		r.opts.Logger.Debug("Failed to open an additional connection for pod traffic", "error", err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.dialer.finished(err == nil, rescue, r.opts.Clock.Now())
+	r.dialer.finished(err == nil, failover, r.opts.Clock.Now())
 	notify(r.changed)
 }

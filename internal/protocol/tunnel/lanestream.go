@@ -18,11 +18,11 @@ import (
 
 const (
 	sizeBytes = 4
-	// maxSegmentBytes is part of the protocol.
+	// maxSegmentBytes is the largest encoded segment that a receiver accepts. It is part of the wire protocol.
 	maxSegmentBytes = 1 << 20
 )
 
-// laneStream is a SegmentStream on a connection.
+// laneStream implements SegmentStream on a net.Conn. Each segment is a protobuf message with a 4-byte length prefix.
 type laneStream struct {
 	conn   net.Conn
 	reader *bufio.Reader
@@ -33,14 +33,14 @@ func newLaneStream(conn net.Conn) *laneStream {
 	return &laneStream{conn: conn, reader: networkpb.NewReader(conn)}
 }
 
-// Send closes the connection if it fails, so that Recv fails too.
+// Send writes one segment. On an error it closes the connection, so that Recv fails too.
 func (l *laneStream) Send(segment *networkpb.Segment) error {
 	buffer := networkpb.NewWireBuffer()
 	defer networkpb.RecycleWireBuffer(buffer)
 	wire, err := proto.MarshalOptions{}.MarshalAppend(append((*buffer)[:0], make([]byte, sizeBytes)...), segment)
 	if err == nil {
 		*buffer = wire
-		binary.BigEndian.PutUint32(wire, uint32(len(wire)-sizeBytes)) //nolint:gosec // about one batch
+		binary.BigEndian.PutUint32(wire, uint32(len(wire)-sizeBytes)) //nolint:gosec // a segment holds about one batch
 		_, err = liveness.WriteJoined(l.conn, wire)
 	}
 	if err != nil {

@@ -14,34 +14,37 @@ import (
 type Limits struct {
 	// Flows limits the open flows of both directions. One direction gets at most seven eighths of them.
 	Flows int
-	// PodFlows limits the flows of one source address, which also holds at most shareFactor times the flows that remain free.
+	// PodFlows limits the flows of one source address. A source also gets at most seven eighths of the capacity that the others do not use.
 	PodFlows int
 	// DNSFlows, if set, limits the flows to port 53, which then do not count against Flows.
 	DNSFlows int
-	// Stalled limits the flows that hold data without making progress. Each pins socket buffers. In a shared Account, it also
-	// limits the UDP flows that wait for queue space; the others drop datagrams instead.
+	// Stalled limits the TCP flows that have pending data but make no progress, because each pins socket buffers. In a shared Account, it
+	// also limits the UDP flows that block on a full queue; further ones drop datagrams instead.
 	Stalled int
-	// Budget limits, in bytes, the windows beyond their initial size, the buffers of fast flows and the backlogs of datagrams.
+	// Budget is the memory, in bytes, that all flows share for receive windows beyond their initial size, for the enlarged buffers of
+	// high-throughput flows, and for queued datagrams.
 	Budget int
 	// Replay limits, in bytes, the frames that a Resumable keeps until its peer has received them. It must stay below maxSpanBytes.
 	Replay int
 }
 
-// The limits of the tunnels. docs/network.md and doc.go state them.
+// The resource limits of each kind of tunnel. Keep docs/network.md and doc.go in sync with them.
 var (
 	StreamLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 1500, Budget: 32 << 20, Replay: 8 << 20}
-	// DatagramLimits leave room for DNS at an older peer, which rejects any flow beyond 2,048 in total or 1,536 per source.
+	// DatagramLimits apply to the UDP tunnel between a node and its host. They leave room for DNS if the peer runs an older release, which
+	// rejects any flow beyond 2,048 in total or 1,536 per source.
 	DatagramLimits = Limits{Flows: 2048, PodFlows: 1400, DNSFlows: 1024, Stalled: 256, Budget: 4 << 20, Replay: 2 << 20}
-	// PeerLimits apply to each connection on a node's peer port. They are smaller because a node has many.
+	// PeerLimits apply to each connection that a node accepts from a gateway or another node. They allow less memory than StreamLimits,
+	// because a node has many such connections.
 	PeerLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 512, Budget: 8 << 20}
-	// CallerStreamLimits and CallerDatagramLimits apply to all flows that a gateway or node opens at peer ports together. They fit the
-	// chart's memory limit, and leave room for other hosts while one holds all the flows that its link takes.
+	// CallerStreamLimits (TCP) and CallerDatagramLimits (UDP) limit the total of the flows that a gateway or node opens to other nodes.
+	// They fit the Helm chart's memory limit, and leave room for other hosts while one host is at its own flow limit.
 	CallerStreamLimits   = Limits{Flows: 9216, PodFlows: 6272, Stalled: 512, Budget: 16 << 20}
 	CallerDatagramLimits = Limits{Flows: 3072, PodFlows: 2304, Stalled: 128, Budget: 4 << 20}
-	// LastHopLimits apply to all flows that a node opens at gateways together, and to all that a gateway accepts.
+	// LastHopLimits limit the total of the flows that a node opens to gateways, and the total that one gateway accepts from nodes.
 	LastHopLimits = Limits{Flows: 8192, PodFlows: 6272, DNSFlows: 1024, Stalled: 256, Budget: 16 << 20}
-	// ListenerLimits apply to the clients of a node's own ports. These clients share one source address on the way to another host,
-	// so none may reach PeerLimits.PodFlows.
+	// ListenerLimits apply to the clients of the ports on which a node itself listens. Flows that are forwarded to another host share one
+	// source address, so the limit per client must stay below PeerLimits.PodFlows, or one client could block the others.
 	ListenerLimits = Limits{Flows: 8192, PodFlows: 4096, Stalled: 512, Budget: 8 << 20}
 )
 
@@ -55,15 +58,15 @@ func LinkLimits(protocol networkpb.Protocol) Limits {
 
 const (
 	dnsPort = 53
-	// shareFactor stops a source at seven eighths of the flows that the other sources have left.
+	// shareFactor caps a source address at 7 times the free flow capacity, which is seven eighths of what the other sources do not use.
 	shareFactor = 7
 )
 
-// quota shares a number of flows between the two directions and their sources. A TCP flow beyond its share is rejected, and a UDP
-// flow replaces another.
+// quota divides a flow limit between the tunnel's two directions and their source addresses. When a source has used its share, a new TCP
+// flow is rejected, and a new UDP flow evicts an older one.
 type quota struct {
 	limit, sourceLimit int
-	own, peer          direction // by the end that opened the flows
+	local, peer        direction // the flows opened by this end, and those opened by the peer
 }
 
 // direction counts the flows that one end has opened.
@@ -76,7 +79,7 @@ type direction struct {
 type source struct {
 	direction *direction
 	flows     int
-	// unanswered and answered hold the UDP flows, the longest idle one first.
+	// unanswered and answered are LRU lists of the UDP flows without and with a reply. The longest idle flow is first.
 	unanswered, answered list.List
 }
 
@@ -84,17 +87,17 @@ func newQuota(limit, sourceLimit int) quota {
 	return quota{limit, sourceLimit, direction{sources: map[netip.Addr]*source{}}, direction{sources: map[netip.Addr]*source{}}}
 }
 
-// admit counts a new flow, or returns false.
+// admit counts a new flow against the quota, evicting another one for a UDP flow if necessary. It returns false if there is no room.
 func (q *quota) admit(f *Flow) bool {
 	d, addr := &q.peer, f.Source.Addr()
-	if f.own {
-		d = &q.own
+	if f.local {
+		d = &q.local
 	}
 	src := d.sources[addr]
 	if src == nil {
 		src = &source{direction: d}
 	}
-	free := min(q.limit-q.own.flows-q.peer.flows, q.limit-q.limit/8-d.flows)
+	free := min(q.limit-q.local.flows-q.peer.flows, q.limit-q.limit/8-d.flows)
 	if src.flows >= min(q.sourceLimit, shareFactor*free) {
 		candidates := d.sources
 		if src.flows >= q.sourceLimit {
@@ -106,22 +109,26 @@ func (q *quota) admit(f *Flow) bool {
 	}
 	d.sources[addr], f.source = src, src
 	d.flows++
-	if src.flows++; !f.isStream() {
-		f.place = src.unanswered.PushBack(f)
+	src.flows++
+	if !f.isStream() {
+		f.lruEntry = src.unanswered.PushBack(f)
 	}
 	return true
 }
 
-// evict ends the oldest unanswered UDP flow of the source that has the most. If few flows are unanswered, those are requests in flight,
-// and the longest idle answered flow ends instead.
+// evict aborts one UDP flow, and reports whether it could. It picks the oldest flow without a reply, from the source that has the most such
+// flows. If few flows lack a reply and that one is recent, it is probably a request in flight, so the longest idle flow with a reply is
+// evicted instead.
 func evict(sources map[netip.Addr]*source) bool {
 	var unanswered, answered int
 	mostUnanswered, mostAnswered := list.New(), list.New()
 	for _, src := range sources {
-		if unanswered += src.unanswered.Len(); src.unanswered.Len() > mostUnanswered.Len() {
+		unanswered += src.unanswered.Len()
+		if src.unanswered.Len() > mostUnanswered.Len() {
 			mostUnanswered = &src.unanswered
 		}
-		if answered += src.answered.Len(); src.answered.Len() > mostAnswered.Len() {
+		answered += src.answered.Len()
+		if src.answered.Len() > mostAnswered.Len() {
 			mostAnswered = &src.answered
 		}
 	}
@@ -129,7 +136,7 @@ func evict(sources map[netip.Addr]*source) bool {
 	if oldest == nil || 8*unanswered < answered && !flowAt(oldest).isIdle() {
 		oldest = mostAnswered.Front()
 	}
-	// Replacing flows whose frames are still queued would let the queue grow without a bound.
+	// A flow with unsent frames is not evicted: its frames would stay queued, so repeated evictions would grow the queue without a bound.
 	if oldest == nil || flowAt(oldest).queued > 0 || flowAt(oldest).urgent > 0 {
 		return false
 	}
@@ -139,33 +146,35 @@ func evict(sources map[netip.Addr]*source) bool {
 
 func flowAt(e *list.Element) *Flow { return e.Value.(*Flow) } //nolint:errcheck // the lists hold only flows
 
-// touch records a datagram, which this end sends if sent is set.
+// touch marks a UDP flow as recently used, and as answered on its first reply. sent is true if this end sends the datagram, and false if it
+// receives it.
 func (f *Flow) touch(sent bool) {
 	switch src := f.source; {
-	case f.place == nil:
+	case f.lruEntry == nil:
 	case f.answered:
-		src.answered.MoveToBack(f.place)
-	case sent == f.own:
-		src.unanswered.MoveToBack(f.place)
+		src.answered.MoveToBack(f.lruEntry)
+	case sent == f.local:
+		src.unanswered.MoveToBack(f.lruEntry)
 	default:
-		src.unanswered.Remove(f.place)
-		f.answered, f.place = true, src.answered.PushBack(f)
+		src.unanswered.Remove(f.lruEntry)
+		f.answered, f.lruEntry = true, src.answered.PushBack(f)
 	}
 }
 
-// leaveQuota reverses admit. It is idempotent.
+// leaveQuota stops counting the flow against its source's flow quota. It is idempotent.
 func (f *Flow) leaveQuota() {
 	src := f.source
 	if src == nil {
 		return
 	}
-	if f.place != nil { // Remove ignores an element of another list
-		src.unanswered.Remove(f.place)
-		src.answered.Remove(f.place)
+	if f.lruEntry != nil { // the flow is in only one of the two LRU lists; Remove is a no-op on the other
+		src.unanswered.Remove(f.lruEntry)
+		src.answered.Remove(f.lruEntry)
 	}
-	f.source, f.place = nil, nil
+	f.source, f.lruEntry = nil, nil
 	src.direction.flows--
-	if src.flows--; src.flows == 0 {
+	src.flows--
+	if src.flows == 0 {
 		delete(src.direction.sources, f.Source.Addr())
 	}
 }

@@ -38,8 +38,8 @@ func (e *end) ping(t *testing.T, pod byte, port uint16) *Flow {
 func TestSourcesAndDirectionsCannotBlockEachOther(t *testing.T) {
 	s := NewSession(nil, Options{Limits: StreamLimits, Metrics: NewMetrics(nil), Clock: clock.RealClock{}})
 	var id uint64
-	leak := func(pod byte, own bool) (n int) {
-		for id++; s.add(id, target(pod, holdPort), own) != nil; id++ {
+	leak := func(pod byte, local bool) (n int) {
+		for id++; s.add(id, target(pod, holdPort), local) != nil; id++ {
 			n++
 		}
 		return n
@@ -62,7 +62,7 @@ func TestSourcesAndDirectionsCannotBlockEachOther(t *testing.T) {
 	for _, f := range s.Flows() {
 		f.Close()
 	}
-	if q := s.account.general; q.own.flows+q.peer.flows+len(q.own.sources)+len(q.peer.sources) != 0 {
+	if q := s.account.general; q.local.flows+q.peer.flows+len(q.local.sources)+len(q.peer.sources) != 0 {
 		t.Errorf("closed flows remain in the quota: %+v", q)
 	}
 }
@@ -104,7 +104,8 @@ func TestAnsweredUDPFlowsAreEvictedForRequestsInFlight(t *testing.T) {
 			host.ping(t, 1, echoPort)
 		}
 		waiting := host.ping(t, 1, holdPort)
-		if host.ping(t, 1, echoPort); first.Context().Err() == nil || waiting.Context().Err() != nil {
+		host.ping(t, 1, echoPort)
+		if first.Context().Err() == nil || waiting.Context().Err() != nil {
 			t.Errorf("the oldest answered flow has the error %v, and the request in flight %v", first.Context().Err(), waiting.Context().Err())
 		}
 	})
@@ -114,7 +115,8 @@ func TestUnansweredUDPFlowExpiresSooner(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		host, _ := connect(t, DatagramLimits, DatagramLimits, serve)
 		f := host.ping(t, 1, holdPort)
-		if elapse((udpUnansweredSweeps + 1) * sweepPeriod); f.Context().Err() == nil {
+		elapse((udpUnansweredSweeps + 1) * sweepPeriod)
+		if f.Context().Err() == nil {
 			t.Error("the flow is still open")
 		}
 	})
@@ -137,7 +139,8 @@ func TestUnresponsivePeerIsNotAFlowLimitAndBoundsTheQueue(t *testing.T) {
 				f.Close()
 			}
 		}
-		if e.deliver(&networkpb.Frame{Kind: &networkpb.Frame_Pong{Pong: true}}); len(e.result) > 0 {
+		e.deliver(&networkpb.Frame{Kind: &networkpb.Frame_Pong{Pong: true}})
+		if len(e.result) > 0 {
 			t.Errorf("the session closed when the peer returned: %v", <-e.result)
 		}
 	})

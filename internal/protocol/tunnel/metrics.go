@@ -17,7 +17,7 @@ import (
 // DNSResult is where the answer to a pod's DNS query came from.
 type DNSResult string
 
-// The values of the label "result".
+// The values of the label "result" of tombolo_network_dns_queries_total.
 const (
 	DNSCached       DNSResult = "cached"
 	DNSForwarded    DNSResult = "forwarded"
@@ -38,7 +38,7 @@ const (
 	DropSocketFull DropReason = "socket_full"
 	// DropUndeliverable means that the flow was rejected or had ended, or that the link was down.
 	DropUndeliverable DropReason = "undeliverable"
-	// DropRateLimit applies only to echo requests.
+	// DropRateLimit means that an ICMP echo request exceeded the rate limit.
 	DropRateLimit DropReason = "rate_limit"
 )
 
@@ -52,15 +52,15 @@ var (
 	}
 )
 
-// maxWarnings limits the warnings that wait for a tunnel.
+// maxWarnings limits the warnings that the host buffers until it can report them to the node. The oldest are dropped first.
 const maxWarnings = 16
 
 // Metrics counts the traffic of all tunnels of a process. The host also reports DNS queries and flow limit resets to the node,
 // because a host behind ssh:// or NAT cannot be scraped.
 type Metrics struct {
-	// Warned is set when the peer reports a warning. The node fetches the warnings from the host, and resets it.
+	// Warned is set when the host reports a warning. The node then fetches the host's warnings, and clears the flag.
 	Warned atomic.Bool
-	// ReportDrops adds the dropped datagrams to the reports. The host sets it before it uses the Metrics.
+	// ReportDrops includes the counts of dropped datagrams in the reports to the node. The host sets it before it uses the Metrics.
 	ReportDrops bool
 
 	flows                                *prometheus.GaugeVec
@@ -70,7 +70,7 @@ type Metrics struct {
 	lanes                                prometheus.Gauge
 
 	mu     sync.Mutex
-	report *networkpb.Report // nil if there is nothing to report
+	report *networkpb.Report // counts and warnings not yet sent to the peer; nil if there are none
 }
 
 // NewMetrics returns the metrics and registers them, unless registerer is nil.
@@ -108,7 +108,8 @@ func NewMetrics(registerer prometheus.Registerer) *Metrics {
 	return m
 }
 
-// DropsOnly returns the Metrics for another hop of the flows that m counts. Only its dropped datagrams are added to m.
+// DropsOnly returns Metrics that add only dropped datagrams to m. It is for a tunnel that forwards flows that m already counts, so that
+// they are not counted twice.
 func (m *Metrics) DropsOnly() *Metrics {
 	hop := NewMetrics(nil)
 	hop.drops = m.drops
@@ -122,7 +123,7 @@ func (m *Metrics) Dropped(reason DropReason, count int) {
 	}
 	m.drops.WithLabelValues(string(reason)).Add(float64(count))
 	if m.ReportDrops {
-		m.updateReport(func(r *networkpb.Report) { r.DroppedDatagrams[string(reason)] += uint64(count) }) //nolint:gosec // positive
+		m.updateReport(func(r *networkpb.Report) { r.DroppedDatagrams[string(reason)] += uint64(count) }) //nolint:gosec // count is positive
 	}
 }
 
@@ -139,7 +140,8 @@ func (m *Metrics) DNSQuery(result DNSResult) {
 	m.updateReport(func(r *networkpb.Report) { r.DnsQueries[string(result)]++ })
 }
 
-// ReportWarning adds a warning to the next report. If that is lost with the link, the node gets the warning from its next Configure.
+// ReportWarning adds a warning to the host's next report to the node. If a link failure loses the report, the node gets the warning from
+// its next Configure RPC.
 func (m *Metrics) ReportWarning(w *networkpb.Warning) {
 	m.updateReport(func(r *networkpb.Report) {
 		r.Warnings = append(r.Warnings[max(len(r.Warnings)-maxWarnings+1, 0):], w)

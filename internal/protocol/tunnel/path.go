@@ -6,37 +6,40 @@ package tunnel
 import "time"
 
 const (
-	// maxLanes limits the lanes of a Resumable.
+	// maxLanes limits the additional connections (lanes) of one tunnel.
 	maxLanes = 32
-	// lanRoundTrip is the round trip below which one connection recovers from losses fast enough, and saves CPU time.
+	// lanRoundTrip is the RTT below which a path counts as a LAN. There, a single connection recovers from packet loss fast enough, and
+	// uses less CPU time than several.
 	lanRoundTrip = 5 * time.Millisecond
-	// fastRate is the rate, in bytes per second, from which a LAN gets one lane. Without gRPC, and in batches that would delay the node's
-	// calls on the main connection, the data takes less CPU time.
+	// fastRate is the throughput, in bytes per second, from which a tunnel on a LAN moves bulk data to one additional connection. That
+	// saves CPU time, because it avoids gRPC and allows large batches, which would delay the node's RPCs on the main connection.
 	fastRate = 16 << 20
-	// minBulk is the amount of pending bulk data that justifies a lane.
+	// minBulk is the number of pending bytes of bulk data that justifies an additional connection.
 	minBulk = 32 << 10
-	// laneShare is the least data per round trip for each lane. More connections on a slow path would only cause losses.
+	// laneShare is the bandwidth-delay product that each additional connection requires. More connections on a slow path would only cause
+	// packet loss.
 	laneShare = 5 << 10
-	// jitterAllowance covers the delays that do not grow with the round trip.
+	// jitterAllowance is the slack in the sizing of send windows for delays that do not grow with the RTT.
 	jitterAllowance = 100 * time.Millisecond
-	// pathMemory is how long a round trip and a demand count.
-	pathMemory = 10 * time.Second
+	// estimateTTL is how long an RTT sample and an estimate of the number of needed connections stay valid.
+	estimateTTL = 10 * time.Second
 )
 
-// path estimates the network path from the acknowledgments of all carriers, and decides how many lanes the sender can use.
+// path estimates the network's RTT and throughput from the acknowledgments on all of a tunnel's connections, and decides how many
+// additional connections (lanes) the sender can use.
 type path struct {
-	// fastest is the shortest round trip since the main connection was replaced, or zero before the first.
+	// fastest is the minimum RTT since the main connection was last replaced, or zero before the first sample.
 	fastest time.Duration
-	// current and previous are the shortest round trips since periodStart, and in the pathMemory before it.
+	// current is the minimum RTT of the sampling period that began at periodStart, and previous that of the period before.
 	current, previous time.Duration
 	periodStart       time.Time
 
-	// delivered counts the bytes since measuredAt. rate is in bytes per second.
+	// delivered counts the bytes acknowledged since measuredAt. rate is the smoothed throughput in bytes per second.
 	delivered  int
 	measuredAt time.Time
 	rate       float64
 
-	// lanes is the highest demand, which was last reached at lanesAt.
+	// lanes is the number of additional connections that the sender wants. It is the recent peak of the demand, last reached at lanesAt.
 	lanes, lastDemand int
 	lanesAt           time.Time
 }
@@ -47,30 +50,30 @@ func (p *path) sample(took time.Duration, now time.Time) {
 	switch {
 	case p.fastest == 0:
 		p.fastest, p.current, p.previous, p.periodStart = took, took, took, now
-	case now.Sub(p.periodStart) >= pathMemory:
+	case now.Sub(p.periodStart) >= estimateTTL:
 		p.current, p.previous, p.periodStart = took, p.current, now
 	}
 	p.fastest, p.current = min(p.fastest, took), min(p.current, took)
 }
 
-// roundTrip returns the recent round trip without the carriers' own queues.
+// roundTrip returns the recent minimum RTT, which excludes the queueing delay that the tunnel itself causes.
 func (p *path) roundTrip() time.Duration { return min(p.current, p.previous) }
 
 // isLAN reports whether the round trip is known to be short.
 func (p *path) isLAN() bool { return p.fastest > 0 && p.fastest < lanRoundTrip }
 
-// isFastLAN reports whether CPU time matters more than the size of a batch.
+// isFastLAN reports whether the path has a low RTT and a high throughput. Large batches then save CPU time and add little latency.
 func (p *path) isFastLAN() bool { return p.isLAN() && p.rate >= fastRate }
 
-// deliveryTime returns the time in which a carrier should deliver its window. A single carrier gets enough for a retransmission. Many
-// share that allowance, because together they would overflow the path's queue, and the node's calls would lose packets there.
+// deliveryTime returns the target time for a connection to deliver one send window: 1.5 RTTs plus slack for a retransmission. Parallel
+// connections split the slack, because together they would overflow the bottleneck's queue, and the node's RPCs would lose packets there.
 func (p *path) deliveryTime() time.Duration {
 	roundTrip := p.roundTrip()
 	return roundTrip*3/2 + (roundTrip/2+jitterAllowance)/time.Duration(max(p.lanes, 1))
 }
 
-// update takes the number of flows with pending bulk data, and that data's size. The tunnel uses one lane per such flow, so it gets
-// the share of the path that the flows would get as plain TCP connections.
+// update recomputes the throughput and the wanted number of connections, given the number of flows with pending bulk data and that data's
+// size. The tunnel uses one connection per such flow, so it gets the bandwidth that the flows would get as plain TCP connections.
 func (p *path) update(flows, bytes int, now time.Time) {
 	if elapsed := now.Sub(p.measuredAt); elapsed >= busyPeriod/2 {
 		p.rate += (float64(p.delivered)/elapsed.Seconds() - p.rate) / 2
@@ -83,9 +86,10 @@ func (p *path) update(flows, bytes int, now time.Time) {
 	case p.fastest >= lanRoundTrip && bytes >= minBulk:
 		demand = min(flows, 1+int(p.rate*p.roundTrip().Seconds())/laneShare, maxLanes)
 	}
-	sustained := min(demand, p.lastDemand) // a single burst ends before its lane is up
+	// The demand must last for two updates, because a single burst would be over before a new connection is established.
+	sustained := min(demand, p.lastDemand)
 	p.lastDemand = demand
-	if sustained >= p.lanes || now.Sub(p.lanesAt) >= pathMemory {
+	if sustained >= p.lanes || now.Sub(p.lanesAt) >= estimateTTL {
 		p.lanes, p.lanesAt = sustained, now
 	}
 }

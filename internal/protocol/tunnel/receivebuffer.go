@@ -16,7 +16,8 @@ import (
 const (
 	// burstBuffer holds a burst of 512 KiB until the relay gets the CPU. The kernel counts about 1 KiB of overhead per datagram.
 	burstBuffer = 2 << 20
-	// congestedBuffer is the kernel's usual default. A sender that is faster than the tunnel keeps its relay's buffer full.
+	// congestedBuffer is the socket's buffer size while the tunnel is congested, and equals the kernel's usual default. A sender that is
+	// faster than the tunnel would keep a larger buffer full too.
 	congestedBuffer = 104 << 10
 )
 
@@ -27,9 +28,10 @@ type ReceiveBuffer struct {
 
 	mu    sync.Mutex
 	drops uint32
-	// shrunk is set while the size is congestedBuffer.
+	// shrunk is set while the socket's buffer is reduced to congestedBuffer.
 	shrunk bool
-	// waiting is set while the reader waits for the tunnel, and waited if it has done so since the last sweep.
+	// waiting is set while the socket's reader is blocked on a congested tunnel. waited is set if it was blocked at any time since the last
+	// periodic check.
 	waiting, waited bool
 }
 
@@ -44,7 +46,7 @@ func NewReceiveBuffer(conn *net.UDPConn, metrics *Metrics) *ReceiveBuffer {
 func AllowBursts(raw syscall.RawConn) { setReceiveBuffer(raw, burstBuffer) }
 
 func setReceiveBuffer(raw syscall.RawConn, size int) {
-	_ = raw.Control(func(fd uintptr) { // a smaller buffer only drops more of a burst
+	_ = raw.Control(func(fd uintptr) { // errors are ignored: a smaller buffer only drops more datagrams of a burst
 		if unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, size) != nil {
 			_ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUF, size)
 		}
@@ -62,7 +64,7 @@ func (b *ReceiveBuffer) IsEmpty() bool {
 func (b *ReceiveBuffer) CountDrops() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	_ = b.raw.Control(func(fd uintptr) { // a closed socket drops nothing
+	_ = b.raw.Control(func(fd uintptr) { // the error is ignored: a closed socket has no drops to count
 		var info [unix.SK_MEMINFO_VARS]uint32
 		size := uint32(unsafe.Sizeof(info))
 		//nolint:gosec // package unix has no function for SO_MEMINFO
@@ -93,7 +95,7 @@ func (b *ReceiveBuffer) setWaiting(waiting bool) {
 	}
 }
 
-// sweep counts the drops, and restores the buffer once the congestion has ended.
+// sweep runs periodically. It updates the drop metric, and enlarges the socket's buffer again once the tunnel is no longer congested.
 func (b *ReceiveBuffer) sweep() {
 	b.CountDrops()
 	b.mu.Lock()

@@ -58,11 +58,14 @@ func (f *Flow) RelayTCP(conn *net.TCPConn) {
 	}()
 	err = f.download(raw)
 	if errors.Is(err, io.EOF) {
-		_ = conn.CloseWrite() // if the peer is gone, the read reports it
-	} else if writeFailed.Store(true); f.ctx.Err() == nil {
-		// The socket's peer may have sent a response before its reset, so the read side gets time to forward it.
-		timer := f.session.opts.Clock.AfterFunc(drainTimeout, func() { f.Abort(networkpb.Reason_REASON_RESET) })
-		defer timer.Stop()
+		_ = conn.CloseWrite() // the error is ignored: if the socket's peer is gone, the reading goroutine reports that
+	} else {
+		writeFailed.Store(true)
+		if f.ctx.Err() == nil {
+			// The socket's peer may have sent a response before its reset, so the read side gets time to forward it.
+			timer := f.session.opts.Clock.AfterFunc(drainTimeout, func() { f.Abort(networkpb.Reason_REASON_RESET) })
+			defer timer.Stop()
+		}
 	}
 	<-uploaded
 	if writeFailed.Load() || f.ctx.Err() != nil {

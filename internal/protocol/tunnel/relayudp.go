@@ -54,7 +54,9 @@ func (f *Flow) copyTo(conn net.Conn) error {
 			return err
 		}
 		_, err = conn.Write(data)
-		if errors.Is(err, unix.EMSGSIZE) { // an earlier datagram has exceeded the path MTU, and the kernel now fragments
+		// EMSGSIZE reports that an earlier datagram exceeded the path MTU and was lost. The kernel fragments from now on, so the write is
+		// retried.
+		if errors.Is(err, unix.EMSGSIZE) {
 			f.session.opts.Metrics.Dropped(DropUndeliverable, 1)
 			_, err = conn.Write(data)
 		}

@@ -13,10 +13,12 @@ import (
 
 // reorder delivers each incoming frame once, after the earlier frames of its flow. A missing frame delays no other flow.
 type reorder struct {
-	// All frames up to floor have been delivered. above holds the later ones that have arrived, and whether they have been delivered.
+	// All frames with sequence numbers up to floor have been delivered. above maps each higher number that has arrived to whether its frame
+	// has been delivered.
 	floor uint64
 	above map[uint64]bool
-	// held holds the frames that wait, by the number of the frame before them. maxSpanBytes bounds them if the peer ignores the flows' windows.
+	// held buffers the out-of-order frames, keyed by the sequence number of the frame that each waits for. maxSpanBytes bounds their size
+	// even if the peer ignores flow control.
 	held      map[uint64]heldFrame
 	heldBytes int
 }
@@ -29,7 +31,7 @@ type heldFrame struct {
 
 func newReorder() reorder { return reorder{above: map[uint64]bool{}, held: map[uint64]heldFrame{}} }
 
-// add appends the frames that a segment makes deliverable to ready. An error is a protocol violation.
+// add processes a segment's frames, and appends those that can now be delivered in order to ready. An error is a protocol violation.
 func (r *reorder) add(ready []*networkpb.Frame, segment *networkpb.Segment) ([]*networkpb.Frame, error) {
 	frames, numbers, distances := segment.GetFrames(), segment.GetNumbers(), segment.GetDistances()
 	if len(numbers) != len(frames) || len(distances) != len(frames) {
@@ -69,7 +71,7 @@ func (r *reorder) hold(frame *networkpb.Frame, number, after uint64) error {
 	return nil
 }
 
-// deliver appends a frame and those that waited for it.
+// deliver appends a frame to ready, followed by the out-of-order frames that were waiting for it.
 func (r *reorder) deliver(ready []*networkpb.Frame, frame *networkpb.Frame, number uint64) []*networkpb.Frame {
 	for {
 		ready = append(ready, frame)

@@ -9,28 +9,29 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// The span from a sender's oldest unacknowledged frame to its newest. The limits are part of the protocol, because they also bound
-// what the receiver holds.
+// These constants limit a sender's span: the frames from its oldest unacknowledged one to its newest. They are part of the wire protocol,
+// because they also bound the receiver's reorder buffer.
 const (
 	maxSpanFrames = 1 << 15
 	maxSpanBytes  = 9 << 20
-	// maxBatchFrames is more than the scheduler puts into one batch.
+	// maxBatchFrames is an upper bound on the number of frames in one batch.
 	maxBatchFrames = batchBytes / frameOverhead
 )
 
-// sentFrame is a numbered frame.
+// sentFrame is an outgoing frame with its sequence number, kept for retransmission.
 type sentFrame struct {
-	frame            *networkpb.Frame // nil once it is released
+	frame            *networkpb.Frame // nil once the frame is acknowledged and its buffer recycled
 	flow             uint64
 	number, distance uint64
 	size             int
-	// carriers counts the responsive carriers that have the frame in flight, and writers those that may be encoding it.
+	// carriers counts the responsive connections that have the frame in flight. writers counts the goroutines that may still be encoding
+	// it.
 	carriers, writers int
-	// lost is set while the frame is in replay.lost.
+	// lost is set while the frame is queued for retransmission.
 	acknowledged, lost bool
 }
 
-// release reuses the frame's memory once nothing needs it.
+// release recycles the frame's buffer if the peer has acknowledged the frame and no writer is still encoding it.
 func (f *sentFrame) release() {
 	if f.acknowledged && f.writers == 0 {
 		networkpb.RecycleChunk(f.frame.GetData())
@@ -38,16 +39,17 @@ func (f *sentFrame) release() {
 	}
 }
 
-// replay numbers the outgoing frames, and keeps them until the peer has received them.
+// replay is the retransmission buffer. It assigns sequence numbers to outgoing frames, and keeps them until the peer acknowledges them.
 type replay struct {
 	limit int
-	// span starts with the oldest unacknowledged frame. bytes is its size.
+	// span holds the sent frames in order, from the oldest unacknowledged one to the newest. bytes is their total size.
 	span  []*sentFrame
 	bytes int
 	last  uint64
-	// newest holds the number of each flow's last frame in span. The peer has delivered all frames before span.
+	// newest maps a flow ID to the sequence number of the flow's last buffered frame, which the receiver must deliver before the flow's
+	// next one. Frames that have left the buffer need no entry, because the peer has delivered them.
 	newest map[uint64]uint64
-	// lost holds the frames that no responsive carrier had in flight when they were added.
+	// lost is the retransmission queue. A frame enters it when no responsive connection has the frame in flight anymore.
 	lost []*sentFrame
 }
 
@@ -58,11 +60,11 @@ func (r *replay) full() bool {
 	return r.bytes >= r.limit || len(r.span) > maxSpanFrames-maxBatchFrames
 }
 
-// add numbers a new frame.
+// add assigns the next sequence number to a frame, and keeps the frame for retransmission.
 func (r *replay) add(frame *networkpb.Frame) *sentFrame {
 	r.last++
 	f := &sentFrame{frame: frame, flow: frame.GetFlow(), number: r.last, size: cost(frame.GetData())}
-	if frame.GetOpen() != nil || frame.GetReport() != nil { // only these can exceed frameOverhead
+	if frame.GetOpen() != nil || frame.GetReport() != nil { // only Open and Report frames can have more metadata than frameOverhead
 		f.size += proto.Size(frame)
 	}
 	if f.flow != 0 {
@@ -91,8 +93,9 @@ func (r *replay) acknowledge(frames []*sentFrame) {
 	}
 }
 
-// withdraw records that a carrier with the frames in flight has stalled or ended.
-func (r *replay) withdraw(frames []*sentFrame) {
+// markLost queues the unacknowledged frames of a stalled or closed connection for retransmission, unless another connection has them in
+// flight.
+func (r *replay) markLost(frames []*sentFrame) {
 	for _, f := range frames {
 		f.carriers--
 		if f.carriers == 0 && !f.acknowledged && !f.lost {

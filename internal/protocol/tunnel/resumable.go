@@ -19,8 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// goodbyeTimeout is how long a tunnel that ends waits for its peer to learn of that.
-const goodbyeTimeout = time.Second
+// shutdownTimeout is how long a closing tunnel waits for the peer to confirm the shutdown.
+const shutdownTimeout = time.Second
 
 // The reasons for which a Resumable ends by itself.
 var (
@@ -33,49 +33,52 @@ var (
 type ResumableOptions struct {
 	Options
 	Hub *lanes.Hub
-	// Timeout is how long after the link's last data a tunnel without a main carrier ends.
+	// Timeout is how long the tunnel survives without its main connection, measured from the last data received.
 	Timeout time.Duration
-	// Fenced is polled, and ends the tunnel once it returns true.
+	// Fenced reports whether another node process has taken over the host. The tunnel polls it, and closes once it returns true.
 	Fenced func() bool
 	Logger *slog.Logger
 }
 
-// Resumable is a Session whose frames travel on a changing set of carriers: the main carrier, which is a call on the link's main
-// connection, and lanes. It repeats the frames of a carrier that stalls or ends, so the flows outlive each connection.
+// Resumable is a Session that sends over a changing set of connections (carriers): a streaming RPC on the main connection between node and
+// host, and additional mTLS connections (lanes). It retransmits the frames of a connection that stalls or closes, so flows survive
+// reconnects.
 type Resumable struct {
 	*Session
 	opts ResumableOptions
-	// ctx is canceled when the tunnel ends, and carrierCtx once the peer has had time to learn of that.
+	// ctx is canceled when the tunnel closes. carrierCtx keeps its connections open a little longer, so that the peer can be notified.
 	ctx, carrierCtx context.Context
 	cancel          context.CancelCauseFunc
 	closeCarriers   context.CancelFunc
-	// changed wakes supervise.
+	// changed triggers an immediate check of the tunnel's connections by the supervise goroutine.
 	changed chan struct{}
-	// open counts the carriers that have not ended.
+	// open counts the tunnel's open connections, so that shutdown can wait for them.
 	open sync.WaitGroup
 
 	// The Session's mutex guards the remaining fields.
-	credentials *lanes.Credentials // nil until the first main carrier
+	credentials *lanes.Credentials // the tunnel's ID and key; nil until the first handshake
 	unregister  func()
 	main        *carrier
-	lanes       []*carrier // newest first, because the older ones may not have survived a change of the path
-	// mainLostAt is when main became nil, and heardAt the last data on any carrier that has ended.
-	mainLostAt, heardAt time.Time
-	// activeAt is the time of the last frame of a flow.
+	// lanes holds the additional connections, newest first, because a network change may have broken the older ones.
+	lanes []*carrier
+	// mainLostAt is when the main connection was lost. receivedAt is the latest time at which a connection that is now closed received
+	// data.
+	mainLostAt, receivedAt time.Time
+	// activeAt is when the tunnel last sent or received pod traffic.
 	activeAt time.Time
-	// resting is set while supervise waits for longer than busyPeriod.
-	resting  bool
-	outgoing replay
-	incoming reorder
-	path     path
-	dialer   laneDialer
+	// checksIdle is set while no data is in flight, and the connections are therefore checked less often than every busyPeriod.
+	checksIdle bool
+	outgoing   replay
+	incoming   reorder
+	path       path
+	dialer     laneDialer
 }
 
-// NewResumable returns a tunnel without carriers. Flows make progress only while Run runs.
+// NewResumable returns a tunnel that has no connections yet. Flows make progress only while Run runs.
 func NewResumable(o ResumableOptions) *Resumable {
 	now := o.Clock.Now()
 	r := &Resumable{
-		Session: NewSession(nil, o.Options), opts: o, changed: make(chan struct{}, 1), mainLostAt: now, heardAt: now,
+		Session: NewSession(nil, o.Options), opts: o, changed: make(chan struct{}, 1), mainLostAt: now, receivedAt: now,
 		outgoing: newReplay(o.Limits.Replay), incoming: newReorder(), unregister: func() {},
 	}
 	r.ctx, r.cancel = context.WithCancelCause(context.Background())
@@ -91,21 +94,22 @@ func (r *Resumable) Run(ctx context.Context) error {
 	defer context.AfterFunc(ctx, func() { r.End(context.Cause(ctx)) })()
 	var supervising sync.WaitGroup
 	supervising.Go(r.supervise)
-	r.Responsive() // measures the round trip
+	r.Responsive() // sends the first ping, which measures the RTT
 	err := r.sweepUntilDone(r.ctx)
 	supervising.Wait()
-	r.sayGoodbye()
+	r.notifyShutdown()
 	return err
 }
 
-// End implements lanes.Tunnel. It is idempotent.
+// End closes the tunnel with the given cause. It is idempotent, and implements lanes.Tunnel.
 func (r *Resumable) End(cause error) { r.cancel(cause) }
 
 // Err returns why the tunnel has ended, or nil.
 func (r *Resumable) Err() error { return context.Cause(r.ctx) }
 
-// sayGoodbye ends the peer's tunnel, which would otherwise wait for the timeout. The peer confirms by closing the carriers.
-func (r *Resumable) sayGoodbye() {
+// notifyShutdown makes the peer close its end of the tunnel, which would otherwise stay open until its timeout. The peer confirms by
+// closing the connections.
+func (r *Resumable) notifyShutdown() {
 	defer r.closeCarriers()
 	r.mu.Lock()
 	r.unregister()
@@ -117,22 +121,22 @@ func (r *Resumable) sayGoodbye() {
 		}
 	}
 	r.mu.Unlock()
-	timer := r.opts.Clock.AfterFunc(goodbyeTimeout, r.closeCarriers)
+	timer := r.opts.Clock.AfterFunc(shutdownTimeout, r.closeCarriers)
 	defer timer.Stop()
 	r.open.Wait()
 }
 
-// Main describes a call of ResumableTunnel after its greetings.
+// Main describes a tunnel's main connection: a ResumableTunnel RPC that has completed its handshake.
 type Main struct {
 	Stream SegmentStream
-	// Credentials must be the same in all calls.
+	// Credentials are the tunnel's ID and key. They must be the same each time that the tunnel is resumed.
 	Credentials lanes.Credentials
 	// LastSeen returns when the link last received any data.
 	LastSeen func() time.Time
 }
 
-// Carry makes a call the main carrier, and returns when the call fails, a newer one replaces it, or the tunnel has ended. The
-// caller must then end the call.
+// Carry uses an RPC's stream as the tunnel's main connection. It returns when the RPC fails, a newer one replaces it, or the tunnel closes.
+// The caller must then terminate the RPC.
 func (r *Resumable) Carry(m Main) error {
 	r.mu.Lock()
 	if r.closed {
@@ -157,7 +161,7 @@ func (r *Resumable) Carry(m Main) error {
 	return context.Cause(c.ctx)
 }
 
-// AddLane implements lanes.Tunnel.
+// AddLane adds an authenticated connection to the tunnel, and takes ownership of it. It implements lanes.Tunnel.
 func (r *Resumable) AddLane(conn net.Conn) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -169,7 +173,8 @@ func (r *Resumable) AddLane(conn net.Conn) {
 		r.remove(r.lanes[maxLanes-1], errors.New("a newer lane has replaced this one"))
 	}
 	c := r.start(newLaneStream(conn))
-	if r.main != nil { // on a slow path, the defaults would make the lane stall on its first batch
+	// The new connection starts from the main one's RTT and send window. With the defaults, its first batch would time out on a slow path.
+	if r.main != nil {
 		c.roundTrip, c.window = r.main.roundTrip, min(c.window, r.main.window)
 	}
 	context.AfterFunc(c.ctx, func() { _ = conn.Close() })
@@ -185,15 +190,16 @@ func (r *Resumable) LastSeen() time.Time {
 	return r.lastData()
 }
 
-// HasFlows implements lanes.Tunnel.
+// HasFlows reports whether the tunnel has any open flow. It implements lanes.Tunnel.
 func (r *Resumable) HasFlows() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.flows) > 0
 }
 
-// Bypassed implements lanes.Tunnel. TCP's backoff after an outage is shorter than the outage was, so a main connection that stays
-// silent for longer than that beside a working lane is dead.
+// Bypassed reports whether the main connection is dead although an additional connection (lane) works. That is the case once the lane has
+// worked for longer than the preceding outage lasted: TCP's backoff is shorter than the outage, so a live main connection would have
+// retransmitted by now. It implements lanes.Tunnel.
 func (r *Resumable) Bypassed() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -203,14 +209,14 @@ func (r *Resumable) Bypassed() bool {
 	silentSince := r.main.lastData()
 	return slices.ContainsFunc(r.lanes, func(c *carrier) bool {
 		outage := c.addedAt.Sub(silentSince)
-		return c.responsive() && outage > 0 && c.heardAt.Sub(c.addedAt) > outage+minStallTime
+		return c.responsive() && outage > 0 && c.receivedAt.Sub(c.addedAt) > outage+minStallTime
 	})
 }
 
-// start returns a running carrier.
+// start sets up a stream as a connection of the tunnel, and starts its reader and writer goroutines.
 func (r *Resumable) start(stream SegmentStream) *carrier {
 	now := r.opts.Clock.Now()
-	c := &carrier{stream: stream, wake: make(chan struct{}, 1), addedAt: now, heardAt: now, usedAt: now, window: openingCarrierWindow}
+	c := &carrier{stream: stream, wake: make(chan struct{}, 1), addedAt: now, receivedAt: now, usedAt: now, window: openingCarrierWindow}
 	c.ctx, c.cancel = context.WithCancelCause(r.carrierCtx)
 	r.open.Add(1)
 	context.AfterFunc(c.ctx, func() {
@@ -222,14 +228,14 @@ func (r *Resumable) start(stream SegmentStream) *carrier {
 	return c
 }
 
-// drop is remove for a caller without the lock.
+// drop locks the Session's mutex and removes connection c from the tunnel.
 func (r *Resumable) drop(c *carrier, cause error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.remove(c, cause)
 }
 
-// remove ends a carrier, and offers its frames to the others. It is idempotent.
+// remove closes connection c, and queues its unacknowledged frames for retransmission on the others. It is idempotent.
 func (r *Resumable) remove(c *carrier, cause error) {
 	now := r.opts.Clock.Now()
 	switch i := slices.Index(r.lanes, c); {
@@ -248,7 +254,7 @@ func (r *Resumable) remove(c *carrier, cause error) {
 	if c.ackTimer != nil {
 		c.ackTimer.Stop()
 	}
-	r.heardAt = latest(r.heardAt, c.lastData())
+	r.receivedAt = latest(r.receivedAt, c.lastData())
 	r.carriersChanged()
 }
 
@@ -258,7 +264,7 @@ func (r *Resumable) carriersChanged() {
 	notify(r.changed)
 }
 
-// carriers returns a new list of all carriers.
+// carriers returns all of the tunnel's connections in a new slice.
 func (r *Resumable) carriers() []*carrier {
 	all := slices.Clone(r.lanes)
 	if r.main != nil {
@@ -275,7 +281,7 @@ func (r *Resumable) probeAll() {
 	}
 }
 
-// markActive records that frames were sent or received.
+// markActive updates the time of the last pod traffic if any of the frames belongs to a flow. Pings and reports do not count.
 func (r *Resumable) markActive(frames []*networkpb.Frame, now time.Time) {
 	if slices.ContainsFunc(frames, func(f *networkpb.Frame) bool { return f.GetFlow() != 0 }) {
 		r.activeAt = now

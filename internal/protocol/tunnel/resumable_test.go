@@ -107,7 +107,8 @@ func TestResumableKeepsStreamsIntactWhenConnectionsAreCutAtRandomBytes(t *testin
 					node.wantBounded(t)
 				}
 				w.mu.Lock()
-				if w.fate = nil; cuts < 10 {
+				w.fate = nil
+				if cuts < 10 {
 					t.Errorf("the transfers used only %d connections", cuts)
 				}
 				w.mu.Unlock()

@@ -6,28 +6,29 @@ package tunnel
 import "github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 
 const (
-	// batchBytes is the amount of bulk data per message, and thus what an urgent frame waits for.
+	// batchBytes is the amount of bulk data per message. It bounds how long a priority frame waits behind bulk data.
 	batchBytes = 32 << 10
 	// smallFrame is the largest payload that overtakes bulk data, if its flow has nothing else queued.
 	smallFrame = 2 << 10
 	// frameOverhead is charged per frame, so that empty and tiny frames also count against the limits.
 	frameOverhead = 64
-	// maxUrgent bounds the replies to a peer that sends without reading.
+	// maxUrgent is the most frames that the priority queue may hold. It bounds the replies that pile up if a peer sends without reading.
 	maxUrgent = 1 << 17
 )
 
-// scheduler orders the outgoing frames: urgent ones first, then one frame per pod in turn, and within a pod one per flow.
+// scheduler orders the outgoing frames. Priority (urgent) frames go first. The others are sent round-robin across pods, and within a pod
+// round-robin across its flows.
 type scheduler struct {
 	urgent []queuedFrame
-	pods   []*pod // those with ready flows
+	pods   []*pod // round-robin queue of the pods that have bulk data to send
 	// signal is called after a frame was queued.
 	signal func()
 }
 
 type queuedFrame struct {
 	frame *networkpb.Frame
-	flow  *Flow // nil for a control frame
-	cost  int   // charged to flow.queued
+	flow  *Flow // the flow whose later data must wait for this frame; nil for an unordered control frame
+	cost  int   // bytes that the frame adds to the size of its flow's send queue
 }
 
 func cost(data []byte) int { return len(data) + frameOverhead }
@@ -38,8 +39,8 @@ func (s *scheduler) control(frame *networkpb.Frame) {
 	s.signal()
 }
 
-// announce queues a control frame that the later frames of its flow must not overtake.
-func (s *scheduler) announce(f *Flow, frame *networkpb.Frame) {
+// orderedControl queues a control frame that the later frames of its flow must not overtake.
+func (s *scheduler) orderedControl(f *Flow, frame *networkpb.Frame) {
 	f.urgent++
 	s.urgent = append(s.urgent, queuedFrame{frame: frame, flow: f})
 	s.signal()
@@ -50,9 +51,13 @@ func (s *scheduler) enqueue(f *Flow, frame *networkpb.Frame) {
 	if f.queued == 0 && len(frame.GetData()) <= smallFrame {
 		f.urgent++
 		s.urgent = append(s.urgent, queuedFrame{frame, f, cost(frame.GetData())})
-	} else if f.outbox = append(f.outbox, frame); len(f.outbox) == 1 {
-		if f.pod.ready = append(f.pod.ready, f); len(f.pod.ready) == 1 {
-			s.pods = append(s.pods, f.pod)
+	} else {
+		f.outbox = append(f.outbox, frame)
+		if len(f.outbox) == 1 {
+			f.pod.ready = append(f.pod.ready, f)
+			if len(f.pod.ready) == 1 {
+				s.pods = append(s.pods, f.pod)
+			}
 		}
 	}
 	f.queued += cost(frame.GetData())
@@ -67,8 +72,8 @@ func notify(wake chan<- struct{}) {
 	}
 }
 
-// next removes and returns the frames of one batch: urgent ones if that is set, and bulk data until the batch has bulkBytes. Urgent
-// frames get at most half of batchBytes, so they cannot starve bulk data.
+// next dequeues the frames of one batch: first priority frames, if urgent is true, and then bulk data until the batch reaches bulkBytes.
+// Priority frames get at most half of batchBytes, so they cannot starve bulk data.
 func (s *scheduler) next(urgent bool, bulkBytes int) (frames []*networkpb.Frame) {
 	size := 0
 	take := func(q queuedFrame) {
@@ -82,7 +87,8 @@ func (s *scheduler) next(urgent bool, bulkBytes int) (frames []*networkpb.Frame)
 	}
 	for urgent && len(s.urgent) > 0 && size < batchBytes/2 {
 		q := shift(&s.urgent)
-		if take(q); q.flow != nil {
+		take(q)
+		if q.flow != nil {
 			q.flow.urgent--
 		}
 	}

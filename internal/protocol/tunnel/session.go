@@ -25,11 +25,11 @@ const (
 	minPongTimeout = 2 * time.Second
 	// maxPongTimeout keeps a pong that an outage delayed from inflating the next wait.
 	maxPongTimeout = 10 * time.Second
-	// A Session is idle after more than busySweeps without a new flow or data.
+	// A Session counts as idle after more than busySweeps sweeps (one per second) without a new flow or data.
 	busySweeps = 10
 )
 
-// Stream is either end of a tunnel RPC. A batch and its payloads belong to Send once it is called, and to the caller of Recv.
+// Stream is either end of a tunnel RPC. Send takes ownership of the batch and its payloads. The caller of Recv owns the returned batch.
 type Stream interface {
 	Send(*networkpb.Batch) error
 	Recv() (*networkpb.Batch, error)
@@ -40,9 +40,10 @@ type Options struct {
 	Limits Limits
 	// Account, if set, replaces Limits with limits that the Session shares with others.
 	Account *Account
-	// EvenIDs must be set at one end of a tunnel if both ends open flows.
+	// EvenIDs makes this end use even flow IDs. If both ends open flows, exactly one must set it, so that their IDs do not collide.
 	EvenIDs bool
-	// LAN allows large batches, and makes flows fast sooner. On a slow path, or beside the node's calls, that would add latency.
+	// LAN tunes the Session for a local network: it sends larger batches, and gives busy flows large buffers sooner. That would add latency
+	// on a slow path, or on a connection that also carries the node's RPCs.
 	LAN bool
 	// Accept handles a flow that the peer opened, in a new goroutine. The flow is closed when Accept returns.
 	Accept  func(*Flow)
@@ -56,23 +57,24 @@ type Session struct {
 	opts    Options
 	running sync.WaitGroup
 	account *Account
-	wake    chan struct{} // signals queued frames to write
+	wake    chan struct{} // wakes the writer goroutine when frames are queued
 	// lifetime is canceled when the Session closes.
 	lifetime    context.Context
 	endLifetime context.CancelFunc
 
-	mu     *sync.Mutex // the account's
+	mu     *sync.Mutex // the Account's mutex, shared by all of its Sessions
 	closed bool
-	// detached is set while a Resumable has lost all of its carriers.
+	// detached is set while a resumable tunnel has no connection to its peer.
 	detached bool
 	nextID   uint64
 	flows    map[uint64]*Flow
 	pods     map[netip.Addr]*pod
 	out      scheduler
-	sent     *replay // nil unless the Session belongs to a Resumable
-	// carriesTCP is set by the first TCP flow other than DNS. Until then, data for a flow that has ended counts as a dropped datagram.
+	sent     *replay // the retransmission buffer; nil unless the Session belongs to a Resumable
+	// carriesTCP is set once the Session has had a TCP flow other than DNS. While it is unset, data that arrives for a closed flow is
+	// assumed to be UDP, and is counted in the metric of dropped datagrams.
 	carriesTCP bool
-	// idleSweeps counts the sweeps since a flow last opened, sent or received data.
+	// idleSweeps counts the sweeps (one per second) since any flow last opened, sent or received data.
 	idleSweeps int
 
 	lastSeen, pingSent time.Time
@@ -80,10 +82,10 @@ type Session struct {
 	roundTrip          time.Duration
 }
 
-// pod schedules the flows of one source address.
+// pod groups the flows of one source address, so that the scheduler can share bandwidth fairly between pods.
 type pod struct {
 	flows int
-	ready []*Flow // the flows with frames in their outbox
+	ready []*Flow // the pod's flows that have frames waiting to be sent
 }
 
 // NewSession returns a Session on stream. Flows make progress only while Run runs.
@@ -108,13 +110,13 @@ func NewSession(stream Stream, o Options) *Session {
 func (s *Session) Run(ctx context.Context) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	s.Responsive() // measures the round trip
+	s.Responsive() // sends the first ping, which measures the RTT
 	s.running.Go(func() { stop(s.read()) })
 	s.running.Go(func() { s.write(ctx) })
 	return s.sweepUntilDone(ctx)
 }
 
-// sweepUntilDone does the periodic work until ctx is canceled, and then aborts all flows.
+// sweepUntilDone runs the Session's housekeeping once per sweepPeriod until ctx is canceled, and then aborts all flows.
 func (s *Session) sweepUntilDone(ctx context.Context) error {
 	ticker := s.opts.Clock.NewTicker(sweepPeriod)
 	defer ticker.Stop()
@@ -144,30 +146,34 @@ func (s *Session) Wait() { s.running.Wait() }
 func (s *Session) Open(t Target) (*Flow, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// Flows that time out during a long silence leave their frames in the queue, which must stay below maxUrgent.
+	// While the peer is unreachable, flows that time out leave their control frames queued. Rejecting new flows keeps that queue below
+	// maxUrgent, beyond which the Session fails.
 	if s.closed || s.detached || len(s.out.urgent) > maxUrgent/2 {
 		return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	}
-	// The flows that wait for one silent peer must leave room for the other Sessions.
-	if s.opts.Account != nil && len(s.flows) >= s.account.limits.Flows/silentShare && !s.responsive() {
+	// Flows that wait for one unresponsive peer must not exhaust the flow limit that this Session shares with others.
+	if s.opts.Account != nil && len(s.flows) >= s.account.limits.Flows/unresponsiveShare && !s.responsive() {
 		return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	}
-	for s.flows[s.nextID] != nil { // the peer used one of this end's IDs
+	for s.flows[s.nextID] != nil { // skip flow IDs that the peer has already used
 		s.nextID += 2
 	}
 	f := s.add(s.nextID, t, true)
-	if f == nil && !s.responsive() { // the flows that wait for a silent peer have filled the quota
+	if f == nil && !s.responsive() {
+		// Flows that wait for an unresponsive peer have filled the quota, so the error reports the outage and not the limit.
 		return nil, AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	} else if f == nil {
 		s.opts.Metrics.aborted(networkpb.Reason_REASON_FLOW_LIMIT, true)
-		if !s.opts.EvenIDs { // the node exports the host's counts, but not the reverse
+		// Only the host, which has the odd IDs, reports rejected flows to its peer: the node exports the host's metrics, but not the
+		// reverse.
+		if !s.opts.EvenIDs {
 			s.opts.Metrics.reportOverLimit()
 		}
 		return nil, AbortError(networkpb.Reason_REASON_FLOW_LIMIT)
 	}
 	s.nextID += 2
 	open := &networkpb.Open{Protocol: t.Protocol, Source: t.Source.String(), Destination: t.Destination.String()}
-	s.out.announce(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Open{Open: open}})
+	s.out.orderedControl(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Open{Open: open}})
 	f.resize(openingWindow)
 	return f, nil
 }
@@ -180,15 +186,16 @@ func (s *Session) Responsive() bool {
 	return s.responsive()
 }
 
-// ResponsiveWhileIdle is like Responsive, but sends no ping while the node's polls arrive. linkSeen is when the link last received any
-// data, or the zero time if that is unknown.
+// ResponsiveWhileIdle is like Responsive, but sends no ping as long as other traffic on the link, such as the node's periodic RPCs, shows
+// that the peer is alive. linkSeen is when the link last received any data, or the zero time if that is unknown.
 func (s *Session) ResponsiveWhileIdle(linkSeen time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.checkPeer(latest(s.lastSeen, linkSeen).Add(idleSilence))
 }
 
-// Idle reports whether no flow has opened or moved data for about ten seconds. An attempt on a cut link ends the idle time too.
+// Idle reports whether no flow has opened or transferred data for about ten seconds. Opening a flow counts as activity even if the peer
+// does not respond.
 func (s *Session) Idle() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -212,13 +219,14 @@ func (s *Session) checkPeer(pingAt time.Time) bool {
 	return true
 }
 
-// add registers a flow, which this end opens if own is set. It returns nil if the flow would exceed a limit.
-func (s *Session) add(id uint64, t Target, own bool) *Flow {
-	f := &Flow{Target: t, session: s, id: id, own: own, credit: initialWindow, window: initialWindow}
+// add registers a flow, or returns nil if it would exceed a limit. local is true if this end opens the flow, and false if the peer does.
+func (s *Session) add(id uint64, t Target, local bool) *Flow {
+	f := &Flow{Target: t, session: s, id: id, local: local, credit: initialWindow, window: initialWindow}
 	if !s.account.admit(f) {
 		return nil
 	}
-	if f.pod = s.pods[t.Source.Addr()]; f.pod == nil {
+	f.pod = s.pods[t.Source.Addr()]
+	if f.pod == nil {
 		f.pod = &pod{}
 	}
 	f.changed.L = s.mu
@@ -231,17 +239,18 @@ func (s *Session) add(id uint64, t Target, own bool) *Flow {
 	return f
 }
 
-// remove unregisters a flow and returns its share of the budget.
+// remove unregisters a flow and releases its quota and buffer memory.
 func (s *Session) remove(f *Flow) {
 	s.account.release(f)
 	delete(s.flows, f.id)
-	if f.pod.flows--; f.pod.flows == 0 {
+	f.pod.flows--
+	if f.pod.flows == 0 {
 		delete(s.pods, f.Source.Addr())
 	}
 	s.opts.Metrics.closed(f.Protocol)
 }
 
-// read dispatches frames until the stream fails. It never waits for a flow's owner.
+// read dispatches incoming frames until the stream fails. It never blocks on a flow whose reader is slow.
 func (s *Session) read() error {
 	for {
 		batch, err := s.stream.Recv()
@@ -334,13 +343,13 @@ func (s *Session) write(ctx context.Context) {
 		s.mu.Unlock()
 		if len(frames) > 0 {
 			if s.stream.Send(&networkpb.Batch{Frames: frames}) != nil {
-				return // Recv fails too, and returns the RPC's status
+				return // the reader goroutine's Recv fails too, and reports the RPC's status
 			}
 			continue
 		}
 		select {
 		case <-s.wake:
-			runtime.Gosched() // lets the other flows that are ready join the batch
+			runtime.Gosched() // yield, so that other runnable flows can add their frames to the same batch
 		case <-ctx.Done():
 			return
 		}

@@ -19,9 +19,9 @@ type SourcePorts struct {
 	holders map[Target]*Flow
 }
 
-// Connect is Flow.Connect to the flow's own destination, with a dialer that has a Control function. If the dialer has a UDP flow's source
-// IP, the flow also keeps its source port. As with kube-proxy, it gets another port if an open flow has the same addresses and ports,
-// which happens when one socket reaches a pod through two Services.
+// Connect dials the flow's destination and relays the flow, like Flow.Connect. dialer.Control must be set. If the dialer binds to a UDP
+// flow's source IP, the source port is preserved too. As with kube-proxy, the flow gets another port if an open flow has the same addresses
+// and ports, which happens when one socket reaches a pod through two Services.
 func (s *SourcePorts) Connect(f *Flow, dialer net.Dialer) {
 	local, isUDP := dialer.LocalAddr.(*net.UDPAddr)
 	if !isUDP || local.AddrPort().Addr() != f.Source.Addr() || !s.acquire(f) {
@@ -36,12 +36,13 @@ func (s *SourcePorts) Connect(f *Flow, dialer net.Dialer) {
 		if err != nil {
 			return err
 		}
-		// The client's flows to other destinations have the same local address.
+		// SO_REUSEADDR is needed because the client's flows to other destinations bind the same address and port.
 		controlErr := raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEADDR, 1) })
 		return errors.Join(controlErr, err)
 	}
 	conn, err := f.dial(bound, f.Destination)
-	if errors.Is(err, unix.EADDRINUSE) { // the kernel has given this port to a flow that could not keep its own
+	if errors.Is(err, unix.EADDRINUSE) {
+		// The kernel has assigned the client's source port to another flow as an ephemeral port, so this flow falls back to any free port.
 		conn, err = f.dial(dialer, f.Destination)
 	}
 	f.relay(conn, err)

@@ -17,19 +17,20 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/rawio"
 )
 
-// A fast flow reads several chunks at a time, and has a longer queue and larger socket buffers. Other flows keep the small ones, which
-// would only add latency on a slow link.
+// A TCP flow with high throughput is promoted to a "fast" flow, which reads several chunks per system call, and has a longer send queue and
+// larger socket buffers. Other flows keep small buffers, because large ones would only add latency on a slow link.
 const (
-	// fastAfter is the amount of data that makes a flow fast if it is sent within one sweepPeriod.
+	// fastAfter is the number of bytes that a flow must send within one sweepPeriod to get the enlarged buffers.
 	fastAfter = 8 << 20
-	// lanFastAfter is enough on a LAN. On a busy machine, a flow moves only one small buffer each time that the process gets the CPU, and
-	// may never reach fastAfter.
+	// lanFastAfter is the lower threshold at which a flow on a LAN gets the enlarged buffers. On a busy machine, a flow transfers only one
+	// small buffer each time that the process is scheduled, and may never reach fastAfter.
 	lanFastAfter = 1 << 20
-	// burstBytes is the most data that one system call moves, and maxQueued of a fast flow.
+	// burstBytes is the most data that one system call transfers. It is also the send queue limit of a high-throughput flow.
 	burstBytes = rawio.MaxBuffers * chunkBytes
-	// fastSocketBuffer is socketBuffer of a fast flow. The kernel doubles it.
+	// fastSocketBuffer is the SO_RCVBUF of a high-throughput flow's socket. The kernel doubles it.
 	fastSocketBuffer = 256 << 10
-	// fastBytes is what a fast flow takes from Limits.Budget until it is closed, because a socket cannot revoke its window.
+	// fastBytes is the memory that a high-throughput flow's enlarged buffers take from Limits.Budget. The flow keeps it until it is closed,
+	// because a socket cannot revoke the TCP window that it has advertised.
 	fastBytes = 2*burstBytes + 2*(fastSocketBuffer-socketBuffer)
 )
 
@@ -59,8 +60,9 @@ func (f *Flow) upload(raw syscall.RawConn) error {
 	}
 }
 
-// becomeFast reports whether the flow has just become fast. Fast flows get at most a quarter of the budget. Half of that is kept
-// for those that reach fastAfter, because a flow stays fast while it is idle.
+// becomeFast gives the flow enlarged buffers if its throughput and the memory budget allow, and reports whether it did. Such buffers take
+// at most a quarter of the budget. A flow keeps them while it is idle, so half of that quarter is reserved for flows that reach fastAfter
+// and not just the lower LAN threshold.
 func (f *Flow) becomeFast() bool {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
@@ -80,7 +82,7 @@ func (f *Flow) becomeFast() bool {
 	return true
 }
 
-// readChunks reads at most count chunks from a socket, and appends them to the empty payloads.
+// readChunks reads at most count chunks from a socket, and appends them to payloads, which must be empty.
 func readChunks(fd uintptr, payloads [][]byte, count int) ([][]byte, error) {
 	for range count {
 		payloads = append(payloads, networkpb.NewChunk())
@@ -91,8 +93,9 @@ func readChunks(fd uintptr, payloads [][]byte, count int) ([][]byte, error) {
 	}
 	for i := n / chunkBytes; i < count; i++ {
 		chunk := payloads[i]
-		// A chunk that is not full would use more memory than the limits count.
-		if payloads[i] = nil; n > i*chunkBytes {
+		payloads[i] = nil
+		// A partly filled buffer is copied to one of the exact size, because the memory limits count only the payload's length.
+		if n > i*chunkBytes {
 			payloads[i] = bytes.Clone(chunk[:n%chunkBytes])
 		}
 		networkpb.RecycleChunk(chunk)
@@ -111,7 +114,8 @@ func (f *Flow) download(raw syscall.RawConn) error {
 	}
 	for {
 		var err error
-		if payloads, err = f.nextBurst(payloads, written); err != nil {
+		payloads, err = f.nextBurst(payloads, written)
+		if err != nil {
 			return err
 		}
 		if err := raw.Write(write); err != nil || writeErr != nil {
@@ -120,7 +124,8 @@ func (f *Flow) download(raw syscall.RawConn) error {
 	}
 }
 
-// nextBurst removes the written bytes from a burst, and refills it from the inbox. It waits for data if both are empty.
+// nextBurst returns the buffers for the next vectored write: payloads without the bytes already written, followed by more of the flow's
+// received data. It blocks while there is nothing to write.
 func (f *Flow) nextBurst(payloads [][]byte, written int) ([][]byte, error) {
 	f.session.mu.Lock()
 	defer f.session.mu.Unlock()
@@ -132,7 +137,8 @@ func (f *Flow) nextBurst(payloads [][]byte, written int) ([][]byte, error) {
 		written -= len(payloads[done])
 		networkpb.RecycleChunk(payloads[done])
 	}
-	if payloads = slices.Delete(payloads, 0, done); len(payloads) > 0 {
+	payloads = slices.Delete(payloads, 0, done)
+	if len(payloads) > 0 {
 		payloads[0] = payloads[0][written:]
 	} else if err := f.awaitData(); err != nil {
 		return nil, err

@@ -43,10 +43,12 @@ func loopbackPair(t *testing.T) (near, far *net.TCPConn) {
 		t.Fatal(err)
 	}
 	defer listener.Close()
-	if near, err = net.DialTCP("tcp", nil, listener.Addr().(*net.TCPAddr)); err != nil {
+	near, err = net.DialTCP("tcp", nil, listener.Addr().(*net.TCPAddr))
+	if err != nil {
 		t.Fatal(err)
 	}
-	if far, err = listener.AcceptTCP(); err != nil {
+	far, err = listener.AcceptTCP()
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _, _ = near.Close(), far.Close() })
@@ -105,7 +107,8 @@ func TestFastFlowsStayInTheBudget(t *testing.T) {
 	want := func(flow string, sent int, want bool) *Flow {
 		t.Helper()
 		f := s.add(s.account.serial, target(1, 80), true)
-		if f.sent = sent; f.becomeFast() != want {
+		f.sent = sent
+		if f.becomeFast() != want {
 			t.Fatalf("%s: fast = %t, want %t", flow, !want, want)
 		}
 		return f

@@ -10,30 +10,32 @@ import (
 )
 
 const (
-	// busyPeriod is the time between two checks of the carriers while segments are in flight, and restPeriod at other times.
+	// The tunnel checks its connections every busyPeriod while data is unacknowledged, and every idlePeriod otherwise.
 	busyPeriod = 100 * time.Millisecond
-	restPeriod = time.Second
+	idlePeriod = time.Second
 
-	// The end that dials probes a link on which nothing arrives, because the other end cannot replace a dead connection. The node
-	// polls every 5 s, so activeSilence costs one probe per poll, and idleSilence none.
+	// The dialing end probes the link after receiving nothing for activeSilence (with recent pod traffic) or idleSilence (without), because
+	// only that end can replace a dead connection. The node polls its host every 5 s, so activeSilence costs one probe per poll, and
+	// idleSilence none.
 	activeSilence = 2600 * time.Millisecond
 	idleSilence   = 6 * time.Second
-	// activeFor is how long after the last frame of a flow activeSilence applies.
+	// activeFor is how long a tunnel counts as active after its last pod traffic. An active tunnel probes its connections more often.
 	activeFor = 5 * time.Minute
 
-	// laneIdleTimeout closes a lane without frames, so that an idle link has one connection.
+	// laneIdleTimeout is how long a lane (additional connection) stays open without traffic, so that an idle link has one connection.
 	laneIdleTimeout = 30 * time.Second
-	// laneGrace is how long a lane may be stalled, and how long it outlives the main carrier. The host admits a node only on the main
-	// connection, and a path that allows a single connection must have room for that one.
+	// laneGrace is how long a lane (additional connection) stays open after it has stalled or the main connection was lost. Lanes must then
+	// close, because the host admits a node only on the main connection, and because a lane would block the reconnect on a network that
+	// allows only one connection.
 	laneGrace = 5 * time.Second
-	// listenerGrace replaces laneGrace for a missing main carrier at the end that listens. The other end may not have seen the
-	// connection close, and takes about 15 s to give it up.
+	// listenerGrace is how long the listening end keeps its additional connections after losing the main one. It exceeds laneGrace because
+	// the dialing end may not have seen the connection close, and takes about 15 s to time it out.
 	listenerGrace = 25 * time.Second
 )
 
 var errLaneUnused = errors.New("the lane is idle, stalled or without a main carrier")
 
-// supervise checks the carriers until the tunnel ends.
+// supervise periodically checks the tunnel's connections and fencing until the tunnel closes.
 func (r *Resumable) supervise() {
 	timer := r.opts.Clock.NewTimer(0)
 	defer timer.Stop()
@@ -51,15 +53,16 @@ func (r *Resumable) supervise() {
 	}
 }
 
-// endRest makes supervise return to busyPeriod.
-func (r *Resumable) endRest() {
-	if r.resting {
-		r.resting = false
+// resumeBusyChecks wakes the supervise loop from its idle interval, so that it checks the connections every busyPeriod again.
+func (r *Resumable) resumeBusyChecks() {
+	if r.checksIdle {
+		r.checksIdle = false
 		notify(r.changed)
 	}
 }
 
-// check does the periodic work, and returns the time until the next check.
+// check enforces the tunnel's timeout, detects stalled connections, and opens or closes additional ones. It returns the time until the next
+// check.
 func (r *Resumable) check() time.Duration {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -73,13 +76,13 @@ func (r *Resumable) check() time.Duration {
 	r.path.update(flows, bytes, now)
 	r.dialer.forgetPeerDemand(now)
 	r.wakeWriters()
-	period := restPeriod
+	period := idlePeriod
 	if r.opts.Hub.Dials() && r.main != nil {
 		period = min(period, r.probeIfSilent(now))
 		r.dialLanes(now)
 	}
-	r.resting = !slices.ContainsFunc(r.carriers(), func(c *carrier) bool { return len(c.inFlight) > 0 })
-	if !r.resting {
+	r.checksIdle = !slices.ContainsFunc(r.carriers(), func(c *carrier) bool { return len(c.inFlight) > 0 })
+	if !r.checksIdle {
 		return busyPeriod
 	}
 	return period
@@ -87,14 +90,15 @@ func (r *Resumable) check() time.Duration {
 
 // lastData returns when the tunnel or its link last received anything.
 func (r *Resumable) lastData() time.Time {
-	last := r.heardAt
+	last := r.receivedAt
 	for _, c := range r.carriers() {
 		last = latest(last, c.lastData())
 	}
 	return last
 }
 
-// findStalls marks the carriers whose acknowledgments are overdue. It then probes the others, which probably share their fate.
+// findStalls marks the connections whose acknowledgments are overdue as stalled. If it finds any, it probes the others, because the same
+// outage probably affects them.
 func (r *Resumable) findStalls(now time.Time) {
 	found := false
 	for _, c := range r.carriers() {
@@ -116,12 +120,14 @@ func (r *Resumable) allowsLanes(now time.Time) bool {
 	return r.main != nil || now.Sub(r.mainLostAt) < grace
 }
 
-// closeLanes removes the lanes that are of no use.
+// closeLanes closes the additional connections that are idle, have stalled for too long, or have outlived the main connection by the grace
+// period.
 func (r *Resumable) closeLanes(now time.Time) {
 	for _, c := range slices.Clone(r.lanes) {
 		idle := now.Sub(c.usedAt) >= laneIdleTimeout
-		if !r.main.responsive() { // the lane replaces the main carrier for as long as the peer probes it
-			idle = now.Sub(c.heardAt) >= laneIdleTimeout
+		// While the main connection is down or stalled, this connection is its failover, so probes alone keep it open.
+		if !r.main.responsive() {
+			idle = now.Sub(c.receivedAt) >= laneIdleTimeout
 		}
 		if idle || !r.allowsLanes(now) || !c.responsive() && now.Sub(c.stalledAt) >= laneGrace {
 			r.remove(c, errLaneUnused)
@@ -142,7 +148,7 @@ func (r *Resumable) pendingBulk() (flows, bytes int) {
 	return len(ids), bytes
 }
 
-// probeIfSilent probes the carriers if the link has been silent for too long, and returns the time until that is due again.
+// probeIfSilent probes all responsive connections if nothing has arrived for too long, and returns the time until the next probe is due.
 func (r *Resumable) probeIfSilent(now time.Time) time.Duration {
 	limit := idleSilence
 	if now.Sub(r.activeAt) < activeFor {

@@ -12,15 +12,16 @@ import (
 
 const (
 	sweepPeriod = time.Second
-	// A TCP flow with pending data is stalled after stalledSweeps without progress.
+	// A TCP flow with pending data counts as stalled after more than stalledSweeps sweeps (one per second) without progress.
 	stalledSweeps = 2
-	// An idle UDP flow outlasts the conntrack entry of a kube-proxy node, which has 30 s, or 120 s after an answer.
+	// The idle timeouts of UDP flows, in sweeps (one per second). They exceed the conntrack timeouts of a node with kube-proxy: 30 s, or
+	// 120 s after a reply.
 	udpUnansweredSweeps = 35
 	udpIdleSweeps       = 125
 )
 
-// sweep returns the credit of idle senders, ends idle UDP flows, enforces Limits.Stalled and sends the metrics report. It returns
-// the watch functions of the flows.
+// sweep is the Session's periodic housekeeping. It returns the unused flow-control credit of idle senders, expires idle UDP flows, enforces
+// Limits.Stalled and sends the metrics report. It returns the flows' periodic callbacks, which the caller runs without the mutex.
 func (s *Session) sweep() (watches []func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -30,7 +31,8 @@ func (s *Session) sweep() (watches []func()) {
 		if f.err != nil {
 			continue
 		}
-		if f.idleSweeps++; f.watch != nil {
+		f.idleSweeps++
+		if f.watch != nil {
 			watches = append(watches, f.watch)
 		}
 		if !f.isStream() {
@@ -49,8 +51,9 @@ func (s *Session) sweep() (watches []func()) {
 		}
 		if excess := min(f.credit-initialWindow, math.MaxInt32); excess > 0 && f.sent == 0 && f.queued == 0 {
 			f.credit -= excess
-			// After later data, the receiver could shrink the window, and would then reject the release.
-			s.out.announce(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
+			// The frame that returns unused credit must arrive before any later data. That data could make the receiver shrink its window,
+			// and then reject the returned credit as a protocol violation.
+			s.out.orderedControl(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
 		}
 		f.sent = 0
 	}

@@ -10,21 +10,23 @@ import (
 )
 
 const (
-	// urgentWindow limits the urgent frames on the main carrier while lanes carry the bulk data, because the node's calls share that
-	// connection. On other carriers, urgent frames may exceed the window by this amount.
+	// urgentWindow limits the bytes of priority frames in flight on the main connection while additional connections (lanes) carry the bulk
+	// data, because the node's RPCs share the main connection. On a connection with bulk data, priority frames may exceed the send window
+	// by this amount.
 	urgentWindow = 16 << 10
-	// laneBatchBytes ends a batch after one frame of bulk data. A whole batch would exceed the congestion window of a lossy lane.
+	// laneBatchBytes limits a batch to one frame of bulk data when the tunnel uses several parallel connections (lanes). A full batch would
+	// exceed the TCP congestion window of a lossy connection.
 	laneBatchBytes = smallFrame
 )
 
-// bulkCarrier returns the carrier for the next batch of bulk data, or nil if it must wait. All carriers serve one scheduler, so a
-// pod's share does not depend on its number of flows.
+// bulkCarrier returns the connection for the next batch of bulk data, or nil if none has room. All connections take frames from one
+// scheduler, so a pod's bandwidth does not depend on its number of flows.
 func (r *Resumable) bulkCarrier() *carrier { return r.leastLoaded(0) }
 
-// urgentCarrier is bulkCarrier for control frames and small writes, which must not queue behind bulk data.
+// urgentCarrier returns the connection for control frames and small writes, which must not queue behind bulk data, or nil if none has room.
 func (r *Resumable) urgentCarrier() *carrier {
-	// If only the peer sends bulk data, the lanes are free in this direction. On the main connection, the acknowledgments of these
-	// frames would be lost in the peer's congestion, and delay the calls.
+	// If only the peer sends bulk data, priority frames use the additional connections (lanes), which are idle in this direction. On the
+	// main connection, their acknowledgments would be lost in the congested return direction, which would delay the node's RPCs.
 	lanesFree := r.path.lanes == 0 && r.dialer.peerDemand > 0
 	if !lanesFree && r.main.responsive() && r.main.bytes < urgentWindow {
 		return r.main
@@ -32,8 +34,9 @@ func (r *Resumable) urgentCarrier() *carrier {
 	return r.leastLoaded(urgentWindow)
 }
 
-// leastLoaded returns the lane with the least data in flight, or the main carrier if no lane is responsive. It returns nil if these
-// have exceeded their windows by headroom. It uses no more lanes than the demand, so that the others become idle.
+// leastLoaded returns the lane (additional connection) with the least data in flight, or the main connection if no lane is responsive. It
+// returns nil if each candidate is busy or has exceeded its send window by headroom bytes. It considers only as many lanes as the traffic
+// needs, so that the others become idle and close.
 func (r *Resumable) leastLoaded(headroom int) (best *carrier) {
 	candidates := 0
 	for _, c := range r.lanes {
@@ -54,7 +57,8 @@ func (r *Resumable) leastLoaded(headroom int) (best *carrier) {
 	return best
 }
 
-// wakeWriters must follow each change that lets another carrier take frames.
+// wakeWriters wakes the writer goroutines of the connections that should send the queued frames. It must be called after each state change
+// that may allow a connection to send.
 func (r *Resumable) wakeWriters() {
 	room := !r.outgoing.full()
 	if room && len(r.out.urgent) > 0 {
@@ -65,7 +69,7 @@ func (r *Resumable) wakeWriters() {
 	}
 }
 
-// take returns the frames that are due on a carrier.
+// take dequeues the frames that connection c should send next. Retransmissions come before new frames.
 func (r *Resumable) take(c *carrier) []*sentFrame {
 	urgent, bulkBytes := c == r.urgentCarrier(), 0
 	if c == r.bulkCarrier() {
@@ -92,28 +96,30 @@ func (r *Resumable) take(c *carrier) []*sentFrame {
 	return numbered
 }
 
-// write sends segments until the carrier ends.
+// write sends segments on connection c until it fails or is removed from the tunnel.
 func (r *Resumable) write(c *carrier) {
 	var segment *networkpb.Segment
 	var frames []*sentFrame
 	for {
-		if segment, frames = r.nextSegment(c, frames); segment != nil {
+		segment, frames = r.nextSegment(c, frames)
+		if segment != nil {
 			if c.stream.Send(segment) != nil || segment.GetEnd() {
 				r.finishWrite(frames)
-				return // Recv fails too, and returns the cause
+				return // the reader goroutine's Recv fails too, and reports the cause
 			}
 			continue
 		}
 		select {
 		case <-c.wake:
-			runtime.Gosched() // lets the other flows that are ready join the batch
+			runtime.Gosched() // yield, so that other runnable flows can add their frames to the same batch
 		case <-c.ctx.Done():
 			return
 		}
 	}
 }
 
-// nextSegment returns what the carrier sends after the frames in written, or nil.
+// nextSegment returns the next segment for connection c and its frames, or nil if there is nothing to send. written holds the frames of the
+// previous segment, whose buffers the writer no longer needs.
 func (r *Resumable) nextSegment(c *carrier, written []*sentFrame) (*networkpb.Segment, []*sentFrame) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -130,11 +136,11 @@ func (r *Resumable) nextSegment(c *carrier, written []*sentFrame) (*networkpb.Se
 	if segment == nil {
 		return nil, nil
 	}
-	c.writing, segment.Lanes = true, uint32(r.path.lanes) //nolint:gosec // at most maxLanes
+	c.writing, segment.Lanes = true, uint32(r.path.lanes) //nolint:gosec // the count is at most maxLanes, so it fits in uint32
 	r.markActive(segment.GetFrames(), now)
 	r.wakeWriters()
 	if len(c.inFlight) > 0 {
-		r.endRest()
+		r.resumeBusyChecks()
 	}
 	return segment, frames
 }
@@ -152,7 +158,7 @@ func unpin(written []*sentFrame) {
 	}
 }
 
-// read dispatches segments until the carrier fails. It never waits for a flow's owner.
+// read dispatches the segments that arrive on connection c until it fails. It never blocks on a flow whose reader is slow.
 func (r *Resumable) read(c *carrier) error {
 	for {
 		segment, err := c.stream.Recv()
@@ -169,15 +175,16 @@ func (r *Resumable) read(c *carrier) error {
 	}
 }
 
-// receive applies a segment. An error is a protocol violation.
+// receive processes the acknowledgment and the frames of a segment that arrived on connection c. An error is a protocol violation.
 func (r *Resumable) receive(c *carrier, segment *networkpb.Segment) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.ctx.Err() != nil || c.ctx.Err() != nil { // the peer repeats the frames of a carrier that has ended
+	// Dropping a segment from a removed connection is safe, because the peer retransmits its frames.
+	if r.ctx.Err() != nil || c.ctx.Err() != nil {
 		return nil
 	}
 	now := r.opts.Clock.Now()
-	c.heardAt = now
+	c.receivedAt = now
 	if !c.responsive() {
 		c.recover()
 	}
@@ -194,7 +201,7 @@ func (r *Resumable) receive(c *carrier, segment *networkpb.Segment) error {
 		c.count(segment, r.ackLimit(c, segment))
 		r.scheduleAck(c)
 	}
-	// The result reuses no memory of the segment, because one frame can release many.
+	// The deliverable frames need a new slice rather than the segment's, because one frame can unblock many that arrived out of order.
 	ready, err := r.incoming.add(make([]*networkpb.Frame, 0, len(segment.GetFrames())), segment)
 	if err != nil {
 		return err
@@ -204,12 +211,15 @@ func (r *Resumable) receive(c *carrier, segment *networkpb.Segment) error {
 	return r.handleFrames(ready, now)
 }
 
-// ackLimit returns the amount of data that a carrier acknowledges without delay, after it has received a segment.
+// ackLimit returns the number of unacknowledged bytes at which connection c acknowledges without waiting for ackDelay. Zero means that the
+// received segment is acknowledged immediately.
 func (r *Resumable) ackLimit(c *carrier, segment *networkpb.Segment) int {
 	switch {
 	case segment.GetProbe():
 		return 0
-	case c != r.main && segment.GetLanes() > 1: // a late acknowledgment would make a lane look busier than it is
+	case c != r.main && segment.GetLanes() > 1:
+		// The sender balances its connections by unacknowledged bytes, so a delayed acknowledgment would make this one look busier than it
+		// is.
 		return 0
 	case r.path.isLAN():
 		return lanAckBytes
@@ -218,7 +228,7 @@ func (r *Resumable) ackLimit(c *carrier, segment *networkpb.Segment) int {
 	}
 }
 
-// scheduleAck makes the carrier acknowledge within ackDelay.
+// scheduleAck starts the delayed-acknowledgment timer, so that connection c acknowledges within ackDelay.
 func (r *Resumable) scheduleAck(c *carrier) {
 	if c.ackDue || c.ackTimerRuns {
 		return
@@ -232,7 +242,7 @@ func (r *Resumable) scheduleAck(c *carrier) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		c.ackTimerRuns = false
-		if c.unreported {
+		if c.ackPending {
 			c.ackDue = true
 			c.signal()
 		}

@@ -108,7 +108,8 @@ func (w *wan) forward(c *wanConn, to, from net.Conn) {
 }
 
 func (c *wanConn) fail(silently bool) {
-	if c.silence(); !silently {
+	c.silence()
+	if !silently {
 		c.closeAll()
 	}
 }

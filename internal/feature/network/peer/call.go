@@ -20,18 +20,19 @@ import (
 
 var errRefused = errors.New("the peer refused")
 
-// call is the caller's side of the handshake.
-type call struct {
+// clientHandshake holds the parameters for connecting and authenticating to a node or gateway.
+type clientHandshake struct {
 	identity *Identity
 	address  netip.AddrPort
-	// key is the one that a node must have. It is nil for a gateway, which the caller authenticates by the token in its welcome.
+	// key is the pinned fingerprint of the TLS key that the dialed node must present. It is nil when dialing a gateway, which is
+	// authenticated by the token in its handshake response.
 	key   *string
 	hello *networkpb.PeerHello
 	clock clock.WithDelayedExecution
 }
 
 // dial returns a connection that the peer has accepted. The socket is closed when ctx is done, also after an error.
-func (c call) dial(ctx context.Context) (*conn, *networkpb.PeerWelcome, error) {
+func (c clientHandshake) dial(ctx context.Context) (*conn, *networkpb.PeerWelcome, error) {
 	dialer := net.Dialer{Timeout: handshakeTimeout, KeepAliveConfig: keepAlive, Control: setDeadTimeout}
 	raw, err := dialer.DialContext(ctx, "tcp", c.address.String())
 	if err != nil {

@@ -23,7 +23,7 @@ import (
 const (
 	// redialDelay is how long flows to a node fail immediately after its connection has failed.
 	redialDelay = 500 * time.Millisecond
-	// presentPeriod is how soon a gateway presents a new token to the nodes to which it is connected.
+	// presentPeriod is how often a gateway checks for a renewed token, which it then presents to the nodes to which it is connected.
 	presentPeriod = 10 * time.Second
 )
 
@@ -48,16 +48,16 @@ type Client struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
-	// streams and datagrams limit the flows to all nodes together.
+	// streams (TCP) and datagrams (UDP and ICMP) enforce the limits on the total of the flows to all nodes.
 	streams, datagrams *tunnel.Account
 
 	mu       sync.Mutex
-	sessions map[lane]*tunnel.Session
+	sessions map[connKey]*tunnel.Session
 }
 
-// lane identifies a connection. UDP has its own, so that it does not queue behind bulk TCP. A restarted node has a new key, and so gets
-// new connections at once.
-type lane struct {
+// connKey identifies a connection to a node. UDP has its own connection, so that it does not queue behind bulk TCP. A restarted node has a
+// new TLS key, and so gets new connections at once.
+type connKey struct {
 	key      string
 	address  netip.AddrPort
 	protocol networkpb.Protocol
@@ -65,7 +65,7 @@ type lane struct {
 
 // NewClient returns a Client, which the caller must close.
 func NewClient(o ClientOptions) *Client {
-	c := &Client{opts: o, log: ratelog.New(o.Logger, o.Clock), sessions: map[lane]*tunnel.Session{}}
+	c := &Client{opts: o, log: ratelog.New(o.Logger, o.Clock), sessions: map[connKey]*tunnel.Session{}}
 	c.streams, c.datagrams = tunnel.NewAccount(tunnel.CallerStreamLimits), tunnel.NewAccount(tunnel.CallerDatagramLimits)
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
@@ -83,7 +83,9 @@ func (c *Client) Close() {
 func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 	owner := c.opts.Directory().Owner(target.Destination.Addr())
 	switch {
-	case owner == nil: // the record of a node that starts or registers again may not have arrived, so the client retries
+	case owner == nil:
+		// The destination may belong to a node that is starting or registering again, and whose annotation has not arrived yet. This error
+		// makes the client retry.
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	case !owner.Address.IsValid():
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
@@ -93,58 +95,59 @@ func (c *Client) Open(target tunnel.Target) (*tunnel.Flow, error) {
 	if c.ctx.Err() != nil {
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
 	}
-	l := lane{owner.Key, owner.Address, target.Protocol.Tunnel()}
-	if c.sessions[l] == nil {
+	id := connKey{owner.Key, owner.Address, target.Protocol.Tunnel()}
+	if c.sessions[id] == nil {
 		stream := &pendingStream{}
 		stream.connect = sync.OnceValues(func() (*conn, error) {
 			defer stream.dialed.Store(true)
-			return c.connect(stream.ctx, l)
+			return c.connect(stream.ctx, id)
 		})
 		account := c.streams
-		if l.protocol != networkpb.Protocol_PROTOCOL_TCP {
+		if id.protocol != networkpb.Protocol_PROTOCOL_TCP {
 			account = c.datagrams
 		}
 		session := tunnel.NewSession(stream, tunnel.Options{Account: account, Metrics: c.opts.Metrics, Clock: c.opts.Clock, LAN: true})
-		c.sessions[l] = session
-		c.running.Go(func() { c.run(l, owner.Name, session, stream) })
+		c.sessions[id] = session
+		c.running.Go(func() { c.run(id, owner.Name, session, stream) })
 	}
-	return c.sessions[l].Open(target)
+	return c.sessions[id].Open(target)
 }
 
-func (c *Client) run(l lane, node string, session *tunnel.Session, stream *pendingStream) {
+func (c *Client) run(id connKey, node string, session *tunnel.Session, stream *pendingStream) {
 	var cancel context.CancelCauseFunc
 	stream.ctx, cancel = context.WithCancelCause(c.ctx)
-	c.running.Go(func() { c.cancelStaleDial(l, node, stream, cancel) })
+	c.running.Go(func() { c.cancelStaleDial(id, node, stream, cancel) })
 	if token := c.opts.Hello().GetToken(); token != "" {
-		c.running.Go(func() { c.presentTokens(stream.ctx, l, token) })
+		c.running.Go(func() { c.presentTokens(stream.ctx, id, token) })
 	}
 	err := session.Run(stream.ctx)
 	cancel(nil)
 	session.Wait()
 	if c.ctx.Err() == nil {
-		c.log.Warn("Connection to a node ended", "node", node, "address", l.address, "error", err)
+		c.log.Warn("Connection to a node ended", "node", node, "address", id.address, "error", err)
 		c.opts.Clock.Sleep(redialDelay)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.sessions, l)
+	delete(c.sessions, id)
 }
 
-// cancelStaleDial ends a lane whose node publishes another record during the dial. The address of a deleted pod does not respond, so
-// the lane's flows would wait for handshakeTimeout, and their clients' retransmissions could not reach the next pod until then.
-func (c *Client) cancelStaleDial(l lane, node string, stream *pendingStream, cancel context.CancelCauseFunc) {
+// cancelStaleDial cancels a pending dial if the node publishes another key or address. The IP of a deleted node pod does not respond, so
+// the flows would wait for handshakeTimeout, and their clients' retransmissions could not reach the replacement pod until then.
+func (c *Client) cancelStaleDial(id connKey, node string, stream *pendingStream, cancel context.CancelCauseFunc) {
 	for backoff.Sleep(stream.ctx, c.opts.Clock, recordRetryPeriod) && !stream.dialed.Load() {
 		current := c.opts.Directory().byName[node]
-		if current != nil && (current.Key != l.key || current.Address != l.address) {
+		if current != nil && (current.Key != id.key || current.Address != id.address) {
 			cancel(errReplaced)
 			return
 		}
 	}
 }
 
-// presentTokens keeps a lane's connection valid beyond the expiry of its first token. A node reviews the last token that it got from
-// a key, so a short connection with each new token is enough, and an older node needs no new message.
-func (c *Client) presentTokens(ctx context.Context, l lane, presented string) {
+// presentTokens sends each renewed token of a gateway to a node, so that their connection outlives the first token's expiry. A node reviews
+// the latest token that it got for a TLS key, so a short extra connection per token is enough, and nodes of older releases need no new
+// message.
+func (c *Client) presentTokens(ctx context.Context, id connKey, presented string) {
 	ticker := c.opts.Clock.NewTicker(presentPeriod)
 	defer ticker.Stop()
 	for {
@@ -155,10 +158,10 @@ func (c *Client) presentTokens(ctx context.Context, l lane, presented string) {
 		}
 		if token := c.opts.Hello().GetToken(); token != presented {
 			attempt, cancel := context.WithCancel(ctx)
-			if _, err := c.connect(attempt, l); err == nil {
+			if _, err := c.connect(attempt, id); err == nil {
 				presented = token
 			} else if ctx.Err() == nil {
-				c.log.Warn("Failed to present a new token to a node, will retry", "address", l.address, "error", err)
+				c.log.Warn("Failed to present a new token to a node, will retry", "address", id.address, "error", err)
 			}
 			cancel()
 		}
@@ -166,8 +169,9 @@ func (c *Client) presentTokens(ctx context.Context, l lane, presented string) {
 }
 
 // connect returns an authenticated connection, which is closed when ctx is done.
-func (c *Client) connect(ctx context.Context, l lane) (*conn, error) {
-	peer, _, err := call{identity: c.opts.Identity, address: l.address, key: &l.key, hello: c.opts.Hello(), clock: c.opts.Clock}.dial(ctx)
+func (c *Client) connect(ctx context.Context, id connKey) (*conn, error) {
+	handshake := clientHandshake{identity: c.opts.Identity, address: id.address, key: &id.key, hello: c.opts.Hello(), clock: c.opts.Clock}
+	peer, _, err := handshake.dial(ctx)
 	return peer, err
 }
 

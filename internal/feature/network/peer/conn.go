@@ -37,21 +37,25 @@ const (
 	deadTimeout = time.Minute
 	// retryPeriod is the longest time between two keepalive probes, and between two retransmissions if the kernel has TCP_RTO_MAX_MS (Linux 6.15).
 	retryPeriod = 5 * time.Second
-	// The size limits of the first message, which comes from an unauthenticated caller, and of all others.
+	// maxHello limits the size of the handshake message, which arrives before authentication. maxMessage limits all later messages.
 	maxHello   = 16 << 10
 	maxMessage = 4 << 20
 )
 
 var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 2 * retryPeriod, Interval: retryPeriod}
 
-// setDeadTimeout is the Control function of all sockets.
+// setDeadTimeout configures a socket to fail once its peer has been unresponsive for deadTimeout. It is the Control function of all dialers
+// and listeners in this package.
 func setDeadTimeout(_, _ string, raw syscall.RawConn) error {
 	return raw.Control(func(fd uintptr) {
 		timeout := deadTimeout
 		if unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_RTO_MAX_MS, int(retryPeriod.Milliseconds())) != nil {
-			timeout *= 2 // with exponential backoff, the next retransmission can follow an outage by the outage's length
+			// Without TCP_RTO_MAX_MS, exponential backoff can delay the first retransmission after an outage by the outage's length, so the
+			// timeout is doubled.
+			timeout *= 2
 		}
-		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds())) // the kernel's default is only slower
+		// The error is ignored: without TCP_USER_TIMEOUT, the kernel only takes longer to detect a dead peer.
+		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds()))
 	})
 }
 
@@ -84,7 +88,7 @@ func fingerprint(c *x509.Certificate) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
-// Audience returns the token audience with which a gateway vouches for its key.
+// Audience returns the audience that binds a gateway's service account token to the fingerprint of its TLS key.
 func Audience(key string) string { return "tombolo.dev/gateway/" + key }
 
 func (id *Identity) tlsConfig() *tls.Config {
@@ -99,13 +103,13 @@ func (id *Identity) tlsConfig() *tls.Config {
 type conn struct {
 	*tls.Conn
 	reader *bufio.Reader
-	// stop detaches the connection from its context.
+	// stop prevents the connection from being closed when its context is done.
 	stop func() bool
 }
 
 // newConn wraps a connection that is closed when ctx is done.
 func newConn(ctx context.Context, c *tls.Conn) *conn {
-	// Closing the TLS connection itself could block on its alert.
+	// Cancellation closes the underlying socket, because tls.Conn.Close could block on sending its close_notify alert.
 	return &conn{c, networkpb.NewReader(c), context.AfterFunc(ctx, func() { c.NetConn().Close() })}
 }
 
@@ -116,7 +120,7 @@ func (c *conn) write(m proto.Message) error {
 	size := proto.Size(m)
 	buffer := networkpb.NewWireBuffer()
 	defer networkpb.RecycleWireBuffer(buffer)
-	prefix := protowire.AppendVarint((*buffer)[:0], uint64(size)) //nolint:gosec // a size
+	prefix := protowire.AppendVarint((*buffer)[:0], uint64(size)) //nolint:gosec // a message size is never negative
 	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(prefix, m)
 	if err == nil {
 		*buffer = data
@@ -125,7 +129,7 @@ func (c *conn) write(m proto.Message) error {
 	return err
 }
 
-// read reads a hello or a welcome.
+// read reads one handshake message: a PeerHello or a PeerWelcome.
 func (c *conn) read(m proto.Message) error {
 	return protodelim.UnmarshalOptions{MaxSize: maxHello}.UnmarshalFrom(c.reader, m)
 }
@@ -134,12 +138,12 @@ func (c *conn) Send(batch *networkpb.Batch) error {
 	err := c.write(batch)
 	batch.Recycle()
 	if err != nil {
-		c.NetConn().Close() // a session ends only when Recv fails
+		c.NetConn().Close() // closing the socket makes Recv fail, which is how a tunnel.Session detects the failure
 	}
 	return err
 }
 
-// Recv is like read, but reuses the memory of the payloads.
+// Recv reads one length-prefixed batch of frames, and decodes its payloads into pooled buffers.
 func (c *conn) Recv() (*networkpb.Batch, error) {
 	size, err := binary.ReadUvarint(c.reader)
 	if err != nil {

@@ -28,21 +28,22 @@ import (
 // RecordVersion is the format version of Record. A record with another version is ignored.
 const RecordVersion = 1
 
-// Record is what a node publishes about itself, as JSON.
+// Record is what a node publishes about itself, as JSON in an annotation of its Node.
 type Record struct {
 	Version int `json:"version"`
 	// Key is the fingerprint of the node process's TLS key.
 	Key      string         `json:"key"`
 	PodCIDRs []netip.Prefix `json:"podCIDRs"`
-	// Address is that of the peer port. It is missing if the node's pods accept no connections.
+	// Address is where the node accepts gateways and other nodes. It is omitted if the node's pods accept no inbound connections.
 	Address netip.AddrPort `json:"address,omitzero"`
-	// SiteAddress is the host's address for direct traffic. It is missing without Address, or without the consent of the host's owner.
+	// SiteAddress is the IP to which other hosts of the same site send pod traffic directly. It is omitted if Address is, or if the host's
+	// owner has not allowed direct traffic.
 	SiteAddress netip.Addr `json:"siteAddress,omitzero"`
-	// SitePolicy is set if the node enforces NetworkPolicy on direct traffic.
+	// SitePolicy is set if the node enforces NetworkPolicy on direct traffic between the hosts of a site.
 	SitePolicy bool `json:"sitePolicy,omitempty"`
 }
 
-// Member is a node with the pod CIDRs that it rightfully holds.
+// Member is a node in the Directory. Its PodCIDRs are only those published CIDRs that passed the ownership checks.
 type Member struct {
 	Name string
 	// Site is the value of the Node's label nodelabel.Site.
@@ -50,10 +51,10 @@ type Member struct {
 	Record
 }
 
-// Directory lists the nodes that have published a record.
+// Directory is an immutable index, by name and by pod CIDR, of the nodes that have published a Record.
 type Directory struct {
 	byName map[string]*Member
-	// blocks is sorted by address, and has no overlaps.
+	// blocks holds the pod CIDRs with their owners, sorted by address and without overlaps.
 	blocks []ownedBlock
 }
 
@@ -62,8 +63,8 @@ type ownedBlock struct {
 	owner *Member
 }
 
-// NewDirectory decides which node holds which part of the pool. A node could claim any CIDR in its record, so the holder of a block's
-// Lease comes first. CIDRs without a Lease go to the oldest Node.
+// NewDirectory decides which node owns which CIDR of the pod CIDR pool. A node could claim any CIDR in its annotation, so the holder of a
+// CIDR's Lease takes precedence. A CIDR without a Lease goes to the oldest Node that claims it.
 func NewDirectory(nodes []*v1.Node, leases []*coordinationv1.Lease, pool []netip.Prefix) *Directory {
 	holders := map[netip.Prefix]string{}
 	for _, lease := range leases {
@@ -92,7 +93,8 @@ func NewDirectory(nodes []*v1.Node, leases []*coordinationv1.Lease, pool []netip
 	return d
 }
 
-// isBlock reports whether a prefix has the size that nodes claim. A Lease's name does not include the size.
+// isBlock reports whether p is aligned and has the prefix length of a node's pod CIDR. The length needs this check because the name of a
+// CIDR's Lease does not include it.
 func isBlock(p netip.Prefix) bool { return p == p.Masked() && p.Bits() == networkpb.BlockLength(p) }
 
 func (d *Directory) isFree(cidr netip.Prefix, node string, holders map[netip.Prefix]string) bool {
@@ -154,12 +156,13 @@ func (d *Directory) SitePeers(name string) (peers []*networkpb.SitePeer) {
 	return peers
 }
 
-// inSite requires the peer port, so that direct traffic reaches only the pods that the link reaches, and can fall back to it.
+// inSite reports whether the node's host can exchange pod traffic directly with other hosts of its site. The node must also accept tunneled
+// connections, so that direct traffic exposes no additional pods, and can fall back to the tunnel.
 func (m *Member) inSite() bool {
 	return m != nil && m.Site != "" && m.Address.IsValid() && len(m.PodCIDRs) > 0 && m.SiteAddress.IsGlobalUnicast() && m.SiteAddress.Zone() == ""
 }
 
-// Watch caches the objects of a Directory.
+// Watch holds the informers for the Nodes and Leases from which a Directory is built.
 type Watch struct{ Nodes, Leases cache.SharedIndexInformer }
 
 // NewWatch returns informers that are not started yet. It fails if client may not watch their objects.

@@ -1,8 +1,9 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package peer carries flows from gateways and other nodes to the node that owns their destination, and from nodes to the gateway
-// on their destination's machine.
+// Package peer carries flows (TCP connections and UDP sessions) from gateways and other nodes to the node that owns their destination, and
+// from nodes to the gateway on their destination's machine. A gateway is a DaemonSet pod on an ordinary node, which is a node with a
+// kubelet. The peer port is the port on which a Tombolo node accepts gateways and other nodes.
 //
 // Each process generates a TLS key at startup. A node publishes the key's fingerprint, its pod CIDRs and its address in an annotation of
 // its Node, which no other node can write. Callers pin that key instead of trusting a CA, and a node recognizes other nodes by theirs, so
@@ -13,7 +14,7 @@
 // The connections between nodes and gateways stay within the cluster, so they use package tunnel's fast path for a LAN, with its large
 // batches.
 //
-// A connection on the peer port survives 60 s of packet loss. A connection to a pool address that no node holds times out.
+// A connection on the peer port survives 60 s of packet loss. A connection to an address of the pod CIDR pool that no node owns times out.
 //
 // # Gateway tokens
 //
@@ -36,16 +37,18 @@
 // disconnects after idleTimeout without flows, because a full mesh would not scale. The gateway recognizes the node by its key, and
 // responds with its token. The node reviews that once per connection, because the gateway can open no flow on it.
 //
-// A NetworkPolicy may deny a flow that the node dials itself, so new flows first wait for the gateway:
+// Without the gateway, the node dials the destination from its own IP, which a NetworkPolicy may deny. New flows therefore first wait for
+// the gateway:
 //
-//   - For 30 s after the connection has ended, or after the gateway has refused the node, whose new key it may not know yet.
+//   - For 30 s after the connection has ended, or after the gateway has rejected the node, whose new key it may not know yet.
 //   - For the first attempt to connect, which takes 5 s if a firewall drops it. A closed port, as with an older gateway, costs no wait.
 //   - For at most 1 s of either period if they go to port 53. The host's DNS cache serves all pods, so a DNS server sees only the first
-//     that asks.
+//     pod that queries a name.
 //
-// The node keeps trying, with pauses of up to 10 s. It also dials itself while it cannot review the token of a gateway that it has not
-// used for an hour, and if the machine has its own route to the source. A gateway accepts 7,168 flows and 896 for DNS, at most 4,096 of
-// them from one node, and refuses further ones. The first two limits also apply to a node's flows to all gateways.
+// The node keeps redialing the gateway, with a backoff of up to 10 s. It also dials destinations directly while it cannot review the token
+// of a gateway that it has not used for an hour, and if the gateway's machine has its own route to the source. A gateway accepts 7,168
+// flows and 896 for DNS, at most 4,096 of them from one node, and rejects further ones. The first two limits also apply to a node's flows
+// to all gateways.
 //
 // # The flow budget
 //

@@ -24,20 +24,22 @@ import (
 const (
 	// idleTimeout is how long a node keeps its connection to a gateway without flows, or keeps trying to connect.
 	idleTimeout = 5 * time.Minute
-	// confirmTimeout exceeds the gateway's dial timeout, so it expires only if the gateway is silent.
+	// confirmTimeout is how long a node waits for a gateway to confirm a flow. It exceeds the gateway's dial timeout, so it expires only if
+	// the gateway is unresponsive.
 	confirmTimeout = 15 * time.Second
 )
 
-// ErrNotLocal means that the destination is not a pod of the gateway's node, or that this node has Cilium.
+// ErrNotLocal means that a gateway declined a flow, because the destination is not a pod of the gateway's node or that node runs Cilium.
 var ErrNotLocal = errors.New("the destination is not a pod of the gateway's node")
 
-// ErrDNSLimit means that a flow to port 53 exceeds a limit. Any pod can fill that limit, so the cluster DNS must not depend on it.
+// ErrDNSLimit means that a flow to port 53 exceeds a flow limit on the path through the gateway. Any pod can exhaust that limit, so the
+// caller must still deliver queries to the cluster DNS, by dialing it directly.
 var ErrDNSLimit = errors.New("the gateway has too many flows to port 53")
 
 // GatewayClientOptions configure a GatewayClient. All fields are required.
 type GatewayClientOptions struct {
 	Identity *Identity
-	// Node is the caller's name, and Gateway the user name of the gateways' service account.
+	// Node is the name of the local node, and Gateway the user name of the gateways' service account.
 	Node, Gateway string
 	Reviews       authenticationclient.TokenReviewInterface
 	// Drainer waits for the flows before the process stops.
@@ -47,7 +49,8 @@ type GatewayClientOptions struct {
 	Logger  *slog.Logger
 }
 
-// GatewayClient passes a node's flows to the gateways that open their last hop. It connects to a gateway on first use.
+// GatewayClient forwards a node's flows to the gateway on each destination's machine, which dials the destination pod. It connects to a
+// gateway on first use.
 type GatewayClient struct {
 	opts     GatewayClientOptions
 	ctx      context.Context
@@ -56,9 +59,9 @@ type GatewayClient struct {
 	sessions tunnel.Options
 	gateways *gateways
 
-	mu    sync.Mutex // precedes a gatewayLink's mutex
+	mu    sync.Mutex // lock order: acquire before any gatewayLink's mutex
 	links map[netip.AddrPort]*gatewayLink
-	// closing is set by CloseWhenUnused.
+	// closing is set by CloseWhenUnused. The client then rejects new flows, and closes after the last open one.
 	closing bool
 }
 
@@ -91,7 +94,8 @@ func (c *GatewayClient) CloseWhenUnused() {
 	c.cancelIfUnused()
 }
 
-// cancelIfUnused needs the mutex. The delay lets the last flow's final frames reach the gateway.
+// cancelIfUnused closes the client if no flow is open, after a delay that lets the last flow's final frames reach the gateway. The caller
+// must hold the mutex.
 func (c *GatewayClient) cancelIfUnused() {
 	for _, link := range c.links {
 		if link.inUse() {
@@ -101,8 +105,9 @@ func (c *GatewayClient) cancelIfUnused() {
 	c.opts.Clock.AfterFunc(confirmTimeout, c.cancel)
 }
 
-// Forward relays a flow through the gateway at an address until the flow ends. If there is no such gateway, or it does not serve the
-// target, Forward calls direct with the cause, which must relay the flow instead. A refusal by the destination is final.
+// Forward relays a flow through the gateway at the given address until the flow closes. If there is no such gateway, or it does not serve
+// the target, Forward calls the fallback direct with the cause, and direct must relay the flow. There is no fallback if the destination
+// itself refuses the connection.
 func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, target tunnel.Target, direct func(cause error)) {
 	link := c.acquire(gateway)
 	if link == nil {
@@ -111,7 +116,8 @@ func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, targe
 	}
 	defer c.release(link, flow)
 	ctx := flow.Context()
-	if flow.Protocol != networkpb.Protocol_PROTOCOL_TCP { // the datagrams that preceded an abort are still delivered
+	// An abort does not cancel the forwarding of a UDP flow, so that the datagrams received before the abort are still delivered.
+	if flow.Protocol != networkpb.Protocol_PROTOCOL_TCP {
 		ctx = c.ctx
 	}
 	session, err := link.await(ctx, flow)
@@ -126,16 +132,17 @@ func (c *GatewayClient) Forward(flow *tunnel.Flow, gateway netip.AddrPort, targe
 	if err == nil {
 		defer next.Close()
 		flow.Splice(next)
-	} else if cause := declined(flow.Target, err); cause != nil {
+	} else if cause := fallbackCause(flow.Target, err); cause != nil {
 		direct(cause)
 	} else {
 		flow.Abort(tunnel.ReasonOf(err))
 	}
 }
 
-// declined returns why the node must dial a flow that a gateway has not confirmed, or nil if the client must get the error. A flow
-// beyond a limit is refused, or a pod could fill the limit in order to connect as the node pod.
-func declined(target tunnel.Target, err error) error {
+// fallbackCause classifies the error of a flow through a gateway. It returns why the node must dial the destination directly, or nil if the
+// client must get the error. Except for DNS, a flow beyond a limit gets no fallback, because a pod could otherwise exhaust the limit in
+// order to connect from the node pod's IP.
+func fallbackCause(target tunnel.Target, err error) error {
 	switch reason := tunnel.ReasonOf(err); {
 	case reason == networkpb.Reason_REASON_UNKNOWN_DESTINATION:
 		return ErrNotLocal
@@ -143,13 +150,16 @@ func declined(target tunnel.Target, err error) error {
 		return errors.New("the gateway does not route the pod's address to this node")
 	case reason == networkpb.Reason_REASON_FLOW_LIMIT && target.IsDNS():
 		return ErrDNSLimit
-	case reason == networkpb.Reason_REASON_LINK_DOWN && target.IsDNS(): // the host would answer as it does without a link
+	case reason == networkpb.Reason_REASON_LINK_DOWN && target.IsDNS():
+		// DNS falls back to a direct dial, because the host would take this error for an outage of its own link, and answer the query as if
+		// offline.
 		return err
 	}
 	return nil
 }
 
-// open returns a flow that the gateway has confirmed. Datagrams wait for that too, so that none is lost if the gateway declines.
+// open opens a flow to the gateway and waits for its confirmation. UDP flows wait too, so that no datagram is lost if the gateway declines
+// the flow.
 func (c *GatewayClient) open(ctx context.Context, session *tunnel.Session, target tunnel.Target) (*tunnel.Flow, error) {
 	if !session.Responsive() {
 		return nil, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
@@ -195,7 +205,7 @@ func (c *GatewayClient) release(link *gatewayLink, flow *tunnel.Flow) {
 	}
 }
 
-// maintain keeps a link connected until it is idle.
+// maintain keeps the connection to a gateway up, redialing with backoff, until no flow has used it for idleTimeout.
 func (c *GatewayClient) maintain(gateway netip.AddrPort, link *gatewayLink) {
 	ctx, cancel := context.WithCancel(c.ctx)
 	defer cancel()
@@ -227,7 +237,7 @@ func (c *GatewayClient) serve(ctx context.Context, gateway netip.AddrPort, link 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	hello := &networkpb.PeerHello{Node: c.opts.Node}
-	peer, welcome, err := call{identity: c.opts.Identity, address: gateway, hello: hello, clock: c.opts.Clock}.dial(ctx)
+	peer, welcome, err := clientHandshake{identity: c.opts.Identity, address: gateway, hello: hello, clock: c.opts.Clock}.dial(ctx)
 	if err != nil {
 		return err
 	}

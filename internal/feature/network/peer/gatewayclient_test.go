@@ -155,7 +155,7 @@ func TestNodeSendsNoFlowToAnotherAccount(t *testing.T) {
 func TestGatewayLimitsItsCallers(t *testing.T) {
 	b := newLastHopBed(t, gatewayUser, clock.RealClock{})
 	dial := func(hello *networkpb.PeerHello) error {
-		_, _, err := call{identity: b.node, address: b.address, hello: hello, clock: clock.RealClock{}}.dial(t.Context())
+		_, _, err := clientHandshake{identity: b.node, address: b.address, hello: hello, clock: clock.RealClock{}}.dial(t.Context())
 		return err
 	}
 	if err := dial(&networkpb.PeerHello{Token: gatewayUser + " " + Audience(b.node.Key)}); !errors.Is(err, errRefused) {
@@ -257,7 +257,7 @@ func TestPatienceDependsOnTheFirstResponse(t *testing.T) {
 		for _, err := range tc.attempts {
 			o = o.failed(err)
 		}
-		if got := o.patience(tunnel.Target{}).Sub(o.since); got != tc.want {
+		if got := o.fallbackAt(tunnel.Target{}).Sub(o.since); got != tc.want {
 			t.Errorf("%s: flows wait for %v, want %v", name, got, tc.want)
 		}
 	}

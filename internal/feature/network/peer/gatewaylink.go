@@ -17,19 +17,22 @@ import (
 )
 
 const (
-	// restartGrace is how long new flows wait for a gateway that is known to exist. A NetworkPolicy may deny them on the direct path.
+	// restartGrace is how long into an outage new flows wait for a gateway that is known to exist. They wait because a NetworkPolicy may
+	// deny the fallback, in which the node dials the destination from its own IP.
 	restartGrace = 30 * time.Second
-	// dnsGrace replaces it for DNS, on which all other traffic depends, and whose servers usually admit every pod.
+	// dnsGrace is how long into an outage DNS flows wait for a gateway. It is short because all other traffic depends on DNS, and DNS
+	// servers usually admit every pod.
 	dnsGrace = time.Second
-	// holdTimeout is how long one flow waits. The client's retransmission then starts another, which may get another endpoint.
+	// holdTimeout is how long a single flow waits for a gateway before it is dropped. The client's retransmission then starts a new flow,
+	// which may get another Service endpoint.
 	holdTimeout = handshakeTimeout + time.Second
 	// The bounds of the time between two attempts to connect.
 	minRedialDelay, maxRedialDelay = 200 * time.Millisecond, 10 * time.Second
 )
 
 var (
-	errPending = errors.New("the gateway is expected to respond soon")
-	errSilent  = errors.New("the gateway has not responded yet")
+	errPending    = errors.New("the gateway is expected to respond soon")
+	errNoResponse = errors.New("the gateway has not responded yet")
 )
 
 // outage is a period without a connection to a gateway.
@@ -37,13 +40,14 @@ type outage struct {
 	since time.Time
 	// err is the result of the last attempt to connect, or nil during the first.
 	err error
-	// exists is set if a gateway has responded at the start of the period.
+	// exists is set if the gateway is known to be deployed: it was connected before the outage, or responded to the first dial.
 	exists bool
 }
 
-// failed returns the outage after a failed attempt.
+// failed returns the outage's state after a dial of the gateway has failed with err.
 func (o outage) failed(err error) outage {
-	// A gateway refuses a node that has just started until it has seen the node's new key.
+	// A rejection proves that the gateway exists, and is usually temporary: a gateway rejects a node that has just started until it has
+	// seen the node's new TLS key.
 	if o.err == nil && (errors.Is(err, errRefused) || errors.Is(err, errThrottled)) {
 		o.exists = true
 	}
@@ -51,8 +55,8 @@ func (o outage) failed(err error) outage {
 	return o
 }
 
-// patience returns until when a flow waits for the gateway instead of taking the direct path.
-func (o outage) patience(target tunnel.Target) time.Time {
+// fallbackAt returns the time at which a flow stops waiting for the gateway, and the node dials the destination directly.
+func (o outage) fallbackAt(target tunnel.Target) time.Time {
 	switch {
 	case o.err != nil && !o.exists:
 		return o.since
@@ -67,13 +71,13 @@ type gatewayLink struct {
 	clock clock.Clock
 
 	mu      sync.Mutex
-	session *tunnel.Session // nil during the outage
+	session *tunnel.Session // the tunnel to the gateway; nil while disconnected
 	outage  outage
-	changed chan struct{} // closed and replaced when either changes
+	changed chan struct{} // closed and replaced to wake the waiting flows when session or outage changes
 	flows   int
 	usedAt  time.Time
-	// bypassing holds the UDP flows on the direct path. They end once the gateway responds, because a client that a NetworkPolicy denies
-	// would keep its flow forever.
+	// bypassing holds the UDP flows that the node dialed directly while the gateway was down. They are aborted once it is connected,
+	// because a client whose datagrams a NetworkPolicy drops would otherwise stay on the direct path forever.
 	bypassing map[*tunnel.Flow]struct{}
 }
 
@@ -133,37 +137,38 @@ func (l *gatewayLink) notify() {
 	l.changed = make(chan struct{})
 }
 
-// redialDelay prolongs an outage by about a tenth.
+// redialDelay returns the backoff before the next dial: 10% of the outage so far, from 200 ms to 10 s.
 func (l *gatewayLink) redialDelay() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return min(max(l.clock.Since(l.outage.since)/10, minRedialDelay), maxRedialDelay)
 }
 
-// await returns the session for a flow. The error is errPending if the client must retry, and otherwise why the flow must take the
-// direct path.
+// await waits for the connection to the gateway, and returns its session. errPending means that the flow's client must retry. Any other
+// error is the reason why the node must dial the destination directly.
 func (l *gatewayLink) await(ctx context.Context, flow *tunnel.Flow) (*tunnel.Session, error) {
 	start := l.clock.Now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for l.session == nil {
-		patience := l.outage.patience(flow.Target).Sub(l.clock.Now())
-		if patience <= 0 {
+		untilFallback := l.outage.fallbackAt(flow.Target).Sub(l.clock.Now())
+		if untilFallback <= 0 {
 			if flow.Protocol == networkpb.Protocol_PROTOCOL_UDP && !flow.IsDNS() {
 				l.bypassing[flow] = struct{}{}
 			}
-			return nil, cmp.Or(l.outage.err, errSilent)
+			return nil, cmp.Or(l.outage.err, errNoResponse)
 		}
 		hold := holdTimeout - l.clock.Since(start)
 		if hold <= 0 || ctx.Err() != nil {
 			return nil, errPending
 		}
-		l.awaitChange(ctx, min(patience, hold))
+		l.awaitChange(ctx, min(untilFallback, hold))
 	}
 	return l.session, nil
 }
 
-// awaitChange releases the mutex while it waits.
+// awaitChange waits until the connection's state changes, the timeout expires or ctx is done. The caller must hold the mutex, which is
+// released during the wait.
 func (l *gatewayLink) awaitChange(ctx context.Context, timeout time.Duration) {
 	changed := l.changed
 	l.mu.Unlock()

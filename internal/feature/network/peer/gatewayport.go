@@ -15,19 +15,19 @@ import (
 )
 
 const (
-	// GatewayPort is the port of an ordinary node at which its gateway accepts the Tombolo nodes.
+	// GatewayPort is the port on which the gateway of an ordinary (kubelet) node accepts connections from Tombolo nodes.
 	GatewayPort = 8475
-	// One node's share of a gateway. It needs one connection, but those of its previous processes can linger.
+	// A gateway's limits per node. A node needs only one connection, but those of its previous processes can linger.
 	maxNodeConnections = 8
 	maxNodeFlows       = 4096
-	// sourceShare stops a pod at seven eighths of the flows that the other pods of its host have left.
+	// sourceShare caps a pod at 7 times its node's free flow capacity, which is seven eighths of what the node's other pods do not use.
 	sourceShare = 7
 )
 
-// ServeNodes is Serve for a gateway. It accepts only nodes, to which it presents the result of token. It needs neither o.Reviews nor
-// o.Pool.
+// ServeNodes runs a gateway's server until ctx is canceled. Unlike Serve, it accepts only nodes, and authenticates itself to them with the
+// service account token that token returns. It needs neither o.Reviews nor o.Pool.
 func ServeNodes(ctx context.Context, listener net.Listener, token func() string, o ServerOptions) {
-	connections := &shares{limit: maxNodeConnections, used: map[string]int{}}
+	connections := &nodeQuota{limit: maxNodeConnections, used: map[string]int{}}
 	flows := &flowShares{byNode: map[string]int{}, bySource: map[netip.Addr]int{}}
 	s := newServer(o)
 	s.Gateway = ""
@@ -41,7 +41,7 @@ func ServeNodes(ctx context.Context, listener net.Listener, token func() string,
 	}
 	s.Accept = func(flow *tunnel.Flow) {
 		switch owner := o.Directory().Owner(flow.Source.Addr()); {
-		case owner == nil: // the Node was just deleted
+		case owner == nil: // the Node that owned the source address was just deleted
 			flow.Abort(networkpb.Reason_REASON_UNKNOWN_SOURCE)
 		case !flows.take(owner.Name, flow.Source.Addr()):
 			flow.Abort(networkpb.Reason_REASON_FLOW_LIMIT)
@@ -53,15 +53,15 @@ func ServeNodes(ctx context.Context, listener net.Listener, token func() string,
 	s.run(ctx, listener)
 }
 
-// shares limits what each node holds of a resource.
-type shares struct {
+// nodeQuota limits how many units of a resource, such as connections, each node may hold.
+type nodeQuota struct {
 	limit int
 
 	mu   sync.Mutex
 	used map[string]int
 }
 
-func (s *shares) take(node string) bool {
+func (s *nodeQuota) take(node string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.used[node] >= s.limit {
@@ -71,7 +71,7 @@ func (s *shares) take(node string) bool {
 	return true
 }
 
-func (s *shares) release(node string) {
+func (s *nodeQuota) release(node string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	decrement(s.used, node)

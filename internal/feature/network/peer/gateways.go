@@ -25,16 +25,18 @@ import (
 const (
 	// recheckPeriod is how often the token of a connected gateway is reviewed.
 	recheckPeriod = time.Minute
-	// recheckSpacing is the shortest time between two such reviews. It bounds the API load of a node with many gateways.
+	// recheckSpacing is the minimum interval between any two periodic TokenReviews. It bounds the API load of a node with many gateways.
 	recheckSpacing = 2 * time.Second
-	// confirmDelay separates the two rejections that close a gateway's connections. One is not enough, because an API server also rejects
-	// a token if it fails to read the pod, and because a gateway needs time to replace a token that expired during an API outage.
+	// confirmDelay is the time between the two TokenReview rejections after which a gateway is disconnected. One is not enough, because an
+	// API server also rejects a token if it fails to read the pod, and because a gateway needs time to replace a token that expired during
+	// an API outage.
 	confirmDelay = 30 * time.Second
-	// knownTimeout bounds the review for a known gateway, which must be accepted within handshakeTimeout during an API outage.
+	// knownTimeout bounds the TokenReview for a previously authenticated gateway. It is short so that, during an API outage, the node can
+	// still accept that gateway within handshakeTimeout.
 	knownTimeout = time.Second
-	// gatewayMemory is how long after its last connection a gateway can reconnect during an API outage.
-	gatewayMemory = time.Hour
-	maxGateways   = 5000
+	// gatewayCacheTTL is how long after its last connection a gateway can reconnect during an API outage.
+	gatewayCacheTTL = time.Hour
+	maxGateways     = 5000
 
 	// The keys of a user's extra information that name the pod to which its token is bound.
 	extraPodName, extraPodUID = "authentication.kubernetes.io/pod-name", "authentication.kubernetes.io/pod-uid"
@@ -65,14 +67,15 @@ type gateways struct {
 	byKey map[string]*gateway
 }
 
-// gateway is a key for which the API server has accepted a token.
+// gateway is the authentication state of one gateway, identified by its TLS key, whose token the API server has accepted.
 type gateway struct {
-	// token is the last one that the gateway presented.
+	// token is the service account token that the gateway presented most recently.
 	token string
-	// due is the time of the next review, and rejectedAt that of the first rejection since the last acceptance.
+	// due is when the next TokenReview is scheduled. rejectedAt is the time of the first rejection since the last successful review, or
+	// zero.
 	due, rejectedAt time.Time
-	// recheckUntil, if set, is the expiry of an accepted token that is bound to no pod. An older gateway has such a token and never
-	// presents the next one, so the expiry must not close its connections.
+	// recheckUntil, if set, is when the periodic TokenReviews stop: at the expiry of an accepted token that is bound to no pod. A gateway
+	// of an older release has such a token and never presents a renewed one, so the expiry must not close its connections.
 	recheckUntil time.Time
 	conns        map[*conn]struct{}
 	lastSeen     time.Time
@@ -103,7 +106,8 @@ func (gs *gateways) admit(ctx context.Context, c *conn, token string) error {
 	}
 	gs.mu.Lock()
 	defer gs.mu.Unlock()
-	if g = gs.byKey[key]; g == nil { // it was forgotten during the review
+	g = gs.byKey[key]
+	if g == nil { // the gateway's cache entry was removed during the TokenReview
 		return errUnreviewed
 	}
 	if g.token != token {
@@ -187,16 +191,17 @@ func (gs *gateways) reject(key string) {
 	}
 }
 
-// forget removes the gateways that have had no connection since a time.
+// forget removes the cache entries of the gateways that have had no connection since the given time.
 func (gs *gateways) forget(since time.Time) {
 	maps.DeleteFunc(gs.byKey, func(_ string, g *gateway) bool { return len(g.conns) == 0 && g.lastSeen.Before(since) })
 }
 
-// forgetOld is for a user that does not run recheck.
+// forgetOld removes the cache entries of the gateways that have been disconnected for gatewayCacheTTL. Only callers that do not run the
+// recheck loop need it.
 func (gs *gateways) forgetOld() {
 	gs.mu.Lock()
 	defer gs.mu.Unlock()
-	gs.forget(gs.Clock.Now().Add(-gatewayMemory))
+	gs.forget(gs.Clock.Now().Add(-gatewayCacheTTL))
 }
 
 // recheck reviews the tokens of the connected gateways until ctx is canceled.
@@ -209,7 +214,7 @@ func (gs *gateways) recheck(ctx context.Context) {
 			return
 		case <-ticker.C():
 			if key, token := gs.next(); key != "" {
-				_ = gs.review(ctx, key, token, handshakeTimeout) // review logs and records the result
+				_ = gs.review(ctx, key, token, handshakeTimeout) // the error is ignored, because review itself logs and records the result
 			}
 		}
 	}
@@ -220,7 +225,7 @@ func (gs *gateways) next() (key, token string) {
 	gs.mu.Lock()
 	defer gs.mu.Unlock()
 	now := gs.Clock.Now()
-	gs.forget(now.Add(-gatewayMemory))
+	gs.forget(now.Add(-gatewayCacheTTL))
 	var first *gateway
 	for k, g := range gs.byKey {
 		exempt := !g.recheckUntil.IsZero() && now.After(g.recheckUntil) && g.rejectedAt.IsZero()

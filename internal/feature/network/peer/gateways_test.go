@@ -54,7 +54,8 @@ func (a *authority) issue(id *Identity, lifetime time.Duration, bound bool) stri
 }
 
 func (a *authority) Create(ctx context.Context, r *authenticationv1.TokenReview, _ metav1.CreateOptions) (*authenticationv1.TokenReview, error) {
-	if a.calls.Add(1); a.down.Load() {
+	a.calls.Add(1)
+	if a.down.Load() {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
@@ -164,7 +165,7 @@ func TestGatewayConnectionsFollowTheirToken(t *testing.T) {
 		"expired at an older gateway": {events: func(caller) { time.Sleep(2 * lifetime) }, unbound: true, open: true},
 		"API outage": {open: true, reconnect: true, events: func(c caller) {
 			c.down.Store(true)
-			time.Sleep(gatewayMemory + lifetime)
+			time.Sleep(gatewayCacheTTL + lifetime)
 		}},
 		"pod deleted during an API outage": {events: func(c caller) {
 			c.down.Store(true)
@@ -198,7 +199,8 @@ func TestGatewayConnectionsFollowTheirToken(t *testing.T) {
 				if !isOpen() {
 					t.Fatal("the gateway was rejected")
 				}
-				if tc.events(c); isOpen() != tc.open {
+				tc.events(c)
+				if isOpen() != tc.open {
 					t.Errorf("the connection is open: %t, want %t", isOpen(), tc.open)
 				}
 				if got := c.call(from, c.id, c.token)(); got != tc.reconnect {

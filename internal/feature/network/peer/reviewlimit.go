@@ -13,7 +13,8 @@ import (
 	"k8s.io/utils/lru"
 )
 
-// maxBuckets exceeds the number of buckets that the widest scope lets callers use before the first is full again.
+// maxBuckets is the size of the LRU cache of token buckets. The global rate limit lets callers create fewer buckets than this before the
+// oldest has refilled, so an eviction never resets a limit.
 const maxBuckets = 4096
 
 // reviewScopes limit the TokenReviews that callers can cause: per address, per subnet, and in total. The subnet is the usual pod CIDR
@@ -24,7 +25,7 @@ var reviewScopes = [...]struct {
 	burst        int
 }{{32, 128, 0.2, 10}, {24, 64, 5, 128}, {0, 0, 20, 256}}
 
-// reviewLimiter holds a token bucket for each prefix of reviewScopes that is in use.
+// reviewLimiter rate-limits TokenReviews with one token bucket per caller address, one per subnet, and a global one.
 type reviewLimiter struct {
 	mu      sync.Mutex
 	buckets *lru.Cache
@@ -32,7 +33,7 @@ type reviewLimiter struct {
 
 func newReviewLimiter() *reviewLimiter { return &reviewLimiter{buckets: lru.New(maxBuckets)} }
 
-// allow charges a review to all scopes of a caller. If one of them is exhausted, it charges none and returns false.
+// allow takes a token from the caller's address, subnet and global buckets. If any of them is empty, it takes none and returns false.
 func (l *reviewLimiter) allow(from net.Addr, now time.Time) bool {
 	parsed, _ := netip.ParseAddrPort(from.String()) // callers without an IP address share one bucket
 	addr := parsed.Addr().Unmap()
@@ -44,7 +45,7 @@ func (l *reviewLimiter) allow(from net.Addr, now time.Time) bool {
 		if addr.Is4() {
 			bits = scope.bits4
 		}
-		var prefix netip.Prefix // the total covers both IP families
+		var prefix netip.Prefix // the zero prefix is the key of the global bucket, which IPv4 and IPv6 share
 		if bits > 0 {
 			prefix = netip.PrefixFrom(addr, bits).Masked()
 		}

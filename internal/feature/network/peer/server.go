@@ -27,7 +27,8 @@ import (
 const (
 	// maxUnauthenticated limits the connections that have not authenticated yet.
 	maxUnauthenticated = 256
-	// A node that has just started can call before its record has reached this node's directory.
+	// The lookup of a calling node's key is retried, because a node that has just started can connect before its annotation has reached the
+	// local informer cache.
 	recordRetries, recordRetryPeriod = 20, 100 * time.Millisecond
 )
 
@@ -39,16 +40,16 @@ type ServerOptions struct {
 	// Gateway is the user name of the gateways' service account. If it is empty, no gateway is accepted.
 	Gateway string
 	Reviews authenticationclient.TokenReviewInterface
-	// Pool holds the addresses that only nodes may use as sources.
+	// Pool is the pod CIDR pool. Only nodes, and not gateways, may open flows with a source address in it.
 	Pool []netip.Prefix
-	// Accept handles a flow whose source the caller may use.
+	// Accept handles an incoming flow, after the server has verified that the client may use the flow's source address.
 	Accept  func(*tunnel.Flow)
 	Metrics *tunnel.Metrics
 	Clock   clock.WithTickerAndDelayedExecution
 	Logger  *slog.Logger
 }
 
-// Listen opens the peer port.
+// Listen opens the TCP port on which this process accepts its peers, with keepalive and dead-peer detection.
 func Listen(ctx context.Context, address string) (net.Listener, error) {
 	config := net.ListenConfig{KeepAliveConfig: keepAlive, Control: setDeadTimeout}
 	config.SetMultipathTCP(false)
@@ -60,9 +61,9 @@ type server struct {
 	log      *ratelog.Logger
 	pending  *connlimit.Limiter
 	gateways *gateways
-	// account is shared by all connections. If it is nil, each has its own limits.
+	// account enforces flow and memory limits across all connections. If it is nil, each connection has its own limits.
 	account *tunnel.Account
-	// greet answers an authenticated caller. ctx is done when its connection ends.
+	// greet returns the handshake response for an authenticated client, or an error to reject it. ctx is done when the connection closes.
 	greet func(ctx context.Context, hello *networkpb.PeerHello) (*networkpb.PeerWelcome, error)
 }
 
@@ -108,7 +109,8 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	release, timer := s.pending.Add(raw.RemoteAddr(), cancel), s.Clock.AfterFunc(handshakeTimeout, cancel)
 	mayUse, err := s.welcome(ctx, c)
 	release()
-	if timer.Stop(); err != nil {
+	timer.Stop()
+	if err != nil {
 		s.log.Warn("Rejected a connection on the peer port", "from", raw.RemoteAddr().String(), "error", err)
 		return
 	}
@@ -127,12 +129,13 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 			s.Accept(flow)
 		},
 	})
-	_ = session.Run(ctx) // the caller reports a lost connection
+	_ = session.Run(ctx) // the error is ignored, because the dialing end reports a lost connection
 	cancel()
 	session.Wait()
 }
 
-// welcome authenticates the caller, and returns the test for the source addresses that it may use.
+// welcome performs the server's side of the handshake and authenticates the client. mayUse reports whether that client may open flows from
+// a source address.
 func (s *server) welcome(ctx context.Context, c *conn) (mayUse func(netip.Addr) bool, err error) {
 	hello := &networkpb.PeerHello{}
 	if err := c.HandshakeContext(ctx); err != nil {
