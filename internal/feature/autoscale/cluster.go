@@ -14,7 +14,7 @@ import (
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-// cluster is what the scheduler knows.
+// cluster holds the API objects that the scheduling simulation reads.
 type cluster struct {
 	// nodes has all Nodes, ordered by name, and pods the unfinished pods that are bound to or nominated for one.
 	nodes []*v1.Node
@@ -30,7 +30,8 @@ type cluster struct {
 	unreadable []string
 }
 
-// newSimulation returns a simulation of the cluster. The machines' Nodes and pods override the cache, because they may be fresh reads.
+// newSimulation returns a scheduling simulation of the cluster. The Nodes and pods of the pool's machines override the informers' copies,
+// because they may have been read directly from the API server.
 func newSimulation(in *snapshot, machines *machineSet) *fit.Cluster {
 	objects := in.cluster.objects
 	objects.Volumes = in.simulatedVolumes()
@@ -43,8 +44,8 @@ func newSimulation(in *snapshot, machines *machineSet) *fit.Cluster {
 	return sim
 }
 
-// simulatedVolumes returns the cluster's volumes. One that names a reusable slot fits every new machine, because the next host gets
-// such a slot first.
+// simulatedVolumes returns the PersistentVolumes for the simulation. A volume that is pinned to the Node name of a free, reusable pool slot
+// is changed to match every new node, because the next host that joins gets such a slot first.
 func (s *snapshot) simulatedVolumes() []*v1.PersistentVolume {
 	if len(s.reusable) == 0 {
 		return s.cluster.objects.Volumes

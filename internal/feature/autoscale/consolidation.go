@@ -14,14 +14,14 @@ import (
 const (
 	// stallTime is how long a consolidation may be unable to evict its next pod, and how long a pod may outlast its grace period.
 	stallTime = time.Minute
-	// replaceTime is how long a replacement may take to become Ready, which is a Deployment's default progress deadline.
+	// replaceTime is how long an evicted pod's replacement may take to become Ready. It equals a Deployment's default progress deadline.
 	replaceTime     = 10 * time.Minute
 	maxAwaitedGrace = time.Hour
-	// endpointTime is how long the proxies get to learn of a replacement before the next pod is evicted.
+	// endpointTime is how long Service proxies get to learn of a replacement pod before the next pod is evicted.
 	endpointTime = 4 * time.Second
 
-	// A failed consolidation delays its machine.
-	// If it has cost a replica, it also delays that controller's pods on every machine, for longer.
+	// After a failed consolidation, consolidationBackoff delays the next attempt on that machine. If an evicted pod was not replaced
+	// properly, the longer replicaBackoff also delays the eviction of its controller's pods on every machine.
 	consolidationBackoff, maxConsolidationBackoff = 5 * time.Minute, 2 * time.Hour
 	replicaBackoff, maxReplicaBackoff             = 30 * time.Minute, 24 * time.Hour
 )
@@ -34,7 +34,7 @@ type consolidation struct {
 	Progress time.Time `json:"progress"`
 	// Evicted is the pod whose replacement is awaited.
 	Evicted evicted `json:"evicted,omitzero"`
-	// Ended is set once the consolidation is given up. The record stays while the scheduler puts pods back on the node.
+	// Ended is when the consolidation failed, or zero. The record is kept while the scheduler puts pods back on the node.
 	Ended time.Time `json:"ended,omitzero"`
 }
 
@@ -42,12 +42,12 @@ type evicted struct {
 	Name  string    `json:"name"`
 	UID   types.UID `json:"uid"`
 	Group string    `json:"group"`
-	// Before counts the group's pods before the eviction, and Left those that it leaves on the machine.
+	// Before counts the replicas of the pod's controller before the eviction. Left counts those that remain on the machine after it.
 	Before replicas `json:"before,omitzero"`
 	Left   int      `json:"left,omitempty"`
-	// Controlled is true if the group's controller was watched, so that its absence means that it has been deleted.
+	// Controlled is true if the pod's controller was in the informer cache at the eviction. If it is missing later, it has been deleted.
 	Controlled bool `json:"controlled,omitempty"`
-	// Deadline is when the replacement must be available. It includes the grace period, which a StatefulSet waits for.
+	// Deadline is when the replacement pod must be available. It includes the evicted pod's grace period, which a StatefulSet waits for.
 	Deadline time.Time `json:"deadline"`
 }
 

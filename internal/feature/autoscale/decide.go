@@ -6,17 +6,17 @@ package autoscale
 import "time"
 
 const (
-	// listLag is how long after a call of create the list may lack the machine.
+	// listLag is how long a newly created machine may take to appear in the driver's list.
 	listLag = time.Minute
-	// vanishTime is how long the list must lack a machine until it counts as gone. It outlasts a brief fault of the cloud's API, because
-	// the release and the deletion cannot be undone. noShowTime replaces it for a machine that has never been listed and never joined.
-	vanishTime, noShowTime = 3 * time.Minute, 30 * time.Second
-	// noticeTime exceeds the time that the pool takes to notice a vanished host.
+	// vanishTime is how long a machine must be missing from the driver's list to count as gone. It outlasts a brief fault of the cloud's API,
+	// because releasing and deleting a machine cannot be undone. neverListedTime applies instead if it was never listed and never joined.
+	vanishTime, neverListedTime = 3 * time.Minute, 30 * time.Second
+	// noticeTime is an upper bound on the time that the pool takes to report a lost host as disconnected.
 	noticeTime = 2 * time.Minute
 	// settleTime is how long the scheduler gets to use a new node, and bindTime how long a binding may be in flight after a cordon.
 	settleTime = 30 * time.Second
 	bindTime   = 4 * time.Second
-	// period is the longest time between two steps, and shortPeriod the shortest.
+	// period is the longest time between two iterations (steps) of the autoscaler's loop, and shortPeriod the shortest.
 	period      = 10 * time.Second
 	shortPeriod = 2 * time.Second
 
@@ -62,16 +62,17 @@ func decide(policy Policy, o observation) plan {
 	return *p
 }
 
-// reconcile runs each concern once. The order matters, because each one sees the records and the plan as the earlier ones left them.
+// reconcile runs each stage of a scaling decision once. The order matters, because each stage sees the earlier stages' changes to the
+// machine records and the plan.
 func reconcile(in *snapshot, machines *machineSet, verifier *verifier, p *plan) {
 	tracker := tracker{in: in, machines: machines, verifier: verifier, plan: p}
 	tracker.adopt()
-	listDoubted := tracker.track()
+	listIncomplete := tracker.track()
 
 	outages := outageDetector{in: in, machines: machines, plan: p}
 	outages.updatePause()
 
-	failures := failureHandler{in: in, verifier: verifier, plan: p, listDoubted: listDoubted}
+	failures := failureHandler{in: in, verifier: verifier, plan: p, listIncomplete: listIncomplete}
 	for _, m := range machines.all {
 		failures.handle(m)
 	}

@@ -12,10 +12,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 )
 
-// maxGroups keeps the state far below the size limit of a ConfigMap.
+// maxGroups limits the number of per-controller scale-up backoffs, to keep the stored state far below the size limit of a ConfigMap.
 const maxGroups = 5000
 
-// remainingBackoffs omits the backoffs that have expired, unless their group has a pending pod, whose next backoff must be longer.
+// remainingBackoffs returns the per-controller scale-up backoffs to keep. An expired one is kept only while its controller has a Pending
+// pod, so that the next backoff is longer.
 func remainingBackoffs(groups map[string]retry, pending []*v1.Pod, now time.Time) map[string]retry {
 	remaining := map[string]retry{}
 	for group, b := range groups {
@@ -37,16 +38,17 @@ type podBackoff struct {
 	machines *machineSet
 	plan     *plan
 	sim      *fit.Cluster
-	// settling has the machines that settle in this step.
+	// settling names the new machines whose warm-up, in which the scheduler is expected to fill the node, has just ended.
 	settling map[string]bool
 }
 
-// delayDeclined delays the pods that fit an idle or a new node in the simulation, but that the scheduler has left Pending. A new node
-// counts as having the promised shape, which the real one may fall short of.
+// delayDeclined starts a scale-up backoff for the pods that fit an idle or a new node in the simulation, but that the scheduler has left
+// Pending. New nodes are simulated from the template promised, even if the real node offers less.
 func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 	defer b.sim.Undo(b.sim.Mark())
 	var idle, busy []string
-	// helped has the groups with a pod on a new node. If their pods repel each other in a way that is not simulated, another node helps.
+	// helped holds the controllers that got a pod onto a new node. That node causes no backoff for them: their pods may exclude each other in
+	// a way that is not simulated, so one more node would help.
 	helped := map[string]bool{}
 	for _, m := range b.machines.all {
 		switch view := m.view; {
@@ -78,7 +80,8 @@ func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 	}
 }
 
-// delay extends the backoff of a group, or that of all new machines if the state has no room for another group.
+// delay extends the scale-up backoff of one controller's pods. If maxGroups backoffs are already stored, it delays all
+// new machines instead.
 func (b *podBackoff) delay(group string) {
 	groups := b.plan.state.Groups
 	if _, known := groups[group]; known || len(groups) < maxGroups {

@@ -21,7 +21,7 @@ type consolidator struct {
 	// needed has the machines that pending pods wait for.
 	needed map[string]bool
 
-	// consolidate sets these. simulator is expensive, and stays nil if there is nothing to simulate.
+	// simulator and obstacles (why each machine is kept) are set by consolidate. simulator is expensive, and stays nil without candidates.
 	simulator *drainSimulator
 	obstacles map[string]string
 }
@@ -54,12 +54,12 @@ func (c *consolidator) consolidate() (obstacles map[string]string) {
 	return c.obstacles
 }
 
-// startFirst starts the consolidation of the first candidate without an obstacle, and records the obstacles of the others.
+// startFirst starts to consolidate the first candidate machine that is eligible, and records why each of the others is kept.
 func (c *consolidator) startFirst(candidates []*poolMachine) {
-	occupied := c.occupied()
+	startBlocker := c.startBlocker()
 	for _, m := range candidates {
 		pods, why := c.trackConsolidatable(m)
-		why = cmp.Or(why, occupied)
+		why = cmp.Or(why, startBlocker)
 		if why == "" && c.verifier.unverified(m) {
 			why = "the autoscaler has only just started"
 		}
@@ -70,21 +70,21 @@ func (c *consolidator) startFirst(candidates []*poolMachine) {
 			m.beginConsolidation(c.in.now)
 			c.plan.notify(v1.EventTypeNormal, "Consolidating", "Draining machine %s, because its pods have fitted on other nodes for %s",
 				m.name, c.in.ConsolidateAfter)
-			occupied = c.occupied()
+			startBlocker = c.startBlocker()
 		}
 		c.obstacles[m.name] = why
 	}
 }
 
-// occupied returns why no consolidation may start now, or "".
-func (c *consolidator) occupied() string {
+// startBlocker returns why no consolidation may start now, or "".
+func (c *consolidator) startBlocker() string {
 	for _, m := range c.machines.all {
 		if !m.Move.Started.IsZero() && !m.Deleted {
 			return "machine " + m.name + " is consolidated first"
 		}
 	}
-	if rival := c.rival(); rival != "" {
-		return "node " + rival + " of another pool is consolidated first"
+	if foreignDrain := c.foreignDrain(); foreignDrain != "" {
+		return "node " + foreignDrain + " of another pool is consolidated first"
 	}
 	if len(c.needed)+len(c.plan.create) > 0 {
 		return "the pool is scaling up"
@@ -92,9 +92,9 @@ func (c *consolidator) occupied() string {
 	return ""
 }
 
-// rival returns the first Node that another pool's autoscaler is emptying, or "". Two consolidations would count on the same room, and
-// might evict the replicas of one controller together.
-func (c *consolidator) rival() string {
+// foreignDrain returns the first Node that another pool's autoscaler is draining, or "". Two concurrent consolidations would rely on the
+// same free capacity, and might evict the replicas of one controller together.
+func (c *consolidator) foreignDrain() string {
 	own := map[string]bool{}
 	for _, name := range c.in.cordoned {
 		own[name] = true
@@ -110,8 +110,8 @@ func (c *consolidator) rival() string {
 	return ""
 }
 
-// trackConsolidatable updates the time since which a machine's pods have fitted elsewhere, which a new pod restarts. It returns the pods
-// once that time suffices.
+// trackConsolidatable updates the time since which a machine's pods have fit on other nodes; a new pod resets it. It returns the pods once
+// ConsolidateAfter has elapsed, and otherwise why the machine is kept.
 func (c *consolidator) trackConsolidatable(m *poolMachine) (pods []*v1.Pod, why string) {
 	pods, why = c.simulator.assess(m)
 	m.Movable = c.in.since(why == "", m.Movable)
@@ -144,9 +144,10 @@ func (c *consolidator) proceed(m *poolMachine) {
 		c.awaitTermination(m)
 		return
 	}
-	if rival := c.rival(); rival != "" && m.Move.Progress.Equal(m.Move.Started) {
-		why = "node " + rival + " of another pool is consolidated first"
-		if rival < m.view.node.Name { // both have started at once, and one yields
+	if foreignDrain := c.foreignDrain(); foreignDrain != "" && m.Move.Progress.Equal(m.Move.Started) {
+		why = "node " + foreignDrain + " of another pool is consolidated first"
+		// If two pools start a consolidation at once, the one whose Node name sorts later cancels its own.
+		if foreignDrain < m.view.node.Name {
 			m.cancelConsolidation()
 			c.obstacles[m.name] = why
 			return

@@ -12,17 +12,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// consolidationMonitor checks what has become of the consolidations of earlier steps. It runs before the provisioner, from which it
-// withholds the pods that an uncordon satisfies.
+// consolidationMonitor checks the progress of running consolidations. It runs before scale-up, and filters out the Pending pods that fit on
+// a draining node once that is uncordoned, so that they start no machine.
 type consolidationMonitor struct {
 	in       *snapshot
 	machines *machineSet
 	plan     *plan
-	// pending has the pending pods that are not withheld.
+	// pending holds the Pending pods that scale-up must still consider.
 	pending []*v1.Pod
 }
 
-// follow advances, cancels or fails each consolidation, and returns the pods that remain for the provisioner.
+// follow advances, cancels or fails each consolidation, and returns the Pending pods that scale-up must still consider.
 func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
 	c.plan.state.Moves = map[string]retry{}
 	maps.Copy(c.plan.state.Moves, c.in.state.Moves)
@@ -52,7 +52,7 @@ func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
 
 // followFailed keeps the record of a failed consolidation while the scheduler puts pods back on the node.
 func (c *consolidationMonitor) followFailed(m *poolMachine) {
-	// The replacement may need the room of the evicted pod.
+	// The record is kept while the evicted pod terminates, because its replacement may need the capacity that it frees.
 	if pod := m.Move.Evicted.find(m.view); pod != nil && pod.DeletionTimestamp != nil && c.in.now.Before(pod.DeletionTimestamp.Time) {
 		m.Move.Ended = c.in.now
 	}
@@ -63,7 +63,8 @@ func (c *consolidationMonitor) followFailed(m *poolMachine) {
 	}
 }
 
-// reserve withholds the pods that have become Pending during a consolidation and fit on its node. It returns one of them, or nil.
+// reserve excludes from scale-up the pods that have become Pending during a consolidation and fit on the draining node.
+// It returns one of them, or nil.
 func (c *consolidationMonitor) reserve(m *poolMachine) (reserved *v1.Pod) {
 	start := m.Move.Started.Add(-bindTime)
 	isNew := func(pod *v1.Pod) bool { return !c.in.belowCutoff(pod) && !unschedulableSince(pod).Before(start) }
@@ -73,7 +74,7 @@ func (c *consolidationMonitor) reserve(m *poolMachine) (reserved *v1.Pod) {
 	}
 	node := uncordoned(m.view.node)
 	sim := newSimulation(c.in, c.machines)
-	sim.AddNode(node, slices.DeleteFunc(m.view.indispensable(), isTerminating)...)
+	sim.AddNode(node, slices.DeleteFunc(m.view.nonExpendablePods(), isTerminating)...)
 	var remaining []*v1.Pod
 	for _, pod := range c.pending {
 		if !isNew(pod) || sim.FirstFit(pod, []string{node.Name}) < 0 {
@@ -103,7 +104,7 @@ func (c *consolidationMonitor) followEviction(m *poolMachine) {
 	} else if e.Controlled {
 		want = replicas{}
 	}
-	// The watch may lag behind the fresh read of the node's pods.
+	// The informer cache may still count the evicted pod, although a direct read has shown it terminating or gone.
 	stale := slices.ContainsFunc(siblings, func(pod *v1.Pod) bool { return pod.UID == e.UID })
 	switch {
 	case slices.ContainsFunc(c.pending, func(pod *v1.Pod) bool { return groupOf(pod) == e.Group }) && count.Bound < want.Bound:
@@ -132,7 +133,8 @@ func (c *consolidationMonitor) fail(m *poolMachine, why string) {
 	abortConsolidation(c.plan, m, c.in.now, why)
 }
 
-// failReplacement is fail for an evicted pod that got no proper replacement.
+// failReplacement fails a consolidation because the evicted pod was not replaced properly, and starts an eviction
+// backoff for its controller.
 func (c *consolidationMonitor) failReplacement(m *poolMachine, why string) {
 	e := m.Move.Evicted
 	backoffs := c.plan.state.Moves

@@ -16,21 +16,22 @@ import (
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-// maxPlacements limits the pods that one step simulates. The machines with the most pods wait until the others are gone.
+// maxPlacements limits the pod placements that consolidation simulates per decision. Machines with fewer pods are simulated first, so the
+// fullest ones wait until those are gone.
 const maxPlacements = 5000
 
 // drainSimulator finds out whether all pods of a machine may be evicted and fit on other nodes. It changes neither a record nor the plan.
 type drainSimulator struct {
 	in    *snapshot
 	rules *disruptions
-	// backoffs delays, by group, the pods whose last replacement failed.
+	// backoffs holds the eviction backoff of each controller whose last evicted pod was not replaced properly.
 	backoffs map[string]retry
 	sim      *fit.Cluster
-	// preempted has the expendable pods, which sim lacks, because the scheduler preempts them for any other.
+	// preempted holds the expendable (low-priority) pods. The simulation omits them, because the scheduler preempts them for any other pod.
 	preempted []*v1.Pod
-	// ordinary and own name the Nodes outside and inside the pool that may take pods.
+	// ordinary and own name the Nodes that may receive evicted pods: ordinary those in no pool, and own those in this pool.
 	ordinary, own []string
-	// staying counts the machines that stay, and placements the pods that were simulated.
+	// staying counts the working machines that are busy or protected. placements counts the pod placements simulated so far.
 	staying, placements int
 }
 
@@ -56,7 +57,8 @@ func newDrainSimulator(in *snapshot, machines *machineSet, backoffs map[string]r
 	for _, m := range machines.all {
 		switch {
 		case m.view.connected() && !m.stays():
-			// The idleRemover cordons an idle machine during a consolidation, because pods on it would only keep that one instead.
+			// Idle machines count as cordoned, as they are during a consolidation: pods that moved there would keep that
+			// machine running, which saves nothing.
 			simulateCordon(s.sim, m.view.node.Name)
 		case m.Phase == running && m.stays():
 			s.own = append(s.own, m.view.node.Name)
@@ -96,7 +98,8 @@ func (s *drainSimulator) simulateDrain(m *poolMachine, pods []*v1.Pod) string {
 	}
 	held := map[*v1.Pod]fit.Preferences{}
 	for _, pod := range pods {
-		if !begun { // a preference that holds only halfway through the consolidation must not stop it
+		// Scheduling preferences count only before the first eviction: one that becomes satisfied midway must not abort the consolidation.
+		if !begun {
 			held[pod] = s.sim.Held(pod, node)
 		}
 	}
@@ -106,7 +109,7 @@ func (s *drainSimulator) simulateDrain(m *poolMachine, pods []*v1.Pod) string {
 	for _, pod := range pods {
 		s.placements++
 		s.sim.Unplace(pod, node)
-		// If an ordinary node has room, the machines' PreferNoSchedule taint outweighs the pod's preferences.
+		// Nodes outside the pool come first, because the pool's PreferNoSchedule taint outweighs the pod's preferences in the scheduler.
 		nodes := slices.Concat(s.sim.Satisfying(held[pod], s.ordinary), s.ordinary, s.sim.Satisfying(held[pod], machines), machines)
 		i := s.sim.FirstFit(pod, nodes)
 		if i < 0 {
@@ -147,13 +150,14 @@ func (s *drainSimulator) machineObstacle(m *poolMachine) string {
 	return ""
 }
 
-// podObstacle names the first pod by name that keeps its machine, so that the reason is the same in each step.
+// podObstacle returns why a pod blocks the consolidation of its machine, or "". Of several pods, it reports the first
+// by name, so that the message is stable.
 func (s *drainSimulator) podObstacle(view member) (first string) {
-	for _, pod := range view.indispensable() {
+	for _, pod := range view.nonExpendablePods() {
 		if pod.DeletionTimestamp != nil {
 			continue
 		}
-		why := s.rules.pins(pod)
+		why := s.rules.evictionBlocker(pod)
 		if until := s.backoffs[groupOf(pod)].Until; why == "" && s.in.now.Before(until) {
 			why = "belongs to a controller whose last move failed; the next attempt is at " + timestamp(until)
 		}
@@ -168,17 +172,19 @@ func (s *drainSimulator) podObstacle(view member) (first string) {
 	return first
 }
 
-// deferral returns why the evictions must wait, or "". Unlike an obstacle of assess, such a reason is expected after each eviction.
+// deferral returns why the eviction of pods must wait, such as a PodDisruptionBudget, or "". Such a wait is normal after each eviction, so
+// it does not fail a consolidation at once.
 func (s *drainSimulator) deferral(pods []*v1.Pod) string {
 	for _, pod := range pods {
-		if why := s.rules.defers(pod); why != "" {
+		if why := s.rules.evictionDeferral(pod); why != "" {
 			return "pod " + podName(pod) + " " + why
 		}
 	}
 	return ""
 }
 
-// inEvictionOrder puts the pods first that are hardest to replace, which spares the others: those that failed before, and large ones.
+// inEvictionOrder sorts the pods that are hardest to replace first, so that a failing consolidation evicts few pods: first those whose
+// replacement has failed before, and then the largest.
 func (s *drainSimulator) inEvictionOrder(pods []*v1.Pod) []*v1.Pod {
 	keys := make(map[*v1.Pod][]int64, len(pods))
 	for _, pod := range pods {

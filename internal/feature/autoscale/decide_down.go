@@ -21,7 +21,8 @@ type idleRemover struct {
 func (r *idleRemover) scaleDown(needed map[string]bool) {
 	consolidating := slices.ContainsFunc(r.machines.all, (*poolMachine).consolidating)
 	spare := r.machines.count(func(m *poolMachine) bool { return m.Phase != deleting && m.view.ready() }) - r.in.Min
-	// The minimum keeps the oldest machines, which have the images, and not a probe.
+	// The newest machines are removed first, so that the pool's minimum keeps those with cached images, and not one
+	// created to test for an outage.
 	newestFirst := slices.Clone(r.machines.all)
 	slices.SortStableFunc(newestFirst, func(a, b *poolMachine) int { return b.Created.Compare(a.Created) })
 	for _, m := range newestFirst {
@@ -37,14 +38,15 @@ func (r *idleRemover) scaleDown(needed map[string]bool) {
 				spare--
 			}
 		case consolidating && !m.consolidating() && m.view.connected() && !m.stays():
-			m.beginDrain() // the scheduler would prefer this empty node for the evicted pods
+			// Idle nodes are cordoned during a consolidation, because the scheduler would prefer them for the evicted pods.
+			m.beginDrain()
 		default:
 			m.cancelDrain()
 		}
 	}
 }
 
-// cancelDrains takes the place of scaleDown during a pause.
+// cancelDrains returns all draining machines to service. It runs instead of scaleDown while scaling is paused for an outage.
 func (r *idleRemover) cancelDrains() {
 	for _, m := range r.machines.all {
 		if m.Phase == draining {
@@ -53,24 +55,26 @@ func (r *idleRemover) cancelDrains() {
 	}
 }
 
-// surplus reports whether the minimum can do without a machine, given the number of Ready nodes above it. A node that is not Ready does
-// not count toward the minimum. It is replaced only after the idle time, as its link may return.
+// surplus reports whether the pool's minimum size allows deleting a machine. spare is the number of Ready nodes above the minimum. A
+// NotReady node does not count toward the minimum, but is replaced only after IdleTime, because its host may reconnect.
 func (r *idleRemover) surplus(m *poolMachine, spare int) bool {
 	return spare > 0 || !m.view.ready() && (spare == 0 || r.in.lasted(m.NotReady, r.in.IdleTime))
 }
 
 // removable reports whether a machine has been idle for long enough or emptied by a consolidation, and nothing protects it.
 func (r *idleRemover) removable(m *poolMachine) bool {
-	// The removal waits until the tracker knows whether the list misses the machine, which a call of delete would miss too.
-	doubted := m.view.connected() && !r.in.listed[m.name] && !m.Unlisted
-	// The deletion of a disconnected machine that the list has only begun to omit could miss it in the same way.
-	doubted = doubted || !m.view.connected() && !m.Missing.IsZero() && !m.Unlisted && !r.in.lasted(m.Missing, vanishTime)
-	// After a failed consolidation, the evicted pod may have to return.
+	// A connected machine that the driver does not list is kept until it reappears or is marked Unlisted, because the
+	// driver's delete would not find it either.
+	maybeUnlisted := m.view.connected() && !r.in.listed[m.name] && !m.Unlisted
+	// A disconnected machine that has been missing from the driver's list for less than vanishTime is kept too, because
+	// delete may not find it.
+	maybeUnlisted = maybeUnlisted || !m.view.connected() && !m.Missing.IsZero() && !m.Unlisted && !r.in.lasted(m.Missing, vanishTime)
+	// A machine does not count as idle right after a failed consolidation, because the evicted pod's replacement may need it.
 	unused := m.emptied() || m.Move.Started.IsZero() && r.in.lasted(m.Idle, r.in.IdleTime)
-	return m.Settled && unused && !m.protected() && !r.verifier.unverified(m) && !m.view.blocksRollout() && !doubted
+	return m.Settled && unused && !m.protected() && !r.verifier.unverified(m) && !m.view.blocksRollout() && !maybeUnlisted
 }
 
-// retire drains a removable machine, and deletes it once no binding can be in flight.
+// retire cordons a removable machine, and starts its deletion once no pod binding from before the cordon can be in flight.
 func (r *idleRemover) retire(m *poolMachine) {
 	nodeGone := m.Phase == draining && m.view.node == nil
 	if !nodeGone && !r.in.lasted(m.Cordoned, bindTime) {

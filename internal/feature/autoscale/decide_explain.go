@@ -33,7 +33,7 @@ type explainer struct {
 	obstacles map[string]string
 }
 
-// explain sets each machine's status, and returns the stranded machines.
+// explain sets each machine's status. It returns the stranded machines: those that do no work, but that the autoscaler cannot delete.
 func (e *explainer) explain() map[string]strandCause {
 	stranded := map[string]strandCause{}
 	for _, m := range e.machines.all {
@@ -41,14 +41,15 @@ func (e *explainer) explain() map[string]strandCause {
 		if cause != "" {
 			stranded[m.name] = cause
 		} else {
-			reason = e.purpose(m)
+			reason = e.statusReason(m)
 		}
 		m.Status = inventory.Status{State: m.state(), Node: m.view.nodeName, Reason: reason}
 	}
 	return stranded
 }
 
-// stranded returns why only an administrator can end a machine, or "". A pause has an alert of its own.
+// stranded returns why a machine stays until an administrator acts, or "". A pause for a pool-wide outage is not a
+// cause, because it has its own alert.
 func (e *explainer) stranded(m *poolMachine) (_ strandCause, reason string) {
 	switch view := m.view; {
 	case m.Unlisted:
@@ -67,7 +68,7 @@ func (e *explainer) stranded(m *poolMachine) (_ strandCause, reason string) {
 	return "", ""
 }
 
-// strandedByContent is stranded for the causes on the machine itself.
+// strandedByContent returns why an unused machine cannot be deleted because of its pods, its local volumes or a Node annotation, or "".
 func (e *explainer) strandedByContent(m *poolMachine) (_ strandCause, reason string) {
 	switch view := m.view; {
 	case m.protected() && len(view.claims) == 0:
@@ -84,8 +85,9 @@ func (e *explainer) strandedByContent(m *poolMachine) (_ strandCause, reason str
 	return "", ""
 }
 
-// purpose returns the ordinary reason for which a machine exists. It states times and not durations, so that it rarely changes.
-func (e *explainer) purpose(m *poolMachine) string {
+// statusReason returns why a machine that needs no administrator still exists. The message has timestamps instead of durations, so that the
+// stored status rarely changes.
+func (e *explainer) statusReason(m *poolMachine) string {
 	switch view := m.view; {
 	case m.Phase == deleting && m.Delete.Failures > 0:
 		return "the driver fails to delete it; the next attempt is at " + timestamp(m.Delete.Until)
@@ -96,7 +98,7 @@ func (e *explainer) purpose(m *poolMachine) string {
 	case m.Ready.IsZero() && !view.ready() && !m.Adopted:
 		return "it has until " + timestamp(m.Created.Add(e.in.JoinTimeout)) + " to become Ready"
 	case view.ready() && view.busy() || m.consolidating():
-		return e.busyPurpose(m)
+		return e.busyReason(m)
 	case e.pause.active(e.in.now):
 		return "most of the pool's hosts have failed, so it stays until they return or a new one is Ready, at most until " +
 			timestamp(e.pause.Since.Add(maxPause))
@@ -105,11 +107,11 @@ func (e *explainer) purpose(m *poolMachine) string {
 	case !view.ready():
 		return "its node has not been Ready since " + timestamp(m.NotReady)
 	}
-	return e.idlePurpose(m)
+	return e.idleReason(m)
 }
 
-// busyPurpose is purpose for a node with workloads.
-func (e *explainer) busyPurpose(m *poolMachine) string {
+// busyReason returns the status message for a machine that runs workloads.
+func (e *explainer) busyReason(m *poolMachine) string {
 	if m.consolidating() {
 		return "its pods are moving to other nodes"
 	}
@@ -126,8 +128,8 @@ func (e *explainer) busyPurpose(m *poolMachine) string {
 	}
 }
 
-// idlePurpose is purpose for a Ready node without workloads.
-func (e *explainer) idlePurpose(m *poolMachine) string {
+// idleReason returns why a Ready machine without workloads still exists.
+func (e *explainer) idleReason(m *poolMachine) string {
 	switch {
 	case m.Phase == draining:
 		return "it is idle, and is being drained"

@@ -12,8 +12,8 @@ type failureHandler struct {
 	in       *snapshot
 	verifier *verifier
 	plan     *plan
-	// listDoubted is true if the list lacks a machine whose host is connected, so that it proves the absence of no other.
-	listDoubted bool
+	// listIncomplete is true if the driver's list omits a machine whose host is connected. No machine then counts as gone for being unlisted.
+	listIncomplete bool
 }
 
 // handle deletes a machine that has failed, or reconsiders its deletion.
@@ -80,16 +80,17 @@ func classifyFailure(m *poolMachine, reason, why string) (string, string) {
 	return reason, why
 }
 
-// vanished reports whether the list has lacked a machine for long enough, and can be trusted.
+// vanished reports whether a machine has been missing from the driver's list for long enough to count as gone, and that list is reliable.
 func (h *failureHandler) vanished(m *poolMachine) bool {
 	wait := vanishTime
 	if !m.Listed && m.view.token && !m.view.used {
-		wait = noShowTime
+		wait = neverListedTime
 	}
-	return h.in.lasted(m.Missing, wait) && !m.Unlisted && !h.listDoubted
+	return h.in.lasted(m.Missing, wait) && !m.Unlisted && !h.listIncomplete
 }
 
-// nodeFailure is failure for a machine with a claim. A node that is not Ready may never confirm the termination of its evicted pods.
+// nodeFailure returns the event reason and the explanation for deleting a machine that has joined the pool but is not Ready, or "". It
+// waits only for the grace periods of evicted pods, because such a node may never confirm their termination.
 func (h *failureHandler) nodeFailure(m *poolMachine) (reason, why string) {
 	switch view := m.view; {
 	case view.blocksRollout() || view.busy() && !view.evictedBy(h.in.now):
@@ -97,7 +98,7 @@ func (h *failureHandler) nodeFailure(m *poolMachine) (reason, why string) {
 		if h.in.lasted(m.Created, h.in.JoinTimeout) {
 			return reasonNeverJoined, "its node is not Ready after " + h.in.JoinTimeout.String()
 		}
-	case !view.absent && view.busy() && h.in.lasted(m.NotReady, h.in.IdleTime): // the idleRemover deletes those that count as idle
+	case !view.absent && view.busy() && h.in.lasted(m.NotReady, h.in.IdleTime): // a NotReady machine without workloads is left to scale-down
 		return "MachineNotReady", "its node has not been Ready for " + h.in.IdleTime.String() + ", and its pods are evicted"
 	}
 	return "", ""

@@ -9,7 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// launcher records new machines, and knows the limits on them: the maximum, the free slots and the backoff.
+// launcher adds new machines to the plan, within the pool's maximum size, its free slots and the backoff after a failed creation.
 type launcher struct {
 	in       *snapshot
 	machines *machineSet
@@ -17,7 +17,7 @@ type launcher struct {
 	plan     *plan
 }
 
-// start records a new machine, and returns it. The caller must stay within the allowance.
+// start plans the creation of a machine, and returns its record. The caller must not exceed the number that allowance returns.
 func (l *launcher) start(why string) *poolMachine {
 	name := l.in.newNames[len(l.plan.create)]
 	m := l.machines.add(name, newMachine(l.in.now, l.in.DriverTimeout))
@@ -28,7 +28,8 @@ func (l *launcher) start(why string) *poolMachine {
 	return m
 }
 
-// allowance returns how many machines this step may create, and why no more. The reason is empty if the next step may continue.
+// allowance returns how many machines this decision may create, and a message that names the limit. The message is empty if only the batch
+// size limits them, so that the next decision may create more.
 func (l *launcher) allowance() (allowed int, limit string) {
 	allowed = len(l.in.newNames)
 	bound := func(n int, why string) {
@@ -53,25 +54,26 @@ func (l *launcher) starting(m *poolMachine) bool {
 	return m.Phase == running && m.Ready.IsZero() && !m.Adopted && !l.in.lasted(m.Created, l.in.JoinTimeout)
 }
 
-// needsSlot reports whether a machine without a slot may still claim one.
+// needsSlot reports whether a machine has yet to join the pool and still may, so that a free slot must be reserved for it.
 func (l *launcher) needsSlot(m *poolMachine) bool {
 	return m.Phase == running && len(m.view.claims) == 0 && !m.view.released && !l.in.lasted(m.Unclaimed, l.in.JoinTimeout)
 }
 
-// keepMinimum starts the machines that the minimum lacks, until this step has created the allowed number.
+// keepMinimum plans new machines until the pool has its minimum size, or the plan creates allowed machines.
 func (l *launcher) keepMinimum(allowed int) {
 	for l.machines.count(l.countsTowardMinimum) < l.in.Min && len(l.plan.create) < allowed {
 		l.start(fmt.Sprintf("the minimum of %d", l.in.Min))
 	}
 }
 
-// countsTowardMinimum is false for a machine that is kept although it has not worked for the idle time.
+// countsTowardMinimum reports whether a machine counts toward the pool's minimum size. It excludes machines that are being deleted, and
+// those that have been NotReady for IdleTime but may not be deleted.
 func (l *launcher) countsTowardMinimum(m *poolMachine) bool {
 	lost := (m.protected() || l.verifier.unverified(m)) && l.in.lasted(m.NotReady, max(l.in.IdleTime, noticeTime))
 	return m.Phase != deleting && !lost
 }
 
-// probe starts one machine during a pause. If that machine becomes Ready, the pool works, and the outageDetector ends the pause.
+// probe creates one test machine while scaling is paused for a suspected outage. If that machine becomes Ready, the pause ends.
 func (l *launcher) probe() {
 	p := l.plan.state.Pause
 	due := p.Recovered.IsZero() && l.in.lasted(p.Since, probeDelay)

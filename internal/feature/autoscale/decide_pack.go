@@ -19,9 +19,10 @@ type candidate struct {
 	pod         *v1.Pod
 	cpu, memory int64
 	turn        turn
-	// other is the pool that has the first claim to the pod, or "".
+	// other names a preferred pool that may still create a machine for the pod, or is "".
 	other string
-	// blocked is true if the pod depends on other pods and fits no existing node, so that placing others may make it fit one.
+	// blocked is true if the pod has pod affinity or topology spread constraints and fits no existing node. It may fit
+	// one after other pods are placed.
 	blocked bool
 }
 
@@ -33,20 +34,20 @@ type packer struct {
 	plan     *plan
 	sim      *fit.Cluster
 	shape    shape
-	// configured is the shape from the values. It is nil unless shape is learned.
+	// configured is the node template from the configuration. It is set only if shape holds a template that was learned from real Nodes.
 	configured *shape
-	// allowed and limit are the launcher's allowance.
+	// allowed is how many machines this decision may create, and limit is the message that explains why no more.
 	allowed int
 	limit   string
-	// bins names the nodes of the idle, booting and new machines, and binMachines has those machines.
+	// bins names the nodes onto which Pending pods are packed: those of idle, booting and planned machines. binMachines holds those machines.
 	bins        []string
 	binMachines []*poolMachine
-	// others names the remaining nodes, whose room the scheduler has already found useless.
+	// others names the nodes that are not packing targets, because the scheduler has already rejected them for the Pending pods.
 	others []string
 	needed map[string]bool
 }
 
-// pack returns the machines that pods wait for.
+// pack assigns the Pending pods to idle, booting or new machines, and returns the names of the machines that got a pod.
 func (p *packer) pack(candidates []candidate) (needed map[string]bool) {
 	p.findBins(candidates)
 	var later []candidate
@@ -57,7 +58,7 @@ func (p *packer) pack(candidates []candidate) (needed map[string]bool) {
 			p.plan.reject(p.in.Pool, c.pod, why)
 		}
 	}
-	// The pods that these must be near to may have been placed since.
+	// Pods with affinity or spread constraints get a second attempt, because the pods that they depend on may have been placed by now.
 	for _, c := range later {
 		if why := p.place(c); why != "" {
 			p.plan.reject(p.in.Pool, c.pod, why)
@@ -111,7 +112,7 @@ func (p *packer) addBin(m *poolMachine, node *v1.Node, pods []*v1.Pod) {
 // place finds room for a pod, on a new machine if need be. It returns why the pool declines the pod, or "".
 func (p *packer) place(c candidate) (why string) {
 	if until := p.plan.state.Groups[groupOf(c.pod)].Until; p.in.now.Before(until) {
-		return cmp.Or(p.misfit(c.pod, p.shape),
+		return cmp.Or(p.fitFailure(c.pod, p.shape),
 			"a new node left it Pending, for example because of DRA or a CSI driver's limits; the next attempt is at "+timestamp(until))
 	}
 	if i := p.sim.FirstFit(c.pod, p.bins); i >= 0 {
@@ -125,8 +126,8 @@ func (p *packer) place(c candidate) (why string) {
 		}
 	}
 	shape := p.shape
-	if why := p.misfit(c.pod, shape); why != "" {
-		if p.configured == nil || p.misfit(c.pod, *p.configured) != "" {
+	if why := p.fitFailure(c.pod, shape); why != "" {
+		if p.configured == nil || p.fitFailure(c.pod, *p.configured) != "" {
 			return why
 		}
 		if !p.in.lasted(p.plan.state.Learned.Confirmed, trustTime) || p.machines.anyBoots() || len(p.plan.create) > 0 {
@@ -153,7 +154,7 @@ func (p *packer) mayStart(c candidate) bool {
 		p.plan.next = min(p.plan.next, max(wait, shortPeriod))
 	case c.other != "":
 		p.plan.leave(p.in.Pool, c.pod, "pool "+c.other+" comes first")
-		if wait > -period { // the other pool is deciding at this moment
+		if wait > -period { // the preferred pool is about to decide on this pod, so check again soon
 			p.plan.next = shortPeriod
 		}
 	default:
@@ -172,11 +173,11 @@ func (p *packer) use(bin int, pod *v1.Pod) {
 	}
 }
 
-// misfit returns why a pod cannot run on one more machine, or "".
-func (p *packer) misfit(pod *v1.Pod, s shape) string {
+// fitFailure returns why a pod would not fit on a new machine with the node template s, or "".
+func (p *packer) fitFailure(pod *v1.Pod, s shape) string {
 	defer p.sim.Undo(p.sim.Mark())
-	p.sim.AddNode(s.unborn, s.daemons...)
-	err := p.sim.Check(pod, unbornName)
+	p.sim.AddNode(s.templateNode, s.daemons...)
+	err := p.sim.Check(pod, templateNodeName)
 	switch shortage, short := errors.AsType[*fit.ShortageError](err); {
 	case err == nil:
 		return ""

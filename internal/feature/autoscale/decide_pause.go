@@ -11,31 +11,34 @@ import (
 )
 
 const (
-	// maxPause limits a pause that no failed probe confirms, because the machines may be broken after all.
+	// maxPause is how long scaling stays paused for a suspected outage, unless a test machine confirms the outage by failing to join. The
+	// limit exists because the machines themselves may be broken.
 	maxPause = 6 * time.Hour
-	// probeDelay keeps a restart of the load balancer or of a slot's pod from costing a machine.
+	// probeDelay is how long a suspected outage must last before a test machine is created, so that a restart of the load balancer or of a
+	// node pod does not create one.
 	probeDelay = 45 * time.Second
-	// reachedTime is how long a working host takes to show that the pool works, if there is no room for a probe.
+	// reachedTime is how long one host must work to rule out a pool-wide outage, if the pool is too full for a test machine.
 	reachedTime = 5 * time.Minute
-	// recoveryTime is how long a pause outlasts its cause. The hosts return one by one after a shared outage.
+	// recoveryTime is how long scaling stays paused after an outage has ended, because the hosts reconnect one by one.
 	recoveryTime = time.Minute
 )
 
-// pauseCause is the label "cause" of the metric for a pause.
+// pauseCause is why scaling is paused. It is the label "cause" of tombolo_autoscaler_paused.
 type pauseCause string
 
 const (
-	// hostsAbsent stops the creation of machines for pods too, because a new machine might not join.
+	// hostsAbsent means that most hosts are disconnected. It pauses scale-up as well as deletion, because a new machine might not join.
 	hostsAbsent   pauseCause = "hosts_absent"
 	nodesNotReady pauseCause = "nodes_not_ready"
 )
 
-// pause records that most machines have failed together, which points to an outage of the pool and not of the machines.
+// pause records that deletion is suspended because most machines have failed together, which suggests a pool-wide
+// outage and not broken machines.
 type pause struct {
 	Cause pauseCause `json:"cause"`
-	// Since is when the pause began, or when a probe last failed to join.
+	// Since is when scaling was paused, or when a machine that tests for the outage last failed to join.
 	Since time.Time `json:"since"`
-	// Reached is the time since which a host has worked in a pool that is full, while most are absent.
+	// Reached is the time since which at least one host has worked while most are disconnected and the pool is at its maximum size.
 	Reached time.Time `json:"reached,omitzero"`
 	// Recovered is the time since which most machines have worked again.
 	Recovered time.Time `json:"recovered,omitzero"`
@@ -47,14 +50,14 @@ func (p pause) active(now time.Time) bool {
 	return p.Cause != "" && !expired
 }
 
-// keeps reports whether the pause keeps a machine. It does not keep a failed probe, or a machine with an unused token, which has
-// expired by the time of the deletion.
+// keeps reports whether the outage pause protects a machine from deletion. It protects neither a failed test machine, nor a machine that
+// never used its join token, which has expired by the time of the deletion.
 func (p pause) keeps(m *poolMachine, now time.Time) bool {
 	isProbe := !m.Adopted && m.Ready.IsZero() && m.Created.After(p.Since)
 	return p.active(now) && !isProbe && (m.view.used || !m.view.token)
 }
 
-// creationObstacle returns why no machine but a probe may be created, or "".
+// creationObstacle returns why an outage blocks scale-up, or "". The machine that tests for the outage is exempt.
 func (p pause) creationObstacle(now time.Time) string {
 	if p.active(now) && p.Cause == hostsAbsent {
 		return "most of its hosts are absent, so it waits for them or for one new machine, at most until " + timestamp(p.Since.Add(maxPause))
@@ -62,10 +65,11 @@ func (p pause) creationObstacle(now time.Time) string {
 	return ""
 }
 
-// hostCounts counts the hosts that should work.
+// hostCounts counts the pool's joined hosts: Ready (working), disconnected (absent), and connected but NotReady (broken).
 type hostCounts struct{ working, absent, broken int }
 
-// cause returns why the counts call for a pause, or "". One broken machine is no pattern, but one absent host may be the whole pool.
+// cause returns why scaling must pause, or "" unless most hosts have failed. A single NotReady machine never pauses scaling, but a single
+// disconnected host does if it is the pool's only one.
 func (c hostCounts) cause() pauseCause {
 	total := c.working + c.absent + c.broken
 	switch failed := c.absent + c.broken; {
@@ -84,7 +88,7 @@ type outageDetector struct {
 	plan     *plan
 }
 
-// updatePause starts and ends the pause.
+// updatePause pauses scaling when most of the pool's hosts have failed, and resumes it when they have recovered.
 func (d *outageDetector) updatePause() {
 	d.markFaulty()
 	c, complete := d.countHosts()
@@ -106,13 +110,14 @@ func (d *outageDetector) updatePause() {
 	case p.Cause != "" && (complete || d.in.lasted(p.Recovered, recoveryTime)):
 		p = pause{}
 		d.restartTimers()
-		d.plan.state.Create = retry{} // the outage explains the failed probes
+		d.plan.state.Create = retry{} // resets the creation backoff, because the outage caused the failures
 		d.plan.notify(v1.EventTypeNormal, "ScalingResumed", "The pool no longer has a majority of failed hosts")
 	}
 	d.plan.state.Pause = p
 }
 
-// markFaulty marks the machines that had failed before another one showed that the pool works, until they work again.
+// markFaulty marks the machines that were already failing when another machine proved that the pool works. They do not count as evidence of
+// a pool-wide outage. The mark is cleared when a machine works again.
 func (d *outageDetector) markFaulty() {
 	reached := d.in.lasted(d.in.state.Pause.Reached, reachedTime)
 	poolWorks := slices.ContainsFunc(d.machines.all, func(m *poolMachine) bool {
@@ -125,9 +130,9 @@ func (d *outageDetector) markFaulty() {
 	}
 }
 
-// countHosts also reports whether every machine that has joined works, listed or not.
+// countHosts counts the hosts by health. complete is true if every machine that has joined works, whether or not the driver lists it.
 func (d *outageDetector) countHosts() (c hostCounts, complete bool) {
-	c.working = len(d.machines.manualHosts()) // they too show that the pool is reachable
+	c.working = len(d.machines.manualHosts()) // manually joined hosts also prove that the pool is reachable
 	complete = true
 	for _, m := range d.machines.all {
 		if !m.joined() || m.Phase == deleting || m.view.released && len(m.view.claims) == 0 {
@@ -147,7 +152,7 @@ func (d *outageDetector) countHosts() (c hostCounts, complete bool) {
 	return c, complete
 }
 
-// restartTimers keeps the time of an outage from counting against a machine.
+// restartTimers restarts each machine's running deletion timeouts, so that the duration of an outage does not count toward them.
 func (d *outageDetector) restartTimers() {
 	for _, m := range d.machines.all {
 		for _, timer := range []*time.Time{&m.Idle, &m.NotReady, &m.Unclaimed} {

@@ -27,7 +27,7 @@ type localVolumes struct {
 func newLocalVolumes(objects fit.Objects, nodes []*v1.Node) localVolumes {
 	ephemeral := map[string]bool{}
 	for _, claim := range objects.Claims {
-		// A StatefulSet makes a pod the owner of a claim only to delete both.
+		// A PVC that a pod controls is ephemeral. That also holds for a StatefulSet, which sets this owner only to delete the PVC with the pod.
 		if owner := metav1.GetControllerOfNoCopy(claim); owner != nil && owner.Kind == "Pod" {
 			ephemeral[claim.Spec.VolumeName] = true
 		}
@@ -75,20 +75,20 @@ func selectsByName(term v1.NodeSelectorTerm) bool {
 		slices.ContainsFunc(term.MatchExpressions, func(r v1.NodeSelectorRequirement) bool { return r.Key == v1.LabelHostname })
 }
 
-// behind returns the local or hostPath PersistentVolume that a pod's volume refers to, or "".
-func (l localVolumes) behind(pod *v1.Pod, v v1.Volume) string {
+// persistentVolumeOf returns the local or hostPath PersistentVolume that a pod's volume refers to, or "".
+func (l localVolumes) persistentVolumeOf(pod *v1.Pod, v v1.Volume) string {
 	if v.PersistentVolumeClaim == nil {
 		return ""
 	}
 	return l.byClaim[types.NamespacedName{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}]
 }
 
-// on returns the volumes that name a machine's Node, and those that its workloads may write to its disk.
+// on returns the PersistentVolumes with data on a machine: those pinned to its Node, and the local ones that its workloads mount writable.
 func (l localVolumes) on(view member) []string {
 	names := slices.Clone(l.byNode[view.nodeName])
 	for _, pod := range slices.Concat(view.pods, view.ended) {
-		for _, v := range valuedVolumes(pod) {
-			if name := l.behind(pod, v); name != "" && !drain.Stays(pod) && !v.PersistentVolumeClaim.ReadOnly {
+		for _, v := range protectedVolumes(pod) {
+			if name := l.persistentVolumeOf(pod, v); name != "" && !drain.Stays(pod) && !v.PersistentVolumeClaim.ReadOnly {
 				names = append(names, name)
 			}
 		}

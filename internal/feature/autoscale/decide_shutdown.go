@@ -15,8 +15,8 @@ import (
 const (
 	// taintToBeDeleted keeps DaemonSets from recreating their evicted pods, unless they tolerate every taint.
 	taintToBeDeleted = "ToBeDeletedByClusterAutoscaler"
-	// waveSteps is the number of steps in which a wave repeats denied evictions and waits for volumes. It is no duration, so that an
-	// outage of the autoscaler cannot use it up.
+	// waveSteps is for how many iterations of the autoscaler a group of pods (a wave) has its denied evictions retried and its volumes
+	// awaited. It is a count and not a duration, so that downtime of the autoscaler cannot use it up.
 	waveSteps = 15
 )
 
@@ -24,9 +24,10 @@ const (
 type shutdown struct {
 	Wave  int `json:"wave,omitempty"`
 	Steps int `json:"steps,omitempty"`
-	// Newest is the latest creation time among the wave's pods at its start. Later pods are replacements, which the wave ignores.
+	// Newest is the latest creation time among the pods of the current eviction wave when it began. Newer pods are
+	// replacements, and are ignored.
 	Newest time.Time `json:"newest,omitzero"`
-	// Until is when the grace periods of the wave's pods have ended.
+	// Until is when the grace periods of all pods in the current eviction wave have expired.
 	Until time.Time `json:"until,omitzero"`
 }
 
@@ -46,7 +47,7 @@ func gracePeriod(pod *v1.Pod, limit time.Duration) time.Duration {
 
 func isToBeDeleted(taint v1.Taint) bool { return taint.Key == taintToBeDeleted }
 
-// shutdownEvictor terminates the pods that remain on a machine in the phase deleting, wave by wave.
+// shutdownEvictor evicts the pods that remain on a machine that is being deleted, in ordered groups (waves) with DaemonSet pods last.
 type shutdownEvictor struct {
 	now  time.Time
 	plan *plan
@@ -72,10 +73,10 @@ func (e shutdownEvictor) shutDown(m *poolMachine) (waiting bool) {
 	return true
 }
 
-// continueWave takes one step of a wave, and reports whether the wave needs more.
+// continueWave plans the evictions for the current group of pods, and reports whether the next group must still wait.
 func (e shutdownEvictor) continueWave(s *shutdown, view member) (waiting bool) {
 	first := s.Steps == 0
-	patient := s.Steps < waveSteps
+	retrying := s.Steps < waveSteps
 	s.Steps = min(s.Steps+1, waveSteps)
 	for _, pod := range view.pods {
 		created := pod.CreationTimestamp.Time
@@ -86,7 +87,7 @@ func (e shutdownEvictor) continueWave(s *shutdown, view member) (waiting bool) {
 			s.Newest = created
 		}
 		grace := gracePeriod(pod, drain.MaxShutdownGrace)
-		evicts := pod.DeletionTimestamp == nil && patient
+		evicts := pod.DeletionTimestamp == nil && retrying
 		if evicts {
 			e.plan.evict = append(e.plan.evict, eviction{pod, new(int64(grace / time.Second))})
 		}
@@ -98,11 +99,11 @@ func (e shutdownEvictor) continueWave(s *shutdown, view member) (waiting bool) {
 	if waiting || s.Wave != drain.WaveOthers || len(drain.Volumes(view.node, view.pods)) == 0 {
 		return waiting
 	}
-	// The volumes of the last pod are unstaged only after it has ended.
-	return patient || e.now.Before(s.Until)
+	// The node's volumes are unstaged only after their last pod has terminated, so the eviction of DaemonSet pods waits for that.
+	return retrying || e.now.Before(s.Until)
 }
 
-// await extends the wave until a pod's grace period has ended, which is at the latest at end.
+// await extends the deadline of the current eviction wave to cover a pod's grace period, which expires no later than end.
 func (s *shutdown) await(pod *v1.Pod, end time.Time) {
 	if pod.DeletionTimestamp != nil && pod.DeletionTimestamp.Time.Before(end) {
 		end = pod.DeletionTimestamp.Time
@@ -110,7 +111,7 @@ func (s *shutdown) await(pod *v1.Pod, end time.Time) {
 	s.Until = latest(s.Until, end.Add(drain.GraceMargin))
 }
 
-// cancel undoes shutDown for a machine that is not being deleted.
+// cancel resets the eviction progress of a machine that is not being deleted, and removes its ToBeDeletedByClusterAutoscaler taint.
 func (e shutdownEvictor) cancel(m *poolMachine) {
 	m.Shutdown = shutdown{}
 	if node := m.view.node; node != nil && slices.ContainsFunc(node.Spec.Taints, isToBeDeleted) {

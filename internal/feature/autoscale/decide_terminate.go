@@ -5,8 +5,8 @@ package autoscale
 
 import "slices"
 
-// terminator derives the effects from the phases, so that a later step repeats any that were interrupted. It changes no phase, and
-// drops the record of a machine that is gone.
+// terminator plans the cordons, evictions and deletions that the machines' stored phases require, so that interrupted actions are retried.
+// It changes no phase, and drops the record of a machine that is gone.
 type terminator struct {
 	in       *snapshot
 	machines *machineSet
@@ -14,11 +14,12 @@ type terminator struct {
 	plan     *plan
 }
 
-// planEffects plans the cordons, the releases and the calls of delete, and undoes the cordons and taints that no phase calls for.
+// planEffects plans the cordon of draining machines and the release and deletion of deleting ones. It also plans the removal of the
+// autoscaler's cordons and taints that are no longer needed.
 func (t *terminator) planEffects() {
 	evictor := shutdownEvictor{now: t.in.now, plan: t.plan}
 	keepsCordon := map[string]bool{}
-	for _, m := range slices.Clone(t.machines.all) { // the loop drops records
+	for _, m := range slices.Clone(t.machines.all) { // iterates over a copy, because the loop removes machines
 		node := m.view.node
 		if m.Phase != running && node != nil {
 			keepsCordon[node.Name] = true
@@ -46,7 +47,8 @@ func (t *terminator) planEffects() {
 	}
 }
 
-// forget frees the slot and drops the record of a protected machine that has vanished. It calls no delete, because the list may be wrong.
+// forget frees the pool slot and drops the record of a deletion-protected machine that the driver no longer lists. It does not delete the
+// machine, because the driver's list may be wrong.
 func (t *terminator) forget(m *poolMachine) {
 	if m.view.token || len(m.view.claims) > 0 {
 		t.plan.release = append(t.plan.release, m.name)
@@ -58,7 +60,7 @@ func (t *terminator) forget(m *poolMachine) {
 // continueDeletion repeats the removal of a machine, or drops its record once the machine is gone for good.
 func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	remains := t.in.listed[m.name] || m.view.token || len(m.view.claims) > 0
-	// Neither the list nor a successful delete proves that an unlisted machine is gone, so its record stays.
+	// If the driver failed to list the machine while it ran, neither its list nor a successful delete proves it gone, so the record stays.
 	if m.Unlisted && m.Deleted && !remains {
 		return
 	}
@@ -66,12 +68,12 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	if t.in.now.Before(m.Delete.Until) {
 		return
 	}
-	// Only a call of delete that began when the machine could no longer appear is final.
+	// The record is dropped only after a successful delete that began when no delayed creation could still produce the machine.
 	if !remains && t.in.state.Machines[m.name].Appears.IsZero() && t.in.results[m.name] == deleted {
 		t.drop(m)
 		return
 	}
-	// The machine may run the pods of a Node whose claim is lost.
+	// The deletion waits while this machine may be the host of a Node that has pods, but whose slot claim is lost.
 	if t.in.mayBeInUse(m.view) && !m.Deleted {
 		return
 	}
@@ -79,7 +81,7 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	if waitingForPods {
 		return
 	}
-	// If the machine is deleted and nothing of it remains, the final delete waits until the machine can no longer appear.
+	// If the machine is already deleted but a delayed creation may still produce it, the final delete waits until that is impossible.
 	mayAppear := !m.Appears.IsZero()
 	if remains || !mayAppear || !m.Deleted {
 		t.plan.remove = append(t.plan.remove, m.name)

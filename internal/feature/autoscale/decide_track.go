@@ -16,7 +16,7 @@ import (
 
 const reasonListIncomplete = "DriverListIncomplete"
 
-// tracker brings the records up to date with the observation. It changes no phase.
+// tracker updates the stored machine records from the observed state of the driver, the pool and the Nodes. It changes no machine's phase.
 type tracker struct {
 	in       *snapshot
 	machines *machineSet
@@ -24,7 +24,8 @@ type tracker struct {
 	plan     *plan
 }
 
-// adopt adds a record for each machine that the list, a token or a claim names. Its timeouts start now, as the state may just have been lost.
+// adopt adds a record for each unknown machine that the driver's list, a join token or a slot claim names. The machine's timeouts start
+// now, because the stored state may just have been lost.
 func (t *tracker) adopt() {
 	known := maps.Clone(t.in.listed)
 	for name, view := range t.in.members {
@@ -36,25 +37,27 @@ func (t *tracker) adopt() {
 		}
 		m := t.machines.add(name, newMachine(t.in.now, t.in.DriverTimeout))
 		m.Adopted = m.view.used || !m.view.token
-		if len(m.view.claims) == 0 { // only the lost record knew whether something protects the machine
+		// Without a Node, only the lost record showed whether the machine is protected. Marking it unverified prevents its deletion.
+		if len(m.view.claims) == 0 {
 			t.verifier.forget(name)
 		}
 		t.plan.notify(v1.EventTypeNormal, "AdoptedMachine", "Machine %s had no record", name)
 	}
 }
 
-// track updates all records. It reports whether the list lacks a machine whose host is connected, and so proves the absence of no other.
-func (t *tracker) track() (listDoubted bool) {
+// track updates all machine records. It reports whether the driver's list is incomplete, because it omits a machine
+// whose host is connected.
+func (t *tracker) track() (listIncomplete bool) {
 	for _, m := range t.machines.all {
 		t.trackDriver(m)
 		t.trackNode(m)
 		if t.trackUnlisted(m) {
-			listDoubted = true
+			listIncomplete = true
 		}
 		t.trackProtection(m)
 		t.verifier.track(m)
 	}
-	return listDoubted
+	return listIncomplete
 }
 
 // trackDriver records the outcome of the last driver call, and whether the list shows the machine.
@@ -79,7 +82,7 @@ func (t *tracker) trackDriver(m *poolMachine) {
 	m.Missing = t.in.since(!listed && m.Appears.IsZero(), m.Missing)
 }
 
-// trackNode updates the times that depend on the machine's claim, Node and pods.
+// trackNode records when a machine first became Ready, and since when it has been without a pool slot, NotReady, cordoned or idle.
 func (t *tracker) trackNode(m *poolMachine) {
 	view := m.view
 	if m.Ready.IsZero() && view.ready() && m.Phase == running {
@@ -97,7 +100,7 @@ func (t *tracker) trackNode(m *poolMachine) {
 	}
 }
 
-// trackUnlisted reports whether the driver omits a machine although its host is connected, and marks the machine once that has lasted.
+// trackUnlisted reports whether the driver's list omits a machine whose host is connected. After noticeTime, it marks the machine Unlisted.
 func (t *tracker) trackUnlisted(m *poolMachine) (omitted bool) {
 	omitted = m.Phase != deleting && !m.Missing.IsZero() && m.view.linked()
 	if omitted && t.in.lasted(m.Missing, noticeTime) {
@@ -112,13 +115,14 @@ func (t *tracker) trackUnlisted(m *poolMachine) (omitted bool) {
 	return omitted
 }
 
-// trackProtection records what protects a machine, so that the protection outlasts the machine's Node, its claim and its pods.
+// trackProtection records the Node annotation and the local volumes that protect a machine from deletion, so that the protection outlasts
+// its Node, its pool slot and its pods.
 func (t *tracker) trackProtection(m *poolMachine) {
 	view := m.view
 	if view.node != nil {
 		m.Annotation = poolstore.ProtectingAnnotation(view.node)
 	}
-	view.nodeName = cmp.Or(view.nodeName, m.Node) // the claim may have ended since the last step
+	view.nodeName = cmp.Or(view.nodeName, m.Node) // the recorded Node name applies if the machine has just lost its slot
 	switch {
 	case t.in.DeleteLocalVolumes:
 		m.Volumes = nil

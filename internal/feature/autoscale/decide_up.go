@@ -44,7 +44,8 @@ func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
 		packer := p.newPacker(daemons, allowed, limit)
 		backoff := podBackoff{in: p.in, machines: p.machines, plan: p.plan, sim: packer.sim, settling: settling}
 		backoff.delayDeclined(candidates, packer.shape)
-		// A new node that contradicts the template has just changed it. The pods that it was started for need a backoff too.
+		// A new node may just have changed the learned template. The pods that it was created for may fit only the previous
+		// template, and need a backoff too.
 		if l := p.in.state.Learned; len(settling) > 0 && l.Template != nil && l.Values == p.plan.state.Learned.Values {
 			backoff.delayDeclined(candidates, newShape(*l.Template, daemons))
 		}
@@ -54,7 +55,7 @@ func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
 	return needed
 }
 
-// settle returns the machines for which the scheduler's time to use a new node ends in this step.
+// settle marks as Settled the new machines that the scheduler has now had enough time to fill, and returns their names.
 func (p *provisioner) settle() (settling map[string]bool) {
 	settling = map[string]bool{}
 	for _, m := range p.machines.all {
@@ -68,9 +69,10 @@ func (p *provisioner) settle() (settling map[string]bool) {
 	return settling
 }
 
-// candidates returns the pods to pack: by turn, by priority, and then the largest first, which packs tightly.
+// candidates returns the Pending pods for which this pool may scale up. It sorts them by this pool's precedence over other pools (turn), by
+// priority, and then by descending size, which packs tightly.
 func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
-	blind := slices.ContainsFunc(p.in.cluster.unreadable, func(resource string) bool {
+	storageUnreadable := slices.ContainsFunc(p.in.cluster.unreadable, func(resource string) bool {
 		return resource == resourceClaims || resource == resourceVolumes || resource == resourceStorageClasses
 	})
 	for _, pod := range pending {
@@ -81,7 +83,7 @@ func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
 		case turn == turnTaken:
 			p.plan.leave(p.in.Pool, pod, "pool "+other+" starts one")
 		default:
-			if blind {
+			if storageUnreadable {
 				pod = new(*pod)
 				pod.Spec.Volumes = nil
 			}
@@ -102,7 +104,8 @@ func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
 	return candidates
 }
 
-// newPacker takes the admitted pods of all DaemonSets, and the launcher's allowance.
+// newPacker returns a packer that creates at most allowed machines, and reports limit as the reason beyond that. daemons holds one pod per
+// DaemonSet, with the admission defaults applied.
 func (p *provisioner) newPacker(daemons []*v1.Pod, allowed int, limit string) *packer {
 	packer := &packer{
 		in:       p.in,

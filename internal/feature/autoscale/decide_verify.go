@@ -8,10 +8,13 @@ import (
 	"time"
 )
 
-// recentTime is the least age up to which a booting machine counts as started by this autoscaler. A restored backup is older.
+// recentTime is how long before this process became the leader a machine's creation or verification may lie, and still prove that the
+// machine belongs to this cluster. A restored backup is assumed to be older.
+// For a booting machine, JoinTimeout applies instead if it is longer.
 const recentTime = 15 * time.Minute
 
-// verification is what one process has seen for itself. It is not stored, because a restored copy of the cluster would inherit it.
+// verification records which machines this process knows to belong to this cluster, and so may delete. It is kept only in memory, because a
+// cluster restored from a backup would inherit stored data.
 type verification struct {
 	// since is when the process became the leader.
 	since time.Time
@@ -22,11 +25,12 @@ type verification struct {
 // verifier keeps a restored copy of the cluster from deleting the machines of the original.
 type verifier struct {
 	in *snapshot
-	// current is the observed verification with the changes of this decision.
+	// current holds the machines that are known to belong to this cluster, including those verified during this decision.
 	current verification
 }
 
-// newVerifier verifies the connected hosts. A restored Node or Lease misleads until the slot's pod or the node controller corrects it.
+// newVerifier marks the machines with a connected host as belonging to this cluster. It requires a new heartbeat or waits for noticeTime,
+// because a Node or Lease from a backup is stale until the slot's pod or the node controller corrects it.
 func newVerifier(in *snapshot) *verifier {
 	leading := in.verification.since
 	v := &verifier{in: in, current: verification{since: leading, verified: map[string]bool{}}}
@@ -53,13 +57,13 @@ func (v *verifier) unverified(m *poolMachine) bool {
 	return !v.current.verified[m.name] && !startedHere && !inherited
 }
 
-// track passes the verification of a disconnected machine on to the next process, which could not repeat it. A connected machine's is
-// not stored, so that even a recent backup lacks it.
+// track stores that a disconnected machine belongs to this cluster, because the next leader could not verify that itself. It stores nothing
+// for a connected machine, so that even a recent backup does not authorize a deletion.
 func (v *verifier) track(m *poolMachine) {
 	switch {
 	case m.view.linked():
 		m.Verified = time.Time{}
 	case !v.unverified(m):
-		m.Verified = v.in.now.Truncate(recentTime / 3) // the rounding saves writes
+		m.Verified = v.in.now.Truncate(recentTime / 3) // rounding the time saves ConfigMap updates
 	}
 }

@@ -40,16 +40,17 @@ type budget struct {
 	selector labels.Selector
 }
 
-// replicas counts the pods of a group that are not terminating: those that have a node, and among them those that are available.
+// replicas counts a controller's pods that are not terminating: Bound those that have a node, and Ready those that are also available.
 type replicas struct {
 	Bound int `json:"bound,omitempty"`
 	Ready int `json:"ready,omitempty"`
 }
 
-// disruptions says which pods may be evicted.
+// disruptions decides which pods a consolidation may evict.
 type disruptions struct {
 	now time.Time
-	// budgets is keyed by namespace. controllers and groups, which has the bound pods that are not terminating, are keyed by groupOf.
+	// budgets holds the PodDisruptionBudgets by namespace. controllers and groups are keyed by a pod's controller (groupOf), and groups holds
+	// its bound pods that are not terminating.
 	budgets     map[string][]budget
 	controllers map[string]*controller
 	groups      map[string][]*v1.Pod
@@ -70,7 +71,8 @@ func newDisruptions(c cluster, volumes localVolumes, now time.Time) *disruptions
 		volumes:     volumes,
 	}
 	for _, b := range c.budgets {
-		if selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector); err == nil { // the Eviction API ignores the others too
+		// A PodDisruptionBudget with an invalid selector is ignored, as it is by the Eviction API.
+		if selector, err := metav1.LabelSelectorAsSelector(b.Spec.Selector); err == nil {
 			r.budgets[b.Namespace] = append(r.budgets[b.Namespace], budget{b, selector})
 		}
 	}
@@ -99,7 +101,8 @@ func isReady(pod *v1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == v1.PodReady && c.Status == v1.ConditionTrue })
 }
 
-// replicasOf takes the controller's count too, which respects minReadySeconds.
+// replicasOf counts a controller's bound and ready pods. It caps the ready count at status.availableReplicas, which
+// respects minReadySeconds.
 func (r *disruptions) replicasOf(group string) replicas {
 	count := replicas{Bound: len(r.groups[group]), Ready: r.ready[group]}
 	if owner := r.controllers[group]; owner != nil {
@@ -117,7 +120,8 @@ func (r *disruptions) budgetsOf(pod *v1.Pod) (matching []budget) {
 	return matching
 }
 
-// protectingAnnotation returns the annotation that protects a pod, or "". A duration protects the pod until it has that age.
+// protectingAnnotation returns the annotation that protects a pod from eviction, or "". If the annotation's value is a duration, the
+// protection ends when the pod reaches that age.
 func protectingAnnotation(pod *v1.Pod, now time.Time) string {
 	for _, key := range []string{annotationDoNotDisrupt, annotationDoNotEvict} {
 		value := pod.Annotations[key]
@@ -147,8 +151,8 @@ func (r *disruptions) inRollout(c *controller) bool {
 	})
 }
 
-// pins returns why a pod that is not expendable keeps its machine, as a clause about the pod, or "".
-func (r *disruptions) pins(pod *v1.Pod) string {
+// evictionBlocker returns why consolidation may not evict a non-expendable pod, as a clause such as "has no controller", or "".
+func (r *disruptions) evictionBlocker(pod *v1.Pod) string {
 	owner, safe := metav1.GetControllerOfNoCopy(pod), pod.Annotations[annotationSafeToEvict]
 	switch annotation := protectingAnnotation(pod, r.now); {
 	case annotation != "":
@@ -175,16 +179,16 @@ func (r *disruptions) pins(pod *v1.Pod) string {
 
 // localVolume returns the name of a volume whose data an eviction would leave behind, or "".
 func (r *disruptions) localVolume(pod *v1.Pod) string {
-	for _, v := range valuedVolumes(pod) {
-		if v.HostPath != nil || v.EmptyDir != nil && v.EmptyDir.Medium != v1.StorageMediumMemory || r.volumes.behind(pod, v) != "" {
+	for _, v := range protectedVolumes(pod) {
+		if v.HostPath != nil || v.EmptyDir != nil && v.EmptyDir.Medium != v1.StorageMediumMemory || r.volumes.persistentVolumeOf(pod, v) != "" {
 			return v.Name
 		}
 	}
 	return ""
 }
 
-// valuedVolumes returns the volumes whose data the pod's annotations do not give up.
-func valuedVolumes(pod *v1.Pod) []v1.Volume {
+// protectedVolumes returns the pod's volumes, except those that its safe-to-evict annotations declare disposable.
+func protectedVolumes(pod *v1.Pod) []v1.Volume {
 	if pod.Annotations[annotationSafeToEvict] == "true" {
 		return nil
 	}
@@ -202,10 +206,10 @@ func (b budget) allows(pod *v1.Pod) bool {
 	return b.Status.ObservedGeneration >= b.Generation && b.Status.DisruptionsAllowed > 0
 }
 
-// defers returns why a pod's eviction must wait, as a clause about the pod, or "".
-func (r *disruptions) defers(pod *v1.Pod) string {
+// evictionDeferral returns why a pod's eviction must wait, as a clause that follows the pod's name, or "".
+func (r *disruptions) evictionDeferral(pod *v1.Pod) string {
 	switch budgets := r.budgetsOf(pod); {
-	case pod.Status.Phase == v1.PodPending: // the Eviction API ignores the budgets of such a pod
+	case pod.Status.Phase == v1.PodPending: // the Eviction API ignores PodDisruptionBudgets for a Pending pod
 	case len(budgets) > 1:
 		return "has several PodDisruptionBudgets, which the Eviction API rejects"
 	case len(budgets) == 1 && !budgets[0].allows(pod):

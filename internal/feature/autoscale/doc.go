@@ -10,6 +10,13 @@
 // A machine's name ends in the ID of its single-use token, and so does the ID of its claim. The list and the claims therefore suffice
 // to map machines to Nodes after the state is lost.
 //
+// # Terms
+//
+//   - A step is one iteration of the autoscaler's loop. A record is a machine's entry in the stored state.
+//   - The driver is an executable with the commands create, delete and list. "The list" is the output of the last of these.
+//   - A slot is one node pod of the pool, with a fixed Node name. A host that joins claims a slot, and a release ends that claim.
+//   - A new machine settles once its Node has been Ready for long enough that the scheduler could fill it.
+//
 // # The parts of a decision
 //
 // Each concern is a small type, and reconcile runs them in this order. They share a read-only snapshot of the inputs, the machineSet

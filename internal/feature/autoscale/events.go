@@ -17,17 +17,18 @@ import (
 )
 
 const (
-	// podEventsPerStep limits the events for pods. The others get theirs in later steps.
+	// podEventsPerStep limits the pod events per iteration of the autoscaler. The remaining pods get their events in later iterations.
 	podEventsPerStep = 50
-	// podEventPeriod is the time after which an unchanged verdict is repeated, so that its event does not expire.
+	// podEventPeriod is how often an unchanged scale-up event on a pod is repeated, so that it does not expire.
 	podEventPeriod = 30 * time.Minute
 )
 
-// events publishes decisions. Only notify is safe for concurrent use.
+// events records the autoscaler's decisions as Kubernetes events. Only notify is safe for concurrent use.
 type events struct {
 	recorder record.EventRecorder
 	logger   *slog.Logger
-	// subject is the ConfigMap. The driver's stderr goes there, and not to the namespaces of the pods.
+	// subject is the autoscaler's ConfigMap, to which the events about machines refer. That keeps the driver's stderr out
+	// of the pods' namespaces.
 	subject  *v1.ObjectReference
 	reported map[types.UID]report
 }
@@ -37,10 +38,11 @@ type report struct {
 	at      time.Time
 }
 
-// startEvents returns events that are written until ctx is canceled.
+// startEvents starts an event recorder that runs until ctx is canceled.
 func startEvents(ctx context.Context, o Options) *events {
 	broadcaster := record.NewBroadcaster(record.WithContext(ctx), record.WithCorrelatorOptions(record.CorrelatorOptions{
-		// By default, a burst of machines or a failing driver would use up the ConfigMap's share and suppress all other events.
+		// Events are rate-limited per reason. With the default limit per object, a burst of machines or a failing driver would suppress all
+		// other events on the ConfigMap.
 		SpamKeyFunc: func(e *v1.Event) string { return string(e.InvolvedObject.UID) + e.Reason }, QPS: 1.0 / 60,
 	}))
 	broadcaster.StartRecordingToSink(&corev1client.EventSinkImpl{Interface: o.Client.CoreV1().Events(metav1.NamespaceAll)})
@@ -69,7 +71,8 @@ func (e *events) driverWarning(message string) {
 	e.notify(notice{v1.EventTypeWarning, "DriverWarning", message})
 }
 
-// explain publishes the verdicts that are new, under cluster-autoscaler's reasons. Pods without any event come first.
+// explain records an event on each Pending pod whose scale-up result is new, with cluster-autoscaler's event reasons.
+// Pods without any event come first.
 func (e *events) explain(now time.Time, verdicts []verdict) {
 	previous, budget := e.reported, podEventsPerStep
 	e.reported = make(map[types.UID]report, len(verdicts))

@@ -34,7 +34,8 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 			return nil
 		})
 	}
-	// The records assume that the calls of create end within the driver's timeout of the decision, however long the step was delayed.
+	// The deadline for creating machines counts from the decision, however late its execution is, because the stored records assume that no
+	// machine appears much later than DriverTimeout after it.
 	creating, cancel := context.WithTimeout(ctx, s.DriverTimeout+listLag/4-s.Clock.Since(o.now))
 	defer cancel()
 	for _, name := range p.create {
@@ -45,12 +46,12 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 		run(name, func() (result, error) { return s.remove(ctx, name, o.members[name]) })
 	}
 	for _, name := range p.release {
-		s.warn(ctx, s.expel(ctx, name, o.members[name]))
+		s.warn(ctx, s.releaseHost(ctx, name, o.members[name]))
 	}
 	for _, slot := range p.reuse {
 		s.warn(ctx, s.allowReuse(ctx, slot))
 	}
-	_ = group.Wait() // every function returns nil
+	_ = group.Wait() // no goroutine of the group returns an error
 	return results
 }
 
@@ -71,29 +72,29 @@ func (s *scaler) create(ctx context.Context, o observation, name string) (_ resu
 	if err != nil {
 		return createFailed, fmt.Errorf("creating the token of machine %s: %w", name, err)
 	}
-	if !s.called(ctx, verbCreate, s.driver.Create(ctx, name, invitation.UserData())) {
+	if !s.recordCall(ctx, verbCreate, s.driver.Create(ctx, name, invitation.UserData())) {
 		return createFailed, nil
 	}
 	return created, nil
 }
 
-// remove calls delete only after the pool has recorded the release of the machine's claims.
+// remove revokes a machine's join token and releases its pool slots. Only after that has succeeded does it call the driver's delete.
 func (s *scaler) remove(ctx context.Context, name string, view member) (result, error) {
-	if err := s.expel(ctx, name, view); err != nil {
+	if err := s.releaseHost(ctx, name, view); err != nil {
 		return 0, fmt.Errorf("releasing machine %s: %w", name, err)
 	}
-	if !s.called(ctx, verbDelete, s.driver.Delete(ctx, name)) {
+	if !s.recordCall(ctx, verbDelete, s.driver.Delete(ctx, name)) {
 		return deleteFailed, nil
 	}
 	return deleted, nil
 }
 
-func (s *scaler) expel(ctx context.Context, name string, view member) error {
+func (s *scaler) releaseHost(ctx context.Context, name string, view member) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	if view.token { // the token goes first, so that the host cannot join again
+	if view.token { // the join token is deleted first, so that the released host cannot join again
 		if err := s.store.DeleteToken(ctx, s.tokenID(name)); err != nil && !errdefs.IsNotFound(err) {
 			return err
 		}
@@ -116,8 +117,8 @@ func (s *scaler) allowReuse(ctx context.Context, slot int) error {
 	return s.store.AllowReuse(ctx, slot)
 }
 
-// called accounts for a call of the driver, and reports whether it succeeded.
-func (s *scaler) called(ctx context.Context, verb string, err error) bool {
+// recordCall counts a driver call in the metrics, records an event if it failed, and reports whether it succeeded.
+func (s *scaler) recordCall(ctx context.Context, verb string, err error) bool {
 	s.metrics.driverCalls.WithLabelValues(verb).Inc()
 	if err != nil && !errors.Is(ctx.Err(), context.Canceled) {
 		s.metrics.driverErrors.WithLabelValues(verb).Inc()

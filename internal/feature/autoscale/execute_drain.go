@@ -26,7 +26,7 @@ import (
 // annotationCordon marks a cordon that the autoscaler set.
 const annotationCordon = "tombolo.dev/autoscaler-cordon"
 
-// drainTimeout limits each request. The client would otherwise repeat an eviction for as long as the API server asks it to.
+// drainTimeout limits each cordon, taint or eviction request. client-go would otherwise keep retrying an eviction that gets a Retry-After.
 const drainTimeout = 10 * time.Second
 
 // drains reports whether the plan changes a Node or evicts a pod.
@@ -72,16 +72,16 @@ func (s *scaler) executeDrains(ctx context.Context, p plan) {
 			return nil
 		})
 	}
-	_ = group.Wait() // every function returns nil
+	_ = group.Wait() // no goroutine of the group returns an error
 }
 
-// evict also records the reason on the pod, as cluster-autoscaler does.
+// evict evicts a pod through the Eviction API, and records a ScaleDown event on it, as cluster-autoscaler does.
 func (s *scaler) evict(ctx context.Context, e eviction) error {
 	request := &policyv1.Eviction{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: e.pod.Namespace,
 			Name:      e.pod.Name,
-			Labels:    map[string]string{poolstore.LabelPool: s.Pool}, // the chart's admission policy requires it
+			Labels:    map[string]string{poolstore.LabelPool: s.Pool}, // the chart's admission policy requires this label on evictions
 		},
 		DeleteOptions: metav1.NewPreconditionDeleteOptions(string(e.pod.UID)),
 	}

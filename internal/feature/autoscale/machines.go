@@ -9,14 +9,14 @@ import (
 	"strings"
 )
 
-// poolMachine joins the record of a machine, which a decision changes, with the read-only view of its host.
+// poolMachine combines a machine's stored record, which a decision may change, with the read-only observation of its slot, Node and pods.
 type poolMachine struct {
 	machine
 	name string
 	view member
 }
 
-// state returns the value of the label "state" and of the machine's status.
+// state returns booting, ready, not_ready or deleting, for the machine's status and the metric label "state".
 func (m *poolMachine) state() string {
 	switch {
 	case m.Phase == deleting:
@@ -34,12 +34,12 @@ func (m *poolMachine) joined() bool {
 	return !m.Ready.IsZero() || m.Adopted && len(m.view.claims) > 0
 }
 
-// stays reports whether the machine is a working node that the idleRemover keeps.
+// stays reports whether the machine is a working node that scale-down keeps, because it has workloads or is protected.
 func (m *poolMachine) stays() bool {
 	return m.Phase != deleting && m.view.connected() && (m.view.busy() || m.protected())
 }
 
-// machineSet owns the records of one decision. It works on copies, so the observed state stays unchanged.
+// machineSet holds the machine records during one scaling decision. It works on copies, so the observed state stays unchanged.
 type machineSet struct {
 	in *snapshot
 	// all is ordered by name, so that a decision is deterministic.
@@ -54,7 +54,7 @@ func newMachineSet(in *snapshot) *machineSet {
 	return s
 }
 
-// search returns the position that a name has or would have in all.
+// search returns the index that a machine's name has, or would have, in the sorted list of machines.
 func (s *machineSet) search(name string) (i int, found bool) {
 	return slices.BinarySearchFunc(s.all, name, func(m *poolMachine, name string) int { return strings.Compare(m.name, name) })
 }
@@ -64,7 +64,7 @@ func (s *machineSet) has(name string) bool {
 	return found
 }
 
-// add records a machine with an unused name. The caller must not be iterating over all.
+// add inserts a machine, whose name must be unused. The caller must not be iterating over the set.
 func (s *machineSet) add(name string, record machine) *poolMachine {
 	m := &poolMachine{machine: record, name: name, view: s.in.members[name]}
 	i, _ := s.search(name)
@@ -72,7 +72,7 @@ func (s *machineSet) add(name string, record machine) *poolMachine {
 	return m
 }
 
-// drop removes a record. The caller must not be iterating over all.
+// drop removes a machine from the set. The caller must not be iterating over the set.
 func (s *machineSet) drop(name string) {
 	if i, found := s.search(name); found {
 		s.all = slices.Delete(s.all, i, i+1)
@@ -97,7 +97,7 @@ func (s *machineSet) count(match func(*poolMachine) bool) (n int) {
 	return n
 }
 
-// manualHosts returns the connected hosts without a record, which have joined by hand, in no particular order.
+// manualHosts returns the connected hosts that were joined manually and not created by the autoscaler, in no particular order.
 func (s *machineSet) manualHosts() (hosts []member) {
 	for name, view := range s.in.members {
 		if !s.has(name) && view.connected() {
@@ -107,7 +107,7 @@ func (s *machineSet) manualHosts() (hosts []member) {
 	return hosts
 }
 
-// boots reports whether a machine is expected to become a node that the scheduler has yet to fill.
+// boots reports whether a machine is upcoming capacity: it is still starting, or its node is too new for the scheduler to have filled it.
 func (s *machineSet) boots(m *poolMachine) bool {
 	return !m.Settled && m.Phase != deleting && (m.Missing.IsZero() || m.view.connected()) &&
 		(m.view.token || len(m.view.claims) > 0) && !s.in.lasted(m.Created, s.in.JoinTimeout)
@@ -115,7 +115,7 @@ func (s *machineSet) boots(m *poolMachine) bool {
 
 func (s *machineSet) anyBoots() bool { return slices.ContainsFunc(s.all, s.boots) }
 
-// usable reports whether a machine has settled and accepts pods, or would once the autoscaler has removed its own cordon.
+// usable reports whether a machine has finished starting (Settled) and accepts pods, or would without the autoscaler's own cordon.
 func (s *machineSet) usable(m *poolMachine) bool {
 	if !m.Settled || m.Phase == deleting || !m.view.connected() {
 		return false

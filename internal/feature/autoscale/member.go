@@ -12,31 +12,33 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// member is the pool's and the cluster's view of one machine.
+// member is the observed state of one machine: its join token, its claim on a pool slot, its Node and its pods.
 type member struct {
 	// token is true if the machine's single-use token exists, and used if a host has joined with it.
 	token, used bool
-	// released is true if the pool has recorded a release of the machine's claim.
+	// released is true if the pool has recorded that the machine's host was removed from its slot.
 	released bool
-	// claims are the active claims. There are several only while two hosts compete for the token.
+	// claims are the machine's active claims on pool slots. There are several only while two hosts race to join with the same token.
 	claims []claim
-	// named is true if a claim names the machine, which no claim of a host that joined by hand does.
+	// named is true if a slot claim has the machine's name, which is never the case for a manually joined host.
 	named bool
-	// nodeName is empty without a claim. absent is true if the slot's pod reports the host as disconnected.
+	// nodeName is empty if the machine holds no pool slot. absent is true if the node pod of its slot reports the host as disconnected.
 	nodeName string
 	absent   bool
-	// wasConnected is true if the absent host has been connected to the slot's current pod.
+	// wasConnected is true if the host is disconnected now, but has been connected to the current node pod of its slot.
 	wasConnected bool
-	// awaited is true while a new pod of the slot waits for the Node to be Ready again.
+	// awaited is true if the machine's node pod has been replaced, as in a rollout, and waits for the Node to be Ready again.
 	awaited bool
-	// node is nil unless a claim's Node exists. It and pods are fresh reads if the record's phase is not running.
+	// node is the machine's Node, or nil. For a draining or deleting machine, node and pods come from the API server and
+	// not from the informers.
 	node *v1.Node
 	pods []*v1.Pod
-	// workloads are the pods that keep the machine. Policy.withWorkloads sets them.
+	// workloads are the pods that prevent scale-down: the unfinished ones, except DaemonSet, static and expendable pods.
+	// Policy.withWorkloads sets them.
 	workloads []*v1.Pod
-	// lastBusy is when a workload was last seen on the node, which covers the pods that come and go between two steps.
+	// lastBusy is when the informer last saw a workload on the node. It covers pods that start and finish between two scaling decisions.
 	lastBusy time.Time
-	// ended has the pods with claims that have recently ended on the node.
+	// ended holds the pods with PVCs that have recently terminated on the node.
 	ended []*v1.Pod
 }
 
@@ -45,10 +47,11 @@ type claim struct {
 	id   string
 }
 
-// connected reports whether the machine evidently exists. A claim is not enough, because its slot's pod may be down.
+// connected reports whether the Node is Ready and its host is connected, which proves that the machine exists. A slot claim alone does not,
+// because the node pod that maintains it may be down.
 func (m member) connected() bool { return m.ready() && !m.absent }
 
-// linked is like connected, but also true for a host that reports a fault.
+// linked reports whether the host is connected to its node pod, even if a fault on the host makes the Node NotReady.
 func (m member) linked() bool {
 	c := m.readiness()
 	return !m.absent && (c.Status == v1.ConditionTrue || c.Status == v1.ConditionFalse && c.Reason != status.ReasonHostLinkDown)
@@ -68,18 +71,19 @@ func (m member) readiness() v1.NodeCondition {
 	return v1.NodeCondition{}
 }
 
-// evictedBy reports whether the grace period of every workload had ended at a time.
+// evictedBy reports whether every workload on the node has been deleted, with a grace period that had expired at t.
 func (m member) evictedBy(t time.Time) bool {
 	return !slices.ContainsFunc(m.pods, func(pod *v1.Pod) bool {
 		return isWorkload(pod) && (pod.DeletionTimestamp == nil || pod.DeletionTimestamp.After(t))
 	})
 }
 
-// busy reports whether the node has a workload that is not expendable. A disconnected host never confirms the termination of its evicted pods.
+// busy reports whether the node has a workload that prevents scale-down. Terminating pods on a disconnected host do not count, because that
+// host never confirms their termination.
 func (m member) busy() bool {
 	return slices.ContainsFunc(m.workloads, func(pod *v1.Pod) bool { return !m.absent || pod.DeletionTimestamp == nil })
 }
 
-// blocksRollout reports whether the node may have failed because of the pool's new release. Deleting its machine would let the rollout
-// continue with the next slot.
+// blocksRollout reports whether the node has not recovered since its node pod was replaced, possibly because of a bad release. Deleting its
+// machine would let the rollout continue with the pool's next node pod.
 func (m member) blocksRollout() bool { return m.awaited && !m.connected() }

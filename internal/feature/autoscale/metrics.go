@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// Values of the label "state".
+// These are the values of the label "state" of tombolo_autoscaler_machines.
 const (
 	stateBooting  = "booting"
 	stateReady    = "ready"
@@ -18,7 +18,7 @@ const (
 	stateDeleting = "deleting"
 )
 
-// Values of the label "verb".
+// These are the driver's commands, as values of the metric label "verb".
 const (
 	verbCreate = "create"
 	verbDelete = "delete"
@@ -32,10 +32,10 @@ type metrics struct {
 	seconds, joinFailures      prometheus.Counter
 	driverCalls, driverErrors  *prometheus.CounterVec
 	lastSuccess                prometheus.Gauge
-	// total is the number of machines at the time counted.
+	// total is the number of machines at the last count, and counted is the time of that count.
 	total   int
 	counted time.Time
-	// named has the machines that stranded reports.
+	// named holds the machines that currently have a series in tombolo_autoscaler_stranded_machine.
 	named map[string]strandCause
 }
 
@@ -81,7 +81,7 @@ func (m *metrics) countMachines(now time.Time, byState map[string]int) {
 	}
 }
 
-// setPause publishes the cause of the pause, which is empty without one.
+// setPause sets the gauge that shows why scaling is paused. current is empty if scaling is not paused.
 func (m *metrics) setPause(current pauseCause) {
 	for _, cause := range []pauseCause{hostsAbsent, nodesNotReady} {
 		value := 0.0
@@ -92,7 +92,8 @@ func (m *metrics) setPause(current pauseCause) {
 	}
 }
 
-// setStranded changes only the series that differ, because a scrape during a reset would restart the alert's timer.
+// setStranded updates the gauge of the unused machines that cannot be deleted. It changes only the series that differ, because a scrape
+// during a reset would restart the alert's timer.
 func (m *metrics) setStranded(machines map[string]strandCause) {
 	for name, cause := range m.named {
 		if machines[name] != cause {

@@ -33,10 +33,12 @@ func (s *scaler) tokenID(machine string) string {
 	return strings.TrimPrefix(machine, s.machineName(""))
 }
 
-// observe reads everything but the state, which the caller must have read before.
+// observe reads the inputs of a scaling decision from the driver, the pools and the cluster. The caller must have read
+// the stored state first.
 func (s *scaler) observe(ctx context.Context, stored state) (observation, error) {
 	o := observation{state: stored, results: s.results, verification: s.verification, listedAt: s.Clock.Now()}
-	if names, err := s.driver.List(ctx); s.called(ctx, verbList, err) {
+	names, err := s.driver.List(ctx)
+	if s.recordCall(ctx, verbList, err) {
 		o.listed = map[string]bool{}
 		for _, name := range names {
 			if strings.HasPrefix(name, s.machineName("")) {
@@ -47,7 +49,7 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 	o.now = s.Clock.Now()
 	for range maxCalls {
 		id := make([]byte, tokenIDBytes)
-		_, _ = rand.Read(id) // it never fails
+		_, _ = rand.Read(id) // crypto/rand.Read never fails
 		o.newNames = append(o.newNames, s.machineName(hex.EncodeToString(id)))
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
@@ -73,7 +75,8 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 	return o, nil
 }
 
-// observePool reads the tokens and the claims. It returns, by node name, the machine of each claim that identifies its host.
+// observePool reads the pool's join tokens and slot claims into o. It returns the machine name for each Node whose
+// claim identifies its host.
 func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[string]string, _ error) {
 	released, err := s.store.ReleasedTokens(ctx)
 	if err != nil {
@@ -105,7 +108,8 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 		}
 		view := o.members[name]
 		view.claims, view.named = append(view.claims, claim{slot.Index, c.ID}), view.named || c.Machine == name
-		// The Node of a host that lost the competition for the token is not the machine's. A restored claim may have a renewed key.
+		// If two hosts raced for the join token, the machine's Node is that of the host whose key the token recorded. The first claim needs no
+		// matching key, because a restored claim may have a renewed one.
 		if len(view.claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
 			view.absent, view.awaited, view.nodeName = slot.Absent, slot.Awaited, poolstore.NodeName(s.Pool, slot.Index)
 			view.wasConnected = slot.Witnessed
@@ -115,7 +119,7 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 	return owners, nil
 }
 
-// countSlot accounts for a slot if it is free.
+// countSlot records whether a pool slot is free for a new host, and whether a local volume still refers to it.
 func (o *observation) countSlot(pool string, slot poolstore.Slot) {
 	if slot.Kept() {
 		o.kept = append(o.kept, slot.Index)
@@ -146,7 +150,7 @@ func (s *scaler) observeCluster(o *observation, owners map[string]string) {
 	for _, pod := range o.cluster.pods {
 		if node := pod.Spec.NodeName; nodes[node] != nil || owners[node] != "" {
 			pods[node] = append(pods[node], pod)
-			o.unexplained = o.unexplained || owners[node] == "" && isWorkload(pod) && pod.DeletionTimestamp == nil
+			o.podsOnUnclaimedNode = o.podsOnUnclaimedNode || owners[node] == "" && isWorkload(pod) && pod.DeletionTimestamp == nil
 		}
 	}
 	for name, view := range o.members {
@@ -156,7 +160,8 @@ func (s *scaler) observeCluster(o *observation, owners map[string]string) {
 	}
 }
 
-// readNode reads a Node, which may be missing, and then its pods. A cordon that it reports thus precedes the list of pods.
+// readNode reads a Node, which may be missing, and then its pods from the API server. If the Node is cordoned, the list of pods is
+// therefore newer than the cordon.
 func (s *scaler) readNode(ctx context.Context, name string) (node *v1.Node, pods []*v1.Pod, err error) {
 	node, err = s.Client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {

@@ -13,9 +13,9 @@ import (
 
 const (
 	offerVersion = "1"
-	// maxOfferPods keeps both lists of an offer below the size limit of annotations.
+	// maxOfferPods limits each list of pods that is published for the other pools, to stay below the size limit of annotations.
 	maxOfferPods = 8000
-	// restartTime is how long an autoscaler may be down, or take to start, without losing its turn.
+	// restartTime is how long a preferred pool's autoscaler may be down, or take to start, before the next pool scales up in its place.
 	restartTime = 45 * time.Second
 )
 
@@ -24,12 +24,12 @@ const (
 type offer struct {
 	Version string `json:"version"`
 	Pool    string `json:"pool"`
-	// Until is the time by which a working autoscaler has published its next offer.
+	// Until is when this announcement expires. A working autoscaler publishes the next one before then.
 	Until time.Time `json:"until"`
 	// Starting has the pods for which a machine boots, and Declined those that get none. Both are sorted.
 	Starting []podKey `json:"starting,omitempty"`
 	Declined []podKey `json:"declined,omitempty"`
-	// DeclinesRest replaces Declined if that would be too long.
+	// DeclinesRest means that the pool declines every pod that is not in Starting. It replaces Declined if that list would be too long.
 	DeclinesRest bool `json:"declinesRest,omitempty"`
 }
 
@@ -47,36 +47,37 @@ func listsPod(keys []podKey, pod *v1.Pod) bool {
 	return found
 }
 
-// order is what an autoscaler knows of the other pools. It is zero for a pool that has none.
+// order holds the other autoscaled pools in order of preference, with the pods that each serves. It is zero if there is no other pool.
 type order struct {
-	// before and after are the pools that are preferred to this one, and the others.
+	// before holds the pools that are preferred to this one, and after those that are less preferred.
 	before, after []peer
-	// own is this pool's last offer, and since is when this process first read the offers.
+	// own is what this pool last published about the pods that it serves. since is when this process first read what the other pools publish.
 	own   offer
 	since time.Time
 }
 
 type peer struct {
-	// offer has at least the field Pool.
+	// offer lists the Pending pods that the other pool serves or declines. Only its field Pool is set if that pool has published nothing.
 	offer offer
 	// renewed is when the pool's autoscaler last renewed its Lease.
 	renewed time.Time
 }
 
-// turn is this pool's right to serve a pod. Pods with a lower turn are packed first, so that no other pod displaces them onto a new machine.
+// turn states whether this pool or another one may scale up for a pod. Pods with a lower value are packed first, so that no other pod
+// displaces them onto a new machine.
 type turn int
 
 const (
 	// turnKept means that a machine of this pool is already booting for the pod.
 	turnKept turn = iota
 	turnOpen
-	// turnNotYet means that a preferred pool has not declined the pod. It may use spare room, but starts no machine.
+	// turnNotYet means that a preferred pool has not declined the pod yet. The pod may use this pool's free capacity, but starts no machine.
 	turnNotYet
 	// turnTaken means that a machine of another pool is booting for the pod.
 	turnTaken
 )
 
-// turnFor returns this pool's right to serve a pod, and the pool that it must leave the pod to, or "".
+// turnFor returns whether this pool may scale up for a pod, and the name of the pool that takes precedence, or "".
 func (o order) turnFor(pod *v1.Pod, now time.Time) (_ turn, other string) {
 	kept := listsPod(o.own.Starting, pod)
 	for i, p := range slices.Concat(o.before, o.after) {
@@ -101,12 +102,14 @@ func (o order) turnFor(pod *v1.Pod, now time.Time) (_ turn, other string) {
 	return turnOpen, ""
 }
 
-// makeOffer derives the offer from the verdicts. It is zero if there is no other pool.
+// makeOffer returns, for the other pools, which Pending pods this pool starts a machine for and which it declines. The
+// result is zero if there is no other pool.
 func makeOffer(in *snapshot, machines *machineSet, verdicts []verdict) offer {
 	if len(in.order.before)+len(in.order.after) == 0 {
 		return offer{}
 	}
-	// A call of create and one of list lie between two offers. The rounding limits the writes of an unchanged offer to one a minute.
+	// The expiry allows for two driver calls, create and list, before the next publication. Rounding it limits otherwise
+	// identical writes to one a minute.
 	o := offer{Version: offerVersion, Pool: in.Pool, Until: in.now.Truncate(time.Minute).Add(2*time.Minute + 2*in.DriverTimeout).UTC()}
 	for _, v := range verdicts {
 		switch {

@@ -15,10 +15,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
-// annotationOffer holds the offer on the autoscaler's ConfigMap. It is apart from the state, which a failed list must not change.
+// annotationOffer, on the autoscaler's ConfigMap, shows other pools which pods this one serves. It is separate from the stored state,
+// because it is also updated when the driver's list fails, which must not change the state.
 const annotationOffer = "tombolo.dev/autoscaler-offer"
 
-// observeOrder reads the offers of all pools. A pool whose objects are missing or unreadable counts as one without an autoscaler.
+// observeOrder reads which Pending pods each pool in --pool-order serves. A pool whose ConfigMap or Lease is missing or
+// forbidden counts as having no autoscaler.
 func (s *scaler) observeOrder(ctx context.Context) (o order, err error) {
 	if s.orderSince.IsZero() {
 		s.orderSince = s.Clock.Now()
@@ -58,7 +60,7 @@ func (s *scaler) readPeer(ctx context.Context, secret string) (peer, error) {
 	return p, err
 }
 
-// publishOffer stores an offer unless it is the last one.
+// publishOffer annotates the ConfigMap with the pods that this pool serves and declines, unless next is empty or equals last.
 func (s *scaler) publishOffer(ctx context.Context, last, next offer) error {
 	if next.Version == "" || reflect.DeepEqual(last, next) {
 		return nil

@@ -34,7 +34,7 @@ const (
 	deleting phase = "deleting"
 )
 
-// newMachine returns the record of a machine whose call of create may still be ahead.
+// newMachine returns the initial record of a machine, which the driver may not have created yet.
 func newMachine(now time.Time, driverTimeout time.Duration) machine {
 	return machine{Phase: running, Created: now, Appears: now.Add(driverTimeout + listLag)}
 }
@@ -89,7 +89,8 @@ func (m *machine) beginDeletion() {
 	m.Phase = deleting
 }
 
-// cancelDeletion keeps a machine that has turned out to be in use or protected. An earlier call of delete has evidently missed it.
+// cancelDeletion keeps a machine that has turned out to be in use or protected. It clears Deleted, because any earlier
+// delete by the driver evidently had no effect.
 func (m *machine) cancelDeletion() {
 	if m.Phase != deleting {
 		return

@@ -14,9 +14,11 @@ import (
 type plan struct {
 	state        state
 	verification verification
-	// create and remove name machines. A removal deletes the token, releases the claims and then calls delete.
+	// create and remove name the machines to create and to remove. A removal revokes the join token, releases the pool
+	// slots and then calls the driver's delete.
 	create, remove []string
-	// release is like remove without the call of delete. reuse has the kept slots that the next host may take.
+	// release names the machines that lose their join token and pool slot, but are not deleted. reuse holds the slots that were reserved for
+	// a local volume, and are now opened to the next host.
 	release []string
 	reuse   []int
 	// cordon and uncordon name Nodes.
@@ -25,14 +27,14 @@ type plan struct {
 	taint, untaint []*v1.Node
 	evict          []eviction
 	notices        []notice
-	// verdicts explains the decision for each of the pending pods that has waited long enough.
+	// verdicts holds, for each Pending pod that has waited long enough, whether it gets a machine and why.
 	verdicts []verdict
-	// offer is for the other pools. It is zero if there are none.
+	// offer reports to the other pools which Pending pods this one serves. It is zero if there is no other pool.
 	offer offer
 	// counts has the number of machines by state, and next is the time until the next step.
 	counts map[string]int
 	next   time.Duration
-	// stranded has the machines that only an administrator can end.
+	// stranded holds the unused machines that stay until an administrator acts, with the cause.
 	stranded map[string]strandCause
 	// joinFailures counts the machines that are deleted because they never joined. listErrors is 1 if the driver's list is incomplete.
 	joinFailures, listErrors int
@@ -57,7 +59,8 @@ func (p *plan) reject(pool string, pod *v1.Pod, why string) {
 	p.verdicts = append(p.verdicts, verdict{pod: pod, message: "Pool " + pool + " starts no machine for this pod: " + why})
 }
 
-// leave rejects a pod in favor of another pool, without declining it to the pools that come later.
+// leave records that another pool takes precedence for a pod. Unlike reject, it does not signal less preferred pools to
+// scale up for the pod.
 func (p *plan) leave(pool string, pod *v1.Pod, why string) {
 	p.reject(pool, pod, why)
 	p.verdicts[len(p.verdicts)-1].deferred = true

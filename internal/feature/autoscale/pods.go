@@ -25,7 +25,7 @@ func (p Policy) belowCutoff(pod *v1.Pod) bool {
 	return corev1helpers.PodPriority(pod) < p.PriorityCutoff
 }
 
-// expendable reports whether a workload uses only spare room: its priority is low, and no annotation protects it.
+// expendable reports whether a workload does not prevent scale-down: its priority is below the cutoff, and no annotation protects it.
 func (p Policy) expendable(pod *v1.Pod, now time.Time) bool {
 	return isWorkload(pod) && p.belowCutoff(pod) && protectingAnnotation(pod, now) == ""
 }
@@ -34,7 +34,7 @@ func (p Policy) keepsMachine(pod *v1.Pod, now time.Time) bool {
 	return isWorkload(pod) && !p.expendable(pod, now)
 }
 
-// withWorkloads returns a copy of members in which the field workloads is set.
+// withWorkloads returns a copy of members in which each machine's field workloads lists the pods that prevent its scale-down.
 func (p Policy) withWorkloads(members map[string]member, now time.Time) map[string]member {
 	result := make(map[string]member, len(members))
 	for name, view := range members {
@@ -44,8 +44,8 @@ func (p Policy) withWorkloads(members map[string]member, now time.Time) map[stri
 	return result
 }
 
-// indispensable returns the pods that are not expendable.
-func (m member) indispensable() []*v1.Pod {
+// nonExpendablePods returns the node's pods, except the unprotected workloads below the priority cutoff.
+func (m member) nonExpendablePods() []*v1.Pod {
 	return append(slices.DeleteFunc(slices.Clone(m.pods), isWorkload), m.workloads...)
 }
 
@@ -89,7 +89,7 @@ func dueAt(pod *v1.Pod, delay time.Duration) time.Time {
 	return unschedulableSince(pod).Add(delay)
 }
 
-// scheduledMinute ends the name of a CronJob's Job.
+// scheduledMinute matches the timestamp suffix that a CronJob adds to the names of its Jobs.
 var scheduledMinute = regexp.MustCompile(`-[0-9]{8}$`)
 
 // groupOf returns the key of a pod's backoff. The pods of one controller share it, and so do the runs of a CronJob, because they have the

@@ -36,12 +36,13 @@ type Options struct {
 	Secret types.NamespacedName
 	// Driver is the path of the driver's executable.
 	Driver string
-	// DriverPool replaces the tag that is derived from the cluster.
+	// DriverPool, if set, is the tag with which the driver marks the pool's machines. The default is derived from the cluster's identity.
 	DriverPool string
 	// Endpoint is where machines reach the pool. InstallFlags are for their "tombolo host install".
 	Endpoint     string
 	InstallFlags []string
-	// PoolOrder has the names of the Secrets of all autoscaled pools in the namespace, the preferred one first. It is empty or has Secret.
+	// PoolOrder names the Secrets of all autoscaled pools in the namespace, the preferred one first. If set, it must
+	// include this pool's Secret.
 	PoolOrder []string
 	// Hostname names this process in the leader's Lease.
 	Hostname string
@@ -52,7 +53,7 @@ type Options struct {
 	Registerer prometheus.Registerer
 }
 
-// scaler runs the steps of the leader.
+// scaler runs the autoscaling loop while this process is the leader.
 type scaler struct {
 	Options
 	driver  driver.Driver
@@ -60,12 +61,12 @@ type scaler struct {
 	watches *watches
 	events  *events
 	metrics *metrics
-	// clusterTag is the tag that is derived from this cluster.
+	// clusterTag is the default tag of the pool's machines, which is derived from this cluster's identity.
 	clusterTag   string
 	verification verification
 	// results holds the outcomes of driver calls until a stored state reflects them.
 	results map[string]result
-	// orderSince is when this leader first read the offers of the pools.
+	// orderSince is when this leader first read which pods the other pools serve.
 	orderSince time.Time
 	// writing serializes the writes to the pool's Secret, which would only conflict with each other.
 	writing sync.Mutex
@@ -111,7 +112,7 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
-// lead runs steps until ctx is canceled.
+// lead runs the autoscaling loop until ctx is canceled.
 func (s *scaler) lead(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -174,7 +175,7 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 	}
 	p, responded := decideOn(object, s.Policy, o)
 	s.verification = p.verification
-	if o.listed == nil { // without a list, the plan only explains why pods wait
+	if o.listed == nil { // the driver's list failed, so the plan only explains why pods wait
 		s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))
 		s.report(o.now, p)
 		return p.next, nil

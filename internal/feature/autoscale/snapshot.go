@@ -15,27 +15,28 @@ type observation struct {
 	// results holds, by machine, the outcomes of the driver calls since the state was stored. A restart loses them.
 	results      map[string]result
 	verification verification
-	// listed holds the names with the pool's prefix from a call of list that began at listedAt. It is nil if the call failed.
+	// listed holds the pool's machines according to the driver's list command, which was started at listedAt. It is nil if that failed.
 	listedAt time.Time
 	listed   map[string]bool
 	now      time.Time
-	// members holds, by machine, what the pool knows. It also has the claims of hosts that are not the autoscaler's.
+	// members holds each machine's observed join token, pool slot, Node and pods. It includes hosts that the autoscaler did not create.
 	members   map[string]member
 	freeSlots int
-	// kept has the free slots that admit no host because of a volume. reusable names the Nodes of those that admit one despite a volume.
+	// kept holds the free pool slots that admit no new host, because a local volume is pinned to their Node name. reusable names the Nodes of
+	// the slots that admit one despite such a volume.
 	kept     []int
 	reusable []string
-	// otherTag is the tag of a claim's machine, if that is not this autoscaler's.
+	// otherTag is set if a machine in the pool has a different tag (TOMBOLO_POOL) than this autoscaler uses, and holds that tag.
 	otherTag string
-	// unexplained is true if a Node of the pool runs pods, but has no claim that identifies its host.
-	unexplained bool
-	pending     []*v1.Pod
-	daemons     []*v1.Pod
-	cluster     cluster
-	order       order
+	// podsOnUnclaimedNode is true if a Node of the pool runs workloads, but no slot claim identifies its host.
+	podsOnUnclaimedNode bool
+	pending             []*v1.Pod
+	daemons             []*v1.Pod
+	cluster             cluster
+	order               order
 	// cordoned lists the Nodes that have the autoscaler's cordon.
 	cordoned []string
-	// newNames are unused names for the machines of this step.
+	// newNames are random names for the machines that this decision may create.
 	newNames []string
 }
 
@@ -48,7 +49,7 @@ const (
 	deleteFailed
 )
 
-// snapshot is the read-only input that all concerns of one decision share.
+// snapshot is the read-only input that all stages of one scaling decision share.
 type snapshot struct {
 	Policy
 	observation
@@ -76,7 +77,7 @@ func (s *snapshot) since(holds bool, previous time.Time) time.Time {
 	return previous
 }
 
-// mayBeInUse reports whether a machine without a claim may be the one that runs the pods of an unexplained Node.
+// mayBeInUse reports whether a machine that holds no pool slot may be the unidentified host of a Node that still runs workloads.
 func (s *snapshot) mayBeInUse(view member) bool {
-	return s.unexplained && len(view.claims) == 0 && (view.used || !view.token)
+	return s.podsOnUnclaimedNode && len(view.claims) == 0 && (view.used || !view.token)
 }

@@ -28,42 +28,46 @@ type state struct {
 	Version string `json:"version"`
 	// Machines has, by name, every machine that exists or may yet appear. Each one counts toward the maximum.
 	Machines map[string]machine `json:"machines,omitempty"`
-	// Create delays all new machines after one has failed. Groups delays those for the pods that a new node left Pending.
+	// Create is the backoff for all new machines after one has failed. Groups holds a scale-up backoff for each controller whose pods stayed
+	// Pending despite a new node.
 	Create retry            `json:"create,omitzero"`
 	Groups map[string]retry `json:"groups,omitempty"`
-	// Learned corrects the configured template.
+	// Learned is the node template as observed on the pool's real Nodes, which corrects the configured one.
 	Learned learned `json:"learned,omitzero"`
 	Pause   pause   `json:"pause,omitzero"`
-	// Moves delays, by group, the consolidation of the pods whose last replacement failed.
+	// Moves holds a consolidation backoff for each controller whose last evicted pod was not replaced properly.
 	Moves map[string]retry `json:"moves,omitempty"`
 }
 
-// machine is the record of one machine.
+// machine is the stored record of one machine in the autoscaler's ConfigMap.
 type machine struct {
 	inventory.Status
 	Phase   phase     `json:"phase"`
 	Created time.Time `json:"created"`
-	// Adopted is true if the record is younger than the machine, which may thus have worked before.
+	// Adopted is true if the autoscaler found the machine without a record, so that it may have run pods before.
 	Adopted bool `json:"adopted,omitempty"`
-	// Listed is true once the list has shown the machine.
+	// Listed is true once the driver has listed the machine.
 	Listed bool `json:"listed,omitempty"`
-	// Appears is the latest time at which the list may first show the machine. It is zero after that, or once the list has.
+	// Appears is the deadline for a new machine to appear in the driver's list. It is zero once it has passed or the machine is listed.
 	Appears time.Time `json:"appears,omitzero"`
 	// Ready is when the node was first Ready. Settled is true once the scheduler has had time to use it.
 	Ready   time.Time `json:"ready,omitzero"`
 	Settled bool      `json:"settled,omitempty"`
-	// These are the times since which the machine has been missing from the list, without a claim, not Ready, idle and cordoned.
+	// These are the times since which the machine has been missing from the driver's list, without a pool slot, NotReady, idle and cordoned.
+	// Each is zero while its condition is false.
 	Missing   time.Time `json:"missing,omitzero"`
 	Unclaimed time.Time `json:"unclaimed,omitzero"`
 	NotReady  time.Time `json:"notReady,omitzero"`
 	Idle      time.Time `json:"idle,omitzero"`
 	Cordoned  time.Time `json:"cordoned,omitzero"`
-	// Unlisted is true if the list has long lacked the machine while its host was connected, and so proves nothing about it.
-	// Neither does a call of delete, so the record stays until the list shows the machine or an administrator removes the state.
+	// Unlisted is true if the driver's list omitted the machine for noticeTime while its host was connected. Neither that list nor a
+	// successful delete then proves the machine gone, so the record stays until it is listed or an administrator removes the state.
 	Unlisted bool `json:"unlisted,omitempty"`
-	// Faulty is true if a new machine has become Ready while this one has not worked, so that its failure is no outage of the pool.
+	// Faulty is true if another machine proved that the pool works while this one was failing, so that this failure
+	// indicates no pool-wide outage.
 	Faulty bool `json:"faulty,omitempty"`
-	// Verified is the last time at which a process had verified the machine while its host was not connected.
+	// Verified is when a leader last knew that the disconnected machine belongs to this cluster, and not to one that this cluster was
+	// restored from. It is zero while the host is connected.
 	Verified time.Time `json:"verified,omitzero"`
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
@@ -73,11 +77,12 @@ type machine struct {
 	Movable time.Time     `json:"movable,omitzero"`
 	Move    consolidation `json:"move,omitzero"`
 	Moves   retry         `json:"moves,omitzero"`
-	// Shutdown is the progress of the evictions that precede the release and the call of delete.
+	// Shutdown is the progress of evicting the machine's last pods, before its slot is released and the driver deletes it.
 	Shutdown shutdown `json:"shutdown,omitzero"`
-	// Deleted is true once a call of delete has succeeded.
+	// Deleted is true once the driver's delete has succeeded for the machine.
 	Deleted bool `json:"deleted,omitempty"`
-	// Delete delays the next call of delete after one has failed, because a call that hangs stalls its step.
+	// Delete is the backoff after the driver has failed to delete the machine. It is needed because a hanging call stalls
+	// the autoscaler's loop.
 	Delete retry `json:"delete,omitzero"`
 }
 
@@ -86,7 +91,8 @@ type retry struct {
 	Until    time.Time `json:"until"`
 }
 
-// fail doubles the delay. Failures during a delay share its cause, and do not extend it.
+// fail returns the backoff after one more failure, doubled up to limit. A failure during a backoff is assumed to have
+// the same cause, and does not extend it.
 func (b retry) fail(now time.Time, initial, limit time.Duration) retry {
 	if now.Before(b.Until) {
 		return b
@@ -114,7 +120,8 @@ func parseState(object *v1.ConfigMap) (stored state, err error) {
 	return stored, err
 }
 
-// writeState stores next unless the ConfigMap has changed since it was read. With confirm, it checks that even if next is unchanged.
+// writeState stores next, and fails if the ConfigMap has changed since it was read. It skips the write of an unchanged state, unless
+// confirm requests it to detect such a conflict.
 func (s *scaler) writeState(ctx context.Context, object *v1.ConfigMap, next state, confirm bool) error {
 	text, err := json.Marshal(next)
 	if err != nil || !confirm && object.Data[stateKey] == string(text) {

@@ -23,7 +23,8 @@ var keptAnnotations = []string{
 	v1.MirrorPodAnnotationKey, v1.BetaStorageClassAnnotation, volumehelpers.AnnSelectedNode, fit.AnnotationDefaultClass,
 }
 
-// strip returns a copy of an object with the fields that decisions use. A DaemonSet becomes its pod. Stripping twice changes nothing.
+// strip is the informers' transform: it returns a copy of an object with only the fields that the autoscaler uses, and converts a DaemonSet
+// into its pod. It is idempotent.
 func strip(object any) any {
 	switch o := object.(type) {
 	case *appsv1.DaemonSet:
@@ -132,13 +133,14 @@ func daemonPod(set *appsv1.DaemonSet) *v1.Pod {
 	return pod
 }
 
-// isDaemonTemplate reports whether a pod came from daemonPod, which makes it its own owner.
+// isDaemonTemplate reports whether daemonPod built a pod from a DaemonSet's template. Such a pod has the name and UID of its owner.
 func isDaemonTemplate(pod *v1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	return owner != nil && owner.Kind == "DaemonSet" && owner.UID == pod.UID && owner.Name == pod.Name
 }
 
-// stripContainers also defaults the requests to the limits, which the API server does only in pods.
+// stripContainers keeps only the containers' requests, ports and restart policy. It defaults the requests to the limits, which the API
+// server does for pods but not for pod templates.
 func stripContainers(containers []v1.Container) (stripped []v1.Container) {
 	for _, c := range containers {
 		requests := v1.ResourceList{}

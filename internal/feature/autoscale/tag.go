@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	// maxPoolPrefix leaves room in a DNS label for the hash and the token's ID.
+	// maxPoolPrefix limits the pool name within a machine's name, to leave room in a DNS label for the cluster hash and the join token's ID.
 	maxPoolPrefix = 40
 	// MaxDriverPool is the length limit of Options.DriverPool.
 	MaxDriverPool = maxPoolPrefix + len("-01234567")
-	// tagKey is the key of the ConfigMap that has the tag of the machines in the state.
+	// tagKey is the ConfigMap key that stores the tag (TOMBOLO_POOL) of the recorded machines.
 	tagKey = "driverPool"
 )
 
@@ -53,11 +53,11 @@ func (s *scaler) checkTag(ctx context.Context, object *v1.ConfigMap, o *observat
 	if len(o.state.Machines) > 0 {
 		return s.errOtherTag(old)
 	}
-	// The old cluster may have started machines after the backup.
+	// The restored state has no machines, but the original cluster may have created some after the backup, so the old tag is listed too.
 	previous := s.driver
 	previous.Pool = old
 	names, err := previous.List(ctx)
-	if !s.called(ctx, verbList, err) || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, old+"-") }) {
+	if !s.recordCall(ctx, verbList, err) || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, old+"-") }) {
 		return s.errOtherTag(old)
 	}
 	return nil

@@ -92,37 +92,37 @@ func (t Template) offeredBy(node *v1.Node) bool {
 	return true
 }
 
-// unbornName names the node of a machine that has not been created. No Node can have it.
-const unbornName = "(new)"
+// templateNodeName is the name of the simulated Node of a machine that does not exist yet. It is not valid for a real Node.
+const templateNodeName = "(new)"
 
 // shape is a Template with the DaemonSet pods that run on it.
 type shape struct {
 	Template
-	unborn  *v1.Node
-	daemons []*v1.Pod
+	templateNode *v1.Node
+	daemons      []*v1.Pod
 }
 
-// newShape takes the admitted pods of all DaemonSets.
+// newShape combines a node template with those DaemonSet pods that would run on it. daemons must have the admission defaults applied.
 func newShape(t Template, daemons []*v1.Pod) shape {
-	s := shape{Template: t, unborn: t.node(unbornName)}
-	sim := fit.New([]*v1.Node{s.unborn}, nil, fit.Objects{})
+	s := shape{Template: t, templateNode: t.node(templateNodeName)}
+	sim := fit.New([]*v1.Node{s.templateNode}, nil, fit.Objects{})
 	for _, pod := range daemons {
-		// The rest of the cluster is absent here, so the constraints that depend on it are assumed to hold.
+		// This simulation has only one node, so the pod's volume, spread and pod affinity constraints are assumed to hold.
 		alone := *pod
 		alone.Spec.Volumes, alone.Spec.TopologySpreadConstraints = nil, nil
 		if a := pod.Spec.Affinity; a != nil {
 			alone.Spec.Affinity = &v1.Affinity{NodeAffinity: a.NodeAffinity}
 		}
-		if pod.DeletionTimestamp == nil && sim.Check(&alone, unbornName) == nil {
-			sim.Place(pod, unbornName)
+		if pod.DeletionTimestamp == nil && sim.Check(&alone, templateNodeName) == nil {
+			sim.Place(pod, templateNodeName)
 			s.daemons = append(s.daemons, pod)
 		}
 	}
 	return s
 }
 
-// expected returns a machine's Node and pods as they will be when it has settled. It omits the pods that any other pod may preempt.
-// Until then, the Node has at least what the template promises, so that a pod that it disappoints gets a backoff and not the next machine.
+// expected predicts a booting machine's Node and pods, without the expendable pods. The Node has at least the template's labels and
+// resources, so that a pod that does not fit the real Node gets a backoff instead of one more machine.
 func (s shape) expected(machine string, view member) (*v1.Node, []*v1.Pod) {
 	node := s.node(machine)
 	if view.node != nil {
@@ -138,7 +138,7 @@ func (s shape) expected(machine string, view member) (*v1.Node, []*v1.Pod) {
 			}
 		}
 	}
-	pods := view.indispensable()
+	pods := view.nonExpendablePods()
 	for _, daemon := range s.daemons {
 		if !slices.ContainsFunc(view.pods, func(pod *v1.Pod) bool { return metav1.IsControlledBy(pod, daemon) }) {
 			pods = append(pods, daemon)

@@ -22,12 +22,13 @@ import (
 )
 
 const (
-	// trustTime is how long the learned template may exclude a pod that the configured one admits, unless several nodes confirm it.
-	// After that, one machine tests it: its source may have lied, or the cloud may now create other machines.
+	// trustTime is how long a node template learned from a single Node may reject a pod that fits the configured template. After that, one
+	// machine is created as a test, because that Node may have misreported, or the cloud may now create other machines.
 	trustTime = time.Hour
 	// maxSampleEntries limits the labels, taints and resources that a Node can add to the state.
 	maxSampleEntries = 500
-	// unknownValue is the value of a label on which the Nodes disagree, such as the zone. It is a domain, and matches no selector.
+	// unknownValue is the template's value for a label on which the Nodes disagree, such as the zone. It counts as a topology domain, and
+	// equals no value in a selector.
 	unknownValue = "(unknown)"
 )
 
@@ -39,18 +40,19 @@ var transientTaints = []string{
 	"ignore-taint.cluster-autoscaler.kubernetes.io/",
 }
 
-// learned is what the pool's Nodes have shown of a new machine. It outlasts them.
+// learned is the node template as derived from the pool's real Nodes. It is stored, so that it survives scaling to zero.
 type learned struct {
-	// Values is the hash of the configured template. Since is when that last changed; older machines are no examples.
+	// Values is the hash of the configured node template, and Since is when that last changed. Machines created earlier are not learned from.
 	Values string    `json:"values"`
 	Since  time.Time `json:"since,omitzero"`
-	// Template is nil until a machine has been Ready. Confirmed is when a new machine, or several, last supported it.
+	// Template is the learned node template, or nil until a machine has been Ready. Confirmed is when a new machine, or
+	// several running ones, last confirmed it.
 	Template  *Template `json:"template,omitempty"`
 	Confirmed time.Time `json:"confirmed,omitzero"`
 }
 
 func (t Template) hash() string {
-	text, _ := json.Marshal(t) // it never fails, and sorts maps
+	text, _ := json.Marshal(t) // marshaling a Template never fails, and is deterministic
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:8])
 }
@@ -58,12 +60,12 @@ func (t Template) hash() string {
 // templateLearner corrects the configured template with what the machines' Nodes show.
 type templateLearner struct {
 	configured Template
-	// daemons has the admitted pods of all DaemonSets.
+	// daemons holds one pod per DaemonSet, with the admission defaults applied.
 	daemons []*v1.Pod
 	now     time.Time
 }
 
-// learn returns l with the evidence of this step. settling has the machines that settle in it.
+// learn updates the learned node template l from the machines' current Nodes. settling names the machines that have just finished starting.
 func (t templateLearner) learn(l learned, machines []*poolMachine, settling map[string]bool) learned {
 	if values := t.configured.hash(); l.Values != values {
 		l = learned{Values: values, Since: t.now}
@@ -77,7 +79,7 @@ func (t templateLearner) learn(l learned, machines []*poolMachine, settling map[
 			continue
 		}
 		s := t.sample(m.view)
-		// Only the taints of a new node are typical. An administrator has set those that appear later.
+		// A taint is learned only from a node that has just started. One that appears later is assumed to come from an administrator.
 		s.Taints = slices.DeleteFunc(s.Taints, func(taint v1.Taint) bool {
 			return !settling[m.name] && (l.Template == nil || !slices.Contains(l.Template.Taints, taint))
 		})
@@ -90,7 +92,7 @@ func (t templateLearner) learn(l learned, machines []*poolMachine, settling map[
 		l.Template = new(t.configured.corrected(samples))
 	}
 	if len(samples) > 1 {
-		l.Confirmed = latest(l.Confirmed, t.now.Truncate(trustTime/4)) // the rounding spares writes of the state
+		l.Confirmed = latest(l.Confirmed, t.now.Truncate(trustTime/4)) // rounding the time saves ConfigMap updates
 	}
 	return l
 }
@@ -133,7 +135,8 @@ func (t templateLearner) sample(view member) Template {
 	return s
 }
 
-// isTypical reports whether a taint may be on every new node. It came later if a workload on the node does not tolerate it.
+// isTypical reports whether a taint can be expected on every new node. A taint that a workload on the node does not
+// tolerate was added later, and is not.
 func isTypical(taint v1.Taint, pods []*v1.Pod) bool {
 	transient := slices.ContainsFunc(transientTaints, func(prefix string) bool { return strings.HasPrefix(taint.Key, prefix) })
 	return !transient && taint.Effect != v1.TaintEffectPreferNoSchedule && !slices.ContainsFunc(pods, func(pod *v1.Pod) bool {

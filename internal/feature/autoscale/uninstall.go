@@ -53,7 +53,7 @@ type poolProgress struct {
 func (u Uninstall) Prepare(ctx context.Context) error {
 	err := u.await(ctx)
 	for _, secret := range u.Secrets {
-		// After a failed update, the request ends at its original expiry.
+		// The error is ignored, because the uninstall request then still expires at its original time.
 		_, _ = u.update(context.WithoutCancel(ctx), secret, func(object *v1.ConfigMap) bool {
 			if err != nil {
 				delete(object.Annotations, annotationUninstall)
@@ -75,17 +75,17 @@ func (u Uninstall) await(ctx context.Context) error {
 			progress.machines, progress.response, progress.err = u.poll(ctx, secret, request)
 			pools = append(pools, progress)
 		}
-		if done, err := judgeUninstall(pools, u.Clock.Since(begin), u.Timeout); done {
+		if done, err := uninstallResult(pools, u.Clock.Since(begin), u.Timeout); done {
 			return err
 		}
 		if !backoff.Sleep(ctx, u.Clock, shortPeriod) {
-			// A wrapped cancellation would count as a graceful stop, and let the uninstall continue.
+			// The error does not wrap context.Canceled, which would count as a graceful stop and let the uninstall continue.
 			return errors.New("interrupted while waiting for the deletion of the machines")
 		}
 	}
 }
 
-// poll ensures that a pool has the request, and returns its machines.
+// poll puts the uninstall request on a pool's ConfigMap if it is missing, and returns the remaining machines and the autoscaler's response.
 func (u Uninstall) poll(ctx context.Context, secret types.NamespacedName, request uninstallRequest) (machines []string, _ *uninstallResponse, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
@@ -108,7 +108,8 @@ func (u Uninstall) poll(ctx context.Context, secret types.NamespacedName, reques
 	return machines, response, err
 }
 
-// machinesOf returns the machines in a pool's ConfigMap, except those in gone. The claims name machines too, in case the state is lost.
+// machinesOf returns the machines in a pool's ConfigMap, except those in gone. It adds the machines that hold a pool
+// slot, in case the stored state is lost.
 func (u Uninstall) machinesOf(ctx context.Context, secret types.NamespacedName, object *v1.ConfigMap, gone []string) ([]string, error) {
 	stored, err := parseState(object)
 	if err != nil {
@@ -120,7 +121,7 @@ func (u Uninstall) machinesOf(ctx context.Context, secret types.NamespacedName, 
 	}
 	machines := slices.Collect(maps.Keys(stored.Machines))
 	machines = slices.DeleteFunc(machines, func(name string) bool { return slices.Contains(gone, name) })
-	for _, slot := range slots { // a machine with another tag has been abandoned
+	for _, slot := range slots { // machines with another tag are skipped, because the pool no longer manages them
 		if c := slot.Claim; c != nil && c.Machine != "" && c.Released == "" && strings.HasPrefix(c.Machine, object.Data[tagKey]) {
 			machines = append(machines, c.Machine)
 		}
@@ -151,9 +152,9 @@ func (u Uninstall) update(ctx context.Context, secret types.NamespacedName, chan
 	return object, nil
 }
 
-// judgeUninstall reports whether the wait is over, and with which result. Machines that are in use end it only after the deletion of
-// all others has begun.
-func judgeUninstall(pools []poolProgress, waited, timeout time.Duration) (done bool, _ error) {
+// uninstallResult reports whether the uninstall can stop waiting, and returns an error if machines remain. Before the timeout, machines in
+// use fail it only once the deletion of all others has begun.
+func uninstallResult(pools []poolProgress, waited, timeout time.Duration) (done bool, _ error) {
 	var problems []string
 	var blocked, removable, silent bool
 	for _, p := range pools {

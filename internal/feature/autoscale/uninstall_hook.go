@@ -24,10 +24,11 @@ import (
 // annotationHelmRelease is on the objects that Helm or its SDK has installed, and not in the output of helm template.
 const annotationHelmRelease = "meta.helm.sh/release-name"
 
-// hookRunners matches the field managers that create a pre-delete hook only in an uninstall. Helm's is the name of its executable.
+// hookRunners matches the field managers of the tools that create a pre-delete hook only during an uninstall. Helm's
+// field manager is the name of its executable.
 var hookRunners = regexp.MustCompile(`^(helm[-_.v0-9]*(exe)?|helm-controller|terraform-provider-helm.*|argocd.*)$`)
 
-// hookCause is why the hook's Job exists.
+// hookCause is why the Job of the Helm pre-delete hook was created.
 type hookCause int
 
 const (
@@ -37,7 +38,7 @@ const (
 	causeApply
 )
 
-// hookEvidence is what the hook can read about its origin.
+// hookEvidence holds the objects from which the pre-delete hook infers whether an uninstall created its Job.
 type hookEvidence struct {
 	// job is nil if RBAC does not allow reading it.
 	job *metav1.ObjectMeta
@@ -59,7 +60,7 @@ func (u Uninstall) Requested(ctx context.Context, job types.NamespacedName) (boo
 		evidence, err = u.readEvidence(ctx, job)
 	}
 	if ctx.Err() != nil {
-		// A wrapped cancellation would count as a graceful stop, and let the uninstall continue.
+		// The error does not wrap context.Canceled, which would count as a graceful stop and let the uninstall continue.
 		return false, errors.New("interrupted while reading the hook's Job")
 	}
 	if err != nil {
@@ -74,7 +75,8 @@ func (u Uninstall) Requested(ctx context.Context, job types.NamespacedName) (boo
 	return cause == causeUninstall, nil
 }
 
-// readEvidence reads the Job last, so that a denial cannot stem from a RoleBinding that is not in effect yet.
+// readEvidence reads the pools' machines and the hook's own Job. It reads the Job last, so that a Forbidden error cannot come from a
+// RoleBinding that is not in effect yet.
 func (u Uninstall) readEvidence(ctx context.Context, job types.NamespacedName) (e hookEvidence, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
@@ -118,9 +120,9 @@ func (e hookEvidence) cause() hookCause {
 		return causeUninstall
 	case !installedByHelm:
 		return causeApply
-	case slices.ContainsFunc(managersOf(e.state, annotationHelmRelease), isCreator): // a program that embeds Helm
+	case slices.ContainsFunc(managersOf(e.state, annotationHelmRelease), isCreator): // a program that embeds Helm created the Job
 		return causeUninstall
-	case slices.ContainsFunc(managersOf(e.state, "metadata"), isCreator): // a tool that has taken the release over from Helm
+	case slices.ContainsFunc(managersOf(e.state, "metadata"), isCreator): // the Job's creator has taken the release over from Helm
 		return causeApply
 	}
 	return causeUnknown

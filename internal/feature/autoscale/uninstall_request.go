@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	// annotationUninstall holds an uninstallRequest. It is on the state's ConfigMap, so a step that has missed the request cannot
-	// store its plan, and thus creates no machine.
+	// annotationUninstall holds an uninstallRequest. It is on the ConfigMap with the autoscaler's state, so a decision that has missed the
+	// request gets a write conflict, and creates no machine.
 	annotationUninstall = "tombolo.dev/uninstall"
 	uninstallVersion    = "1"
-	// maxBlockers keeps the annotation and the error message short.
+	// maxBlockers limits how many machines are named as blocking an uninstall, to keep the annotation and the error message short.
 	maxBlockers = 20
 )
 
@@ -29,7 +29,7 @@ const (
 type uninstallRequest struct {
 	Version string    `json:"version"`
 	Expires time.Time `json:"expires"`
-	// Response is nil until a step has followed the request.
+	// Response is nil until the autoscaler has acted on the uninstall request.
 	Response *uninstallResponse `json:"response,omitempty"`
 }
 
@@ -53,13 +53,14 @@ func uninstallRequestOf(object *v1.ConfigMap, now time.Time) *uninstallRequest {
 
 // annotate puts the request on object, and reports whether that changed it.
 func (r uninstallRequest) annotate(object *v1.ConfigMap) bool {
-	text, _ := json.Marshal(r) // it fails only for a year that JSON cannot express
+	text, _ := json.Marshal(r) // Marshal fails only for a time whose year is out of range
 	changed := object.Annotations[annotationUninstall] != string(text)
 	metav1.SetMetaDataAnnotation(&object.ObjectMeta, annotationUninstall, string(text))
 	return changed
 }
 
-// decideOn is decide, subject to an uninstallRequest on object. It puts its response there, and reports whether that must be stored.
+// decideOn makes a scaling decision, and honors an uninstall request on the ConfigMap object. It puts the response in the object's
+// annotation, and reports whether that has changed and must be stored.
 func decideOn(object *v1.ConfigMap, policy Policy, o observation) (p plan, responded bool) {
 	request := uninstallRequestOf(object, o.now)
 	if request == nil {
@@ -75,13 +76,15 @@ func decideOn(object *v1.ConfigMap, policy Policy, o observation) (p plan, respo
 	return p, request.annotate(object)
 }
 
-// decideUninstall decides for a pool that needs no machine and waits for none. Everything that protects a machine still applies.
+// decideUninstall makes a scaling decision with the pool's size limits, IdleTime and JoinTimeout at zero. Deletion protections still apply.
 func decideUninstall(policy Policy, o observation) plan {
 	policy.Min, policy.Max, policy.IdleTime, policy.JoinTimeout = 0, 0, 0, 0
-	policy.ConsolidateAfter = 0 // without the minimum and the pending pods, a consolidation would evict pods that should stay
+	// Consolidation is off: with the minimum size and the Pending pods ignored, it would evict pods that should stay.
+	policy.ConsolidateAfter = 0
 	o.pending = nil
 	p := decide(policy, o)
-	// A boot that was cut short is no failure, and must neither raise an alert nor delay the next machine if the pool stays.
+	// A boot that the uninstall interrupts is not a failure. It must neither raise an alert nor, if the uninstall is
+	// aborted, cause a backoff.
 	p.joinFailures, p.state.Create = 0, o.state.Create
 	return p
 }
@@ -104,7 +107,8 @@ func respondToUninstall(p plan, members map[string]member) *uninstallResponse {
 	return response
 }
 
-// deletedMachines returns the machines for which a call of delete has succeeded that cannot have missed them. previous may be nil.
+// deletedMachines returns the machines that are certainly deleted: the driver's delete succeeded when no delayed creation could still
+// produce them. previous is the last response, or nil.
 func deletedMachines(p plan, o observation, previous *uninstallResponse) (names []string) {
 	for _, name := range slices.Sorted(maps.Keys(p.state.Machines)) {
 		m := p.state.Machines[name]
@@ -117,7 +121,8 @@ func deletedMachines(p plan, o observation, previous *uninstallResponse) (names 
 	return names
 }
 
-// uninstallBlocker returns why a machine stays however long an uninstall waits, or "". Terminating pods are worth waiting for.
+// uninstallBlocker returns a message about the pods that keep a machine from being deleted in an uninstall, or "". It ignores terminating
+// pods, for which the uninstall waits.
 func (m member) uninstallBlocker() string {
 	var pods []string
 	for _, pod := range reschedulablePods(m) {

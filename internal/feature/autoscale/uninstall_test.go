@@ -206,7 +206,7 @@ func TestUninstallWaitsForAllPools(t *testing.T) {
 		"a read fails once":         {pools: []poolProgress{{err: errors.New("timeout")}}},
 		"reads keep failing":        {pools: []poolProgress{{err: errors.New("timeout")}}, waited: uninstallTimeout / 2, done: true, failed: true},
 	} {
-		if done, err := judgeUninstall(c.pools, c.waited, uninstallTimeout); done != c.done || (err != nil) != c.failed {
+		if done, err := uninstallResult(c.pools, c.waited, uninstallTimeout); done != c.done || (err != nil) != c.failed {
 			t.Errorf("%s: done = %v and error = %v", name, done, err)
 		}
 	}

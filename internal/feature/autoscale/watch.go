@@ -28,7 +28,7 @@ import (
 
 const unfinishedPods = "status.phase!=Succeeded,status.phase!=Failed"
 
-// These are the keys of watches.optional.
+// These are the resources without whose RBAC permissions the autoscaler still works. They are keys of watches.optional.
 const (
 	resourceNamespaces     = "namespaces"
 	resourceClaims         = "persistentvolumeclaims"
@@ -41,9 +41,9 @@ const (
 // watches caches the cluster's objects, with only the fields that decisions use.
 type watches struct {
 	pods, nodes, daemonSets cache.SharedIndexInformer
-	// optional holds, by resource, the watches that the RBAC permissions of an older autoscaler lack. Scaling continues without them.
+	// optional holds, by resource, the informers that the RBAC rules of an older release do not permit. Scaling continues without them.
 	optional map[string]cache.SharedIndexInformer
-	// disruptions has those of them that only consolidation needs.
+	// disruptions holds the optional informers that only consolidation needs.
 	disruptions map[string]cache.SharedIndexInformer
 	// wake signals that a pod has become unschedulable.
 	wake chan struct{}
@@ -70,7 +70,7 @@ func newInformer[L runtime.Object](client kubernetes.Interface, resource lister[
 	}, client), example, 0, nil)
 }
 
-// startWatches runs the watches in running until ctx is canceled, and returns when they have synced.
+// startWatches starts the informers in the WaitGroup running, and returns when they have synced. They stop when ctx is canceled.
 func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*watches, error) {
 	core := o.Client.CoreV1()
 	w := &watches{
@@ -109,7 +109,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*wat
 			w.lastBusy.Store(old.Spec.NodeName, o.Clock.Now())
 		}
 	}
-	// This call and SetTransform fail only on an informer that has started.
+	// AddEventHandler and SetTransform fail only on an informer that has started.
 	_, _ = w.pods.AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc: func(pod any) { changed(nil, pod) }, UpdateFunc: changed, DeleteFunc: func(pod any) { changed(pod, nil) },
 	})
@@ -137,7 +137,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*wat
 func whenForbidden(informer cache.SharedIndexInformer) <-chan struct{} {
 	forbidden := make(chan struct{})
 	signal := sync.OnceFunc(func() { close(forbidden) })
-	// This call fails only on an informer that has started.
+	// Setting the error handler fails only on an informer that has started.
 	_ = informer.SetWatchErrorHandlerWithContext(func(ctx context.Context, r *cache.Reflector, err error) {
 		if apierrors.IsForbidden(err) {
 			signal()

@@ -24,7 +24,7 @@ func disruptionInformers(client kubernetes.Interface) map[string]cache.SharedInd
 	}
 }
 
-// stripController turns the three kinds of controllers into one, and returns other objects unchanged.
+// stripController converts a ReplicaSet, StatefulSet or ReplicationController to the type controller, and returns other objects unchanged.
 func stripController(object any) any {
 	convert := func(m *metav1.ObjectMeta, desired *int32, available int32) *controller {
 		return &controller{
@@ -54,7 +54,8 @@ func stripController(object any) any {
 	return object
 }
 
-// isUpdating reports whether a StatefulSet is in a rollout. Its revisions stay different after one with a partition or with OnDelete.
+// isUpdating reports whether a StatefulSet is in a rollout. It also checks the replica counts, because currentRevision and updateRevision
+// stay different after a rollout with a partition or with OnDelete.
 func isUpdating(set *appsv1.StatefulSet) bool {
 	if set.Status.CurrentRevision == set.Status.UpdateRevision {
 		return false

@@ -10,10 +10,12 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// maxEndedPods exceeds the number of pods that end in a pool between two steps.
+// maxEndedPods limits how many terminated pods are remembered. It exceeds the number that terminate in a pool between
+// two scaling decisions.
 const maxEndedPods = 1000
 
-// endedPods remembers the last pods with claims that have ended, because a short pod can write to a local volume between two steps.
+// endedPods remembers recently terminated pods with PVCs, because a short-lived pod can write to a local volume between
+// two scaling decisions.
 type endedPods struct {
 	mu   sync.Mutex
 	pods []*v1.Pod
@@ -31,7 +33,7 @@ func (e *endedPods) add(pod *v1.Pod) {
 	e.pods = append(e.pods, pod)
 }
 
-// on returns the pods of node, which may be nil, but not those of an earlier Node with its name.
+// on returns the recently terminated pods of node, which may be nil. It omits those of an earlier Node with the same name.
 func (e *endedPods) on(node *v1.Node) (pods []*v1.Pod) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

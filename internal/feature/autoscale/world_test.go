@@ -247,7 +247,7 @@ func (w *world) observe() observation {
 				o.cordoned = append(o.cordoned, name)
 			}
 			if w.now.Before(m.claimLost) {
-				o.unexplained = o.unexplained || len(w.podsOn(name)) > 0
+				o.podsOnUnclaimedNode = o.podsOnUnclaimedNode || len(w.podsOn(name)) > 0
 			} else {
 				view.named, view.awaited = true, m.awaited
 				view.claims, view.absent, view.node, view.pods = []claim{{id: name}}, !w.connected(m), w.nodeOf(name), w.podsOn(name)

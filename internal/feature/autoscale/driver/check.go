@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 )
 
-// CheckPool is the pool of Check's machine, which keeps it apart from the machines of real pools.
+// CheckPool is the pool name under which Check creates its test machine, to keep it apart from the machines of real pools.
 const CheckPool = "tombolo-check"
 
 const (
@@ -71,13 +71,13 @@ func Check(ctx context.Context, path string, timeout time.Duration, out io.Write
 	return passed
 }
 
-// awaitList repeats list for at most timeout, until it prints exactly want.
+// awaitList polls the driver's list command until it prints exactly want, for at most timeout.
 func (d Driver) awaitList(ctx context.Context, timeout time.Duration, want ...string) error {
 	var got []string
 	err := wait.PollUntilContextTimeout(ctx, listPeriod, timeout, true, func(context.Context) (_ bool, err error) {
-		got, err = d.List(ctx) // a call has its own timeout
+		got, err = d.List(ctx) // List has its own timeout, so the poll's deadline does not apply
 		if err != nil {
-			return false, errors.New(err.Error()) // not wrapped, because a call's timeout is not the wait's
+			return false, errors.New(err.Error()) // not wrapped, so that a timeout of List is not mistaken for that of the poll
 		}
 		return slices.Equal(got, want), nil
 	})
@@ -87,7 +87,8 @@ func (d Driver) awaitList(ctx context.Context, timeout time.Duration, want ...st
 	return err
 }
 
-// checkOtherPool accepts a failed list, because a driver may serve only the pools that it was set up for.
+// checkOtherPool verifies that the driver does not list the machine under another pool name. A failed list passes, because a driver may
+// serve only the pools that it was set up for.
 func (d Driver) checkOtherPool(ctx context.Context, name string) error {
 	d.Pool += "-other"
 	if names, _ := d.List(ctx); slices.Contains(names, name) {

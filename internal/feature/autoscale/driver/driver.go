@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
-// Protocol is the value of TOMBOLO_DRIVER_PROTOCOL.
+// Protocol is the version of the driver protocol, which a driver receives in TOMBOLO_DRIVER_PROTOCOL.
 const Protocol = "1"
 
 // Driver runs a driver executable with this process's environment. It is safe for concurrent use. Its errors are single printable
@@ -23,11 +23,11 @@ const Protocol = "1"
 // timed out wraps context.DeadlineExceeded.
 type Driver struct {
 	Path string
-	// Pool is the value of TOMBOLO_POOL.
+	// Pool is the tag of the pool's machines, which the driver receives in TOMBOLO_POOL.
 	Pool string
 	// Timeout limits each call. It must be positive.
 	Timeout time.Duration
-	// Warn, if set, receives the warnings of a successful call, in the form of an error's message.
+	// Warn, if set, receives the warnings that a successful driver call printed, as one redacted line.
 	Warn func(message string)
 }
 
@@ -67,7 +67,7 @@ func (d Driver) call(ctx context.Context, stdin string, args ...string) (*output
 	return out, nil
 }
 
-// names parses the output of list.
+// names parses the output of the driver's list command, which has one machine name per line.
 func (o *output) names() ([]string, error) {
 	switch {
 	case o.stdout.truncated:

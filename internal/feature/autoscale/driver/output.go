@@ -14,11 +14,11 @@ import (
 
 const (
 	maxOutputBytes = 1 << 20
-	// maxStderrExcerpt leaves room for other text in an event's message of 1 KiB.
+	// maxStderrExcerpt limits the bytes of the driver's stderr in an error, to leave room for other text in an event message of 1 KiB.
 	maxStderrExcerpt = 600
 )
 
-// output is what one call wrote.
+// output holds the stdout and stderr of one driver call.
 type output struct {
 	stdout, stderr boundedBuffer
 	// unclosed is set if a stream was still open after the driver had exited.

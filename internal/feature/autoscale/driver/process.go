@@ -33,7 +33,7 @@ func (d Driver) run(ctx context.Context, stdin string, args []string, out *outpu
 	defer stopWatchdog()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: group}
 	cmd.Cancel = func() error {
-		_ = cmd.Process.Kill() // the driver may have left the group
+		_ = cmd.Process.Kill() // the driver may have left its process group
 		return syscall.Kill(-cmp.Or(group, cmd.Process.Pid), syscall.SIGKILL)
 	}
 	err = cmd.Run()
@@ -62,7 +62,7 @@ func (d Driver) run(ctx context.Context, stdin string, args []string, out *outpu
 func startWatchdog() (group int, stop func(), err error) {
 	cmd := exec.Command("/bin/sh", "-c", `trap '' HUP INT TERM; read -r _; kill -s KILL 0`)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if _, err := cmd.StdinPipe(); err != nil { // stays open until Wait
+	if _, err := cmd.StdinPipe(); err != nil { // the pipe stays open until Wait or this process's death
 		return 0, nil, err
 	}
 	if err := cmd.Start(); errors.Is(err, fs.ErrNotExist) {
@@ -77,7 +77,7 @@ func startWatchdog() (group int, stop func(), err error) {
 	}, nil
 }
 
-// reapGroup collects the killed orphans of a group, which become children of this process if it is a container's first.
+// reapGroup reaps the killed orphans of a process group, which become children of this process if it is PID 1 of a container.
 func reapGroup(group int) {
 	for {
 		if _, err := syscall.Wait4(-group, nil, 0, nil); err != nil && !errors.Is(err, syscall.EINTR) {

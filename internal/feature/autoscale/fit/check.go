@@ -58,7 +58,8 @@ type query struct {
 	*pod
 	cluster   *Cluster
 	placement *placement
-	// volumes and rules are computed, and prepared is set, when the first node has passed the cheaper filters.
+	// volumes and rules are the pod's volume and inter-pod constraints. They are computed lazily, which sets prepared, when the first node
+	// passes the cheaper filters.
 	volumes  []volumeRule
 	rules    []rule
 	prepared bool
@@ -79,9 +80,10 @@ const (
 	byPods
 )
 
-// filter returns the filter that rejects a node, and the position of the request, port or rule at fault. It formats no message.
+// filter runs the scheduler filters on a node. It returns the first that fails, and the index of the resource request, port or rule at
+// fault. It formats no message.
 func (q *query) filter(n *node) (outcome, int) {
-	if q.placement.on(n) != judged {
+	if q.placement.on(n) != evaluated {
 		return byPlacement, 0
 	}
 	if i := n.lacks(q.requests); i >= 0 {

@@ -24,7 +24,7 @@ type Cluster struct {
 	// nodes has the current nodes by name. all has every node that was ever added, by its index.
 	nodes map[string]*node
 	all   []*node
-	// These cache what is derived from the inputs. Undo leaves them alone.
+	// The following fields cache data that is derived from the API objects. Undo does not remove their entries.
 	knownNodes map[*v1.Node]*node
 	knownPods  map[*v1.Pod]*pod
 	placements map[string]*placement
@@ -33,7 +33,7 @@ type Cluster struct {
 
 	groups  *groups
 	storage *storage
-	// journal has the inverse of each change.
+	// journal is the undo log: it holds a function that reverts each change to the Cluster.
 	journal []func()
 }
 
@@ -174,7 +174,7 @@ func (c *Cluster) unbind(p *pod, n *node) {
 	c.account(p, n, -1)
 }
 
-// account adds a pod to the sums, or with a delta of -1 subtracts it.
+// account adds a pod to the node's requested resources and to the affinity and PVC counters. With a delta of -1, it subtracts the pod.
 func (c *Cluster) account(p *pod, n *node, delta int) {
 	for _, a := range p.requests {
 		n.requested.add(a.index, int64(delta)*a.value)
@@ -182,11 +182,11 @@ func (c *Cluster) account(p *pod, n *node, delta int) {
 	for _, g := range p.memberOf {
 		g.members.add(n, delta)
 	}
-	for _, t := range p.repels {
-		t.group.repellers.in(t.topology).add(n, delta)
+	for _, t := range p.requiredAntiTerms {
+		t.group.requiredAntiPods.in(t.topology).add(n, delta)
 	}
-	for _, t := range p.avoids {
-		t.group.avoiders.in(t.topology).add(n, delta)
+	for _, t := range p.preferredAntiTerms {
+		t.group.preferredAntiPods.in(t.topology).add(n, delta)
 	}
 	c.storage.account(p.Pod, delta)
 }

@@ -14,14 +14,14 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 )
 
-// group is the set of the pods that match all of some affinity terms.
+// group is the set of pods that match every term in a list of pod affinity terms.
 type group struct {
 	selectors []selector
 	// liveOnly excludes terminating pods, which topology spread does not count.
 	liveOnly bool
 	members  tally
-	// repellers counts the pods that have a required anti-affinity to the group, and avoiders those with a preferred one.
-	repellers, avoiders topologyTallies
+	// requiredAntiPods counts the pods that have a required anti-affinity to the group, and preferredAntiPods those with a preferred one.
+	requiredAntiPods, preferredAntiPods topologyTallies
 }
 
 type topologyTallies []topologyTally
@@ -63,14 +63,16 @@ type selector struct {
 	namespaceSelector, pod labels.Selector
 }
 
-// label is a key of the index. The pod's namespace is indexed as the value of the empty key, and every pod under the zero label.
+// label is a key of the index of pods by label. A pod's namespace is indexed as a label with an empty key, and every
+// pod is also indexed under the zero value.
 type label struct{ key, value string }
 
-// groups keeps each pod's memberOf current as pods and groups become known.
+// groups matches pods against affinity selectors incrementally, and records each pod's matches in pod.memberOf.
 type groups struct {
 	namespaces map[string]labels.Set
 	byTerms    map[string]*group
-	// pods has each pod under all its labels. anchored has each group under some labels, of which every member has exactly one.
+	// pods indexes each pod under all its labels. anchored indexes each selector group under a set of labels of which every matching pod has
+	// exactly one, so that a new pod is compared with few groups.
 	pods     map[label][]*pod
 	anchored map[label][]*group
 }
@@ -122,7 +124,7 @@ func (gs *groups) get(namespace string, liveOnly bool, terms ...v1.PodAffinityTe
 	key := strconv.AppendBool([]byte(namespace+"/"), liveOnly)
 	for _, t := range terms {
 		t.TopologyKey = ""
-		encoded, _ := t.Marshal() // it never fails, and sorts maps
+		encoded, _ := t.Marshal() // Marshal never fails, and its output is deterministic
 		key = append(append(key, '/'), encoded...)
 	}
 	if g := gs.byTerms[string(key)]; g != nil {
@@ -157,7 +159,7 @@ func parse(s *metav1.LabelSelector) labels.Selector {
 	return parsed
 }
 
-// anchor returns the least used labels of which every pod that s matches has exactly one.
+// anchor returns the labels under which to index a selector: the least used set of labels of which every matching pod has exactly one.
 func (gs *groups) anchor(s selector) []label {
 	requirements, selectable := s.pod.Requirements()
 	if !selectable {

@@ -17,11 +17,11 @@ type placement struct {
 	byNode      []verdict
 }
 
-// verdict is a set of flags.
+// verdict is a bit set of the reasons for which a node rejects a pod: a cordon, a taint or node affinity. Zero means not yet evaluated.
 type verdict uint8
 
 const (
-	judged verdict = 1 << iota
+	evaluated verdict = 1 << iota
 	cordoned
 	tainted
 	unselected
@@ -32,7 +32,7 @@ func (c *Cluster) placement(pod *v1.Pod) *placement {
 	if a := pod.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		spec.Affinity = &v1.Affinity{NodeAffinity: a.NodeAffinity}
 	}
-	key, _ := spec.Marshal() // it never fails, and sorts maps
+	key, _ := spec.Marshal() // Marshal never fails, and its output is deterministic
 	p := c.placements[string(key)]
 	if p == nil {
 		p = &placement{affinity: nodeaffinity.GetRequiredNodeAffinity(pod), tolerations: pod.Spec.Tolerations}
@@ -46,13 +46,13 @@ func (p *placement) on(n *node) verdict {
 		p.byNode = append(p.byNode, 0)
 	}
 	if p.byNode[n.index] == 0 {
-		p.byNode[n.index] = p.judge(n.Node)
+		p.byNode[n.index] = p.evaluate(n.Node)
 	}
 	return p.byNode[n.index]
 }
 
-func (p *placement) judge(n *v1.Node) verdict {
-	v := judged
+func (p *placement) evaluate(n *v1.Node) verdict {
+	v := evaluated
 	cordon := &v1.Taint{Key: v1.TaintNodeUnschedulable, Effect: v1.TaintEffectNoSchedule}
 	if n.Spec.Unschedulable && !corev1helpers.TolerationsTolerateTaint(klog.Logger{}, p.tolerations, cordon, true) {
 		v |= cordoned

@@ -10,18 +10,18 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// pod is a pod with what the filters derive from it.
+// pod is a Pod with the precomputed data that the scheduler filters need.
 type pod struct {
 	*v1.Pod
 	requests []amount
 	ports    []v1.ContainerPort
-	// memberOf has the groups that select the pod. repels has its required anti-affinity terms, and avoids its preferred ones.
-	memberOf       []*group
-	repels, avoids []term
-	nodes          []*node
+	// memberOf holds the selector groups that match the pod. requiredAntiTerms and preferredAntiTerms hold its pod anti-affinity terms.
+	memberOf                              []*group
+	requiredAntiTerms, preferredAntiTerms []term
+	nodes                                 []*node
 }
 
-// term is a group of pods within the domains of a topology.
+// term is a compiled pod anti-affinity term: the pods that it selects, and its topology key.
 type term struct {
 	group    *group
 	topology *topology
@@ -36,11 +36,11 @@ func (c *Cluster) pod(object *v1.Pod) *pod {
 	c.groups.addPod(p)
 	if a := object.Spec.Affinity; a != nil && a.PodAntiAffinity != nil {
 		for _, t := range a.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
-			p.repels = append(p.repels, term{c.groups.get(object.Namespace, false, t), c.topology(t.TopologyKey)})
+			p.requiredAntiTerms = append(p.requiredAntiTerms, term{c.groups.get(object.Namespace, false, t), c.topology(t.TopologyKey)})
 		}
 		for _, weighted := range a.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution {
 			t := weighted.PodAffinityTerm
-			p.avoids = append(p.avoids, term{c.groups.get(object.Namespace, false, t), c.topology(t.TopologyKey)})
+			p.preferredAntiTerms = append(p.preferredAntiTerms, term{c.groups.get(object.Namespace, false, t), c.topology(t.TopologyKey)})
 		}
 	}
 	return p

@@ -13,7 +13,8 @@ import (
 // Preferences are scheduling preferences that concern one pod.
 type Preferences []preference
 
-// preference returns a test for the nodes that satisfy it. The test is valid until the Cluster changes.
+// preference is one soft scheduling constraint. It returns a predicate for the nodes that satisfy it, which is valid
+// until the Cluster changes.
 type preference func() func(*node) bool
 
 // Held returns the preferences that a pod's current node satisfies: the pod's preferred node affinity, pod affinity and anti-affinity,
@@ -41,8 +42,8 @@ func (c *Cluster) Satisfying(preferences Preferences, nodes []string) []string {
 	return nodes
 }
 
-// nodePreferences has one preference for each term. A node with a higher score than the current one satisfies all of them, because
-// weights rank alternatives.
+// nodePreferences returns one preference per term of the pod's preferred node affinity. A node with a higher total score than the current
+// one satisfies all of them, because weights rank alternatives.
 func nodePreferences(p *pod, current *node) (preferences Preferences) {
 	if p.Spec.Affinity == nil || p.Spec.Affinity.NodeAffinity == nil {
 		return nil
@@ -54,7 +55,7 @@ func nodePreferences(p *pod, current *node) (preferences Preferences) {
 	}
 	score := all.Score(current.Node)
 	for i := range terms {
-		one, _ := nodeaffinity.NewPreferredSchedulingTerms(terms[i : i+1]) // all terms are valid
+		one, _ := nodeaffinity.NewPreferredSchedulingTerms(terms[i : i+1]) // cannot fail, because all terms were parsed above
 		admits := func(n *node) bool { return one.Score(n.Node) > 0 || all.Score(n.Node) > score }
 		preferences = append(preferences, func() func(*node) bool { return admits })
 	}
@@ -62,16 +63,16 @@ func nodePreferences(p *pod, current *node) (preferences Preferences) {
 }
 
 func (c *Cluster) podPreferences(p *pod) (preferences Preferences) {
-	for _, t := range p.avoids {
+	for _, t := range p.preferredAntiTerms {
 		preferences = append(preferences, func() func(*node) bool {
 			r := c.newRule("", t.topology.key, t.group.members)
 			return r.admits
 		})
 	}
 	for _, g := range p.memberOf {
-		for i := range g.avoiders {
+		for i := range g.preferredAntiPods {
 			preferences = append(preferences, func() func(*node) bool {
-				r := c.newRule("", g.avoiders[i].topology.key, g.avoiders[i].pods)
+				r := c.newRule("", g.preferredAntiPods[i].topology.key, g.preferredAntiPods[i].pods)
 				return r.admits
 			})
 		}

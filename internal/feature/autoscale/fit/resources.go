@@ -14,11 +14,12 @@ import (
 	resourcehelpers "k8s.io/component-helpers/resource"
 )
 
-// Requests returns what the scheduler reserves for a pod, including one of the resource pods. The quantities may share memory with the pod.
+// Requests returns the resources that the scheduler reserves for a pod, including pods=1. The quantities may share memory with the pod.
 func Requests(pod *v1.Pod) v1.ResourceList {
 	requests, spec, started := v1.ResourceList{}, &pod.Spec, len(pod.Status.ContainerStatuses) > 0
 	if len(spec.Containers) == 1 && len(spec.InitContainers)+len(spec.Overhead) == 0 && spec.Resources == nil && !started {
-		maps.Copy(requests, spec.Containers[0].Resources.Requests) // a fast path for the pods in a stripped cache
+		// This fast path covers the autoscaler's cached pods, whose containers are merged into one.
+		maps.Copy(requests, spec.Containers[0].Resources.Requests)
 	} else {
 		requests = resourcehelpers.PodRequests(pod, resourcehelpers.PodResourcesOptions{UseStatusResources: started})
 	}
@@ -38,7 +39,7 @@ func (e *ShortageError) Error() string {
 	return fmt.Sprintf("the pod requests %s=%s, but the node has %s left", e.Resource, &e.Requested, &e.Free)
 }
 
-// resourceIndex numbers the resources, so that a node's amounts are a slice.
+// resourceIndex assigns an index to each resource name, so that a node's quantities can be stored in a slice.
 type resourceIndex map[v1.ResourceName]int
 
 // amount is a quantity in millicores for cpu, and otherwise in whole units.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// topology numbers the values of a node label, which are its domains.
+// topology assigns an index to each topology domain, that is, to each value of one node label.
 type topology struct {
 	key     string
 	domains map[string]int
@@ -41,14 +41,15 @@ func (c *Cluster) topology(key string) *topology {
 	return t
 }
 
-// rule admits the nodes whose domain has between least and most pods of some kind.
+// rule is an affinity, anti-affinity or spread constraint. It admits a node if the number of matching pods in the
+// node's topology domain is within [least, most].
 type rule struct {
 	// kind names the rule in messages.
 	kind        string
 	topology    *topology
 	counts      []int
 	least, most int
-	// needsLabel rejects the nodes that are in no domain.
+	// needsLabel makes the rule reject the nodes that lack the topology label.
 	needsLabel bool
 }
 
@@ -60,7 +61,7 @@ func (r *rule) admits(n *node) bool {
 	return r.least <= r.counts[domain] && r.counts[domain] <= r.most
 }
 
-// newRule returns a rule that counts pods, and admits only the domains without any.
+// newRule returns a rule that admits only the topology domains that have none of the given pods, as anti-affinity does.
 func (c *Cluster) newRule(kind, key string, pods tally) rule {
 	t := c.topology(key)
 	r := rule{kind: kind, topology: t, counts: make([]int, len(t.domains))}
@@ -74,15 +75,16 @@ func (c *Cluster) rules(p *pod) []rule {
 }
 
 func (c *Cluster) antiAffinityRules(p *pod) (rules []rule) {
-	for _, t := range p.repels {
+	for _, t := range p.requiredAntiTerms {
 		if len(t.group.members) > 0 {
 			rules = append(rules, c.newRule("the pod's anti-affinity", t.topology.key, t.group.members))
 		}
 	}
-	// One rule per topology keeps the check of a node short, however many groups the pod is in.
+	// Other pods' anti-affinity terms are merged into one rule per topology key, so that a node check stays fast however
+	// many select this pod.
 	first := len(rules)
 	for _, g := range p.memberOf {
-		for _, r := range g.repellers {
+		for _, r := range g.requiredAntiPods {
 			if len(r.pods) == 0 {
 				continue
 			}
@@ -105,8 +107,8 @@ func (r *rule) count(pods tally) {
 	}
 }
 
-// affinityRules follows the scheduler: only a pod that matches all terms counts for any, and the first pod of a group that attracts
-// itself may run in every domain.
+// affinityRules returns the rules for a pod's required pod affinity. As in the scheduler, only pods that match all terms count, and a pod
+// that matches its own terms may run in any domain if no other pod matches yet.
 func (c *Cluster) affinityRules(p *pod) (rules []rule) {
 	a := p.Spec.Affinity
 	if a == nil || a.PodAffinity == nil || len(a.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution) == 0 {
@@ -190,7 +192,8 @@ func (c *Cluster) eligible(p *pod, constraint v1.TopologySpreadConstraint, all [
 	return eligible
 }
 
-// globalMinimum returns the smallest count of an eligible domain, or 0 if there are too few of those.
+// globalMinimum returns the smallest number of matching pods in an eligible topology domain, or 0 if there are fewer
+// than minDomains domains.
 func (r *rule) globalMinimum(eligible []bool, minDomains *int32) int {
 	least, domains, seen := math.MaxInt, 0, make([]bool, len(r.counts))
 	for i, ok := range eligible {

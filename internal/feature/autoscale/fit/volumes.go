@@ -24,9 +24,9 @@ type storage struct {
 	volumes      map[string]*v1.PersistentVolume
 	classes      map[string]*storagev1.StorageClass
 	defaultClass string
-	// unbound has, by class, the volumes that a claim may yet get.
+	// unbound holds the Available PersistentVolumes by StorageClass.
 	unbound map[string][]*v1.PersistentVolume
-	// users counts the pods on nodes by the claims that they name.
+	// users counts, for each PVC, the placed pods that use it.
 	users map[types.NamespacedName]int
 }
 
@@ -50,7 +50,7 @@ func newStorage(o Objects) *storage {
 	}
 	for _, class := range o.StorageClasses {
 		s.classes[class.Name] = class
-		// Of several defaults, the API server uses the newest.
+		// Of several default StorageClasses, the API server uses the newest.
 		previous := s.classes[s.defaultClass]
 		if class.Annotations[AnnotationDefaultClass] == "true" && (previous == nil || previous.CreationTimestamp.Before(&class.CreationTimestamp)) {
 			s.defaultClass = class.Name
@@ -67,13 +67,13 @@ func (s *storage) account(pod *v1.Pod, delta int) {
 	}
 }
 
-// volumeRule admits the nodes that can use one volume of a pod. err is the reason for the others.
+// volumeRule admits the nodes that can use one volume of a pod. err explains the rejection of any other node.
 type volumeRule struct {
 	admits func(*v1.Node) bool
 	err    error
 }
 
-func nowhere(format string, args ...any) volumeRule {
+func rejectAll(format string, args ...any) volumeRule {
 	return volumeRule{func(*v1.Node) bool { return false }, fmt.Errorf(format, args...)}
 }
 
@@ -94,7 +94,7 @@ func (s *storage) ephemeralRule(pod *v1.Pod, volume *v1.Volume) volumeRule {
 	if pod.Spec.NodeName == "" {
 		claim := s.claims[types.NamespacedName{Namespace: pod.Namespace, Name: name}]
 		if claim != nil && ephemeral.VolumeIsForPod(pod, claim) != nil {
-			return nowhere("the claim %s of the pod's ephemeral volume belongs to another pod", name)
+			return rejectAll("the claim %s of the pod's ephemeral volume belongs to another pod", name)
 		}
 		return s.claimRule(pod.Namespace, name)
 	}
@@ -113,17 +113,17 @@ func (s *storage) claimRule(namespace, name string) volumeRule {
 	claim := s.claims[key]
 	switch {
 	case claim == nil:
-		return nowhere("the pod's claim %s does not exist", name)
+		return rejectAll("the pod's claim %s does not exist", name)
 	case claim.DeletionTimestamp != nil:
-		return nowhere("the pod's claim %s is being deleted", name)
+		return rejectAll("the pod's claim %s is being deleted", name)
 	case s.users[key] > 0 && slices.Contains(claim.Spec.AccessModes, v1.ReadWriteOncePod):
-		return nowhere("another pod uses the pod's claim %s, which is ReadWriteOncePod", name)
+		return rejectAll("another pod uses the pod's claim %s, which is ReadWriteOncePod", name)
 	case claim.Spec.VolumeName != "":
 		return s.boundRule(claim)
 	}
 	class := s.classes[volumehelpers.GetPersistentVolumeClaimClass(claim)]
 	if class != nil && (class.VolumeBindingMode == nil || *class.VolumeBindingMode == storagev1.VolumeBindingImmediate) {
-		return nowhere("the pod's claim %s is not bound, and its StorageClass %s does not wait for a node", name, class.Name)
+		return rejectAll("the pod's claim %s is not bound, and its StorageClass %s does not wait for a node", name, class.Name)
 	}
 	if selected := claim.Annotations[volumehelpers.AnnSelectedNode]; selected != "" && class != nil {
 		return volumeRule{
@@ -138,15 +138,17 @@ func (s *storage) boundRule(claim *v1.PersistentVolumeClaim) volumeRule {
 	volume := s.volumes[claim.Spec.VolumeName]
 	switch {
 	case volume == nil:
-		return nowhere("the volume %s of the pod's claim %s does not exist", claim.Spec.VolumeName, claim.Name)
+		return rejectAll("the volume %s of the pod's claim %s does not exist", claim.Spec.VolumeName, claim.Name)
 	case claim.Status.Phase != v1.ClaimBound:
-		return nowhere("the pod's claim %s is not bound to its volume %s", claim.Name, volume.Name)
+		return rejectAll("the pod's claim %s is not bound to its volume %s", claim.Name, volume.Name)
 	}
-	return volumeRule{reach(volume), fmt.Errorf("the node affinity of the pod's volume %s does not match the node's labels", volume.Name)}
+	err := fmt.Errorf("the node affinity of the pod's volume %s does not match the node's labels", volume.Name)
+	return volumeRule{volumeNodeFilter(volume), err}
 }
 
-// reach returns a test for the nodes that can use a volume. As in the scheduler, only their labels count, and not their names.
-func reach(volume *v1.PersistentVolume) func(*v1.Node) bool {
+// volumeNodeFilter returns a predicate for the nodes that match a volume's node affinity. As in the scheduler, only
+// their labels count, and not their names.
+func volumeNodeFilter(volume *v1.PersistentVolume) func(*v1.Node) bool {
 	if volume.Spec.NodeAffinity == nil || volume.Spec.NodeAffinity.Required == nil {
 		return func(*v1.Node) bool { return true }
 	}
@@ -164,9 +166,9 @@ func (s *storage) newVolumeRule(claim *v1.PersistentVolumeClaim) volumeRule {
 	class := s.classes[name]
 	switch {
 	case name == "":
-		return nowhere("the pod's claim %s is not bound, and has no StorageClass", claim.Name)
+		return rejectAll("the pod's claim %s is not bound, and has no StorageClass", claim.Name)
 	case class == nil:
-		return nowhere("the StorageClass %s of the pod's claim %s does not exist", name, claim.Name)
+		return rejectAll("the StorageClass %s of the pod's claim %s does not exist", name, claim.Name)
 	}
 	provisions := class.Provisioner != "" && class.Provisioner != volumehelpers.NotSupportedProvisioner
 	err := fmt.Errorf("no volume of the StorageClass %s is available to the pod's claim %s on the node", name, claim.Name)

@@ -27,7 +27,8 @@ const (
 	StateKey = "state"
 	// StateVersion is the version of the state's format.
 	StateVersion = "1"
-	// leaderTimeout is several times the duration of the leader's Lease, because the reader's clock may differ.
+	// leaderTimeout is how long after its last renewal the autoscaler's Lease counts as held. It is several times the
+	// Lease's duration, to tolerate clock skew.
 	leaderTimeout = time.Minute
 )
 

@@ -28,35 +28,38 @@ const scopeTimeout = 3 * time.Second
 
 var errScopeUnknown = fmt.Errorf("the node does not know its pod CIDRs yet: %w", errdefs.ErrUnavailable)
 
-// addressScope states which addresses the host may report. A published scope is replaced, never modified.
+// addressScope holds the CIDRs against which the node validates the pod IPs and host IPs that its host reports. It is
+// immutable once stored.
 type addressScope struct {
 	// known is false until the node has learned which pod network the host has, and has its pod CIDRs.
 	known bool
-	// hostAssigns is set if the node has no say in the pod CIDRs: the host has its own CNI, or the node may not claim any.
+	// hostAssigns is set if the host chooses the pod CIDRs, because it has its own CNI or the node may not claim any. builtIn is set if the
+	// host uses Tombolo's built-in pod network.
 	hostAssigns, builtIn bool
 	// own are the node's pod CIDRs, and installed those that the host reports. They differ until the last pod has left the old ones.
 	own, installed []netip.Prefix
-	// retained are the parts of installed, outside own, in which the API has shown a pod of this node.
+	// retained are the blocks of the host's former pod CIDRs whose IPs stay valid, because the API has shown a pod of this node in them.
 	retained []netip.Prefix
-	// peers are the pod CIDRs of other Tombolo nodes, and machines those of ordinary nodes. Both need the watch on Nodes.
-	peers, machines []netip.Prefix
+	// peers are the pod CIDRs of other Tombolo nodes, and ordinaryNodes those of kubelet nodes. Both are empty unless Nodes are watched.
+	peers, ordinaryNodes []netip.Prefix
 }
 
-// scopeTracker publishes the addressScope, and checks the addresses that the host reports against it.
+// scopeTracker validates the pod IPs and host IPs that the host reports, and keeps the CIDRs for that (addressScope) current.
 type scopeTracker struct {
 	settings    *Settings
 	nodeName    string
 	pods        func() []*v1.Pod
 	podsVersion func() uint64
 	clock       clock.Clock
-	// recheck repeats the checks of all addresses.
+	// recheck requests a new validation of all pod IPs and host IPs.
 	recheck func()
 
-	// rejectedBy is the last scope that rejected an address, and scoped is closed once a scope is known.
+	// scope is the current set of valid CIDRs, and rejectedBy the last set that rejected an address. scoped is closed
+	// once the node knows its pod CIDRs.
 	scope, rejectedBy atomic.Pointer[addressScope]
 	scoped            chan struct{}
 	markScoped        func()
-	// refreshedVersion is the version of the pods at the last refresh. It belongs to Controller.Run.
+	// refreshedVersion is the result of Options.PodsVersion at the last refresh. Only the goroutine of Controller.Run uses it.
 	refreshedVersion uint64
 }
 
@@ -92,15 +95,15 @@ func (t *scopeTracker) CheckPodIP(uid types.UID, addr netip.Addr) error {
 	return err
 }
 
-// checkPodIP calls published to learn whether the pod's status in the API already has the address. Such a pod keeps its network
-// across a restart of the node and a change of its settings.
+// checkPodIP returns why addr is not a valid pod IP, or nil. published reports whether the pod's status in the API already has the address.
+// Such a pod keeps its network across a restart of the node and a change of its settings.
 func (s *addressScope) checkPodIP(settings *Settings, addr netip.Addr, published func() bool) error {
 	switch {
 	case networkpb.Contains(s.own, addr):
 		return nil
 	case !services.Dialable(addr):
 		return errors.New("it is not a routable unicast address: check the host's CNI configuration")
-	case networkpb.Contains(s.peers, addr) || networkpb.Contains(s.machines, addr):
+	case networkpb.Contains(s.peers, addr) || networkpb.Contains(s.ordinaryNodes, addr):
 		return errors.New("it is in the pod CIDR of another node: give the host a pod CIDR of its own, and recreate the pod")
 	case !s.known:
 		if published() {
@@ -121,18 +124,18 @@ func (s *addressScope) checkPodIP(settings *Settings, addr netip.Addr, published
 	}
 }
 
-// allows reports whether the cluster owner lets the host choose an address.
+// allows reports whether --allowed-host-cidrs is unset or contains addr.
 func (s *Settings) allows(addr netip.Addr) bool {
 	return len(s.AllowedHostCIDRs) == 0 || networkpb.Contains(s.AllowedHostCIDRs, addr)
 }
 
-// reserves reports whether other nodes may claim an address.
+// reserves reports whether addr is reserved for the pod CIDRs that nodes claim: it is in --pod-network-pool, but not in --pod-cidr.
 func (s *Settings) reserves(addr netip.Addr) bool {
 	return networkpb.Contains(WholePool(s.Pool), addr) && !networkpb.Contains(s.PodCIDRs, addr)
 }
 
-// filterHostIPs returns those of the detected IPs that the host may have. Another Node's address is no reason for a rejection, because
-// a host may share its machine with a kubelet or a node process.
+// filterHostIPs returns the detected host IPs that pass validation. It accepts another Node's address, because a host may share its machine
+// with a kubelet or a node process.
 func (t *scopeTracker) filterHostIPs(detected []string) []string {
 	scope := t.scope.Load()
 	return slices.DeleteFunc(slices.Clone(detected), func(text string) bool {
@@ -145,9 +148,10 @@ func (t *scopeTracker) filterHostIPs(detected []string) []string {
 	})
 }
 
-// setPodNetwork records the outcome of a reconciliation. claimErr is why the node has no current claim, if it needs one.
+// setPodNetwork records the pod CIDRs that a reconciliation has found. claimErr is the error from claiming a pod CIDR, if any.
 func (t *scopeTracker) setPodNetwork(network hostNetwork, host *networkpb.InspectResponse, builtIn bool, claimErr error) {
-	unmanaged := len(network.ownCIDRs) == 0 && (claimErr == nil || isDenied(claimErr)) // the host can provoke the other errors
+	// Of the errors from claiming a pod CIDR, only an RBAC denial lets the host choose pod IPs, because a host can provoke the others.
+	unmanaged := len(network.ownCIDRs) == 0 && (claimErr == nil || isDenied(claimErr))
 	installed, _ := networkpb.Parse(host.GetPodCidrs()[:min(len(host.GetPodCidrs()), 2)], netip.ParsePrefix)
 	t.changeScope(func(s *addressScope) {
 		s.known, s.builtIn, s.hostAssigns, s.own, s.installed = !network.claimPending, builtIn, unmanaged, network.ownCIDRs, installed
@@ -159,7 +163,8 @@ func (t *scopeTracker) setUnmanaged() {
 	t.changeScope(func(s *addressScope) { *s = addressScope{known: true, hostAssigns: true} })
 }
 
-// changeScope publishes a scope, and repeats the checks that an earlier one failed. Only Run's goroutine calls it.
+// changeScope applies edit to a copy of the valid CIDRs, stores the copy, and has previously rejected addresses validated again. Only the
+// goroutine of Controller.Run calls it.
 func (t *scopeTracker) changeScope(edit func(*addressScope)) {
 	previous := t.scope.Load()
 	next := *previous
@@ -174,24 +179,26 @@ func (t *scopeTracker) changeScope(edit func(*addressScope)) {
 	t.recheckRejected()
 }
 
-// refresh recomputes the scope if the pods have changed. Only Run's goroutine calls it.
+// refresh recomputes the valid CIDRs if the node's pods have changed. Only the goroutine of Controller.Run calls it.
 func (t *scopeTracker) refresh() {
 	if version := t.podsVersion(); version != t.refreshedVersion {
 		t.refreshedVersion = version
 		t.changeScope(func(*addressScope) {})
 		return
 	}
-	t.recheckRejected() // a concurrent check can record its rejection after changeScope has returned
+	// A concurrent validation may have rejected an address against the old CIDRs after changeScope returned.
+	t.recheckRejected()
 }
 
-// recheckRejected repeats the checks if a scope other than the current one has rejected an address.
+// recheckRejected requests a new validation if the valid CIDRs have changed since an address was rejected.
 func (t *scopeTracker) recheckRejected() {
 	if stale := t.rejectedBy.Load(); stale != nil && stale != t.scope.Load() && t.rejectedBy.CompareAndSwap(stale, nil) {
 		t.recheck()
 	}
 }
 
-// retain returns the next value of retained. The host's word alone adds nothing, and one pod vouches for at most one block.
+// retain returns the blocks of the host's former pod CIDRs that stay valid. The host's report is not trusted: a block is added only if the
+// API shows a pod of this node in it, and each pod IP adds at most one block.
 func (s *addressScope) retain(pods func() []*v1.Pod) (retained []netip.Prefix) {
 	for _, cidr := range s.installed {
 		if s.hostAssigns || slices.Contains(s.own, cidr) {
@@ -217,18 +224,18 @@ func (s *addressScope) retain(pods func() []*v1.Pod) (retained []netip.Prefix) {
 
 // setOtherNodes records the pod CIDRs that other nodes use. A Tombolo node does not use its spec.podCIDRs.
 func (t *scopeTracker) setOtherNodes(peers []netip.Prefix, nodes []*v1.Node) {
-	var machines []netip.Prefix
+	var ordinaryNodes []netip.Prefix
 	for _, node := range nodes {
 		if node.Name != t.nodeName && !services.IsTombolo(node) {
-			cidrs, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
-			machines = append(machines, cidrs...)
+			cidrs, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates spec.podCIDRs
+			ordinaryNodes = append(ordinaryNodes, cidrs...)
 		}
 	}
-	slices.SortFunc(machines, netip.Prefix.Compare)
-	t.changeScope(func(s *addressScope) { s.peers, s.machines = peers, machines })
+	slices.SortFunc(ordinaryNodes, netip.Prefix.Compare)
+	t.changeScope(func(s *addressScope) { s.peers, s.ordinaryNodes = peers, ordinaryNodes })
 }
 
-// await waits until the scope is known, or for scopeTimeout. It fails only if ctx ends.
+// await waits until the node knows its pod CIDRs, for at most scopeTimeout. It fails only if ctx is canceled.
 func (t *scopeTracker) await(ctx context.Context) error {
 	timer := t.clock.NewTimer(scopeTimeout)
 	defer timer.Stop()

@@ -19,7 +19,7 @@ func New(o Options) (*Controller, error) {
 		return nil, err
 	}
 	c := &Controller{opts: o, dialer: NewDialer(o.PodIPs, o.Clock), signal: &changeSignal{changed: make(chan struct{}, 1)}}
-	c.opts.Previous = nil // a stopped Controller must be garbage-collected
+	c.opts.Previous = nil // lets the previous Controller be garbage-collected
 	c.dialer.statuses = o.Statuses
 	c.assembleStatus()
 	c.assembleState()
@@ -31,7 +31,7 @@ func New(o Options) (*Controller, error) {
 	return c, nil
 }
 
-// assembleStatus creates the parts that report the network's state to the engine and to the cluster.
+// assembleStatus creates the components that report the network's state to the pod lifecycle engine and to the cluster.
 func (c *Controller) assembleStatus() {
 	o := &c.opts
 	c.scope = newScopeTracker(o)

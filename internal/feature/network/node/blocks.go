@@ -18,7 +18,7 @@ var (
 	defaultIPv6Pool = netip.MustParsePrefix("fd74:6f6d:626f::/48")
 )
 
-// maxBlockBits limits the search in a huge pool to its first 65,536 blocks.
+// maxBlockBits limits the search for a free pod CIDR to the first 65,536 blocks of --pod-network-pool.
 const maxBlockBits = 16
 
 // ValidatePool checks the CIDRs of Settings.Pool.
@@ -31,7 +31,7 @@ func ValidatePool(pool []netip.Prefix) error {
 	return networkpb.ValidatePodCIDRs(pool)
 }
 
-// WholePool returns every CIDR from which a node with that pool can claim a block.
+// WholePool returns the CIDRs from which a node may claim pod CIDRs: pool, plus the default IPv6 pool if pool has no IPv6 CIDR.
 func WholePool(pool []netip.Prefix) []netip.Prefix {
 	if slices.ContainsFunc(pool, func(p netip.Prefix) bool { return p.Addr().Is6() }) {
 		return pool

@@ -23,11 +23,11 @@ type serviceChanges struct {
 	services, slices cache.SharedIndexInformer
 
 	mu sync.Mutex
-	// names is nil until the first take, which returns all Services.
+	// names holds the Services that have changed since the last call of take. It is nil before the first call, which returns all Services.
 	names map[types.NamespacedName]bool
 }
 
-// track must precede the start of the informers. It calls changed after each change.
+// track registers event handlers that record each changed Service and call changed. It must be called before the informers start.
 func (s *serviceChanges) track(changed func()) {
 	mark := func(objects ...any) {
 		s.mu.Lock()
@@ -39,7 +39,7 @@ func (s *serviceChanges) track(changed func()) {
 		}
 		changed()
 	}
-	// These calls fail only on an informer that has started or stopped.
+	// AddIndexers and AddEventHandler fail only on an informer that has started or stopped.
 	_ = s.slices.AddIndexers(cache.Indexers{byService: func(slice any) ([]string, error) { return []string{serviceOf(slice).String()}, nil }})
 	for _, informer := range []cache.SharedIndexInformer{s.services, s.slices} {
 		_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
@@ -80,7 +80,7 @@ func (s *serviceChanges) take(in *services.Input) (deleted []types.NamespacedNam
 			continue
 		}
 		in.Services = append(in.Services, service)
-		own, _ := s.slices.GetIndexer().ByIndex(byService, name.String()) // track has added the index
+		own, _ := s.slices.GetIndexer().ByIndex(byService, name.String()) // ByIndex fails only for an unregistered index
 		for _, object := range own {
 			if slice, ok := object.(*discoveryv1.EndpointSlice); ok {
 				in.Slices = append(in.Slices, slice)

@@ -31,11 +31,11 @@ import (
 // subnet of the host. The node cannot delete a Lease, so without a limit a host could use up the pool.
 const maxClaims = 2
 
-// claimPeriod is how often the node verifies that its Leases still exist.
+// claimPeriod is how often the node verifies that the Leases that reserve its pod CIDRs still exist.
 const claimPeriod = 10 * time.Minute
 
-// claim is the blocks that a Node holds. A node claims a block by creating a Lease that is named after it, which only one node can
-// do. The Lease is never renewed. The Node owns it, so deleting the Node frees the block.
+// claim holds the pod CIDRs (blocks) that are reserved for a Node. A node claims a block by creating a Lease that is named after it, which
+// only one node can do. The Lease is never renewed. The Node owns it, so deleting the Node frees the block.
 type claim struct {
 	node   types.UID
 	blocks []netip.Prefix
@@ -43,7 +43,7 @@ type claim struct {
 	inherited bool
 }
 
-// claimer keeps the Node's claim current.
+// claimer reserves the Node's pod CIDRs with Leases, and periodically verifies the reservation.
 type claimer struct {
 	settings    *Settings
 	node        func() *v1.Node
@@ -96,8 +96,9 @@ func claimBlocks(ctx context.Context, client kubernetes.Interface, node *v1.Node
 	for i, lease := range leases.Items {
 		taken[lease.Name] = &leases.Items[i]
 		if block, err := netip.ParsePrefix(lease.Annotations[networkpb.LabelPodCIDR]); err == nil && ptr.Deref(lease.Spec.HolderIdentity, "") == node.Name {
-			if held = append(held, block); !slices.ContainsFunc(subnets, block.Overlaps) {
-				current = append(current, block) // a reinstalled host gets its block back
+			held = append(held, block)
+			if !slices.ContainsFunc(subnets, block.Overlaps) {
+				current = append(current, block) // a reinstalled host gets its previous pod CIDR back
 			}
 		}
 	}
@@ -132,15 +133,16 @@ func claimBlocks(ctx context.Context, client kubernetes.Interface, node *v1.Node
 	return c, nil
 }
 
-// publishedCIDRs returns the pod CIDRs in the records of the other Nodes, because a fixed one has no Lease. A node that has no peers, or
-// may not list Nodes, finds none.
+// publishedCIDRs returns the pod CIDRs in the other Nodes' peer annotations, because a CIDR from --pod-cidr has no Lease. It returns none
+// if the settings need no watch on Nodes, or if RBAC denies listing them.
 func publishedCIDRs(ctx context.Context, client kubernetes.Interface, except string, settings *Settings) (cidrs []netip.Prefix, err error) {
 	if settings.Mode == Off || !settings.watchesNodes() {
 		return nil, nil
 	}
 	for options := (metav1.ListOptions{Limit: 500}); ; {
 		nodes, err := client.CoreV1().Nodes().List(ctx, options)
-		if err = apierr.Classify(err); isDenied(err) {
+		err = apierr.Classify(err)
+		if isDenied(err) {
 			return nil, nil
 		} else if err != nil {
 			return nil, fmt.Errorf("listing Nodes: %w", err)
@@ -151,13 +153,14 @@ func publishedCIDRs(ctx context.Context, client kubernetes.Interface, except str
 				cidrs = append(cidrs, record.PodCIDRs[:min(len(record.PodCIDRs), 2)]...)
 			}
 		}
-		if options.Continue = nodes.Continue; options.Continue == "" {
+		options.Continue = nodes.Continue
+		if options.Continue == "" {
 			return cidrs, nil
 		}
 	}
 }
 
-// claimOne returns the first block that the node holds or can claim, or an invalid prefix.
+// claimOne returns the first candidate pod CIDR whose Lease the node already holds or succeeds in creating, or else an invalid prefix.
 func (c *claim) claimOne(
 	ctx context.Context, client kubernetes.Interface, node *v1.Node, taken map[string]*coordinationv1.Lease, blocks func(func(netip.Prefix) bool),
 	mayClaim func(netip.Prefix) (bool, error),

@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// clusterWatch owns the informers, and the directory of peers that it derives from them.
+// clusterWatch owns the informers, and derives from them the directory of the other Tombolo nodes.
 type clusterWatch struct {
 	settings    *Settings
 	nodeName    string
@@ -34,18 +34,19 @@ type clusterWatch struct {
 	running     *sync.WaitGroup
 	logger      *slog.Logger
 
-	watcher *watcher // nil until watch has started it
+	watcher *watcher // nil until the informers have started
 	// peers is nil without the permission or the need to watch Nodes.
 	peers       *peer.Watch
 	peersDenied bool
-	// directory is also read by the peers' connections.
+	// directory holds the Tombolo nodes' addresses, keys and pod CIDRs. It is atomic, because connection handlers read it concurrently.
 	directory atomic.Pointer[peer.Directory]
-	// hostCIDRs is that of the last topology. filtered is what it leaves of the pods in unfiltered.
+	// hostCIDRs holds the CIDRs in which each other Tombolo node may have pod IPs. unfiltered is the last index of all pods, and
+	// filtered is that index without the pod IPs that such a node reports outside its CIDRs.
 	hostCIDRs            services.HostCIDRs
 	unfiltered, filtered *podindex.Index
 }
 
-// watch starts the informers on first use, and waits for their first lists. connected is whether the tunnels run.
+// watch starts the informers on first use, and waits for their caches to sync. connected is whether the tunnels to the host are up.
 func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	if c.watcher == nil {
 		w, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*watcher, error) {
@@ -57,7 +58,7 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 		c.start(ctx, w)
 	}
 	informers := append(c.watcher.others(), c.watcher.services, c.watcher.slices)
-	// A denied request is repeated only while traffic flows, so that an API outage does not hold up a reconnection.
+	// After an RBAC denial, the watch on Nodes is retried only while the tunnels are up, so that an API outage cannot delay a reconnection.
 	if c.peers == nil && c.settings.watchesNodes() && (!c.peersDenied || connected) {
 		peers, err := withCredentials(ctx, c.credentials, peer.NewWatch)
 		switch {
@@ -67,7 +68,7 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 		case c.peersDenied:
 		case !isDenied(err):
 			return err
-		default: // Services and the gateway work without this permission
+		default: // Services and the gateway work without the permission to watch Nodes
 			c.peersDenied = true
 			c.logger.Info("Pods cannot reach other Tombolo hosts, or the unlisted ports of headless Services; grant list and watch on nodes and on leases in kube-node-lease", "error", err)
 		}
@@ -85,7 +86,8 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 			return err
 		}
 	}
-	if _, known := c.statuses(); !known { // without them, stale EndpointSlices would take the local backends from the host
+	// Without the statuses of the node's own pods, stale EndpointSlices would remove the host's local Service backends.
+	if _, known := c.statuses(); !known {
 		return fmt.Errorf("waiting for the first list of the node's pods: %w", errdefs.ErrUnavailable)
 	}
 	return nil
@@ -111,43 +113,47 @@ func (c *clusterWatch) hasPeerRecord() bool {
 	return exists && node.Annotations[networkpb.AnnotationPeer] != ""
 }
 
-// topology is the part of services.Input that a change of a Service or a pod does not affect.
+// topology holds the inputs of the Service table that come from Nodes and ServiceCIDRs, and that no change of a Service or pod affects.
 type topology struct {
 	serviceCIDRs, peers []netip.Prefix
 	site                []*networkpb.SitePeer
-	machines            []*v1.Node
+	ordinaryNodes       []*v1.Node
 	hostCIDRs           services.HostCIDRs
 }
 
-// readTopology also updates the directory and the address scope.
+// readTopology reads the Service CIDRs and the Nodes from the informers. It also updates the directory of Tombolo nodes, and the CIDRs
+// against which the host's addresses are validated.
 func (c *clusterWatch) readTopology(network hostNetwork) topology {
 	t := topology{serviceCIDRs: c.watcher.serviceCIDRs()}
 	if c.peers != nil {
-		t.machines = objectcache.List[*v1.Node](c.peers.Nodes)
+		t.ordinaryNodes = objectcache.List[*v1.Node](c.peers.Nodes)
 		directory := c.peers.Directory(WholePool(c.settings.Pool))
-		c.scope.setOtherNodes(directory.Others(c.nodeName), t.machines)
-		t.hostCIDRs = c.hostCIDRsOf(t.machines, directory)
+		c.scope.setOtherNodes(directory.Others(c.nodeName), t.ordinaryNodes)
+		t.hostCIDRs = c.hostCIDRsOf(t.ordinaryNodes, directory)
 		c.hostCIDRs, c.unfiltered = t.hostCIDRs, nil
-		if c.directory.Store(directory); c.settings.usesPeerPort(network) {
+		c.directory.Store(directory)
+		if c.settings.usesPeerPort(network) {
 			t.peers, t.site = directory.Reachable(c.nodeName), network.site.peers(directory, c.nodeName)
 		}
 	}
 	return t
 }
 
-// hostCIDRsOf lets each other Tombolo node use the CIDRs that it has claimed, those of its Node's spec, and the allowed ones.
+// hostCIDRsOf returns the CIDRs in which each other Tombolo node may have pod IPs: those that it has claimed, its
+// spec.podCIDRs, and --allowed-host-cidrs.
 func (c *clusterWatch) hostCIDRsOf(nodes []*v1.Node, directory *peer.Directory) services.HostCIDRs {
 	hosts := services.HostCIDRs{}
 	for _, node := range nodes {
 		if node.Name != c.nodeName && services.IsTombolo(node) {
-			assigned, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
+			assigned, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates spec.podCIDRs
 			hosts[node.Name] = slices.Concat(directory.PodCIDRs(node.Name), assigned, c.settings.AllowedHostCIDRs)
 		}
 	}
 	return hosts
 }
 
-// pods returns the cached pods at the addresses that count. It returns the same pointer until they or the topology change.
+// pods returns the cached pods, without the IPs that another Tombolo node reports outside its permitted CIDRs. It returns the same pointer
+// until the pods or the topology change.
 func (c *clusterWatch) pods() *podindex.Index {
 	all := c.watcher.pods.Snapshot()
 	if all != c.unfiltered {

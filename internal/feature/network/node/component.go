@@ -32,7 +32,8 @@ func Component(s Settings, snapshots bool) component.Component {
 		if err != nil {
 			return nil, err
 		}
-		if previous == nil { // later Controllers inherit the Drainer
+		// The preStop handler is registered once, because a restarted Controller inherits the connection drainer.
+		if previous == nil {
 			prestop.Register(env.Lifetime, c.tunnels.traffic.drainer.Drain)
 		}
 		previous = c

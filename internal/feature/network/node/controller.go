@@ -31,13 +31,13 @@ const (
 	// A reconciliation is repeated after resyncPeriod, or after retryPeriod if it failed or the host has no pod network.
 	resyncPeriod = time.Minute
 	retryPeriod  = 10 * time.Second
-	// warnedPeriod limits the reconciliations with which the node fetches the warnings that the host has announced.
+	// warnedPeriod is the shorter reconciliation interval that applies when the host has signaled new warnings for the node to fetch.
 	warnedPeriod = 5 * time.Second
-	// For startTime, the controller checks every startPeriod whether the link has come up, because the pods' connections wait for a
-	// restarted process.
+	// During the first startTime of its run, the controller checks every startPeriod whether the link to the host is up, because the pods'
+	// connections stall until a restarted process has reconnected.
 	startTime   = 5 * time.Second
 	startPeriod = 50 * time.Millisecond
-	// minUpdateInterval batches the changes of a rollout.
+	// minUpdateInterval is the shortest time between two updates of the Service table. It batches the endpoint changes of a rollout.
 	minUpdateInterval = 100 * time.Millisecond
 )
 
@@ -51,7 +51,7 @@ type Options struct {
 	NodeIP func() netip.Addr
 	// PodIPs returns the IPs of the node's running pods.
 	PodIPs func() []netip.Addr
-	// LocalPods returns the pods of PodIPs by address.
+	// LocalPods returns the node's running pods by IP.
 	LocalPods func() map[netip.Addr]*v1.Pod
 	// Pods returns the node's desired pods. Statuses, which costs more, returns the unfinished ones with their latest status, or false
 	// until they are all known.
@@ -59,18 +59,18 @@ type Options struct {
 	Statuses func() ([]*v1.Pod, bool)
 	// PodsVersion returns a number that changes whenever the result of Pods does.
 	PodsVersion func() uint64
-	// HostIPs returns the host's configured or detected IPs. HostIPsChanged is called when hostIPSelector.HostIPs replaces them, and
-	// when an address that was rejected needs another check. HostIPsConfigured is set if the IPs do not come from the host.
+	// HostIPs returns the host's IPs, and HostIPsConfigured is set if they are configured and not detected by the host. HostIPsChanged is
+	// called when the pods' status.hostIPs must change, and when a rejected address must be validated again.
 	HostIPs           func() []string
 	HostIPsConfigured bool
 	HostIPsChanged    func()
 	// KubeletAPI is the address on which the kubelet API listens.
 	KubeletAPI netip.AddrPort
-	// Address is the IP on which the peer port listens.
+	// Address is the IP on which the node listens for gateways and other Tombolo nodes.
 	Address string
 	Host    networkpb.NetworkServiceClient
 	Link    Link
-	// Previous is the Controller that a component.Restart has stopped. The flows that pass from it last until Lifetime is canceled.
+	// Previous is the Controller that a component.Restart has stopped. Flows inherited from Previous stay open until Lifetime is canceled.
 	Previous *Controller
 	Lifetime context.Context
 	// Polls aligns the periodic reconciliation with other calls to the host.
@@ -85,7 +85,8 @@ type Options struct {
 	// ClusterDNS and ClusterDomain override the discovered address and the default domain.
 	ClusterDNS    []string
 	ClusterDomain string
-	// SnapshotChanged is called when there is a new snapshot, and must not block. If it is nil, there are no snapshots.
+	// SnapshotChanged is called when the network state for the offline checkpoint has changed, and must not block. If it is nil, the
+	// Controller does not record that state.
 	SnapshotChanged func()
 	Event           func(kind, reason, message string)
 	Clock           clock.WithTickerAndDelayedExecution
@@ -99,7 +100,7 @@ type Controller struct {
 	running sync.WaitGroup
 	network hostNetwork
 
-	// The engine, the flows and the informers also call these parts.
+	// The following components are shared with other goroutines: the pod lifecycle engine, the flow handlers and the informers.
 	dialer    *Dialer
 	signal    *changeSignal
 	scope     *scopeTracker
@@ -109,7 +110,7 @@ type Controller struct {
 	status    *networkStatus
 	snapshots *snapshotter
 
-	// Only Run calls these parts.
+	// The following components are used only by the goroutine of Run.
 	host      *hostClient
 	claimer   *claimer
 	cluster   *clusterWatch
@@ -170,7 +171,7 @@ func (c *Controller) Run(ctx context.Context) {
 				break
 			}
 			if failed := c.update(ctx); failed != nil && err == nil {
-				reconciledAt = time.Time{} // the reconciliation reports the error if it persists
+				reconciledAt = time.Time{} // forces a full reconciliation, which reports the error if it persists
 			}
 			c.publishReport()
 			c.opts.Clock.Sleep(minUpdateInterval)
@@ -178,7 +179,8 @@ func (c *Controller) Run(ctx context.Context) {
 	}
 }
 
-// tick follows the changes of the node's pods. It lists the desired pods only if they may have changed.
+// tick does the periodic work: it closes the flows of deleted pods, and requests an update if pods have changed. It lists the desired pods
+// only if they may have changed.
 func (c *Controller) tick() {
 	c.scope.refresh()
 	c.dialer.Prune()
@@ -234,7 +236,8 @@ func isTransient(err error) bool {
 	return errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err) || errdefs.IsCanceled(err)
 }
 
-// AwaitNetwork is AwaitPolicies, after a short wait for the node's pod CIDRs. Containers also start without them.
+// AwaitNetwork blocks a container's start until its pod's NetworkPolicies are in effect. It first waits briefly for the node's pod CIDRs,
+// but does not fail if they stay unknown.
 func (c *Controller) AwaitNetwork(ctx context.Context, uid types.UID, ips []string) error {
 	if err := c.scope.await(ctx); err != nil {
 		return err

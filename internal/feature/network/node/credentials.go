@@ -9,7 +9,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 )
 
-// credentials holds Options.Client and Options.Account.
+// credentials holds two API clients: client has the node's identity, and account, which may be nil, the process's own credentials.
 type credentials struct{ client, account kubernetes.Interface }
 
 // withCredentials calls use with the process's own credentials, and with the node's identity if those are denied.

@@ -24,45 +24,46 @@ import (
 const (
 	// sourceMaxAge is how long the list of pod IPs is trusted.
 	sourceMaxAge = time.Second
-	// The node may not have observed a pod yet, so it looks up an unknown address again for a while.
+	// A flow can arrive before the node has observed its pod, so an unknown IP is looked up every observationPeriod for observationTimeout.
 	observationTimeout = 3 * time.Second
 	observationPeriod  = 100 * time.Millisecond
 	// newPodTimeout is how long after the start of a container a busy kubelet may take to report the pod's address.
 	newPodTimeout = 10 * time.Second
-	// inheritedGrace is how long a new engine may take to observe all pods.
+	// inheritedGrace is how long flows inherited across a restart stay open although the new lifecycle engine has not observed their pods.
 	inheritedGrace = time.Minute
 )
 
 // Dialer authorizes flows and connects them to endpoints.
 type Dialer struct {
-	// ToHost and ToPeer open a flow to a pod on this node's host and on another host. A table with PodCIDRs or Peers needs them.
+	// ToHost and ToPeer open a flow to a pod on this node's host and on another host. They must be set if the Service
+	// table has PodCIDRs or Peers, respectively.
 	ToHost, ToPeer func(tunnel.Target) (*tunnel.Flow, error)
 
 	podIPs   func() []netip.Addr
-	statuses func() ([]*v1.Pod, bool) // Options.Statuses, or nil
+	statuses func() ([]*v1.Pod, bool) // returns the node's unfinished pods; may be nil
 	clock    clock.WithDelayedExecution
 	table    atomic.Pointer[services.Table]
 	policies atomic.Pointer[netpolicy.Evaluator] // nil if NetworkPolicy is not enforced
 
 	preserver *sourcePreserver // nil without Settings.PreserveSourceIP
 
-	// Until inheritedUntil, a pod of an inherited flow may only lack its first observation.
+	// inheritedUntil ends the grace period after a restart, in which Prune keeps the flows of pods that have not been observed yet.
 	inheritedUntil time.Time
 
-	*selections // its mutex also guards the sources
+	*selections // selections.mu also guards sources and sourcesAt
 	sources     []netip.Addr
 	sourcesAt   time.Time
 }
 
-// selections holds the endpoints that clients have got.
+// selections records which Service endpoint was chosen for each open flow, and for each client with session affinity.
 type selections struct {
 	mu        sync.Mutex
 	sticky    map[client]stickiness
-	endpoints map[*tunnel.Flow]netip.AddrPort // of the open flows
-	receivers map[*tunnel.Flow]netip.Addr     // of the UDP flows to this node's pods
+	endpoints map[*tunnel.Flow]netip.AddrPort // the chosen endpoint of each open flow
+	receivers map[*tunnel.Flow]netip.Addr     // the destination IP of each UDP flow to a pod of this node
 }
 
-// client is a pod as the client of one Service port.
+// client is the key for session affinity: a source IP and the Service port to which it connects.
 type client struct {
 	source      netip.Addr
 	destination services.Destination
@@ -73,7 +74,8 @@ type stickiness struct {
 	expires  time.Time
 }
 
-// NewDialer returns a Dialer whose clients must retry until it has a table. podIPs returns the IPs of the node's running pods.
+// NewDialer returns a Dialer, which rejects flows with a retryable error until SetTable is called. podIPs returns the
+// IPs of the node's running pods.
 func NewDialer(podIPs func() []netip.Addr, clk clock.WithDelayedExecution) *Dialer {
 	d := &Dialer{podIPs: podIPs, clock: clk}
 	d.selections = &selections{sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}, receivers: map[*tunnel.Flow]netip.Addr{}}
@@ -81,12 +83,12 @@ func NewDialer(podIPs func() []netip.Addr, clk clock.WithDelayedExecution) *Dial
 	return d
 }
 
-// inherit makes a new Dialer prune the flows of another one.
+// inherit takes over the open flows and the session affinities of the Dialer from before a restart, so that Prune covers them.
 func (d *Dialer) inherit(from *Dialer) {
 	d.selections, d.inheritedUntil = from.selections, d.clock.Now().Add(inheritedGrace)
 }
 
-// SetTable sets the destinations of new flows.
+// SetTable sets the Service table from which new flows get their endpoints.
 func (d *Dialer) SetTable(table *services.Table) { d.table.Store(table) }
 
 // SetPolicies sets the NetworkPolicies for new flows.
@@ -99,7 +101,7 @@ func destinationOf(flow *tunnel.Flow) services.Destination {
 func (d *Dialer) isPod(source netip.Addr) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	// A miss refreshes the list sooner, because a new pod's first flow must not wait.
+	// An unknown source refreshes the cached pod IPs early, because a new pod's first flow must not wait.
 	if age := d.clock.Since(d.sourcesAt); age > sourceMaxAge || age > time.Millisecond && !slices.Contains(d.sources, source) {
 		d.sources, d.sourcesAt = d.podIPs(), d.clock.Now()
 	}
@@ -153,7 +155,8 @@ func (d *Dialer) Prune() {
 		return !isListener(c.destination) && !running[c.source] && !unobserved && !isHost(table, c.source)
 	}
 	for flow, pod := range d.receivers {
-		if gone(client{source: pod}) { // the next pod with that address has its own policies
+		// The flow must not reach a new pod that reuses the IP, because other NetworkPolicies may apply to that pod.
+		if gone(client{source: pod}) {
 			flow.Abort(networkpb.Reason_REASON_UNSPECIFIED)
 		}
 	}

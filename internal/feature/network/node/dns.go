@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// dnsTimeout bounds a pod's wait for the first reconciliation.
+	// dnsTimeout bounds how long a new pod waits for its DNS settings, which the first reconciliation determines.
 	dnsTimeout    = 30 * time.Second
 	defaultDomain = "cluster.local"
 )
@@ -28,7 +28,7 @@ const (
 // dnsSettings holds the DNS settings that pods get. It is safe for concurrent use.
 type dnsSettings struct {
 	domain string
-	// wantHostRoutes is Settings.HostRoutes.
+	// wantHostRoutes is set if hostNetwork pods should reach the cluster (--host-network-routes).
 	wantHostRoutes bool
 	clock          clock.Clock
 
@@ -36,7 +36,7 @@ type dnsSettings struct {
 	decided     chan struct{}
 	markDecided func()
 	servers     atomic.Pointer[[]string]
-	hostRoutes  atomic.Bool // whether the host has them
+	hostRoutes  atomic.Bool // whether the host has installed the routes for hostNetwork pods
 }
 
 func newDNSSettings(o *Options) *dnsSettings {
@@ -53,14 +53,14 @@ func newDNSSettings(o *Options) *dnsSettings {
 
 func (d *dnsSettings) clearServers() { d.servers.Store(new([]string)) }
 
-// setServers keeps the sent addresses that the host has confirmed. The host may only narrow them, because they end up in the pods'
-// resolv.conf.
+// setServers stores the DNS server addresses that the node has sent and the host has confirmed. The host cannot add any, because they end
+// up in the pods' resolv.conf.
 func (d *dnsSettings) setServers(sent, confirmed []string) {
 	servers := slices.DeleteFunc(slices.Clone(sent), func(s string) bool { return !slices.Contains(confirmed, s) })
 	d.servers.Store(&servers)
 }
 
-// HostDNS is ClusterDNS for a pod on the host network.
+// HostDNS returns the cluster DNS addresses and domain for a hostNetwork pod. Both are empty unless the host has routes to the cluster.
 func (d *dnsSettings) HostDNS(ctx context.Context) (servers []string, domain string, err error) {
 	if !d.wantHostRoutes {
 		return nil, "", nil
@@ -77,7 +77,7 @@ func (d *dnsSettings) dns() (pods, host snapshot.DNS) {
 	if servers := *d.servers.Load(); len(servers) > 0 {
 		pods = snapshot.DNS{Servers: servers, Domain: d.domain}
 	}
-	if d.wantHostRoutes && d.hostRoutes.Load() { // the routes are IPv4
+	if d.wantHostRoutes && d.hostRoutes.Load() { // hostNetwork pods reach the cluster only over IPv4
 		host = snapshot.DNS{
 			Servers: slices.DeleteFunc(slices.Clone(pods.Servers), func(s string) bool { return strings.Contains(s, ":") }),
 			Domain:  pods.Domain,

@@ -8,6 +8,13 @@
 // The link carries flows, not packets, because an unprivileged node pod can only open ordinary sockets. Package tunnel multiplexes the
 // flows, packages router and capture intercept them on the host, and package peer carries them between nodes and gateways.
 //
+// # Terms
+//
+//   - The host is the machine that runs the pods, and the link is the node process's connection to it. An ordinary node has a kubelet.
+//   - A flow is one relayed TCP connection, or one exchange of UDP or ICMP messages.
+//   - The cluster network connects the host's pods with the cluster's Services and pods.
+//   - A peer is another Tombolo node. A site is a set of hosts that exchange pod traffic directly over their LAN.
+//
 // # The host's state
 //
 // The node sends differences against a version that the host has confirmed. Update is a method of its own, because an older host would take

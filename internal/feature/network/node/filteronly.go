@@ -20,7 +20,7 @@ func (c *Controller) configureFilterOnly(
 	switch err := c.cluster.watch(ctx, false); {
 	case isDenied(err):
 		found.add(networkpb.ReasonNetworkPolicyFailed, "The node cannot read the NetworkPolicies: %v", err)
-		req.Filter = &networkpb.Filter{} // without the policies, nothing is allowed
+		req.Filter = &networkpb.Filter{} // fails closed: an empty filter denies all traffic
 	case err != nil:
 		return err
 	default:
@@ -30,7 +30,7 @@ func (c *Controller) configureFilterOnly(
 	return c.apply(ctx, req, host, found)
 }
 
-// updateFilterOnly is update for such a host.
+// updateFilterOnly sends changed NetworkPolicy rules to a host that enforces them without having the cluster network.
 func (c *Controller) updateFilterOnly(ctx context.Context) error {
 	othersChanged := c.signal.othersChanged.Swap(false)
 	podsChanged := c.signal.podsChanged.Swap(false)

@@ -40,8 +40,8 @@ func (d *Dialer) ServePeer(flow *tunnel.Flow) {
 	d.forward(flow, flow.Destination)
 }
 
-// unknown returns the reason for a flow whose pod is not known to run. A process that has just started may only lack its table or
-// its first observation of the pod, so the client must retry instead of being refused.
+// unknown returns the abort reason for a flow whose pod is not known to run. A process that has just started may not have built its Service
+// table or observed the pod yet. In that case the result is LINK_DOWN instead of reason, so that the client retries.
 func (d *Dialer) unknown(pod netip.Addr, reason networkpb.Reason) networkpb.Reason {
 	if table := d.table.Load(); table.Cluster == nil || table.Reported(pod) {
 		return networkpb.Reason_REASON_LINK_DOWN
@@ -49,7 +49,7 @@ func (d *Dialer) unknown(pod netip.Addr, reason networkpb.Reason) networkpb.Reas
 	return reason
 }
 
-// isListener reports whether a flow arrived at a port of the node process. Such a destination has no address.
+// isListener reports whether a flow arrived at a NodePort or an exposed port of the node process. Such a flow's destination IP is 0.0.0.0.
 func isListener(d services.Destination) bool { return d.Address.Addr() == netip.IPv4Unspecified() }
 
 func lookup(table *services.Table, d services.Destination) (services.Backends, bool) {
@@ -60,7 +60,7 @@ func lookup(table *services.Table, d services.Destination) (services.Backends, b
 	return table.Lookup(d)
 }
 
-// isHost reports whether addr is the source of the host's own connections, and those may reach the cluster.
+// isHost reports whether addr is the source IP of the host's own connections, and --host-network-routes lets those reach the cluster.
 func isHost(table *services.Table, addr netip.Addr) bool {
 	return table.Cluster.GetHostRoutes() && table.IsHost(addr)
 }
@@ -130,14 +130,15 @@ func (d *Dialer) forwardToPeer(flow *tunnel.Flow, table *services.Table, next tu
 
 // connectDirectly relays a flow from the node pod's own address.
 func connectDirectly(flow *tunnel.Flow, endpoint netip.AddrPort, clk clock.WithDelayedExecution) {
-	if flow.Protocol == networkpb.Protocol_PROTOCOL_ICMP { // no Service translates its destination
+	if flow.Protocol == networkpb.Protocol_PROTOCOL_ICMP { // an ICMP flow needs no endpoint, because Services do not apply to it
 		icmprelay.ServeUnprivileged(flow, clk)
 		return
 	}
 	flow.Connect(net.Dialer{}, endpoint)
 }
 
-// forwardToHost lets Prune end a UDP flow with its pod.
+// forwardToHost relays a flow to this node's host. It records the destination pod of a UDP flow, so that Prune closes
+// the flow when that pod is gone.
 func (d *Dialer) forwardToHost(flow *tunnel.Flow, table *services.Table, next tunnel.Target) {
 	if pod := next.Destination.Addr(); flow.Protocol == networkpb.Protocol_PROTOCOL_UDP && !table.IsHost(pod) {
 		d.setReceiver(flow, pod)
@@ -146,13 +147,14 @@ func (d *Dialer) forwardToHost(flow *tunnel.Flow, table *services.Table, next tu
 	flow.Forward(d.ToHost, next)
 }
 
-// policyKnows reports whether the NetworkPolicies of a pod can be evaluated, or need not be.
+// policyKnows reports whether the NetworkPolicy evaluator has the pod with this IP. It is always true if policies are not enforced.
 func (d *Dialer) policyKnows(pod netip.Addr) bool {
 	policies := d.policies.Load()
 	return policies == nil || policies.Knows(pod)
 }
 
-// awaitPod waits until the node knows the policies and the machine of a pod on an ordinary node.
+// awaitPod waits until the pod cache has a pod on a kubelet node, if NetworkPolicy or source IP preservation needs it.
+// It returns false on a timeout.
 func (d *Dialer) awaitPod(ctx context.Context, pod netip.Addr) bool {
 	return d.await(ctx, func() bool { return d.policyKnows(pod) && !d.preserver.awaits(pod) })
 }
@@ -175,7 +177,7 @@ func (d *Dialer) allowed(ctx context.Context, table *services.Table, t tunnel.Ta
 	return allowed
 }
 
-// await is awaitFor with observationTimeout.
+// await polls done for at most observationTimeout, and reports whether it became true.
 func (d *Dialer) await(ctx context.Context, done func() bool) bool {
 	return d.awaitFor(ctx, observationTimeout, done)
 }

@@ -16,17 +16,18 @@ import (
 // ReasonInvalidHostIP is the reason of the event on a Node whose host reports an address that it may not have.
 const ReasonInvalidHostIP = "InvalidHostIP"
 
-// hostIPSelector decides which addresses the pods get as their host's.
+// hostIPSelector chooses the addresses for the pods' status.hostIPs.
 type hostIPSelector struct {
 	scope *scopeTracker
-	// reported, configured and changed are Options.HostIPs, HostIPsConfigured and HostIPsChanged.
+	// reported returns the host's IPs, and configured is set if they are configured and not detected. changed is called
+	// when the selected addresses change.
 	reported   func() []string
 	configured bool
 	changed    func()
-	// inbound is Settings.HostInbound.
+	// inbound is set if the cluster should reach hostNetwork pods (--host-network-inbound).
 	inbound bool
 
-	// hostAddresses replaces the host's IPs unless it is empty. It is nil until known.
+	// hostAddresses holds the host's own addresses in its pod CIDRs. If there are any, they replace the reported IPs. It is nil until known.
 	hostAddresses atomic.Pointer[[]netip.Addr]
 }
 
@@ -50,13 +51,15 @@ func (h *hostIPSelector) HostIPs() []string {
 	}
 }
 
-// ReplacesHostIPs reports whether HostIPs returns addresses of the pod CIDRs. It is safe for concurrent use.
+// ReplacesHostIPs reports whether status.hostIPs has the host's addresses in its pod CIDRs instead of its real IPs. It
+// is safe for concurrent use.
 func (h *hostIPSelector) ReplacesHostIPs() bool {
 	addresses := h.hostAddresses.Load()
 	return addresses != nil && len(*addresses) > 0
 }
 
-// setHostAddresses decides the result of HostIPs. accepted is whether the host takes flows to its own address.
+// setHostAddresses selects the host's addresses in ownCIDRs for status.hostIPs, if --host-network-inbound is set. It selects none unless
+// accepted is true, which means that the host accepts flows to those addresses.
 func (h *hostIPSelector) setHostAddresses(ownCIDRs []netip.Prefix, accepted bool) {
 	if !h.inbound {
 		return
@@ -72,7 +75,7 @@ func (h *hostIPSelector) setHostAddresses(ownCIDRs []netip.Prefix, accepted bool
 	}
 }
 
-// acceptedHostIPs returns the configured host IPs, or those of the detected ones that the host may have.
+// acceptedHostIPs returns the configured host IPs, or else the detected ones that pass validation.
 func (h *hostIPSelector) acceptedHostIPs() []string {
 	if h.configured {
 		return h.reported()

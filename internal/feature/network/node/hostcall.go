@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// hostTimeout leaves time to copy the plugin to a slow disk.
+	// hostTimeout is the deadline of an RPC to the host. It leaves time to copy the CNI plugin to a slow disk.
 	hostTimeout = time.Minute
 	// hostDownTimeout replaces hostTimeout while the host does not respond.
 	hostDownTimeout = 2 * time.Second
@@ -28,12 +28,13 @@ const (
 type hostClient struct {
 	networkpb.NetworkServiceClient
 	hostDown func() time.Time
-	// waiting is called in the caller's goroutine, every waitingPeriod of a call.
+	// waiting is called every waitingPeriod while an RPC is in flight, in the goroutine of the RPC's caller.
 	waiting func()
 	clock   clock.WithTicker
 }
 
-// callHost gives up early while the host is down, because the NodePorts' backends must follow the cluster in the meantime.
+// callHost makes a unary RPC to the host. It cancels the RPC early while the host is down, because the blocked controller loop must keep
+// the NodePorts' backends current.
 func callHost[Req, Resp proto.Message](
 	ctx context.Context, h *hostClient, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
 ) (resp Resp, err error) {

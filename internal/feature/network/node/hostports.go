@@ -31,7 +31,8 @@ func (d *Dialer) translateHostPort(table *services.Table, endpoint services.Dest
 	return to, true
 }
 
-// ownPodsWithHostPorts reads the engine's statuses, because a table learns a new pod's address only after a delay.
+// ownPodsWithHostPorts returns this node's pods that have a hostPort. It reads the lifecycle engine's statuses, because the Service table
+// learns a new pod's IP only after a delay.
 func (d *Dialer) ownPodsWithHostPorts(table *services.Table) (records []*podindex.Pod, known bool) {
 	pods, known := d.statuses()
 	for _, pod := range pods {
@@ -47,7 +48,8 @@ func (d *Dialer) ownPodsWithHostPorts(table *services.Table) (records []*podinde
 	return records, known
 }
 
-// podsOfPeer returns the pods of the host that has an address. A node that enforces no policies leaves the translation to that host's node.
+// podsOfPeer returns the pods on the other Tombolo host with this address, for hostPort translation. If this node enforces no
+// NetworkPolicies, it returns nil, and that host's node translates the port.
 func (d *Dialer) podsOfPeer(table *services.Table, host netip.Addr) []*podindex.Pod {
 	policies := d.policies.Load()
 	if policies == nil {

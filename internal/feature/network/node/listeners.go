@@ -25,11 +25,12 @@ import (
 const (
 	// listenErrorDelay keeps a persistent socket error from spinning a loop.
 	listenErrorDelay = 100 * time.Millisecond
-	// The kernel has already accepted a client's connection, so the connection waits for a link that is down, for up to linkWait.
+	// While the link to the host is down, a client's TCP connection is held for up to linkWait and retried every linkRetryPeriod, because the
+	// kernel has already accepted it.
 	linkWait        = time.Minute
 	linkRetryPeriod = 500 * time.Millisecond
-	// endpointRemovalTime is how long a drain still serves new connections, while kube-proxy moves the clients to other node pods. An
-	// accepted connection cannot wait for the next process.
+	// endpointRemovalTime is how long a terminating node process still serves new connections, while kube-proxy moves the clients to other
+	// node pods. An accepted connection cannot be passed to the next process.
 	endpointRemovalTime = 1500 * time.Millisecond
 )
 
@@ -43,9 +44,10 @@ type listeners struct {
 	clock   clock.WithTickerAndDelayedExecution
 	logger  *slog.Logger
 
-	// entries holds one tunnel per protocol, so that a flood of datagrams cannot use up the flows of a webhook.
+	// entries holds one in-memory tunnel per protocol, so that a UDP flood cannot exhaust the flow limit for TCP clients,
+	// such as webhook calls.
 	entries map[networkpb.Protocol]*tunnel.Session
-	// open holds nil for a port that could not be opened. Each sync tries it again.
+	// open holds the listening socket of each port, or nil if listening failed. Each call of sync retries the failed ports.
 	open map[services.Port]io.Closer
 }
 
@@ -53,7 +55,8 @@ type listeners struct {
 func (l *listeners) sync(ctx context.Context, want map[services.Port]services.Backends) {
 	for port, socket := range l.open {
 		if _, wanted := want[port]; !wanted {
-			if delete(l.open, port); socket != nil {
+			delete(l.open, port)
+			if socket != nil {
 				socket.Close()
 			}
 		}
@@ -64,7 +67,8 @@ func (l *listeners) sync(ctx context.Context, want map[services.Port]services.Ba
 			continue
 		}
 		socket, err := l.listen(ctx, port)
-		if l.open[port] = socket; err != nil && !tried {
+		l.open[port] = socket
+		if err != nil && !tried {
 			l.logger.Warn("Failed to listen for a Service", "protocol", port.Protocol.Network(), "port", port.Number, "error", err)
 		}
 	}
@@ -78,7 +82,7 @@ func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, 
 		o.Accept = l.accept
 		for _, session := range []*tunnel.Session{l.entries[port.Protocol], tunnel.NewSession(far, o)} {
 			l.running.Go(func() {
-				_ = session.Run(ctx) // ends only with ctx
+				_ = session.Run(ctx) // Run returns only when ctx is canceled
 				session.Wait()
 			})
 		}
@@ -109,8 +113,8 @@ func (l *listeners) listen(ctx context.Context, port services.Port) (io.Closer, 
 	return listener, nil
 }
 
-// survives reports whether a socket is still open after an error.
-func (l *listeners) survives(err error) bool {
+// backOffUnlessClosed handles a socket error. It returns false if the socket is closed, and otherwise sleeps briefly and returns true.
+func (l *listeners) backOffUnlessClosed(err error) bool {
 	if errors.Is(err, net.ErrClosed) {
 		return false
 	}
@@ -118,14 +122,14 @@ func (l *listeners) survives(err error) bool {
 	return true
 }
 
-// opener starts the flow of a client.
+// opener opens a tunnel flow for a client that has reached a listening port.
 type opener func(client netip.AddrPort) (*tunnel.Flow, error)
 
 func (l *listeners) serveTCP(ctx context.Context, listener *net.TCPListener, open opener) {
 	for {
 		conn, err := listener.AcceptTCP()
 		if err != nil {
-			if l.survives(err) {
+			if l.backOffUnlessClosed(err) {
 				continue
 			}
 			return
@@ -149,14 +153,16 @@ func (l *listeners) connect(ctx context.Context, client netip.AddrPort, open ope
 		if err != nil {
 			return nil
 		}
-		if err = flow.AwaitConfirmation(); err == nil {
+		err = flow.AwaitConfirmation()
+		if err == nil {
 			return flow
 		}
 		retry := errors.Is(err, tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)) && ctx.Err() == nil && l.clock.Since(start) < linkWait
 		if retry {
 			l.clock.Sleep(linkRetryPeriod) // the flow is not closed yet, so the flow limits bound the waiting connections
 		}
-		if flow.Close(); !retry {
+		flow.Close()
+		if !retry {
 			return nil
 		}
 	}
@@ -170,16 +176,17 @@ func (l *listeners) serveUDP(conn *net.UDPConn, open opener) {
 	for {
 		n, client, err := conn.ReadFromUDPAddrPort(buffer)
 		if err != nil {
-			if l.survives(err) {
+			if l.backOffUnlessClosed(err) {
 				continue
 			}
-			return // the flows end when they are idle
+			return // the socket is closed, and the idle timeout closes its UDP flows
 		}
 		queue.CountDrops()
 		mu.Lock()
 		flow := flows[client]
 		if flow == nil || flow.Context().Err() != nil {
-			if flow, err = open(client); err == nil {
+			flow, err = open(client)
+			if err == nil {
 				flows[client] = flow
 				l.running.Go(func() {
 					defer flow.Close()

@@ -13,27 +13,27 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// machine is an ordinary node.
-type machine struct {
+// ordinaryNode is a Node that a kubelet runs, as opposed to a Tombolo node.
+type ordinaryNode struct {
 	name     string
 	address  netip.Addr
 	podCIDRs []netip.Prefix
 }
 
-// podLocator finds the ordinary node of a pod. It is immutable.
+// podLocator maps a pod IP to the kubelet node that runs the pod. It is immutable.
 type podLocator struct {
 	pods func() *podindex.Index
-	// machines holds the ordinary nodes by name.
-	machines map[string]machine
+	// ordinaryNodes holds the kubelet nodes by name.
+	ordinaryNodes map[string]ordinaryNode
 }
 
-// newPodLocator prefers the Nodes' addresses in the IP family of own, which is the address of this process.
+// newPodLocator indexes the kubelet nodes. Of a Node's InternalIPs, it prefers one in the IP family of own, this process's address.
 func newPodLocator(pods func() *podindex.Index, nodes []*v1.Node, own netip.Addr) *podLocator {
-	l := &podLocator{pods: pods, machines: map[string]machine{}}
+	l := &podLocator{pods: pods, ordinaryNodes: map[string]ordinaryNode{}}
 	for _, node := range nodes {
 		if addr := internalIP(node, own.Is4()); addr.IsValid() && !services.IsTombolo(node) {
-			cidrs, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
-			l.machines[node.Name] = machine{name: node.Name, address: addr, podCIDRs: cidrs}
+			cidrs, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates spec.podCIDRs
+			l.ordinaryNodes[node.Name] = ordinaryNode{name: node.Name, address: addr, podCIDRs: cidrs}
 		}
 	}
 	return l
@@ -52,11 +52,11 @@ func internalIP(node *v1.Node, preferIPv4 bool) (other netip.Addr) {
 	return other
 }
 
-// locate returns the ordinary node of the pod with an address. If several pods report it, a Node's pod CIDR decides, and otherwise the
-// newest pod. The pods on hosts do not count.
-func (l *podLocator) locate(addr netip.Addr) (newest machine, found bool) {
+// locate returns the kubelet node that runs the pod with this IP. If several pods report the IP, it prefers the Node whose pod CIDR
+// contains it, and then the newest pod. It ignores the pods on Tombolo nodes.
+func (l *podLocator) locate(addr netip.Addr) (newest ordinaryNode, found bool) {
 	for _, pod := range l.pods().In(netip.PrefixFrom(addr, addr.BitLen())) {
-		switch m, ordinary := l.machines[pod.Node()]; {
+		switch m, ordinary := l.ordinaryNodes[pod.Node()]; {
 		case networkpb.Contains(m.podCIDRs, addr):
 			return m, true
 		case ordinary && !found:

@@ -5,7 +5,7 @@ package node
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// siteMetrics describe the direct traffic within the site, as of the host's last response.
+// siteMetrics describe the direct traffic between the hosts of one LAN (a site), as of the host's last response.
 type siteMetrics struct{ peers, blocked prometheus.Gauge }
 
 // newSiteMetrics registers the metrics, unless registerer is nil.

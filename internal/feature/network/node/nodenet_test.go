@@ -84,7 +84,8 @@ func TestPodCIDRClaimsAreUniqueUntilThePoolIsExhausted(t *testing.T) {
 		for _, name := range []string{"a", "b", "c", "d"} {
 			blocks = append(blocks, networkpb.Strings(mustClaim(t, client, node(name, "1"), host).blocks)...)
 		}
-		if slices.Sort(blocks); !slices.Equal(blocks, []string{"10.251.0.0/24", "10.251.1.0/24", "10.251.2.0/24", "10.251.3.0/24"}) {
+		slices.Sort(blocks)
+		if !slices.Equal(blocks, []string{"10.251.0.0/24", "10.251.1.0/24", "10.251.2.0/24", "10.251.3.0/24"}) {
 			t.Errorf("racing %t: blocks = %v, want each block once", racing, blocks)
 		}
 		if _, err := claimBlocks(t.Context(), client, node("e", "1"), &Settings{Pool: smallPool}, host); !errdefs.IsResourceExhausted(err) {
@@ -158,7 +159,8 @@ func TestAffinity(t *testing.T) {
 	if len(seen) != len(both) {
 		t.Errorf("after each timeout, the pod got only %v", seen)
 	}
-	if d.Prune(); len(d.sticky) > 0 {
+	d.Prune()
+	if len(d.sticky) > 0 {
 		t.Errorf("the affinity of deleted pods remains: %v", d.sticky)
 	}
 }

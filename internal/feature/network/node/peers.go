@@ -85,7 +85,8 @@ func (p *peerPort) listenForPeers(ctx context.Context, network hostNetwork) erro
 	return nil
 }
 
-// record returns the Node's annotation, or nil if it should have none. clusterNetwork is whether that network is on.
+// record returns the value of the Node's peer annotation, or nil if it should have none. clusterNetwork is whether the
+// cluster network is on.
 func (p *peerPort) record(network hostNetwork, clusterNetwork bool) *string {
 	if !clusterNetwork || !p.settings.usesPeerPort(network) || p.cluster.peers == nil && p.port == 0 {
 		return nil
@@ -97,7 +98,7 @@ func (p *peerPort) record(network hostNetwork, clusterNetwork bool) *string {
 			record.SiteAddress, record.SitePolicy = network.site.address, p.settings.NetworkPolicy
 		}
 	}
-	text, _ := json.Marshal(record) // the type has no value that fails
+	text, _ := json.Marshal(record) // marshaling a Record cannot fail
 	return new(string(text))
 }
 
@@ -113,11 +114,12 @@ func (p *peerPort) publish(ctx context.Context, network hostNetwork, clusterNetw
 		return
 	}
 	p.publishedAt = p.clock.Now()
-	patch, _ := json.Marshal(map[string]map[string]map[string]*string{"metadata": {"annotations": {networkpb.AnnotationPeer: want}}}) // as above
+	// Marshaling maps of strings cannot fail.
+	patch, _ := json.Marshal(map[string]map[string]map[string]*string{"metadata": {"annotations": {networkpb.AnnotationPeer: want}}})
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	if _, err := p.client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}, "status"); err != nil {
-		p.publishedAt = p.clock.Now().Add(apiTimeout) // a slow API server must not stall the loop
+		p.publishedAt = p.clock.Now().Add(apiTimeout) // delays the retry, so that a slow API server cannot stall the controller
 		p.logger.Warn("Failed to publish the node's peer address, will retry", "error", err)
 	}
 }

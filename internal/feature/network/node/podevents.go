@@ -51,7 +51,7 @@ type podWarner struct {
 	warned map[podWarning]string
 }
 
-// unreachableRemedy returns what the cluster lacks to reach this node's pods, or "".
+// unreachableRemedy returns why the cluster cannot reach this node's pods and how to fix that, or "" if it can.
 func (p *podWarner) unreachableRemedy(network hostNetwork) string {
 	switch {
 	case !network.hostAccepts:
@@ -71,7 +71,7 @@ type podWarning struct {
 	reason string
 }
 
-// podWarnings returns the message of each event that applies.
+// podWarnings returns the network warnings that currently apply to the node's pods, with their event messages.
 func (p *podWarner) podWarnings(network hostNetwork, table *services.Table) map[podWarning]string {
 	const selected = "Service %s selects this pod, but clients on ordinary nodes cannot connect to it"
 	found := map[podWarning]string{}
@@ -101,12 +101,13 @@ func (p *podWarner) podWarnings(network hostNetwork, table *services.Table) map[
 	return found
 }
 
-// warnPods records each event once.
+// warnPods records an event for each new network warning about a pod, in the background.
 func (p *podWarner) warnPods(ctx context.Context, network hostNetwork, table *services.Table) {
 	found := p.podWarnings(network, table)
 	fresh := maps.Clone(found)
 	maps.DeleteFunc(fresh, func(w podWarning, _ string) bool { return p.warned[w] != "" })
-	if p.warned = found; len(fresh) == 0 {
+	p.warned = found
+	if len(fresh) == 0 {
 		return
 	}
 	p.running.Go(func() {

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// podState is what a rebuild needs to know of a pod beyond the EndpointSlices.
+// podState holds the properties of a local pod that affect the Service table or the pod's warnings, and that EndpointSlices do not provide.
 type podState struct {
 	// running holds the names of the running containers of a pod on the host network.
 	running       string
@@ -24,28 +24,31 @@ type podState struct {
 	lacksNetworks bool
 }
 
-// podTracker detects the changes of the node's pods that need a rebuild. Its methods take services.Table.Stale of the current table.
+// podTracker detects the changes of the node's pods that require a rebuild of the Service table. Its methods' argument stale is true while
+// an EndpointSlice lags behind a local pod's readiness (services.Table.Stale).
 type podTracker struct {
 	pods        func() []*v1.Pod
 	podsVersion func() uint64
 	statuses    func() ([]*v1.Pod, bool)
 
-	// states is the result of describePods at the last rebuild.
+	// states holds the pods' states as of the last rebuild of the Service table.
 	states map[types.UID]podState
-	// confirmed is set if a comparison since that rebuild has found states current, for the pods of confirmedVersion.
+	// confirmed is set if the pods at version confirmedVersion were found unchanged since the last rebuild, which saves comparing them again.
 	confirmed        bool
 	confirmedVersion uint64
-	// static is set if a static pod uses the host network. Its status changes neither the pod nor the version.
+	// static is set if a static pod uses the host network. Its status must be polled, because a status change alters
+	// neither the desired pod nor Options.PodsVersion.
 	static bool
 }
 
-// record must precede a rebuild's own reading of the pods.
+// record saves the pods' current states. It must be called before a rebuild of the Service table reads the pods, so
+// that no change is missed.
 func (p *podTracker) record(stale bool) {
 	p.states, p.confirmed = p.describePods(stale), false
 }
 
-// changed reports whether the pods differ from those of the last rebuild. Readiness has no version, so it is compared for as
-// long as the table is stale.
+// changed reports whether the pods have changed since the last rebuild of the Service table. The pods' version does not cover readiness, so
+// every call compares it while an EndpointSlice lags (stale).
 func (p *podTracker) changed(stale bool) bool {
 	version := p.podsVersion() // read before the pods, so that the next call sees a concurrent change
 	if p.confirmed && version == p.confirmedVersion && !stale && !p.static {
@@ -55,7 +58,8 @@ func (p *podTracker) changed(stale bool) bool {
 	return !p.confirmed
 }
 
-// describePods returns the states of the pods that use the host network or lack a network and, while the slices are stale, of all pods.
+// describePods returns the states of the pods that use the host network or lack an additional network that they request. While an
+// EndpointSlice lags (stale), it returns those of all pods.
 func (p *podTracker) describePods(stale bool) map[types.UID]podState {
 	pods := p.pods()
 	p.static = slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return pod.Spec.HostNetwork && podrules.Static(pod) })

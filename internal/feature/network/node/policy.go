@@ -30,12 +30,12 @@ const gateTimeout = 10 * time.Second
 
 // gate states which pods may start containers. It is replaced, never modified.
 type gate struct {
-	// covered holds the pod whose policies are in effect at each address. open is set if there is nothing to wait for.
+	// covered maps each IP to the pod whose NetworkPolicies are in effect for it. If open is set, all pods may start regardless.
 	covered map[netip.Addr]types.UID
 	open    bool
 	// err is why the policies cannot be enforced.
 	err error
-	// replaced is closed when there is a newer gate.
+	// replaced is closed when a newer gate supersedes this one, which wakes the waiting pods.
 	replaced chan struct{}
 }
 
@@ -46,7 +46,7 @@ type policyGate struct {
 	clock    clock.Clock
 
 	gate atomic.Pointer[gate]
-	// unfiltered is set if the host should have applied its filter but cannot. It belongs to Controller.Run.
+	// unfiltered is set if the host was sent NetworkPolicy rules but cannot enforce them. Only the goroutine of Controller.Run uses it.
 	unfiltered bool
 }
 
@@ -63,7 +63,8 @@ func (p *policyGate) setGate(g gate) {
 	}
 }
 
-// openGate lets the pods of the last rebuild start, once the host has that state.
+// openGate lets the containers of localPods start, or fails their start if the host cannot enforce NetworkPolicy. The host must already
+// have accepted the rules for these pods.
 func (p *policyGate) openGate(localPods map[netip.Addr]types.UID) {
 	if p.unfiltered {
 		p.setGate(gate{err: fmt.Errorf("the host cannot enforce NetworkPolicy: upgrade tombolo host: %w", errdefs.ErrFailedPrecondition)})
@@ -100,16 +101,17 @@ func (p *policyGate) AwaitPolicies(ctx context.Context, uid types.UID, ips []str
 
 // policyBuilder compiles the NetworkPolicies for the dialer and for the host.
 type policyBuilder struct {
-	// enforced is Settings.NetworkPolicy. Without it, only snapshots need localPods.
+	// enforced is set with --network-policy. snapshots is set with offline operation, whose checkpoint needs localPods even without policies.
 	enforced, snapshots bool
 	nodeName            string
 	runningPods         func() map[netip.Addr]*v1.Pod
 	setPolicies         func(*netpolicy.Evaluator)
 
-	// filter and localPods are those of the last rebuild. filter is nil if the node enforces no policies.
+	// filter is the host's packet filter as last compiled, or nil if the node enforces no policies. localPods maps the
+	// local pods' IPs to UIDs.
 	filter    *networkpb.Filter
 	localPods map[netip.Addr]types.UID
-	// overLimit holds the namespaces whose rules the filter lacks in part.
+	// overLimit holds the namespaces whose NetworkPolicies exceed the size limits, so that the filter omits some of their rules.
 	overLimit []string
 }
 
@@ -135,8 +137,8 @@ func (b *policyBuilder) evaluator(cluster *clusterWatch, ownCIDRs []netip.Prefix
 	return netpolicy.New(policies, objectcache.List[*v1.Namespace](cluster.watcher.namespaces), pods), local
 }
 
-// indexPods returns the pods as the policies must see them, and the UIDs of those on this node. running holds this node's sandboxes, which
-// are known before their status is written and override it. Just after a restart, only the statuses are known.
+// indexPods returns the pod index for NetworkPolicy evaluation, and the UIDs of this node's pods by IP. running holds this node's
+// sandboxes, whose IPs are known before the pod status is written and override it. Just after a restart, only the statuses are known.
 func indexPods(
 	all *podindex.Index, running map[netip.Addr]*v1.Pod, node string, ownCIDRs []netip.Prefix,
 ) (*podindex.Index, map[netip.Addr]types.UID) {
@@ -148,7 +150,8 @@ func indexPods(
 	}
 	for addr, pod := range running {
 		record := podindex.NewPod(pod, addr)
-		if cached := all.Of(node, pod.UID); len(cached) > 0 { // only a change of this copy causes a rebuild
+		// The informer's copy of the pod takes precedence, because only its changes trigger a recompilation of the policies.
+		if cached := all.Of(node, pod.UID); len(cached) > 0 {
 			*record = *cached[0]
 			record.Address = addr
 		}

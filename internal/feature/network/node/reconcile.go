@@ -18,23 +18,24 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// apiTimeout is short, because pod traffic waits for a reconciliation after each reconnection.
+// apiTimeout bounds a request to the API server. It is short, because pod traffic waits for a reconciliation after each reconnection.
 const apiTimeout = 5 * time.Second
 
-// maxHostSubnets bounds the work that a host's report causes.
+// maxHostSubnets limits how many of the subnets that a host reports are processed, to bound the node's work.
 const maxHostSubnets = 64
 
 // hostNetwork is what the reconciliations have established about the host's pod network.
 type hostNetwork struct {
-	// ownCIDRs are those of the built-in pod network, and hostAccepts is whether the host takes flows to them.
+	// ownCIDRs are the node's pod CIDRs in the built-in pod network, and hostAccepts is whether the host accepts inbound flows to them.
 	ownCIDRs    []netip.Prefix
 	hostAccepts bool
 	externalCNI bool
 	// subnets are the networks that the host is attached to.
 	subnets []netip.Prefix
-	// claimPending is set while a transient error keeps ownCIDRs unknown, as when a restarted process reaches its host before its Node.
+	// claimPending is set while a transient error keeps the node from learning its pod CIDRs, as when a restarted process has connected to
+	// its host but not yet read its Node.
 	claimPending bool
-	// filterOnly is set if the host enforces the NetworkPolicies without the cluster network, as when its policy denies that.
+	// filterOnly is set if the host enforces NetworkPolicies but has no cluster network, as when the host's policy denies that network.
 	filterOnly bool
 	site       site
 }
@@ -70,7 +71,8 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	return err
 }
 
-// configure returns why the cluster network is off, or "". It adds the problems that need the owner's attention to found.
+// configure inspects the host and sends it the network configuration. It returns why the cluster network is off, or "", and adds the
+// problems that need an administrator's attention to found.
 func (c *Controller) configure(ctx context.Context, found warnings) (offReason string, err error) {
 	host, err := callHost(ctx, c.host, c.host.Inspect, &networkpb.InspectRequest{})
 	if errdefs.IsNotImplemented(err) {
@@ -94,7 +96,8 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	}
 	req := &networkpb.ConfigureRequest{}
 	if decision.BuiltIn {
-		if req.PodCidrs, err = c.claimer.podCIDRs(ctx, host); err != nil {
+		req.PodCidrs, err = c.claimer.podCIDRs(ctx, host)
+		if err != nil {
 			if !isTransient(err) {
 				found.add(networkpb.ReasonPodNetworkFailed, "Failed to claim a pod CIDR: %v", err)
 			}
@@ -118,7 +121,8 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	return c.configureCluster(ctx, req, host, decision.NoClusterNetwork, found)
 }
 
-// configureCluster completes the request with the cluster network, unless there is a reason against it, and sends it.
+// configureCluster adds the Service state and the NetworkPolicy filter to req, and sends it to the host. If offReason is set or RBAC denies
+// the watches, it turns the cluster network off instead, and returns the reason.
 func (c *Controller) configureCluster(
 	ctx context.Context, req *networkpb.ConfigureRequest, host *networkpb.InspectResponse, offReason string, found warnings,
 ) (string, error) {
@@ -129,7 +133,8 @@ func (c *Controller) configureCluster(
 		} else if err != nil {
 			return "", err
 		} else if c.network.claimPending && (c.network.site.address.IsValid() || c.cluster.hasPeerRecord()) {
-			// This state would lack the peers. It would cut the direct connections, and refuse new ones to other hosts.
+			// Until the node knows its pod CIDRs, the configuration would omit the other hosts. Sending it would cut the direct connections to
+			// them, and reject new ones.
 			return "", errScopeUnknown
 		}
 	}
@@ -142,8 +147,11 @@ func (c *Controller) configureCluster(
 		if err := c.peerPort.listenForPeers(ctx, c.network); err != nil {
 			found.add(networkpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
 		}
-	} else if c.turnOff(ctx); c.opts.NetworkPolicy {
-		req.Filter = &networkpb.Filter{} // without the policies, nothing is allowed
+	} else {
+		c.turnOff(ctx)
+		if c.opts.NetworkPolicy {
+			req.Filter = &networkpb.Filter{} // fails closed: an empty filter denies all traffic
+		}
 	}
 	return offReason, c.apply(ctx, req, host, found)
 }
@@ -181,7 +189,7 @@ func addProblems(found warnings, host *networkpb.InspectResponse, d Decision) {
 	}
 }
 
-// addUnmetSettings adds what the settings ask for, or pods expect, and the host or the cluster lacks.
+// addUnmetSettings adds a warning for a missing cluster DNS Service, and for each enabled setting that the host does not support.
 func (s *Settings) addUnmetSettings(found warnings, host *networkpb.InspectResponse, cluster *networkpb.Cluster, externalCNI bool) {
 	if len(cluster.GetDnsServers()) == 0 {
 		found.add(networkpb.ReasonNoClusterDNS, "The cluster has no DNS Service, so pods use the host's nameservers and cannot resolve Services: %s", services.NoDNSRemedy)

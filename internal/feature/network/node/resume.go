@@ -17,7 +17,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
-// Link is what resumable tunnels need from the link. Without Lanes, the tunnels end with the link's connection.
+// Link describes the connection to the host, for tunnels that survive a reconnection. If Lanes is nil, the tunnels
+// close with the connection.
 type Link struct {
 	Lanes *lanes.Hub
 	// LastSeen returns when the link last received data, and Timeout is how long the tunnels wait from then.

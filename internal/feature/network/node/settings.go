@@ -17,7 +17,7 @@ import (
 // Mode is the value of --cluster-network.
 type Mode string
 
-// Auto turns the cluster network on with the built-in pod network, and off with the owner's CNI.
+// These are the values of --cluster-network. Auto means on if the host uses the built-in pod network, and off if it has its own CNI.
 const (
 	Auto Mode = "auto"
 	On   Mode = "on"
@@ -37,10 +37,10 @@ func ParseMode(text string) (Mode, error) {
 	return "", fmt.Errorf("must be %s, %s or %s", Auto, On, Off)
 }
 
-// Settings are the cluster owner's choices.
+// Settings hold the network configuration that the cluster's administrator sets with the node's flags.
 type Settings struct {
 	Mode Mode
-	// Pool holds the CIDRs from which nodes claim their blocks. PodCIDRs, if set, replace the claim. If both are empty, the
+	// Pool holds the CIDRs from which nodes claim their pod CIDRs. PodCIDRs, if set, are used instead of claiming any. If both are empty, the
 	// built-in pod network is not installed.
 	Pool, PodCIDRs []netip.Prefix
 	// AllowedHostCIDRs, if set, bound the addresses that the host chooses: its own, and those of pods outside the node's pod CIDRs.
@@ -49,7 +49,8 @@ type Settings struct {
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.
 	Gateway types.NamespacedName
-	// PreserveSourceIP lets the gateways open the last hop to the pods on their nodes, from the client's address. It needs Gateway.
+	// PreserveSourceIP lets pods on kubelet nodes see the client pod's IP: the gateway on the destination's node connects
+	// from that IP. It requires Gateway.
 	PreserveSourceIP bool
 	// PodToPod lets pods reach all pods and NodePorts by address, and HostRoutes gives hostNetwork pods the cluster network.
 	PodToPod, HostRoutes bool
@@ -82,7 +83,7 @@ func (s *Settings) watched() []string {
 	return resources
 }
 
-// Decision is what a node does with its host. A reason is empty for a feature that is on.
+// Decision states whether a host gets the built-in pod network and the cluster network. A reason is empty for a network that is on.
 type Decision struct {
 	// BuiltIn is true if the node installs or keeps the built-in pod network.
 	BuiltIn bool
@@ -93,7 +94,7 @@ type Decision struct {
 	Unexpected       bool
 }
 
-// Decide applies the settings to the host's report.
+// Decide chooses the networks that a host gets, from the settings and the result of inspecting the host.
 func (s *Settings) Decide(host *networkpb.InspectResponse) (d Decision) {
 	switch kind := host.GetPodNetwork(); {
 	case kind == networkpb.PodNetwork_POD_NETWORK_BUILT_IN:

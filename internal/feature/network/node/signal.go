@@ -9,18 +9,19 @@ import (
 
 // changeSignal requests an update from Controller.Run. It is safe for concurrent use and never blocks.
 type changeSignal struct {
-	changed chan struct{} // has a capacity of one
-	// podsChanged is set by a change of a cached pod, and othersChanged by that of anything else but a Service or an EndpointSlice.
+	changed chan struct{} // buffers one signal, so that update requests coalesce
+	// podsChanged is set when a cached pod changes. othersChanged is set when any input other than a cached pod, a
+	// Service or an EndpointSlice changes.
 	podsChanged, othersChanged atomic.Bool
 }
 
-// notify requests an update that reads more than the changed Services.
+// notify requests an update that rereads the Nodes, ServiceCIDRs, NetworkPolicies and pods, in addition to the changed Services.
 func (s *changeSignal) notify() {
 	s.othersChanged.Store(true)
 	s.wake()
 }
 
-// notifyPods requests an update that also reads the cached pods.
+// notifyPods requests an update that rereads the cached pods, in addition to the changed Services.
 func (s *changeSignal) notifyPods() {
 	s.podsChanged.Store(true)
 	s.wake()

@@ -14,14 +14,14 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// site is the host's part in direct traffic, as of the last inspection.
+// site states whether the host can exchange pod traffic directly with other hosts in its LAN, as of the host's last inspection.
 type site struct {
 	// address is the host's validated address in the LAN. If it is invalid, problem has the reason and the remedy.
 	address netip.Addr
 	problem string
 }
 
-// siteOf validates the host's report. The other hosts of the site send packets to the address, if their own --site-cidr contains it.
+// siteOf validates the LAN address that the host reports. The other hosts of the site send packets to it if their --site-cidr contains it.
 func (s *Settings) siteOf(host *networkpb.InspectResponse) site {
 	switch addr, err := netip.ParseAddr(host.GetSiteAddress()); {
 	case host.GetSiteAddress() == "":
@@ -35,7 +35,8 @@ func (s *Settings) siteOf(host *networkpb.InspectResponse) site {
 	}
 }
 
-// peers returns the hosts that the named node's host reaches directly. The directory may still have the record of an earlier host.
+// peers returns the hosts that the named node's host reaches directly over its LAN. It returns none if the host has no valid LAN address,
+// even if the directory still has that of the node's previous host.
 func (s site) peers(directory *peer.Directory, node string) []*networkpb.SitePeer {
 	if !s.address.IsValid() {
 		return nil
@@ -43,7 +44,8 @@ func (s site) peers(directory *peer.Directory, node string) []*networkpb.SitePee
 	return directory.SitePeers(node)
 }
 
-// siteProblem returns why the host cannot take part in direct traffic, or "". The cluster network's state must be known.
+// siteProblem returns why the host cannot exchange traffic directly with the hosts in its LAN, or "". It requires a
+// completed reconciliation.
 func (c *Controller) siteProblem() string {
 	switch {
 	case *c.status.offReason != "":

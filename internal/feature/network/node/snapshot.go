@@ -19,29 +19,30 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// podPrefixPeriod is how long a change of only the other nodes' pod prefixes waits for a snapshot. With a CNI that ignores the Nodes' pod
-// CIDRs, each pod of the cluster is a prefix, and the host writes every snapshot to its disk.
+// podPrefixPeriod is how long an update of the offline checkpoint is deferred if only the other nodes' pod prefixes have changed. With a
+// CNI that ignores the Nodes' pod CIDRs, each pod of the cluster is a prefix, and the host writes every update to its disk.
 const podPrefixPeriod = time.Hour
 
-// snapshotter keeps the network's entry for the offline checkpoint.
+// snapshotter records the network state for the checkpoint from which the host runs its pods while it is offline.
 type snapshotter struct {
 	sender *stateSender
 	dns    *dnsSettings
-	// changed is Options.SnapshotChanged.
+	// changed is called after each new snapshot. If it is nil, no snapshots are taken.
 	changed func()
 	clock   clock.PassiveClock
 	logger  *slog.Logger
 
 	snapshot atomic.Pointer[snapshot.Network]
-	// podPrefixes is Cluster.pod_cidrs of the snapshot, which was taken at takenAt.
+	// podPrefixes holds the other nodes' pod prefixes in the current snapshot, which was taken at takenAt.
 	podPrefixes []string
 	takenAt     time.Time
 }
 
-// Snapshot returns the state that the host last accepted, or nil. Its pod prefixes may be older. It must not be modified.
+// Snapshot returns the network state that the host last accepted, or nil. The other nodes' pod prefixes in it may be out of date. The
+// caller must not modify it.
 func (s *snapshotter) Snapshot() *snapshot.Network { return s.snapshot.Load() }
 
-// takeSnapshot requires that the host has the state of the last rebuild.
+// takeSnapshot records the network state for the offline checkpoint. The host must already have accepted the state in table.
 func (s *snapshotter) takeSnapshot(table *services.Table, localPods map[netip.Addr]types.UID, externalCNI bool) {
 	if s.changed == nil {
 		return
@@ -49,8 +50,10 @@ func (s *snapshotter) takeSnapshot(table *services.Table, localPods map[netip.Ad
 	req := &networkpb.ConfigureRequest{PodCidrs: s.sender.sentCIDRs, Filter: s.sender.sent.GetFilter()}
 	next := &snapshot.Network{ExternalCNI: externalCNI}
 	if cluster := s.sender.sent.GetCluster(); cluster != nil {
-		// A host that confirms versions stores the large lists itself, so that their changes do not resend the checkpoint's entry.
-		if req.UseStoredLists = s.sender.version != 0; req.UseStoredLists {
+		// A host that supports incremental updates stores the headless endpoints and Service names itself. The checkpoint then omits these
+		// large lists, so that it is not resent whenever they change.
+		req.UseStoredLists = s.sender.version != 0
+		if req.UseStoredLists {
 			req.Cluster = proto.CloneOf(cluster)
 		} else {
 			req.Cluster = s.sender.index.Complete(cluster)
@@ -67,7 +70,8 @@ func (s *snapshotter) takeSnapshot(table *services.Table, localPods map[netip.Ad
 	}
 }
 
-// publish completes next with req, and makes it the snapshot if it has a change that is due.
+// publish encodes req into next, and stores next if it differs from the current snapshot. A change of only the other nodes' pod prefixes is
+// ignored until the current snapshot is podPrefixPeriod old.
 func (s *snapshotter) publish(next *snapshot.Network, req *networkpb.ConfigureRequest) (err error) {
 	current := req.GetCluster().GetPodCidrs()
 	due := current

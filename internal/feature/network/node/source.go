@@ -22,10 +22,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
-// sourceEventPeriod is the shortest time between two events about flows that have lost their source.
+// sourceEventPeriod is the shortest time between two events about flows whose source IP could not be preserved.
 const sourceEventPeriod = 10 * time.Minute
 
-// sourcePreserver sends the flows to pods on ordinary nodes through the gateways there. It is safe for concurrent use.
+// sourcePreserver preserves the source IP of a flow to a pod on a kubelet node, by relaying it through that node's
+// gateway. It is safe for concurrent use.
 type sourcePreserver struct {
 	gateways *peer.GatewayClient
 	pool     []netip.Prefix
@@ -81,7 +82,7 @@ func (s *sourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target, dns []n
 	}
 }
 
-// awaits reports whether s, which may be nil, has yet to observe a pod on an ordinary node.
+// awaits reports whether the pod cache still lacks the pod with this IP, so that its node is unknown. It returns false if s is nil.
 func (s *sourcePreserver) awaits(pod netip.Addr) bool {
 	if s == nil {
 		return false
@@ -90,8 +91,9 @@ func (s *sourcePreserver) awaits(pod netip.Addr) bool {
 	return locator != nil && locator.pods().At(pod) == nil
 }
 
-func (s *sourcePreserver) report(m machine, cause error) {
-	if errors.Is(cause, peer.ErrNotLocal) || !s.events.AllowN(s.clock.Now(), 1) { // the former is a pod that has just ended, or Cilium
+func (s *sourcePreserver) report(m ordinaryNode, cause error) {
+	// ErrNotLocal needs no event: a gateway returns it for a pod that has just terminated, and in clusters with Cilium.
+	if errors.Is(cause, peer.ErrNotLocal) || !s.events.AllowN(s.clock.Now(), 1) {
 		return
 	}
 	s.event(v1.EventTypeWarning, networkpb.ReasonSourceIPNotPreserved, fmt.Sprintf(
@@ -100,7 +102,7 @@ func (s *sourcePreserver) report(m machine, cause error) {
 		m.name, cause, peer.GatewayPort))
 }
 
-// stop releases the caches. Unless the component restarts, it also resets the flows.
+// stop drops the references to the informer caches and closes the gateway connections. If restarts is set, open flows may finish first.
 func (s *sourcePreserver) stop(restarts bool) {
 	s.locator.Store(nil)
 	if restarts {

@@ -11,8 +11,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// rebuild updates the node's own state from the informers, and returns the host's part of it without the lists that services.Index
-// leaves out. The caller must send it, unless the host has no state to update.
+// rebuild recomputes the Service table and the NetworkPolicies from the informers. It returns the host's configuration without the headless
+// endpoints and Service names, which services.Index tracks. The caller must send it, unless the host has no state to update.
 func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	othersChanged := c.signal.othersChanged.Swap(false)
 	podsChanged := c.signal.podsChanged.Swap(false)
@@ -20,7 +20,7 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 		c.tables.topology = c.cluster.readTopology(c.network)
 	}
 	if othersChanged && c.dialer.preserver != nil {
-		c.dialer.preserver.locator.Store(newPodLocator(c.cluster.watcher.pods.Snapshot, c.tables.topology.machines, c.opts.NodeIP()))
+		c.dialer.preserver.locator.Store(newPodLocator(c.cluster.watcher.pods.Snapshot, c.tables.topology.ordinaryNodes, c.opts.NodeIP()))
 	}
 	if c.opts.PodToPod && (othersChanged || podsChanged) {
 		c.tables.pods.current = c.cluster.pods()
@@ -50,7 +50,7 @@ func (c *Controller) refreshPolicies() {
 	}
 }
 
-// sameDNS reports whether two tables agree in all that the filter takes from the Services.
+// sameDNS reports whether two Service tables have the same DNS servers and endpoints. The NetworkPolicy filter depends on no other Service.
 func sameDNS(a, b *services.Table) bool {
 	return slices.Equal(a.Cluster.GetDnsServers(), b.Cluster.GetDnsServers()) && slices.Equal(a.DNSEndpoints, b.DNSEndpoints)
 }
@@ -72,7 +72,8 @@ func (c *Controller) update(ctx context.Context) error {
 	return c.send(ctx, req)
 }
 
-// send gives the host the request of the last rebuild, and publishes what the host has accepted.
+// send sends the configuration to the host. On success, it lets waiting containers start, and updates the pods' DNS settings, the offline
+// checkpoint and the warnings.
 func (c *Controller) send(ctx context.Context, req *networkpb.ConfigureRequest) error {
 	resp, err := c.sender.send(ctx, req, c.tables.table)
 	if err != nil {

@@ -30,11 +30,12 @@ type networkStatus struct {
 	clock    clock.PassiveClock
 	logger   *slog.Logger
 
-	// builtIn is the result of BuiltIn, and enabled is whether the cluster network is on. Both are nil until known.
+	// builtIn is whether the host uses the built-in pod network, and enabled whether the cluster network is on. Both are nil until known.
 	builtIn, enabled atomic.Pointer[bool]
-	// offReason is the reason that was last logged, or nil before the first one. It belongs to Controller.Run.
+	// offReason is why the cluster network is off, as last logged. It is "" if the network is on, and nil before the first reconciliation.
+	// Only the goroutine of Controller.Run uses it.
 	offReason *string
-	// report is nil until Controller.publishReport sets it.
+	// report is the network's state for kubectl tombolo status. It is nil until the first reconciliation has completed.
 	report atomic.Pointer[diagnostics.Network]
 }
 

@@ -27,7 +27,7 @@ type tableBuilder struct {
 	kubeletAPI netip.AddrPort
 
 	index *services.Index
-	// topology, pods and table are those of the last rebuild.
+	// table is the latest Service table, and topology and pods are the inputs from which it was built.
 	topology topology
 	pods     reachablePods
 	table    *services.Table
@@ -36,20 +36,21 @@ type tableBuilder struct {
 // rebuildTable takes the changed Services from changes, and returns the new table.
 func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges) *services.Table {
 	in := services.Input{
-		ServiceCIDRs: b.topology.serviceCIDRs, Machines: b.topology.machines, Peers: b.topology.peers, Site: b.topology.site,
+		ServiceCIDRs: b.topology.serviceCIDRs, Machines: b.topology.ordinaryNodes, Peers: b.topology.peers, Site: b.topology.site,
 		Node: b.nodeName, Own: append(interfaceAddresses(), b.nodeIP()), Pool: WholePool(b.settings.Pool),
 		PodCIDRs: network.ownCIDRs, Inbound: network.hostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
 		ClusterDNS: b.clusterDNS, Domain: b.domain, Egress: b.settings.Egress, KubeletAPI: b.kubeletAPI,
 		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts, DirectEndpoints: b.settings.DirectEndpoints,
 		HostCIDRs: b.topology.hostCIDRs, PodEndpoints: b.settings.NetworkPolicy || b.settings.PreserveSourceIP,
 	}
-	for _, subnet := range network.subnets { // the others come and go with the host's containers, and must not outdate the table
+	// Only subnets that overlap a Service CIDR matter. Other subnets change with the host's containers, and must not invalidate the table.
+	for _, subnet := range network.subnets {
 		if slices.ContainsFunc(in.ServiceCIDRs, subnet.Overlaps) {
 			in.HostSubnets = append(in.HostSubnets, subnet)
 		}
 	}
 	in.OwnPods, _ = b.statuses()
-	in.HostIPs, _ = networkpb.Parse(b.hostIPs.HostIPs(), netip.ParseAddr) // they are validated already
+	in.HostIPs, _ = networkpb.Parse(b.hostIPs.HostIPs(), netip.ParseAddr) // the host IPs are already validated
 	if in.KubeletAPI.Addr().IsUnspecified() {
 		in.KubeletAPI = netip.AddrPortFrom(b.nodeIP(), in.KubeletAPI.Port())
 	}
@@ -70,7 +71,7 @@ func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges
 }
 
 func interfaceAddresses() (own []netip.Addr) {
-	addresses, _ := net.InterfaceAddrs() // the node IP is excluded in any case
+	addresses, _ := net.InterfaceAddrs() // an error is tolerable, because the caller adds the node IP itself
 	for _, address := range addresses {
 		if prefix, err := netip.ParsePrefix(address.String()); err == nil {
 			own = append(own, prefix.Addr())

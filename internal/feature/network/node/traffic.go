@@ -14,15 +14,15 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
-// traffic is what a Controller passes to its successor after a component.Restart, so that the pods' connections survive the
-// hand-back from the offline engine.
+// traffic holds the tunnels that a Controller passes to its successor after a component.Restart, so that the pods' connections survive when
+// the node takes the pods back after offline operation.
 type traffic struct {
 	metrics *tunnel.Metrics
 	drainer *tunnel.Drainer
-	// dialer belongs to the newest Controller.
+	// dialer is the newest Controller's Dialer, which serves all new flows.
 	dialer  atomic.Pointer[Dialer]
 	tunnels atomic.Pointer[Tunnels]
-	// instance identifies the host process of tunnels.
+	// instance identifies the host process to which the tunnels are connected, so that its restart is detected.
 	instance uint64
 }
 
@@ -30,15 +30,15 @@ type traffic struct {
 type tunnelManager struct {
 	host     networkpb.NetworkServiceClient
 	link     Link
-	lifetime context.Context // optional
+	lifetime context.Context // if set, the tunnels stay open until it is canceled
 	clock    clock.WithTickerAndDelayedExecution
 	logger   *slog.Logger
 
 	traffic *traffic
-	tunnels *Tunnels // those of traffic, or nil until this Controller has turned the cluster network on
+	tunnels *Tunnels // equals traffic.tunnels, but is nil until this Controller has turned the cluster network on
 }
 
-// newTunnelManager makes dialer serve the flows, including those of Options.Previous.
+// newTunnelManager returns a tunnelManager whose flows dialer serves. It takes over the tunnels of Options.Previous, if that is set.
 func newTunnelManager(o *Options, dialer *Dialer) *tunnelManager {
 	m := &tunnelManager{host: o.Host, link: o.Link, lifetime: o.Lifetime, clock: o.Clock, logger: o.Logger}
 	if o.Previous != nil {
@@ -59,7 +59,7 @@ func (m *tunnelManager) on() bool { return m.tunnels != nil }
 
 func (m *tunnelManager) connected() bool { return m.on() && m.tunnels.Err() == nil }
 
-// ensureTunnels opens the tunnels, unless they run and belong to the host process with this instance.
+// ensureTunnels opens the tunnels to the host, unless they are already connected to the host process that instance identifies.
 func (m *tunnelManager) ensureTunnels(ctx context.Context, instance uint64) {
 	t := m.traffic
 	m.tunnels = t.tunnels.Load()

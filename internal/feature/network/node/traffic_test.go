@@ -27,7 +27,8 @@ func TestDialerPrunesAnInheritedClientOnlyOnceItsPodIsKnownToBeGone(t *testing.T
 	d.inherit(previous)
 	wantClients := func(when string, want int) {
 		t.Helper()
-		if d.Prune(); len(d.sticky) != want {
+		d.Prune()
+		if len(d.sticky) != want {
 			t.Errorf("%s, the Dialer has %d clients, want %d", when, len(d.sticky), want)
 		}
 	}

@@ -17,17 +17,18 @@ import (
 type stateSender struct {
 	host  *hostClient
 	index *services.Index
-	// storeLists makes the host store the large lists for offline operation.
+	// storeLists makes the host store the headless endpoints and Service names for offline operation.
 	storeLists bool
 	logger     *slog.Logger
 
-	// sent is the request that the host has accepted, or nil after a failure or a reconnection. version is zero for an older host.
+	// sent is the configuration that the host last accepted, or nil after a failure or a reconnection. version is the host's number for it,
+	// or zero if the host is too old for incremental updates.
 	sent      *networkpb.ConfigureRequest
 	version   uint64
-	sentCIDRs []string // from the last request that had any
+	sentCIDRs []string // the pod CIDRs of the last accepted request that had any
 }
 
-// send transfers the request and records the outcome. table is that of the last rebuild.
+// send sends a configuration to the host, and records it as the base of the next incremental update. req must be built from table.
 func (s *stateSender) send(ctx context.Context, req *networkpb.ConfigureRequest, table *services.Table) (*networkpb.ConfigureResponse, error) {
 	resp, err := s.transfer(ctx, req, table)
 	s.sent, s.version = nil, resp.GetVersion()
@@ -41,7 +42,7 @@ func (s *stateSender) send(ctx context.Context, req *networkpb.ConfigureRequest,
 	return resp, nil
 }
 
-// difference returns what the request of the last rebuild changes in the state that the host has accepted.
+// difference returns the incremental update from the configuration that the host last accepted to req.
 func (s *stateSender) difference(req *networkpb.ConfigureRequest, table *services.Table) *networkpb.UpdateRequest {
 	update := &networkpb.UpdateRequest{BaseVersion: s.version, PodCidrs: req.GetPodCidrs(), Added: table.Added, Removed: table.Removed}
 	if before, after := s.sent.GetCluster(), req.GetCluster(); before != after {

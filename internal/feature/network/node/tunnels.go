@@ -18,12 +18,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
-// Tunnels are a node's two tunnels to its host. They end together.
+// Tunnels are a node's TCP tunnel and UDP tunnel to its host. If one closes, so does the other.
 type Tunnels struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	running sync.WaitGroup
-	// sessions lacks a tunnel that failed to start.
+	// sessions holds the tunnel of each protocol, or nil for one that failed to start.
 	sessions map[networkpb.Protocol]*tunnel.Session
 }
 
@@ -58,8 +58,8 @@ func (t *Tunnels) start(
 	return session
 }
 
-// Open starts a flow to a pod on the host. It fails with a tunnel.AbortError, also if t is nil. A connection does not wait for a silent
-// host, so that its client's retry can get another endpoint.
+// Open starts a flow to a pod on the host. It fails with a tunnel.AbortError, also if t is nil. Except for UDP, it fails at once if the
+// host is unresponsive, so that the client's retry can get another endpoint.
 func (t *Tunnels) Open(target tunnel.Target) (*tunnel.Flow, error) {
 	protocol := target.Protocol.Tunnel()
 	if t == nil || t.sessions[protocol] == nil || target.Protocol != networkpb.Protocol_PROTOCOL_UDP && !t.sessions[protocol].Responsive() {

@@ -22,7 +22,7 @@ type warnings map[warning]bool
 
 type warning struct{ reason, message string }
 
-// add sanitizes the message, because parts of it come from the host.
+// add inserts a warning. It sanitizes the message, because parts of it come from the untrusted host.
 func (w warnings) add(reason, format string, args ...any) {
 	w[warning{reason, safetext.Excerpt(fmt.Sprintf(format, args...))}] = true
 }
@@ -51,7 +51,7 @@ func (r *warningReporter) report(previous, current warnings) warnings {
 // reportProblems reports the warnings of a reconciliation.
 func (r *warningReporter) reportProblems(found warnings) { r.problems = r.report(r.problems, found) }
 
-// reportHostWarnings accepts only known reasons, because alerts match on them.
+// reportHostWarnings records the host's warnings as Node events. It replaces an unknown event reason, because alerts match on reasons.
 func (r *warningReporter) reportHostWarnings(all []*networkpb.Warning) {
 	found, blocked := warnings{}, 0.0
 	for _, w := range all[:min(len(all), maxHostWarnings)] {
@@ -81,7 +81,7 @@ func (r *warningReporter) reportLimits(services []types.NamespacedName, policies
 	r.limits = r.report(r.limits, found)
 }
 
-// reportSite records an event if the Node names a site in which its host cannot take part because of problem.
+// reportSite records an event if the Node has a site label, but problem keeps its host from direct traffic with that site's other hosts.
 func (r *warningReporter) reportSite(node *v1.Node, problem string) {
 	found := warnings{}
 	if name := node.Labels[nodelabel.Site]; name != "" && problem != "" {

@@ -21,19 +21,20 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
-// watcher caches the objects of the Service table.
+// watcher holds the informer caches from which the Service table and the NetworkPolicy rules are built.
 type watcher struct {
 	serviceChanges
-	cidrs cache.SharedIndexInformer // nil if the API is absent or not readable
+	cidrs cache.SharedIndexInformer // nil if the ServiceCIDR API is absent or not readable
 	// The remaining caches are nil unless the settings need them.
 	policies, namespaces cache.SharedIndexInformer
 	pods                 *objectcache.Pods
 }
 
-// isDenied reports whether the credentials are the problem.
+// isDenied reports whether err is an authentication or authorization failure.
 func isDenied(err error) bool { return errdefs.IsPermissionDenied(err) || errdefs.IsUnauthorized(err) }
 
-// newWatcher reads Services as the node, and the rest with client. It fails if client may not list what the settings need.
+// newWatcher creates the informers. The Service informer uses the node's identity, and the others use client. It fails if client may not
+// list a resource that the settings need.
 func newWatcher(ctx context.Context, node, client kubernetes.Interface, nodeName string, s *Settings) (*watcher, error) {
 	one := metav1.ListOptions{Limit: 1}
 	if _, err := client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll).List(ctx, one); err != nil {
@@ -69,7 +70,8 @@ func newWatcher(ctx context.Context, node, client kubernetes.Interface, nodeName
 // ListServiceCIDRs returns the cluster's Service CIDRs, or none if that API is absent or not readable.
 func ListServiceCIDRs(ctx context.Context, client kubernetes.Interface) (cidrs []netip.Prefix, err error) {
 	list, err := client.NetworkingV1().ServiceCIDRs().List(ctx, metav1.ListOptions{})
-	if err = apierr.Classify(err); isDenied(err) || errdefs.IsNotFound(err) {
+	err = apierr.Classify(err)
+	if isDenied(err) || errdefs.IsNotFound(err) {
 		return nil, nil
 	} else if err != nil {
 		return nil, fmt.Errorf("listing ServiceCIDRs: %w", err)
@@ -89,7 +91,7 @@ func appendCIDRs(cidrs []netip.Prefix, object *networkingv1.ServiceCIDR) []netip
 	return cidrs
 }
 
-// others returns the informers that serviceChanges does not track.
+// others returns the informers for ServiceCIDRs, NetworkPolicies and namespaces, where they exist.
 func (w *watcher) others() objectcache.Group {
 	return slices.DeleteFunc(objectcache.Group{w.cidrs, w.policies, w.namespaces},
 		func(informer cache.SharedIndexInformer) bool { return informer == nil })

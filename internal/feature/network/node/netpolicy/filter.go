@@ -22,15 +22,16 @@ const (
 	maxNamespaceBytes = 3 << 20
 )
 
-// budget is what remains of a namespace's limits.
+// budget counts the filter rules and bytes that a namespace's NetworkPolicies may still use.
 type budget struct {
 	rules, bytes int
 	exceeded     bool
 }
 
-// Filter returns what the policies allow among the pods at local, and between them and the pods in the CIDRs of site or addresses that
-// belong to no pod. A pod may query dnsServers if it may send to one of their endpoints. Equal inputs give equal messages.
-// overLimit holds the namespaces of which the filter lacks some rules, so that it denies their traffic.
+// Filter compiles the NetworkPolicies into the host's packet filter. The filter covers the traffic of the local pods with each other, with
+// the pods on other hosts of the LAN (the CIDRs in site), and with addresses that belong to no pod. A pod may query dnsServers if it may
+// send to one of dnsEndpoints. The result is deterministic. overLimit holds the namespaces that exceed the rule limits; the traffic that
+// their omitted rules would allow is denied.
 func (e *Evaluator) Filter(
 	local []netip.Addr, site []netip.Prefix, dnsServers []string, dnsEndpoints []netip.AddrPort,
 ) (_ *networkpb.Filter, overLimit []string) {
@@ -48,7 +49,8 @@ func (e *Evaluator) Filter(
 	f.Ingress, openIngress = e.filterRules(e.ingress, true, local, direct, exceeded)
 	f.Egress, openEgress = e.filterRules(e.egress, false, local, direct, exceeded)
 	f.OpenIngress, f.OpenEgress = networkpb.Strings(openIngress), networkpb.Strings(openEgress)
-	if len(f.Ingress) > 0 { // otherwise, a new pod in the site need not change the filter
+	// Only ingress rules need the IPs of the pods on other hosts of the LAN. Omitting them otherwise saves an update per new pod.
+	if len(f.Ingress) > 0 {
 		f.SitePods = networkpb.Strings(inSite)
 	}
 	f.DnsClients = networkpb.Strings(where(local, func(pod netip.Addr) bool {
@@ -85,14 +87,15 @@ func (e *Evaluator) filterRules(
 			exceeded[namespace] = true
 		}
 	}
-	for _, addr := range where(local, func(addr netip.Addr) bool { return isolated[addr] }) { // a pod reaches itself through a Service
+	// An isolated pod may always connect to itself, which it does through a Service (hairpin traffic).
+	for _, addr := range where(local, func(addr netip.Addr) bool { return isolated[addr] }) {
 		self := &networkpb.Addresses{Pods: []string{addr.String()}}
 		rules = append(rules, &networkpb.FilterRule{Sources: self, Destinations: self})
 	}
 	return rules, where(local, func(addr netip.Addr) bool { return !isolated[addr] })
 }
 
-// policyRules returns the rules of one policy, up to the limits. What it leaves out is rejected.
+// policyRules returns the filter rules of one policy. It omits the rules beyond the size limits, so their traffic is denied.
 func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, direct []netip.Addr, left *budget) (rules []*networkpb.FilterRule) {
 	size := 0
 	for _, r := range p.rules {
@@ -116,13 +119,14 @@ func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, direct 
 	return rules
 }
 
-// group is one side of a filter rule, with the pods of the host and its site that it includes.
+// group is the sources or the destinations of a filter rule. pods lists those of them that are pods on this host or in its LAN.
 type group struct {
 	addresses *networkpb.Addresses
 	pods      []netip.Addr
 }
 
-// groups returns the peers of a rule that matter on the host.
+// groups converts the peers of a NetworkPolicy rule into address groups. Selectors match only the pods in direct, whose traffic with the
+// local pods does not pass through the node.
 func (e *Evaluator) groups(p *policy, peers []peer, direct []netip.Addr) (groups []group) {
 	if len(peers) == 0 {
 		return []group{{nil, direct}}

@@ -82,7 +82,8 @@ func New(policies []*networkingv1.NetworkPolicy, namespaces []*v1.Namespace, pod
 	return e
 }
 
-// selector returns invalid for a selector that cannot be parsed, which the caller chooses so that the policy fails closed.
+// selector parses a label selector. If that fails, it returns the argument invalid, which the caller chooses so that
+// the policy fails closed.
 func selector(s *metav1.LabelSelector, invalid labels.Selector) labels.Selector {
 	parsed, err := metav1.LabelSelectorAsSelector(s)
 	if err != nil {
@@ -100,7 +101,7 @@ func compileRule(peers []networkingv1.NetworkPolicyPeer, ports []networkingv1.Ne
 			compiled.block = compileBlock(p.IPBlock)
 		case p.NamespaceSelector != nil:
 			compiled.namespaces = selector(p.NamespaceSelector, labels.Nothing())
-		case p.PodSelector == nil: // a kind of peer from a later API version
+		case p.PodSelector == nil: // an unknown kind of peer, from a later API version, matches nothing
 			compiled.pods = labels.Nothing()
 		}
 		r.peers = append(r.peers, compiled)
@@ -108,7 +109,7 @@ func compileRule(peers []networkingv1.NetworkPolicyPeer, ports []networkingv1.Ne
 	return r
 }
 
-// compileBlock accepts leading zeros and host bits, as older API servers do.
+// compileBlock parses an ipBlock. It accepts CIDRs with leading zeros or host bits, as older API servers do.
 func compileBlock(b *networkingv1.IPBlock) *block {
 	cidrs, err := networkpb.Parse(append([]string{b.CIDR}, b.Except...), func(text string) (netip.Prefix, error) {
 		_, cidr, err := netutils.ParseCIDRSloppy(text)
@@ -144,7 +145,7 @@ func (e *Evaluator) AdmitsSomePods(addr netip.Addr) bool {
 	})
 }
 
-// allows evaluates one direction for the pod at subject.
+// allows reports whether the ingress or egress policies (direction) of the pod with the IP subject allow its traffic with the IP other.
 func (e *Evaluator) allows(direction map[string][]policy, subject, other netip.Addr, protocol networkpb.Protocol, destination netip.AddrPort) bool {
 	pod := e.pods.At(subject)
 	if pod == nil {

@@ -121,7 +121,8 @@ func TestPoliciesAndTheirFilterAgree(t *testing.T) {
 					}
 				}
 			}
-			if slices.Sort(denied); strings.Join(denied, " ") != tc.denied {
+			slices.Sort(denied)
+			if strings.Join(denied, " ") != tc.denied {
 				t.Errorf("denied %v, want %s", denied, tc.denied)
 			}
 		})
