@@ -23,6 +23,8 @@
 //   - nfs/pb: A host lacks Inspect.
 //   - offline/host: A host saves its state every minute, and ignores the field margin and the file .heartbeat.
 //   - pool/announce, pool/host: A host lacks SetNodePorts, and drops nodePorts from link/endpoints.json.
+//   - protection, upgrade/node: A node neither annotates its pod nor postpones an upgrade, and ignores tombolo.dev/host-upgrade-postponed.
+//   - streaming: If either end runs such a release, exec, attach and port-forward end with the link's TCP connection.
 //
 // Up to release 0.5:
 //

@@ -13,8 +13,8 @@
 // Each direction, each source address and DNS have a quota of flows, so that none can starve the others. When a quota is full, a new TCP
 // flow is rejected, and a new UDP flow evicts the oldest one that has seen no reply.
 //
-// A link has one tunnel for the pods' TCP flows, and one for UDP, ICMP and DNS, so that these do not queue behind bulk TCP. It has a third
-// if the host pulls images through it.
+// A link has one tunnel for the pods' TCP flows, and one for UDP, ICMP and DNS, so that these do not queue behind bulk TCP. Image pulls
+// through the cluster have a third tunnel, and exec, attach and port-forward share a fourth.
 //
 // # Buffers
 //
@@ -33,7 +33,7 @@
 // A connection has stalled if it has a segment in flight and receives nothing for three round trips. Its frames are retransmitted on the
 // others, and it gets no more until it responds. If all connections have stalled, the dialing end opens a lane. That end also probes an
 // idle link, because without data to send it would not notice a failure. A stalled main connection is bypassed and not closed, because TCP
-// may only be backing off, and closing it would terminate kubectl sessions.
+// may only be backing off, and closing it would terminate calls and followed logs.
 //
 // The sender keeps at most Limits.Replay bytes for retransmission. Acknowledgments are not frames, so a full replay buffer does not block
 // them. The flows' windows bound the frames that the receiver buffers out of order, and maxSpanBytes bounds them if a peer ignores the
