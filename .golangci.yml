@@ -146,6 +146,8 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/offline/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/node, desc: *node}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/protection/node, desc: *node}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/streaming/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/upgrade/node, desc: *node}
         imagemirror:
           list-mode: lax
@@ -180,6 +182,7 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/streaming/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/upgrade/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/hostd, desc: *host}
         status-codes:

@@ -19,6 +19,7 @@ modules:
   - path: internal/feature/resolvconf/pb
   - path: internal/feature/nfs/pb
   - path: internal/feature/nodelogs/pb
+  - path: internal/feature/streaming/pb
   - path: internal/feature/upgrade/pb
 lint:
   use:
@@ -27,9 +28,9 @@ lint:
   except:
     - PACKAGE_DIRECTORY_MATCH # the folder is named after the Go package, not after tombolo/host/v1
   ignore_only: # both directions of a tunnel carry the same message type
-    RPC_REQUEST_RESPONSE_UNIQUE: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
-    RPC_REQUEST_STANDARD_NAME: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
-    RPC_RESPONSE_STANDARD_NAME: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto]
+    RPC_REQUEST_RESPONSE_UNIQUE: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto, internal/feature/streaming/pb/streaming.proto]
+    RPC_REQUEST_STANDARD_NAME: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto, internal/feature/streaming/pb/streaming.proto]
+    RPC_RESPONSE_STANDARD_NAME: [internal/protocol/networkpb/network.proto, internal/feature/imagemirror/pb/imagemirror.proto, internal/feature/streaming/pb/streaming.proto]
   disallow_comment_ignores: true
 breaking:
   use:

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/engine"
 	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
+	streamingnode "github.com/tombolo-dev/tombolo/internal/feature/streaming/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/hostid"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/provider/events"
@@ -37,6 +38,7 @@ type assembly struct {
 	opts         *Options
 	clients      *clients
 	conn         *hostconn.Connection
+	streams      *streamingnode.Dialer
 	listener     net.Listener
 	certificates *certificates
 	metrics      prometheus.Registerer
@@ -168,7 +170,7 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 		NodeName: o.Name, Listener: a.listener, TLS: tls, Reviews: a.clients,
 		Pods: e, PodsKnown: e.Synced, Observed: e.Observed, SyncLoop: func(*http.Request) error { return e.Healthy() },
 		Runtime: runtime, Stats: runtime.ListStats, SandboxStats: runtime.ListSandboxStats, VolumeStats: plugins.VolumeStats,
-		Logs: a.conn.Host, Streams: a.conn.Host, HostServices: a.conn.Extensions,
+		Logs: a.conn.Host, Streams: a.streams, RunStream: a.streams.Go, HostServices: a.conn.Extensions,
 		HostTime: monitor.HostTime, LinkDown: monitor.LinkDown, Facts: monitor.Facts,
 		PodLogsDir: func() string {
 			if facts := monitor.Facts(); facts != nil {

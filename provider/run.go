@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
+	streamingnode "github.com/tombolo-dev/tombolo/internal/feature/streaming/node"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -62,9 +63,19 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	ctx, cancel := prestop.WithHooks(ctx)
 	defer cancel() // ends what a component keeps across a restart
+	streams := streamingnode.NewDialer(ctx, streamingnode.Options{
+		Host:        conn.Extensions,
+		Fallback:    conn.Host,
+		Lanes:       conn.Lanes(),
+		LastSeen:    conn.LastSeen,
+		LinkTimeout: conn.LinkTimeout(),
+		Clock:       o.Clock,
+		Logger:      o.Logger.With("part", "streaming"),
+	})
+	defer streams.Close()
 	for {
 		metrics := &scopedRegisterer{Registerer: o.Registry}
-		a := assembly{opts: &o, clients: clients, conn: conn, listener: listener, certificates: certificates, metrics: metrics}
+		a := assembly{opts: &o, clients: clients, conn: conn, streams: streams, listener: listener, certificates: certificates, metrics: metrics}
 		var restart *component.Restart
 		if err := a.run(ctx, components); !errors.As(err, &restart) {
 			return ignoreCanceled(ctx, err)

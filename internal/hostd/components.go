@@ -25,6 +25,7 @@ import (
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
+	streaminghost "github.com/tombolo-dev/tombolo/internal/feature/streaming/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	"github.com/tombolo-dev/tombolo/internal/hostd/poweroff"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
@@ -47,6 +48,7 @@ var builtins = []struct {
 	{open: openImageMirror, inspect: true},
 	{open: openPlugins, inspect: true},
 	{open: openResolvConf, inspect: true},
+	{open: openStreaming},
 	{open: openEviction},
 	{open: openStats},
 	{open: openNFS},
@@ -170,6 +172,15 @@ func openPlugins(_ context.Context, s *Stack) (_ component, err error) {
 
 func openResolvConf(context.Context, *Stack) (component, error) {
 	return component{service: func(*policy.Policy) remote.Extensions { return &resolvconfhost.Service{} }}, nil
+}
+
+func openStreaming(_ context.Context, s *Stack) (component, error) {
+	o := s.options
+	if o.Lanes == nil {
+		return component{}, nil
+	}
+	service := &streaminghost.Service{Dialer: s.machine, Lanes: o.Lanes, Clock: o.Clock, Logger: o.Logger.With("part", "streaming")}
+	return component{service: func(*policy.Policy) remote.Extensions { return service }, close: infallible(service.Close)}, nil
 }
 
 func openEviction(_ context.Context, s *Stack) (component, error) {

@@ -119,6 +119,9 @@ type Options struct {
 	Runtime Runtime
 	Logs    LogReader
 	Streams host.Dialer
+	// RunStream, if set, starts the relay of an established exec, attach or port-forward stream in a goroutine. The stream then ends
+	// with the context that RunStream provides, and can outlive the Server.
+	RunStream func(relay func(context.Context))
 
 	// PodLogsDir, if set, returns the pod log directory on the host, or "" while it is unknown. It is used to find the log of a
 	// container that has been removed from the runtime.

@@ -34,7 +34,7 @@ const (
 // reply may be late without harm). The client would treat the truncated output as success. Therefore:
 //   - the client connection stays open until the client closes it or lingerTimeout elapses;
 //   - input that the runtime no longer accepts is discarded without ending the stream;
-//   - SPDY pings are held back while output is flowing.
+//   - SPDY pings are held back while output is flowing, and while the link is down.
 type pipe struct {
 	client      net.Conn
 	fromClient  io.Reader
@@ -220,13 +220,37 @@ func (p *pipe) forwardPings(ctx context.Context, held <-chan struct{}) {
 			return
 		case <-held:
 		}
-		for left := p.untilQuiet(); left > 0; left = p.untilQuiet() {
-			if !backoff.Sleep(ctx, p.clock, left) {
-				return
-			}
+		if !p.awaitQuiet(ctx) {
+			return
 		}
 		p.sendPings()
 	}
+}
+
+// resumableConn is a backend connection that survives an outage of the link.
+type resumableConn interface {
+	// RoundTrip blocks while the link is down.
+	RoundTrip(context.Context)
+}
+
+// awaitQuiet returns true once the backend's output has been idle for pingQuiet, or false if ctx is canceled. During an outage of the
+// link, the output only seems idle: the command may have exited, with its last output still in the runtime's socket.
+func (p *pipe) awaitQuiet(ctx context.Context) bool {
+	for ctx.Err() == nil {
+		if left := p.untilQuiet(); left > 0 {
+			backoff.Sleep(ctx, p.clock, left)
+			continue
+		}
+		if conn, ok := p.backend.(resumableConn); ok {
+			began := p.clock.Now()
+			conn.RoundTrip(ctx)
+			backoff.Sleep(ctx, p.clock, min(p.clock.Since(began), pingQuiet)) // the response can overtake the delayed output
+		}
+		if p.untilQuiet() <= 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // sendPings sends the held pings to the backend. In the middle of a frame, where they would corrupt the payload, it defers

@@ -53,7 +53,14 @@ func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler)
 	caller := hostCaller{linkDown: o.LinkDown, timeout: o.CallTimeout, clock: o.Clock}
 	logs := &containerLogHandler{pods: pods, caller: caller, logs: o.Logs, podLogsDir: o.PodLogsDir, hostTime: o.HostTime, log: o.Logger}
 	nodeLogs := &nodeLogHandler{conn: o.HostServices, caller: caller}
-	proxy := &streamProxy{dialer: o.Streams, connectTimeout: o.CallTimeout, idleTimeout: o.StreamIdleTimeout, clock: o.Clock, log: o.Logger}
+	proxy := &streamProxy{
+		dialer:         o.Streams,
+		runStream:      o.RunStream,
+		connectTimeout: o.CallTimeout,
+		idleTimeout:    o.StreamIdleTimeout,
+		clock:          o.Clock,
+		log:            o.Logger,
+	}
 	streams := &streamHandler{pods: pods, caller: caller, runtime: o.Runtime, proxy: proxy, log: o.Logger}
 
 	enabled := func(on bool, reason string, handler http.HandlerFunc) http.HandlerFunc {

@@ -110,8 +110,8 @@ func (s *Server) trackRequest() bool {
 	return true
 }
 
-// Run serves HTTPS until ctx is canceled, which also cancels all streams. It returns after all requests have finished, with
-// nil on cancellation. Run must be called only once.
+// Run serves HTTPS until ctx is canceled, which also cancels all streams unless Options.RunStream is set. It returns after all requests
+// have finished, with nil on cancellation. Run must be called only once.
 func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer s.storageCache.close()

@@ -20,6 +20,7 @@ import (
 // streamProxy connects clients to the runtime's streaming server.
 type streamProxy struct {
 	dialer         host.Dialer
+	runStream      func(relay func(context.Context)) // optional
 	connectTimeout time.Duration
 	idleTimeout    time.Duration
 	clock          clock.Clock
@@ -46,7 +47,6 @@ func (s *streamProxy) tunnel(w http.ResponseWriter, r *http.Request, location st
 	if upstream.response.StatusCode != http.StatusSwitchingProtocols {
 		return upstream.relayRejection(w)
 	}
-	defer func() { _ = upstream.conn.Close() }()
 	client, buffered, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		return fmt.Errorf("hijacking the client connection: %w", err)
@@ -63,9 +63,28 @@ func (s *streamProxy) tunnel(w http.ResponseWriter, r *http.Request, location st
 		_ = client.Close()
 		return nil
 	}
-	reason := p.run(ctx)
-	s.log.Debug("Stream ended", "path", r.URL.Path, "reason", reason)
+	upstream.detach()
+	s.relay(ctx, p, r.URL.Path)
 	return nil
+}
+
+// relay runs a pipe. With runStream, the pipe continues when ctx is canceled, and only this call returns.
+func (s *streamProxy) relay(ctx context.Context, p *pipe, path string) {
+	done := make(chan struct{})
+	run := func(ctx context.Context) {
+		defer close(done)
+		reason := p.run(ctx)
+		s.log.Debug("Stream ended", "path", path, "reason", reason)
+	}
+	if s.runStream == nil {
+		run(ctx)
+		return
+	}
+	s.runStream(run)
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
 }
 
 func isSPDY(response *http.Response) bool {

@@ -36,16 +36,18 @@ type backend struct {
 	// from reads the data that follows the response headers.
 	from     io.Reader
 	response *http.Response
+	// detach keeps the connection open when the context of connect is canceled.
+	detach func() bool
 }
 
 // connect dials the streaming server through the host, forwards the client's upgrade request and reads the response. Canceling
-// ctx closes the connection, even after connect has returned.
+// ctx closes the connection, until backend.detach is called.
 func (s *streamProxy) connect(ctx context.Context, r *http.Request, location *url.URL) (*backend, error) {
 	conn, err := s.dial(ctx, location)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to the runtime's streaming server: %w", err)
 	}
-	context.AfterFunc(ctx, func() { _ = conn.Close() })
+	detach := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	out := upgradeRequest(ctx, r, location)
 	buffered := bufio.NewReader(conn)
 	err = out.Write(conn)
@@ -57,7 +59,7 @@ func (s *streamProxy) connect(ctx context.Context, r *http.Request, location *ur
 		_ = conn.Close()
 		return nil, fmt.Errorf("%w: upgrading the connection to the runtime's streaming server: %w", errdefs.ErrUnavailable, err)
 	}
-	return &backend{conn: conn, from: unread(buffered, conn), response: response}, nil
+	return &backend{conn: conn, from: unread(buffered, conn), response: response, detach: detach}, nil
 }
 
 func (s *streamProxy) dial(ctx context.Context, location *url.URL) (net.Conn, error) {

@@ -17,33 +17,6 @@ const TokenUser = "tombolo-mirror"
 // Limits apply to the mirror's tunnel. Each flow costs the node a connection to a registry, whose socket can buffer megabytes.
 var Limits = tunnel.Limits{Flows: 40, PodFlows: 40, Stalled: 40, Budget: 32 << 20, Replay: 8 << 20}
 
-// Reader reads the data of a flow. It returns io.EOF after the peer's half-close.
-type Reader struct {
-	Flow *tunnel.Flow
-	// unread is the rest of payload.
-	payload, unread []byte
-}
-
-func (r *Reader) Read(p []byte) (n int, err error) {
-	for len(r.unread) == 0 {
-		networkpb.RecycleChunk(r.payload)
-		r.payload, err = r.Flow.Receive()
-		if r.unread = r.payload; err != nil {
-			return 0, err
-		}
-	}
-	n = copy(p, r.unread)
-	r.unread = r.unread[n:]
-	return n, nil
-}
-
-// ReadByte implements io.ByteReader.
-func (r *Reader) ReadByte() (byte, error) {
-	var one [1]byte
-	_, err := r.Read(one[:])
-	return one[0], err
-}
-
 // Send copies from to a flow in full chunks, which the tunnel reuses, and calls sent with the size of each.
 func Send(flow *tunnel.Flow, from io.Reader, sent func(bytes int)) error {
 	for {

@@ -15,7 +15,6 @@ import (
 	"google.golang.org/protobuf/encoding/protodelim"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
@@ -108,6 +107,6 @@ func exchange(flow *tunnel.Flow, request *imagemirrorpb.FetchRequest) (*imagemir
 		return nil, nil, err
 	}
 	flow.CloseWrite()
-	response, body := &imagemirrorpb.FetchResponse{}, &imagemirror.Reader{Flow: flow}
+	response, body := &imagemirrorpb.FetchResponse{}, &tunnel.Reader{Flow: flow}
 	return response, body, protodelim.UnmarshalFrom(body, response)
 }

@@ -62,7 +62,7 @@ func readRequest(flow *tunnel.Flow) (*imagemirrorpb.FetchRequest, error) {
 	if flow.Protocol != networkpb.Protocol_PROTOCOL_TCP {
 		return nil, errors.New("the flow is not a stream")
 	}
-	data, err := io.ReadAll(io.LimitReader(&imagemirror.Reader{Flow: flow}, maxRequestBytes+1))
+	data, err := io.ReadAll(io.LimitReader(&tunnel.Reader{Flow: flow}, maxRequestBytes+1))
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,165 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/streaming"
+	streamingpb "github.com/tombolo-dev/tombolo/internal/feature/streaming/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
+	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// retryPeriod is the time between two attempts to open a flow while the link's connection is being replaced.
+const retryPeriod = 100 * time.Millisecond
+
+var (
+	errLinkDown = tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	// placeholder fills the addresses of a flow, whose real target is in its DialRequest.
+	placeholder = netip.AddrPortFrom(netip.IPv4Unspecified(), 0)
+	flowTarget  = tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: placeholder, Destination: placeholder}
+)
+
+// Options configure a Dialer.
+type Options struct {
+	Host grpc.ClientConnInterface
+	// Fallback is used for an older host, and if Lanes is nil because the host side does not outlive the link's connection.
+	Fallback host.Dialer
+	Lanes    *lanes.Hub
+	// LastSeen returns when the link last received data. The connections end LinkTimeout after that.
+	LastSeen    func() time.Time
+	LinkTimeout time.Duration
+	Clock       clock.WithTickerAndDelayedExecution
+	Logger      *slog.Logger
+}
+
+// Dialer implements host.Dialer. It is safe for concurrent use.
+type Dialer struct {
+	opts     Options
+	lifetime context.Context
+	cancel   context.CancelFunc
+	running  sync.WaitGroup
+
+	mu      sync.Mutex
+	current *tunnel.Resumable
+}
+
+// NewDialer returns a Dialer whose connections end when ctx is canceled. The caller must call Close.
+func NewDialer(ctx context.Context, o Options) *Dialer {
+	d := &Dialer{opts: o}
+	d.lifetime, d.cancel = context.WithCancel(ctx)
+	return d
+}
+
+// Go runs the relay of a connection until the Dialer closes.
+func (d *Dialer) Go(relay func(context.Context)) {
+	d.running.Go(func() { relay(d.lifetime) })
+}
+
+// Close ends the tunnel and the relays, and waits for them.
+func (d *Dialer) Close() {
+	d.cancel()
+	d.running.Wait()
+}
+
+// DialStreaming implements host.Dialer. ctx bounds only the dial.
+func (d *Dialer) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
+	if d.opts.Lanes == nil {
+		return d.opts.Fallback.DialStreaming(ctx, address)
+	}
+	for {
+		t, isNew := d.ensureTunnel()
+		conn, err := d.dial(ctx, t, address)
+		switch {
+		case err == nil:
+			return conn, nil
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case t.Err() == nil:
+			return nil, err
+		case errdefs.IsNotImplemented(t.Err()):
+			return d.opts.Fallback.DialStreaming(ctx, address)
+		case isNew:
+			return nil, t.Err()
+		}
+		// The tunnel belonged to a host process that has exited. No client data was sent, so a new tunnel can repeat the request.
+	}
+}
+
+func (d *Dialer) dial(ctx context.Context, t *tunnel.Resumable, address string) (net.Conn, error) {
+	flow, err := openFlow(ctx, t, d.opts.Clock)
+	if err != nil {
+		return nil, fmt.Errorf("opening a flow to the host: %w: %w", err, errdefs.ErrUnavailable)
+	}
+	c := &conn{Stream: streaming.NewStream(flow), tunnel: t, clock: d.opts.Clock}
+	defer context.AfterFunc(ctx, flow.Close)()
+	if err := c.connect(address); err != nil {
+		flow.Close()
+		return nil, err
+	}
+	return c, nil
+}
+
+// openFlow waits while the tunnel can still resume.
+func openFlow(ctx context.Context, t *tunnel.Resumable, clk clock.Clock) (*tunnel.Flow, error) {
+	for {
+		flow, err := t.Open(flowTarget)
+		if !errors.Is(err, errLinkDown) || t.Err() != nil {
+			return flow, err
+		}
+		if !backoff.Sleep(ctx, clk, retryPeriod) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// ensureTunnel returns the current tunnel, or starts one. A new tunnel queues its flows until the host has accepted it.
+func (d *Dialer) ensureTunnel() (_ *tunnel.Resumable, isNew bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.current != nil && d.current.Err() == nil {
+		return d.current, false
+	}
+	t := tunnel.NewResumable(tunnel.ResumableOptions{
+		Options: tunnel.Options{Limits: streaming.Limits, EvenIDs: true, Metrics: tunnel.NewMetrics(nil), Clock: d.opts.Clock},
+		Hub:     d.opts.Lanes,
+		Timeout: d.opts.LinkTimeout,
+		Logger:  d.opts.Logger,
+	})
+	d.current = t
+	d.running.Go(func() { d.run(t) })
+	return t, true
+}
+
+// run serves a tunnel until it ends.
+func (d *Dialer) run(t *tunnel.Resumable) {
+	defer t.Wait()
+	err := t.RunCalls(d.lifetime, tunnel.Calls{
+		Protocol: networkpb.Protocol_PROTOCOL_TCP,
+		Start: func(ctx context.Context) (tunnel.SegmentStream, error) {
+			return streamingpb.NewStreamingServiceClient(d.opts.Host).Tunnel(ctx, calllimit.SurviveSilence{})
+		},
+		Classify: func(ctx context.Context, err error) error { return safetext.ExcerptError(grpcutil.ToNative(ctx, err)) },
+		LastSeen: d.opts.LastSeen,
+	})
+	d.opts.Logger.Debug("Tunnel ended", "reason", err)
+}
