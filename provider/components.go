@@ -11,6 +11,7 @@ import (
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/announce"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/draingate"
+	protectionnode "github.com/tombolo-dev/tombolo/internal/feature/protection/node"
 	shutdownnode "github.com/tombolo-dev/tombolo/internal/feature/shutdown/node"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -20,6 +21,7 @@ import (
 //
 //   - internal/engine creates those that the offline engine also needs: eviction, imagecreds, plugins and resolvconf.
 //   - Package kubeletapi serves diagnostics and nodelogs.
+//   - Run creates streaming, which outlives the components.
 //   - cmd/tombolo runs approver, autoscale, failover and the pool's slot, which starts the node.
 //
 // internal/hostd assembles the host sides.
@@ -32,6 +34,7 @@ func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]com
 		networknode.Component(network, o.Offline.Enabled),
 		imagemirrornode.Component(imagemirrornode.Settings(o.Images)),
 		shutdownnode.Component(o.ShutdownGracePeriods),
+		protectionnode.Component(o.ProtectUntil),
 		o.upgradeComponent(conn),
 		announce.Component(o.PoolSecret),
 		draingate.Component(o.PoolSecret.Name != ""),

@@ -115,6 +115,10 @@ type Options struct {
 	// PoolSecret corresponds to --pool-secret. If it is set, the node sends that pool's endpoint to the host.
 	PoolSecret types.NamespacedName
 
+	// ProtectUntil, if set, is called periodically, and must not block. While the host has a pod that forbids its disruption, the
+	// argument is the time at which the link would time out, and otherwise zero. Such a pod then also postpones the host's upgrade.
+	ProtectUntil func(time.Time)
+
 	// Images configures pulls through the link.
 	Images Images
 

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -21,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	protectionnode "github.com/tombolo-dev/tombolo/internal/feature/protection/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 	"github.com/tombolo-dev/tombolo/link"
@@ -119,6 +121,25 @@ func (o *nodeOptions) slotLabels(claim *poolstore.Claim) map[string]string {
 	return labels.Merge(labels.Merge(o.labels, claim.Labels), poolstore.NodeLabels(o.pool.name, o.pool.secretName))
 }
 
+// startAnnotator maintains the annotations that protect the slot's pod, until stop is called. Outside a pod, the Annotator does not run.
+func (o *poolOptions) startAnnotator(ctx context.Context, p *process, logger *slog.Logger) (_ *protectionnode.Annotator, stop func()) {
+	// A pool's StatefulSet has the name of its Secret.
+	pod := types.NamespacedName{Namespace: o.secretName.Namespace, Name: poolstore.NodeName(o.secretName.Name, o.slot)}
+	annotator := &protectionnode.Annotator{Pod: pod, Clock: p.clock, Logger: logger}
+	client, err := newClient("", "node", poolnode.ConfigureClient)
+	if err != nil {
+		logger.Debug("The process has no pod to annotate", "reason", err)
+		return annotator, func() {}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { annotator.Run(ctx, client) })
+	return annotator, func() {
+		cancel()
+		running.Wait()
+	}
+}
+
 // runPool serves one slot of a pool until ctx is canceled.
 func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger) error {
 	slot := *o
@@ -129,6 +150,8 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 		return err
 	}
 	logExposed(logger, o.keys()...)
+	annotator, stop := o.pool.startAnnotator(ctx, p, logger.With("part", "protection"))
+	defer stop()
 	return poolnode.Process{
 		Options: poolnode.Options{
 			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.linkTimeout,
@@ -145,6 +168,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 					options := slot.providerOptions(p, s, config, logger)
 					options.Host.Acceptor, options.Registry, options.Health = host, registry, health
 					options.ProviderID, options.Labels = cmp.Or(claim.ProviderID, options.ProviderID), o.slotLabels(claim)
+					options.ProtectUntil = annotator.ProtectUntil
 					return provider.Run(ctx, options)
 				},
 			}

@@ -84,6 +84,9 @@ type Env struct {
 	KubeletAPI netip.AddrPort
 	// Client has the node's identity. Account has the process's own credentials, and is nil if those are the node's.
 	Client, Account kubernetes.Interface
+	// ProtectedPod returns an unfinished pod that must not be disrupted, or nil. synced is false until the node has listed its pods.
+	// The protection component sets this field, which is nil outside a pool.
+	ProtectedPod func() (pod *v1.Pod, synced bool)
 	// Network is set by the network component for the components after it.
 	Network    Network
 	Clock      clock.WithTickerAndDelayedExecution

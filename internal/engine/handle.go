@@ -46,6 +46,9 @@ var errUnbound = errors.New("the engine has not been created yet")
 // Healthy returns an error until Build.
 func (h *Handle) Healthy() error { return query(h, (*lifecycle.Engine).Healthy, errUnbound) }
 
+// Synced returns false until Build.
+func (h *Handle) Synced() bool { return query(h, (*lifecycle.Engine).Synced, false) }
+
 // Pods returns nil until Build.
 func (h *Handle) Pods() []*v1.Pod { return query(h, (*lifecycle.Engine).Pods, nil) }
 
