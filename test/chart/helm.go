@@ -56,9 +56,16 @@ func Template(ctx context.Context, r Release) (string, error) {
 
 // Helm runs helm without writing to the user's home directory. The error includes helm's stderr.
 func Helm(ctx context.Context, args ...string) (string, error) {
-	program, err := exec.LookPath("helm")
-	if err != nil {
-		return "", ErrNoHelm
+	return RunHelm(ctx, "", args...)
+}
+
+// RunHelm is like Helm, but runs the given binary. An empty program is helm on the PATH.
+func RunHelm(ctx context.Context, program string, args ...string) (string, error) {
+	if program == "" {
+		program = "helm"
+		if _, err := exec.LookPath(program); err != nil {
+			return "", ErrNoHelm
+		}
 	}
 	home, err := os.MkdirTemp("", "helm-")
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,6 +41,23 @@ type HelmRelease struct {
 	*testing.T
 	chart.Release
 	Env *Environment
+	// Program is the Helm binary, such as the result of Helm3. If it is empty, helm on the PATH is used.
+	Program string
+}
+
+// Helm3 returns the path of Helm 3. It skips the test with -short, because only make e2e fetches that version.
+func Helm3(t *testing.T) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("the tests with Helm 3 are long tests")
+	}
+	for _, candidate := range []string{filepath.Join(os.Getenv("TOMBOLO_E2E_PREBUILT"), "helm3"), "helm3"} {
+		if path, err := exec.LookPath(candidate); err == nil {
+			return path
+		}
+	}
+	t.Fatal("Helm 3 is missing: run make e2e with micromamba on the PATH, or put Helm 3 on the PATH as helm3")
+	return ""
 }
 
 // NewNodeRelease creates what a user needs before the installation: a namespace, the link's Secret and the values.
@@ -132,13 +150,13 @@ func (r *HelmRelease) FullName() string {
 
 // Subtest returns the release for a subtest.
 func (r *HelmRelease) Subtest(t *testing.T) *HelmRelease {
-	return &HelmRelease{T: t, Release: r.Release, Env: r.Env}
+	return &HelmRelease{T: t, Release: r.Release, Env: r.Env, Program: r.Program}
 }
 
 // Helm runs helm on the cluster and returns its output.
 func (r *HelmRelease) Helm(command string, args ...string) string {
 	r.Helper()
-	out, err := chart.Helm(r.Context(), append([]string{command, "--kubeconfig", r.Env.Cluster.Kubeconfig()}, args...)...)
+	out, err := chart.RunHelm(r.Context(), r.Program, append([]string{command, "--kubeconfig", r.Env.Cluster.Kubeconfig()}, args...)...)
 	Must(r.T, err)
 	return out
 }
@@ -146,7 +164,7 @@ func (r *HelmRelease) Helm(command string, args ...string) string {
 // RequireFailure runs helm on the cluster, and requires it to fail with each of texts.
 func (r *HelmRelease) RequireFailure(command string, args []string, texts ...string) {
 	r.Helper()
-	_, err := chart.Helm(r.Context(), append([]string{command, "--kubeconfig", r.Env.Cluster.Kubeconfig()}, args...)...)
+	_, err := chart.RunHelm(r.Context(), r.Program, append([]string{command, "--kubeconfig", r.Env.Cluster.Kubeconfig()}, args...)...)
 	if err == nil || slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(err.Error(), text) }) {
 		r.Fatalf("helm %s returned %v, want a failure with %q", command, err, texts)
 	}

@@ -247,6 +247,7 @@ func Sets() []Set {
 			Needs: []string{"prometheus-node-exporter"},
 		},
 		{Name: "addons-conda", Why: "make e2e-addons: the add-ons from conda-forge, with -prebuilt", Packaged: []string{"prometheus", "ray"}},
+		{Name: "e2e-conda", Why: "make e2e: Helm 3 from conda-forge, with -prebuilt", Packaged: []string{"helm3"}},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},
 		{Name: "network", Why: "the testbed's cluster network, after testbed", Parts: []string{"kubelet", "kube-proxy", "coredns"}},
 		{Name: "cni-extra", Why: "CNI plugins that only some hosts use", Parts: []string{"ptp", "firewall"}},

@@ -24,6 +24,7 @@ func Catalog() []Component {
 		{Programs: []string{"etcd"}, BuildMinutes: 1, sources: []source{conda("bin", "3.4.16", "etcd")}},
 		{Programs: []string{"coredns"}, BuildMinutes: 1, sources: []source{conda("bin", "1.8.4", "coredns")}},
 		{Programs: []string{"helm"}, BuildMinutes: 3, sources: []source{conda("bin", "4.2.0", "kubernetes-helm")}},
+		{Programs: []string{"helm3"}, sources: []source{conda("bin", "3.19.0", "kubernetes-helm").withAlias("helm", "helm3")}},
 		{
 			Programs:     []string{"containerd", "containerd-shim-runc-v2", "ctr"},
 			BuildMinutes: 3,

@@ -84,6 +84,22 @@ func TestFetchTriesTheNextSource(t *testing.T) {
 	}
 }
 
+func TestFetchLinksASecondVersionUnderItsAlias(t *testing.T) {
+	onlyTool(t, "conda", createEtcd)
+	f := newFetcher(t)
+	requireEtcd(t, f, conda("bin", "3.0", "etcd"))
+	older := Component{Programs: []string{"etcd2"}, sources: []source{conda("bin", "2.0", "etcd").withAlias("etcd", "etcd2")}}
+	_, _, err := f.Fetch(t.Context(), []Component{older}, older.Programs)
+	must(t, err)
+	for program, want := range map[string]string{"etcd": "etcd==3.0", "etcd2": "etcd==2.0"} {
+		got, err := os.ReadFile(filepath.Join(f.Bin, program))
+		must(t, err)
+		if !strings.Contains(string(got), want) {
+			t.Errorf("the link %s leads to the result of %s", program, got)
+		}
+	}
+}
+
 func TestFetchDiscardsAPartialPackage(t *testing.T) {
 	f := newFetcher(t)
 	onlyTool(t, "conda", createEtcd+"; exit 1")

@@ -56,6 +56,18 @@ func deb(dir, name string, series ...string) source {
 	return source{name: name + "-" + version, dir: dir, tools: []string{"apt-get"}, unpack: unpack}
 }
 
+// withAlias gives a program of the package a second name, so that two versions of the program can be on one PATH.
+func (s source) withAlias(program, alias string) source {
+	unpack := s.unpack
+	s.unpack = func(ctx context.Context, tool, root string, log io.Writer) error {
+		if err := unpack(ctx, tool, root, log); err != nil {
+			return err
+		}
+		return os.Symlink(program, filepath.Join(root, s.dir, alias))
+	}
+	return s
+}
+
 // findTool returns the first of the source's tools that is on the PATH.
 func (s source) findTool() (string, error) {
 	for _, tool := range s.tools {
