@@ -35,6 +35,8 @@ func (n *Network) AddressType() (_ v1.NodeAddressType, reason string) {
 	// Other software may rely on an existing InternalIP, so only kindnet's own pod replaces it.
 	mayGuess := n.Current != v1.NodeInternalIP
 	switch {
+	case n.Server.Platform() == OpenShift: // its API server dials no other type
+		return v1.NodeInternalIP, ""
 	case n.Server.Platform() == K3s && (len(n.Nodes) == 0 || slices.ContainsFunc(n.Nodes, usesTunnel)):
 		return v1.NodeHostName, "k3s and RKE2 reach other addresses of a Node only through their agent"
 	case n.Felix.BPFEnabled, strings.HasPrefix(n.Felix.ProgramClusterRoutes, "Enabled"):

@@ -13,6 +13,7 @@ import (
 func TestAddressType(t *testing.T) {
 	const disabled = `["server","--egress-selector-mode","disabled"]`
 	k3s, kind := Server{Version: "v1.34.1+k3s1"}, Server{Names: []string{"kind-control-plane", "localhost"}}
+	openShift := Server{Groups: []string{"config.openshift.io"}} // its kubelet-preferred-address-types has only InternalIP
 	servers := func(key string, args ...string) (nodes []v1.Node) {
 		for _, text := range args {
 			nodes = append(nodes, v1.Node{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{key: text}}})
@@ -42,6 +43,7 @@ func TestAddressType(t *testing.T) {
 		"RKE2 without the tunnel":          {Network{Server: k3s, Nodes: servers("rke2.io/node-args", disabled)}, v1.NodeInternalIP},
 		"Calico with BIRD's routes":        {Network{Felix: Felix{ProgramClusterRoutes: "Disabled"}}, v1.NodeInternalIP},
 		"Calico with Felix's":              {Network{Felix: Felix{ProgramClusterRoutes: "Enabled"}}, v1.NodeHostName},
+		"Calico with eBPF on OpenShift":    {Network{Server: openShift, Felix: Felix{BPFEnabled: true}, Current: v1.NodeHostName}, v1.NodeInternalIP},
 		"Calico with eBPF on kind":         {Network{Server: kind, Felix: Felix{BPFEnabled: true}}, v1.NodeHostName},
 	} {
 		if got, reason := tc.network.AddressType(); got != tc.want || (reason == "") != (got == v1.NodeInternalIP) {

@@ -16,7 +16,7 @@
 //     between nodes, the other nodes can then lose the node pod (https://github.com/projectcalico/calico/issues/12847).
 //
 // An IP of the type Hostname avoids all three, and the API server and metrics-server accept it. The Prometheus Operator's kubelet
-// endpoints omit such a Node, so it is used only where the other types do harm.
+// endpoints omit such a Node, so it is used only where the other types do harm. OpenShift's API server accepts only an InternalIP.
 //
 // # Reasons for the presets
 //

@@ -19,9 +19,14 @@ import (
 // sampledNodes is enough, because all Nodes of a cluster have the same CNI.
 const sampledNodes = 10
 
+// OrdinaryNodes selects a sample of the Nodes that are not Tombolo's.
+func OrdinaryNodes() metav1.ListOptions {
+	return metav1.ListOptions{LabelSelector: "!tombolo.dev/virtual-node", Limit: sampledNodes}
+}
+
 // ListNodes returns Network.Nodes, through the first client that may list them.
 func ListNodes(ctx context.Context, server Server, clients []kubernetes.Interface) ([]v1.Node, error) {
-	options := metav1.ListOptions{LabelSelector: "!tombolo.dev/virtual-node", Limit: sampledNodes}
+	options := OrdinaryNodes()
 	if server.Platform() == K3s {
 		options.LabelSelector = "node-role.kubernetes.io/control-plane"
 	}

@@ -35,8 +35,8 @@ func Handler(builtIn func() (yes, known bool)) admission.Handler {
 			return nil
 		case WorkloadOf(pod).IsDaemonSet() && (known || wasBuiltIn.Load()):
 			return &admission.Rejection{Reason: Reason, Substituted: true, Message: fmt.Sprintf(
-				"%s is not started on this host, because Tombolo's built-in pod network does its job. The pod counts as available. %s",
-				agent, override)}
+				"%s is not started on this host, because Tombolo's built-in pod network does its job. The pod counts as available. %s. %s",
+				agent, override, selectionHint(pod))}
 		case !known || facts.Node == nil:
 			return &admission.Rejection{Reason: Reason, Undecided: true}
 		}
@@ -45,4 +45,17 @@ func Handler(builtIn func() (yes, known bool)) admission.Handler {
 			"%s is a networking agent of the cluster, and does not work on a host with Tombolo's built-in pod network. %s",
 			agent, WorkloadOf(pod).Remedy(facts.Node.Labels))}
 	}
+}
+
+// selectionHint is for the users of kubectl logs and exec, which select the pod of a DaemonSet that has been Ready longest. The command
+// omits the pods that any Tombolo node has substituted, because they have no IP.
+func selectionHint(pod *v1.Pod) string {
+	hint := "For kubectl logs or exec, name a pod on an ordinary node from: kubectl -n " + pod.Namespace +
+		" get pods -o wide --field-selector 'status.podIP!='"
+	for _, key := range nameLabels {
+		if value := pod.Labels[key]; value != "" {
+			return hint + " -l " + key + "=" + value
+		}
+	}
+	return hint
 }

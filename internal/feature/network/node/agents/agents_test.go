@@ -105,3 +105,38 @@ func TestRejectionHasTheOverrideAndAWorkingPatch(t *testing.T) {
 		t.Errorf("the message for a Node without the label has %d bytes: %s", len(m), m)
 	}
 }
+
+// The labels are those of install/kubernetes/cilium/templates/cilium-nodeinit/daemonset.yaml in https://github.com/cilium/cilium.
+func TestCiliumNodeInitIsSubstitutedWithAHintForLogsAndExec(t *testing.T) {
+	pod := podOf("quay.io/cilium/startup-script:1")
+	pod.Labels = map[string]string{"app": "cilium-node-init", "app.kubernetes.io/name": "cilium-node-init"}
+	pod.OwnerReferences = []metav1.OwnerReference{{Kind: "DaemonSet", Name: "cilium-node-init", Controller: new(true)}}
+	const command = "kubectl -n kube-system get pods -o wide --field-selector 'status.podIP!=' -l app=cilium-node-init"
+	r := Handler(func() (bool, bool) { return true, true })(pod, admission.Facts{})
+	if r == nil || !r.Substituted || !strings.HasSuffix(r.Message, command) {
+		t.Errorf("the rejection is %+v", r)
+	}
+}
+
+// Calico's operator copies spec.typhaDeployment of the Installation named default over the Deployment that it renders.
+func TestRemedyForTheOperatorsTyphaChangesTheInstallation(t *testing.T) {
+	pod := podOf("calico/typha")
+	pod.Namespace = "calico-system"
+	pod.Labels = map[string]string{"pod-template-hash": "5d8f"}
+	pod.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "calico-typha-5d8f", Controller: new(true)}}
+	message := Handler(func() (bool, bool) { return true, true })(pod, admission.Facts{Node: &v1.Node{}}).Message
+	_, quoted, _ := strings.Cut(message, "kubectl patch installation.operator.tigera.io default --type=merge -p ")
+	var installation struct {
+		Spec struct {
+			Typha appsv1.Deployment `json:"typhaDeployment"`
+		} `json:"spec"`
+	}
+	if err := json.Unmarshal([]byte(strings.Trim(quoted, "'")), &installation); err != nil || len(message) > 1000 {
+		t.Fatalf("the message has %d bytes (%v): %s", len(message), err, message)
+	}
+	affinity := nodeaffinity.GetRequiredNodeAffinity(&v1.Pod{Spec: installation.Spec.Typha.Spec.Template.Spec})
+	onHost, _ := affinity.Match(&v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{labelVirtualNode: "true"}}})
+	if elsewhere, _ := affinity.Match(&v1.Node{}); onHost || !elsewhere {
+		t.Errorf("Typha matches the Tombolo node: %v, another node: %v", onHost, elsewhere)
+	}
+}

@@ -19,8 +19,8 @@ var (
 	nameLabels = []string{"k8s-app", "app", "app.kubernetes.io/name", "component", "name"}
 	names      = []string{
 		"antrea-agent", "aws-node", "azure-cns", "azure-npm", "calico-node", "calico-typha", "canal", "cilium", "cilium-agent", "cilium-envoy",
-		"cilium-operator", "flannel", "ip-masq-agent", "kindnet", "kube-ovn-cni", "kube-proxy", "kube-router", "multus", "netd",
-		"node-local-dns", "ovnkube-node", "tigera-operator", "weave-net",
+		"cilium-node-init", "cilium-operator", "flannel", "ip-masq-agent", "kindnet", "kube-ovn-cni", "kube-proxy", "kube-router", "multus",
+		"netd", "node-local-dns", "ovnkube-node", "tigera-operator", "weave-net",
 	}
 )
 

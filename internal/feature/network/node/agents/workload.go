@@ -22,6 +22,9 @@ const (
 // Workload identifies the object that has an agent's pod template, or a pod without a controller.
 type Workload struct{ Kind, Namespace, Name string }
 
+// operatorTypha is the Typha that Calico's operator manages. Calico's plain manifests use the namespace kube-system.
+var operatorTypha = Workload{"Deployment", "calico-system", "calico-typha"}
+
 // String returns the kind, namespace and name.
 func (w Workload) String() string { return w.Kind + " " + w.Namespace + "/" + w.Name }
 
@@ -48,6 +51,11 @@ func (w Workload) Remedy(nodeLabels map[string]string) string {
 	label := ""
 	if _, ok := nodeLabels[labelVirtualNode]; !ok {
 		label = "give the Node the label " + labelVirtualNode + "=true and "
+	}
+	if w == operatorTypha {
+		return fmt.Sprintf("%s. Calico's operator counts this Node when it scales Typha (docs/platforms.md), and reverts edits of the Deployment. "+
+			"To keep Typha away, %sreplace its affinity in the Installation, adding any terms of your own: "+
+			`kubectl patch installation.operator.tigera.io default --type=merge -p '{"spec":{"typhaDeployment":%s}}'`, override, label, patch)
 	}
 	return fmt.Sprintf("%s. To keep it away, %sadd this expression to each of its required node affinity terms, or if it has none, run: "+
 		"kubectl -n %s patch %s %s -p '%s'", override, label, w.Namespace, strings.ToLower(w.Kind), w.Name, patch)
