@@ -1,8 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package version holds the version that this tree is released as, and documents the version skew between releases and the rarer steps of
-// upgrades and rollbacks. It imports only the standard library.
+// Package version holds the version that this tree is released as, and documents the version skew between releases and the corner cases of
+// upgrades and rollbacks. docs/upgrade-notes.md has the operator's steps. It imports only the standard library.
 //
 // The file VERSION is the only source. After changing it, update the chart, the Dockerfile, the docs and the generated files:
 //
@@ -99,76 +99,48 @@
 // # Upgrading from 0.5
 //
 // Release 0.5 requested 5m and 48Mi for a slot, 50m and 96Mi for a named node, 20m and 48Mi for a gateway, 5m and 32Mi for the failover
-// controller, 10m and 32Mi for the approver and the autoscaler's init container, and nothing for a helm test pod. Existing pods keep
-// these requests without a PriorityClass, where a ResourceQuota or a LimitRange would reject the larger ones, or where a large pool's
-// increase may exceed a quarter of the nodes that accept it.
+// controller, 10m and 32Mi for the approver and the autoscaler's init container, and nothing for a helm test pod. An upgrade never
+// raises the requests of a workload that still has these.
 //
 // Patches that kept kube-proxy and the CNI's DaemonSet off the hosts can be removed.
 //
 // # Upgrading from 0.2
 //
-// docs/upgrade.md has the procedure and the main steps. This section and the following ones list all steps for their releases.
-//
-//   - Let the installer create ValidatingAdmissionPolicies and their bindings, and list Leases in the Helm release's namespace.
-//   - With rbac.create=false, grant a pool watch on its Secret and on Leases, and get on its Service.
-//   - For the cluster network, check that the hosts' kernels have CONFIG_IP_MULTIPLE_TABLES and CONFIG_NF_CONNTRACK_MARK.
-//   - If a host's own CNI overlaps --pod-network-pool, change the pool, or the node rejects the pod IPs. With --cluster-network=on, that
-//     CNI must not overlap the pod CIDRs of other nodes either.
-//   - In a pool, list the CSI topology keys that are not allowed by default in nodeDefaults.allowedTopologyKeys.
-//   - Use NetworkPolicy if pods must not reach all ports of a headless Service's pods, the kubelet API, or load balancer addresses and
-//     external IPs. In a host policy, add the private ones to allow.network.capturedCIDRs, or the Node gets the event ClusterNetworkFailed.
-//   - Check that your PodDisruptionBudgets allow for an unreachable host's pods becoming not ready, also with offline operation.
-//   - Check your traffic against the lower flow limits, and the hosts' firewalls against the rules that Tombolo adds.
-//   - In scripts, free a slot with kubectl tombolo token revoke, not by editing its Lease. In log queries, replace engine=standby with
-//     engine=offline.
-//   - Finish a pool's upgrade before you restore or shrink it, and before you use --provider-id, --uses or --labels, which pods of 0.2
-//     reject. If such a pod released a host that returns later, run tombolo host leave on that host. A host that joined through such a pod
-//     and lost its claim can be revoked only by name.
+//   - A pool needs watch on its Secret and on Leases, and get on its Service.
+//   - The cluster network needs CONFIG_IP_MULTIPLE_TABLES and CONFIG_NF_CONNTRACK_MARK in the host's kernel.
+//   - The node rejects the pod IPs of a host's own CNI that overlaps --pod-network-pool. The pod CIDRs of other nodes matter only with
+//     --cluster-network=on.
+//   - A private load balancer address or external IP that a host policy does not list causes the event ClusterNetworkFailed.
+//   - The logs have engine=offline instead of engine=standby.
+//   - If a pod of 0.2 released a host that returns later, that host needs tombolo host leave. A host that joined through such a pod and
+//     lost its claim can be revoked only by name.
 //
 // # Upgrading from 0.1
 //
-//   - Check the pods that mount a host path at or below /var/lib/kubelet, which is mapped to the host's root directory, so that CSI drivers
-//     and device plugins register with the node. --plugins=false turns this off.
-//   - Check that no Node has DiskPressure, or the node evicts pods. --eviction-hard sets the thresholds, and "" disables eviction.
-//   - Pin the images that you imported, because disk pressure removes all unused images from a host without a policy.
-//   - With the cluster network, decide whether the node may open a peer port and all NodePorts. If not, set --peer-port=-1 and
-//     --node-ports=false (chart: cluster.peerPort, cluster.nodePorts).
-//   - Review your pods' tolerations, because an outage of many hosts does not pause evictions.
-//   - Remove unwanted YAML documents from static pod manifests, because all of them run.
-//   - Check known_hosts for wildcards and names without a port, which match every port.
-//   - Reinstall the systemd unit. SystemOOM events need its CAP_SYSLOG, and offline operation its adjtimex.
-//   - When you replace the binary, add the keys that your pods need to the host policy, which 0.1 rejects: hostPorts for a hostPort without
-//     hostNetwork; hostNamespaces: [network] for a probe or hook whose host is not an address of its pod; unconfinedAppArmor for AppArmor
-//     Unconfined; seLinuxTypes for other SELinux types than the container types; privileged for an SELinux user or role, or instead of the
-//     last two keys; and unsafeSysctls. Without them, running pods continue, but a denied container or sandbox is not created again, and
-//     denied probes and hooks do not run.
-//   - Remove a second YAML document, unknown capabilities, and keys that differ only by case from the policy, or the host does not start.
+//   - --plugins=false turns off the mapping of /var/lib/kubelet, and --eviction-hard="" turns off eviction.
+//   - SystemOOM events need the newer systemd unit's CAP_SYSLOG, and offline operation its adjtimex.
+//   - A host policy needs more keys: hostPorts for a hostPort without hostNetwork; hostNamespaces: [network] for a probe or hook whose host
+//     is not an address of its pod; unconfinedAppArmor for AppArmor Unconfined; seLinuxTypes for other SELinux types than the container
+//     types; privileged for an SELinux user or role, or instead of the last two keys; and unsafeSysctls. Without them, running pods
+//     continue, but a denied container or sandbox is not created again, and denied probes and hooks do not run.
+//   - A host does not start if its policy has a second YAML document, unknown capabilities, or keys that differ only by case.
 //
 // # Rolling back to 0.2
 //
-//   - Release 0.2 has no releaseAfter: never, so a persistent pool releases its absent sites, which remove their pods when they return.
-//     Roll back only while all sites are connected, and set a releaseAfter above their longest outage.
-//   - Release 0.2 has no wss://. Give the pool a HOST:PORT address, and repeat tombolo host join --install-service with it, which keeps the
-//     slot. Remove the chart values endpoint, ingress and httpRoute.
-//   - Withdraw --site-cidr and restart the host's process first, because 0.2 does not remove the VXLAN interface and its tables.
-//   - Remove --allowed-host-cidrs, --allowed-csi-drivers, --allowed-topology-keys, --link-timeout, --egress-cidrs, --host-network-inbound,
-//     --host-node-ports, --allow-upgrades and --upgrade-timeout, and the policy keys allow.network.hostInbound and allow.network.nodePorts.
-//   - Run nft delete table inet tombolo-ports on a host that has this table. host reset of 0.2 also leaves .tombolo.upgrade/ beside the
-//     binary, and moved ip rules until a reboot.
-//   - With tombolo-containerd.service, pass --containerd /run/tombolo-containerd/containerd.sock to host join, leave, reset and status.
-//   - The tokens' labels disappear from the Nodes, and join lines fail, although their tokens stay valid. A deleted Node from which you had
-//     removed a configured taint returns only after its node pod restarts.
+//   - Release 0.2 rejects --allowed-host-cidrs, --allowed-csi-drivers, --allowed-topology-keys, --link-timeout, --egress-cidrs,
+//     --host-network-inbound, --host-node-ports, --allow-upgrades and --upgrade-timeout, the policy keys allow.network.hostInbound and
+//     allow.network.nodePorts, and the chart values endpoint, ingress and httpRoute.
+//   - It does not remove a site's VXLAN interface and tables. Its host reset also leaves .tombolo.upgrade/ beside the binary, and moved ip
+//     rules until a reboot.
+//   - With tombolo-containerd.service, its host join, leave, reset and status need --containerd /run/tombolo-containerd/containerd.sock.
+//   - The tokens' labels disappear from the Nodes, and join lines fail, although their tokens stay valid. A deleted Node from which a
+//     configured taint had been removed returns only after its node pod restarts.
 //
 // # Rolling back to 0.1
 //
-// Release 0.1 has no pools, pod network, offline operation or plugins.
-//
-//   - Delete the pods that use CSI volumes, claims or device plugins. Release 0.1 neither unpublishes nor unprepares, and would delete what
-//     a driver keeps in a pod's directory without a mount. Remove the device plugins too, and wait 5 minutes until the capacity of their
-//     resources is 0.
-//   - Stop tombolo host and run tombolo host offline clear, or the checkpoint stays in place with its Secrets.
-//   - Reset a host with the built-in pod network, and give it a CNI configuration.
-//   - Remove the network and offline settings. From the host policy, remove network, nodeLogs, plugins, cdiDevices, hostPorts,
-//     unconfinedAppArmor, seLinuxTypes and unsafeSysctls.
-//   - Run kubectl annotate node NODE tombolo.dev/peer-, or gateways and other nodes keep dialing that address.
+//   - Release 0.1 has no pools, pod network, offline operation or plugins. It rejects their settings, and the policy keys network, nodeLogs,
+//     plugins, cdiDevices, hostPorts, unconfinedAppArmor, seLinuxTypes and unsafeSysctls.
+//   - It neither unpublishes nor unprepares, and would delete what a driver keeps in a pod's directory without a mount. The capacity of a
+//     removed device plugin's resources must have reached 0 before the rollback.
+//   - It keeps the Node's annotation tombolo.dev/peer, so gateways and other nodes would keep dialing that address.
 package version

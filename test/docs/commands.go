@@ -3,11 +3,7 @@
 
 package docs
 
-import (
-	"strings"
-
-	"github.com/tombolo-dev/tombolo/internal/version"
-)
+import "github.com/tombolo-dev/tombolo/internal/version"
 
 // Key names a block of commands by its document and its first line.
 type Key struct{ File, First string }
@@ -44,13 +40,21 @@ const (
 	makeTargets = "it runs the test suite, which includes this test"
 )
 
+// PublishedChart is the chart and its version, as the documents pass them to helm.
+func PublishedChart() string {
+	return "oci://registry.example.com/team/charts/tombolo --version " + version.Number()
+}
+
+// helmLine is the first line of a helm command for the published chart.
+func helmLine(verb string) string { return "helm " + verb + " tombolo " + PublishedChart() + ` \` }
+
 // Run are the blocks that end-to-end tests read from the document and run as they are, each with the test.
 func Run() map[Key]string {
 	return map[Key]string{
 		{readme, `make demo   # as root; or: sudo env "PATH=$PATH" make demo`}: demo,
 
-		{gitOps, "helm install tombolo charts/tombolo --namespace tombolo --values pool.yaml --dry-run=client | sed -n '/^NOTES:/,$p'"}: taskPages,
-		{gitOps, `helm template tombolo charts/tombolo --namespace tombolo --values pool.yaml --no-hooks \`}:                            taskPages,
+		{gitOps, helmLine("install")}:                                  taskPages,
+		{gitOps, helmLine("template")}:                                 taskPages,
 		{gitOps, "kubectl create namespace tombolo"}:                   taskPages,
 		{gitOps, "kubectl diff --server-side --filename tombolo.yaml"}: taskPages,
 
@@ -58,7 +62,7 @@ func Run() map[Key]string {
 		{backup, "kubectl -n tombolo scale statefulset,deployment -l tombolo.dev/pool=burst --replicas 0"}: taskPages,
 		{backup, "kubectl create namespace tombolo"}:                                                       taskPages,
 		{backup, "kubectl tombolo token list"}:                                                             taskPages,
-		{backup, "helm upgrade tombolo charts/tombolo --namespace tombolo --values pool.yaml --wait"}:      taskPages,
+		{backup, helmLine("upgrade")}:                                                                      taskPages,
 
 		{uninstall, "kubectl drain -l tombolo.dev/virtual-node --ignore-daemonsets --delete-emptydir-data"}: taskPages,
 		{uninstall, "kubectl tombolo token revoke --all --namespace tombolo --pool burst"}:                  taskPages,
@@ -67,14 +71,14 @@ func Run() map[Key]string {
 		{uninstall, "kubectl delete namespace tombolo"}:                                                     taskPages,
 		{uninstall, "tombolo host reset --force"}:                                                           taskPages,
 
-		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=` + version.Number()}:                              tutorialVM,
-		{tutorial, `helm install tombolo oci://registry.example.com/team/charts/tombolo --version ` + version.Number() + ` \`}: tutorialVM,
-		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:                                                                     tutorialVM,
-		{tutorial, `kubectl tombolo token create`}:                                                                             tutorialVM,
-		{tutorial, `kubectl create namespace tutorial`}:                                                                        tutorialVM,
-		{tutorial, `kubectl -n tutorial apply -f - <<'END'`}:                                                                   tutorialVM,
-		{tutorial, `kubectl -n tutorial get pods -o wide`}:                                                                     tutorialVM,
-		{tutorial, `kubectl delete namespace tutorial`}:                                                                        tutorialVM,
+		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=` + version.Number()}: tutorialVM,
+		{tutorial, helmLine("install")}:                      tutorialVM,
+		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:   tutorialVM,
+		{tutorial, `kubectl tombolo token create`}:           tutorialVM,
+		{tutorial, `kubectl create namespace tutorial`}:      tutorialVM,
+		{tutorial, `kubectl -n tutorial apply -f - <<'END'`}: tutorialVM,
+		{tutorial, `kubectl -n tutorial get pods -o wide`}:   tutorialVM,
+		{tutorial, `kubectl delete namespace tutorial`}:      tutorialVM,
 
 		{manualGuide, "make build"}: firstHour,
 		{manualGuide, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1"}: firstHour,
@@ -103,10 +107,10 @@ func Run() map[Key]string {
 		{ssh, "echo 'edge ALL=(root) NOPASSWD: ALL' > /etc/sudoers.d/tombolo"}:                                         firstHour,
 		{ssh, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host ssh://root@192.0.2.10 \`}: firstHour,
 
-		{helmGuide, "tombolo pki init"}:                 firstHour,
-		{helmGuide, "kubectl create namespace tombolo"}: firstHour,
-		{helmGuide, "helm install tombolo charts/tombolo --namespace tombolo --values nodes.yaml --wait"}:                       firstHour,
-		{helmGuide, "kubectl drain edge-1 --ignore-daemonsets --delete-emptydir-data"}:                                          firstHour,
+		{helmGuide, "tombolo pki init"}:                                                firstHour,
+		{helmGuide, "kubectl create namespace tombolo"}:                                firstHour,
+		{helmGuide, helmLine("install")}:                                               firstHour,
+		{helmGuide, "kubectl drain edge-1 --ignore-daemonsets --delete-emptydir-data"}: firstHour,
 		{chartGuide, "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values nodes.yaml"}:          firstHour,
 		{reverse, "kubectl -n tombolo exec deployment/tombolo-edge-1 -- tombolo token create --endpoint node.example.com:8470"}: firstHour,
 	}
@@ -142,7 +146,7 @@ func RunBy(root, test string) (map[Key]Block, error) {
 // NotRun are the other shell blocks, each with the reason why no test runs it. The shell still checks the syntax of all of them, and
 // tombolo checks their tombolo commands.
 func NotRun() map[Key]string {
-	published := "helm install tombolo oci://registry.example.com/team/charts/tombolo --version " + version.Number()
+	published := "helm install tombolo " + PublishedChart()
 	return map[Key]string{
 		{"CONTRIBUTING.md", "make check"}:                     makeTargets,
 		{"CONTRIBUTING.md", "make e2e   # all suites"}:        makeTargets,
@@ -164,16 +168,21 @@ func NotRun() map[Key]string {
 
 		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 
-		{pools, "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values pool.yaml --wait"}: poolSteps,
-		{pools, "kubectl tombolo token create --validity 720h"}:                                                         "it needs a load balancer; TestKubectlPlugin runs it with its own address",
-		{pools, "kubectl get nodes -l tombolo.dev/pool=burst -o wide"}:                                                  poolSteps,
-		{pools, "kubectl tombolo token revoke --absent"}:                                                                "it needs absent hosts; TestPoolKeepsDataWithoutARelease runs tombolo token revoke --absent",
-		{pools, "kubectl tombolo add admin@192.0.2.10"}:                                                                 "it needs the reader's machine; the tutorial has the same command",
-		{pools, "kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown"}:                 "its output needs a machine with cloud-init",
+		{pools, helmLine("install")}:                                                                    poolSteps,
+		{pools, "kubectl tombolo token create --validity 720h"}:                                         "it needs a load balancer; TestKubectlPlugin runs it with its own address",
+		{pools, "kubectl get nodes -l tombolo.dev/pool=burst -o wide"}:                                  poolSteps,
+		{pools, "kubectl tombolo token revoke --absent"}:                                                "it needs absent hosts; TestPoolKeepsDataWithoutARelease runs tombolo token revoke --absent",
+		{pools, "kubectl tombolo add admin@192.0.2.10"}:                                                 "it needs the reader's machine; the tutorial has the same command",
+		{pools, "kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown"}: "its output needs a machine with cloud-init",
 
-		{pools, strings.Replace(published, "install", "upgrade", 1) + ` \`}: "it needs the reader's registry; TestSiteOutlastsItsClusterNodes runs its flags",
+		{pools, helmLine("upgrade")}: "it needs the reader's registry; TestSiteOutlastsItsClusterNodes runs its flags",
 
-		{pools, published + ` \`}: "it needs the reader's registry and machine",
+		{"docs/edge.md", helmLine("install")}: "it needs the reader's registry; TestTutorial installs such a pool",
+
+		{"docs/upgrade.md", "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}: "it needs the reader's registry; TestTutorial publishes a later version",
+		{"docs/upgrade.md", helmLine("upgrade")}:                                                           "it needs the reader's registry; TestTaskPages upgrades with a values file",
+
+		{"docs/security.md", "gh attestation verify tombolo-linux-amd64 --repo tombolo-dev/tombolo"}: "it needs a release on GitHub",
 
 		{platforms, "   helm registry login registry.example.com --registry-config ~/.docker/config.json"}: "it needs the reader's registry; the tutorial has the other commands",
 		{platforms, "   kubectl tombolo add admin@192.0.2.10"}:                                             "the tutorial has the same command",
@@ -185,11 +194,13 @@ func NotRun() map[Key]string {
 		{platforms, published + ` --set platform=openshift \`}: thatCluster,
 		{platforms, published + ` --set platform=kind \`}:      thatCluster,
 
+		{platforms, published + ` --set gateway.namespace=kube-system \`}: "it needs Talos; TestTalosAdmitsTheGatewayOfItsCommand uses its flags",
+
 		{"docs/network.md", "kubectl tombolo status edge-0"}: "it needs the reader's node",
 
-		{burstGuide, "kubectl create namespace tombolo"}:                                                                 "it needs AWS credentials",
-		{burstGuide, `helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values burst.yaml \`}: "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",
-		{burstGuide, "kubectl -n tombolo events --for configmap/tombolo-burst-autoscaler"}:                               "TestAutoscaleWithHelm runs it with its own names",
+		{burstGuide, "kubectl create namespace tombolo"}:                                   "it needs AWS credentials",
+		{burstGuide, helmLine("install")}:                                                  "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",
+		{burstGuide, "kubectl -n tombolo events --for configmap/tombolo-burst-autoscaler"}: "TestAutoscaleWithHelm runs it with its own names",
 
 		{gpuGuide, "nvidia-ctk runtime configure --runtime=containerd"}:     "it needs NVIDIA's driver and toolkit",
 		{gpuGuide, "kubectl label node edge-1 nvidia.com/gpu.present=true"}: "it needs a GPU and NVIDIA's chart repository",

@@ -158,6 +158,7 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 	if err := yaml.UnmarshalStrict([]byte(text), &content); err != nil {
 		return "YAML", err
 	}
+	valueKeys := []string{"nodes", "pools", "nodeDefaults", "poolDefaults", "metrics", "cluster"}
 	version, _ := content["apiVersion"].(string)
 	switch {
 	case strings.HasPrefix(version, "tombolo.dev/"):
@@ -166,7 +167,7 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		return object, yaml.UnmarshalStrict([]byte(text), &kubeletconfig.CredentialProviderConfig{})
 	case version != "":
 		return object, conformer.Check(t.Context(), text)
-	case content["nodes"] != nil || content["pools"] != nil || content["nodeDefaults"] != nil || content["metrics"] != nil || content["cluster"] != nil:
+	case slices.ContainsFunc(valueKeys, func(key string) bool { return content[key] != nil }):
 		file := filepath.Join(t.TempDir(), "values.yaml")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			return values, err

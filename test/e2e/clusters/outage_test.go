@@ -32,7 +32,7 @@ func outlastAnOutage(c *kubeadmCluster) {
 	const nodeUID = "jsonpath={.metadata.uid}"
 	node := site.Kubectl("get", "node", site.NodeName, "-o", nodeUID)
 
-	// As in the tutorial, the pod selects the pool and tolerates only its taint.
+	// The pod selects the pool and tolerates only its taint, so the chart's policy must add the other tolerations.
 	c.Kubectl("cordon", c.NodeName)
 	pod := site.AwaitPodReady(site.CreatePod(site.NewPod("till", "echo running; exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.NodeSelector = map[string]string{"tombolo.dev/pool": "edge"}

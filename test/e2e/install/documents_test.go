@@ -14,7 +14,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/version"
 	"github.com/tombolo-dev/tombolo/test/docs"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/repo"
@@ -213,7 +212,8 @@ func withHelm(g *guide) {
 	host := g.start(g.edge, "tombolo-host", g.unitCommand())
 	g.run(g.workstation, g.block(helmGuide, "kubectl create namespace tombolo"))
 	g.values(g.setting(helmGuide, "# nodes.yaml"))
-	g.requireOutputInOrder(g.run(g.workstation, g.block(helmGuide, "helm install tombolo")), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
+	install := g.replaced(g.block(helmGuide, "helm install tombolo"), docs.PublishedChart(), "charts/tombolo")
+	g.requireOutputInOrder(g.run(g.workstation, install), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
 	g.run(g.workstation, g.block(helmGuide, "kubectl drain edge-1"))
 	if left := g.run(g.workstation, "kubectl -n tombolo get pods -o name -l "+framework.NodePodSelector+"\nkubectl get node edge-1 -o name --ignore-not-found"); left != "" {
 		g.Fatalf("the Node was deleted before its process was gone; there is %s", left)
@@ -238,7 +238,7 @@ func withHelmOverSSH(g *guide) {
 	g.carry(g.workstation, filepath.Join(keys, "tombolo-ssh"), filepath.Join(keys, "known_hosts"))
 	g.values("")
 	install := g.replaced(g.block(sshGuide, "kubectl create namespace"),
-		"oci://registry.example.com/team/charts/tombolo --version "+version.Number(), "charts/tombolo --values nodes.yaml")
+		docs.PublishedChart(), "charts/tombolo --values nodes.yaml")
 	g.requireOutputInOrder(g.run(g.workstation, install), "STATUS: deployed", "kubectl run hello", "\n"+edgeName+" ", " Ready ")
 	g.run(g.workstation, "helm uninstall tombolo --namespace tombolo")
 }
