@@ -27,6 +27,14 @@
 // machine info), Machine (node state) and status.Sink (API server). It must not depend on client-go informers, gRPC,
 // virtual-kubelet, or on whether the host is remote.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/kubelet.go (syncLoop, HandlePodAdditions, SyncPod, SyncTerminatingPod, SyncTerminatedPod)
+//   - pkg/kubelet/kubelet_pods.go (HandlePodCleanups)
+//   - pkg/kubelet/active_deadline.go
+//
 // # Differences from the kubelet
 //
 // docs/differences.md has the differences that users commonly meet. The subpackages document the rarer ones.

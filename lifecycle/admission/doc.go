@@ -15,4 +15,15 @@
 //
 // A request for an extended resource that the Node does not declare, or that a DRA driver serves, is not counted. A critical pod that
 // preempts other pods starts when they have stopped.
+//
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/lifecycle/predicate.go
+//   - pkg/kubelet/lifecycle/handlers.go (NewAppArmorAdmitHandler)
+//   - pkg/kubelet/eviction/eviction_manager.go (Admit)
+//   - pkg/kubelet/preemption/preemption.go
+//   - pkg/kubelet/sysctl/allowlist.go
+//   - pkg/kubelet/sysctl/safe_sysctls.go
 package admission

@@ -23,6 +23,13 @@
 //
 // Preemption for a critical pod picks BestEffort before Burstable before Guaranteed pods, and as few as possible.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/eviction/eviction_manager.go (synchronize, localStorageEviction)
+//   - pkg/kubelet/eviction/helpers.go
+//
 // # Concurrency
 //
 // Manager.Run owns all goroutines and waits for them before it returns. A few pods are measured concurrently, so that a pod with

@@ -29,6 +29,10 @@
 //   - If the pod is deleted after it has completed, the hooks still run, within the shorter of the pod's and the deletion's grace periods.
 //   - The hook's container uses the exited container's image without a pull.
 //
+// # Kubelet source
+//
+// The kubelet has no counterpart to this package.
+//
 // # Concurrency
 //
 // A Runner is safe for concurrent use on different pods; calls for one pod UID must be sequential, as in a pod worker. Run waits

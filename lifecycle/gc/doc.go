@@ -8,6 +8,14 @@
 // The caller decides through PodState whether a pod may be removed. The collector never touches a running container and never acts
 // on an incomplete list.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/kuberuntime/kuberuntime_gc.go
+//   - pkg/kubelet/pod_container_deletor.go
+//   - pkg/kubelet/kubelet_volumes.go (cleanupOrphanedPodDirs)
+//
 // # Concurrency
 //
 // A Collector is safe for concurrent use. Run is called once and waits for its goroutines. Collect may run concurrently with it; a

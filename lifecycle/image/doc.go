@@ -24,6 +24,14 @@
 // A preloaded or anonymously pulled image is open to all pods, even if the same content is pulled with credentials under
 // another name.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/images/image_manager.go (EnsureImageExists)
+//   - pkg/kubelet/images/puller.go
+//   - pkg/kubelet/images/pullmanager/image_pull_manager.go (MustAttemptImagePull)
+//
 // # Differences from the kubelet
 //
 //   - When a pull secret is not a valid Docker config, the kubelet fails every pull of the pod with a JSON error. Tombolo names it in

@@ -23,6 +23,13 @@
 // An observation's time is read from the local clock before its first runtime call, so it includes everything that happened before
 // that time. Host timestamps are never compared with local ones.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/pleg/generic.go
+//   - pkg/kubelet/container/cache.go
+//
 // # Concurrency
 //
 // Run owns one loop, which makes all decisions and is the only writer of pod records, and the goroutines that make runtime calls.

@@ -8,6 +8,15 @@
 // Values are resolved when a container is created, so later changes affect only the next instance. The caller supplies the
 // object readers and handles errors. Values may be secret and never appear in logs or errors.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/kubelet_pods.go (makeEnvironmentVariables, getServiceEnvVarMap)
+//   - pkg/kubelet/envvars/envvars.go
+//   - pkg/kubelet/util/env/env_util.go (ParseEnv)
+//   - pkg/kubelet/container/helpers.go (ExpandContainerCommandAndArgs)
+//
 // # Concurrency
 //
 // The package is stateless and neither retains nor modifies its arguments. Resolve reads objects sequentially.

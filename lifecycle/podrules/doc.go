@@ -7,6 +7,16 @@
 //
 // This package must not know its callers. It depends only on a pod, its runtime status and the host's request types.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/container/helpers.go (ShouldContainerBeRestarted, ShouldAllContainersRestart)
+//   - pkg/kubelet/kuberuntime/util/util.go (PodSandboxChanged)
+//   - pkg/kubelet/types/pod_update.go (IsStaticPod, IsCriticalPod)
+//   - pkg/apis/core/v1/helper/qos/qos.go (ComputePodQOS)
+//   - pkg/probe/http/request.go (NewRequestForHTTPGetAction)
+//
 // # Concurrency
 //
 // All functions are pure and neither retain nor modify their arguments.

@@ -20,6 +20,16 @@
 // This package must not know about pod phases and conditions (package status), when a pod is synced again (package podworker),
 // or how a pod is terminated (package termination).
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/kuberuntime/kuberuntime_manager.go (SyncPod, computePodActions, doBackOff)
+//   - pkg/kubelet/kuberuntime/kuberuntime_container.go (startContainer, computeInitContainerActions)
+//   - pkg/kubelet/kuberuntime/kuberuntime_sandbox.go (createPodSandbox)
+//   - pkg/kubelet/kubelet_pods.go (GenerateRunContainerOptions, makeHostsMount)
+//   - pkg/kubelet/reason_cache.go
+//
 // # Differences from the kubelet
 //
 //   - When annotations exceed 4 KiB each or 16 KiB in total, the kubelet passes them to the runtime. Tombolo passes them only if the pod

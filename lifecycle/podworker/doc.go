@@ -26,6 +26,10 @@
 // the original deadline is still ahead, the extension ends there. A forced deletion gets no extension. Without this rule, a link outage
 // would cost a container the hook and the graceful stop that it keeps across a restart of the node process.
 //
+// # Kubelet source
+//
+// This package follows pkg/kubelet/pod_workers.go in k8s.io/kubernetes.
+//
 // # Concurrency
 //
 // Workers is safe for concurrent use, and Update never blocks. The steps of one pod run serially; the latest update wins and

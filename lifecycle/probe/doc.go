@@ -23,6 +23,15 @@
 // Results are not persisted. A container that has not been probed yet has the result Unknown, which leaves its API status
 // unchanged. Its startup probe is skipped if the API already shows the same container as started.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/prober/prober_manager.go
+//   - pkg/kubelet/prober/worker.go
+//   - pkg/kubelet/prober/prober.go
+//   - pkg/kubelet/prober/results/results_manager.go
+//
 // # Differences from the kubelet
 //
 //   - The kubelet counts each attempt in prober_probe_total and prober_probe_duration_seconds at once. Tombolo counts repeated successes up

@@ -16,6 +16,15 @@
 //
 // This package must not know about container restarts, pod cgroup updates, pod workers, or how a status is written to the API.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/allocation/allocation_manager.go
+//   - pkg/kubelet/allocation/handlers.go
+//   - pkg/kubelet/kuberuntime/kuberuntime_manager.go (computePodResizeAction, doPodResizeAction)
+//   - pkg/kubelet/events/resize.go
+//
 // # Concurrency
 //
 // A Manager is safe for concurrent use. Only Apply blocks, on runtime calls. Pods are shared and never modified; a pod with

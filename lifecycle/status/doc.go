@@ -9,6 +9,14 @@
 // terminate a pod. It reports its input, subject to three invariants: a terminal phase is final, a restart count never
 // decreases, and a known exit code is never replaced by a synthetic one.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/kubelet_pods.go (generateAPIPodStatus, getPhase, convertToAPIContainerStatuses)
+//   - pkg/kubelet/status/generate.go
+//   - pkg/kubelet/status/status_manager.go
+//
 // # Differences from the kubelet
 //
 //   - When init containers rerun in a new sandbox, and the restart policy is not Always, the kubelet reports no status until they succeed,

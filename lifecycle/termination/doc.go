@@ -22,6 +22,15 @@
 //
 // This package must not know why a pod terminates, when to retry a failed call, or anything about the pod's API status.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/kuberuntime/kuberuntime_container.go (killContainer, executePreStopHook)
+//   - pkg/kubelet/kuberuntime/kuberuntime_manager.go (KillPod)
+//   - pkg/kubelet/kuberuntime/kuberuntime_termination_order.go
+//   - pkg/kubelet/lifecycle/handlers.go
+//
 // # Differences from the kubelet
 //
 //   - When a pod is deleted during an image pull or sandbox creation, the kubelet waits for the call. Tombolo terminates the pod

@@ -9,6 +9,20 @@
 // when a volume's source changes, and Cleanup after the last container has stopped. Volume contents are never retained or
 // logged; a digest tracks whether the host has the current version.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/volumemanager/volume_manager.go (WaitForAttachAndMount)
+//   - pkg/kubelet/kubelet_pods.go (makeMounts)
+//   - pkg/volume/emptydir/empty_dir.go
+//   - pkg/volume/hostpath/host_path.go
+//   - pkg/volume/configmap/configmap.go
+//   - pkg/volume/secret/secret.go
+//   - pkg/volume/downwardapi/downwardapi.go
+//   - pkg/volume/projected/projected.go
+//   - pkg/volume/nfs/nfs.go
+//
 // # Differences from the kubelet
 //
 //   - When the first read of an object or token fails, the kubelet waits 1 s, and reports a timeout. Tombolo waits 3 s, and reports the API

@@ -6,6 +6,14 @@
 //
 // A Credential prints and logs as the name of its Secret, and errors never quote Secret content.
 //
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/credentialprovider/keyring.go
+//   - pkg/credentialprovider/config.go
+//   - pkg/credentialprovider/secrets/secrets.go (MakeDockerKeyring)
+//
 // # Concurrency
 //
 // Functions are pure, and values are immutable after construction.

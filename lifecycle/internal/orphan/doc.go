@@ -11,4 +11,11 @@
 // stopped when a manifest defines a new pod with its name.
 //
 // A Manager is safe for concurrent use and never blocks its caller: API and runtime calls run in one goroutine per pod.
+//
+// # Kubelet source
+//
+// This package follows these files in k8s.io/kubernetes:
+//
+//   - pkg/kubelet/kubelet_pods.go (HandlePodCleanups)
+//   - pkg/kubelet/kubelet.go (SyncTerminatingRuntimePod)
 package orphan

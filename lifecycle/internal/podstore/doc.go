@@ -6,4 +6,8 @@
 //
 // A Store is safe for concurrent use. Callbacks run with the store locked: they may call the pod workers, but not the store.
 // Stored pods are shared and must not be modified.
+//
+// # Kubelet source
+//
+// This package follows pkg/kubelet/pod/pod_manager.go in k8s.io/kubernetes.
 package podstore
