@@ -166,6 +166,7 @@ linters:
             - github.com/tombolo-dev/tombolo/internal/feature/pool/discovery
             - github.com/tombolo-dev/tombolo/internal/feature/pool/drain
             - github.com/tombolo-dev/tombolo/internal/feature/pool/store
+            - github.com/tombolo-dev/tombolo/internal/feature/protection$
         host-side:
           list-mode: lax
           # provider/hostconn runs the host in the node's process for unix://.

@@ -14,6 +14,8 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
 // afterPeak returns a fleet with the ordinary node "home", and machines of the pool "a".
@@ -42,7 +44,7 @@ func TestConsolidationKeepsWhatThePeersKeep(t *testing.T) {
 	owner := func(kind string) func(*v1.Pod) { return func(p *v1.Pod) { ownedBy(p, kind) } }
 	bare := func(p *v1.Pod) { p.OwnerReferences = nil }
 	system := func(p *v1.Pod) { p.Namespace = metav1.NamespaceSystem }
-	safe := withAnnotation(annotationSafeToEvict, "true")
+	safe := withAnnotation(protection.SafeToEvict, "true")
 	onNode := func(key string) func(*fleet) { return func(f *fleet) { f.node("m").Annotations[key] = "true" } }
 	for name, c := range map[string]struct {
 		edit  func(*v1.Pod)
@@ -63,13 +65,13 @@ func TestConsolidationKeepsWhatThePeersKeep(t *testing.T) {
 		"another pool's machine":  {setup: func(f *fleet) { f.node("home").Labels["tombolo.dev/pool"] = "b" }, kept: "fits on no other node"},
 		"node selector":           {edit: func(p *v1.Pod) { p.Spec.NodeSelector = map[string]string{"tombolo.dev/pool": "a"} }, kept: "fits on no other node"},
 		"scale-down-disabled":     {setup: onNode(annotationScaleDownDisabled), kept: "its Node has the annotation " + annotationScaleDownDisabled},
-		"do-not-disrupt Node":     {setup: onNode(annotationDoNotDisrupt), kept: "its Node has the annotation " + annotationDoNotDisrupt},
-		"do-not-disrupt":          {edit: all(safe, withAnnotation(annotationDoNotDisrupt, "true")), kept: annotationDoNotDisrupt},
-		"do-not-disrupt false":    {edit: withAnnotation(annotationDoNotDisrupt, "false")},
-		"do-not-disrupt for long": {edit: withAnnotation(annotationDoNotDisrupt, "1h"), kept: annotationDoNotDisrupt},
-		"do-not-disrupt expired":  {edit: withAnnotation(annotationDoNotDisrupt, "1m")},
-		"do-not-evict":            {edit: withAnnotation(annotationDoNotEvict, "true"), kept: annotationDoNotEvict},
-		"not safe to evict":       {edit: withAnnotation(annotationSafeToEvict, "false"), kept: "safe-to-evict=false"},
+		"do-not-disrupt Node":     {setup: onNode(protection.DoNotDisrupt), kept: "its Node has the annotation " + protection.DoNotDisrupt},
+		"do-not-disrupt":          {edit: all(safe, withAnnotation(protection.DoNotDisrupt, "true")), kept: protection.DoNotDisrupt},
+		"do-not-disrupt false":    {edit: withAnnotation(protection.DoNotDisrupt, "false")},
+		"do-not-disrupt for long": {edit: withAnnotation(protection.DoNotDisrupt, "1h"), kept: protection.DoNotDisrupt},
+		"do-not-disrupt expired":  {edit: withAnnotation(protection.DoNotDisrupt, "1m")},
+		"do-not-evict":            {edit: withAnnotation(protection.DoNotEvict, "true"), kept: protection.DoNotEvict},
+		"not safe to evict":       {edit: withAnnotation(protection.SafeToEvict, "false"), kept: "safe-to-evict=false"},
 		"no controller":           {edit: bare, kept: "pod app/web-1 has no controller"},
 		"no controller, but safe": {edit: all(bare, safe)},
 		"custom controller":       {edit: owner("Workflow"), kept: "belongs to Workflow"},
@@ -222,7 +224,7 @@ func TestConsolidationIsCheckedBeforeEachEviction(t *testing.T) {
 	for name, change := range map[string]func(*fleet){
 		"annotation": func(f *fleet) {
 			for _, pod := range f.podsOn("m") {
-				withAnnotation(annotationDoNotDisrupt, "true")(pod)
+				withAnnotation(protection.DoNotDisrupt, "true")(pod)
 			}
 		},
 		"budget":     func(f *fleet) { f.addBudget("app", "web", 0) },

@@ -10,6 +10,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
 // boundVolume returns a volume that is bound to the claim "data".
@@ -140,10 +142,10 @@ func TestLowPriorityPodKeepsItsMachineByAnnotationOrCutoff(t *testing.T) {
 		kept       bool
 	}{
 		"plain pod":           {cutoff: DefaultPriorityCutoff},
-		"do-not-disrupt":      {annotationDoNotDisrupt, "true", DefaultPriorityCutoff, true},
-		"duration":            {annotationDoNotDisrupt, "1h", DefaultPriorityCutoff, true},
-		"expired duration":    {annotationDoNotDisrupt, "1m", DefaultPriorityCutoff, false},
-		"not safe to evict":   {annotationSafeToEvict, "false", DefaultPriorityCutoff, true},
+		"do-not-disrupt":      {protection.DoNotDisrupt, "true", DefaultPriorityCutoff, true},
+		"duration":            {protection.DoNotDisrupt, "1h", DefaultPriorityCutoff, true},
+		"expired duration":    {protection.DoNotDisrupt, "1m", DefaultPriorityCutoff, false},
+		"not safe to evict":   {protection.SafeToEvict, "false", DefaultPriorityCutoff, true},
 		"the cutoff is lower": {cutoff: -100, kept: true},
 	} {
 		t.Run(name, func(t *testing.T) {

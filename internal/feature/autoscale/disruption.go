@@ -16,16 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
-	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
-const (
-	annotationSafeToEvict  = "cluster-autoscaler.kubernetes.io/safe-to-evict"
-	annotationSafeVolumes  = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
-	annotationDoNotDisrupt = poolstore.AnnotationDoNotDisrupt
-	// annotationDoNotEvict is the earlier name of annotationDoNotDisrupt, which many charts still set.
-	annotationDoNotEvict = "karpenter.sh/do-not-evict"
-)
+const annotationSafeVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
 
 // controller is a ReplicaSet, a StatefulSet or a ReplicationController.
 type controller struct {
@@ -120,21 +114,6 @@ func (r *disruptions) budgetsOf(pod *v1.Pod) (matching []budget) {
 	return matching
 }
 
-// protectingAnnotation returns the annotation that protects a pod from eviction, or "". If the annotation's value is a duration, the
-// protection ends when the pod reaches that age.
-func protectingAnnotation(pod *v1.Pod, now time.Time) string {
-	for _, key := range []string{annotationDoNotDisrupt, annotationDoNotEvict} {
-		value := pod.Annotations[key]
-		if age, err := time.ParseDuration(value); value == "true" || err == nil && now.Before(pod.CreationTimestamp.Add(age)) {
-			return key
-		}
-	}
-	if safe := pod.Annotations[annotationSafeToEvict]; isWorkload(pod) && (safe == "false" || safe == "on-completion") {
-		return annotationSafeToEvict + "=" + safe
-	}
-	return ""
-}
-
 // inRollout reports whether a controller's pods are replacing those of another revision, or are being replaced. c may be nil.
 func (r *disruptions) inRollout(c *controller) bool {
 	if c == nil {
@@ -153,8 +132,8 @@ func (r *disruptions) inRollout(c *controller) bool {
 
 // evictionBlocker returns why consolidation may not evict a non-expendable pod, as a clause such as "has no controller", or "".
 func (r *disruptions) evictionBlocker(pod *v1.Pod) string {
-	owner, safe := metav1.GetControllerOfNoCopy(pod), pod.Annotations[annotationSafeToEvict]
-	switch annotation := protectingAnnotation(pod, r.now); {
+	owner, safe := metav1.GetControllerOfNoCopy(pod), pod.Annotations[protection.SafeToEvict]
+	switch annotation := protection.Annotation(pod, r.now); {
 	case annotation != "":
 		return "has the annotation " + annotation
 	case !isWorkload(pod):
@@ -189,7 +168,7 @@ func (r *disruptions) localVolume(pod *v1.Pod) string {
 
 // protectedVolumes returns the pod's volumes, except those that its safe-to-evict annotations declare disposable.
 func protectedVolumes(pod *v1.Pod) []v1.Volume {
-	if pod.Annotations[annotationSafeToEvict] == "true" {
+	if pod.Annotations[protection.SafeToEvict] == "true" {
 		return nil
 	}
 	safe := strings.Split(strings.ReplaceAll(pod.Annotations[annotationSafeVolumes], " ", ""), ",")

@@ -12,6 +12,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
 // consolidationCase sets up a fleet with the ordinary node "home" and the machine "m".
@@ -49,7 +51,7 @@ func (f *fleet) deployUnready(name, node string) *workload {
 func TestConsolidationLeavesARolloutAlone(t *testing.T) {
 	rollout := func(newNode string, oldNodes ...string) func(*fleet) {
 		return func(f *fleet) {
-			f.deploy("old", "1", withAnnotation(annotationSafeToEvict, "true"), oldNodes...).deployment = "web"
+			f.deploy("old", "1", withAnnotation(protection.SafeToEvict, "true"), oldNodes...).deployment = "web"
 			f.deployUnready("new", newNode).deployment = "web"
 		}
 	}

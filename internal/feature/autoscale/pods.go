@@ -13,6 +13,7 @@ import (
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
+	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
 // isWorkload reports whether a pod needs its node: it is unfinished, and neither a DaemonSet pod nor a static pod.
@@ -27,7 +28,7 @@ func (p Policy) belowCutoff(pod *v1.Pod) bool {
 
 // expendable reports whether a workload does not prevent scale-down: its priority is below the cutoff, and no annotation protects it.
 func (p Policy) expendable(pod *v1.Pod, now time.Time) bool {
-	return isWorkload(pod) && p.belowCutoff(pod) && protectingAnnotation(pod, now) == ""
+	return isWorkload(pod) && p.belowCutoff(pod) && protection.Annotation(pod, now) == ""
 }
 
 func (p Policy) keepsMachine(pod *v1.Pod, now time.Time) bool {
