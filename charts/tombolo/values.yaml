@@ -44,6 +44,14 @@ nodes: []
 pools: []
 
 poolDefaults:
+  updateStrategy:
+    # -- Update strategy of each pool's StatefulSet. With `OnDelete`, [you choose when](../../docs/upgrade.md#choose-the-moment) a pod is replaced.
+    type: RollingUpdate
+    rollingUpdate:
+      # -- Number or percentage of pods to replace at a time. It overrides each pool's `maxUnavailable`.
+      maxUnavailable: null
+      # -- Lowest slot whose pod an upgrade replaces.
+      partition: null
   # -- Resources of each pod of a pool, instead of `nodeDefaults.resources`. A pool runs one pod per slot, also while the slot is free.
   # [`auto`](../../docs/performance.md#size-the-node-pods) requests 100m and 128Mi.
   resources:
@@ -146,6 +154,14 @@ gateway:
   metricsPort: 8474
   # -- PriorityClass of the gateway pods. The default lets them start on full nodes.
   priorityClassName: system-node-critical
+  updateStrategy:
+    # -- Update strategy of the DaemonSet: `RollingUpdate` or `OnDelete`.
+    type: RollingUpdate
+    rollingUpdate:
+      # -- Number or percentage of gateways to replace at a time.
+      maxUnavailable: 10%
+      # -- Must be 0 if set, because a node can run only one gateway.
+      maxSurge: null
   # -- Node selector of the gateway pods. Clients on the other nodes cannot reach pods on the hosts.
   nodeSelector: {}
   # -- Tolerations of the gateway pods. The default tolerates every taint.

@@ -137,10 +137,14 @@ metadata:
     {{- include "tombolo.labels" . | nindent 4 }}
 spec:
   updateStrategy:
+    {{- if eq (dig "updateStrategy" "type" "" $gateway) "OnDelete" }}
+    type: OnDelete
+    {{- else }}
     type: RollingUpdate
     rollingUpdate:
       maxSurge: 0 # a machine can run only one gateway
-      maxUnavailable: 10%
+      maxUnavailable: {{ (($gateway.updateStrategy).rollingUpdate).maxUnavailable | default "10%" }}
+    {{- end }}
   revisionHistoryLimit: 3
   selector:
     matchLabels:

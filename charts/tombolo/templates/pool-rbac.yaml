@@ -72,6 +72,11 @@ rules:
     resources: [endpointslices]
     verbs: [list]
   {{- end }}
+  # A pod annotates itself while its host runs a protected pod. An admission policy denies every other change.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: {{ include "tombolo.perSlot" (list $name .size) }}
+    verbs: [patch]
   {{- if include "tombolo.failover" $ }}
   # A process exits when its own pod is deleted.
   - apiGroups: [""]

@@ -2,6 +2,8 @@
 {{- $name := printf "%s-%s" (include "tombolo.fullname" $) .name }}
 {{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
 {{- $selector := include "tombolo.merge" (list (include "tombolo.selector" $ | fromYaml) (dict "tombolo.dev/pool" .name)) }}
+{{- $entry := . }}
+{{- range $strategy := include "tombolo.poolUpdateStrategies" (dict "root" $ "entry" $entry "name" $name) | fromYamlArray }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -11,14 +13,11 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 spec:
-  replicas: {{ int .size }}
+  replicas: {{ int $entry.size }}
   podManagementPolicy: Parallel # the slots do not depend on each other
-  {{- $batch := include "tombolo.poolBatch" (dict "root" $ "entry" .) | int }}
-  {{- if gt $batch 1 }}
+  {{- with $strategy }}
   updateStrategy:
-    type: RollingUpdate
-    rollingUpdate:
-      maxUnavailable: {{ $batch }}
+    {{- toYaml . | nindent 4 }}
   {{- end }}
   serviceName: "{{ $name }}-link"
   revisionHistoryLimit: 3
@@ -26,7 +25,8 @@ spec:
     matchLabels:
       {{- $selector | nindent 6 }}
   template:
-    {{- include "tombolo.nodePod" (dict "root" $ "entry" . "pool" true) }}
+    {{- include "tombolo.nodePod" (dict "root" $ "entry" $entry "pool" true) }}
+{{- end }}
 ---
 # The pool's single endpoint. Any pod accepts a host's connection and passes it to the pod of that host's slot.
 apiVersion: v1

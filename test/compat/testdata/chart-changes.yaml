@@ -8,3 +8,8 @@
 - reason: The gateway opens raw sockets for pings and ICMP errors, and drops the capability before it handles traffic.
   changes:
     - '+ DaemonSet *--gateway .spec.template.spec.containers[gateway].securityContext.capabilities.add[]="NET_RAW"'
+- reason: A pool's pod annotates itself while its host runs a protected pod, and a policy denies every other change.
+  changes:
+    - '+ Role *:pool-* .rules[]={"apiGroups":[""],"resourceNames":[*],"resources":["pods"],"verbs":["patch"]}'
+    - '+ ValidatingAdmissionPolicy *-pods-*'
+    - '+ ValidatingAdmissionPolicyBinding *-pods-*'

@@ -1,0 +1,32 @@
+{{/* This file maps updateStrategy and maxUnavailable to the update strategy of a pool's StatefulSet. */}}
+
+{{/* The update strategies with which the StatefulSet .name of the pool .entry is applied, as a YAML list. It normally has one item.
+
+The API server rejects OnDelete while the object has its defaulted rollingUpdate (kubernetes#100151). A client-side patch removes that field
+with null. Server-side apply removes only a field that it has set, so Helm 4 first applies a partition, which replaces no pod. */}}
+{{- define "tombolo.poolUpdateStrategies" -}}
+{{- $strategy := or .entry.updateStrategy (default dict .root.Values.poolDefaults).updateStrategy dict -}}
+{{- $rollingUpdate := default dict $strategy.rollingUpdate -}}
+{{- range $key, $value := $rollingUpdate -}}
+{{- if kindIs "invalid" $value }}{{ $rollingUpdate = omit $rollingUpdate $key }}{{ end -}}
+{{- end -}}
+{{- $batch := include "tombolo.poolBatch" . | int -}}
+{{- if eq (toString $strategy.type) "OnDelete" -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name -}}
+{{- $wasApplied := dig "metadata" "managedFields" list $live | toJson | regexMatch `"manager":"helm[^"]*","operation":"Apply"` -}}
+{{- $serverSide := and $wasApplied (not (hasPrefix "v3" .root.Capabilities.HelmVersion.Version)) -}}
+{{- if and $serverSide $live.spec.updateStrategy.rollingUpdate }}
+- {type: RollingUpdate, rollingUpdate: {partition: {{ int $live.spec.replicas }}}}
+- {type: OnDelete}
+{{- else }}
+- {type: OnDelete, rollingUpdate: null}
+{{- end }}
+{{- else if or $rollingUpdate (gt $batch 1) }}
+{{- $defaults := ternary (dict "maxUnavailable" $batch) dict (gt $batch 1) }}
+- type: RollingUpdate
+  rollingUpdate:
+    {{- include "tombolo.merge" (list $defaults $rollingUpdate) | nindent 4 }}
+{{- else }}
+- {}
+{{- end }}
+{{- end -}}
