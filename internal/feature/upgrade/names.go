@@ -7,7 +7,7 @@ package upgrade
 const (
 	// AnnotationVersion is the version that the host reported when it last connected.
 	AnnotationVersion = "tombolo.dev/host-version"
-	// AnnotationState is a State.
+	// AnnotationState holds the State of the host's upgrade.
 	AnnotationState = "tombolo.dev/host-upgrade"
 	// AnnotationMessage explains the State. It is absent for Current.
 	AnnotationMessage = "tombolo.dev/host-upgrade-message"
@@ -16,6 +16,9 @@ const (
 	// AnnotationRetry is set by an operator. Each new value lets the host try a binary again that has failed on it.
 	AnnotationRetry = "tombolo.dev/retry-host-upgrade"
 )
+
+// MessagePostponed starts the value of AnnotationMessage while a protected pod postpones the upgrade.
+const MessagePostponed = "The host's upgrade is postponed"
 
 // Gauges of a node.
 const (
@@ -33,9 +36,9 @@ const (
 	Current State = "Current"
 	// Disabled means that the node cannot upgrade the host, for example without the consent of the host's owner.
 	Disabled State = "Disabled"
-	// Held means that the Node has AnnotationHold.
+	// Held means that an operator has excluded the host from upgrades with AnnotationHold.
 	Held State = "Held"
-	// Waiting means that the host is not connected, or waits for its turn or for another attempt at the transfer.
+	// Waiting means that the host is not connected, or waits for other hosts, for a protected pod or for another attempt at the transfer.
 	Waiting State = "Waiting"
 	// Upgrading means that the host receives the binary, restarts, or awaits the confirmation.
 	Upgrading State = "Upgrading"

@@ -11,21 +11,22 @@
 //	  candidate        serves the node; on Confirm, it renames itself to the installed binary and exits
 //	supervisor         records a failure unless the candidate is installed, and executes the installed binary
 //
-// For a day after the confirmation, the installed binary is on probation. It records each start and each orderly stop, and a start that
-// finds a crash loop installs the previous binary again. It records the failure as a failed trial does, so that every release with host
-// upgrades then rejects the binary. A crash before the flags are parsed is not counted, but the check and the trial have passed that code.
+// For a day after the confirmation, the installed binary is on probation: it records each start and each clean shutdown, and reinstalls the
+// previous binary if it detects a crash loop at startup. It records that failure in the same file as a failed trial, so that every release
+// with host upgrades then rejects the binary. A crash before the flags are parsed is not counted, but the configuration check and the trial
+// have already run that code.
 //
 // An interrupted upload leaves a partial binary, which the next upload of the same binary continues.
 //
-// Each exec closes the file descriptors as an exit does, which is what the connection holder waits for.
+// Each exec closes the process's file descriptors, so the connection holder, which waits for that, treats an exec like an exit.
 //
 // Before the trial, the candidate and the running binary each check the flags, the config file, the policy, the certificates and the
-// credential providers. The CNI plugin is a copy of the running binary, also during a trial, and is replaced when the host next
-// configures the network. The DNS fallback follows at the next repair.
+// credential providers. The CNI plugin is a copy of the running binary, also during a trial, and is replaced when the host next configures
+// the network. The DNS fallback process is replaced when the host next repairs the network.
 //
-// A process that ends with its boot, or exits because of a full disk, has not crashed. A kill or an error at the start counts as a
-// crash, but the failure's reason then differs, and the node tries the binary again. The host reverts only if the previous binary accepts
-// the configuration.
+// A process that a reboot ends, or that exits because of a full disk, has not crashed. A kill or a startup error counts as a crash, but is
+// reported with a different reason, for which the node retries the upgrade. The host reverts only if the previous binary accepts the
+// configuration.
 //
 // # Stored formats
 //

@@ -12,21 +12,21 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
-// The files of an installation's directory. The candidate's name is also its process name.
+// The files in the upgrade directory beside the installed binary. candidateFile is the new binary, and is also its process name.
 const (
 	candidateFile = "tombolo"
 	previousFile  = "previous"
 	failureFile   = "failure.json"
 	probationFile = "probation.json"
-	// crashFile exists from the start of a binary on probation until its orderly stop, and receives its fatal error.
+	// crashFile receives the fatal error of a newly installed binary. It is created at startup, and removed by a clean shutdown.
 	crashFile = "crash.log"
-	// partialPrefix and a SHA-256 name a binary that has not been received and checked yet.
+	// partialPrefix, followed by a SHA-256, is the file name of a binary that has not been fully received and checked yet.
 	partialPrefix = "partial-"
 )
 
 const failureVersion = 1
 
-// failure is the content of failureFile.
+// failure describes the last failed upgrade, and is stored in failureFile.
 type failure struct {
 	Version int    `json:"version"`
 	SHA256  string `json:"sha256"`
@@ -34,11 +34,11 @@ type failure struct {
 	Reason  string `json:"reason"`
 }
 
-// An installation is the path of the installed binary. Its files are in a directory beside it, because a rename needs one
-// filesystem, and because pods can write to parts of the root directory.
+// An installation is the path of the installed binary. The upgrade's files are in a directory beside it, not in the host's root directory
+// (--root), because a rename cannot cross filesystems, and because pods can write to parts of the root directory.
 type installation string
 
-// path returns the path of a file, or that of the directory if name is empty.
+// path returns the path of a file in the upgrade directory, or of the directory itself if name is empty.
 func (i installation) path(name string) string {
 	dir, binary := filepath.Split(string(i))
 	return filepath.Join(dir, "."+binary+".upgrade", name)
@@ -54,10 +54,10 @@ func RemoveFiles(binary string) (string, error) {
 	return dir, os.RemoveAll(dir)
 }
 
-// removeCandidate frees the candidate's space. If that fails, the next upload reports the file.
+// removeCandidate deletes the staged new binary to free disk space. It ignores errors, because the next upload reports them.
 func (i installation) removeCandidate() { _ = os.Remove(i.path(candidateFile)) }
 
-// commit installs the candidate on probation, and keeps the installed binary as previousFile.
+// commit installs the new binary, starts counting its crashes, and keeps the replaced binary as previousFile for a revert.
 func (i installation) commit(p probation) error {
 	if err := i.write(probationFile, p); err != nil {
 		return err
@@ -70,7 +70,7 @@ func (i installation) commit(p probation) error {
 	return os.RemoveAll(i.path(failureFile))
 }
 
-// install renames a file of the directory to the installed binary.
+// install atomically replaces the installed binary with a file from the upgrade directory.
 func (i installation) install(name string) error {
 	root, err := os.OpenRoot(filepath.Dir(string(i)))
 	if err != nil {
@@ -80,14 +80,14 @@ func (i installation) install(name string) error {
 	return atomicfile.Commit(root, filepath.Base(string(i)), filepath.Join(filepath.Base(i.path("")), name))
 }
 
-// recordFailure removes the received binary first, so that a full disk has room for the record.
+// recordFailure stores why an upgrade failed. It removes the received binary first, so that a full disk has room for the record.
 func (i installation) recordFailure(sum, attempt, reason string) error {
 	i.removeCandidate()
 	i.removePartials("")
 	return i.write(failureFile, failure{Version: failureVersion, SHA256: sum, Attempt: attempt, Reason: reason})
 }
 
-// write replaces a file of the directory with the JSON form of a record.
+// write atomically replaces a file in the upgrade directory with record, encoded as JSON.
 func (i installation) write(name string, record any) error {
 	data, err := json.Marshal(record)
 	if err != nil {
@@ -101,7 +101,8 @@ func (i installation) write(name string, record any) error {
 	return atomicfile.Write(root, name, name+".new", data, 0o600)
 }
 
-// lastFailure returns nil unless there is a readable record. A lost record costs one more trial.
+// lastFailure returns the last failed upgrade, or nil if its record is missing or unreadable. Without the record, the host merely tries the
+// failed binary once more.
 func (i installation) lastFailure() *upgradepb.Failure {
 	var f failure
 	data, _ := os.ReadFile(i.path(failureFile))

@@ -33,7 +33,8 @@ import (
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 )
 
-// hostArgument makes the test binary a host process. The other arguments are its directory, its consent and its timeout.
+// hostArgument makes the test binary run as a host process. The other arguments are its directory, whether it allows upgrades, and its
+// upgrade timeout.
 const hostArgument = "host-process"
 
 func TestMain(m *testing.M) {
@@ -232,7 +233,7 @@ func (m *machine) confirm(binary []byte) error {
 	})
 }
 
-// startTrial returns once m.next serves.
+// startTrial uploads the binary m.next, and returns once it serves and awaits the confirmation.
 func (m *machine) startTrial() {
 	m.Helper()
 	must(m.T, m.upload(m.next, ""))
@@ -269,7 +270,7 @@ func (m *machine) requireInstalled(binary []byte, files ...string) {
 	}
 }
 
-// script returns a binary that passes its check, and runs the commands on trial.
+// script returns a fake binary that passes the configuration check, and runs the shell commands when it is started to serve.
 func script(commands string) []byte {
 	return []byte("#!/bin/sh\ncase $" + stepVariable + ` in *'"role":"check"'*) exit 0 ;; esac` + "\n" + commands + "\n")
 }

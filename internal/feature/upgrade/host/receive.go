@@ -21,14 +21,15 @@ import (
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 )
 
-// partialLifetime is how long after its last write a partial binary survives a start of the host.
+// partialLifetime is how long an incomplete upload is kept after its last write. The host removes older ones at startup.
 const partialLifetime = 7 * 24 * time.Hour
 
-// errInterrupted means that the stream broke, which is no fault of the data that arrived before.
+// errInterrupted means that the upload stream broke. The data received until then is still valid.
 var errInterrupted = errors.New("the upload was interrupted")
 
-// receive adds a gzip stream to the partial binary, and returns nil if that then matches the header. It keeps the file only in that
-// case and after an interruption. The file is not synced before it is complete: what a power failure damages fails the hash.
+// receive decompresses an upload and appends it to the partially received binary. It returns nil if the file then has the header's size and
+// hash. After any error but an interruption, it deletes the file. The file is synced only when complete, because the hash detects damage
+// from a power failure.
 func (i installation) receive(header *upgradepb.Header, compressed io.Reader) error {
 	stored := int64(0)
 	if partial := i.partial(); partial.GetSha256() == header.GetSha256() {
@@ -53,13 +54,14 @@ func (i installation) receive(header *upgradepb.Header, compressed io.Reader) er
 	return err
 }
 
-// complete replaces what file has after the header's offset, and verifies the whole file.
+// complete writes the decompressed upload to file from the header's offset on, and verifies the size and hash of the whole file.
 func complete(file *os.File, header *upgradepb.Header, compressed io.Reader) error {
 	offset := header.GetOffset()
 	if err := file.Truncate(offset); err != nil {
 		return err
 	}
-	// A full disk fails before the transfer, which may be metered. Not every filesystem supports this call.
+	// Reserve the space, so that a full disk is detected before the binary crosses a link that may be metered. Other errors are ignored,
+	// because not every filesystem supports fallocate.
 	if err := unix.Fallocate(int(file.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, header.GetSize()); isDiskFull(err) {
 		return err
 	}
@@ -87,7 +89,7 @@ func isDiskFull(err error) bool { return errors.Is(err, unix.ENOSPC) || errors.I
 
 func (i installation) partialPath(sum string) string { return i.path(partialPrefix + sum) }
 
-// partials returns the partial binaries by their SHA-256. An upload leaves at most one.
+// partials returns the partially received binaries by their SHA-256. An upload leaves at most one.
 func (i installation) partials() map[string]fs.FileInfo {
 	found := map[string]fs.FileInfo{}
 	entries, _ := os.ReadDir(i.path(""))
@@ -100,7 +102,7 @@ func (i installation) partials() map[string]fs.FileInfo {
 	return found
 }
 
-// partial returns what an upload can continue, or nil.
+// partial returns the hash and stored size of an interrupted upload that the node can resume, or nil.
 func (i installation) partial() *upgradepb.Partial {
 	for sum, info := range i.partials() {
 		return &upgradepb.Partial{Sha256: sum, Size: info.Size()}

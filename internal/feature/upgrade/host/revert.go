@@ -21,19 +21,22 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// A crashCounter records the start and the orderly stop of a binary on probation. The binary counts its own crashes, because neither
-// the previous binary nor the installed unit can be changed to do so. The methods of a nil crashCounter do nothing.
+// A crashCounter detects the crashes of a newly installed binary by recording each start and clean shutdown. The binary counts its own
+// crashes, because neither the previous binary nor the installed systemd unit can be changed to do so. The methods of a nil crashCounter do
+// nothing.
 type crashCounter struct {
 	service *Service
 	record  probation
-	// fatal is set if the previous process left a fatal error, which a killed one does not.
+	// fatal is set if the previous process wrote a fatal error to crashFile. A killed process writes none.
 	fatal bool
-	// lock is the directory. Its flock keeps a second process, which is about to fail on the root directory, from counting.
+	// lock holds an flock on the upgrade directory. It keeps a second host process, which will exit because the root directory is in use,
+	// from counting a crash.
 	lock *os.File
 	once sync.Once
 }
 
-// countStart returns nil unless this process runs a binary on probation.
+// countStart records the start of this process for crash loop detection. It returns nil unless an upgrade installed the running binary
+// within probationTime.
 func (s *Service) countStart() *crashCounter {
 	binary, now := s.step.Binary, s.options.Clock.Now()
 	if s.step.Role != roleInstalled || s.denial() != nil {
@@ -57,7 +60,7 @@ func (s *Service) countStart() *crashCounter {
 		_ = lock.Close()
 		return nil
 	}
-	boot := bootid.Read() // without one, a power failure counts as a kill
+	boot := bootid.Read() // without a boot ID, a power failure counts as a kill
 	output, err := os.Stat(binary.path(crashFile))
 	if record.BootID != boot || errors.Is(err, fs.ErrNotExist) {
 		record = record.stopped(now)
@@ -79,7 +82,8 @@ func (i installation) captureCrash() error {
 	return debug.SetCrashOutput(file, debug.CrashOptions{})
 }
 
-// endProbation ignores errors, because a remaining record has expired or names another binary.
+// endProbation removes the files for crash loop detection. It ignores errors, because a leftover record has expired or names another
+// binary, and so has no effect.
 func (i installation) endProbation() {
 	_ = os.Remove(i.path(probationFile))
 	_ = os.Remove(i.path(crashFile))
@@ -95,19 +99,20 @@ func (c *crashCounter) warn(err error) {
 	}
 }
 
-// countStop records that the end of this process is no crash.
+// countStop records a clean shutdown, so that the next process does not count a crash.
 func (c *crashCounter) countStop() {
 	if c == nil {
 		return
 	}
 	c.once.Do(func() {
-		c.warn(os.Remove(c.service.step.Binary.path(crashFile))) // this also works on a full disk
+		c.warn(os.Remove(c.service.step.Binary.path(crashFile))) // unlike a write, a removal records the clean shutdown on a full disk too
 		c.store(c.record.stopped(c.service.options.Clock.Now()))
 	})
 }
 
-// countError records that this process exits with a fatal error. An error at the start is not recorded, because the machine may cause it,
-// as with a port in use, and a retry that meets it again never passes its soak.
+// countError records that this process exits with a fatal error, which blames the binary. A startup error is not recorded, because the
+// machine may cause it, as with a port in use. The node then retries the upgrade, and a binary that fails again never stays healthy long
+// enough for the rollout to continue.
 func (c *crashCounter) countError(cause error) {
 	if c != nil && c.service.options.Clock.Since(c.record.Started) >= startTime {
 		c.warn(os.WriteFile(c.service.step.Binary.path(crashFile), []byte(cause.Error()), 0o600))
@@ -136,7 +141,8 @@ func (c *crashCounter) revertCrashLoop(ctx context.Context) bool {
 
 func (c *crashCounter) revert(ctx context.Context) error {
 	current := c.service.step
-	// The cause may be the configuration, or that may by now need the new binary. A revert would then not help.
+	// Revert only if the previous binary accepts the configuration. A revert would not help if the configuration causes the crashes, or now
+	// needs the new binary.
 	ctx, cancel := context.WithTimeout(ctx, c.service.options.Timeout)
 	defer cancel()
 	if out, err := current.command(ctx, current.Binary.path(previousFile), roleCheck).CombinedOutput(); err != nil {
@@ -147,7 +153,7 @@ func (c *crashCounter) revert(ctx context.Context) error {
 		cause = "crashed"
 	}
 	reason := fmt.Sprintf("the new binary %s %d times after the node confirmed it", cause, c.record.Crashes)
-	// The failure comes first, because the previous binary would otherwise accept this one again.
+	// Record the failure before the revert, or the previous binary could accept the crashing binary from the node again.
 	if err := current.Binary.recordFailure(c.record.SHA256, c.record.Attempt, reason); err != nil {
 		return fmt.Errorf("recording the failure: %w", err)
 	}

@@ -26,22 +26,23 @@ const DefaultTimeout = 5 * time.Minute
 
 // Options configure Run.
 type Options struct {
-	// Allowed is the consent of the host's owner. Without it, no file is changed.
+	// Allowed is set if the host's owner permits upgrades. Without it, no file is changed.
 	Allowed bool
-	// Timeout limits a candidate's check, and then its trial.
+	// Timeout limits a new binary's configuration check and, separately, how long that binary may run without the node's confirmation.
 	Timeout time.Duration
 	Version string
 	Clock   clock.PassiveClock
 	Logger  *slog.Logger
 	// Check validates the host's configuration. It runs beside the serving process, and must change nothing.
 	Check func(context.Context) error
-	// Serve is the host process. It serves the Service until ctx is canceled.
+	// Serve is the main function of the host process. It serves the Service until ctx is canceled.
 	Serve func(ctx context.Context, service *Service) error
-	// Supervising is called once the process needs a graceful shutdown without Serve.
+	// Supervising is called when this process supervises a new binary instead of calling Serve, so that the caller enables graceful shutdown.
 	Supervising func()
 }
 
-// Run calls Serve, unless an upgrade gives this process another role. During an upgrade it replaces the process instead of returning.
+// Run calls Serve, unless an upgrade started this process to check the configuration or to supervise a new binary. During an upgrade, it
+// replaces the process with exec instead of returning.
 func Run(ctx context.Context, o Options) error {
 	current, err := currentStep()
 	if err != nil {
@@ -65,7 +66,7 @@ func Run(ctx context.Context, o Options) error {
 	if crashes.revertCrashLoop(ctx) {
 		return current.exec(string(current.Binary), roleInstalled)
 	}
-	defer context.AfterFunc(ctx, crashes.countStop)() // also if a slow shutdown is then killed
+	defer context.AfterFunc(ctx, crashes.countStop)() // record the stop at once, so that a kill during a slow shutdown is no crash
 	err = o.Serve(serving, service)
 	// Neither a full disk nor a listen address that is not up yet, as of a VPN at boot, is a fault of the binary.
 	if serving.Err() != nil || isDiskFull(err) || errors.Is(err, syscall.EADDRNOTAVAIL) {
@@ -83,7 +84,8 @@ func Run(ctx context.Context, o Options) error {
 	return staged.exec(binaries.Own, roleSupervisor)
 }
 
-// supervise runs the trial, and then executes the installed binary. A trial that ctx interrupts is no failure, so the node repeats it.
+// supervise runs the new binary as a child process until it is confirmed or fails, and then executes whichever binary is installed. A
+// cancellation of ctx is not recorded as a failure, so the node repeats the upgrade.
 func (o *Options) supervise(ctx context.Context, s step) error {
 	o.Supervising()
 	o.Logger.Info("Starting the new binary on trial", "sha256", s.SHA256, "timeout", o.Timeout)
@@ -103,8 +105,8 @@ func (o *Options) supervise(ctx context.Context, s step) error {
 	return s.exec(string(s.Binary), roleInstalled)
 }
 
-// runTrial returns nil if the candidate has become the installed binary. It looks only after the candidate has exited, so a
-// confirmation cannot race with the timeout.
+// runTrial runs the new binary, and returns nil if that has installed itself after the node's confirmation. It checks the installed file
+// only after the child has exited, so a confirmation cannot race with the timeout.
 func (o *Options) runTrial(ctx context.Context, s step) error {
 	candidate, err := os.Stat(s.Binary.path(candidateFile))
 	if err != nil {
@@ -114,8 +116,8 @@ func (o *Options) runTrial(ctx context.Context, s step) error {
 	defer cancel()
 	cmd := s.command(ctx, s.Binary.path(candidateFile), roleTrial)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-	// With KillMode=process, the candidate would outlive a killed supervisor and keep the root directory locked. The kernel sends this
-	// signal when the starting thread exits.
+	// With systemd's KillMode=process, the new binary would outlive a killed supervisor and keep the root directory locked. The kernel sends
+	// Pdeathsig when the thread that started the child exits, so this goroutine stays locked to its thread.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()

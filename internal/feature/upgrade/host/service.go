@@ -26,7 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// The limits of a header.
+// Limits on the binary's size and on the length of the attempt ID in an upload's header.
 const (
 	maxSize    = 512 << 20
 	maxAttempt = 256
@@ -34,7 +34,7 @@ const (
 
 type uploadStream = grpc.ClientStreamingServer[upgradepb.UploadRequest, upgradepb.UploadResponse]
 
-// Service is UpgradeService. It is safe for concurrent use.
+// Service implements the gRPC service UpgradeService, through which the node replaces the host's binary. It is safe for concurrent use.
 type Service struct {
 	upgradepb.UnimplementedUpgradeServiceServer
 	options Options
@@ -44,9 +44,9 @@ type Service struct {
 	// processID lets the node distinguish a restart of the host from a lost connection.
 	processID string
 
-	// files is held while the installation's files change.
+	// files serializes changes to the installed binary and the upgrade directory.
 	files sync.Mutex
-	// staged is set once a candidate has passed its check, and confirmed once this process's binary is installed.
+	// staged is set once an uploaded binary has passed its configuration check, and confirmed once this process's binary is installed.
 	staged    atomic.Pointer[step]
 	confirmed atomic.Bool
 }
@@ -56,7 +56,8 @@ func (s *Service) Register(server grpc.ServiceRegistrar) {
 	upgradepb.RegisterUpgradeServiceServer(server, s)
 }
 
-// RemoveStaleCandidate removes what a killed trial or an abandoned upload has left. The caller must have locked the root directory.
+// RemoveStaleCandidate removes the binaries that a killed upgrade or an abandoned upload has left. The caller must have locked the root
+// directory.
 func (s *Service) RemoveStaleCandidate() {
 	if s.denial() == nil && s.step.Role == roleInstalled {
 		s.step.Binary.removeCandidate()
@@ -110,7 +111,7 @@ func (s *Service) Upload(stream uploadStream) error {
 	return stream.SendAndClose(&upgradepb.UploadResponse{})
 }
 
-// stage receives and checks a candidate.
+// stage receives a new binary, and keeps it for the restart if it accepts the host's configuration.
 func (s *Service) stage(stream uploadStream) error {
 	if err := s.denial(); err != nil {
 		return fmt.Errorf("%w: %w", err, errdefs.ErrPermissionDenied)
@@ -148,7 +149,7 @@ func (s *Service) stage(stream uploadStream) error {
 	return nil
 }
 
-// checkHeader returns an error if the header is invalid, or repeats the last failure, which may be nil.
+// checkHeader returns an error if an upload's header is invalid, or names the binary and attempt that failed last. last may be nil.
 func checkHeader(h *upgradepb.Header, last *upgradepb.Failure) error {
 	switch sum, _ := hex.DecodeString(h.GetSha256()); {
 	case len(sum) != sha256.Size || hex.EncodeToString(sum) != h.GetSha256():
@@ -165,15 +166,15 @@ func checkHeader(h *upgradepb.Header, last *upgradepb.Failure) error {
 	return nil
 }
 
-// check lets the received binary validate the configuration, and records a failure. The running binary validates it too, because the files
-// may have changed since it started, and a revert needs it to start again.
+// check runs the received binary to validate the host's configuration, and records a rejection as a failed upgrade. The running binary
+// validates the configuration too, because the files may have changed since it started, and it must be able to start again after a revert.
 func (s *Service) check(ctx context.Context, next step) error {
 	limited, cancel := context.WithTimeout(ctx, s.options.Timeout)
 	defer cancel()
 	for _, binary := range []struct{ name, path string }{{"new", next.Binary.partialPath(next.SHA256)}, {"running", binaries.Own}} {
 		out, err := next.command(limited, binary.path, roleCheck).CombinedOutput()
 		if ctx.Err() != nil {
-			return ctx.Err() // the next upload finds the whole binary
+			return ctx.Err() // the received file stays, so the next upload need not send it again
 		}
 		if err != nil {
 			reason := safetext.Excerpt(fmt.Sprintf("the %s binary failed to check the host's configuration (%v): %s", binary.name, err, bytes.TrimSpace(out)))
@@ -206,7 +207,7 @@ func (s *Service) confirm(ctx context.Context, sum string) error {
 	if s.confirmed.Load() {
 		return nil
 	}
-	defer s.restart() // after a failure, the supervisor reverts
+	defer s.restart() // if the installation fails, the supervisor process starts the old binary
 	if err := s.step.Binary.commit(newProbation(s.step, s.options.Clock.Now())); err != nil {
 		s.options.Logger.Error("Failed to install the new binary", "error", err)
 		return fmt.Errorf("installing the new binary: %w", err)

@@ -15,7 +15,8 @@ import (
 	"time"
 )
 
-// stepVariable holds a step as JSON. A process without it is the installed binary, and serves nodes.
+// stepVariable is the environment variable that passes the upgrade's state to the next process, as JSON. A process without it is the
+// installed binary, and serves nodes.
 const stepVariable = "TOMBOLO_UPGRADE_STEP"
 
 const stepVersion = 1
@@ -33,17 +34,17 @@ const (
 	roleTrial      role = "trial"
 )
 
-// A step is what a process of an upgrade passes to the next one. All of them have the same arguments.
+// A step is the state that one process of an upgrade passes to the next. All these processes have the same command-line arguments.
 type step struct {
 	Version int          `json:"version"`
 	Role    role         `json:"role"`
 	Binary  installation `json:"binary"`
-	// SHA256 and Attempt are from the candidate's header.
+	// SHA256 and Attempt identify the new binary and the upgrade attempt, as the node sent them in the upload's header.
 	SHA256  string `json:"sha256"`
 	Attempt string `json:"attempt,omitempty"`
 }
 
-// currentStep returns the step of this process. Its Binary is empty if /proc is not mounted.
+// currentStep reads this process's role in an upgrade from the environment. The result's Binary is empty if /proc is not mounted.
 func currentStep() (s step, _ error) {
 	text := os.Getenv(stepVariable)
 	if text == "" {
@@ -56,7 +57,7 @@ func currentStep() (s step, _ error) {
 	return s, nil
 }
 
-// environment returns the environment of the process that continues the upgrade in a role.
+// environment returns the environment variables for the upgrade's next process, which has the role next.
 func (s step) environment(next role) []string {
 	env := slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, stepVariable+"=") })
 	if next == roleInstalled {

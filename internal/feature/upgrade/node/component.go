@@ -18,11 +18,13 @@ import (
 type Options struct {
 	// Node and Version are the node's name and version.
 	Node, Version string
-	// Binary is the binary for this process's architecture, and Dir contains the others. Without Binary, no host is upgraded.
+	// Binary is the path of the tombolo binary for this process's architecture, and Dir contains the binaries for other architectures.
+	// Without Binary, no host is upgraded.
 	Binary, Dir string
-	// Lease holds the state that the nodes of a release share. If it is zero, the node does not wait for others.
+	// Lease names the Lease in which the nodes of a Helm release coordinate their hosts' upgrades. If it is zero, the node does not wait for
+	// other nodes.
 	Lease types.NamespacedName
-	// Managed is set if the node starts the host side itself, which therefore needs no upgrade.
+	// Managed is set if the node starts the host side from its own binary, so that the host needs no upgrade.
 	Managed bool
 	// HostVersion returns the sanitized version that the host last reported, or "".
 	HostVersion func() string
@@ -31,7 +33,8 @@ type Options struct {
 	CheckRuntime func(ctx context.Context, network bool) error
 }
 
-// Component returns host upgrades. Their state survives a component.Restart, so that an outage does not reset the backoff.
+// Component returns the node component that upgrades the host. Its state survives a component.Restart, so that an outage does not reset the
+// backoff.
 func Component(o Options) component.Component {
 	u := newUpgrader(o)
 	return func(env *component.Env) (component.Run, error) {

@@ -273,13 +273,13 @@ func (m *member) wantMessage(part string) {
 	}
 }
 
-// fleet steps its members in order, on one goroutine.
+// fleet is a set of nodes that reconcile in order, on one goroutine.
 type fleet struct {
 	t       *testing.T
 	client  *fake.Clientset
 	lease   types.NamespacedName
 	members []*member
-	// peak is the highest number of hosts that were on trial at once.
+	// peak is the highest number of hosts that ran an unconfirmed binary at once.
 	peak int
 }
 
@@ -297,14 +297,14 @@ func newFleet(t *testing.T, size, limit int) *fleet {
 	return f
 }
 
-// prove records that another host is healthy with v2.
+// prove records in the Lease that another host is healthy with v2, so that no node waits for a canary.
 func (f *fleet) prove() {
 	f.editLease(func(a map[string]string) {
 		a[annotationRecord] = `{"version":"1","turns":{"first":{"target":"v2","phase":"healthy","until":"2000-01-01T01:00:00Z"}}}`
 	})
 }
 
-// run steps the members that have a process for a time.
+// run reconciles all running nodes for a period.
 func (f *fleet) run(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(stepPeriod) {
 		onTrial := 0

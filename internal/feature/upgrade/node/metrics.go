@@ -15,7 +15,7 @@ var states = []upgrade.State{
 
 type metrics struct {
 	version, state *prometheus.GaugeVec
-	// shown is the label of version's one series.
+	// shown is the host version that the version gauge currently exports as its only series.
 	shown string
 }
 

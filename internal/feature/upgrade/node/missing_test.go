@@ -62,7 +62,7 @@ func (f *fleet) loseUpgradedHosts(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		f.run(30 * time.Second)
 		for _, m := range f.members {
-			if !m.down && m.process.rollout.own.Phase == soaking {
+			if !m.down && m.process.rollout.lock.Phase == soaking {
 				m.connect(false)
 			}
 		}
@@ -95,7 +95,7 @@ func TestDrainedHostsAreNotMissing(t *testing.T) {
 	})
 }
 
-func TestRelease04TurnsOfRemovedNodesDelayAndProveNothing(t *testing.T) {
+func TestRelease04LocksOfRemovedNodesDelayAndProveNothing(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 2)
 		f.editLease(func(a map[string]string) {

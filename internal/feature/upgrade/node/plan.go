@@ -12,21 +12,21 @@ import (
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
-// status is what the Node's annotations show.
+// status is the upgrade state and message that the Node's annotations show.
 type status struct {
 	state   upgrade.State
 	message string
 }
 
-// observation is the input of plan.
+// observation is a snapshot of the host, the Node and the upgrade lock, from which plan chooses the next action.
 type observation struct {
-	// host is the host's last report. It is nil before the first one, and while the host restarts.
+	// host is the host's last reported upgrade state. It is nil before the first report, and while the host restarts.
 	host *upgradepb.GetStateResponse
 	// sum is the hash of the node's binary for the host's architecture. disabled, if set, is why the host cannot be upgraded.
 	sum, disabled string
-	// held is from the Node's annotation.
+	// held is set if an operator has annotated the Node to exclude its host from upgrades.
 	held bool
-	// attempt is that of the next transfer, which does not start before sendAt.
+	// attempt is the ID of the next transfer, which does not start before sendAt.
 	attempt attempt
 	sendAt  time.Time
 	// notReady is set if the upgraded host is connected but not ready, and departed if it has disconnected from a drained Node.
@@ -35,9 +35,9 @@ type observation struct {
 	losses int
 	// healthy is set if the host is connected and ready, and soaked if its process has been so for the soak time.
 	healthy, soaked bool
-	// reverted is set if the host has run the node's binary and now runs another one, until that is in the record.
+	// reverted is set if the host has run the node's binary and now runs another one, until that failure is written to the Lease.
 	reverted bool
-	own      turn
+	lock     upgradeLock
 	now      time.Time
 }
 
@@ -45,42 +45,43 @@ type action int
 
 const (
 	none action = iota
-	// release gives up the node's turn, if it has one.
+	// release releases the node's upgrade lock, if it holds one.
 	release
-	// fail stops the rollout.
+	// fail records the failed upgrade in the Lease, which stops the rollout.
 	fail
-	// doubt takes or renews a suspect turn.
-	doubt
+	// markSuspect acquires or renews the upgrade lock in the phase suspect, which stops the rollout while the node retries.
+	markSuspect
 	confirm
-	// watch stores the result of watchedTurn.
-	watch
-	// send starts an upgrade if the rollout allows it. Its status depends on the outcome.
+	// monitor records the upgraded host's health in the node's upgrade lock.
+	monitor
+	// send starts an upgrade if the rollout allows it. plan returns no status with it, because the status depends on the outcome.
 	send
 )
 
-// remedy completes the message of a failure.
+// remedy is the advice for the operator that ends the message of a failed upgrade.
 const remedy = ". Deploy another version, or annotate this Node: a new value of " + upgrade.AnnotationRetry + " tries again, and " +
 	upgrade.AnnotationHold + "=true skips this host"
 
-// maxLosses is the number of losses that are not a failure. They may be power failures, but the binary may also crash the machine.
+// maxLosses is how often a host may receive the new binary and restart without it before the upgrade counts as failed. Power failures can
+// cause such restarts, but so can a binary that crashes the machine.
 const maxLosses = 3
 
-// plan decides the next step.
+// plan returns the next action of the host's upgrade, and the status to publish on the Node.
 func plan(o observation) (action, status) {
 	onTrial := o.host.GetAwaitingConfirmation()
 	switch runsTarget := o.host != nil && o.host.GetSha256() == o.sum; {
 	case o.disabled != "":
 		return release, status{upgrade.Disabled, o.disabled}
-	case runsTarget && onTrial: // also if held, because a revert would count as a failure
+	case runsTarget && onTrial: // confirm despite a hold annotation, or the host would revert and report a failure
 		return confirm, status{upgrade.Upgrading, "The new binary awaits the node's confirmation"}
-	case runsTarget && !o.held && o.own != (turn{}), o.host == nil && !o.held && o.own.watched():
-		return watch, watchedStatus(o)
+	case runsTarget && !o.held && o.lock != (upgradeLock{}), o.host == nil && !o.held && o.lock.monitored():
+		return monitor, monitoredStatus(o)
 	case runsTarget:
 		return release, status{state: upgrade.Current}
 	case o.held:
 		return release, status{upgrade.Held, "Remove the annotation " + upgrade.AnnotationHold + " to upgrade this host"}
 	case o.host == nil:
-		return planWithoutHost(o.own, o.now)
+		return planWithoutHost(o.lock, o.now)
 	case onTrial:
 		return none, status{upgrade.Waiting, "The host is trying a binary other than the node's, and will revert it"}
 	case o.attempt.retries > 0:
@@ -92,44 +93,44 @@ func plan(o observation) (action, status) {
 	return send, status{}
 }
 
-// planFailure stops the rollout. Unless the failure is conclusive, it tries again after the backoff.
+// planFailure stops the rollout after a failed upgrade. Unless the binary is certainly at fault, it retries after the backoff.
 func planFailure(o observation, cause string, conclusive bool) (action, status) {
 	next, advice := fail, remedy
 	if !conclusive {
 		if !o.now.Before(o.sendAt) {
 			return send, status{}
 		}
-		next = doubt
+		next = markSuspect
 		advice = fmt.Sprintf(". The node tries again at %s, or with a new value of %s",
 			o.sendAt.UTC().Format(time.RFC3339), upgrade.AnnotationRetry)
 	}
 	// Only a new failure is recorded, so the same failure does not stop a rollout that an operator has resumed.
-	isNew := o.reverted || (o.own != (turn{}) && o.own.Phase != failed)
+	isNew := o.reverted || (o.lock != (upgradeLock{}) && o.lock.Phase != failed)
 	if !isNew {
 		next = none
 	}
 	return next, status{upgrade.Failed, cause + advice}
 }
 
-func watchedStatus(o observation) status {
-	broken := o.notReady && o.own.Phase == suspect
-	if broken || (!o.healthy && o.own.missing(o.now)) {
+func monitoredStatus(o observation) status {
+	broken := o.notReady && o.lock.Phase == suspect
+	if broken || (!o.healthy && o.lock.missing(o.now)) {
 		return status{upgrade.Failed, fmt.Sprintf("The host is missing or not ready after its upgrade. Check the machine, or annotate this Node with %s=true",
 			upgrade.AnnotationHold)}
 	}
 	return status{state: upgrade.Current}
 }
 
-func planWithoutHost(own turn, now time.Time) (action, status) {
+func planWithoutHost(lock upgradeLock, now time.Time) (action, status) {
 	switch {
-	case own.Phase == failed:
+	case lock.Phase == failed:
 		return none, status{upgrade.Failed, "The host rejected or reverted the binary, and is not connected" + remedy}
-	case own.missing(now):
+	case lock.missing(now):
 		return none, status{upgrade.Failed, fmt.Sprintf("The host did not return within %s of its upgrade. Check the machine, or annotate this Node with %s=true",
-			lifetimes[restarting], upgrade.AnnotationHold)}
-	case own.Phase == restarting:
+			lockTTLs[restarting], upgrade.AnnotationHold)}
+	case lock.Phase == restarting:
 		return none, status{upgrade.Upgrading, "The host is restarting"}
-	case own.Phase == suspect:
+	case lock.Phase == suspect:
 		return none, status{upgrade.Upgrading, "The host is restarting or not connected"}
 	}
 	return release, status{upgrade.Waiting, "The host is not connected"}

@@ -46,6 +46,7 @@ func (u *upgrader) publish(ctx context.Context, node *v1.Node, s status) {
 		upgrade.AnnotationVersion: version,
 		upgrade.AnnotationState:   string(s.state),
 		upgrade.AnnotationMessage: s.message,
+		annotationPostponed:       u.postponed.annotation(),
 	} {
 		if node.Annotations[key] == value {
 			continue
@@ -62,7 +63,8 @@ func (u *upgrader) publish(ctx context.Context, node *v1.Node, s status) {
 	patch, _ := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": changes}}) // these types always encode
 	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if _, err := u.env.Client.CoreV1().Nodes().Patch(call, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil && ctx.Err() == nil {
+	_, err := u.env.Client.CoreV1().Nodes().Patch(call, node.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+	if err != nil && ctx.Err() == nil {
 		u.patchAt = u.env.Clock.Now().Add(apiPeriod)
 		u.logger.Warn("Failed to publish the host's version, will retry", "error", err)
 	}

@@ -5,81 +5,93 @@ package node
 
 import "time"
 
-// phase is the progress of a turn.
+// phase is the stage of a host's upgrade, as stored in its node's upgrade lock.
 type phase string
 
 const (
-	// sending means that the host has not received the whole binary. The node renews such a turn until it has.
+	// sending means that the host has not received the whole binary. The node renews its upgrade lock until the transfer ends.
 	sending phase = "sending"
-	// restarting means that the host may be running the binary. Once such a turn has expired, the host counts as missing.
+	// restarting means that the host may be running the new binary. If the upgrade lock expires in this phase, the host counts as missing.
 	restarting phase = "restarting"
-	// failed means that the host rejected or reverted the binary through the binary's fault. Such a turn does not expire.
+	// failed means that the host rejected or reverted the new binary, and the binary is at fault. A lock in this phase does not expire.
 	failed phase = "failed"
-	// soaking means that the host has installed the binary, and has not been healthy for the soak time yet. The node renews such a turn.
+	// soaking means that the host has installed the new binary, and has not been healthy for the soak time yet. The node renews its upgrade
+	// lock in this phase.
 	soaking phase = "soaking"
-	// healthy means that the host has been healthy for the soak time. Until one turn is, only one host at a time gets the binary.
+	// healthy means that the upgraded host has been healthy for the soak time. Until some host reaches this phase, only one host at a time is
+	// upgraded.
 	healthy phase = "healthy"
-	// unhealthy means that an upgraded host is not connected or not ready. Once such a turn has expired, the host counts as missing.
+	// unhealthy means that an upgraded host is not connected or not ready. If the upgrade lock expires in this phase, the host counts as
+	// missing.
 	unhealthy phase = "unhealthy"
-	// suspect means that the binary may be at fault: it failed inconclusively, or its host stays connected but not ready. Such a turn stops
-	// the rollout until the host has soaked. The node renews it while the host is connected. After its expiry, the host counts as missing.
+	// suspect means that the new binary may be at fault: the upgrade failed for an unclear reason, or the host stays connected but not ready.
+	// This phase stops the rollout until the host has been healthy for the soak time. The node renews its upgrade lock while the host is
+	// connected. If the lock expires, the host counts as missing.
 	suspect phase = "suspect"
 )
 
-// lifetimes holds the time after which a turn expires. A restart includes the host's revert, and a soak outlasts a restart of its node.
-var lifetimes = map[phase]time.Duration{
+// lockTTLs holds the time after which an upgrade lock expires, by phase. The TTL for restarting leaves the host time to revert to its old
+// binary, and the TTL for soaking outlasts a restart of the node process.
+var lockTTLs = map[phase]time.Duration{
 	sending: 2 * time.Minute, restarting: 15 * time.Minute, soaking: 5 * time.Minute, unhealthy: 2 * time.Minute, suspect: 15 * time.Minute,
 }
 
-// renewal is how often a node renews a soaking or suspect turn, and thereby reads the soak time.
-const renewal = time.Minute
+// renewInterval is how often a node renews an upgrade lock in the phase soaking or suspect. Each renewal also rereads the configured soak
+// time.
+const renewInterval = time.Minute
 
-// turn is one node's entry in the record. The zero value means that the node has none. No field comes from a host.
-type turn struct {
-	// Target is the node's version.
+// upgradeLock is one node's entry in the rollout's Lease. It permits the node to upgrade its host, and reports the progress to the other
+// nodes. The zero value means that the node holds no lock. No field contains data from a host.
+type upgradeLock struct {
+	// Target is the version to which the host is upgraded, which is the node's own.
 	Target  string    `json:"target"`
 	Phase   phase     `json:"phase"`
 	Expires time.Time `json:"expires,omitzero"`
-	// Until is when the node gives up a healthy turn. An older node would count a turn with such a late Expires toward the limit.
+	// Until is when the node releases a lock in the phase healthy. It is separate from Expires, because an older node counts every unexpired
+	// lock toward the limit on parallel upgrades.
 	Until time.Time `json:"until,omitzero"`
 }
 
-// newTurn returns a turn that begins or is renewed at now.
-func newTurn(target string, p phase, now time.Time) turn {
-	return turn{Target: target, Phase: p, Expires: storedTime(now.Add(lifetimes[p]))}
+// newLock returns an upgrade lock in phase p whose TTL starts at now.
+func newLock(target string, p phase, now time.Time) upgradeLock {
+	return upgradeLock{Target: target, Phase: p, Expires: storedTime(now.Add(lockTTLs[p]))}
 }
 
-// renewed returns a turn in phase p. That is t itself if t is in that phase, and not due for renewal.
-func (t turn) renewed(target string, p phase, now time.Time) turn {
-	if t.Phase == p && t.active(now.Add(lifetimes[p]-renewal)) {
-		return t
+// renewed returns an upgrade lock in phase p with a fresh TTL, or l unchanged if it is already in that phase and not due for renewal.
+func (l upgradeLock) renewed(target string, p phase, now time.Time) upgradeLock {
+	if l.Phase == p && l.active(now.Add(lockTTLs[p]-renewInterval)) {
+		return l
 	}
-	return newTurn(target, p, now)
+	return newLock(target, p, now)
 }
 
-// storedTime returns a time that still compares equal after it was stored.
+// storedTime truncates t to seconds in UTC, so that it still compares equal after a round trip through JSON.
 func storedTime(t time.Time) time.Time { return t.UTC().Truncate(time.Second) }
 
-func (t turn) active(now time.Time) bool { return now.Before(t.Expires) }
+func (l upgradeLock) active(now time.Time) bool { return now.Before(l.Expires) }
 
-// watched reports whether the host has installed the binary, and its node still reports its health to the others.
-func (t turn) watched() bool { return t.Phase == soaking || t.Phase == healthy || t.Phase == unhealthy }
+// monitored reports whether the host has installed the new binary, and its node still reports the host's health to the other nodes.
+func (l upgradeLock) monitored() bool {
+	return l.Phase == soaking || l.Phase == healthy || l.Phase == unhealthy
+}
 
-// busy reports whether the turn counts toward the limit.
-func (t turn) busy(now time.Time) bool { return t.active(now) && !t.watched() && t.Phase != suspect }
+// inFlight reports whether the lock counts toward the limit on parallel upgrades.
+func (l upgradeLock) inFlight(now time.Time) bool {
+	return l.active(now) && !l.monitored() && l.Phase != suspect
+}
 
-func (t turn) missing(now time.Time) bool {
-	return (t.Phase == restarting || t.Phase == unhealthy || t.Phase == suspect) && !t.active(now)
+func (l upgradeLock) missing(now time.Time) bool {
+	return (l.Phase == restarting || l.Phase == unhealthy || l.Phase == suspect) && !l.active(now)
 }
 
 // recordVersion is the version of the stored format.
 const recordVersion = "1"
 
-// record is the state that the nodes of a release share. A node changes only its own turn.
+// record is the rollout state that the nodes of a Helm release share in a Lease annotation. A node changes only its own upgrade lock.
 type record struct {
-	Version string          `json:"version"`
-	Turns   map[string]turn `json:"turns"`
-	// limit is the number of turns that may be busy at once, and soakTime is how long the first host must be healthy before others follow.
+	Version string                 `json:"version"`
+	Locks   map[string]upgradeLock `json:"turns"`
+	// limit is the maximum number of parallel upgrades, and soakTime is how long the canary host must be healthy before others follow.
 	limit    int
 	soakTime time.Duration
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-// inconclusiveReason matches the failures that an outage, a kill or a full disk also causes with a good binary. It matches text, because
-// the binary that is being replaced reports them, and an older one reports nothing else.
+// inconclusiveReason matches the upgrade failures that an outage, a kill or a full disk also causes with a good binary. It matches the
+// message, because the host's old binary reports the failure, and older releases report only text.
 var inconclusiveReason = regexp.MustCompile(`^(` + strings.Join([]string{
 	`the node did not confirm the new binary`,
 	`starting the new binary`,
@@ -27,9 +27,10 @@ var inconclusiveReason = regexp.MustCompile(`^(` + strings.Join([]string{
 	`the new binary was killed`,
 }, "|") + `)`)
 
-// An attempt is one try of a binary. The host stores it with a failure, so the number of retries survives a restart of the node.
+// An attempt identifies one try to upgrade the host to a binary. The host stores this ID with a failure, so the number of retries survives
+// a restart of the node.
 type attempt struct {
-	// request is the hash of the Node's retry annotation, and retries counts the node's own retries since that changed.
+	// request is the hash of the Node's retry annotation, and retries counts the automatic retries since the annotation last changed.
 	request string
 	retries int
 }
@@ -41,28 +42,31 @@ func (a attempt) String() string {
 	return fmt.Sprintf("%s-%d", a.request, a.retries)
 }
 
-// nextAttempt returns the attempt that the host accepts. It has retries if the host's failure is of this binary and request.
+// nextAttempt returns the attempt ID for the next transfer, because the host rejects the ID of its last failure. If that failure was for
+// the same binary and retry annotation, the retry count is incremented. Otherwise it is zero.
 func nextAttempt(failure *upgradepb.Failure, sum, request string) attempt {
 	failedRequest, count, _ := strings.Cut(failure.GetAttempt(), "-")
 	if failure.GetSha256() != sum || failedRequest != request {
 		return attempt{request: request}
 	}
-	retries, _ := strconv.ParseUint(count, 10, 16) // the first attempt has no count
+	retries, _ := strconv.ParseUint(count, 10, 16) // the first attempt's ID has no retry count, which yields 0
 	return attempt{request: request, retries: int(retries) + 1}
 }
 
-// retryDelays grow steeply, because the trial of a bad binary may disconnect the host for minutes.
+// retryDelays is the backoff after a failed upgrade, by retry count. It grows steeply, because each try of a bad binary may disconnect the
+// host for minutes.
 var retryDelays = []time.Duration{0, time.Minute, 8 * time.Minute, time.Hour, 8 * time.Hour, 24 * time.Hour}
 
-// delay returns the time between the last failure and the attempt.
+// delay returns the backoff between the last failed upgrade and this attempt.
 func (a attempt) delay() time.Duration { return retryDelays[min(a.retries, len(retryDelays)-1)] }
 
-// maxCheapBytes is the most that a failed transfer may have sent to count as cheap.
+// maxCheapBytes is the most data that a failed transfer may have sent to get the short backoff instead of the long one.
 const maxCheapBytes = 64 << 10
 
-// transferBackoff spaces the transfers of a binary.
+// transferBackoff computes the delay before the node sends a binary to the host again.
 type transferBackoff struct {
-	// costly is long, because links are metered. cheap follows a transfer that failed at its start, as on a full disk.
+	// costly is the long backoff after a transfer that used bandwidth, because links may be metered. cheap is the short backoff after a
+	// transfer that failed at its start, as on a full disk.
 	costly, cheap wait.Backoff
 }
 

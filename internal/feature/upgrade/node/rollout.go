@@ -26,15 +26,16 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/chartlease"
 )
 
-// Annotations of the Lease. The chart does not set the record, so helm upgrade and helm rollback keep it. It repeats the other
-// two on a ConfigMap of the same name, because a GitOps tool may not apply the Lease.
+// Annotations of the rollout's Lease. The chart does not set annotationRecord, which holds the upgrade locks, so helm upgrade and helm
+// rollback keep it. The chart repeats the other two on a ConfigMap of the same name, because a GitOps tool may not apply the Lease.
 const (
 	annotationRecord   = "tombolo.dev/host-upgrades"
 	annotationLimit    = "tombolo.dev/max-parallel-host-upgrades"
 	annotationSoakTime = "tombolo.dev/host-upgrade-soak-time"
 )
 
-// rollout is one node's access to the record in the Lease. Without a Lease, the node has the record to itself.
+// rollout reads and writes one node's upgrade lock in the Lease that all nodes share. If no Lease is configured, the lock exists only in
+// memory, and the node waits for no other node.
 type rollout struct {
 	leases       coordinationclient.LeaseInterface
 	configMaps   corev1client.ConfigMapInterface
@@ -42,8 +43,9 @@ type rollout struct {
 	started      time.Time
 	lease        types.NamespacedName
 	node, target string
-	// own is the node's turn and soakTime the Lease's, as of the last update. loaded is set once an update has succeeded.
-	own      turn
+	// lock is this node's upgrade lock, and soakTime is the configured soak time, both as of the last access to the Lease. loaded is set once
+	// an access has succeeded.
+	lock     upgradeLock
 	soakTime time.Duration
 	loaded   bool
 }
@@ -54,55 +56,56 @@ func (r *rollout) connect(client kubernetes.Interface, clk clock.PassiveClock) {
 	r.clock, r.started = clk, clk.Now()
 }
 
-// load finds the turn that an earlier process left. It drops a turn for another version.
+// load recovers the upgrade lock that an earlier process of this node left in the Lease. It releases a lock for another target version.
 func (r *rollout) load(ctx context.Context) error {
-	return r.update(ctx, func(rec *record) turn {
-		if own := rec.Turns[r.node]; own.Target == r.target {
-			return own
+	return r.update(ctx, func(rec *record) upgradeLock {
+		if lock := rec.Locks[r.node]; lock.Target == r.target {
+			return lock
 		}
-		return turn{}
+		return upgradeLock{}
 	})
 }
 
-// set replaces the node's turn, but does not renew a suspect turn that an operator has removed.
-func (r *rollout) set(ctx context.Context, t turn) error {
-	return r.update(ctx, func(rec *record) turn {
-		renews := t.Phase == suspect && r.own.Phase == suspect
-		if renews && rec.Turns[r.node] == (turn{}) {
-			return turn{}
+// set replaces this node's upgrade lock. It does not renew a lock in the phase suspect that an operator has removed from the Lease.
+func (r *rollout) set(ctx context.Context, l upgradeLock) error {
+	return r.update(ctx, func(rec *record) upgradeLock {
+		renews := l.Phase == suspect && r.lock.Phase == suspect
+		if renews && rec.Locks[r.node] == (upgradeLock{}) {
+			return upgradeLock{}
 		}
-		return t
+		return l
 	})
 }
 
-// advance takes or renews a turn in phase p. If there is an obstacle, it gives up the turn instead. A suspect turn stays one.
-func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (obstacle status, err error) {
-	err = r.update(ctx, func(rec *record) turn {
-		obstacle = rec.obstacle(r.node, r.target, now)
-		if own := rec.Turns[r.node]; own.Phase == suspect && own.Target == r.target {
-			return own.renewed(r.target, suspect, now)
+// advance acquires or renews this node's upgrade lock in phase p. If the rollout is blocked, it releases the lock and returns the reason. A
+// lock in the phase suspect is only renewed.
+func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (blocker status, err error) {
+	err = r.update(ctx, func(rec *record) upgradeLock {
+		blocker = rec.blocker(r.node, r.target, now)
+		if lock := rec.Locks[r.node]; lock.Phase == suspect && lock.Target == r.target {
+			return lock.renewed(r.target, suspect, now)
 		}
-		if obstacle != (status{}) {
-			return turn{}
+		if blocker != (status{}) {
+			return upgradeLock{}
 		}
-		return newTurn(r.target, p, now)
+		return newLock(r.target, p, now)
 	})
-	if obstacle.state == upgrade.Stopped {
-		obstacle.message += fmt.Sprintf(". See %s on the named Nodes. To continue regardless, run: kubectl -n %s annotate lease %s %s-",
+	if blocker.state == upgrade.Stopped {
+		blocker.message += fmt.Sprintf(". See %s on the named Nodes. To continue regardless, run: kubectl -n %s annotate lease %s %s-",
 			upgrade.AnnotationMessage, r.lease.Namespace, r.lease.Name, annotationRecord)
 	}
-	return obstacle, err
+	return blocker, err
 }
 
-// update stores the turn that next returns, with a compare-and-swap. It may call next several times.
-func (r *rollout) update(ctx context.Context, next func(*record) turn) error {
+// update writes the upgrade lock that next returns to the Lease, with a compare-and-swap. After a conflict, it calls next again.
+func (r *rollout) update(ctx context.Context, next func(*record) upgradeLock) error {
 	if r.lease.Name == "" {
-		r.own, r.loaded = next(&record{limit: 1, Turns: map[string]turn{r.node: r.own}}), true
+		r.lock, r.loaded = next(&record{limit: 1, Locks: map[string]upgradeLock{r.node: r.lock}}), true
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	var own turn
+	var lock upgradeLock
 	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
 		lease, settings, err := r.read(ctx)
 		if err != nil {
@@ -113,18 +116,18 @@ func (r *rollout) update(ctx context.Context, next func(*record) turn) error {
 			return err
 		}
 		r.soakTime = rec.soakTime
-		own = next(rec)
-		if own == rec.Turns[r.node] {
+		lock = next(rec)
+		if lock == rec.Locks[r.node] {
 			return nil
 		}
-		turns := map[string]turn{}
-		maps.Copy(turns, rec.Turns)
-		if own == (turn{}) {
-			delete(turns, r.node)
+		locks := map[string]upgradeLock{}
+		maps.Copy(locks, rec.Locks)
+		if lock == (upgradeLock{}) {
+			delete(locks, r.node)
 		} else {
-			turns[r.node] = own
+			locks[r.node] = lock
 		}
-		text, _ := json.Marshal(record{Version: recordVersion, Turns: turns}) // these types always encode
+		text, _ := json.Marshal(record{Version: recordVersion, Locks: locks}) // these types always encode
 		metav1.SetMetaDataAnnotation(&lease.ObjectMeta, annotationRecord, string(text))
 		_, err = r.leases.Update(ctx, lease, metav1.UpdateOptions{})
 		return err
@@ -132,7 +135,7 @@ func (r *rollout) update(ctx context.Context, next func(*record) turn) error {
 	if err != nil {
 		return fmt.Errorf("using the Lease %s of --host-upgrade-lease: %w", r.lease, err)
 	}
-	r.own, r.loaded = own, true
+	r.lock, r.loaded = lock, true
 	return nil
 }
 

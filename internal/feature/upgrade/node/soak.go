@@ -6,24 +6,26 @@ package node
 import "time"
 
 const (
-	// defaultSoakTime applies to a Lease without annotationSoakTime.
+	// defaultSoakTime is how long the canary host must be healthy before others are upgraded, unless annotationSoakTime is set.
 	defaultSoakTime = 5 * time.Minute
-	// watchTime is how long after its soak a host that goes missing still delays the rollout.
-	watchTime = time.Hour
-	// suspectMargin is how long before its unhealthy turn expires a connected host becomes suspect, so that it never counts as missing.
+	// monitorTime is how long the node monitors an upgraded host after the soak time. A host that goes missing in this period still delays
+	// the rollout.
+	monitorTime = time.Hour
+	// suspectMargin keeps an upgraded host that is connected but not ready from counting as missing: its upgrade lock changes from the phase
+	// unhealthy to suspect this long before it would expire.
 	suspectMargin = 30 * time.Second
 )
 
-// healthTimer measures how long one host process has been healthy. The time during which its link is down neither counts nor resets
-// the timer, so that a host on a bad link can be the first of a rollout.
+// healthTimer measures how long one host process has been healthy. The time during which its link is down neither counts nor resets the
+// timer, so that a host on an unreliable link can be a rollout's canary.
 type healthTimer struct {
 	process string
 	total   time.Duration
-	// last is the time of the last observation if that was healthy, and zero otherwise.
+	// last is the time of the latest health check if the host passed it, and zero otherwise.
 	last time.Time
 }
 
-// observe adds an observation of a connected host.
+// observe records a health check of a connected host. The timer resets if the host is not ready or its process has restarted.
 func (h *healthTimer) observe(process string, ready bool, now time.Time) {
 	if process != h.process {
 		*h = healthTimer{process: process}
@@ -38,40 +40,41 @@ func (h *healthTimer) observe(process string, ready bool, now time.Time) {
 	h.last = now
 }
 
-// pause adds an observation of a host that is not connected.
+// pause stops the timer, without resetting it, while the host is not connected.
 func (h *healthTimer) pause() { h.last = time.Time{} }
 
-// watchedTurn returns the turn of a node whose host has installed the binary. The zero turn ends the watch.
-func watchedTurn(o observation) turn {
-	own := o.own
+// monitoredLock returns the upgrade lock that reflects the health of a host that has installed the new binary. It returns the zero value,
+// which releases the lock, when the monitoring is over.
+func monitoredLock(o observation) upgradeLock {
+	lock := o.lock
 	switch {
 	case !o.healthy:
-		return unhealthyTurn(o)
-	case own.Phase == healthy && !o.now.Before(own.Until):
-		return turn{}
-	case o.soaked && own.Until.IsZero():
-		return turn{Target: own.Target, Phase: healthy, Until: storedTime(o.now.Add(watchTime))}
+		return unhealthyLock(o)
+	case lock.Phase == healthy && !o.now.Before(lock.Until):
+		return upgradeLock{}
+	case o.soaked && lock.Until.IsZero():
+		return upgradeLock{Target: lock.Target, Phase: healthy, Until: storedTime(o.now.Add(monitorTime))}
 	case o.soaked:
-		return turn{Target: own.Target, Phase: healthy, Until: own.Until}
-	case own.Phase == suspect:
-		return own.renewed(own.Target, suspect, o.now)
+		return upgradeLock{Target: lock.Target, Phase: healthy, Until: lock.Until}
+	case lock.Phase == suspect:
+		return lock.renewed(lock.Target, suspect, o.now)
 	}
-	return own.renewed(own.Target, soaking, o.now)
+	return lock.renewed(lock.Target, soaking, o.now)
 }
 
-// unhealthyTurn is watchedTurn for a host that is not connected or not ready.
-func unhealthyTurn(o observation) turn {
-	own := o.own
-	overdue := own.Phase == suspect || (own.Phase == unhealthy && !own.active(o.now.Add(suspectMargin)))
+// unhealthyLock returns the next upgrade lock for an upgraded host that is not connected or not ready.
+func unhealthyLock(o observation) upgradeLock {
+	lock := o.lock
+	overdue := lock.Phase == suspect || (lock.Phase == unhealthy && !lock.active(o.now.Add(suspectMargin)))
 	switch {
 	case o.notReady && overdue:
-		return own.renewed(own.Target, suspect, o.now)
-	case own.Phase == unhealthy || own.Phase == suspect:
-		return own
+		return lock.renewed(lock.Target, suspect, o.now)
+	case lock.Phase == unhealthy || lock.Phase == suspect:
+		return lock
 	case o.departed:
-		return turn{}
+		return upgradeLock{}
 	}
-	next := newTurn(own.Target, unhealthy, o.now)
-	next.Until = own.Until
+	next := newLock(lock.Target, unhealthy, o.now)
+	next.Until = lock.Until
 	return next
 }

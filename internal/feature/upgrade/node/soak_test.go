@@ -47,7 +47,7 @@ func TestOnlyTheFirstHostSoaksBeforeOthersFollow(t *testing.T) {
 			f.members[1].wantMessage("Waiting until the host of edge-0 has been healthy with v2 for 5m")
 			f.run(2 * time.Minute)
 			f.want(upgrade.Current, upgrade.Current, upgrade.Current)
-			f.run(watchTime + defaultSoakTime)
+			f.run(monitorTime + defaultSoakTime)
 			f.editLease(func(a map[string]string) {
 				if a[annotationRecord] != `{"version":"1","turns":{}}` {
 					t.Errorf("after the watch, the record is %s", a[annotationRecord])
@@ -71,7 +71,7 @@ func TestFirstHostThatBreaksStopsTheRollout(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				f, first := newSoakingFleet(t, 3)
 				c.fault(f, first)
-				f.run(2 * watchTime)
+				f.run(2 * monitorTime)
 				f.want(c.want, upgrade.Stopped, upgrade.Stopped)
 				f.wantNoFollower()
 				f.members[1].wantMessage("edge-0")
@@ -141,12 +141,12 @@ func TestHostThatBreaksAfterTheSoak(t *testing.T) {
 		fault func(*member)
 		want  [2]upgrade.State
 	}{
-		"it dies within the watch": {watchTime / 2, func(m *member) { m.connect(false) }, [2]upgrade.State{upgrade.Failed, upgrade.Current}},
+		"it dies within the watch": {monitorTime / 2, func(m *member) { m.connect(false) }, [2]upgrade.State{upgrade.Failed, upgrade.Current}},
 		"it fails within the watch": {
-			watchTime / 2, func(m *member) { m.runtimeErr = errDown }, [2]upgrade.State{upgrade.Failed, upgrade.Stopped},
+			monitorTime / 2, func(m *member) { m.runtimeErr = errDown }, [2]upgrade.State{upgrade.Failed, upgrade.Stopped},
 		},
-		"it dies after the watch":    {2 * watchTime, func(m *member) { m.connect(false) }, [2]upgrade.State{upgrade.Current, upgrade.Current}},
-		"it reverts after the watch": {2 * watchTime, (*member).revert, [2]upgrade.State{upgrade.Failed, upgrade.Stopped}},
+		"it dies after the watch":    {2 * monitorTime, func(m *member) { m.connect(false) }, [2]upgrade.State{upgrade.Current, upgrade.Current}},
+		"it reverts after the watch": {2 * monitorTime, (*member).revert, [2]upgrade.State{upgrade.Failed, upgrade.Stopped}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -167,7 +167,7 @@ func TestSoakOfARemovedNodeProvesNothing(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f, first := newSoakingFleet(t, 3)
 		first.process = nil
-		f.run(lifetimes[soaking] + time.Minute)
+		f.run(lockTTLs[soaking] + time.Minute)
 		if f.members[1].uploads+f.members[2].uploads != 1 {
 			t.Error("the rollout did not continue with exactly one host")
 		}

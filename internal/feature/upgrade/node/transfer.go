@@ -25,30 +25,33 @@ const (
 	maxWindow  = 2 << 20
 	// queueDelay is the latency that a transfer may add to other calls.
 	queueDelay = 100 * time.Millisecond
-	// A transfer is canceled if one window or the host's verification takes longer than stallTimeout, and after transferTimeout.
+	// A transfer is canceled if one window of data, or the host's verification of the binary, takes longer than stallTimeout, or if the whole
+	// transfer takes longer than transferTimeout.
 	stallTimeout    = 5 * time.Minute
 	transferTimeout = 3 * time.Hour
 )
 
-// transfer sends a binary at low priority. HTTP/2 has no priorities that routers and proxies obey, so a transfer limits what can queue
-// in them: it follows each window of data with a call, which returns once the link has drained, and sizes the window by that delay.
+// transfer sends a binary at low priority. Routers and proxies do not obey HTTP/2 priorities, so a transfer uses delay-based congestion
+// control to keep their queues short: it follows each window of data with an RPC, which returns once the link has drained, and sizes the
+// next window by that RPC's latency.
 type transfer struct {
 	host  upgradepb.UpgradeServiceClient
 	clock clock.WithDelayedExecution
-	// proceed is called after each window, and with last set before the host can act on the binary. An error cancels the transfer.
+	// proceed is called after each window of data. last is set before the final chunk, which lets the host start the binary. An error cancels
+	// the transfer.
 	proceed func(last bool) error
 
-	// offset is where the transfer began.
+	// offset is the position in the binary at which this transfer started or resumed.
 	offset int64
 	// sent counts the compressed bytes, and complete is set once they include the last chunk.
 	sent     int
 	complete bool
 	window   int
-	// fastest is the shortest time that a call has taken.
-	fastest time.Duration
+	// minRTT is the shortest round-trip time of an RPC during this transfer, which is the baseline for the queuing delay.
+	minRTT time.Duration
 }
 
-// run returns once the host has accepted the binary.
+// run uploads the binary, and returns nil once the host has accepted it.
 func (t *transfer) run(ctx context.Context, binary *binaries.Binary, attempt string) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
@@ -75,7 +78,8 @@ func (t *transfer) run(ctx context.Context, binary *binaries.Binary, attempt str
 		var chunk []byte
 		chunk, last, err = source.next()
 		if err == nil && (last || queued >= t.window) {
-			if err = t.drain(ctx); err == nil {
+			err = t.drain(ctx)
+			if err == nil {
 				err = t.proceed(last)
 			}
 			queued = 0
@@ -102,15 +106,16 @@ func storedBytes(state *upgradepb.GetStateResponse, binary *binaries.Binary) int
 	return partial.GetSize()
 }
 
-// drain waits until the link has delivered what was sent, and adjusts the window. Its first call precedes all data.
+// drain waits until the link has delivered the data sent so far, and adjusts the window size. Its first call precedes all data, and so
+// measures the baseline round-trip time.
 func (t *transfer) drain(ctx context.Context) error {
 	began := t.clock.Now()
 	_, err := t.host.GetState(ctx, &upgradepb.GetStateRequest{})
 	took := t.clock.Since(began)
-	if t.window == 0 || took < t.fastest {
-		t.fastest = took
+	if t.window == 0 || took < t.minRTT {
+		t.minRTT = took
 	}
-	t.window = nextWindow(t.window, took-t.fastest)
+	t.window = nextWindow(t.window, took-t.minRTT)
 	return grpcutil.ToNative(ctx, err)
 }
 
@@ -138,7 +143,8 @@ func newCompressor(file io.Reader) *compressor {
 
 func (c *compressor) next() (chunk []byte, last bool, err error) {
 	for !c.closed && c.output.Len() <= chunkBytes {
-		if _, err = io.CopyN(c.gzip, c.file, chunkBytes); errors.Is(err, io.EOF) {
+		_, err = io.CopyN(c.gzip, c.file, chunkBytes)
+		if errors.Is(err, io.EOF) {
 			c.closed, err = true, c.gzip.Close()
 		}
 		if err != nil {

@@ -75,7 +75,7 @@ func TestLinkThatBreaksAtTheLastChunkIsNoFailure(t *testing.T) {
 		m.process.Binary = writeBinary(t, "v2", 1<<20)
 		m.onChunk = func() {
 			m.linkBytes = 0
-			if m.process.rollout.own.Phase == restarting && breaks <= maxLosses {
+			if m.process.rollout.lock.Phase == restarting && breaks <= maxLosses {
 				m.linkBytes, breaks = 1, breaks+1
 			}
 		}

@@ -27,22 +27,22 @@ import (
 )
 
 const (
-	// stepPeriod is the interval of steps. An idle step makes no call.
+	// stepPeriod is the interval of the reconcile loop. An iteration with nothing to do calls neither the host nor the API server.
 	stepPeriod  = 2 * time.Second
 	callTimeout = 20 * time.Second
-	// apiPeriod is how often a node reads the Lease while it waits, and retries a failed API request.
+	// apiPeriod is how often a node polls the rollout's Lease while its upgrade is blocked, and how often it retries a failed API request.
 	apiPeriod = 10 * time.Second
-	// settleTime is how long a new binary must keep one connection before it is confirmed.
+	// settleTime is how long a host must stay connected with a new binary before the node confirms the upgrade.
 	settleTime = 10 * time.Second
 	// restartTimeout is how long a host that should restart may keep its connection before the node requests its state again.
 	restartTimeout = 2 * time.Minute
 	// taintScaleDown marks a Node whose machine an autoscaler is about to delete.
 	taintScaleDown = "ToBeDeletedByClusterAutoscaler"
-	// minProgress is the number of bytes that a failed transfer must have added on the host to be continued without a backoff.
+	// minProgress is the number of new bytes that the host must have stored for an interrupted transfer to resume without a backoff.
 	minProgress = 32 << 10
 )
 
-// upgrader observes the host and the Node, and carries out plan.
+// upgrader is the reconciler of one host's upgrade: it observes the host and the Node, and executes the action that plan returns.
 type upgrader struct {
 	Options
 	env                                  *component.Env
@@ -53,39 +53,47 @@ type upgrader struct {
 	rollout                              rollout
 	finder                               binaries.Finder
 
-	// report, binary and disabled are from the last GetState. It is repeated when the link changes, or at fetchAt unless that is zero.
+	// report is the host's last GetState response. binary is the binary for the host's architecture, and disabled is why the host cannot be
+	// upgraded, if so. The node refreshes them when the link changes, or at fetchAt unless that is zero.
 	report          *upgradepb.GetStateResponse
 	binary          *binaries.Binary
 	disabled        string
 	linkAt, fetchAt time.Time
 	fetches         wait.Backoff
 
-	// status was last published. After a failed patch, the next one waits until patchAt.
+	// status is the upgrade status that was last published on the Node. After a failed patch, the next one waits until patchAt.
 	status  status
 	patchAt time.Time
-	// The Lease is not read again before leaseAt, and obstacle explains that.
-	leaseAt  time.Time
-	obstacle status
+	// While the upgrade is blocked, the rollout's Lease is not read again before leaseAt. blocker has the reason for the Node's annotations.
+	leaseAt time.Time
+	blocker status
 
-	// transfers is the backoff since the retry annotation last changed. No transfer starts before sendAt, and interruption explains that.
+	// transfers is the backoff between transfers, which a change of the Node's retry annotation resets. No transfer starts before sendAt, and
+	// interruption is the status that the Node shows until then.
 	attempt      attempt
 	transfers    transferBackoff
 	sendAt       time.Time
 	interruption status
-	// last describes the last transfer until the host has reported its effect. furthest is the most that the host has had of the binary.
-	last     *transferStart
-	furthest int64
-	// hadNetwork is whether the pod network was ready before the last transfer. Only then does the host's health include it.
+	// last is the starting point of the last transfer, kept until the host reports how much arrived. maxStored is the highest number of the
+	// binary's bytes that the host has reported.
+	last      *transferStart
+	maxStored int64
+	// hadNetwork is whether the pod network was ready before the last transfer. Only then must it be ready for the upgraded host to count as
+	// healthy.
 	hadNetwork bool
-	// delivered is set from a complete transfer until its outcome is known. losses counts those after which the host ran another binary.
+	// delivered is set from the end of a complete transfer until the upgrade's outcome is known. losses counts the complete transfers after
+	// which the host still ran another binary.
 	delivered bool
 	losses    int
-	// installed is set once the host has run the binary after its trial, until a failure of the binary is in the record.
+	// installed is set once the host has run the new binary after its confirmation. It is cleared when a failure of that binary has been
+	// written to the rollout's Lease.
 	installed bool
 	health    healthTimer
+	// postponed records since when protected pods have delayed the upgrade. It is nil until the first reconcile reads it from the Node.
+	postponed *postponement
 }
 
-// transferStart is the host's process and the number of bytes that it had before a transfer.
+// transferStart holds the host's process ID, and how many bytes of the binary the host had stored, when a transfer started.
 type transferStart struct {
 	process string
 	offset  int64
@@ -100,6 +108,9 @@ func (u *upgrader) step(ctx context.Context) {
 	if node == nil {
 		return
 	}
+	if u.postponed == nil {
+		u.postponed = postponementOf(node)
+	}
 	if u.Managed {
 		u.publish(ctx, node, status{state: upgrade.Current})
 		return
@@ -108,8 +119,8 @@ func (u *upgrader) step(ctx context.Context) {
 	if !u.rollout.loaded && u.disabled == "" {
 		u.useLease(func() error { return u.rollout.load(ctx) })
 	}
-	u.creditProgress()
-	o := observation{host: u.report, disabled: u.disabled, held: held(node), own: u.rollout.own, now: u.env.Clock.Now()}
+	u.resumeAfterProgress()
+	o := observation{host: u.report, disabled: u.disabled, held: held(node), lock: u.rollout.lock, now: u.env.Clock.Now()}
 	if u.binary != nil {
 		o.sum = u.binary.Sum
 	}
@@ -122,20 +133,23 @@ func (u *upgrader) step(ctx context.Context) {
 	next, s := plan(o)
 	switch next {
 	case release:
-		u.store(ctx, turn{})
+		u.store(ctx, upgradeLock{})
 	case fail:
-		u.useLease(func() error { return u.rollout.set(ctx, turn{Target: u.Version, Phase: failed}) })
-		u.installed = u.installed && u.rollout.own.Phase != failed
-	case doubt:
-		u.doubt(ctx)
-	case watch:
-		u.store(ctx, watchedTurn(o))
+		u.useLease(func() error { return u.rollout.set(ctx, upgradeLock{Target: u.Version, Phase: failed}) })
+		u.installed = u.installed && u.rollout.lock.Phase != failed
+	case markSuspect:
+		u.markSuspect(ctx)
+	case monitor:
+		u.store(ctx, monitoredLock(o))
 	case confirm:
 		if err := u.confirm(ctx); err != nil {
 			s.message += ": " + safetext.Short(err.Error())
 		}
 	case send:
 		s = u.start(ctx, node)
+	}
+	if s.state == upgrade.Current || s.state == upgrade.Held {
+		u.postponed = &postponement{}
 	}
 	if ctx.Err() == nil {
 		u.publish(ctx, node, s)
@@ -162,12 +176,12 @@ func (u *upgrader) updateAttempt(node *v1.Node, sum string, now time.Time) {
 	}
 }
 
-// connected reports whether the host's report is from the current connection.
+// connected reports whether the link is up and the host's cached upgrade state was fetched over the current connection.
 func (u *upgrader) connected() bool {
 	return u.report != nil && u.fetchAt.IsZero() && u.linkDown() == nil
 }
 
-// observeHealth adds what the node has seen of the host since that installed the binary.
+// observeHealth updates the soak timer, and records in o whether the upgraded host is healthy or has reverted to another binary.
 func (u *upgrader) observeHealth(o *observation) {
 	if !u.connected() {
 		u.health.pause()
@@ -180,35 +194,37 @@ func (u *upgrader) observeHealth(o *observation) {
 	u.installed = true
 	o.healthy = u.runtimeReady() == nil && (!u.hadNetwork || u.networkReady() == nil)
 	if !o.healthy && o.now.Sub(u.linkAt) < settleTime {
-		u.health.pause() // the runtime's status may still be that of the outage
+		u.health.pause() // right after a reconnect, the cached runtime status may be stale
 		return
 	}
 	o.notReady = !o.healthy
-	// Without a process ID, each connection counts as a new process.
+	// An older host reports no process ID, so each of its reconnects counts as a restart and resets the soak timer.
 	u.health.observe(cmp.Or(u.report.GetProcessId(), u.linkAt.String()), o.healthy, o.now)
 	o.soaked = u.health.total >= u.rollout.soakTime
 }
 
-// creditProgress judges the last transfer by the host's next report. What the host has kept is not sent again, so needs no backoff.
-func (u *upgrader) creditProgress() {
+// resumeAfterProgress cancels the backoff if the host reports that an interrupted transfer made progress. The next transfer does not repeat
+// the bytes that the host has stored, so it wastes no bandwidth.
+func (u *upgrader) resumeAfterProgress() {
 	if u.last == nil || u.report == nil || u.binary == nil {
 		return
 	}
 	last, stored := u.last, storedBytes(u.report, u.binary)
 	u.last = nil
-	if stored > 0 && u.report.GetProcessId() == last.process { // the link broke near the end, and the host did not restart
+	if stored > 0 && u.report.GetProcessId() == last.process { // the last chunks were lost, so the host did not restart
 		u.delivered = false
 	}
 	if u.delivered || stored < last.offset+minProgress {
 		return
 	}
 	u.sendAt = time.Time{}
-	if stored > u.furthest { // a host that keeps losing what it has stored still backs off
-		u.furthest, u.transfers = stored, newTransferBackoff()
+	if stored > u.maxStored { // only a new maximum resets the backoff, because a host may keep losing its partial file
+		u.maxStored, u.transfers = stored, newTransferBackoff()
 	}
 }
 
-// countLosses returns the number of complete transfers of the current attempt that the host has lost since it last ran the binary.
+// countLosses returns how often, in the current attempt, the host received the whole binary but then ran another one. The count resets when
+// the host runs the new binary.
 func (u *upgrader) countLosses(sum string) int {
 	switch {
 	case u.report == nil || u.report.GetAwaitingConfirmation():
@@ -233,50 +249,52 @@ func drained(node *v1.Node) bool {
 	return node.Spec.Unschedulable || slices.ContainsFunc(node.Spec.Taints, func(t v1.Taint) bool { return t.Key == taintScaleDown })
 }
 
-// useLease calls use, unless the Lease has recently failed or had no turn for this node. use may set u.obstacle.
+// useLease runs an operation on the rollout's Lease, unless the last one failed or was denied the upgrade lock less than apiPeriod ago. The
+// operation reports a denial by setting u.blocker.
 func (u *upgrader) useLease(use func() error) {
 	if u.env.Clock.Now().Before(u.leaseAt) {
 		return
 	}
-	u.obstacle = status{}
+	u.blocker = status{}
 	if err := use(); err != nil {
-		u.obstacle = status{upgrade.Stopped, "Failed to coordinate with the other nodes: " + err.Error()}
+		u.blocker = status{upgrade.Stopped, "Failed to coordinate with the other nodes: " + err.Error()}
 		u.logger.Debug("Failed to coordinate host upgrades, will retry", "error", err)
 	}
-	if u.obstacle != (status{}) {
+	if u.blocker != (status{}) {
 		u.leaseAt = u.env.Clock.Now().Add(apiPeriod)
 	}
 }
 
-func (u *upgrader) store(ctx context.Context, next turn) {
-	if next != u.rollout.own {
+func (u *upgrader) store(ctx context.Context, next upgradeLock) {
+	if next != u.rollout.lock {
 		u.useLease(func() error { return u.rollout.set(ctx, next) })
 	}
 }
 
-// doubt takes a suspect turn, and renews it while the host is connected.
-func (u *upgrader) doubt(ctx context.Context) {
-	if own := u.rollout.own; own.Phase != suspect || u.connected() {
-		u.store(ctx, own.renewed(u.Version, suspect, u.env.Clock.Now()))
+// markSuspect stops the rollout by moving this node's upgrade lock to the phase suspect, and renews the lock while the host is connected.
+func (u *upgrader) markSuspect(ctx context.Context) {
+	if lock := u.rollout.lock; lock.Phase != suspect || u.connected() {
+		u.store(ctx, lock.renewed(u.Version, suspect, u.env.Clock.Now()))
 	}
-	u.installed = u.installed && u.rollout.own.Phase != suspect
+	u.installed = u.installed && u.rollout.lock.Phase != suspect
 }
 
-// yield lets other hosts upgrade while this one cannot, unless the binary is suspect.
+// yield releases the upgrade lock, so that other hosts can upgrade while this one cannot. If the binary is suspected of a failure, the node
+// keeps the lock.
 func (u *upgrader) yield(ctx context.Context) {
-	if u.rollout.own.Phase == suspect {
-		u.doubt(ctx)
+	if u.rollout.lock.Phase == suspect {
+		u.markSuspect(ctx)
 		return
 	}
-	u.store(ctx, turn{})
+	u.store(ctx, upgradeLock{})
 }
 
-// fetch requests the host's state if that is due.
+// fetch requests the host's upgrade state after the link has changed, or when a scheduled refresh is due.
 func (u *upgrader) fetch(ctx context.Context) {
 	now := u.env.Clock.Now()
 	if changed := u.env.LinkChanged(); !changed.Equal(u.linkAt) {
 		u.linkAt, u.fetchAt, u.fetches = changed, now, backoff.Exponential(stepPeriod, time.Hour)
-		if u.report.GetAwaitingConfirmation() { // a trial is judged on one connection
+		if u.report.GetAwaitingConfirmation() { // never confirm a binary based on a report from an earlier connection
 			u.report = nil
 		}
 	}
@@ -286,7 +304,8 @@ func (u *upgrader) fetch(ctx context.Context) {
 	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	report, err := u.host.GetState(call, &upgradepb.GetStateRequest{})
-	if err = grpcutil.ToNative(ctx, err); err != nil && !errdefs.IsNotImplemented(err) {
+	err = grpcutil.ToNative(ctx, err)
+	if err != nil && !errdefs.IsNotImplemented(err) {
 		u.fetchAt = now.Add(u.fetches.Step())
 		u.logger.Debug("Failed to get the host's upgrade state, will retry", "error", safetext.ShortError(err))
 		return
@@ -299,7 +318,7 @@ func (u *upgrader) fetch(ctx context.Context) {
 		u.disabled = "The host does not accept upgrades: " + safetext.Short(report.GetDeniedReason())
 	case u.Binary == "":
 		u.disabled = "The program that embeds the node has not set Options.HostUpgrades.Binary"
-	case binaries.Machines[arch] == 0: // the architecture becomes part of a path
+	case binaries.Machines[arch] == 0: // validate the host's input, because it becomes part of a file path
 		u.disabled = fmt.Sprintf("The host reports the unknown architecture %q", safetext.Short(arch))
 	default:
 		u.binary, err = u.finder.Find(u.Dir, u.Binary, arch)
@@ -309,10 +328,10 @@ func (u *upgrader) fetch(ctx context.Context) {
 	}
 }
 
-// awaitRestart discards the host's report, and has the next one requested on a new connection.
+// awaitRestart discards the host's cached upgrade state. The node fetches it again when the host reconnects, or after restartTimeout.
 func (u *upgrader) awaitRestart() { u.report, u.fetchAt = nil, u.env.Clock.Now().Add(restartTimeout) }
 
-// confirm accepts the binary on trial once it has kept its connection and reaches the runtime.
+// confirm has the host install its new binary permanently, once that has stayed connected for settleTime and reaches the runtime.
 func (u *upgrader) confirm(ctx context.Context) error {
 	if u.env.Clock.Since(u.linkAt) < settleTime {
 		return nil
@@ -331,25 +350,38 @@ func (u *upgrader) confirm(ctx context.Context) error {
 	return nil
 }
 
-// start takes a turn and sends the binary, unless the host or the rollout is not ready for that.
+// start acquires the upgrade lock and sends the binary, unless the host is not ready or the rollout is blocked.
 func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	now := u.env.Clock.Now()
 	switch {
 	case now.Before(u.sendAt):
-		if u.losses == 0 || !u.rollout.own.active(u.sendAt) { // after a loss, the other hosts wait for the next try
+		if u.losses == 0 || !u.rollout.lock.active(u.sendAt) { // if the host lost the binary, keep the upgrade lock until the retry
 			u.yield(ctx)
 		}
 		return u.interruption
-	case !u.fetchAt.IsZero() || u.runtimeReady() != nil: // a host in that state could not be confirmed
+	case !u.fetchAt.IsZero() || u.runtimeReady() != nil: // the node could not confirm a disconnected or unready host's upgrade
 		u.yield(ctx)
 		return status{upgrade.Waiting, "The host is not connected, or its container runtime is not ready"}
 	}
+	if !u.postponed.Since.IsZero() {
+		waiting, postponed := u.postpone(now)
+		if postponed {
+			u.yield(ctx)
+			return waiting
+		}
+	}
 	u.useLease(func() (err error) {
-		u.obstacle, err = u.rollout.advance(ctx, sending, now)
+		u.blocker, err = u.rollout.advance(ctx, sending, now)
 		return err
 	})
-	if u.obstacle != (status{}) {
-		return u.obstacle
+	if u.blocker != (status{}) {
+		return u.blocker
+	}
+	// The time limit for protected pods starts only once this node gets the upgrade lock, so a paused rollout does not use it up.
+	waiting, postponed := u.postpone(now)
+	if postponed {
+		u.yield(ctx)
+		return waiting
 	}
 	u.hadNetwork = u.networkReady() == nil
 	sendingStatus := status{upgrade.Upgrading, "The host is receiving " + u.Version}
@@ -364,23 +396,27 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	return sendingStatus
 }
 
-// renew keeps the turn during a transfer. Before the last chunk, it records that the host may restart.
+// renew renews the upgrade lock during a transfer. Before the last chunk, it records in the lock that the host may restart.
 func (u *upgrader) renew(ctx context.Context, last bool) error {
 	now, next := u.env.Clock.Now(), sending
+	_, postponed := u.postpone(now)
 	switch {
+	case postponed:
+		return errors.New("a protected pod has started on the host")
 	case held(u.env.Status.Node()):
 		return errors.New("the host was held")
 	case last:
-		// An earlier change of the link is not the host's restart, which may in turn precede the response.
+		// Only a reconnect from now on can be the host's restart. Record the link's last change here, because the restart may precede the
+		// response to the upload.
 		next, u.linkAt = restarting, u.env.LinkChanged()
-	case u.rollout.own.active(now.Add(lifetimes[sending] / 2)):
+	case u.rollout.lock.active(now.Add(lockTTLs[sending] / 2)):
 		return nil
 	}
-	obstacle, err := u.rollout.advance(ctx, next, now)
+	blocker, err := u.rollout.advance(ctx, next, now)
 	switch {
-	case obstacle != (status{}):
-		return errors.New(obstacle.message)
-	case last || !u.rollout.own.active(now): // a shorter outage of the API server does not waste the transfer
+	case blocker != (status{}):
+		return errors.New(blocker.message)
+	case last || !u.rollout.lock.active(now): // an API error cancels a transfer only at its end or once the lock expires
 		return err
 	}
 	return nil

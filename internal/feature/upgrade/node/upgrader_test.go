@@ -54,7 +54,7 @@ func TestLimitOfZeroPausesTheRollout(t *testing.T) {
 	})
 }
 
-func TestNodeThatLosesTheRaceForATurnWaits(t *testing.T) {
+func TestNodeThatLosesTheRaceForALockWaits(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f, raced := newFleet(t, 1, 1), false
 		f.client.PrependReactor("update", "leases", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -69,7 +69,7 @@ func TestNodeThatLosesTheRaceForATurnWaits(t *testing.T) {
 		})
 		f.run(time.Minute)
 		f.want(upgrade.Waiting)
-		f.run(2 * time.Minute) // the rival never renews its turn, like a crashed process
+		f.run(2 * time.Minute) // the other node never renews its upgrade lock, like a crashed process
 		f.want(upgrade.Current)
 	})
 }
@@ -161,7 +161,7 @@ func TestFailureCancelsATransferInProgress(t *testing.T) {
 	})
 }
 
-func TestSlowTransferKeepsItsTurn(t *testing.T) {
+func TestSlowTransferKeepsItsLock(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		slow, other := f.members[0], f.members[1]
@@ -294,7 +294,7 @@ func TestHostThatCannotBeUpgradedIsLeftAlone(t *testing.T) {
 func TestCurrentHostCausesNoTraffic(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
-		f.run(watchTime + time.Minute)
+		f.run(monitorTime + time.Minute)
 		calls, requests := f.members[0].calls, len(f.client.Actions())
 		f.run(time.Hour)
 		f.want(upgrade.Current)
