@@ -18,6 +18,8 @@ RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache
       go build -tags=grpcnotrace -trimpath -buildvcs=false -ldflags "-s -w -X main.version=${VERSION} -X main.commit=${COMMIT} -X main.date=${DATE}" \
         -o ${out} ./cmd/tombolo || exit 1; \
     done
+# The mode must not depend on the umask. In the final stage, --chmod could also apply to the directories that COPY creates.
+COPY --chmod=644 LICENSE THIRD_PARTY_LICENSES /out/
 
 FROM scratch
 ARG VERSION=0.7.0
@@ -29,6 +31,7 @@ LABEL org.opencontainers.image.title="tombolo" \
 COPY --from=build /out/tombolo /usr/local/bin/tombolo
 # Binaries for the other architectures, which the node uploads to ssh:// hosts.
 COPY --from=build /out/others/ /usr/local/lib/tombolo/
+COPY --from=build /out/LICENSE /out/THIRD_PARTY_LICENSES /usr/share/doc/tombolo/
 ENV PATH=/usr/local/bin
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/tombolo"]

@@ -7,7 +7,24 @@ on:
 permissions: {}
 
 jobs:
+  tag:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
+      - name: Compare the tag with internal/version/VERSION
+        run: go run -C tools ./cmd/release -version "$GITHUB_REF_NAME" check-tag
+
   test:
+    needs: tag
     strategy:
       matrix:
         target: ["", verify] # the empty target is the CI suite
@@ -24,6 +41,8 @@ jobs:
     permissions:
       contents: write # creates the release
       packages: write # pushes the image and the chart
+      id-token: write # signs the attestations
+      attestations: write # stores them
     steps:
       - uses: actions/checkout@v5
         with:
@@ -42,11 +61,28 @@ jobs:
           } >>"$GITHUB_ENV"
       - run: make release
       - name: Push the image and the chart
+        id: publish
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-          make publish
+          DIGEST_FILE=$GITHUB_OUTPUT make publish
+      - name: Attest the image
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ env.REGISTRY }}/tombolo
+          subject-digest: ${{ steps.publish.outputs.image }}
+          push-to-registry: true
+      - name: Attest the chart
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ env.REGISTRY }}/charts/tombolo
+          subject-digest: ${{ steps.publish.outputs.chart }}
+          push-to-registry: true
+      - name: Attest the binaries and the other files
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-path: dist/*
       - name: Create the release
         env:
           GH_TOKEN: ${{ github.token }}

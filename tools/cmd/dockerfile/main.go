@@ -226,7 +226,11 @@ func (b *builder) assemble(ctx context.Context) (v1.ImageIndex, error) {
 	if err != nil {
 		return nil, err
 	}
-	return image.Assemble(programs, b.version, b.created)
+	licenses, err := image.ReadLicenses("..")
+	if err != nil {
+		return nil, err
+	}
+	return image.Assemble(programs, licenses, b.version, b.created)
 }
 
 func ofArchitecture(index v1.ImageIndex, arch string) (v1.Image, error) {

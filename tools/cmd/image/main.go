@@ -51,7 +51,11 @@ func run(ctx context.Context, version, name, out string, archs []string) (err er
 	if err != nil {
 		return err
 	}
-	index, err := image.Assemble(programs, version, stamp.Created)
+	licenses, err := image.ReadLicenses("..")
+	if err != nil {
+		return err
+	}
+	index, err := image.Assemble(programs, licenses, version, stamp.Created)
 	if err != nil {
 		return err
 	}

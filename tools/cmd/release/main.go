@@ -3,7 +3,9 @@
 
 // Command release implements make release and make publish.
 //
-// Run it from the repository as: go run -C tools ./cmd/release [FLAGS] dist|publish
+// Run it from the repository as: go run -C tools ./cmd/release [FLAGS] dist|publish|check-tag
+//
+// The release workflow runs check-tag with its git tag as -version, and sets $DIGEST_FILE to get the digests that publish has pushed.
 package main
 
 import (
@@ -50,8 +52,11 @@ func main() {
 }
 
 func run(ctx context.Context, command string, o options) (err error) {
+	if command == "check-tag" {
+		return release.CheckTag(source, o.version)
+	}
 	if command != "dist" && command != "publish" {
-		return errors.New("the command must be dist or publish")
+		return errors.New("the command must be dist, publish or check-tag")
 	}
 	if command == "dist" {
 		o.registry = cmp.Or(o.registry, defaultRegistry)
@@ -61,6 +66,7 @@ func run(ctx context.Context, command string, o options) (err error) {
 		Architectures: strings.Split(cmp.Or(o.archs, image.Architectures), ","),
 		Compile:       image.Compile,
 		Progress:      os.Stderr,
+		DigestFile:    os.Getenv("DIGEST_FILE"),
 	}
 	if r.Repository, err = release.Repository(o.registry, o.plainHTTP); err != nil {
 		return err

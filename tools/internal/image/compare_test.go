@@ -16,7 +16,7 @@ import (
 
 func imageOf(t *testing.T, arch, program, version string, created int64) v1.Image {
 	t.Helper()
-	img, err := one(arch, map[string][]byte{arch: []byte(program)}, version, time.Unix(created, 0))
+	img, err := one(arch, map[string][]byte{arch: []byte(program)}, licenses, version, time.Unix(created, 0))
 	if err != nil {
 		t.Fatal(err)
 	}

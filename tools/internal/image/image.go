@@ -46,11 +46,11 @@ func Labels(version string) map[string]string {
 	}
 }
 
-// Assemble creates an image for each architecture, of its program and those for the others.
-func Assemble(programs map[string][]byte, version string, created time.Time) (v1.ImageIndex, error) {
+// Assemble creates an image for each architecture, with the binaries for all architectures and their licenses.
+func Assemble(programs map[string][]byte, licenses Licenses, version string, created time.Time) (v1.ImageIndex, error) {
 	index := mutate.IndexMediaType(empty.Index, types.OCIImageIndex)
 	for _, arch := range slices.Sorted(maps.Keys(programs)) {
-		img, err := one(arch, programs, version, created.UTC())
+		img, err := one(arch, programs, licenses, version, created.UTC())
 		if err != nil {
 			return nil, fmt.Errorf("assembling the image for %s: %w", arch, err)
 		}
@@ -62,8 +62,8 @@ func Assemble(programs map[string][]byte, version string, created time.Time) (v1
 }
 
 // one creates the image of one architecture.
-func one(arch string, programs map[string][]byte, version string, created time.Time) (v1.Image, error) {
-	content, err := archive(arch, programs, created)
+func one(arch string, programs map[string][]byte, licenses Licenses, version string, created time.Time) (v1.Image, error) {
+	content, err := archive(arch, programs, licenses, created)
 	if err != nil {
 		return nil, err
 	}
@@ -83,13 +83,16 @@ func one(arch string, programs map[string][]byte, version string, created time.T
 	return mutate.Append(img, mutate.Addendum{Layer: layer, History: v1.History{Created: v1.Time{Time: created}, CreatedBy: "make image"}})
 }
 
-// archive is the layer: the programs and the folders above them.
-func archive(own string, programs map[string][]byte, created time.Time) ([]byte, error) {
+// archive is the layer: the binaries, the licenses and their parent directories.
+func archive(own string, programs map[string][]byte, licenses Licenses, created time.Time) ([]byte, error) {
 	files := map[string][]byte{Program: programs[own]}
 	for arch, program := range programs {
 		if arch != own {
 			files[path.Join(Others, "tombolo-linux-"+arch)] = program
 		}
+	}
+	for name, text := range licenses {
+		files[path.Join(licenseDir, name)] = text
 	}
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
@@ -98,10 +101,14 @@ func archive(own string, programs map[string][]byte, created time.Time) ([]byte,
 		if err := makeFolders(w, path.Dir(name), created, made); err != nil {
 			return nil, err
 		}
+		mode := int64(0o755)
+		if path.Dir(name) == licenseDir {
+			mode = 0o644
+		}
 		if err := w.WriteHeader(&tar.Header{
 			Name:     name[1:],
 			Typeflag: tar.TypeReg,
-			Mode:     0o755,
+			Mode:     mode,
 			Size:     int64(len(files[name])),
 			ModTime:  created,
 		}); err != nil {
@@ -111,7 +118,8 @@ func archive(own string, programs map[string][]byte, created time.Time) ([]byte,
 			return nil, err
 		}
 	}
-	return b.Bytes(), w.Close()
+	err := w.Close() // pads the last file
+	return b.Bytes(), err
 }
 
 // makeFolders adds a directory and its parents, unless they exist.

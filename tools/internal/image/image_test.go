@@ -16,11 +16,13 @@ import (
 
 var programs = map[string][]byte{"amd64": []byte("program"), "arm64": []byte("other program")}
 
+var licenses = Licenses{License: []byte("ours"), ThirdPartyLicenses: []byte("theirs")}
+
 func TestImageIsReproducible(t *testing.T) {
 	created := time.Unix(1700000000, 0)
 	var archives [2][]byte
 	for i := range archives {
-		index, err := Assemble(programs, "v1.2.3", created)
+		index, err := Assemble(programs, licenses, "v1.2.3", created)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,7 +40,7 @@ func TestImageIsReproducible(t *testing.T) {
 }
 
 func TestImageConfigAndContents(t *testing.T) {
-	index, err := Assemble(programs, "v1.2.3", time.Unix(1700000000, 0))
+	index, err := Assemble(programs, licenses, "v1.2.3", time.Unix(1700000000, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +73,12 @@ func TestImageConfigAndContents(t *testing.T) {
 				t.Errorf("%s: %s is %q, want %q", m.Platform, name, files[name], want)
 			}
 		}
-		if len(files) != 7 { // and five folders
+		for name, text := range licenses {
+			if got, want := files[licenseDir+"/"+name], fmt.Sprintf("0 644 0:0  %x", sha256.Sum256(text)); got != want {
+				t.Errorf("%s: %s is %q, want %q", m.Platform, name, got, want)
+			}
+		}
+		if len(files) != 12 { // four files and eight directories
 			t.Errorf("%s: there are %v", m.Platform, files)
 		}
 	}
@@ -87,6 +94,8 @@ func TestDockerfileMatchesAssembledImage(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{"USER " + User + "\n", fmt.Sprintf("ENTRYPOINT [%q]", Program), " " + Program + "\n", " " + Others + "/\n"}
+	want = append(want, fmt.Sprintf("--chmod=644 %s %s /out/\n", License, ThirdPartyLicenses),
+		fmt.Sprintf(" /out/%s /out/%s %s/\n", License, ThirdPartyLicenses, licenseDir))
 	for key, value := range Labels("${VERSION}") {
 		want = append(want, fmt.Sprintf("%s=%q", key, value))
 	}

@@ -14,11 +14,11 @@ import (
 	"strconv"
 	"strings"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/tombolo-dev/tombolo/tools/internal/image"
 )
 
 // packageChart writes the chart's package to dir, with the image's digest as a default value, and returns its path.
-func (r *Release) packageChart(ctx context.Context, digest v1.Hash, dir string) (string, error) {
+func (r *Release) packageChart(ctx context.Context, built builtImage, dir string) (string, error) {
 	work, err := os.MkdirTemp("", "tombolo-chart-")
 	if err != nil {
 		return "", err
@@ -27,12 +27,20 @@ func (r *Release) packageChart(ctx context.Context, digest v1.Hash, dir string) 
 	if err := os.CopyFS(work, os.DirFS(filepath.Join(r.Source, "charts", "tombolo"))); err != nil {
 		return "", fmt.Errorf("copying the chart: %w", err)
 	}
+	// The chart contains no third-party code, so it needs only Tombolo's license.
+	if err := os.WriteFile(filepath.Join(work, image.License), built.licenses[image.License], 0o644); err != nil {
+		return "", err
+	}
 	file := filepath.Join(work, "values.yaml")
 	values, err := os.ReadFile(file)
 	if err != nil {
 		return "", err
 	}
-	pinned, err := setImage(string(values), map[string]string{"registry": r.host(), "repository": r.Repository.RepositoryStr(), "digest": digest.String()})
+	pinned, err := setImage(string(values), map[string]string{
+		"registry":   r.host(),
+		"repository": r.Repository.RepositoryStr(),
+		"digest":     built.digest.String(),
+	})
 	if err != nil {
 		return "", err
 	}
@@ -49,7 +57,7 @@ func (r *Release) packageChart(ctx context.Context, digest v1.Hash, dir string) 
 		return "", err
 	}
 	version := bare(r.Stamp.Version)
-	err = helm(ctx, "package", work, "--version", version, "--app-version", r.Stamp.Tag(), "--destination", dir)
+	_, err = helm(ctx, "package", work, "--version", version, "--app-version", r.Stamp.Tag(), "--destination", dir)
 	return filepath.Join(dir, "tombolo-"+version+".tgz"), err
 }
 
@@ -70,9 +78,11 @@ func setImage(values string, fields map[string]string) (string, error) {
 	return strings.Replace(values, before, after, 1), nil
 }
 
-func helm(ctx context.Context, args ...string) error {
-	if text, err := exec.CommandContext(ctx, "helm", args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("running helm %s: %w\n%s", args[0], err, text)
+// helm runs Helm and returns its output.
+func helm(ctx context.Context, args ...string) (string, error) {
+	text, err := exec.CommandContext(ctx, "helm", args...).CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("running helm %s: %w\n%s", args[0], err, text)
 	}
-	return nil
+	return string(text), nil
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,13 +28,14 @@ func (r *Release) Dist(ctx context.Context, dir, downloads string) error {
 	if err := image.Write(built.index, r.Repository.Tag(r.Stamp.Tag()).String(), filepath.Join(dir, "tombolo-image.tar")); err != nil {
 		return err
 	}
-	if _, err := r.packageChart(ctx, built.digest, dir); err != nil {
+	if _, err := r.packageChart(ctx, built, dir); err != nil {
 		return err
 	}
-	files, err := r.pluginFiles(ctx, strings.TrimRight(downloads, "/"))
+	files, err := r.pluginFiles(ctx, built.licenses, strings.TrimRight(downloads, "/"))
 	if err != nil {
 		return err
 	}
+	maps.Copy(files, built.licenses)
 	for arch, program := range built.programs {
 		name := "tombolo-linux-" + arch
 		if err := os.WriteFile(filepath.Join(dir, name), program, 0o755); err != nil {

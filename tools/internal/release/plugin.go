@@ -14,9 +14,9 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/tools/internal/image"
 )
 
 const plugin = "kubectl-tombolo"
@@ -51,11 +51,7 @@ const krewPlatform = `    - selector:
 `
 
 // pluginFiles returns the plugin's archives and the krew manifest, by file name. The archives will be served below downloads.
-func (r *Release) pluginFiles(ctx context.Context, downloads string) (map[string][]byte, error) {
-	license, err := os.ReadFile(filepath.Join(r.Source, "LICENSE"))
-	if err != nil {
-		return nil, err
-	}
+func (r *Release) pluginFiles(ctx context.Context, licenses image.Licenses, downloads string) (map[string][]byte, error) {
 	files := map[string][]byte{}
 	manifest := fmt.Appendf(nil, krewHeader, bare(r.Stamp.Version))
 	for _, p := range pluginPlatforms {
@@ -67,8 +63,13 @@ func (r *Release) pluginFiles(ctx context.Context, downloads string) (map[string
 		if p.os == "windows" {
 			binary, suffix, pack = plugin+".exe", ".zip", packZip
 		}
+		entries := []entry{
+			{binary, 0o755, program},
+			{image.License, 0o644, licenses[image.License]},
+			{image.ThirdPartyLicenses, 0o644, licenses[image.ThirdPartyLicenses]},
+		}
 		var archive bytes.Buffer
-		if err := pack(&archive, []entry{{binary, 0o755, program}, {"LICENSE", 0o644, license}}, r.Stamp.Created.UTC()); err != nil {
+		if err := pack(&archive, entries, r.Stamp.Created.UTC()); err != nil {
 			return nil, fmt.Errorf("archiving the plugin for %s/%s: %w", p.os, p.arch, err)
 		}
 		name := plugin + "-" + p.os + "-" + p.arch + suffix

@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"time"
 
@@ -22,15 +21,15 @@ import (
 
 const pingTimeout = 30 * time.Second
 
+// installFlags follow the chart and its version in the helm install command. A test compares them with the README.
+const installFlags = "--namespace tombolo --create-namespace " +
+	"--set 'pools[0].name=edge,pools[0].size=3,pools[0].profile=edge,profile=full,platform=auto'"
+
 // Publish pushes the image, and then the chart that names it. It writes their references and the command that installs them to out.
 // Credentials come from the Docker config. Publish can be repeated.
 func (r *Release) Publish(ctx context.Context, out io.Writer) error {
 	if r.Repository.RegistryStr() == name.DefaultRegistry || r.host() == "registry-1.docker.io" {
 		return errors.New("REGISTRY names Docker Hub, which has no nested repositories such as charts/tombolo: use another registry, for example ghcr.io")
-	}
-	values, err := r.recommendedValues()
-	if err != nil {
-		return err
 	}
 	plainHTTP, err := r.checkRegistry(ctx)
 	if err != nil {
@@ -45,7 +44,7 @@ func (r *Release) Publish(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	defer os.RemoveAll(work)
-	chart, err := r.packageChart(ctx, built.digest, work)
+	chart, err := r.packageChart(ctx, built, work)
 	if err != nil {
 		return err
 	}
@@ -61,30 +60,34 @@ func (r *Release) Publish(ctx context.Context, out io.Writer) error {
 	if plainHTTP {
 		push, flags = append(push, "--plain-http"), " --plain-http"
 	}
-	if err := helm(ctx, push...); err != nil {
+	pushOutput, err := helm(ctx, push...)
+	if err != nil {
+		return err
+	}
+	if err := r.writeDigests(built, pushOutput); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, `Published the image %s@%s and its chart. To install it with a pool:
 
-  helm install tombolo %s/tombolo --version %s%s --namespace tombolo --create-namespace --wait \
+  helm install tombolo %s/tombolo --version %s%s \
     %s
-`, tag, built.digest, charts, bare(r.Stamp.Version), flags, values)
+`, tag, built.digest, charts, bare(r.Stamp.Version), flags, installFlags)
 	return err
 }
 
-var setFlag = regexp.MustCompile(`--set '[^']+'`)
+// pushedDigest matches the digest of the chart's manifest in the output of helm push.
+var pushedDigest = regexp.MustCompile(`(?m)^Digest: (sha256:[0-9a-f]{64})$`)
 
-// recommendedValues returns the flag --set of the README's helm install command.
-func (r *Release) recommendedValues() (string, error) {
-	readme, err := os.ReadFile(filepath.Join(r.Source, "README.md"))
-	if err != nil {
-		return "", err
+// writeDigests writes DigestFile. The digests are those that were pushed, because another client could move a tag before it is resolved.
+func (r *Release) writeDigests(built builtImage, pushOutput string) error {
+	if r.DigestFile == "" {
+		return nil
 	}
-	flag := setFlag.Find(readme)
-	if flag == nil {
-		return "", errors.New("README.md has no helm install command with --set '…'")
+	match := pushedDigest.FindStringSubmatch(pushOutput)
+	if match == nil {
+		return fmt.Errorf("helm push reported no digest: %s", pushOutput)
 	}
-	return string(flag), nil
+	return os.WriteFile(r.DigestFile, fmt.Appendf(nil, "image=%s\nchart=%s\n", built.digest, match[1]), 0o644)
 }
 
 // checkRegistry fails before the build if the push would be rejected. It reports whether the registry serves only plain HTTP, which

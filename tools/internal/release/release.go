@@ -27,6 +27,8 @@ type Release struct {
 	Compile func(ctx context.Context, dir, command, goos, arch string, s image.Stamp) ([]byte, error)
 	// Progress receives one line per step.
 	Progress io.Writer
+	// DigestFile, if set, is the file to which Publish writes the lines image=DIGEST and chart=DIGEST, for their attestation.
+	DigestFile string
 }
 
 // Repository returns the image's repository below registry, which is HOST[:PORT][/PATH].
@@ -63,21 +65,26 @@ func (r *Release) compile(ctx context.Context, command, goos, arch string) ([]by
 	return r.Compile(ctx, r.Source, command, goos, arch, r.Stamp)
 }
 
-// builtImage is a multi-arch image with its binaries, by architecture.
+// builtImage is a multi-arch image with its binaries, by architecture, and their licenses.
 type builtImage struct {
 	index    v1.ImageIndex
 	digest   v1.Hash
 	programs map[string][]byte
+	licenses image.Licenses
 }
 
 func (r *Release) buildImage(ctx context.Context) (built builtImage, err error) {
+	built.licenses, err = image.ReadLicenses(r.Source)
+	if err != nil {
+		return built, err
+	}
 	built.programs = map[string][]byte{}
 	for _, arch := range r.Architectures {
 		if built.programs[arch], err = r.compile(ctx, "tombolo", "linux", arch); err != nil {
 			return built, err
 		}
 	}
-	if built.index, err = image.Assemble(built.programs, r.Stamp.Version, r.Stamp.Created); err != nil {
+	if built.index, err = image.Assemble(built.programs, built.licenses, r.Stamp.Version, r.Stamp.Created); err != nil {
 		return built, err
 	}
 	built.digest, err = built.index.Digest()

@@ -27,6 +27,18 @@ import (
 	"github.com/tombolo-dev/tombolo/tools/internal/image"
 )
 
+// source is the root of the repository.
+const source = "../../.."
+
+func readFile(t *testing.T, name string) string {
+	t.Helper()
+	data, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
 // newRelease returns a Release whose binaries are short texts, and the list of what it has compiled.
 func newRelease(t *testing.T, registry string) (*Release, *[]string) {
 	t.Helper()
@@ -45,7 +57,7 @@ func newRelease(t *testing.T, registry string) (*Release, *[]string) {
 	}
 	var compiled []string
 	return &Release{
-		Source:        "../../..",
+		Source:        source,
 		Stamp:         image.Stamp{Version: "v1.2.3", Created: time.Unix(1700000000, 0)},
 		Repository:    repository,
 		Architectures: []string{"amd64", "arm64"},
@@ -93,6 +105,7 @@ func TestPublishPushesChartThatNamesImageByDigest(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(os.Getenv("DOCKER_CONFIG"), "config.json"), []byte(config), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	r.DigestFile = filepath.Join(t.TempDir(), "digests")
 	var out strings.Builder
 	if err := r.Publish(t.Context(), &out); err != nil {
 		t.Fatal(err)
@@ -104,6 +117,13 @@ func TestPublishPushesChartThatNamesImageByDigest(t *testing.T) {
 	if err != nil || !pushed.MediaType.IsIndex() {
 		t.Fatalf("the registry has %+v: %v", pushed, err)
 	}
+	chart, err := remote.Head(r.Repository.Repo("team/charts/tombolo").Tag("1.2.3"), remote.WithAuthFromKeychain(authn.DefaultKeychain))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := readFile(t, r.DigestFile), fmt.Sprintf("image=%s\nchart=%s\n", pushed.Digest, chart.Digest); got != want {
+		t.Errorf("the digest file has %q, want %q", got, want)
+	}
 	_, install, ok := strings.Cut(out.String(), "helm install ")
 	if !ok {
 		t.Fatalf("the output has no helm install command:\n%s", &out)
@@ -114,6 +134,31 @@ func TestPublishPushesChartThatNamesImageByDigest(t *testing.T) {
 	}
 	if want := fmt.Sprintf(`image: "%s/team/tombolo@%s"`, address, pushed.Digest); !strings.Contains(rendered, want) {
 		t.Errorf("the published chart does not render %s", want)
+	}
+}
+
+func TestInstallFlagsMatchTheREADME(t *testing.T) {
+	readme := regexp.MustCompile(` *\\\n *`).ReplaceAllString(readFile(t, source+"/README.md"), " ")
+	command := regexp.MustCompile(`(?m)^helm install tombolo oci://\S+ --version \S+ (.*)$`).FindStringSubmatch(readme)
+	if command == nil || command[1] != installFlags {
+		t.Errorf("make publish prints the flags %q, but the README has %q", installFlags, command)
+	}
+}
+
+func TestTagMustMatchTheVersionFile(t *testing.T) {
+	version := strings.TrimSpace(readFile(t, filepath.Join(source, versionFile)))
+	for tag, valid := range map[string]bool{
+		"v" + version:           true,
+		"v" + version + "-rc.1": true,
+		"v" + version + "-":     false,
+		"v" + version + "1":     false,
+		"v0.0.1":                false,
+		version:                 false,
+		"":                      false,
+	} {
+		if err := CheckTag(source, tag); (err == nil) != valid {
+			t.Errorf("CheckTag(%q) returned %v", tag, err)
+		}
 	}
 }
 
@@ -150,6 +195,15 @@ func TestDistWritesVerifiableFiles(t *testing.T) {
 		if got, want := extract(t, filepath.Join(dir, archive), binary), "kubectl-tombolo "+p[1]+"/"+p[2]; got != want {
 			t.Errorf("%s in %s is %q, want %q", binary, archive, got, want)
 		}
+		for _, name := range []string{image.License, image.ThirdPartyLicenses} {
+			want := readFile(t, filepath.Join(source, name))
+			if extract(t, filepath.Join(dir, archive), name) != want || readFile(t, filepath.Join(dir, name)) != want {
+				t.Errorf("%s in or beside %s differs from the repository's", name, archive)
+			}
+		}
+	}
+	if extract(t, filepath.Join(dir, "tombolo-1.2.3.tgz"), "tombolo/LICENSE") != readFile(t, source+"/LICENSE") {
+		t.Error("the chart's license differs from the repository's")
 	}
 }
 
@@ -175,7 +229,6 @@ func extract(t *testing.T, archive, name string) string {
 }
 
 func TestVersionDefaultsToTheVersionFile(t *testing.T) {
-	const source = "../../.."
 	data, err := os.ReadFile(source + "/internal/version/VERSION")
 	if err != nil {
 		t.Fatal(err)

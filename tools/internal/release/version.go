@@ -35,16 +35,38 @@ func Version(ctx context.Context, dir, requested string) (string, error) {
 
 // DefaultVersion returns the version of the source tree in dir, as the Makefile derives it: with the commit, if git reports one.
 func DefaultVersion(ctx context.Context, dir string) (string, error) {
-	data, err := os.ReadFile(filepath.Join(dir, "internal/version/VERSION"))
+	version, err := readVersion(dir)
 	if err != nil {
-		return "", fmt.Errorf("reading the default version: %w", err)
+		return "", err
 	}
-	version := strings.TrimSpace(string(data))
 	describe := exec.CommandContext(ctx, "git", "-C", dir, "describe", "--always", "--dirty", "--abbrev=8", "--exclude=*")
 	if commit, err := describe.Output(); err == nil {
 		version += "-g" + strings.TrimSpace(string(commit)) // the "g" keeps a hash of digits from having a leading zero
 	}
 	return version, nil
+}
+
+// CheckTag returns an error unless the git tag names the version of the source tree in dir, or a prerelease of that version.
+func CheckTag(dir, tag string) error {
+	version, err := readVersion(dir)
+	if err != nil {
+		return err
+	}
+	matches := tag == "v"+version || strings.HasPrefix(tag, "v"+version+"-")
+	if !matches || !semVer.MatchString(tag) {
+		return fmt.Errorf("the tag %q does not match %s: it must be v%s, or a prerelease such as v%[3]s-rc.1", tag, versionFile, version)
+	}
+	return nil
+}
+
+const versionFile = "internal/version/VERSION"
+
+func readVersion(dir string) (string, error) {
+	data, err := os.ReadFile(filepath.Join(dir, versionFile))
+	if err != nil {
+		return "", fmt.Errorf("reading the version of the source tree: %w", err)
+	}
+	return strings.TrimSpace(string(data)), nil
 }
 
 // bare returns a version without its "v", as charts and file names have it.
