@@ -52,16 +52,21 @@ jobs:
           restore-keys: parts-
       - uses: mamba-org/setup-micromamba@v2
       - name: Run the suite on the runner
+        id: suite
         if: ${{ !inputs.debian }}
         run: |
           sudo iptables -I FORWARD -i tb-+ -j ACCEPT # Docker's policy would drop the packets between the testbed's hosts
           sudo env "PATH=$PATH" "TOMBOLO_CACHE=$RUNNER_TEMP/tombolo" .ci/run ${TARGET:+"$TARGET"} ${VARIABLE:+"$VARIABLE"}
-          sudo chown -R "$USER" "$RUNNER_TEMP/tombolo" # the runner saves the cache
-      - uses: actions/cache/save@v4 # only the CI suite builds the parts that most suites need
-        if: ${{ inputs.target == '' && steps.parts.outputs.cache-hit != 'true' }}
+      - name: Let the runner read the cache # only the CI suite builds the parts that most suites need
+        id: readable
+        if: ${{ always() && inputs.target == '' && steps.suite.outcome != 'skipped' && steps.parts.outputs.cache-hit != 'true' }}
+        run: sudo chown -R "$USER" "$RUNNER_TEMP/tombolo"
+      - uses: actions/cache/save@v4
+        if: ${{ always() && steps.readable.outcome == 'success' }}
         with:
           path: ${{ runner.temp }}/tombolo
-          key: ${{ steps.parts.outputs.cache-primary-key }}
+          # A cache entry is immutable, and that of a failed run may lack parts. Its suffix lets the next run restore and complete it.
+          key: ${{ steps.parts.outputs.cache-primary-key }}${{ steps.suite.outcome != 'success' && format('-{0}-{1}', github.run_id, github.run_attempt) || '' }}
       - name: Run the suite on Debian
         if: ${{ inputs.debian }}
         # The testbed's overlays cannot have their upper directories on the container's overlay, so /tmp is a volume.
