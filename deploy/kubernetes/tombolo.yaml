@@ -12,6 +12,8 @@ metadata:
     app.kubernetes.io/name: tombolo
     app.kubernetes.io/version: 0.7.0
     helm.sh/chart: tombolo-0.7.0
+  annotations:
+    argocd.argoproj.io/sync-wave: "-1" # the API server rejects a pod whose class does not exist yet
 value: 1000000000 # the highest that an ordinary workload can have
 description: The pods that Tombolo's hosts depend on.
 ---

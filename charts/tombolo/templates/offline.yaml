@@ -62,6 +62,12 @@ spec:
           t.?key.orValue('') in ['', taint] && t.?effect.orValue('') in ['', 'NoExecute'] &&
           (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == '')
         )[?0].optMap(t, t.?key.orValue('') != '' || !has(t.tolerationSeconds)).orValue(false))
+    # A cloud's route controller sets this taint if it cannot create a route for the Node. The pods on a host need no such route.
+    - name: toleratesNetworkUnavailable
+      expression: >-
+        variables.tolerations.exists(t,
+          t.?key.orValue('') in ['', 'node.kubernetes.io/network-unavailable'] && t.?effect.orValue('') in ['', 'NoSchedule'] &&
+          (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == ''))
   mutations:
     - patchType: JSONPatch
       jsonPatch:
@@ -70,7 +76,9 @@ spec:
           variables.tolerations.transformList(i, t, t.?key.orValue('') in variables.taints && has(t.tolerationSeconds),
             JSONPatch{op: 'remove', path: '/spec/tolerations/' + string(i) + '/tolerationSeconds'}) +
           variables.uncovered.map(taint,
-            JSONPatch{op: 'add', path: '/spec/tolerations/0', value: {'key': string(taint), 'operator': 'Exists', 'effect': 'NoExecute'}})
+            JSONPatch{op: 'add', path: '/spec/tolerations/0', value: {'key': string(taint), 'operator': 'Exists', 'effect': 'NoExecute'}}) +
+          (variables.toleratesNetworkUnavailable ? [] : [JSONPatch{op: 'add', path: '/spec/tolerations/-',
+            value: {'key': 'node.kubernetes.io/network-unavailable', 'operator': 'Exists', 'effect': 'NoSchedule'}}])
 ---
 apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicyBinding

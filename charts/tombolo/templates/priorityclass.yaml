@@ -7,6 +7,8 @@ metadata:
   name: {{ quote .name }}
   labels:
     {{- include "tombolo.labels" $ | nindent 4 }}
+  annotations:
+    argocd.argoproj.io/sync-wave: "-1" # the API server rejects a pod whose class does not exist yet
 value: 1000000000 # the highest that an ordinary workload can have
 description: The pods that Tombolo's hosts depend on.
 {{- end }}

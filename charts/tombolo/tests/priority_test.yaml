@@ -11,6 +11,7 @@ tests:
       - &named {template: templates/pool.yaml, documentIndex: 0, equal: {path: spec.template.spec.priorityClassName, value: shore-tombolo-coast-critical}}
       - {template: templates/priorityclass.yaml, equal: {path: metadata.name, value: shore-tombolo-coast-critical}}
       - {template: templates/priorityclass.yaml, equal: {path: value, value: 1000000000}}
+      - {template: templates/priorityclass.yaml, equal: {path: metadata.annotations, value: {argocd.argoproj.io/sync-wave: "-1"}}}
       - {template: templates/NOTES.txt, notMatchRegexRaw: {pattern: no PriorityClass}}
   - it: creates no class for an explicit name
     set: {priorityClassName: mine}

@@ -13,3 +13,11 @@
     - '+ Role *:pool-* .rules[]={"apiGroups":[""],"resourceNames":[*],"resources":["pods"],"verbs":["patch"]}'
     - '+ ValidatingAdmissionPolicy *-pods-*'
     - '+ ValidatingAdmissionPolicyBinding *-pods-*'
+- reason: Argo CD applies the PriorityClass before the workloads, whose pods the API server would otherwise reject at first.
+  changes:
+    - '+ PriorityClass *sync-wave*="-1"'
+- reason: The offline policy also tolerates the taint that a cloud's route controller causes.
+  changes:
+    - '+ MutatingAdmissionPolicy *-offline .spec.variables[toleratesNetworkUnavailable]*'
+    - '- MutatingAdmissionPolicy *-offline .spec.mutations*'
+    - '+ MutatingAdmissionPolicy *-offline .spec.mutations*network-unavailable*'

@@ -24,6 +24,9 @@ kubernetes-1.37:
   files: [pool.yaml]
   set: ["pools[0].size=20", offline.admissionPolicy=true]
   flags: [--kube-version=1.37.0, --api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy]
+offline-policy:
+  set: ["pools[0].name=edge", "pools[0].size=3", "pools[0].profile=edge"]
+  flags: [--kube-version=1.37.0, --api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy]
 
 # Each platform has a reverse link, an autoscaled pool, the gateway and the approver.
 aks: {files: &all [one.yaml, pool.yaml, autoscale.yaml], set: [platform=aks, &reverse "nodes[0].link=reverse://edge-1"]}

@@ -32,7 +32,7 @@ func TestOfflineAdmissionPolicy(t *testing.T) {
 	limited := func(key string, seconds int64) v1.Toleration {
 		return v1.Toleration{Key: key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute, TolerationSeconds: ptr.To(seconds)}
 	}
-	const lifted, kept = "not-ready unreachable", "not-ready=300 unreachable=300"
+	const lifted, kept = "not-ready unreachable network-unavailable", "not-ready=300 unreachable=300"
 	poll.Eventually(t, framework.Timeout, "an active policy", func() error { return checkAdmittedTolerations(f, v1.PodSpec{NodeName: offline}, "", lifted) })
 	for _, tc := range []struct {
 		name             string
@@ -46,16 +46,19 @@ func TestOfflineAdmissionPolicy(t *testing.T) {
 		{name: "other node", spec: v1.PodSpec{NodeName: online}, want: kept},
 		{name: "other hostname", spec: v1.PodSpec{NodeSelector: labels{v1.LabelHostname: online}}, want: kept},
 		{name: "opted out", spec: v1.PodSpec{NodeName: offline}, annotation: "never", want: kept},
-		{name: "own limits", want: "other=10 unreachable not-ready", spec: v1.PodSpec{
+		{name: "own limits", want: "other=10 unreachable not-ready network-unavailable", spec: v1.PodSpec{
 			NodeName: offline, Tolerations: []v1.Toleration{limited("other", 10), limited(v1.TaintNodeUnreachable, 20)},
 		}},
-		{name: "limit for all taints", want: "unreachable not-ready *=60", spec: v1.PodSpec{
+		{name: "limit for all taints", want: "unreachable not-ready *=60 network-unavailable", spec: v1.PodSpec{
 			NodeName: offline, Tolerations: []v1.Toleration{limited("", 60)},
 		}},
 		{name: "no limit for any taint", want: "*", spec: v1.PodSpec{
 			NodeName: offline, Tolerations: []v1.Toleration{{Operator: v1.TolerationOpExists}},
 		}},
-		{name: "toleration that does not match", want: "not-ready not-ready unreachable", spec: v1.PodSpec{
+		{name: "own toleration of the network", want: "network-unavailable not-ready unreachable", spec: v1.PodSpec{
+			NodeName: offline, Tolerations: []v1.Toleration{{Key: v1.TaintNodeNetworkUnavailable, Effect: v1.TaintEffectNoSchedule}},
+		}},
+		{name: "toleration that does not match", want: "not-ready not-ready unreachable network-unavailable", spec: v1.PodSpec{
 			NodeName: offline, Tolerations: []v1.Toleration{{Key: v1.TaintNodeNotReady, Value: "other"}},
 		}},
 	} {
