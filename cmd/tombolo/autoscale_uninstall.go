@@ -66,6 +66,7 @@ func newPrepareUninstallCommand(p *process) *cobra.Command {
 	fs.StringVar(&kubeconfig, "kubeconfig", "", "kubeconfig to use; if unset, the pod's service account is used")
 	fs.StringSliceVar(&secrets, "pool-secret", nil, "namespace/name of an autoscaled pool's Secret; can be repeated")
 	fs.StringVar(&jobName, "job", "", "namespace/name of the Job that runs this command; unless an uninstall created it, nothing is deleted")
+	hideInternalFlags(fs, "job")
 	fs.DurationVar(&uninstall.Timeout, "timeout", 4*time.Minute, "how long to wait until the machines are deleted")
 	return cmd
 }

@@ -28,6 +28,14 @@ var flagGroups = map[string][]flagGroup{
 	"tombolo check": slices.Concat([]flagGroup{{"Check", []string{"output", "timeout"}}}, nodeFlagGroups),
 }
 
+// hideInternalFlags omits flags that only Tombolo or its chart sets from the help, the reference and the default config file. They still
+// work as flags, environment variables and config keys. List a released one in hiddenFlags of test/compat.
+func hideInternalFlags(fs *pflag.FlagSet, names ...string) {
+	for _, name := range names {
+		fs.Lookup(name).Hidden = true
+	}
+}
+
 // ungroupedTitle is the title of the section for the flags that no group names.
 const ungroupedTitle = "Other"
 

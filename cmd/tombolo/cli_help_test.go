@@ -11,6 +11,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 )
 
 // findCommand returns the command at path, with the flag --help that cobra adds before it runs a command.
@@ -36,6 +38,32 @@ func TestFlagGroupsNameEachFlagOnce(t *testing.T) {
 		slices.Sort(grouped)
 		if d := cmp.Diff(flags, grouped); d != "" {
 			t.Errorf("each flag of %s must be in exactly one of its flagGroups (-flags +groups):\n%s", path, d)
+		}
+	}
+}
+
+func TestInternalFlagsAreHiddenAndKeepWorking(t *testing.T) {
+	for _, tc := range []struct{ command, kind, flag, variable, key, value string }{
+		{"tombolo node", kindNode, "own-pod", "TOMBOLO_OWN_POD", "ownPod", "a/b/c"},
+		{"tombolo host", kindHost, "stdio", "TOMBOLO_STDIO", "stdio", "true"},
+		{"tombolo host", kindHost, "inspect", "TOMBOLO_INSPECT", "inspect", "true"},
+	} {
+		if strings.Contains(findCommand(t, tc.command).UsageString(), "--"+tc.flag) {
+			t.Errorf("the help of %s lists --%s", tc.command, tc.flag)
+		}
+		file, err := settings.Parse("c.yaml", []byte("apiVersion: "+settings.APIVersion+"\nkind: "+tc.kind+"\n"+tc.key+": "+tc.value))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name, sources := range map[string]settings.Sources{
+			tc.key:      {File: file, LookupEnv: func(string) (string, bool) { return "", false }},
+			tc.variable: {LookupEnv: func(name string) (string, bool) { return tc.value, name == tc.variable }},
+		} {
+			flags := findCommand(t, tc.command).Flags()
+			_, problems := settings.Apply(flags, sources)
+			if got := flags.Lookup(tc.flag).Value.String(); len(problems) > 0 || got != tc.value {
+				t.Errorf("%s sets --%s to %q, want %q: %v", name, tc.flag, got, tc.value, problems)
+			}
 		}
 	}
 }

@@ -27,7 +27,7 @@ func newFailoverCommand(p *process) *cobra.Command {
 		Use:   "failover",
 		Short: "Replace the node pods of a lost cluster machine",
 		Long: `Deletes a node pod without a grace period if its Node is unreachable, and another ordinary Node is Ready and accepts the pod. The
-pod's StatefulSet or Deployment then replaces it. The node pods must set --own-pod. The Helm chart runs two replicas of this command.`,
+pod's StatefulSet or Deployment then replaces it. The Helm chart runs two replicas of this command, and configures the node pods for it.`,
 		Example: `  tombolo failover --namespace tombolo --selector app=node --replica-selector app=failover --pod-name "$HOSTNAME"`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

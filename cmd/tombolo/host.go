@@ -75,6 +75,7 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	fs.DurationVar(&o.upgradeTimeout, "upgrade-timeout", upgradehost.DefaultTimeout, "how long a new binary may run without the node's confirmation before the host reverts to the old one")
 	fs.BoolVar(&o.stdio, "stdio", false, "serve a single node on stdin and stdout and exit when it disconnects. Used by ssh://. No TLS: the caller is trusted")
 	fs.BoolVar(&o.inspect, "inspect", false, "read-only mode that serves only machine and runtime information and can run next to a host process that serves pods. Requires --stdio. Used by tombolo check over ssh://")
+	hideInternalFlags(fs, "stdio", "inspect")
 	fs.StringVar(&o.files.CertFile, "tls-cert-file", "", "TLS certificate of this host, created by tombolo pki host")
 	fs.StringVar(&o.files.KeyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
 	fs.StringVar(&o.files.CAFile, "client-ca-file", "", "CA bundle used to verify node certificates")
@@ -126,9 +127,7 @@ Pods keep running when it stops.
 With --connect the host dials the node instead of listening, for machines behind NAT or a firewall that blocks inbound
 connections. All traffic uses one TCP connection, which is re-established indefinitely. If no certificate flags are set, the
 host uses the certificate from 'tombolo host join' and renews it automatically. If a pool releases the host's slot, the host
-removes its pods and waits for the next 'tombolo host join'.
-
-With --stdio the host serves the single node that started it over SSH, and exits when that node disconnects.`,
+removes its pods and waits for the next 'tombolo host join'.`,
 		Example: `  tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1
 
   # with a config file

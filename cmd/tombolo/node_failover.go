@@ -28,6 +28,7 @@ type ownPodOptions struct {
 func (o *ownPodOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.reference, "own-pod", "", "namespace/name/UID of the pod that runs this process, which exits once that pod is "+
 		"deleted or replaced; the pod's service account needs the RBAC permissions to list and watch it")
+	hideInternalFlags(fs, "own-pod")
 }
 
 func (o *ownPodOptions) parse() (_ failovernode.Pod, ok bool) {

@@ -159,7 +159,7 @@ func TestSettingsHaveFlagEnvAndConfigKey(t *testing.T) {
 	for _, c := range p.configured {
 		names := map[string]string{}
 		c.cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			if f.Hidden || settings.Key(f.Name) == "" {
+			if settings.Key(f.Name) == "" {
 				return
 			}
 			for _, name := range append(settings.Keys(f), settings.EnvName(f.Name)) {
@@ -184,7 +184,7 @@ func TestSettingsHaveFlagEnvAndConfigKey(t *testing.T) {
 			t.Errorf("%s: %v", c.kind, problems)
 		}
 		c.cmd.Flags().VisitAll(func(f *pflag.Flag) {
-			if f.Value.String() != f.DefValue && !f.Hidden {
+			if f.Value.String() != f.DefValue {
 				t.Errorf("%s: the default of --%s is %s, and %s in the file", c.kind, f.Name, f.DefValue, f.Value)
 			}
 			if !f.Changed && !f.Hidden && settings.Key(f.Name) != "" && f.Value.Type() != "stringToString" {

@@ -35,6 +35,16 @@ var sampleValues = map[string]string{
 // hiddenAliases are the released flag aliases that the help does not list.
 var hiddenAliases = map[string]string{"--log-format": "--logging-format"}
 
+// hiddenFlags has the released flags that the help does not list, by command, and hiddenKeys has their lines in a config file.
+var (
+	hiddenFlags = map[string][]string{
+		"node":                        {"--own-pod=x"},
+		"host":                        {"--stdio", "--inspect"},
+		"autoscale prepare-uninstall": {"--job=x"},
+	}
+	hiddenKeys = map[string][]string{"node": {`ownPod: ""`}, "host": {"stdio: false", "inspect: false"}}
+)
+
 // TestCommandLine runs the current binary with what the released binary documents, so a hidden, deprecated alias passes.
 func TestCommandLine(t *testing.T) {
 	cache, err := testbed.CacheDir()
@@ -55,7 +65,13 @@ func TestCommandLine(t *testing.T) {
 			"host": {"--tls-cert-file=host.crt", "--tls-private-key-file=host.key", "--client-ca-file=ca.crt"},
 		} {
 			file := filepath.Join(t.TempDir(), command+".yaml")
-			must(t, os.WriteFile(file, []byte(mustRun(t, ".", old, "config", "default", command)), 0o600))
+			config := mustRun(t, ".", old, "config", "default", command)
+			for _, line := range hiddenKeys[command] {
+				if !strings.Contains(config, "\n"+line) {
+					config += "\n" + line
+				}
+			}
+			must(t, os.WriteFile(file, []byte(config), 0o600))
 			mustRun(t, ".", current, append([]string{"config", "check", file, "--"}, required...)...)
 		}
 	})
@@ -69,7 +85,7 @@ func checkCommand(t *testing.T, old, current string, path []string) (flags int) 
 	}
 	text, err := help(old, path)
 	must(t, err)
-	var args []string
+	args := slices.Clone(hiddenFlags[strings.Join(path, " ")])
 	for _, m := range flagLine.FindAllStringSubmatch(flagSection.FindString(text), -1) {
 		flags++
 		value := cmp.Or(sampleValues[m[3]], "x")
