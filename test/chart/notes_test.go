@@ -25,35 +25,14 @@ func TestNotesNameTheGatewaysRequirementOnOpenShift(t *testing.T) {
 func TestNotesNameTheRemediesOfPlatforms(t *testing.T) {
 	needHelm(t)
 	const (
-		ingress    = "pools[0].ingress.host=a.example.com,"
-		albKey     = `pools[0].ingress.annotations.alb\.ingress\.kubernetes\.io/`
-		scheme     = "alb.ingress.kubernetes.io/scheme: internet-facing"
-		targetType = "alb.ingress.kubernetes.io/target-type: ip"
-		backend    = "BackendConfig with timeoutSec"
-		policy     = "GCPBackendPolicy with timeoutSec"
-		scaleUps   = "autoscaler#10274"
-		podPool    = "Set cluster.podPool"
+		policy   = "GCPBackendPolicy with timeoutSec"
+		scaleUps = "autoscaler#10274"
+		route    = "pools[0].httpRoute.host=a.example.com,pools[0].httpRoute.parentRefs[0].name=g"
 	)
 	for values, want := range map[string][]string{
-		"platform=eks,pools[0]." + internalScheme:                 nil,
-		ingress + "platform=eks":                                  {scheme, targetType},
-		ingress + "pools[0].ingress.className=alb":                {scheme, targetType},
-		ingress + albKey + "scheme=internal":                      {targetType},
-		ingress + albKey + "target-type=ip":                       {scheme},
-		ingress + "platform=eks,pools[0].service.type=NodePort":   {scheme},
-		ingress + "platform=eks,pools[0].ingress.className=nginx": nil,
-
-		"platform=gke":           {scaleUps},
-		ingress + "platform=gke": {scaleUps, backend},
-		ingress + `pools[0].ingress.annotations.kubernetes\.io/ingress\.class=gce`:                   {backend},
-		ingress + `platform=gke,pools[0].service.annotations.cloud\.google\.com/backend-config=x`:    {scaleUps},
-		"platform=gke,pools[0].httpRoute.host=a.example.com,pools[0].httpRoute.parentRefs[0].name=g": {scaleUps, policy},
-
-		"pools[0].size=256": nil,
-		"pools[0].size=300": {podPool + " to a /15 "},
-		"pools[0].size=200,pools[1].name=more,pools[1].size=57":         {podPool + " to a /15 "},
-		"pools[0].size=5,cluster.podPool={10.240.0.0/16,fd00:1::/62}":   {podPool + " to a /61 "},
-		"pools[0].size=300,cluster.podPool={10.240.0.0/15,fd00:1::/48}": nil,
+		"platform=eks," + route: nil,
+		"platform=gke":          {scaleUps},
+		"platform=gke," + route: {scaleUps, policy},
 	} {
 		r := release("", "pools[0].name=burst,pools[0].size=1", values)
 		out, err := Helm(t.Context(), append([]string{"install", "--dry-run=client"}, r.Args()...)...)
@@ -62,7 +41,7 @@ func TestNotesNameTheRemediesOfPlatforms(t *testing.T) {
 		}
 		_, notes, _ := strings.Cut(out, "NOTES:\n")
 		named := 0
-		for _, remedy := range []string{scheme, targetType, backend, policy, scaleUps, podPool, "keeps its scheme"} {
+		for _, remedy := range []string{policy, scaleUps} {
 			named += strings.Count(notes, remedy)
 		}
 		if named != len(want) || slices.ContainsFunc(want, func(remedy string) bool { return !strings.Contains(notes, remedy) }) {

@@ -1,4 +1,4 @@
-{{/* What profile: edge sets for an entry of pools. An explicit value wins, and the profile leaves out what such a value rules out. */}}
+{{/* This file resolves profile: edge of a pool. An explicit value wins, and the profile leaves out what such a value rules out. */}}
 
 {{/* The pool's releaseAfter, or "" for the node's default. */}}
 {{- define "tombolo.releaseAfter" -}}
@@ -31,25 +31,4 @@ true
 {{- else if and (eq (default "" .entry.profile) "edge") (include "tombolo.mutatingPolicyVersion" .root) -}}
 true
 {{- end -}}
-{{- end -}}
-
-{{/* The part of NOTES.txt about the entry .entry, which has offline operation. */}}
-{{- define "tombolo.offlineNotes" -}}
-{{- $entry := .entry -}}
-{{- $keyFile := dig "offline" "persistSecrets" false $entry -}}
-{{- $edge := eq (default "" $entry.profile) "edge" -}}
-{{- if $edge -}}
-The hosts of {{ $entry.name }} restart their containers during an outage.{{ if $keyFile }} Run the join line with --offline-key-file.{{ end }}
-{{- else -}}
-For offline operation of {{ $entry.name }}, {{ ternary "run the join line" "start tombolo host" (eq $entry.kind "Pool") }} with --offline-max{{ if $keyFile }} and --offline-key-file{{ end }}.
-{{- end }}
-{{- if include "tombolo.toleratesOutages" . }}
-New pods with the nodeSelector {{ ternary (print "tombolo.dev/pool: " $entry.name) "tombolo.dev/offline-node: \"true\"" $edge }} stay during an outage. Other pods need these tolerations:
-{{- else }}
-An outage evicts its pods unless they have these tolerations; see offline.admissionPolicy:
-{{- end }}
-
-  tolerations:
-    - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute}
-    - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute}
 {{- end -}}

@@ -1,3 +1,5 @@
+{{/* This file decides whether the failover controller runs, and defines the role that it shares with the pools. */}}
+
 {{/* "true" if the release has the failover controller. By default, it is off where existing values could not run it. Values reused from
 an older chart lack the key. */}}
 {{- define "tombolo.failover" -}}
@@ -6,22 +8,6 @@ an older chart lack the key. */}}
 {{- $enabled = and .Values.rbac.create .Values.serviceAccount.create (not (include "tombolo.imageBefore05" .)) -}}
 {{- end -}}
 {{- if and $enabled (or .Values.nodes .Values.pools) }}true{{ end -}}
-{{- end -}}
-
-{{/* The tolerations from the values. Unless they cover a lost machine, a pod leaves it after .seconds instead of five minutes. */}}
-{{- define "tombolo.tolerations" -}}
-{{- $configured := default list .root.Values.tolerations -}}
-{{- $all := $configured -}}
-{{- range $key := list "node.kubernetes.io/not-ready" "node.kubernetes.io/unreachable" -}}
-{{- $tolerated := false -}}
-{{- range $configured -}}
-{{- if and (or (not .key) (eq .key $key)) (or (not .effect) (eq .effect "NoExecute")) }}{{ $tolerated = true }}{{ end -}}
-{{- end -}}
-{{- if not $tolerated -}}
-{{- $all = append $all (dict "key" $key "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" $.seconds) -}}
-{{- end -}}
-{{- end -}}
-{{- toYaml $all -}}
 {{- end -}}
 
 {{/* Lets a ServiceAccount read the kubelets' Leases, and no others. Takes a dict with root, role, account and labels. */}}
@@ -55,3 +41,9 @@ subjects:
     name: {{ quote .account }}
     namespace: {{ quote .root.Release.Namespace }}
 {{- end }}
+
+{{/* "true" if image.tag names a release before 0.5, or if --reuse-values may have kept the digest that such a chart was published with. */}}
+{{- define "tombolo.imageBefore05" -}}
+{{- $reusedDigest := and .Values.image.digest (not (hasKey .Values "failover")) -}}
+{{- if or $reusedDigest (regexMatch `^v?0\.[1-4]([.-]|$)` (toString .Values.image.tag)) }}true{{ end -}}
+{{- end -}}

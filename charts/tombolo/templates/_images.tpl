@@ -1,3 +1,5 @@
+{{/* This file validates the values in images. */}}
+
 {{/* Rejects the registries and repositories with which a node would exit at startup. The patterns follow internal/feature/imagemirror. */}}
 {{- define "tombolo.checkImages" -}}
 {{- $images := default dict .Values.images -}}

@@ -1,5 +1,5 @@
-{{/* Parts of the objects through which hosts connect to node pods. Each takes a node's reverse block or an entry of pools, which have
-the same fields service and sourceCIDRs, and is indented for its place. */}}
+{{/* This file defines parts of the objects through which hosts connect to node pods. Each takes a node's reverse block or an entry of
+pools, which have the same fields service and sourceCIDRs, and is indented for its place. */}}
 
 {{/* The fields of a Service's spec that expose it. */}}
 {{- define "tombolo.linkExposure" }}
@@ -45,14 +45,6 @@ the same fields service and sourceCIDRs, and is indented for its place. */}}
       {{- end }}
 {{- end }}
 
-{{/* "true" if lookup reads a cluster, which it does not under helm template. The release's namespace may not exist yet, and an installer
-that may not create it may not read kube-system either. */}}
-{{- define "tombolo.readsCluster" -}}
-{{- if lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt" }}true
-{{- else if lookup "v1" "Namespace" "" "kube-system" }}true
-{{- end -}}
-{{- end -}}
-
 {{/* The annotations of the link Service .name of .type, as YAML: those of the values in .service, whose path is .path, and the platform's
 defaults. On EKS, a new load balancer is internet-facing. One that exists keeps its scheme, because AWS would replace it. The values do not
 imply that scheme: release 0.3 set none, and 0.4 a public one. */}}
@@ -61,7 +53,7 @@ imply that scheme: release 0.3 set none, and 0.4 a public one. */}}
 {{- $scheme := "service.beta.kubernetes.io/aws-load-balancer-scheme" -}}
 {{- $internal := "service.beta.kubernetes.io/aws-load-balancer-internal" -}}
 {{- $stated := pick $annotations $scheme $internal -}}
-{{- if and (eq (include "tombolo.platform" .root) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") (not $stated) -}}
+{{- if and (eq (include "tombolo.serverPlatform" .root) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") (not $stated) -}}
 {{- $current := lookup "v1" "Service" .root.Release.Namespace .name -}}
 {{- $kept := pick (dig "metadata" "annotations" dict $current) $scheme $internal -}}
 {{- if or $kept (eq (dig "spec" "type" "" $current) "LoadBalancer") -}}

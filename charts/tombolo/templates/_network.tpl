@@ -1,3 +1,5 @@
+{{/* This file maps the values in cluster, gateway and nodes[].expose to network settings. */}}
+
 {{/* The gateway's values, with its name and namespace. The defaults repeat values.yaml, because values reused from an older chart lack them. */}}
 {{- define "tombolo.gateway" -}}
 {{- $resources := dict "requests" (dict "cpu" "auto" "memory" "auto") "limits" (dict "memory" "512Mi") -}}
@@ -101,35 +103,18 @@
 {{- toYaml $services -}}
 {{- end -}}
 
-{{/* The part of tombolo.check that concerns the gateway, the peer port and expose. */}}
-{{- define "tombolo.checkNetwork" -}}
-{{- $gateway := include "tombolo.gateway" . | fromYaml -}}
-{{- $peerPort := int (include "tombolo.peerPort" .) -}}
-{{- $taken := list (int .Values.kubeletAPI.port) (int .Values.metrics.port) -}}
-{{- if has $peerPort (append $taken 8470) -}}
-{{- fail "cluster.peerPort: must differ from kubeletAPI.port, metrics.port and the reverse link's port 8470" -}}
+{{/* A node's cluster network mode: auto, on or off. YAML parses an unquoted on or off as a boolean. */}}
+{{- define "tombolo.clusterNetwork" -}}
+{{- $mode := dig "clusterNetwork" (dig "network" "auto" .root.Values.cluster) .node | toString -}}
+{{- get (dict "true" "on" "false" "off") $mode | default $mode -}}
 {{- end -}}
-{{- if and $gateway.enabled $gateway.external -}}
-{{- fail "gateway.external: a cluster has only one gateway; omit gateway.external or gateway.enabled" -}}
+
+{{/* The default of --pod-network-pool. */}}
+{{- define "tombolo.defaultPodPool" -}}
+10.251.0.0/16
 {{- end -}}
-{{- if and (include "tombolo.gatewayAccount" .) (or (lt $peerPort 0) (not (include "tombolo.podPool" .))) -}}
-{{- fail "gateway: requires the built-in pod network and the peer port; set cluster.podPool and omit cluster.peerPort" -}}
-{{- end -}}
-{{- range $node := .Values.nodes -}}
-{{- if and .expose (not (include "tombolo.nodeNetwork" (dict "root" $ "node" .) | fromYaml).relays) -}}
-{{- fail (printf "nodes: expose needs the cluster network, which is off for %s" .name) -}}
-{{- end -}}
-{{- $ports := concat $taken (list $peerPort) (ternary (list 8470) list (hasPrefix "reverse://" .link)) -}}
-{{- $names := list "kubelet-api" "metrics" "link" "peer" -}}
-{{- range .expose -}}
-{{- if has .name $names -}}
-{{- fail (printf "nodes: the node pod of %s already has a port named %q; set another name in expose" $node.name .name) -}}
-{{- end -}}
-{{- if has (int .port) $ports -}}
-{{- fail (printf "nodes: the node pod of %s already uses port %d; set another port in expose" $node.name (int .port)) -}}
-{{- end -}}
-{{- $names = append $names .name -}}
-{{- $ports = append $ports (int .port) -}}
-{{- end -}}
-{{- end -}}
+
+{{/* The pod pool as comma-separated CIDRs, or nothing if it is disabled. Values reused from an older chart lack the key. */}}
+{{- define "tombolo.podPool" -}}
+{{- dig "podPool" (list (include "tombolo.defaultPodPool" .)) .Values.cluster | compact | join "," -}}
 {{- end -}}

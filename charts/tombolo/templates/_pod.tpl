@@ -1,5 +1,26 @@
+{{/* This file defines the node pod, which deployment.yaml and pool.yaml share. */}}
+
+{{/* The optional flags of `tombolo node` for .entry, as a YAML map of variables: TOMBOLO_LINK_TIMEOUT sets --link-timeout. The pod omits
+a variable that is empty or false, or that extraEnv sets. */}}
+{{- define "tombolo.nodeEnv" -}}
+{{- $defaults := .root.Values.nodeDefaults -}}
+{{- $images := default dict .root.Values.images -}}
+TOMBOLO_ALLOWED_HOST_CIDRS: {{ join "," $defaults.allowedHostCIDRs | quote }}
+TOMBOLO_ALLOWED_CSI_DRIVERS: {{ join "," $defaults.allowedCSIDrivers | quote }}
+TOMBOLO_ALLOWED_TOPOLOGY_KEYS: {{ join "," $defaults.allowedTopologyKeys | quote }}
+TOMBOLO_LINK_TIMEOUT: {{ quote $defaults.linkTimeout }}
+TOMBOLO_HOST_UPGRADE_LEASE: {{ if not .entry.ssh }}"{{ .root.Release.Namespace }}/{{ include "tombolo.fullname" .root }}-host-upgrades"{{ end }}
+TOMBOLO_IMAGES_VIA_CLUSTER: {{ join "," $images.viaCluster | quote }}
+TOMBOLO_IMAGES_PAUSE_REPOSITORIES: {{ join "," $images.pauseRepositories | quote }}
+TOMBOLO_IMAGES_CREDENTIALS_FILE: {{ if $images.existingSecret }}/etc/tombolo/image-credentials/.dockerconfigjson{{ end }}
+TOMBOLO_IMAGES_CA_FILE: {{ if $images.ca }}/etc/tombolo/image-ca/ca.crt{{ end }}
+TOMBOLO_OFFLINE: {{ include "tombolo.offline" .entry }}
+TOMBOLO_OFFLINE_PERSIST_SECRETS: {{ dig "offline" "persistSecrets" false .entry }}
+{{- end -}}
+
 {{/* The pod template of `tombolo node` for .entry, which is an entry of nodes or, if .pool is true, of pools. The text is indented for
-spec.template. It must not depend on a pool's size, or resizing would restart the pool's pods. */}}
+spec.template. It must not depend on a pool's size, or resizing would restart the pool's pods. The caller resolves .platform and
+.priorityClassName once for all entries, because both read the cluster. */}}
 {{- define "tombolo.nodePod" }}
 {{- $root := .root }}
 {{- $pool := default false .pool }}
@@ -9,7 +30,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- with $root }}
 {{- /* The node chooses the type by itself, but not up to release 0.5. With Calico, ExternalIP may be the wrong choice. */}}
 {{- $calico := .Capabilities.APIVersions.Has "crd.projectcalico.org/v1" }}
-{{- if and (eq (include "tombolo.platform" .) "kind") (not $calico) }}{{ $_ := set $platformEnv "TOMBOLO_NODE_IP_TYPE" "ExternalIP" }}{{ end }}
+{{- if and (eq $.platform "kind") (not $calico) }}{{ $_ := set $platformEnv "TOMBOLO_NODE_IP_TYPE" "ExternalIP" }}{{ end }}
 {{- if include "tombolo.servingCertificate" . }}{{ $_ := set $platformEnv "TOMBOLO_ROTATE_SERVER_CERTIFICATES" "true" }}{{ end }}
 {{- if or (include "tombolo.servingCertificate" .) .Values.identity.servingSigner }}{{ $_ := set $platformEnv "TOMBOLO_SERVING_SIGNER_NAME" (include "tombolo.servingSigner" .) }}{{ end }}
 {{- range .Values.extraEnv }}{{ $_ := unset $platformEnv .name }}{{ end }}
@@ -23,29 +44,9 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- range .expose }}{{ $_ := set $podLabels (print "expose.tombolo.dev/" .name) "true" }}{{ end }}
 {{- $taints := $defaults.taints }}
 {{- if hasKey . "taints" }}{{ $taints = .taints }}{{ end }}
-{{- $labels := include "tombolo.nodeLabels" (dict "root" $root "entry" .) | fromYaml }}
-{{- with $defaults.allowedHostCIDRs }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_HOST_CIDRS" (join "," .) }}{{ end }}
-{{- with $defaults.allowedCSIDrivers }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_CSI_DRIVERS" (join "," .) }}{{ end }}
-{{- with $defaults.allowedTopologyKeys }}{{ $_ := set $features.env "TOMBOLO_ALLOWED_TOPOLOGY_KEYS" (join "," .) }}{{ end }}
-{{- with $defaults.linkTimeout }}
-{{- $seconds := 0.0 }}
-{{- range regexFindAll "[0-9.]+[smh]" . -1 }}
-{{- $seconds = addf $seconds (mulf (trimAll "smh" .) (get (dict "s" 1 "m" 60 "h" 3600) (trunc -1 .))) }}
-{{- end }}
-{{- if or (lt $seconds 15.0) (gt $seconds 3600.0) }}{{ fail (printf "nodeDefaults.linkTimeout is %s; set it from 15s to 1h" .) }}{{ end }}
-{{- $_ := set $features.env "TOMBOLO_LINK_TIMEOUT" . }}
-{{- end }}
-{{- if not .ssh }}{{ $_ := set $features.env "TOMBOLO_HOST_UPGRADE_LEASE" (printf "%s/%s-host-upgrades" $root.Release.Namespace (include "tombolo.fullname" $root)) }}{{ end }}
+{{- $labels := include "tombolo.nodeLabels" (dict "root" $root "entry" . "platform" $.platform) | fromYaml }}
+{{- if include "tombolo.offline" . }}{{ $_ := set $labels "tombolo.dev/offline-node" "true" }}{{ end }}
 {{- $images := default dict $root.Values.images }}
-{{- with $images.viaCluster }}{{ $_ := set $features.env "TOMBOLO_IMAGES_VIA_CLUSTER" (join "," .) }}{{ end }}
-{{- with $images.pauseRepositories }}{{ $_ := set $features.env "TOMBOLO_IMAGES_PAUSE_REPOSITORIES" (join "," .) }}{{ end }}
-{{- if $images.existingSecret }}{{ $_ := set $features.env "TOMBOLO_IMAGES_CREDENTIALS_FILE" "/etc/tombolo/image-credentials/.dockerconfigjson" }}{{ end }}
-{{- if $images.ca }}{{ $_ := set $features.env "TOMBOLO_IMAGES_CA_FILE" "/etc/tombolo/image-ca/ca.crt" }}{{ end }}
-{{- if include "tombolo.offline" . }}
-{{- $_ := set $labels "tombolo.dev/offline-node" "true" }}
-{{- $_ := set $features.env "TOMBOLO_OFFLINE" "true" }}
-{{- if dig "offline" "persistSecrets" false . }}{{ $_ := set $features.env "TOMBOLO_OFFLINE_PERSIST_SECRETS" "true" }}{{ end }}
-{{- end }}
     metadata:
       labels:
         {{- include "tombolo.selectedLabels" (dict "root" $root "labels" $podLabels) | nindent 8 }}
@@ -58,7 +59,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
       automountServiceAccountToken: false # the projected volume "account" provides the token
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
-      {{- with include "tombolo.priorityClassName" $root }}
+      {{- with $.priorityClassName }}
       priorityClassName: {{ . | quote }}
       {{- end }}
       {{- with $root.Values.imagePullSecrets }}
@@ -176,9 +177,12 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             {{- if ne (include "tombolo.podPool" $root) (include "tombolo.defaultPodPool" $root) }}
             - {name: TOMBOLO_POD_NETWORK_POOL, value: {{ include "tombolo.podPool" $root | quote }}}
             {{- end }}
-            {{- range $root.Values.extraEnv }}{{ $_ := unset $features.env .name }}{{ end }}
-            {{- range $name, $value := $features.env }}
+            {{- $env := merge (include "tombolo.nodeEnv" $ | fromYaml) $features.env }}
+            {{- range $root.Values.extraEnv }}{{ $env = omit $env .name }}{{ end }}
+            {{- range $name, $value := $env }}
+            {{- if $value }}
             - {name: {{ $name }}, value: {{ quote $value }}}
+            {{- end }}
             {{- end }}
             {{- with .link }}
             - {name: TOMBOLO_HOST, value: {{ include "tombolo.literal" . }}}
@@ -275,7 +279,10 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- include "tombolo.resources" (dict "root" $root "name" $name) | nindent 12 }}
+            {{- $resources := $defaults.resources }}
+            {{- if $pool }}{{ $resources = dig "resources" $resources (default dict $root.Values.poolDefaults) }}{{ end }}
+            {{- include "tombolo.resources" (dict "root" $root "role" (ternary "slot" "node" $pool) "kind" (ternary "StatefulSet" "Deployment" $pool)
+              "name" $name "resources" (dig "resources" $resources .) "priorityClassName" $.priorityClassName) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,3 +1,4 @@
+{{- $platform := include "tombolo.platform" . }}
 {{- range include "tombolo.autoscaledPools" . | fromJsonArray }}
 {{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
 {{- /* The pods lack the label tombolo.dev/pool, by which users and tools select the slots' pods. */}}
@@ -6,7 +7,7 @@
 {{- /* No limit: the caches grow with the cluster's pods, and a cloud's CLI may need hundreds of MiB for each call. */}}
 {{- $resources := dig "resources" (dict "requests" (dict "cpu" "50m" "memory" "256Mi")) $driver }}
 {{- $defaults := $.Values.nodeDefaults }}
-{{- $nodeLabels := include "tombolo.nodeLabels" (dict "root" $ "entry" .) | fromYaml }}
+{{- $nodeLabels := include "tombolo.nodeLabels" (dict "root" $ "entry" . "platform" $platform) | fromYaml }}
 {{- $machine := include "tombolo.merge" (list (dict "pods" (default $defaults.maxPods .maxPods)) .autoscale.resources .capacity) | fromYaml }}
 {{- $env := dict "HOME" (dict "name" "HOME" "value" "/tmp") }}
 {{- range include "tombolo.apiEnv" $ | fromYamlArray }}{{ $_ := set $env .name . }}{{ end }}

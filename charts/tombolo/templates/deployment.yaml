@@ -1,5 +1,7 @@
 {{- include "tombolo.check" . }}
 {{- $root := . }}
+{{- $platform := include "tombolo.platform" . }}
+{{- $class := include "tombolo.priorityClassName" . }}
 {{- range .Values.nodes }}
 {{- $short := include "tombolo.short" .name }}
 ---
@@ -21,5 +23,5 @@ spec:
       {{- include "tombolo.selector" $root | nindent 6 }}
       tombolo.dev/node: {{ $short | quote }}
   template:
-    {{- include "tombolo.nodePod" (dict "root" $root "entry" .) }}
+    {{- include "tombolo.nodePod" (dict "root" $root "entry" . "platform" $platform "priorityClassName" $class) }}
 {{- end }}

@@ -90,7 +90,7 @@ spec:
             {{- . | nindent 12 }}
             {{- end }}
           resources:
-            {{- include "tombolo.resources" (dict "root" . "name" $name) | nindent 12 }}
+            {{- include "tombolo.controllerResources" (dict "root" . "role" "failover" "name" $name "values" .Values.failover) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -4,7 +4,7 @@
 {{- $namespace := $gateway.namespace }}
 {{- $role := printf "%s-%s:gateway" (include "tombolo.fullname" .) .Release.Namespace }}
 {{- $preserves := (include "tombolo.switches" . | fromYaml).preserveSourceIP }}
-{{- $platform := include "tombolo.platform" . }}
+{{- $platform := include "tombolo.serverPlatform" . }}
 {{- /* These labels must not match the selectors of the node pods. */}}
 {{- $selector := dict "app.kubernetes.io/name" (print .Chart.Name "-gateway") "app.kubernetes.io/instance" .Release.Name }}
 {{- /* Pod Security accepts a DaemonSet and rejects only its pods, so the release would seem to succeed. */}}
@@ -222,7 +222,10 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- include "tombolo.resources" (dict "root" . "name" $name) | nindent 12 }}
+            {{- /* If the other pods have no class, the gateway is sized as if it had none either. */}}
+            {{- $class := and (include "tombolo.priorityClassName" .) $gateway.priorityClassName }}
+            {{- include "tombolo.resources" (dict "root" . "role" "gateway" "kind" "DaemonSet" "namespace" $namespace "name" $name
+              "resources" $gateway.resources "priorityClassName" $class) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

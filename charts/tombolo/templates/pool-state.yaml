@@ -1,9 +1,7 @@
 {{- /* The pool's pods write the content of these objects. The templates set none of it, so that an upgrade keeps it. Argo CD
 applies no Leases, so each pod can create its own, and the Secret states how many are slots. */}}
-{{- include "tombolo.checkRemovedAutoscalers" . }}
-{{- include "tombolo.checkClaimedSlots" . }}
+{{- $platform := include "tombolo.platform" . }}
 {{- range .Values.pools }}
-{{- include "tombolo.checkPersistence" (dict "root" $ "entry" .) }}
 {{- $name := printf "%s-%s" (include "tombolo.fullname" $) .name }}
 {{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
 ---
@@ -19,12 +17,12 @@ metadata:
     tombolo.dev/release: {{ quote $.Release.Name }}
     tombolo.dev/pool-size: {{ int .size | quote }}
     # kubectl tombolo add compares this with the cluster.
-    tombolo.dev/platform: {{ include "tombolo.platform" $ | quote }}
+    tombolo.dev/platform: {{ quote $platform }}
     {{- if .autoscale }}
     tombolo.dev/pool-autoscaled: "true"
     {{- end }}
     # A token may not set these labels.
-    tombolo.dev/pool-labels: {{ include "tombolo.nodeLabels" (dict "root" $ "entry" .) | fromYaml | keys | sortAlpha | join "," | quote }}
+    tombolo.dev/pool-labels: {{ include "tombolo.nodeLabels" (dict "root" $ "entry" . "platform" $platform) | fromYaml | keys | sortAlpha | join "," | quote }}
     {{- with include "tombolo.joinFlags" . }}
     # Each join line passes these flags to tombolo host install.
     tombolo.dev/pool-join-flags: {{ quote . }}

@@ -1,3 +1,5 @@
+{{- $platform := include "tombolo.platform" . }}
+{{- $class := include "tombolo.priorityClassName" . }}
 {{- range .Values.pools }}
 {{- $name := printf "%s-%s" (include "tombolo.fullname" $) .name }}
 {{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
@@ -25,7 +27,7 @@ spec:
     matchLabels:
       {{- $selector | nindent 6 }}
   template:
-    {{- include "tombolo.nodePod" (dict "root" $ "entry" $entry "pool" true) }}
+    {{- include "tombolo.nodePod" (dict "root" $ "entry" $entry "pool" true "platform" $platform "priorityClassName" $class) }}
 {{- end }}
 ---
 # The pool's single endpoint. Any pod accepts a host's connection and passes it to the pod of that host's slot.

@@ -1,10 +1,10 @@
-{{- with include "tombolo.priority" . | fromJson }}
-{{- if .create }}
+{{- if not (kindIs "string" .Values.priorityClassName) }}
+{{- with include "tombolo.priorityClassName" . }}
 # A system class would need a quota on GKE, and would keep cluster DNS from preempting a free slot.
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:
-  name: {{ quote .name }}
+  name: {{ quote . }}
   labels:
     {{- include "tombolo.labels" $ | nindent 4 }}
   annotations:

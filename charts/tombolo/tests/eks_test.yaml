@@ -56,12 +56,11 @@ tests:
       - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *internal}}
       - {template: templates/pool.yaml, documentIndex: 3, equal: {path: metadata.annotations, value: *older}}
       - {template: templates/pool.yaml, documentIndex: 5, notExists: {path: metadata.annotations}}
-  - it: keeps the scheme of an existing load balancer, and names the remedy
+  - it: keeps the scheme of an existing load balancer
     set:
       pools: [{name: old, size: 1}]
     asserts:
       - {template: templates/pool.yaml, documentIndex: 1, notExists: {path: metadata.annotations}}
-      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: shore-tombolo-old-link keeps its scheme}}
   - it: keeps the scheme of a load balancer that has no address yet, or the older annotation
     set:
       pools: [{name: pending, size: 1}, {name: private, size: 1}]

@@ -1,7 +1,7 @@
 # Copyright The Tombolo Authors.
 # SPDX-License-Identifier: Apache-2.0
 suite: priority
-templates: [templates/pool.yaml, templates/priorityclass.yaml, templates/NOTES.txt]
+templates: [templates/pool.yaml, templates/priorityclass.yaml]
 release: {name: shore, namespace: coast}
 set:
   pools: [{name: burst, size: 1}]
@@ -12,7 +12,6 @@ tests:
       - {template: templates/priorityclass.yaml, equal: {path: metadata.name, value: shore-tombolo-coast-critical}}
       - {template: templates/priorityclass.yaml, equal: {path: value, value: 1000000000}}
       - {template: templates/priorityclass.yaml, equal: {path: metadata.annotations, value: {argocd.argoproj.io/sync-wave: "-1"}}}
-      - {template: templates/NOTES.txt, notMatchRegexRaw: {pattern: no PriorityClass}}
   - it: creates no class for an explicit name
     set: {priorityClassName: mine}
     asserts:
@@ -28,7 +27,6 @@ tests:
     asserts:
       - *unnamed
       - *noClass
-      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: "no PriorityClass, because rbac.create is false"}}
   - it: creates no class under a quota on all priorities
     kubernetesProvider:
       scheme: &scheme
@@ -48,7 +46,6 @@ tests:
     asserts:
       - *unnamed
       - *noClass
-      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: because ResourceQuota no-priority restricts priorities}}
   - it: creates no class under a quota that lists the allowed ones
     kubernetesProvider:
       scheme: *scheme

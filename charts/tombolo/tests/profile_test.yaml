@@ -39,12 +39,6 @@ tests:
     asserts:
       - notContains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_INBOUND, value: 'true'}}
       - contains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_ROUTES, value: 'true'}}
-  - it: warns that an ipBlock matches no node with Cilium
-    template: templates/NOTES.txt
-    capabilities: {apiVersions: [cilium.io/v2]}
-    set: {networkPolicy: {enabled: true, apiServerCIDRs: [10.0.0.0/24], peerCIDRs: [10.0.0.0/24]}}
-    asserts:
-      - matchRegexRaw: {pattern: 'apiServerCIDRs can block kubectl logs and exec(.|\n)*peerCIDRs can block the gateways'}
   - it: uses another release's gateway
     template: templates/gateway.yaml
     set: {gateway: {external: other/gateway}}

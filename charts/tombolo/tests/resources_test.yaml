@@ -29,11 +29,6 @@ tests:
     documentIndex: 0
     asserts:
       - equal: {path: *requests, value: {cpu: 5m, memory: 48Mi}}
-  - it: warns about what a large pool reserves
-    set: {pools: [{name: burst, size: 11}]}
-    template: templates/NOTES.txt
-    asserts:
-      - matchRegexRaw: {pattern: Each of the 11 slots of shore-tombolo-burst reserves up to 100m}
   - it: takes the approver's resources
     set:
       identity:

@@ -93,7 +93,7 @@ tests:
     set:
       pools: [{name: burst, size: 2}, {name: spot, size: 1}]
     asserts: &rejected
-      - {template: templates/pool-state.yaml, failedTemplate: {errorPattern: would remove the autoscaler of the machines spot-1a-2b;}}
+      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: would remove the autoscaler of the machines spot-1a-2b;}}
   - it: rejects the renaming of a pool that has machines
     kubernetesProvider: *spot
     set:
@@ -124,7 +124,7 @@ tests:
     set:
       pools: [{name: burst, size: 2}, {name: spot, size: 1, autoscale: *autoscale}]
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: accepts the machines of an autoscaler that runs outside the release
     kubernetesProvider:
       objects:
@@ -138,7 +138,7 @@ tests:
     set:
       pools: [{name: burst, size: 2}, {name: spot, size: 1}]
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
 
   - it: keeps the Secret of a persistent pool at an uninstall, but not its Leases
     set:
@@ -173,6 +173,9 @@ tests:
         isSubset:
           path: metadata.annotations
           content: {argocd.argoproj.io/sync-options: Prune=false, kustomize.toolkit.fluxcd.io/prune: disabled}
+  - it: rejects the removal of a pool with a claimed slot
+    asserts:
+      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: would remove the claimed slots of}}
   - it: ignores a claimed Lease that an earlier shrink has left
     set:
       pools: [{name: burst, size: 1}]
@@ -182,7 +185,7 @@ tests:
           kind: Secret
           metadata: {name: shore-tombolo-burst, namespace: coast, annotations: {tombolo.dev/pool-size: "1"}}
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
 
   - it: rejects an upgrade that drops the persistence of a pool with hosts
     kubernetesProvider: &persistent
@@ -194,7 +197,7 @@ tests:
     set:
       pools: [{name: burst, size: 5}]
     asserts:
-      - {template: templates/pool-state.yaml, failedTemplate: {errorPattern: "drops profile: edge or releaseAfter: never from pool burst"}}
+      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops profile: edge or releaseAfter: never from pool burst"}}
   - it: rejects an upgrade that drops a long releaseAfter
     kubernetesProvider:
       objects:
@@ -205,7 +208,7 @@ tests:
     set:
       pools: [{name: burst, size: 5}]
     asserts:
-      - {template: templates/pool-state.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 1h30m from pool burst"}}
+      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 1h30m from pool burst"}}
   - it: accepts an upgrade that drops a releaseAfter within the default
     kubernetesProvider:
       objects:
@@ -216,19 +219,19 @@ tests:
     set:
       pools: [{name: burst, size: 5}]
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: accepts an upgrade that keeps the profile
     kubernetesProvider: *persistent
     set:
       pools: [{name: burst, size: 5, profile: edge}]
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: accepts an explicit releaseAfter
     kubernetesProvider: *persistent
     set:
       pools: [{name: burst, size: 5, releaseAfter: 5m}]
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: accepts an upgrade that drops the persistence of a pool without hosts
     kubernetesProvider:
       objects:
@@ -239,7 +242,7 @@ tests:
     set:
       pools: [{name: burst, size: 5}, {name: empty, size: 1}]
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: rejects an upgrade that drops the flag from extraArgs
     kubernetesProvider: &flag
       objects:
@@ -250,10 +253,10 @@ tests:
     set:
       pools: [{name: burst, size: 5}]
     asserts:
-      - {template: templates/pool-state.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 24h from pool burst"}}
+      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 24h from pool burst"}}
   - it: accepts an upgrade that keeps the flag in extraArgs
     kubernetesProvider: *flag
     set:
       pools: [{name: burst, size: 5, extraArgs: [--pool-release-after=24h]}]
     asserts:
-      - {template: templates/pool-state.yaml, notFailedTemplate: {}}
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
