@@ -54,6 +54,7 @@ func newAddCommand(p *process) *cobra.Command {
 		Long: `Runs the join line on each machine through the system's ssh, and waits until its Node is Ready. A machine needs Linux, systemd
 and curl, and the user must be root or have sudo. If sudo needs a password, it is read from the terminal, or else from stdin.
 
+The command first waits up to 5 minutes for the pool's pods, and reports why they are not ready.
 Without a load balancer, a machine joins at the pool's node port on a node of the cluster that it can reach.
 
 Each machine gets its own token, which is deleted afterwards unless --leave-on-shutdown needs it. The machines are added in turn,
@@ -132,6 +133,9 @@ func (o *addOptions) run(ctx context.Context, p *process, destinations []string)
 			"Unless you set --allow-upgrades=false, the cluster can run any program as root there, regardless of a host policy.\n",
 			printable(strings.Join(flags, " ")))
 	}
+	if err := p.awaitPool(ctx, pool); err != nil {
+		return err
+	}
 	if err := o.findAddress(ctx, p, pool); err != nil {
 		return err
 	}
@@ -146,6 +150,9 @@ func (o *addOptions) run(ctx context.Context, p *process, destinations []string)
 			status, problems = "Skipped", append(problems, fmt.Errorf("%s: skipped after the interrupt", destination))
 		} else if err := m.add(ctx, passwords); err != nil {
 			status, problems = "Failed", append(problems, fmt.Errorf("%s: %w", destination, err))
+		} else if warning := m.awaitRoute(ctx); warning != "" {
+			status = "Ready," + string(v1.NodeNetworkUnavailable)
+			m.report("Warning: " + warning)
 		}
 		fmt.Fprintf(summary, "%s\t%s\t%s\n", destination, m.node, status)
 	}

@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
+	testingclock "k8s.io/utils/clock/testing"
 
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
@@ -44,6 +45,7 @@ type cluster struct {
 	*fake.Clientset
 	t     *testing.T
 	stdin string
+	clock clock.Clock
 	// config is that of the last command's client.
 	config *rest.Config
 }
@@ -53,9 +55,31 @@ func newCluster(t *testing.T) *cluster {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	must(t, os.WriteFile(file, []byte(kubeconfig), 0o600))
 	t.Setenv("KUBECONFIG", file)
-	c := &cluster{Clientset: fake.NewSimpleClientset(), t: t}
+	c := &cluster{Clientset: fake.NewSimpleClientset(), t: t, clock: clock.RealClock{}}
 	c.addPool(burst)
 	return c
+}
+
+// skippingClock advances to the expiry of each timer, and then calls tick with the time that it has skipped in total.
+type skippingClock struct {
+	*testingclock.FakeClock
+	skipped time.Duration
+	tick    func(skipped time.Duration)
+}
+
+func (c *skippingClock) NewTimer(d time.Duration) clock.Timer {
+	timer := c.FakeClock.NewTimer(d)
+	c.Step(d)
+	c.skipped += d
+	c.tick(c.skipped)
+	return timer
+}
+
+// skipWaits makes the commands wait in fake time.
+func (c *cluster) skipWaits() *skippingClock {
+	skipping := &skippingClock{FakeClock: testingclock.NewFakeClock(time.Now()), tick: func(time.Duration) {}}
+	c.clock = skipping
+	return skipping
 }
 
 func must(t *testing.T, err error) {
@@ -119,7 +143,7 @@ func (c *cluster) run(args ...string) result { return c.runContext(c.t.Context()
 func (c *cluster) runContext(ctx context.Context, args ...string) result {
 	var stdout, stderr bytes.Buffer
 	p := &process{
-		stdin: strings.NewReader(c.stdin), stdout: &stdout, stderr: &stderr, clock: clock.RealClock{},
+		stdin: strings.NewReader(c.stdin), stdout: &stdout, stderr: &stderr, clock: c.clock,
 		newClient: func(config *rest.Config) (kubernetes.Interface, error) {
 			c.config = config
 			return c.Clientset, nil

@@ -69,7 +69,7 @@ const leaveOnShutdownFlag = "--leave-on-shutdown"
 
 // openPool selects the pool, and finds its address unless --endpoint is set.
 func (o *invitationOptions) openPool(ctx context.Context, p *process) (*selectedPool, error) {
-	pool, err := p.selectPool(ctx)
+	pool, err := p.selectInitializedPool(ctx)
 	if err == nil && o.endpoint == "" {
 		o.at, err = discovery.EndpointOrHint(ctx, pool.client, pool.Secret)
 	}

@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/platform"
 )
 
 const (
@@ -37,6 +38,8 @@ const (
 	checkDaemonSets clusterCheck = "daemonsets"
 	checkWebhooks   clusterCheck = "webhooks"
 	checkPods       clusterCheck = "pods"
+	checkCloud      clusterCheck = "cloud"
+	checkCNI        clusterCheck = "cni"
 	checkNFS        clusterCheck = "nfs"
 )
 
@@ -61,8 +64,11 @@ type clusterView struct {
 	events     map[types.UID][]v1.Event
 	daemonSets []appsv1.DaemonSet
 	policies   []networkingv1.NetworkPolicy
+	// ordinaryNodes are a sample of the other Nodes. server is zero if discovery has failed.
+	ordinaryNodes []v1.Node
+	server        platform.Server
 
-	podsErr, eventsErr, daemonSetsErr, policiesErr error
+	podsErr, eventsErr, daemonSetsErr, policiesErr, nodesErr error
 	// These are the results of getting the metrics API's discovery document, and the Node's metrics.
 	metricsAPIErr, metricsErr error
 }
@@ -85,6 +91,7 @@ func observeCluster(ctx context.Context, client kubernetes.Interface, node *v1.N
 	} else {
 		v.policies = list.Items
 	}
+	v.observePlatform(ctx, client)
 	for i := range v.pods {
 		pod := &v.pods[i]
 		if diagnostics.ProblemOf(pod) == nil || hasFailed(pod) {
@@ -116,7 +123,7 @@ func requestError(request string, err error) error {
 }
 
 func (v *clusterView) findings() []diagnostics.Finding {
-	return slices.Concat(v.networkFindings(), v.metricsFindings(), v.daemonSetFindings(), v.podFindings())
+	return slices.Concat(v.networkFindings(), v.cloudFindings(), v.cniFindings(), v.metricsFindings(), v.daemonSetFindings(), v.podFindings())
 }
 
 func (v *clusterView) metricsFindings() []diagnostics.Finding {

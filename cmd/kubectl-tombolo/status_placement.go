@@ -173,8 +173,12 @@ func untoleratedTaints(spec *v1.PodSpec, node *v1.Node) []v1.Taint {
 	})
 }
 
-// keepAwayPatch adds the exclusion of Tombolo to every term, because terms are alternatives.
 func keepAwayPatch(spec *v1.PodSpec, node *v1.Node) []patchOperation {
+	return []patchOperation{{"add", affinityPath, withRequiredTerms(spec.Affinity, keepAwayTerms(spec, node))}}
+}
+
+// keepAwayTerms adds the exclusion of Tombolo to every term, because terms are alternatives.
+func keepAwayTerms(spec *v1.PodSpec, node *v1.Node) []v1.NodeSelectorTerm {
 	exclude := func(term v1.NodeSelectorTerm) v1.NodeSelectorTerm {
 		return narrow(term, node, v1.NodeSelectorOpDoesNotExist, v1.NodeSelectorOpNotIn)
 	}
@@ -187,7 +191,7 @@ func keepAwayPatch(spec *v1.PodSpec, node *v1.Node) []patchOperation {
 	if len(terms) == 0 {
 		terms = append(terms, exclude(v1.NodeSelectorTerm{}))
 	}
-	return []patchOperation{{"add", affinityPath, withRequiredTerms(spec.Affinity, terms)}}
+	return terms
 }
 
 // patchRemedy ends with a command for a POSIX shell, which fails if the DaemonSet's spec has changed.

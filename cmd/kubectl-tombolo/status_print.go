@@ -37,7 +37,7 @@ func (p *process) printRows(rows []statusRow) error {
 			cells[i] = printable(cmp.Or(cell, "-"))
 		}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
-		for _, problem := range []string{row.Error, row.podWarning(), row.nfsWarning(rows)} {
+		for _, problem := range []string{row.Error, row.routeWarning(), row.podWarning(), row.nfsWarning(rows)} {
 			if problem != "" && affected[problem] == nil {
 				problems = append(problems, problem)
 			}

@@ -47,6 +47,8 @@ type statusRow struct {
 	diagnostics.Status
 	Upgrade        string `json:"upgrade,omitempty"`
 	UpgradeMessage string `json:"upgradeMessage,omitempty"`
+	// NetworkUnavailable is true if the Node has that condition.
+	NetworkUnavailable bool `json:"networkUnavailable,omitempty"`
 	// Error is why the node's process did not report its status. The row then has only what the Node object shows.
 	Error string `json:"error,omitempty"`
 }
@@ -75,6 +77,7 @@ func rowOf(node *v1.Node) statusRow {
 	row := statusRow{Name: node.Name, Pool: node.Labels[poolstore.LabelPool], Ready: v1.ConditionUnknown}
 	row.Upgrade, row.UpgradeMessage = node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationMessage]
 	row.HostVersion = node.Annotations[upgrade.AnnotationVersion]
+	row.NetworkUnavailable = networkCondition(node).Status == v1.ConditionTrue
 	_, row.NodeVersion, _ = strings.Cut(node.Status.NodeInfo.KubeletVersion, versionMark+".")
 	for _, c := range node.Status.Conditions {
 		if c.Type != v1.NodeReady {

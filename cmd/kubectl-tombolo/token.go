@@ -67,7 +67,7 @@ after -- are passed to 'tombolo host install'.`,
 }
 
 func (p *process) printToken(cmd *cobra.Command, o invitationOptions) error {
-	pool, err := p.selectPool(cmd.Context())
+	pool, err := p.selectInitializedPool(cmd.Context())
 	if err != nil {
 		return err
 	}
