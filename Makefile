@@ -236,7 +236,8 @@ e2e: ## All end-to-end suites, on a real control plane and containerd; needs roo
 # TestFirstHour runs make build as the guide does, which then has nothing to link.
 e2e e2e-quick: build
 	@$(PARTS) build unit testbed network e2e plugins $(if $(SHORT),,e2e-long)
-	$(WITH_PARTS) go run ./test/framework/cmd/e2e -suite '$(SUITE)' $(SHORT) $(ARGS)
+	@$(if $(SHORT),,$(PARTS) -prebuilt build e2e-conda)
+	$(WITH_PARTS) $(if $(SHORT),,TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)") go run ./test/framework/cmd/e2e -suite '$(SUITE)' $(SHORT) $(ARGS)
 
 .PHONY: e2e-vm
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes three to four hours on two cores
