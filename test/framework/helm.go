@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 const (
@@ -48,9 +49,8 @@ type HelmRelease struct {
 // Helm3 returns the path of Helm 3. It skips the test with -short, because only make e2e fetches that version.
 func Helm3(t *testing.T) string {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("the tests with Helm 3 are long tests")
-	}
+	testbed.RequireE2E(t)
+	testbed.Long(t)
 	for _, candidate := range []string{filepath.Join(os.Getenv("TOMBOLO_E2E_PREBUILT"), "helm3"), "helm3"} {
 		if path, err := exec.LookPath(candidate); err == nil {
 			return path

@@ -35,6 +35,8 @@ type kubeadmCluster struct {
 	controlPlane *testbed.Host
 	workers      []*testbed.Host
 	ssh          *testbed.SSHServer
+	// helm is the Helm binary, or empty for Helm 4 on the PATH.
+	helm string
 }
 
 func startKubeadmCluster(t *testing.T) *kubeadmCluster {
@@ -84,18 +86,24 @@ func (c *kubeadmCluster) step(name string, run func(*kubeadmCluster)) {
 	}
 }
 
+// documentedHelm returns the arguments of a page's first helm command that has the verb and the text, with the repository's chart.
+func documentedHelm(t *testing.T, env *framework.Environment, page, verb, text string) []string {
+	t.Helper()
+	content, err := os.ReadFile(repo.Path(page))
+	framework.Must(t, err)
+	unwrapped := strings.NewReplacer("\\\n", "", "'", "").Replace(string(content))
+	command := regexp.MustCompile(`helm ` + verb + ` tombolo \S+ --version \S+(.*` + regexp.QuoteMeta(text) + `.*)`).FindStringSubmatch(unwrapped)
+	if command == nil {
+		t.Fatalf("%s has no helm %s command with %s", page, verb, text)
+	}
+	return append([]string{verb, "tombolo", framework.ChartPath(), "--kubeconfig", env.Cluster.Kubeconfig()}, strings.Fields(command[1])...)
+}
+
 // installAsTheREADME runs the README's helm install with the repository's chart and the imported image.
 func (c *kubeadmCluster) installAsTheREADME() {
-	readme, err := os.ReadFile(repo.Path("README.md"))
-	framework.Must(c.T, err)
-	command := regexp.MustCompile(`helm install tombolo .*\\\n(.*)`).FindSubmatch(readme)
-	if command == nil {
-		c.Fatal("the README has no helm install command")
-	}
-	args := []string{"install", "tombolo", framework.ChartPath(), "--kubeconfig", c.Env.Cluster.Kubeconfig()}
-	args = append(args, strings.Fields(strings.ReplaceAll(string(command[1]), "'", ""))...)
+	args := documentedHelm(c.T, c.Env, "README.md", "install", "platform=auto")
 	args = append(args, "--values", "testdata/short-release.yaml")
-	notes, err := chart.Helm(c.Context(), append(args, "--set", "image.pullPolicy=Never,image.tag="+framework.ImageVersion)...)
+	notes, err := chart.RunHelm(c.Context(), c.helm, append(args, "--set", "image.pullPolicy=Never,image.tag="+framework.ImageVersion)...)
 	framework.Must(c.T, err)
 	c.Log(notes)
 }

@@ -107,6 +107,20 @@ func rollOutKubeProxy(c *kubeadmCluster) {
 	if _, err := c.TryKubectl(nil, "-n", pod.Namespace, "exec", pod.Name, "--", "true"); err == nil || !strings.Contains(err.Error(), explanation) {
 		c.Errorf("kubectl exec returned %v, want the explanation", err)
 	}
+	followSelectionHint(c, pod)
+}
+
+// followSelectionHint runs the command with which both logs and exec of a substituted pod end.
+func followSelectionHint(c *kubeadmCluster, pod *v1.Pod) {
+	_, command, found := strings.Cut(strings.TrimSpace(c.Kubectl("-n", pod.Namespace, "logs", pod.Name)), "from: kubectl ")
+	_, err := c.TryKubectl(nil, "-n", pod.Namespace, "exec", pod.Name, "--", "true")
+	if !found || err == nil || !strings.Contains(err.Error(), command) {
+		c.Fatalf("the log has the command %q, and kubectl exec returned %v", command, err)
+	}
+	listed := c.Kubectl(strings.Fields(strings.ReplaceAll(command, "'", ""))...)
+	if strings.Contains(listed, pod.Name) || strings.Count(listed, "kube-proxy-") != 1+len(c.workers) {
+		c.Errorf("kubectl %s must list the pods of the ordinary nodes:\n%s", command, listed)
+	}
 }
 
 func checkWarnings(c *kubeadmCluster) {

@@ -4,8 +4,6 @@
 package clusters
 
 import (
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +12,6 @@ import (
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/poll"
-	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -22,10 +19,13 @@ import (
 const reconnectTimeout = 4 * time.Minute
 
 // TestSiteOutlastsItsClusterNodes replaces every node that the machine reaches. As in a managed cluster, those are the workers.
+// It runs the README's commands with Helm 3, and TestREADMEOnKubeadm runs them with Helm 4.
 func TestSiteOutlastsItsClusterNodes(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
+	helm3 := framework.Helm3(t)
 	c := startKubeadmCluster(t)
+	c.helm = helm3
 	c.installAsTheREADME()
 	framework.Must(t, c.Host.AddRoute(t.Context(), singleAddress(c.controlPlane), c.Env.Cluster.Host("internet")))
 	_, err := c.add()
@@ -37,29 +37,25 @@ func TestSiteOutlastsItsClusterNodes(t *testing.T) {
 	c.step("a new host process finds the new workers", func(c *kubeadmCluster) {
 		_, err := c.Host.Exec(c.Context(), "systemctl", "restart", "tombolo-host.service")
 		framework.Must(c.T, err)
-		awaitLogsAndExec(c.Fixture, guest)
+		awaitReconnect(c, "its restart")
 	})
 	c.RequireUnchanged(held)
 }
 
 // growPool runs the manual's command, first without the profile.
 func growPool(c *kubeadmCluster) {
-	manual, err := os.ReadFile(repo.Path("docs/pools.md"))
-	framework.Must(c.T, err)
-	command := regexp.MustCompile(`helm upgrade tombolo .*\\\n(.*)`).FindStringSubmatch(string(manual))
-	if command == nil {
-		c.Fatal("docs/pools.md has no helm upgrade command")
+	const profile = ",pools[0].profile=edge"
+	args := documentedHelm(c.T, c.Env, "docs/pools.md", "upgrade", profile)
+	var withoutProfile []string
+	for _, arg := range args {
+		withoutProfile = append(withoutProfile, strings.Replace(arg, profile, "", 1))
 	}
-	upgrade := func(flags string) error {
-		args := []string{"upgrade", "tombolo", framework.ChartPath(), "--kubeconfig", c.Env.Cluster.Kubeconfig()}
-		_, err := chart.Helm(c.Context(), append(args, strings.Fields(strings.ReplaceAll(flags, "'", ""))...)...)
-		return err
-	}
-	err = upgrade(strings.Replace(command[1], ",pools[0].profile=edge", "", 1))
+	_, err := chart.RunHelm(c.Context(), c.helm, withoutProfile...)
 	if err == nil || !strings.Contains(err.Error(), "drops profile: edge") {
 		c.Fatalf("the upgrade without the profile returned %v", err)
 	}
-	framework.Must(c.T, upgrade(command[1]))
+	_, err = chart.RunHelm(c.Context(), c.helm, args...)
+	framework.Must(c.T, err)
 	awaitOutput(c.Fixture, "5", "-n", releaseNamespace, "get", "statefulset", "tombolo-edge", "-o", "jsonpath={.status.readyReplicas}")
 }
 
@@ -73,14 +69,21 @@ func replaceWorkers(c *kubeadmCluster) {
 		c.workers[i] = added
 
 		c.Kubectl("drain", old.Name(), "--ignore-daemonsets", "--delete-emptydir-data", "--force", "--timeout=3m")
-		awaitLogsAndExec(c.Fixture, guest)
+		awaitReconnect(c, "the drain of "+old.Name())
 		framework.Must(c.T, old.PowerOff(c.Context()))
 		c.Kubectl("delete", "node", old.Name())
-		lostAt := time.Now()
-		poll.Eventually(c.T, reconnectTimeout, "the host is connected without "+old.Name(), func() error {
-			_, err := c.TryKubectl(nil, "logs", guest, "--request-timeout=5s")
-			return err
-		})
-		c.Logf("the host responded %.0f s after the loss of %s", time.Since(lostAt).Seconds(), old.Name())
+		awaitReconnect(c, "the loss of "+old.Name())
 	}
+}
+
+// awaitReconnect allows the host time to try the addresses of the nodes that are gone.
+func awaitReconnect(c *kubeadmCluster, event string) {
+	c.Helper()
+	start := time.Now()
+	poll.Eventually(c.T, reconnectTimeout, "the host is connected after "+event, func() error {
+		_, err := c.TryKubectl(nil, "logs", guest, "--request-timeout=5s")
+		return err
+	})
+	c.Logf("the host responded %.0f s after %s", time.Since(start).Seconds(), event)
+	awaitLogsAndExec(c.Fixture, guest)
 }

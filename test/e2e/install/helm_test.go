@@ -30,26 +30,29 @@ func TestHelmRelease(t *testing.T) {
 	env := framework.SharedEnvironment(t)
 	worker := env.StartNode(t)
 	worker.ImportImage(t, framework.TomboloImage)
-	t.Run("tls", func(t *testing.T) { follow(t, worker, env.NewNode(t)) })
+	t.Run("tls", func(t *testing.T) { follow(t, worker, env.NewNode(t), "") })
+	t.Run("helm3", func(t *testing.T) { follow(t, worker, env.NewNode(t), framework.Helm3(t)) })
 	t.Run("ssh", func(t *testing.T) {
 		overSSH := env.NewNode(t)
 		overSSH.SSHUser = testbed.SSHUser
-		follow(t, worker, overSSH)
+		follow(t, worker, overSSH, "")
 	})
 	t.Run("reverse", func(t *testing.T) {
 		behindNAT := env.NewNode(t)
 		behindNAT.Reverse = true
-		follow(t, worker, behindNAT)
+		follow(t, worker, behindNAT, "")
 	})
 }
 
 // follow installs, upgrades and uninstalls a release whose pod runs on one node and is the node for another node's machine.
-func follow(t *testing.T, from, to *framework.Node) {
+// helm is the path of Helm 3, or empty for Helm 4 on the PATH.
+func follow(t *testing.T, from, to *framework.Node, helm string) {
 	to.RemoveAfter(t)
 	framework.Must(t, to.CreateHost(t.Context()))
 	f := framework.NewFixture(t, to)
 	before := inventory(t, to)
 	r := framework.NewNodeRelease(t, from, to)
+	r.Program = helm
 	if to.Reverse {
 		r.StartBalancer(to)
 	}
@@ -86,9 +89,12 @@ func follow(t *testing.T, from, to *framework.Node) {
 
 	t.Run("helm test", func(t *testing.T) {
 		r := r.Subtest(t)
-		out := r.Helm("test", r.Name, "--namespace", r.Namespace, "--timeout", framework.HelmTimeout, "--logs")
-		if !strings.Contains(out, "A pod runs on "+to.NodeName) {
-			t.Errorf("it shows no log of a pod on the node:\n%s", out)
+		logs, want := "--logs", "A pod runs on "+to.NodeName
+		if helm != "" { // Helm 3 deletes the pod before it requests the log
+			logs, want = "--logs=false", "Succeeded"
+		}
+		if out := r.Helm("test", r.Name, "--namespace", r.Namespace, "--timeout", framework.HelmTimeout, logs); !strings.Contains(out, want) {
+			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
 		if pods := r.PodNames("app.kubernetes.io/name=tombolo-test"); pods != "" {
 			t.Errorf("it left %s", pods)

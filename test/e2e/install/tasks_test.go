@@ -53,12 +53,23 @@ type taskCluster struct {
 func TestTaskPages(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
+	t.Run("helm3", func(t *testing.T) { followTaskPages(t, framework.Helm3(t)) })
+	t.Run("helm4", func(t *testing.T) { followTaskPages(t, "") })
+}
+
+// followTaskPages puts helm first on the reader's PATH, unless it is empty.
+func followTaskPages(t *testing.T, helm string) {
 	env := framework.NewEnvironment(t, testbed.Options{})
 	blocks, err := docs.RunBy(repo.Path(), "TestTaskPages")
 	framework.Must(t, err)
 	g, dir := &guide{T: t, left: blocks}, t.TempDir()
 	framework.Must(t, os.Symlink(repo.Path("charts"), filepath.Join(dir, "charts")))
-	framework.Must(t, os.Symlink(framework.KubectlPluginDir(t), filepath.Join(dir, "bin")))
+	bin := filepath.Join(dir, "bin")
+	framework.Must(t, os.Mkdir(bin, 0o755))
+	framework.Must(t, os.Symlink(filepath.Join(framework.KubectlPluginDir(t), "kubectl-tombolo"), filepath.Join(bin, "kubectl-tombolo")))
+	if helm != "" {
+		framework.Must(t, os.Symlink(helm, filepath.Join(bin, "helm")))
+	}
 
 	old := newTaskCluster(g, env, dir)
 	old.Endpoint = env.NewEndpoint(t, taskPool)
@@ -109,9 +120,11 @@ func (c *taskCluster) follow(page, begin string) string {
 	return c.shell(c.guide.block(page, begin))
 }
 
-// shell runs commands in the reader's directory, as the cluster's administrator and with the kubectl plugin.
+// shell runs commands in the reader's directory, as the cluster's administrator and with the kubectl plugin. The repository's chart
+// replaces the published one.
 func (c *taskCluster) shell(block string) string {
 	c.Helper()
+	block = strings.ReplaceAll(block, docs.PublishedChart(), "charts/tombolo")
 	cmd := c.Env.Cluster.Command(c.Context(), "bash", "-euo", "pipefail", "-c", `PATH="$HOME/bin:$PATH"`+"\n"+block)
 	cmd.Dir = c.dir
 	cmd.Env = append(cmd.Env, "HOME="+c.dir, "KUBECONFIG="+c.Env.Cluster.Kubeconfig())
