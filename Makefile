@@ -1,5 +1,5 @@
 # Every target works from a clean clone with Go, git and make; the source builds and the race detector also need a C compiler.
-# The end-to-end tests and the demo need root on Linux.
+# The end-to-end tests and make demo need root on Linux.
 # On first use, the pinned components and tools ("parts") go into $TOMBOLO_CACHE (default ~/.cache/tombolo): make demo and make test
 # fetch them prebuilt, and the other suites build the newest versions. Missing system packages are installed, but servers are only unpacked.
 
@@ -76,6 +76,15 @@ demo-parts:
 demo-down: ## Remove the demo
 	@go run ./test/demo down
 
+.PHONY: demo-kind
+demo-kind: ## Run the demo on a kind cluster, with a container as the machine; needs kind, kubectl, Helm, and Docker or podman
+	@command -v go >/dev/null || { echo 'demo-kind: go is not on the PATH: install it from https://go.dev/dl/' >&2; exit 1; }
+	@go run ./test/demo/kind -version '$(VERSION)' $(if $(KIND_CONFIG),-config '$(KIND_CONFIG)') up
+
+.PHONY: demo-kind-down
+demo-kind-down: ## Remove the demo on kind
+	@go run ./test/demo/kind down
+
 ##@ Test a change
 
 .PHONY: check
@@ -102,7 +111,7 @@ test-ci: ## What .ci/run runs after make test, on the newest Kubernetes; needs r
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
 test-full: HISTORIES := 10000
-test-full: verify lint compat unit histories fuzz e2e-smoke e2e e2e-vm e2e-addons soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+test-full: verify lint compat unit histories fuzz e2e-smoke e2e e2e-vm e2e-addons e2e-kind soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group network -site
 	$(WITH_PARTS) go run ./test/conformance -group dra
@@ -162,7 +171,7 @@ compat: ## Check backward compatibility with the last release: Go API, protocol,
 	$(WITH_PARTS) gotestsum --format testname -- -count=1 -vet=off -timeout 30m -tags compat,grpcnotrace $(ARGS) ./test/compat
 
 .PHONY: verify
-verify: generate ## Fail if generated code or go.mod is stale, a workflow is invalid, or the plugin is not portable
+verify: generate ## Fail if generated code or go.mod is stale, a workflow is invalid, or the plugin or the demo on kind is not portable
 	@git diff --exit-code -- '*.pb.go'
 	@new="$$(git ls-files --others --exclude-standard -- '*.pb.go')"; [[ -z "$$new" ]] || { echo "not committed: $$new" >&2; exit 1; }
 	@$(WITH_PARTS) buf lint
@@ -172,6 +181,7 @@ verify: generate ## Fail if generated code or go.mod is stale, a workflow is inv
 	cd tools && go mod tidy -diff && go vet ./...
 	go -C tools/parts/actionlint tool actionlint $(abspath $(wildcard .github/workflows/*.yaml))
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/kubectl-tombolo
+	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./test/demo/kind
 	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/kubectl-tombolo
 
 .PHONY: vulncheck
@@ -250,6 +260,26 @@ e2e-addons: build ## Run monitoring, policy and storage add-ons, Ray and an NFS 
 	@$(PARTS) build gotestsum helm testbed network vm addons
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" \
 		gotestsum --format standard-verbose -- -count=1 -vet=off -tags addons,grpcnotrace -parallel 3 -timeout 120m $(ARGS) ./test/addons
+
+KIND_CACHE = $(or $(TOMBOLO_CACHE),$(HOME)/.cache/tombolo)/kind
+KIND_TEST = PATH="$(KIND_CACHE)/bin:$$($(PARTS) bin):$$PATH" TOMBOLO_KIND_CACHE="$(KIND_CACHE)" TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" \
+	go test -v -count=1 -vet=off -timeout 60m $(ARGS)
+
+.PHONY: kind-parts
+kind-parts: build
+	@$(PARTS) build helm kubectl
+	@go build -C tools/parts/kind -o "$(KIND_CACHE)/bin/" sigs.k8s.io/kind
+	@$(PARTS) -prebuilt build e2e-conda
+
+.PHONY: e2e-kind
+e2e-kind: kind-parts ## Run make demo-kind from a clone of HEAD, on podman with a node image that it builds; needs root on Debian, and micromamba
+	@$(PARTS) build testbed network kubeadm ptp
+	@$(PARTS) system mmdebstrap nftables
+	TOMBOLO_E2E_KIND=built $(KIND_TEST) -exec "$(CURDIR)/test/kind/isolate.sh" ./test/kind
+
+.PHONY: e2e-kind-official
+e2e-kind-official: kind-parts ## The same with kind's official node image; needs Docker, internet access and micromamba, and removes a running demo-kind
+	TOMBOLO_E2E_KIND=official $(KIND_TEST) ./test/kind
 
 .PHONY: conformance-quick
 conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conformance/quick.txt on Tombolo; needs root

@@ -1,4 +1,4 @@
-# Runs the suites of make test-full that CI omits, and govulncheck, each on its own runner.
+# Runs the suites of make test-full that CI omits, the demo on kind's official image, and govulncheck, each on its own runner.
 name: Nightly
 
 on:
@@ -38,6 +38,8 @@ jobs:
           - {target: e2e-vm, variable: ARGS=-skip TestPowerCuts, debian: true}
           - {target: e2e-vm, variable: ARGS=-run TestPowerCuts, debian: true}
           - {target: e2e-addons, debian: true}
+          - {target: e2e-kind, debian: true}
+          - {target: e2e-kind-official}
           - {target: soak, variable: "SEED=${{ github.run_number }}"} # each run tries another seed
           - {target: drivers}
           - {target: image-dockerfile, debian: true}

@@ -5,7 +5,7 @@
 // namespaces behind a NAT router, with only containerd and no route to the cluster's pods. It then installs the chart, joins the host, lets
 // a Deployment overflow onto it, calls a Service in each direction, cuts the link, and deletes a pod that has a preStop hook.
 //
-// The demo prints the commands that a user would run, and fails unless each step has the result that it claims. It differs from a real
+// Package show has these steps, and the command in the directory kind runs them on a kind cluster. This demo differs from a real
 // installation in three ways: it imports the images instead of pulling them, a NodePort replaces the load balancer, and it starts
 // tombolo host itself, because the host has no systemd.
 //

@@ -16,8 +16,6 @@ metadata:
   labels:
     app: greeter
 spec:
-  nodeSelector:
-    kubernetes.io/hostname: worker
   containers:
     - name: web
       image: docker.io/library/busybox:1.37

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/test/command"
+	"github.com/tombolo-dev/tombolo/test/demo/show"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -63,10 +64,10 @@ func up(ctx context.Context, state, binary string) error {
 	if err != nil {
 		return errors.Join(err, fmt.Errorf("logs are in %s; 'make demo-down' removes the rest", filepath.Join(state, "logs")))
 	}
-	if err := d.show(ctx); err != nil {
+	if err := show.Run(ctx, d.setup()); err != nil {
 		return errors.Join(err, fmt.Errorf("logs are in %s; 'make demo-down' removes the rest", d.cluster.LogDir()))
 	}
-	heading(fmt.Sprintf("The demo took %.0f s", time.Since(begin).Seconds()))
+	show.Heading(fmt.Sprintf("The demo took %.0f s", time.Since(begin).Seconds()))
 	d.handOver()
 	return nil
 }

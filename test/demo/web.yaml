@@ -37,7 +37,7 @@ spec:
               echo serving
               wait
           resources:
-            requests: {cpu: 350m} # two replicas fit on the ordinary node, which has 1 CPU
+            requests: {cpu: 100m} # two replicas fit on the ordinary node, beside ballast.yaml
           readinessProbe:
             httpGet: {port: 8080}
             periodSeconds: 1

@@ -1,0 +1,69 @@
+#!/bin/bash
+# Copyright The Tombolo Authors.
+# SPDX-License-Identifier: Apache-2.0
+
+# Runs a command with a private podman, in new network, mount and PID namespaces. The network has no route to this machine, and all
+# containers are killed when the command exits.
+# Usage: isolate.sh COMMAND...
+set -euo pipefail
+
+if (($$ != 1)); then
+	TOMBOLO_KIND_PACKAGES=$("$(dirname "$0")/packages.sh")
+	export TOMBOLO_KIND_PACKAGES
+	work=$(mktemp -d -t tombolo-kind.XXXXXX)
+	podman_cgroups() { find /sys/fs/cgroup -maxdepth 2 -name libpod_parent; }
+	foreign=$(podman_cgroups)
+	clean() {
+		rm -rf "$work"
+		[[ -n $foreign ]] || podman_cgroups | xargs -I{} find {} -depth -type d -delete
+	}
+	trap clean EXIT
+	TMPDIR=$work unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
+	exit
+fi
+
+# Usage: overlay DIRECTORY LOWERDIRS
+overlay() {
+	mkdir -p "$TMPDIR/upper$1" "$TMPDIR/work$1"
+	mount -t overlay -o "lowerdir=$2,upperdir=$TMPDIR/upper$1,workdir=$TMPDIR/work$1" overlay "$1"
+}
+overlay /usr "$TOMBOLO_KIND_PACKAGES/podman/usr:/usr"
+overlay /etc "$TOMBOLO_KIND_PACKAGES/podman/etc:/etc"
+overlay /var/lib /var/lib
+mkdir -p /var/lib/containers "$TMPDIR/containers"
+mount --bind "$TMPDIR/containers" /var/lib/containers
+mount -t tmpfs tmpfs /run
+mount -t tmpfs tmpfs /dev/shm
+
+# The containers reach this namespace at 192.0.2.1. podman would replace a nameserver on 127.0.0.1 with public ones.
+ip link set lo up
+ip address add 192.0.2.1/32 dev lo
+rm -f /etc/resolv.conf
+echo 'nameserver 192.0.2.1' >/etc/resolv.conf
+
+# podman's default limits need CAP_SYS_RESOURCE, and its other defaults need systemd.
+files=$(ulimit -Hn)
+processes=$(ulimit -Hu | sed s/unlimited/-1/)
+cat >/etc/containers/containers.conf <<END
+[containers]
+default_ulimits = ["nofile=$files:$files", "nproc=$processes:$processes"]
+log_driver = "k8s-file"
+[network]
+network_backend = "netavark"
+[engine]
+cgroup_manager = "cgroupfs"
+events_logger = "file"
+runtime = "runc"
+[engine.runtimes]
+runc = ["$(command -v runc)"]
+END
+cat >/etc/containers/storage.conf <<END
+[storage]
+driver = "overlay"
+graphroot = "/var/lib/containers/storage"
+runroot = "/run/containers/storage"
+END
+
+# This shell stays PID 1, and reaps the containers' monitors.
+"$@" &
+wait $!
