@@ -46,7 +46,7 @@
 //   - pool/drain: A Node lacks the annotation tombolo.dev/defer-daemons-until.
 //   - pool/store: A slot's Lease lacks pool-revision and pool-witnessed, and a pod does not change an existing pool-revision.
 //   - upgrade/host: A host ignores the probation's bootID, and crash.log.
-//   - upgrade/node: A host reports only text as the reason of a failure. A node keeps a turn in the phase suspect, and counts it toward the
+//   - upgrade/node: A host reports only text as the reason of a failure. A node keeps a lock in the phase suspect, and counts it toward the
 //     limit until it expires.
 //
 // Up to release 0.3:
@@ -74,7 +74,7 @@
 //   - upgrade/host, upgrade/pb: A host ignores probation.json and partial-SHA256, and leaves process_id and partial unset. An interrupted
 //     transfer starts over if either end runs such a release.
 //   - upgrade/node: A node knows neither the ConfigMap nor the field until. It ignores the phases soaking, healthy and unhealthy, apart
-//     from their expiry, and would count a turn with a late expiry toward the limit.
+//     from their expiry, and would count a lock with a late expiry toward the limit.
 //
 // Up to release 0.2:
 //

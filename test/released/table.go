@@ -6,7 +6,7 @@ package released
 // A Release is a released version of Tombolo, and the commit that it was built from.
 type Release struct{ Version, Commit string }
 
-// All returns the releases, the oldest first. Each release adds a row, and updates docs/compatibility.md and docs/upgrade.md.
+// All returns the releases, the oldest first. Each release adds a row, and updates docs/compatibility.md and docs/upgrade-notes.md.
 func All() []Release {
 	return []Release{
 		{"0.1", "5b7372f15f27b7754bf1f28f9ee6340d5031d4aa"},
