@@ -31,14 +31,16 @@ func newStatusCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [NODE]",
 		Short: "Show the links, versions and pods of Tombolo nodes, or check one node",
-		Long: `Prints one row per Tombolo node, and names the pods that are not ready.
+		Long: `Prints one row per Tombolo node, and names the pods that are not ready, are outdated, or postpone an upgrade.
+It warns about chart values that do not suit the cluster, such as requests below the defaults.
 
 With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the
 host's recent log if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
 It also warns about unenforced NetworkPolicies, unreachable pod IPs, missing resource metrics, and absent or blocked DaemonSets.
 
 The command needs permission to list or get nodes, and to get nodes/proxy. A bundle also needs permission to list pods and events.
-The warnings need those too, and permission to list DaemonSets and NetworkPolicies and to get nodes.metrics.k8s.io.`,
+The warnings need those too, and permission to list DaemonSets, StatefulSets, Deployments, ControllerRevisions,
+Services, Ingresses and NetworkPolicies, and to get nodes.metrics.k8s.io.`,
 		Example: `  kubectl tombolo status -l site=berlin
   kubectl tombolo status edge-3 --bundle edge-3.tar.gz`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -86,16 +88,19 @@ func (o *statusOptions) showNodes(ctx context.Context, p *process, client kubern
 	rows := queryNodes(ctx, client, slices.DeleteFunc(list.Items, func(node v1.Node) bool {
 		return !isTombolo(&node) || p.cluster.pool != "" && node.Labels[poolstore.LabelPool] != p.cluster.pool
 	}))
+	findings := append(outdatedFindings(ctx, client), releaseFindings(ctx, client)...)
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case o.output == "json":
-		return writeJSON(p.stdout, statusList{typeMeta("NodeStatusList"), rows})
+		return writeJSON(p.stdout, statusList{typeMeta("NodeStatusList"), rows, findings})
 	case len(rows) == 0:
 		fmt.Fprintln(p.stderr, "No Tombolo nodes found")
-		return nil
+	default:
+		err = p.printRows(rows)
 	}
-	return p.printRows(rows)
+	p.printWarnings(findings)
+	return err
 }
 
 func (o *statusOptions) showNode(ctx context.Context, p *process, client kubernetes.Interface, name string) error {

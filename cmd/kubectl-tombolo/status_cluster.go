@@ -41,6 +41,7 @@ const (
 	checkCloud      clusterCheck = "cloud"
 	checkCNI        clusterCheck = "cni"
 	checkNFS        clusterCheck = "nfs"
+	checkOutdated   clusterCheck = "outdated"
 )
 
 func (c clusterCheck) ok(message string) []diagnostics.Finding {

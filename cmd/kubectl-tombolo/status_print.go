@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 )
 
 const (
@@ -37,7 +38,7 @@ func (p *process) printRows(rows []statusRow) error {
 			cells[i] = printable(cmp.Or(cell, "-"))
 		}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
-		for _, problem := range []string{row.Error, row.routeWarning(), row.podWarning(), row.nfsWarning(rows)} {
+		for _, problem := range []string{row.Error, row.routeWarning(), row.podWarning(), row.nfsWarning(rows), row.upgradeWarning()} {
 			if problem != "" && affected[problem] == nil {
 				problems = append(problems, problem)
 			}
@@ -49,6 +50,23 @@ func (p *process) printRows(rows []statusRow) error {
 		fmt.Fprintln(p.stderr, printable("Warning: "+abbreviate(affected[problem])+": "+problem))
 	}
 	return err
+}
+
+// printWarnings prints the warnings among the findings on stderr.
+func (p *process) printWarnings(findings []diagnostics.Finding) {
+	for _, f := range findings {
+		if f.Status == diagnostics.FindingWarning {
+			fmt.Fprintln(p.stderr, printable("Warning: "+f.Message+"; "+f.Remedy))
+		}
+	}
+}
+
+// upgradeWarning names the pod that postpones the host's upgrade, if there is one.
+func (r *statusRow) upgradeWarning() string {
+	if strings.HasPrefix(r.UpgradeMessage, upgrade.MessagePostponed) {
+		return r.UpgradeMessage
+	}
+	return ""
 }
 
 // abbreviate joins the first names, and counts the others.

@@ -38,6 +38,8 @@ const (
 type statusList struct {
 	metav1.TypeMeta
 	Items []statusRow `json:"items"`
+	// ClusterChecks are the findings that concern no single node.
+	ClusterChecks []diagnostics.Finding `json:"clusterChecks,omitempty"`
 }
 
 type statusRow struct {
@@ -120,6 +122,8 @@ func queryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 	d := statusDetails{TypeMeta: typeMeta("NodeStatus"), statusRow: queryNode(ctx, client, node)}
 	d.ClusterChecks = append(observeCluster(ctx, client, node, d.statusRow).findings(), webhookFindings(ctx, client, node)...)
 	d.ClusterChecks = append(d.ClusterChecks, nfsFindings(ctx, client, d.statusRow)...)
+	d.ClusterChecks = append(d.ClusterChecks, outdatedFindings(ctx, client)...)
+	d.ClusterChecks = append(d.ClusterChecks, releaseFindings(ctx, client)...)
 	if d.Error != "" {
 		d.ChecksError, d.HostLogError = d.Error, d.Error
 		return d

@@ -101,6 +101,9 @@ func forbidden(resource string) *apierrors.StatusError {
 
 func newFleetAPI() statusAPI {
 	a := statusAPI{}
+	for _, resource := range []string{"statefulsets", "deployments", "daemonsets"} {
+		a["/apis/apps/v1/"+resource] = struct{}{}
+	}
 	up := a.addNode("burst-0", v1.ConditionTrue, diagnostics.Status{
 		Link: diagnostics.LinkUp, RoundTripSeconds: 0.0423, NodeVersion: "v0.2.0", HostVersion: "v0\x1b[2J\u009b\t1", Offline: diagnostics.OfflineStandby,
 		Pods: &diagnostics.Pods{Running: 3, Total: 4}, NodeCertificateExpires: statusTime.AddDate(1, 0, 0), HostCertificateExpires: statusTime.AddDate(0, 0, 20),
@@ -203,6 +206,8 @@ skipped  networkpolicy the node does not report its network: upgrade it, or try 
 skipped  pod-ips       the node does not report its network: upgrade it, or try again if it has just started
 skipped  daemonsets    you lack the permission to list daemonsets in all namespaces
 skipped  webhooks      you lack the permission to list validatingwebhookconfigurations
+skipped  outdated      you lack the permission to list daemonsets in all namespaces
+skipped  release       you lack the permission to list daemonsets in all namespaces
 
 Host log:
 newest

@@ -6,7 +6,7 @@ package install
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
+	"slices"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -50,20 +50,25 @@ func TestFullClusterWithHelm(t *testing.T) {
 			t.FailNow()
 		}
 	}
-	step("an upgrade keeps the requests that a quota has no room to raise", func(c fullCluster) {
+	step("an upgrade keeps the requests of release 0.5, and so fits a tight quota", func(c fullCluster) {
 		c.Kubectl("create", "quota", "tight", "--hard=requests.cpu=100m")
 		c.Kubectl("wait", "quota/tight", "--for=jsonpath={.status.used}", "--timeout", framework.HelmTimeout)
-		if notes := c.helm("upgrade"); !strings.Contains(notes, "/tight has too little requests.cpu left") {
-			c.Errorf("the notes do not name the quota:\n%s", notes)
-		}
+		c.helm("upgrade")
+		status := statusTest{c.workloads, framework.KubectlPluginDir(c.T)}
+		status.awaitStatus(0, nil, `/tombolo-pool \(5m, 48Mi\) are below the defaults`)
 		c.requireSlot(second, "5m")
 		c.Kubectl("delete", "quota", "tight")
 	})
 	step("an upgrade finds room on a worker without CPU", func(c fullCluster) {
 		filler := c.fillCPU(second)
-		c.helm("upgrade")
+		c.helm("upgrade", "--set", "poolDefaults.resources.requests.cpu=100m,gateway.resources.requests.cpu=100m",
+			"--set", "failover.resources.requests.cpu=25m,identity.approver.resources.requests.cpu=25m")
 		c.requireSlot(second, "100m")
 		c.workloads.AwaitEvent(filler, "Preempted", "")
+	})
+	step("a raised request stays when the value returns to auto", func(c fullCluster) {
+		c.helm("upgrade")
+		c.requireSlot(second, "100m")
 	})
 	step("a workload with the highest priority does not preempt the slot", func(c fullCluster) {
 		c.Kubectl("create", "priorityclass", "highest", "--value=1000000000")
@@ -127,11 +132,11 @@ func startFullCluster(t *testing.T) fullCluster {
 	return c
 }
 
-// helm installs or upgrades the release, always with the same values, and returns the notes.
-func (c fullCluster) helm(command string) string {
+// helm installs or upgrades the release with its values and further flags.
+func (c fullCluster) helm(command string, flags ...string) {
 	c.Helper()
 	r := &framework.HelmRelease{T: c.T, Release: c.Release, Env: c.Env}
-	return r.Helm(command, append(r.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
+	r.Helm(command, slices.Concat(r.Args(), flags, []string{"--wait", "--timeout", framework.HelmTimeout})...)
 }
 
 // drain evicts the release's pods, and waits until all of them are ready again.

@@ -44,11 +44,14 @@ func TestPoolUpgradesInBatches(t *testing.T) {
 	nodes := readyNodes()
 
 	requireUnavailable(p, "the good upgrade", 2, func() {
-		notes := p.Helm("upgrade", append(p.Args(), "--set", "podAnnotations.release=good", "--wait", "--timeout", "6m")...)
-		if !strings.Contains(notes, "--timeout 6m") {
-			t.Errorf("the notes lack the timeout:\n%s", notes)
-		}
+		p.Helm("upgrade", append(p.Args(), "--set", "podAnnotations.release=good", "--wait", "--timeout", "6m")...)
 	})
+	status := p.Env.Cluster.KubectlCommand(t.Context(), "tombolo", "status", "--pool", name, "--output", "json")
+	status.Env = append(status.Env, "PATH="+framework.KubectlPluginDir(t))
+	out, err := status.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "--timeout 6m to wait for an upgrade or a rollback of "+p.Namespace+"/"+p.Object) {
+		t.Errorf("the status (%v) lacks the timeout:\n%s", err, out)
+	}
 
 	balanceToFirstPod(p)
 	lowerPods := func() string {

@@ -1,0 +1,146 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	v1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/platform"
+)
+
+// checkRelease is the check of the objects that the chart has rendered.
+const checkRelease clusterCheck = "release"
+
+// workloadRole is the job of a workload of the chart, as _resources.tpl names it.
+type workloadRole string
+
+const (
+	roleSlot     workloadRole = "slot"
+	roleNode     workloadRole = "node"
+	roleGateway  workloadRole = "gateway"
+	roleFailover workloadRole = "failover"
+	roleApprover workloadRole = "approver"
+)
+
+// chartWorkload is a StatefulSet, Deployment or DaemonSet of the chart.
+type chartWorkload struct {
+	metav1.Object
+	role          workloadRole
+	priorityClass string
+	container     *v1.Container
+	// hosts is the number of hosts that the workload can serve. It is 0 for the gateway and the controllers.
+	hosts int
+}
+
+// releaseView holds the objects of all releases of the chart. It needs no Helm release record, which Argo CD does not create.
+type releaseView struct {
+	server    platform.Server
+	workloads []chartWorkload
+	pools     []appsv1.StatefulSet
+	services  []v1.Service
+	ingresses []networkingv1.Ingress
+	// ciliumPolicies are the NetworkPolicies, if the cluster has a Cilium whose ipBlocks match no node.
+	ciliumPolicies []networkingv1.NetworkPolicy
+	// skipped has a finding for each request that failed.
+	skipped []diagnostics.Finding
+}
+
+// releaseFindings reports the chart values that do not suit the cluster.
+func releaseFindings(ctx context.Context, client kubernetes.Interface) []diagnostics.Finding {
+	v := &releaseView{}
+	v.observeWorkloads(ctx, client)
+	if len(v.workloads) == 0 {
+		return v.skipped
+	}
+	server, err := platform.Discover(ctx, client.Discovery())
+	if v.succeeded("discover the cluster's platform", err) {
+		v.server = server
+	}
+	v.observeNetwork(ctx, client)
+	return slices.Concat(v.skipped, v.requestFindings(), v.priorityFindings(), v.poolFindings(),
+		v.podPoolFindings(), v.balancerFindings(), v.ingressFindings(), v.ipBlockFindings())
+}
+
+// succeeded reports whether err is nil, and otherwise records the request as skipped.
+func (v *releaseView) succeeded(request string, err error) bool {
+	if err != nil {
+		v.skipped = append(v.skipped, checkRelease.skip(requestError(request, err).Error())...)
+	}
+	return err == nil
+}
+
+func (v *releaseView) observeWorkloads(ctx context.Context, client kubernetes.Interface) {
+	options := metav1.ListOptions{LabelSelector: chartObjects}
+	pools, err := client.AppsV1().StatefulSets("").List(ctx, options)
+	if v.succeeded("list statefulsets in all namespaces", err) {
+		v.pools = pools.Items
+		for i := range pools.Items {
+			v.addWorkload(&pools.Items[i], &pools.Items[i].Spec.Template.Spec)
+		}
+	}
+	deployments, err := client.AppsV1().Deployments("").List(ctx, options)
+	if v.succeeded("list deployments in all namespaces", err) {
+		for i := range deployments.Items {
+			v.addWorkload(&deployments.Items[i], &deployments.Items[i].Spec.Template.Spec)
+		}
+	}
+	gateways, err := client.AppsV1().DaemonSets("").List(ctx, options)
+	if v.succeeded("list daemonsets in all namespaces", err) {
+		for i := range gateways.Items {
+			v.addWorkload(&gateways.Items[i], &gateways.Items[i].Spec.Template.Spec)
+		}
+	}
+}
+
+// addWorkload derives the role from the container's name. It ignores injected sidecars and the autoscaler.
+func (v *releaseView) addWorkload(object metav1.Object, pod *v1.PodSpec) {
+	for i := range pod.Containers {
+		container := &pod.Containers[i]
+		w := chartWorkload{Object: object, role: workloadRole(container.Name), priorityClass: pod.PriorityClassName, container: container}
+		if _, known := chartRequests[w.role]; !known {
+			continue
+		}
+		if pool, isPool := object.(*appsv1.StatefulSet); isPool {
+			w.role, w.hosts = roleSlot, int(ptr.Deref(pool.Spec.Replicas, 1))
+		} else if w.role == roleNode {
+			w.hosts = 1
+		}
+		v.workloads = append(v.workloads, w)
+	}
+}
+
+func (v *releaseView) observeNetwork(ctx context.Context, client kubernetes.Interface) {
+	options := metav1.ListOptions{LabelSelector: chartObjects}
+	services, err := client.CoreV1().Services("").List(ctx, options)
+	if v.succeeded("list services in all namespaces", err) {
+		v.services = services.Items
+	}
+	ingresses, err := client.NetworkingV1().Ingresses("").List(ctx, options)
+	if v.succeeded("list ingresses in all namespaces", err) {
+		v.ingresses = ingresses.Items
+	}
+	if !slices.Contains(v.server.Groups, "cilium.io") || ciliumMatchesNodes(ctx, client) {
+		return
+	}
+	policies, err := client.NetworkingV1().NetworkPolicies("").List(ctx, options)
+	if v.succeeded("list networkpolicies in all namespaces", err) {
+		v.ciliumPolicies = policies.Items
+	}
+}
+
+// ciliumMatchesNodes reports whether Cilium is known to apply ipBlocks to nodes, which it does not by default.
+func ciliumMatchesNodes(ctx context.Context, client kubernetes.Interface) bool {
+	config, err := client.CoreV1().ConfigMaps(metav1.NamespaceSystem).Get(ctx, "cilium-config", metav1.GetOptions{})
+	return err == nil && strings.Contains(config.Data["policy-cidr-match-mode"], "nodes")
+}

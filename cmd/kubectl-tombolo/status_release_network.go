@@ -1,0 +1,167 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math/bits"
+	"net/netip"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/platform"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+const (
+	// defaultPodPool is the default of the chart value cluster.podPool, for which the chart sets no variable.
+	defaultPodPool = "10.251.0.0/16"
+
+	awsBalancerPrefix = "service.beta.kubernetes.io/aws-load-balancer-"
+	albPrefix         = "alb.ingress.kubernetes.io/"
+	gkeBackendConfig  = "cloud.google.com/backend-config"
+)
+
+// defaultIngressClasses are the clouds' own controllers, which are assumed to serve an Ingress without a class.
+var defaultIngressClasses = map[string]string{platform.EKS: "alb", platform.GKE: "gce"}
+
+// nodeClientPorts are the node pod's ports to which the cluster's nodes connect, with the chart value that restricts each.
+var nodeClientPorts = map[string]struct{ value, clients string }{
+	"kubelet-api": {"networkPolicy.apiServerCIDRs", "kubectl logs and exec"},
+	"peer":        {"networkPolicy.peerCIDRs", "the gateways"},
+}
+
+// podPool returns the CIDRs from which the workload's nodes claim their pod CIDRs.
+func (w *chartWorkload) podPool() []string {
+	for _, variable := range slices.Backward(w.container.Env) {
+		if variable.Name == "TOMBOLO_POD_NETWORK_POOL" {
+			return strings.Split(variable.Value, ",")
+		}
+	}
+	return []string{defaultPodPool}
+}
+
+// podPoolFindings warns about each CIDR of a pod pool that has fewer blocks than all releases have nodes and slots in it.
+func (v *releaseView) podPoolFindings() (findings []diagnostics.Finding) {
+	hosts := map[string]int{}
+	for _, w := range v.workloads {
+		for _, cidr := range w.podPool() {
+			hosts[cidr] += w.hosts
+		}
+	}
+	for _, cidr := range slices.Sorted(maps.Keys(hosts)) {
+		count := hosts[cidr]
+		pool, err := netip.ParsePrefix(cidr)
+		if err != nil || count < 1 {
+			continue // the pod pool is disabled or unused
+		}
+		block := networkpb.BlockLength(pool)
+		if needed := block - bits.Len(uint(count)-1); pool.Bits() > needed {
+			findings = append(findings, checkRelease.warn(
+				fmt.Sprintf("each of the %d nodes and slots needs a /%d of %s, so some hosts would get no pod CIDR", count, block, pool),
+				fmt.Sprintf("set the chart value cluster.podPool to a /%d or larger; see docs/pools.md#size-a-pool", needed))...)
+		}
+	}
+	return findings
+}
+
+// balancerFindings warns about the load balancers on EKS that have no explicit scheme. The chart does not change an existing one.
+func (v *releaseView) balancerFindings() (findings []diagnostics.Finding) {
+	if v.server.Platform() != platform.EKS {
+		return nil
+	}
+	for i := range v.services {
+		service := &v.services[i]
+		scheme := cmp.Or(service.Annotations[awsBalancerPrefix+"scheme"], service.Annotations[awsBalancerPrefix+"internal"])
+		if service.Spec.Type == v1.ServiceTypeLoadBalancer && scheme == "" {
+			findings = append(findings, checkRelease.warn(
+				"the load balancer of Service "+qualifiedName(service)+" may be internal, and so unreachable for hosts outside the VPC",
+				"set "+awsBalancerPrefix+"scheme to internet-facing or internal in service.annotations; a new scheme changes the address")...)
+		}
+	}
+	return findings
+}
+
+// ingressFindings warns about the pools' Ingresses that a cloud's controller serves with unsuitable defaults.
+func (v *releaseView) ingressFindings() (findings []diagnostics.Finding) {
+	for i := range v.ingresses {
+		ingress := &v.ingresses[i]
+		backend := slices.IndexFunc(v.services, func(s v1.Service) bool { return qualifiedName(&s) == qualifiedName(ingress) })
+		if backend < 0 {
+			continue
+		}
+		service := &v.services[backend]
+		class := cmp.Or(ptr.Deref(ingress.Spec.IngressClassName, ""), ingress.Annotations["kubernetes.io/ingress.class"],
+			defaultIngressClasses[v.server.Platform()])
+		if slices.Contains(strings.Split(class, "-"), "alb") || hasKeyContaining(ingress.Annotations, albPrefix) {
+			findings = append(findings, albFindings(ingress, service)...)
+		}
+		if (class == "gce" || class == "gce-internal") && !hasKeyContaining(service.Annotations, gkeBackendConfig) {
+			findings = append(findings, checkRelease.warn("GKE closes the links through Ingress "+qualifiedName(ingress)+" every 30 s",
+				"create a BackendConfig with timeoutSec: 86400, and set "+gkeBackendConfig+`: '{"default":"NAME"}' in service.annotations`)...)
+		}
+	}
+	return findings
+}
+
+func albFindings(ingress *networkingv1.Ingress, service *v1.Service) (findings []diagnostics.Finding) {
+	subject := "the ALB of Ingress " + qualifiedName(ingress)
+	if ingress.Annotations[albPrefix+"scheme"] == "" {
+		findings = checkRelease.warn(subject+" is internal by default, so hosts outside the VPC cannot reach it",
+			"set "+albPrefix+"scheme: internet-facing in ingress.annotations")
+	}
+	target := cmp.Or(service.Annotations[albPrefix+"target-type"], ingress.Annotations[albPrefix+"target-type"])
+	if target != "ip" && service.Spec.Type == v1.ServiceTypeClusterIP {
+		findings = append(findings, checkRelease.warn(subject+" cannot use a ClusterIP Service with its default target type",
+			"set "+albPrefix+"target-type: ip in ingress.annotations")...)
+	}
+	return findings
+}
+
+func hasKeyContaining(annotations map[string]string, text string) bool {
+	for key := range annotations {
+		if strings.Contains(key, text) {
+			return true
+		}
+	}
+	return false
+}
+
+// ipBlockFindings warns about the NetworkPolicy rules whose ipBlocks must match nodes, which Cilium's do not.
+func (v *releaseView) ipBlockFindings() (findings []diagnostics.Finding) {
+	for i := range v.ciliumPolicies {
+		policy := &v.ciliumPolicies[i]
+		for _, rule := range policy.Spec.Ingress {
+			hasIPBlock := slices.ContainsFunc(rule.From, func(peer networkingv1.NetworkPolicyPeer) bool { return peer.IPBlock != nil })
+			if !hasIPBlock || len(rule.Ports) == 0 || rule.Ports[0].Port == nil {
+				continue
+			}
+			if port, ok := nodeClientPorts[v.portName(policy.Namespace, rule.Ports[0].Port.IntVal)]; ok {
+				findings = append(findings, checkRelease.warn(
+					"with Cilium, an ipBlock matches no node, so NetworkPolicy "+qualifiedName(policy)+" can block "+port.clients,
+					"omit the chart value "+port.value+", or set Cilium's policyCIDRMatchMode to nodes")...)
+			}
+		}
+	}
+	return findings
+}
+
+// portName returns the name that the node pods of a namespace have for a port, or "".
+func (v *releaseView) portName(namespace string, number int32) string {
+	for _, w := range v.workloads {
+		for _, port := range w.container.Ports {
+			if w.hosts > 0 && w.GetNamespace() == namespace && port.ContainerPort == number {
+				return port.Name
+			}
+		}
+	}
+	return ""
+}
