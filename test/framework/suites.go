@@ -43,7 +43,7 @@ func Suites() []Suite {
 		{Name: "network", Parallel: 5, Artifacts: helm(releases["0.1"], releases["0.6"], kubectlPlugin, SockprobeBinary)},
 		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
 		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, releases["0.1"], releases["0.4"], releases[LastRelease])},
-		{Name: "upgrade", Parallel: 5, Artifacts: basic(append(everyRelease, NetprobeBinary, pluginImages)...)},
+		{Name: "upgrade", Parallel: 5, Artifacts: helm(append(everyRelease, kubectlPlugin, pluginImages)...)},
 		{Name: "clusters", Parallel: 2, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin, ControlPlaneImages, KubeProxyImage)},
 		{Name: "pod", Parallel: 5, Artifacts: basic()},
 	}

@@ -27,7 +27,7 @@ type HelmPool struct {
 }
 
 // InstallHelmPool installs a pool of one slot whose pods run on from, and creates a token.
-func InstallHelmPool(t *testing.T, from *framework.Node, name string) *HelmPool {
+func InstallHelmPool(t *testing.T, from *framework.Node, name string, edits ...func(*framework.HelmRelease)) *HelmPool {
 	t.Helper()
 	env := from.Env
 	from.ImportImage(t, framework.TomboloImage)
@@ -35,6 +35,9 @@ func InstallHelmPool(t *testing.T, from *framework.Node, name string) *HelmPool 
   - {name: %s, size: 1, releaseAfter: 30s, providerIDPrefix: "metal://", labels: {example.com/%s: "true"}, service: {type: ClusterIP}}
 `, name, name))
 	r.Set = []string{"identity.approver.enabled=true"}
+	for _, edit := range edits {
+		edit(r)
+	}
 	p := &HelmPool{HelmRelease: r, Endpoint: env.NewEndpoint(t, name), Object: r.Name + "-tombolo-" + name}
 	p.StopBalancer = r.StartBalancer(p.Endpoint)
 	r.Helm("install", append(r.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
