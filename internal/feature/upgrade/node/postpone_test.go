@@ -60,3 +60,22 @@ func TestPostponementLastsOneDayFromTheRolloutDespiteRestarts(t *testing.T) {
 		f.want(upgrade.Current)
 	})
 }
+
+func TestProtectedPodPostponesTheUpgradeAfterAFailedOne(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleet(t, 1, 1)
+		m := f.members[0]
+		m.reverts = true
+		m.setProtectedPod(protectedPod, true)
+		f.run(time.Minute)
+		m.setProtectedPod(nil, true)
+		f.run(time.Minute)
+		f.want(upgrade.Failed)
+
+		time.Sleep(2 * maxPostponement)
+		m.start("v3")
+		m.setProtectedPod(protectedPod, true)
+		f.run(time.Minute)
+		m.wantMessage("ci/build")
+	})
+}

@@ -148,7 +148,8 @@ func (u *upgrader) step(ctx context.Context) {
 	case send:
 		s = u.start(ctx, node)
 	}
-	if s.state == upgrade.Current || s.state == upgrade.Held {
+	// A postponement belongs to one attempt, so a job that runs during a later attempt gets its own.
+	if u.delivered || s.state == upgrade.Current || s.state == upgrade.Held || s.state == upgrade.Failed {
 		u.postponed = &postponement{}
 	}
 	if ctx.Err() == nil {
