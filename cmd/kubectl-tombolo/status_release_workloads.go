@@ -61,8 +61,11 @@ func (v *releaseView) requestFindings() (findings []diagnostics.Finding) {
 	for _, role := range slices.Sorted(maps.Keys(low)) {
 		want := chartRequests[role]
 		message := "the requests of " + abbreviate(low[role]) + " are below the defaults, so a busy node slows these pods"
-		remedy := fmt.Sprintf("if the cluster has room, set the chart value %s.requests to {cpu: %s, memory: %s}",
+		remedy := fmt.Sprintf("if the cluster has room, set the chart value %s.requests to {cpu: %s, memory: %s}, and no lower limits",
 			want.value, want.cpu, want.memory)
+		if role == roleSlot || role == roleNode {
+			remedy += "; the resources of an entry in pools or nodes override that value"
+		}
 		findings = append(findings, checkRelease.warn(message, remedy)...)
 	}
 	return findings

@@ -71,8 +71,8 @@ type label struct{ key, value string }
 type groups struct {
 	namespaces map[string]labels.Set
 	byTerms    map[string]*group
-	// pods indexes each pod under all its labels. anchored indexes each selector group under a set of labels of which every matching pod has
-	// exactly one, so that a new pod is compared with few groups.
+	// pods maps a label to the pods that have it. anchored maps a label to the groups that may select such a pod, so that a new pod is
+	// compared with few groups. A group is listed under each value of one requirement: for "app in (a, b)", under app=a and app=b.
 	pods     map[label][]*pod
 	anchored map[label][]*group
 }

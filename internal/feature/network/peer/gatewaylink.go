@@ -20,8 +20,8 @@ const (
 	// restartGrace is how long into an outage new flows wait for a gateway that is known to exist. They wait because a NetworkPolicy may
 	// deny the fallback, in which the node dials the destination from its own IP.
 	restartGrace = 30 * time.Second
-	// dnsGrace is how long into an outage DNS flows wait for a gateway. It is short because all other traffic depends on DNS, and DNS
-	// servers usually admit every pod.
+	// dnsGrace is how long into a gateway's outage DNS flows wait, before the node dials the server from its own IP. It is short because
+	// all other traffic depends on DNS, and NetworkPolicies rarely restrict a DNS server's clients.
 	dnsGrace = time.Second
 	// holdTimeout is how long a single flow waits for a gateway before it is dropped. The client's retransmission then starts a new flow,
 	// which may get another Service endpoint.
