@@ -66,3 +66,10 @@ func (u *upgrader) postpone(now time.Time) (status, bool) {
 		upgrade.MessagePostponed, pod.Namespace, pod.Name, deadline.Format(time.RFC3339))
 	return status{upgrade.Waiting, message}, now.Before(deadline)
 }
+
+// endPostponement clears the postponement once its upgrade attempt is over, so that a job during a later attempt gets its own.
+func (u *upgrader) endPostponement(state upgrade.State) {
+	if u.delivered || state == upgrade.Current || state == upgrade.Held || state == upgrade.Failed {
+		u.postponed = &postponement{}
+	}
+}

@@ -148,10 +148,7 @@ func (u *upgrader) step(ctx context.Context) {
 	case send:
 		s = u.start(ctx, node)
 	}
-	// A postponement belongs to one attempt, so a job that runs during a later attempt gets its own.
-	if u.delivered || s.state == upgrade.Current || s.state == upgrade.Held || s.state == upgrade.Failed {
-		u.postponed = &postponement{}
-	}
+	u.endPostponement(s.state)
 	if ctx.Err() == nil {
 		u.publish(ctx, node, s)
 	}
