@@ -5,6 +5,7 @@ package kubeletapi
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -233,6 +234,14 @@ type resumableConn interface {
 	RoundTrip(context.Context)
 }
 
+// withoutTLS returns the connection that carries conn if the runtime's streaming server uses TLS, and otherwise conn.
+func withoutTLS(conn net.Conn) net.Conn {
+	if secure, ok := conn.(*tls.Conn); ok {
+		return secure.NetConn()
+	}
+	return conn
+}
+
 // awaitQuiet returns true once the backend's output has been idle for pingQuiet, or false if ctx is canceled. During an outage of the
 // link, the output only seems idle: the command may have exited, with its last output still in the runtime's socket.
 func (p *pipe) awaitQuiet(ctx context.Context) bool {
@@ -241,7 +250,7 @@ func (p *pipe) awaitQuiet(ctx context.Context) bool {
 			backoff.Sleep(ctx, p.clock, left)
 			continue
 		}
-		if conn, ok := p.backend.(resumableConn); ok {
+		if conn, ok := withoutTLS(p.backend).(resumableConn); ok {
 			began := p.clock.Now()
 			conn.RoundTrip(ctx)
 			backoff.Sleep(ctx, p.clock, min(p.clock.Since(began), pingQuiet)) // the response can overtake the delayed output
