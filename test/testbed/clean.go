@@ -15,7 +15,6 @@ import (
 	"strings"
 	"sync"
 	"syscall"
-	"time"
 )
 
 // tempPrefix is the name prefix of state directories in the temporary directory.
@@ -43,9 +42,6 @@ func Clean(ctx context.Context, stateDir string, log io.Writer) error {
 	return nil
 }
 
-// startTime is how long a testbed may have no etcd yet.
-const startTime = time.Minute
-
 // CleanAbandoned removes every abandoned testbed, and logs each removal.
 func CleanAbandoned(ctx context.Context, log io.Writer) error {
 	dirs, err := Abandoned()
@@ -60,34 +56,39 @@ func CleanAbandoned(ctx context.Context, log io.Writer) error {
 	return errors.Join(append(failed, CleanOrphans(ctx, log))...)
 }
 
-// Abandoned returns the state directories of unused testbeds in the temporary directory. A testbed is in use while its etcd runs: etcd
-// starts first, stops last, and exits with the process that started it.
+// Abandoned returns the state directories of unused testbeds in the temporary directory.
 func Abandoned() ([]string, error) {
-	matches, err := filepath.Glob(filepath.Join(os.TempDir(), tempPrefix+"*", stateFile))
+	stores, err := temporaryStores()
 	if err != nil {
-		return nil, fmt.Errorf("looking for abandoned testbeds: %w", err)
+		return nil, err
 	}
 	var abandoned []string
-	for _, m := range matches {
-		st, err := openStore(filepath.Dir(m))
-		if err != nil {
-			continue // another user's, or removed meanwhile
-		}
-		info, err := os.Stat(m)
-		if err != nil {
-			continue
-		}
-		etcd := slices.IndexFunc(st.get().Processes, func(p recorded) bool { return p.Name == "etcd" })
-		begins := etcd < 0 && time.Since(info.ModTime()) < startTime
-		if !begins && (etcd < 0 || !st.get().Processes[etcd].alive()) {
-			abandoned = append(abandoned, filepath.Dir(m))
+	for _, st := range stores {
+		if !st.get().inUse() {
+			abandoned = append(abandoned, st.dir)
 		}
 	}
 	return abandoned, nil
 }
 
-// CleanOrphans removes the remains of testbeds that have hosts but neither a running etcd nor a state directory that [Abandoned] would
-// find.
+// temporaryStores opens the state of this user's testbeds in the temporary directory.
+func temporaryStores() ([]*store, error) {
+	matches, err := filepath.Glob(filepath.Join(os.TempDir(), tempPrefix+"*", stateFile))
+	if err != nil {
+		return nil, fmt.Errorf("listing testbeds: %w", err)
+	}
+	var stores []*store
+	for _, m := range matches {
+		st, err := openStore(filepath.Dir(m))
+		if err != nil {
+			continue // another user's, or removed meanwhile
+		}
+		stores = append(stores, st)
+	}
+	return stores, nil
+}
+
+// CleanOrphans removes the remains of testbeds that have hosts, but neither a running etcd nor a state directory that is in use.
 func CleanOrphans(ctx context.Context, log io.Writer) error {
 	all, err := hierarchies()
 	if err != nil {
@@ -103,13 +104,22 @@ func CleanOrphans(ctx context.Context, log io.Writer) error {
 			ids[strings.TrimPrefix(filepath.Base(g), runCgroup(""))] = true
 		}
 	}
+	stores, err := temporaryStores()
+	if err != nil {
+		return err
+	}
+	for _, st := range stores {
+		if s := st.get(); s.inUse() {
+			delete(ids, s.ID)
+		}
+	}
 	var failed []error
 	for _, id := range slices.Sorted(maps.Keys(ids)) {
 		processes, err := markedProcesses(id)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(processes, func(p recorded) bool { return p.Name == "etcd" && p.alive() }) {
+		if slices.ContainsFunc(processes, isRunningEtcd) {
 			continue
 		}
 		fmt.Fprintf(log, "cleaning testbed %s\n", id)

@@ -369,7 +369,7 @@ func testKilled(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	gone := func() bool {
-		return !slices.ContainsFunc(c.store.get().Processes, func(p recorded) bool { return p.Name == "etcd" && p.alive() })
+		return !slices.ContainsFunc(c.store.get().Processes, isRunningEtcd)
 	}
 	if err := poll(ctx, gone); err != nil {
 		t.Error("etcd outlived the process that started it")

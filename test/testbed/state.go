@@ -26,6 +26,8 @@ const stateFile = "testbed.json"
 type state struct {
 	// ID marks everything that the testbed creates.
 	ID string `json:"id"`
+	// Owner is the process that created the testbed.
+	Owner recorded `json:"owner,omitzero"`
 	// Block is the address block; zero until it was chosen.
 	Block netip.Prefix `json:"block,omitzero"`
 	// Server is the URL of the API server; empty until its port was chosen.
@@ -35,6 +37,14 @@ type state struct {
 	Hosts     []hostState `json:"hosts,omitempty"`
 	Processes []recorded  `json:"processes,omitempty"`
 }
+
+// inUse reports whether the testbed's owner or its etcd is running. A detached testbed outlives its owner, and the etcd of a kubeadm
+// cluster is a pod, which is not recorded.
+func (s state) inUse() bool {
+	return s.Owner.alive() || slices.ContainsFunc(s.Processes, isRunningEtcd)
+}
+
+func isRunningEtcd(p recorded) bool { return p.Name == "etcd" && p.alive() }
 
 type hostState struct {
 	Name  string `json:"name"`

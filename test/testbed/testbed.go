@@ -92,7 +92,11 @@ func Start(ctx context.Context, opts Options) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	st, err := createStore(dir, state{ID: newID(), Bin: bin})
+	owner, err := record("owner", os.Getpid())
+	if err != nil {
+		return nil, err
+	}
+	st, err := createStore(dir, state{ID: newID(), Owner: owner, Bin: bin})
 	if err != nil {
 		return nil, err
 	}
