@@ -103,14 +103,13 @@ func (id *Identity) tlsConfig() *tls.Config {
 type conn struct {
 	*tls.Conn
 	reader *bufio.Reader
-	// stop prevents the connection from being closed when its context is done.
-	stop func() bool
 }
 
 // newConn wraps a connection that is closed when ctx is done.
 func newConn(ctx context.Context, c *tls.Conn) *conn {
 	// Cancellation closes the underlying socket, because tls.Conn.Close could block on sending its close_notify alert.
-	return &conn{c, networkpb.NewReader(c), context.AfterFunc(ctx, func() { c.NetConn().Close() })}
+	context.AfterFunc(ctx, func() { c.NetConn().Close() })
+	return &conn{Conn: c, reader: networkpb.NewReader(c)}
 }
 
 // key returns the fingerprint of the key that the peer proved in the handshake.
