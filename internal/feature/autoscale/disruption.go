@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
@@ -136,7 +137,7 @@ func (r *disruptions) evictionBlocker(pod *v1.Pod) string {
 	switch annotation := protection.Annotation(pod, r.now); {
 	case annotation != "":
 		return "has the annotation " + annotation
-	case !isWorkload(pod):
+	case !drain.IsWorkload(pod):
 	case r.inRollout(r.controllers[groupOf(pod)]):
 		return "is part of a rollout"
 	case owner != nil && owner.Kind == "Job":

@@ -9,6 +9,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
@@ -74,7 +75,7 @@ func (m member) readiness() v1.NodeCondition {
 // evictedBy reports whether every workload on the node has been deleted, with a grace period that had expired at t.
 func (m member) evictedBy(t time.Time) bool {
 	return !slices.ContainsFunc(m.pods, func(pod *v1.Pod) bool {
-		return isWorkload(pod) && (pod.DeletionTimestamp == nil || pod.DeletionTimestamp.After(t))
+		return drain.IsWorkload(pod) && (pod.DeletionTimestamp == nil || pod.DeletionTimestamp.After(t))
 	})
 }
 

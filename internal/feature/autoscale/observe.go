@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
@@ -150,7 +151,7 @@ func (s *scaler) observeCluster(o *observation, owners map[string]string) {
 	for _, pod := range o.cluster.pods {
 		if node := pod.Spec.NodeName; nodes[node] != nil || owners[node] != "" {
 			pods[node] = append(pods[node], pod)
-			o.podsOnUnclaimedNode = o.podsOnUnclaimedNode || owners[node] == "" && isWorkload(pod) && pod.DeletionTimestamp == nil
+			o.podsOnUnclaimedNode = o.podsOnUnclaimedNode || owners[node] == "" && drain.IsWorkload(pod) && pod.DeletionTimestamp == nil
 		}
 	}
 	for name, view := range o.members {

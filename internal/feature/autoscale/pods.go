@@ -16,9 +16,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 )
 
-// isWorkload reports whether a pod needs its node: it is unfinished, and neither a DaemonSet pod nor a static pod.
-func isWorkload(pod *v1.Pod) bool { return !drain.Stays(pod) && !drain.IsTerminal(pod) }
-
 // DefaultPriorityCutoff is cluster-autoscaler's default for Policy.PriorityCutoff.
 const DefaultPriorityCutoff = -10
 
@@ -28,11 +25,11 @@ func (p Policy) belowCutoff(pod *v1.Pod) bool {
 
 // expendable reports whether a workload does not prevent scale-down: its priority is below the cutoff, and no annotation protects it.
 func (p Policy) expendable(pod *v1.Pod, now time.Time) bool {
-	return isWorkload(pod) && p.belowCutoff(pod) && protection.Annotation(pod, now) == ""
+	return drain.IsWorkload(pod) && p.belowCutoff(pod) && protection.Annotation(pod, now) == ""
 }
 
 func (p Policy) keepsMachine(pod *v1.Pod, now time.Time) bool {
-	return isWorkload(pod) && !p.expendable(pod, now)
+	return drain.IsWorkload(pod) && !p.expendable(pod, now)
 }
 
 // withWorkloads returns a copy of members in which each machine's field workloads lists the pods that prevent its scale-down.
@@ -47,7 +44,7 @@ func (p Policy) withWorkloads(members map[string]member, now time.Time) map[stri
 
 // nonExpendablePods returns the node's pods, except the unprotected workloads below the priority cutoff.
 func (m member) nonExpendablePods() []*v1.Pod {
-	return append(slices.DeleteFunc(slices.Clone(m.pods), isWorkload), m.workloads...)
+	return append(slices.DeleteFunc(slices.Clone(m.pods), drain.IsWorkload), m.workloads...)
 }
 
 func isTerminating(pod *v1.Pod) bool { return pod.DeletionTimestamp != nil }
@@ -65,7 +62,7 @@ func scheduledAt(pod *v1.Pod) time.Time {
 // isPending reports whether a pod waits for a new node. A pod with a nominated node waits for a preemption instead.
 func isPending(pod *v1.Pod) bool {
 	return pod.Spec.NodeName == "" && pod.DeletionTimestamp == nil && len(pod.Spec.SchedulingGates) == 0 && pod.Status.NominatedNodeName == "" &&
-		isWorkload(pod) && slices.ContainsFunc(pod.Status.Conditions, isUnschedulable)
+		drain.IsWorkload(pod) && slices.ContainsFunc(pod.Status.Conditions, isUnschedulable)
 }
 
 func isUnschedulable(c v1.PodCondition) bool {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 )
 
 const (
@@ -140,14 +141,14 @@ func (t templateLearner) sample(view member) Template {
 func isTypical(taint v1.Taint, pods []*v1.Pod) bool {
 	transient := slices.ContainsFunc(transientTaints, func(prefix string) bool { return strings.HasPrefix(taint.Key, prefix) })
 	return !transient && taint.Effect != v1.TaintEffectPreferNoSchedule && !slices.ContainsFunc(pods, func(pod *v1.Pod) bool {
-		return isWorkload(pod) && !corev1helpers.TolerationsTolerateTaint(klog.Logger{}, pod.Spec.Tolerations, &taint, true)
+		return drain.IsWorkload(pod) && !corev1helpers.TolerationsTolerateTaint(klog.Logger{}, pod.Spec.Tolerations, &taint, true)
 	})
 }
 
 // unforeseenRequests returns what a pod takes on every node beyond the DaemonSets' templates: all requests of a static pod or of
 // another controller's agent, and what a webhook has added to a DaemonSet's pod.
 func unforeseenRequests(pod *v1.Pod, daemons []*v1.Pod) v1.ResourceList {
-	if isWorkload(pod) || pod.DeletionTimestamp != nil {
+	if drain.IsWorkload(pod) || pod.DeletionTimestamp != nil {
 		return nil
 	}
 	if owner := metav1.GetControllerOfNoCopy(pod); owner == nil || owner.Kind != "DaemonSet" {

@@ -28,7 +28,7 @@ func Annotation(pod *v1.Pod, now time.Time) string {
 			return key
 		}
 	}
-	if safe := pod.Annotations[SafeToEvict]; isWorkload(pod) && (safe == "false" || safe == "on-completion") {
+	if safe := pod.Annotations[SafeToEvict]; drain.IsWorkload(pod) && (safe == "false" || safe == "on-completion") {
 		return SafeToEvict + "=" + safe
 	}
 	return ""
@@ -37,11 +37,9 @@ func Annotation(pod *v1.Pod, now time.Time) string {
 // FirstPod returns the unfinished, protected pod with the lowest UID, or nil. It ignores the pods of DaemonSets, which never finish.
 func FirstPod(pods []*v1.Pod, now time.Time) (first *v1.Pod) {
 	for _, pod := range pods {
-		if isWorkload(pod) && Annotation(pod, now) != "" && (first == nil || pod.UID < first.UID) {
+		if drain.IsWorkload(pod) && Annotation(pod, now) != "" && (first == nil || pod.UID < first.UID) {
 			first = pod
 		}
 	}
 	return first
 }
-
-func isWorkload(pod *v1.Pod) bool { return !drain.Stays(pod) && !drain.IsTerminal(pod) }

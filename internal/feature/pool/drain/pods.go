@@ -15,6 +15,9 @@ func IsTerminal(pod *v1.Pod) bool {
 	return pod.Status.Phase == v1.PodSucceeded || pod.Status.Phase == v1.PodFailed
 }
 
+// IsWorkload reports whether a pod needs its node: it is unfinished, and neither a DaemonSet pod nor a static pod.
+func IsWorkload(pod *v1.Pod) bool { return !Stays(pod) && !IsTerminal(pod) }
+
 // annotationDaemon marks the per-node pod of a controller other than a DaemonSet.
 const annotationDaemon = "cluster-autoscaler.kubernetes.io/daemonset-pod"
 
