@@ -20,6 +20,8 @@
 //   - diagnostics: A node's status lacks NFSClientID and Pods.NotReady.
 //   - hostd/status: A host process reports neither its addresses nor the pods' problems.
 //   - network/host: A host's offline engine applies the checkpoint's pod prefixes, which may be an hour old, also if the host has newer ones.
+//   - network/router: A host's nftables table lacks the chain pod-clients. A newer host replaces that table, unless the owner's CNI
+//     provides the pod network.
 //   - nfs/pb: A host lacks Inspect.
 //   - offline/host: A host saves its state every minute, and ignores the field margin and the file .heartbeat.
 //   - pool/announce, pool/host: A host lacks SetNodePorts, and drops nodePorts from link/endpoints.json.

@@ -234,6 +234,24 @@ func TestUpgradeEndsAHostPortAtAnotherMachinesAddress(t *testing.T) {
 	m.expect(nil, "192.168.5.1:8080", "a ")
 }
 
+// removePodClientsChain makes the host's table like that of a release without this chain. It is formatted with the pod CIDR.
+const removePodClientsChain = `handle=$(nft --handle list chain inet tombolo postrouting | sed -n 's/.*jump pod-clients # handle //p')
+	nft replace rule inet tombolo postrouting handle $handle oifname tombolo0 ip saddr %s ct status dnat snat ip to 169.254.84.2
+	nft 'flush chain inet tombolo pod-clients; delete chain inet tombolo pod-clients'`
+
+func TestUpgradedHostKeepsItsSourceAddressAtAHostPort(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m, _, _ := newStockHost(t, "")
+	host := router.HostAddress(netip.MustParsePrefix(podCIDRs[0])).String()
+	m.shell(nil, fmt.Sprintf(removePodClientsChain, podCIDRs[0]))
+	m.expect(nil, host+":8080", "a 169.254.84.2")
+
+	m.repairHost()
+	m.expect(nil, host+":8080", "a "+host)
+}
+
 // sinkRules send all traffic into a VPN that delivers nothing. The first set is wg-quick's, which has no priorities.
 var sinkRules = []string{
 	"$ip rule add not fwmark 51820 table 51820; $ip rule add table main suppress_prefixlength 0",

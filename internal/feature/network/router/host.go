@@ -75,10 +75,11 @@ func (r *Router) hostIsSetUp() bool {
 			return false
 		}
 	}
-	if r.config.Bridge == "" && !hasChain(hostTable, onlyLocalChain) {
-		return false
+	chains := []string{clampChain, vxlanChain}
+	if r.config.Bridge == "" {
+		chains = append(chains, onlyLocalChain, podClientsChain)
 	}
-	return hasChain(hostTable, clampChain) && hasChain(hostTable, vxlanChain)
+	return !slices.ContainsFunc(chains, func(name string) bool { return !hasChain(hostTable, name) })
 }
 
 // setUpHost connects the router to the host. It is idempotent, and writes the nftables table last.

@@ -14,10 +14,11 @@ import (
 
 const (
 	// hostTable is Tombolo's nftables table in the host's namespace.
-	hostTable      = "tombolo"
-	clampChain     = "mss"
-	vxlanChain     = "pod-vxlan"
-	onlyLocalChain = "only-local"
+	hostTable       = "tombolo"
+	clampChain      = "mss"
+	vxlanChain      = "pod-vxlan"
+	onlyLocalChain  = "only-local"
+	podClientsChain = "pod-clients"
 )
 
 var (
@@ -36,7 +37,8 @@ type HostPort struct {
 	ContainerPort uint16     `json:"containerPort"`
 }
 
-// writeHostTable replaces the host's table, using the records of all pods. The caller holds the lock.
+// writeHostTable replaces the host's table, using the records of all pods. The caller holds the lock. An upgraded host keeps its
+// table unless hostIsSetUp finds a chain missing, so a changed rule needs a new chain.
 func writeHostTable(c Config) error {
 	pods, err := readPods()
 	if err != nil {
@@ -76,9 +78,9 @@ func writeHostTable(c Config) error {
 			return
 		}
 		snat.add(toRouter(), sourceIn(localhost), masquerade())
+		podClients := addPodClientsChain(conn, table, c.PodCIDRs)
+		snat.add(toRouter(), isDNAT(), podClients)
 		for _, cidr := range c.PodCIDRs {
-			// A pod that connects to a hostPort gets the uplink's address. Masquerading could pick the one that probes come from.
-			snat.add(toRouter(), sourceIn(cidr), not(sourceIn(Single(HostAddress(cidr)))), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
 			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
 		}
 		onlyLocal := addOnlyLocalChain(conn, table, local)
@@ -91,6 +93,16 @@ func writeHostTable(c Config) error {
 			addHostPorts(c, pods, local)
 		}
 	})
+}
+
+// addPodClientsChain returns a statement that gives the uplink's address to a pod that connects to a hostPort. Masquerading could pick
+// the address that probes come from.
+func addPodClientsChain(conn *nftables.Conn, table *nftables.Table, podCIDRs []netip.Prefix) term {
+	c := chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: podClientsChain})}
+	for _, cidr := range podCIDRs {
+		c.add(sourceIn(cidr), not(sourceIn(Single(HostAddress(cidr)))), snatTo(familyOf(cidr.Addr()).host.Addr()))
+	}
+	return term{&expr.Verdict{Kind: expr.VerdictJump, Chain: c.chain.Name}}
 }
 
 // addOnlyLocalChain returns a statement that accepts the packets for other machines. Without it, a pod could take the link or the host's
