@@ -20,8 +20,7 @@
 //   - diagnostics: A node's status lacks NFSClientID and Pods.NotReady.
 //   - hostd/status: A host process reports neither its addresses nor the pods' problems.
 //   - network/host: A host's offline engine applies the checkpoint's pod prefixes, which may be an hour old, also if the host has newer ones.
-//   - network/router: A host's nftables table lacks the chain pod-clients. A newer host replaces that table, unless the owner's CNI
-//     provides the pod network.
+//   - network/router: A host's nftables table lacks a revision chain. A newer host replaces that table.
 //   - nfs/pb: A host lacks Inspect.
 //   - offline/host: A host saves its state every minute, and ignores the field margin and the file .heartbeat.
 //   - pool/announce, pool/host: A host lacks SetNodePorts, and drops nodePorts from link/endpoints.json.
@@ -31,8 +30,6 @@
 // Up to release 0.5:
 //
 //   - cmd/kubectl-tombolo: The chart does not set tombolo.dev/platform on a pool's Secret.
-//   - network/router: A host's nftables table lacks the chain only-local. A newer host replaces that table, unless the owner's CNI
-//     provides the pod network.
 //   - pool/store: The chart does not set tombolo.dev/pool-join-flags on a pool's Secret.
 //
 // Up to release 0.4:

@@ -557,6 +557,7 @@ func TestSiteDropsVXLANPacketsOfPods(t *testing.T) {
 	rules.FlushChain(chain)
 	rules.DelChain(chain)
 	must(t, rules.Flush())
+	s.shell(nil, removeRevisionChain)
 	s.siteCIDR = netip.MustParsePrefix("192.168.5.0/30")
 	s.start()
 	s.send()

@@ -198,6 +198,7 @@ func TestMSSIsClampedToTheRoute(t *testing.T) {
 	echo(b, 81)
 	// The table of a release that did not clamp is replaced.
 	m.shell(nil, "nft delete chain inet tombolo mss || true")
+	m.shell(nil, removeRevisionChain)
 	m.repairHost()
 	for address, client := range map[string]*pod{"192.168.6.2:81": a, "[fd00:6::2]:81": a, "192.168.6.1:8081": vpn, "[fd00:6::1]:8081": vpn} {
 		conn, err := client.dial("tcp", address)
@@ -209,6 +210,9 @@ func TestMSSIsClampedToTheRoute(t *testing.T) {
 		conn.Close()
 	}
 }
+
+// removeRevisionChain removes the chain that the host's table lacks in releases up to 0.6.
+const removeRevisionChain = `nft delete chain inet tombolo $(nft list table inet tombolo | grep -o 'revision-[0-9]*')`
 
 // removeOnlyLocalChain makes the host's table like that of a release without this chain.
 const removeOnlyLocalChain = `for chain in prerouting output; do
@@ -227,6 +231,7 @@ func TestUpgradeEndsAHostPortAtAnotherMachinesAddress(t *testing.T) {
 		{"HostPort": 80, "ContainerPort": 80, "Protocol": "udp", "HostIP": "192.168.5.2"}]}`)
 	m.serve(b, b.ips[0], "b")
 	m.shell(nil, removeOnlyLocalChain)
+	m.shell(nil, removeRevisionChain)
 	m.expect(nil, "192.168.5.2:80", "b ")
 
 	m.repairHost()
@@ -234,10 +239,8 @@ func TestUpgradeEndsAHostPortAtAnotherMachinesAddress(t *testing.T) {
 	m.expect(nil, "192.168.5.1:8080", "a ")
 }
 
-// removePodClientsChain makes the host's table like that of a release without this chain. It is formatted with the pod CIDR.
-const removePodClientsChain = `handle=$(nft --handle list chain inet tombolo postrouting | sed -n 's/.*jump pod-clients # handle //p')
-	nft replace rule inet tombolo postrouting handle $handle oifname tombolo0 ip saddr %s ct status dnat snat ip to 169.254.84.2
-	nft 'flush chain inet tombolo pod-clients; delete chain inet tombolo pod-clients'`
+// insertOldSNATRule adds the hostPort SNAT rule of release 0.6, which also matches the host's address. It is formatted with the pod CIDR.
+const insertOldSNATRule = `nft insert rule inet tombolo postrouting oifname tombolo0 ip saddr %s ct status dnat snat ip to 169.254.84.2`
 
 func TestUpgradedHostKeepsItsSourceAddressAtAHostPort(t *testing.T) {
 	if !isolate(t) {
@@ -245,7 +248,8 @@ func TestUpgradedHostKeepsItsSourceAddressAtAHostPort(t *testing.T) {
 	}
 	m, _, _ := newStockHost(t, "")
 	host := router.HostAddress(netip.MustParsePrefix(podCIDRs[0])).String()
-	m.shell(nil, fmt.Sprintf(removePodClientsChain, podCIDRs[0]))
+	m.shell(nil, fmt.Sprintf(insertOldSNATRule, podCIDRs[0]))
+	m.shell(nil, removeRevisionChain)
 	m.expect(nil, host+":8080", "a 169.254.84.2")
 
 	m.repairHost()

@@ -185,12 +185,7 @@ func (rule *FilterRule) acceptance(c chain, name string) term {
 	if len(exceptions) == 0 {
 		return verdict(expr.VerdictAccept)
 	}
-	own := chain{c.conn, c.conn.AddChain(&nftables.Chain{Table: c.chain.Table, Name: name})}
-	for _, exception := range exceptions {
-		own.add(exception, verdict(expr.VerdictReturn))
-	}
-	own.add(verdict(expr.VerdictAccept))
-	return term{&expr.Verdict{Kind: expr.VerdictJump, Chain: name}}
+	return addAcceptChain(c.conn, c.chain.Table, name, exceptions)
 }
 
 // includes reports whether there are addresses of the IP family.

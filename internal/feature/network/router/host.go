@@ -58,7 +58,7 @@ func (r *Router) uplinkRoutes() (subnets, pods []netlink.Route) {
 }
 
 // hostIsSetUp checks the parts that other software removes: "nft flush ruleset" deletes the table, and network managers delete
-// foreign addresses and routes. It is false for the table of an older release, which lacks a chain.
+// foreign addresses and routes. It is also false for a table of another revision, which an older CNI plugin can write at any time.
 func (r *Router) hostIsSetUp() bool {
 	link, err := netlink.LinkByName(hostUplink)
 	if err != nil || link.Attrs().Flags&net.FlagUp == 0 {
@@ -75,11 +75,7 @@ func (r *Router) hostIsSetUp() bool {
 			return false
 		}
 	}
-	chains := []string{clampChain, vxlanChain}
-	if r.config.Bridge == "" {
-		chains = append(chains, onlyLocalChain, podClientsChain)
-	}
-	return !slices.ContainsFunc(chains, func(name string) bool { return !hasChain(hostTable, name) })
+	return hasChain(hostTable, revisionChain)
 }
 
 // setUpHost connects the router to the host. It is idempotent, and writes the nftables table last.

@@ -14,11 +14,14 @@ import (
 
 const (
 	// hostTable is Tombolo's nftables table in the host's namespace.
-	hostTable       = "tombolo"
-	clampChain      = "mss"
-	vxlanChain      = "pod-vxlan"
-	onlyLocalChain  = "only-local"
-	podClientsChain = "pod-clients"
+	hostTable = "tombolo"
+	// revisionChain is an empty chain that identifies the rules of writeHostTable. Its number must increase whenever they change, or an
+	// upgraded host keeps its old table.
+	revisionChain = "revision-1"
+	// After a rollback, release 0.6 replaces a table that lacks one of these chains.
+	clampChain     = "mss"
+	vxlanChain     = "pod-vxlan"
+	onlyLocalChain = "only-local"
 )
 
 var (
@@ -37,8 +40,7 @@ type HostPort struct {
 	ContainerPort uint16     `json:"containerPort"`
 }
 
-// writeHostTable replaces the host's table, using the records of all pods. The caller holds the lock. An upgraded host keeps its
-// table unless hostIsSetUp finds a chain missing, so a changed rule needs a new chain.
+// writeHostTable replaces the host's table, using the records of all pods. The caller holds the lock.
 func writeHostTable(c Config) error {
 	pods, err := readPods()
 	if err != nil {
@@ -54,6 +56,7 @@ func writeHostTable(c Config) error {
 	return applyRules(func(conn *nftables.Conn) {
 		deleteTable(conn, hostTable)
 		table := conn.AddTable(inetTable(hostTable))
+		conn.AddChain(&nftables.Chain{Table: table, Name: revisionChain})
 		// route_localnet must not expose the host's loopback services to pods.
 		addChain(conn, table, "protect", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
 			add(inputIs(hostUplink), destinationIn(localhost), verdict(expr.VerdictDrop))
@@ -78,12 +81,14 @@ func writeHostTable(c Config) error {
 			return
 		}
 		snat.add(toRouter(), sourceIn(localhost), masquerade())
-		podClients := addPodClientsChain(conn, table, c.PodCIDRs)
-		snat.add(toRouter(), isDNAT(), podClients)
 		for _, cidr := range c.PodCIDRs {
+			// A pod that connects to a hostPort gets the uplink's address. Masquerading could pick the one that probes come from.
+			snat.add(toRouter(), sourceIn(cidr), not(sourceIn(Single(HostAddress(cidr)))), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
 			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
 		}
-		onlyLocal := addOnlyLocalChain(conn, table, local)
+		// Packets for other machines skip the hostPorts. Otherwise, a pod could take the link or the host's DNS queries with another
+		// machine's address as its hostIP.
+		onlyLocal := addAcceptChain(conn, table, onlyLocalChain, local)
 		prerouting := addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT)
 		output := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT)
 		// The link's queries to any other local address are translated, because the owner's resolver can be a pod.
@@ -93,27 +98,6 @@ func writeHostTable(c Config) error {
 			addHostPorts(c, pods, local)
 		}
 	})
-}
-
-// addPodClientsChain returns a statement that gives the uplink's address to a pod that connects to a hostPort. Masquerading could pick
-// the address that probes come from.
-func addPodClientsChain(conn *nftables.Conn, table *nftables.Table, podCIDRs []netip.Prefix) term {
-	c := chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: podClientsChain})}
-	for _, cidr := range podCIDRs {
-		c.add(sourceIn(cidr), not(sourceIn(Single(HostAddress(cidr)))), snatTo(familyOf(cidr.Addr()).host.Addr()))
-	}
-	return term{&expr.Verdict{Kind: expr.VerdictJump, Chain: c.chain.Name}}
-}
-
-// addOnlyLocalChain returns a statement that accepts the packets for other machines. Without it, a pod could take the link or the host's
-// DNS queries with another machine's address as its hostIP.
-func addOnlyLocalChain(conn *nftables.Conn, table *nftables.Table, local []term) term {
-	c := chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: onlyLocalChain})}
-	for _, destination := range local {
-		c.add(destination, verdict(expr.VerdictReturn))
-	}
-	c.add(verdict(expr.VerdictAccept))
-	return term{&expr.Verdict{Kind: expr.VerdictJump, Chain: c.chain.Name}}
 }
 
 // addClampChain keeps TCP through an interface from depending on path MTU discovery, which fails where ICMP is filtered.

@@ -80,6 +80,16 @@ func addChain(conn *nftables.Conn, table *nftables.Table, name string, kind nfta
 	return chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: name, Type: kind, Hooknum: hook, Priority: &priority})}
 }
 
+// addAcceptChain adds a chain that accepts a packet unless it matches an exception, and returns the statement that jumps to the chain.
+func addAcceptChain(conn *nftables.Conn, table *nftables.Table, name string, exceptions []term) term {
+	c := chain{conn, conn.AddChain(&nftables.Chain{Table: table, Name: name})}
+	for _, exception := range exceptions {
+		c.add(exception, verdict(expr.VerdictReturn))
+	}
+	c.add(verdict(expr.VerdictAccept))
+	return term{&expr.Verdict{Kind: expr.VerdictJump, Chain: name}}
+}
+
 func (c chain) add(terms ...term) {
 	c.conn.AddRule(&nftables.Rule{Table: c.chain.Table, Chain: c.chain, Exprs: slices.Concat(terms...)})
 }
