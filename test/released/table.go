@@ -15,6 +15,7 @@ func All() []Release {
 		{"0.4", "95804a4b0fe31cc9f0b41762dd1a6854a22b900d"}, // adds the registry mirror, upgrade probation and endpoint announcements
 		{"0.5", "e6f1f6ece9ca3e39f46f76cf239f893b35e32284"}, // adds failover, and the kubelet's names for local volumes
 		{"0.6", "9a739d6e8e8125602ade77630c14a26bf16a3ab9"}, // adds NFS volumes, the profile edge and joins at a node port
+		{"0.7", "b2e62eff5002811a6a066d47ff1474bde8719fa4"}, // adds pull leases, shutdown records and postponed upgrades
 	}
 }
 
