@@ -3,7 +3,7 @@
 
 // Package fleet runs a pool and its hosts on a testbed, for tests and benchmarks with many hosts.
 //
-// A [Pool] has the API objects and the RBAC permissions that the chart creates. Its pods are processes of "tombolo node --pool" in the
+// A [Pool] renders the chart with helm for its state and RBAC objects. Its pods are processes of "tombolo node --pool" in the
 // test's network namespace, each with its own address, behind one round-robin [Balancer]. A [Host] is a machine without a CNI
 // configuration, so it gets the built-in pod network and the cluster network.
 //
