@@ -62,7 +62,7 @@ var (
 	}
 	KubeProxyImage = &Artifact{file: "kube-proxy/image.tar", long: true, build: assembleKubeadmImages("kube-proxy")}
 
-	kubectlPlugin = &Artifact{file: "plugin/kubectl-tombolo", long: true, build: buildPackage("./cmd/kubectl-tombolo")}
+	kubectlPlugin = &Artifact{file: "plugin/kubectl-tombolo", build: buildPackage("./cmd/kubectl-tombolo")}
 	// The testbed keeps the archives of these images in its own cache.
 	hostImages   = &Artifact{file: "host-images", build: assembleHostImages}
 	pluginImages = &Artifact{file: "plugin-images", long: true, build: assemblePluginImages}

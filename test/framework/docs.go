@@ -5,8 +5,11 @@ package framework
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"os"
+	"regexp"
+	"strings"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -64,4 +67,37 @@ func DocBlock(t *testing.T, file, line string) []byte {
 	}
 	t.Fatalf("%s has no code block with %q", file, line)
 	return nil
+}
+
+// DocumentedHelm returns the arguments of a page's first helm command that has the verb and the text, with the repository's chart.
+func DocumentedHelm(t *testing.T, env *Environment, page, verb, text string) []string {
+	t.Helper()
+	content, err := os.ReadFile(repo.Path(page))
+	Must(t, err)
+	unwrapped := strings.NewReplacer("\\\n", "", "'", "").Replace(string(content))
+	command := regexp.MustCompile(`helm ` + verb + ` tombolo \S+ --version \S+(.*` + regexp.QuoteMeta(text) + `.*)`).FindStringSubmatch(unwrapped)
+	if command == nil {
+		t.Fatalf("%s has no helm %s command with %s", page, verb, text)
+	}
+	return append([]string{verb, "tombolo", ChartPath(), "--kubeconfig", env.Cluster.Kubeconfig()}, strings.Fields(command[1])...)
+}
+
+// READMEInstall returns the arguments of the README's helm install, with the repository's chart and an imported TomboloImage.
+func READMEInstall(t *testing.T, env *Environment) []string {
+	t.Helper()
+	args := DocumentedHelm(t, env, "README.md", "install", "platform=auto")
+	return append(args, "--set", "image.pullPolicy=Never,image.tag="+ImageVersion)
+}
+
+// DiagnoseREADMEInstall records the state of the README's release when the test ends, if it has failed.
+func DiagnoseREADMEInstall(t *testing.T, env *Environment) {
+	t.Cleanup(func() {
+		if !t.Failed() {
+			return
+		}
+		for _, args := range []string{"get nodes,pods -A -o wide", "get events -A", "-n tombolo logs --tail=60 tombolo-edge-0"} {
+			out, err := env.Cluster.Kubectl(context.Background(), strings.Fields(args)...)
+			Diagnosef(t, "$ kubectl %s\n%s%v", args, out, err)
+		}
+	})
 }

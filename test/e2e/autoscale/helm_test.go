@@ -124,6 +124,24 @@ func TestAutoscaleWithHelm(t *testing.T) {
 	}
 }
 
+// TestAutoscalerStartsAndDeletesOneMachine is the part of TestAutoscaleWithHelm that CI has time for. Its pod has the toleration of
+// docs/burst.md, because the burst policy needs Kubernetes 1.36.
+func TestAutoscalerStartsAndDeletesOneMachine(t *testing.T) {
+	t.Parallel()
+	p := installScaledRelease(t)
+	testnet.CreateService(p.Fixture, "web", "web")
+
+	pod := burstPod(p.Fixture, "web", "40Ti")
+	pod.Spec.Tolerations = framework.BurstDeployment(t).Spec.Template.Spec.Tolerations
+	pod = p.CreatePod(pod)
+	p.requireServed(p.awaitSize(1))
+
+	p.DeletePod(pod)
+	p.awaitSize(0)
+	p.awaitMachineEvent("ScaleDown")
+	p.requireCreated(1)
+}
+
 // TestAutoscalerLeavesNoMachineBehind covers a machine that never joins, and the uninstall of the release.
 func TestAutoscalerLeavesNoMachineBehind(t *testing.T) {
 	testbed.Long(t)
@@ -198,8 +216,16 @@ func (p *scaledPool) uninstall() {
 	poll.Eventually(p.T, framework.Timeout, "a cluster without the release's objects", r.CheckUninstalled)
 }
 
-// installScaledPool passes flags to helm install.
+// installScaledPool passes flags to helm install, and lets the pods of the test's namespace burst.
 func installScaledPool(t *testing.T, flags ...string) *scaledPool {
+	t.Helper()
+	p := installScaledRelease(t, flags...)
+	p.Kubectl("label", "namespace", p.Namespace, burstLabel)
+	awaitBurstPolicy(t, p.Env, p.Namespace)
+	return p
+}
+
+func installScaledRelease(t *testing.T, flags ...string) *scaledPool {
 	t.Helper()
 	f := testnet.StartCluster(t, testbed.Options{})
 	f.ImportImage(t, framework.TomboloImage)
@@ -212,8 +238,6 @@ func installScaledPool(t *testing.T, flags ...string) *scaledPool {
 	framework.Must(t, os.WriteFile(script, []byte(fleet.CloudDriver), 0o600))
 	args := slices.Concat(r.Args(), flags, []string{"--set-file", "pools[0].autoscale.driver.script=" + script})
 	r.Helm("install", slices.Concat(args, []string{"--wait", "--timeout", framework.HelmTimeout})...)
-	f.Kubectl("label", "namespace", f.Namespace, burstLabel)
-	awaitBurstPolicy(t, f.Env, f.Namespace)
 	return &scaledPool{Fixture: f, release: r, cloud: cloud, args: args, stopBalancer: stopBalancer}
 }
 

@@ -4,10 +4,7 @@
 package clusters
 
 import (
-	"context"
 	"fmt"
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -15,9 +12,9 @@ import (
 
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/framework/testpool"
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/poll"
-	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -31,10 +28,9 @@ const (
 // kubeadmCluster is a cluster without a load balancer, and a machine with an SSH server that is to join it. The fixture's node is the
 // machine's.
 type kubeadmCluster struct {
-	*framework.Fixture
+	testpool.SSHMachine
 	controlPlane *testbed.Host
 	workers      []*testbed.Host
-	ssh          *testbed.SSHServer
 	// helm is the Helm binary, or empty for Helm 4 on the PATH.
 	helm string
 }
@@ -50,28 +46,9 @@ func startKubeadmCluster(t *testing.T) *kubeadmCluster {
 	for _, host := range hosts {
 		framework.Must(t, host.ImportImages(t.Context(), framework.TomboloImage.Path(t)))
 	}
-	f, ssh := startMachine(t, env, hostNode)
-	t.Cleanup(func() {
-		if !t.Failed() {
-			return
-		}
-		for _, args := range []string{"get nodes,pods -A -o wide", "get events -A", "-n tombolo logs --tail=60 " + slotPod} {
-			out, err := env.Cluster.Kubectl(context.Background(), strings.Fields(args)...)
-			framework.Diagnosef(t, "$ kubectl %s\n%s%v", args, out, err)
-		}
-	})
-	return &kubeadmCluster{Fixture: f, controlPlane: hosts[0], workers: hosts[1:], ssh: ssh}
-}
-
-// startMachine starts a machine with an SSH server, and returns a fixture for the Node that it will become.
-func startMachine(t *testing.T, env *framework.Environment, node string) (*framework.Fixture, *testbed.SSHServer) {
-	t.Helper()
-	machine, err := env.Cluster.AddHost(t.Context(), "machine-"+node, testbed.HostOptions{Bare: true})
-	framework.Must(t, err)
-	framework.Must(t, machine.PrepareForInstaller(t.Context()))
-	ssh, err := machine.StartSSH(t.Context())
-	framework.Must(t, err)
-	return framework.NewFixture(t, env.AttachNode(t, node, machine)), ssh
+	machine := testpool.StartSSHMachine(t, env, hostNode)
+	framework.DiagnoseREADMEInstall(t, env)
+	return &kubeadmCluster{SSHMachine: machine, controlPlane: hosts[0], workers: hosts[1:]}
 }
 
 // step runs a subtest, and ends the test if it fails, because each step builds on the earlier ones.
@@ -86,41 +63,12 @@ func (c *kubeadmCluster) step(name string, run func(*kubeadmCluster)) {
 	}
 }
 
-// documentedHelm returns the arguments of a page's first helm command that has the verb and the text, with the repository's chart.
-func documentedHelm(t *testing.T, env *framework.Environment, page, verb, text string) []string {
-	t.Helper()
-	content, err := os.ReadFile(repo.Path(page))
-	framework.Must(t, err)
-	unwrapped := strings.NewReplacer("\\\n", "", "'", "").Replace(string(content))
-	command := regexp.MustCompile(`helm ` + verb + ` tombolo \S+ --version \S+(.*` + regexp.QuoteMeta(text) + `.*)`).FindStringSubmatch(unwrapped)
-	if command == nil {
-		t.Fatalf("%s has no helm %s command with %s", page, verb, text)
-	}
-	return append([]string{verb, "tombolo", framework.ChartPath(), "--kubeconfig", env.Cluster.Kubeconfig()}, strings.Fields(command[1])...)
-}
-
 // installAsTheREADME runs the README's helm install with the repository's chart and the imported image.
 func (c *kubeadmCluster) installAsTheREADME() {
-	args := documentedHelm(c.T, c.Env, "README.md", "install", "platform=auto")
-	args = append(args, "--values", "testdata/short-release.yaml")
-	notes, err := chart.RunHelm(c.Context(), c.helm, append(args, "--set", "image.pullPolicy=Never,image.tag="+framework.ImageVersion)...)
+	args := append(framework.READMEInstall(c.T, c.Env), "--values", "testdata/short-release.yaml")
+	notes, err := chart.RunHelm(c.Context(), c.helm, args...)
 	framework.Must(c.T, err)
 	c.Log(notes)
-}
-
-// plugin runs kubectl tombolo, and returns all of its output.
-func (c *kubeadmCluster) plugin(args ...string) (string, error) {
-	cmd := c.Env.Cluster.KubectlCommand(c.Context(), append([]string{"tombolo"}, args...)...)
-	cmd.Env = append(cmd.Env, "PATH="+framework.KubectlPluginDir(c.T)+":"+os.Getenv("PATH"))
-	out, err := cmd.CombinedOutput()
-	c.Logf("$ kubectl tombolo %s\n%s", strings.Join(args, " "), out)
-	return string(out), err
-}
-
-func (c *kubeadmCluster) add(flags ...string) (string, error) {
-	destination := testbed.SSHUser + "@" + c.Host.Address().String()
-	args := []string{"add", destination, "-F", os.DevNull, "-i", c.ssh.KeyFile, "-o", "UserKnownHostsFile=" + c.ssh.KnownHosts}
-	return c.plugin(append(args, flags...)...)
 }
 
 // awaitOutput repeats a kubectl command until it succeeds with exactly this output.

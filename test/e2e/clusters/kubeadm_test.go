@@ -41,15 +41,15 @@ func TestREADMEOnKubeadm(t *testing.T) {
 func joinWithoutLoadBalancer(c *kubeadmCluster) {
 	port := c.Kubectl("-n", releaseNamespace, "get", "service", "tombolo-edge-link", "-o", "jsonpath={.spec.ports[0].nodePort}")
 	preferred := c.controlPlane.Address().String() + ":" + port
-	if out, err := c.plugin("token", "create"); err == nil || !strings.Contains(out, "set --endpoint "+preferred) {
+	if out, err := c.Plugin("token", "create"); err == nil || !strings.Contains(out, "set --endpoint "+preferred) {
 		c.Errorf("token create returned %v without the endpoint %s", err, preferred)
 	}
 	// The machine's packets to the control plane go to the testbed's internet, which drops them.
 	framework.Must(c.T, c.Host.AddRoute(c.Context(), singleAddress(c.controlPlane), c.Env.Cluster.Host("internet")))
-	if out, err := c.add("--endpoint", preferred); err == nil || !strings.Contains(out, "set another --endpoint") {
+	if out, err := c.Add("--endpoint", preferred); err == nil || !strings.Contains(out, "set another --endpoint") {
 		c.Errorf("add with an unreachable address returned %v without the remedy", err)
 	}
-	out, err := c.add()
+	out, err := c.Add()
 	framework.Must(c.T, err)
 	if strings.Contains(out, "Warning") || !strings.Contains(out, "Reached the pool at") || strings.Contains(out, preferred) {
 		c.Error("add must choose a worker's node port, without a warning")
@@ -125,7 +125,7 @@ func followSelectionHint(c *kubeadmCluster, pod *v1.Pod) {
 
 func checkWarnings(c *kubeadmCluster) {
 	const topology = "which disables Topology Aware Routing"
-	out, err := c.plugin("status", hostNode)
+	out, err := c.Plugin("status", hostNode)
 	framework.Must(c.T, err)
 	seen := map[string]bool{}
 	for line := range strings.Lines(out) {
@@ -135,7 +135,7 @@ func checkWarnings(c *kubeadmCluster) {
 		seen[line] = true
 	}
 	c.Kubectl("annotate", "service", "server", v1.AnnotationTopologyMode+"=Auto")
-	if out, _ := c.plugin("status", hostNode); !strings.Contains(out, topology) {
+	if out, _ := c.Plugin("status", hostNode); !strings.Contains(out, topology) {
 		c.Error("the status does not warn although a Service uses Topology Aware Routing")
 	}
 }

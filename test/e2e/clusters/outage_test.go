@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/framework/testpool"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
@@ -22,9 +23,8 @@ const shortRelease = 30 * time.Second
 func outlastAnOutage(c *kubeadmCluster) {
 	framework.Must(c.T, c.Host.Reconnect(c.Context()))
 	awaitReadyCondition(c.Fixture, v1.ConditionTrue)
-	site := &kubeadmCluster{}
-	site.Fixture, site.ssh = startMachine(c.T, c.Env, "edge-1")
-	out, err := site.add()
+	site := testpool.StartSSHMachine(c.T, c.Env, "edge-1")
+	out, err := site.Add()
 	framework.Must(c.T, err)
 	if !strings.Contains(out, "--offline-max=720h --allow-upgrades") {
 		c.Error("add does not show the flags of the edge profile")

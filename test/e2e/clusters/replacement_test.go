@@ -28,7 +28,7 @@ func TestSiteOutlastsItsClusterNodes(t *testing.T) {
 	c.helm = helm3
 	c.installAsTheREADME()
 	framework.Must(t, c.Host.AddRoute(t.Context(), singleAddress(c.controlPlane), c.Env.Cluster.Host("internet")))
-	_, err := c.add()
+	_, err := c.Add()
 	framework.Must(t, err)
 	held := c.SnapshotPod(c.CreatePod(c.NewPod(guest, "echo running; exec sleep 1d", framework.TolerateAllTaints)))
 
@@ -45,7 +45,7 @@ func TestSiteOutlastsItsClusterNodes(t *testing.T) {
 // growPool runs the manual's command, first without the profile.
 func growPool(c *kubeadmCluster) {
 	const profile = ",pools[0].profile=edge"
-	args := documentedHelm(c.T, c.Env, "docs/pools.md", "upgrade", profile)
+	args := framework.DocumentedHelm(c.T, c.Env, "docs/pools.md", "upgrade", profile)
 	var withoutProfile []string
 	for _, arg := range args {
 		withoutProfile = append(withoutProfile, strings.Replace(arg, profile, "", 1))

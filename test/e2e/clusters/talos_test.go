@@ -35,7 +35,7 @@ func TestTalosAdmitsTheGatewayOfItsCommand(t *testing.T) {
 	config := filepath.Join(t.TempDir(), "admission.yaml")
 	framework.Must(t, os.WriteFile(config, []byte(talosAdmission), 0o600))
 	env := framework.NewEnvironment(t, testbed.Options{APIServerFlags: []string{"--admission-control-config-file=" + config}})
-	_, err := chart.Helm(t.Context(), documentedHelm(t, env, "docs/platforms.md", "install", "gateway.namespace")...)
+	_, err := chart.Helm(t.Context(), framework.DocumentedHelm(t, env, "docs/platforms.md", "install", "gateway.namespace")...)
 	framework.Must(t, err)
 
 	client := env.Cluster.Client()
