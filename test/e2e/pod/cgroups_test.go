@@ -111,6 +111,7 @@ func requireOneOf(f *framework.Fixture, want []string, got string) {
 func TestPodLevelResourceLimits(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.36", "InPlacePodLevelResourcesVerticalScaling")
 	pod := f.CreatePod(f.NewPod("whole", `exec sleep 1d`, func(p *v1.Pod) {
 		p.Spec.Resources = &v1.ResourceRequirements{Requests: framework.CPUAndMemory("100m", "32Mi"), Limits: framework.CPUAndMemory("300m", "48Mi")}
 	}))

@@ -125,6 +125,7 @@ func TestPodWaitsForMissingEnvSources(t *testing.T) {
 func TestEnvFromFileWrittenByInitContainer(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.35", "EnvFiles")
 	writes := func(script string) func(*v1.Pod) {
 		return func(p *v1.Pod) {
 			writer := framework.ShellContainer("writer", script)

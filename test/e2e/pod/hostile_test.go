@@ -148,6 +148,7 @@ func TestSubPathSymlinkRaceCannotEscapeVolume(t *testing.T) {
 func TestImageNamesAreNotTreatedAsPaths(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.35", "ImageVolume")
 	for name, reference := range map[string]string{"absolute": "/etc/passwd", "up": "../../etc/passwd", "file": "file:///etc/passwd"} {
 		pod := f.CreatePod(f.NewPod(name, "exec sleep 1d", func(p *v1.Pod) { p.Spec.Containers[0].Image = reference }))
 		f.AwaitEvent(pod, "Failed", "Error: InvalidImageName")

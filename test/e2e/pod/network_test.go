@@ -85,6 +85,16 @@ func TestPodEtcHosts(t *testing.T) {
 	if name := f.ReadMark("full"); name != "f."+domain+"\n" {
 		t.Errorf("host name %q, want the full one", name)
 	}
+	long := f.CreatePod(f.NewPod("long", `true`, func(p *v1.Pod) {
+		p.Spec.Hostname, p.Spec.Subdomain, p.Spec.SetHostnameAsFQDN = strings.Repeat("x", 60), "db", ptr.To(true)
+	}))
+	f.AwaitEvent(long, "FailedCreatePodSandBox", "is too long (64 characters is the max")
+}
+
+func TestHostnameOverrideReplacesHostnameAndSubdomain(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.35", "HostnameOverride")
 	gull := f.CreatePod(f.NewPod("gull", `(hostname; grep gull /etc/hosts) > /marks/gull`, framework.WithRestartPolicy(v1.RestartPolicyNever), func(p *v1.Pod) {
 		p.Spec.Hostname, p.Spec.Subdomain, p.Spec.HostnameOverride = "f", "db", ptr.To("gull.example.com")
 	}))
@@ -92,10 +102,6 @@ func TestPodEtcHosts(t *testing.T) {
 	if got, want := f.ReadMark("gull"), "gull.example.com\n"+gull.Status.PodIP+"\tgull.example.com\n"; got != want {
 		t.Errorf("host name and hosts file %q, want %q", got, want)
 	}
-	long := f.CreatePod(f.NewPod("long", `true`, func(p *v1.Pod) {
-		p.Spec.Hostname, p.Spec.Subdomain, p.Spec.SetHostnameAsFQDN = strings.Repeat("x", 60), "db", ptr.To(true)
-	}))
-	f.AwaitEvent(long, "FailedCreatePodSandBox", "is too long (64 characters is the max")
 }
 
 // TestPodWithHostNamespaces is on the host's network, sees its processes and its IPC, and has its address and names.

@@ -110,6 +110,7 @@ func (s *podSigner) answer(r *certificatesv1.PodCertificateRequest) error {
 func TestPodCertificateProjection(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.37", "PodCertificateRequest")
 	signer := newPodSigner(t, "example.com/issues-"+f.Namespace)
 	signer.serve(f)
 	denies := &podSigner{name: "example.com/denies-" + f.Namespace}

@@ -26,6 +26,7 @@ func rule(action v1.ContainerRestartRuleAction, code int32) func(*v1.Pod) {
 func TestRestartRuleMatchesOnlyItsExitCode(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.35", "ContainerRestartRules")
 	pod := f.CreatePod(f.NewPod("ruled", `echo x >> /marks/starts; test $(wc -l < /marks/starts) -ge 2 && exit 7; exit 42`,
 		framework.WithRestartPolicy(v1.RestartPolicyNever), rule(v1.ContainerRestartRuleActionRestart, 42)))
 	pod = f.AwaitPhase(pod, v1.PodFailed)
@@ -39,6 +40,7 @@ func TestRestartRuleMatchesOnlyItsExitCode(t *testing.T) {
 func TestRestartAllContainersRule(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.36", "RestartAllContainersOnContainerExits")
 	pod := f.CreatePod(f.NewPod("anew", `echo x >> /marks/main; until [ -e /marks/other ]; do sleep 0.1; done; test $(wc -l < /marks/main) -ge 2 && exec sleep 1d; exit 88`,
 		rule(v1.ContainerRestartRuleActionRestartAllContainers, 88), framework.WithInitContainer("init", `echo x >> /marks/init`), func(p *v1.Pod) {
 			p.Spec.Containers = append(p.Spec.Containers, framework.ShellContainer("other", `echo x >> /marks/other; exec sleep 1d`))

@@ -185,6 +185,7 @@ func TestSubPathMounts(t *testing.T) {
 func TestImageVolumes(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.35", "ImageVolume")
 	tools := v1.VolumeSource{Image: &v1.ImageVolumeSource{Reference: images.Agnhost, PullPolicy: v1.PullIfNotPresent}}
 	f.AwaitPodReady(f.CreatePod(f.NewPod("tools", `
 		test -x /tools/agnhost && echo whole > /marks/whole; ls /part > /marks/part
@@ -257,6 +258,7 @@ func TestUnavailableHugePageSizeIsReported(t *testing.T) {
 func TestClusterTrustBundleProjectionIsUpdated(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.37", "ClusterTrustBundle")
 	ca, err := os.ReadFile(f.Env.Cluster.CAFile())
 	framework.Must(t, err)
 	link, err := os.ReadFile(f.LinkFile("ca.crt"))

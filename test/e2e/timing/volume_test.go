@@ -24,6 +24,30 @@ const refreshed = 10 * time.Second
 func TestVolumeSourcesAreRefreshedInTime(t *testing.T) {
 	f := framework.OnSharedNode(t)
 	f.CreateConfigMapAndSecret("settings", "first")
+
+	const script = `while :; do
+		cat /config/a /config/b /secret/a /secret/b > /marks/objects
+		cat /labels/labels > /marks/labels
+		sleep 0.2
+	done`
+	labels := v1.DownwardAPIVolumeFile{Path: "labels", FieldRef: &v1.ObjectFieldSelector{FieldPath: "metadata.labels"}}
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("reader", script, framework.WithVolumes(map[string]v1.VolumeSource{
+		"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
+		"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings"}},
+		"labels": {DownwardAPI: &v1.DownwardAPIVolumeSource{Items: []v1.DownwardAPIVolumeFile{labels}}},
+	}))))
+	f.AwaitMarkText("objects", strings.Repeat("first", 4), framework.Timeout)
+
+	f.UpdateConfigMapAndSecret("settings", "second")
+	f.AwaitMarkText("objects", strings.Repeat("second", 4), refreshed)
+
+	f.Kubectl("label", "pod", pod.Name, "changed=true")
+	f.AwaitMarkText("labels", `changed="true"`, refreshed)
+}
+
+func TestClusterTrustBundleIsRefreshedInTime(t *testing.T) {
+	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.37", "ClusterTrustBundle")
 	clusterCA, err := os.ReadFile(f.Env.Cluster.CAFile())
 	framework.Must(t, err)
 	linkCA, err := os.ReadFile(f.LinkFile("ca.crt"))
@@ -37,26 +61,14 @@ func TestVolumeSourcesAreRefreshedInTime(t *testing.T) {
 	t.Cleanup(func() { _ = bundles.Delete(context.WithoutCancel(t.Context()), bundle.Name, metav1.DeleteOptions{}) })
 
 	const script = `while :; do
-		cat /config/a /config/b /secret/a /secret/b > /marks/objects
-		cat /labels/labels > /marks/labels
 		grep -c BEGIN /trust/bundle > /marks/certificates
 		sleep 0.2
 	done`
-	labels := v1.DownwardAPIVolumeFile{Path: "labels", FieldRef: &v1.ObjectFieldSelector{FieldPath: "metadata.labels"}}
 	trust := v1.VolumeProjection{ClusterTrustBundle: &v1.ClusterTrustBundleProjection{Name: &bundle.Name, Path: "bundle"}}
-	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("reader", script, framework.WithVolumes(map[string]v1.VolumeSource{
-		"config": {ConfigMap: &v1.ConfigMapVolumeSource{LocalObjectReference: v1.LocalObjectReference{Name: "settings"}}},
-		"secret": {Secret: &v1.SecretVolumeSource{SecretName: "settings"}},
-		"labels": {DownwardAPI: &v1.DownwardAPIVolumeSource{Items: []v1.DownwardAPIVolumeFile{labels}}},
-		"trust":  {Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{trust}}},
+	f.AwaitPodReady(f.CreatePod(f.NewPod("reader", script, framework.WithVolumes(map[string]v1.VolumeSource{
+		"trust": {Projected: &v1.ProjectedVolumeSource{Sources: []v1.VolumeProjection{trust}}},
 	}))))
 	f.AwaitMarkText("certificates", "1", framework.Timeout)
-
-	f.UpdateConfigMapAndSecret("settings", "second")
-	f.AwaitMarkText("objects", strings.Repeat("second", 4), refreshed)
-
-	f.Kubectl("label", "pod", pod.Name, "changed=true")
-	f.AwaitMarkText("labels", `changed="true"`, refreshed)
 
 	bundle.Spec.TrustBundle += string(linkCA)
 	_, err = bundles.Update(t.Context(), bundle, metav1.UpdateOptions{})

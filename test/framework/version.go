@@ -1,0 +1,19 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import "k8s.io/apimachinery/pkg/util/version"
+
+// RequireKubernetes skips the test if the cluster is older than the minor version that enables a feature by default. make e2e-quick runs
+// on an older Kubernetes than make e2e-newest and make e2e.
+func (f *Fixture) RequireKubernetes(minor, feature string) {
+	f.Helper()
+	server, err := f.Client().Discovery().ServerVersion()
+	Must(f.T, err)
+	running, err := version.ParseGeneric(server.GitVersion)
+	Must(f.T, err)
+	if running.LessThan(version.MustParseGeneric(minor)) {
+		f.Skipf("%s needs Kubernetes %s, and the cluster runs %s: run make e2e-newest", feature, minor, running)
+	}
+}
