@@ -1,4 +1,4 @@
-# golangci-lint v2. Version: tools/parts/golangci-lint. Run: make lint.
+# golangci-lint v2. Version: tools/internal/prebuilt/catalog.go. Run: make lint.
 # Each rule has caught a class of bugs or enforces a decision in ARCHITECTURE.md. Each exception states its reason.
 version: "2"
 
@@ -15,7 +15,6 @@ linters:
     - fatcontext
     - forbidigo
     - gocyclo
-    - goheader
     - gosec
     - importas
     - misspell
@@ -212,11 +211,6 @@ linters:
     gocyclo:
       min-complexity: 20
 
-    goheader:
-      template: |-
-        Copyright The Tombolo Authors.
-        SPDX-License-Identifier: Apache-2.0
-
     gosec:
       excludes:
         - G104 # unchecked errors: errcheck covers them more precisely
@@ -249,6 +243,8 @@ linters:
         - name: blank-imports
         - name: context-as-argument
         - name: context-keys-type
+        - name: file-header # goheader would run git twice for each file
+          arguments: ['^ ?Copyright The Tombolo Authors\.\s*SPDX-License-Identifier: Apache-2\.0\s*$']
         - name: dot-imports
         - name: early-return
         - name: error-naming
@@ -290,6 +286,14 @@ linters:
       - path: _test\.go$
         linters: [gosec, unparam]
         # A test has no secrets to leak.
+      - path: _test\.go$
+        linters: [modernize]
+        text: ^stringsbuilder
+        # A test concatenates only a few short strings.
+      - linters: [gosec]
+        text: ^G115
+        source: 'int(32|64)\(min\(|Duration\(min\('
+        # gosec does not see that min bounds the converted value.
       - path: (^|/)(test|tools)/
         linters: [gosec]
         text: G(110|204|301|302|306|702|703)

@@ -4,6 +4,7 @@
 package fakecri
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -62,7 +63,7 @@ func (r *Runtime) Behave(s Selector, steps ...Behaviour) {
 
 // behaviour returns the next behaviour for a new container. The lock is held.
 func (r *Runtime) behaviour(t Selector) Behaviour {
-	for i := len(r.behaviours) - 1; i >= 0; i-- {
+	for i := range slices.Backward(r.behaviours) {
 		rule := &r.behaviours[i]
 		if !rule.selector.matches(t) || len(rule.steps) == 0 {
 			continue

@@ -280,11 +280,11 @@ func (g *guide) values(shown string) {
 	g.Helper()
 	server, err := url.Parse(g.cluster.Server())
 	framework.Must(g.T, err)
-	framework.Must(g.T, os.WriteFile(g.workstation.file("nodes.yaml"), []byte(fmt.Sprintf(`%s
+	framework.Must(g.T, os.WriteFile(g.workstation.file("nodes.yaml"), fmt.Appendf(nil, `%s
 image: {tag: %s, pullPolicy: Never}
 nodeSelector: {kubernetes.io/hostname: desk}
 extraEnv:
   - {name: KUBERNETES_SERVICE_HOST, value: %q}
   - {name: KUBERNETES_SERVICE_PORT, value: %q}
-`, shown, framework.ImageVersion, server.Hostname(), server.Port())), 0o600))
+`, shown, framework.ImageVersion, server.Hostname(), server.Port()), 0o600))
 }

@@ -122,7 +122,7 @@ func (m *Meter) addVolumes(ctx context.Context, out *host.PodUsage, dir string, 
 	if err != nil {
 		return err
 	}
-	rand.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] }) //nolint:gosec // not security-sensitive
+	rand.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 	for _, entry := range entries {
 		if !entry.IsDir() || validate.Label("volume", entry.Name()) != nil {
 			continue

@@ -177,7 +177,7 @@ func (c *cache) related(k key, now time.Time) (answer *dns.Msg, known bool) {
 
 // shuffle varies the order of records as CoreDNS does, because the clients of a headless Service use the first address.
 func shuffle(records []dns.RR) {
-	rand.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] }) //nolint:gosec // load balancing
+	rand.Shuffle(len(records), func(i, j int) { records[i], records[j] = records[j], records[i] }) // load balancing
 }
 
 // withoutOPT removes the OPT record, which describes one hop and not the answer.
