@@ -1,6 +1,6 @@
 # Every target works from a clean clone with Go, git and make; the source builds and the race detector also need a C compiler.
 # The end-to-end tests and make demo need root on Linux.
-# On first use, the pinned components and tools ("parts") go into $TOMBOLO_CACHE (default ~/.cache/tombolo): make demo and make test
+# On first use, the pinned components and tools ("parts") go into $TOMBOLO_CACHE (default ~/.cache/tombolo): make demo and the targets of CI
 # fetch them prebuilt, and the other suites build the newest versions. Missing system packages are installed, but servers are only unpacked.
 
 SHELL := /bin/bash
@@ -25,9 +25,9 @@ STAGES = .ci/stages
 # Minimization is capped, because Go spends a minute on each input with nondeterministic coverage.
 FUZZ ?= ./...
 FUZZTIME ?= 3000x
-# The code whose coverage guides the fuzzer: by default all of it. In make test-ci, only Tombolo's, so that the dependencies need no third build.
+# The code whose coverage guides the fuzzer: by default all of it. In make test-release, only Tombolo's, so that the dependencies need no third build.
 FUZZ_COVERAGE ?= -fuzz Fuzz
-test-ci: export FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
+test-release: export FUZZ_COVERAGE = '-gcflags=github.com/tombolo-dev/tombolo/...=$(TOMBOLO_GCFLAGS) -d=libfuzzer'
 # Number of random histories. Their seeds are fixed, so Go may cache the result.
 HISTORIES ?= 3000
 
@@ -105,13 +105,17 @@ else
 endif
 
 .PHONY: test-ci
-test-ci: ## What .ci/run runs after make test, on the newest Kubernetes; needs root
-	@$(STAGES) lint compat histories fuzz e2e-quick conformance-quick
+test-ci: ## What .ci/run runs after make lint and make test; needs root
+	@$(STAGES) compat histories e2e-quick
+
+.PHONY: test-release
+test-release: ## What must pass before a release, in addition to CI: the fuzzer, and tests on the newest Kubernetes; needs root
+	@$(STAGES) fuzz e2e-newest conformance-quick
 
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
 test-full: HISTORIES := 10000
-test-full: verify lint compat unit histories fuzz e2e-smoke e2e e2e-vm e2e-addons e2e-kind soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
+test-full: verify lint compat unit histories fuzz e2e-smoke e2e-quick e2e e2e-vm e2e-addons e2e-kind soak drivers image-dockerfile conformance ## All suites, including the long tests; needs root on Debian, takes hours
 	$(WITH_PARTS) go run ./test/conformance -group network
 	$(WITH_PARTS) go run ./test/conformance -group network -site
 	$(WITH_PARTS) go run ./test/conformance -group dra
@@ -161,14 +165,14 @@ clean: ## Remove bin, dist and the leftovers of killed testbeds, but not the cac
 
 .PHONY: lint
 lint: ## Static checks
-	@$(PARTS) build lint
-	$(WITH_PARTS) golangci-lint run --allow-parallel-runners ./...
-	cd tools && $(WITH_PARTS) golangci-lint run --allow-parallel-runners --config ../.golangci.yml ./...
+	@$(PARTS) -prebuilt build lint
+	$(WITH_PREBUILT) golangci-lint run --allow-parallel-runners ./...
+	cd tools && $(WITH_PREBUILT) golangci-lint run --allow-parallel-runners --config ../.golangci.yml ./...
 
 .PHONY: compat
 compat: ## Check backward compatibility with the last release: Go API, protocol, CLI, config, chart values, metrics
-	@$(PARTS) build compat
-	$(WITH_PARTS) gotestsum --format testname -- -count=1 -vet=off -timeout 30m -tags compat,grpcnotrace $(ARGS) ./test/compat
+	@$(PARTS) -prebuilt build compat
+	$(WITH_PREBUILT) gotestsum --format testname -- -count=1 -vet=off -timeout 30m -tags compat,grpcnotrace $(ARGS) ./test/compat
 
 .PHONY: verify
 verify: generate ## Fail if generated code or go.mod is stale, a workflow is invalid, or the plugin or the demo on kind is not portable
@@ -191,22 +195,30 @@ vulncheck: ## Report the known vulnerabilities that Tombolo's code can reach; ne
 ##@ Suites without a cluster
 
 # Tests run with -vet=off: lint runs vet already, and go test would also vet every dependency, which takes minutes on a cold cache.
+UNIT_TEST = $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -vet=off
+# Matches the packages whose tests run no product code concurrently. The tests in test/scenario run the engine.
+HARNESS := /tombolo/test/(?!scenario$$)
+
 .PHONY: unit
-unit: ## Unit tests with the race detector (PKG=./cri/... ARGS='-run Stop')
-	@$(PARTS) build unit
-	$(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off $(ARGS) $(PKG)
-	cd tools && $(WITH_PARTS) CGO_ENABLED=1 gotestsum --format pkgname-and-test-fails -- -race -vet=off ./...
+unit: ## Unit tests, those of the product with the race detector (PKG=./cri/... ARGS='-run Stop')
+	@$(PARTS) -prebuilt build unit
+	@packages="$$(go list -find $(PKG))"; \
+	product="$$(grep -vP '$(HARNESS)' <<<"$$packages" || true)"; \
+	harnesses="$$(grep -P '$(HARNESS)' <<<"$$packages" || true)"; \
+	[[ -z "$$product" ]] || CGO_ENABLED=1 $(UNIT_TEST) -race $(ARGS) $$product; \
+	[[ -z "$$harnesses" ]] || $(UNIT_TEST) $(ARGS) $$harnesses
+	@cd tools && $(UNIT_TEST) ./...
 
 # Go caches the result of each package, so only the packages that depend on a change are tested again.
 .PHONY: unit-quick
 unit-quick: ## Unit tests without the race detector (PKG=./cri/... ARGS='-run Stop')
 	@$(PARTS) -prebuilt build check
 	$(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg --hide-summary skipped -- -short -vet=off $(ARGS) $(PKG)
-	cd tools && $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -short -vet=off ./...
+	cd tools && $(UNIT_TEST) -short ./...
 
 .PHONY: histories
-histories: ## Scenario tests at full size, without the race detector (HISTORIES=100000)
-	SCENARIO_RUNS=$(HISTORIES) go test -vet=off -timeout 0 $(ARGS) ./test/scenario
+histories: ## The scenario tests that make unit runs at a small size, at full size and without the race detector (HISTORIES=100000)
+	SCENARIO_RUNS=$(HISTORIES) go test -vet=off -timeout 0 -run 'RandomHistories|HangingProbe|FaultInOnePod|FaultAtEveryStep' $(ARGS) ./test/scenario
 
 # The binaries stay in bin/fuzz, so that Go links only those that have changed.
 .PHONY: fuzz
@@ -233,25 +245,36 @@ drivers: ## Test deploy/drivers with QEMU, and with the AWS CLI against moto on 
 
 ##@ Suites on a cluster
 
+SMOKE_TESTS = ^($$(grep '^Test' test/e2e/smoke.txt | paste -sd '|'))\$$
+
 .PHONY: e2e-smoke
 e2e-smoke: demo-parts ## The end-to-end tests listed in test/e2e/smoke.txt, on the demo's parts; needs root
 	@$(PARTS) -prebuilt build gotestsum
 	$(WITH_PREBUILT) TOMBOLO_E2E=1 TOMBOLO_E2E_IMAGES=minimal TOMBOLO_E2E_BINARY="$(CURDIR)/bin/tombolo" gotestsum --format testname -- \
-		-count=1 -vet=off -run "^($$(grep '^Test' test/e2e/smoke.txt | paste -sd '|'))\$$" $(ARGS) ./test/demo ./test/e2e/pod
+		-count=1 -vet=off -run "$(SMOKE_TESTS)" $(ARGS) ./test/demo ./test/e2e/pod
 
-.PHONY: e2e e2e-quick
-e2e-quick: SHORT := -short
-e2e-quick: ## End-to-end tests except the long ones; needs root
-e2e: ## All end-to-end suites, on a real control plane and containerd; needs root (SUITE=pod ARGS='-v -run Logs')
-# TestFirstHour runs make build as the guide does, which then has nothing to link.
-e2e e2e-quick: build
-	@$(PARTS) build unit testbed network e2e plugins $(if $(SHORT),,e2e-long)
-	@$(if $(SHORT),,$(PARTS) -prebuilt build e2e-conda)
-	$(WITH_PARTS) $(if $(SHORT),,TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)") go run ./test/framework/cmd/e2e -suite '$(SUITE)' $(SHORT) $(ARGS)
+# The next three targets depend on build, because TestFirstHour runs make build as the guide does, which then has nothing to link.
+E2E = go run ./test/framework/cmd/e2e -suite '$(SUITE)'
+
+.PHONY: e2e-quick
+e2e-quick: build ## End-to-end tests except the long ones and those of e2e-smoke, on the prebuilt Kubernetes and the newest containerd; needs root
+	@$(PARTS) -mixed build testbed network e2e
+	PATH="$$($(PARTS) -mixed bin):$$PATH" $(E2E) -short -skip "$(SMOKE_TESTS)" $(ARGS)
+
+.PHONY: e2e-newest
+e2e-newest: build ## End-to-end tests except the long ones, on the newest Kubernetes and containerd; needs root
+	@$(PARTS) build testbed network e2e
+	$(WITH_PARTS) $(E2E) -short $(ARGS)
+
+.PHONY: e2e
+e2e: build ## All end-to-end suites, on the newest Kubernetes and containerd; needs root (SUITE=pod ARGS='-v -run Logs')
+	@$(PARTS) build testbed network e2e e2e-long plugins
+	@$(PARTS) -prebuilt build e2e-conda
+	$(WITH_PARTS) TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" $(E2E) $(ARGS)
 
 .PHONY: e2e-vm
 e2e-vm: ## End-to-end tests on a QEMU VM with systemd and cgroup v2; needs root on Debian, takes three to four hours on two cores
-	@$(PARTS) build unit testbed network vm
+	@$(PARTS) build gotestsum helm testbed network vm
 	$(WITH_PARTS) TOMBOLO_E2E=1 TOMBOLO_E2E_VM=1 gotestsum --format standard-verbose -- -count=1 -vet=off -timeout 360m $(ARGS) ./test/vm
 
 .PHONY: e2e-addons
@@ -293,7 +316,7 @@ conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kube
 
 .PHONY: soak
 soak: ## Run the whole product under random faults, and check its invariants; needs root, takes DURATION and 10 minutes (SEED=1 DURATION=20m)
-	@$(PARTS) build unit testbed network compare
+	@$(PARTS) build helm testbed network compare
 	@$(PARTS) system e2fsprogs nftables
 	$(WITH_PARTS) go run ./test/soak -seed $(or $(SEED),1) -duration $(or $(DURATION),20m) $(ARGS)
 
@@ -322,19 +345,19 @@ bench-datapath: build ## Measure the data path's CPU time and rates against HAPr
 
 .PHONY: bench-wan
 bench-wan: build ## Measure pod traffic against plain TCP on emulated WANs; needs root and a quiet machine, takes 11 minutes (ARGS='-links tls -profiles lossy')
-	@$(PARTS) build testbed network
+	@$(PARTS) build testbed network helm
 	@$(PARTS) system nginx
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/wan $(ARGS)
 
 .PHONY: bench-images
 bench-images: build ## Measure a 1 GB pull through the cluster against a direct one on an emulated WAN; needs root and a quiet machine, takes 3 minutes (ARGS='-size 100')
-	@$(PARTS) build testbed
+	@$(PARTS) build testbed helm
 	@$(PARTS) system docker-registry
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/pull $(ARGS)
 
 .PHONY: bench-scale
 bench-scale: build ## Measure a pool of 100 hosts on the fake runtime, then up to 5,000 Services; needs root and a quiet machine (ARGS='-hosts 20')
-	@$(PARTS) build testbed network
+	@$(PARTS) build testbed network helm
 	$(WITH_PARTS) go run ./test/bench/scale $(ARGS)
 	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -services 100,1000,5000)
 

@@ -28,7 +28,7 @@ func RequireE2E(t testing.TB) {
 	}
 }
 
-// Long marks an end-to-end test as too slow for make e2e-quick, which passes -short.
+// Long marks an end-to-end test as too slow for make e2e-quick and make e2e-newest, which pass -short.
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {

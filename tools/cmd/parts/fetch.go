@@ -13,13 +13,33 @@ import (
 	"github.com/tombolo-dev/tombolo/tools/internal/prebuilt"
 )
 
+// The flags that select prebuilt programs. Each is also the suffix of its directory of links.
+const (
+	prebuiltMode = "-prebuilt"
+	mixedMode    = "-mixed"
+)
+
+// prebuiltComponents returns the components that a mode takes from packages.
+func prebuiltComponents(mode string) []prebuilt.Component {
+	switch mode {
+	case prebuiltMode:
+		return prebuilt.Catalog()
+	case mixedMode:
+		return slices.DeleteFunc(prebuilt.Catalog(), func(c prebuilt.Component) bool { return slices.Contains(c.Programs, "containerd") })
+	default:
+		return nil
+	}
+}
+
 // fetch links the prebuilt versions of the parts and of the packaged programs, and returns the parts that must be built instead.
-func fetch(ctx context.Context, f prebuilt.Fetcher, b *builder.Builder, parts []builder.Part, packaged []string) ([]builder.Part, error) {
+func fetch(
+	ctx context.Context, f prebuilt.Fetcher, components []prebuilt.Component, b *builder.Builder, parts []builder.Part, packaged []string,
+) ([]builder.Part, error) {
 	wanted := slices.Clone(packaged)
 	for _, p := range parts {
 		wanted = append(wanted, p.Name)
 	}
-	linked, unavailable, err := f.Fetch(ctx, prebuilt.Catalog(), wanted)
+	linked, unavailable, err := f.Fetch(ctx, components, wanted)
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/tools/internal/prebuilt"
 )
 
-const usage = `usage: parts [-prebuilt] COMMAND
+const usage = `usage: parts [-prebuilt | -mixed] COMMAND
 
   build NAME...   build parts or sets ("all" for everything) that the cache does not have
   path NAME       print the path of a built part
@@ -30,6 +30,7 @@ const usage = `usage: parts [-prebuilt] COMMAND
   list            print sets and parts
 
 With -prebuilt, build takes what it can from conda-forge and Debian's packages, and bin prints the folder of those programs.
+-mixed is the same, except that it builds containerd, because no package has version 2.
 
 The cache folder is $TOMBOLO_CACHE, else tombolo in $XDG_CACHE_HOME or ~/.cache.
 `
@@ -45,9 +46,9 @@ func main() {
 
 // run executes one command. Answers go to stdout, progress to stderr.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
-	preferPrebuilt := len(args) > 0 && args[0] == "-prebuilt"
-	if preferPrebuilt {
-		args = args[1:]
+	var mode string
+	if len(args) > 0 && (args[0] == prebuiltMode || args[0] == mixedMode) {
+		mode, args = args[0], args[1:]
 	}
 	if len(args) == 0 {
 		fmt.Fprint(stderr, usage)
@@ -61,9 +62,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if preferPrebuilt {
-		b.BinSuffix = "-prebuilt"
-	}
+	b.BinSuffix = mode
 	bin, err := b.Bin()
 	if err != nil {
 		return err
@@ -74,11 +73,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 
 	switch command, names := args[0], args[1:]; {
 	case command == "build" && len(names) > 0:
-		var fetcher *prebuilt.Fetcher
-		if preferPrebuilt {
-			fetcher = &prebuilt.Fetcher{Cache: cache, Bin: bin, Out: stderr}
-		}
-		return build(ctx, b, fetcher, provide, names)
+		fetcher := prebuilt.Fetcher{Cache: cache, Bin: bin, Out: stderr}
+		return build(ctx, b, fetcher, prebuiltComponents(mode), provide, names)
 	case command == "path" && len(names) == 1:
 		path, err := b.Path(names[0])
 		if err != nil {
@@ -100,8 +96,8 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	}
 }
 
-// build provides the named parts and sets. Without a fetcher, it builds all parts from source.
-func build(ctx context.Context, b *builder.Builder, fetcher *prebuilt.Fetcher, provide builder.Provide, names []string) error {
+// build provides the named parts and sets. It fetches those that are among the components, and builds the others.
+func build(ctx context.Context, b *builder.Builder, f prebuilt.Fetcher, components []prebuilt.Component, provide builder.Provide, names []string) error {
 	parts, needs, err := builder.Select(names)
 	if err != nil {
 		return err
@@ -109,11 +105,9 @@ func build(ctx context.Context, b *builder.Builder, fetcher *prebuilt.Fetcher, p
 	if err := provide(ctx, needs); err != nil {
 		return err
 	}
-	if fetcher != nil {
-		parts, err = fetch(ctx, *fetcher, b, parts, builder.Packaged(names))
-		if err != nil {
-			return err
-		}
+	parts, err = fetch(ctx, f, components, b, parts, builder.Packaged(names))
+	if err != nil {
+		return err
 	}
 	return b.Build(ctx, parts, provide)
 }

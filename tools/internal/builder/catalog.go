@@ -97,17 +97,24 @@ func goPart(name, folder, module, dir string) Part {
 	return Part{Name: name, Folder: folder, Module: module, Package: strings.TrimSuffix(module+"/"+dir, "/")}
 }
 
-// pluginPart is a CSI sidecar or a device plugin. It has the product's build tag, so that both share their compiled packages.
-func pluginPart(name, module, dir string) Part {
-	p := goPart(name, "plugins", module, dir)
+// withProductTag gives a part the product's build tag. If its folder also has the product's dependency versions, Go compiles the
+// packages that both import only once.
+func withProductTag(p Part) Part {
 	p.Tags = []string{"grpcnotrace"}
 	return p
 }
 
+// pluginPart is a CSI sidecar or a device plugin.
+func pluginPart(name, module, dir string) Part {
+	return withProductTag(goPart(name, "plugins", module, dir))
+}
+
 // Catalogue returns every part, in the order in which "all" builds them: small ones that unblock others come first.
 func Catalogue() []Part {
-	crictl := goPart("crictl", "crictl", "sigs.k8s.io/cri-tools", "cmd/crictl")
+	crictl := withProductTag(goPart("crictl", "crictl", "sigs.k8s.io/cri-tools", "cmd/crictl"))
 	crictl.Vars = []string{"sigs.k8s.io/cri-tools/pkg/version.Version={version}"}
+	agnhost := withProductTag(kubernetesPart("agnhost", "test/images/agnhost"))
+	agnhost.Folder = "agnhost"
 	kubeadm := kubernetesPart("kubeadm", "cmd/kubeadm")
 	kubeadm.Folder = "kubeadm"
 	helm := goPart("helm", "helm", "helm.sh/helm/v4", "cmd/helm")
@@ -155,7 +162,7 @@ func Catalogue() []Part {
 		kubernetesPart("kube-controller-manager", "cmd/kube-controller-manager"),
 		kubernetesPart("kube-scheduler", "cmd/kube-scheduler"),
 		kubernetesPart("kubectl", "cmd/kubectl"),
-		kubernetesPart("agnhost", "test/images/agnhost"),
+		agnhost,
 		kubernetesPart("kubelet", "cmd/kubelet"),
 		kubernetesPart("kube-proxy", "cmd/kube-proxy"),
 		kubeadm,
@@ -196,8 +203,9 @@ func Sets() []Set {
 		{
 			Name: "unit", Why: "make unit",
 			Parts: unit,
-			// -race needs cgo. The tests of the join script, the firewall and the alert rules run busybox, nft and promtool.
-			Needs: []string{"busybox-static", "gcc", "libc6-dev", "nftables", "prometheus"},
+			// -race needs cgo. The tests of the join script and the firewall run busybox and nft.
+			Needs:    []string{"busybox-static", "gcc", "libc6-dev", "nftables"},
+			Packaged: []string{"promtool"},
 		},
 		{
 			Name: "testbed", Why: "test/testbed: control plane, hosts and images",
@@ -209,13 +217,14 @@ func Sets() []Set {
 		},
 		{
 			Name:  "e2e",
-			Why:   "make e2e: SSH, a proxy and Prometheus, after testbed",
-			Needs: []string{"nftables", "openssh-server", "prometheus", "sudo", "tinyproxy-bin"},
+			Why:   "make e2e-quick: Helm, SSH and a proxy, after testbed",
+			Parts: []string{"gotestsum", "helm"},
+			Needs: []string{"nftables", "openssh-server", "sudo", "tinyproxy-bin"},
 		},
 		{
 			Name: "e2e-long", Why: "make e2e: the programs that only long tests use, after e2e",
 			Parts: []string{"kubeadm"},
-			Needs: []string{"curl", "docker-registry", "nginx", "openssh-client", "zstd"},
+			Needs: []string{"curl", "docker-registry", "nginx", "openssh-client", "prometheus", "zstd"},
 		},
 		{
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",
@@ -224,7 +233,7 @@ func Sets() []Set {
 		},
 		{
 			Name:  "plugins",
-			Why:   "the plugins that the quick suites run, after testbed",
+			Why:   "the plugins of make e2e and make conformance-quick, after testbed",
 			Parts: []string{"csi-node-driver-registrar", "generic-device-plugin"},
 		},
 		{

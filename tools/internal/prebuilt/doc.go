@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package prebuilt takes the programs of make demo and make test from conda-forge and from Debian's packages, so that a first use
+// Package prebuilt takes the programs of make demo, make test and CI from conda-forge and from Debian's packages, so that a first use
 // compiles neither Kubernetes nor containerd. The programs are older than the parts that package builder compiles for the other suites.
 //
 // The package installs nothing. It unpacks each package into the cache, and links its programs into a directory for the PATH:

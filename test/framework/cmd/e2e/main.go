@@ -24,7 +24,7 @@ type options struct {
 	suites          string
 	short           bool
 	verbose         bool
-	run             string
+	run, skip       string
 	count, parallel int
 }
 
@@ -34,6 +34,7 @@ func main() {
 	flag.BoolVar(&o.short, "short", false, "leave out the long tests")
 	flag.BoolVar(&o.verbose, "v", false, "print the log of each test")
 	flag.StringVar(&o.run, "run", "", "run only the tests that match, as with go test")
+	flag.StringVar(&o.skip, "skip", "", "leave out the tests that match, as with go test")
 	flag.IntVar(&o.count, "count", 1, "run each test this many times")
 	flag.IntVar(&o.parallel, "parallel", 0, "run this many tests of a suite at the same time, in place of the suite's default")
 	flag.Parse()
@@ -70,6 +71,9 @@ func run(ctx context.Context, o options) (err error) {
 	buildTime := time.Since(begin)
 
 	newWatcher := func() func() bool { return new(idleWatcher).hasRoom }
+	if o.short {
+		newWatcher = func() func() bool { return alwaysHasRoom }
+	}
 	results := runSuites(suites, newWatcher, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
 	if ctx.Err() != nil {
 		return errors.New("interrupted: the next run or make clean removes the testbeds")

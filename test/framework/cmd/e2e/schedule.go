@@ -54,6 +54,12 @@ func runSuites(suites []framework.Suite, newWatcher func() (hasRoom func() bool)
 	return results
 }
 
+// alwaysHasRoom replaces the idleWatcher for the quick tests, whose suites are too short to wait for its samples.
+func alwaysHasRoom() bool {
+	time.Sleep(time.Second)
+	return true
+}
+
 // cpuTimes has the CPU time since the boot, and its idle part.
 type cpuTimes struct{ idle, total float64 }
 

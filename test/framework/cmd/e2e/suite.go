@@ -88,6 +88,7 @@ func (o options) testFlags() []string {
 	flags := []string{
 		"-test.v=test2json",
 		"-test.run=" + o.run,
+		"-test.skip=" + o.skip,
 		"-test.short=" + strconv.FormatBool(o.short),
 		"-test.count=" + strconv.Itoa(o.count),
 		"-test.timeout=" + timeout.String(),
