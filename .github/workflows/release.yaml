@@ -27,7 +27,7 @@ jobs:
     needs: tag
     strategy:
       matrix:
-        target: ["", verify] # the empty target is the CI suite
+        target: ["", test-release, verify] # the empty target is all of .ci/run
     permissions:
       contents: read
     uses: ./.github/workflows/suite.yaml
