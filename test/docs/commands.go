@@ -196,7 +196,7 @@ func NotRun() map[Key]string {
 
 		{platforms, published + ` --set gateway.namespace=kube-system \`}: "it needs Talos; TestTalosAdmitsTheGatewayOfItsCommand uses its flags",
 
-		{"docs/network.md", "kubectl tombolo status edge-0"}: "it needs the reader's node",
+		{"docs/network.md", "kubectl tombolo status burst-0"}: "it needs the reader's node",
 
 		{burstGuide, "kubectl create namespace tombolo"}:                                   "it needs AWS credentials",
 		{burstGuide, helmLine("install")}:                                                  "it needs AWS; TestAutoscaleWithHelm runs these commands with its own driver",

@@ -32,7 +32,8 @@ type poolTenant struct {
 	held       framework.PodSnapshot
 }
 
-// TestPoolKeepsDataWithoutARelease covers "Lost state", "When most hosts are absent" and the uninstall of a persistent pool in docs/pools.md.
+// TestPoolKeepsDataWithoutARelease covers "Lost state", "When most hosts are absent" and the uninstall of a persistent pool in
+// docs/pools-reference.md.
 func TestPoolKeepsDataWithoutARelease(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
