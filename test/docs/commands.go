@@ -148,9 +148,9 @@ func RunBy(root, test string) (map[Key]Block, error) {
 func NotRun() map[Key]string {
 	published := "helm install tombolo " + PublishedChart()
 	return map[Key]string{
-		{"CONTRIBUTING.md", "make check"}:                     makeTargets,
-		{"CONTRIBUTING.md", "make e2e   # all suites"}:        makeTargets,
-		{"CONTRIBUTING.md", "make help        # all targets"}: makeTargets,
+		{"CONTRIBUTING.md", "make check"}:                        makeTargets,
+		{"CONTRIBUTING.md", "make e2e   # all suites"}:           makeTargets,
+		{"CONTRIBUTING.md", "make help           # all targets"}: makeTargets,
 
 		{"CONTRIBUTING.md", "make e2e-vm ARGS='-run TestPowerCuts' TOMBOLO_VM_DEBIAN=trixie TOMBOLO_VM_CUTS=10"}: makeTargets,
 
