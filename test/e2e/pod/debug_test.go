@@ -31,9 +31,14 @@ func TestEphemeralContainerSeesTargetAndRunsOnce(t *testing.T) {
 	if got := f.Kubectl("logs", pod.Name, "-c", "debugger"); !strings.Contains(got, "sleep 12345") || !strings.Contains(got, "read word from outside") {
 		t.Errorf("its log is %q", got)
 	}
-	if _, err := framework.AddDebugContainer(f, pod.Name, "", "true"); err == nil || !strings.Contains(err.Error(), `existing ephemeral containers "debugger" may not be changed`) {
-		t.Errorf("a second debug container of the same name: %v", err)
-	}
+	t.Run("a second debug container of the same name is rejected", func(t *testing.T) {
+		f := f.Subtest(t)
+		f.RequireKubernetes("1.37", "this error of kubectl debug")
+		_, err := framework.AddDebugContainer(f, pod.Name, "", "true")
+		if err == nil || !strings.Contains(err.Error(), `existing ephemeral containers "debugger" may not be changed`) {
+			t.Errorf("kubectl debug returned %v", err)
+		}
+	})
 	for _, c := range f.Containers(t, pod.UID) {
 		if c.GetMetadata().GetName() == "debugger" {
 			_, err := f.Host.Crictl(t.Context(), "rm", "-f", c.GetId())

@@ -34,6 +34,7 @@ func TestPodsWithUserNamespaces(t *testing.T) {
 	node.NodeArgs = []string{"--pod-max-pids=200"}
 	node.Start(t)
 	f := framework.NewFixture(t, node)
+	f.RequireKubernetes("1.35", "ImageVolume")
 	_, err := f.Client().CoreV1().Secrets(f.Namespace).Create(f.Context(), &v1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: "tide"}, StringData: map[string]string{"table": "low at nine"},
 	}, metav1.CreateOptions{})
