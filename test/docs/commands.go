@@ -157,6 +157,8 @@ func NotRun() map[Key]string {
 		{readme, "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}:         "the tutorial has the same commands",
 		{readme, "make test    # the unit tests and, as root, end-to-end tests on the demo's programs"}: makeTargets,
 
+		{readme, "make demo-kind   # make demo-kind-down removes everything except kind's node image"}: "it needs a container engine; make e2e-kind runs it",
+
 		{readme, "helm registry login registry.example.com --registry-config ~/.docker/config.json"}: "it needs the reader's registry and password",
 
 		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --labels site=berlin"}: "it needs the reader's machine; TestREADMEOnKubeadm adds one to such a pool",
