@@ -196,15 +196,15 @@ vulncheck: ## Report the known vulnerabilities that Tombolo's code can reach; ne
 
 # Tests run with -vet=off: lint runs vet already, and go test would also vet every dependency, which takes minutes on a cold cache.
 UNIT_TEST = $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -vet=off
-# Matches the packages whose tests run no product code concurrently. The tests in test/scenario run the engine.
-HARNESS := /tombolo/test/(?!scenario$$)
+# Matches the packages whose tests need no race detector. test/scenario runs the engine, and test/bubble works around a fault of the detector.
+HARNESS := /tombolo/test/(?!(scenario|bubble)$$)
 
 .PHONY: unit
 unit: ## Unit tests, those of the product with the race detector (PKG=./cri/... ARGS='-run Stop')
 	@$(PARTS) -prebuilt build unit
 	@packages="$$(go list -find $(PKG))"; \
-	product="$$(grep -vP '$(HARNESS)' <<<"$$packages" || true)"; \
-	harnesses="$$(grep -P '$(HARNESS)' <<<"$$packages" || true)"; \
+	product="$$(grep -vP '$(HARNESS)' <<<"$$packages" || (($$? == 1)))"; \
+	harnesses="$$(grep -P '$(HARNESS)' <<<"$$packages" || (($$? == 1)))"; \
 	[[ -z "$$product" ]] || CGO_ENABLED=1 $(UNIT_TEST) -race $(ARGS) $$product; \
 	[[ -z "$$harnesses" ]] || $(UNIT_TEST) $(ARGS) $$harnesses
 	@cd tools && $(UNIT_TEST) ./...

@@ -56,13 +56,16 @@ jobs:
           path: ${{ runner.temp }}/caches/tombolo
           key: parts-${{ inputs.cache || 'newest' }}-${{ steps.setup-go.outputs.go-version }}-${{ hashFiles('tools/parts/**', 'tools/internal/builder/**', 'tools/internal/prebuilt/**') }}
           restore-keys: parts-${{ inputs.cache || 'newest' }}-
+      - name: Get the date # Go deletes cache entries that look unused for five days, so the saved cache must be renewed
+        id: date
+        run: echo "date=$(date -u +%F)" >>"$GITHUB_OUTPUT"
       - name: Restore Go's caches
         uses: actions/cache/restore@v4
         id: go
         if: ${{ !inputs.debian }}
         with:
           path: ${{ runner.temp }}/caches/go
-          key: go-${{ inputs.cache }}-${{ steps.setup-go.outputs.go-version }}-${{ hashFiles('go.sum', 'tools/go.sum') }}
+          key: go-${{ inputs.cache }}-${{ steps.setup-go.outputs.go-version }}-${{ hashFiles('go.sum', 'tools/go.sum') }}-${{ steps.date.outputs.date }}
           restore-keys: |
             go-${{ inputs.cache }}-
             go-e2e-
@@ -91,7 +94,8 @@ jobs:
       - name: Save Go's caches
         uses: actions/cache/save@v4
         # The job newest uses the cache of e2e. Its own would hold all of Kubernetes, and displace the others from the repository's 10 GB.
-        if: ${{ steps.readable.outcome == 'success' && inputs.cache != 'newest' && steps.go.outputs.cache-hit != 'true' }}
+        # Pull requests use the caches of main, for the same reason.
+        if: ${{ github.event_name == 'push' && steps.readable.outcome == 'success' && inputs.cache != 'newest' && steps.go.outputs.cache-hit != 'true' }}
         with:
           path: ${{ runner.temp }}/caches/go
           key: ${{ steps.go.outputs.cache-primary-key }}

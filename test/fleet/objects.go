@@ -64,7 +64,7 @@ func (p *Pool) renderObjects(ctx context.Context) (io.Reader, error) {
 		Chart:        repo.Path("charts", "tombolo"),
 		Name:         releaseName,
 		Namespace:    namespace,
-		Set:          []string{"pools[0].name=" + Name, "pools[0].size=" + strconv.Itoa(p.options.Size), "failover.enabled=false"},
+		Set:          []string{"pools[0].name=" + Name, "pools[0].size=" + strconv.Itoa(p.options.Size)},
 		WithoutTests: true,
 	})
 	if err != nil {

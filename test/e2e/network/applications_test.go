@@ -62,7 +62,7 @@ func TestApplications(t *testing.T) {
 		}
 	})
 	a.step("the pod network works below Multus", testMultus)
-	a.step("a host of the last release keeps working", testOlderHost)
+	a.step("a host of release 0.6 keeps working", testOlderHost)
 }
 
 func startApplications(t *testing.T) applications {

@@ -144,15 +144,20 @@ func TestSubPathSymlinkRaceCannotEscapeVolume(t *testing.T) {
 	requireProtectedDirUntouched(f, gold)
 }
 
-// TestImageNamesAreNotTreatedAsPaths has images and volumes that are named as paths.
+// TestImageNamesAreNotTreatedAsPaths has images that are named as paths.
 func TestImageNamesAreNotTreatedAsPaths(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
-	f.RequireKubernetes("1.35", "ImageVolume")
 	for name, reference := range map[string]string{"absolute": "/etc/passwd", "up": "../../etc/passwd", "file": "file:///etc/passwd"} {
 		pod := f.CreatePod(f.NewPod(name, "exec sleep 1d", func(p *v1.Pod) { p.Spec.Containers[0].Image = reference }))
 		f.AwaitEvent(pod, "Failed", "Error: InvalidImageName")
 	}
+}
+
+func TestSubPathOfImageVolumeCannotLeaveTheImage(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.35", "ImageVolume")
 	pod := f.CreatePod(f.NewPod("part", "exec sleep 1d", func(p *v1.Pod) {
 		p.Spec.Volumes = append(p.Spec.Volumes, v1.Volume{Name: "image", VolumeSource: v1.VolumeSource{
 			Image: &v1.ImageVolumeSource{Reference: images.Agnhost, PullPolicy: v1.PullIfNotPresent}}})

@@ -26,6 +26,21 @@ func idMap(f *framework.Fixture, pod *v1.Pod) string {
 	return strings.Join(strings.Fields(f.Kubectl("exec", pod.Name, "--", "cat", "/proc/self/uid_map")), " ")
 }
 
+func TestImageVolumeBelongsToRootInAUserNamespace(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	f.RequireKubernetes("1.35", "ImageVolume")
+	image := v1.VolumeSource{Image: &v1.ImageVolumeSource{Reference: images.Agnhost, PullPolicy: v1.PullIfNotPresent}}
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("mapped", "exec sleep 1d", framework.WithVolumes(map[string]v1.VolumeSource{"image": image}),
+		func(p *v1.Pod) {
+			p.Spec.HostUsers = ptr.To(false)
+			p.Spec.SecurityContext = &v1.PodSecurityContext{FSGroup: ptr.To[int64](2000)}
+		})))
+	if owner := strings.TrimSpace(f.Kubectl("exec", pod.Name, "--", "stat", "-c", "%u:%g", "/image/agnhost")); owner != "0:0" {
+		t.Errorf("the image's file belongs to %s, want 0:0", owner)
+	}
+}
+
 // TestPodsWithUserNamespaces checks that root in a pod maps to another user on the host, that volumes have the right owners, and that no
 // two pods share IDs, even after all Tombolo processes restart. It uses a dedicated host, which it restarts.
 func TestPodsWithUserNamespaces(t *testing.T) {
@@ -34,7 +49,6 @@ func TestPodsWithUserNamespaces(t *testing.T) {
 	node.NodeArgs = []string{"--pod-max-pids=200"}
 	node.Start(t)
 	f := framework.NewFixture(t, node)
-	f.RequireKubernetes("1.35", "ImageVolume")
 	_, err := f.Client().CoreV1().Secrets(f.Namespace).Create(f.Context(), &v1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Name: "tide"}, StringData: map[string]string{"table": "low at nine"},
 	}, metav1.CreateOptions{})
@@ -50,16 +64,15 @@ func TestPodsWithUserNamespaces(t *testing.T) {
 			v1.Volume{Name: "memory", VolumeSource: v1.VolumeSource{EmptyDir: &v1.EmptyDirVolumeSource{Medium: v1.StorageMediumMemory}}},
 			v1.Volume{Name: "tide", VolumeSource: v1.VolumeSource{Secret: &v1.SecretVolumeSource{SecretName: "tide", DefaultMode: ptr.To[int32](0o400)}}},
 			v1.Volume{Name: "shared", VolumeSource: framework.ClaimVolume("shared", false)},
-			v1.Volume{Name: "image", VolumeSource: v1.VolumeSource{Image: &v1.ImageVolumeSource{Reference: images.Agnhost, PullPolicy: v1.PullIfNotPresent}}},
 		)
-		for _, name := range []string{"disk", "memory", "tide", "shared", "image"} {
+		for _, name := range []string{"disk", "memory", "tide", "shared"} {
 			p.Spec.Containers[0].VolumeMounts = append(p.Spec.Containers[0].VolumeMounts, v1.VolumeMount{Name: name, MountPath: "/" + name})
 		}
 	}
 	const script = `set -e
 touch /disk/x /memory/x /shared/$HOSTNAME /marks/$HOSTNAME
 echo written > /dev/termination-log
-{ cat /tide/table; echo; stat -c %u:%g /disk/x /memory/x /shared/$HOSTNAME /marks/$HOSTNAME /tide/table /image/agnhost; } > /marks/seen-$HOSTNAME
+{ cat /tide/table; echo; stat -c %u:%g /disk/x /memory/x /shared/$HOSTNAME /marks/$HOSTNAME /tide/table; } > /marks/seen-$HOSTNAME
 mv /marks/seen-$HOSTNAME /marks/done-$HOSTNAME
 trap "exit 0" TERM
 sleep 1d & while :; do wait; done`
@@ -70,7 +83,7 @@ sleep 1d & while :; do wait; done`
 		f.AwaitMark("done-" + pod.Name)
 		seen, err := os.ReadFile(f.MarkPath("done-" + pod.Name))
 		framework.Must(t, err)
-		if want := "low at nine\n0:2000\n0:2000\n0:2000\n0:0\n0:2000\n0:0\n"; string(seen) != want {
+		if want := "low at nine\n0:2000\n0:2000\n0:2000\n0:0\n0:2000\n"; string(seen) != want {
 			t.Errorf("pod %s sees %q, want %q", pod.Name, seen, want)
 		}
 		var inside, outside, length int

@@ -39,24 +39,26 @@ func TestUpgradeWithOnDeleteResetsNothing(t *testing.T) {
 	t.Parallel()
 	t.Run("Helm 3", func(t *testing.T) {
 		t.Parallel()
-		j := startLongJob(t, framework.Helm3(t))
+		j := startLongJob(t, framework.Helm3(t), framework.LastRelease)
 		j.upgradeWithOnDelete("--wait")
 		j.returnToRollingUpdates()
 	})
 	t.Run("Helm 4", func(t *testing.T) {
 		t.Parallel()
-		j := startLongJob(t, "")
+		j := startLongJob(t, "", "0.6") // the last release whose hosts cannot resume an exec session
 		j.upgradeWithOnDelete("--wait=legacy")
 		j.testProtection()
 		j.returnToRollingUpdates()
 	})
 }
 
-// startLongJob installs the chart, the image and the host of the last release.
-func startLongJob(t *testing.T, helm string) *longJob {
+// startLongJob installs the chart, the image and the host of a release.
+func startLongJob(t *testing.T, helm, version string) *longJob {
 	t.Helper()
-	binary, tree := framework.RequireRelease(t, framework.LastRelease), t.TempDir()
-	framework.Must(t, released.Extract(t.Context(), repo.Path(), released.Last().Commit, tree))
+	binary, tree := framework.RequireRelease(t, version), t.TempDir()
+	releases := released.All()
+	release := releases[slices.IndexFunc(releases, func(r released.Release) bool { return r.Version == version })]
+	framework.Must(t, released.Extract(t.Context(), repo.Path(), release.Commit, tree))
 	archive := filepath.Join(tree, "image.tar")
 	framework.Must(t, images.WriteFile(archive, images.Tombolo(binary, "released")))
 	worker := testnet.StartCluster(t, testbed.Options{})

@@ -217,14 +217,14 @@ func Sets() []Set {
 		},
 		{
 			Name:  "e2e",
-			Why:   "make e2e-quick: Helm, SSH and a proxy, after testbed",
+			Why:   "make e2e-quick: Helm, curl, SSH and a proxy, after testbed",
 			Parts: []string{"gotestsum", "helm"},
-			Needs: []string{"nftables", "openssh-server", "sudo", "tinyproxy-bin"},
+			Needs: []string{"curl", "nftables", "openssh-server", "sudo", "tinyproxy-bin"},
 		},
 		{
 			Name: "e2e-long", Why: "make e2e: the programs that only long tests use, after e2e",
 			Parts: []string{"kubeadm"},
-			Needs: []string{"curl", "docker-registry", "nginx", "openssh-client", "prometheus", "zstd"},
+			Needs: []string{"docker-registry", "nginx", "openssh-client", "prometheus", "zstd"},
 		},
 		{
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",
