@@ -258,17 +258,18 @@ E2E = go run ./test/framework/cmd/e2e -suite '$(SUITE)'
 
 .PHONY: e2e-quick
 e2e-quick: build ## End-to-end tests except the long ones and those of e2e-smoke, on the prebuilt Kubernetes and the newest containerd; needs root
-	@$(PARTS) -mixed build testbed network e2e
+	@$(PARTS) -mixed build gotestsum helm testbed network e2e
 	PATH="$$($(PARTS) -mixed bin):$$PATH" $(E2E) -short -skip "$(SMOKE_TESTS)" $(ARGS)
 
 .PHONY: e2e-newest
 e2e-newest: build ## End-to-end tests except the long ones, on the newest Kubernetes and containerd; needs root
 	@$(PARTS) build testbed network e2e
-	$(WITH_PARTS) $(E2E) -short $(ARGS)
+	@$(PARTS) -prebuilt build gotestsum helm
+	PATH="$$($(PARTS) bin):$$($(PARTS) -prebuilt bin):$$PATH" $(E2E) -short $(ARGS)
 
 .PHONY: e2e
 e2e: build ## All end-to-end suites, on the newest Kubernetes and containerd; needs root (SUITE=pod ARGS='-v -run Logs')
-	@$(PARTS) build testbed network e2e e2e-long plugins
+	@$(PARTS) build gotestsum helm testbed network e2e e2e-long plugins
 	@$(PARTS) -prebuilt build e2e-conda
 	$(WITH_PARTS) TOMBOLO_E2E_PREBUILT="$$($(PARTS) -prebuilt bin)" $(E2E) $(ARGS)
 

@@ -94,7 +94,7 @@ func (h *History) Decode(delta []byte, limit int) (message []byte, err error) {
 	}
 	for in, end := bytes.NewBuffer(delta), int64(h.previous); in.Len() > 0; {
 		literal, err := binary.ReadUvarint(in)
-		if err != nil || literal > uint64(min(in.Len(), limit-len(message))) { //nolint:gosec // message never exceeds limit
+		if err != nil || literal > uint64(min(in.Len(), limit-len(message))) { // message never exceeds limit
 			return nil, ErrInvalid
 		}
 		message = append(message, in.Next(int(literal))...) //nolint:gosec // checked above

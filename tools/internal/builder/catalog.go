@@ -217,8 +217,7 @@ func Sets() []Set {
 		},
 		{
 			Name:  "e2e",
-			Why:   "make e2e-quick: Helm, curl, SSH and a proxy, after testbed",
-			Parts: []string{"gotestsum", "helm"},
+			Why:   "make e2e-quick: curl, SSH and a proxy, after testbed",
 			Needs: []string{"curl", "nftables", "openssh-server", "sudo", "tinyproxy-bin"},
 		},
 		{
