@@ -155,7 +155,7 @@ func TestChartBehaviorDetectsEachKindOfChange(t *testing.T) {
 		"unrendered default": {"values.yaml", "interval: 30s", "interval: 1m", `+ default .metrics.serviceMonitor.interval="1m"`},
 		"template default":   {"templates/autoscaler.yaml", `dig "max" .size`, `dig "max" 1`, `.args[]="--max=1"`},
 		"removed object":     {"templates/autoscaler.yaml", "if $.Values.networkPolicy.enabled", "if false", "- NetworkPolicy"},
-		"rejected values":    {"templates/_autoscale.tpl", "if gt $max", "if ge $max", "each machine needs a slot"},
+		"rejected values":    {"templates/_validate.tpl", "if gt $max", "if ge $max", "each machine needs a slot"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
