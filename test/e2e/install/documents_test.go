@@ -204,6 +204,7 @@ func withSettings(g *guide) {
 func withHelm(g *guide) {
 	g.startWorker()
 	g.linkCharts()
+	g.linkHelm()
 
 	g.run(g.workstation, g.block(helmGuide, "tombolo pki init"))
 	for name, installed := range map[string]string{"ca.crt": "ca.crt", "host-edge-1.crt": "host.crt", "host-edge-1.key": "host.key"} {
@@ -273,6 +274,14 @@ func (g *guide) unitCommand() string {
 		g.Fatal("the unit starts something else")
 	}
 	return command
+}
+
+// linkHelm gives the reader the Helm on the test's PATH. A host's PATH has only the testbed's parts, which need not include Helm.
+func (g *guide) linkHelm() {
+	g.Helper()
+	helm, err := exec.LookPath("helm")
+	framework.Must(g.T, err)
+	framework.Must(g.T, os.Symlink(helm, filepath.Join(g.workstation.binDir(), "helm")))
 }
 
 // values writes nodes.yaml, with workarounds for what the testbed lacks: a registry with the image, and a route to ClusterIPs.
