@@ -25,10 +25,9 @@ type Feature uint8
 const (
 	PodNetwork Feature = 1 << iota
 	ClusterNetwork
-	localBackends
 	gatewayNetwork
 	SiteNetwork
-	allFeatures = PodNetwork | ClusterNetwork | localBackends | gatewayNetwork
+	allFeatures = PodNetwork | ClusterNetwork | gatewayNetwork
 )
 
 // module is a part of the kernel that distributions omit.
@@ -70,7 +69,6 @@ var (
 			try:      tryRule(reject(unix.NFT_REJECT_ICMPX_ADMIN_PROHIBITED)),
 		},
 		{name: "nft_queue", config: "CONFIG_NFT_QUEUE", neededBy: ClusterNetwork | gatewayNetwork, try: tryQueue},
-		{name: "nft_numgen", config: "CONFIG_NFT_NUMGEN", neededBy: localBackends, try: tryRule(chance(1, 2))},
 		{name: "vxlan", config: "CONFIG_VXLAN", neededBy: SiteNetwork, try: tryVXLAN},
 		fibModule,
 	}

@@ -199,13 +199,14 @@ func noRouteToSource() term {
 	return term{&expr.Fib{Register: 1, FlagSADDR: true, FlagIIF: true, ResultOIF: true}, equal(native(0))}
 }
 
-// chance matches with the probability n/of.
+// chance matches with the probability n/of. It uses "meta random", which is part of nf_tables, because many kernels lack nft_numgen.
+// The kernel compares registers as big-endian numbers. The random bytes need no conversion, because they are uniform in any order.
 func chance(n, of uint32) term {
-	return term{
-		&expr.Numgen{Register: 1, Type: unix.NFT_NG_RANDOM, Modulus: of},
-		&expr.Byteorder{SourceRegister: 1, DestRegister: 1, Op: expr.ByteorderHton, Len: 4, Size: 4}, // comparisons are bytewise
-		&expr.Cmp{Op: expr.CmpOpLt, Register: 1, Data: binary.BigEndian.AppendUint32(nil, n)},
+	if n >= of {
+		return nil
 	}
+	threshold := uint32(uint64(n) << 32 / uint64(of)) //nolint:gosec // n < of
+	return term{meta(expr.MetaKeyPRANDOM), &expr.Cmp{Op: expr.CmpOpLt, Register: 1, Data: binary.BigEndian.AppendUint32(nil, threshold)}}
 }
 
 func verdict(kind expr.VerdictKind) term { return term{&expr.Verdict{Kind: kind}} }
