@@ -34,8 +34,8 @@ type Runtime interface {
 	StopContainer(ctx context.Context, id string, grace time.Duration) error
 }
 
-// runningContainers returns the running containers of the pods in PodsDir. Another host process may use the same runtime.
-func (h *Handler) runningContainers(ctx context.Context) []*runtimeapi.Container {
+// ownContainers returns the containers of the pods in PodsDir. Another host process may use the same runtime.
+func (h *Handler) ownContainers(ctx context.Context) []*runtimeapi.Container {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	containers, err := h.opts.Runtime.SelectContainers(ctx, nil)
@@ -44,8 +44,12 @@ func (h *Handler) runningContainers(ctx context.Context) []*runtimeapi.Container
 	}
 	return slices.DeleteFunc(containers, func(c *runtimeapi.Container) bool {
 		_, err := os.Lstat(filepath.Join(h.opts.PodsDir, c.GetLabels()[cri.LabelPodUID]))
-		return err != nil || !cri.IsLabelled(c.GetLabels()) || c.GetState() != runtimeapi.ContainerState_CONTAINER_RUNNING
+		return err != nil || !cri.IsLabelled(c.GetLabels())
 	})
+}
+
+func inState(containers []*runtimeapi.Container, state runtimeapi.ContainerState) []*runtimeapi.Container {
+	return slices.DeleteFunc(slices.Clone(containers), func(c *runtimeapi.Container) bool { return c.GetState() != state })
 }
 
 // byPod groups containers by pod UID.
@@ -58,11 +62,15 @@ func byPod(containers []*runtimeapi.Container) map[string][]*runtimeapi.Containe
 	return pods
 }
 
-// stopContainers stops all containers in parallel. jobs is the result of shutdownJobs.
-func (h *Handler) stopContainers(ctx context.Context, jobs []string) {
-	running := h.runningContainers(ctx)
+// stopContainers stops all containers in parallel. jobs is the result of shutdownJobs, and signaled is when systemd stopped the scope.
+func (h *Handler) stopContainers(ctx context.Context, jobs []string, signaled time.Time) {
+	containers := h.ownContainers(ctx)
+	running := inState(containers, runtimeapi.ContainerState_CONTAINER_RUNNING)
 	var stopping sync.WaitGroup
-	stopping.Go(func() { h.recordInterrupted(running) })
+	stopping.Go(func() {
+		exited := h.exitedInShutdown(ctx, inState(containers, runtimeapi.ContainerState_CONTAINER_EXITED), signaled)
+		h.recordInterrupted(slices.Concat(running, exited))
+	})
 	for _, c := range running {
 		stopping.Go(func() {
 			grace := gracePeriod(c)

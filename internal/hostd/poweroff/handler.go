@@ -70,14 +70,14 @@ func (h *Handler) run(ctx context.Context) {
 // shutDown stops the containers and releases the shares. It fails, and does neither, unless systemd confirms the shutdown.
 func (h *Handler) shutDown(ctx context.Context) error {
 	h.shuttingDown.Store(true) // before the query, because systemd may already be stopping containers
+	start := h.opts.Clock.Now()
 	jobs, err := shutdownJobs(ctx)
 	if err != nil {
 		h.shuttingDown.Store(false)
 		return err
 	}
-	start := h.opts.Clock.Now()
 	h.opts.Logger.Info("Machine is shutting down; stopping containers and flushing NFS shares")
-	h.stopContainers(ctx, jobs)
+	h.stopContainers(ctx, jobs, start)
 	h.releaseShares(ctx)
 	h.opts.Logger.Info("Letting the shutdown proceed", "duration", h.opts.Clock.Since(start).String())
 	return nil

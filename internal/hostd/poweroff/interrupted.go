@@ -4,10 +4,12 @@
 package poweroff
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -23,12 +25,38 @@ const (
 	// containerd reports this exit code and reason for a container that was running when the machine stopped.
 	unknownExitCode   = 255
 	unknownExitReason = "Unknown"
+	// signalLead allows for the containers that systemd signals just before the units whose stop reveals the shutdown.
+	signalLead = 500 * time.Millisecond
 )
 
 // interruptedRecord lists the IDs of a pod's containers that the last shutdown stopped.
 type interruptedRecord struct {
 	Version    int      `json:"version"`
 	Containers []string `json:"containers"`
+}
+
+// exitedInShutdown returns those of the exited containers that exited after the shutdown began. systemd stops a container at once if it
+// also stops the container's slice, and so can be faster than the Handler.
+func (h *Handler) exitedInShutdown(ctx context.Context, exited []*runtimeapi.Container, signaled time.Time) []*runtimeapi.Container {
+	if len(exited) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	began := h.shutdownStart(ctx, signaled).Add(-signalLead)
+	var interrupted []*runtimeapi.Container
+	for _, c := range exited {
+		status, err := h.opts.Runtime.ContainerStatus(ctx, c.GetId())
+		if err != nil {
+			h.opts.Logger.Warn("Failed to get container status", "uid", c.GetLabels()[cri.LabelPodUID], "container", c.GetMetadata().GetName(), "error", err)
+			continue
+		}
+		// An exit in the future predates a reset of the clock.
+		if finished := time.Unix(0, status.GetFinishedAt()); finished.After(began) && !finished.After(h.opts.Clock.Now()) {
+			interrupted = append(interrupted, c)
+		}
+	}
+	return interrupted
 }
 
 // recordInterrupted only logs a failure, because the shutdown stops the containers regardless.

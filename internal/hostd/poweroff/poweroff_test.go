@@ -5,6 +5,7 @@ package poweroff
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -15,11 +16,13 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/sys/unix"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
+	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -31,6 +34,8 @@ type fakeRuntime struct {
 	mu      sync.Mutex
 	running []*runtimeapi.Container
 	stopped map[string]time.Duration
+	// finished has the exit times of the containers that are listed as exited.
+	finished map[string]time.Time
 }
 
 func (*fakeRuntime) Invoke(context.Context, string, any, any, ...grpc.CallOption) error { return nil }
@@ -41,7 +46,12 @@ func (r *fakeRuntime) SelectContainers(context.Context, map[string]string) ([]*r
 	return slices.Clone(r.running), nil
 }
 
-func (*fakeRuntime) ContainerStatus(context.Context, string) (*runtimeapi.ContainerStatus, error) {
+func (r *fakeRuntime) ContainerStatus(_ context.Context, id string) (*runtimeapi.ContainerStatus, error) {
+	if at, ok := r.finished[id]; ok {
+		return &runtimeapi.ContainerStatus{
+			Id: id, State: runtimeapi.ContainerState_CONTAINER_EXITED, FinishedAt: at.UnixNano(), Labels: container(id, "30").Labels,
+		}, nil
+	}
 	return &runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_RUNNING}, nil
 }
 
@@ -111,7 +121,7 @@ func TestShutdownStopsOnlyTheHostsContainersAndRejectsStarts(t *testing.T) {
 
 func TestContainerThatAShutdownStopsDoesNotCountAsSuccessful(t *testing.T) {
 	h, runtime := newHandler(t, container("interrupted", "30"))
-	h.stopContainers(t.Context(), nil)
+	h.stopContainers(t.Context(), nil, time.Now())
 	afterBoot := &Handler{opts: h.opts}
 	for id, want := range map[string]int32{"interrupted": 255, "completed": 0} {
 		response := &runtimeapi.ContainerStatusResponse{Status: &runtimeapi.ContainerStatus{
@@ -121,6 +131,48 @@ func TestContainerThatAShutdownStopsDoesNotCountAsSuccessful(t *testing.T) {
 		if got := response.Status.ExitCode; err != nil || got != want {
 			t.Errorf("container %s has the exit code %d, want %d: %v", id, got, want, err)
 		}
+	}
+}
+
+func TestContainerThatExitedAfterTheShutdownBeganDoesNotCountAsSuccessful(t *testing.T) {
+	var uptime unix.Timespec
+	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &uptime); err != nil {
+		t.Fatal(err)
+	}
+	recently := (time.Duration(uptime.Nano()) - 5*time.Second).Microseconds()
+	show := func(entered, exited int64) string {
+		return fmt.Sprintf("echo ActiveEnterTimestampMonotonic=%d; echo ActiveExitTimestampMonotonic=%d", entered, exited)
+	}
+	ages := map[string]time.Duration{"just now": 100 * time.Millisecond, "seconds ago": 3 * time.Second, "long ago": time.Hour, "future": -time.Hour}
+	for name, c := range map[string]struct {
+		show string
+		want []string
+	}{
+		"the scope is signaled first":       {show(1, 0), []string{"just now"}},
+		"the pool's unit delays the signal": {show(1, recently), []string{"just now", "seconds ago"}},
+		"the target was restarted earlier":  {show(recently+1, recently), []string{"just now"}},
+		"systemctl show fails":              {"exit 1", []string{"just now"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, runtime := newHandler(t)
+			h.opts.Clock = clocktesting.NewFakeClock(time.Now())
+			runtime.finished = map[string]time.Time{}
+			for id, age := range ages {
+				exited := container(id, "30")
+				exited.State = runtimeapi.ContainerState_CONTAINER_EXITED
+				runtime.running = append(runtime.running, exited)
+				runtime.finished[id] = h.opts.Clock.Now().Add(-age)
+			}
+			fakeSystemd(t, stoppedScope, fmt.Sprintf("if [ $1 = show ]; then %s; else %s; fi", c.show, rebootJobs))
+			h.run(t.Context())
+			for id := range ages {
+				afterBoot, _ := runtime.ContainerStatus(t.Context(), id)
+				h.correctExit(afterBoot)
+				if failed := afterBoot.GetExitCode() != 0; failed != slices.Contains(c.want, id) {
+					t.Errorf("container %q has the exit code %d, but the interrupted ones are %q", id, afterBoot.GetExitCode(), c.want)
+				}
+			}
+		})
 	}
 }
 
@@ -148,7 +200,7 @@ func TestContainerThatSystemdSignalsGetsNoSecondSignal(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h, runtime := newHandler(t, container("main", "30"))
 		start := time.Now()
-		h.stopContainers(t.Context(), []string{"cri-containerd-main.scope"})
+		h.stopContainers(t.Context(), []string{"cri-containerd-main.scope"}, start)
 		if grace, killed := runtime.stopped["main"]; !killed || grace != 0 || time.Since(start) != 30*time.Second {
 			t.Errorf("got the stops %v after %s, want a kill after the grace period", runtime.stopped, time.Since(start))
 		}
@@ -159,7 +211,7 @@ func TestHungContainerDelaysTheShutdownLessThanTheScopeAllows(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h, _ := newHandler(t, container("hung", "3600"))
 		start := time.Now()
-		h.stopContainers(t.Context(), nil)
+		h.stopContainers(t.Context(), nil, time.Now())
 		h.releaseShares(t.Context())
 		if took := time.Since(start); took < maxGrace+flushTimeout || took+2*queryTimeout > scopeTimeout {
 			t.Errorf("the delay is %s", took)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
 const (
@@ -36,7 +37,8 @@ func (h *Handler) releaseShares(ctx context.Context) {
 	defer cancel()
 	// A share waits only for its own pod, because a container on a hung share cannot exit.
 	exited := map[string]<-chan struct{}{}
-	for uid, containers := range byPod(h.runningContainers(ctx)) {
+	running := inState(h.ownContainers(ctx), runtimeapi.ContainerState_CONTAINER_RUNNING)
+	for uid, containers := range byPod(running) {
 		exited[uid] = background(func() { h.killContainers(ctx, containers) })
 		defer func() { <-exited[uid] }()
 	}

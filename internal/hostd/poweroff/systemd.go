@@ -12,8 +12,11 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
@@ -25,6 +28,9 @@ const (
 	scopeTimeout = 5 * time.Minute
 	// queryTimeout bounds a query to systemd or to the runtime. Both are busy during a shutdown, and a failed query can cost data.
 	queryTimeout = time.Minute
+	// These properties of a unit say when it last became active, and when it last began to stop.
+	enterProperty = "ActiveEnterTimestampMonotonic"
+	exitProperty  = "ActiveExitTimestampMonotonic"
 )
 
 // OwnUnit returns the systemd unit of this process, or "" if the machine has no systemd or the process may not create units.
@@ -111,4 +117,34 @@ func shutdownJobs(ctx context.Context) ([]string, error) {
 		return nil, errors.New("the scope was stopped, but the machine is not shutting down")
 	}
 	return jobs, nil
+}
+
+// shutdownStart returns when the shutdown began. systemd can signal the scope much later, because it first waits for the pool's unit. It
+// stops multi-user.target before that unit.
+func (h *Handler) shutdownStart(ctx context.Context, signaled time.Time) time.Time {
+	output, err := exec.CommandContext(ctx, "systemctl", "show", "--property="+enterProperty+","+exitProperty, "multi-user.target").Output()
+	if err != nil {
+		h.opts.Logger.Warn("Failed to get the start time of the shutdown", "error", err)
+		return signaled
+	}
+	entered, exited := monotonicProperty(string(output), enterProperty), monotonicProperty(string(output), exitProperty)
+	var uptime unix.Timespec
+	if exited <= entered || unix.ClockGettime(unix.CLOCK_MONOTONIC, &uptime) != nil { // the target is still active, or never was
+		return signaled
+	}
+	if stopped := h.opts.Clock.Now().Add(exited - time.Duration(uptime.Nano())); stopped.Before(signaled) {
+		return stopped
+	}
+	return signaled
+}
+
+// monotonicProperty returns a timestamp in the output of systemctl show as the time since the boot, or 0 if it is missing.
+func monotonicProperty(output, name string) time.Duration {
+	for line := range strings.FieldsSeq(output) {
+		if value, ok := strings.CutPrefix(line, name+"="); ok {
+			microseconds, _ := strconv.ParseInt(value, 10, 64)
+			return time.Duration(microseconds) * time.Microsecond
+		}
+	}
+	return 0
 }
