@@ -26,6 +26,8 @@ const (
 	criNamespace = "k8s.io"
 	// sandboxFilter selects the containers that are CRI sandboxes.
 	sandboxFilter = `labels."io.cri-containerd.kind"==sandbox`
+	// labelPinned keeps an image from garbage collection if it has the value "pinned".
+	labelPinned = "io.cri-containerd.pinned"
 )
 
 // containerd has the clients of CRI and of containerd's own API. Their errors have errdefs classes.
@@ -81,4 +83,18 @@ func (c containerd) listSandboxes(ctx context.Context) ([]*containersapi.Contain
 		return b.GetCreatedAt().AsTime().Compare(a.GetCreatedAt().AsTime())
 	})
 	return sandboxes, nil
+}
+
+// listResources returns what a pull has added to its lease.
+func (c containerd) listResources(ctx context.Context, lease string) ([]*leasesapi.Resource, error) {
+	response, err := c.leases.ListResources(ctx, &leasesapi.ListResourcesRequest{ID: lease})
+	if err != nil {
+		return nil, fmt.Errorf("listing the resources of containerd lease %s: %w", lease, err)
+	}
+	return response.GetResources(), nil
+}
+
+// hasDownload reports whether the resources of a lease include an incomplete download.
+func hasDownload(resources []*leasesapi.Resource) bool {
+	return slices.ContainsFunc(resources, func(r *leasesapi.Resource) bool { return r.GetType() == "ingests" })
 }

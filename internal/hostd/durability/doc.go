@@ -16,6 +16,10 @@
 // A lease of an earlier boot marks an interrupted pull. Before the first call that uses an image, the Guard removes the images that
 // the pull added, moves the pulled tag back to its previous image, and deletes the lease. containerd's garbage collector then removes
 // the layers and blobs that no other image uses. A lease of the current boot needs only the sync, because the page cache is intact.
+// The rollback spares an image that the owner has pinned, but not a sandbox image that containerd has pinned as part of the pull.
+//
+// An orderly stop syncs and deletes the open leases, so that a later boot rolls nothing back. A lease stays only if that takes longer than
+// stopTimeout, or if the connection holder still needs it for a sandbox start that is downloading nothing.
 //
 // The lease's labels are a stored format, with the version 1. An earlier release ignores the lease.
 //

@@ -21,7 +21,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
-const maintenancePeriod = time.Minute
+const (
+	maintenancePeriod = time.Minute
+	// stopTimeout bounds the last sync, because systemd kills a host process that needs more than 15 seconds to stop.
+	stopTimeout = 5 * time.Second
+)
 
 // Options configure a Guard. All fields but Observer are required.
 type Options struct {
@@ -61,7 +65,8 @@ func New(o Options) *Guard {
 	return g
 }
 
-// Start finishes abandoned pulls and keeps the sandbox image on the disk, until stop is called.
+// Start finishes abandoned pulls and keeps the sandbox image on the disk, until stop is called. stop finishes the open pulls, because
+// the machine may reboot before the next process starts.
 func (g *Guard) Start() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -69,6 +74,15 @@ func (g *Guard) Start() (stop func()) {
 	return func() {
 		cancel()
 		running.Wait()
+		g.finishPulls()
+	}
+}
+
+func (g *Guard) finishPulls() {
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
+	defer cancel()
+	if err := g.pulls.finishAll(ctx); err != nil {
+		g.opts.Logger.Warn("Failed to finish the open image pulls; a reboot before the next start rolls them back", "error", err)
 	}
 }
 

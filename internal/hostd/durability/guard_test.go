@@ -4,6 +4,7 @@
 package durability
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +22,10 @@ import (
 	leasesapi "github.com/containerd/containerd/api/services/leases/v1"
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -40,6 +44,8 @@ type fakeContainerd struct {
 	sandboxes []*containersapi.Container
 	leases    map[string]*leasesapi.Lease
 	steps     []string
+	// downloading gives each lease an incomplete download.
+	downloading bool
 	// afterPull runs when a pulled image is present, before the pull returns.
 	afterPull                 func()
 	pullErr, syncErr, stopErr error
@@ -99,6 +105,9 @@ func (f *fakeContainerd) read(reply any) {
 		response.Leases = slices.Collect(maps.Values(f.leases))
 	case *leasesapi.ListResourcesResponse:
 		response.Resources = []*leasesapi.Resource{{ID: "pulled"}, {ID: "kept"}}
+		if f.downloading {
+			response.Resources = append(response.Resources, &leasesapi.Resource{ID: "layer", Type: "ingests"})
+		}
 	case *imagesapi.ListImagesResponse:
 		response.Images = f.images
 	case *containersapi.ListContainersResponse:
@@ -172,6 +181,55 @@ func TestCanceledPullKeepsItsLeaseUntilItIsSynced(t *testing.T) {
 	f.wantSteps(f.guard.maintain(t.Context(), nil), "")
 	f.clock.Step(abandonedGrace)
 	f.wantSteps(f.guard.maintain(t.Context(), nil), "sync release")
+}
+
+func TestOrderlyStopFinishesTheOpenPulls(t *testing.T) {
+	for name, c := range map[string]struct {
+		image       string
+		added       []*imagesapi.Image
+		downloading bool
+		syncErr     error
+		want        string
+	}{
+		"a download needs no sync":              {image: appImage, downloading: true, want: "lease release"},
+		"a new image is synced first":           {image: appImage, added: records("new", appImage), want: "lease sync release"},
+		"an unsynced image keeps its lease":     {image: appImage, added: records("new", appImage), syncErr: os.ErrInvalid, want: "lease sync"},
+		"the download of a sandbox image ends":  {downloading: true, want: "lease release"},
+		"another sandbox start keeps its lease": {want: "lease"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFake(t)
+			stop := f.guard.Start()
+			_, err := f.guard.pulls.begin(t.Context(), c.image)
+			f.images, f.downloading, f.syncErr = c.added, c.downloading, c.syncErr
+			stop()
+			f.wantSteps(err, c.want)
+		})
+	}
+}
+
+func TestSlowSyncIsLoggedWhileItLasts(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var log bytes.Buffer
+		guard := New(Options{Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		syncFor := func(duration time.Duration) error {
+			done := make(chan error, 1)
+			defer time.AfterFunc(duration, func() { done <- nil }).Stop()
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			log.Reset()
+			return guard.awaitSync(ctx, "/images", done)
+		}
+		if err := syncFor(9 * time.Second); err != nil || log.Len() > 0 {
+			t.Errorf("a fast sync returns %v and logs %q", err, &log)
+		}
+		if err := syncFor(11 * time.Second); err != nil || !strings.Contains(log.String(), "duration=11s") {
+			t.Errorf("a slow sync returns %v and logs %q", err, &log)
+		}
+		if err := syncFor(time.Hour); err == nil || strings.Count(log.String(), "is slow") != 1 {
+			t.Errorf("an unfinished sync returns %v and logs %q", err, &log)
+		}
+	})
 }
 
 // The labels are those of format version 1.

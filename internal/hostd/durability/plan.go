@@ -8,6 +8,7 @@ import (
 
 	containersapi "github.com/containerd/containerd/api/services/containers/v1"
 	imagesapi "github.com/containerd/containerd/api/services/images/v1"
+	"github.com/distribution/reference"
 	"k8s.io/apimachinery/pkg/util/sets"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -18,10 +19,12 @@ import (
 type interruptedPull struct {
 	record pullRecord
 	// leased has the IDs of the lease's resources, which include the digest of the pulled manifest.
-	leased     sets.Set[string]
-	images     []*imagesapi.Image
-	sandboxes  []*containersapi.Container
-	containers []*runtimeapi.Container
+	leased sets.Set[string]
+	// downloading is set if the pull was interrupted during a download, and so has created no image.
+	downloading bool
+	images      []*imagesapi.Image
+	sandboxes   []*containersapi.Container
+	containers  []*runtimeapi.Container
 }
 
 // rollbackPlan lists the changes that undo a pull.
@@ -56,8 +59,8 @@ func planRollback(p interruptedPull) rollbackPlan {
 	return plan
 }
 
-// manifestsToKeep returns the manifest digests of the images that were present before the pull, or that are in use. A container proves
-// that its image and that of its sandbox were synced, for example by a concurrent pull.
+// manifestsToKeep returns the manifest digests of the images that were present before the pull, that are in use, or that the owner has
+// pinned. A container proves that its image and that of its sandbox were synced, for example by a concurrent pull.
 func (p interruptedPull) manifestsToKeep() sets.Set[string] {
 	names := p.record.present.Clone()
 	for _, container := range p.containers {
@@ -71,12 +74,31 @@ func (p interruptedPull) manifestsToKeep() sets.Set[string] {
 	}
 	keep := p.record.present.Clone()
 	for _, image := range p.images {
-		if names.Has(image.GetName()) {
+		if names.Has(image.GetName()) || p.pinnedByOwner(image) {
 			keep.Insert(image.GetTarget().GetDigest())
 		}
 	}
 	return keep
 }
+
+// pinnedByOwner reports whether an image has a pin that cannot come from the pull. containerd pins its sandbox image as it pulls it, and
+// that image can be damaged like any other.
+func (p interruptedPull) pinnedByOwner(image *imagesapi.Image) bool {
+	if !isPinned(image) {
+		return false
+	}
+	if p.downloading {
+		return true
+	}
+	pulled, err := reference.ParseNormalizedNamed(p.record.image)
+	if err != nil { // the pull of a sandbox has no name
+		return false
+	}
+	// Unlike an import, a pull also names the image by its digest, and containerd pins every name.
+	return !isPinned(findImage(p.images, pulled.Name()+"@"+image.GetTarget().GetDigest()))
+}
+
+func isPinned(image *imagesapi.Image) bool { return image.GetLabels()[labelPinned] == "pinned" }
 
 // inUse reports whether a sandbox has a container or belongs to another CRI client.
 func (p interruptedPull) inUse(sandbox *containersapi.Container) bool {

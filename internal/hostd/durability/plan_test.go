@@ -82,3 +82,34 @@ func TestRollbackRemovesOnlyWhatThePullAdded(t *testing.T) {
 		})
 	}
 }
+
+func TestRollbackSparesAnImageThatTheOwnerHasPinned(t *testing.T) {
+	const tag, otherTag, id, byDigest = "example.com/app:1", "example.com/own:1", "sha256:new", "example.com/app@pulled"
+	for name, c := range map[string]struct {
+		pulled      string
+		pinned      []string
+		downloading bool
+		wantSpared  bool
+	}{
+		"the pulled tag is pinned":                       {pulled: tag, pinned: []string{tag}, wantSpared: true},
+		"another tag is pinned":                          {pulled: tag, pinned: []string{otherTag}, wantSpared: true},
+		"every name is pinned after a partial pull":      {pulled: tag, pinned: []string{tag, id, byDigest}, downloading: true, wantSpared: true},
+		"a sandbox image is pinned after a partial pull": {pinned: []string{tag}, downloading: true, wantSpared: true},
+		"containerd has pinned what it pulled":           {pulled: tag, pinned: []string{tag, id, byDigest}},
+		"containerd has pinned a sandbox's image":        {pinned: []string{tag}},
+		"nothing is pinned":                              {pulled: tag, downloading: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			images := records("pulled", tag, otherTag, id, byDigest)
+			for _, name := range c.pinned {
+				findImage(images, name).Labels = map[string]string{"io.cri-containerd.pinned": "pinned"}
+			}
+			plan := planRollback(interruptedPull{
+				record: pullRecord{image: c.pulled}, leased: sets.New("pulled"), downloading: c.downloading, images: images,
+			})
+			if spared := len(plan.removeImages) == 0; spared != c.wantSpared {
+				t.Errorf("the rollback removes %v, want the image spared: %t", plan.removeImages, c.wantSpared)
+			}
+		})
+	}
+}

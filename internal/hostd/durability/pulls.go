@@ -136,6 +136,29 @@ func (t *pullTracker) finishAbandoned(ctx context.Context, minAge time.Duration)
 	return nil
 }
 
+// finishAll finishes the open pulls of a process that exits. It skips a sandbox start that downloads nothing: the connection holder
+// completes that start, which would fail without its lease.
+func (t *pullTracker) finishAll(ctx context.Context) error {
+	t.mu.Lock()
+	open := maps.Clone(t.open)
+	t.mu.Unlock()
+	for id, pull := range open {
+		if pull.ofSandbox {
+			resources, err := t.containerd.listResources(ctx, id)
+			if err != nil && !errdefs.IsNotFound(err) {
+				return err
+			}
+			if !hasDownload(resources) {
+				continue
+			}
+		}
+		if err := t.finish(ctx, id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // syncNewImages syncs the image filesystem if containerd has an image that is not known to be on the disk. The layers of a failed pull
 // need no sync: without a lease and an image, containerd removes them when it starts.
 func (t *pullTracker) syncNewImages(ctx context.Context) error {

@@ -79,11 +79,12 @@ func (g *Guard) rollBack(ctx context.Context, lease string, record pullRecord) e
 
 func (c containerd) inspectPull(ctx context.Context, lease string, record pullRecord) (interruptedPull, error) {
 	pull := interruptedPull{record: record, leased: sets.New[string]()}
-	response, err := c.leases.ListResources(ctx, &leasesapi.ListResourcesRequest{ID: lease})
+	resources, err := c.listResources(ctx, lease)
 	if err != nil {
-		return pull, fmt.Errorf("listing the resources of containerd lease %s: %w", lease, err)
+		return pull, err
 	}
-	for _, resource := range response.GetResources() {
+	pull.downloading = hasDownload(resources)
+	for _, resource := range resources {
 		pull.leased.Insert(resource.GetID())
 	}
 	pull.containers, err = c.cri.SelectContainers(ctx, nil)

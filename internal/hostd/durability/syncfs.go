@@ -9,9 +9,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
+
+// slowSync is how long a sync may take before it is logged.
+const slowSync = 10 * time.Second
 
 var errCanHang = errors.New("the filesystem depends on a server, so a sync can hang")
 
@@ -25,12 +29,9 @@ func (g *Guard) syncImageFS(ctx context.Context) error {
 		dir := usage.GetFsId().GetMountpoint()
 		done := make(chan error, 1)
 		go func() { done <- syncFilesystem(dir) }() // the system call cannot be interrupted
-		select {
-		case <-ctx.Done():
+		switch err := g.awaitSync(ctx, dir, done); {
+		case ctx.Err() != nil:
 			return ctx.Err()
-		case err = <-done:
-		}
-		switch {
 		case errors.Is(err, errCanHang), errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
 			g.warnUnsynced.Do(func() {
 				g.opts.Logger.Warn("Cannot sync the image filesystem; a power cut after a pull can damage the image", "dir", dir, "error", err)
@@ -40,6 +41,28 @@ func (g *Guard) syncImageFS(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// awaitSync returns the result of a sync. It logs a slow one while it lasts, because the pod that waits for it only shows a long pull.
+func (g *Guard) awaitSync(ctx context.Context, dir string, done <-chan error) error {
+	start := g.opts.Clock.Now()
+	slow := g.opts.Clock.NewTimer(slowSync)
+	defer slow.Stop()
+	logged := false
+	for {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-slow.C():
+			g.opts.Logger.Warn("Syncing the image filesystem is slow; new images wait for all unwritten data on it", "dir", dir)
+			logged = true
+		case err := <-done:
+			if logged && err == nil {
+				g.opts.Logger.Info("Synced the image filesystem", "dir", dir, "duration", g.opts.Clock.Since(start).String())
+			}
+			return err
+		}
+	}
 }
 
 func syncFilesystem(dir string) error {

@@ -72,7 +72,8 @@ func (s *powerSite) serve(w http.ResponseWriter, r *http.Request) {
 }
 
 // publish replaces the registry's content with an image of two layers, which no other version shares. It can be a sandbox image.
-func (s *powerSite) publish(name, version string) {
+// It returns the path of the image's archive.
+func (s *powerSite) publish(name, version string) string {
 	s.Helper()
 	busybox, err := exec.LookPath("busybox")
 	framework.Must(s.T, err)
@@ -89,6 +90,7 @@ func (s *powerSite) publish(name, version string) {
 	framework.Must(s.T, err)
 	s.Cleanup(func() { _ = content.Close() })
 	s.content.Store(content)
+	return archive
 }
 
 // createPodOf creates a pod that prints the version of a published image.

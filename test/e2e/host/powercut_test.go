@@ -6,6 +6,7 @@ package host
 import (
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -73,6 +74,50 @@ func TestPowerCutBetweenLayersLeavesNoLayerForTheNextPull(t *testing.T) {
 	s.cutPower(s.firstLayer("half"))
 	s.AwaitPodReady(pod)
 	s.AwaitPodLogs("half\n", pod.Name)
+}
+
+// stallPull starts a pod, and returns when containerd waits for the last layer of the pod's image or of its sandbox image.
+func (s *powerSite) stallPull(image string) {
+	s.Helper()
+	var stalled atomic.Bool
+	s.onTopLayer.Store(new(func() {
+		stalled.Store(true)
+		<-s.Context().Done()
+	}))
+	s.createPodOf("stalled", image, v1.PullIfNotPresent)
+	s.await("containerd has requested the last layer", stalled.Load)
+}
+
+func TestOrderlyStopDuringAPullLeavesNoLease(t *testing.T) {
+	for name, image := range map[string]string{"app": siteApp, "sandbox": sitePause} {
+		t.Run(name, func(t *testing.T) {
+			s := startPowerSite(t)
+			s.publish(image, name)
+			if image == sitePause {
+				s.changeSandboxImage(sitePause)
+			}
+			s.stallPull(image)
+			s.StopHostProcess()
+			if leases := s.ctr("leases", "list", "--quiet"); strings.Contains(leases, "tombolo") {
+				t.Errorf("the host has left the leases %s", leases)
+			}
+		})
+	}
+}
+
+func TestRollbackSparesAnImageThatWasImportedAndPinned(t *testing.T) {
+	s := startPowerSite(t)
+	archive := s.publish(siteApp, "imported")
+	s.stallPull(siteApp)
+	s.KillHostProcess(t)
+	s.content.Store(nil)
+	s.ctr("images", "import", archive)
+	s.ctr("images", "label", siteApp, "io.cri-containerd.pinned=pinned")
+	s.cutPower()
+	framework.AwaitLog(t, s.HostProcess, "Rolled back an image pull")
+	if s.imageID(siteApp) == "" {
+		t.Error("the rollback has removed the pinned image")
+	}
 }
 
 func TestPowerCutBeforeTheSyncRemovesTheSandboxImage(t *testing.T) {
