@@ -58,7 +58,7 @@ func (Local) Facts() Facts {
 		Root:           os.Geteuid() == 0,
 		Systemd:        exists("/run/systemd/system"),
 		Kubelet:        networkhost.KubeletRuns(),
-		SELinux:        exists("/sys/fs/selinux/enforce"),
+		SELinux:        selinuxEnforces("/sys/fs/selinux"),
 		Kernel:         strings.TrimSpace(string(release)),
 		Controllers:    cgroupControllers("/sys/fs/cgroup"),
 		PodNetwork:     router.CheckKernel(router.PodNetwork),

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -45,6 +46,12 @@ var packageManagers = []packageManager{
 // lockMessages are how apt-get, dpkg, zypper and rpm report that another process holds their lock. dnf waits for its own lock, but not for
 // rpm's.
 var lockMessages = []string{"Could not get lock", "locked by another process", "System management is locked", "transaction lock"}
+
+// cacheRace is how dnf fails if another dnf run has cleaned the cache since the download, as at Amazon Linux's first boot. A damaged cache
+// causes the same error forever, so maxCacheRaces limits the attempts.
+var cacheRace = regexp.MustCompile(`\[Errno 2\].*/var/cache/`)
+
+const maxCacheRaces = 5
 
 func (i *Installer) findPackageManager() (packageManager, bool) {
 	for _, manager := range packageManagers {
@@ -179,20 +186,28 @@ func (i *Installer) systemContainerdEnabled(ctx context.Context) bool {
 	return i.System.Run(ctx, "is-enabled", hostservice.SystemContainerdUnit) == nil
 }
 
-// runUnlocked repeats a command for as long as another process holds the package manager's lock.
+// runUnlocked repeats a command for as long as another process holds the package manager's lock, and a few times after a cacheRace.
 func (i *Installer) runUnlocked(ctx context.Context, command []string) (err error) {
 	if command == nil {
 		return nil
 	}
 	announce := sync.OnceFunc(func() { i.progress("Waiting for another process to release the package manager's lock.") })
+	races := 0
 	i.poll(ctx, packageTimeout, func() bool {
 		var out string
 		out, err = i.run(ctx, packageTimeout, command[0], command[1:]...)
-		locked := err != nil && slices.ContainsFunc(lockMessages, func(message string) bool { return strings.Contains(out, message) })
-		if locked {
+		switch {
+		case err == nil:
+			return true
+		case slices.ContainsFunc(lockMessages, func(message string) bool { return strings.Contains(out, message) }):
 			announce()
+			return false
+		case cacheRace.MatchString(out):
+			races++
+			return races == maxCacheRaces
+		default:
+			return true
 		}
-		return !locked
 	})
 	return err
 }
