@@ -89,8 +89,31 @@ var (
 	usefulControllers = []string{"cpuset", "hugetlb", "io"}
 )
 
+const (
+	controllersRemedy = "enable them at boot and check that systemd delegates them"
+	// Since Bookworm, Raspberry Pi OS ignores /boot/cmdline.txt.
+	memoryControllerRemedy = controllersRemedy +
+		"; on a Raspberry Pi, append cgroup_enable=memory cgroup_memory=1 to the line in /boot/firmware/cmdline.txt, and reboot"
+)
+
+// missingControllers returns those of names that the host lacks. A host without huge pages needs no hugetlb controller.
+func missingControllers(f *host.Facts, names []string) (missing []string) {
+	hasHugePages := slices.ContainsFunc(f.HugePages, func(pages host.HugePages) bool { return pages.Count > 0 })
+	for _, name := range names {
+		if name == "hugetlb" && !hasHugePages {
+			continue
+		}
+		if name == "io" && f.CgroupVersion != 2 {
+			name = "blkio"
+		}
+		if !slices.Contains(f.Controllers, name) {
+			missing = append(missing, name)
+		}
+	}
+	return missing
+}
+
 func evaluateCgroups(f *host.Facts) []Finding {
-	const boot = "enable them at boot (on a Raspberry Pi: cgroup_enable=memory cgroup_memory=1 in cmdline.txt) and check that systemd delegates them"
 	var findings []Finding
 	if f.CgroupVersion != 2 {
 		findings = append(findings, warning(checkCgroups, fmt.Sprintf("the host uses cgroup v%d", f.CgroupVersion),
@@ -100,24 +123,18 @@ func evaluateCgroups(f *host.Facts) []Finding {
 		findings = append(findings, warning(checkCgroups, "the container runtime does not report its cgroup driver, so pod cgroups are not created",
 			"use containerd 1.6 or later with a runc runtime, upgrade tombolo on the host, or see the runtime check"))
 	}
-	missing := func(names []string) (out []string) {
-		for _, name := range names {
-			if name == "io" && f.CgroupVersion != 2 {
-				name = "blkio"
-			}
-			if !slices.Contains(f.Controllers, name) {
-				out = append(out, name)
-			}
-		}
-		return out
+	needed := missingControllers(f, neededControllers)
+	remedy := controllersRemedy
+	if slices.Contains(needed, "memory") {
+		remedy = memoryControllerRemedy
 	}
-	switch needed, useful := missing(neededControllers), missing(usefulControllers); {
+	switch useful := missingControllers(f, usefulControllers); {
 	case len(f.Controllers) == 0:
 		findings = append(findings, warning(checkCgroups, "the host does not report its cgroup controllers", "upgrade tombolo on the host"))
 	case len(needed) > 0:
-		findings = append(findings, failed(checkCgroups, "missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", boot))
+		findings = append(findings, failed(checkCgroups, "missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", remedy))
 	case len(useful) > 0:
-		findings = append(findings, warning(checkCgroups, "missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", boot))
+		findings = append(findings, warning(checkCgroups, "missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", remedy))
 	}
 	if len(findings) == 0 {
 		findings = append(findings, ok(checkCgroups, fmt.Sprintf("cgroup v2, driver %s, controllers %s", f.CgroupDriver, strings.Join(f.Controllers, " "))))

@@ -118,9 +118,15 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 		"cgroups v1": {func(o *Observed) {
 			o.Machine.CgroupVersion, o.Machine.Controllers[3] = 1, "blkio"
 		}, checkCgroups, Warning, "cgroup v1", "unified_cgroup_hierarchy"},
-		"no driver":         {func(o *Observed) { o.Machine.CgroupDriver = "" }, checkCgroups, Warning, "cgroup driver", "containerd"},
-		"no memory limits":  {func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, Failed, "missing cgroup controllers memory", "cgroup_enable=memory"},
-		"no huge pages":     {func(o *Observed) { o.Machine.Controllers[2] = "misc" }, checkCgroups, Warning, "missing cgroup controllers hugetlb", "at boot"},
+		"no driver": {func(o *Observed) { o.Machine.CgroupDriver = "" }, checkCgroups, Warning, "cgroup driver", "containerd"},
+		"no memory limits": {
+			func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, Failed, "missing cgroup controllers memory",
+			"append cgroup_enable=memory cgroup_memory=1 to the line in /boot/firmware/cmdline.txt, and reboot",
+		},
+		"no huge page limits": {func(o *Observed) {
+			o.Machine.Controllers[2] = "misc"
+			o.Machine.HugePages = []host.HugePages{{PageBytes: 2 << 20}, {PageBytes: 1 << 30, Count: 1}}
+		}, checkCgroups, Warning, "missing cgroup controllers hugetlb", "at boot"},
 		"controllers?":      {func(o *Observed) { o.Machine.Controllers = nil }, checkCgroups, Warning, "does not report its cgroup controllers", "upgrade tombolo"},
 		"disk full":         {func(o *Observed) { o.Machine.Filesystems[0].AvailableBytes = 9 << 30 }, checkDisk, Failed, "at /var/lib/tombolo has 9.0 GiB of 100.0 GiB free (9%)", "less than 10%"},
 		"disk nearly full":  {func(o *Observed) { o.Machine.Filesystems[1].AvailableBytes = 16 << 30 }, checkDisk, Warning, "(16%)", "less than 15%"},
@@ -160,6 +166,17 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 				t.Errorf("%+v", f)
 			}
 		})
+	}
+}
+
+func TestHostWithoutHugePagesNeedsNoHugetlbController(t *testing.T) {
+	for _, pages := range [][]host.HugePages{nil, {{PageBytes: 2 << 20}}} {
+		o := fine()
+		o.Machine.Controllers[2] = "misc"
+		o.Machine.HugePages = pages
+		if got := problems(o); len(got) > 0 {
+			t.Errorf("the huge pages %v cause %+v", pages, got)
+		}
 	}
 }
 
