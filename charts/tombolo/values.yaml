@@ -154,6 +154,9 @@ gateway:
   metricsPort: 8474
   # -- PriorityClass of the gateway pods. The default lets them start on full nodes.
   priorityClassName: system-node-critical
+  # -- SELinux type of the gateway pods, or "" for the runtime's default. `auto` is `spc_t`, but leaves a working DaemonSet without a type
+  # unchanged. See [Privileges](../../docs/network-inbound.md#privileges).
+  seLinuxType: auto
   updateStrategy:
     # -- Update strategy of the DaemonSet: `RollingUpdate` or `OnDelete`.
     type: RollingUpdate

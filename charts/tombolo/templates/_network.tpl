@@ -11,6 +11,21 @@
 {{- include "tombolo.merge" (list $defaults $values $own) -}}
 {{- end -}}
 
+{{/* The SELinux type for the result of tombolo.gateway, or nothing. The runtime's default type may not make the kernel load modules.
+A DaemonSet without a type gets none unless all its pods fail, because an admission policy may allow only its present security context. */}}
+{{- define "tombolo.gatewaySELinuxType" -}}
+{{- $type := dig "seLinuxType" "auto" . -}}
+{{- if eq $type "auto" -}}
+{{- $type = "spc_t" -}}
+{{- with lookup "apps/v1" "DaemonSet" .namespace .name -}}
+{{- $hasType := dig "securityContext" "seLinuxOptions" "type" "" .spec.template.spec -}}
+{{- $fails := and (dig "status" "desiredNumberScheduled" 0 .) (not (dig "status" "numberReady" 0 .)) -}}
+{{- if not (or $hasType $fails) }}{{ $type = "" }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- $type -}}
+{{- end -}}
+
 {{/* namespace/name of the service account that the nodes accept as a gateway, or nothing. */}}
 {{- define "tombolo.gatewayAccount" -}}
 {{- with include "tombolo.gateway" . | fromYaml -}}

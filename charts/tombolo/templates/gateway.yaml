@@ -183,6 +183,10 @@ spec:
         runAsGroup: 0
         seccompProfile:
           type: RuntimeDefault
+        {{- with include "tombolo.gatewaySELinuxType" $gateway }}
+        seLinuxOptions:
+          type: {{ quote . }}
+        {{- end }}
       containers:
         - name: gateway
           image: {{ include "tombolo.image" . | quote }}

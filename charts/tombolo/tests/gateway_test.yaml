@@ -20,6 +20,69 @@ tests:
           value: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL], add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}}
       - lengthEqual: {path: spec.template.spec.volumes, count: 1}
       - exists: {path: 'spec.template.spec.volumes[0].projected'}
+  - it: has the SELinux type spc_t, whatever the node pods have and if reused values lack the key
+    documentSelector: {path: kind, value: DaemonSet}
+    set: {gateway: {seLinuxType: null}, podSecurityContext: {seLinuxOptions: {type: own_t}}}
+    asserts:
+      - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: spc_t}}
+  - it: has the SELinux type of the values
+    documentSelector: {path: kind, value: DaemonSet}
+    set: {gateway: {seLinuxType: own_t}}
+    asserts:
+      - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: own_t}}
+  - it: has no SELinux type if the value is empty
+    documentSelector: {path: kind, value: DaemonSet}
+    set: {gateway: {seLinuxType: ""}}
+    asserts:
+      - notExists: {path: spec.template.spec.securityContext.seLinuxOptions}
+  - it: gets no SELinux type if it works without one
+    set: {priorityClassName: high}
+    documentSelector: {path: kind, value: DaemonSet}
+    kubernetesProvider:
+      scheme:
+        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
+      objects:
+        - apiVersion: apps/v1
+          kind: DaemonSet
+          metadata: {name: shore-tombolo--gateway, namespace: coast}
+          spec: {template: {spec: {securityContext: {}, containers: [{name: gateway}]}}}
+          status: {desiredNumberScheduled: 3.0, numberReady: 2.0} # the fake client cannot copy integers
+    asserts:
+      - notExists: {path: spec.template.spec.securityContext.seLinuxOptions}
+  - it: gets the SELinux type if all its pods fail
+    set: {priorityClassName: high}
+    documentSelector: {path: kind, value: DaemonSet}
+    kubernetesProvider:
+      scheme:
+        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
+      objects:
+        - apiVersion: apps/v1
+          kind: DaemonSet
+          metadata: {name: shore-tombolo--gateway, namespace: coast}
+          spec: {template: {spec: {securityContext: {}, containers: [{name: gateway}]}}}
+          status: {desiredNumberScheduled: 3.0, numberReady: 0.0}
+    asserts:
+      - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: spc_t}}
+  - it: keeps the SELinux type once it works
+    set: {priorityClassName: high}
+    documentSelector: {path: kind, value: DaemonSet}
+    kubernetesProvider:
+      scheme:
+        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
+      objects:
+        - apiVersion: apps/v1
+          kind: DaemonSet
+          metadata: {name: shore-tombolo--gateway, namespace: coast}
+          spec: {template: {spec: {securityContext: {seLinuxOptions: {type: spc_t}}, containers: [{name: gateway}]}}}
+          status: {desiredNumberScheduled: 3.0, numberReady: 3.0}
+    asserts:
+      - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: spc_t}}
   - it: runs only on ordinary Linux nodes
     documentSelector: {path: kind, value: DaemonSet}
     set: {platform: eks}

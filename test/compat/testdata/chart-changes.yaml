@@ -1,3 +1,7 @@
 # The intended differences between the chart of the last release and this one, as TestChartBehavior prints them: "-" is removed, "+" is
 # added, and "!" is a failure to render. "*" matches any text. "only" and "except" name scenarios.
 # Empty this list with each release.
+
+- reason: Where the runtime enforces SELinux, the default type does not let the gateway load its kernel modules.
+  changes:
+    - '+ DaemonSet *--gateway .spec.template.spec.securityContext.seLinuxOptions.type="spc_t"'
