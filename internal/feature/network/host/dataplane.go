@@ -5,10 +5,13 @@ package host
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
 	"reflect"
 	"slices"
 	"sync/atomic"
+
+	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
@@ -87,6 +90,10 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 }
 
 func (a *Agent) startPlane() (*dataPlane, error) {
+	// Some modules are first used by a later Service.
+	if err := a.router.Config().CheckClusterNetwork(); err != nil {
+		return nil, fmt.Errorf("%w: %w", err, errdefs.ErrFailedPrecondition)
+	}
 	icmp := icmprelay.New(a.metrics, a.opts.Clock)
 	if err := icmp.Listen(a.router); err != nil {
 		a.opts.Logger.Warn("Failed to relay ICMP, so pings do not cross the link", "error", err)

@@ -58,6 +58,19 @@ type Capture struct {
 // Routes reports whether the router has the IP family of addr. Only such addresses may be captured.
 func (r *Router) Routes(addr netip.Addr) bool { return slices.Contains(r.families(), familyOf(addr)) }
 
+// CheckClusterNetwork is CheckKernel for the cluster network of a router with this config.
+func (c Config) CheckClusterNetwork() error {
+	return CheckKernel(PodNetwork | ClusterNetwork | c.ipv6Feature())
+}
+
+// ipv6Feature returns ClusterIPv6 if the router can have IPv6.
+func (c Config) ipv6Feature() Feature {
+	if c.Bridge != "" || slices.ContainsFunc(c.PodCIDRs, func(cidr netip.Prefix) bool { return cidr.Addr().Is6() }) {
+		return ClusterIPv6
+	}
+	return 0
+}
+
 // SetCaptureRules replaces the rules that divert captured traffic to local backends and to the proxy. It keeps session affinity.
 func (r *Router) SetCaptureRules(c Capture) error {
 	return r.Do(func() error {
@@ -105,7 +118,7 @@ func (r *Router) addCaptureRules(conn *nftables.Conn, c Capture, queue expr.Any)
 	captured := conntrackMarkIs(markCaptured)
 	hold.add(isSYN(), captured, term{queue})
 	divert.add(isSYN(), captured, not(markIs(MarkApproved)), setMark(markUnserved), verdict(expr.VerdictAccept))
-	tproxy := term{&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1}}
+	tproxy := toProxy()
 	for _, protocol := range []uint8{TCP, UDP} {
 		divert.add(protocolIs(protocol), captured, tproxy, setMark(markDiverted), verdict(expr.VerdictAccept))
 	}
@@ -119,6 +132,10 @@ func (r *Router) addCaptureRules(conn *nftables.Conn, c Capture, queue expr.Any)
 	input.add(markIs(markDiverted), verdict(expr.VerdictAccept))
 	input.add(isSYN(), resetTCP())
 	input.add(protocolIs(UDP), reject(unix.NFT_REJECT_ICMPX_PORT_UNREACH))
+}
+
+func toProxy() term {
+	return term{&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1}}
 }
 
 func conntrackMarkIs(mark uint32) term {

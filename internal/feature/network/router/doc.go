@@ -61,7 +61,11 @@
 // local proto 84" lists the copies. From the next repair on, the gateway's copy omits the more specific routes of the main table. Tombolo's
 // own ip rules have priority 8470, or stand just ahead of the first rule of other software.
 //
-// # Optional modules
+// # Kernel modules
+//
+// CheckKernel probes each module that a feature can need, including those that only a later Service or NetworkPolicy uses. A new nftables
+// expression must be a part of nf_tables itself, or get a probe and a line in deploy/kernel/tombolo.config. The modules for bandwidth
+// limits have no probe, because loading ifb creates interfaces on the host; the pod's error names them.
 //
 // Outside a site, nft_fib_inet is optional. Without it, the rules list the host's addresses, so a hostPort works at a new address only
 // after the next repair.

@@ -58,6 +58,10 @@ func (r *Router) SetFilter(f *Filter) error {
 		}
 		return os.RemoveAll(marker)
 	}
+	// On Linux 5.4, a filter without pods needs fewer modules than a later one.
+	if err := CheckKernel(NetworkPolicy); err != nil {
+		return err
+	}
 	if _, err := os.Lstat(marker); err != nil {
 		// The write is durable: a marker that a power loss removed would leave the pods unfiltered.
 		if err := WriteState(marker, true); err != nil {

@@ -53,7 +53,8 @@ type Gateway struct {
 
 // NewGateway creates the namespace and its capture rules. Traffic reaches it after Attach. Only NewGateway needs CAP_SYS_ADMIN.
 func NewGateway(pool []netip.Prefix) (*Gateway, error) {
-	if err := CheckKernel(gatewayNetwork); err != nil {
+	config := Config{PodCIDRs: pool}
+	if err := CheckKernel(gatewayNetwork | config.ipv6Feature()); err != nil {
 		return nil, err
 	}
 	lock, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "@" + gatewayLink})
@@ -67,7 +68,7 @@ func NewGateway(pool []netip.Prefix) (*Gateway, error) {
 		lock.Close()
 		return nil, err
 	}
-	g := &Gateway{Router: &Router{namespace, Config{PodCIDRs: pool}}, pool: pool, lock: lock}
+	g := &Gateway{Router: &Router{namespace, config}, pool: pool, lock: lock}
 	g.routed.Store(new([]netip.Prefix))
 	if err := g.setUp(); err != nil {
 		return nil, errors.Join(err, g.Close())

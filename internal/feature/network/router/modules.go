@@ -15,19 +15,28 @@ import (
 	"github.com/google/nftables/expr"
 	"github.com/google/nftables/xt"
 	"github.com/vishvananda/netlink"
+	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 )
 
 // Feature is a set of the parts of the network that need kernel modules.
 type Feature uint8
 
-// The features. A host's cluster network needs PodNetwork as well.
+// The features. On a host, each of them needs PodNetwork as well.
 const (
 	PodNetwork Feature = 1 << iota
+	// ClusterNetwork needs every module that NetworkPolicy needs.
 	ClusterNetwork
-	gatewayNetwork
 	SiteNetwork
-	allFeatures = PodNetwork | ClusterNetwork | gatewayNetwork
+	// NetworkPolicy is the router's filter, which also works without the cluster network.
+	NetworkPolicy
+	// ClusterIPv6 is what the cluster network and the gateway need in addition if the router has IPv6.
+	ClusterIPv6
+	udpHostPorts
+	gatewayNetwork
+	hostFeatures = PodNetwork | ClusterNetwork | SiteNetwork | NetworkPolicy | ClusterIPv6 | udpHostPorts
+	// capturing are the features that divert flows to the proxy.
+	capturing = ClusterNetwork | gatewayNetwork
 )
 
 // module is a part of the kernel that distributions omit.
@@ -37,50 +46,90 @@ type module struct {
 	neededBy     Feature
 	// try uses the module in an empty network namespace, which makes the kernel load it.
 	try func(*nftables.Conn) error
+	// after is the module without which try cannot run.
+	after *module
+	// mergedIn is the Linux version since which the module is a part of nf_tables, if there is one.
+	mergedIn string
 	// found is set once try has succeeded. A missing module is tried again, because the owner may install it.
 	found atomic.Bool
 }
 
 var (
-	nftablesModule = &module{name: "nf_tables", config: "CONFIG_NF_TABLES", try: tryNftables}
+	nftablesModule = &module{name: "nf_tables", config: "CONFIG_NF_TABLES", neededBy: hostFeatures | gatewayNetwork, try: tryNftables}
+	inetModule     = &module{config: "CONFIG_NF_TABLES_INET", neededBy: hostFeatures | gatewayNetwork, try: tryRule(nil), after: nftablesModule}
+	ctModule       = ruleModule("nft_ct", "CONFIG_NFT_CT", hostFeatures|gatewayNetwork, isEstablished())
 	// fibModule is optional, except in a site.
-	fibModule = &module{name: "nft_fib_inet", config: "CONFIG_NFT_FIB_INET", neededBy: SiteNetwork, try: tryRule(destinationIsLocal())}
+	fibModule = ruleModule("nft_fib_inet", "CONFIG_NFT_FIB_INET", SiteNetwork, destinationIsLocal())
 
+	// modules lists each module after the one that its probe needs. deploy/kernel/tombolo.config has the same options.
 	modules = []*module{
 		{name: "veth", config: "CONFIG_VETH", neededBy: PodNetwork | gatewayNetwork, try: tryVeth},
-		{config: "CONFIG_NF_TABLES_INET", neededBy: allFeatures, try: tryRule(nil)},
-		{name: "nft_ct", config: "CONFIG_NFT_CT", neededBy: allFeatures, try: tryRule(isEstablished())},
-		{name: "nft_chain_nat", config: "CONFIG_NFT_NAT", neededBy: PodNetwork | gatewayNetwork, try: tryNATChain},
-		{name: "nft_nat", config: "CONFIG_NFT_NAT", neededBy: PodNetwork | gatewayNetwork, try: tryRule(snatTo(netip.IPv4Unspecified()))},
-		{name: "nft_masq", config: "CONFIG_NFT_MASQ", neededBy: PodNetwork, try: tryRule(masquerade())},
+		nftablesModule,
+		inetModule,
+		ctModule,
+		{name: "nft_chain_nat", config: "CONFIG_NFT_NAT", neededBy: PodNetwork | gatewayNetwork, try: tryNATChain, after: inetModule},
+		ruleModule("nft_nat", "CONFIG_NFT_NAT", PodNetwork|gatewayNetwork, snatTo(netip.IPv4Unspecified())),
+		ruleModule("nft_masq", "CONFIG_NFT_MASQ", PodNetwork, masquerade()),
 		{
-			config:   "CONFIG_NF_CONNTRACK_MARK",
-			neededBy: ClusterNetwork | gatewayNetwork,
-			try:      tryRule(term{&expr.Ct{Register: 1, Key: expr.CtKeyMARK}}),
+			name:     "nf_tables_set",
+			config:   "CONFIG_NF_TABLES_SET",
+			neededBy: capturing | NetworkPolicy | SiteNetwork,
+			try:      trySet,
+			after:    inetModule,
+			mergedIn: "5.7",
 		},
-		{config: "CONFIG_IP_MULTIPLE_TABLES", neededBy: ClusterNetwork | gatewayNetwork, try: tryPolicyRouting},
-		{name: "nft_tproxy", config: "CONFIG_NFT_TPROXY", neededBy: ClusterNetwork | gatewayNetwork, try: tryRule(term{
-			&expr.Immediate{Register: 1, Data: bigEndian(ProxyPort)}, &expr.TProxy{Family: unix.NFPROTO_UNSPEC, RegPort: 1},
-		})},
-		{
-			name:     "nft_reject_inet",
-			config:   "CONFIG_NFT_REJECT_INET",
-			neededBy: ClusterNetwork | gatewayNetwork,
-			try:      tryRule(reject(unix.NFT_REJECT_ICMPX_ADMIN_PROHIBITED)),
-		},
-		{name: "nft_queue", config: "CONFIG_NFT_QUEUE", neededBy: ClusterNetwork | gatewayNetwork, try: tryQueue},
+		{config: "CONFIG_NF_CONNTRACK_MARK", neededBy: capturing | SiteNetwork, try: tryRule(conntrackMarkIs(0)), after: ctModule},
+		{name: "nf_conntrack_netlink", config: "CONFIG_NF_CT_NETLINK", neededBy: ClusterNetwork | SiteNetwork | udpHostPorts, try: tryConntrackNetlink},
+		{config: "CONFIG_IP_MULTIPLE_TABLES", neededBy: capturing, try: tryPolicyRouting(ipv4)},
+		{config: "CONFIG_IPV6_MULTIPLE_TABLES", neededBy: ClusterIPv6, try: tryPolicyRouting(ipv6)},
+		ruleModule("nft_tproxy", "CONFIG_NFT_TPROXY", capturing, toProxy()),
+		ruleModule("nft_reject_inet", "CONFIG_NFT_REJECT_INET", capturing|NetworkPolicy, reject(unix.NFT_REJECT_ICMPX_ADMIN_PROHIBITED)),
+		{name: "nfnetlink_queue", config: "CONFIG_NETFILTER_NETLINK_QUEUE", neededBy: capturing, try: tryQueueNetlink},
+		{name: "nft_queue", config: "CONFIG_NFT_QUEUE", neededBy: capturing, try: tryQueue, after: inetModule},
 		{name: "vxlan", config: "CONFIG_VXLAN", neededBy: SiteNetwork, try: tryVXLAN},
 		fibModule,
 	}
 )
 
+// ruleModule returns a module that provides an nftables expression of rule.
+func ruleModule(name, config string, neededBy Feature, rule term) *module {
+	return &module{name: name, config: config, neededBy: neededBy, try: tryRule(rule), after: inetModule}
+}
+
 // tryNftables must precede all transactions: without nf_tables, the library waits forever for their acknowledgments.
 func tryNftables(conn *nftables.Conn) error {
 	_, err := conn.ListTables()
-	if errors.Is(err, unix.EINVAL) { // nfnetlink's response for an unknown subsystem
+	return subsystemError(err)
+}
+
+func tryConntrackNetlink(*nftables.Conn) error {
+	_, err := netlink.ConntrackTableList(netlink.ConntrackTable, unix.AF_INET)
+	return subsystemError(err)
+}
+
+// tryQueueNetlink sends an empty configuration for a queue that is not bound, which nfnetlink_queue ignores or rejects with ENODEV.
+func tryQueueNetlink(*nftables.Conn) error {
+	const configMessage = 2 // NFQNL_MSG_CONFIG
+	request := nl.NewNetlinkRequest(unix.NFNL_SUBSYS_QUEUE<<8|configMessage, unix.NLM_F_ACK)
+	request.AddData(&nl.Nfgenmsg{Version: nl.NFNETLINK_V0})
+	if _, err := request.Execute(unix.NETLINK_NETFILTER, 0); !errors.Is(err, unix.ENODEV) {
+		return subsystemError(err)
+	}
+	return nil
+}
+
+// subsystemError translates nfnetlink's response for an unknown subsystem.
+func subsystemError(err error) error {
+	if errors.Is(err, unix.EINVAL) {
 		return unix.EOPNOTSUPP
 	}
 	return err
+}
+
+func trySet(conn *nftables.Conn) error {
+	set := &nftables.Set{Table: conn.AddTable(inetTable("probe")), Name: "set", KeyType: nftables.TypeIPAddr, HasTimeout: true}
+	_ = conn.AddSet(set, nil) // Flush reports errors
+	return conn.Flush()
 }
 
 func tryRule(rule term) func(*nftables.Conn) error {
@@ -115,10 +164,15 @@ func tryVXLAN(*nftables.Conn) error {
 	return netlink.LinkAdd(&netlink.Vxlan{LinkAttrs: netlink.LinkAttrs{Name: siteLink, TxQLen: -1}, VxlanId: siteVNI})
 }
 
-func tryPolicyRouting(*nftables.Conn) error {
-	rule := netlink.NewRule()
-	rule.Family, rule.Table = unix.AF_INET, bridgeTable
-	return netlink.RuleAdd(rule)
+func tryPolicyRouting(f *family) func(*nftables.Conn) error {
+	return func(*nftables.Conn) error {
+		if !slices.Contains(supportedFamilies(), f) {
+			return nil
+		}
+		rule := netlink.NewRule()
+		rule.Family, rule.Table = f.af, bridgeTable
+		return netlink.RuleAdd(rule)
+	}
 }
 
 // isUnsupported reports whether err is how the kernel rejects a request for something that it was built without.
@@ -126,9 +180,20 @@ func isUnsupported(err error) bool {
 	return slices.ContainsFunc([]error{unix.ENOENT, unix.EOPNOTSUPP, unix.EAFNOSUPPORT, unix.EPROTONOSUPPORT}, func(e error) bool { return errors.Is(err, e) })
 }
 
-// findMissing returns those of candidates that the kernel lacks. It returns none if the process lacks the privileges to find out.
-func findMissing(candidates []*module) (missing []*module) {
-	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m *module) bool { return m.found.Load() })
+// isAfterAny reports whether m's probe needs one of others.
+func (m *module) isAfterAny(others []*module) bool {
+	return m.after != nil && (slices.Contains(others, m.after) || m.after.isAfterAny(others))
+}
+
+// findMissing returns the modules of features that the kernel lacks, and those whose probe needs such a module. It returns none if the
+// process lacks the privileges to find out.
+func findMissing(features Feature) []*module {
+	return probe(slices.DeleteFunc(slices.Clone(modules), func(m *module) bool { return m.neededBy&features == 0 }))
+}
+
+// probe is findMissing for a list of modules, in which each follows the one that its probe needs.
+func probe(candidates []*module) (missing []*module) {
+	candidates = slices.DeleteFunc(candidates, func(m *module) bool { return m.found.Load() })
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -137,53 +202,51 @@ func findMissing(candidates []*module) (missing []*module) {
 		return nil
 	}
 	defer namespace.Close()
-	err = namespace.Do(func() error {
+	_ = namespace.Do(func() error {
 		conn, err := nftables.New(nftables.AsLasting())
 		if err != nil {
-			return err
+			conn = &nftables.Conn{} // dials again for tryNftables, which classifies the error
 		}
 		defer conn.CloseLasting() //nolint:errcheck // the namespace is discarded
-		if err := nftablesModule.try(conn); err != nil {
-			return err
-		}
 		for _, m := range candidates {
-			if err := m.try(conn); isUnsupported(err) {
+			if m.isAfterAny(missing) {
 				missing = append(missing, m)
-			} else {
+				continue
+			}
+			switch err := m.try(conn); {
+			case isUnsupported(err):
+				missing = append(missing, m)
+			case err != nil && m == nftablesModule:
+				return err
+			default:
 				m.found.Store(true)
 			}
 		}
 		return nil
 	})
-	if isUnsupported(err) {
-		return []*module{nftablesModule}
-	}
 	return missing
 }
 
-func (m *module) available() bool { return len(findMissing([]*module{m})) == 0 }
+func (m *module) available() bool {
+	candidates := []*module{m}
+	for before := m.after; before != nil; before = before.after {
+		candidates = slices.Insert(candidates, 0, before)
+	}
+	return len(probe(candidates)) == 0
+}
 
-// CheckKernel returns an error that names each module that features need and the kernel lacks, with the remedy. The kernel loads the
+// CheckKernel returns an error if the kernel lacks a module that features need. The error is one line that names each such module and
+// the remedy. On a host, it also names what the other features lack, so that the owner builds only one kernel. The kernel loads the
 // modules that it has.
 func CheckKernel(features Feature) error {
-	missing := findMissing(slices.DeleteFunc(slices.Clone(modules), func(m *module) bool { return m.neededBy&features == 0 }))
-	if len(missing) == 0 {
+	missing := findMissing(features)
+	if len(missing) > 0 && features&gatewayNetwork == 0 {
+		missing = findMissing(hostFeatures)
+	}
+	if !slices.ContainsFunc(missing, func(m *module) bool { return m.neededBy&features != 0 }) {
 		return nil
 	}
-	var described, names []string
-	for _, m := range missing {
-		if m.name == "" {
-			described = append(described, m.config)
-		} else {
-			described, names = append(described, m.name+" ("+m.config+")"), append(names, m.name)
-		}
-	}
-	remedy := "boot a kernel that is built with these options"
-	if len(names) == len(missing) {
-		remedy = fmt.Sprintf("install the running kernel's extra modules (Ubuntu: linux-modules-extra-$(uname -r); RHEL: kernel-modules-extra) "+
-			"and run 'modprobe -a %s', or %s", strings.Join(names, " "), remedy)
-	}
-	return fmt.Errorf("the kernel lacks %s: %s", strings.Join(described, ", "), remedy)
+	return readKernel(machineFiles).explain(missing, features)
 }
 
 // explainMissingModules adds the missing modules and the remedy to an error that they may have caused.
@@ -191,7 +254,7 @@ func explainMissingModules(err error) error {
 	if !isUnsupported(err) {
 		return err
 	}
-	missing := CheckKernel(allFeatures)
+	missing := CheckKernel(PodNetwork | ClusterNetwork)
 	if missing == nil {
 		return err
 	}

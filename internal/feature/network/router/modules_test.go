@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/google/nftables"
@@ -68,7 +69,8 @@ func TestMissingModulesAreNamed(t *testing.T) {
 	if !inOwnNamespaces(t) {
 		return
 	}
-	succeed(t, CheckKernel(allFeatures))
+	succeed(t, CheckKernel(hostFeatures|gatewayNetwork))
+	machineFiles = fstest.MapFS{}
 	if err := applyRules(func(conn *nftables.Conn) { conn.DelTable(inetTable("absent")) }); !errors.Is(err, unix.ENOENT) || strings.Contains(err.Error(), "lacks") {
 		t.Errorf("an error with another cause: %v", err)
 	}
@@ -81,7 +83,8 @@ func TestMissingModulesAreNamed(t *testing.T) {
 
 	hideModules("CONFIG_NFT_TPROXY", "CONFIG_NFT_REJECT_INET", "CONFIG_NFT_FIB_INET")
 	succeed(t, CheckKernel(PodNetwork))
-	requireText(CheckKernel(ClusterNetwork), "the kernel lacks nft_tproxy (CONFIG_NFT_TPROXY), nft_reject_inet (CONFIG_NFT_REJECT_INET): install")
+	requireText(CheckKernel(ClusterNetwork), "the kernel lacks nft_tproxy (CONFIG_NFT_TPROXY), nft_reject_inet (CONFIG_NFT_REJECT_INET), "+
+		"and for other parts of the network nft_fib_inet (CONFIG_NFT_FIB_INET): ")
 	_, err := NewGateway(nil)
 	requireText(err, "'modprobe -a nft_tproxy nft_reject_inet'")
 	err = applyRules(func(conn *nftables.Conn) {
@@ -95,7 +98,8 @@ func TestMissingModulesAreNamed(t *testing.T) {
 
 	hideModules("CONFIG_NFT_MASQ", "CONFIG_NF_TABLES_INET")
 	_, err = Ensure(Config{RootDir: "/run/root", PodCIDRs: []netip.Prefix{netip.MustParsePrefix("10.251.7.0/24")}})
-	requireText(err, "the kernel lacks CONFIG_NF_TABLES_INET, nft_masq (CONFIG_NFT_MASQ): boot a kernel")
+	requireText(err, "the kernel lacks CONFIG_NF_TABLES_INET, nft_masq (CONFIG_NFT_MASQ), and for other parts")
+	requireText(err, ": boot a kernel")
 	if tables, err := (&nftables.Conn{}).ListTables(); err != nil || len(tables) > 0 {
 		t.Errorf("the checks left %d tables: %v", len(tables), err)
 	}

@@ -60,6 +60,12 @@ type podState struct {
 
 // Attach allocates the pod's addresses and connects its namespace. After a failure, the caller must call Detach.
 func (r *Router) Attach(pod Pod) ([]Address, error) {
+	// The check precedes the pod's record, because Detach would fail for the same reason.
+	if slices.ContainsFunc(pod.HostPorts, func(p HostPort) bool { return p.Protocol == UDP }) {
+		if err := CheckKernel(udpHostPorts); err != nil {
+			return nil, fmt.Errorf("forwarding a UDP hostPort: %w", err)
+		}
+	}
 	unlock, err := lock()
 	if err != nil {
 		return nil, err

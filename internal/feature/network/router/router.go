@@ -118,6 +118,11 @@ func NewScratch(podCIDR netip.Prefix) (*Router, error) {
 }
 
 func createRouterNamespace(c Config) (*Namespace, error) {
+	if c.Bridge != "" { // such a router exists only for the cluster network
+		if err := c.CheckClusterNetwork(); err != nil {
+			return nil, err
+		}
+	}
 	namespace, err := newRouterNamespace()
 	if err != nil {
 		return nil, err
