@@ -14,7 +14,8 @@
 //     namespace. The IPv6 pool defaults to fd74:6f6d:626f::/48.
 //   - The nftables table "inet tombolo-gw" keeps kube-proxy and the CNI from masquerading the clients, and clamps the MSS. After SIGKILL
 //     only this table stays, and it has no effect without the veth. If other software removes the table or a route, the gateway restores it
-//     within 15 s. Until then, clients on that node are masqueraded, or cannot reach pods on the hosts.
+//     within 15 s. Until then, clients on that node are masqueraded, or cannot reach pods on the hosts. The deletion of a route in
+//     the local table starts that repair at once.
 //   - A listener on 127.0.0.1:8474 (chart: gateway.metricsPort) serves probes and metrics.
 //   - With --node-name, a listener on TCP port 8475 accepts the Tombolo nodes. If the port is taken, the gateway runs without it.
 //

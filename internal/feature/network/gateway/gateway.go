@@ -120,6 +120,10 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer proxy.Close()
+	removals, err := router.WatchRemovals(ctx, &running, o.Clock)
+	if err != nil {
+		o.Logger.Warn("Failed to watch the node's routes, so only the periodic repair restores them", "error", err)
+	}
 	if err := g.attach(ctx, &running, r, drainer); err != nil {
 		return err
 	}
@@ -133,6 +137,10 @@ func Run(ctx context.Context, o Options) (err error) {
 			return nil
 		case <-changed:
 			g.directory.Store(watch.Directory(o.Pool))
+		case <-removals:
+			if err := r.Attach(); err != nil {
+				o.Logger.Warn("Failed to restore the gateway's routes", "error", err)
+			}
 		case <-ticker.C():
 			if err := errors.Join(r.Attach(), g.renewToken(ctx)); err != nil && ctx.Err() == nil {
 				o.Logger.Warn("Failed to maintain the gateway", "error", err)

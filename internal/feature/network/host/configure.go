@@ -168,7 +168,9 @@ func (a *Agent) useRouter(config router.Config) error {
 	a.router = r
 	if !a.maintaining {
 		a.maintaining = true
-		a.running.Go(a.maintain)
+		removals, err := router.WatchRemovals(a.ctx, &a.running, a.opts.Clock)
+		a.logFailure(err) // the periodic repair remains
+		a.running.Go(func() { a.maintain(removals) })
 		if a.opts.SiteCIDR.IsValid() {
 			a.running.Go(a.watchSite)
 		}
@@ -185,7 +187,7 @@ func (a *Agent) removeBridgeRouter() error {
 	return removeRouter(a.opts.RootDir)
 }
 
-func (a *Agent) maintain() {
+func (a *Agent) maintain(removals <-chan struct{}) {
 	renew, repair := a.opts.Clock.NewTicker(renewPeriod), a.opts.Clock.NewTicker(repairPeriod)
 	defer renew.Stop()
 	defer repair.Stop()
@@ -198,6 +200,8 @@ func (a *Agent) maintain() {
 			a.saveDueFiles()
 		case <-repair.C():
 			a.repair()
+		case <-removals:
+			a.repairRoutes()
 		}
 	}
 }
@@ -226,6 +230,23 @@ func (a *Agent) repair() {
 	}
 	if err == nil && a.plane != nil {
 		err = errors.Join(a.plane.repair(), dnsproxy.StartFallback(a.opts.Program))
+	}
+	a.logFailure(err)
+}
+
+// repairRoutes is the part of repair that restores ip rules and routes. It omits the firewall, which is slow to list on a busy host.
+func (a *Agent) repairRoutes() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.router == nil {
+		return
+	}
+	r, err := router.Ensure(a.router.Config())
+	if err == nil {
+		err = r.Close()
+	}
+	if err == nil && a.plane != nil {
+		err = a.plane.repair()
 	}
 	a.logFailure(err)
 }

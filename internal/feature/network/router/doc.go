@@ -59,7 +59,8 @@
 // A host's routes to its pod CIDRs, and a gateway's to the pool, have a copy in the local table, which the kernel consults before other
 // software's ip rules. A low-numbered rule in its place would reorder the rules that are added without a priority. "ip route show table
 // local proto 84" lists the copies. From the next repair on, the gateway's copy omits the more specific routes of the main table. Tombolo's
-// own ip rules have priority 8470, or stand just ahead of the first rule of other software.
+// own ip rules have priority 8470, or stand just ahead of the first rule of other software. WatchRemovals reports the deletion of such a
+// rule or copy.
 //
 // # Kernel modules
 //

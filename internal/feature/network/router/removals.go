@@ -1,0 +1,95 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	mdnetlink "github.com/mdlayher/netlink"
+	"golang.org/x/sys/unix"
+	"k8s.io/utils/clock"
+)
+
+// removalInterval is the shortest time between two reports. It bounds the cost of a fight with software that deletes each rule at once.
+const removalInterval = 250 * time.Millisecond
+
+// removalGroups is the bit mask of the netlink multicast groups for ip rules and routes.
+const removalGroups = 1<<(unix.RTNLGRP_IPV4_RULE-1) | 1<<(unix.RTNLGRP_IPV6_RULE-1) | unix.RTMGRP_IPV4_ROUTE | unix.RTMGRP_IPV6_ROUTE
+
+// WatchRemovals reports that an ip rule or a marked route of Tombolo was deleted from the process's namespace, until ctx is canceled.
+// It coalesces the reports, and also sends one for a deletion by Tombolo itself.
+//
+// systemd-networkd deletes all foreign rules when it starts. It spares those with the protocol "kernel", but release 0.7 would not
+// recognize such rules after a rollback.
+func WatchRemovals(ctx context.Context, running *sync.WaitGroup, clock clock.Clock) (<-chan struct{}, error) {
+	conn, err := mdnetlink.Dial(unix.NETLINK_ROUTE, &mdnetlink.Config{Groups: removalGroups})
+	if err != nil {
+		return nil, fmt.Errorf("watching ip rules and routes: %w", err)
+	}
+	pending, reports := make(chan struct{}, 1), make(chan struct{})
+	running.Go(func() { receiveRemovals(conn, pending) })
+	running.Go(func() {
+		defer conn.Close()
+		pace(ctx, clock, pending, reports)
+	})
+	return reports, nil
+}
+
+// receiveRemovals fills pending after each removal, until conn is closed.
+func receiveRemovals(conn *mdnetlink.Conn, pending chan<- struct{}) {
+	for {
+		messages, err := conn.Receive()
+		lost := errors.Is(err, unix.ENOBUFS)
+		if err != nil && !lost {
+			return
+		}
+		if lost || slices.ContainsFunc(messages, isRemoval) {
+			select {
+			case pending <- struct{}{}:
+			default:
+			}
+		}
+	}
+}
+
+// pace forwards from pending to reports, at most once in removalInterval.
+func pace(ctx context.Context, clock clock.Clock, pending <-chan struct{}, reports chan<- struct{}) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-pending:
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case reports <- struct{}{}:
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-clock.After(removalInterval):
+		}
+	}
+}
+
+// isRemoval reports whether m announces the deletion of a rule or a route with routeProtocol.
+func isRemoval(m mdnetlink.Message) bool {
+	const protocolOffset = 5 // in struct rtmsg, which has the size of struct fib_rule_hdr
+	if len(m.Data) < unix.SizeofRtMsg {
+		return false
+	}
+	if m.Header.Type == unix.RTM_DELRULE {
+		attributes, _ := mdnetlink.UnmarshalAttributes(m.Data[unix.SizeofRtMsg:]) // the kernel sends valid attributes
+		return slices.ContainsFunc(attributes, func(a mdnetlink.Attribute) bool {
+			return a.Type == unix.FRA_PROTOCOL && slices.Equal(a.Data, []byte{routeProtocol})
+		})
+	}
+	return m.Header.Type == unix.RTM_DELROUTE && m.Data[protocolOffset] == routeProtocol
+}
