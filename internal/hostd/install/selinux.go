@@ -32,6 +32,7 @@ func (i *Installer) checkSELinux(facts Facts) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("this machine enforces SELinux, but containerd will ignore the pods' seLinuxOptions: to apply them, install container-selinux, "+
-		`set enable_selinux = true under [plugins."io.containerd.grpc.v1.cri"] in %s, and restart %s`, configPath, hostservice.ContainerdUnit)
+	return fmt.Errorf("this machine enforces SELinux, but containerd will ignore the pods' seLinuxOptions: to apply them, "+
+		`install container-selinux, set enable_selinux = true under [plugins."io.containerd.grpc.v1.cri"] in %s, and restart %s`,
+		configPath, hostservice.ContainerdUnit)
 }

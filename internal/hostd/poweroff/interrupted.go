@@ -48,7 +48,8 @@ func (h *Handler) exitedInShutdown(ctx context.Context, exited []*runtimeapi.Con
 	for _, c := range exited {
 		status, err := h.opts.Runtime.ContainerStatus(ctx, c.GetId())
 		if err != nil {
-			h.opts.Logger.Warn("Failed to get container status", "uid", c.GetLabels()[cri.LabelPodUID], "container", c.GetMetadata().GetName(), "error", err)
+			uid := c.GetLabels()[cri.LabelPodUID]
+			h.opts.Logger.Warn("Failed to get container status", "uid", uid, "container", c.GetMetadata().GetName(), "error", err)
 			continue
 		}
 		// An exit in the future predates a reset of the clock.

@@ -143,7 +143,9 @@ func TestContainerThatExitedAfterTheShutdownBeganDoesNotCountAsSuccessful(t *tes
 	show := func(entered, exited int64) string {
 		return fmt.Sprintf("echo ActiveEnterTimestampMonotonic=%d; echo ActiveExitTimestampMonotonic=%d", entered, exited)
 	}
-	ages := map[string]time.Duration{"just now": 100 * time.Millisecond, "seconds ago": 3 * time.Second, "long ago": time.Hour, "future": -time.Hour}
+	ages := map[string]time.Duration{
+		"just now": 100 * time.Millisecond, "seconds ago": 3 * time.Second, "long ago": time.Hour, "future": -time.Hour,
+	}
 	for name, c := range map[string]struct {
 		show string
 		want []string
