@@ -15,7 +15,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
@@ -173,10 +172,7 @@ func (i *Installer) preflight(ctx context.Context, facts Facts, chosenSocket, fi
 		warning = errors.Join(warning, i.checkSELinux(facts))
 	}
 	if first { // a node under DiskPressure can still be upgraded
-		err = checkDisk(i.Effects.Filesystem(i.Machine.RootDir), host.EvictNodeFS)
-		if err == nil && runtime.ImageDir != "" {
-			err = checkDisk(i.Effects.Filesystem(runtime.ImageDir), host.EvictImageFS)
-		}
+		err = i.checkDisks(runtime.ImageDir)
 	}
 	if err == nil && warning != nil {
 		i.Warn(warning)

@@ -13,8 +13,15 @@ import (
 )
 
 // Environment returns the Service.Environment that Install wrote last. It is empty if there is none, or if only root may read it.
-func (m System) Environment() (map[string]string, error) {
-	text, err := m.readSetting(environmentPath)
+func (m System) Environment() (map[string]string, error) { return m.readEnvironment(environmentPath) }
+
+// OwnerEnvironment returns the settings that the machine's owner has added for the units. It is empty if there are none.
+func (m System) OwnerEnvironment() (map[string]string, error) {
+	return m.readEnvironment("etc/tombolo/environment")
+}
+
+func (m System) readEnvironment(path string) (map[string]string, error) {
+	text, err := m.readSetting(path)
 	environment := map[string]string{}
 	for line := range strings.Lines(text) {
 		if name, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && !strings.HasPrefix(name, "#") {
