@@ -18,6 +18,9 @@ import (
 
 const (
 	readmeValues = "pools[0].name=edge,pools[0].size=3,pools[0].profile=edge,profile=full,platform=auto"
+	// evictionValue omits the thresholds for the disk, as kind does for its kubelet.
+	evictionValue = "nodeDefaults.extraArgs={--eviction-hard=memory.available<100Mi}"
+
 	nodeName     = "edge-0"
 	linkPort     = "30470"
 	imageTag     = "demo"
@@ -33,6 +36,8 @@ type demo struct {
 	shell  show.Shell
 	// state is the absolute path of stateDir.
 	state string
+	// hasCluster is set once kind has created the cluster.
+	hasCluster bool
 }
 
 func newDemo(ctx context.Context) (*demo, error) {
@@ -62,13 +67,14 @@ func newDemo(ctx context.Context) (*demo, error) {
 	return &demo{engine: e, shell: show.Shell{Command: exec.CommandContext, Env: env}, state: state}, nil
 }
 
-// remove deletes those of the demo's containers, volumes and network that exist.
+// remove deletes those of the demo's containers, volumes, network and image that exist.
 func (d *demo) remove(ctx context.Context) error {
 	for _, object := range []struct{ resource, name, command string }{
 		{"container", machineName, d.engine.name + " rm --force " + machineName},
 		{"volume", machineName, d.engine.name + " volume rm " + machineName},
 		{"container", workerName, "kind delete cluster --name " + clusterName},
 		{"network", clusterName, d.engine.name + " network rm " + clusterName},
+		{"image", kernelCheckImage, d.engine.name + " image rm --force " + kernelCheckImage},
 	} {
 		exists, err := d.engine.has(ctx, object.resource, object.name)
 		if err != nil {
@@ -110,6 +116,7 @@ func (d *demo) start(ctx context.Context, config string) (show.Setup, error) {
 	if err := d.shell.Run(ctx, "kind create cluster --name "+clusterName+" --config '"+config+"' --wait 3m"); err != nil {
 		return show.Setup{}, fmt.Errorf("%w; %s", err, bootHint)
 	}
+	d.hasCluster = true
 	worker, err := d.engine.inspect(ctx, workerName)
 	if err != nil {
 		return show.Setup{}, err
@@ -126,9 +133,11 @@ func (d *demo) start(ctx context.Context, config string) (show.Setup, error) {
 	if err != nil {
 		return show.Setup{}, err
 	}
-	endpoint := net.JoinHostPort(m.cluster, linkPort)
+	// The endpoint is a name, because the containers may swap their addresses when the engine restarts.
+	endpoint := net.JoinHostPort(workerName, linkPort)
 	install := "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --wait --set image.tag=" + imageTag + " \\\n" +
 		"    --set '" + readmeValues + "' \\\n" +
+		"    --set '" + evictionValue + "' \\\n" +
 		"    --set 'pools[0].service.type=NodePort,pools[0].service.nodePort=" + linkPort + ",pools[0].endpoint=" + endpoint + "' >/dev/null"
 	return show.Setup{Shell: d.shell, Machine: m, Install: install, Endpoint: endpoint, Worker: workerName, Node: nodeName}, nil
 }

@@ -81,11 +81,24 @@ func (e engine) output(ctx context.Context, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// has reports whether a container, a volume or a network exists.
+// rootless reports whether the engine runs without root.
+func (e engine) rootless(ctx context.Context) (bool, error) {
+	if e.name == podman {
+		text, err := e.output(ctx, "info", "--format", "{{.Host.Security.Rootless}}")
+		return text == "true", err
+	}
+	options, err := e.output(ctx, "info", "--format", "{{.SecurityOptions}}")
+	return strings.Contains(options, "name=rootless"), err
+}
+
+// has reports whether a container, a volume, a network or an image exists.
 func (e engine) has(ctx context.Context, resource, name string) (bool, error) {
 	list := []string{resource, "ls", "--format", "{{.Name}}"}
 	if resource == "container" {
 		list = []string{resource, "ls", "--all", "--format", "{{.Names}}"}
+	}
+	if resource == "image" {
+		list = []string{resource, "ls", "--format", "{{.Repository}}"}
 	}
 	names, err := e.output(ctx, list...)
 	return slices.Contains(strings.Fields(names), name), err

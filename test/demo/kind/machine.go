@@ -14,6 +14,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/demo/show"
 )
 
+// disableImageGC also lets tombolo host install accept a nearly full disk. The machine shares the engine's disk with the user's other
+// files, so removing its images would not help. kind disables the kubelet's image GC for that reason.
+const disableImageGC = "mkdir -p /etc/tombolo && echo TOMBOLO_IMAGE_GC_HIGH_THRESHOLD=100 >/etc/tombolo/environment"
+
 // machine is a container of kind's node image. Its kubelet has no configuration, and so never starts.
 type machine struct {
 	engine engine
@@ -25,10 +29,11 @@ type machine struct {
 func (m machine) start(ctx context.Context, shell show.Shell, worker container) error {
 	ctx, cancel := context.WithTimeout(ctx, engineTimeout)
 	defer cancel()
-	flags := []string{"--volume", machineName + ":/var", "--userns=host", "--init=false"}
-	if m.engine.name == podman {
-		flags = []string{"--volume", machineName + ":/var:suid,exec,dev", "--env", "container=podman"}
+	rootless, err := m.engine.rootless(ctx)
+	if err != nil {
+		return err
 	}
+	flags := engineFlags(m.engine.name, rootless)
 	shell.Env = slices.Clone(shell.Env)
 	for _, variable := range worker.Config.Env {
 		name, value, _ := strings.Cut(variable, "=")
@@ -49,7 +54,22 @@ func (m machine) start(ctx context.Context, shell show.Shell, worker container) 
 	if _, err := shell.Await(ctx, m.engine.name+" logs "+machineName, "Multi-User System"); err != nil {
 		return fmt.Errorf("%w\n%s", err, bootHint)
 	}
-	return shell.Run(ctx, m.engine.name+" exec "+machineName+" rm -rf /opt/cni /usr/bin/kubelet")
+	onMachine := m.engine.name + " exec " + machineName
+	return shell.Run(ctx, onMachine+" rm -rf /opt/cni /usr/bin/kubelet", onMachine+" sh -c '"+disableImageGC+"'")
+}
+
+// engineFlags returns the flags of kind's nodes that depend on the engine.
+func engineFlags(engine string, rootless bool) []string {
+	// Docker starts a container with this policy again after a restart of the daemon.
+	flags := []string{"--volume", machineName + ":/var", "--userns=host", "--init=false", "--restart=on-failure:1"}
+	if engine == podman {
+		flags = []string{"--volume", machineName + ":/var:suid,exec,dev", "--env", "container=podman"}
+	}
+	if rootless {
+		// The node image may select fuse-overlayfs there, and --privileged does not provide the device.
+		flags = append(flags, "--device", "/dev/fuse")
+	}
+	return flags
 }
 
 func (m machine) Join(ctx context.Context, line string) error {

@@ -28,10 +28,10 @@ const (
 )
 
 func main() {
-	command.Run("demo-kind", func(ctx context.Context, args []string, _ io.Writer) error { return run(ctx, args) })
+	command.Run("demo-kind", run)
 }
 
-func run(ctx context.Context, args []string) error {
+func run(ctx context.Context, args []string, out io.Writer) error {
 	flags := flag.NewFlagSet("demo-kind", flag.ContinueOnError)
 	version := flags.String("version", "", "the version that the binaries report")
 	config := flags.String("config", "test/demo/kind/cluster.yaml", "kind's configuration of a cluster with one node")
@@ -40,7 +40,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	switch flags.Arg(0) {
 	case "up":
-		return up(ctx, *version, *config)
+		return up(ctx, *version, *config, out)
 	case "down":
 		return down(ctx)
 	default:
@@ -68,7 +68,7 @@ func down(ctx context.Context) error {
 }
 
 // up recreates the demo and runs it. If a step fails, the containers stay for inspection until demo-kind-down removes them.
-func up(ctx context.Context, version, config string) error {
+func up(ctx context.Context, version, config string, out io.Writer) error {
 	begin := time.Now()
 	if err := errors.Join(checkTools("kind", "kubectl", "helm"), checkProxies()); err != nil {
 		return err
@@ -77,8 +77,14 @@ func up(ctx context.Context, version, config string) error {
 	if err != nil {
 		return err
 	}
+	if err := d.checkKindVersion(ctx); err != nil {
+		return err
+	}
 	if err := d.remove(ctx); err != nil {
 		return fmt.Errorf("removing an earlier demo: %w", err)
+	}
+	if err := d.checkKernel(ctx); err != nil {
+		return err
 	}
 	if err := d.build(ctx, version); err != nil {
 		return err
@@ -88,10 +94,10 @@ func up(ctx context.Context, version, config string) error {
 		err = show.Run(ctx, setup)
 	}
 	if err != nil {
-		return errors.Join(err, errors.New("'make demo-kind-down' removes the demo"))
+		return errors.Join(err, d.diagnose(ctx, out), errors.New("'make demo-kind-down' removes the demo"))
 	}
 	show.Heading(fmt.Sprintf("The demo took %.0f s", time.Since(begin).Seconds()))
-	fmt.Printf(`
+	fmt.Fprintf(out, `
 The cluster is still running. To use it:
 
   export KUBECONFIG="%[1]s/kubeconfig" PATH="%[1]s:$PATH"

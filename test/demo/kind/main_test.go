@@ -55,7 +55,7 @@ func TestPreflightFailureIsOneSentence(t *testing.T) {
 			if c.variable != "" {
 				t.Setenv(c.variable, c.value)
 			}
-			err := run(t.Context(), []string{"up"})
+			err := run(t.Context(), []string{"up"}, t.Output())
 			if err == nil || !strings.Contains(err.Error(), c.want) || strings.ContainsAny(err.Error(), "\n@") {
 				t.Errorf("got %v, want one line without credentials", err)
 			}

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -11,7 +12,12 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/version"
 )
+
+// minKindVersion is the first kind whose default node image has Kubernetes 1.33, which the chart requires.
+const minKindVersion = "0.28"
 
 var installPages = map[string]string{
 	"kind":    "https://kind.sigs.k8s.io/docs/user/quick-start/",
@@ -30,6 +36,19 @@ func checkTools(tools ...string) error {
 		}
 	}
 	return errors.Join(missing...)
+}
+
+// checkKindVersion accepts a version that it cannot parse, such as that of a custom build.
+func (d *demo) checkKindVersion(ctx context.Context) error {
+	text, err := d.shell.Output(ctx, "kind version")
+	if err != nil {
+		return err
+	}
+	found, _ := version.ParseGeneric(strings.TrimPrefix(strings.TrimSpace(text), "kind "))
+	if found != nil && found.LessThan(version.MustParseGeneric(minKindVersion)) {
+		return fmt.Errorf("kind has the version %s, but the demo needs %s or later: upgrade it from %s", found, minKindVersion, installPages["kind"])
+	}
+	return nil
 }
 
 // checkProxies rejects a proxy on loopback. kind passes it to the node, whose image pulls then fail:

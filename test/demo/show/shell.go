@@ -4,6 +4,7 @@
 package show
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -46,10 +47,23 @@ func (s Shell) Run(ctx context.Context, lines ...string) error {
 		cmd.Stdout = os.Stdout
 		cmd.Stderr = os.Stderr
 		if err := cmd.Run(); err != nil {
-			return fmt.Errorf("running %s: %w", line, err)
+			// The cause of a cancellation explains more than "signal: killed".
+			return fmt.Errorf("running %s: %w", line, cmp.Or(context.Cause(ctx), err))
 		}
 	}
 	return nil
+}
+
+// Output silently runs a shell command, and returns its standard output.
+func (s Shell) Output(ctx context.Context, line string) (string, error) {
+	var diagnostics strings.Builder
+	cmd := s.command(ctx, line)
+	cmd.Stderr = &diagnostics
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("running %s: %w: %s", line, cmp.Or(context.Cause(ctx), err), strings.TrimSpace(diagnostics.String()))
+	}
+	return string(out), nil
 }
 
 // Await silently repeats a shell command until it succeeds with all the wanted texts in its output, and returns that output.

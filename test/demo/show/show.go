@@ -49,13 +49,28 @@ type demo struct {
 	remotePod string
 }
 
+type step struct {
+	title string
+	run   func(context.Context) error
+}
+
 // Run runs the steps of the demo.
 func Run(ctx context.Context, setup Setup) error {
 	d := &demo{Setup: setup}
-	steps := []struct {
-		title string
-		run   func(context.Context) error
-	}{
+	for _, step := range d.steps() {
+		Heading(step.title)
+		stepCtx, cancel := context.WithTimeoutCause(ctx, stepTimeout, fmt.Errorf("the step has not finished within %s", stepTimeout))
+		err := step.run(stepCtx)
+		cancel()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *demo) steps() []step {
+	return []step{
 		{"Install Tombolo with Helm", d.install},
 		{"Create four replicas; the ordinary node has room for two", d.fillWorker},
 		{"Join the machine", d.join},
@@ -64,17 +79,8 @@ func Run(ctx context.Context, setup Setup) error {
 		{"Call a Service from the cluster; the replicas on the host respond too", d.callFromCluster},
 		{"Cut the link; no container restarts", d.cutLink},
 		{"Delete a pod on the host; its preStop hook runs before SIGTERM", d.deletePod},
+		{"The Deployment replaces the deleted pod", d.awaitReplicas},
 	}
-	for _, step := range steps {
-		Heading(step.title)
-		stepCtx, cancel := context.WithTimeout(ctx, stepTimeout)
-		err := step.run(stepCtx)
-		cancel()
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 func (d *demo) install(ctx context.Context) error {
@@ -203,4 +209,13 @@ func (d *demo) deleteAndRead(ctx context.Context, log *bufio.Reader) (string, er
 	}
 	rest, err := io.ReadAll(log)
 	return string(rest), err
+}
+
+// awaitReplicas reads the pods, because the Deployment's status may still count the deleted one.
+func (d *demo) awaitReplicas(ctx context.Context) error {
+	const readiness = `kubectl get pods -l app=web -o 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}'`
+	if _, err := d.Await(ctx, readiness, "True True True True"); err != nil {
+		return err
+	}
+	return d.Run(ctx, listReplicas)
 }
