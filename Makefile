@@ -296,10 +296,10 @@ kind-parts: build
 	@$(PARTS) -prebuilt build e2e-conda
 
 .PHONY: e2e-kind
-e2e-kind: kind-parts ## Run make demo-kind from a clone of HEAD, on podman with a node image that it builds; needs root on Debian, and micromamba
+e2e-kind: kind-parts ## Run make demo-kind from a clone of HEAD, on Docker (or ENGINE=podman) with a node image that it builds; needs root on Debian, and micromamba
 	@$(PARTS) build testbed network kubeadm ptp
-	@$(PARTS) system mmdebstrap nftables
-	TOMBOLO_E2E_KIND=built $(KIND_TEST) -exec "$(CURDIR)/test/kind/isolate.sh" ./test/kind
+	@$(PARTS) system mmdebstrap nftables e2fsprogs
+	TOMBOLO_E2E_KIND=$(or $(ENGINE),docker) $(KIND_TEST) -exec "$(CURDIR)/test/kind/isolate.sh" ./test/kind
 
 .PHONY: e2e-kind-official
 e2e-kind-official: kind-parts ## The same with kind's official node image; needs Docker, internet access and micromamba, and removes a running demo-kind

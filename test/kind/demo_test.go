@@ -17,19 +17,24 @@ import (
 	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
-// TestDemoOnKind runs the demo twice in a row, with Helm 4 and with Helm 3, and checks that demo-kind-down leaves nothing.
+// TestDemoOnKind runs the demo twice in a row, with Helm 4 and with Helm 3, and checks that demo-kind-down leaves nothing. On a private
+// engine, the second run has a proxy and a nearly full disk, and must survive a restart of Docker.
 func TestDemoOnKind(t *testing.T) {
 	var u user
 	var proxy []string
-	switch os.Getenv("TOMBOLO_E2E_KIND") {
-	case "built":
-		u = newUser(t, "podman").with("KIND_CONFIG=" + buildNodeImage(t))
+	var private *privateEngine
+	switch mode := os.Getenv("TOMBOLO_E2E_KIND"); mode {
+	case "docker", "podman":
+		private = startEngine(t, mode)
+		u = newUser(t, mode).with("KIND_CONFIG=" + buildNodeImage(t, mode))
 		// No server listens here, so the join line and the link must bypass the proxy. The mirror uses plain HTTP.
 		proxy = []string{"HTTPS_PROXY=http://user:" + proxyPassword + "@" + ownAddress + ":3128"}
 	case "official":
 		u = newUser(t, "docker")
-	default:
+	case "":
 		t.Skip("an end-to-end test: run make e2e-kind")
+	default:
+		t.Fatalf("ENGINE must be docker or podman, not %q", mode)
 	}
 	u.run(t, "make demo-kind-down") // succeeds without a demo too
 	before := u.run(t, inventory)
@@ -46,7 +51,15 @@ func TestDemoOnKind(t *testing.T) {
 	u.runDemo(t, "v4.")
 	helm3 := t.TempDir()
 	must(t, os.Symlink(filepath.Join(os.Getenv("TOMBOLO_E2E_PREBUILT"), "helm3"), filepath.Join(helm3, "helm")))
+	if private != nil {
+		private.fillDisk(t)
+	}
 	u.with("PATH="+helm3+":"+os.Getenv("PATH")).with(proxy...).runDemo(t, "v3.")
+	if private != nil && private.dockerd != nil {
+		private.stopDocker(t)
+		private.startDocker(t)
+		u.with("HOME="+t.TempDir()).run(t, callAfterRestart)
+	}
 }
 
 const (
@@ -61,6 +74,17 @@ $engine image ls --format '{{.Repository}}' | sed /kindest/d | sort
 ip -brief link | cut -d ' ' -f 1
 git status --short --ignored
 find "$HOME" "$TMPDIR" -path "$HOME/.config/go" -prune -o -type f -exec cksum {} + | sort`
+
+	// callAfterRestart passes only if the machine runs again, because an exec needs the host. The API's statuses may be stale.
+	callAfterRestart = `export KUBECONFIG=$PWD/bin/demo-kind/kubeconfig
+call() {
+	pod=$(kubectl get pods -l app=web --field-selector spec.nodeName=edge-0,status.phase=Running -o 'jsonpath={.items[0].metadata.name}')
+	kubectl exec "$pod" -- wget -T 5 -qO- http://greeter
+}
+until call; do
+	((SECONDS < 420))
+	sleep 5
+done`
 
 	diagnostics = `set +e
 for container in tombolo-demo-control-plane tombolo-demo-machine; do
@@ -108,7 +132,8 @@ func (u user) runDemo(t *testing.T, helmVersion string) {
 	}
 	for _, want := range []string{
 		"The build took", "$ helm install", "Pending", "edge# ", "hello from node tombolo-demo-control-plane", "hello from node edge-0",
-		"NotReady", "hello from node edge-0", "$ kubectl delete pod", "preStop: saved", "SIGTERM: exiting", "To use it:\n\n",
+		"NotReady", "hello from node edge-0", "$ kubectl delete pod", "preStop: saved", "SIGTERM: exiting",
+		"replaces the deleted pod", "To use it:\n\n",
 	} {
 		var found bool
 		_, rest, found = strings.Cut(rest, want)

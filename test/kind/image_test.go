@@ -25,13 +25,10 @@ const (
 	ownAddress = "192.0.2.1"
 )
 
-// buildNodeImage imports the node image into podman, and returns the file with kind's configuration for it.
-func buildNodeImage(t *testing.T) string {
+// buildNodeImage imports the node image into the engine, and returns the file with kind's configuration for it.
+func buildNodeImage(t *testing.T, engine string) string {
 	t.Helper()
-	if os.Getenv("TOMBOLO_KIND_PACKAGES") == "" {
-		t.Fatal("the test must run under isolate.sh: run make e2e-kind")
-	}
-	output(t, "./node-image.sh", nodeImage, serveImages(t), images.Pause)
+	output(t, "./node-image.sh", engine, nodeImage, serveImages(t), images.Pause)
 	config := filepath.Join(t.TempDir(), "cluster.yaml")
 	must(t, os.WriteFile(config, []byte(output(t, "cat", "../demo/kind/cluster.yaml", "testdata/cluster.yaml")), 0o644))
 	return config

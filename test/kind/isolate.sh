@@ -2,8 +2,8 @@
 # Copyright The Tombolo Authors.
 # SPDX-License-Identifier: Apache-2.0
 
-# Runs a command with a private podman, in new network, mount and PID namespaces. The network has no route to this machine, and all
-# containers are killed when the command exits.
+# Runs a command with a private Docker and podman, in new network, mount and PID namespaces. The network has no route to this machine,
+# and all containers are killed when the command exits. The command starts dockerd itself.
 # Usage: isolate.sh COMMAND...
 set -euo pipefail
 
@@ -13,9 +13,11 @@ if (($$ != 1)); then
 	work=$(mktemp -d -t tombolo-kind.XXXXXX)
 	podman_cgroups() { find /sys/fs/cgroup -maxdepth 2 -name libpod_parent; }
 	foreign=$(podman_cgroups)
+	export TOMBOLO_KIND_CGROUP=${work##*/}
 	clean() {
 		rm -rf "$work"
 		[[ -n $foreign ]] || podman_cgroups | xargs -I{} find {} -depth -type d -delete
+		find /sys/fs/cgroup -maxdepth 2 -name "$TOMBOLO_KIND_CGROUP" | xargs -I{} find {} -depth -type d -delete
 	}
 	trap clean EXIT
 	TMPDIR=$work unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
@@ -30,12 +32,16 @@ overlay() {
 overlay /usr "$TOMBOLO_KIND_PACKAGES/podman/usr:/usr"
 overlay /etc "$TOMBOLO_KIND_PACKAGES/podman/etc:/etc"
 overlay /var/lib /var/lib
-mkdir -p /var/lib/containers "$TMPDIR/containers"
-mount --bind "$TMPDIR/containers" /var/lib/containers
+
+# Both engines store their data on a sparse disk, which the test can fill without using up this machine's.
+truncate --size 100G "$TMPDIR/disk"
+mkfs.ext4 -q -m 0 -O ^has_journal -E lazy_itable_init "$TMPDIR/disk"
+mkdir -p /var/lib/containers
+mount -o loop,noinit_itable,nobarrier "$TMPDIR/disk" /var/lib/containers
 mount -t tmpfs tmpfs /run
 mount -t tmpfs tmpfs /dev/shm
 
-# The containers reach this namespace at 192.0.2.1. podman would replace a nameserver on 127.0.0.1 with public ones.
+# The containers reach this namespace at 192.0.2.1. The engines would replace a nameserver on 127.0.0.1 with public ones.
 ip link set lo up
 ip address add 192.0.2.1/32 dev lo
 rm -f /etc/resolv.conf
@@ -62,6 +68,16 @@ cat >/etc/containers/storage.conf <<END
 driver = "overlay"
 graphroot = "/var/lib/containers/storage"
 runroot = "/run/containers/storage"
+END
+
+# Docker's containerd stays off the PATH, where it would hide the one of the parts.
+mkdir -p /etc/docker "$TMPDIR/bin"
+ln -s "$TOMBOLO_KIND_PACKAGES/docker/usr/bin/docker" "$TMPDIR/bin"
+PATH=$TMPDIR/bin:$PATH
+unset "${!DOCKER_@}"
+export DOCKER_CONFIG=$TMPDIR/docker-config # the user's context could select another daemon
+cat >/etc/docker/daemon.json <<END
+{"data-root": "/var/lib/containers/docker", "cgroup-parent": "/$TOMBOLO_KIND_CGROUP", "log-level": "warn"}
 END
 
 # This shell stays PID 1, and reaps the containers' monitors.

@@ -2,10 +2,10 @@
 # Copyright The Tombolo Authors.
 # SPDX-License-Identifier: Apache-2.0
 
-# Builds a node image for kind from Debian's packages, the files in kind's module and the parts on the PATH, and imports it into podman.
-# Usage: node-image.sh NAME MIRROR PAUSE, where MIRROR is the URL that serves all pulls, and PAUSE is the sandbox image.
+# Builds a node image for kind from Debian's packages, the files in kind's module and the parts on the PATH, and imports it into an engine.
+# Usage: node-image.sh ENGINE NAME MIRROR PAUSE, where MIRROR is the URL that serves all pulls, and PAUSE is the sandbox image.
 set -euo pipefail
-name=$1 mirror=$2 pause=$3
+engine=$1 name=$2 mirror=$3 pause=$4
 here=$(realpath "$(dirname "$0")")
 kind=$(go list -C "$here/../../tools/parts/kind" -m -f '{{.Dir}}' sigs.k8s.io/kind)
 parts=$(dirname "$(command -v kubeadm)")
@@ -38,5 +38,5 @@ install -D -m 644 "$here/testdata/dns.yaml" kind/manifests/default-cni.yaml
 cp "$here/testdata/pods.conflist" kind/
 printf '[Service]\nExecStartPre=install -D -t /etc/cni/net.d /kind/pods.conflist\n' >etc/systemd/system/kubelet.service.d/20-cni.conf
 
-tar -c . | podman import --quiet --change 'ENTRYPOINT ["/usr/local/bin/entrypoint", "/sbin/init"]' --change 'STOPSIGNAL 37' \
-	--change 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' - "$name"
+tar -c . | "$engine" import --change 'ENTRYPOINT ["/usr/local/bin/entrypoint", "/sbin/init"]' --change 'STOPSIGNAL 37' \
+	--change 'ENV container=docker' --change 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' - "$name"
