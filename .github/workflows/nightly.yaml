@@ -39,6 +39,7 @@ jobs:
           - {target: e2e-vm, variable: ARGS=-run TestPowerCuts, debian: true}
           - {target: e2e-addons, debian: true}
           - {target: e2e-kind, debian: true}
+          - {target: e2e-kind, variable: ENGINE=podman, debian: true}
           - {target: e2e-kind-official}
           - {target: soak, variable: "SEED=${{ github.run_number }}"} # each run tries another seed
           - {target: drivers}

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -22,6 +23,8 @@ const engineDisk = "/var/lib/containers"
 type privateEngine struct {
 	// dockerd is nil for podman, which has no daemon.
 	dockerd *exec.Cmd
+	// log may be read only while dockerd is stopped.
+	log strings.Builder
 }
 
 func startEngine(t *testing.T, name string) *privateEngine {
@@ -31,6 +34,11 @@ func startEngine(t *testing.T, name string) *privateEngine {
 	}
 	e := &privateEngine{}
 	if name == "docker" {
+		t.Cleanup(func() {
+			if t.Failed() {
+				t.Log("The log of dockerd:\n" + e.log.String())
+			}
+		})
 		t.Cleanup(func() { e.stopDocker(t) })
 		e.startDocker(t)
 	}
@@ -42,7 +50,8 @@ func (e *privateEngine) startDocker(t *testing.T) {
 	usr := filepath.Join(os.Getenv("TOMBOLO_KIND_PACKAGES"), "docker", "usr")
 	dockerd := exec.Command(filepath.Join(usr, "sbin", "dockerd")) //nolint:noctx // stopDocker ends it gracefully
 	dockerd.Env = append(os.Environ(), "PATH="+usr+"/sbin:"+usr+"/bin:"+os.Getenv("PATH"))
-	dockerd.Stderr = os.Stderr
+	dockerd.Stderr = &e.log
+	dockerd.WaitDelay = 10 * time.Second // the children of a crashed daemon keep its log open
 	must(t, dockerd.Start())
 	e.dockerd = dockerd
 	poll.Eventually(t, 2*time.Minute, "the start of dockerd", func() error { return exec.CommandContext(t.Context(), "docker", "info").Run() })
