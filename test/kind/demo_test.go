@@ -79,7 +79,7 @@ find "$HOME" "$TMPDIR" -path "$HOME/.config/go" -prune -o -type f -exec cksum {}
 	callAfterRestart = `export KUBECONFIG=$PWD/bin/demo-kind/kubeconfig
 call() {
 	pod=$(kubectl get pods -l app=web --field-selector spec.nodeName=edge-0,status.phase=Running -o 'jsonpath={.items[0].metadata.name}')
-	kubectl exec "$pod" -- wget -T 5 -qO- http://greeter
+	timeout 20 kubectl exec "$pod" -- wget -qO- http://greeter
 }
 until call; do
 	((SECONDS < 420))
