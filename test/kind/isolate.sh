@@ -76,6 +76,8 @@ ln -s "$TOMBOLO_KIND_PACKAGES/docker/usr/bin/docker" "$TMPDIR/bin"
 PATH=$TMPDIR/bin:$PATH
 unset "${!DOCKER_@}"
 export DOCKER_CONFIG=$TMPDIR/docker-config # the user's context could select another daemon
+mkdir "$DOCKER_CONFIG"
+echo "{}" >"$DOCKER_CONFIG/config.json" # podman requires the file
 cat >/etc/docker/daemon.json <<END
 {"data-root": "/var/lib/containers/docker", "cgroup-parent": "/$TOMBOLO_KIND_CGROUP", "log-level": "warn"}
 END
