@@ -43,7 +43,7 @@ func (p pod) healthy() bool {
 // diagnose explains a failed step by the pods that are not ready. It prints nothing after an interruption, or without a cluster.
 func (d *demo) diagnose(ctx context.Context, out io.Writer) error {
 	if ctx.Err() != nil || !d.hasCluster {
-		return nil //nolint:nilerr // the failed step has reported the interruption
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, diagnosisTimeout)
 	defer cancel()
