@@ -28,6 +28,7 @@ import (
 	streaminghost "github.com/tombolo-dev/tombolo/internal/feature/streaming/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	"github.com/tombolo-dev/tombolo/internal/hostd/poweroff"
+	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
@@ -57,6 +58,7 @@ var builtins = []struct {
 	{open: openUpgrade},
 	{open: openEndpoints},
 	{open: openFailover},
+	{open: openWatchdog},
 	{open: openPowerOff},
 }
 
@@ -227,6 +229,23 @@ func openPowerOff(_ context.Context, s *Stack) (component, error) {
 		Logger:  o.Logger,
 	})
 	return component{interceptCRI: handler.Conn, close: infallible(handler.Close)}, nil
+}
+
+func openWatchdog(_ context.Context, s *Stack) (component, error) {
+	o := s.options
+	if o.Program == "" {
+		return component{}, nil
+	}
+	w := watchdog.New(watchdog.Options{
+		Socket:     o.Socket,
+		Containerd: s.conn,
+		RootDir:    filepath.Clean(o.RootDir),
+		PodLogsDir: filepath.Clean(o.PodLogsDir),
+		Facts:      s.Facts,
+		Clock:      o.Clock,
+		Logger:     o.Logger,
+	})
+	return component{interceptCRI: w.Conn, close: infallible(w.Close)}, nil
 }
 
 func openUpgrade(_ context.Context, s *Stack) (component, error) {

@@ -15,6 +15,12 @@
 // each entry with the package that handles it. A package's path omits internal, internal/feature and internal/protocol. An entry does not
 // apply to the releases before its feature existed. docs/compatibility.md has the promises, and each package describes its stored formats.
 //
+// Up to release 0.7:
+//
+//   - diagnostics: A node's status lacks Testing, and Network's Failed, Disabled and Warnings. A node sets neither PodStartBlocked nor
+//     ClusterNetworkUnavailable, and ignores the runtime conditions that a host adds.
+//   - hostd/reset, hostd/watchdog: A host runs no test sandbox, and does not remove one that a killed newer host has left.
+//
 // Up to release 0.6:
 //
 //   - diagnostics: A node's status lacks NFSClientID and Pods.NotReady.

@@ -43,6 +43,8 @@ type Status struct {
 	// These are the expiration times of the link's two certificates.
 	NodeCertificateExpires time.Time `json:"nodeCertificateExpires,omitzero"`
 	HostCertificateExpires time.Time `json:"hostCertificateExpires,omitzero"`
+	// Testing is true until the node knows whether pods can start on its host, and its Node shows the result.
+	Testing bool `json:"testing,omitempty"`
 	// Network is nil until the node has inspected its host, and for an older node.
 	Network *Network `json:"network,omitempty"`
 	// NFSClientID stands for the host's NFSv4 client identity, while the host mounts such a share.
@@ -55,6 +57,9 @@ type Network struct {
 	OwnCNI bool `json:"ownCNI"`
 	// Off is why the cluster network is off.
 	Off string `json:"off,omitempty"`
+	// Failed is true if the cluster network is off although the settings request it, and Disabled if they turn it off.
+	Failed   bool `json:"failed,omitempty"`
+	Disabled bool `json:"disabled,omitempty"`
 	// NoInbound is why the gateways cannot reach the built-in pod network, with the remedy.
 	NoInbound string `json:"noInbound,omitempty"`
 	// Gateway is the gateways' service account, as namespace/name.
@@ -67,6 +72,8 @@ type Network struct {
 	// These are the messages of the Node's warning events that still apply.
 	PolicyProblems  []string `json:"policyProblems,omitempty"`
 	TrafficProblems []string `json:"trafficProblems,omitempty"`
+	// Warnings has all such messages, whatever their reason.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // Pods counts the pods that have not finished, as the node last observed them.

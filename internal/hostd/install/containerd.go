@@ -26,7 +26,7 @@ import (
 )
 
 // Socket is the socket of tombolo-containerd.service.
-const Socket = stateDir + "/containerd.sock"
+const Socket = hostservice.ContainerdSocket
 
 // The paths that the unit and containerd.toml name.
 const (
@@ -50,8 +50,7 @@ const (
 	startTimeout = time.Minute
 )
 
-// binDirs are the PATH of a systemd service, in which containerd looks for runc.
-var binDirs = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
+var binDirs = hostservice.BinDirs()
 
 //go:embed containerd.toml
 var baseConfig string

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 
@@ -83,6 +84,9 @@ func (r *reset) listPods(ctx context.Context) (podObjects, error) {
 		}
 	}
 	for _, s := range sandboxes {
+		if s.GetLabels()[watchdog.LabelTestSandbox] == r.RootDir {
+			pods.sandboxes = append(pods.sandboxes, s.GetId())
+		}
 		add(&pods.sandboxes, s.GetId(), s.GetLabels(), s.GetState() == runtimeapi.PodSandboxState_SANDBOX_READY)
 	}
 	for _, c := range containers {

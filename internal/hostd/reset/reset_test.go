@@ -23,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -283,5 +284,23 @@ func TestCacheDirOf(t *testing.T) {
 		if got := CacheDirOf(path); got != want {
 			t.Errorf("CacheDirOf(%q) = %q, want %q", path, got, want)
 		}
+	}
+}
+
+func TestResetRemovesOnlyItsOwnTestSandbox(t *testing.T) {
+	f := newFixture(t)
+	f.must(f.Runtime.StopSandbox(t.Context(), f.web.Sandbox))
+	for uid, root := range map[string]string{"own": f.RootDir, "other": f.path("other-root")} {
+		_, err := f.Runtime.RunSandbox(t.Context(), &runtimeapi.PodSandboxConfig{
+			Metadata: &runtimeapi.PodSandboxMetadata{Name: uid, Namespace: "tombolo", Uid: uid},
+			Labels:   map[string]string{watchdog.LabelTestSandbox: root},
+		}, "")
+		f.must(err)
+	}
+	f.reset()
+	left, err := f.Runtime.SelectSandboxes(t.Context(), nil)
+	f.must(err)
+	if len(left) != 1 || left[0].GetMetadata().GetName() != "other" {
+		t.Errorf("the sandboxes %v remain", left)
 	}
 }

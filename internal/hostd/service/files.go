@@ -22,6 +22,14 @@ const (
 	SystemContainerdUnit = "containerd.service"
 )
 
+// ContainerdSocket is the socket of ContainerdUnit.
+const ContainerdSocket = "/run/tombolo-containerd/containerd.sock"
+
+// BinDirs returns the PATH of a systemd service, in which containerd looks for its shim and runc.
+func BinDirs() []string {
+	return []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
+}
+
 // The installed files, relative to System.Root. The units refer to the first three.
 const (
 	binaryPath      = "usr/local/bin/tombolo"

@@ -1,0 +1,59 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package diagnostics
+
+import (
+	v1 "k8s.io/api/core/v1"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+)
+
+// The Node conditions for a fault of the machine that must not evict pods. A Node gets each of them when it is first true.
+const (
+	// PodStartBlocked means that new pods cannot start. The Node's allocatable pods are zero meanwhile.
+	PodStartBlocked v1.NodeConditionType = "PodStartBlocked"
+	// ClusterNetworkUnavailable means that the settings request the cluster network, but the host cannot have it.
+	ClusterNetworkUnavailable v1.NodeConditionType = "ClusterNetworkUnavailable"
+)
+
+// The conditions that a host adds to the container runtime's status while they are false. An older host adds none.
+const (
+	// RuntimeStartsPods is false if the host's test sandbox has failed or, with ReasonTesting, has no result yet.
+	RuntimeStartsPods = "TomboloStartsPods"
+	ReasonTesting     = "Testing"
+	// RuntimeCurrent is false if containerd's binary has been replaced, and the host will not restart containerd.
+	RuntimeCurrent = "TomboloRuntimeCurrent"
+	// RuntimeAcceptsCertificates is false if a pull has failed for a certificate's validity period. Only the node knows whether the host's
+	// clock is the cause.
+	RuntimeAcceptsCertificates = "TomboloAcceptsCertificates"
+)
+
+// FalseCondition returns the runtime's condition of a type if it is false, and otherwise nil. status may be nil.
+func FalseCondition(status *runtimeapi.StatusResponse, kind string) *runtimeapi.RuntimeCondition {
+	for _, c := range status.GetStatus().GetConditions() {
+		if c.GetType() == kind && !c.GetStatus() {
+			return c
+		}
+	}
+	return nil
+}
+
+// Fault returns the message of a Node's condition if that is true, and otherwise "".
+func Fault(node *v1.Node, kind v1.NodeConditionType) string {
+	for _, c := range node.Status.Conditions {
+		if c.Type == kind && c.Status == v1.ConditionTrue {
+			return c.Message
+		}
+	}
+	return ""
+}
+
+// RaspberryPiRemedy enables the memory cgroup controller. Since Bookworm, Raspberry Pi OS ignores /boot/cmdline.txt.
+const RaspberryPiRemedy = "on a Raspberry Pi, append cgroup_enable=memory cgroup_memory=1 to the line in /boot/firmware/cmdline.txt, and reboot"
+
+// EnableControllers is the remedy for missing cgroup controllers.
+const EnableControllers = "enable them on the kernel's command line; " + RaspberryPiRemedy
+
+// EnableCRI is the remedy for a containerd that responds, but does not serve CRI.
+const EnableCRI = "remove cri from disabled_plugins in containerd's config.toml on the host, or correct why the plugin failed, which " +
+	"containerd logs: usually the overlay snapshotter is unavailable, or fs.inotify.max_user_instances is too low; then restart containerd"

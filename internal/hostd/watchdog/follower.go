@@ -1,0 +1,129 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package watchdog
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const (
+	// followPeriod is also how long the binaries must stay unchanged.
+	followPeriod = 10 * time.Second
+	// maxDeferrals is the number of periods for which in-flight starts can defer a restart.
+	maxDeferrals = 4
+)
+
+// machine is the follower's view of containerd and its files.
+type machine interface {
+	// Fingerprint changes when containerd restarts, and when its binary, its shim or runc is replaced.
+	Fingerprint(context.Context) string
+	PackageManagerRuns() bool
+	// Compare returns an error if either version is unknown.
+	Compare(context.Context) (comparison, error)
+	// Restart restarts Tombolo's own instance, unless the installed binary rejects its configuration.
+	Restart(context.Context) error
+}
+
+// comparison has the versions of the running containerd and of its binary. own is set for Tombolo's own instance.
+type comparison struct {
+	running, installed string
+	own                bool
+}
+
+// follower reacts to changes of containerd's files. Only the goroutine of run calls its methods.
+type follower struct {
+	machine machine
+	starts  *sync.RWMutex
+	// outdated describes a containerd that needs a restart by its owner, or holds nil.
+	outdated *atomic.Pointer[string]
+	// settled is called after a change has been handled.
+	settled func()
+	logger  *slog.Logger
+
+	// seen is the last fingerprint, and handled the last one that needs no more work.
+	seen, handled string
+	deferrals     int
+	// restartedFor is the installed version at the last restart, which prevents a loop of restarts.
+	restartedFor string
+}
+
+func (f *follower) run(ctx context.Context, clk clock.Clock) {
+	for {
+		f.step(ctx)
+		if !backoff.Sleep(ctx, clk, followPeriod) {
+			return
+		}
+	}
+}
+
+func (f *follower) step(ctx context.Context) {
+	previous := f.seen
+	f.seen = f.machine.Fingerprint(ctx)
+	if f.seen != previous || f.seen == f.handled || f.machine.PackageManagerRuns() {
+		return
+	}
+	if !f.follow(ctx) {
+		return
+	}
+	if f.handled != "" { // the start of the process has its own test
+		f.settled()
+	}
+	f.handled = f.seen
+}
+
+// follow restarts an outdated containerd or reports it. It returns false if it must be repeated.
+func (f *follower) follow(ctx context.Context) bool {
+	c, err := f.machine.Compare(ctx)
+	if err != nil {
+		f.logger.Debug("Failed to compare containerd with its binary", "error", err)
+	}
+	switch {
+	case err != nil || c.running == c.installed:
+		f.outdated.Store(nil)
+		f.restartedFor = ""
+	case !c.own:
+		f.report(c, "restart it on the host (systemctl restart containerd), which keeps its containers running")
+	case f.restartedFor == c.installed:
+		f.report(c, "a restart has not changed that, so check ExecStart in "+hostservice.ContainerdUnit)
+	default:
+		return f.restart(ctx, c)
+	}
+	return true
+}
+
+// restart returns false if it must be repeated.
+func (f *follower) restart(ctx context.Context, c comparison) bool {
+	if f.starts.TryLock() {
+		defer f.starts.Unlock()
+	} else if f.deferrals < maxDeferrals {
+		f.deferrals++
+		return false
+	}
+	if err := f.machine.Restart(ctx); err != nil {
+		f.report(c, fmt.Sprintf("correct the following, and the host restarts %s: %v", hostservice.ContainerdUnit, err))
+		return false
+	}
+	f.logger.Info("Restarted containerd, because its binary was replaced", "previous", c.running, "version", c.installed)
+	f.outdated.Store(nil)
+	f.deferrals = 0
+	f.restartedFor = c.installed
+	return true
+}
+
+func (f *follower) report(c comparison, remedy string) {
+	message := fmt.Sprintf("containerd %s still runs, but its binary is now %s: %s", c.running, c.installed, remedy)
+	if f.outdated.Swap(&message) == nil {
+		f.logger.Warn("containerd is older or newer than its binary", "message", message)
+	}
+}

@@ -1,0 +1,180 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package watchdog
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/utils/ptr"
+)
+
+// fakeMachine has a follower that has handled the initial state.
+type fakeMachine struct {
+	t        *testing.T
+	follower *follower
+	comparison
+	files, restarts, retests int
+	locked, ignoresRestart   bool
+	restartErr               error
+}
+
+func newFakeMachine(t *testing.T, own bool) *fakeMachine {
+	m := &fakeMachine{t: t, comparison: comparison{running: "1.7", installed: "1.7", own: own}}
+	m.follower = &follower{
+		machine:  m,
+		starts:   &sync.RWMutex{},
+		outdated: new(atomic.Pointer[string]),
+		settled:  func() { m.retests++ },
+		logger:   slog.New(slog.DiscardHandler),
+	}
+	m.expect(5, 0, "")
+	return m
+}
+
+func (m *fakeMachine) Fingerprint(context.Context) string          { return fmt.Sprint(m.files, m.restarts) }
+func (m *fakeMachine) PackageManagerRuns() bool                    { return m.locked }
+func (m *fakeMachine) Compare(context.Context) (comparison, error) { return m.comparison, nil }
+
+func (m *fakeMachine) Restart(context.Context) error {
+	if m.restartErr != nil {
+		return m.restartErr
+	}
+	m.restarts++
+	if !m.ignoresRestart {
+		m.running = m.installed
+	}
+	return nil
+}
+
+func (m *fakeMachine) install(version string) {
+	m.installed = version
+	m.files++
+}
+
+// expect runs some steps, and checks the number of all restarts and the report.
+func (m *fakeMachine) expect(steps, restarts int, report string) {
+	m.t.Helper()
+	for range steps {
+		m.follower.step(m.t.Context())
+	}
+	got := ptr.Deref(m.follower.outdated.Load(), "")
+	if m.restarts != restarts || !strings.Contains(got, report) || (got == "") != (report == "") {
+		m.t.Errorf("containerd has %d restarts and the report %q, want %d and %q", m.restarts, got, restarts, report)
+	}
+}
+
+func TestOwnInstanceRestartsOnceThePackagesAreComplete(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.locked = true
+	m.install("2.4")
+	m.expect(100, 0, "")
+	m.locked = false
+	for range 5 { // an archive is being unpacked
+		m.files++
+		m.expect(1, 0, "")
+	}
+	m.expect(1, 1, "")
+	m.expect(100, 1, "")
+	m.install("1.7")
+	m.expect(2, 2, "")
+}
+
+func TestNewRuncIsTestedWithoutARestart(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.files++
+	m.expect(100, 0, "")
+	if m.retests != 1 {
+		t.Errorf("the follower has requested %d tests", m.retests)
+	}
+}
+
+func TestOwnersContainerdIsOnlyReported(t *testing.T) {
+	m := newFakeMachine(t, false)
+	m.install("2.4")
+	m.expect(100, 0, "containerd 1.7 still runs, but its binary is now 2.4: restart it")
+	m.running = "2.4"
+	m.files++
+	m.expect(2, 0, "")
+}
+
+func TestStartInFlightDefersTheRestartForALimitedTime(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.follower.starts.RLock()
+	defer m.follower.starts.RUnlock()
+	m.install("2.4")
+	m.expect(1+maxDeferrals, 0, "")
+	m.expect(1, 1, "")
+}
+
+func TestRejectedConfigurationIsReportedUntilItIsCorrected(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.restartErr = errors.New("conf.d/own.toml is invalid")
+	m.install("2.4")
+	m.expect(100, 0, "conf.d/own.toml is invalid")
+	m.restartErr = nil
+	m.expect(1, 1, "")
+}
+
+func TestRestartWithoutEffectIsNotRepeated(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.ignoresRestart = true
+	m.install("2.4")
+	m.expect(100, 1, "check ExecStart")
+}
+
+// lockVariable makes the test binary hold a lock until its stdin closes. A process does not see its own POSIX locks.
+const lockVariable = "WATCHDOG_TEST_LOCK"
+
+func TestPackageManagerRunsWhileItHoldsItsLock(t *testing.T) {
+	if path := os.Getenv(lockVariable); path != "" {
+		holdLock(t, path)
+		return
+	}
+	path := filepath.Join(t.TempDir(), "lock")
+	m := &localMachine{locks: []string{path + "-missing", path}}
+	holder := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	holder.Env = append(os.Environ(), lockVariable+"="+path)
+	stdin, stdinErr := holder.StdinPipe()
+	stdout, stdoutErr := holder.StdoutPipe()
+	if err := errors.Join(stdinErr, stdoutErr, holder.Start()); err != nil {
+		t.Fatal(err)
+	}
+	if line, err := bufio.NewReader(stdout).ReadString('\n'); line != "locked\n" {
+		t.Fatalf("the holder printed %q: %v", line, err)
+	}
+	if !m.PackageManagerRuns() {
+		t.Error("the held lock was not found")
+	}
+	if err := errors.Join(stdin.Close(), holder.Wait()); err != nil {
+		t.Fatal(err)
+	}
+	if m.PackageManagerRuns() {
+		t.Error("the file counts as locked after its holder has exited")
+	}
+}
+
+func holdLock(t *testing.T, path string) {
+	file, err := os.Create(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	if err := unix.FcntlFlock(file.Fd(), unix.F_SETLK, &unix.Flock_t{Type: unix.F_WRLCK}); err != nil {
+		t.Fatal(err)
+	}
+	fmt.Println("locked")
+	_, _ = os.Stdin.Read(make([]byte, 1)) // the read returns when the test closes the pipe
+}

@@ -1,0 +1,110 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package watchdog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/distribution/reference"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
+)
+
+const (
+	// neutralName does not exist, and belongs to no tenant. A working nameserver reports that.
+	neutralName = "tombolo.invalid."
+	// lookupPeriod is the time between two tests of a broken DNS, and the timeout of a lookup.
+	lookupPeriod = 15 * time.Second
+)
+
+// pullWatch tells a failed pull that is the machine's fault from one that is the image's.
+type pullWatch struct {
+	lookup func(ctx context.Context, name string) error
+	// pulledFrom is the registry of a successful pull, and failed is set by a failed one. checkDNS consumes both.
+	pulledFrom atomic.Pointer[string]
+	failed     atomic.Bool
+	// rejectedDates is set from a pull that failed for a certificate's validity period until a successful one.
+	rejectedDates atomic.Bool
+
+	// Only checkDNS uses the following fields. resolved is a registry whose name the host has resolved.
+	resolved string
+	fault    *fault
+	next     time.Time
+}
+
+func lookupHost(ctx context.Context, name string) error {
+	ctx, cancel := context.WithTimeout(ctx, lookupPeriod)
+	defer cancel()
+	_, err := net.DefaultResolver.LookupHost(ctx, name)
+	return err
+}
+
+// observe records the result of a pull. It does not block.
+func (p *pullWatch) observe(request *runtimeapi.PullImageRequest, err error) {
+	if request.GetAuth().GetUsername() == imagemirror.TokenUser { // a pull through the cluster needs neither the host's DNS nor its clock
+		return
+	}
+	if err != nil {
+		p.failed.Store(true)
+		if strings.Contains(err.Error(), "certificate has expired or is not yet valid") {
+			p.rejectedDates.Store(true)
+		}
+		return
+	}
+	p.rejectedDates.Store(false)
+	if name := registryName(request.GetImage().GetImage()); name != "" {
+		p.pulledFrom.Store(&name)
+	}
+}
+
+// registryName returns the DNS name of an image's registry, or "" if the image names an address or localhost.
+func registryName(image string) string {
+	named, err := reference.ParseNormalizedNamed(image)
+	if err != nil {
+		return ""
+	}
+	name, _, _ := strings.Cut(reference.Domain(named), ":")
+	switch {
+	case name == "docker.io":
+		return "registry-1.docker.io"
+	case !strings.Contains(name, ".") || net.ParseIP(name) != nil:
+		return ""
+	}
+	return name
+}
+
+// checkDNS returns a fault from a failed pull on, for as long as no nameserver responds and a registry that used to resolve does not. A
+// host that has never resolved a registry, such as an air-gapped one, does not depend on DNS.
+func (p *pullWatch) checkDNS(ctx context.Context, now time.Time) *fault {
+	if name := p.pulledFrom.Swap(nil); name != nil && *name != p.resolved && p.lookup(ctx, *name) == nil {
+		p.resolved = *name
+	}
+	if p.resolved == "" || now.Before(p.next) {
+		return p.fault
+	}
+	if failed := p.failed.Swap(false); !failed && p.fault == nil {
+		return nil
+	}
+	p.next = now.Add(lookupPeriod)
+	p.fault = nil
+	if err := p.lookup(ctx, p.resolved); err != nil && !p.nameserverResponds(ctx) {
+		p.fault = &fault{
+			reason:  "DNSFailed",
+			message: fmt.Sprintf("the host cannot pull images, because its DNS has stopped working (%v): correct its /etc/resolv.conf or its nameservers", err),
+		}
+	}
+	return p.fault
+}
+
+func (p *pullWatch) nameserverResponds(ctx context.Context) bool {
+	dnsErr, failed := errors.AsType[*net.DNSError](p.lookup(ctx, neutralName))
+	return !failed || dnsErr.IsNotFound
+}

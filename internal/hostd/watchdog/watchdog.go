@@ -1,0 +1,138 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package watchdog
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"google.golang.org/grpc"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+// Options configure a Watchdog. All fields are required.
+type Options struct {
+	// Socket is containerd's socket, and Containerd is a direct connection to it.
+	Socket     string
+	Containerd grpc.ClientConnInterface
+	// RootDir and PodLogsDir must be writable for a pod to start.
+	RootDir, PodLogsDir string
+	Facts               host.FactsReader
+	Clock               clock.Clock
+	Logger              *slog.Logger
+}
+
+// Watchdog watches one containerd.
+type Watchdog struct {
+	tester   *tester
+	follower *follower
+	// starts is read-locked during each start of a sandbox or container, which a restart of containerd would fail.
+	starts sync.RWMutex
+
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+}
+
+// New returns a Watchdog that starts with the call of Conn. The caller must call Close.
+func New(o Options) *Watchdog {
+	w := &Watchdog{}
+	w.ctx, w.cancel = context.WithCancel(context.Background())
+	var outdated atomic.Pointer[string]
+	w.tester = newTester(o, &outdated)
+	w.follower = &follower{
+		machine:  newLocalMachine(o),
+		starts:   &w.starts,
+		outdated: &outdated,
+		settled:  w.tester.retestNow,
+		logger:   o.Logger,
+	}
+	return w
+}
+
+// Close stops the Watchdog.
+func (w *Watchdog) Close() {
+	w.cancel()
+	w.running.Wait()
+}
+
+// Conn wraps the CRI connection of the node and the offline engine, and must be called once. The test sandbox uses runtime too, so that
+// its image is pulled like a pod's.
+func (w *Watchdog) Conn(runtime grpc.ClientConnInterface) grpc.ClientConnInterface {
+	clock := w.tester.opts.Clock
+	w.tester.runtime = cri.NewClient(startGuard{runtime, &w.starts}, cri.ClientOptions{Clock: clock})
+	w.running.Go(func() { w.tester.run(w.ctx) })
+	w.running.Go(func() { w.follower.run(w.ctx, clock) })
+	return watchedConn{ClientConnInterface: startGuard{runtime, &w.starts}, watchdog: w}
+}
+
+// startGuard keeps the starts of sandboxes and containers apart from a restart of containerd.
+type startGuard struct {
+	grpc.ClientConnInterface
+	starts *sync.RWMutex
+}
+
+// Invoke implements grpc.ClientConnInterface.
+func (g startGuard) Invoke(ctx context.Context, method string, args, reply any, options ...grpc.CallOption) error {
+	switch args.(type) {
+	case *runtimeapi.RunPodSandboxRequest, *runtimeapi.CreateContainerRequest, *runtimeapi.StartContainerRequest:
+		g.starts.RLock()
+		defer g.starts.RUnlock()
+	}
+	return g.ClientConnInterface.Invoke(ctx, method, args, reply, options...)
+}
+
+type watchedConn struct {
+	grpc.ClientConnInterface
+	watchdog *Watchdog
+}
+
+// Invoke implements grpc.ClientConnInterface.
+func (c watchedConn) Invoke(ctx context.Context, method string, args, reply any, options ...grpc.CallOption) error {
+	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, options...)
+	if request, ok := args.(*runtimeapi.PullImageRequest); ok && ctx.Err() == nil {
+		c.watchdog.tester.pulls.observe(request, err)
+	}
+	switch response := reply.(type) {
+	case *runtimeapi.RunPodSandboxResponse:
+		if err != nil && ctx.Err() == nil {
+			c.watchdog.tester.retestSoon()
+		}
+	case *runtimeapi.StatusResponse:
+		if err == nil && response.GetStatus() != nil {
+			c.watchdog.tester.poll(response)
+			response.Status.Conditions = append(response.Status.Conditions, c.watchdog.conditions()...)
+		}
+	}
+	return err
+}
+
+// conditions returns the conditions that are false.
+func (w *Watchdog) conditions() (conditions []*runtimeapi.RuntimeCondition) {
+	if fault := w.tester.fault.Load(); fault != nil {
+		conditions = append(conditions, &runtimeapi.RuntimeCondition{
+			Type:    diagnostics.RuntimeStartsPods,
+			Reason:  fault.reason,
+			Message: fault.message,
+		})
+	}
+	if message := w.follower.outdated.Load(); message != nil {
+		conditions = append(conditions, &runtimeapi.RuntimeCondition{
+			Type:    diagnostics.RuntimeCurrent,
+			Reason:  "BinaryReplaced",
+			Message: *message,
+		})
+	}
+	if w.tester.pulls.rejectedDates.Load() {
+		conditions = append(conditions, &runtimeapi.RuntimeCondition{Type: diagnostics.RuntimeAcceptsCertificates, Reason: "PullFailed"})
+	}
+	return conditions
+}
