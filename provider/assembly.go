@@ -140,6 +140,7 @@ func (a *assembly) nodeStatus(host *engine.Assembly, e *engine.Handle, hooks *co
 		},
 		Machine: host.Monitor, SetPodCIDRs: host.Runtime.SetPodCIDRs, External: o.frontend.nodeController(),
 		AddressType: a.detectAddressType(e.Pods),
+		Faults:      hooks.AllFaults,
 		Engine:      func() error { return cmp.Or(hooks.Ready(), e.Healthy()) }, Pressure: e.Pressure, Devices: e.DeviceResources,
 		Client: a.clients.heartbeat, Watches: a.clients.general, Recorder: recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
 	})
@@ -166,6 +167,7 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 	if o.SecondaryNodeIP.IsValid() {
 		tls.Addresses = append(tls.Addresses, o.SecondaryNodeIP.String())
 	}
+	status := &statusHandler{opts: o, conn: a.conn, monitor: monitor, pods: e, node: env.Status.Node, network: env.Network.Report}
 	return kubeletapi.New(kubeletapi.Options{
 		NodeName: o.Name, Listener: a.listener, TLS: tls, Reviews: a.clients,
 		Pods: e, PodsKnown: e.Synced, Observed: e.Observed, SyncLoop: func(*http.Request) error { return e.Healthy() },
@@ -179,7 +181,7 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 			return ""
 		},
 		Config: o.configz(env), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
-		Status:   (&statusHandler{opts: o, conn: a.conn, monitor: monitor, pods: e, network: env.Network.Report}).ServeHTTP,
+		Status:   status.ServeHTTP,
 		Checks:   o.checksHandler(a.conn),
 		Gatherer: o.Registry, Clock: o.Clock, Logger: o.Logger.With("part", "kubelet-api"), Registerer: a.metrics,
 	})

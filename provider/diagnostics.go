@@ -36,6 +36,7 @@ type statusHandler struct {
 	conn    *hostconn.Connection
 	monitor *machine.Monitor
 	pods    PodView
+	node    func() *v1.Node
 	// network is nil if the node leaves the host's network alone.
 	network func() *diagnostics.Network
 }
@@ -69,7 +70,19 @@ func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	} else {
 		s.Network = &diagnostics.Network{OwnCNI: true, Off: "the node does not manage the host's network"}
 	}
+	s.Testing = h.testing(s.Network)
 	writeJSON(w, s)
+}
+
+// testing reports whether a result of the host's test or of the network's set-up is missing, or a fault has not reached the Node yet.
+func (h *statusHandler) testing(network *diagnostics.Network) bool {
+	node := h.node()
+	if node == nil || network == nil {
+		return true
+	}
+	sandboxUnproven := diagnostics.FalseCondition(h.monitor.State().Runtime, diagnostics.RuntimeStartsPods) != nil
+	return sandboxUnproven && diagnostics.Fault(node, diagnostics.PodStartBlocked) == "" ||
+		network.Failed && diagnostics.Fault(node, diagnostics.ClusterNetworkUnavailable) == ""
 }
 
 // ping measures the round trip with Hello, which the host answers without fencing and without any other work.

@@ -110,6 +110,8 @@ type Network struct {
 type Hooks struct {
 	// ReadyChecks make the Node NotReady while they return an error.
 	ReadyChecks []func() error
+	// Faults return conditions as nodestatus.Options.Faults does.
+	Faults []func() []v1.NodeCondition
 	// Observers are called after a change of a pod, of an object that it references, or of the network's snapshot.
 	Observers []func()
 }
@@ -122,6 +124,14 @@ func (h *Hooks) Ready() error {
 		}
 	}
 	return nil
+}
+
+// AllFaults returns the results of the Faults.
+func (h *Hooks) AllFaults() (all []v1.NodeCondition) {
+	for _, faults := range h.Faults {
+		all = append(all, faults()...)
+	}
+	return all
 }
 
 // Changed calls the Observers.

@@ -12,11 +12,12 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 const (
 	runtimeRemedy = "check systemctl status containerd and journalctl -u containerd on the host"
-	disabledCRI   = "remove cri from disabled_plugins in /etc/containerd/config.toml on the host, or raise fs.inotify.max_user_instances if containerd logs \"too many open files\"; then restart containerd"
 	networkRemedy = "install a CNI configuration in /etc/cni/net.d and its plugins in /opt/cni/bin on the host; until then only hostNetwork pods can run"
 )
 
@@ -31,7 +32,7 @@ func evaluateRuntime(o *Observed) []Finding {
 	if o.RuntimeErr != nil {
 		remedy := runtimeRemedy
 		if errdefs.IsNotImplemented(o.RuntimeErr) {
-			remedy = disabledCRI
+			remedy = diagnostics.EnableCRI
 		}
 		const why = "the container runtime is not responding"
 		return []Finding{failed(checkRuntime, why+": "+o.RuntimeErr.Error(), remedy), skipped(checkImages, why), skipped(checkNetwork, why)}
@@ -42,6 +43,7 @@ func evaluateRuntime(o *Observed) []Finding {
 	} else if problem := condition(o.Status, runtimeapi.RuntimeReady); problem != "" {
 		findings = append(findings, failed(checkRuntime, "the container runtime is not ready: "+problem, runtimeRemedy))
 	}
+	findings = append(findings, evaluateWatchdog(o.Status)...)
 	if o.ImagesErr != nil {
 		findings = append(findings, failed(checkImages, fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), runtimeRemedy))
 	} else {
@@ -54,6 +56,17 @@ func evaluateRuntime(o *Observed) []Finding {
 		findings = append(findings, o.network.evaluate(condition(o.Status, runtimeapi.NetworkReady))...)
 	}
 	return append(findings, evaluateResolvConf(o.resolvConf, o.Machine)...)
+}
+
+// evaluateWatchdog reports the conditions that the host adds to the runtime's status. Their messages have the remedy.
+func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings []Finding) {
+	if c := diagnostics.FalseCondition(status, diagnostics.RuntimeStartsPods); c != nil && c.GetReason() != diagnostics.ReasonTesting {
+		findings = append(findings, failed(checkRuntime, safetext.Excerpt(c.GetMessage()), "the Node takes pods again within two minutes of the correction"))
+	}
+	if c := diagnostics.FalseCondition(status, diagnostics.RuntimeCurrent); c != nil {
+		findings = append(findings, warning(checkRuntime, safetext.Excerpt(c.GetMessage()), "until then, new pods may fail to start"))
+	}
+	return findings
 }
 
 func evaluateRuntimeVersion(v *runtimeapi.VersionResponse) Finding {
@@ -90,10 +103,8 @@ var (
 )
 
 const (
-	controllersRemedy = "enable them at boot and check that systemd delegates them"
-	// Since Bookworm, Raspberry Pi OS ignores /boot/cmdline.txt.
-	memoryControllerRemedy = controllersRemedy +
-		"; on a Raspberry Pi, append cgroup_enable=memory cgroup_memory=1 to the line in /boot/firmware/cmdline.txt, and reboot"
+	controllersRemedy      = "enable them at boot and check that systemd delegates them"
+	memoryControllerRemedy = controllersRemedy + "; " + diagnostics.RaspberryPiRemedy
 )
 
 // missingControllers returns those of names that the host lacks. A host without huge pages needs no hugetlb controller.

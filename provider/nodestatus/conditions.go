@@ -44,8 +44,7 @@ var pressureWordings = []struct {
 	},
 }
 
-// conditions computes the Node's conditions, with Ready last as in the kubelet. An unchanged status keeps its
-// lastTransitionTime from prior. Pressure in prior is carried over until the host first reports its facts.
+// conditions computes the kubelet's conditions, with Ready last. Pressure in prior is carried over until the host first reports its facts.
 func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pressures, prior []v1.NodeCondition, now time.Time) []v1.NodeCondition {
 	var out []v1.NodeCondition
 	for _, w := range pressureWordings {
@@ -56,7 +55,11 @@ func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pre
 		}
 		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: text.reason, Message: text.message})
 	}
-	out = append(out, ready(s, capacity, engine))
+	return timestamped(append(out, ready(s, capacity, engine)), prior, now)
+}
+
+// timestamped sets the times of the conditions. An unchanged status keeps its lastTransitionTime from prior.
+func timestamped(out, prior []v1.NodeCondition, now time.Time) []v1.NodeCondition {
 	for i := range out {
 		out[i].LastHeartbeatTime = metav1.NewTime(now)
 		out[i].LastTransitionTime = metav1.NewTime(now)

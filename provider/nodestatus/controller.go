@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -41,12 +42,14 @@ type Machine interface {
 	Changes() <-chan struct{}
 }
 
-// Options configure a Controller. All fields except AddressType, SetPodCIDRs, Devices, External and Logger are required.
+// Options configure a Controller. All fields except AddressType, Faults, SetPodCIDRs, Devices, External and Logger are required.
 type Options struct {
 	Config  Config
 	Machine Machine
 	// Engine returns nil while the lifecycle engine is healthy. An error makes the node NotReady and appears in the condition.
 	Engine func() error
+	// Faults, if set, returns the conditions PodStartBlocked and ClusterNetworkUnavailable that are True, or still Unknown. It must not block.
+	Faults func() []v1.NodeCondition
 	// AddressType, if set, replaces Config.AddressType before each update. current is the type that the Node has, or "".
 	AddressType func(ctx context.Context, current v1.NodeAddressType) v1.NodeAddressType
 	// SetPodCIDRs, if set, passes the node's pod CIDRs to the container runtime.
@@ -82,6 +85,7 @@ type Controller struct {
 	pressures    pressures
 	oomCursor    oomCursor
 	skew         skew
+	firstTest    firstTest
 	outages      outages
 	cordoned     bool
 	overReserved bool
@@ -96,6 +100,8 @@ type Controller struct {
 	server       serverVersion
 	// resolvConf is the content of the host's resolv.conf when it was last checked, or nil.
 	resolvConf *string
+	// runtimeOutdated is set while the host reports that containerd needs a restart.
+	runtimeOutdated bool
 	// devicesFailedAt is when publishDevices last failed.
 	devicesFailedAt time.Time
 
@@ -176,6 +182,7 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 	c.reportOOMKills(&state)
 	c.reportReservations(node)
 	c.reportResolvConf(&state)
+	c.reportOutdatedRuntime(&state)
 	c.syncPodCIDRs(ctx, &state)
 	if condition(node.Status.Conditions, v1.NodeReady).Status != v1.ConditionTrue {
 		return notReadyPeriod
@@ -224,7 +231,17 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	} else if c.sent != nil {
 		prior = c.sent.Status.Conditions
 	}
-	node.Status.Conditions = conditions(s, node.Status.Capacity, c.opts.Engine(), &c.pressures, prior, now)
+	preexisting := c.preexisting != nil || !c.registering && api != nil
+	engine := cmp.Or(c.opts.Engine(), c.firstTest.check(s, preexisting, now))
+	faults := hostFaults(s)
+	if c.opts.Faults != nil {
+		faults = append(faults, c.opts.Faults()...)
+	}
+	node.Status.Conditions = slices.Concat(
+		timestamped(faultConditions(faults, prior), prior, now),
+		conditions(s, node.Status.Capacity, engine, &c.pressures, prior, now),
+	)
+	withholdPods(node)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.registering {

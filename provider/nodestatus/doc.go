@@ -9,6 +9,8 @@
 //
 // # Differences from the kubelet
 //
+//   - When no pod can start although the runtime reports no fault, the kubelet's Node keeps attracting pods. Tombolo's gets the condition
+//     PodStartBlocked and no allocatable pods.
 //   - When the API server is older than the node, the kubelet reports its own version. Tombolo reports the API server's version. The skew
 //     policy forbids a newer kubelet.
 //   - When no provider ID is configured, the kubelet leaves it empty. Tombolo registers with tombolo://NAME. Cloud controllers delete a

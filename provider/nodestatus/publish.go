@@ -70,6 +70,7 @@ func (c *Controller) reportTransitions(before, node *v1.Node) {
 	for _, reason := range transitions(before.Status.Conditions, node.Status.Conditions) {
 		c.reportStatus(node.Name, reason)
 	}
+	c.reportFaults(before, node)
 	was, is = readiness(before), readiness(node)
 	if was != is {
 		ready := condition(node.Status.Conditions, v1.NodeReady)

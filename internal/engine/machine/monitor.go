@@ -186,7 +186,7 @@ func (m *Monitor) Run(ctx context.Context) {
 		began, period := m.opts.Clock.Now(), m.schedule.Align(pollPeriod)
 		m.poll(ctx)
 		delay := max(retryPeriod, period-m.opts.Clock.Since(began))
-		if m.link.failing() || m.runtime.failing() {
+		if state := m.State(); m.link.failing() || m.runtime.failing() || state.Testing() {
 			delay = retryPeriod
 		}
 		if !backoff.Sleep(ctx, m.opts.Clock, delay) {

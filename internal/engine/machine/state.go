@@ -13,6 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
@@ -67,6 +68,8 @@ func (s *State) FactsError() error {
 // RuntimeError returns nil if the container runtime is up and last reported RuntimeReady. Errors use the kubelet's text.
 func (s *State) RuntimeError() error {
 	switch {
+	case s.RuntimeDown != nil && errdefs.IsNotImplemented(s.RuntimeDown.Err):
+		return unavailable(fmt.Errorf("container runtime is down: %w: %s", s.RuntimeDown.Err, diagnostics.EnableCRI))
 	case s.RuntimeDown != nil:
 		return unavailable(fmt.Errorf("container runtime is down: %w", s.RuntimeDown.Err))
 	case s.Runtime == nil:
@@ -82,6 +85,11 @@ func (s *State) NetworkError() error {
 		return errors.New("container runtime status check may not have completed yet")
 	}
 	return s.condition("container runtime network not ready", runtimeapi.NetworkReady)
+}
+
+// Testing reports whether the host is running its first test sandbox, which needs the pod network.
+func (s *State) Testing() bool {
+	return diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeStartsPods).GetReason() == diagnostics.ReasonTesting && s.NetworkError() == nil
 }
 
 // condition returns an error if the CRI runtime condition of that type is false or missing.

@@ -77,7 +77,7 @@ func (e *explainer) strandedByContent(m *poolMachine) (_ strandCause, reason str
 		return strandedNotReady, "its node is not Ready, but " + m.protection()
 	case m.Annotation == "" && m.protected() && e.in.lasted(m.Idle, e.in.IdleTime) && !e.atMinimum():
 		return strandedVolume, "it is idle, but " + m.protection()
-	case !view.ready() && !view.evictedBy(e.in.now):
+	case !view.ready() && !view.evictedBy(e.in.now) && !view.useless():
 		return strandedNotReady, "its node is not Ready, but has pods that are not evicted"
 	case view.busy() && view.evictedBy(e.in.now.Add(-e.in.IdleTime)):
 		return strandedPods, "its pods are deleted, but do not terminate"

@@ -93,11 +93,13 @@ func (h *failureHandler) vanished(m *poolMachine) bool {
 // waits only for the grace periods of evicted pods, because such a node may never confirm their termination.
 func (h *failureHandler) nodeFailure(m *poolMachine) (reason, why string) {
 	switch view := m.view; {
-	case view.blocksRollout() || view.busy() && !view.evictedBy(h.in.now):
+	case view.blocksRollout() || view.busy() && !view.evictedBy(h.in.now) && !view.useless():
 	case m.Ready.IsZero():
 		if h.in.lasted(m.Created, h.in.JoinTimeout) {
 			return reasonNeverJoined, "its node is not Ready after " + h.in.JoinTimeout.String()
 		}
+	case !view.absent && view.busy() && view.useless() && h.in.lasted(m.NotReady, h.in.IdleTime):
+		return "MachineNotReady", "no pod has been able to start on its node for " + h.in.IdleTime.String()
 	case !view.absent && view.busy() && h.in.lasted(m.NotReady, h.in.IdleTime): // a NotReady machine without workloads is left to scale-down
 		return "MachineNotReady", "its node has not been Ready for " + h.in.IdleTime.String() + ", and its pods are evicted"
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	v1 "k8s.io/api/core/v1"
 )
 
 // fleetWorld returns a world with n machines that each run one pod, and room for as many again.
@@ -125,6 +127,23 @@ func TestOneAbsentHostOfSeveralIsReplaced(t *testing.T) {
 	w.run(15 * time.Minute)
 	w.expect("after the eviction", 2, 0)
 	w.expectCalls("after the eviction", 3, 1)
+}
+
+func TestMachineThatStartsNoPodIsReplacedUnlessItRunsOne(t *testing.T) {
+	for phase, deletes := range map[v1.PodPhase]int{v1.PodRunning: 0, v1.PodPending: 1} {
+		w, _ := fleetWorld(t, 2)
+		first := w.alive()[0]
+		w.Max, w.evicts = 3, false
+		w.vms[first].blocked = true
+		for _, pod := range w.podsOn(first) {
+			pod.Status.Phase = phase
+		}
+		w.run(time.Hour)
+		if w.destroyed != deletes {
+			t.Errorf("with a %s pod, %d machines were deleted, want %d\n%s", phase, w.destroyed, deletes, w.stored)
+		}
+		w.expect("in the end", 2, 0)
+	}
 }
 
 func TestMachineWithAHungRuntimeIsDeleted(t *testing.T) {

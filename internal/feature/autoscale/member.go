@@ -9,6 +9,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
@@ -58,7 +59,22 @@ func (m member) linked() bool {
 	return !m.absent && (c.Status == v1.ConditionTrue || c.Status == v1.ConditionFalse && c.Reason != status.ReasonHostLinkDown)
 }
 
-func (m member) ready() bool { return m.readiness().Status == v1.ConditionTrue }
+func (m member) ready() bool { return m.readiness().Status == v1.ConditionTrue && !m.useless() }
+
+// useless reports whether no pod can start on a Ready Node, and no workload runs there. Nothing evicts the pods that wait on such a Node.
+func (m member) useless() bool {
+	if m.readiness().Status != v1.ConditionTrue || diagnostics.Fault(m.node, diagnostics.PodStartBlocked) == "" {
+		return false
+	}
+	return !slices.ContainsFunc(m.pods, func(pod *v1.Pod) bool { return drain.IsWorkload(pod) && hasStarted(pod) })
+}
+
+// hasStarted includes a pod that is Pending because its init containers run.
+func hasStarted(pod *v1.Pod) bool {
+	return pod.Status.Phase == v1.PodRunning || slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool {
+		return c.Type == v1.PodReadyToStartContainers && c.Status == v1.ConditionTrue
+	})
+}
 
 // readiness returns the Node's Ready condition, which is empty if there is none.
 func (m member) readiness() v1.NodeCondition {

@@ -89,7 +89,7 @@ func stripPod(o *v1.Pod) *v1.Pod {
 		Status:     v1.PodStatus{Phase: o.Status.Phase, NominatedNodeName: o.Status.NominatedNodeName},
 	}
 	for _, c := range o.Status.Conditions {
-		if c.Type == v1.PodReady || c.Type == v1.PodScheduled {
+		if c.Type == v1.PodReady || c.Type == v1.PodScheduled || c.Type == v1.PodReadyToStartContainers {
 			c.Message = ""
 			pod.Status.Conditions = append(pod.Status.Conditions, c)
 		}

@@ -17,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
 const annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
@@ -69,6 +71,8 @@ type vm struct {
 	omitted time.Time
 	// hung is true if the runtime does not respond, while the link is up.
 	hung bool
+	// blocked is true if the Node is Ready, but no pod can start.
+	blocked bool
 	// awaited is true if a new pod of the slot waits for the node.
 	awaited bool
 	// failed is since when the node has not worked. terminating has the evicted pods that it has not stopped.
@@ -157,7 +161,7 @@ func (w *world) connected(m *vm) bool {
 	return m.node && !m.foreign && !w.now.Before(m.offline) && !w.now.Before(w.outage) && (m.gone.IsZero() || w.now.Sub(m.gone) < 25*time.Second)
 }
 
-func (w *world) works(m *vm) bool { return w.connected(m) && !m.hung }
+func (w *world) works(m *vm) bool { return w.connected(m) && !m.hung && !m.blocked }
 
 func (w *world) destroy(m *vm) {
 	if m.gone.IsZero() && !m.created.IsZero() && !w.now.Before(m.created) {
@@ -281,6 +285,11 @@ func (w *world) nodeOf(name string) *v1.Node {
 			node.Status.Conditions[0].Status = v1.ConditionFalse
 		}
 	}
+	if m.blocked {
+		fault := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc is missing"}
+		node.Status.Conditions = append(node.Status.Conditions, fault)
+		node.Status.Allocatable[v1.ResourcePods] = resource.Quantity{}
+	}
 	return node
 }
 
@@ -372,8 +381,13 @@ func (w *world) checkDeletions(before, after state) {
 	}
 }
 
+// hasWork reports whether a machine has pods, apart from those that cannot start there.
+func (w *world) hasWork(name string) bool {
+	return slices.ContainsFunc(w.podsOn(name), func(pod *v1.Pod) bool { return !w.vms[name].blocked || pod.Status.Phase == v1.PodRunning })
+}
+
 func (w *world) checkUnused(name string) {
-	if m := w.vms[name]; m.gone.IsZero() && m.node && (m.protected || len(w.podsOn(name)) > 0) {
+	if m := w.vms[name]; m.gone.IsZero() && m.node && (m.protected || w.hasWork(name)) {
 		w.t.Fatalf("%s: machine %s is removed while it is in use: %+v\n%s", w.now, name, m, w.stored)
 	}
 }

@@ -43,6 +43,7 @@ func Component(s Settings, snapshots bool) component.Component {
 		e.Unreachable, e.Admit = c.status.Unreachable, agents.Handler(c.status.BuiltIn)
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.hostIPs.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		env.Network.Report = c.status.report.Load
+		env.Faults = append(env.Faults, c.Faults)
 		return component.Infallible(c.Run), nil
 	}
 }

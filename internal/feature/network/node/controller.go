@@ -199,8 +199,12 @@ func (c *Controller) updateNode(ctx context.Context) {
 		return
 	}
 	c.peerPort.publish(ctx, c.network, c.tunnels.on())
-	if node := c.opts.Node(); node != nil {
-		c.warnings.reportSite(node, c.siteProblem())
+	node := c.opts.Node()
+	if node == nil {
+		return
+	}
+	if changed := c.warnings.reportSite(node, c.siteProblem()); changed {
+		c.publishReport()
 	}
 }
 

@@ -18,6 +18,9 @@ func (c *Controller) publishReport() {
 	report := &diagnostics.Network{
 		OwnCNI:             c.network.externalCNI,
 		Off:                *c.status.offReason,
+		Failed:             *c.status.offReason != "" && c.warnings.problems.has(networkpb.ReasonClusterNetworkFailed),
+		Disabled:           c.opts.Mode == Off,
+		Warnings:           c.warnings.messages(),
 		NoInbound:          c.podWarner.unreachableRemedy(c.network),
 		NetworkPolicy:      c.opts.NetworkPolicy,
 		PodToPod:           c.opts.PodToPod,
@@ -32,11 +35,11 @@ func (c *Controller) publishReport() {
 	c.status.report.Store(report)
 }
 
-// messages returns the sorted messages of the current warnings that have one of the reasons.
+// messages returns the sorted messages of the current warnings that have one of the reasons, or of all without a reason.
 func (r *warningReporter) messages(reasons ...string) (messages []string) {
-	for _, set := range []warnings{r.problems, r.hostWarnings, r.limits} {
+	for _, set := range []warnings{r.problems, r.hostWarnings, r.limits, r.siteWarnings} {
 		for w := range set {
-			if slices.Contains(reasons, w.reason) {
+			if len(reasons) == 0 || slices.Contains(reasons, w.reason) {
 				messages = append(messages, w.message)
 			}
 		}

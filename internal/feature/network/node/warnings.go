@@ -6,6 +6,7 @@ package node
 import (
 	"fmt"
 	"log/slog"
+	"maps"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -25,6 +26,15 @@ type warning struct{ reason, message string }
 // add inserts a warning. It sanitizes the message, because parts of it come from the untrusted host.
 func (w warnings) add(reason, format string, args ...any) {
 	w[warning{reason, safetext.Excerpt(fmt.Sprintf(format, args...))}] = true
+}
+
+func (w warnings) has(reason string) bool {
+	for each := range w {
+		if each.reason == reason {
+			return true
+		}
+	}
+	return false
 }
 
 // warningReporter logs each warning and records it on the Node, once for as long as it applies.
@@ -82,10 +92,13 @@ func (r *warningReporter) reportLimits(services []types.NamespacedName, policies
 }
 
 // reportSite records an event if the Node has a site label, but problem keeps its host from direct traffic with that site's other hosts.
-func (r *warningReporter) reportSite(node *v1.Node, problem string) {
+// It returns whether that has changed.
+func (r *warningReporter) reportSite(node *v1.Node, problem string) bool {
 	found := warnings{}
 	if name := node.Labels[nodelabel.Site]; name != "" && problem != "" {
 		found.add(networkpb.ReasonSiteNotJoined, "The host has no direct traffic with the other hosts of site %s: %s", name, problem)
 	}
+	changed := !maps.Equal(r.siteWarnings, found)
 	r.siteWarnings = r.report(r.siteWarnings, found)
+	return changed
 }
