@@ -53,6 +53,7 @@ func newAddCommand(p *process) *cobra.Command {
 		Short: "Make machines nodes of a pool, over SSH",
 		Long: `Runs the join line on each machine through the system's ssh, and waits until its Node is Ready. A machine needs Linux, systemd
 and curl, and the user must be root or have sudo. If sudo needs a password, it is read from the terminal, or else from stdin.
+A machine fails if it cannot start pods, or cannot have the cluster network that the pool requests.
 
 The command first waits up to 5 minutes for the pool's pods, and reports why they are not ready.
 Without a load balancer, a machine joins at the pool's node port on a node of the cluster that it can reach.
@@ -199,7 +200,10 @@ func (m *machine) add(interrupt context.Context, passwords *passwordReader) erro
 	if !m.joined {
 		return errors.New("the installation did not report a node name: check its output, and repeat the command")
 	}
-	return m.awaitReady(ctx)
+	if err := m.awaitReady(ctx); err != nil {
+		return err
+	}
+	return m.verify(ctx)
 }
 
 // requireCurl precedes the join line, so that a missing curl is not reported as an unreachable pool.

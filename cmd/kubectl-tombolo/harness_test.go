@@ -24,6 +24,7 @@ import (
 	"k8s.io/utils/clock"
 	testingclock "k8s.io/utils/clock/testing"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link/pki"
@@ -48,6 +49,8 @@ type cluster struct {
 	clock clock.Clock
 	// config is that of the last command's client.
 	config *rest.Config
+	// status is the response of every node. If it is nil, the nodes serve no status.
+	status *diagnostics.Status
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -55,7 +58,7 @@ func newCluster(t *testing.T) *cluster {
 	file := filepath.Join(t.TempDir(), "kubeconfig")
 	must(t, os.WriteFile(file, []byte(kubeconfig), 0o600))
 	t.Setenv("KUBECONFIG", file)
-	c := &cluster{Clientset: fake.NewSimpleClientset(), t: t, clock: clock.RealClock{}}
+	c := &cluster{Clientset: fake.NewSimpleClientset(), t: t, clock: clock.RealClock{}, status: &diagnostics.Status{}}
 	c.addPool(burst)
 	return c
 }
@@ -146,7 +149,7 @@ func (c *cluster) runContext(ctx context.Context, args ...string) result {
 		stdin: strings.NewReader(c.stdin), stdout: &stdout, stderr: &stderr, clock: c.clock,
 		newClient: func(config *rest.Config) (kubernetes.Interface, error) {
 			c.config = config
-			return c.Clientset, nil
+			return c, nil
 		},
 	}
 	code := p.run(ctx, args)

@@ -51,6 +51,9 @@ type statusRow struct {
 	UpgradeMessage string `json:"upgradeMessage,omitempty"`
 	// NetworkUnavailable is true if the Node has that condition.
 	NetworkUnavailable bool `json:"networkUnavailable,omitempty"`
+	// These are the messages of the Node's conditions of the same names, while those are true.
+	PodStartBlocked           string `json:"podStartBlocked,omitempty"`
+	ClusterNetworkUnavailable string `json:"clusterNetworkUnavailable,omitempty"`
 	// Error is why the node's process did not report its status. The row then has only what the Node object shows.
 	Error string `json:"error,omitempty"`
 }
@@ -80,6 +83,8 @@ func rowOf(node *v1.Node) statusRow {
 	row.Upgrade, row.UpgradeMessage = node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationMessage]
 	row.HostVersion = node.Annotations[upgrade.AnnotationVersion]
 	row.NetworkUnavailable = networkCondition(node).Status == v1.ConditionTrue
+	row.PodStartBlocked = diagnostics.Fault(node, diagnostics.PodStartBlocked)
+	row.ClusterNetworkUnavailable = diagnostics.Fault(node, diagnostics.ClusterNetworkUnavailable)
 	_, row.NodeVersion, _ = strings.Cut(node.Status.NodeInfo.KubeletVersion, versionMark+".")
 	for _, c := range node.Status.Conditions {
 		if c.Type != v1.NodeReady {

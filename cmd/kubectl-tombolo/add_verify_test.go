@@ -1,0 +1,106 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	corev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
+	restfake "k8s.io/client-go/rest/fake"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+// CoreV1 adds nodes/proxy, which the fake clientset lacks. Every node responds with c.status.
+func (c *cluster) CoreV1() corev1.CoreV1Interface { return proxyingCore{c.Clientset.CoreV1(), c} }
+
+type proxyingCore struct {
+	corev1.CoreV1Interface
+	cluster *cluster
+}
+
+func (p proxyingCore) RESTClient() rest.Interface {
+	body, err := json.Marshal(p.cluster.status)
+	must(p.cluster.t, err)
+	response := &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(bytes.NewReader(body))}
+	if p.cluster.status == nil {
+		response.StatusCode = http.StatusNotFound
+	}
+	return &restfake.RESTClient{NegotiatedSerializer: scheme.Codecs.WithoutConversion(), Resp: response}
+}
+
+// setFaults gives the Ready Node burst-0 exactly these true conditions.
+func (m *machines) setFaults(messages map[v1.NodeConditionType]string) {
+	node := poolNode("burst-0", v1.ConditionTrue)
+	for kind, message := range messages {
+		node.Status.Conditions = append(node.Status.Conditions, v1.NodeCondition{Type: kind, Status: v1.ConditionTrue, Message: message})
+	}
+	_, err := m.CoreV1().Nodes().UpdateStatus(m.t.Context(), node, metav1.UpdateOptions{})
+	must(m.t, err)
+}
+
+func TestAddFailsForAFaultThatTheNodesTestFinds(t *testing.T) {
+	for _, kind := range []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ClusterNetworkUnavailable} {
+		m := newMachines(t)
+		m.status.Testing = true
+		m.skipWaits().tick = func(skipped time.Duration) {
+			if skipped == time.Minute {
+				m.status.Testing = false
+				m.setFaults(map[v1.NodeConditionType]string{kind: "the kernel lacks a module: install it"})
+			}
+		}
+		m.run("add", "root@burst-0").expect(1, "burst-0 Failed", "the kernel lacks a module: install it", "kubectl tombolo remove burst-0")
+	}
+}
+
+func TestAddOutlastsABriefFault(t *testing.T) {
+	m := newMachines(t)
+	m.setFaults(map[v1.NodeConditionType]string{diagnostics.PodStartBlocked: "the registry is unreachable"})
+	m.skipWaits().tick = func(skipped time.Duration) {
+		if skipped == faultWait/3 {
+			m.setFaults(nil)
+		}
+	}
+	m.run("add", "root@burst-0").expect(0, "burst-0 Ready")
+}
+
+func TestAddPrintsThePartsOfTheNetworkThatAreOff(t *testing.T) {
+	for name, c := range map[string]struct {
+		status *diagnostics.Status
+		want   string
+	}{
+		"all parts work":  {status: &diagnostics.Status{Network: &diagnostics.Network{Gateway: "tombolo/gateway"}}},
+		"turned off":      {status: &diagnostics.Status{Network: &diagnostics.Network{OwnCNI: true, Off: "it is off", Disabled: true}}},
+		"the owner's CNI": {&diagnostics.Status{Network: &diagnostics.Network{OwnCNI: true, Off: "of the CNI"}}, "of the CNI, or remove the host's CNI"},
+		"no inbound":      {&diagnostics.Status{Network: &diagnostics.Network{Gateway: "tombolo/gateway", NoInbound: "set it"}}, "of this node: set it"},
+		"no site":         {&diagnostics.Status{Network: &diagnostics.Network{Warnings: []string{"the kernel lacks vxlan"}}}, "Warning: the kernel lacks vxlan"},
+		"an older node":   {want: "the node's own tests are unknown"},
+	} {
+		m := newMachines(t)
+		m.status = c.status
+		got := m.run("add", "root@burst-0").expect(0, "burst-0 Ready", c.want)
+		if warns := strings.Contains(got.stderr, "burst-0: Warning"); warns != (c.want != "") {
+			t.Errorf("%s: the output is:\n%s", name, got.stderr)
+		}
+	}
+}
+
+func TestStatusReportsTheFaultsOfANode(t *testing.T) {
+	a := statusAPI{}
+	node := a.addNode("edge", v1.ConditionTrue, diagnostics.Status{})
+	fault := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc is missing: install it"}
+	node.Status.Conditions = append(node.Status.Conditions, fault)
+	a.run(t).expect(0, "Warning: edge: the Node takes no new pods, because runc is missing: install it")
+	a.run(t, "-o", "json").expect(0, `"podStartBlocked": "runc is missing: install it"`)
+}
