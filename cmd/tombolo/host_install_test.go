@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
@@ -349,7 +350,7 @@ func TestInstallPrintsTheRemedyForFirewalld(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newBareMachine(t)
-			m.effects.system = hostinstall.Runtime{HasCNI: c.hasCNI}
+			m.effects.system = hostinstall.Runtime{CNI: cri.CNIConfig{Ready: c.hasCNI}}
 			m.effects.facts.HasRouter = c.hasRouter
 			m.effects.facts.DroppingChains = []router.ForwardChain{
 				{Name: "inet firewalld filter_FORWARD"},

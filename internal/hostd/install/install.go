@@ -4,6 +4,7 @@
 package install
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -149,28 +150,31 @@ func (i *Installer) preflight(ctx context.Context, facts Facts, chosenSocket, fi
 		return err
 	}
 	runtime := i.observeRuntime(ctx, chosenSocket)
-	warning, err := facts.check(chosenSocket, runtime.HasCNI)
-	if err != nil {
+	if first && runtime.socket != Socket {
+		runtime.cni = i.observeCNI(runtime.CNI)
+	}
+	own, runtimeErr := runtime.needsOwnInstance()
+	replacesRuntime := own && runtime.cni.obstacle() != ""
+	hasCNI := runtime.CNI.Ready && !replacesRuntime
+	warning, err := facts.check(chosenSocket, hasCNI)
+	if err = cmp.Or(err, runtimeErr); err != nil {
 		return err
 	}
-	warning = errors.Join(warning, facts.checkFirewall(runtime.HasCNI))
-	own, err := runtime.needsOwnInstance()
-	if err != nil {
-		return err
+	if replacesRuntime {
+		i.progress("Pods will not use the containerd at %s, because %s. To use it regardless, set --containerd.", runtime.socket, runtime.cni.obstacle())
 	}
+	var runtimeWarning error
 	if own {
-		i.Machine.Socket, runtime.ImageDir = Socket, dataDir
-		if err := i.checkDataDir(); err != nil {
-			return err
-		}
-		if err := i.System.CheckExecutable(cniBinDir + "/tombolo"); err != nil {
-			return fmt.Errorf("the CNI plugin cannot be installed: %w: make %s a writable directory that allows execution", err, cniBinDir)
-		}
-		if err := i.checkInstalledBinaries(ctx); err != nil {
-			return err
-		}
-		warning = errors.Join(warning, i.checkSELinux(facts))
+		i.Machine.Socket = Socket
+		runtime.ImageDir = dataDir
+		runtimeWarning, err = i.checkSELinux(facts), i.checkInstance(ctx)
+	} else {
+		runtimeWarning, err = runtime.cni.check()
 	}
+	if err != nil {
+		return err
+	}
+	warning = errors.Join(warning, facts.checkFirewall(hasCNI), runtimeWarning)
 	if first { // a node under DiskPressure can still be upgraded
 		err = i.checkDisks(runtime.ImageDir)
 	}
@@ -178,6 +182,17 @@ func (i *Installer) preflight(ctx context.Context, facts Facts, chosenSocket, fi
 		i.Warn(warning)
 	}
 	return err
+}
+
+// checkInstance returns the reason why tombolo-containerd.service cannot be installed.
+func (i *Installer) checkInstance(ctx context.Context) error {
+	if err := i.checkDataDir(); err != nil {
+		return err
+	}
+	if err := i.System.CheckExecutable(cniBinDir + "/tombolo"); err != nil {
+		return fmt.Errorf("the CNI plugin cannot be installed: %w: make %s a writable directory that allows execution", err, cniBinDir)
+	}
+	return i.checkInstalledBinaries(ctx)
 }
 
 func (i *Installer) observeRuntime(ctx context.Context, chosenSocket bool) runtimeFacts {

@@ -13,6 +13,7 @@ import (
 	"github.com/containerd/errdefs"
 	"golang.org/x/sys/unix"
 
+	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
@@ -41,8 +42,8 @@ type Runtime struct {
 	// Err is nil if it serves CRI. WithoutCRI is set if it responds, but does not.
 	Err        error
 	WithoutCRI bool
-	// HasCNI reports whether it has a pod network. ImageDir is where it stores images, if that is known.
-	HasCNI   bool
+	// CNI is its CNI setup. ImageDir is where it stores images, if that is known.
+	CNI      cri.CNIConfig
 	ImageDir string
 }
 
@@ -111,7 +112,7 @@ func (Local) Runtime(ctx context.Context, m daemon.Machine) Runtime {
 	if err != nil {
 		return Runtime{Err: err, WithoutCRI: errdefs.IsNotImplemented(err)}
 	}
-	runtime := Runtime{HasCNI: cni.Ready}
+	runtime := Runtime{CNI: cni}
 	if info, _ := client.ImageFsInfo(ctx); len(info.GetImageFilesystems()) > 0 {
 		runtime.ImageDir = info.GetImageFilesystems()[0].GetFsId().GetMountpoint()
 	}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -25,7 +26,9 @@ const (
 
 // Facts describe the machine.
 type Facts struct {
-	Root, Systemd, Kubelet, SELinux bool
+	Root, Systemd, Kubelet bool
+	// SELinux is set if SELinux enforces its policy.
+	SELinux bool
 	// Kernel is the kernel's release, and Controllers are its enabled cgroup controllers.
 	Kernel      string
 	Controllers []string
@@ -55,8 +58,8 @@ func (f Facts) check(chosenSocket, hasCNI bool) (warning, err error) {
 	case olderThan(f.Kernel, minKernel):
 		return nil, fmt.Errorf("this machine runs Linux %s: upgrade the kernel to %s or later", f.Kernel, minKernel)
 	case len(missing) > 0:
-		return nil, fmt.Errorf("the cgroup controllers %s are missing, so pod limits cannot be enforced: enable them at boot "+
-			"(on a Raspberry Pi: cgroup_enable=memory cgroup_memory=1 in cmdline.txt)", strings.Join(missing, ", "))
+		return nil, fmt.Errorf("the cgroup controllers %s are missing, so pod limits cannot be enforced: %s",
+			strings.Join(missing, ", "), diagnostics.EnableControllers)
 	case f.Kubelet && !chosenSocket:
 		return nil, errors.New("a kubelet runs on this machine, and would stop Tombolo's pods or own their network: " +
 			"stop and disable it, or set --containerd to a separate containerd that has a CNI configuration")
@@ -106,6 +109,8 @@ type runtimeFacts struct {
 	socket string
 	// fixed is set if the user or an earlier installation chose the socket, or if the host has pods.
 	fixed bool
+	// cni is known only in a first installation, so that an existing one keeps its network.
+	cni cniFacts
 	// enabled reports whether containerd.service starts at boot.
 	enabled bool
 	// hasBinary and hasPackageManager report what is installed.
@@ -117,7 +122,7 @@ func (f runtimeFacts) needsOwnInstance() (bool, error) {
 	own := f.socket == Socket
 	switch {
 	case !own && f.Err == nil:
-		return false, nil
+		return f.cni.obstacle() != "" && !f.fixed && f.hasBinary, nil
 	case !own && f.fixed:
 		return false, fmt.Errorf("the containerd at %s does not serve CRI (%w): start it with CRI enabled, or correct --containerd", f.socket, f.Err)
 	case !own && f.enabled && !f.WithoutCRI:

@@ -31,6 +31,7 @@ func TestMachineCheck(t *testing.T) {
 		"unknown kernel version": {edit: func(f *Facts) { f.Kernel = "" }},
 		"old kernel":             {edit: func(f *Facts) { f.Kernel = "4.18.0-553.el8_10.x86_64" }, err: "5.4 or later"},
 		"no memory controller":   {edit: func(f *Facts) { f.Controllers = []string{"cpu", "pids"} }, err: "controllers memory are missing"},
+		"Raspberry Pi":           {edit: func(f *Facts) { f.Controllers = []string{"cpu", "pids"} }, err: "/boot/firmware/cmdline.txt, and reboot"},
 		"kubelet":                {edit: func(f *Facts) { f.Kubelet = true }, err: "a kubelet runs"},
 		"kubelet, own socket":    {edit: func(f *Facts) { f.Kubelet = true }, chosenSocket: true},
 		"no pod network":         {edit: func(f *Facts) { f.PodNetwork = lacks }, err: "lacks a module"},

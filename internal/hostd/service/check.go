@@ -59,6 +59,12 @@ func (m System) chooseBinaryPath() (string, error) {
 	return "", fmt.Errorf("the binary cannot be installed: %w; %w: make one of them a writable directory, or run tombolo host join without --install-service", problems[0], problems[1])
 }
 
+// CheckWritable returns the reason why a file cannot be created at path, which is relative to Root.
+func (m System) CheckWritable(path string) error {
+	_, err := m.writableDir(path)
+	return err
+}
+
 // CheckExecutable returns the reason why a binary cannot be created and executed at path, which is relative to Root.
 func (m System) CheckExecutable(path string) error {
 	dir, err := m.writableDir(path)

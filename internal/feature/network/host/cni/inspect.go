@@ -28,12 +28,16 @@ type Network struct {
 	Delegates bool
 	// Bridge is set if the configuration uses the bridge plugin as the pods' gateway.
 	Bridge string
+	// Leftover is set if File looks like the default of a container tool, or like the remains of a former cluster.
+	Leftover bool
 	// Missing lists the required plugins that are in none of the plugin directories.
 	Missing []string
 }
 
 // anyPlugin holds the fields of a plugin entry that Inspect needs, for any plugin.
 type anyPlugin struct {
+	Name             string `json:"name"`
+	NerdctlID        string `json:"nerdctlID"`
 	Type             string `json:"type"`
 	Bridge           string `json:"bridge"`
 	IsGateway        bool   `json:"isGateway"`
@@ -84,6 +88,8 @@ func Inspect(runtime cri.CNIConfig) (Network, error) {
 		if err := n.readBuiltIn(runtime.ConfDir); err != nil {
 			return n, err
 		}
+	} else {
+		n.Leftover = isLeftover(entries[index].Name(), list)
 	}
 	if !runtime.InternalLoopback {
 		required = append(required, loopbackType)

@@ -35,3 +35,31 @@ func TestMetaPluginCountsAsBuiltInIfItDelegatesToIt(t *testing.T) {
 		}
 	}
 }
+
+func TestFilesOfOtherToolsAreLeftovers(t *testing.T) {
+	for _, c := range []struct {
+		file, config string
+		want         bool
+	}{
+		{"nerdctl-bridge.conflist", `{"name": "bridge", "plugins": [{"type": "bridge", "bridge": "nerdctl0"}]}`, true},
+		{"app.conflist", `{"name": "app", "nerdctlID": "17f2", "plugins": [{"type": "bridge"}]}`, true},
+		{"87-podman-bridge.conflist", `{"name": "podman", "plugins": [{"type": "bridge", "bridge": "cni-podman0"}]}`, true},
+		{"app.conflist", `{"name": "app", "plugins": [{"type": "bridge", "bridge": "cni-podman1"}]}`, true},
+		{"100-crio-bridge.conf", `{"name": "crio", "type": "bridge", "bridge": "cni0"}`, true},
+		{"10-flannel.conflist", `{"name": "cbr0", "plugins": [{"type": "flannel"}, {"type": "portmap"}]}`, true},
+		{"10-calico.conflist", `{"name": "k8s-pod-network", "plugins": [{"type": "calico"}]}`, true},
+		{"99-loopback.conf", `{"name": "lo", "type": "loopback"}`, true},
+		{"10-pods.conflist", `{"name": "bridge", "plugins": [{"type": "bridge", "bridge": "cni0"}, {"type": "loopback"}]}`, false},
+		{"10-lan.conf", `{"name": "lan", "type": "macvlan"}`, false},
+		{"10-damaged.conf", `{"name": `, false},
+		{"00-multus.conf", `{"type": "multus", "clusterNetwork": "tombolo"}`, false},
+	} {
+		runtime := cri.CNIConfig{ConfDir: t.TempDir()}
+		if err := os.WriteFile(filepath.Join(runtime.ConfDir, c.file), []byte(c.config), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if n, err := Inspect(runtime); err != nil || n.Leftover != c.want {
+			t.Errorf("%s with %s: got %+v, %v", c.file, c.config, n, err)
+		}
+	}
+}
