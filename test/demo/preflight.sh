@@ -65,7 +65,7 @@ check_kernel() {
 	config=$(zcat /proc/config.gz 2>/dev/null || cat "/boot/config-$release" 2>/dev/null) || return 0
 	missing=
 	for option in VETH BRIDGE BRIDGE_NETFILTER IP_MULTIPLE_TABLES NF_CONNTRACK_MARK NF_TABLES_INET NFT_CT NFT_NAT NFT_MASQ NFT_TPROXY \
-		NFT_REJECT_INET NFT_NUMGEN NETFILTER_XT_MATCH_COMMENT NETFILTER_XT_MATCH_STATISTIC; do
+		NFT_REJECT_INET NF_CT_NETLINK NETFILTER_XT_MATCH_COMMENT NETFILTER_XT_MATCH_STATISTIC; do
 		printf '%s\n' "$config" | grep "^CONFIG_$option=" >/dev/null || missing="$missing CONFIG_$option"
 	done
 	[ -z "$missing" ] || problem "the kernel lacks$missing. Boot a kernel that has these options, such as Debian's."

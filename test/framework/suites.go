@@ -42,7 +42,7 @@ func Suites() []Suite {
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin, releases["0.4"])},
 		{Name: "network", Parallel: 5, Artifacts: helm(releases["0.1"], releases["0.6"], kubectlPlugin, SockprobeBinary)},
 		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
-		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, releases["0.1"], releases["0.4"], releases[LastRelease])},
+		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, kubectlPlugin, releases["0.1"], releases["0.4"], releases[LastRelease])},
 		{Name: "upgrade", Parallel: 5, Artifacts: helm(append(everyRelease, kubectlPlugin, pluginImages)...)},
 		{Name: "clusters", Parallel: 2, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin, ControlPlaneImages, KubeProxyImage)},
 		{Name: "pod", Parallel: 5, Artifacts: basic()},

@@ -40,6 +40,8 @@ type hardware struct {
 	gateway netip.Addr
 	reboots bool
 	cpus    int
+	// extraArguments are appended to the kernel's command line.
+	extraArguments []string
 }
 
 // command is the command line of the emulator. The console is its standard output.
@@ -82,14 +84,14 @@ func (h hardware) arguments() []string {
 
 // kernelArguments are read by the kernel, by systemd, and, if they begin with vm., by the init script.
 func (h hardware) kernelArguments() string {
-	return strings.Join([]string{
+	return strings.Join(append([]string{
 		// With random addresses, the emulator would translate the code of each process again.
 		"console=" + boardOf(h.image.arch).console, "panic=-1", "mitigations=off", "nokaslr", "norandmaps",
 		// High-resolution timers would let the Go runtime cause hundreds of interrupts per second.
 		"highres=off",
 		"systemd.unified_cgroup_hierarchy=1", "systemd.hostname=" + h.name, "systemd.show_status=1",
 		"vm.address=" + h.address.String(), "vm.gateway=" + h.gateway.String(),
-	}, " ")
+	}, h.extraArguments...), " ")
 }
 
 // mac is an address that no other machine on the network has.

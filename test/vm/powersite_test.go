@@ -75,17 +75,21 @@ func startPowerSite(t *testing.T) *powerSite {
 	return s
 }
 
-// importVersion gives the cluster's worker an image, which is faster than make publish.
-func (s *powerSite) importVersion(version string) {
+func (s *powerSite) importVersion(version string) { s.sums[version] = s.sum(s.importBinary(version)) }
+
+// importBinary gives the cluster's worker an image, which is faster than make publish. It returns the image's binary.
+func (s *site) importBinary(version string) string {
 	binary := s.build("main.version=" + version)
-	s.sums[version] = s.sum(binary)
 	must(s.T, images.WriteFile(binary+".tar", images.Tombolo(binary, version)))
 	must(s.T, s.worker.ImportImages(s.Context(), binary+".tar"))
+	return binary
 }
 
-// deployVersion uses the README's values. The pool has only one slot, so that a join fails if an earlier one has leaked it.
-func (s *powerSite) deployVersion(flags string) {
-	s.do("helm upgrade --install tombolo charts/tombolo --namespace tombolo --create-namespace --set image.tag=" + s.version +
+func (s *powerSite) deployVersion(flags string) { s.deployEdgePool(s.version, flags) }
+
+// deployEdgePool uses the README's values. The pool has only one slot, so that a join fails if an earlier one has leaked it.
+func (s *site) deployEdgePool(version, flags string) {
+	s.do("helm upgrade --install tombolo charts/tombolo --namespace tombolo --create-namespace --set image.tag=" + version +
 		" --set 'pools[0].name=edge,pools[0].size=1,pools[0].profile=edge,profile=full,platform=auto' " + flags + " > /dev/null")
 }
 
