@@ -233,12 +233,8 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	}
 	preexisting := c.preexisting != nil || !c.registering && api != nil
 	engine := cmp.Or(c.opts.Engine(), c.firstTest.check(s, preexisting, now))
-	faults := hostFaults(s)
-	if c.opts.Faults != nil {
-		faults = append(faults, c.opts.Faults()...)
-	}
 	node.Status.Conditions = slices.Concat(
-		timestamped(faultConditions(faults, prior), prior, now),
+		timestamped(faultConditions(c.faults(s), prior), prior, now),
 		conditions(s, node.Status.Capacity, engine, &c.pressures, prior, now),
 	)
 	withholdPods(node)

@@ -22,8 +22,8 @@ import (
 var faultKinds = []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ClusterNetworkUnavailable}
 
 const (
-	// firstTestTimeout is how long a new Node waits for the result of its host's test sandbox.
-	firstTestTimeout = time.Minute
+	// firstTestTimeout is how long a new Node waits for its host's test sandbox. It covers two pulls whose packets a firewall drops.
+	firstTestTimeout = 2 * time.Minute
 	// blockingSkew is the least error of a clock that explains a rejected certificate. CAs backdate their certificates by about an hour.
 	blockingSkew = time.Hour
 )
@@ -46,6 +46,19 @@ func (t *firstTest) check(s *machine.State, preexisting bool, now time.Time) err
 		return nil
 	}
 	return errors.New("the host is testing whether it can start pods")
+}
+
+// faults returns all faults in the form of Options.Faults. A Node without a pod network is NotReady, and is not blocked as well, because
+// the pod of a CNI agent may have to provide that network.
+func (c *Controller) faults(s *machine.State) []v1.NodeCondition {
+	faults := hostFaults(s)
+	if c.opts.Faults != nil {
+		faults = append(faults, c.opts.Faults()...)
+	}
+	if s.Known() && s.NetworkError() != nil {
+		return slices.DeleteFunc(faults, func(fault v1.NodeCondition) bool { return fault.Type == diagnostics.PodStartBlocked })
+	}
+	return faults
 }
 
 // hostFaults returns what keeps pods from starting according to the host, in the form of Options.Faults.

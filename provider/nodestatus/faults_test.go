@@ -69,6 +69,20 @@ func TestNodeStaysReadyButOffersNoPodsWhileTheyCannotStart(t *testing.T) {
 	})
 }
 
+func TestNodeWithoutAPodNetworkAcceptsACNIAgent(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := run(t, blockedState())
+		c.after(time.Minute)
+		s := blockedState()
+		s.Runtime.Status.Conditions[1].Status = false
+		c.machine.set(s)
+		c.after(time.Second)
+		if c.node().Status.Allocatable.Pods().IsZero() || !strings.Contains(c.ready(), "network not ready") {
+			t.Errorf("the Node has the status %+v", c.node().Status)
+		}
+	})
+}
+
 func TestNodeWithoutTheMemoryControllerOffersNoPods(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := testState()

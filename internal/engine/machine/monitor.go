@@ -5,6 +5,7 @@ package machine
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle"
@@ -157,6 +159,18 @@ func (m *Monitor) LinkDown() error {
 func (m *Monitor) NetworkReady() error {
 	s := m.State()
 	return s.NetworkError()
+}
+
+// StartsPods returns an error if the host's test sandbox has failed. known is false while that test has no result.
+func (m *Monitor) StartsPods() (known bool, err error) {
+	failure := diagnostics.FalseCondition(m.State().Runtime, diagnostics.RuntimeStartsPods)
+	switch {
+	case failure == nil:
+		return true, nil
+	case failure.GetReason() == diagnostics.ReasonTesting:
+		return false, nil
+	}
+	return true, errors.New(failure.GetMessage())
 }
 
 // HostIPs returns the addresses for a pod's status.hostIPs, at most one per IP family.

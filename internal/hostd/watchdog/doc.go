@@ -9,7 +9,7 @@
 // own when the host process starts, when containerd, its shim or runc has changed, and when a pod's sandbox has failed. A pod's failure
 // alone proves nothing, because its spec may be the cause, and one tenant could then keep all pods off the Node.
 //
-// The test sandbox uses the pod network only if that is the built-in one or a plain bridge. Other CNI plugins look the pod up in the
+// The test sandbox uses the pod network only if that is the built-in one or consists of standard plugins. Other CNI plugins look the pod up in the
 // API, or need an agent that the scheduler must still be able to place.
 //
 // A failed pull is usually the image's fault. It counts only if the host has lost a DNS that it used to have, or has a wrong clock.

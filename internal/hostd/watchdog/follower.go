@@ -22,6 +22,8 @@ const (
 	followPeriod = 10 * time.Second
 	// maxDeferrals is the number of periods for which in-flight starts can defer a restart.
 	maxDeferrals = 4
+	// maxAttempts bounds the comparisons for one fingerprint, because they never succeed if the binary has been removed.
+	maxAttempts = 6
 )
 
 // machine is the follower's view of containerd and its files.
@@ -29,7 +31,7 @@ type machine interface {
 	// Fingerprint changes when containerd restarts, and when its binary, its shim or runc is replaced.
 	Fingerprint(context.Context) string
 	PackageManagerRuns() bool
-	// Compare returns an error if either version is unknown.
+	// Compare returns equal versions for a containerd whose binary is unknown.
 	Compare(context.Context) (comparison, error)
 	// Restart restarts Tombolo's own instance, unless the installed binary rejects its configuration.
 	Restart(context.Context) error
@@ -52,8 +54,8 @@ type follower struct {
 	logger  *slog.Logger
 
 	// seen is the last fingerprint, and handled the last one that needs no more work.
-	seen, handled string
-	deferrals     int
+	seen, handled       string
+	attempts, deferrals int
 	// restartedFor is the installed version at the last restart, which prevents a loop of restarts.
 	restartedFor string
 }
@@ -70,7 +72,11 @@ func (f *follower) run(ctx context.Context, clk clock.Clock) {
 func (f *follower) step(ctx context.Context) {
 	previous := f.seen
 	f.seen = f.machine.Fingerprint(ctx)
-	if f.seen != previous || f.seen == f.handled || f.machine.PackageManagerRuns() {
+	if f.seen != previous {
+		f.attempts = 0
+		return
+	}
+	if f.seen == f.handled || f.machine.PackageManagerRuns() {
 		return
 	}
 	if !f.follow(ctx) {
@@ -85,11 +91,13 @@ func (f *follower) step(ctx context.Context) {
 // follow restarts an outdated containerd or reports it. It returns false if it must be repeated.
 func (f *follower) follow(ctx context.Context) bool {
 	c, err := f.machine.Compare(ctx)
-	if err != nil {
-		f.logger.Debug("Failed to compare containerd with its binary", "error", err)
-	}
 	switch {
-	case err != nil || c.running == c.installed:
+	case err != nil && f.attempts < maxAttempts:
+		f.attempts++
+		return false
+	case err != nil:
+		f.logger.Debug("Failed to compare containerd with its binary", "error", err)
+	case c.running == c.installed:
 		f.outdated.Store(nil)
 		f.restartedFor = ""
 	case !c.own:

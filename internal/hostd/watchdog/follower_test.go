@@ -28,7 +28,7 @@ type fakeMachine struct {
 	comparison
 	files, restarts, retests int
 	locked, ignoresRestart   bool
-	restartErr               error
+	compareErr, restartErr   error
 }
 
 func newFakeMachine(t *testing.T, own bool) *fakeMachine {
@@ -46,7 +46,7 @@ func newFakeMachine(t *testing.T, own bool) *fakeMachine {
 
 func (m *fakeMachine) Fingerprint(context.Context) string          { return fmt.Sprint(m.files, m.restarts) }
 func (m *fakeMachine) PackageManagerRuns() bool                    { return m.locked }
-func (m *fakeMachine) Compare(context.Context) (comparison, error) { return m.comparison, nil }
+func (m *fakeMachine) Compare(context.Context) (comparison, error) { return m.comparison, m.compareErr }
 
 func (m *fakeMachine) Restart(context.Context) error {
 	if m.restartErr != nil {
@@ -90,6 +90,15 @@ func TestOwnInstanceRestartsOnceThePackagesAreComplete(t *testing.T) {
 	m.expect(100, 1, "")
 	m.install("1.7")
 	m.expect(2, 2, "")
+}
+
+func TestFailedComparisonIsRepeated(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.compareErr = errors.New("timed out")
+	m.install("2.4")
+	m.expect(maxAttempts, 0, "")
+	m.compareErr = nil
+	m.expect(1, 1, "")
 }
 
 func TestNewRuncIsTestedWithoutARestart(t *testing.T) {

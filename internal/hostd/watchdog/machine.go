@@ -116,7 +116,7 @@ func (m *localMachine) PackageManagerRuns() bool {
 // Compare implements machine. The revision is part of a version, because a distribution's security update changes only that.
 func (m *localMachine) Compare(ctx context.Context) (comparison, error) {
 	if m.command == nil {
-		return comparison{}, errors.New("containerd's binary is unknown")
+		return comparison{}, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()

@@ -23,6 +23,9 @@ const (
 	neutralName = "tombolo.invalid."
 	// lookupPeriod is the time between two tests of a broken DNS, and the timeout of a lookup.
 	lookupPeriod = 15 * time.Second
+	// failureValidity exceeds the longest backoff of a pull. The fault ends with the failing pods, because the host's nameserver may itself
+	// be a pod that must be scheduled.
+	failureValidity = 6 * time.Minute
 )
 
 // pullWatch tells a failed pull that is the machine's fault from one that is the image's.
@@ -35,9 +38,9 @@ type pullWatch struct {
 	rejectedDates atomic.Bool
 
 	// Only checkDNS uses the following fields. resolved is a registry whose name the host has resolved.
-	resolved string
-	fault    *fault
-	next     time.Time
+	resolved       string
+	fault          *fault
+	next, failedAt time.Time
 }
 
 func lookupHost(ctx context.Context, name string) error {
@@ -81,8 +84,8 @@ func registryName(image string) string {
 	return name
 }
 
-// checkDNS returns a fault from a failed pull on, for as long as no nameserver responds and a registry that used to resolve does not. A
-// host that has never resolved a registry, such as an air-gapped one, does not depend on DNS.
+// checkDNS returns a fault while pulls fail, no nameserver responds, and a registry that used to resolve does not. A host that has
+// never resolved a registry, such as an air-gapped one, does not depend on DNS.
 func (p *pullWatch) checkDNS(ctx context.Context, now time.Time) *fault {
 	if name := p.pulledFrom.Swap(nil); name != nil && *name != p.resolved && p.lookup(ctx, *name) == nil {
 		p.resolved = *name
@@ -90,7 +93,10 @@ func (p *pullWatch) checkDNS(ctx context.Context, now time.Time) *fault {
 	if p.resolved == "" || now.Before(p.next) {
 		return p.fault
 	}
-	if failed := p.failed.Swap(false); !failed && p.fault == nil {
+	if p.failed.Swap(false) {
+		p.failedAt = now
+	} else if p.fault == nil || now.Sub(p.failedAt) > failureValidity {
+		p.fault = nil
 		return nil
 	}
 	p.next = now.Add(lookupPeriod)

@@ -57,6 +57,10 @@ func TestOnlyALostDNSMakesAFailedPullAFault(t *testing.T) {
 		p.observe(request, errors.New("failed to resolve reference"))
 		expect("after a failed pull", c.want)
 		expect("later", c.want)
+		now = now.Add(failureValidity)
+		expect("without further pulls", false)
+		p.observe(request, errors.New("failed to resolve reference"))
+		expect("after the next pull", c.want)
 		dns = working
 		expect("after the repair", false)
 	}

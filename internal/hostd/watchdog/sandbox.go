@@ -44,8 +44,7 @@ func (t *tester) runSandbox(closing context.Context) error {
 		return nil
 	}
 	network, _ := cni.Inspect(config) // the node reports an unreadable configuration
-	podNetwork := !network.Delegates && (network.RootDir != "" || network.Bridge != "")
-	_, err := t.runtime.RunSandbox(ctx, sandboxConfig(t.opts.RootDir, facts.CgroupDriver, podNetwork), "")
+	_, err := t.runtime.RunSandbox(ctx, sandboxConfig(t.opts.RootDir, facts.CgroupDriver, network.Standard), "")
 	if removeErr := t.removeSandboxes(ctx); removeErr != nil {
 		t.opts.Logger.Debug("Failed to remove the test sandbox", "error", removeErr)
 	}

@@ -49,7 +49,8 @@ func TestImagesViaCluster(t *testing.T) {
 
 	// Without the owner's consent, the host pulls directly, which its firewall prevents.
 	first := v.pulling("first", "team/app:1")
-	v.AwaitEvent(first, "FailedCreatePodSandBox", v.registry.Address+"/pause")
+	framework.AwaitNodeEvents(v.Fixture, "PodStartBlocked", v.registry.Address+"/pause")
+	awaitUnschedulable(v.Fixture, first)
 	poll.Eventually(t, framework.Timeout, "the Node's event", func() error {
 		out := v.Kubectl("get", "events", "--all-namespaces", "--field-selector", "reason=ImagesViaClusterUnavailable")
 		if !strings.Contains(out, "--registry-config-dir") {

@@ -59,7 +59,7 @@ var machineChanges = []machineChange{
 		revert: `ctr -n k8s.io images import "$DIR/pause.tar"`,
 		texts:  []string{"pause", "DNS"}, silent: true,
 	},
-	{name: "writable logs", apply: readOnly(`"$LOGS"`), revert: `umount "$LOGS"`, texts: []string{"pod-logs", "writable"}},
+	{name: "writable logs", apply: readOnly(`"$LOGS"`), revert: `umount "$LOGS"`, texts: []string{"log/pods", "writable"}},
 	{name: "writable root", apply: readOnly(`"$ROOT"`), revert: `umount "$ROOT"`, texts: []string{"read-only", "writable"}, afterJoin: true},
 	{name: "hosts file", apply: `rm /etc/hosts`, revert: `: >/etc/hosts`, texts: []string{"restore the host's /etc/hosts"}, silent: true},
 	{name: "cgroup driver", config: `s/SystemdCgroup = false/SystemdCgroup = true/`, texts: []string{"SystemdCgroup"}},

@@ -10,6 +10,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
+// partIsOff has the reasons of the warnings about a part of the network that does not work.
+var partIsOff = []string{
+	networkpb.ReasonPodNetworkFailed, networkpb.ReasonClusterNetworkFailed, networkpb.ReasonNetworkPolicyFailed,
+	networkpb.ReasonForwardingBlocked, networkpb.ReasonNoClusterDNS, networkpb.ReasonSiteNotJoined,
+}
+
 // publishReport stores the network's state for kubectl tombolo status. It does nothing before the first complete reconciliation.
 func (c *Controller) publishReport() {
 	if c.status.offReason == nil {
@@ -20,7 +26,7 @@ func (c *Controller) publishReport() {
 		Off:                *c.status.offReason,
 		Failed:             *c.status.offReason != "" && c.warnings.problems.has(networkpb.ReasonClusterNetworkFailed),
 		Disabled:           c.opts.Mode == Off,
-		Warnings:           c.warnings.messages(),
+		Warnings:           c.warnings.messages(partIsOff...),
 		NoInbound:          c.podWarner.unreachableRemedy(c.network),
 		NetworkPolicy:      c.opts.NetworkPolicy,
 		PodToPod:           c.opts.PodToPod,
@@ -35,11 +41,11 @@ func (c *Controller) publishReport() {
 	c.status.report.Store(report)
 }
 
-// messages returns the sorted messages of the current warnings that have one of the reasons, or of all without a reason.
+// messages returns the sorted messages of the current warnings that have one of the reasons.
 func (r *warningReporter) messages(reasons ...string) (messages []string) {
 	for _, set := range []warnings{r.problems, r.hostWarnings, r.limits, r.siteWarnings} {
 		for w := range set {
-			if len(reasons) == 0 || slices.Contains(reasons, w.reason) {
+			if slices.Contains(reasons, w.reason) {
 				messages = append(messages, w.message)
 			}
 		}

@@ -61,11 +61,11 @@ func writeBinary(t *testing.T, version string, size int) string {
 
 // fakeHost is a host behind a link with an unlimited buffer. It needs a synctest bubble.
 type fakeHost struct {
-	installed, trial       string
-	failure                *upgradepb.Failure
-	denied, arch           string
-	stateErr, uploadErr    error
-	runtimeErr, networkErr error
+	installed, trial                   string
+	failure                            *upgradepb.Failure
+	denied, arch                       string
+	stateErr, uploadErr                error
+	runtimeErr, networkErr, sandboxErr error
 	// reverts makes every new binary fail, and vanishes powers the machine off once it has the binary.
 	reverts, vanishes bool
 	// reason is what the host reports after a revert.
@@ -255,6 +255,7 @@ func (m *member) start(version string) {
 	u.env = &component.Env{Status: m, Client: f.client, Clock: clock.RealClock{}, LinkChanged: func() time.Time { return m.changed }}
 	u.host, u.logger = m.fakeHost, slog.New(slog.DiscardHandler)
 	u.rollout.connect(f.client, u.env.Clock)
+	u.startsPods = func() (bool, error) { return true, m.sandboxErr }
 	u.networkReady = func() error { return m.networkErr }
 	u.linkDown, u.runtimeReady = m.linkDown, func() error { return errors.Join(m.linkDown(), m.runtimeErr) }
 }

@@ -48,6 +48,7 @@ type upgrader struct {
 	env                                  *component.Env
 	host                                 upgradepb.UpgradeServiceClient
 	runtimeReady, networkReady, linkDown func() error
+	startsPods                           func() (known bool, err error)
 	logger                               *slog.Logger
 	metrics                              metrics
 	rollout                              rollout
@@ -81,6 +82,8 @@ type upgrader struct {
 	// hadNetwork is whether the pod network was ready before the last transfer. Only then must it be ready for the upgraded host to count as
 	// healthy.
 	hadNetwork bool
+	// startedPods is the same for the host's test sandbox.
+	startedPods bool
 	// delivered is set from the end of a complete transfer until the upgrade's outcome is known. losses counts the complete transfers after
 	// which the host still ran another binary.
 	delivered bool
@@ -190,7 +193,8 @@ func (u *upgrader) observeHealth(o *observation) {
 		return
 	}
 	u.installed = true
-	o.healthy = u.runtimeReady() == nil && (!u.hadNetwork || u.networkReady() == nil)
+	_, startErr := u.startsPods()
+	o.healthy = u.runtimeReady() == nil && (!u.hadNetwork || u.networkReady() == nil) && (!u.startedPods || startErr == nil)
 	if !o.healthy && o.now.Sub(u.linkAt) < settleTime {
 		u.health.pause() // right after a reconnect, the cached runtime status may be stale
 		return
@@ -339,6 +343,9 @@ func (u *upgrader) confirm(ctx context.Context) error {
 	if err := u.CheckRuntime(call, u.hadNetwork); err != nil {
 		return err
 	}
+	if known, err := u.startsPods(); u.startedPods && (!known || err != nil) {
+		return err
+	}
 	_, err := u.host.Confirm(call, &upgradepb.ConfirmRequest{Sha256: u.binary.Sum})
 	if err != nil {
 		u.fetchAt = u.env.Clock.Now()
@@ -382,6 +389,8 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 		return waiting
 	}
 	u.hadNetwork = u.networkReady() == nil
+	known, startErr := u.startsPods()
+	u.startedPods = known && startErr == nil
 	sendingStatus := status{upgrade.Upgrading, "The host is receiving " + u.Version}
 	if storedBytes(u.report, u.binary) == 0 {
 		u.env.Status.Event(v1.EventTypeNormal, reasonStarted, fmt.Sprintf("Upgrading the host from %s to %s", u.HostVersion(), u.Version))

@@ -234,6 +234,19 @@ func TestConfirmationRequiresAPodNetworkThatWasReady(t *testing.T) {
 	})
 }
 
+func TestConfirmationRequiresATestSandboxThatStartedBefore(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleet(t, 2, 2)
+		f.prove()
+		broken, blocked := f.members[0], f.members[1]
+		blocked.sandboxErr = errors.New("the CNI plugin crashes")
+		broken.onChunk = func() { broken.sandboxErr = blocked.sandboxErr }
+		f.run(time.Minute)
+		f.want(upgrade.Upgrading, upgrade.Current)
+		broken.wantMessage("the CNI plugin crashes")
+	})
+}
+
 func TestNodeConfirmsNoOtherBinary(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)

@@ -17,6 +17,8 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 )
 
+var standardPlugins = []string{pluginType, loopbackType, "bridge", "ptp", "host-local", "portmap", "bandwidth", "firewall", "tuning"}
+
 // Network is the CNI configuration that containerd uses.
 type Network struct {
 	// File is the configuration's path, or "" if there is none.
@@ -28,6 +30,8 @@ type Network struct {
 	Delegates bool
 	// Bridge is set if the configuration uses the bridge plugin as the pods' gateway.
 	Bridge string
+	// Standard is set if all plugins are ones that work for any sandbox, without a pod in the API.
+	Standard bool
 	// Leftover is set if File looks like the default of a container tool, or like the remains of a former cluster.
 	Leftover bool
 	// Missing lists the required plugins that are in none of the plugin directories.
@@ -100,6 +104,7 @@ func Inspect(runtime cri.CNIConfig) (Network, error) {
 			n.Bridge = cmp.Or(plugin.Bridge, "cni0")
 		}
 	}
+	n.Standard = !slices.ContainsFunc(required, func(name string) bool { return name != "" && !slices.Contains(standardPlugins, name) })
 	for _, name := range required {
 		if name != "" && findPlugin(runtime.BinDirs, name) == "" && !slices.Contains(n.Missing, name) {
 			n.Missing = append(n.Missing, name)

@@ -36,6 +36,23 @@ func TestMetaPluginCountsAsBuiltInIfItDelegatesToIt(t *testing.T) {
 	}
 }
 
+func TestOnlyKnownPluginsAreStandard(t *testing.T) {
+	for config, want := range map[string]bool{
+		`{"plugins": [{"type": "bridge", "ipam": {"type": "host-local"}}, {"type": "portmap"}]}`:   true,
+		`{"plugins": [{"type": "bridge", "ipam": {"type": "host-local"}}, {"type": "istio-cni"}]}`: false,
+		`{"type": "bridge", "ipam": {"type": "whereabouts"}}`:                                      false,
+		`{"type": "multus", "clusterNetwork": "tombolo"}`:                                          false,
+	} {
+		runtime := cri.CNIConfig{ConfDir: t.TempDir()}
+		if err := os.WriteFile(filepath.Join(runtime.ConfDir, "10-pods.conflist"), []byte(config), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if n, err := Inspect(runtime); err != nil || n.Standard != want {
+			t.Errorf("%s: got %+v, %v", config, n, err)
+		}
+	}
+}
+
 func TestFilesOfOtherToolsAreLeftovers(t *testing.T) {
 	for _, c := range []struct {
 		file, config string
