@@ -76,8 +76,8 @@ func hostFaults(s *machine.State) []v1.NodeCondition {
 		blocked.Message = failure.GetMessage()
 	case s.ClockOffset.Abs() > blockingSkew && diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeAcceptsCertificates) != nil:
 		blocked.Reason = "HostClockWrong"
-		blocked.Message = fmt.Sprintf("the host cannot pull images, because its clock is off by %s: synchronize it (timedatectl set-ntp true)",
-			s.ClockOffset.Round(blockingSkew))
+		blocked.Message = fmt.Sprintf("the host's clock is off by %s, so it cannot pull images: synchronize the clock (timedatectl set-ntp true)",
+			s.ClockOffset.Abs().Round(blockingSkew))
 	default:
 		return nil
 	}

@@ -104,7 +104,7 @@ func (p *pullWatch) checkDNS(ctx context.Context, now time.Time) *fault {
 	if err := p.lookup(ctx, p.resolved); err != nil && !p.nameserverResponds(ctx) {
 		p.fault = &fault{
 			reason:  "DNSFailed",
-			message: fmt.Sprintf("the host cannot pull images, because its DNS has stopped working (%v): correct its /etc/resolv.conf or its nameservers", err),
+			message: fmt.Sprintf("the host's DNS has stopped working (%v), so it cannot pull images: correct /etc/resolv.conf or the nameservers", err),
 		}
 	}
 	return p.fault
