@@ -143,6 +143,7 @@ func (f *fleet) createPod(w *workload) *v1.Pod {
 	pod := pendingPod(fmt.Sprint(w.name, "-", f.serial), w.cpu, f.now)
 	pod.CreationTimestamp, pod.Labels = metav1.NewTime(f.now), map[string]string{"app": w.name}
 	pod.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: w.name, UID: types.UID(w.name), Controller: new(true)}}
+	pod.Status.StartTime = new(pod.CreationTimestamp)
 	if w.edit != nil {
 		w.edit(pod)
 	}

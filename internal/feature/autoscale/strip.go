@@ -86,7 +86,7 @@ func stripPod(o *v1.Pod) *v1.Pod {
 	pod := &v1.Pod{
 		ObjectMeta: stripMeta(&o.ObjectMeta),
 		Spec:       stripSpec(o),
-		Status:     v1.PodStatus{Phase: o.Status.Phase, NominatedNodeName: o.Status.NominatedNodeName},
+		Status:     v1.PodStatus{Phase: o.Status.Phase, NominatedNodeName: o.Status.NominatedNodeName, StartTime: o.Status.StartTime},
 	}
 	for _, c := range o.Status.Conditions {
 		if c.Type == v1.PodReady || c.Type == v1.PodScheduled || c.Type == v1.PodReadyToStartContainers {

@@ -20,11 +20,10 @@ const (
 	DoNotEvict = "karpenter.sh/do-not-evict"
 )
 
-// Annotation returns the annotation that protects a pod, or "". A duration as Karpenter's value protects the pod until it has that age.
+// Annotation returns the annotation that protects a pod, or "".
 func Annotation(pod *v1.Pod, now time.Time) string {
 	for _, key := range []string{DoNotDisrupt, DoNotEvict} {
-		value := pod.Annotations[key]
-		if age, err := time.ParseDuration(value); value == "true" || err == nil && now.Before(pod.CreationTimestamp.Add(age)) {
+		if karpenterProtects(pod.Annotations[key], pod, now) {
 			return key
 		}
 	}
@@ -32,6 +31,16 @@ func Annotation(pod *v1.Pod, now time.Time) string {
 		return SafeToEvict + "=" + safe
 	}
 	return ""
+}
+
+// karpenterProtects evaluates a value of DoNotDisrupt as Karpenter does. A duration counts from the pod's start, so it does not run
+// out while the pod waits for a node.
+func karpenterProtects(value string, pod *v1.Pod, now time.Time) bool {
+	duration, err := time.ParseDuration(value)
+	if err != nil || duration <= 0 {
+		return value == "true"
+	}
+	return pod.Status.StartTime == nil || now.Before(pod.Status.StartTime.Add(duration))
 }
 
 // FirstPod returns the unfinished, protected pod with the lowest UID, or nil. It ignores the pods of DaemonSets, which never finish.

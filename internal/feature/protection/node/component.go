@@ -5,6 +5,7 @@ package node
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -37,12 +38,14 @@ func Component(protectUntil func(time.Time)) component.Component {
 
 // report leaves the annotations as they are until a new process has listed its pods, and its host has connected.
 func report(env *component.Env, protectUntil func(time.Time)) {
-	pod, synced := env.ProtectedPod()
+	synced := env.Engine.Synced()
+	now := env.Clock.Now()
+	protected := slices.ContainsFunc(env.Engine.Pods(), func(pod *v1.Pod) bool { return protection.ProtectsSlot(pod, now) })
 	lastSeen := env.LastSeen()
 	switch {
-	case pod != nil && !lastSeen.IsZero():
+	case protected && !lastSeen.IsZero():
 		protectUntil(lastSeen.Add(env.LinkTimeout))
-	case pod == nil && synced:
+	case !protected && synced:
 		protectUntil(time.Time{})
 	}
 }
