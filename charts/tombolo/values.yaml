@@ -157,6 +157,9 @@ gateway:
   # -- SELinux type of the gateway pods, or "" for the runtime's default. `auto` is `spc_t`, but leaves a working DaemonSet without a type
   # unchanged. See [Privileges](../../docs/network-inbound.md#privileges).
   seLinuxType: auto
+  # -- Whether the gateway pods get the capability `NET_RAW`, with which they relay ping. `auto` is `true`, but leaves a DaemonSet without
+  # the capability unchanged.
+  netRaw: auto
   updateStrategy:
     # -- Update strategy of the DaemonSet: `RollingUpdate` or `OnDelete`.
     type: RollingUpdate

@@ -69,7 +69,7 @@ func releaseFindings(ctx context.Context, client kubernetes.Interface) []diagnos
 	}
 	v.observeNetwork(ctx, client)
 	return slices.Concat(v.skipped, v.requestFindings(), v.priorityFindings(), v.poolFindings(),
-		v.podPoolFindings(), v.balancerFindings(), v.ingressFindings(), v.ipBlockFindings())
+		v.gatewayFindings(), v.podPoolFindings(), v.balancerFindings(), v.ingressFindings(), v.ipBlockFindings())
 }
 
 // succeeded reports whether err is nil, and otherwise records the request as skipped.

@@ -73,6 +73,18 @@ func (v *releaseView) podPoolFindings() (findings []diagnostics.Finding) {
 	return findings
 }
 
+// gatewayFindings names the gateways that cannot relay ping. That is no warning, because an admission policy may require it.
+func (v *releaseView) gatewayFindings() (findings []diagnostics.Finding) {
+	for _, w := range v.workloads {
+		security := w.container.SecurityContext
+		if w.role == roleGateway && security != nil && security.Capabilities != nil && !slices.Contains(security.Capabilities.Add, "NET_RAW") {
+			findings = append(findings, checkRelease.ok("the gateway "+qualifiedName(w)+" lacks NET_RAW, which it needs only to relay ping; "+
+				"to add the capability, set the chart value gateway.netRaw=true")...)
+		}
+	}
+	return findings
+}
+
 // balancerFindings warns about the load balancers on EKS that have no explicit scheme. The chart does not change an existing one.
 func (v *releaseView) balancerFindings() (findings []diagnostics.Finding) {
 	if v.server.Platform() != platform.EKS {

@@ -93,6 +93,7 @@ func TestStatusAdvisesOnTheChartsValues(t *testing.T) {
 		{"", everyRole, nil},
 		{"", "rbac.create=false", []string{"t/tombolo-burst (5m, 48Mi) are below the defaults", "t/tombolo-burst have no PriorityClass"}},
 		{"", "profile=full,gateway.resources.limits.memory=64Mi", []string{"gateway.resources.requests to {cpu: 100m, memory: 96Mi}"}},
+		{"", "profile=full,gateway.netRaw=false", []string{"t/tombolo--gateway lacks NET_RAW, which it needs only to relay ping"}},
 		{"", "pools[0].resources.limits.cpu=1,pools[0].resources.limits.memory=1Gi", nil},
 
 		{eks, "", []string{"t/tombolo-burst-link may be internal"}},

@@ -26,6 +26,19 @@ A DaemonSet without a type gets none unless all its pods fail, because an admiss
 {{- $type -}}
 {{- end -}}
 
+{{/* Whether the result of tombolo.gateway gets NET_RAW: "true" or nothing. A DaemonSet without the capability does not get it, because an
+admission policy may allow only its present capabilities. */}}
+{{- define "tombolo.gatewayNetRaw" -}}
+{{- $wanted := dig "netRaw" "auto" . | toString -}}
+{{- if eq $wanted "auto" -}}
+{{- $wanted = "true" -}}
+{{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "DaemonSet" .namespace .name) -}}
+{{- if eq .name "gateway" }}{{ $wanted = dig "securityContext" "capabilities" "add" list . | has "NET_RAW" | toString }}{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- if eq $wanted "true" }}true{{ end -}}
+{{- end -}}
+
 {{/* namespace/name of the service account that the nodes accept as a gateway, or nothing. */}}
 {{- define "tombolo.gatewayAccount" -}}
 {{- with include "tombolo.gateway" . | fromYaml -}}

@@ -27,6 +27,7 @@ with null. Server-side apply removes only a field that it has set, so Helm 4 fir
   rollingUpdate:
     {{- include "tombolo.merge" (list $defaults $rollingUpdate) | nindent 4 }}
 {{- else }}
-- {}
+{{- /* Without rollingUpdate, the controller would recreate a deleted pod with the old revision during a rollout. */}}
+- {type: RollingUpdate, rollingUpdate: {}}
 {{- end }}
 {{- end -}}

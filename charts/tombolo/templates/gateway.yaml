@@ -235,7 +235,11 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+              {{- if include "tombolo.gatewayNetRaw" $gateway }}
               add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN] # the gateway drops the last two once its network namespace exists
+              {{- else }}
+              add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN] # the gateway drops SYS_ADMIN once its network namespace exists
+              {{- end }}
           volumeMounts:
             - name: account
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount

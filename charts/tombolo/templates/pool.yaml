@@ -17,10 +17,8 @@ metadata:
 spec:
   replicas: {{ int $entry.size }}
   podManagementPolicy: Parallel # the slots do not depend on each other
-  {{- with $strategy }}
   updateStrategy:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+    {{- toYaml $strategy | nindent 4 }}
   serviceName: "{{ $name }}-link"
   revisionHistoryLimit: 3
   selector:

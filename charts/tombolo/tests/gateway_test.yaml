@@ -83,6 +83,56 @@ tests:
           status: {desiredNumberScheduled: 3.0, numberReady: 3.0}
     asserts:
       - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: spc_t}}
+  - it: has no NET_RAW if the value declines it
+    set: {priorityClassName: high, gateway: {netRaw: false}}
+    documentSelector: {path: kind, value: DaemonSet}
+    asserts:
+      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}
+  - it: does not get NET_RAW in an upgrade, also if reused values lack the key
+    set: {priorityClassName: high, gateway: {netRaw: null}}
+    documentSelector: {path: kind, value: DaemonSet}
+    kubernetesProvider:
+      scheme:
+        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
+      objects:
+        - apiVersion: apps/v1
+          kind: DaemonSet
+          metadata: {name: shore-tombolo--gateway, namespace: coast}
+          spec: {template: {spec: {containers: [{name: gateway, securityContext: {capabilities: {add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}}}, {name: sidecar}]}}}
+    asserts:
+      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}
+  - it: gets NET_RAW in an upgrade if the value is set
+    set: {priorityClassName: high, gateway: {netRaw: true}}
+    documentSelector: {path: kind, value: DaemonSet}
+    kubernetesProvider:
+      scheme:
+        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
+      objects:
+        - apiVersion: apps/v1
+          kind: DaemonSet
+          metadata: {name: shore-tombolo--gateway, namespace: coast}
+          spec: {template: {spec: {containers: [{name: gateway, securityContext: {capabilities: {add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}}}, {name: sidecar}]}}}
+    asserts:
+      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}
+  - it: keeps NET_RAW in an upgrade
+    set: {priorityClassName: high, gateway: {netRaw: auto}}
+    documentSelector: {path: kind, value: DaemonSet}
+    kubernetesProvider:
+      scheme:
+        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
+        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
+      objects:
+        - apiVersion: apps/v1
+          kind: DaemonSet
+          metadata: {name: shore-tombolo--gateway, namespace: coast}
+          spec: {template: {spec: {containers: [{name: gateway, securityContext: {capabilities: {add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}}}, {name: sidecar}]}}}
+    asserts:
+      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}
   - it: runs only on ordinary Linux nodes
     documentSelector: {path: kind, value: DaemonSet}
     set: {platform: eks}

@@ -8,12 +8,12 @@ tests:
     documentSelector: {path: kind, value: StatefulSet}
     asserts:
       - equal: {path: spec.updateStrategy, value: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 3}}}
-  - it: leaves the strategy of a small pool to the API server
+  - it: states the type for a small pool too, so that an apply replaces a patched OnDelete
     set:
       pools: [{name: burst, size: 2}]
     documentIndex: 0
     asserts:
-      - notExists: {path: spec.updateStrategy}
+      - equal: {path: spec.updateStrategy, value: {type: RollingUpdate, rollingUpdate: {}}}
   - it: takes OnDelete from poolDefaults, unless a pool has its own strategy
     set:
       networkPolicy: {enabled: false}

@@ -5,3 +5,8 @@
 - reason: Where the runtime enforces SELinux, the default type does not let the gateway load its kernel modules.
   changes:
     - '+ DaemonSet *--gateway .spec.template.spec.securityContext.seLinuxOptions.type="spc_t"'
+
+- reason: A server-side apply without the type leaves a patched StatefulSet on OnDelete. Both fields have the API server's defaults.
+  changes:
+    - '+ StatefulSet * .spec.updateStrategy.type="RollingUpdate"'
+    - '+ StatefulSet * .spec.updateStrategy.rollingUpdate={}'
