@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strings"
 
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -34,7 +35,7 @@ type lines struct {
 	left     int64                                  // bytes until LimitBytes
 	partial  []byte                                 // an incomplete record
 	skipping bool                                   // the rest of an oversized record follows
-	midLine  bool                                   // the previous record did not end its line
+	midLine  bool                                   // the last written record did not end its line
 }
 
 func newLines(req host.LogRequest, stdout, stderr io.Writer) *lines {
@@ -56,7 +57,11 @@ func (l *lines) add(part []byte, last bool) error {
 		return nil
 	}
 	if room := maxRecordBytes - len(l.partial); len(part) > room {
-		record := slices.Concat(l.partial, part[:room], []byte(truncated))
+		notice := truncated
+		if l.req.Timestamps {
+			notice = " " + strings.TrimPrefix(notice, "\n") // a collector would give the present time to a line without a timestamp
+		}
+		record := slices.Concat(l.partial, part[:room], []byte(notice))
 		l.partial, l.skipping = nil, !last
 		return l.write(record)
 	}
@@ -80,12 +85,12 @@ func (l *lines) write(record []byte) error {
 	if !ok {
 		return nil
 	}
-	stamped := l.req.Timestamps && !l.midLine
-	l.midLine = len(text) > 0 && text[len(text)-1] != '\n'
 	to := l.to[stream]
 	if to == nil || at.Before(l.req.Since) {
 		return nil
 	}
+	stamped := l.req.Timestamps && !l.midLine
+	l.midLine = len(text) > 0 && text[len(text)-1] != '\n'
 	if stamped {
 		text = append(append(at.AppendFormat(nil, stampFormat), ' '), text...)
 	}

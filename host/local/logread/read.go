@@ -43,7 +43,7 @@ type Log struct {
 // Read writes the log lines that req selects; req.Path is ignored. A nil writer omits that stream, which then does not count
 // against LimitBytes. With Follow, Read returns after the container has exited or when ctx is done.
 func (l *Log) Read(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error {
-	file, err := l.open()
+	file, err := l.open(l.Name)
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (l *Log) Read(ctx context.Context, req host.LogRequest, stdout, stderr io.W
 		err = r.follow(ctx)
 	} else {
 		r.records = bufio.NewReader(io.LimitReader(file, size)) // otherwise a fast writer could keep the read from ever finishing
-		if err = r.drain(); err == nil {
+		if err = r.drain(r.records); err == nil {
 			err = r.out.flush()
 		}
 	}
@@ -68,15 +68,15 @@ func (l *Log) Read(ctx context.Context, req host.LogRequest, stdout, stderr io.W
 	return err
 }
 
-// open opens the log file. O_NONBLOCK keeps it from blocking if the file is a FIFO.
-func (l *Log) open() (*os.File, error) {
-	file, err := l.Dir().OpenFile(l.Name, os.O_RDONLY|unix.O_NONBLOCK, 0)
+// open opens a log file. O_NONBLOCK keeps it from blocking if the file is a FIFO.
+func (l *Log) open(name string) (*os.File, error) {
+	file, err := l.Dir().OpenFile(name, os.O_RDONLY|unix.O_NONBLOCK, 0)
 	if err != nil {
 		return nil, err
 	}
 	info, err := file.Stat()
 	if err == nil && !info.Mode().IsRegular() {
-		err = fmt.Errorf("%s is not a regular file: %w", l.Name, errdefs.ErrFailedPrecondition)
+		err = fmt.Errorf("%s is not a regular file: %w", name, errdefs.ErrFailedPrecondition)
 	}
 	if err != nil {
 		_ = file.Close()
@@ -91,12 +91,14 @@ type reader struct {
 	file    *os.File
 	records *bufio.Reader
 	out     *lines
+	// older are the files that were rotated before file was opened.
+	older []string
 }
 
-// drain processes records up to the current end of the file.
-func (r *reader) drain() error {
+// drain processes records up to the current end of their file.
+func (r *reader) drain(records *bufio.Reader) error {
 	for {
-		part, err := r.records.ReadSlice('\n')
+		part, err := records.ReadSlice('\n')
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) && !errors.Is(err, io.EOF) {
 			return err
 		}
@@ -110,11 +112,14 @@ func (r *reader) drain() error {
 }
 
 // follow streams new records, across rotations, until the container has exited.
-func (r *reader) follow(ctx context.Context) error {
+func (r *reader) follow(ctx context.Context) (err error) {
+	if r.older, err = r.log.rotated(); err != nil {
+		return err
+	}
 	var ended, replaced bool // both as observed before the latest drain
 	var checked time.Time
 	for {
-		if err := r.drain(); err != nil {
+		if err := r.drain(r.records); err != nil {
 			return err
 		}
 		switch {
@@ -148,18 +153,23 @@ func (r *reader) isReplaced() bool {
 	return err == nil && !os.SameFile(present, newest)
 }
 
-// next switches to the current log file after a rotation.
+// next switches to the current log file after a rotation. A reader that has lagged first processes the files in between.
 func (r *reader) next() error {
-	file, err := r.log.open()
+	file, err := r.log.open(r.log.Name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	err = r.out.flush()
+	rotated, err := r.log.rotated()
+	if err != nil || !r.log.isCurrent(file) { // after another rotation, the list may include file, so follow tries again
+		_ = file.Close()
+		return err
+	}
+	err = r.catchUp(rotated)
 	_ = r.file.Close()
-	r.file = file
+	r.file, r.older = file, rotated
 	r.records.Reset(file)
 	return err
 }

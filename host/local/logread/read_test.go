@@ -5,6 +5,7 @@ package logread
 
 import (
 	"bytes"
+	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -72,7 +73,7 @@ func (c *container) print(line string) {
 func (c *container) rotate(last string) {
 	c.t.Helper()
 	c.files++
-	if err := os.Rename(filepath.Join(c.dir, "0.log"), filepath.Join(c.dir, fmt.Sprint("0.log.", c.files))); err != nil {
+	if err := os.Rename(filepath.Join(c.dir, "0.log"), c.rotatedPath(c.files)); err != nil {
 		c.t.Fatal(err)
 	}
 	old := c.file
@@ -82,6 +83,30 @@ func (c *container) rotate(last string) {
 	c.print(last)
 	_ = old.Close()
 	c.file = next
+}
+
+// rotatedPath returns the file that the nth rotation creates.
+func (c *container) rotatedPath(n int) string {
+	return filepath.Join(c.dir, fmt.Sprintf("0.log.20260501-1200%02d", n))
+}
+
+func (c *container) remove(n int) {
+	c.t.Helper()
+	if err := os.Remove(c.rotatedPath(n)); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c *container) compress(n int) {
+	c.t.Helper()
+	plain, readErr := os.ReadFile(c.rotatedPath(n))
+	var compressed bytes.Buffer
+	zip := gzip.NewWriter(&compressed)
+	_, writeErr := zip.Write(plain)
+	if err := errors.Join(readErr, writeErr, zip.Close(), os.WriteFile(c.rotatedPath(n)+".gz", compressed.Bytes(), 0o600)); err != nil {
+		c.t.Fatal(err)
+	}
+	c.remove(n)
 }
 
 var everything = host.LogRequest{TailLines: -1, LimitBytes: -1}
@@ -140,23 +165,54 @@ func TestFollowContinuesAfterRotation(t *testing.T) {
 	}
 }
 
-func TestFollowNeverDuplicatesLines(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		c := newContainer(t)
-		c.print("one")
-		time.AfterFunc(time.Minute, func() { c.print("two") })
-		out := &slow{word: "two", do: func() {
-			c.rotate("three")
-			c.print("which nobody reads in time")
-			c.rotate("and that neither")
-			c.print("four")
-			c.ended.Store(true)
-		}}
-		c.follow(out)
-		if got, want := out.String(), "one\ntwo\nthree\nfour\n"; got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	})
+func TestLaggingReaderGetsEveryRotatedLineOnce(t *testing.T) {
+	for name, tidy := range map[string]func(c *container){
+		"plain files":        func(*container) {},
+		"compressed files":   func(c *container) { c.compress(2); c.compress(3) },
+		"its file is pruned": func(c *container) { c.remove(2) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				c := newContainer(t)
+				c.rotate("before the request")
+				c.print("1")
+				time.AfterFunc(time.Minute, func() { c.print("2") })
+				out := &slow{word: "2", do: func() {
+					c.rotate("3")
+					c.print("4")
+					c.rotate("5")
+					c.rotate("6")
+					c.print("7")
+					tidy(c)
+				}}
+				time.AfterFunc(2*time.Minute, func() {
+					c.rotate("8")
+					c.print("9")
+					c.ended.Store(true)
+				})
+				c.follow(out)
+				if got, want := out.String(), "1\n2\n3\n4\n5\n6\n7\n8\n9\n"; got != want {
+					t.Errorf("got %q, want %q", got, want)
+				}
+			})
+		})
+	}
+}
+
+func TestEveryOutputLineHasATimestamp(t *testing.T) {
+	c := newContainer(t)
+	c.write("2026-05-01T11:59:59.9Z stdout P before\n2026-05-01T12:00:00.1Z stdout F after\n")
+	c.print(strings.Repeat("x", maxRecordBytes))
+	c.print("next")
+	req := everything
+	req.Timestamps, req.Since = true, time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
+	var out bytes.Buffer
+	if err := c.log.Read(t.Context(), req, &out, nil); err != nil {
+		t.Fatal(err)
+	}
+	if lines, stamps := strings.Count(out.String(), "\n"), strings.Count(out.String(), "2026-05-01T12:00:00."); lines != 3 || stamps != 3 {
+		t.Errorf("the output has %d lines and %d timestamps, want 3 of each", lines, stamps)
+	}
 }
 
 func TestPartiallyWrittenLineIsReassembled(t *testing.T) {
