@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
 	streamingnode "github.com/tombolo-dev/tombolo/internal/feature/streaming/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/hostid"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/provider/events"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -123,6 +124,15 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 	return group.Wait()
 }
 
+// linkExpected reports whether the link was up within its timeout. A new process cannot know that, so it counts from its start.
+func (a *assembly) linkExpected() bool {
+	lastUp := a.conn.LastSeen()
+	if lastUp.IsZero() {
+		lastUp = a.conn.State().Since
+	}
+	return a.opts.Clock.Since(lastUp) < cmp.Or(a.conn.LinkTimeout(), liveness.DefaultTimeout)
+}
+
 // bound returns the address of the kubelet API's listener.
 func (a *assembly) bound() netip.AddrPort {
 	address, _ := netip.ParseAddrPort(a.listener.Addr().String()) // both frontends have a TCP address
@@ -173,6 +183,7 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 		Pods: e, PodsKnown: e.Synced, Observed: e.Observed, SyncLoop: func(*http.Request) error { return e.Healthy() },
 		Runtime: runtime, Stats: runtime.ListStats, SandboxStats: runtime.ListSandboxStats, VolumeStats: plugins.VolumeStats,
 		Logs: a.conn.Host, Streams: a.streams, RunStream: a.streams.Go, HostServices: a.conn.Extensions,
+		FollowLog: a.streams.FollowLog, LinkExpected: a.linkExpected,
 		HostTime: monitor.HostTime, LinkDown: monitor.LinkDown, Facts: monitor.Facts,
 		PodLogsDir: func() string {
 			if facts := monitor.Facts(); facts != nil {

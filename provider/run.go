@@ -66,6 +66,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	streams := streamingnode.NewDialer(ctx, streamingnode.Options{
 		Host:        conn.Extensions,
 		Fallback:    conn.Host,
+		FallbackLog: conn.Host.ReadLog,
 		Lanes:       conn.Lanes(),
 		LastSeen:    conn.LastSeen,
 		LinkTimeout: conn.LinkTimeout(),

@@ -181,7 +181,13 @@ func openStreaming(_ context.Context, s *Stack) (component, error) {
 	if o.Lanes == nil {
 		return component{}, nil
 	}
-	service := &streaminghost.Service{Dialer: s.machine, Lanes: o.Lanes, Clock: o.Clock, Logger: o.Logger.With("part", "streaming")}
+	service := &streaminghost.Service{
+		Dialer: s.machine,
+		Logs:   s.machine,
+		Lanes:  o.Lanes,
+		Clock:  o.Clock,
+		Logger: o.Logger.With("part", "streaming"),
+	}
 	return component{service: func(*policy.Policy) remote.Extensions { return service }, close: infallible(service.Close)}, nil
 }
 

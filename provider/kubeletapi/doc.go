@@ -73,9 +73,9 @@
 // pings until containerd has been idle for one second, because a ping that arrives while containerd closes the connection would discard
 // unread output.
 //
-// While the host is unreachable, new requests fail within 10 seconds and state the cause. Streams return 503. Logs return 500, because the
-// API server passes the text of that status on to the user. /pods, /healthz/ping and /metrics keep working, the last without its claim and
-// log metrics.
+// While the host is unreachable, a new request waits up to 30 seconds if Options.LinkExpected allows it. Its error starts with "error
+// dialing backend" and states the cause. Streams return 503. Logs return 500, because the API server passes the text of that status on to
+// the user. /pods, /healthz/ping and /metrics keep working, the last without its claim and log metrics.
 //
 // kubectl logs exits with 0 after an interruption, because the API server forwards only the text. If the node process is killed during a
 // stream, the connection closes and kubectl reports success, as with a kubelet.
@@ -85,7 +85,7 @@
 // # Differences from the kubelet
 //
 //   - When a log is rotated while kubectl logs -f lags behind, the kubelet sends nothing more, or one file twice. Tombolo sends the rest of
-//     the old file, then the current file. A slow link must not end the log.
+//     the old file, then each newer file that still exists. A slow link must not end the log.
 //
 // # Structure
 //
@@ -98,6 +98,7 @@
 // # Concurrency
 //
 // A Server handles requests concurrently, and each request waits for the goroutines it starts. Canceling Run's context cancels
-// all requests, and Run returns after the last one finishes. Storage measurements outlive the scrape that starts them, and Run
-// cancels and waits for them too. Objects from a PodView are shared and never modified.
+// all requests, and Run returns after the last one finishes. Streams and followed logs belong to Options.RunStream instead, if it is
+// set. Storage measurements outlive the scrape that starts them, and Run cancels and waits for them too.
+// Objects from a PodView are shared and never modified.
 package kubeletapi

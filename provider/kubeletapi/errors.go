@@ -55,7 +55,7 @@ func logStatus(err error) int {
 	switch {
 	case errors.As(err, &status):
 		return status.code
-	case unreachable(err):
+	case unreachable(err), errors.Is(err, errDialingBackend):
 		return http.StatusInternalServerError
 	default:
 		return http.StatusBadRequest
@@ -69,9 +69,10 @@ func unreachable(err error) bool {
 
 // hostCaller bounds the time for which a request waits for the host.
 type hostCaller struct {
-	linkDown func() error
-	timeout  time.Duration
-	clock    clock.Clock
+	linkDown     func() error
+	linkExpected func() bool
+	timeout      time.Duration
+	clock        clock.Clock
 }
 
 // notObserved returns why the pod's runtime state is unknown, or nil if the observation can be trusted.
@@ -87,21 +88,40 @@ func (h hostCaller) notObserved(pod *cri.PodStatus) error {
 
 var errJustStarted = errors.New("the node process just started and has not yet")
 
-// startupPollInterval is the delay between the attempts of retryDuringStartup.
-const startupPollInterval = 50 * time.Millisecond
+const (
+	// linkWait is how long a new request waits for a link that is expected to return. It is the API server's timeout for dialing a kubelet.
+	linkWait = 30 * time.Second
+	// retryInterval is the delay between the attempts of awaitHost.
+	retryInterval = 100 * time.Millisecond
+)
 
-// retryDuringStartup retries call for up to CallTimeout while it fails with errJustStarted, which hides a restart of the node
-// process from clients.
-func retryDuringStartup[T any](ctx context.Context, h hostCaller, call func() (T, error)) (T, error) {
-	limit := h.clock.Now().Add(h.timeout)
+// errDialingBackend starts the API server's error for an unreachable kubelet. Clients take it to mean that nothing has been started.
+var errDialingBackend = errors.New("error dialing backend")
+
+// awaitHost retries attempt while the host is unreachable, which hides a short outage or a restart of either process from clients. If
+// the host stays unreachable, the error wraps errDialingBackend.
+func (h hostCaller) awaitHost(ctx context.Context, attempt func() error) error {
+	began, expected := h.clock.Now(), h.linkExpected()
 	for {
-		out, err := call()
-		if !errors.Is(err, errJustStarted) || !h.clock.Now().Before(limit) {
-			return out, err
+		err := attempt()
+		if !unreachable(err) && !errors.Is(err, context.Canceled) { // a server that stops has not started the request either
+			return err
 		}
-		if !backoff.Sleep(ctx, h.clock, startupPollInterval) {
-			return out, err
+		if h.clock.Since(began) >= h.waitLimit(err, expected) || !backoff.Sleep(ctx, h.clock, retryInterval) {
+			return fmt.Errorf("%w: %w", errDialingBackend, err)
 		}
+	}
+}
+
+// waitLimit returns for how long a request is retried after err.
+func (h hostCaller) waitLimit(err error, linkExpected bool) time.Duration {
+	switch {
+	case linkExpected:
+		return linkWait
+	case errors.Is(err, errJustStarted):
+		return h.timeout
+	default:
+		return 0
 	}
 }
 

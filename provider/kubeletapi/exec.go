@@ -5,10 +5,14 @@ package kubeletapi
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"log/slog"
 	"net/http"
 	"net/url"
+	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
@@ -118,18 +122,18 @@ func serveStream[R any](h *streamHandler, w http.ResponseWriter, r *http.Request
 	build func(*http.Request) (R, error), call func(context.Context, R) (string, error),
 ) {
 	err := requireUpgrade(r)
-	var location string
 	if err == nil {
-		location, err = retryDuringStartup(r.Context(), h.caller, func() (string, error) {
+		err = h.caller.awaitHost(r.Context(), func() error {
 			req, err := build(r)
 			if err != nil {
-				return "", err
+				return err
 			}
-			return callHost(r.Context(), h.caller, what, func(ctx context.Context) (string, error) { return call(ctx, req) })
+			location, err := callHost(r.Context(), h.caller, what, func(ctx context.Context) (string, error) { return call(ctx, req) })
+			if err != nil {
+				return err
+			}
+			return h.connect(w, r, location)
 		})
-	}
-	if err == nil {
-		err = h.proxy.tunnel(w, r, location)
 	}
 	if err == nil {
 		return
@@ -141,5 +145,32 @@ func serveStream[R any](h *streamHandler, w http.ResponseWriter, r *http.Request
 		// The runtime expires unused streaming URLs after a minute.
 		w.Header().Set("Retry-After", "60")
 	}
+	if errors.Is(err, errDialingBackend) {
+		writeDialError(w, err)
+		return
+	}
 	writeText(w, streamStatus(err), err.Error())
+}
+
+// connect proxies the client's connection to location. The failure of a WebSocket request is final, because the runtime may have started
+// the command with the upgrade. With SPDY, it waits for the client's streams.
+func (h *streamHandler) connect(w http.ResponseWriter, r *http.Request, location string) error {
+	err := h.proxy.tunnel(w, r, location)
+	if err != nil && !strings.HasPrefix(r.Header.Get("Upgrade"), "SPDY/") {
+		return statusErrorf(streamStatus(err), "%v", err)
+	}
+	return err
+}
+
+// writeDialError responds with the Status that the API server returns for an unreachable kubelet. client-go builds its error from this
+// body alone, and some versions of GitLab's runner retry only a Status with the code 500 whose message starts with errDialingBackend.
+func writeDialError(w http.ResponseWriter, err error) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(http.StatusServiceUnavailable)
+	_ = json.NewEncoder(w).Encode(metav1.Status{ //nolint:errchkjson // an error means that the client has disconnected
+		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"},
+		Status:   metav1.StatusFailure,
+		Code:     http.StatusInternalServerError,
+		Message:  err.Error(),
+	})
 }

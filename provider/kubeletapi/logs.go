@@ -6,10 +6,10 @@ package kubeletapi
 import (
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/http"
 	"path"
-	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -25,6 +25,7 @@ type containerLogHandler struct {
 	pods       podFinder
 	caller     hostCaller
 	logs       LogReader
+	follow     func(context.Context, host.LogRequest, io.Writer) error // optional
 	podLogsDir func() string
 	hostTime   func() time.Time
 	log        *slog.Logger
@@ -32,20 +33,25 @@ type containerLogHandler struct {
 
 // serveLogs streams a container's log.
 func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) {
-	req, err := retryDuringStartup(r.Context(), h.caller, func() (host.LogRequest, error) { return h.findLog(r) })
+	var req host.LogRequest
+	err := h.caller.awaitHost(r.Context(), func() (err error) {
+		req, err = h.findLog(r)
+		return err
+	})
 	if err != nil {
 		writeText(w, logStatus(err), err.Error())
 		return
 	}
-	out := &logWriter{w: w, flush: http.NewResponseController(w).Flush}
+	out := &logWriter{w: w, flush: http.NewResponseController(w).Flush, timestamps: req.Timestamps}
 	if req.Follow {
 		// Send the headers immediately, since the first line of a followed log may come much later.
 		out.begin()
+		outliveServer(r)
 	}
-	err = h.logs.ReadLog(r.Context(), req, out, out)
+	err = h.readLog(r.Context(), req, out)
 	switch {
 	case err == nil:
-		out.begin()
+		out.finish()
 	case !out.begun():
 		writeText(w, logStatus(err), fmt.Sprintf("reading the log: %v", err))
 	default:
@@ -57,6 +63,13 @@ func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) 
 		out.writeNotice(fmt.Sprintf("error: log stream interrupted: %v", err))
 		panic(http.ErrAbortHandler)
 	}
+}
+
+func (h *containerLogHandler) readLog(ctx context.Context, req host.LogRequest, out io.Writer) error {
+	if req.Follow && h.follow != nil {
+		return h.follow(ctx, req, out)
+	}
+	return h.logs.ReadLog(ctx, req, out, out)
 }
 
 // findLog resolves a request to a log file and checks that the file is readable, so that an unreachable host or a deleted log
@@ -123,60 +136,4 @@ func (h *containerLogHandler) logPath(pod *v1.Pod, container string, source logS
 // errLogGone returns the kubelet's error for a log that is neither known to the runtime nor on disk.
 func errLogGone(source logSource) error {
 	return statusErrorf(http.StatusBadRequest, "unable to retrieve container logs for %s://%s", cri.RuntimeName, source.containerID)
-}
-
-// logWriter flushes each log chunk to the client immediately. It is safe for concurrent use as both stdout and stderr.
-type logWriter struct {
-	mu      sync.Mutex
-	w       http.ResponseWriter
-	flush   func() error
-	started bool
-	// midLine is true if the output so far does not end with a newline.
-	midLine bool
-}
-
-func (l *logWriter) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.header()
-	if len(p) > 0 {
-		l.midLine = p[len(p)-1] != '\n'
-	}
-	n, err := l.w.Write(p)
-	if err != nil {
-		return n, err
-	}
-	return n, l.flush()
-}
-
-// writeNotice appends a message on a line of its own. Write errors are ignored: they mean the client has disconnected.
-func (l *logWriter) writeNotice(line string) {
-	if l.midLine {
-		line = "\n" + line
-	}
-	_, _ = l.Write([]byte(line + "\n"))
-}
-
-// begin sends the response headers. The next Write detects a disconnected client.
-func (l *logWriter) begin() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.header()
-	_ = l.flush()
-}
-
-func (l *logWriter) begun() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.started
-}
-
-func (l *logWriter) header() {
-	if l.started {
-		return
-	}
-	l.started = true
-	l.w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-	l.w.Header().Set("X-Content-Type-Options", "nosniff")
-	l.w.WriteHeader(http.StatusOK)
 }

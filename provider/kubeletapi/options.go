@@ -120,8 +120,10 @@ type Options struct {
 	Logs    LogReader
 	Streams host.Dialer
 	// RunStream, if set, starts the relay of an established exec, attach or port-forward stream in a goroutine. The stream then ends
-	// with the context that RunStream provides, and can outlive the Server.
+	// with the context that RunStream provides, and can outlive the Server. So can a followed log.
 	RunStream func(relay func(context.Context))
+	// FollowLog, if set, reads followed logs instead of Logs. It writes both stdout and stderr to out.
+	FollowLog func(ctx context.Context, req host.LogRequest, out io.Writer) error
 
 	// PodLogsDir, if set, returns the pod log directory on the host, or "" while it is unknown. It is used to find the log of a
 	// container that has been removed from the runtime.
@@ -129,6 +131,9 @@ type Options struct {
 	// LinkDown returns since when and why the host has been unreachable, or nil if no outage is known. Requests that need the
 	// host fail immediately with that error. By default they wait for the host.
 	LinkDown func() error
+	// LinkExpected, if set, reports whether the host was reachable so recently that it is likely to return. A new request for a
+	// container's log or a stream then waits up to 30 s for an unreachable host, whatever LinkDown returns.
+	LinkExpected func() bool
 	// Observed returns the pods in the runtime, including those deleted from the API. It defaults to the pods in Pods.
 	Observed func() []types.UID
 	// HostTime returns the current time by the host's clock, which timestamps log lines. It defaults to Clock.Now.
@@ -207,6 +212,9 @@ func (o *Options) complete() error {
 	}
 	if o.LinkDown == nil {
 		o.LinkDown = func() error { return nil }
+	}
+	if o.LinkExpected == nil {
+		o.LinkExpected = func() bool { return false }
 	}
 	if o.PodLogsDir == nil {
 		o.PodLogsDir = func() string { return "" }

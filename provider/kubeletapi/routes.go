@@ -50,8 +50,16 @@ func newRouter(o *Options, host *hostStats, storage *storageCache) *router {
 
 // debugRoutes registers the routes that DebugOptions control.
 func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler) {
-	caller := hostCaller{linkDown: o.LinkDown, timeout: o.CallTimeout, clock: o.Clock}
-	logs := &containerLogHandler{pods: pods, caller: caller, logs: o.Logs, podLogsDir: o.PodLogsDir, hostTime: o.HostTime, log: o.Logger}
+	caller := hostCaller{linkDown: o.LinkDown, linkExpected: o.LinkExpected, timeout: o.CallTimeout, clock: o.Clock}
+	logs := &containerLogHandler{
+		pods:       pods,
+		caller:     caller,
+		logs:       o.Logs,
+		follow:     o.FollowLog,
+		podLogsDir: o.PodLogsDir,
+		hostTime:   o.HostTime,
+		log:        o.Logger,
+	}
 	nodeLogs := &nodeLogHandler{conn: o.HostServices, caller: caller}
 	proxy := &streamProxy{
 		dialer:         o.Streams,

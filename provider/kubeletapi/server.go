@@ -38,9 +38,11 @@ type Server struct {
 	router       *router
 	storageCache *storageCache
 
-	// mu guards closing and calls to requests.Add.
+	// running is canceled by stop, when the server shuts down.
+	running context.Context
+	stop    context.CancelFunc
+	// mu orders the call of stop and the calls to requests.Add.
 	mu       sync.Mutex
-	closing  bool
 	requests sync.WaitGroup
 }
 
@@ -63,6 +65,7 @@ func New(o Options) (*Server, error) {
 	}
 	host := &hostStats{conn: o.HostServices, log: o.Logger, statsLog: ratelog.New(o.Logger, o.Clock)}
 	storage := newStorageCache(&o, host)
+	running, stop := context.WithCancel(context.Background())
 	return &Server{
 		o:   o,
 		log: o.Logger,
@@ -76,16 +79,20 @@ func New(o Options) (*Server, error) {
 		metrics:      newMetrics(o.Registerer, o.NodeName),
 		router:       newRouter(&o, host, storage),
 		storageCache: storage,
+		running:      running,
+		stop:         stop,
 	}, nil
 }
 
 // ServeHTTP authenticates, authorizes and serves one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !s.trackRequest() {
+	ctx, request := s.trackRequest(r.Context())
+	if request == nil {
 		writeText(w, http.StatusServiceUnavailable, "the node process is shutting down")
 		return
 	}
-	defer s.requests.Done()
+	defer request.finish()
+	r = r.WithContext(ctx)
 	start := s.o.Clock.Now()
 	finish := s.metrics.begin(r)
 	defer func() { finish(s.o.Clock.Since(start)) }()
@@ -99,19 +106,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// trackRequest registers an in-flight request. It returns false if the server is shutting down.
-func (s *Server) trackRequest() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closing {
-		return false
-	}
-	s.requests.Add(1)
-	return true
-}
-
-// Run serves HTTPS until ctx is canceled, which also cancels all streams unless Options.RunStream is set. It returns after all requests
-// have finished, with nil on cancellation. Run must be called only once.
+// Run serves HTTPS until ctx is canceled, which also cancels all streams and followed logs unless Options.RunStream is set. It returns
+// after all other requests have finished, with nil on cancellation. Run must be called only once.
 func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer s.storageCache.close()
@@ -134,7 +130,7 @@ func (s *Server) Run(ctx context.Context) error {
 		ReadHeaderTimeout: readHeaderTimeout,
 		IdleTimeout:       keepAliveTimeout,
 		// ReadTimeout and WriteTimeout are unset, because they would interrupt streams and followed logs.
-		BaseContext: func(net.Listener) context.Context { return ctx },
+		BaseContext: func(net.Listener) context.Context { return context.WithoutCancel(ctx) }, // drain cancels the requests
 		ErrorLog:    log.New(httpErrorLog{s.auth.unauthenticatedLog}, "", 0),
 	}
 	served := make(chan error, 1)
@@ -163,11 +159,28 @@ func (s *Server) listen(ctx context.Context) (net.Listener, error) {
 	return listener, nil
 }
 
-// drain rejects new requests and waits for the in-flight ones, whose contexts are already canceled.
+// drain rejects new requests, and cancels and waits for those in flight. The connections of followed logs stay open under RunStream.
 func (s *Server) drain(ctx context.Context, server *http.Server) {
 	s.mu.Lock()
-	s.closing = true
+	s.stop()
 	s.mu.Unlock()
+	if s.o.RunStream == nil {
+		s.closeConnections(ctx, server)
+		s.requests.Wait()
+		return
+	}
+	s.o.RunStream(func(ctx context.Context) {
+		_ = server.Shutdown(ctx) // closeConnections handles what remains
+		s.closeConnections(ctx, server)
+	})
+	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownGrace)
+	defer cancel()
+	defer context.AfterFunc(grace, func() { _ = server.Close() })() // a blocked request must not delay the next Server
+	s.requests.Wait()
+}
+
+// closeConnections gives the canceled requests shutdownGrace to finish.
+func (s *Server) closeConnections(ctx context.Context, server *http.Server) {
 	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownGrace)
 	defer cancel()
 	if err := server.Shutdown(grace); err != nil && !errors.Is(err, context.DeadlineExceeded) {
@@ -175,7 +188,6 @@ func (s *Server) drain(ctx context.Context, server *http.Server) {
 	}
 	// Any remaining request is blocked writing to a client that does not read.
 	_ = server.Close()
-	s.requests.Wait()
 }
 
 // httpErrorLog forwards net/http's error log, mostly TLS handshake failures, to a rate-limited logger.

@@ -11,7 +11,7 @@
 // # After an outage
 //
 // TCP doubles the delay between retransmissions, so an outage is normally followed by a delay of up to the same length. The pods' traffic
-// moves to a new connection instead of waiting. Calls and followed logs resume within about 2 s on Linux 6.15 or later, and about 6 s on
+// moves to a new connection instead of waiting. Calls resume within about 2 s on Linux 6.15 or later, and about 6 s on
 // Linux 4.19 or later. An SSH server, a proxy, a load balancer that terminates TCP or an older kernel needs up to the length of the outage,
 // unless the sysctl net.ipv4.tcp_rto_max_ms (Linux 6.15) is lowered on that machine. To leave time for such a sender, the timeout starts
 // again, once, when the other machine acknowledges packets again.

@@ -33,7 +33,7 @@
 // A connection has stalled if it has a segment in flight and receives nothing for three round trips. Its frames are retransmitted on the
 // others, and it gets no more until it responds. If all connections have stalled, the dialing end opens a lane. That end also probes an
 // idle link, because without data to send it would not notice a failure. A stalled main connection is bypassed and not closed, because TCP
-// may only be backing off, and closing it would terminate calls and followed logs.
+// may only be backing off, and closing it would terminate calls.
 //
 // The sender keeps at most Limits.Replay bytes for retransmission. Acknowledgments are not frames, so a full replay buffer does not block
 // them. The flows' windows bound the frames that the receiver buffers out of order, and maxSpanBytes bounds them if a peer ignores the

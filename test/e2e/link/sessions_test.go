@@ -46,7 +46,7 @@ func TestSessionsSurviveReplacedConnections(t *testing.T) {
 	}
 }
 
-func startSessionTest(t *testing.T) *sessionTest {
+func startSessionTest(t *testing.T, hostArgs ...string) *sessionTest {
 	t.Helper()
 	env := framework.NewEnvironment(t, testbed.Options{})
 	pool, err := fleet.Start(t.Context(), env.Cluster, fleet.Options{
@@ -60,7 +60,7 @@ func startSessionTest(t *testing.T) *sessionTest {
 	hosts, err := pool.AddHosts(t.Context(), 1, testbed.HostOptions{BehindNAT: true})
 	framework.Must(t, err)
 	machine := hosts[0]
-	machine.Args = []string{"--offline-max=1h"}
+	machine.Args = append([]string{"--offline-max=1h"}, hostArgs...)
 	invitation, err := pool.Invitation(t.Context(), time.Hour)
 	framework.Must(t, err)
 	framework.Must(t, machine.Join(t.Context(), invitation))

@@ -24,7 +24,7 @@ const (
 	closeLinger = 2 * time.Second
 )
 
-// serve connects a flow to the address in its request.
+// serve connects a flow to the address or the log in its request.
 func (s *Service) serve(flow *tunnel.Flow) {
 	if flow.Protocol != networkpb.Protocol_PROTOCOL_TCP {
 		return
@@ -33,6 +33,10 @@ func (s *Service) serve(flow *tunnel.Flow) {
 	stream := streaming.NewStream(flow)
 	request := &streamingpb.DialRequest{}
 	if err := stream.ReadMessage(request); err != nil {
+		return
+	}
+	if log := request.GetLog(); log != nil {
+		s.serveLog(stream, log)
 		return
 	}
 	ctx, cancel := context.WithTimeout(flow.Context(), dialTimeout)

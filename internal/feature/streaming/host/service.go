@@ -31,6 +31,7 @@ type Service struct {
 	streamingpb.UnimplementedStreamingServiceServer
 	// Dialer checks the address that the node names.
 	Dialer host.Dialer
+	Logs   LogReader
 	Lanes  *lanes.Hub
 	Clock  clock.WithTickerAndDelayedExecution
 	Logger *slog.Logger

@@ -28,10 +28,10 @@ type conn struct {
 	clock  clock.Clock
 }
 
-// connect sends the target's address, and waits until the host has connected to it.
-func (c *conn) connect(address string) error {
+// connect sends the request, and waits until the host has connected to its target.
+func (c *conn) connect(request *streamingpb.DialRequest) error {
 	response := &streamingpb.DialResponse{}
-	_ = c.WriteMessage(&streamingpb.DialRequest{Address: address}) // if the flow has ended, the read fails too
+	_ = c.WriteMessage(request) // if the flow has ended, the read fails too
 	if err := c.ReadMessage(response); err != nil {
 		return fmt.Errorf("reading the host's response: %w: %w", err, errdefs.ErrUnavailable)
 	}

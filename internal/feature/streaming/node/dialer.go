@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -34,6 +35,7 @@ const retryPeriod = 100 * time.Millisecond
 
 var (
 	errLinkDown = tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
+	errNoTunnel = errors.New("the link or the host supports no streaming tunnel")
 	// placeholder fills the addresses of a flow, whose real target is in its DialRequest.
 	placeholder = netip.AddrPortFrom(netip.IPv4Unspecified(), 0)
 	flowTarget  = tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: placeholder, Destination: placeholder}
@@ -44,7 +46,9 @@ type Options struct {
 	Host grpc.ClientConnInterface
 	// Fallback is used for an older host, and if Lanes is nil because the host side does not outlive the link's connection.
 	Fallback host.Dialer
-	Lanes    *lanes.Hub
+	// FallbackLog takes the place of Fallback for logs.
+	FallbackLog func(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
+	Lanes       *lanes.Hub
 	// LastSeen returns when the link last received data. The connections end LinkTimeout after that.
 	LastSeen    func() time.Time
 	LinkTimeout time.Duration
@@ -83,12 +87,24 @@ func (d *Dialer) Close() {
 
 // DialStreaming implements host.Dialer. ctx bounds only the dial.
 func (d *Dialer) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
-	if d.opts.Lanes == nil {
+	conn, err := d.open(ctx, &streamingpb.DialRequest{Address: address})
+	switch {
+	case errors.Is(err, errNoTunnel):
 		return d.opts.Fallback.DialStreaming(ctx, address)
+	case err != nil:
+		return nil, err
+	}
+	return conn, nil
+}
+
+// open returns a flow to the request's target, or errNoTunnel.
+func (d *Dialer) open(ctx context.Context, request *streamingpb.DialRequest) (*conn, error) {
+	if d.opts.Lanes == nil {
+		return nil, errNoTunnel
 	}
 	for {
 		t, isNew := d.ensureTunnel()
-		conn, err := d.dial(ctx, t, address)
+		conn, err := d.dial(ctx, t, request)
 		switch {
 		case err == nil:
 			return conn, nil
@@ -97,7 +113,7 @@ func (d *Dialer) DialStreaming(ctx context.Context, address string) (net.Conn, e
 		case t.Err() == nil:
 			return nil, err
 		case errdefs.IsNotImplemented(t.Err()):
-			return d.opts.Fallback.DialStreaming(ctx, address)
+			return nil, errNoTunnel
 		case isNew:
 			return nil, t.Err()
 		}
@@ -105,14 +121,14 @@ func (d *Dialer) DialStreaming(ctx context.Context, address string) (net.Conn, e
 	}
 }
 
-func (d *Dialer) dial(ctx context.Context, t *tunnel.Resumable, address string) (net.Conn, error) {
+func (d *Dialer) dial(ctx context.Context, t *tunnel.Resumable, request *streamingpb.DialRequest) (*conn, error) {
 	flow, err := openFlow(ctx, t, d.opts.Clock)
 	if err != nil {
 		return nil, fmt.Errorf("opening a flow to the host: %w: %w", err, errdefs.ErrUnavailable)
 	}
 	c := &conn{Stream: streaming.NewStream(flow), tunnel: t, clock: d.opts.Clock}
 	defer context.AfterFunc(ctx, flow.Close)()
-	if err := c.connect(address); err != nil {
+	if err := c.connect(request); err != nil {
 		flow.Close()
 		return nil, err
 	}

@@ -48,6 +48,8 @@ type rig struct {
 	listener atomic.Pointer[bufconn.Listener]
 	// runtime receives the streaming server's end of each connection.
 	runtime chan net.Conn
+	// readLog serves the logs of the next host process.
+	readLog logFunc
 }
 
 func newRig(t *testing.T) *rig {
@@ -83,7 +85,13 @@ func (r *rig) startHost() {
 		r.runtime <- far
 		return near, nil
 	}
-	r.service = &streaminghost.Service{Dialer: dialFunc(dial), Lanes: lanes.NewHub(nil), Clock: r.opts.Clock, Logger: r.opts.Logger}
+	r.service = &streaminghost.Service{
+		Dialer: dialFunc(dial),
+		Logs:   r.readLog,
+		Lanes:  lanes.NewHub(nil),
+		Clock:  r.opts.Clock,
+		Logger: r.opts.Logger,
+	}
 	r.t.Cleanup(r.service.Close)
 	r.reconnect()
 }

@@ -13,6 +13,7 @@ import (
 	networkpb "github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -29,7 +30,10 @@ const (
 type DialRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The host:port of the runtime's streaming server. The host denies every other address.
-	Address       string `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
+	Address string `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
+	// A log to follow, instead of an address. The flow's data is then the container's stdout and stderr. The host half-closes the flow at
+	// the end of the log, and aborts it after an error. An older host ignores this field, and denies the empty address.
+	Log           *FollowedLog `protobuf:"bytes,2,opt,name=log,proto3" json:"log,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -71,6 +75,104 @@ func (x *DialRequest) GetAddress() string {
 	return ""
 }
 
+func (x *DialRequest) GetLog() *FollowedLog {
+	if x != nil {
+		return x.Log
+	}
+	return nil
+}
+
+// FollowedLog selects a part of a container's log, up to the container's exit.
+type FollowedLog struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Absolute log path from the container's CRI status.
+	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
+	// ID of the container whose exit ends the log.
+	ContainerId string `protobuf:"bytes,2,opt,name=container_id,json=containerId,proto3" json:"container_id,omitempty"`
+	// Whether to prefix each line with its timestamp.
+	Timestamps bool `protobuf:"varint,3,opt,name=timestamps,proto3" json:"timestamps,omitempty"`
+	// Number of lines from the end; all if negative.
+	TailLines int64 `protobuf:"varint,4,opt,name=tail_lines,json=tailLines,proto3" json:"tail_lines,omitempty"`
+	// Maximum number of bytes; unlimited if negative.
+	LimitBytes int64 `protobuf:"varint,5,opt,name=limit_bytes,json=limitBytes,proto3" json:"limit_bytes,omitempty"`
+	// Lines before this time are omitted.
+	Since         *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=since,proto3" json:"since,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FollowedLog) Reset() {
+	*x = FollowedLog{}
+	mi := &file_streaming_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FollowedLog) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FollowedLog) ProtoMessage() {}
+
+func (x *FollowedLog) ProtoReflect() protoreflect.Message {
+	mi := &file_streaming_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FollowedLog.ProtoReflect.Descriptor instead.
+func (*FollowedLog) Descriptor() ([]byte, []int) {
+	return file_streaming_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *FollowedLog) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *FollowedLog) GetContainerId() string {
+	if x != nil {
+		return x.ContainerId
+	}
+	return ""
+}
+
+func (x *FollowedLog) GetTimestamps() bool {
+	if x != nil {
+		return x.Timestamps
+	}
+	return false
+}
+
+func (x *FollowedLog) GetTailLines() int64 {
+	if x != nil {
+		return x.TailLines
+	}
+	return 0
+}
+
+func (x *FollowedLog) GetLimitBytes() int64 {
+	if x != nil {
+		return x.LimitBytes
+	}
+	return 0
+}
+
+func (x *FollowedLog) GetSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Since
+	}
+	return nil
+}
+
 // DialResponse reports whether the host has connected to the target.
 type DialResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -84,7 +186,7 @@ type DialResponse struct {
 
 func (x *DialResponse) Reset() {
 	*x = DialResponse{}
-	mi := &file_streaming_proto_msgTypes[1]
+	mi := &file_streaming_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -96,7 +198,7 @@ func (x *DialResponse) String() string {
 func (*DialResponse) ProtoMessage() {}
 
 func (x *DialResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_streaming_proto_msgTypes[1]
+	mi := &file_streaming_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -109,7 +211,7 @@ func (x *DialResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DialResponse.ProtoReflect.Descriptor instead.
 func (*DialResponse) Descriptor() ([]byte, []int) {
-	return file_streaming_proto_rawDescGZIP(), []int{1}
+	return file_streaming_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *DialResponse) GetError() string {
@@ -130,9 +232,21 @@ var File_streaming_proto protoreflect.FileDescriptor
 
 const file_streaming_proto_rawDesc = "" +
 	"\n" +
-	"\x0fstreaming.proto\x12\x14tombolo.streaming.v1\x1a\rnetwork.proto\"'\n" +
+	"\x0fstreaming.proto\x12\x14tombolo.streaming.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\rnetwork.proto\"\\\n" +
 	"\vDialRequest\x12\x18\n" +
-	"\aaddress\x18\x01 \x01(\tR\aaddress\"<\n" +
+	"\aaddress\x18\x01 \x01(\tR\aaddress\x123\n" +
+	"\x03log\x18\x02 \x01(\v2!.tombolo.streaming.v1.FollowedLogR\x03log\"\xd6\x01\n" +
+	"\vFollowedLog\x12\x12\n" +
+	"\x04path\x18\x01 \x01(\tR\x04path\x12!\n" +
+	"\fcontainer_id\x18\x02 \x01(\tR\vcontainerId\x12\x1e\n" +
+	"\n" +
+	"timestamps\x18\x03 \x01(\bR\n" +
+	"timestamps\x12\x1d\n" +
+	"\n" +
+	"tail_lines\x18\x04 \x01(\x03R\ttailLines\x12\x1f\n" +
+	"\vlimit_bytes\x18\x05 \x01(\x03R\n" +
+	"limitBytes\x120\n" +
+	"\x05since\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\"<\n" +
 	"\fDialResponse\x12\x14\n" +
 	"\x05error\x18\x01 \x01(\tR\x05error\x12\x16\n" +
 	"\x06denied\x18\x02 \x01(\bR\x06denied2Z\n" +
@@ -151,20 +265,24 @@ func file_streaming_proto_rawDescGZIP() []byte {
 	return file_streaming_proto_rawDescData
 }
 
-var file_streaming_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_streaming_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
 var file_streaming_proto_goTypes = []any{
-	(*DialRequest)(nil),       // 0: tombolo.streaming.v1.DialRequest
-	(*DialResponse)(nil),      // 1: tombolo.streaming.v1.DialResponse
-	(*networkpb.Segment)(nil), // 2: tombolo.network.v1.Segment
+	(*DialRequest)(nil),           // 0: tombolo.streaming.v1.DialRequest
+	(*FollowedLog)(nil),           // 1: tombolo.streaming.v1.FollowedLog
+	(*DialResponse)(nil),          // 2: tombolo.streaming.v1.DialResponse
+	(*timestamppb.Timestamp)(nil), // 3: google.protobuf.Timestamp
+	(*networkpb.Segment)(nil),     // 4: tombolo.network.v1.Segment
 }
 var file_streaming_proto_depIdxs = []int32{
-	2, // 0: tombolo.streaming.v1.StreamingService.Tunnel:input_type -> tombolo.network.v1.Segment
-	2, // 1: tombolo.streaming.v1.StreamingService.Tunnel:output_type -> tombolo.network.v1.Segment
-	1, // [1:2] is the sub-list for method output_type
-	0, // [0:1] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	1, // 0: tombolo.streaming.v1.DialRequest.log:type_name -> tombolo.streaming.v1.FollowedLog
+	3, // 1: tombolo.streaming.v1.FollowedLog.since:type_name -> google.protobuf.Timestamp
+	4, // 2: tombolo.streaming.v1.StreamingService.Tunnel:input_type -> tombolo.network.v1.Segment
+	4, // 3: tombolo.streaming.v1.StreamingService.Tunnel:output_type -> tombolo.network.v1.Segment
+	3, // [3:4] is the sub-list for method output_type
+	2, // [2:3] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_streaming_proto_init() }
@@ -178,7 +296,7 @@ func file_streaming_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_streaming_proto_rawDesc), len(file_streaming_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   2,
+			NumMessages:   3,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
