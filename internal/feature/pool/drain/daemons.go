@@ -145,7 +145,7 @@ func (d *Daemons) terminate(ctx context.Context, n Node, pod *v1.Pod, mode Mode,
 	}
 	seconds := ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, v1.DefaultTerminationGracePeriodSeconds)
 	seconds = min(seconds, int64(MaxShutdownGrace/time.Second))
-	if pod.DeletionTimestamp == nil && Terminate(ctx, n.Client, pod, mode, &seconds) != nil {
+	if pod.DeletionTimestamp == nil && Terminate(ctx, n.Client, pod, mode, &seconds, now) != nil {
 		return evicting || ctx.Err() != nil
 	}
 	d.deadlines[pod.UID] = now.Add(time.Duration(seconds)*time.Second + GraceMargin)

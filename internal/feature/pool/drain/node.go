@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/util/retry"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
@@ -26,9 +28,14 @@ type Mode int
 const (
 	// Evict uses the Eviction API, which respects PodDisruptionBudgets.
 	Evict Mode = iota
-	// Delete ignores PodDisruptionBudgets. The pods still get their grace periods.
+	// Delete ignores PodDisruptionBudgets. The pods still get their grace periods, and the condition DisruptionTarget.
 	Delete
 )
+
+// disruptedStatus is the status patch that precedes a deletion. Without a transition time, the disruption controller would reset the
+// condition as stale.
+const disruptedStatus = `{"metadata":{"uid":%q},"status":{"conditions":[{"type":"DisruptionTarget","status":"True",` +
+	`"lastTransitionTime":%q,"reason":"PoolHostLeaving","message":"The pod's host is leaving the pool"}]}}`
 
 // Node drains the Node of that name.
 type Node struct {
@@ -70,7 +77,7 @@ func (n Node) Pods(ctx context.Context) ([]*v1.Pod, error) {
 
 // Step requests the termination of all pods but those that stay, and returns those that have not terminated yet. After them, it returns
 // the attached volumes that are not unstaged yet. An eviction that a PodDisruptionBudget defers is no error.
-func (n Node) Step(ctx context.Context, mode Mode) (remaining []string, _ error) {
+func (n Node) Step(ctx context.Context, mode Mode, now time.Time) (remaining []string, _ error) {
 	pods, err := n.Pods(ctx)
 	if err != nil {
 		return nil, err
@@ -84,7 +91,7 @@ func (n Node) Step(ctx context.Context, mode Mode) (remaining []string, _ error)
 		if pod.DeletionTimestamp != nil {
 			continue
 		}
-		if err := Terminate(ctx, n.Client, pod, mode, nil); !errdefs.IsResourceExhausted(err) {
+		if err := Terminate(ctx, n.Client, pod, mode, nil, now); !errdefs.IsResourceExhausted(err) {
 			problems = append(problems, err)
 		}
 	}
@@ -110,7 +117,7 @@ func (n Node) volumes(ctx context.Context, pods []*v1.Pod) (names []string, _ er
 
 // Terminate requests the termination of one pod, and succeeds if that pod is already gone or replaced. graceSeconds, if set, replaces the
 // pod's grace period. If a PodDisruptionBudget defers the eviction, the error is errdefs.ErrResourceExhausted.
-func Terminate(ctx context.Context, client kubernetes.Interface, pod *v1.Pod, mode Mode, graceSeconds *int64) (err error) {
+func Terminate(ctx context.Context, client kubernetes.Interface, pod *v1.Pod, mode Mode, graceSeconds *int64, now time.Time) (err error) {
 	options := metav1.NewPreconditionDeleteOptions(string(pod.UID))
 	options.GracePeriodSeconds = graceSeconds
 	if mode == Evict {
@@ -118,10 +125,21 @@ func Terminate(ctx context.Context, client kubernetes.Interface, pod *v1.Pod, mo
 			ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name}, DeleteOptions: options,
 		})
 	} else {
+		markDisrupted(ctx, client, pod, now)
 		err = client.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, *options)
 	}
 	if err == nil || apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return nil
 	}
 	return fmt.Errorf("terminating pod %s/%s: %w", pod.Namespace, pod.Name, apierr.Classify(err))
+}
+
+// markDisrupted sets the condition that an eviction would set, so that a Job's podFailurePolicy can ignore the pod's end. A failure must
+// not prevent the deletion, because the pod would then lose its host without a grace period.
+func markDisrupted(ctx context.Context, client kubernetes.Interface, pod *v1.Pod, now time.Time) {
+	patch := fmt.Appendf(nil, disruptedStatus, pod.UID, now.UTC().Format(time.RFC3339))
+	_ = retry.OnError(retry.DefaultRetry, errdefs.IsUnavailable, func() error {
+		_, err := client.CoreV1().Pods(pod.Namespace).Patch(ctx, pod.Name, types.StrategicMergePatchType, patch, metav1.PatchOptions{}, "status")
+		return apierr.Classify(err)
+	})
 }

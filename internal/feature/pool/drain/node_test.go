@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -64,9 +65,49 @@ func TestStep(t *testing.T) {
 				}
 				return true, nil, c.response
 			})
-			remaining, err := Node{Client: client, Name: "n"}.Step(t.Context(), c.mode)
+			remaining, err := Node{Client: client, Name: "n"}.Step(t.Context(), c.mode, time.Now())
 			if request != c.request || strings.Join(remaining, ",") != c.remaining || (err != nil) != c.fails {
 				t.Errorf("request = %q, remaining = %q, error = %v", request, remaining, err)
+			}
+		})
+	}
+}
+
+func TestDeletionSetsDisruptionTargetFirst(t *testing.T) {
+	denied := apierrors.NewForbidden(v1.Resource("pods"), "web", errors.New("denied by a policy"))
+	broken := apierrors.NewInternalError(errors.New("a webhook is down"))
+	for name, c := range map[string]struct {
+		failure  error
+		failures int
+		marked   bool
+	}{
+		"accepted patch":     {marked: true},
+		"transient failure":  {failure: broken, failures: 1, marked: true},
+		"persistent failure": {failure: broken, failures: 100},
+		"denied patch":       {failure: denied, failures: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			now := time.Unix(1e9, 0)
+			pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: "web", UID: "uid"}}
+			client := fake.NewSimpleClientset(pod)
+			client.PrependReactor("patch", "pods", func(clienttesting.Action) (bool, runtime.Object, error) {
+				c.failures--
+				return c.failures >= 0, nil, c.failure
+			})
+			var deleted runtime.Object
+			client.PrependReactor("delete", "pods", func(action clienttesting.Action) (_ bool, _ runtime.Object, err error) {
+				deleted, err = client.Tracker().Get(action.GetResource(), pod.Namespace, pod.Name)
+				return true, nil, err
+			})
+			if err := Terminate(t.Context(), client, pod, Delete, nil, now); err != nil || deleted == nil {
+				t.Fatalf("the pod was not deleted: %v", err)
+			}
+			conditions := deleted.(*v1.Pod).Status.Conditions
+			marked := slices.ContainsFunc(conditions, func(c v1.PodCondition) bool {
+				return c.Type == v1.DisruptionTarget && c.Status == v1.ConditionTrue && c.LastTransitionTime.Time.Equal(now)
+			})
+			if marked != c.marked {
+				t.Errorf("the pod was deleted with the conditions %v", conditions)
 			}
 		})
 	}

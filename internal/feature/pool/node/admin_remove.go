@@ -101,7 +101,7 @@ func (r removal) evict(ctx context.Context) (remaining []string, bounded bool, _
 	if err := r.cordon(ctx); err != nil {
 		return nil, false, err
 	}
-	remaining, err = r.node.drainer().Step(ctx, drain.Evict)
+	remaining, err = r.node.drainer().Step(ctx, drain.Evict, r.Clock.Now())
 	if err != nil || len(remaining) > 0 {
 		return remaining, false, err
 	}

@@ -82,7 +82,7 @@ func (l *leaves) step(ctx context.Context, claimID string, requested join.LeaveM
 	if requested == join.LeaveEvict {
 		mode = drain.Evict
 	}
-	if remaining, err := l.node.drain(ctx, mode); err != nil || len(remaining) > 0 {
+	if remaining, err := l.node.drain(ctx, mode, l.o.Clock.Now()); err != nil || len(remaining) > 0 {
 		return remaining, err
 	}
 	l.mu.Lock()

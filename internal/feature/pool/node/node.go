@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -71,11 +72,11 @@ func (n node) setLeaving(ctx context.Context, leaving bool) error {
 func (n node) drainer() drain.Node { return drain.Node{Client: n.own, Name: n.name} }
 
 // drain cordons the Node for a leave request, and takes one step of its drain.
-func (n node) drain(ctx context.Context, mode drain.Mode) (remaining []string, err error) {
+func (n node) drain(ctx context.Context, mode drain.Mode, now time.Time) (remaining []string, err error) {
 	if err := n.setLeaving(ctx, true); err != nil {
 		return nil, err
 	}
-	return n.drainer().Step(ctx, mode)
+	return n.drainer().Step(ctx, mode, now)
 }
 
 // isGone reports whether a request with a UID precondition succeeded, or found the object deleted or replaced.
