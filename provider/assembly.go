@@ -141,6 +141,10 @@ func (a *assembly) bound() netip.AddrPort {
 
 func (a *assembly) nodeStatus(host *engine.Assembly, e *engine.Handle, hooks *component.Hooks, recorder *events.Recorder) *nodestatus.Controller {
 	o := a.opts
+	boundPods := func() ([]*v1.Pod, bool) {
+		synced := e.Synced() // first, so that the list is not older than the sync
+		return e.Pods(), synced
+	}
 	return nodestatus.New(nodestatus.Options{
 		Config: nodestatus.Config{
 			Name: o.Name, ProviderID: o.ProviderID, Labels: o.Labels, Taints: o.Taints, ClusterID: o.ClusterID,
@@ -151,6 +155,8 @@ func (a *assembly) nodeStatus(host *engine.Assembly, e *engine.Handle, hooks *co
 		Machine: host.Monitor, SetPodCIDRs: host.Runtime.SetPodCIDRs, External: o.frontend.nodeController(),
 		AddressType: a.detectAddressType(e.Pods),
 		Faults:      hooks.AllFaults,
+		LinkTimeout: a.conn.LinkTimeout(),
+		Pods:        boundPods,
 		Engine:      func() error { return cmp.Or(hooks.Ready(), e.Healthy()) }, Pressure: e.Pressure, Devices: e.DeviceResources,
 		Client: a.clients.heartbeat, Watches: a.clients.general, Recorder: recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
 	})

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -103,9 +104,18 @@ func queryNodes(ctx context.Context, client kubernetes.Interface, nodes []v1.Nod
 	return rows
 }
 
+// hasStoppedReporting distinguishes the node controller's Unknown from the one that a node reports for its lost host. If that node stops
+// too, the controller keeps its Ready condition, and changes only the pressure conditions.
+func hasStoppedReporting(node *v1.Node, row statusRow) bool {
+	expired := slices.ContainsFunc(node.Status.Conditions, func(c v1.NodeCondition) bool {
+		return c.Type == v1.NodeMemoryPressure && c.Status == v1.ConditionUnknown
+	})
+	return row.Ready == v1.ConditionUnknown && (row.Link != diagnostics.LinkDown || expired)
+}
+
 func queryNode(ctx context.Context, client kubernetes.Interface, node *v1.Node) statusRow {
 	row := rowOf(node)
-	if row.Ready == v1.ConditionUnknown { // a request would most likely wait for its timeout
+	if hasStoppedReporting(node, row) { // a request would most likely wait for its timeout
 		row.Error = "the node's process has stopped reporting to the API server: check its pod"
 		return row
 	}

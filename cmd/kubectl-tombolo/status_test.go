@@ -122,6 +122,19 @@ func newFleetAPI() statusAPI {
 	return a
 }
 
+func TestStatusQueriesTheNodeOfALostHostWhileItReports(t *testing.T) {
+	for pressure, want := range map[v1.ConditionStatus]string{v1.ConditionFalse: "v0.2.0", v1.ConditionUnknown: "has stopped reporting"} {
+		a := newFleetAPI()
+		node := a.addNode("lost", v1.ConditionUnknown, diagnostics.Status{Link: diagnostics.LinkDown, NodeVersion: "v0.2.0"})
+		node.Status.Conditions[0].Reason = "HostLinkDown"
+		node.Status.Conditions = append(node.Status.Conditions, v1.NodeCondition{Type: v1.NodeMemoryPressure, Status: pressure})
+		a["/nodes"] = map[string][]*v1.Node{"items": {node}}
+		if r := a.run(t, "-o", "json"); !strings.Contains(r.stdout, want) {
+			t.Errorf("with MemoryPressure %s, the status lacks %q:\n%s", pressure, want, r.stdout)
+		}
+	}
+}
+
 func TestStatusTableHasARowForEveryKindOfNode(t *testing.T) {
 	r := newFleetAPI().run(t).expect(0)
 	const table = `NAME      POOL    READY     LINK   RTT      NODE-VERSION   HOST-VERSION   UPGRADE   PODS   OFFLINE   CERT-EXPIRES

@@ -44,8 +44,8 @@ var pressureWordings = []struct {
 	},
 }
 
-// conditions computes the kubelet's conditions, with Ready last. Pressure in prior is carried over until the host first reports its facts.
-func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pressures, prior []v1.NodeCondition, now time.Time) []v1.NodeCondition {
+// conditions returns the kubelet's conditions, with ready last. Pressure in prior is carried over until the host first reports its facts.
+func conditions(s *machine.State, ready v1.NodeCondition, p *pressures, prior []v1.NodeCondition, now time.Time) []v1.NodeCondition {
 	var out []v1.NodeCondition
 	for _, w := range pressureWordings {
 		status, text := v1.ConditionFalse, w.no
@@ -55,7 +55,7 @@ func conditions(s *machine.State, capacity v1.ResourceList, engine error, p *pre
 		}
 		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: text.reason, Message: text.message})
 	}
-	return timestamped(append(out, ready(s, capacity, engine)), prior, now)
+	return timestamped(append(out, ready), prior, now)
 }
 
 // timestamped sets the times of the conditions. An unchanged status keeps its lastTransitionTime from prior.
@@ -71,11 +71,11 @@ func timestamped(out, prior []v1.NodeCondition, now time.Time) []v1.NodeConditio
 }
 
 // ready computes the Ready condition without timestamps. A link outage masks all other problems, whose state is then stale.
-func ready(s *machine.State, capacity v1.ResourceList, engine error) v1.NodeCondition {
+func ready(s *machine.State, capacity v1.ResourceList, engine error, withoutLink v1.ConditionStatus) v1.NodeCondition {
 	if err := s.LinkError(); err != nil {
 		return v1.NodeCondition{
 			Type:    v1.NodeReady,
-			Status:  v1.ConditionFalse,
+			Status:  withoutLink,
 			Reason:  ReasonHostLinkDown,
 			Message: safetext.Excerpt(err.Error()),
 		}
@@ -133,10 +133,11 @@ func transitions(before, after []v1.NodeCondition) []string {
 			out = append(out, text.event)
 		}
 	}
-	if active, ok := changed(v1.NodeReady); ok {
-		if active {
-			return append(out, "NodeReady")
-		}
+	was := condition(before, v1.NodeReady)
+	switch active, ok := changed(v1.NodeReady); {
+	case ok && active:
+		return append(out, "NodeReady")
+	case ok && (was == nil || was.Status != v1.ConditionFalse): // the step from False to Unknown belongs to the same outage
 		return append(out, "NodeNotReady")
 	}
 	return out

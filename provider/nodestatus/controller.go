@@ -42,7 +42,8 @@ type Machine interface {
 	Changes() <-chan struct{}
 }
 
-// Options configure a Controller. All fields except AddressType, Faults, SetPodCIDRs, Devices, External and Logger are required.
+// Options configure a Controller. All fields except AddressType, Faults, LinkTimeout, Pods, SetPodCIDRs, Devices, External and Logger are
+// required.
 type Options struct {
 	Config  Config
 	Machine Machine
@@ -50,6 +51,10 @@ type Options struct {
 	Engine func() error
 	// Faults, if set, returns the conditions PodStartBlocked and ClusterNetworkUnavailable that are True, or still Unknown. It must not block.
 	Faults func() []v1.NodeCondition
+	// LinkTimeout is how long the link is down before Ready turns Unknown. Unless it and Pods are set, Ready stays False.
+	LinkTimeout time.Duration
+	// Pods returns the pods that are bound to the Node, and whether that list is complete. It must not block.
+	Pods func() (pods []*v1.Pod, known bool)
 	// AddressType, if set, replaces Config.AddressType before each update. current is the type that the Node has, or "".
 	AddressType func(ctx context.Context, current v1.NodeAddressType) v1.NodeAddressType
 	// SetPodCIDRs, if set, passes the node's pod CIDRs to the container runtime.
@@ -184,7 +189,7 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 	c.reportResolvConf(&state)
 	c.reportOutdatedRuntime(&state)
 	c.syncPodCIDRs(ctx, &state)
-	if condition(node.Status.Conditions, v1.NodeReady).Status != v1.ConditionTrue {
+	if state.Link != nil || condition(node.Status.Conditions, v1.NodeReady).Status != v1.ConditionTrue {
 		return notReadyPeriod
 	}
 	return updatePeriod
@@ -235,7 +240,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	engine := cmp.Or(c.opts.Engine(), c.firstTest.check(s, preexisting, now))
 	node.Status.Conditions = slices.Concat(
 		timestamped(faultConditions(c.faults(s), prior), prior, now),
-		conditions(s, node.Status.Capacity, engine, &c.pressures, prior, now),
+		conditions(s, ready(s, node.Status.Capacity, engine, c.statusWithoutLink(s, prior, now)), &c.pressures, prior, now),
 	)
 	withholdPods(node)
 	c.mu.Lock()

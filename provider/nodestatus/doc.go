@@ -4,8 +4,18 @@
 // Package nodestatus maintains the Node object. It computes the Node from the state of the host, drives virtual-kubelet's
 // node.NodeController, which registers the Node and patches its status, and renews the node Lease.
 //
-// While the link to the host is down, the Lease is still renewed and the Node reports NotReady with the reason HostLinkDown and
-// the host's address. The package never deletes or cordons the Node, and must not know which pods run on it.
+// The package never deletes or cordons the Node.
+//
+// # While the link is down
+//
+// The Lease is still renewed, so the node controller leaves the conditions alone. Ready has the reason HostLinkDown and the host's
+// address. Its status is False, and Unknown after the link timeout, so that the Node gets the taint unreachable like a vanished kubelet's.
+// The pods' tolerations cause two exceptions:
+//
+//   - The status stays False while a pod has extended its toleration of not-ready beyond that of unreachable, which would evict it.
+//   - Kubernetes sets a pod's eviction time at the first NoExecute taint, and only an unlimited toleration cancels it. For a pod with its
+//     own toleration of unreachable, the status therefore stays True until it turns Unknown, for at most a minute. An earlier Unknown would
+//     evict a pod with a short toleration during a restart of the host process. A pod that has shortened only not-ready takes precedence.
 //
 // # Differences from the kubelet
 //

@@ -28,7 +28,7 @@ func TestNodeSizeIsBounded(t *testing.T) {
 		s.Runtime.RuntimeHandlers = append(s.Runtime.RuntimeHandlers, &runtimeapi.RuntimeHandler{Name: long})
 	}
 	node := config.describe(&s)
-	node.Status.Conditions = []v1.NodeCondition{ready(&s, node.Status.Capacity, nil)}
+	node.Status.Conditions = []v1.NodeCondition{ready(&s, node.Status.Capacity, nil, v1.ConditionFalse)}
 	node.Status.Images = images([]*runtimeapi.Image{{RepoTags: []string{long}}})
 	if data, err := json.Marshal(node); err != nil || len(data) > 32<<10 {
 		t.Errorf("the Node has %d bytes: %v", len(data), err)

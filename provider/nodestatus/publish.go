@@ -87,9 +87,14 @@ func readiness(node *v1.Node) string {
 
 // Event records a Node event. It is safe for concurrent use.
 func (c *Controller) Event(kind, reason, message string) {
+	c.eventOn(c.Node(), kind, reason, message)
+}
+
+// eventOn records an event for node, which may be nil, or newer than the watch's.
+func (c *Controller) eventOn(node *v1.Node, kind, reason, message string) {
 	ref := &v1.ObjectReference{APIVersion: "v1", Kind: "Node", Name: c.opts.Config.Name}
-	if api, _ := c.view.get(); api != nil {
-		ref.UID = api.UID
+	if node != nil {
+		ref.UID = node.UID
 	}
 	c.opts.Recorder.Event(ref, kind, reason, message)
 }

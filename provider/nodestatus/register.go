@@ -30,6 +30,11 @@ const (
 	maxRegisterBackoff     = 7 * time.Second
 )
 
+// recreatedMessage addresses an administrator who has deleted the Node to free its pods.
+const recreatedMessage = "The Node was deleted, and is registered again, because its pods may still run. If the machine is powered off, " +
+	"free its pods and volumes with 'kubectl taint node %[1]s " + v1.TaintNodeOutOfService + "=nodeshutdown:NoExecute', " +
+	"or remove it from its pool with 'kubectl tombolo remove --force --timeout 0s %[1]s'"
+
 // registration is the NodeProvider for one run of virtual-kubelet's NodeController.
 type registration struct {
 	callback func(*v1.Node)
@@ -139,7 +144,7 @@ func (c *Controller) recreate(ctx context.Context, err error) error {
 	plain, deleted := c.replacement()
 	restored := plain.DeepCopy()
 	omitted := restoreMetadata(restored, deleted)
-	err = c.createReplacement(ctx, restored)
+	created, err := c.createReplacement(ctx, restored)
 	lost := ""
 	if len(omitted) > 0 {
 		lost = "the labels that a node may not set on itself: " + strings.Join(omitted, ", ")
@@ -147,26 +152,28 @@ func (c *Controller) recreate(ctx context.Context, err error) error {
 	// An admission webhook or policy may reject other metadata. Registration matters more, because the pods depend on it.
 	if isDenied(err) {
 		lost = "its former labels and annotations: " + err.Error()
-		err = c.createReplacement(ctx, plain)
+		created, err = c.createReplacement(ctx, plain)
 	}
 	switch {
 	case apierrors.IsAlreadyExists(err):
+		return nil
 	case err != nil:
 		return fmt.Errorf("registering node %s again: %w", c.opts.Config.Name, err)
 	case lost != "":
 		c.logger.Warn("Registered the node again without some metadata", "node", c.opts.Config.Name, "without", lost)
-		c.Event(v1.EventTypeWarning, "MetadataNotRestored", "The Node was deleted, and is registered again without "+lost)
+		c.eventOn(created, v1.EventTypeWarning, "MetadataNotRestored", "The Node was deleted, and is registered again without "+lost)
 	}
+	c.eventOn(created, v1.EventTypeWarning, "NodeRecreated", fmt.Sprintf(recreatedMessage, created.Name))
 	return nil
 }
 
 // createReplacement creates node. If that is denied, it restores the configured taints that an administrator removed or changed,
 // because the chart's admission policy requires them at registration.
-func (c *Controller) createReplacement(ctx context.Context, node *v1.Node) error {
+func (c *Controller) createReplacement(ctx context.Context, node *v1.Node) (*v1.Node, error) {
 	nodes := c.opts.Client.CoreV1().Nodes()
-	_, denial := nodes.Create(ctx, node, metav1.CreateOptions{})
+	created, denial := nodes.Create(ctx, node, metav1.CreateOptions{})
 	if !isDenied(denial) {
-		return denial
+		return created, denial
 	}
 	node = node.DeepCopy()
 	var restored []string
@@ -177,14 +184,15 @@ func (c *Controller) createReplacement(ctx context.Context, node *v1.Node) error
 		}
 	}
 	if len(restored) == 0 {
-		return denial
+		return nil, denial
 	}
-	if _, err := nodes.Create(ctx, node, metav1.CreateOptions{}); err != nil {
-		return err
+	created, err := nodes.Create(ctx, node, metav1.CreateOptions{})
+	if err != nil {
+		return nil, err
 	}
-	c.Event(v1.EventTypeWarning, "TaintsRestored", fmt.Sprintf("The Node was deleted, and is registered again with the configured taints %s: %v",
-		strings.Join(restored, ", "), denial))
-	return nil
+	c.eventOn(created, v1.EventTypeWarning, "TaintsRestored",
+		fmt.Sprintf("The Node was deleted, and is registered again with the configured taints %s: %v", strings.Join(restored, ", "), denial))
+	return created, nil
 }
 
 // isDenied reports whether admission rejected a request.

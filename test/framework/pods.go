@@ -97,6 +97,17 @@ func (f *Fixture) ForceDeletePod(pod *v1.Pod) {
 	}))
 }
 
+// AwaitPodTerminating waits until the pod's deletion has been requested, and returns the pod.
+func (f *Fixture) AwaitPodTerminating(pod *v1.Pod) *v1.Pod {
+	f.Helper()
+	return f.AwaitPod(pod, Timeout, "is terminating", func(p *v1.Pod) error {
+		if p.DeletionTimestamp == nil {
+			return poll.ErrNotYet
+		}
+		return nil
+	})
+}
+
 // AwaitPodGone waits until the pod's object is gone.
 func (f *Fixture) AwaitPodGone(pod *v1.Pod, timeout time.Duration) {
 	f.Helper()

@@ -98,3 +98,11 @@ func TolerateNodeOutages(p *v1.Pod) {
 		p.Spec.Tolerations = append(p.Spec.Tolerations, v1.Toleration{Key: key, Operator: v1.TolerationOpExists})
 	}
 }
+
+// TolerateFor lets a pod stay for some seconds on a node with the NoExecute taint of that key.
+func TolerateFor(key string, seconds int64) func(*v1.Pod) {
+	return func(p *v1.Pod) {
+		p.Spec.Tolerations = append(p.Spec.Tolerations,
+			v1.Toleration{Key: key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute, TolerationSeconds: &seconds})
+	}
+}

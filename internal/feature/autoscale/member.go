@@ -55,8 +55,8 @@ func (m member) connected() bool { return m.ready() && !m.absent }
 
 // linked reports whether the host is connected to its node pod, even if a fault on the host makes the Node NotReady.
 func (m member) linked() bool {
-	c := m.readiness()
-	return !m.absent && (c.Status == v1.ConditionTrue || c.Status == v1.ConditionFalse && c.Reason != status.ReasonHostLinkDown)
+	ready := m.readiness().Status
+	return !m.absent && (ready == v1.ConditionTrue || ready == v1.ConditionFalse)
 }
 
 func (m member) ready() bool { return m.readiness().Status == v1.ConditionTrue && !m.useless() }
@@ -76,13 +76,18 @@ func hasStarted(pod *v1.Pod) bool {
 	})
 }
 
-// readiness returns the Node's Ready condition, which is empty if there is none.
+// readiness returns the Node's Ready condition, which is empty if there is none. Its status is Unknown while the link is down, because
+// the status that the node then reports depends on the pods' tolerations.
 func (m member) readiness() v1.NodeCondition {
 	if m.node != nil {
 		for _, c := range m.node.Status.Conditions {
-			if c.Type == v1.NodeReady {
-				return c
+			if c.Type != v1.NodeReady {
+				continue
 			}
+			if c.Reason == status.ReasonHostLinkDown {
+				c.Status = v1.ConditionUnknown
+			}
+			return c
 		}
 	}
 	return v1.NodeCondition{}

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	v1 "k8s.io/api/core/v1"
-
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
@@ -83,9 +81,15 @@ func awaitOutput(f *framework.Fixture, want string, args ...string) {
 	})
 }
 
-func awaitReadyCondition(f *framework.Fixture, want v1.ConditionStatus) {
+func awaitReady(f *framework.Fixture) {
 	f.Helper()
-	awaitOutput(f, string(want), "get", "node", f.NodeName, "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].status}`)
+	awaitOutput(f, "True", "get", "node", f.NodeName, "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].status}`)
+}
+
+// awaitLinkDown checks the reason, because the status is False or Unknown, depending on how long the outage has lasted.
+func awaitLinkDown(f *framework.Fixture) {
+	f.Helper()
+	awaitOutput(f, "HostLinkDown", "get", "node", f.NodeName, "-o", `jsonpath={.status.conditions[?(@.type=="Ready")].reason}`)
 }
 
 // awaitAddressType waits until the fixture's Node has one address, of this type.

@@ -178,7 +178,7 @@ func simulateCalico(c *kubeadmCluster) {
 func rollOutWithoutTheHost(c *kubeadmCluster) {
 	framework.Must(c.T, c.Host.Disconnect(c.Context()))
 	c.Kubectl("-n", releaseNamespace, "delete", "pod", slotPod)
-	awaitReadyCondition(c.Fixture, v1.ConditionFalse)
+	awaitLinkDown(c.Fixture)
 	restartKubeProxy(c)
 }
 

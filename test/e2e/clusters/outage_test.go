@@ -22,7 +22,7 @@ const shortRelease = 30 * time.Second
 // outlastAnOutage adds a second machine as the README does, and cuts it off. The first one is connected, so no release is paused.
 func outlastAnOutage(c *kubeadmCluster) {
 	framework.Must(c.T, c.Host.Reconnect(c.Context()))
-	awaitReadyCondition(c.Fixture, v1.ConditionTrue)
+	awaitReady(c.Fixture)
 	site := testpool.StartSSHMachine(c.T, c.Env, "edge-1")
 	out, err := site.Add()
 	framework.Must(c.T, err)
@@ -49,7 +49,7 @@ func outlastAnOutage(c *kubeadmCluster) {
 	})
 
 	framework.Must(c.T, site.Host.Disconnect(c.Context()))
-	awaitReadyCondition(site.Fixture, v1.ConditionFalse)
+	awaitLinkDown(site.Fixture)
 	absentSince := time.Now()
 	crashed := site.RunningContainers(c.T, pod.UID)["main"]
 	_, err = site.Host.Crictl(c.Context(), "stop", "--timeout", "0", crashed)
@@ -65,7 +65,7 @@ func outlastAnOutage(c *kubeadmCluster) {
 	time.Sleep(time.Until(absentSince.Add(2 * shortRelease))) // a release is due at a point in time
 
 	framework.Must(c.T, site.Host.Reconnect(c.Context()))
-	awaitReadyCondition(site.Fixture, v1.ConditionTrue)
+	awaitReady(site.Fixture)
 	awaitOutput(site.Fixture, fmt.Sprintf("%s 1 true containerd://%s", pod.UID, restarted), "get", "pod", pod.Name,
 		"-o", "jsonpath={.metadata.uid} {.status.containerStatuses[0]['restartCount','ready','containerID']}")
 	awaitOutput(site.Fixture, node, "get", "node", site.NodeName, "-o", nodeUID)

@@ -41,8 +41,8 @@ func (a *Agent) checkPods(from *Sources, pods []*v1.Pod) {
 	a.checked = checked
 }
 
-// evictionWarning returns a message if the control plane would evict the pod during an outage. The Node is tainted not-ready while
-// its process runs without the host, and unreachable while the process is down.
+// evictionWarning returns a message if the control plane would evict the pod during an outage. The Node is tainted not-ready when
+// its link fails, and unreachable after the link timeout or while its process is down.
 func evictionWarning(pod *v1.Pod) string {
 	var limits []string
 	for _, key := range []string{v1.TaintNodeNotReady, v1.TaintNodeUnreachable} {

@@ -28,6 +28,8 @@ const (
 	returnTimeout = 90 * time.Second
 	// revisionVariable holds the pod's label controller-revision-hash. Without it, every new pod counts as part of a rollout.
 	revisionVariable = "POD_REVISION"
+	// reasonLinkDown is nodestatus.ReasonHostLinkDown, which this package may not import.
+	reasonLinkDown = "HostLinkDown"
 )
 
 var errUninspected = errors.New("waiting for the state of the slot's Node")
@@ -69,16 +71,21 @@ func (r *rollout) explainsAbsence() bool {
 	return r.suspect
 }
 
-// readyCondition returns the zero value if the Node or its condition is missing.
+// readyCondition returns the zero value if the Node or its condition is missing. The status is False while the link is down, because the
+// status that the node then reports depends on the pods' tolerations.
 func (r *rollout) readyCondition(ctx context.Context) (none v1.NodeCondition, _ error) {
 	existing, err := r.node.get(ctx)
 	if existing == nil {
 		return none, err
 	}
 	for _, condition := range existing.Status.Conditions {
-		if condition.Type == v1.NodeReady {
-			return condition, nil
+		if condition.Type != v1.NodeReady {
+			continue
 		}
+		if condition.Reason == reasonLinkDown {
+			condition.Status = v1.ConditionFalse
+		}
+		return condition, nil
 	}
 	return none, nil
 }

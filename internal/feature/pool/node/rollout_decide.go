@@ -35,7 +35,7 @@ type podStart struct {
 func (s podStart) waits() bool {
 	switch {
 	case !s.absent:
-		// A node reports an absent or broken host as False. Unknown only means that this pod was slow to start.
+		// The status is False for an absent or broken host. Unknown only means that this pod was slow to start.
 		return s.awaited || s.ready == v1.ConditionTrue || s.ready == v1.ConditionUnknown
 	case !s.awaited:
 		// The host has only just disconnected, probably because the rollout replaced the pod that passed its connection on.

@@ -22,6 +22,10 @@ import (
 
 // reportReady sets the Ready condition of a slot's Node with a new heartbeat, as its node does.
 func (p *testPool) reportReady(index int, status v1.ConditionStatus) {
+	p.reportReadyFor(index, status, "")
+}
+
+func (p *testPool) reportReadyFor(index int, status v1.ConditionStatus, reason string) {
 	name := store.NodeName("burst", index)
 	p.eventually("the Node exists", func() bool { return p.exists("nodes", "", name) })
 	node, err := p.api.CoreV1().Nodes().Get(p.t.Context(), name, metav1.GetOptions{})
@@ -30,7 +34,7 @@ func (p *testPool) reportReady(index int, status v1.ConditionStatus) {
 	if len(node.Status.Conditions) > 0 {
 		heartbeat = node.Status.Conditions[0].LastHeartbeatTime.Add(time.Second)
 	}
-	node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: status, LastHeartbeatTime: metav1.NewTime(heartbeat)}}
+	node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: status, Reason: reason, LastHeartbeatTime: metav1.NewTime(heartbeat)}}
 	_, err = p.api.CoreV1().Nodes().UpdateStatus(p.t.Context(), node, metav1.UpdateOptions{})
 	p.must(err)
 }
@@ -89,18 +93,21 @@ func TestNewPodIsReadyOnlyOnceItsNodeIs(t *testing.T) {
 func TestNewPodWaitsOnlyForANodeThatWorked(t *testing.T) {
 	for name, c := range map[string]struct {
 		status                 v1.ConditionStatus
+		reason                 string
 		absent, awaited, waits bool
 	}{
 		"broken host":                       {status: v1.ConditionFalse},
 		"absent host":                       {status: v1.ConditionUnknown, absent: true},
 		"host that an earlier rollout lost": {status: v1.ConditionFalse, absent: true, awaited: true},
+		"link that has timed out":           {status: v1.ConditionUnknown, reason: "HostLinkDown"},
+		"silent link of a Ready Node":       {status: v1.ConditionTrue, reason: "HostLinkDown"},
 		"slow start of the pod":             {status: v1.ConditionUnknown, waits: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newTestPool(t, 1).published()
 			p.withReadyHosts()
 			p.whileStopped(0, func() {
-				p.reportReady(0, c.status)
+				p.reportReadyFor(0, c.status, c.reason)
 				p.must(p.store.UpdateSlot(t.Context(), 0, func(slot *store.Slot) bool {
 					slot.Absent, slot.Awaited = c.absent, c.awaited
 					return true
