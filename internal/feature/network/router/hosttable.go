@@ -15,8 +15,8 @@ import (
 const (
 	// hostTable is Tombolo's nftables table in the host's namespace.
 	hostTable = "tombolo"
-	// revisionChain is an empty chain that identifies the rules of writeHostTable. Its number must increase whenever they change, or an
-	// upgraded host keeps its old table.
+	// revisionChain is an empty chain that identifies the rules of addHostRules. Its number must increase whenever they change, or an
+	// upgraded host keeps its old table. TestChangedHostRulesHaveANewRevision enforces that.
 	revisionChain = "revision-1"
 	// After a rollback, release 0.6 replaces a table that lacks one of these chains.
 	clampChain     = "mss"
@@ -40,6 +40,17 @@ type HostPort struct {
 	ContainerPort uint16     `json:"containerPort"`
 }
 
+// hostTableInput is all that the rules of the host's table depend on.
+type hostTableInput struct {
+	Config
+	pods []podState
+	// local is the result of localDestinations, if a pod has a hostPort.
+	local    []term
+	families []*family
+	// restricted is set if the owner's firewall denies forwarding by default.
+	restricted bool
+}
+
 // writeHostTable replaces the host's table, using the records of all pods. The caller holds the lock.
 func writeHostTable(c Config) error {
 	pods, err := readPods()
@@ -52,52 +63,57 @@ func writeHostTable(c Config) error {
 			return err
 		}
 	}
-	restricted := forwardingIsRestricted()
+	in := hostTableInput{Config: c, pods: pods, local: local, families: supportedFamilies(), restricted: forwardingIsRestricted()}
 	return applyRules(func(conn *nftables.Conn) {
 		deleteTable(conn, hostTable)
 		table := conn.AddTable(inetTable(hostTable))
 		conn.AddChain(&nftables.Chain{Table: table, Name: revisionChain})
-		// route_localnet must not expose the host's loopback services to pods.
-		addChain(conn, table, "protect", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
-			add(inputIs(hostUplink), destinationIn(localhost), verdict(expr.VerdictDrop))
-		addClampChain(conn, table, hostUplink)
-		// A host of a site would accept a pod's masqueraded outer packets, with any inner source, even while this host has no peers.
-		// The rule is not in the router, which reassembles fragments only while it tracks connections.
-		addChain(conn, table, vxlanChain, nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter).
-			add(inputIs(hostUplink), isSiteVXLAN(), verdict(expr.VerdictDrop))
-		if restricted {
-			// The accept rules in the owner's FORWARD chain are broad, so this chain keeps its intent: no unsolicited packets.
-			forward := addChain(conn, table, "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
-			forward.add(isEstablished(), verdict(expr.VerdictAccept))
-			forward.add(isDNAT(), verdict(expr.VerdictAccept))
-			forward.add(toRouter(), not(inputIs(c.Bridge)), verdict(expr.VerdictDrop))
-		}
-		snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-1)
-		if c.Bridge != "" {
-			// The first NAT rule that matches wins. Translating the source to itself keeps the owner's CNI from masquerading it.
-			for _, f := range supportedFamilies() {
-				snat.add(toRouter(), f.loadSource(), term{f.nat(expr.NATTypeSourceNAT, 0)})
-			}
-			return
-		}
-		snat.add(toRouter(), sourceIn(localhost), masquerade())
-		for _, cidr := range c.PodCIDRs {
-			// A pod that connects to a hostPort gets the uplink's address. Masquerading could pick the one that probes come from.
-			snat.add(toRouter(), sourceIn(cidr), not(sourceIn(Single(HostAddress(cidr)))), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
-			snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
-		}
-		// Packets for other machines skip the hostPorts. Otherwise, a pod could take the link or the host's DNS queries with another
-		// machine's address as its hostIP.
-		onlyLocal := addAcceptChain(conn, table, onlyLocalChain, local)
-		prerouting := addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT)
-		output := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT)
-		// The link's queries to any other local address are translated, because the owner's resolver can be a pod.
-		output.add(isLink(), destinationIn(resolvedStub), verdict(expr.VerdictAccept))
-		for _, c := range []chain{prerouting, output} {
-			c.add(onlyLocal)
-			addHostPorts(c, pods, local)
-		}
+		addHostRules(conn, table, in)
 	})
+}
+
+// addHostRules fills the host's table. It reads nothing from the machine, so that a test can detect any change of the rules.
+func addHostRules(conn *nftables.Conn, table *nftables.Table, in hostTableInput) {
+	// route_localnet must not expose the host's loopback services to pods.
+	addChain(conn, table, "protect", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
+		add(inputIs(hostUplink), destinationIn(localhost), verdict(expr.VerdictDrop))
+	addClampChain(conn, table, hostUplink)
+	// A host of a site would accept a pod's masqueraded outer packets, with any inner source, even while this host has no peers.
+	// The rule is not in the router, which reassembles fragments only while it tracks connections.
+	addChain(conn, table, vxlanChain, nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter).
+		add(inputIs(hostUplink), isSiteVXLAN(), verdict(expr.VerdictDrop))
+	if in.restricted {
+		// The accept rules in the owner's FORWARD chain are broad, so this chain keeps its intent: no unsolicited packets.
+		forward := addChain(conn, table, "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
+		forward.add(isEstablished(), verdict(expr.VerdictAccept))
+		forward.add(isDNAT(), verdict(expr.VerdictAccept))
+		forward.add(toRouter(), not(inputIs(in.Bridge)), verdict(expr.VerdictDrop))
+	}
+	snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-1)
+	if in.Bridge != "" {
+		// The first NAT rule that matches wins. Translating the source to itself keeps the owner's CNI from masquerading it.
+		for _, f := range in.families {
+			snat.add(toRouter(), f.loadSource(), term{f.nat(expr.NATTypeSourceNAT, 0)})
+		}
+		return
+	}
+	snat.add(toRouter(), sourceIn(localhost), masquerade())
+	for _, cidr := range in.PodCIDRs {
+		// A pod that connects to a hostPort gets the uplink's address. Masquerading could pick the one that probes come from.
+		snat.add(toRouter(), sourceIn(cidr), not(sourceIn(Single(HostAddress(cidr)))), isDNAT(), snatTo(familyOf(cidr.Addr()).host.Addr()))
+		snat.add(not(toRouter()), sourceIn(cidr), not(destinationIn(cidr)), masquerade())
+	}
+	// Packets for other machines skip the hostPorts. Otherwise, a pod could take the link or the host's DNS queries with another
+	// machine's address as its hostIP.
+	onlyLocal := addAcceptChain(conn, table, onlyLocalChain, in.local)
+	prerouting := addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT)
+	output := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT)
+	// The link's queries to any other local address are translated, because the owner's resolver can be a pod.
+	output.add(isLink(), destinationIn(resolvedStub), verdict(expr.VerdictAccept))
+	for _, c := range []chain{prerouting, output} {
+		c.add(onlyLocal)
+		addHostPorts(c, in.pods, in.local)
+	}
 }
 
 // addClampChain keeps TCP through an interface from depending on path MTU discovery, which fails where ICMP is filtered.
