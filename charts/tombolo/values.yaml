@@ -109,7 +109,7 @@ cluster:
   peerPort: null
   # -- Serve the NodePorts of Services at each node pod's IP, which is the Node's address.
   nodePorts: true
-  # -- Let pods on the hosts reach every pod IP and every node's NodePorts. The nodes can then read all pods, including their `env`.
+  # -- Let pods on the hosts reach every pod IP, NodePort and kubelet port. The nodes can then read all pods, including their `env`.
   # Follows `profile`.
   podToPod: null
   # -- Let pods on the hosts reach each endpoint of a Service at its own address and port, as mesh sidecars do. Follows `profile`.

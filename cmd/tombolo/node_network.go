@@ -44,7 +44,7 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 		"connect pods to pods on ordinary nodes through the gateway there, which keeps their source IP; the node then watches all pods")
 	fs.StringSliceVar(&o.expose, "expose", nil, "ports of this process that lead to a Service's backends on the host, as comma-separated port=namespace/service:port")
 	fs.BoolVar(&o.nodePorts, "node-ports", true, "serve the NodePorts of Services at --node-ip while the cluster network is on")
-	fs.BoolVar(&o.podToPod, "pod-to-pod", false, "let pods reach every pod IP and every node's NodePorts; the node then watches all pods")
+	fs.BoolVar(&o.podToPod, "pod-to-pod", false, "let pods reach every pod IP, and every node's NodePorts and kubelet port; the node then watches all pods")
 	fs.BoolVar(&o.directEndpoints, "direct-endpoints", false,
 		"let pods reach the Service endpoints outside the pod network, such as the API server's, at their own address and port")
 	fs.BoolVar(&o.networkPolicy, "network-policy", false, "enforce NetworkPolicy for the pods on the host; the node then watches all pods, namespaces and policies")

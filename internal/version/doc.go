@@ -22,6 +22,8 @@
 //   - hostd/reset, hostd/watchdog: A host runs no test sandbox, and does not remove one that a killed newer host has left.
 //   - provider/nodestatus: A node reports Ready as False throughout an outage of its link. The plugin takes Unknown for a stopped node.
 //   - streaming: If either end runs such a release, a followed log ends with the link's TCP connection. A host ignores DialRequest.log.
+//   - network: A node refuses the kubelet port at a Node's address. If either end runs such a release, a host has no route of its own to a
+//     Tombolo node's address, unless that lies in a captured pod CIDR.
 //
 // Up to release 0.6:
 //

@@ -930,7 +930,7 @@ type Cluster struct {
 	Names []*Name `protobuf:"bytes,6,rep,name=names,proto3" json:"names,omitempty"`
 	// The CIDRs and addresses of the pods on other nodes that are reachable on any port. The host's subnets take precedence over them.
 	PodCidrs []string `protobuf:"bytes,7,rep,name=pod_cidrs,json=podCidrs,proto3" json:"pod_cidrs,omitempty"`
-	// Whether processes in the host's network namespace reach service_cidrs and pod_cidrs as well.
+	// Whether processes in the host's network namespace reach service_cidrs, pod_cidrs and node_addresses as well.
 	HostRoutes bool `protobuf:"varint,8,opt,name=host_routes,json=hostRoutes,proto3" json:"host_routes,omitempty"`
 	// The destinations of which only some ports are captured. The host's subnets take precedence over them.
 	Ports []*PortRange `protobuf:"bytes,9,rep,name=ports,proto3" json:"ports,omitempty"`
@@ -941,7 +941,9 @@ type Cluster struct {
 	// The DNS names of all Services, in the form of Name.name.
 	ServiceNames []string `protobuf:"bytes,12,rep,name=service_names,json=serviceNames,proto3" json:"service_names,omitempty"`
 	// The other hosts of the site, whose pods the host reaches without the link. The fallback needs their CIDRs in pod_cidrs.
-	SitePeers     []*SitePeer `protobuf:"bytes,13,rep,name=site_peers,json=sitePeers,proto3" json:"site_peers,omitempty"`
+	SitePeers []*SitePeer `protobuf:"bytes,13,rep,name=site_peers,json=sitePeers,proto3" json:"site_peers,omitempty"`
+	// The addresses that only Tombolo nodes have. host_routes covers those that are in endpoint_addresses. An older host ignores them.
+	NodeAddresses []string `protobuf:"bytes,14,rep,name=node_addresses,json=nodeAddresses,proto3" json:"node_addresses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1063,6 +1065,13 @@ func (x *Cluster) GetServiceNames() []string {
 func (x *Cluster) GetSitePeers() []*SitePeer {
 	if x != nil {
 		return x.SitePeers
+	}
+	return nil
+}
+
+func (x *Cluster) GetNodeAddresses() []string {
+	if x != nil {
+		return x.NodeAddresses
 	}
 	return nil
 }
@@ -2334,7 +2343,7 @@ const file_network_proto_rawDesc = "" +
 	"\tAddresses\x12\x12\n" +
 	"\x04pods\x18\x01 \x03(\tR\x04pods\x12\x12\n" +
 	"\x04cidr\x18\x02 \x01(\tR\x04cidr\x12\x16\n" +
-	"\x06except\x18\x03 \x03(\tR\x06except\"\xdd\x04\n" +
+	"\x06except\x18\x03 \x03(\tR\x06except\"\x84\x05\n" +
 	"\aCluster\x12#\n" +
 	"\rservice_cidrs\x18\x01 \x03(\tR\fserviceCidrs\x12-\n" +
 	"\x12endpoint_addresses\x18\x02 \x03(\tR\x11endpointAddresses\x12G\n" +
@@ -2352,7 +2361,8 @@ const file_network_proto_rawDesc = "" +
 	"\x0fservice_records\x18\v \x03(\v2!.tombolo.network.v1.ServiceRecordR\x0eserviceRecords\x12#\n" +
 	"\rservice_names\x18\f \x03(\tR\fserviceNames\x12;\n" +
 	"\n" +
-	"site_peers\x18\r \x03(\v2\x1c.tombolo.network.v1.SitePeerR\tsitePeers\"U\n" +
+	"site_peers\x18\r \x03(\v2\x1c.tombolo.network.v1.SitePeerR\tsitePeers\x12%\n" +
+	"\x0enode_addresses\x18\x0e \x03(\tR\rnodeAddresses\"U\n" +
 	"\bSitePeer\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x1b\n" +

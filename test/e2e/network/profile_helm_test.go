@@ -29,17 +29,7 @@ func TestFullProfileWithHelm(t *testing.T) {
 	// The release's own namespace is restricted by Pod Security.
 	pool.Set = []string{"profile=full", "pools[0].size=2", "pools[0].releaseAfter=10m", "gateway.namespace=" + worker.Namespace}
 	pool.Helm("upgrade", append(pool.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
-	join := func(t *testing.T, name string, hostArgs ...string) *framework.Fixture {
-		node := pool.Boot(name)
-		node.HostArgs = append(node.HostArgs, hostArgs...)
-		framework.Must(t, pool.Join(node))
-		poll.Eventually(t, framework.Timeout, "the Node "+name, func() error {
-			_, err := worker.Client().CoreV1().Nodes().Get(t.Context(), name, metav1.GetOptions{})
-			return err
-		})
-		return &framework.Fixture{T: t, Node: node, Namespace: worker.Namespace, MarkDir: worker.MarkDir}
-	}
-	f := join(t, "full-0")
+	f := joinHelmPool(worker, pool, "full-0")
 	ordinary := worker.AwaitPodReady(worker.CreatePod(testnet.BackendPod(worker, "ordinary")))
 	client := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "client")))
 	service := "name tcp " + testnet.Address(testnet.ClusterIP(f, "single"), testnet.ServicePort) + " 1"
@@ -75,7 +65,7 @@ func TestFullProfileWithHelm(t *testing.T) {
 			framework.Must(t, os.WriteFile(file, fmt.Appendf(nil, policy, worker.MarkDir, network), 0o600))
 		}
 		allow("installCNI: true")
-		f := join(t, "full-1", "--policy", file)
+		f := joinHelmPool(worker.Subtest(t), pool, "full-1", "--policy", file)
 		awaitWarning(f, "ClusterNetworkFailed", "allow.network.capturedCIDRs")
 		denyEgress(f, "confined")
 		free := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "free")))
@@ -90,6 +80,19 @@ func TestFullProfileWithHelm(t *testing.T) {
 			awaitWarning(f, "ClusterNetworkFailed", text)
 		}
 	})
+}
+
+// joinHelmPool joins a new host to the pool, and returns a fixture for its Node in the worker's namespace.
+func joinHelmPool(worker *framework.Fixture, pool *testpool.HelmPool, name string, hostArgs ...string) *framework.Fixture {
+	worker.Helper()
+	node := pool.Boot(name)
+	node.HostArgs = append(node.HostArgs, hostArgs...)
+	framework.Must(worker.T, pool.Join(node))
+	poll.Eventually(worker.T, framework.Timeout, "the Node "+name, func() error {
+		_, err := worker.Client().CoreV1().Nodes().Get(worker.Context(), name, metav1.GetOptions{})
+		return err
+	})
+	return &framework.Fixture{T: worker.T, Node: node, Namespace: worker.Namespace, MarkDir: worker.MarkDir}
 }
 
 // nameOfPod returns the netprobe command that requests a backend's name at its IP.

@@ -44,7 +44,7 @@ func (d *dataPlane) connectToPod(flow *tunnel.Flow) {
 	}
 	dialer := d.router.PodDialer(flow.Protocol.Network(), client, pod)
 	// A client on this host has used a Node's NodePort. With its own port, this flow would also take its direct datagrams to the pod.
-	if d.router.IsPodAddress(client) {
+	if d.router.IsPodAddress(client) || d.router.IsHostAddress(client) {
 		flow.Connect(dialer, flow.Destination)
 		return
 	}

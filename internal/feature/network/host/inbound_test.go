@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/netip"
 	"os"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
@@ -89,6 +91,35 @@ func TestInboundFlowsKeepTheirSourceAndReachOnlyPods(t *testing.T) {
 	m.connect()
 	if got := m.askInbound(networkpb.Protocol_PROTOCOL_TCP, "10.244.1.5", a.ips[0], testPort); got != "flow aborted: host_policy" || m.inspect().GetAcceptsInbound() {
 		t.Errorf("under a policy that forbids inbound flows: %q", got)
+	}
+}
+
+// A hostNetwork pod's flow to a Node's NodePort returns over the link if the backend is on the same host.
+func TestReturningFlowLeavesTheHostItsDirectDatagrams(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	m := newMachine(t)
+	m.start()
+	m.connect(podCIDRs...)
+	a := m.addPod("a", `{}`)
+	m.serve(a, a.ips[0], "a")
+	client, backend := netip.MustParseAddrPort("10.251.7.1:1234"), netip.AddrPortFrom(a.ips[0], testPort)
+	flow, err := m.tunnels.Open(tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_UDP, Source: client, Destination: backend})
+	must(t, err)
+	defer flow.Close()
+	flow.Offer([]byte("?"))
+	_, err = flow.Receive()
+	must(t, err)
+
+	conn, err := net.DialUDP("udp", net.UDPAddrFromAddrPort(client), net.UDPAddrFromAddrPort(backend))
+	must(t, err)
+	defer conn.Close()
+	must(t, conn.SetDeadline(time.Now().Add(10*time.Second)))
+	_, err = conn.Write([]byte("?"))
+	must(t, err)
+	if _, err := conn.Read(make([]byte, 100)); err != nil {
+		t.Errorf("the host got no response to a direct datagram: %v", err)
 	}
 }
 

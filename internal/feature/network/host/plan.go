@@ -49,7 +49,8 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	cidrs, cidrErr := networkpb.Parse(cluster.GetServiceCidrs(), netip.ParsePrefix)
 	servers, serverErr := networkpb.Parse(cluster.GetDnsServers(), netip.ParseAddr)
 	pods, podErr := networkpb.Parse(cluster.GetPodCidrs(), netip.ParsePrefix)
-	if err := errors.Join(cidrErr, serverErr, podErr); err != nil {
+	nodes, nodeErr := networkpb.Parse(cluster.GetNodeAddresses(), netip.ParseAddr)
+	if err := errors.Join(cidrErr, serverErr, podErr, nodeErr); err != nil {
 		return nil, err
 	}
 	p := &plan{lists: l}
@@ -64,7 +65,7 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	capturedPods := slices.Clone(p.capture.Prefixes[len(services):])
 	p.addPeers(cluster.GetSitePeers(), services, host)
 	if cluster.GetHostRoutes() {
-		p.addHostRoutes(host, servers)
+		p.addHostRoutes(host, servers, nodes)
 	}
 	l.setHost(host)
 	p.warnObstacles("node addresses or endpoints of headless Services", l.obstacles)
@@ -145,9 +146,9 @@ func (p *plan) warnOfCollisions(services []netip.Prefix, host surroundings) {
 	}
 }
 
-// addHostRoutes routes the host's own IPv4 traffic to the prefixes that are captured so far. The host's subnets stay reachable, and so
-// do its nameservers, without which it could not resolve the link's address.
-func (p *plan) addHostRoutes(host surroundings, clusterDNS []netip.Addr) {
+// addHostRoutes routes the host's own IPv4 traffic to the prefixes that are captured so far, and to the captured addresses among nodes. The
+// host's subnets stay reachable, and so do its nameservers, without which it could not resolve the link's address.
+func (p *plan) addHostRoutes(host surroundings, clusterDNS, nodes []netip.Addr) {
 	if !host.hostRoutes || len(host.podCIDRs) == 0 {
 		p.warn(networkpb.ReasonClusterNetworkFailed, "Pods with hostNetwork cannot reach the cluster: the host needs the built-in pod network, and allow.network.hostRoutes if it has a policy")
 		return
@@ -156,7 +157,13 @@ func (p *plan) addHostRoutes(host surroundings, clusterDNS []netip.Addr) {
 	for _, addr := range neededNameservers(host.nameservers, clusterDNS) {
 		exempt = append(exempt, router.Single(addr))
 	}
-	for _, prefix := range p.capture.Prefixes {
+	captured := slices.Clone(p.capture.Prefixes)
+	for _, addr := range nodes {
+		if single := router.Single(addr); p.lists.endpoints.Has(addr) && host.obstacleTo(single) == (obstacle{}) {
+			captured = append(captured, single)
+		}
+	}
+	for _, prefix := range captured {
 		if !prefix.Addr().Is4() {
 			continue
 		}

@@ -75,6 +75,42 @@ func TestPlanFollowsPolicyAndHostNetworks(t *testing.T) {
 	}
 }
 
+func TestHostRoutesCoverTheCapturedNodeAddresses(t *testing.T) {
+	cluster := &networkpb.Cluster{
+		HostRoutes: true,
+		// The first address is an ordinary Node's, and the host does not capture the last of NodeAddresses for its pods.
+		EndpointAddresses: []string{"192.0.2.7", "10.244.1.1", "10.244.2.1", "fd00::1"},
+		NodeAddresses:     []string{"10.244.1.1", "10.244.2.1", "fd00::1", "10.244.3.1"},
+	}
+	for name, tc := range map[string]struct {
+		edit func(*surroundings)
+		want string
+	}{
+		"everything allowed": {func(*surroundings) {}, "10.244.1.1/32 10.244.2.1/32"},
+		"no host routes":     {func(s *surroundings) { s.hostRoutes = false }, ""},
+		"capturedCIDRs":      {func(s *surroundings) { s.allowed = parsePrefixes("10.244.2.0/24") }, "10.244.2.1/32"},
+		"a subnet":           {func(s *surroundings) { s.subnets = parsePrefixes("10.244.2.0/24") }, "10.244.1.1/32"},
+		"a nameserver":       {func(s *surroundings) { s.nameservers = []netip.Addr{netip.MustParseAddr("10.244.2.1")} }, "10.244.1.1/32"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			host := surroundings{
+				podCIDRs:   parsePrefixes("10.251.1.0/24"),
+				allowed:    parsePrefixes("0.0.0.0/0 ::/0"),
+				hostRoutes: true,
+				routes:     netip.Addr.IsValid,
+			}
+			tc.edit(&host)
+			p, err := planOf(cluster, host)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if !slices.Equal(p.hostRoutes, parsePrefixes(tc.want)) {
+				t.Errorf("host routes = %v, want %s", p.hostRoutes, tc.want)
+			}
+		})
+	}
+}
+
 func TestPlanRejectsInvalidState(t *testing.T) {
 	backends := func(addresses ...string) *networkpb.Cluster {
 		return &networkpb.Cluster{LocalServices: []*networkpb.LocalService{{Frontend: "10.96.0.5:80", Backends: addresses}}}
@@ -82,6 +118,7 @@ func TestPlanRejectsInvalidState(t *testing.T) {
 	for _, cluster := range []*networkpb.Cluster{
 		{ServiceCidrs: []string{"10.96.0.0"}},
 		{EndpointAddresses: []string{"pod"}},
+		{NodeAddresses: []string{"node"}},
 		{DnsServers: []string{"10.96.0.10:53"}},
 		{Names: []*networkpb.Name{{Addresses: []string{"pod"}}}},
 		backends(), backends("127.0.0.1:80"), backends("169.254.1.1:80"), backends("[fd00::1]:80"),

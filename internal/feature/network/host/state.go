@@ -36,9 +36,10 @@ func (s *state) set(req *networkpb.ConfigureRequest) error {
 	}
 	if req.GetCluster() != nil {
 		req.Cluster.EndpointAddresses, req.Cluster.ServiceNames = nil, nil
-		// The checkpoint's pod prefixes may be an hour old, and the connections to newer pods must survive a takeover.
+		// The checkpoint's pod prefixes may be an hour old, and it has no node addresses. The connections to both must survive a takeover.
 		if current := s.request.GetCluster(); current != nil && req.GetUseStoredLists() {
 			req.Cluster.PodCidrs = current.GetPodCidrs()
+			req.Cluster.NodeAddresses = current.GetNodeAddresses()
 		}
 	}
 	s.request, s.version = req, rand.Uint64()|1 //nolint:gosec // not a secret

@@ -73,3 +73,19 @@ func TestTakeoverKeepsThePodPrefixesThatAreNewerThanTheCheckpoint(t *testing.T) 
 		}
 	}
 }
+
+func TestTakeoverKeepsTheNodeAddresses(t *testing.T) {
+	s := state{lists: newLists()}
+	addresses := []string{"198.51.100.1"}
+	for _, req := range []*networkpb.ConfigureRequest{
+		{Cluster: &networkpb.Cluster{NodeAddresses: addresses}},
+		{Cluster: &networkpb.Cluster{}, UseStoredLists: true},
+	} {
+		if err := s.set(req); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := s.request.GetCluster().GetNodeAddresses(); !slices.Equal(got, addresses) {
+		t.Errorf("the host has the node addresses %v, want %v", got, addresses)
+	}
+}

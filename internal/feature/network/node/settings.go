@@ -52,7 +52,7 @@ type Settings struct {
 	// PreserveSourceIP lets pods on kubelet nodes see the client pod's IP: the gateway on the destination's node connects
 	// from that IP. It requires Gateway.
 	PreserveSourceIP bool
-	// PodToPod lets pods reach all pods and NodePorts by address, and HostRoutes gives hostNetwork pods the cluster network.
+	// PodToPod lets pods reach all pods, NodePorts and kubelet APIs by address. HostRoutes gives hostNetwork pods the cluster network.
 	PodToPod, HostRoutes bool
 	// DirectEndpoints lets pods reach the Service endpoints outside the pod network at their own address and port.
 	DirectEndpoints bool

@@ -59,6 +59,7 @@ func (s *snapshotter) takeSnapshot(table *services.Table, localPods map[netip.Ad
 			req.Cluster = s.sender.index.Complete(cluster)
 		}
 		req.Cluster.LocalServices, req.Cluster.Names = nil, nil
+		req.Cluster.NodeAddresses = nil // they change with each node pod, and are unreachable without the link
 		next.Local = table.Local
 	}
 	if req.Cluster != nil || req.Filter != nil {

@@ -24,6 +24,7 @@ func TestCheckpointGetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 		for minute := 1; minute <= 61; minute++ {
 			time.Sleep(time.Minute)
 			sent.Cluster.PodCidrs = []string{fmt.Sprintf("198.51.100.%d/32", minute)}
+			sent.Cluster.NodeAddresses = []string{fmt.Sprintf("192.0.2.%d", minute)} // must cause no update
 			h.snapshots.takeSnapshot(h.tables.table, h.policies.localPods, false)
 		}
 		want := func(count int, prefixes string) {

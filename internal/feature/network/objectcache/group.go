@@ -78,8 +78,9 @@ func strip(object any) {
 		*o = v1.Node{
 			ObjectMeta: meta, Spec: v1.NodeSpec{PodCIDRs: o.Spec.PodCIDRs},
 			Status: v1.NodeStatus{
-				Addresses: o.Status.Addresses,
-				NodeInfo:  v1.NodeSystemInfo{KubeletVersion: o.Status.NodeInfo.KubeletVersion},
+				Addresses:       o.Status.Addresses,
+				DaemonEndpoints: o.Status.DaemonEndpoints,
+				NodeInfo:        v1.NodeSystemInfo{KubeletVersion: o.Status.NodeInfo.KubeletVersion},
 			},
 		}
 	case metav1.Object:
@@ -106,5 +107,5 @@ func same(before, after any) bool {
 	b, isNode := after.(*v1.Node)
 	equal := equality.Semantic.DeepEqual
 	return wasNode && isNode && a.UID == b.UID && equal(a.Annotations, b.Annotations) && equal(&a.Spec, &b.Spec) &&
-		equal(a.Status.Addresses, b.Status.Addresses) && equal(a.Labels, b.Labels)
+		equal(&a.Status, &b.Status) && equal(a.Labels, b.Labels)
 }

@@ -23,6 +23,8 @@
 // At a load balancer address or an external IP, the host captures only the Service's ports, so the other ports take the host's own route.
 // The node dials a load balancer with ipMode Proxy if its address is private.
 //
+// At the address of one of Input.Nodes, the node dials the kubelet port itself, and the backends of a NodePort or a hostPort.
+//
 // # Limits per namespace
 //
 // A namespace's newest Services refuse connections if it exceeds one of these limits:

@@ -104,7 +104,8 @@ func (b *builder) addKubelet(taken func(Destination) bool) {
 	}
 }
 
-// KubeletAPI returns the address of the node's kubelet API if an endpoint stands for it.
+// KubeletAPI returns the address of the node's kubelet API if an endpoint is that address or stands for it.
 func (t *Table) KubeletAPI(endpoint Destination) (netip.AddrPort, bool) {
-	return t.kubeletAPI, endpoint.Protocol == networkpb.Protocol_PROTOCOL_TCP && t.kubelet[endpoint.Address]
+	matches := endpoint.Address == t.kubeletAPI || t.kubelet[endpoint.Address]
+	return t.kubeletAPI, endpoint.Protocol == networkpb.Protocol_PROTOCOL_TCP && matches
 }

@@ -193,7 +193,7 @@ func (x *Index) setInput(in Input) (all, dependents bool) {
 
 // environment returns the builder without the fields whose changes outdate only some parts, or reach them through another field.
 func (b *builder) environment() builder {
-	e := builder{Input: b.Input, site: b.site, ordinary: b.ordinary, machines: b.machines}
+	e := builder{Input: b.Input, site: b.site, ordinary: b.ordinary, machines: b.machines, tombolo: b.tombolo}
 	e.Site, e.Pods, e.CapturedPods, e.Nodes, e.Machines, e.OwnPods = nil, nil, nil, nil, nil, nil
 	return e
 }
@@ -241,7 +241,8 @@ func (x *Index) count(p *part, n int) {
 
 func (x *Index) rebuildPods() {
 	next := x.b.buildPods(x.pods.Cluster.GetPodCidrs())
-	if maps.Equal(next.nodes, x.pods.nodes) && slices.Equal(next.Cluster.GetPodCidrs(), x.pods.Cluster.GetPodCidrs()) {
+	sameNodes := maps.Equal(next.nodes, x.pods.nodes) && maps.Equal(next.nodeKubelets, x.pods.nodeKubelets)
+	if sameNodes && slices.Equal(next.Cluster.GetPodCidrs(), x.pods.Cluster.GetPodCidrs()) {
 		return
 	}
 	for addr := range x.pods.nodes {

@@ -22,7 +22,7 @@ func (x *Index) merge() *Table {
 	t := b.table
 	t.PodCIDRs, t.Peers, t.shared = b.PodCIDRs, b.Peers, x.shared
 	t.node, t.nodes, t.kubelet = b.Node, x.pods.nodes, map[netip.AddrPort]bool{}
-	t.machines = b.machines
+	t.machines, t.nodeKubelets = b.machines, x.pods.nodeKubelets
 	var captured []netip.Prefix
 	for _, cidr := range b.ServiceCIDRs {
 		captured = append(captured, networkpb.Subtract(cidr, b.HostSubnets)...)
@@ -34,6 +34,9 @@ func (x *Index) merge() *Table {
 		DnsServers:   b.ClusterDNS,
 		HostRoutes:   b.HostRoutes,
 		SitePeers:    b.Site,
+	}
+	if b.HostRoutes {
+		t.Cluster.NodeAddresses = networkpb.Strings(b.tombolo)
 	}
 	taken := func(d Destination) bool {
 		x.contested[d] = true

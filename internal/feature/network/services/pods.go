@@ -52,11 +52,13 @@ func (b *builder) indexMachines() {
 			}
 		}
 	}
+	b.tombolo = tomboloAddresses(b.Machines)
 }
 
-// buildPods computes what the host captures for the pods of other nodes and for the nodes' NodePorts. previous holds its last PodCidrs.
+// buildPods computes what the host captures for the pods of other nodes, and for the Nodes' NodePorts and kubelet APIs. previous holds its
+// last PodCidrs.
 func (b *builder) buildPods(previous []string) *Table {
-	table := &Table{Cluster: &networkpb.Cluster{}, nodes: map[netip.Addr]string{}}
+	table := &Table{Cluster: &networkpb.Cluster{}, nodes: map[netip.Addr]string{}, nodeKubelets: map[netip.AddrPort]bool{}}
 	cidrs := map[string][]netip.Prefix{}
 	for _, node := range b.Nodes {
 		cidrs[node.Name], _ = networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
@@ -64,6 +66,9 @@ func (b *builder) buildPods(previous []string) *Table {
 			if addr, valid := parseAddress(address.Address); valid && address.Type == v1.NodeInternalIP && b.mayCapture(addr) {
 				table.nodes[addr] = cmp.Or(table.nodes[addr], ordinaryName(node))
 			}
+		}
+		for _, address := range b.kubeletAddresses(node) {
+			table.nodeKubelets[address] = true
 		}
 	}
 	captured := append(b.podPrefixes(cidrs, table.isNode, previous), networkpb.Strings(b.Peers)...)
@@ -100,7 +105,9 @@ func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, isNode func(netip
 		next = netip.Addr{}
 		b.CapturedPods.Walk(from, func(pod *podindex.Pod) bool {
 			addr := pod.Address
-			if pod.Node() == b.Node || !b.mayCapture(addr) || slices.Contains(b.Own, addr) || isNode(addr) {
+			// The node pod serves the kubelet API at its Node's address, which isNode lacks unless it is an InternalIP.
+			unpublished := slices.Contains(b.Own, addr) && !slices.Contains(b.tombolo, addr)
+			if pod.Node() == b.Node || !b.mayCapture(addr) || unpublished || isNode(addr) {
 				return true
 			}
 			for _, cidr := range cidrs[pod.Node()] {

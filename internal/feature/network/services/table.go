@@ -38,7 +38,7 @@ type Input struct {
 	Inbound  bool
 	// HostRoutes gives the host's own network namespace the cluster network.
 	HostRoutes bool
-	// Pods, and the NodePorts of Nodes, are reachable by address. Both are empty unless the cluster's owner allows that.
+	// Pods, and the NodePorts and kubelet APIs of Nodes, are reachable by address. Both are empty unless the cluster's owner allows that.
 	Pods  *podindex.Index
 	Nodes []*v1.Node
 	// CapturedPods are the pods whose addresses the host captures: Pods, or an earlier state of them.
@@ -112,6 +112,8 @@ type Table struct {
 	pods *podindex.Index
 	// nodes holds the addresses at which the NodePorts are, with the Node's name if it is an ordinary one.
 	nodes map[netip.Addr]string
+	// nodeKubelets holds the addresses of the Nodes' kubelet APIs.
+	nodeKubelets map[netip.AddrPort]bool
 	// machines holds all addresses of Nodes.
 	machines map[netip.Addr]bool
 	// ownPorts holds the destinations of Input.DirectEndpoints.
@@ -143,7 +145,7 @@ func (t *Table) Lookup(d Destination) (Backends, bool) {
 		return Backends{Addresses: []netip.AddrPort{to}}, true
 	}
 	_, anyPort := t.shared.lookup(allPorts(addr))
-	if anyPort || t.ownPorts[d] || t.allowsPod(addr) || networkpb.Contains(t.Peers, addr) || t.allowsEgress(d.Address) {
+	if anyPort || t.ownPorts[d] || t.isNodeKubelet(d) || t.allowsPod(addr) || networkpb.Contains(t.Peers, addr) || t.allowsEgress(d.Address) {
 		return Backends{Addresses: []netip.AddrPort{d.Address}}, true
 	}
 	return Backends{}, false
@@ -164,6 +166,8 @@ type builder struct {
 	// ordinary holds the names of the Machines that run a kubelet, and machines the addresses of all.
 	ordinary map[string]bool
 	machines map[netip.Addr]bool
+	// tombolo holds the addresses that only Tombolo nodes have.
+	tombolo []netip.Addr
 	// ready holds the addresses of the OwnPods that are ready, by namespace/name. A static pod's endpoint has another UID.
 	ready map[string][]netip.Addr
 }
