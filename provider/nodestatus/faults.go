@@ -36,7 +36,8 @@ type firstTest struct {
 
 // check returns an error while the Node must wait. A Node that this process has not registered may have pods, so it never waits.
 func (t *firstTest) check(s *machine.State, preexisting bool, now time.Time) error {
-	if t.over || preexisting || !s.Known() || s.NetworkError() != nil {
+	hasNetwork := s.Known() && s.NetworkError() == nil
+	if t.over || preexisting || !hasNetwork {
 		return nil
 	}
 	if t.since.IsZero() {
@@ -118,7 +119,9 @@ func faultConditions(reported, prior []v1.NodeCondition) (out []v1.NodeCondition
 // withholdPods keeps the scheduler from sending pods that cannot start. NotReady would evict the running pods, a node may not taint
 // itself, and pods can tolerate the taint of any condition.
 func withholdPods(node *v1.Node) {
-	if diagnostics.Fault(node, diagnostics.PodStartBlocked) != "" {
+	ready := condition(node.Status.Conditions, v1.NodeReady)
+	readyWithoutLink := ready.Status == v1.ConditionTrue && ready.Reason == ReasonHostLinkDown
+	if readyWithoutLink || diagnostics.Fault(node, diagnostics.PodStartBlocked) != "" {
 		node.Status.Allocatable[v1.ResourcePods] = *resource.NewQuantity(0, resource.DecimalSI)
 	}
 }

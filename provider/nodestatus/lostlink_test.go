@@ -99,6 +99,9 @@ func TestReadyTurnsUnknownAtTheLinkTimeout(t *testing.T) {
 			if got := c.ready(); !strings.HasPrefix(got, before+" HostLinkDown: ") {
 				t.Errorf("before the timeout, Ready is %s, want %s", got, before)
 			}
+			if pods := c.node().Status.Allocatable.Pods(); pods.IsZero() != (before == "True") {
+				t.Errorf("while Ready is %s without a link, the Node offers %s pods", before, pods)
+			}
 			c.after(2 * time.Second)
 			if got := c.ready(); !strings.HasPrefix(got, "Unknown HostLinkDown: ") {
 				t.Errorf("after the timeout, Ready is %s", got)
