@@ -162,6 +162,7 @@ linters:
               desc: the autoscaler knows only the pool, whose Store it uses as tombolo token does
           allow:
             - github.com/tombolo-dev/tombolo/internal/feature/autoscale
+            - github.com/tombolo-dev/tombolo/internal/feature/diagnostics # the names of the Node's conditions
             - github.com/tombolo-dev/tombolo/internal/feature/pool/discovery
             - github.com/tombolo-dev/tombolo/internal/feature/pool/drain
             - github.com/tombolo-dev/tombolo/internal/feature/pool/store

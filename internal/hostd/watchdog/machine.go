@@ -153,7 +153,7 @@ func (m *localMachine) Restart(ctx context.Context) error {
 
 // runCommand returns a command's stdout. The error has the last line of its stderr.
 func runCommand(ctx context.Context, name string, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, name, args...)
+	cmd := exec.CommandContext(ctx, name, args...) //nolint:gosec // the binary is systemctl, or the containerd that this user runs
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	output, err := cmd.Output()

@@ -44,6 +44,8 @@ func readOnly(dir string) string {
 	return fmt.Sprintf(`mkdir -p %[1]s && mount --bind %[1]s %[1]s && mount -o remount,bind,ro %[1]s`, dir)
 }
 
+func writable(dir string) string { return "mount -o remount,bind,rw " + dir }
+
 var machineChanges = []machineChange{
 	{
 		name: "runc", apply: `mount --bind /dev/null "$BIN/runc"`, revert: `umount "$BIN/runc"`,
@@ -59,14 +61,14 @@ var machineChanges = []machineChange{
 		revert: `ctr -n k8s.io images import "$DIR/pause.tar"`,
 		texts:  []string{"pause", "DNS"}, silent: true,
 	},
-	{name: "writable logs", apply: readOnly(`"$LOGS"`), revert: `umount "$LOGS"`, texts: []string{"log/pods", "writable"}},
-	{name: "writable root", apply: readOnly(`"$ROOT"`), revert: `umount "$ROOT"`, texts: []string{"read-only", "writable"}, afterJoin: true},
+	{name: "writable logs", apply: readOnly(`"$LOGS"`), revert: writable(`"$LOGS"`), texts: []string{"log/pods", "writable"}},
+	{name: "writable root", apply: readOnly(`"$ROOT"`), revert: writable(`"$ROOT"`), texts: []string{"read-only", "writable"}, afterJoin: true},
 	{name: "hosts file", apply: `rm /etc/hosts`, revert: `: >/etc/hosts`, texts: []string{"restore the host's /etc/hosts"}, silent: true},
 	{name: "cgroup driver", config: `s/SystemdCgroup = false/SystemdCgroup = true/`, texts: []string{"SystemdCgroup"}},
 	{name: "snapshotter", config: `1a disabled_plugins = ["io.containerd.snapshotter.v1.overlayfs"]`, texts: []string{"overlay"}, notReady: true},
 	{name: "CRI", config: `1a disabled_plugins = ["io.containerd.grpc.v1.cri"]`, texts: []string{"disabled_plugins"}, notReady: true},
 	{
-		name: "writable CNI directory", apply: `rm "$CNI_BIN"/* && ` + readOnly(`"$CNI_BIN"`), revert: `umount "$CNI_BIN"`,
+		name: "writable CNI directory", apply: `rm "$CNI_BIN"/* && ` + readOnly(`"$CNI_BIN"`), revert: writable(`"$CNI_BIN"`),
 		texts: []string{"repair the host's CNI"}, silent: true, afterJoin: true,
 	},
 
