@@ -134,3 +134,23 @@ func TestNetworkAgentRollsOutWhileTheHostIsUnreachable(t *testing.T) {
 		}
 	})
 }
+
+func TestSubstitutedPodHasADirectoryWhileItExists(t *testing.T) {
+	inWorld(t, func(w *world) {
+		hasDirectory := func() bool {
+			uids, err := w.host.ListPods(t.Context())
+			return err == nil && slices.Contains(uids, "agent")
+		}
+		var known atomic.Bool
+		known.Store(true)
+		w.restartWithAgentCheck(&known)
+		w.api.create(testPod("agent", agentOf("DaemonSet")))
+		w.eventually("the pod has a directory", 5*time.Second, hasDirectory)
+		if err := w.host.RemovePod(t.Context(), "agent", true); err != nil {
+			t.Fatal(err)
+		}
+		w.eventually("the lost directory is recreated", 2*time.Minute, hasDirectory)
+		w.api.delete("agent", 30)
+		w.eventually("the directory is collected", 2*time.Minute, func() bool { return !hasDirectory() })
+	})
+}

@@ -10,6 +10,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/pressure"
@@ -63,7 +64,8 @@ func assemble(o Options) *Engine {
 		Logger: part(o.Logger, "status"), Registerer: o.Registerer,
 	})
 	killer := &podKiller{podView: view, log: o.Logger}
-	limits, nodePressure, collector := newReclaimers(o, view, killer)
+	dirs := &substitutedDirs{PodDirs: o.Host, clock: o.Clock, log: o.Logger, requested: sets.New[types.UID]()}
+	limits, nodePressure, collector := newReclaimers(o, view, killer, dirs)
 	images := image.New(image.Options{
 		Images: o.Runtime, Records: o.Host, Secrets: o.Objects, MaxParallelPulls: o.MaxParallelPulls, Clock: o.Clock, Recorder: o.Recorder,
 		SecretsByName: o.ReuseImages, Providers: o.CredentialProviders, Logger: part(o.Logger, "image"), Registerer: o.Registerer,
@@ -93,7 +95,7 @@ func assemble(o Options) *Engine {
 	}
 	return &Engine{
 		opts: o, log: o.Logger, clock: o.Clock, recorder: recorder, metrics: metrics,
-		podView: view, status: statuses,
+		podView: view, status: statuses, substitutedDirs: dirs,
 		probes: steps.probes, exits: steps.exits, gc: collector, orphans: orphans, pressure: nodePressure,
 		killer: killer, podIPs: steps.publisher.podIPs, publisher: steps.publisher, steps: steps, shutdown: shutdown,
 		admitter: &admitter{
@@ -131,7 +133,7 @@ func newPodView(o Options) *podView {
 }
 
 // newReclaimers creates the components that free the host's resources. The pressure manager is nil without Options.NodePressure.
-func newReclaimers(o Options, view *podView, killer *podKiller) (*evict.Manager, *pressure.Manager, *gc.Collector) {
+func newReclaimers(o Options, view *podView, killer *podKiller, dirs gc.Dirs) (*evict.Manager, *pressure.Manager, *gc.Collector) {
 	recorder, log := eventRecorder{o.Recorder}, part(o.Logger, "evict")
 	overLimit := &limitEvictor{workers: view.workers, killer: killer, recorder: recorder}
 	limits := evict.New(evict.Options{
@@ -151,7 +153,7 @@ func newReclaimers(o Options, view *podView, killer *podKiller) (*evict.Manager,
 	}
 	policy := &reclaimPolicy{podView: view, killer: killer, machine: o.Machine, pressure: nodePressure}
 	collector := gc.New(gc.Options{
-		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{o.Host, o.Plugins}, Reclaimable: policy.reclaimable,
+		Runtime: o.Runtime, Logs: o.Host, Dirs: collectedDirs{dirs, o.Plugins}, Reclaimable: policy.reclaimable,
 		Pods: orphan.Removal{Pods: view.pods, Workers: view.workers, PLEG: view.pleg}.Removable, Recorder: o.Recorder, Clock: o.Clock,
 		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Polls: o.Polls, Logger: part(o.Logger, "gc"),
 	})

@@ -21,7 +21,7 @@
 //	podStopper       stops a pod and confirms it     podKiller        fails a pod, and records why
 //	admitter         admission and preemption        resizeAdmitter   admission of in-place resizes
 //	limitEvictor     ephemeral storage eviction      pressureEvictor  node-pressure eviction
-//	shutdownManager  graceful node shutdown          podView, podIPs, qosCgroups, reachability, reclaimPolicy
+//	shutdownManager  graceful node shutdown          podView, podIPs, qosCgroups, reachability, reclaimPolicy, substitutedDirs
 //
 // The engine reaches the outside through small interfaces: PodSource (desired pods), Runtime (CRI), host.Host (files, hooks and
 // machine info), Machine (node state) and status.Sink (API server). It must not depend on client-go informers, gRPC,

@@ -153,16 +153,17 @@ type Engine struct {
 	// pressure is nil without Options.NodePressure.
 	pressure *pressure.Manager
 
-	killer         *podKiller
-	podIPs         *podIPs
-	publisher      *publisher
-	steps          *podSteps
-	shutdown       *shutdownManager
-	admitter       *admitter
-	resizeAdmitter *resizeAdmitter
-	qosCgroups     *qosCgroups
-	refresh        *refreshes
-	heartbeat      *heartbeat
+	killer          *podKiller
+	podIPs          *podIPs
+	publisher       *publisher
+	steps           *podSteps
+	shutdown        *shutdownManager
+	admitter        *admitter
+	resizeAdmitter  *resizeAdmitter
+	substitutedDirs *substitutedDirs
+	qosCgroups      *qosCgroups
+	refresh         *refreshes
+	heartbeat       *heartbeat
 
 	// loops run beside the sync loop, each in its own goroutine.
 	loops []func(context.Context)

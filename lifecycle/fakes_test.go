@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"path"
 	"slices"
@@ -296,7 +297,11 @@ func (h *fakeHost) setRemoveErr(err error) {
 	h.removeErr = err
 }
 
-func (h *fakeHost) ListPods(context.Context) ([]types.UID, error) { return nil, nil }
+func (h *fakeHost) ListPods(context.Context) ([]types.UID, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.Collect(maps.Keys(h.dirs)), nil
+}
 
 func (h *fakeHost) ReadLog(context.Context, host.LogRequest, io.Writer, io.Writer) error { return nil }
 

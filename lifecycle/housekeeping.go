@@ -29,6 +29,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	}
 	e.killReplacedStaticPods(desired)
 	e.reviewSubstitutions(desired)
+	e.ensureSubstitutedDirs(ctx, wg)
 	e.startMissingWorkers(desired)
 	if !synced {
 		return

@@ -53,6 +53,9 @@ func (e *Engine) syncLoop(ctx context.Context, wg *sync.WaitGroup) {
 		case ev := <-e.opts.Source.Events():
 			e.handlePod(ev)
 			e.opts.Plugins.podsChanged()
+			if ev.Type == PodAdded { // an agent can start before the next housekeeping
+				e.ensureSubstitutedDirs(ctx, wg)
+			}
 		case ev := <-e.pleg.Events():
 			e.handleRuntime(ev)
 		case u := <-e.probes.Updates():

@@ -4,6 +4,9 @@
 package lifecycle
 
 import (
+	"context"
+	"sync"
+
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -68,6 +71,15 @@ func (e *Engine) reviewSubstitutions(desired map[types.UID]struct{}) {
 			e.status.EndSubstitution(pod)
 			e.pods.Delete(uid)
 			e.handlePodAdded(pod)
+		}
+	}
+}
+
+// ensureSubstitutedDirs starts to create the missing directories of the substituted pods. Their status does not wait for that.
+func (e *Engine) ensureSubstitutedDirs(ctx context.Context, wg *sync.WaitGroup) {
+	for _, pod := range e.Pods() {
+		if e.admitter.substituted(pod.UID) {
+			e.substitutedDirs.ensure(ctx, wg, pod)
 		}
 	}
 }

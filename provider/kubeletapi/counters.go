@@ -61,6 +61,9 @@ func (h *hostStats) counters(ctx context.Context, pods []*podUsage) *statspb.Rea
 	}
 	req := &statspb.ReadCountersRequest{}
 	for _, p := range pods {
+		if p.substituted {
+			continue
+		}
 		if p.sandbox != nil && !p.sandbox.HostNetwork {
 			req.SandboxIds = append(req.SandboxIds, p.sandbox.ID)
 		}

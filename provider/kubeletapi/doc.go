@@ -66,6 +66,11 @@
 //   - 500 for a directory with more than 50,000 entries, whose files remain readable by name.
 //   - 501 if the host is too old.
 //
+// # Substituted pods
+//
+// A pod that the node reports as Running without running it (podrules.Substituted) is listed like an idle pod, with a negligible usage.
+// Its log has one line, the status message. Streams fail with that message, because the pod has no process.
+//
 // # Streams
 //
 // Streams are proxied without the client's credentials. containerd speaks SPDY up to v4 and WebSocket v4, and the API server translates

@@ -5,6 +5,7 @@ package kubeletapi
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -38,6 +39,10 @@ func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) 
 		req, err = h.findLog(r)
 		return err
 	})
+	if substituted, ok := errors.AsType[*substitutedLogError](err); ok {
+		h.serveSubstitutedLog(r.Context(), w, substituted)
+		return
+	}
 	if err != nil {
 		writeText(w, logStatus(err), err.Error())
 		return
@@ -89,8 +94,8 @@ func (h *containerLogHandler) findLog(r *http.Request) (host.LogRequest, error) 
 		return none, errNoContainer(pod, container)
 	}
 	status := h.pods.podStatus(pod)
-	if podrules.Substituted(&status) { // an error status would end kubectl logs --selector for the pods on all other nodes
-		return none, statusErrorf(http.StatusOK, "%s\n", status.Message)
+	if podrules.Substituted(&status) {
+		return none, &substitutedLogError{pod: pod, container: container, message: status.Message, options: opts}
 	}
 	source, err := selectLog(pod.Name, &status, container, opts.Previous)
 	if err != nil {

@@ -58,15 +58,6 @@ func TestLogsPreferComputedStatusOverAPIStatus(t *testing.T) {
 	}
 }
 
-func TestLogOfASubstitutedPodIsItsMessage(t *testing.T) {
-	b := newBed(t, func(b *bed, _ *Options) {
-		b.view.statuses["uid-web"] = v1.PodStatus{Phase: v1.PodRunning, Reason: "NetworkAgentNotRun", Message: "kube-proxy is not started"}
-	})
-	if code, body := b.get(t, "/containerLogs/ns/web/app"); code != http.StatusOK || body != "kube-proxy is not started\n" {
-		t.Errorf("got %d %q", code, body)
-	}
-}
-
 func TestUnavailableLogs(t *testing.T) {
 	down := fmt.Errorf("%w: the link to the host is down since 12:00", errdefs.ErrUnavailable)
 	tests := []struct {

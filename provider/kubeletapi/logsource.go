@@ -43,7 +43,7 @@ func chooseInstance(podName string, c *v1.ContainerStatus, previous bool) (id st
 	}
 	switch state := c.State; {
 	case previous && last == "":
-		return "", noLog("previous terminated container %q in pod %q not found", c.Name, podName)
+		return "", errNoPrevious(podName, c.Name)
 	case previous:
 		return last, nil
 	case state.Running != nil:
@@ -79,4 +79,8 @@ func noLog(format string, args ...any) error {
 
 func findContainerStatus(status *v1.PodStatus, name string) *v1.ContainerStatus {
 	return podrules.FindStatus(slices.Concat(status.ContainerStatuses, status.InitContainerStatuses, status.EphemeralContainerStatuses), name)
+}
+
+func errNoPrevious(podName, container string) error {
+	return noLog("previous terminated container %q in pod %q not found", container, podName)
 }

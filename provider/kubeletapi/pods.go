@@ -38,7 +38,7 @@ func (h *podListHandler) servePods(w http.ResponseWriter, _ *http.Request) {
 	h.writePods(w, items)
 }
 
-// serveRunningPods lists the pods that have a running container in the runtime, with only their names, UIDs and images.
+// serveRunningPods lists the pods that have a running container or are substituted, with only their names, UIDs and images.
 func (h *podListHandler) serveRunningPods(w http.ResponseWriter, _ *http.Request) {
 	items := []v1.Pod{}
 	for _, uid := range h.observed() {
@@ -50,6 +50,10 @@ func (h *podListHandler) serveRunningPods(w http.ResponseWriter, _ *http.Request
 		if running := status.Running(); len(running) > 0 {
 			items = append(items, runningPod(status, running))
 		}
+	}
+	for _, pod := range h.pods.substitutedPods() {
+		status := substitutedRuntimeStatus(pod)
+		items = append(items, runningPod(status, status.Running()))
 	}
 	h.writePods(w, items)
 }

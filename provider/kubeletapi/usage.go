@@ -29,6 +29,8 @@ type podUsage struct {
 	containers      []containerUsage
 	// podLevel holds the pod's cgroup and network stats. Parts are nil if the runtime cannot read them or the pod uses hostNetwork.
 	podLevel *runtimeapi.LinuxPodSandboxStats
+	// substituted is set for a pod that is reported as Running without being run. The host knows none of its containers.
+	substituted bool
 }
 
 // containerUsage holds the stats of a running container. Its CPU and memory stats are never nil.
@@ -51,8 +53,20 @@ type usageReader struct {
 	starts startTimes
 }
 
-// usage fetches pod and container stats from the host. Containers that are not running are omitted.
+// usage returns the stats of the pods that run, followed by those of the substituted pods.
 func (u *usageReader) usage(ctx context.Context) ([]*podUsage, error) {
+	pods, err := u.runtimeUsage(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, pod := range (podFinder{view: u.pods}).substitutedPods() {
+		pods = append(pods, substitutedUsage(pod, u.hostTime()))
+	}
+	return pods, nil
+}
+
+// runtimeUsage fetches pod and container stats from the host. Containers that are not running are omitted.
+func (u *usageReader) runtimeUsage(ctx context.Context) ([]*podUsage, error) {
 	ctx = poll.Mark(ctx)
 	pods, err := u.runningContainerUsage(ctx)
 	if err != nil || len(pods) == 0 {
