@@ -24,6 +24,7 @@
 //   - streaming: If either end runs such a release, a followed log ends with the link's TCP connection. A host ignores DialRequest.log.
 //   - network: A node refuses the kubelet port at a Node's address. If either end runs such a release, a host has no route of its own to a
 //     Tombolo node's address, unless that lies in a captured pod CIDR.
+//   - statspb: A host leaves a container's details unset, so the node omits their series.
 //
 // Up to release 0.6:
 //

@@ -23,6 +23,8 @@ var (
 
 	cadvisorCPU = prometheus.NewDesc("container_cpu_usage_seconds_total", "Cumulative CPU time consumed in core-seconds.",
 		append(slices.Clone(cadvisorLabels), "cpu"), nil)
+	cadvisorFaults = prometheus.NewDesc("container_memory_failures_total", "Cumulative count of page faults.",
+		append(slices.Clone(cadvisorLabels), "failure_type", "scope"), nil)
 	cadvisorWorkingSet = cadvisorDesc("container_memory_working_set_bytes", "Current working set in bytes.")
 	cadvisorMemory     = cadvisorDesc("container_memory_usage_bytes", "Current memory usage in bytes, including the page cache.")
 	cadvisorRSS        = cadvisorDesc("container_memory_rss", "Size of RSS (anonymous memory) in bytes.")
@@ -114,6 +116,7 @@ func (cc *cadvisorCollector) collectContainer(ch chan<- prometheus.Metric, p *po
 	if images := cc.reader.facts().Filesystem(host.ImageFS); images != nil {
 		send(ch, cadvisorFilesLimit, prometheus.GaugeValue, float64(images.CapacityBytes), at, labels...)
 	}
+	collectPageFaults(ch, c.GetMemory(), at, labels)
 	if counters != nil {
 		collectCgroup(ch, c, counters, at, labels)
 	}
@@ -142,6 +145,18 @@ func (cc *cadvisorCollector) collectContainer(ch chan<- prometheus.Metric, p *po
 		if r.CPUQuota > 0 {
 			send(ch, cadvisorPeriod, prometheus.GaugeValue, float64(r.CPUPeriod), at, labels...)
 			send(ch, cadvisorQuota, prometheus.GaugeValue, float64(r.CPUQuota), at, labels...)
+		}
+	}
+}
+
+// collectPageFaults reports the runtime's counts under both of cAdvisor's scopes, which differ only for a container with child cgroups.
+func collectPageFaults(ch chan<- prometheus.Metric, memory *runtimeapi.MemoryUsage, at time.Time, labels []string) {
+	for kind, count := range map[string]*runtimeapi.UInt64Value{"pgfault": memory.GetPageFaults(), "pgmajfault": memory.GetMajorPageFaults()} {
+		if count == nil {
+			continue
+		}
+		for _, scope := range []string{"container", "hierarchy"} {
+			send(ch, cadvisorFaults, prometheus.CounterValue, float64(count.GetValue()), at, append(slices.Clone(labels), kind, scope)...)
 		}
 	}
 }

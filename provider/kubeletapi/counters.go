@@ -32,6 +32,14 @@ var (
 	cadvisorCache            = cadvisorDesc("container_memory_cache", "Size of the page cache in bytes.")
 	cadvisorOOM              = cadvisorDesc("container_oom_events_total", "Number of the container's processes that the OOM killer has killed.")
 	cadvisorThreads          = cadvisorDesc("container_threads", "Number of threads running inside the container.")
+	cadvisorThreadsMax       = cadvisorDesc("container_threads_max", "Maximum number of threads in the container, 0 if unlimited.")
+	cadvisorProcesses        = cadvisorDesc("container_processes", "Number of processes running inside the container.")
+	cadvisorMaxMemory        = cadvisorDesc("container_memory_max_usage_bytes", "Highest recorded memory usage in bytes.")
+	cadvisorFailcnt          = cadvisorDesc("container_memory_failcnt", "Number of times that the memory usage has reached the limit.")
+	cadvisorMappedFile       = cadvisorDesc("container_memory_mapped_file", "Size of memory-mapped files in bytes.")
+	cadvisorActiveFile       = cadvisorDesc("container_memory_total_active_file_bytes", "Size of the active page cache in bytes.")
+	cadvisorInactiveFile     = cadvisorDesc("container_memory_total_inactive_file_bytes", "Size of the inactive page cache in bytes.")
+	cadvisorKernelMemory     = cadvisorDesc("container_memory_kernel_usage", "Size of kernel memory in bytes.")
 	cadvisorReads            = cadvisorDisk("container_fs_reads_total", "Cumulative count of reads completed.")
 	cadvisorWrites           = cadvisorDisk("container_fs_writes_total", "Cumulative count of writes completed.")
 	cadvisorReadBytes        = cadvisorDisk("container_fs_reads_bytes_total", "Cumulative count of bytes read.")
@@ -102,6 +110,9 @@ func collectCgroup(ch chan<- prometheus.Metric, c containerUsage, counters *stat
 	send(ch, cadvisorOOM, prometheus.CounterValue, float64(counters.GetOomKills()), at, labels...)
 	send(ch, cadvisorCache, prometheus.GaugeValue, float64(counters.GetMemoryCacheBytes()), at, labels...)
 	send(ch, cadvisorThreads, prometheus.GaugeValue, float64(counters.GetThreads()), at, labels...)
+	if details := counters.GetDetails(); details != nil {
+		collectDetails(ch, details, at, labels)
+	}
 	if c.GetSwap().GetSwapUsageBytes() == nil {
 		send(ch, cadvisorSwap, prometheus.GaugeValue, float64(counters.GetSwapBytes()), at, labels...)
 	}
@@ -112,6 +123,21 @@ func collectCgroup(ch chan<- prometheus.Metric, c containerUsage, counters *stat
 		} {
 			send(ch, desc, prometheus.CounterValue, float64(value), at, append(slices.Clone(labels), device)...)
 		}
+	}
+}
+
+func collectDetails(ch chan<- prometheus.Metric, d *statspb.Details, at time.Time, labels []string) {
+	send(ch, cadvisorFailcnt, prometheus.CounterValue, float64(d.GetMemoryFailures()), at, labels...)
+	for desc, value := range map[*prometheus.Desc]uint64{
+		cadvisorMaxMemory:    d.GetMemoryMaxUsageBytes(),
+		cadvisorMappedFile:   d.GetMemoryMappedFileBytes(),
+		cadvisorActiveFile:   d.GetMemoryActiveFileBytes(),
+		cadvisorInactiveFile: d.GetMemoryInactiveFileBytes(),
+		cadvisorKernelMemory: d.GetMemoryKernelBytes(),
+		cadvisorProcesses:    d.GetProcesses(),
+		cadvisorThreadsMax:   d.GetThreadsMax(),
+	} {
+		send(ch, desc, prometheus.GaugeValue, float64(value), at, labels...)
 	}
 }
 

@@ -40,8 +40,8 @@
 //
 //   - It measures volumes, container logs and ephemeral storage, for /stats/summary and for kubelet_volume_stats_* and
 //     kubelet_container_log_filesystem_used_bytes in /metrics.
-//   - It reads throttling (with a CPU limit), user and system time, page cache, swap, OOM kills, threads and disk I/O from the container's
-//     cgroup, v1 or v2, for /metrics/cadvisor.
+//   - It reads throttling (with a CPU limit), user and system time, the peak and the kinds of memory, swap, OOM kills, processes, threads
+//     and disk I/O from the container's cgroup, v1 or v2, for /metrics/cadvisor.
 //   - It reads container_network_* from the sandbox's network namespace. These series have the sandbox's image, and its ID as the name.
 //   - It reads the node's network and memory usage from /proc, for /stats/summary.
 //

@@ -29,6 +29,7 @@ var (
 	podMemory       = prometheus.NewDesc("pod_memory_working_set_bytes", "Current working set of the pod in bytes.", podLabels, nil)
 	containerCPU    = prometheus.NewDesc("container_cpu_usage_seconds_total", "Cumulative CPU time consumed by the container in core-seconds.", containerLabels, nil)
 	containerMemory = prometheus.NewDesc("container_memory_working_set_bytes", "Current working set of the container in bytes.", containerLabels, nil)
+	containerSwap   = prometheus.NewDesc("container_swap_usage_bytes", "Current swap usage of the container in bytes.", containerLabels, nil)
 	containerStart  = prometheus.NewDesc("container_start_time_seconds", "Start time of the container since the Unix epoch in seconds.", containerLabels, nil)
 	scrapeError     = prometheus.NewDesc("resource_scrape_error", "1 if there was an error while getting container metrics, 0 otherwise.", nil, nil)
 )
@@ -86,6 +87,9 @@ func (u *usageReader) collectResources(ctx context.Context, ch chan<- prometheus
 			at, labels := c.at().Add(-clockOffset), []string{c.Name, p.name, p.namespace}
 			send(ch, containerCPU, prometheus.CounterValue, coreSeconds(c.GetCpu()), at, labels...)
 			send(ch, containerMemory, prometheus.GaugeValue, float64(c.GetMemory().GetWorkingSetBytes().GetValue()), at, labels...)
+			if swap := c.GetSwap().GetSwapUsageBytes(); swap != nil {
+				send(ch, containerSwap, prometheus.GaugeValue, float64(swap.GetValue()), at, labels...)
+			}
 			ch <- prometheus.MustNewConstMetric(containerStart, prometheus.GaugeValue, sinceEpoch(c.started), labels...)
 		}
 	}

@@ -36,6 +36,8 @@ func newUsageBed(t *testing.T, changes ...func(*bed, *Options)) (b *bed, broken 
 	}
 	app := stats("1", "app", 1.5e9, 100)
 	app.Memory.Psi = &runtimeapi.PsiStats{Some: &runtimeapi.PsiData{Total: 3e9, Avg10: 1.5}, Full: &runtimeapi.PsiData{Total: 2e9}}
+	app.Memory.PageFaults = number(8)
+	app.Swap = &runtimeapi.SwapUsage{SwapUsageBytes: number(6)}
 	app.WritableLayer = &runtimeapi.FilesystemUsage{Timestamp: noon.UnixNano(), UsedBytes: number(7), InodesUsed: number(3)}
 	eth0 := &runtimeapi.NetworkInterfaceUsage{Name: "eth0", RxBytes: number(11), RxErrors: number(0), TxBytes: number(12), TxErrors: number(1)}
 	broken = new(error)
@@ -69,7 +71,7 @@ func newUsageBed(t *testing.T, changes ...func(*bed, *Options)) (b *bed, broken 
 				Attributes: &runtimeapi.PodSandboxAttributes{Labels: labels},
 				Linux: &runtimeapi.LinuxPodSandboxStats{
 					Cpu:    &runtimeapi.CpuUsage{Timestamp: noon.UnixNano(), UsageCoreNanoSeconds: number(7e9), UsageNanoCores: number(3e7)},
-					Memory: &runtimeapi.MemoryUsage{WorkingSetBytes: number(130), UsageBytes: number(250)},
+					Memory: &runtimeapi.MemoryUsage{WorkingSetBytes: number(130), UsageBytes: number(250), AvailableBytes: number(870)},
 					Network: &runtimeapi.NetworkUsage{
 						Timestamp: noon.UnixNano(), DefaultInterface: eth0, Interfaces: []*runtimeapi.NetworkInterfaceUsage{eth0},
 					},
@@ -113,6 +115,7 @@ func TestResourceMetricsReportRunningContainerUsage(t *testing.T) {
 	})
 	want := map[string]string{
 		"resource_scrape_error": "0", "node_cpu_usage_seconds_total": "90", "node_memory_working_set_bytes": "600",
+		`container_swap_usage_bytes{container="app",namespace="ns",pod="used"}`:         "6",
 		`pod_cpu_usage_seconds_total{namespace="ns",pod="used"}`:                        "7",
 		`pod_memory_working_set_bytes{namespace="ns",pod="used"}`:                       "130",
 		`container_cpu_usage_seconds_total{container="app",namespace="ns",pod="used"}`:  "1.5",
@@ -146,6 +149,7 @@ func TestCadvisorMetricsMatchUpstreamNamesAndLabels(t *testing.T) {
 	b, broken := newUsageBed(t)
 	app := `{container="app",id="/1",image="img",name="1",namespace="ns",pod="used"}`
 	side := `{container="side",id="/2",image="img",name="2",namespace="ns",pod="used"}`
+	faults := `container_memory_failures_total{container="app",failure_type="pgfault",id="/1",image="img",name="1",namespace="ns",pod="used",`
 	network := `{container="",id="/poduid-used",image="",interface="eth0",name="box",namespace="ns",pod="used"}`
 	want := map[string]string{
 		"container_scrape_error": "0", "machine_cpu_cores": "4", "machine_memory_bytes": "1000",
@@ -157,6 +161,7 @@ func TestCadvisorMetricsMatchUpstreamNamesAndLabels(t *testing.T) {
 		"container_memory_usage_bytes" + app: "200", "container_memory_usage_bytes" + side: "40",
 		"container_start_time_seconds" + app: "1.89999994e+09", "container_start_time_seconds" + side: "1.9e+09",
 		"container_pressure_memory_waiting_seconds_total" + app: "3", "container_pressure_memory_stalled_seconds_total" + app: "2",
+		faults + `scope="container"}`: "8", faults + `scope="hierarchy"}`: "8", "container_memory_swap" + app: "6",
 		"container_last_seen" + app: "1.9e+09", "container_last_seen" + side: "1.9e+09",
 		"container_fs_limit_bytes" + app: "60", "container_fs_limit_bytes" + side: "60",
 		"container_fs_usage_bytes" + app: "7", "container_spec_memory_limit_bytes" + app: "1000",

@@ -66,6 +66,7 @@ func (*fakeStats) ReadCounters(_ context.Context, req *statspb.ReadCountersReque
 	}
 	if c := out.Containers["1"]; c != nil {
 		c.CpuPeriods, c.CpuThrottledPeriods, c.CpuThrottledNanoseconds = 10, 4, 25e7
+		c.Details = &statspb.Details{MemoryMaxUsageBytes: 300, MemoryFailures: 7, Processes: 2}
 	}
 	for _, id := range req.GetSandboxIds() {
 		out.Sandboxes[id] = &statspb.Sandbox{Image: "pause", Interfaces: []*statspb.Interface{traffic("eth0")}}
@@ -189,6 +190,8 @@ func TestCadvisorMetricsHaveThrottlingAndSandboxLabels(t *testing.T) {
 		"container_cpu_cfs_periods_total" + app: "10", "container_cpu_cfs_throttled_periods_total" + app: "4",
 		"container_cpu_cfs_throttled_seconds_total" + app: "0.25",
 		"container_cpu_cfs_periods_total" + side:          "", // no CPU limit
+		"container_memory_max_usage_bytes" + app:          "300", "container_memory_failcnt" + app: "7", "container_processes" + app: "2",
+		"container_processes" + side:                      "", // as from an older host
 		"container_memory_cache" + side:                   "6",
 		"container_network_receive_bytes_total" + network: "1", "container_network_receive_packets_total" + network: "2",
 		"container_network_receive_packets_dropped_total" + network: "3", "container_network_transmit_packets_total" + network: "5",

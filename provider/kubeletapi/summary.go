@@ -105,6 +105,9 @@ func (h *summaryHandler) podStats(p *podUsage, images *host.Filesystem) stats.Po
 		Network:   networkStats(p.podLevel.GetNetwork(), clockOffset),
 	}
 	out.Memory.WorkingSetBytes = new(p.memory())
+	if available := p.podLevel.GetMemory().GetAvailableBytes(); available.GetValue() > 0 { // containerd reports 0 without a limit
+		out.Memory.AvailableBytes = value(available)
+	}
 	if count := value(p.podLevel.GetProcess().GetProcessCount()); count != nil {
 		out.ProcessStats = &stats.ProcessStats{ProcessCount: count}
 	}
@@ -161,6 +164,9 @@ func containerStats(c containerUsage, clockOffset time.Duration, images *host.Fi
 	}
 	if c.Resources != nil && c.Resources.MemoryLimitBytes > 0 {
 		out.Memory.AvailableBytes = value(c.GetMemory().GetAvailableBytes())
+	}
+	if swap := c.GetSwap(); swap.GetSwapUsageBytes() != nil {
+		out.Swap = &stats.SwapStats{Time: at, SwapUsageBytes: value(swap.GetSwapUsageBytes()), SwapAvailableBytes: value(swap.GetSwapAvailableBytes())}
 	}
 	if layer := c.GetWritableLayer(); layer != nil {
 		out.Rootfs = fsStats(images, metav1.NewTime(time.Unix(0, layer.GetTimestamp()).Add(-clockOffset)))

@@ -57,15 +57,17 @@ func TestSummaryReportsNodeAndPodUsage(t *testing.T) {
 		Pods: []stats.PodStats{{
 			PodRef: stats.PodReference{Name: "used", Namespace: "ns", UID: "uid-used"}, StartTime: metav1.NewTime(noon.Add(-time.Hour)),
 			CPU:     cpu(7e9, 3e7),
-			Memory:  &stats.MemoryStats{Time: at, WorkingSetBytes: new(uint64(130)), UsageBytes: new(uint64(250))},
+			Memory:  &stats.MemoryStats{Time: at, WorkingSetBytes: new(uint64(130)), UsageBytes: new(uint64(250)), AvailableBytes: new(uint64(870))},
 			Network: &stats.NetworkStats{Time: at, InterfaceStats: eth0, Interfaces: []stats.InterfaceStats{eth0}},
 			Containers: []stats.ContainerStats{
 				{
 					Name: "app", StartTime: metav1.NewTime(noon.Add(-time.Minute)), CPU: cpu(1.5e9, 1.5e7),
 					Memory: &stats.MemoryStats{
 						Time: at, WorkingSetBytes: new(uint64(100)), UsageBytes: new(uint64(200)), AvailableBytes: new(uint64(5)),
-						PSI: &stats.PSIStats{Some: stats.PSIData{Total: 3e9, Avg10: 1.5}, Full: stats.PSIData{Total: 2e9}},
+						PageFaults: new(uint64(8)),
+						PSI:        &stats.PSIStats{Some: stats.PSIData{Total: 3e9, Avg10: 1.5}, Full: stats.PSIData{Total: 2e9}},
 					},
+					Swap:   &stats.SwapStats{Time: at, SwapUsageBytes: new(uint64(6))},
 					Rootfs: images(new(uint64(7)), new(uint64(3))),
 				},
 				{

@@ -448,7 +448,9 @@ type Container struct {
 	// Current number of threads.
 	Threads uint64 `protobuf:"varint,9,opt,name=threads,proto3" json:"threads,omitempty"`
 	// Block I/O, by device path.
-	Disks         map[string]*Disk `protobuf:"bytes,10,rep,name=disks,proto3" json:"disks,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Disks map[string]*Disk `protobuf:"bytes,10,rep,name=disks,proto3" json:"disks,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// Unset by an older host.
+	Details       *Details `protobuf:"bytes,11,opt,name=details,proto3" json:"details,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -553,6 +555,122 @@ func (x *Container) GetDisks() map[string]*Disk {
 	return nil
 }
 
+func (x *Container) GetDetails() *Details {
+	if x != nil {
+		return x.Details
+	}
+	return nil
+}
+
+// Details holds further counters of a container's cgroup. A counter that the kernel lacks is zero.
+type Details struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The highest memory usage so far.
+	MemoryMaxUsageBytes uint64 `protobuf:"varint,1,opt,name=memory_max_usage_bytes,json=memoryMaxUsageBytes,proto3" json:"memory_max_usage_bytes,omitempty"`
+	// How often the memory usage has reached the limit.
+	MemoryFailures uint64 `protobuf:"varint,2,opt,name=memory_failures,json=memoryFailures,proto3" json:"memory_failures,omitempty"`
+	// Memory-mapped files.
+	MemoryMappedFileBytes uint64 `protobuf:"varint,3,opt,name=memory_mapped_file_bytes,json=memoryMappedFileBytes,proto3" json:"memory_mapped_file_bytes,omitempty"`
+	// Page cache on the active list.
+	MemoryActiveFileBytes uint64 `protobuf:"varint,4,opt,name=memory_active_file_bytes,json=memoryActiveFileBytes,proto3" json:"memory_active_file_bytes,omitempty"`
+	// Page cache on the inactive list.
+	MemoryInactiveFileBytes uint64 `protobuf:"varint,5,opt,name=memory_inactive_file_bytes,json=memoryInactiveFileBytes,proto3" json:"memory_inactive_file_bytes,omitempty"`
+	// Kernel memory.
+	MemoryKernelBytes uint64 `protobuf:"varint,6,opt,name=memory_kernel_bytes,json=memoryKernelBytes,proto3" json:"memory_kernel_bytes,omitempty"`
+	// Current number of processes.
+	Processes uint64 `protobuf:"varint,7,opt,name=processes,proto3" json:"processes,omitempty"`
+	// The limit on the number of threads, or zero.
+	ThreadsMax    uint64 `protobuf:"varint,8,opt,name=threads_max,json=threadsMax,proto3" json:"threads_max,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Details) Reset() {
+	*x = Details{}
+	mi := &file_stats_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Details) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Details) ProtoMessage() {}
+
+func (x *Details) ProtoReflect() protoreflect.Message {
+	mi := &file_stats_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Details.ProtoReflect.Descriptor instead.
+func (*Details) Descriptor() ([]byte, []int) {
+	return file_stats_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Details) GetMemoryMaxUsageBytes() uint64 {
+	if x != nil {
+		return x.MemoryMaxUsageBytes
+	}
+	return 0
+}
+
+func (x *Details) GetMemoryFailures() uint64 {
+	if x != nil {
+		return x.MemoryFailures
+	}
+	return 0
+}
+
+func (x *Details) GetMemoryMappedFileBytes() uint64 {
+	if x != nil {
+		return x.MemoryMappedFileBytes
+	}
+	return 0
+}
+
+func (x *Details) GetMemoryActiveFileBytes() uint64 {
+	if x != nil {
+		return x.MemoryActiveFileBytes
+	}
+	return 0
+}
+
+func (x *Details) GetMemoryInactiveFileBytes() uint64 {
+	if x != nil {
+		return x.MemoryInactiveFileBytes
+	}
+	return 0
+}
+
+func (x *Details) GetMemoryKernelBytes() uint64 {
+	if x != nil {
+		return x.MemoryKernelBytes
+	}
+	return 0
+}
+
+func (x *Details) GetProcesses() uint64 {
+	if x != nil {
+		return x.Processes
+	}
+	return 0
+}
+
+func (x *Details) GetThreadsMax() uint64 {
+	if x != nil {
+		return x.ThreadsMax
+	}
+	return 0
+}
+
 // Disk holds the I/O counters of one block device.
 type Disk struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -570,7 +688,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_stats_proto_msgTypes[7]
+	mi := &file_stats_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -582,7 +700,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_stats_proto_msgTypes[7]
+	mi := &file_stats_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -595,7 +713,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_stats_proto_rawDescGZIP(), []int{7}
+	return file_stats_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Disk) GetReads() uint64 {
@@ -639,7 +757,7 @@ type Sandbox struct {
 
 func (x *Sandbox) Reset() {
 	*x = Sandbox{}
-	mi := &file_stats_proto_msgTypes[8]
+	mi := &file_stats_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -651,7 +769,7 @@ func (x *Sandbox) String() string {
 func (*Sandbox) ProtoMessage() {}
 
 func (x *Sandbox) ProtoReflect() protoreflect.Message {
-	mi := &file_stats_proto_msgTypes[8]
+	mi := &file_stats_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -664,7 +782,7 @@ func (x *Sandbox) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sandbox.ProtoReflect.Descriptor instead.
 func (*Sandbox) Descriptor() ([]byte, []int) {
-	return file_stats_proto_rawDescGZIP(), []int{8}
+	return file_stats_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Sandbox) GetImage() string {
@@ -698,7 +816,7 @@ type Machine struct {
 
 func (x *Machine) Reset() {
 	*x = Machine{}
-	mi := &file_stats_proto_msgTypes[9]
+	mi := &file_stats_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -710,7 +828,7 @@ func (x *Machine) String() string {
 func (*Machine) ProtoMessage() {}
 
 func (x *Machine) ProtoReflect() protoreflect.Message {
-	mi := &file_stats_proto_msgTypes[9]
+	mi := &file_stats_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -723,7 +841,7 @@ func (x *Machine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Machine.ProtoReflect.Descriptor instead.
 func (*Machine) Descriptor() ([]byte, []int) {
-	return file_stats_proto_rawDescGZIP(), []int{9}
+	return file_stats_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Machine) GetInterfaces() []*Interface {
@@ -769,7 +887,7 @@ type Interface struct {
 
 func (x *Interface) Reset() {
 	*x = Interface{}
-	mi := &file_stats_proto_msgTypes[10]
+	mi := &file_stats_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -781,7 +899,7 @@ func (x *Interface) String() string {
 func (*Interface) ProtoMessage() {}
 
 func (x *Interface) ProtoReflect() protoreflect.Message {
-	mi := &file_stats_proto_msgTypes[10]
+	mi := &file_stats_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -794,7 +912,7 @@ func (x *Interface) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Interface.ProtoReflect.Descriptor instead.
 func (*Interface) Descriptor() ([]byte, []int) {
-	return file_stats_proto_rawDescGZIP(), []int{10}
+	return file_stats_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Interface) GetName() string {
@@ -835,7 +953,7 @@ type Traffic struct {
 
 func (x *Traffic) Reset() {
 	*x = Traffic{}
-	mi := &file_stats_proto_msgTypes[11]
+	mi := &file_stats_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -847,7 +965,7 @@ func (x *Traffic) String() string {
 func (*Traffic) ProtoMessage() {}
 
 func (x *Traffic) ProtoReflect() protoreflect.Message {
-	mi := &file_stats_proto_msgTypes[11]
+	mi := &file_stats_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -860,7 +978,7 @@ func (x *Traffic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Traffic.ProtoReflect.Descriptor instead.
 func (*Traffic) Descriptor() ([]byte, []int) {
-	return file_stats_proto_rawDescGZIP(), []int{11}
+	return file_stats_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Traffic) GetBytes() uint64 {
@@ -942,7 +1060,7 @@ const file_stats_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\v2\x1b.tombolo.stats.v1.ContainerR\x05value:\x028\x01\x1aW\n" +
 	"\x0eSandboxesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12/\n" +
-	"\x05value\x18\x02 \x01(\v2\x19.tombolo.stats.v1.SandboxR\x05value:\x028\x01\"\x98\x04\n" +
+	"\x05value\x18\x02 \x01(\v2\x19.tombolo.stats.v1.SandboxR\x05value:\x028\x01\"\xcd\x04\n" +
 	"\tContainer\x12\x1f\n" +
 	"\vcpu_periods\x18\x01 \x01(\x04R\n" +
 	"cpuPeriods\x122\n" +
@@ -956,11 +1074,22 @@ const file_stats_proto_rawDesc = "" +
 	"\toom_kills\x18\b \x01(\x04R\boomKills\x12\x18\n" +
 	"\athreads\x18\t \x01(\x04R\athreads\x12<\n" +
 	"\x05disks\x18\n" +
-	" \x03(\v2&.tombolo.stats.v1.Container.DisksEntryR\x05disks\x1aP\n" +
+	" \x03(\v2&.tombolo.stats.v1.Container.DisksEntryR\x05disks\x123\n" +
+	"\adetails\x18\v \x01(\v2\x19.tombolo.stats.v1.DetailsR\adetails\x1aP\n" +
 	"\n" +
 	"DisksEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12,\n" +
-	"\x05value\x18\x02 \x01(\v2\x16.tombolo.stats.v1.DiskR\x05value:\x028\x01\"x\n" +
+	"\x05value\x18\x02 \x01(\v2\x16.tombolo.stats.v1.DiskR\x05value:\x028\x01\"\x85\x03\n" +
+	"\aDetails\x123\n" +
+	"\x16memory_max_usage_bytes\x18\x01 \x01(\x04R\x13memoryMaxUsageBytes\x12'\n" +
+	"\x0fmemory_failures\x18\x02 \x01(\x04R\x0ememoryFailures\x127\n" +
+	"\x18memory_mapped_file_bytes\x18\x03 \x01(\x04R\x15memoryMappedFileBytes\x127\n" +
+	"\x18memory_active_file_bytes\x18\x04 \x01(\x04R\x15memoryActiveFileBytes\x12;\n" +
+	"\x1amemory_inactive_file_bytes\x18\x05 \x01(\x04R\x17memoryInactiveFileBytes\x12.\n" +
+	"\x13memory_kernel_bytes\x18\x06 \x01(\x04R\x11memoryKernelBytes\x12\x1c\n" +
+	"\tprocesses\x18\a \x01(\x04R\tprocesses\x12\x1f\n" +
+	"\vthreads_max\x18\b \x01(\x04R\n" +
+	"threadsMax\"x\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05reads\x18\x01 \x01(\x04R\x05reads\x12\x16\n" +
 	"\x06writes\x18\x02 \x01(\x04R\x06writes\x12\x1d\n" +
@@ -1004,7 +1133,7 @@ func file_stats_proto_rawDescGZIP() []byte {
 	return file_stats_proto_rawDescData
 }
 
-var file_stats_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_stats_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_stats_proto_goTypes = []any{
 	(*MeasureStorageRequest)(nil),  // 0: tombolo.stats.v1.MeasureStorageRequest
 	(*Mount)(nil),                  // 1: tombolo.stats.v1.Mount
@@ -1013,46 +1142,48 @@ var file_stats_proto_goTypes = []any{
 	(*ReadCountersRequest)(nil),    // 4: tombolo.stats.v1.ReadCountersRequest
 	(*ReadCountersResponse)(nil),   // 5: tombolo.stats.v1.ReadCountersResponse
 	(*Container)(nil),              // 6: tombolo.stats.v1.Container
-	(*Disk)(nil),                   // 7: tombolo.stats.v1.Disk
-	(*Sandbox)(nil),                // 8: tombolo.stats.v1.Sandbox
-	(*Machine)(nil),                // 9: tombolo.stats.v1.Machine
-	(*Interface)(nil),              // 10: tombolo.stats.v1.Interface
-	(*Traffic)(nil),                // 11: tombolo.stats.v1.Traffic
-	nil,                            // 12: tombolo.stats.v1.MeasureStorageRequest.ClaimsEntry
-	nil,                            // 13: tombolo.stats.v1.MeasureStorageResponse.VolumesEntry
-	nil,                            // 14: tombolo.stats.v1.MeasureStorageResponse.LogsEntry
-	nil,                            // 15: tombolo.stats.v1.ReadCountersResponse.ContainersEntry
-	nil,                            // 16: tombolo.stats.v1.ReadCountersResponse.SandboxesEntry
-	nil,                            // 17: tombolo.stats.v1.Container.DisksEntry
+	(*Details)(nil),                // 7: tombolo.stats.v1.Details
+	(*Disk)(nil),                   // 8: tombolo.stats.v1.Disk
+	(*Sandbox)(nil),                // 9: tombolo.stats.v1.Sandbox
+	(*Machine)(nil),                // 10: tombolo.stats.v1.Machine
+	(*Interface)(nil),              // 11: tombolo.stats.v1.Interface
+	(*Traffic)(nil),                // 12: tombolo.stats.v1.Traffic
+	nil,                            // 13: tombolo.stats.v1.MeasureStorageRequest.ClaimsEntry
+	nil,                            // 14: tombolo.stats.v1.MeasureStorageResponse.VolumesEntry
+	nil,                            // 15: tombolo.stats.v1.MeasureStorageResponse.LogsEntry
+	nil,                            // 16: tombolo.stats.v1.ReadCountersResponse.ContainersEntry
+	nil,                            // 17: tombolo.stats.v1.ReadCountersResponse.SandboxesEntry
+	nil,                            // 18: tombolo.stats.v1.Container.DisksEntry
 }
 var file_stats_proto_depIdxs = []int32{
-	12, // 0: tombolo.stats.v1.MeasureStorageRequest.claims:type_name -> tombolo.stats.v1.MeasureStorageRequest.ClaimsEntry
-	13, // 1: tombolo.stats.v1.MeasureStorageResponse.volumes:type_name -> tombolo.stats.v1.MeasureStorageResponse.VolumesEntry
-	14, // 2: tombolo.stats.v1.MeasureStorageResponse.logs:type_name -> tombolo.stats.v1.MeasureStorageResponse.LogsEntry
+	13, // 0: tombolo.stats.v1.MeasureStorageRequest.claims:type_name -> tombolo.stats.v1.MeasureStorageRequest.ClaimsEntry
+	14, // 1: tombolo.stats.v1.MeasureStorageResponse.volumes:type_name -> tombolo.stats.v1.MeasureStorageResponse.VolumesEntry
+	15, // 2: tombolo.stats.v1.MeasureStorageResponse.logs:type_name -> tombolo.stats.v1.MeasureStorageResponse.LogsEntry
 	3,  // 3: tombolo.stats.v1.MeasureStorageResponse.other:type_name -> tombolo.stats.v1.Usage
-	15, // 4: tombolo.stats.v1.ReadCountersResponse.containers:type_name -> tombolo.stats.v1.ReadCountersResponse.ContainersEntry
-	16, // 5: tombolo.stats.v1.ReadCountersResponse.sandboxes:type_name -> tombolo.stats.v1.ReadCountersResponse.SandboxesEntry
-	9,  // 6: tombolo.stats.v1.ReadCountersResponse.machine:type_name -> tombolo.stats.v1.Machine
-	17, // 7: tombolo.stats.v1.Container.disks:type_name -> tombolo.stats.v1.Container.DisksEntry
-	10, // 8: tombolo.stats.v1.Sandbox.interfaces:type_name -> tombolo.stats.v1.Interface
-	10, // 9: tombolo.stats.v1.Machine.interfaces:type_name -> tombolo.stats.v1.Interface
-	11, // 10: tombolo.stats.v1.Interface.received:type_name -> tombolo.stats.v1.Traffic
-	11, // 11: tombolo.stats.v1.Interface.transmitted:type_name -> tombolo.stats.v1.Traffic
-	1,  // 12: tombolo.stats.v1.MeasureStorageRequest.ClaimsEntry.value:type_name -> tombolo.stats.v1.Mount
-	3,  // 13: tombolo.stats.v1.MeasureStorageResponse.VolumesEntry.value:type_name -> tombolo.stats.v1.Usage
-	3,  // 14: tombolo.stats.v1.MeasureStorageResponse.LogsEntry.value:type_name -> tombolo.stats.v1.Usage
-	6,  // 15: tombolo.stats.v1.ReadCountersResponse.ContainersEntry.value:type_name -> tombolo.stats.v1.Container
-	8,  // 16: tombolo.stats.v1.ReadCountersResponse.SandboxesEntry.value:type_name -> tombolo.stats.v1.Sandbox
-	7,  // 17: tombolo.stats.v1.Container.DisksEntry.value:type_name -> tombolo.stats.v1.Disk
-	0,  // 18: tombolo.stats.v1.StatsService.MeasureStorage:input_type -> tombolo.stats.v1.MeasureStorageRequest
-	4,  // 19: tombolo.stats.v1.StatsService.ReadCounters:input_type -> tombolo.stats.v1.ReadCountersRequest
-	2,  // 20: tombolo.stats.v1.StatsService.MeasureStorage:output_type -> tombolo.stats.v1.MeasureStorageResponse
-	5,  // 21: tombolo.stats.v1.StatsService.ReadCounters:output_type -> tombolo.stats.v1.ReadCountersResponse
-	20, // [20:22] is the sub-list for method output_type
-	18, // [18:20] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	16, // 4: tombolo.stats.v1.ReadCountersResponse.containers:type_name -> tombolo.stats.v1.ReadCountersResponse.ContainersEntry
+	17, // 5: tombolo.stats.v1.ReadCountersResponse.sandboxes:type_name -> tombolo.stats.v1.ReadCountersResponse.SandboxesEntry
+	10, // 6: tombolo.stats.v1.ReadCountersResponse.machine:type_name -> tombolo.stats.v1.Machine
+	18, // 7: tombolo.stats.v1.Container.disks:type_name -> tombolo.stats.v1.Container.DisksEntry
+	7,  // 8: tombolo.stats.v1.Container.details:type_name -> tombolo.stats.v1.Details
+	11, // 9: tombolo.stats.v1.Sandbox.interfaces:type_name -> tombolo.stats.v1.Interface
+	11, // 10: tombolo.stats.v1.Machine.interfaces:type_name -> tombolo.stats.v1.Interface
+	12, // 11: tombolo.stats.v1.Interface.received:type_name -> tombolo.stats.v1.Traffic
+	12, // 12: tombolo.stats.v1.Interface.transmitted:type_name -> tombolo.stats.v1.Traffic
+	1,  // 13: tombolo.stats.v1.MeasureStorageRequest.ClaimsEntry.value:type_name -> tombolo.stats.v1.Mount
+	3,  // 14: tombolo.stats.v1.MeasureStorageResponse.VolumesEntry.value:type_name -> tombolo.stats.v1.Usage
+	3,  // 15: tombolo.stats.v1.MeasureStorageResponse.LogsEntry.value:type_name -> tombolo.stats.v1.Usage
+	6,  // 16: tombolo.stats.v1.ReadCountersResponse.ContainersEntry.value:type_name -> tombolo.stats.v1.Container
+	9,  // 17: tombolo.stats.v1.ReadCountersResponse.SandboxesEntry.value:type_name -> tombolo.stats.v1.Sandbox
+	8,  // 18: tombolo.stats.v1.Container.DisksEntry.value:type_name -> tombolo.stats.v1.Disk
+	0,  // 19: tombolo.stats.v1.StatsService.MeasureStorage:input_type -> tombolo.stats.v1.MeasureStorageRequest
+	4,  // 20: tombolo.stats.v1.StatsService.ReadCounters:input_type -> tombolo.stats.v1.ReadCountersRequest
+	2,  // 21: tombolo.stats.v1.StatsService.MeasureStorage:output_type -> tombolo.stats.v1.MeasureStorageResponse
+	5,  // 22: tombolo.stats.v1.StatsService.ReadCounters:output_type -> tombolo.stats.v1.ReadCountersResponse
+	21, // [21:23] is the sub-list for method output_type
+	19, // [19:21] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_stats_proto_init() }
@@ -1066,7 +1197,7 @@ func file_stats_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_stats_proto_rawDesc), len(file_stats_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   18,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -135,6 +135,35 @@ func TestStorageThrottlingAndTrafficAreReported(t *testing.T) {
 	})
 }
 
+func TestMemoryAndProcessDetailsAreReported(t *testing.T) {
+	t.Parallel()
+	f := framework.OnSharedNode(t)
+	limit := resource.MustParse("64Mi")
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("limited", "exec sleep 1d", f.BindToNode, func(p *v1.Pod) {
+		p.Spec.Containers[0].Resources.Limits = v1.ResourceList{v1.ResourceMemory: limit}
+	})))
+	namespace := `namespace="` + f.Namespace + `"`
+	t.Run("cAdvisor's series have them", func(t *testing.T) {
+		awaitPositive(f.Subtest(t), "/metrics/cadvisor",
+			[]string{"container_memory_max_usage_bytes", namespace},
+			[]string{"container_memory_failures_total", namespace, `failure_type="pgfault"`, `scope="container"`},
+			[]string{"container_processes", namespace})
+	})
+	poll.Eventually(t, framework.Timeout, "the summary has the pod's available memory", func() error {
+		body, err := framework.GetViaNodeProxy(f, "/stats/summary")
+		framework.Must(t, err)
+		var summary stats.Summary
+		framework.Must(t, json.Unmarshal([]byte(body), &summary))
+		for _, p := range summary.Pods {
+			available := p.Memory.AvailableBytes
+			if p.PodRef.UID == string(pod.UID) && available != nil && *available+*p.Memory.WorkingSetBytes == uint64(limit.Value()) {
+				return nil
+			}
+		}
+		return fmt.Errorf("the summary is %s", body)
+	})
+}
+
 func TestShortLivedContainersHaveLogLinks(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)

@@ -24,9 +24,9 @@ func (s *Service) cgroupCounters(cgroupsPath string) *statspb.Container {
 	if group == "" {
 		return nil
 	}
-	read := readV1
+	read, dir := readV1, filepath.Join(mount, "cpu", group)
 	if exists(filepath.Join(mount, "cgroup.controllers")) {
-		read = readV2
+		read, dir = readV2, filepath.Join(mount, group)
 	}
 	stats, oomKills := read(mount, group)
 	if stats == nil {
@@ -44,6 +44,23 @@ func (s *Service) cgroupCounters(cgroupsPath string) *statspb.Container {
 		OomKills:                oomKills,
 		Threads:                 stats.PidsStats.Current,
 		Disks:                   s.disks(stats.BlkioStats),
+		Details:                 details(stats, dir),
+	}
+}
+
+// details converts the stats of the cgroup in dir. The keys of memory.stat differ between cgroup v1 and v2.
+func details(stats *cgroups.Stats, dir string) *statspb.Details {
+	memory := stats.MemoryStats
+	processes, _ := cgroups.GetPids(dir)
+	return &statspb.Details{
+		MemoryMaxUsageBytes:     memory.Usage.MaxUsage,
+		MemoryFailures:          memory.Usage.Failcnt,
+		MemoryMappedFileBytes:   cmp.Or(memory.Stats["total_mapped_file"], memory.Stats["file_mapped"]),
+		MemoryActiveFileBytes:   cmp.Or(memory.Stats["total_active_file"], memory.Stats["active_file"]),
+		MemoryInactiveFileBytes: cmp.Or(memory.Stats["total_inactive_file"], memory.Stats["inactive_file"]),
+		MemoryKernelBytes:       cmp.Or(memory.KernelUsage.Usage, memory.Stats["kernel"]),
+		Processes:               uint64(len(processes)),
+		ThreadsMax:              stats.PidsStats.Limit,
 	}
 }
 

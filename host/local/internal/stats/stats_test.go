@@ -65,19 +65,24 @@ func TestCountersFromCgroupV1AndV2(t *testing.T) {
 		files map[string]string
 	}{
 		"v1 with cgroupfs": {"/a/c", map[string]string{
-			"cpu/a/c/cpu.stat":              "nr_periods 10\nnr_throttled 4\nthrottled_time 250000000\n",
-			"memory/a/c/memory.stat":        "cache 1\ntotal_cache 6\n",
+			"cpu/a/c/cpu.stat":                 "nr_periods 10\nnr_throttled 4\nthrottled_time 250000000\n",
+			"memory/a/c/memory.stat":           "cache 1\ntotal_cache 6\ntotal_mapped_file 1\ntotal_active_file 2\ntotal_inactive_file 4\n",
+			"memory/a/c/memory.usage_in_bytes": "7\n", "memory/a/c/memory.max_usage_in_bytes": "9\n",
+			"memory/a/c/memory.failcnt": "0\n", "memory/a/c/memory.limit_in_bytes": "10\n",
+			"cpu/a/c/cgroup.procs":          "11\n12\n",
 			"memory/a/c/memory.oom_control": "oom_kill_disable 0\noom_kill 2\n",
-			"pids/a/c/pids.current":         "3\n", "pids/a/c/pids.max": "max\n",
+			"pids/a/c/pids.current":         "3\n", "pids/a/c/pids.max": "50\n",
 			"blkio/a/c/blkio.throttle.io_serviced":      "8:0 Read 1\n8:0 Write 2\nTotal 3\n",
 			"blkio/a/c/blkio.throttle.io_service_bytes": "8:0 Read 512\n8:0 Write 1024\nTotal 1536\n",
 		}},
 		"v2 with systemd": {"a-b.slice:cri-containerd:c", map[string]string{
-			"cgroup.controllers":    "cpu memory pids io\n",
-			scope + "cpu.stat":      "nr_periods 10\nnr_throttled 4\nthrottled_usec 250000\n",
-			scope + "memory.stat":   "file 6\n",
+			"cgroup.controllers":     "cpu memory pids io\n",
+			scope + "cpu.stat":       "nr_periods 10\nnr_throttled 4\nthrottled_usec 250000\n",
+			scope + "memory.stat":    "file 6\nfile_mapped 1\nactive_file 2\ninactive_file 4\n",
+			scope + "memory.current": "7\n", scope + "memory.peak": "9\n", scope + "memory.max": "10\n",
+			scope + "cgroup.procs":  "11\n12\n",
 			scope + "memory.events": "oom 1\noom_kill 2\n",
-			scope + "pids.current":  "3\n", scope + "pids.max": "max\n",
+			scope + "pids.current":  "3\n", scope + "pids.max": "50\n",
 			scope + "io.stat": "8:0 rbytes=512 wbytes=1024 rios=1 wios=2\n",
 		}},
 	} {
@@ -95,6 +100,10 @@ func TestCountersFromCgroupV1AndV2(t *testing.T) {
 			want := map[string]*statspb.Container{"c": {
 				CpuPeriods: 10, CpuThrottledPeriods: 4, CpuThrottledNanoseconds: 25e7, MemoryCacheBytes: 6, OomKills: 2, Threads: 3,
 				Disks: map[string]*statspb.Disk{"/dev/sda": {Reads: 1, Writes: 2, ReadBytes: 512, WrittenBytes: 1024}},
+				Details: &statspb.Details{
+					MemoryMaxUsageBytes: 9, MemoryMappedFileBytes: 1, MemoryActiveFileBytes: 2, MemoryInactiveFileBytes: 4,
+					Processes: 2, ThreadsMax: 50,
+				},
 			}}
 			if diff := cmp.Diff(want, got.GetContainers(), protocmp.Transform()); diff != "" || err != nil {
 				t.Errorf("error %v, counters (-want +got):\n%s", err, diff)
