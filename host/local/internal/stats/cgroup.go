@@ -40,12 +40,20 @@ func (s *Service) cgroupCounters(cgroupsPath string) *statspb.Container {
 		CpuUserNanoseconds:      cpu.CpuUsage.UsageInUsermode,
 		CpuSystemNanoseconds:    cpu.CpuUsage.UsageInKernelmode,
 		MemoryCacheBytes:        cmp.Or(memory.Stats["total_cache"], memory.Cache),
-		SwapBytes:               cmp.Or(memory.Stats["total_swap"], memory.SwapOnlyUsage.Usage),
+		SwapBytes:               swapBytes(&memory),
 		OomKills:                oomKills,
 		Threads:                 stats.PidsStats.Current,
 		Disks:                   s.disks(stats.BlkioStats),
 		Details:                 details(stats, dir),
 	}
+}
+
+// swapBytes returns zero for cgroup v1 without swap accounting, where the library subtracts the memory usage from a missing total.
+func swapBytes(memory *cgroups.MemoryStats) uint64 {
+	if memory.SwapUsage.Usage < memory.Usage.Usage {
+		return memory.Stats["total_swap"]
+	}
+	return cmp.Or(memory.Stats["total_swap"], memory.SwapOnlyUsage.Usage)
 }
 
 // details converts the stats of the cgroup in dir. The keys of memory.stat differ between cgroup v1 and v2.
