@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"sync"
 	"time"
 
 	"github.com/distribution/reference"
@@ -68,7 +69,16 @@ func Component(s Settings) component.Component {
 		}
 		e := env.EngineOptions
 		e.Runtime, e.CredentialProviders = routedRuntime{env.Runtime, p}, providers{e.CredentialProviders, p}
-		return component.Infallible(p.link.run), nil
+		testSandboxStarted := func() bool {
+			known, err := env.Monitor.StartsPods()
+			return known && err == nil
+		}
+		return component.Infallible(func(ctx context.Context) {
+			var running sync.WaitGroup
+			defer running.Wait()
+			running.Go(func() { p.serveTestSandbox(ctx, testSandboxStarted) })
+			p.link.run(ctx)
+		}), nil
 	}
 }
 

@@ -6,7 +6,8 @@
 // A pull from a listed registry starts with a request for the manifest, which selects the credentials and yields the registry's own
 // error. The node then grants the repository to the host, and sends the CRI call with a token in place of the credentials. containerd
 // presents that token to the mirror, so concurrent pulls never borrow each other's credentials. The pause repositories need no token,
-// because containerd pulls the sandbox image without credentials; they are granted while a sandbox is being created.
+// because containerd pulls the sandbox image without credentials; they are granted while a sandbox is being created, and until the
+// host's test sandbox has started.
 //
 // If the node cannot fetch the image, or containerd does not use the mirror, the original CRI call follows. The host's credential
 // providers and site-local registries therefore keep working under "*". Only a pull secret that the registry has rejected is not repeated,
