@@ -14,8 +14,9 @@
 //
 //   - The status stays False while a pod has extended its toleration of not-ready beyond that of unreachable, which would evict it.
 //   - Kubernetes sets a pod's eviction time at the first NoExecute taint, and only an unlimited toleration cancels it. For a pod with its
-//     own toleration of unreachable, the status therefore stays True until it turns Unknown, for at most a minute. An earlier Unknown would
-//     evict a pod with a short toleration during a restart of the host process. A pod that has shortened only not-ready takes precedence.
+//     own toleration of unreachable, the status therefore stays True until it turns Unknown, if the link timeout is at most a minute. An
+//     earlier Unknown would evict a pod with a short toleration during a restart of the host process. A pod that has shortened only
+//     not-ready takes precedence.
 //
 // # Differences from the kubelet
 //

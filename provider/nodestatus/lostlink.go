@@ -53,8 +53,11 @@ func toleratedSeconds(pod *v1.Pod, key string) int64 {
 	return 0
 }
 
-// extendsNotReady reports whether the pod relies on the taint not-ready to outlast an outage.
-func (t tolerance) extendsNotReady() bool { return t.notReady > max(t.unreachable, defaultToleration) }
+// extendsNotReady reports whether the pod relies on the taint not-ready to outlast an outage. A cluster's default can be shorter than
+// Kubernetes' own, so any other value may be an extension.
+func (t tolerance) extendsNotReady() bool {
+	return t.notReady > t.unreachable && t.notReady != defaultToleration
+}
 
 // shortensNotReady reports whether the pod relies on the taint not-ready to fail over early.
 func (t tolerance) shortensNotReady() bool {
@@ -93,16 +96,17 @@ func (l lostLink) status() v1.ConditionStatus {
 		return v1.ConditionFalse
 	case l.lasted >= l.timeout:
 		return v1.ConditionUnknown
-	case !l.skipsNotReady():
-		return v1.ConditionFalse
-	case l.lasted >= maxReadyWithoutLink:
-		return v1.ConditionUnknown
+	case l.skipsNotReady():
+		return v1.ConditionTrue
 	}
-	return v1.ConditionTrue
+	return v1.ConditionFalse
 }
 
 // skipsNotReady reports whether the Node goes from True directly to Unknown, as a kubelet's does.
 func (l lostLink) skipsNotReady() bool {
+	if l.timeout > maxReadyWithoutLink {
+		return false
+	}
 	needed := slices.ContainsFunc(l.pods, func(t tolerance) bool { return t.needsUnreachableFirst(l.timeout) })
 	return needed && l.reported == v1.ConditionTrue && !slices.ContainsFunc(l.pods, tolerance.shortensNotReady)
 }

@@ -23,23 +23,29 @@ func TestStatusOfALostLinkFollowsTheTolerations(t *testing.T) {
 		pods     []tolerance
 		reported v1.ConditionStatus
 		unsynced bool
+		timeout  time.Duration
 		want     string
 	}{
-		"no pods":                         {want: "False False Unknown"},
-		"equal tolerations":               {pods: []tolerance{ordinary, {5, 5}, {forever, forever}}, want: "False False Unknown"},
+		"no pods":                         {want: "False Unknown Unknown"},
+		"equal tolerations":               {pods: []tolerance{ordinary, {5, 5}, {forever, forever}}, want: "False Unknown Unknown"},
 		"short unreachable":               {pods: []tolerance{ordinary, hasty}, want: "True Unknown Unknown"},
 		"long unreachable":                {pods: []tolerance{patient}, want: "True Unknown Unknown"},
-		"unlimited unreachable":           {pods: []tolerance{{300, forever}}, want: "False False Unknown"},
-		"unlimited unreachable, too late": {pods: []tolerance{{120, forever}}, want: "True Unknown Unknown"},
+		"unlimited unreachable":           {pods: []tolerance{{300, forever}}, want: "False Unknown Unknown"},
+		"unlimited unreachable, too late": {pods: []tolerance{{60, forever}}, want: "True Unknown Unknown"},
 		"unlimited not-ready":             {pods: []tolerance{hasty, {forever, 300}}, want: "False False False"},
 		"long not-ready":                  {pods: []tolerance{{3600, 300}}, reported: v1.ConditionUnknown, want: "False False False"},
-		"short not-ready":                 {pods: []tolerance{patient, {10, 300}}, want: "False False Unknown"},
-		"Node that was not Ready":         {pods: []tolerance{hasty}, reported: v1.ConditionFalse, want: "False False Unknown"},
+		"not-ready above a short default": {pods: []tolerance{{240, 60}}, want: "False False False"},
+		"long link timeout":               {pods: []tolerance{hasty}, timeout: 2 * time.Minute, want: "False False Unknown"},
+		"short not-ready":                 {pods: []tolerance{patient, {10, 300}}, want: "False Unknown Unknown"},
+		"Node that was not Ready":         {pods: []tolerance{hasty}, reported: v1.ConditionFalse, want: "False Unknown Unknown"},
 		"unknown pods":                    {unsynced: true, want: "False False False"},
 		"restart during an outage":        {unsynced: true, reported: v1.ConditionUnknown, want: "Unknown Unknown Unknown"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			lost := lostLink{timeout: 2 * time.Minute, reported: c.reported, pods: c.pods, podsKnown: !c.unsynced}
+			lost := lostLink{timeout: time.Minute, reported: c.reported, pods: c.pods, podsKnown: !c.unsynced}
+			if c.timeout != 0 {
+				lost.timeout = c.timeout
+			}
 			if lost.reported == "" {
 				lost.reported = v1.ConditionTrue
 			}

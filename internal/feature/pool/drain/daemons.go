@@ -108,7 +108,10 @@ func (d *Daemons) Step(ctx context.Context, n Node, mode Mode, absent bool, now 
 	return remaining, nil
 }
 
-func isReady(c v1.NodeCondition) bool { return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue }
+// isReady excludes a Node that stays Ready without its link until it gets the taint unreachable.
+func isReady(c v1.NodeCondition) bool {
+	return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue && c.Reason != "HostLinkDown"
+}
 
 // startNextWave leaves the evictions to the next step, so that the node sees the annotation before any replacement.
 func (d *Daemons) startNextWave(ctx context.Context, n Node, pods []*v1.Pod, now time.Time) (names []string, _ error) {
