@@ -78,12 +78,12 @@ func (m *localMachine) Fingerprint(ctx context.Context) string {
 // serverCommand returns the command line of the process that listens on a socket, or nil unless that is a containerd of this user which
 // was started by its path. The link /proc/PID/exe would need CAP_SYS_PTRACE, which the host's unit lacks.
 func serverCommand(ctx context.Context, socket string) ([]string, error) {
-	conn, err := (&net.Dialer{Timeout: followPeriod}).DialContext(ctx, "unix", socket)
+	conn, err := (&net.Dialer{Timeout: followPeriod}).DialUnix(ctx, "unix", nil, &net.UnixAddr{Name: socket, Net: "unix"})
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
-	raw, err := conn.(*net.UnixConn).SyscallConn() //nolint:forcetypeassert // the network is unix
+	raw, err := conn.SyscallConn()
 	if err != nil {
 		return nil, err
 	}
