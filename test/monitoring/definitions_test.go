@@ -268,7 +268,7 @@ func (s *sources) definition(node ast.Node, args arguments) (m metric, defines, 
 	case function == "prometheus.NewDesc": // a descriptor has no type, so the naming convention decides
 		m, ok = s.describe(args, call.Args[0], call.Args[1], call.Args[2:]...)
 		m.kind = "gauge"
-		if strings.HasSuffix(m.name, "_total") {
+		if strings.HasSuffix(m.name, "_total") || m.name == "container_memory_failcnt" { // cAdvisor gives this counter no suffix
 			m.kind = "counter"
 		}
 	default:
