@@ -49,6 +49,7 @@ func TestUpgradeWithOnDeleteResetsNothing(t *testing.T) {
 		j.upgradeWithOnDelete("--wait=legacy")
 		j.testProtection()
 		j.returnToRollingUpdates()
+		j.switchStrategiesServerSide()
 	})
 }
 
@@ -100,6 +101,20 @@ func (j *longJob) returnToRollingUpdates() {
 	j.Helm("upgrade", append(j.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
 	j.Kubectl("rollout", "status", "statefulset/"+j.Object, "--timeout", framework.HelmTimeout)
 	j.awaitStatus(0)
+}
+
+// switchStrategiesServerSide undoes the manual's patch with an upgrade, and then lets this version's chart switch to OnDelete.
+func (j *longJob) switchStrategiesServerSide() {
+	upgrade := func(want string, args ...string) {
+		j.Helm("upgrade", append(j.Args(), args...)...)
+		const fields = "jsonpath={.spec.updateStrategy.type}/{.spec.updateStrategy.rollingUpdate.partition}"
+		if got := strings.TrimSpace(j.Kubectl("get", "statefulset", j.Object, "-o", fields)); got != want {
+			j.Errorf("after an upgrade with %q, the type and the partition are %q, want %q", args, got, want)
+		}
+	}
+	j.Kubectl("patch", "statefulset", j.Object, "-p", `{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}`)
+	upgrade("RollingUpdate/0", "--force-conflicts")
+	upgrade("OnDelete/", "--set", onDelete)
 }
 
 // awaitStatus waits until kubectl tombolo status names a number of workloads with outdated pods, and prints each text.
