@@ -28,7 +28,7 @@ const (
 	failureValidity = 6 * time.Minute
 )
 
-// pullWatch tells a failed pull that is the machine's fault from one that is the image's.
+// pullWatch distinguishes pull failures that the host's DNS or clock causes from those that the image causes.
 type pullWatch struct {
 	lookup func(ctx context.Context, name string) error
 	// pulledFrom is the registry of a successful pull, and failed is set by a failed one. checkDNS consumes both.

@@ -27,7 +27,7 @@ const (
 	failuresToBlock = 2
 	// A failed test is repeated with a backoff between these delays.
 	firstRetry, lastRetry = 3 * time.Second, time.Minute
-	// passedFor is how long a passed test answers the failures of pods.
+	// passedFor is the minimum time between a passed test and one that a pod's failure requests.
 	passedFor = 30 * time.Second
 )
 
