@@ -91,7 +91,7 @@ func rowOf(node *v1.Node) statusRow {
 		if c.Type != v1.NodeReady {
 			continue
 		}
-		if row.Ready = c.Status; c.Reason == "HostLinkDown" {
+		if row.Ready = c.Status; c.Reason == diagnostics.ReasonHostLinkDown {
 			row.Link, row.LinkMessage = diagnostics.LinkDown, c.Message
 		}
 	}

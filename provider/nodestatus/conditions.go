@@ -12,12 +12,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
 
 // ReasonHostLinkDown is the Ready condition's reason while the host is unreachable. All other reasons are the kubelet's.
-const ReasonHostLinkDown = "HostLinkDown"
+const ReasonHostLinkDown = diagnostics.ReasonHostLinkDown
 
 // wording holds a condition's reason and message, and the reason of the event recorded on a transition to it.
 type wording struct{ reason, message, event string }

@@ -8,6 +8,9 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
+// ReasonHostLinkDown is the reason of a Node's Ready condition while its host is unreachable, whatever that condition's status is.
+const ReasonHostLinkDown = "HostLinkDown"
+
 // The Node conditions for a fault of the machine that must not evict pods. A Node gets each of them when it is first true.
 const (
 	// PodStartBlocked means that new pods cannot start. The Node's allocatable pods are zero meanwhile.

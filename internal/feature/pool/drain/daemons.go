@@ -16,6 +16,7 @@ import (
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
@@ -110,7 +111,7 @@ func (d *Daemons) Step(ctx context.Context, n Node, mode Mode, absent bool, now 
 
 // isReady excludes a Node that stays Ready without its link until it gets the taint unreachable.
 func isReady(c v1.NodeCondition) bool {
-	return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue && c.Reason != "HostLinkDown"
+	return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue && c.Reason != diagnostics.ReasonHostLinkDown
 }
 
 // startNextWave leaves the evictions to the next step, so that the node sees the annotation before any replacement.

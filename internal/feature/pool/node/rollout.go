@@ -16,6 +16,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
@@ -28,8 +29,6 @@ const (
 	returnTimeout = 90 * time.Second
 	// revisionVariable holds the pod's label controller-revision-hash. Without it, every new pod counts as part of a rollout.
 	revisionVariable = "POD_REVISION"
-	// reasonLinkDown is nodestatus.ReasonHostLinkDown, which this package may not import.
-	reasonLinkDown = "HostLinkDown"
 )
 
 var errUninspected = errors.New("waiting for the state of the slot's Node")
@@ -82,7 +81,7 @@ func (r *rollout) readyCondition(ctx context.Context) (none v1.NodeCondition, _ 
 		if condition.Type != v1.NodeReady {
 			continue
 		}
-		if condition.Reason == reasonLinkDown {
+		if condition.Reason == diagnostics.ReasonHostLinkDown {
 			condition.Status = v1.ConditionFalse
 		}
 		return condition, nil
