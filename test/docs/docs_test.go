@@ -144,6 +144,21 @@ func TestYAMLBlocksAreValid(t *testing.T) {
 	}
 }
 
+// TestPagesShowTheValuesFileThatTheyInstall keeps the copies of deploy/pool.yaml equal to the file, which the end-to-end tests install.
+func TestPagesShowTheValuesFileThatTheyInstall(t *testing.T) {
+	const file = "deploy/pool.yaml"
+	want, err := os.ReadFile(filepath.Join(repository, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := blocks(t)
+	for _, page := range []string{readme, tutorial} {
+		if !slices.ContainsFunc(all, func(b Block) bool { return b.File == page && b.Text == string(want) }) {
+			t.Errorf("%s has no block with the content of %s", page, file)
+		}
+	}
+}
+
 // The kinds of YAML block.
 const (
 	settings = "settings of tombolo"

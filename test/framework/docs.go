@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -70,6 +71,7 @@ func DocBlock(t *testing.T, file, line string) []byte {
 }
 
 // DocumentedHelm returns the arguments of a page's first helm command that has the verb and the text, with the repository's chart.
+// The pages run their commands in the repository's root, so it resolves the path after --values from there.
 func DocumentedHelm(t *testing.T, env *Environment, page, verb, text string) []string {
 	t.Helper()
 	content, err := os.ReadFile(repo.Path(page))
@@ -79,13 +81,17 @@ func DocumentedHelm(t *testing.T, env *Environment, page, verb, text string) []s
 	if command == nil {
 		t.Fatalf("%s has no helm %s command with %s", page, verb, text)
 	}
-	return append([]string{verb, "tombolo", ChartPath(), "--kubeconfig", env.Cluster.Kubeconfig()}, strings.Fields(command[1])...)
+	flags := strings.Fields(command[1])
+	if i := slices.Index(flags, "--values"); i >= 0 {
+		flags[i+1] = repo.Path(flags[i+1])
+	}
+	return append([]string{verb, "tombolo", ChartPath(), "--kubeconfig", env.Cluster.Kubeconfig()}, flags...)
 }
 
 // READMEInstall returns the arguments of the README's helm install, with the repository's chart and an imported TomboloImage.
 func READMEInstall(t *testing.T, env *Environment) []string {
 	t.Helper()
-	args := DocumentedHelm(t, env, "README.md", "install", "platform=auto")
+	args := DocumentedHelm(t, env, "README.md", "install", "--values")
 	return append(args, "--set", "image.pullPolicy=Never,image.tag="+ImageVersion)
 }
 

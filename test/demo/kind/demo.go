@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	readmeValues = "pools[0].name=edge,pools[0].size=3,pools[0].profile=edge,profile=full,platform=auto"
+	// readmeValues is the values file of the README's installation.
+	readmeValues = "deploy/pool.yaml"
 	// evictionValue omits the thresholds for the disk, as kind does for its kubelet.
 	evictionValue = "nodeDefaults.extraArgs={--eviction-hard=memory.available<100Mi}"
 
@@ -136,7 +137,7 @@ func (d *demo) start(ctx context.Context, config string) (show.Setup, error) {
 	// The endpoint is a name, because the containers may swap their addresses when the engine restarts.
 	endpoint := net.JoinHostPort(workerName, linkPort)
 	install := "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --wait --set image.tag=" + imageTag + " \\\n" +
-		"    --set '" + readmeValues + "' \\\n" +
+		"    --values " + readmeValues + " \\\n" +
 		"    --set '" + evictionValue + "' \\\n" +
 		"    --set 'pools[0].service.type=NodePort,pools[0].service.nodePort=" + linkPort + ",pools[0].endpoint=" + endpoint + "' >/dev/null"
 	return show.Setup{Shell: d.shell, Machine: m, Install: install, Endpoint: endpoint, Worker: workerName, Node: nodeName}, nil

@@ -89,7 +89,7 @@ func TestValuesAreThoseOfTheREADME(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(string(readme), "--set '"+readmeValues+"'") {
+	if !strings.Contains(string(readme), "--values "+readmeValues+"\n") {
 		t.Errorf("the README does not install the chart with %s", readmeValues)
 	}
 }

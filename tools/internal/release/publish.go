@@ -22,8 +22,7 @@ import (
 const pingTimeout = 30 * time.Second
 
 // installFlags follow the chart and its version in the helm install command. A test compares them with the README.
-const installFlags = "--namespace tombolo --create-namespace " +
-	"--set 'pools[0].name=edge,pools[0].size=3,pools[0].profile=edge,profile=full,platform=auto'"
+const installFlags = "--namespace tombolo --create-namespace --values deploy/pool.yaml"
 
 // Publish pushes the image, and then the chart that names it. It writes their references and the command that installs them to out.
 // Credentials come from the Docker config. Publish can be repeated.
@@ -67,7 +66,7 @@ func (r *Release) Publish(ctx context.Context, out io.Writer) error {
 	if err := r.writeDigests(built, pushOutput); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, `Published the image %s@%s and its chart. To install it with a pool:
+	_, err = fmt.Fprintf(out, `Published the image %s@%s and its chart. To install it with a pool, run in this repository:
 
   helm install tombolo %s/tombolo --version %s%s \
     %s

@@ -128,7 +128,7 @@ func TestPublishPushesChartThatNamesImageByDigest(t *testing.T) {
 	if !ok {
 		t.Fatalf("the output has no helm install command:\n%s", &out)
 	}
-	rendered := output(t, t.TempDir(), "sh", "-c", "helm template "+install)
+	rendered := output(t, source, "sh", "-c", "helm template "+install)
 	if !strings.Contains(rendered, "TOMBOLO_NETWORK_POLICY") {
 		t.Errorf("unlike the README's command, this one enforces no NetworkPolicy: helm install %s", install)
 	}
