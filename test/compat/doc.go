@@ -34,7 +34,8 @@
 // # Stored formats
 //
 // All formats are at version 1, and a new format must have a version field. Readers of stored JSON ignore unknown fields, so that a
-// rollback survives an added field, which the older version drops when it rewrites the file.
+// rollback survives an added field, which the older version drops when it rewrites the file. The exception is a pod spec in the offline
+// checkpoint: the host rejects a spec with an unknown field, because that field may restrict the pod.
 //
 // A binary that was just upgraded must write nothing that the previous version cannot read, because the host may still revert to it. A
 // migration must wait until 24 hours after the confirmation.
@@ -61,5 +62,6 @@
 //   - The certificate directory (--cert-dir) is client-go's store, with client-current.pem, serving-current.pem and
 //     signer-HASH-serving-current.pem.
 //   - An NFS mount point is volumes/kubernetes.io~nfs/NAME in its pod's directory, since release 0.6. The mount table is its only record.
+//   - The CRI label tombolo.dev/test-sandbox marks a host's test sandbox, and has the host's root directory as its value.
 //   - The static pod annotation tombolo.dev/manifest-file has the file's name, URL-escaped.
 package compat
