@@ -26,7 +26,7 @@ This page lists every permission that the chart grants, under the values that ca
 A node also has what the Node authorizer grants to its user, ` + "`system:node:<name>`" + `.
 
 The names are those of the Helm release ` + "`tombolo` in the namespace `tombolo`, with the node `edge-1` and the pool `burst`" + ` of two slots.
-A subject without a colon is a ServiceAccount in the release's namespace. A rule without names covers all objects of its resource.
+A subject without a colon is a ServiceAccount in that namespace. A rule without names covers all objects of its resource.
 `
 
 // Settings from which the cases are built. They apply on top of testdata/least-rights.yaml.
