@@ -41,6 +41,10 @@ const (
 	AnnotationHookOf = "tombolo.dev/hook-of"
 )
 
+// AnnotationStoppedByShutdown is not stored in the runtime. The host adds it to the status of a container that it has stopped because the
+// machine was shutting down. An older host never adds it.
+const AnnotationStoppedByShutdown = "tombolo.dev/stopped-by-shutdown"
+
 // Identity is the owner of CRI objects: one node of one cluster. It is set as labels on every sandbox and container, and is the
 // label selector of the Client's List methods.
 type Identity struct {

@@ -117,6 +117,11 @@ func (c *ContainerStatus) WasKilled() bool {
 	return c.State == ContainerExited && c.ExitCode == ExitKilled && c.Reason != ReasonOOMKilled && !c.Interrupted
 }
 
+// StoppedByShutdown reports whether the container exited because its machine was powered off or rebooted.
+func (c *ContainerStatus) StoppedByShutdown() bool {
+	return c.Annotations[AnnotationStoppedByShutdown] == "true"
+}
+
 // MayRun reports whether the container may be running, that is, its state is running or unknown.
 func (c *ContainerStatus) MayRun() bool {
 	return c.State == ContainerRunning || c.State == ContainerUnknown

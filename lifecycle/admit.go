@@ -117,11 +117,14 @@ func (a *admitter) reject(pod *v1.Pod, r *admission.Rejection) {
 	a.pods.MarkRejected(pod.UID)
 	a.metrics.rejections.WithLabelValues(r.Reason).Inc()
 	a.recorder.warn(pod, r.Reason, r.Message)
-	if r.Field != "" && metav1.GetControllerOfNoCopy(pod) != nil && !podrules.Static(pod) {
+	switch {
+	case r.Field != "" && metav1.GetControllerOfNoCopy(pod) != nil && !podrules.Static(pod):
 		a.status.Hold(pod, r.Reason, r.Message)
-		return
+	case r.Disruption != "":
+		a.status.RejectAsDisrupted(pod, r.Reason, r.Message, r.Disruption)
+	default:
+		a.status.Reject(pod, r.Reason, r.Message)
 	}
-	a.status.Reject(pod, r.Reason, r.Message)
 }
 
 // held reports whether reject left the pod Pending.

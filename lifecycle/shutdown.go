@@ -194,7 +194,7 @@ func (m *shutdownManager) check(pod *v1.Pod, _ admission.Facts) *admission.Rejec
 	if !m.inProgress.Load() || podrules.Static(pod) {
 		return nil
 	}
-	return &admission.Rejection{Reason: shutdownRejectedReason, Message: shutdownRejectedMessage}
+	return &admission.Rejection{Reason: shutdownRejectedReason, Message: shutdownRejectedMessage, Disruption: shutdownRejectedMessage}
 }
 
 // restartStaticPods marks the static pods that a past shutdown terminated as added again, as the restart of a kubelet would.

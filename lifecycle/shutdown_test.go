@@ -48,13 +48,17 @@ func (w *world) requireStop(uid types.UID, start time.Time, after, grace float64
 	}
 }
 
+func isDisruption(c v1.PodCondition) bool {
+	return c.Type == v1.DisruptionTarget && c.Status == v1.ConditionTrue && c.Reason == "TerminationByKubelet"
+}
+
 func (w *world) requireTerminatedByShutdown(uids ...types.UID) {
 	w.t.Helper()
 	const message = "Pod was terminated in response to imminent node shutdown."
 	for _, uid := range uids {
 		st := w.api.get(uid).Status
 		disrupted := slices.ContainsFunc(st.Conditions, func(c v1.PodCondition) bool {
-			return c.Type == v1.DisruptionTarget && c.Status == v1.ConditionTrue && c.Reason == "TerminationByKubelet" && c.Message == message
+			return isDisruption(c) && c.Message == message
 		})
 		if st.Phase != v1.PodFailed || st.Reason != "Terminated" || st.Message != message || !disrupted || st.ContainerStatuses[0].State.Terminated == nil {
 			w.t.Errorf("pod %s has status %+v", uid, st)
@@ -138,6 +142,9 @@ func TestCanceledShutdownSparesLaterGroupsAndAdmitsPods(t *testing.T) {
 		w.eventually("rejected", 5*time.Second, func() bool { return w.api.get("during").Status.Phase == v1.PodFailed })
 		if st := w.api.get("during").Status; st.Reason != "NodeShutdown" || st.Message != "Pod was rejected: Pod was rejected as the node is shutting down." {
 			t.Errorf("rejected with reason %q and message %q", st.Reason, st.Message)
+		}
+		if conditions := w.api.get("during").Status.Conditions; !slices.ContainsFunc(conditions, isDisruption) {
+			t.Errorf("the rejected pod has the conditions %+v", conditions)
 		}
 		end()
 		w.api.create(testPod("after"))

@@ -19,6 +19,7 @@
 //
 //   - diagnostics: A node's status lacks Testing, and Network's Failed, Disabled and Warnings. A node sets neither PodStartBlocked nor
 //     ClusterNetworkUnavailable, and ignores the runtime conditions that a host adds.
+//   - hostd/poweroff: If either end runs such a release, a pod that fails through a shutdown's default steps lacks DisruptionTarget.
 //   - hostd/reset, hostd/watchdog: A host runs no test sandbox, and does not remove one that a killed newer host has left.
 //   - provider/nodestatus: A node reports Ready as False throughout an outage of its link. The plugin takes Unknown for a stopped node.
 //   - streaming: If either end runs such a release, a followed log ends with the link's TCP connection. A host ignores DialRequest.log.

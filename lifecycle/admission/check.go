@@ -32,6 +32,8 @@ type Rejection struct {
 	// Substituted means that the node does the pod's job in another way. The pod is not started, but is reported as Running and Ready
 	// with Reason and Message. The engine repeats the check, and accepts this result only from its option Admit.
 	Substituted bool
+	// Disruption, if set, is the message of the pod's DisruptionTarget condition. It marks a rejection that the pod did not cause.
+	Disruption string
 }
 
 // Facts are the node state that admission checks a pod against.

@@ -51,11 +51,8 @@ func (g *generator) conditions(status *v1.PodStatus) []v1.PodCondition {
 	if c := cmp.Or(condition(g.old.Conditions, v1.DisruptionTarget), condition(g.in.Pod.Status.Conditions, v1.DisruptionTarget)); c != nil {
 		list = append(list, *c)
 	}
-	if f := g.in.Failure; f != nil && f.Disruption != "" && status.Reason == f.Reason {
-		list = replaceCondition(list, v1.PodCondition{
-			Type: v1.DisruptionTarget, Status: v1.ConditionTrue, Reason: v1.PodReasonTerminationByKubelet, Message: f.Disruption,
-			ObservedGeneration: g.in.Pod.Generation,
-		})
+	if message := g.disruption(status); message != "" {
+		list = replaceCondition(list, disruptionTarget(g.in.Pod, message))
 	}
 	containersReady := g.containersReady(status)
 	ours := []v1.PodCondition{

@@ -18,6 +18,15 @@ func (m *Manager) Reject(pod *v1.Pod, reason, message string) {
 	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus { return rejected(pod, reason, message, m.clock.Now()) }, m.enqueue)
 }
 
+// RejectAsDisrupted is like Reject, but adds the condition DisruptionTarget with the message disruption.
+func (m *Manager) RejectAsDisrupted(pod *v1.Pod, reason, message, disruption string) {
+	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus {
+		status := rejected(pod, reason, message, m.clock.Now())
+		status.Conditions = replaceCondition(status.Conditions, disruptionTarget(pod, disruption))
+		return status
+	}, m.enqueue)
+}
+
 // Hold is like Reject, but leaves the pod Pending and without a start time, so that it can be admitted later.
 func (m *Manager) Hold(pod *v1.Pod, reason, message string) {
 	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus {

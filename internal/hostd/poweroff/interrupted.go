@@ -86,11 +86,11 @@ func writeInterrupted(podDir string, record interruptedRecord) error {
 	return atomicfile.Write(root, interruptedFile, rootdir.TempPrefix+interruptedFile, data, 0o600)
 }
 
-// correctExit replaces the exit code 0 of a container that a shutdown has stopped. Many programs exit with 0 at SIGTERM, and an
+// correctExit marks a container that a shutdown has stopped, and replaces its exit code 0. Many programs exit with 0 at SIGTERM, and an
 // unfinished Job would then count as complete.
 func (h *Handler) correctExit(status *runtimeapi.ContainerStatus) {
 	uid := status.GetLabels()[cri.LabelPodUID]
-	if status.GetState() != runtimeapi.ContainerState_CONTAINER_EXITED || status.GetExitCode() != 0 || !filepath.IsLocal(uid) {
+	if status.GetState() != runtimeapi.ContainerState_CONTAINER_EXITED || !filepath.IsLocal(uid) {
 		return
 	}
 	data, err := os.ReadFile(filepath.Join(h.opts.PodsDir, uid, interruptedFile))
@@ -101,7 +101,14 @@ func (h *Handler) correctExit(status *runtimeapi.ContainerStatus) {
 	if err := json.Unmarshal(data, &record); err != nil || record.Version != interruptedVersion {
 		return
 	}
-	if slices.Contains(record.Containers, status.GetId()) {
+	if !slices.Contains(record.Containers, status.GetId()) {
+		return
+	}
+	if status.Annotations == nil {
+		status.Annotations = map[string]string{}
+	}
+	status.Annotations[cri.AnnotationStoppedByShutdown] = "true"
+	if status.GetExitCode() == 0 {
 		status.ExitCode = unknownExitCode
 		status.Reason = unknownExitReason
 	}

@@ -134,6 +134,24 @@ func TestContainerThatAShutdownStopsDoesNotCountAsSuccessful(t *testing.T) {
 	}
 }
 
+func TestContainerThatAShutdownStopsIsMarkedWhateverItsExitCode(t *testing.T) {
+	h, _ := newHandler(t, container("interrupted", "30"))
+	h.stopContainers(t.Context(), nil, time.Now())
+	for _, c := range []struct {
+		id           string
+		code, result int32
+		marked       bool
+	}{{"interrupted", 0, 255, true}, {"interrupted", 143, 143, true}, {"crashed", 1, 1, false}} {
+		exit := &runtimeapi.ContainerStatus{
+			Id: c.id, State: runtimeapi.ContainerState_CONTAINER_EXITED, ExitCode: c.code, Labels: container(c.id, "30").Labels,
+		}
+		h.correctExit(exit)
+		if facts := cri.ContainerFacts(exit); facts.StoppedByShutdown() != c.marked || facts.ExitCode != c.result {
+			t.Errorf("container %s, which exited with %d, has the status %v", c.id, c.code, exit)
+		}
+	}
+}
+
 func TestContainerThatExitedAfterTheShutdownBeganDoesNotCountAsSuccessful(t *testing.T) {
 	var uptime unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &uptime); err != nil {
