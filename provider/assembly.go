@@ -63,13 +63,14 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 		Link: func() (time.Time, error) { state := conn.State(); return state.Since, state.Err }, LastSeen: conn.LastSeen,
 		Observer: cri.NewMetrics(a.metrics), Clock: o.Clock, Logger: o.Logger, Registerer: a.metrics,
 	})
-	status := a.nodeStatus(host, handle, hooks, recorder)
+	var status *nodestatus.Controller // it and the sources refer to each other, but only once they run
+	sources := a.podSources(host.Runtime, handle, func() *v1.Node { return status.Node() }, recorder)
+	status = a.nodeStatus(host, handle, sources, hooks, recorder)
 	referenced := objects.New(objects.Options{
 		Client: a.clients.objects, Node: o.Name, Changed: func(pods []types.UID) { handle.Refresh(pods); hooks.Changed() },
 		Event: func(pod *v1.Pod, reason, message string) { recorder.Event(pod, v1.EventTypeWarning, reason, message) },
 		Clock: o.Clock, Logger: o.Logger.With("part", "objects"), Registerer: a.metrics,
 	})
-	sources := a.podSources(host.Runtime, handle, status, recorder)
 	provider := New(sources)
 	provider.observer = hooks
 	options := &lifecycle.Options{
@@ -139,12 +140,10 @@ func (a *assembly) bound() netip.AddrPort {
 	return address
 }
 
-func (a *assembly) nodeStatus(host *engine.Assembly, e *engine.Handle, hooks *component.Hooks, recorder *events.Recorder) *nodestatus.Controller {
+func (a *assembly) nodeStatus(
+	host *engine.Assembly, e *engine.Handle, sources *staticpods.Mux, hooks *component.Hooks, recorder *events.Recorder,
+) *nodestatus.Controller {
 	o := a.opts
-	boundPods := func() ([]*v1.Pod, bool) {
-		synced := e.Synced() // first, so that the list is not older than the sync
-		return e.Pods(), synced
-	}
 	return nodestatus.New(nodestatus.Options{
 		Config: nodestatus.Config{
 			Name: o.Name, ProviderID: o.ProviderID, Labels: o.Labels, Taints: o.Taints, ClusterID: o.ClusterID,
@@ -156,18 +155,18 @@ func (a *assembly) nodeStatus(host *engine.Assembly, e *engine.Handle, hooks *co
 		AddressType: a.detectAddressType(e.Pods),
 		Faults:      hooks.AllFaults,
 		LinkTimeout: a.conn.LinkTimeout(),
-		Pods:        boundPods,
+		Pods:        sources.APIPods,
 		Engine:      func() error { return cmp.Or(hooks.Ready(), e.Healthy()) }, Pressure: e.Pressure, Devices: e.DeviceResources,
 		Client: a.clients.heartbeat, Watches: a.clients.general, Recorder: recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
 	})
 }
 
-func (a *assembly) podSources(runtime *cri.Client, e *engine.Handle, status component.Status, recorder *events.Recorder) *staticpods.Mux {
+func (a *assembly) podSources(runtime *cri.Client, e *engine.Handle, node func() *v1.Node, recorder *events.Recorder) *staticpods.Mux {
 	o := a.opts
 	return staticpods.New(staticpods.Options{
 		API: o.frontend.podSource(o, a.clients),
 		Dir: o.StaticPods.Dir, URL: o.StaticPods.URL, Header: o.StaticPods.Header, Existing: existingPods(runtime),
-		NodeName: o.Name, Node: status.Node, MayRun: e.MayRun,
+		NodeName: o.Name, Node: node, MayRun: e.MayRun,
 		Phase: func(uid types.UID) v1.PodPhase {
 			latest, _ := e.Status(uid)
 			return latest.Phase

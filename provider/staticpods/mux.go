@@ -58,6 +58,7 @@ type Options struct {
 // Mux is a pod source that merges API pods and static pods. It is synced once all of its sources are.
 type Mux struct {
 	api     lifecycle.PodSource
+	apiPods apiPods
 	feeds   []*feed
 	mirrors *mirrors
 	events  chan lifecycle.PodEvent
@@ -71,6 +72,7 @@ func New(o Options) *Mux {
 	log := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	m := &Mux{
 		api: o.API, events: make(chan lifecycle.PodEvent),
+		apiPods: apiPods{pods: map[types.UID]*v1.Pod{}},
 		mirrors: &mirrors{
 			createBackoff: map[types.NamespacedName]createBackoff{},
 			client:        o.Client.CoreV1(),
@@ -170,6 +172,7 @@ func (m *Mux) runFeed(ctx context.Context, f *feed) {
 func (m *Mux) fromAPI(ctx context.Context, event lifecycle.PodEvent) error {
 	if event.Pod == nil || !isMirror(event.Pod) {
 		event.Pod = sanitizeSource(event.Pod)
+		m.apiPods.apply(event)
 		return m.send(ctx, event)
 	}
 	static := m.mirrors.updateMirror(event.Pod, event.Type != lifecycle.PodRemoved)

@@ -385,6 +385,30 @@ func TestStaticPodRunsWithoutAPIAndGateAwaitsAllSources(t *testing.T) {
 	})
 }
 
+func TestAPIPodsAreKnownWhileAFeedHasNotSynced(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.mux.unready.Add(1) // a feed that never syncs
+		w.events()
+		expect := func(what string, wantSynced bool, want ...*v1.Pod) {
+			t.Helper()
+			if pods, synced := w.mux.APIPods(); synced != wantSynced || !slices.Equal(pods, want) {
+				t.Errorf("%s: synced is %t, and the pods are %v", what, synced, pods)
+			}
+		}
+		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "app", UID: "app"}}
+		w.show(lifecycle.PodAdded, pod)
+		w.show(lifecycle.PodAdded, w.mirror())
+		expect("during the first list", false, pod)
+		w.expect("API synced", w.show(lifecycle.SourceSynced, nil))
+		expect("after the first list", true, pod)
+		updated := pod.DeepCopy()
+		w.show(lifecycle.PodUpdated, updated)
+		expect("after an update", true, updated)
+		w.show(lifecycle.PodRemoved, updated)
+		expect("after a removal", true)
+	})
+}
+
 func TestMirrorPodIsCreatedAndRecreated(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.events()
