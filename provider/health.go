@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/provider/nodestatus"
 )
 
 // Health reports a node's liveness and readiness. The zero value describes a node that is starting. It is safe for concurrent use.
@@ -32,7 +34,7 @@ func (h *Health) Live() error {
 	return live()
 }
 
-// Ready returns nil while the Node is Ready in the API, and otherwise an error with the reason.
+// Ready returns nil while the Node is Ready in the API and has its link, and otherwise an error with the reason.
 func (h *Health) Ready() error {
 	h.mu.Lock()
 	ready := h.ready
@@ -69,17 +71,19 @@ func (h *Health) set(live, ready func() error) {
 	h.live, h.ready = live, ready
 }
 
-// readyError returns why node is not Ready, or nil if it is.
+// readyError returns why node is not Ready, or nil if it is. A Node that stays Ready without its link, to delay its taint, does not count.
 func readyError(node *v1.Node) error {
 	if node == nil {
 		return errors.New("the node is not registered yet")
 	}
 	for _, c := range node.Status.Conditions {
-		if c.Type == v1.NodeReady && c.Status != v1.ConditionTrue {
-			return fmt.Errorf("the node is not ready (%s): %s", c.Reason, c.Message)
-		} else if c.Type == v1.NodeReady {
-			return nil
+		if c.Type != v1.NodeReady {
+			continue
 		}
+		if c.Status != v1.ConditionTrue || c.Reason == nodestatus.ReasonHostLinkDown {
+			return fmt.Errorf("the node is not ready (%s): %s", c.Reason, c.Message)
+		}
+		return nil
 	}
 	return errors.New("the node is registered but has no Ready condition yet")
 }

@@ -37,7 +37,9 @@ func TestReadyFollowsNodeConditionInAPI(t *testing.T) {
 			{Type: v1.NodeReady, Status: status, Reason: "HostLinkDown", Message: "192.0.2.1: no route"},
 		}}}
 	}
-	if err := readyError(node(v1.ConditionTrue)); err != nil {
+	ready := node(v1.ConditionTrue)
+	ready.Status.Conditions[1].Reason = "KubeletReady"
+	if err := readyError(ready); err != nil {
 		t.Errorf("a node that is Ready: %v", err)
 	}
 	for name, tc := range map[string]struct {
@@ -48,6 +50,7 @@ func TestReadyFollowsNodeConditionInAPI(t *testing.T) {
 		"new":       {&v1.Node{}, "no Ready condition"},
 		"not ready": {node(v1.ConditionFalse), "HostLinkDown"},
 		"unknown":   {node(v1.ConditionUnknown), "no route"},
+		"link lost": {node(v1.ConditionTrue), "HostLinkDown"},
 	} {
 		if err := readyError(tc.node); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want %q", name, err, tc.want)
