@@ -10,6 +10,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
@@ -87,11 +88,26 @@ func TestNodeAddressesWithHelm(t *testing.T) {
 			}, metav1.CreateOptions{})
 			framework.Must(t, err)
 		}
-		create("on-the-host-network", ownNode.Status.NodeInfo.KubeletVersion)
+		create("in-a-pod", ownNode.Status.NodeInfo.KubeletVersion)
+		createPodRecord(f, "in-a-pod", address)
 		awaitHostRoute(f, address, true)
 		create("machine", ordinaryNode.Status.NodeInfo.KubeletVersion)
 		awaitHostRoute(f, address, false)
 	})
+}
+
+// createPodRecord creates a pod that reports an IP, on a Node that runs nothing.
+func createPodRecord(f *framework.Fixture, node, ip string) {
+	f.Helper()
+	pods := f.Client().CoreV1().Pods(f.Namespace)
+	pod := testnet.BackendPod(f, "record")
+	pod.Spec.NodeName = node
+	pod.Spec.TerminationGracePeriodSeconds = new(int64) // no kubelet confirms its deletion
+	_, err := pods.Create(f.Context(), pod, metav1.CreateOptions{})
+	framework.Must(f.T, err)
+	patch := fmt.Appendf(nil, `{"status":{"podIP":%[1]q,"podIPs":[{"ip":%[1]q}]}}`, ip)
+	_, err = pods.Patch(f.Context(), pod.Name, types.MergePatchType, patch, metav1.PatchOptions{}, "status")
+	framework.Must(f.T, err)
 }
 
 func nodeOf(f *framework.Fixture) *v1.Node {

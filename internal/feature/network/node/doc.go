@@ -98,9 +98,9 @@
 //
 // # Host routes
 //
-// --host-network-routes covers ClusterIPs, pod IPs, the kubelet API, and the addresses of Tombolo nodes that the host captures for its
-// pods. It omits the host's subnets and nameservers, the addresses of ordinary nodes and load balancers, external IPs, --direct-endpoints
-// and --egress-cidrs. The routes never apply to the link: its connections have linkmark.Bit, and other packets with that bit are exempt too.
+// --host-network-routes covers ClusterIPs, pod IPs, the kubelet API, and, with --pod-to-pod, the Nodes' addresses that are node pods' IPs.
+// It omits the host's subnets and nameservers, the addresses of other Nodes and of load balancers, external IPs, --direct-endpoints and
+// --egress-cidrs. The routes never apply to the link: its connections have linkmark.Bit, and other packets with that bit are exempt too.
 //
 // # Cluster DNS
 //

@@ -242,7 +242,8 @@ func (x *Index) count(p *part, n int) {
 func (x *Index) rebuildPods() {
 	next := x.b.buildPods(x.pods.Cluster.GetPodCidrs())
 	sameNodes := maps.Equal(next.nodes, x.pods.nodes) && maps.Equal(next.nodeKubelets, x.pods.nodeKubelets)
-	if sameNodes && slices.Equal(next.Cluster.GetPodCidrs(), x.pods.Cluster.GetPodCidrs()) {
+	sameNodePods := slices.Equal(next.Cluster.GetNodeAddresses(), x.pods.Cluster.GetNodeAddresses())
+	if sameNodes && sameNodePods && slices.Equal(next.Cluster.GetPodCidrs(), x.pods.Cluster.GetPodCidrs()) {
 		return
 	}
 	for addr := range x.pods.nodes {

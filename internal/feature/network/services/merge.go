@@ -36,7 +36,7 @@ func (x *Index) merge() *Table {
 		SitePeers:    b.Site,
 	}
 	if b.HostRoutes {
-		t.Cluster.NodeAddresses = networkpb.Strings(b.tombolo)
+		t.Cluster.NodeAddresses = x.pods.Cluster.GetNodeAddresses()
 	}
 	taken := func(d Destination) bool {
 		x.contested[d] = true

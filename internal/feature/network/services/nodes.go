@@ -54,3 +54,9 @@ func tomboloAddresses(nodes []*v1.Node) []netip.Addr {
 	}
 	return slices.SortedFunc(maps.Keys(tombolo.Difference(ordinary)), netip.Addr.Compare)
 }
+
+// nodePodAddresses returns the addresses of the Tombolo nodes that run in pods. Any other node process shares its address with the rest
+// of its machine, where a host may use a registry, a proxy or the VPN server that carries its link.
+func (b *builder) nodePodAddresses() []netip.Addr {
+	return slices.DeleteFunc(slices.Clone(b.tombolo), func(addr netip.Addr) bool { return b.CapturedPods.At(addr) == nil })
+}

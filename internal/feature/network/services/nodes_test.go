@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -89,10 +90,37 @@ func TestHostCapturesItsNodePodAtAnAddressOfAnotherType(t *testing.T) {
 	wantLookup(t, table, ownIP+":8471", denied)
 }
 
+func nodePod(ip string) *v1.Pod {
+	return &v1.Pod{Spec: v1.PodSpec{NodeName: "worker"}, Status: v1.PodStatus{PodIPs: []v1.PodIP{{IP: ip}}}}
+}
+
+func TestHostKeepsItsRouteToANodeProcessOutsideAPod(t *testing.T) {
+	in, index := inboundInput(), NewIndex()
+	in.HostRoutes = true
+	in.Nodes = []*v1.Node{tomboloNode("edge", 10250, v1.NodeInternalIP, "192.0.2.7")}
+	in.Machines = in.Nodes
+	for _, step := range []struct {
+		name string
+		pods *podindex.Index
+		want []string
+	}{
+		{"unknown pods", nil, nil},
+		{"another pod", indexOf(nodePod("192.0.2.8")), nil},
+		{"a node pod", indexOf(nodePod("192.0.2.7"), nodePod("192.0.2.8")), []string{"192.0.2.7"}},
+		{"a deleted node pod", indexOf(nodePod("192.0.2.8")), nil},
+	} {
+		in.CapturedPods = step.pods
+		if got := index.Update(in, nil).Cluster.GetNodeAddresses(); !slices.Equal(got, step.want) {
+			t.Errorf("%s: the host gets the addresses %v, want %v", step.name, got, step.want)
+		}
+	}
+}
+
 func TestHostRoutesCoverAddressesThatOnlyTomboloNodesHave(t *testing.T) {
 	edge := tomboloNode("edge", 10250, v1.NodeInternalIP, "192.0.2.7")
 	other := tomboloNode("other", 10250, v1.NodeInternalIP, "192.0.2.8", "2001:db8::8")
 	in, index := inboundInput(), NewIndex()
+	in.CapturedPods = indexOf(nodePod("192.0.2.7"), nodePod("192.0.2.8"), nodePod("2001:db8::8"))
 	for _, step := range []struct {
 		name       string
 		hostRoutes bool

@@ -74,6 +74,7 @@ func (b *builder) buildPods(previous []string) *Table {
 	captured := append(b.podPrefixes(cidrs, table.isNode, previous), networkpb.Strings(b.Peers)...)
 	slices.Sort(captured)
 	table.Cluster.PodCidrs = slices.Compact(captured)
+	table.Cluster.NodeAddresses = networkpb.Strings(b.nodePodAddresses())
 	return table
 }
 
