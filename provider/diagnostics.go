@@ -80,8 +80,8 @@ func (h *statusHandler) testing(network *diagnostics.Network) bool {
 	if node == nil || network == nil {
 		return true
 	}
-	sandboxUnproven := diagnostics.FalseCondition(h.monitor.State().Runtime, diagnostics.RuntimeStartsPods) != nil
-	return sandboxUnproven && diagnostics.Fault(node, diagnostics.PodStartBlocked) == "" ||
+	test, _ := diagnostics.SandboxTestOf(h.monitor.State().Runtime)
+	return test != diagnostics.SandboxPassed && diagnostics.Fault(node, diagnostics.PodStartBlocked) == "" ||
 		network.Failed && diagnostics.Fault(node, diagnostics.ClusterNetworkUnavailable) == ""
 }
 

@@ -60,8 +60,9 @@ func evaluateRuntime(o *Observed) []Finding {
 
 // evaluateWatchdog reports the conditions that the host adds to the runtime's status. Their messages have the remedy.
 func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings []Finding) {
-	if c := diagnostics.FalseCondition(status, diagnostics.RuntimeStartsPods); c != nil && c.GetReason() != diagnostics.ReasonTesting {
-		findings = append(findings, failed(checkRuntime, safetext.Excerpt(c.GetMessage()), "the Node takes pods again within two minutes of the correction"))
+	if test, message := diagnostics.SandboxTestOf(status); test == diagnostics.SandboxFailed {
+		const remedy = "the host repeats its test, and the Node takes pods again once the test passes"
+		findings = append(findings, failed(checkRuntime, safetext.Excerpt(message), remedy))
 	}
 	if c := diagnostics.FalseCondition(status, diagnostics.RuntimeCurrent); c != nil {
 		findings = append(findings, warning(checkRuntime, safetext.Excerpt(c.GetMessage()), "until then, new pods may fail to start"))

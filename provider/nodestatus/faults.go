@@ -65,16 +65,16 @@ func (c *Controller) faults(s *machine.State) []v1.NodeCondition {
 // hostFaults returns what keeps pods from starting according to the host, in the form of Options.Faults.
 func hostFaults(s *machine.State) []v1.NodeCondition {
 	blocked := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue}
-	failure := diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeStartsPods)
+	test, failure := diagnostics.SandboxTestOf(s.Runtime)
 	switch missing := missingControllers(s); {
 	case len(missing) > 0:
 		blocked.Reason = "CgroupControllersMissing"
 		blocked.Message = fmt.Sprintf("the host lacks the cgroup controllers %s: %s", strings.Join(missing, ", "), diagnostics.EnableControllers)
-	case !s.Known() || failure.GetReason() == diagnostics.ReasonTesting:
+	case !s.Known() || test == diagnostics.SandboxPending:
 		blocked.Status = v1.ConditionUnknown
-	case failure != nil:
+	case test == diagnostics.SandboxFailed:
 		blocked.Reason = "HostFault" // the host is not trusted to choose a reason, because alerts match on it
-		blocked.Message = failure.GetMessage()
+		blocked.Message = failure
 	case s.ClockOffset.Abs() > blockingSkew && diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeAcceptsCertificates) != nil:
 		blocked.Reason = "HostClockWrong"
 		blocked.Message = fmt.Sprintf("the host's clock is off by %s, so it cannot pull images: synchronize the clock (timedatectl set-ntp true)",

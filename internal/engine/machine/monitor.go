@@ -163,14 +163,11 @@ func (m *Monitor) NetworkReady() error {
 
 // StartsPods returns an error if the host's test sandbox has failed. known is false while that test has no result.
 func (m *Monitor) StartsPods() (known bool, err error) {
-	failure := diagnostics.FalseCondition(m.State().Runtime, diagnostics.RuntimeStartsPods)
-	switch {
-	case failure == nil:
-		return true, nil
-	case failure.GetReason() == diagnostics.ReasonTesting:
-		return false, nil
+	test, message := diagnostics.SandboxTestOf(m.State().Runtime)
+	if test == diagnostics.SandboxFailed {
+		return true, errors.New(message)
 	}
-	return true, errors.New(failure.GetMessage())
+	return test == diagnostics.SandboxPassed, nil
 }
 
 // HostIPs returns the addresses for a pod's status.hostIPs, at most one per IP family.

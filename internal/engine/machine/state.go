@@ -89,7 +89,8 @@ func (s *State) NetworkError() error {
 
 // Testing reports whether the host is running its first test sandbox, which needs the pod network.
 func (s *State) Testing() bool {
-	return diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeStartsPods).GetReason() == diagnostics.ReasonTesting && s.NetworkError() == nil
+	test, _ := diagnostics.SandboxTestOf(s.Runtime)
+	return test == diagnostics.SandboxPending && s.NetworkError() == nil
 }
 
 // condition returns an error if the CRI runtime condition of that type is false or missing.

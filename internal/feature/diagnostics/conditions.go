@@ -41,6 +41,28 @@ func FalseCondition(status *runtimeapi.StatusResponse, kind string) *runtimeapi.
 	return nil
 }
 
+// SandboxTest is the state of a host's test sandbox.
+type SandboxTest int
+
+// The states of a test sandbox. An older host runs none, and counts as having passed.
+const (
+	SandboxPassed SandboxTest = iota
+	SandboxPending
+	SandboxFailed
+)
+
+// SandboxTestOf returns the state of the host's test sandbox, and the message of a failure. status may be nil.
+func SandboxTestOf(status *runtimeapi.StatusResponse) (state SandboxTest, message string) {
+	c := FalseCondition(status, RuntimeStartsPods)
+	switch {
+	case c == nil:
+		return SandboxPassed, ""
+	case c.GetReason() == ReasonTesting:
+		return SandboxPending, ""
+	}
+	return SandboxFailed, c.GetMessage()
+}
+
 // Fault returns the message of a Node's condition if that is true, and otherwise "".
 func Fault(node *v1.Node, kind v1.NodeConditionType) string {
 	for _, c := range node.Status.Conditions {

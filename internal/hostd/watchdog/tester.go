@@ -8,17 +8,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sys/unix"
 	"k8s.io/apimachinery/pkg/util/wait"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -147,16 +146,10 @@ func (t *tester) record(err error) {
 // checkWritable returns a fault for the first directory in which no file can be created. A pod's start creates a missing directory.
 func checkWritable(dirs ...string) *fault {
 	for _, dir := range dirs {
-		existing := dir
-		err := unix.Access(existing+"/.", unix.W_OK) // the suffix rejects a regular file
-		for errors.Is(err, fs.ErrNotExist) && existing != filepath.Dir(existing) {
-			existing = filepath.Dir(existing)
-			err = unix.Access(existing+"/.", unix.W_OK)
-		}
-		if err != nil {
+		if err := (hostservice.System{}).CheckWritable(filepath.Join(dir, "file")); err != nil {
 			return &fault{
 				reason:  "DirectoryNotWritable",
-				message: fmt.Sprintf("the host cannot write to %s (%v): make it a writable directory; %s", dir, err, checkDisk),
+				message: fmt.Sprintf("the host %v: make it a writable directory; %s", err, checkDisk),
 			}
 		}
 	}

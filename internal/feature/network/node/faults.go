@@ -4,8 +4,6 @@
 package node
 
 import (
-	"strings"
-
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
@@ -20,12 +18,12 @@ func (c *Controller) Faults() (faults []v1.NodeCondition) {
 			{Type: diagnostics.ClusterNetworkUnavailable, Status: v1.ConditionUnknown},
 		}
 	}
-	if err := c.gate.gate.Load().err; err != nil {
+	if failure := c.gate.gate.Load().failure; failure != "" {
 		faults = append(faults, v1.NodeCondition{
 			Type:    diagnostics.PodStartBlocked,
 			Status:  v1.ConditionTrue,
 			Reason:  "NetworkPolicyFailed",
-			Message: strings.TrimSuffix(err.Error(), ": failed precondition"),
+			Message: failure,
 		})
 	}
 	if report.Failed {

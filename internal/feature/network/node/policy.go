@@ -33,8 +33,8 @@ type gate struct {
 	// covered maps each IP to the pod whose NetworkPolicies are in effect for it. If open is set, all pods may start regardless.
 	covered map[netip.Addr]types.UID
 	open    bool
-	// err is why the policies cannot be enforced.
-	err error
+	// failure is why the policies cannot be enforced, or "".
+	failure string
 	// replaced is closed when a newer gate supersedes this one, which wakes the waiting pods.
 	replaced chan struct{}
 }
@@ -67,7 +67,7 @@ func (p *policyGate) setGate(g gate) {
 // have accepted the rules for these pods.
 func (p *policyGate) openGate(localPods map[netip.Addr]types.UID) {
 	if p.unfiltered {
-		p.setGate(gate{err: fmt.Errorf("the host cannot enforce NetworkPolicy: upgrade tombolo host: %w", errdefs.ErrFailedPrecondition)})
+		p.setGate(gate{failure: "the host cannot enforce NetworkPolicy: upgrade tombolo host"})
 	} else {
 		p.setGate(gate{covered: localPods})
 	}
@@ -83,8 +83,11 @@ func (p *policyGate) AwaitPolicies(ctx context.Context, uid types.UID, ips []str
 	defer timer.Stop()
 	for first := true; ; first = false {
 		g := p.gate.Load()
-		if g.open || g.err != nil || !slices.ContainsFunc(addresses, func(addr netip.Addr) bool { return g.covered[addr] != uid }) {
-			return g.err
+		if g.failure != "" {
+			return fmt.Errorf("%s: %w", g.failure, errdefs.ErrFailedPrecondition)
+		}
+		if g.open || !slices.ContainsFunc(addresses, func(addr netip.Addr) bool { return g.covered[addr] != uid }) {
+			return nil
 		}
 		if first {
 			p.signal.notify()

@@ -60,7 +60,7 @@ func (c *Controller) reconcile(ctx context.Context) error {
 			c.gate.setGate(gate{open: true})
 		} else {
 			found.add(networkpb.ReasonNetworkPolicyFailed, "Containers do not start, because NetworkPolicy cannot be enforced: %s", offReason)
-			c.gate.setGate(gate{err: fmt.Errorf("the node cannot enforce NetworkPolicy: %s: %w", offReason, errdefs.ErrFailedPrecondition)})
+			c.gate.setGate(gate{failure: "the node cannot enforce NetworkPolicy: " + offReason})
 		}
 	}
 	c.hostIPs.addRejectedHostIPs(found)
