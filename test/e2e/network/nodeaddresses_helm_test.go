@@ -78,20 +78,22 @@ func TestNodeAddressesWithHelm(t *testing.T) {
 	t.Run("the host gets its route back when an ordinary Node takes a Tombolo Node's address", func(t *testing.T) {
 		f := f.Subtest(t)
 		const address = "198.51.100.20"
-		create := func(name, kubeletVersion string) {
+		create := func(name, kubeletVersion, ip string) {
 			_, err := f.Client().CoreV1().Nodes().Create(t.Context(), &v1.Node{
 				ObjectMeta: metav1.ObjectMeta{Name: name},
 				Status: v1.NodeStatus{
-					Addresses: []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: address}},
+					Addresses: []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: ip}},
 					NodeInfo:  v1.NodeSystemInfo{KubeletVersion: kubeletVersion},
 				},
 			}, metav1.CreateOptions{})
 			framework.Must(t, err)
 		}
-		create("in-a-pod", ownNode.Status.NodeInfo.KubeletVersion)
-		createPodRecord(f, "in-a-pod", address)
+		create("in-a-pod", ownNode.Status.NodeInfo.KubeletVersion, address)
+		// The node pod needs an ordinary Node, because a Tombolo Node's pods count only with IPs in that Node's CIDRs.
+		create("carrier", ordinaryNode.Status.NodeInfo.KubeletVersion, "198.51.100.21")
+		createPodRecord(f, "carrier", address)
 		awaitHostRoute(f, address, true)
-		create("machine", ordinaryNode.Status.NodeInfo.KubeletVersion)
+		create("machine", ordinaryNode.Status.NodeInfo.KubeletVersion, address)
 		awaitHostRoute(f, address, false)
 	})
 }
