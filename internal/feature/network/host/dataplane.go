@@ -62,10 +62,10 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 			return nil, err
 		}
 	}
-	if err := a.plane.update(p); err != nil {
-		return nil, err
-	}
-	if err := a.plane.saveZone(a.opts.Clock.Now(), false); err != nil {
+	// The zone is saved before the rules change, so that the DNS fallback knows the name of every Service whose ClusterIP works.
+	a.plane.setZone(&p.zone)
+	saveErr := a.plane.saveZone(a.opts.Clock.Now(), false)
+	if err := errors.Join(a.plane.update(p), saveErr); err != nil {
 		return nil, err
 	}
 	if starting {
@@ -118,10 +118,16 @@ func (a *Agent) startPlane() (*dataPlane, error) {
 	return d, nil
 }
 
+func (d *dataPlane) setZone(zone *dnsproxy.Zone) {
+	previous := d.zone.Swap(zone)
+	if !reflect.DeepEqual(previous, zone) {
+		d.zoneFile.outdated = true
+	}
+}
+
 // update applies the parts of a plan that changed. The rules precede the routes, so that newly captured traffic finds them.
 func (d *dataPlane) update(p *plan) (err error) {
 	d.plan = p
-	d.zoneFile.outdated = !reflect.DeepEqual(d.zone.Swap(&p.zone), &p.zone) || d.zoneFile.outdated
 	rerouted, err := d.site.apply(p.site)
 	if err != nil {
 		return err

@@ -20,6 +20,10 @@ import (
 // saveDelayPerEntry spaces the writes of a file by its size, so that their share of the CPU does not grow with the cluster.
 const saveDelayPerEntry = time.Millisecond
 
+// minDeferredEntries is the size from which a file's writes are spaced. A deferred write waits for the next renewPeriod, however short
+// its delay is, and is lost if the process is killed meanwhile.
+const minDeferredEntries = 100
+
 // endpointsSavePeriod spaces the writes for the endpoints on other nodes, whose pods come and go while this host is idle.
 const endpointsSavePeriod = time.Hour
 
@@ -31,7 +35,8 @@ type lateFile struct {
 
 // save calls write if the file is outdated, and either due or final. A failed write leaves it outdated.
 func (f *lateFile) save(now time.Time, entries int, final bool, write func() error) error {
-	if !f.outdated || !final && now.Before(f.due) {
+	deferred := !final && entries >= minDeferredEntries && now.Before(f.due)
+	if !f.outdated || deferred {
 		return nil
 	}
 	err := write()

@@ -16,6 +16,26 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
+func TestOnlyALargeFileDefersItsSecondWrite(t *testing.T) {
+	for entries, want := range map[int]int{minDeferredEntries - 1: 2, minDeferredEntries: 1} {
+		var file lateFile
+		now, writes := time.Now(), 0
+		for range 2 {
+			file.outdated = true
+			err := file.save(now, entries, false, func() error {
+				writes++
+				return nil
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		if writes != want {
+			t.Errorf("two changes of a file with %d entries caused %d writes, want %d", entries, writes, want)
+		}
+	}
+}
+
 func TestIdleHostRarelyWritesItsLists(t *testing.T) {
 	repeatState := func(a *Agent, _ int) error {
 		return errors.Join(a.state.set(&networkpb.ConfigureRequest{StoreLists: true}), a.saveLists(true))
