@@ -28,6 +28,24 @@ tests:
         eval_time: 6m
         exp_samples: []
 
+  - name: pods cannot start on a host, until its fault is resolved
+    interval: 1m
+    input_series:
+      - {series: 'kube_node_info{node="bad", kubelet_version="v1.37.0-tombolo.v1.0.0"}', values: 1x30}
+      - {series: 'kube_node_status_condition{node="bad", condition="PodStartBlocked", status="true"}', values: 1x9 0x9}
+      - {series: 'kube_node_status_condition{node="bad", condition="PodStartBlocked", status="false"}', values: 0x9 1x9}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 5m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPodStartBlocked", severity="warning", node="bad"}', value: 1}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 11m
+        exp_samples: []
+
   - name: a node cannot be scraped, and a kubelet neither
     interval: 1m
     input_series:
