@@ -138,9 +138,7 @@ func (r *Router) destinationsInUse() (map[netip.Addr]bool, error) {
 	addresses := map[netip.Addr]bool{}
 	return addresses, r.Do(func() error {
 		for _, f := range r.families() {
-			flows, err := dump(func() ([]*netlink.ConntrackFlow, error) {
-				return netlink.ConntrackTableList(netlink.ConntrackTable, netlink.InetFamily(f.af)) //nolint:gosec // AF_INET or AF_INET6
-			})
+			flows, err := listConntrack(f)
 			if err != nil {
 				return fmt.Errorf("listing conntrack entries: %w", err)
 			}

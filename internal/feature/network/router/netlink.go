@@ -216,6 +216,12 @@ func deleteUDPConntrack(match func(destination, backend netip.AddrPort) bool) er
 	})
 }
 
+func listConntrack(f *family) ([]*netlink.ConntrackFlow, error) {
+	return dump(func() ([]*netlink.ConntrackFlow, error) {
+		return netlink.ConntrackTableList(netlink.ConntrackTable, netlink.InetFamily(f.af)) //nolint:gosec // AF_INET or AF_INET6
+	})
+}
+
 func deleteConntrack(match conntrackFilter) error {
 	for _, f := range supportedFamilies() {
 		_, err := netlink.ConntrackDeleteFilters(netlink.ConntrackTable, netlink.InetFamily(f.af), match) //nolint:gosec // AF_INET or AF_INET6

@@ -4,8 +4,6 @@
 package router
 
 import (
-	"crypto/sha256"
-	"fmt"
 	"net/netip"
 	"slices"
 	"time"
@@ -74,7 +72,7 @@ func (r *Router) addServices(conn *nftables.Conn, table *nftables.Table, service
 		// The backends that need the link come first, so that the others share their flows evenly while it is down.
 		var backends []backend
 		if s.Remote > 0 {
-			backends = append(backends, backend{usable: linkIsUp, action: verdict(expr.VerdictAccept), weight: s.Remote, key: "remote"})
+			backends = append(backends, backend{usable: linkIsUp, action: verdict(expr.VerdictAccept), weight: s.Remote, key: remoteKey})
 		}
 		for _, address := range s.Relayed {
 			backends = append(backends, backend{usable: linkIsUp, action: dnat(address), weight: 1, key: address.String()})
@@ -89,6 +87,7 @@ func (r *Router) addServices(conn *nftables.Conn, table *nftables.Table, service
 			sets[name] = true
 		}
 	}
+	inheritAffinity(conn, services, existing)
 	for _, set := range existing {
 		if set.Table = table; !sets[set.Name] {
 			conn.DelSet(set)
@@ -114,18 +113,7 @@ func addService(c chain, s Service, backends []backend) (sets []string) {
 		if s.Affinity == 0 {
 			break
 		}
-		// The name is stable, so the set survives rule updates.
-		set := &nftables.Set{
-			Table:      c.chain.Table,
-			Name:       fmt.Sprintf("affinity-%.12x", sha256.Sum256(fmt.Appendf(nil, "%d %s %s %s", s.Protocol, s.Frontend, b.key, s.Affinity))),
-			KeyType:    nftables.TypeIPAddr,
-			Dynamic:    true,
-			HasTimeout: true,
-			Timeout:    s.Affinity,
-		}
-		if f == ipv6 {
-			set.KeyType = nftables.TypeIP6Addr
-		}
+		set := affinitySet(s, b.key)
 		_ = c.conn.AddSet(set, nil) // Flush reports errors
 		sets = append(sets, set.Name)
 		remember[i] = append(f.loadSource(), &expr.Dynset{

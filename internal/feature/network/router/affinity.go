@@ -1,0 +1,68 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package router
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/google/nftables"
+	"github.com/vishvananda/netlink"
+)
+
+// remoteKey identifies the backend that stands for all remote ones.
+const remoteKey = "remote"
+
+// affinitySet returns the set of the clients that stick to one backend of a Service. The name is stable, so the set survives rule updates.
+func affinitySet(s Service, backendKey string) *nftables.Set {
+	set := &nftables.Set{
+		Table:      inetTable(captureTable),
+		Name:       fmt.Sprintf("affinity-%.12x", sha256.Sum256(fmt.Appendf(nil, "%d %s %s %s", s.Protocol, s.Frontend, backendKey, s.Affinity))),
+		KeyType:    nftables.TypeIPAddr,
+		Dynamic:    true,
+		HasTimeout: true,
+		Timeout:    s.Affinity,
+	}
+	if familyOf(s.Frontend.Addr()) == ipv6 {
+		set.KeyType = nftables.TypeIP6Addr
+	}
+	return set
+}
+
+// inheritAffinity keeps the recent clients of a Service with their remote backend when the host takes over the selection. Until a Service
+// has a backend here, the node selects, and only conntrack shows the host who those clients are.
+func inheritAffinity(conn *nftables.Conn, services []Service, existing []*nftables.Set) {
+	flows := map[*family][]*netlink.ConntrackFlow{}
+	for _, s := range services {
+		if s.Affinity == 0 || s.Remote == 0 {
+			continue
+		}
+		set := affinitySet(s, remoteKey)
+		if slices.ContainsFunc(existing, func(other *nftables.Set) bool { return other.Name == set.Name }) {
+			continue
+		}
+		f := familyOf(s.Frontend.Addr())
+		if _, listed := flows[f]; !listed {
+			flows[f], _ = listConntrack(f) // the rules matter more than the affinity
+		}
+		for client := range remoteClients(s, flows[f]) {
+			_ = conn.SetAddElements(set, []nftables.SetElement{{Key: client.AsSlice()}}) // Flush reports errors
+		}
+	}
+}
+
+// remoteClients returns the sources of a Service's flows that the router has not translated, and has therefore left to the node.
+func remoteClients(s Service, flows []*netlink.ConntrackFlow) map[netip.Addr]bool {
+	clients := map[netip.Addr]bool{}
+	for _, flow := range flows {
+		destination := addrPort(flow.Forward.DstIP, flow.Forward.DstPort)
+		responder := addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort)
+		if flow.Forward.Protocol == s.Protocol && destination == s.Frontend && responder == s.Frontend {
+			clients[addrPort(flow.Forward.SrcIP, 0).Addr()] = true
+		}
+	}
+	return clients
+}
