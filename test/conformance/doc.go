@@ -11,6 +11,8 @@
 //
 // The network group runs on the three nodes of nodes.StartPair: first with Tombolo, and then its failures with kubelets.
 //
+// The extended group runs on the chart's pool of nodes.StartPool, with Tombolo alone. Each failure must be listed in differences.go.
+//
 // The dra and csi groups deploy plugins. Their tests are selected by name after a dry run, and the kubelet's results are cached per test.
 //
 // With -quick only the tests listed in quick.txt run, with Tombolo alone, and each has to pass. If one of them is a network test,
@@ -20,9 +22,9 @@
 //
 // # Options
 //
-// "make conformance ARGS=-help" lists the options, such as -focus, -gates and -runs. The network, dra and csi groups cannot be combined
-// with -gates, nor the network group with -link unix or -bridge. -refresh discards the kubelet's cached results. The summary lists the
-// tests that pass on both sides, fail on both, or pass on one. docs/conformance.md has the results.
+// "make conformance ARGS=-help" lists the options, such as -focus, -gates and -runs. The network, extended, dra and csi groups cannot
+// be combined with -gates, nor the first two with -link unix or -bridge. -refresh discards the kubelet's cached results. The summary lists
+// the tests that pass on both sides, fail on both, or pass on one. docs/conformance.md has the results.
 //
 // -bridge gives Tombolo the bridge CNI plugin too, with which the node and storage groups have the same results.
 //
@@ -74,6 +76,11 @@
 // The images contain Debian's curl, dig, getent, nc and nslookup, so the DNS tests' musl queries also use glibc. Their shell is bash,
 // because busybox drops environment variables with dashes, which two tests need. The aggregator test uses sample-apiserver v0.37.2 and the
 // pinned etcd.
+//
+// # The extended group
+//
+// A tainted kubelet node runs the chart's pods, CoreDNS and kube-proxy. The images are those of the network group, with Debian's wget and
+// printenv, and the testbed's CoreDNS. The group takes 20 minutes on 2 CPUs.
 //
 // # The Slow tests
 //

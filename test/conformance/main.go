@@ -43,7 +43,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	r := &runner{out: out}
 	flags := flag.NewFlagSet("conformance", flag.ContinueOnError)
 	quick := flags.Bool("quick", false, "run the tests of quick.txt with Tombolo only, and fail if one of them does not pass")
-	group := flags.String("group", "node", "which of Kubernetes' groups of tests: node, storage, all (both of them), network, dra or csi")
+	group := flags.String("group", "node", "which of Kubernetes' groups of tests: node, storage, all (both of them), network, extended, dra or csi")
 	slow := flags.Bool("slow", false, "run the tests marked Slow, too")
 	focus := flags.String("focus", "", "a regular expression: run only tests whose full name it matches")
 	skip := flags.String("skip", "", "with -quick and the groups dra and csi, a regular expression: omit tests whose full name it matches")
@@ -54,7 +54,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	flags.BoolVar(&r.baseline, "baseline", false, "with the groups dra and csi, run only the kubelet, and cache its results")
 	flags.BoolVar(&r.bridge, "bridge", false, "run Tombolo with the bridge CNI plugin, like the kubelet, instead of its built-in pod network")
 	flags.BoolVar(&r.site, "site", false, "with the group network, put the two hosts into one site, and fail unless they exchange traffic directly")
-	flags.IntVar(&r.processes, "procs", 0, "number of tests that run at once; 0 means 6, or 10 with -quick and the groups dra and csi, whose tests mostly wait")
+	flags.IntVar(&r.processes, "procs", 0, "number of tests that run at once; 0 means 6, or 10 with -quick and the groups extended, dra and csi, whose tests mostly wait")
 	flags.IntVar(&r.runs, "runs", 1, "number of runs with Tombolo; a test passes if it passes in each")
 	flags.StringVar(&r.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
 	flags.StringVar(&r.output, "output", filepath.Join(os.TempDir(), "tombolo-conformance"), "directory for reports and logs")
@@ -90,6 +90,10 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 		r.processes = cmp.Or(r.processes, 10)
 		return r.runPlugins(ctx, kind, plugins, *focus, *skip)
 	}
+	if *group == "extended" {
+		r.processes = cmp.Or(r.processes, 10)
+		return r.runExtended(ctx, extendedSelection(*focus))
+	}
 	r.processes = cmp.Or(r.processes, 6)
 	if *group == "network" {
 		return r.runNetwork(ctx, networkSelection(*focus))
@@ -100,12 +104,12 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 // checkGroup rejects an unknown group, and flags that the group does not support.
 func (r *runner) checkGroup(group string, kind nodes.Kind, gates string) error {
 	_, plugins := pluginGroups[group]
-	switch network := group == "network"; {
-	case groups[group] == "" && !network && !plugins:
-		return fmt.Errorf("-group %q: must be node, storage, all, network, dra or csi", group)
-	case network && (!r.supportsPair(kind) || gates != ""):
-		return errors.New("-group network cannot be combined with -link unix, -bridge or -gates")
-	case r.site && !network:
+	switch twoHosts := group == "network" || group == "extended"; {
+	case groups[group] == "" && !twoHosts && !plugins:
+		return fmt.Errorf("-group %q: must be node, storage, all, network, extended, dra or csi", group)
+	case twoHosts && (!r.supportsPair(kind) || gates != ""):
+		return fmt.Errorf("-group %s cannot be combined with -link unix, -bridge or -gates", group)
+	case r.site && group != "network":
 		return errors.New("-site requires -group network")
 	case plugins && gates != "":
 		return fmt.Errorf("-group %s cannot be combined with -gates", group)

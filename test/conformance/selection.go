@@ -25,6 +25,8 @@ type selection struct {
 	files string
 	// pair selects the cluster of nodes.StartPair instead of a single node.
 	pair bool
+	// pool selects the cluster of nodes.StartPool instead of a single node.
+	pool bool
 	// must are the full names of tests that have to pass; nil if there is no such list.
 	must []string
 	// plugins are the plugin images that the tests deploy. Their pods also need the kubernetes Service.

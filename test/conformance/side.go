@@ -32,6 +32,9 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	if s.pair {
 		set = images.NetworkSet
 	}
+	if s.pool {
+		set = images.ExtendedSet
+	}
 	options := testbed.Options{Log: r.out, Bin: r.bin, Images: set, FeatureGates: r.gates, SaveCPU: true}
 	if s.dra {
 		options.APIServerFlags = []string{draBetaAPIs}
@@ -51,9 +54,12 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	}
 	defer func() { err = errors.Join(err, registry.close()) }()
 	var node *nodes.Node
-	if s.pair {
+	switch {
+	case s.pool:
+		err = nodes.StartPool(ctx, cluster, r.tombolo, registry.url)
+	case s.pair:
 		err = nodes.StartPair(ctx, cluster, nodes.PairOptions{Kind: kind, Binary: r.tombolo, Registry: registry.url, Plugins: s.plugins, Site: r.site})
-	} else {
+	default:
 		node, err = r.startNode(ctx, cluster, hostName, kind, registry.url, s.plugins)
 	}
 	if err != nil {
@@ -61,9 +67,12 @@ func (r *runner) run(ctx context.Context, kind nodes.Kind, s selection) (results
 	}
 	fmt.Fprintf(r.out, "%s is Ready after %s; the suite runs with %d processes, output in %s\n", kind, seconds(time.Since(begin)), r.processes, dir)
 	begin = time.Now()
-	if s.dra {
+	switch {
+	case s.dra:
 		results, err = r.runDRA(ctx, cluster, node, registry.url, s, dir)
-	} else {
+	case s.pool:
+		results, err = runSuite(ctx, cluster, s, r.processes, dir, r.out, "--num-nodes=2")
+	default:
 		results, err = runSuite(ctx, cluster, s, r.processes, dir, r.out)
 	}
 	if err != nil {

@@ -55,6 +55,8 @@ func runSuite(ctx context.Context, cluster *testbed.Cluster, s selection, proces
 	args = append(args, filepath.Join(cluster.Bin(), "e2e.test"), "--")
 	args = slices.Concat(args, flagsFor(cluster), flags)
 	cmd := cluster.Command(ctx, "ginkgo", args...)
+	// The suite needs no proxy, and the testbed's NO_PROXY would make kubectl bypass the proxy that one test starts.
+	cmd.Env = append(cmd.Env, "HTTP_PROXY=", "http_proxy=", "HTTPS_PROXY=", "https_proxy=", "NO_PROXY=", "no_proxy=")
 	// On an interrupt, ginkgo cleans up and writes its report.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = time.Minute
@@ -88,8 +90,12 @@ const suiteFlags = "--provider=skeleton --num-nodes=1 --minStartupPods=0 --allow
 
 // flagsFor returns suiteFlags and the flags that locate the cluster.
 func flagsFor(cluster *testbed.Cluster) []string {
-	return append(strings.Fields(suiteFlags),
-		"--kubeconfig="+cluster.Kubeconfig(), "--kubectl-path="+filepath.Join(cluster.Bin(), "kubectl"))
+	kubectl := filepath.Join(cluster.Bin(), "kubectl")
+	// A test copies kubectl into a pod, where a symbolic link would dangle.
+	if target, err := filepath.EvalSymlinks(kubectl); err == nil {
+		kubectl = target
+	}
+	return append(strings.Fields(suiteFlags), "--kubeconfig="+cluster.Kubeconfig(), "--kubectl-path="+kubectl)
 }
 
 // dots counts the finished tests, for each of which ginkgo prints a dot, and reports the count periodically.

@@ -34,6 +34,8 @@ const (
 	ConformanceSet Set = "conformance"
 	// NetworkSet are the images of Network, which extend those of ConformanceSet.
 	NetworkSet Set = "network"
+	// ExtendedSet is NetworkSet with the further programs that the tests beyond conformance run.
+	ExtendedSet Set = "extended"
 )
 
 // images returns the images of the set.
@@ -43,7 +45,7 @@ func (s Set) images(p Programs) ([]Image, error) {
 		return Minimal(p), nil
 	case ConformanceSet:
 		return Conformance(p)
-	case NetworkSet:
+	case NetworkSet, ExtendedSet:
 		return Network(p)
 	default:
 		return Standard(p), nil
@@ -128,8 +130,8 @@ func findPrograms(ctx context.Context, set Set, parts, cache string) (p Programs
 	if set == StandardSet {
 		return p, func() {}, nil
 	}
-	if set == NetworkSet {
-		if p.Tools, err = findTools(ctx); err != nil {
+	if set == NetworkSet || set == ExtendedSet {
+		if p.Tools, err = findTools(ctx, set, parts); err != nil {
 			return p, nil, err
 		}
 	}

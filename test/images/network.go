@@ -35,12 +35,20 @@ func Network(p Programs) ([]Image, error) {
 	return append(all, server(e2eRepository+"sample-apiserver:1.29.2", "/sample-apiserver"), server("registry.k8s.io/etcd:3.7.0-0", "/usr/local/bin/etcd")), nil
 }
 
+type debianTool struct{ command, pkg string }
+
 // findTools returns a layer with this machine's network tools and their shared libraries. The tests use options that busybox lacks.
-func findTools(ctx context.Context) (Layer, error) {
+func findTools(ctx context.Context, set Set, parts string) (Layer, error) {
 	var layer Layer
-	for _, tool := range []struct{ command, pkg string }{
+	tools := []debianTool{
 		{"curl", "curl"}, {"dig", "bind9-dnsutils"}, {"getent", "libc-bin"}, {"nc.openbsd", "netcat-openbsd"}, {"nslookup", "bind9-dnsutils"},
-	} {
+	}
+	if set == ExtendedSet {
+		// Debian's busybox has no printenv, and its wget crashes on the option -T.
+		tools = append(tools, debianTool{"printenv", "coreutils"}, debianTool{"wget", "wget"})
+		layer = Layer{{Path: "/coredns", Source: filepath.Join(parts, "coredns")}}
+	}
+	for _, tool := range tools {
 		path, err := exec.LookPath(tool.command)
 		if err != nil {
 			return nil, fmt.Errorf("finding a tool for the images: %w; install the package %s", err, tool.pkg)

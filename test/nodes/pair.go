@@ -17,7 +17,6 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -79,12 +78,10 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 		return err
 	}
 	worker := cluster.Host(Worker)
-	_, err := cluster.Client().CoreV1().Nodes().Patch(ctx, Worker, types.MergePatchType, []byte(`{"spec":{"unschedulable":true}}`), metav1.PatchOptions{})
-	if err := errors.Join(err, cluster.AddRoute(ctx, cluster.ServiceCIDR(), worker)); err != nil {
+	if _, err := cluster.Kubectl(ctx, "cordon", Worker); err != nil {
 		return err
 	}
-	// A packet that precedes kube-proxy's rule would make the worker redirect that ClusterIP to the internet for minutes.
-	if _, err := worker.Exec(ctx, "sh", "-ec", "for f in /proc/sys/net/ipv4/conf/*/send_redirects; do echo 0 >$f; done"); err != nil {
+	if err := routeServices(ctx, cluster, worker); err != nil {
 		return err
 	}
 	if o.Kind == Kubelet {
@@ -101,6 +98,16 @@ func StartPair(ctx context.Context, cluster *testbed.Cluster, o PairOptions) err
 		})
 	}
 	return group.Wait()
+}
+
+// routeServices lets the control plane reach Services through the worker's kube-proxy.
+func routeServices(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host) error {
+	if err := cluster.AddRoute(ctx, cluster.ServiceCIDR(), worker); err != nil {
+		return err
+	}
+	// A packet that precedes kube-proxy's rule would make the worker redirect that ClusterIP to the internet for minutes.
+	_, err := worker.Exec(ctx, "sh", "-ec", "for f in /proc/sys/net/ipv4/conf/*/send_redirects; do echo 0 >$f; done")
+	return err
 }
 
 func startKubelets(ctx context.Context, cluster *testbed.Cluster, worker *testbed.Host, hosts []*testbed.Host) error {

@@ -228,7 +228,7 @@ func Sets() []Set {
 		{
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",
 			Parts: []string{"e2e.test", "ginkgo", "sample-apiserver"},
-			Needs: []string{"bash-static", "bind9-dnsutils", "curl", "netcat-openbsd"},
+			Needs: []string{"bash-static", "bind9-dnsutils", "curl", "netcat-openbsd", "wget"},
 		},
 		{
 			Name:  "plugins",

@@ -59,6 +59,7 @@ func known() map[string]probe {
 		"sudo":                      {command: "sudo"},
 		"tinyproxy-bin":             {command: "tinyproxy"},
 		"util-linux":                {command: "nsenter"},
+		"wget":                      {command: "wget"},
 	}
 }
 

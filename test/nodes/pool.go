@@ -1,0 +1,137 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/repo"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+const (
+	poolHosts    = 2
+	poolImageTag = "testbed"
+	poolNodePort = 30470
+	// workerTaint keeps the pods of DaemonSets off the worker too, which a cordon does not.
+	workerTaint = "testbed.tombolo.dev/chart-only"
+)
+
+// poolValues is formatted with the pod pool and the pool's endpoint.
+var poolValues = fmt.Sprintf(`profile: full
+image: {tag: %s}
+cluster: {podPool: [%%s]}
+nodeDefaults: {taints: []}
+tolerations: [{key: %s, operator: Exists}]
+pools:
+  - {name: node, size: %d, endpoint: "%%s", service: {type: NodePort, nodePort: %d}}
+`, poolImageTag, workerTaint, poolHosts, poolNodePort)
+
+// invitation matches the token and the endpoint in a join line.
+var invitation = regexp.MustCompile(`[^\s']+@[^\s']+`)
+
+// StartPool installs the chart with "profile: full" on [Worker], and joins two hosts behind NAT to its pool. The worker has a taint and
+// the pool's Nodes have none, so all other pods run on the hosts. binary is tombolo, and registry is as in [testbed.HostOptions].
+func StartPool(ctx context.Context, cluster *testbed.Cluster, binary, registry string) error {
+	hosts := make([]*testbed.Host, poolHosts)
+	var group errgroup.Group
+	group.Go(func() error { return startChartWorker(ctx, cluster, binary) })
+	for i := range hosts {
+		group.Go(func() (err error) {
+			options := testbed.HostOptions{Registry: registry, BehindNAT: true, Bare: true, Isolated: true}
+			hosts[i], err = cluster.AddHost(ctx, fmt.Sprintf("host-%d", i), options)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return err
+	}
+
+	worker := cluster.Host(Worker)
+	// The pod pool is a subnet of the testbed's block, because the control plane needs a route to it.
+	podPool := hosts[0].PodCIDR()
+	if err := cluster.AddRoute(ctx, podPool, worker); err != nil {
+		return err
+	}
+	endpoint := netip.AddrPortFrom(worker.Address(), poolNodePort).String()
+	if err := installChart(ctx, cluster, fmt.Sprintf(poolValues, podPool, endpoint)); err != nil {
+		return err
+	}
+
+	for _, host := range hosts {
+		if err := joinPool(ctx, cluster, NewJoiningHost(host, binary, endpoint)); err != nil {
+			return fmt.Errorf("joining %s: %w", host.Name(), err)
+		}
+	}
+	return awaitPoolNodes(ctx, cluster)
+}
+
+// startChartWorker starts a tainted [Worker] that has Tombolo's image.
+func startChartWorker(ctx context.Context, cluster *testbed.Cluster, binary string) error {
+	worker, err := StartClusterNetwork(ctx, cluster)
+	if err != nil {
+		return err
+	}
+	if _, err := cluster.Kubectl(ctx, "taint", "node", Worker, workerTaint+":NoSchedule"); err != nil {
+		return err
+	}
+	archive := filepath.Join(cluster.StateDir(), "tombolo-image.tar")
+	if err := images.WriteFile(archive, images.Tombolo(binary, poolImageTag)); err != nil {
+		return err
+	}
+	if err := worker.Host.ImportImages(ctx, archive); err != nil {
+		return err
+	}
+	return routeServices(ctx, cluster, worker.Host)
+}
+
+func installChart(ctx context.Context, cluster *testbed.Cluster, values string) error {
+	cmd := cluster.Command(ctx, "helm", "install", "tombolo", repo.Path("charts", "tombolo"), "--kubeconfig="+cluster.Kubeconfig(),
+		"--namespace=tombolo", "--create-namespace", "--wait", "--values=-")
+	cmd.Stdin = strings.NewReader(values)
+	cmd.Env = append(cmd.Env, "HOME="+filepath.Join(cluster.StateDir(), "home"))
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("installing the chart: %w: %s", err, out)
+	}
+	return nil
+}
+
+// joinPool joins a host with a new token, and starts its process.
+func joinPool(ctx context.Context, cluster *testbed.Cluster, host *Tombolo) error {
+	line, err := cluster.Kubectl(ctx, "--namespace=tombolo", "exec", "statefulset/tombolo-node", "--",
+		"tombolo", "token", "create", "--endpoint="+host.Endpoint)
+	if err != nil {
+		return err
+	}
+	if _, err := host.Join(ctx, invitation.FindString(line)); err != nil {
+		return err
+	}
+	return host.StartHostProcess()
+}
+
+func awaitPoolNodes(ctx context.Context, cluster *testbed.Cluster) error {
+	var last error
+	err := wait.PollUntilContextTimeout(ctx, pollInterval, readyTimeout, true, func(ctx context.Context) (bool, error) {
+		args := []string{"wait", "--for=condition=Ready", "--timeout=10s"}
+		for slot := range poolHosts {
+			args = append(args, fmt.Sprintf("node/node-%d", slot))
+		}
+		_, last = cluster.Kubectl(ctx, args...)
+		return last == nil, nil
+	})
+	if err != nil {
+		return fmt.Errorf("waiting for the pool's Nodes: %w", errors.Join(err, last))
+	}
+	return nil
+}
