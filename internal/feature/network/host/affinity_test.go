@@ -5,12 +5,13 @@ package host_test
 
 import (
 	"fmt"
+	"net/netip"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
 )
 
-func TestClientKeepsItsRemoteBackendWhenTheServiceGainsLocalOnes(t *testing.T) {
+func TestClientKeepsItsBackendWhenTheServiceGainsOthers(t *testing.T) {
 	if !isolate(t) {
 		return
 	}
@@ -21,9 +22,13 @@ func TestClientKeepsItsRemoteBackendWhenTheServiceGainsLocalOnes(t *testing.T) {
 	m.serve(nil, remote, "remote")
 	name := func(i int) string { return fmt.Sprint("default/sticky", i) }
 	clusterIP := func(i int) string { return fmt.Sprint("10.96.1.", i+1) }
-	for i := range services {
-		m.addService(name(i), clusterIP(i), testPort, remote).Spec.SessionAffinity = v1.ServiceAffinityClientIP
+	setBackends := func(backends ...netip.Addr) {
+		m.cluster.Services, m.cluster.Slices = nil, nil
+		for i := range services {
+			m.addService(name(i), clusterIP(i), testPort, backends...).Spec.SessionAffinity = v1.ServiceAffinityClientIP
+		}
 	}
+	setBackends(remote)
 	m.start()
 	m.connect(podCIDRs...)
 	a, b, client := m.addPod("a", `{}`), m.addPod("b", `{}`), m.addPod("c", `{}`)
@@ -33,14 +38,17 @@ func TestClientKeepsItsRemoteBackendWhenTheServiceGainsLocalOnes(t *testing.T) {
 		m.awaitTunnels(client, clusterIP(i)+":80")
 	}
 
-	m.cluster.Services, m.cluster.Slices = nil, nil
-	for i := range services {
-		m.addService(name(i), clusterIP(i), testPort, a.ips[0], b.ips[0], remote).Spec.SessionAffinity = v1.ServiceAffinityClientIP
-	}
-	m.configure()
-	for i := range services {
-		if got := m.backends(client, clusterIP(i)+":80"); len(got) != 1 || got["remote"] == 0 {
-			t.Errorf("the client of %s now reaches %v", name(i), got)
+	requireBackend := func(when, want string, backends ...netip.Addr) {
+		t.Helper()
+		setBackends(backends...)
+		m.configure()
+		for i := range services {
+			if got := m.backends(client, clusterIP(i)+":80"); len(got) != 1 || got[want] == 0 {
+				t.Errorf("%s, the client of %s reaches %v, want %s", when, name(i), got, want)
+			}
 		}
 	}
+	requireBackend("with new local backends", "remote", a.ips[0], b.ips[0], remote)
+	requireBackend("without its remote backend", "a", a.ips[0])
+	requireBackend("after the remote backend has returned", "a", a.ips[0], remote)
 }

@@ -62,7 +62,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 			return nil, err
 		}
 	}
-	// The zone is saved before the rules change, so that the DNS fallback knows the name of every Service whose ClusterIP works.
+	// Unless its write is deferred, the zone is saved before the rules change, so that the DNS fallback knows each Service that works.
 	a.plane.setZone(&p.zone)
 	saveErr := a.plane.saveZone(a.opts.Clock.Now(), false)
 	if err := errors.Join(a.plane.update(p), saveErr); err != nil {

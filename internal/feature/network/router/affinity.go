@@ -36,14 +36,15 @@ func affinitySet(s Service, backendKey string) *nftables.Set {
 // has a backend here, the node selects, and only conntrack shows the host who those clients are.
 func inheritAffinity(conn *nftables.Conn, services []Service, existing []*nftables.Set) {
 	flows := map[*family][]*netlink.ConntrackFlow{}
+	names := map[string]bool{}
+	for _, set := range existing {
+		names[set.Name] = true
+	}
 	for _, s := range services {
-		if s.Affinity == 0 || s.Remote == 0 {
+		if s.Affinity == 0 || s.Remote == 0 || hasAffinitySet(s, names) {
 			continue
 		}
 		set := affinitySet(s, remoteKey)
-		if slices.ContainsFunc(existing, func(other *nftables.Set) bool { return other.Name == set.Name }) {
-			continue
-		}
 		f := familyOf(s.Frontend.Addr())
 		if _, listed := flows[f]; !listed {
 			flows[f], _ = listConntrack(f) // the rules matter more than the affinity
@@ -54,14 +55,22 @@ func inheritAffinity(conn *nftables.Conn, services []Service, existing []*nftabl
 	}
 }
 
+// hasAffinitySet reports whether the host has already been selecting a Service's backends, so that its sets are newer than conntrack.
+func hasAffinitySet(s Service, names map[string]bool) bool {
+	isKnown := func(backend netip.AddrPort) bool { return names[affinitySet(s, backend.String()).Name] }
+	return names[affinitySet(s, remoteKey).Name] || slices.ContainsFunc(slices.Concat(s.Backends, s.Direct, s.Relayed), isKnown)
+}
+
 // remoteClients returns the sources of a Service's flows that the router has not translated, and has therefore left to the node.
 func remoteClients(s Service, flows []*netlink.ConntrackFlow) map[netip.Addr]bool {
 	clients := map[netip.Addr]bool{}
 	for _, flow := range flows {
 		destination := addrPort(flow.Forward.DstIP, flow.Forward.DstPort)
 		responder := addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort)
-		if flow.Forward.Protocol == s.Protocol && destination == s.Frontend && responder == s.Frontend {
-			clients[addrPort(flow.Forward.SrcIP, 0).Addr()] = true
+		untranslated := flow.Forward.Protocol == s.Protocol && destination == s.Frontend && responder == s.Frontend
+		// A key of the wrong length would fail the whole transaction.
+		if client := addrPort(flow.Forward.SrcIP, 0).Addr(); untranslated && client.Is4() == s.Frontend.Addr().Is4() {
+			clients[client] = true
 		}
 	}
 	return clients
