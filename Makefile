@@ -313,7 +313,7 @@ conformance-quick: build ## Run the Kubernetes e2e tests listed in test/conforma
 
 .PHONY: conformance
 conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kubelet; needs root, takes an hour or more (ARGS='-slow')
-	@$(PARTS) build testbed network conformance compare plugins plugins-extra
+	@$(PARTS) build testbed network helm conformance compare plugins plugins-extra
 	$(WITH_PARTS) go run ./test/conformance $(SELECTION) $(ARGS)
 
 .PHONY: soak

@@ -10,3 +10,8 @@
   changes:
     - '+ StatefulSet * .spec.updateStrategy.type="RollingUpdate"'
     - '+ StatefulSet * .spec.updateStrategy.rollingUpdate={}'
+
+- reason: A Node whose pods cannot start stays Ready, so no other alert reports it.
+  only: [monitoring]
+  changes:
+    - '+ PrometheusRule * .spec.groups[tombolo-availability].rules[TomboloPodStartBlocked].*'
