@@ -17,6 +17,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
@@ -63,8 +64,14 @@ func (c *claimer) podCIDRs(ctx context.Context, host *networkpb.InspectResponse)
 	if node == nil {
 		return nil, fmt.Errorf("the Node is not registered yet: %w", errdefs.ErrUnavailable)
 	}
-	if c.claim == nil || c.claim.node != node.UID || c.claim.inherited || len(host.GetPodCidrs()) == 0 || c.clock.Since(c.claimedAt) > claimPeriod {
+	settled := c.claim != nil && c.claim.node == node.UID && !c.claim.inherited && len(host.GetPodCidrs()) > 0
+	if !settled || c.clock.Since(c.claimedAt) > claimPeriod {
 		claim, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*claim, error) {
+			if settled {
+				if valid, err := c.claim.verify(ctx, client, node, c.settings, host); valid || err != nil {
+					return c.claim, err
+				}
+			}
 			return claimBlocks(ctx, client, node, c.settings, host)
 		})
 		if isDenied(err) {
@@ -76,6 +83,38 @@ func (c *claimer) podCIDRs(ctx context.Context, host *networkpb.InspectResponse)
 		c.claim, c.claimedAt = claim, c.clock.Now()
 	}
 	return networkpb.Strings(c.claim.blocks), nil
+}
+
+// verify reports whether claimBlocks would return the same blocks. It reads only their Leases, because a list of all Leases by each node
+// would grow with the square of the nodes.
+func (c *claim) verify(ctx context.Context, client kubernetes.Interface, node *v1.Node, settings *Settings, host *networkpb.InspectResponse) (bool, error) {
+	serviceCIDRs, err := ListServiceCIDRs(ctx, client)
+	if err != nil {
+		return false, err
+	}
+	families := len(effectivePool(settings.Pool, serviceCIDRs, host.GetIpv6()))
+	if families != len(c.blocks) || !slices.Equal(host.GetPodCidrs(), networkpb.Strings(c.blocks)) {
+		return false, nil
+	}
+	for _, block := range c.blocks {
+		// The node has the verb list, but not get.
+		byName := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", networkpb.LeaseName(block)).String()}
+		leases, err := client.CoordinationV1().Leases(v1.NamespaceNodeLease).List(ctx, byName)
+		if err != nil {
+			return false, fmt.Errorf("reading the Lease for %s: %w", block, apierr.Classify(err))
+		}
+		held := func(lease coordinationv1.Lease) bool {
+			return lease.Name == networkpb.LeaseName(block) && isOwner(node, &lease)
+		}
+		if !slices.ContainsFunc(leases.Items, held) {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+func isOwner(node *v1.Node, lease *coordinationv1.Lease) bool {
+	return slices.ContainsFunc(lease.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == node.UID })
 }
 
 // claimBlocks returns one block per IP family that is unique in the cluster and overlaps neither the Service CIDRs, the CIDRs that
@@ -170,7 +209,7 @@ func (c *claim) claimOne(
 			if ptr.Deref(lease.Spec.HolderIdentity, "") != node.Name {
 				continue
 			}
-			c.inherited = c.inherited || !slices.ContainsFunc(lease.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == node.UID })
+			c.inherited = c.inherited || !isOwner(node, lease)
 			return block, nil
 		}
 		if allowed, err := mayClaim(block); err != nil {

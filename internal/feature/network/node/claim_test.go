@@ -10,6 +10,7 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -38,6 +39,34 @@ func TestPodCIDRClaimsPerNodeAreBounded(t *testing.T) {
 			t.Errorf("%s: after a change of the pool: %v", name, err)
 		}
 	}
+}
+
+func TestPodCIDRClaimIsVerifiedByName(t *testing.T) {
+	client, own, settings := cluster(), node("a", "1"), &Settings{Pool: smallPool}
+	c, err := claimBlocks(t.Context(), client, own, settings, &report{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	host := &report{PodCidrs: networkpb.Strings(c.blocks)}
+	requireValid := func(when string, node *v1.Node, host *report, want bool) {
+		t.Helper()
+		if valid, err := c.verify(t.Context(), client, node, settings, host); valid != want || err != nil {
+			t.Errorf("%s, the claim's validity is %t, want %t: %v", when, valid, want, err)
+		}
+	}
+	client.ClearActions()
+	requireValid("without a change", own, host, true)
+	for _, action := range client.Actions() {
+		if list, ok := action.(clienttesting.ListAction); ok && action.Matches("list", "leases") && list.GetListRestrictions().Fields.Empty() {
+			t.Errorf("the verification lists other Nodes' Leases: %+v", action)
+		}
+	}
+	requireValid("for a new Node of the same name", node("a", "2"), host, false)
+	requireValid("with other CIDRs on the host", own, &report{PodCidrs: []string{"10.9.0.0/24"}}, false)
+	if err := client.CoordinationV1().Leases(v1.NamespaceNodeLease).Delete(t.Context(), networkpb.LeaseName(c.blocks[0]), metav1.DeleteOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	requireValid("without the Lease", own, host, false)
 }
 
 func TestPodCIDRClaimAvoidsOtherNodesCIDRs(t *testing.T) {

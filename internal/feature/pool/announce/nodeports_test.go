@@ -6,6 +6,7 @@ package announce
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clienttesting "k8s.io/client-go/testing"
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -63,6 +65,29 @@ func TestNodePortsAreAnnouncedOncePerChangeAndConnection(t *testing.T) {
 		s.after(time.Minute, "", 5, 0)
 		if got, want := strings.Join(s.nodePorts, " "), "192.0.2.2:30470 192.0.2.3:30470"; got != want {
 			t.Errorf("the host has the node ports %q, want %q", got, want)
+		}
+	})
+}
+
+func TestNodeCacheRequestsOnlyOrdinaryNodes(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := newSlotWithNodePort(t)
+		for name, labels := range map[string]map[string]string{"burst-1": {"tombolo.dev/pool": "burst"}, "edge": {"type": "virtual-kubelet"}} {
+			if err := s.client.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		s.addWorker(1)
+		s.after(time.Minute, "", 1, 0)
+		if nodes := s.announcer.nodePorts.nodes.list(); len(nodes) != 2 {
+			t.Errorf("the cache has the Nodes %v, want only the worker and the fixture's unlabeled Node", nodes)
+		}
+		watched := func(action clienttesting.Action) bool {
+			watch, ok := action.(clienttesting.WatchAction)
+			return ok && action.GetResource().Resource == "nodes" && !watch.GetWatchRestrictions().Labels.Empty()
+		}
+		if !slices.ContainsFunc(s.client.Actions(), watched) {
+			t.Error("the watch has no label selector")
 		}
 	})
 }

@@ -12,14 +12,21 @@ import (
 	"sync/atomic"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
-// nodeCache holds the cluster's Nodes. It is safe for concurrent use.
+// ordinaryNodes excludes the hosts, because each slot would otherwise receive the status updates of all others.
+const ordinaryNodes = "type!=virtual-kubelet,!" + poolstore.LabelPool
+
+// nodeCache holds the cluster's ordinary Nodes. It is safe for concurrent use.
 type nodeCache struct {
 	// changed is set after each change, and cleared by the reader.
 	changed atomic.Bool
@@ -30,7 +37,16 @@ type nodeCache struct {
 
 // run watches until ctx is canceled. The reflector logs and retries its failures.
 func (c *nodeCache) run(ctx context.Context, client kubernetes.Interface) {
-	source := typedwatch.ListWatch(client, client.CoreV1().Nodes(), "", func(error) {})
+	source := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+			options.LabelSelector = ordinaryNodes
+			return client.CoreV1().Nodes().List(ctx, options)
+		},
+		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+			options.LabelSelector = ordinaryNodes
+			return client.CoreV1().Nodes().Watch(ctx, options)
+		},
+	}, client)
 	store := typedwatch.Store[*v1.Node]{What: "nodes", OnPut: c.put, OnDelete: c.remove, OnList: c.replace}
 	cache.NewReflectorWithOptions(source, &v1.Node{}, store, cache.ReflectorOptions{Name: "node ports"}).RunWithContext(ctx)
 }

@@ -18,8 +18,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-// relistDelay is the first step of the backoff between two watches.
-const relistDelay = 100 * time.Millisecond
+const (
+	// relistDelay is the first step of the backoff between two watches.
+	relistDelay = 100 * time.Millisecond
+	// minWatchTimeout is long, because each watch costs a list of all slots in each slot. HTTP/2 pings detect a dead connection.
+	minWatchTimeout = 4 * time.Hour
+)
 
 // source keeps one part of the view current with a reflector, and records how far that part can be trusted.
 //
@@ -47,7 +51,7 @@ func (s *source) follow(ctx context.Context, started func()) {
 	delay := backoff.Exponential(relistDelay, claimedPeriod)
 	delay.Jitter = 0.2
 	lw := &cache.ListWatch{ListWithContextFunc: s.relist, WatchFuncWithContext: s.open}
-	options := cache.ReflectorOptions{Name: s.resource, Backoff: &delay}
+	options := cache.ReflectorOptions{Name: s.resource, Backoff: &delay, MinWatchTimeout: minWatchTimeout}
 	cache.NewReflectorWithOptions(listThenWatch{lw}, s.example, s.sink, options).RunWithContext(ctx)
 }
 

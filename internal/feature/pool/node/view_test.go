@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -95,6 +96,9 @@ func TestSourceListsAgainAfterEachWatch(t *testing.T) {
 			return &coordinationv1.LeaseList{ListMeta: metav1.ListMeta{ResourceVersion: strconv.Itoa(100 - lists)}}, nil
 		},
 		watch: func(_ context.Context, options metav1.ListOptions) (watch.Interface, error) {
+			if timeout := time.Duration(*options.TimeoutSeconds) * time.Second; timeout < time.Hour {
+				t.Errorf("the watch lasts only %s, although each one costs a list", timeout)
+			}
 			w := watch.NewFake()
 			versions <- options.ResourceVersion
 			watches <- w
