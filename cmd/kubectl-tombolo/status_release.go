@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/platform"
 )
 
@@ -41,6 +42,8 @@ type chartWorkload struct {
 	container     *v1.Container
 	// hosts is the number of hosts that the workload can serve. It is 0 for the gateway and the controllers.
 	hosts int
+	// onDemand is true for a pool whose autoscaler sets the replicas.
+	onDemand bool
 }
 
 // releaseView holds the objects of all releases of the chart. It needs no Helm release record, which Argo CD does not create.
@@ -52,6 +55,8 @@ type releaseView struct {
 	ingresses []networkingv1.Ingress
 	// ciliumPolicies are the NetworkPolicies, if the cluster has a Cilium whose ipBlocks match no node.
 	ciliumPolicies []networkingv1.NetworkPolicy
+	// slotPods are the pods of the pools whose autoscaler sets the replicas.
+	slotPods []v1.Pod
 	// skipped has a finding for each request that failed.
 	skipped []diagnostics.Finding
 }
@@ -68,7 +73,8 @@ func releaseFindings(ctx context.Context, client kubernetes.Interface) []diagnos
 		v.server = server
 	}
 	v.observeNetwork(ctx, client)
-	return slices.Concat(v.skipped, v.requestFindings(), v.priorityFindings(), v.poolFindings(),
+	v.observeSlotPods(ctx, client)
+	return slices.Concat(v.skipped, v.requestFindings(), v.priorityFindings(), v.poolFindings(), v.slotPodFindings(),
 		v.gatewayFindings(), v.podPoolFindings(), v.balancerFindings(), v.ingressFindings(), v.ipBlockFindings())
 }
 
@@ -112,7 +118,11 @@ func (v *releaseView) addWorkload(object metav1.Object, pod *v1.PodSpec) {
 			continue
 		}
 		if pool, isPool := object.(*appsv1.StatefulSet); isPool {
-			w.role, w.hosts = roleSlot, int(ptr.Deref(pool.Spec.Replicas, 1))
+			w.role = roleSlot
+			w.hosts, w.onDemand = poolstore.StatedSize(pool)
+			if !w.onDemand {
+				w.hosts = int(ptr.Deref(pool.Spec.Replicas, 1))
+			}
 		} else if w.role == roleNode {
 			w.hosts = 1
 		}

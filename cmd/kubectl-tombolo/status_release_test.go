@@ -125,6 +125,24 @@ func TestStatusAdvisesOnTheChartsValues(t *testing.T) {
 	}
 }
 
+func TestStatusNamesWhyAPoolWithSlotsOnDemandCannotGrow(t *testing.T) {
+	const autoscale = "pools[0].autoscale."
+	client := installChart(t, "v1.37.0", "pools[0].size=50,"+autoscale+"spareSlots=1,"+autoscale+"resources.cpu=1,"+
+		autoscale+"resources.memory=1Gi,"+autoscale+"driver.image=i,"+autoscale+"driver.command=/driver")
+	requireReleaseFindings(t, client, "only 0 of the 1 pods of t/tombolo-burst exist")
+
+	pool, err := client.AppsV1().StatefulSets("t").Get(t.Context(), "tombolo-burst", metav1.GetOptions{})
+	must(t, err)
+	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "t", Name: "tombolo-burst-0", Labels: pool.Spec.Template.Labels}}
+	pod.OwnerReferences = []metav1.OwnerReference{{UID: pool.UID, Controller: new(true)}}
+	pod.Status.Phase = v1.PodPending
+	pod.Status.Conditions = []v1.PodCondition{
+		{Type: v1.PodScheduled, Status: v1.ConditionFalse, Reason: v1.PodReasonUnschedulable, Message: "Insufficient cpu"},
+	}
+	must(t, client.Tracker().Add(pod))
+	requireReleaseFindings(t, client, "t/tombolo-burst-0 has not started: Unschedulable: Insufficient cpu")
+}
+
 func TestStatusWarnsThatCiliumsIPBlocksMatchNoNode(t *testing.T) {
 	client := installChart(t, "v1.37.0", "networkPolicy.apiServerCIDRs={10.0.0.0/24},networkPolicy.peerCIDRs={10.0.0.0/24},"+
 		"networkPolicy.metricsFrom[0].ipBlock.cidr=10.0.0.0/24,pools[0].sourceCIDRs={192.0.2.0/24}")

@@ -89,7 +89,7 @@ func (v *releaseView) priorityFindings() []diagnostics.Finding {
 // poolFindings reports what a large pool costs, and a rollout that Kubernetes does not continue.
 func (v *releaseView) poolFindings() (findings []diagnostics.Finding) {
 	for _, w := range v.workloads {
-		if w.hosts > largePool {
+		if w.hosts > largePool && !w.onDemand {
 			findings = append(findings, checkRelease.ok(fmt.Sprintf("each of the %d slots of %s reserves %s of CPU, also while it is free",
 				w.hosts, qualifiedName(w), w.request(v1.ResourceCPU)))...)
 		}

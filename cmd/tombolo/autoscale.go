@@ -63,6 +63,8 @@ The Helm chart runs this command for each pool that sets autoscale. One process 
 	fs.StringVar(&o.DriverPool, "driver-pool", "", "tag of the pool's machines (TOMBOLO_POOL), to adopt them after a restore into a new cluster; if unset, it is derived from the cluster")
 	fs.IntVar(&o.Min, "min", 0, "number of machines to keep even if they are idle")
 	fs.IntVar(&o.Max, "max", 0, "most machines that may exist at once, including those that are booting or being deleted; required")
+	fs.IntVar(&o.SpareSlots, "spare-slots", 0,
+		"number of free slots that have a pod; if set, the autoscaler sets the replicas of the StatefulSet that has the name of the pool's Secret")
 	fs.DurationVar(&o.IdleTime, "idle-time", 10*time.Minute, "how long a node must be idle until its machine is deleted")
 	fs.DurationVar(&o.ConsolidateAfter, "consolidate-after", 0, "how long all pods of a machine must fit on other nodes until they are evicted and the machine is deleted; if unset, a machine with pods is kept")
 	fs.BoolVar(&o.DeleteLocalVolumes, "delete-local-volumes", false,
@@ -113,6 +115,7 @@ func (o *autoscaleOptions) validate(hasMax bool) error {
 			"--driver-pool %q: must be the tag that the autoscaler's event names, a DNS label of at most %d characters", o.DriverPool, autoscale.MaxDriverPool),
 		errorIf(!hasMax, "--max is required: set the most machines that may exist at once"),
 		checkAtLeast("min", o.Min, 0), errorIf(hasMax && o.Max < max(o.Min, 0), "--max %d: must be at least --min (%d)", o.Max, max(o.Min, 0)),
+		checkAtLeast("spare-slots", o.SpareSlots, 0),
 		errorIf(o.IdleTime <= 0, "--idle-time %s: must be positive", o.IdleTime),
 		errorIf(o.ConsolidateAfter < 0, "--consolidate-after %s: must be positive; omit it to turn consolidation off", o.ConsolidateAfter),
 		errorIf(o.ScaleUpDelay < 0, "--scale-up-delay %s: must not be negative", o.ScaleUpDelay),

@@ -51,6 +51,16 @@ func TestConsolidateAfterAddsItsFlagAndPermissions(t *testing.T) {
 	}
 }
 
+func TestBadSpareSlotsAreRejectedWithTheRange(t *testing.T) {
+	needHelm(t)
+	for _, value := range []string{"0", "-1", "51", "1.5", "two", "99999999999999999999"} {
+		_, err := Template(t.Context(), release("autoscale", "pools[0].size=50", "pools[0].autoscale.spareSlots="+value))
+		if want := "set a whole number from 1 to the pool's size (50)"; err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("the value %s causes %v, want an error with %q", value, err, want)
+		}
+	}
+}
+
 func TestPoolsAdmissionPolicyCoversTheAutoscaler(t *testing.T) {
 	r := release("autoscale")
 	users := `"system:node:burst-1","system:serviceaccount:` + r.Namespace + ":" + autoscaler + `"]`

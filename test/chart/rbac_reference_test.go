@@ -73,6 +73,7 @@ var rbacCases = []struct{ title, without, with string }{
 	{"`gateway.enabled` with `platform: openshift`", withPeers + ",gateway.enabled=true", withPeers + ",gateway.enabled=true,platform=openshift"},
 	{"`identity.approver.enabled`", tlsNode, tlsNode + ",identity.approver.enabled=true"},
 	{"A pool with `autoscale`", onePool, onePool + "," + autoscaled},
+	{"A pool with `autoscale.spareSlots`", onePool + "," + autoscaled, onePool + "," + autoscaled + ",pools[0].autoscale.spareSlots=1"},
 	{"A pool with `autoscale.consolidateAfter`", onePool + "," + autoscaled, onePool + "," + autoscaled + ",pools[0].autoscale.consolidateAfter=5m"},
 }
 

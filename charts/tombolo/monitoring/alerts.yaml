@@ -200,7 +200,8 @@ groups:
     rules:
       - alert: TomboloPoolNearlyFull
         expr: |
-          sum by (pool) (tombolo_pool_slot_claimed) / count by (pool) (tombolo_pool_slot_claimed) >= 0.9
+          sum by (pool) (tombolo_pool_slot_claimed)
+            / (max by (pool) (tombolo_pool_size) or count by (pool) (tombolo_pool_slot_claimed)) >= 0.9
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -48,13 +48,21 @@ using: while a slot is claimed, and in a Service that an uninstall has kept. */}
 {{- $type -}}
 {{- end -}}
 
+{{/* For an entry of pools, "true" if its autoscaler sets the replicas of its StatefulSet. */}}
+{{- define "tombolo.slotsOnDemand" -}}
+{{- if (default dict .autoscale).spareSlots }}true{{ end -}}
+{{- end -}}
+
 {{/* How many pods of the pool .entry an upgrade replaces at a time. Before Kubernetes 1.37, the API server drops a StatefulSet's
-maxUnavailable by default, which GitOps tools report as drift. 1.35.0 to 1.35.3 keep it, but cannot roll back (kubernetes#137409). */}}
+maxUnavailable by default, which GitOps tools report as drift. 1.35.0 to 1.35.3 keep it, but cannot roll back (kubernetes#137409).
+The result is a percentage if the number of pods varies. */}}
 {{- define "tombolo.poolBatch" -}}
-{{- if semverCompare ">=1.37.0-0" .root.Capabilities.KubeVersion.Version -}}
-{{- default (div .entry.size 10) .entry.maxUnavailable | min .entry.size | max 1 -}}
-{{- else -}}
+{{- if semverCompare "<1.37.0-0" .root.Capabilities.KubeVersion.Version -}}
 1
+{{- else if and (include "tombolo.slotsOnDemand" .entry) (not .entry.maxUnavailable) -}}
+10%
+{{- else -}}
+{{- default (div .entry.size 10) .entry.maxUnavailable | min .entry.size | max 1 -}}
 {{- end -}}
 {{- end -}}
 

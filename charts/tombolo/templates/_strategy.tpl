@@ -10,7 +10,8 @@ with null. Server-side apply removes only a field that it has set, so Helm 4 fir
 {{- range $key, $value := $rollingUpdate -}}
 {{- if kindIs "invalid" $value }}{{ $rollingUpdate = omit $rollingUpdate $key }}{{ end -}}
 {{- end -}}
-{{- $batch := include "tombolo.poolBatch" . | int -}}
+{{- $defaults := print "maxUnavailable: " (include "tombolo.poolBatch" .) | fromYaml -}}
+{{- if eq (toString $defaults.maxUnavailable) "1" }}{{ $defaults = dict }}{{ end -}}
 {{- if eq (toString $strategy.type) "OnDelete" -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .root.Release.Namespace .name -}}
 {{- $wasApplied := dig "metadata" "managedFields" list $live | toJson | regexMatch `"manager":"helm[^"]*","operation":"Apply"` -}}
@@ -21,8 +22,7 @@ with null. Server-side apply removes only a field that it has set, so Helm 4 fir
 {{- else }}
 - {type: OnDelete, rollingUpdate: null}
 {{- end }}
-{{- else if or $rollingUpdate (gt $batch 1) }}
-{{- $defaults := ternary (dict "maxUnavailable" $batch) dict (gt $batch 1) }}
+{{- else if or $rollingUpdate $defaults }}
 - type: RollingUpdate
   rollingUpdate:
     {{- include "tombolo.merge" (list $defaults $rollingUpdate) | nindent 4 }}

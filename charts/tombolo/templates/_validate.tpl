@@ -182,6 +182,10 @@
 {{- if gt (int .autoscale.min) $max -}}
 {{- fail (printf "pools: autoscale.min of %s is %d; set at most autoscale.max (%d)" .name (int .autoscale.min) $max) -}}
 {{- end -}}
+{{- $spare := .autoscale.spareSlots -}}
+{{- if and (not (kindIs "invalid" $spare)) (or (not (regexMatch "^[1-9][0-9]{0,8}$" (toJson $spare))) (gt (int $spare) (int .size))) -}}
+{{- fail (printf "pools: autoscale.spareSlots of %s is %s; set a whole number from 1 to the pool's size (%d), or omit it to run a pod for every slot" .name (toJson $spare) (int .size)) -}}
+{{- end -}}
 {{- if and .autoscale.consolidateAfter (not (regexMatch "[1-9]" .autoscale.consolidateAfter)) -}}
 {{- fail (printf "pools: autoscale.consolidateAfter of %s must be positive, such as 5m; omit it to turn consolidation off" .name) -}}
 {{- end -}}

@@ -45,6 +45,48 @@ metadata:
 spec:
   policyName: {{ quote $patchPolicy }}
   validationActions: [Deny]
+{{- if .autoscale.spareSlots }}
+{{- $scalePolicy := print $prefix "-autoscaler-scale-" .name }}
+---
+# The pool's pods preempt others, so the driver, which runs beside the autoscaler, must not be able to start any number of them.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ quote $scalePolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        operations: [UPDATE]
+        resources: [statefulsets/scale]
+  matchConditions:
+    - name: is-the-autoscaler
+      expression: request.userInfo.username == '{{ $user }}'
+  variables:
+    - name: replicas
+      expression: object.?spec.?replicas.orValue(0)
+  validations:
+    - expression: variables.replicas >= {{ min 2 .size }} && variables.replicas <= {{ int .size }}
+      message: the autoscaler may scale the pool only from {{ min 2 .size }} to {{ int .size }} replicas
+      reason: Forbidden
+    - expression: oldObject.?spec.?replicas.orValue(0) > 0
+      message: the autoscaler may not start a pool that is scaled to zero
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ quote $scalePolicy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ quote $scalePolicy }}
+  validationActions: [Deny]
+{{- end }}
 {{- if $labeled }}
 ---
 # Subjects each of the autoscaler's evictions to the policy {{ $nodePolicy }}.

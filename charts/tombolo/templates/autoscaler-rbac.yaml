@@ -96,6 +96,18 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [list]
+  {{- if .autoscale.spareSlots }}
+  # An admission policy limits the replicas to the pool's size.
+  - apiGroups: [apps]
+    resources: [statefulsets/scale]
+    resourceNames: [{{ quote .object }}]
+    verbs: [get, update]
+  # Argo CD applies no Leases, and a slot without a pod cannot create its own.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: {{ include "tombolo.perSlot" (list .object .size) }}
+    verbs: [create]
+  {{- end }}
   - apiGroups: [""]
     resources: [services]
     resourceNames: ["{{ .object }}-link"]

@@ -130,6 +130,9 @@ spec:
             {{- end }}
             - --min={{ int .autoscale.min }}
             - --max={{ dig "max" .size .autoscale | int }}
+            {{- with .autoscale.spareSlots }}
+            - --spare-slots={{ int . }}
+            {{- end }}
             {{- if .autoscale.deleteLocalVolumes }}
             - --delete-local-volumes
             {{- end }}

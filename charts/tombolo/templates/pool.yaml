@@ -14,8 +14,16 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
+  {{- $onDemand := include "tombolo.slotsOnDemand" $entry }}
+  {{- if $onDemand }}
+  annotations:
+    # The autoscaler sets the replicas, up to this number.
+    tombolo.dev/pool-size: {{ int $entry.size | quote }}
+  {{- end }}
 spec:
+  {{- if not $onDemand }}
   replicas: {{ int $entry.size }}
+  {{- end }}
   podManagementPolicy: Parallel # the slots do not depend on each other
   updateStrategy:
     {{- toYaml $strategy | nindent 4 }}

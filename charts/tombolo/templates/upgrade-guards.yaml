@@ -46,6 +46,16 @@
 {{- fail (printf "pools: the upgrade would remove the claimed slots of %s; keep the size, or first run tombolo host leave on these hosts or tombolo token revoke %s in a pod of their pool, and wait until the Nodes are gone" (join ", " .) (join " " .)) -}}
 {{- end -}}
 
+{{- /* Fails an upgrade that would drop the links by removing the field replicas, which Kubernetes then resets to 1. */ -}}
+{{- range .Values.pools -}}
+{{- if and (include "tombolo.slotsOnDemand" .) (include "tombolo.poolHasHosts" (dict "root" $ "entry" .)) -}}
+{{- $live := lookup "apps/v1" "StatefulSet" $.Release.Namespace (printf "%s-%s" (include "tombolo.fullname" $) .name) -}}
+{{- if and (gt (dig "spec" "replicas" 0 $live | int) 1) (not (dig "metadata" "annotations" "tombolo.dev/pool-size" "" $live)) -}}
+{{- fail (printf "pools: adding autoscale.spareSlots would disconnect the hosts of pool %s, because Kubernetes resets its StatefulSet to one pod; omit the value for now, and add it when the pool has no hosts, which an upgrade with autoscale.min and autoscale.max set to 0 brings about once their pods have ended" .name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{- /* Fails an upgrade that would shorten releaseAfter of a pool by omission, as --set on one of its fields does. */ -}}
 {{- range .Values.pools -}}
 {{- $extra := toJson (list $.Values.extraEnv $.Values.nodeDefaults.extraArgs .extraArgs) -}}

@@ -37,6 +37,8 @@ type Policy struct {
 	PriorityCutoff int32
 	// DeleteLocalVolumes is the consent to delete a machine that has the data of a bound PersistentVolume.
 	DeleteLocalVolumes bool
+	// SpareSlots, if positive, makes the autoscaler set the replicas of the pool's StatefulSet, so that this many free slots have a pod.
+	SpareSlots int
 }
 
 // decide returns the next state and the effects that lead to it. It is pure.
@@ -51,6 +53,10 @@ func decide(policy Policy, o observation) plan {
 		}
 	} else {
 		reconcile(in, machines, verifier, p)
+	}
+	if o.slots != nil {
+		slots := slotScaler{in: in, machines: machines, plan: p}
+		slots.scale()
 	}
 	p.offer = makeOffer(in, machines, p.verdicts)
 	p.verification = verifier.current

@@ -45,18 +45,14 @@ func (l *launcher) allowance() (allowed int, limit string) {
 		bound(1-l.machines.count(l.starting), "after a failure, it starts one machine at a time")
 	}
 	bound(l.in.Max-len(l.machines.all), fmt.Sprintf("it has reached its maximum of %d machines", l.in.Max))
-	bound(l.in.freeSlots-l.machines.count(l.needsSlot), "it has no free slot; raise its size")
+	free, why := l.in.usableSlots()
+	bound(free-l.machines.count(l.in.needsSlot), why)
 	return allowed, limit
 }
 
 // starting reports whether a machine that the autoscaler has created may still become Ready for the first time.
 func (l *launcher) starting(m *poolMachine) bool {
 	return m.Phase == running && m.Ready.IsZero() && !m.Adopted && !l.in.lasted(m.Created, l.in.JoinTimeout)
-}
-
-// needsSlot reports whether a machine has yet to join the pool and still may, so that a free slot must be reserved for it.
-func (l *launcher) needsSlot(m *poolMachine) bool {
-	return m.Phase == running && len(m.view.claims) == 0 && !m.view.released && !l.in.lasted(m.Unclaimed, l.in.JoinTimeout)
 }
 
 // keepMinimum plans new machines until the pool has its minimum size, or the plan creates allowed machines.

@@ -31,6 +31,7 @@
 //	idleRemover           drains and deletes idle machines
 //	terminator            derives the effects from the phases, with the shutdownEvictor
 //	explainer             reports why each machine exists
+//	slotScaler            sets the StatefulSet's replicas, also while the driver's list fails
 //
 // # Creation and deletion
 //
@@ -45,6 +46,15 @@
 //
 // While a Node without a claim has pods, a machine without a claim may be running them. That machine does not count as vanished, released
 // or unclaimed, and a deletion that has begun waits. A machine whose token is still unused cannot have joined, and is exempt.
+//
+// # Slots on demand
+//
+// With SpareSlots, the autoscaler is the only writer of the StatefulSet's replicas. The count covers every slot that has a claim, a volume
+// or a Node, and leaves SpareSlots free slots beyond those for the booting machines. It follows from the observation alone, so a join that
+// takes a slot while its pod is removed gets that pod back in the next step. The slots beyond the count are parked (see package store).
+//
+// A count of zero is an administrator's decision, and stays. While a needed pod does not start, only the free slots that have a pod count
+// for new machines.
 //
 // # Simulation
 //
@@ -112,6 +122,8 @@
 //	  leases      SECRET-autoscaler  get, update   leader election
 //	  leases      SECRET-N           update        releases
 //	  leases                         list
+//	  leases      SECRET-N           create        only for SpareSlots, like the next line
+//	  statefulsets/scale  SECRET     get, update
 //	  services    SECRET-link        get           unless the endpoint is set
 //	  configmaps, leases             get           of the autoscalers of the other pools in PoolOrder
 //	In the cluster:
@@ -146,7 +158,7 @@
 //
 //   - The ConfigMap's key state has the machines, the backoffs and the learned template. With another version, the autoscaler changes
 //     nothing. The key driverPool has the value of TOMBOLO_POOL. A machine's record also has its protection and its
-//     verification, which an older autoscaler drops.
+//     verification, which an older autoscaler drops, like the timers of the slots.
 //   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
 //     offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's

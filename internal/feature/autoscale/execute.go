@@ -34,6 +34,7 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 			return nil
 		})
 	}
+	s.warn(ctx, s.scaleSlots(ctx, o, p))
 	// The deadline for creating machines counts from the decision, however late its execution is, because the stored records assume that no
 	// machine appears much later than DriverTimeout after it.
 	creating, cancel := context.WithTimeout(ctx, s.DriverTimeout+listLag/4-s.Clock.Since(o.now))
@@ -50,6 +51,10 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 	}
 	for _, slot := range p.reuse {
 		s.warn(ctx, s.allowReuse(ctx, slot))
+	}
+	s.warn(ctx, s.parkSlots(ctx, o, p))
+	if p.stalled {
+		s.reportStalledSlot(ctx, p.state.Slots.Starting)
 	}
 	_ = group.Wait() // no goroutine of the group returns an error
 	return results

@@ -55,7 +55,7 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	owners, err := s.observePool(ctx, &o)
+	slots, owners, err := s.observePool(ctx, &o)
 	if err != nil {
 		return o, err
 	}
@@ -64,6 +64,11 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 		return o, err
 	}
 	s.observeCluster(&o, owners)
+	if s.SpareSlots > 0 {
+		// Without this observation, the step treats the replicas as fixed, so idle machines are still deleted.
+		o.slots, err = s.observeSlots(ctx, slots, o.cluster.nodes)
+		s.warn(ctx, err)
+	}
 	for name, m := range stored.Machines {
 		if view := o.members[name]; m.Phase != running && view.nodeName != "" {
 			view.node, view.pods, err = s.readNode(ctx, view.nodeName)
@@ -76,16 +81,16 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 	return o, nil
 }
 
-// observePool reads the pool's join tokens and slot claims into o. It returns the machine name for each Node whose
+// observePool reads the pool's join tokens and slot claims into o. It returns the slots, and the machine name for each Node whose
 // claim identifies its host.
-func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[string]string, _ error) {
+func (s *scaler) observePool(ctx context.Context, o *observation) (_ []poolstore.Slot, owners map[string]string, _ error) {
 	released, err := s.store.ReleasedTokens(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	tokens, slots, err := s.store.Read(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	o.members, owners = map[string]member{}, map[string]string{}
 	for id := range released {
@@ -117,7 +122,7 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (owners map[st
 		}
 		o.members[name], owners[poolstore.NodeName(s.Pool, slot.Index)] = view, name
 	}
-	return owners, nil
+	return slots, owners, nil
 }
 
 // countSlot records whether a pool slot is free for a new host, and whether a local volume still refers to it.

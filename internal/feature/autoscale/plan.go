@@ -21,6 +21,11 @@ type plan struct {
 	// a local volume, and are now opened to the next host.
 	release []string
 	reuse   []int
+	// replicas is the new count of the StatefulSet, or 0. park holds the slots to park. stalled is true if the pod of the slot
+	// state.Slots.Starting is overdue.
+	replicas int
+	park     []int
+	stalled  bool
 	// cordon and uncordon name Nodes.
 	cordon, uncordon []string
 	// taint and untaint have the Nodes that get and lose taintToBeDeleted.

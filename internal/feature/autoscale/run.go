@@ -68,6 +68,8 @@ type scaler struct {
 	results map[string]result
 	// orderSince is when this leader first read which pods the other pools serve.
 	orderSince time.Time
+	// leasesMissing is the time since which a slot has had no Lease.
+	leasesMissing time.Time
 	// writing serializes the writes to the pool's Secret, which would only conflict with each other.
 	writing sync.Mutex
 }
@@ -175,7 +177,8 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 	}
 	p, responded := decideOn(object, s.Policy, o)
 	s.verification = p.verification
-	if o.listed == nil { // the driver's list failed, so the plan only explains why pods wait
+	if o.listed == nil { // the driver's list failed, so the plan only explains why pods wait, and gives each host its pod
+		s.warn(ctx, s.scaleSlots(ctx, o, p))
 		s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))
 		s.report(o.now, p)
 		return p.next, nil

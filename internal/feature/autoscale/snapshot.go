@@ -22,6 +22,8 @@ type observation struct {
 	// members holds each machine's observed join token, pool slot, Node and pods. It includes hosts that the autoscaler did not create.
 	members   map[string]member
 	freeSlots int
+	// slots is nil unless the autoscaler sets the StatefulSet's replicas.
+	slots *slotSupply
 	// kept holds the free pool slots that admit no new host, because a local volume is pinned to their Node name. reusable names the Nodes of
 	// the slots that admit one despite such a volume.
 	kept     []int

@@ -37,6 +37,7 @@ type state struct {
 	Pause   pause   `json:"pause,omitzero"`
 	// Moves holds a consolidation backoff for each controller whose last evicted pod was not replaced properly.
 	Moves map[string]retry `json:"moves,omitempty"`
+	Slots slotTimers       `json:"slots,omitzero"`
 }
 
 // machine is the stored record of one machine in the autoscaler's ConfigMap.

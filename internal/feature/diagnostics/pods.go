@@ -32,10 +32,13 @@ func (p *PodProblem) Explain(lastWarning string) string {
 // containers cannot be stopped.
 func ProblemOf(pod *v1.Pod) *PodProblem {
 	status := &pod.Status
-	var ready v1.PodCondition
+	var ready, scheduled v1.PodCondition
 	for _, condition := range status.Conditions {
 		if condition.Type == v1.PodReady {
 			ready = condition
+		}
+		if condition.Type == v1.PodScheduled {
+			scheduled = condition
 		}
 	}
 	switch {
@@ -47,6 +50,8 @@ func ProblemOf(pod *v1.Pod) *PodProblem {
 		return nil
 	case status.Reason != "":
 		return &PodProblem{Reason: status.Reason, Detail: status.Message}
+	case scheduled.Status == v1.ConditionFalse:
+		return &PodProblem{Reason: cmp.Or(scheduled.Reason, "Pending"), Detail: scheduled.Message}
 	}
 	var starting string
 	for _, c := range slices.Concat(status.InitContainerStatuses, status.ContainerStatuses) {

@@ -30,7 +30,8 @@ const (
 // inheritedLabels are the labels by which users and the kubectl plugin select the Leases of a release or a pool.
 var inheritedLabels = []string{"app.kubernetes.io/name", "app.kubernetes.io/instance", "tombolo.dev/pool"}
 
-var errAwaitingHelm = errors.New("waiting for Helm to create it")
+// ErrAwaitingHelm means that HelmGrace has not passed yet.
+var ErrAwaitingHelm = errors.New("waiting for Helm to create it")
 
 // Client is the part of a namespace's Lease client that Create uses.
 type Client interface {
@@ -48,7 +49,7 @@ type Owner struct {
 // client was faster, the error is AlreadyExists. The caller retries.
 func Create(ctx context.Context, client Client, lease *coordinationv1.Lease, owner Owner, uptime time.Duration) (*coordinationv1.Lease, error) {
 	if metav1.HasAnnotation(owner.ObjectMeta, annotationHelmRelease) && uptime < HelmGrace {
-		return nil, fmt.Errorf("the Lease %s does not exist: %w", lease.Name, errAwaitingHelm)
+		return nil, fmt.Errorf("the Lease %s does not exist: %w", lease.Name, ErrAwaitingHelm)
 	}
 	created, err := client.Update(ctx, inherit(lease, owner), metav1.UpdateOptions{})
 	switch {

@@ -69,7 +69,7 @@ func TestCreatedLeaseHasOnlyStableMetadata(t *testing.T) {
 func TestCreateLeavesTheLeaseToHelmAtFirst(t *testing.T) {
 	client, owner := &oneLease{}, chartSecret()
 	owner.Annotations[annotationHelmRelease] = "shore"
-	if _, err := Create(t.Context(), client, missing, owner, HelmGrace-1); !errors.Is(err, errAwaitingHelm) || client.stored != nil {
+	if _, err := Create(t.Context(), client, missing, owner, HelmGrace-1); !errors.Is(err, ErrAwaitingHelm) || client.stored != nil {
 		t.Errorf("a new process got %v, and stored %v", err, client.stored)
 	}
 	if _, err := Create(t.Context(), client, missing, owner, HelmGrace); err != nil {

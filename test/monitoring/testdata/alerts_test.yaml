@@ -425,6 +425,19 @@ tests:
         eval_time: 20m
         exp_samples: []
 
+  - name: a pool with slots on demand is measured by its size, not by its pods
+    interval: 1m
+    input_series:
+      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="spot-0", pool="spot"}', values: 1x30}
+      - {series: 'tombolo_pool_size{job="tombolo", instance="spot-0", pool="spot"}', values: 50x30}
+      - {series: 'tombolo_pool_slot_claimed{job="tombolo", instance="full-0", pool="full"}', values: 1x30}
+      - {series: 'tombolo_pool_size{job="tombolo", instance="full-0", pool="full"}', values: 1x30}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPoolNearlyFull", severity="warning", pool="full"}', value: 1}
+
   - name: a pool rejects joins, apart from its routine requests
     interval: 1m
     input_series:

@@ -86,8 +86,9 @@ func (a *authorizer) expired(cert *x509.Certificate) bool {
 
 // checkOtherSlot returns why this pod rejects the host of another slot.
 func (a *authorizer) checkOtherSlot(ctx context.Context, index int, claimID string, cert *x509.Certificate) error {
-	_, err := a.o.Store.Slot(ctx, index)
-	if err == nil && !a.view.isBeyondSize(index) {
+	slot, err := a.o.Store.Slot(ctx, index)
+	exists := err == nil && !a.view.isBeyondSize(index)
+	if exists && !slot.Parked {
 		return fmt.Errorf("%w, but that of %s: upgrade tombolo on the host if this persists", errMisrouted, a.node.name)
 	}
 	if err != nil && !errdefs.IsNotFound(err) {
@@ -96,10 +97,49 @@ func (a *authorizer) checkOtherSlot(ctx context.Context, index int, claimID stri
 	if err := a.repairer.readSecret(ctx); err != nil {
 		return err
 	}
+	if exists {
+		return a.wake(ctx, slot, claimID, cert)
+	}
 	if a.view.released().Revokes(index, claimID, pki.IssuedAt(cert)) {
 		return errRevoked
 	}
 	return fmt.Errorf("%w, because the slot has no Lease: restore the pool's size, or apply the chart again; %s", errNoSlot, startOver)
+}
+
+// wake reserves a parked slot for a host whose claim is missing, so that the autoscaler starts the pod that can restore the claim.
+func (a *authorizer) wake(ctx context.Context, parked store.Slot, claimID string, cert *x509.Certificate) error {
+	if err := cmp.Or(a.checkRecord(parked.Index, claimID, cert), a.checkExpiry(parked, cert)); err != nil {
+		return err
+	}
+	err := a.o.Store.UpdateSlot(ctx, parked.Index, func(slot *store.Slot) bool {
+		if !slot.Dormant() {
+			return false
+		}
+		slot.Claim = a.placeholder(slot.Index)
+		return true
+	})
+	return cmp.Or(err, fmt.Errorf("%w yet, because the slot's pod is starting", errNoSlot))
+}
+
+// checkRecord returns an error unless the record of releases proves that a missing claim has not ended.
+func (a *authorizer) checkRecord(index int, claimID string, cert *x509.Certificate) error {
+	switch known, issued := a.view.released(), pki.IssuedAt(cert); {
+	case known.Revokes(index, claimID, issued):
+		return errRevoked
+	case known.Slots[index].Predates(claimID, issued):
+		return fmt.Errorf("%w, because the claim ended before the pool was upgraded: %s", errNoSlot, startOver)
+	case issued.Before(known.Slots[index].Dropped):
+		return fmt.Errorf("%w, because the claim is older than the record of releases: %s", errNoSlot, startOver)
+	}
+	return nil
+}
+
+// checkExpiry denies a free slot to an expired certificate. Nothing waits for that host, so an old key gains nothing by a lost record.
+func (a *authorizer) checkExpiry(slot store.Slot, cert *x509.Certificate) error {
+	if slot.Claim == nil && slot.Volume == "" && a.expired(cert) && !a.persistent() {
+		return fmt.Errorf("%w, because its certificate has expired and the slot is free: %s", errNoSlot, startOver)
+	}
+	return nil
 }
 
 // reclaim accepts a host of this slot whose claim is not the known one. If the claim is missing without a recorded release, and no
@@ -111,25 +151,21 @@ func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Cer
 	if err := a.repairer.readSecret(ctx); err != nil {
 		return err
 	}
-	issued, key := pki.IssuedAt(cert), sha256.Sum256(cert.RawSubjectPublicKeyInfo)
+	key := sha256.Sum256(cert.RawSubjectPublicKeyInfo)
 	var denial error
 	err := a.slot.refreshWith(ctx, func(slot *store.Slot) bool {
-		switch known, holder := a.view.released(), slot.Claim; {
+		recordErr, expiryErr := a.checkRecord(a.o.Slot, claimID, cert), a.checkExpiry(*slot, cert)
+		switch holder := slot.Claim; {
 		case holder.Active(claimID):
 			denial = nil
-		case known.Revokes(a.o.Slot, claimID, issued):
-			denial = errRevoked
-		case known.Slots[a.o.Slot].Predates(claimID, issued):
-			denial = fmt.Errorf("%w, because the claim ended before the pool was upgraded: %s", errNoSlot, startOver)
-		case issued.Before(known.Slots[a.o.Slot].Dropped):
-			denial = fmt.Errorf("%w, because the claim is older than the record of releases: %s", errNoSlot, startOver)
+		case recordErr != nil:
+			denial = recordErr
 		case !a.slot.published.Load():
 			denial = store.ErrStarting
 		case holder != nil && (!holder.Lost || holder.Released != ""):
 			denial = fmt.Errorf("%w, because another host holds it: revoke that host; %s", errNoSlot, startOver)
-		case holder == nil && slot.Volume == "" && a.expired(cert) && !a.persistent():
-			// Nothing waits for this host, so an old key gains nothing by a lost record.
-			denial = fmt.Errorf("%w, because its certificate has expired and the slot is free: %s", errNoSlot, startOver)
+		case expiryErr != nil:
+			denial = expiryErr
 		default:
 			denial, slot.Absent = nil, false
 			slot.Claim = &store.Claim{

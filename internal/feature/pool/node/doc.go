@@ -41,6 +41,12 @@
 // and its certificates repeat them. They win over a key that is later added to the pool's labels. Changes with kubectl label last until the
 // Node is deleted while the slot's pod is down.
 //
+// # Parked slots
+//
+// An autoscaler that sets the StatefulSet's replicas parks the slots that have no pod. A join claims the lowest of them if no free slot has
+// a pod, so it never waits for one. Any pod responds to the host of a free parked slot: it reports a recorded release, and otherwise
+// reserves the slot. The autoscaler starts the pod of a claimed or reserved slot, so only a token or a certificate can cause a new pod.
+//
 // # Releases and lost claims
 //
 // A host counts as disconnected once its connection is silent. For the pause of releases, it counts as present until its slot's pod has

@@ -114,7 +114,7 @@ func New(o Options) *Member {
 		joins:      &joins{env: e, volumes: m.volumes, issuer: m.issuer},
 		leaves:     m.leaves,
 	}
-	e.metrics = newMetrics(o.Registerer, o.Pool, func() bool { return m.slot.claim() != nil }, m.slot.connected, m.absence.paused.Load, e.view.hasAutoscaler)
+	e.metrics = newMetrics(o.Registerer, o.Pool, func() bool { return m.slot.claim() != nil }, m.slot.connected, m.absence.paused.Load, e.view)
 	return m
 }
 

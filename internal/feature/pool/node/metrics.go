@@ -28,7 +28,7 @@ type metrics struct {
 }
 
 // newMetrics registers the metrics of a Member. registerer may be nil.
-func newMetrics(registerer prometheus.Registerer, pool string, claimed, connected, paused, autoscaled func() bool) *metrics {
+func newMetrics(registerer prometheus.Registerer, pool string, claimed, connected, paused func() bool, view *view) *metrics {
 	labels := prometheus.Labels{"pool": pool}
 	counter := func(name, help, label string, values ...string) *prometheus.CounterVec {
 		vec := prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, []string{label})
@@ -54,11 +54,14 @@ func newMetrics(registerer prometheus.Registerer, pool string, claimed, connecte
 		forwarded: counter("tombolo_pool_forwarded_connections_total", "Number of connections for the slot of another pod, by result.", "result",
 			resultForwarded, resultFailed),
 	}
+	size := prometheus.NewGaugeFunc(
+		prometheus.GaugeOpts{Name: "tombolo_pool_size", Help: "Number of the pool's slots, including those without a pod.", ConstLabels: labels},
+		func() float64 { return float64(view.poolSize()) })
 	if registerer != nil {
-		registerer.MustRegister(m.requests, m.releases, m.forwarded,
+		registerer.MustRegister(m.requests, m.releases, m.forwarded, size,
 			gauge("tombolo_pool_slot_claimed", "1 if a host holds this pod's slot, 0 if the slot is free.", claimed),
 			gauge("tombolo_pool_release_paused", "1 if this pod's slot is due for release, but most hosts of the pool are absent, 0 otherwise.", paused),
-			gauge("tombolo_pool_autoscaled", "1 if the pool has an autoscaler, 0 otherwise.", autoscaled),
+			gauge("tombolo_pool_autoscaled", "1 if the pool has an autoscaler, 0 otherwise.", view.hasAutoscaler),
 			gauge("tombolo_pool_host_connected", "1 if the host of this pod's slot is connected, 0 otherwise.", connected))
 	}
 	return m

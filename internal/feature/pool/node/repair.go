@@ -240,7 +240,7 @@ func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 		if slot.Claim != nil {
 			return false
 		}
-		slot.Claim = r.slot.placeholder()
+		slot.Claim = r.placeholder(r.o.Slot)
 		return true
 	})
 }

@@ -126,8 +126,8 @@ func (r *router) deliver(conn net.Conn) {
 	}
 }
 
-// fromHost routes a connection to the pool's endpoint. This pod serves joins and downloads, and rejects the hosts of slots
-// that do not exist.
+// fromHost routes a connection to the pool's endpoint. This pod serves joins and downloads, and responds to the hosts of slots
+// that do not exist or are dormant.
 func (r *router) fromHost(ctx context.Context, conn net.Conn) (replay, peer net.Conn, err error) {
 	name, https, replay := peekHello(ctx, conn)
 	if wss.IsDetached(conn) { // downloads and health checks through an ingress must not evict joins
@@ -187,7 +187,7 @@ func (r *router) fromPeer(_ context.Context, conn net.Conn) (replay, peer net.Co
 	return replayConn{Conn: conn, reader: conn, source: net.TCPAddrFromAddrPort(source)}, nil, err
 }
 
-// dialSlot connects to the pod of a slot at its last known address. It returns NotFound if the slot does not exist.
+// dialSlot connects to the pod of a slot at its last known address. It returns NotFound if the slot does not exist or is dormant.
 func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.Conn, error) {
 	greeting := greetingFor(store.NodeName(r.o.Pool, index), source.String())
 	address, exists, state := r.view.route(index)

@@ -154,7 +154,7 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	// A restored Lease can hold a claim whose release the record has dropped.
 	if c := slot.Claim; c != nil && c.Released == "" && !held.Active(c.ID) && c.Joined.Before(s.view.released().Slots[s.o.Slot].Dropped) {
 		s.o.Logger.Warn("The slot's claim is older than the record of releases; reserving the slot", "node", s.node.name, "hostname", c.Hostname)
-		slot.Claim = s.placeholder()
+		slot.Claim = s.placeholder(s.o.Slot)
 	}
 	if s.published.Load() {
 		slot.Address, slot.Recorder = s.o.PeerAddress, s.o.PeerAddress
@@ -179,8 +179,9 @@ func (s *slotState) applyRecord(claim *store.Claim) *store.Claim {
 	return &marked
 }
 
-func (s *slotState) placeholder() *store.Claim {
-	return &store.Claim{Version: store.FormatVersion, ID: rand.Text(), Node: s.node.name, Joined: s.o.Clock.Now(), Lost: true}
+// placeholder returns a claim that reserves a slot for its unknown host.
+func (e *env) placeholder(index int) *store.Claim {
+	return &store.Claim{Version: store.FormatVersion, ID: rand.Text(), Node: store.NodeName(e.o.Pool, index), Joined: e.o.Clock.Now(), Lost: true}
 }
 
 // release ends a claim and notifies runSlot.

@@ -140,6 +140,9 @@ func (v *view) setSlots(all bool, slots ...store.Slot) {
 		if slot.Address != "" {
 			v.addresses[slot.Index] = slot.Address
 		}
+		if slot.Parked {
+			delete(v.addresses, slot.Index)
+		}
 	}
 	v.endOutdatedRelays()
 }
@@ -182,15 +185,25 @@ func (v *view) readSlots() ([]store.Slot, watchState) {
 	return slices.DeleteFunc(slots, func(slot store.Slot) bool { return slot.Index >= v.size }), v.leaseState
 }
 
-// route returns the last address of a slot's pod, and whether the slot has a Lease.
+// poolSize returns the number of slots, including those without a pod.
+func (v *view) poolSize() int {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if v.size == math.MaxInt {
+		return len(v.slots)
+	}
+	return v.size
+}
+
+// route returns the last address of a slot's pod, and whether the slot has a Lease. A dormant slot counts as missing.
 func (v *view) route(index int) (address string, exists bool, _ watchState) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if index >= v.size {
 		return "", false, v.leaseState
 	}
-	_, exists = v.slots[index]
-	return v.addresses[index], exists, v.leaseState
+	slot, exists := v.slots[index]
+	return v.addresses[index], exists && !slot.Dormant(), v.leaseState
 }
 
 func (v *view) setState(state *watchState, to watchState) {

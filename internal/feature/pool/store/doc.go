@@ -38,6 +38,7 @@
 //   - pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
 //     whose Node a new pod waits for).
 //   - pool-revision (a StatefulSet revision), and pool-witnessed (the ID of the claim whose absent host the slot's pod has seen).
+//   - pool-parked ("true"), which counts only while pool-address is empty. A host may claim such a slot, although it has no pod.
 //
 // # What a credential allows
 //

@@ -22,19 +22,29 @@ import (
 
 // Annotations by which the chart describes a pool without its Leases, which a GitOps tool may neither create nor delete.
 const (
-	// annotationSize holds the number of slots, on the Secret and on the autoscaler's ConfigMap.
+	// annotationSize holds the number of slots, on the Secret, on the autoscaler's ConfigMap, and on a StatefulSet whose replicas the
+	// autoscaler sets.
 	annotationSize = "tombolo.dev/pool-size"
 	// annotationAutoscaled is "true" on the Secret of a pool that has an autoscaler.
 	annotationAutoscaled = "tombolo.dev/pool-autoscaled"
 )
 
+// unknownSize is the size of a pool that states none.
+const unknownSize = math.MaxInt
+
 // SizeOf returns the pool's size as an object of the chart states it. A Lease with this index or a higher one is left from a larger
 // pool, and counts as missing. If the object states no size, every Lease is a slot.
 func SizeOf(object metav1.Object) int {
-	if size, err := strconv.Atoi(object.GetAnnotations()[annotationSize]); err == nil && size > 0 {
+	if size, ok := StatedSize(object); ok {
 		return size
 	}
-	return math.MaxInt
+	return unknownSize
+}
+
+// StatedSize is like SizeOf, but reports whether the object states a size.
+func StatedSize(object metav1.Object) (size int, ok bool) {
+	size, err := strconv.Atoi(object.GetAnnotations()[annotationSize])
+	return size, err == nil && size > 0
 }
 
 // IsAutoscaled reports whether the pool's Secret states that the pool has an autoscaler.
@@ -47,12 +57,12 @@ func (s *Store) size(ctx context.Context) (int, error) {
 	case secret != nil:
 		return SizeOf(secret), nil
 	case apierrors.IsNotFound(err):
-		return math.MaxInt, nil
+		return unknownSize, nil
 	}
 	return 0, err
 }
 
-// CreateSlot creates the empty Lease of a slot, unless it exists. Only the slot's pod calls it, with the time for which it has run.
+// CreateSlot creates the empty Lease of a slot, unless it exists. uptime is how long the caller has waited for Helm to create it.
 func (s *Store) CreateSlot(ctx context.Context, pool string, index int, uptime time.Duration) error {
 	secret, err := s.ReadSecret(ctx)
 	if err != nil {

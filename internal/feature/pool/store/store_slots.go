@@ -45,6 +45,8 @@ const (
 	AnnotationAwaited = "tombolo.dev/pool-awaited"
 	// annotationRevision holds the StatefulSet revision of the slot's last pod that did not block a rollout.
 	annotationRevision = "tombolo.dev/pool-revision"
+	// annotationParked is "true" on a slot without a pod that a host may claim. It has no meaning once the slot has an address.
+	annotationParked = "tombolo.dev/pool-parked"
 )
 
 // Reasons for releasing a slot.
@@ -71,6 +73,8 @@ type Slot struct {
 	Index int
 	// Address is where the slot's pod accepts connections from the other pods. It is empty until the pod has run.
 	Address string
+	// Parked is true from Store.Park until a pod has published its address.
+	Parked bool
 	// Claim is nil while the slot is free.
 	Claim *Claim
 	// Absent is true if the slot's pod last found the host of an active claim disconnected.
@@ -159,6 +163,7 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 	slot := Slot{Index: index, Address: lease.Annotations[annotationAddress], Recorder: lease.Annotations[annotationRecorder], lease: lease}
 	slot.Reuse = lease.Annotations[annotationReuse]
 	slot.Revision = lease.Annotations[annotationRevision]
+	slot.Parked = slot.Address == "" && lease.Annotations[annotationParked] == "true"
 	text, claimed := lease.Annotations[annotationClaim]
 	if !claimed {
 		slot.Volume = lease.Annotations[annotationVolume]
@@ -233,6 +238,11 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	if slot.Recorder != "" {
 		lease.Annotations[annotationRecorder] = slot.Recorder
 	}
+	delete(lease.Annotations, annotationParked)
+	if slot.Parked && slot.Address == "" {
+		lease.Annotations[annotationParked] = "true"
+		delete(lease.Annotations, annotationRecorder) // the next pod would take a recorder without an address for an older pod's trace
+	}
 	if slot.Revision != "" {
 		lease.Annotations[annotationRevision] = slot.Revision
 	}
@@ -284,8 +294,8 @@ func (s *Store) UpdateSlot(ctx context.Context, index int, change func(*Slot) bo
 }
 
 // Claim gives the lowest free slot to a host and returns the stored claim. If the host's key already holds a slot, it returns that
-// claim instead. After a conflict, it tries the slots in an order that depends on the key: the joins of a burst would otherwise all
-// compete for one slot, and only one per round trip would succeed.
+// claim instead. After a conflict, it tries the slots that have a pod in an order that depends on the key: the joins of a burst would
+// otherwise all compete for one slot, and only one per round trip would succeed.
 func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(Slot) bool) (stored *Claim, err error) {
 	size, err := s.size(ctx)
 	if err != nil {
@@ -307,7 +317,7 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 				slots[i].Address = ""
 			}
 		}
-		slot, err := chooseSlot(slots, claim.Key)
+		slot, err := chooseSlot(slots, size, claim.Key)
 		stored = slot.Claim
 		if stored != nil {
 			return checkRepeated(stored, &claim)
@@ -315,7 +325,7 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 		if err := cmp.Or(CheckUnique(slots, &claim), err); err != nil {
 			return err
 		}
-		// A slot that has a volume and consent comes first, because pods wait for it. One whose pod is down is the last resort.
+		// A slot that has a volume and consent comes first, because pods wait for it. One without a working pod is the last resort.
 		i := slices.IndexFunc(slots, func(s Slot) bool { return s.Claimable() && s.Volume != "" && !down(s) })
 		if i < 0 {
 			i = slices.IndexFunc(slots, func(s Slot) bool { return s.Claimable() && !down(s) })
@@ -380,19 +390,26 @@ func shuffleForKey(slots []Slot, key []byte) {
 	random.Shuffle(len(slots), func(i, j int) { slots[i], slots[j] = slots[j], slots[i] })
 }
 
-// chooseSlot returns the slot that key holds, or else the first one that can be claimed.
-func chooseSlot(slots []Slot, key []byte) (Slot, error) {
+// chooseSlot returns the slot that key holds, or else the first claimable one, or else the lowest parked one.
+func chooseSlot(slots []Slot, size int, key []byte) (Slot, error) {
 	if i := slices.IndexFunc(slots, func(slot Slot) bool { return slot.Claim.HeldBy(key) }); i >= 0 {
 		return slots[i], nil
+	}
+	if i := slices.IndexFunc(slots, Slot.Claimable); i >= 0 {
+		return slots[i], nil
+	}
+	if parked, ok := lowestParked(slots); ok {
+		return parked, nil
 	}
 	exhausted := fmt.Errorf("%w: all %d slots are claimed; raise the pool's size, or wait until a host leaves", ErrFull, len(slots))
 	if slices.ContainsFunc(slots, Slot.Kept) {
 		exhausted = fmt.Errorf("%w: its free slots are kept for the volumes of former hosts: see tombolo token list", ErrFull)
 	}
+	if size != unknownSize && len(slots) < size { // under Argo CD, a slot has no Lease at first
+		exhausted = ErrStarting
+	}
 	for _, slot := range slots {
 		switch {
-		case slot.Claimable():
-			return slot, nil
 		case slot.Kept():
 		case slot.Claim == nil:
 			exhausted = ErrStarting

@@ -1,0 +1,121 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	clientretry "k8s.io/client-go/util/retry"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/chartlease"
+)
+
+// observeSlots reads the pool's size, and the replicas of its StatefulSet, which has the name of the pool's Secret.
+func (s *scaler) observeSlots(ctx context.Context, slots []poolstore.Slot, nodes []*v1.Node) (*slotSupply, error) {
+	scale, err := s.Client.AppsV1().StatefulSets(s.Secret.Namespace).GetScale(ctx, s.Secret.Name, metav1.GetOptions{})
+	if err != nil {
+		return nil, fmt.Errorf("reading the replicas of the StatefulSet %s: %w", s.Secret, apierr.Classify(err))
+	}
+	secret, err := s.store.ReadSecret(ctx)
+	if err != nil {
+		return nil, err
+	}
+	size, ok := poolstore.StatedSize(secret)
+	if !ok {
+		return nil, fmt.Errorf("--spare-slots needs the pool's size, which the chart states on the Secret %s: apply the chart again", s.Secret)
+	}
+	supply := &slotSupply{size: size, replicas: int(scale.Spec.Replicas), leases: map[int]poolstore.Slot{}, nodes: map[int]bool{}}
+	for _, slot := range slots {
+		supply.leases[slot.Index] = slot
+	}
+	pool := poolstore.Pool{Name: s.Pool, Secret: s.Secret}
+	for _, node := range nodes {
+		if index, ok := poolstore.IndexOf(s.Pool, node.Name); ok && pool.Owns(node) {
+			supply.nodes[index] = true
+		}
+	}
+	return supply, nil
+}
+
+// scaleSlots sets the StatefulSet's replicas, unless someone else has changed them since they were observed.
+func (s *scaler) scaleSlots(ctx context.Context, o observation, p plan) error {
+	if p.replicas == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	sets := s.Client.AppsV1().StatefulSets(s.Secret.Namespace)
+	err := clientretry.RetryOnConflict(clientretry.DefaultBackoff, func() error {
+		scale, err := sets.GetScale(ctx, s.Secret.Name, metav1.GetOptions{})
+		if err != nil || int(scale.Spec.Replicas) != o.slots.replicas {
+			return err
+		}
+		scale.Spec.Replicas = int32(p.replicas) //nolint:gosec // at most the pool's size
+		if _, err := sets.UpdateScale(ctx, s.Secret.Name, scale, metav1.UpdateOptions{}); err != nil {
+			return err
+		}
+		s.events.notify(notice{v1.EventTypeNormal, "ScaledSlots", fmt.Sprintf("%d of the %d slots have a pod", p.replicas, o.slots.size)})
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("scaling the StatefulSet %s to %d: %w", s.Secret, p.replicas, apierr.Classify(err))
+	}
+	return nil
+}
+
+// parkSlots parks the plan's slots. It creates their missing Leases, which no pod does, once Helm has had the time to create them.
+func (s *scaler) parkSlots(ctx context.Context, o observation, p plan) error {
+	if o.slots == nil {
+		return nil
+	}
+	if len(o.slots.leases) == o.slots.size {
+		s.leasesMissing = time.Time{}
+	} else if s.leasesMissing.IsZero() {
+		s.leasesMissing = o.now
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	for _, index := range p.park {
+		if _, exists := o.slots.leases[index]; !exists {
+			waited := o.now.Sub(s.leasesMissing)
+			err := s.store.CreateSlot(ctx, s.Pool, index, waited)
+			if errors.Is(err, chartlease.ErrAwaitingHelm) {
+				return nil
+			}
+			if err != nil {
+				return err
+			}
+		}
+		if err := s.store.Park(ctx, index); err != nil {
+			return fmt.Errorf("parking slot %d: %w", index, err)
+		}
+	}
+	return nil
+}
+
+// reportStalledSlot creates an event with the reason why a slot's pod does not start.
+func (s *scaler) reportStalledSlot(ctx context.Context, index int) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	name := poolstore.NodeName(s.Secret.Name, index)
+	cause := "see the events of its StatefulSet"
+	pods, err := s.Client.CoreV1().Pods(s.Secret.Namespace).List(ctx, metav1.ListOptions{FieldSelector: "metadata.name=" + name})
+	if err == nil && len(pods.Items) > 0 {
+		problem := diagnostics.ProblemOf(&pods.Items[0])
+		if problem == nil {
+			return // the pod has just started
+		}
+		cause = problem.Explain("")
+	}
+	message := fmt.Sprintf("The pod %s has not started within %s, so only slots that have a pod get new machines: %s", name, slotStartTime, cause)
+	s.events.notify(notice{v1.EventTypeWarning, "SlotPodNotStarted", message})
+}
