@@ -36,7 +36,7 @@ func Suites() []Suite {
 		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
-		{Name: "autoscale", Parallel: 8, Artifacts: helm(kubectlPlugin)},
+		{Name: "autoscale", Parallel: 8, Artifacts: helm(kubectlPlugin, releases["0.7"])},
 		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(pluginImages, releases["0.1"])},
 		{Name: "pool", Parallel: 6, Artifacts: helm(kubectlPlugin)},
 		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin, releases["0.4"])},

@@ -11,8 +11,8 @@
 //
 // # Phases
 //
-//  1. Warm-up: the last release is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, and
-//     the state of the hosts and the usage of the processes become the baseline.
+//  1. Warm-up: the last release is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, the
+//     burst pool gets autoscale.spareSlots, and the state of the hosts and the usage of the processes become the baseline.
 //  2. Faults: the workloads run again for the duration, while two lanes inject the faults that the seed determines. The last third of the
 //     duration restarts none of Tombolo's processes, so that leaks can accumulate.
 //  3. Checks: the cluster must converge within five minutes. The workloads are then deleted, and the baseline must return.

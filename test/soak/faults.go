@@ -155,6 +155,6 @@ func (r *run) rollBackAndUpgrade(ctx context.Context) error {
 	if err := await(ctx, rollbackLength, func() error { return r.edgeNodesSettled(ctx) }); err != nil {
 		r.report.logf("the rollback is incomplete: %s", strings.ReplaceAll(err.Error(), "\n", "; "))
 	}
-	r.report.logf("fault: helm upgrade from the last release")
-	return r.release.upgrade(ctx)
+	r.report.logf("fault: helm rollback to the working tree")
+	return r.release.rollForward(ctx)
 }

@@ -30,6 +30,7 @@ const (
 	edgePool         = "edge"
 	burstPool        = "burst"
 	poolSize         = 2
+	burstSlots       = poolSize + 2 // the burst pool has at most poolSize machines, so a slot is always parked
 	edgeNodePort     = 30470
 	burstNodePort    = 30471
 	workloadImage    = "tombolo.test/soak-workload:1"
@@ -129,6 +130,17 @@ func (r *release) upgrade(ctx context.Context) error {
 	return r.apply(ctx, r.current, "upgrade")
 }
 
+// enableSpareSlots creates revision 3. The chart accepts that change only while the burst pool has no hosts.
+func (r *release) enableSpareSlots(ctx context.Context) error {
+	return r.apply(ctx, r.current, "upgrade", "--set", "pools[1].autoscale.spareSlots=1")
+}
+
+// rollForward returns to revision 3, which resets the burst pool to one pod until its autoscaler acts.
+func (r *release) rollForward(ctx context.Context) error {
+	r.rolledForward.Store(true)
+	return r.helm(ctx, "rollback", releaseName, "3")
+}
+
 func (r *release) rollBack(ctx context.Context) error {
 	r.rolledForward.Store(false)
 	return r.helm(ctx, "rollback", releaseName, "1")
@@ -137,10 +149,10 @@ func (r *release) rollBack(ctx context.Context) error {
 func (r *release) apply(ctx context.Context, v version, command string, flags ...string) error {
 	values, err := render(valuesText, struct {
 		Tag, EdgeEndpoint, BurstEndpoint, Cloud, Driver, DriverImage string
-		Size, EdgeNodePort, BurstNodePort                            int
+		Size, BurstSlots, EdgeNodePort, BurstNodePort                int
 	}{
 		Tag: v.name, EdgeEndpoint: r.balancers[edgePool].Address(), BurstEndpoint: r.balancers[burstPool].Address(),
-		Cloud: r.cloudURL, Driver: fleet.CloudDriver, DriverImage: images.Busybox, Size: poolSize,
+		Cloud: r.cloudURL, Driver: fleet.CloudDriver, DriverImage: images.Busybox, Size: poolSize, BurstSlots: burstSlots,
 		EdgeNodePort: edgeNodePort, BurstNodePort: burstNodePort,
 	})
 	if err != nil {

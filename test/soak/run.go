@@ -217,6 +217,9 @@ func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
 		return base, err
 	}
 	r.require(ctx, checkMachines, func() error { return r.noMachinesLeft(ctx) })
+	if err := r.enableSpareSlots(ctx); err != nil {
+		return base, err
+	}
 	base.hosts = r.checkHosts(ctx, nil)
 	if base.nodeUIDs, err = r.edgeNodeUIDs(ctx); err != nil {
 		return base, err

@@ -14,12 +14,13 @@ pools:
     offline: {enabled: true}
     labels: {tombolo.dev/site: soak}
   - name: burst
-    size: {{.Size}}
+    size: {{.BurstSlots}}
     endpoint: {{.BurstEndpoint}}
     service: {type: NodePort, nodePort: {{.BurstNodePort}}}
     # A machine has room for one burst pod, whatever memory the test machine has.
     capacity: {memory: 64Ti}
     autoscale:
+      max: {{.Size}}
       idleTime: 20s
       scaleUpDelay: 1s
       joinTimeout: 3m

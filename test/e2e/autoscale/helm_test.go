@@ -14,11 +14,9 @@ import (
 	"testing"
 	"time"
 
-	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -76,16 +74,8 @@ func TestAutoscaleWithHelm(t *testing.T) {
 
 	t.Log("Pending pods scale the pool from zero, and serve a Service.")
 	testnet.CreateService(p.Fixture, "web", "web")
-	template := burstPod(p.Fixture, "web", "40Ti")
 	begin := time.Now()
-	_, err := p.Client().AppsV1().Deployments(p.Namespace).Create(t.Context(), &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "web"},
-		Spec: appsv1.DeploymentSpec{
-			Replicas: ptr.To[int32](scaledPoolMax), Selector: &metav1.LabelSelector{MatchLabels: template.Labels},
-			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: template.Labels}, Spec: template.Spec},
-		},
-	}, metav1.CreateOptions{})
-	framework.Must(t, err)
+	p.createDeployment(burstPod(p.Fixture, "web", "40Ti"), scaledPoolMax)
 	pods := p.awaitSize(scaledPoolMax)
 	p.logTimes(begin, time.Now())
 	p.requireCreated(scaledPoolMax)
@@ -227,17 +217,30 @@ func installScaledPool(t *testing.T, flags ...string) *scaledPool {
 
 func installScaledRelease(t *testing.T, flags ...string) *scaledPool {
 	t.Helper()
+	p := prepareScaledRelease(t, scaledPoolMax, flags...)
+	p.helmAndWait("install")
+	return p
+}
+
+// helmAndWait runs helm install or upgrade with further flags.
+func (p *scaledPool) helmAndWait(command string, flags ...string) {
+	p.Helper()
+	p.release.Helm(command, slices.Concat(p.args, flags, []string{"--wait", "--timeout", framework.HelmTimeout})...)
+}
+
+// prepareScaledRelease starts the cluster and the cloud, and installs nothing.
+func prepareScaledRelease(t *testing.T, maxMachines int, flags ...string) *scaledPool {
+	t.Helper()
 	f := testnet.StartCluster(t, testbed.Options{})
 	f.ImportImage(t, framework.TomboloImage)
 	endpoint := f.Env.NewEndpoint(t, scaledPoolName)
-	cloud := testpool.StartCloud(t, endpoint, scaledPoolMax)
+	cloud := testpool.StartCloud(t, endpoint, maxMachines)
 	r := framework.NewHelmRelease(t, f.Node, scaledPoolName,
-		fmt.Sprintf(scaledPoolValues, scaledPoolName, endpoint.ListenAddress(), scaledPoolMax, images.Busybox, cloud.URL, f.Namespace))
+		fmt.Sprintf(scaledPoolValues, scaledPoolName, endpoint.ListenAddress(), maxMachines, images.Busybox, cloud.URL, f.Namespace))
 	stopBalancer := r.StartBalancer(endpoint)
 	script := filepath.Join(t.TempDir(), "driver.sh")
 	framework.Must(t, os.WriteFile(script, []byte(fleet.CloudDriver), 0o600))
 	args := slices.Concat(r.Args(), flags, []string{"--set-file", "pools[0].autoscale.driver.script=" + script})
-	r.Helm("install", slices.Concat(args, []string{"--wait", "--timeout", framework.HelmTimeout})...)
 	return &scaledPool{Fixture: f, release: r, cloud: cloud, args: args, stopBalancer: stopBalancer}
 }
 

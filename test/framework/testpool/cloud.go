@@ -41,6 +41,8 @@ type Cloud struct {
 	history []*CloudMachine
 	// broken keeps new machines from booting.
 	broken bool
+	// bootTime is added to the boot of each new machine.
+	bootTime time.Duration
 	// The next call of hangVerb closes hanging, and does not return while its caller lives.
 	hangVerb string
 	hanging  chan struct{}
@@ -117,8 +119,14 @@ func (c *Cloud) create(name, userData string) {
 		close(m.Settled)
 		return
 	}
+	bootTime := c.bootTime
 	c.work.Go(func() {
 		defer close(m.Settled)
+		select {
+		case <-time.After(bootTime):
+		case <-c.t.Context().Done():
+			return
+		}
 		if err := m.boot(c.t.Context(), invitation[1]); err != nil && c.t.Context().Err() == nil {
 			c.t.Errorf("booting %s: %v", name, err)
 		}
@@ -201,6 +209,13 @@ func (c *Cloud) Created() []*CloudMachine {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.history)
+}
+
+// SetBootTime delays the boot of each new machine.
+func (c *Cloud) SetBootTime(bootTime time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.bootTime = bootTime
 }
 
 // BreakNewMachines keeps new machines from booting.
