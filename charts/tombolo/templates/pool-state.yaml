@@ -21,6 +21,9 @@ metadata:
     {{- if .autoscale }}
     tombolo.dev/pool-autoscaled: "true"
     {{- end }}
+    {{- if include "tombolo.slotsOnDemand" . }}
+    tombolo.dev/pool-on-demand: "true"
+    {{- end }}
     # A token may not set these labels.
     tombolo.dev/pool-labels: {{ include "tombolo.nodeLabels" (dict "root" $ "entry" . "platform" $platform) | fromYaml | keys | sortAlpha | join "," | quote }}
     {{- with include "tombolo.joinFlags" . }}

@@ -51,7 +51,7 @@
 {{- if and (include "tombolo.slotsOnDemand" .) (include "tombolo.poolHasHosts" (dict "root" $ "entry" .)) -}}
 {{- $live := lookup "apps/v1" "StatefulSet" $.Release.Namespace (printf "%s-%s" (include "tombolo.fullname" $) .name) -}}
 {{- if and (gt (dig "spec" "replicas" 0 $live | int) 1) (not (dig "metadata" "annotations" "tombolo.dev/pool-size" "" $live)) -}}
-{{- fail (printf "pools: adding autoscale.spareSlots would disconnect the hosts of pool %s, because Kubernetes resets its StatefulSet to one pod; omit the value for now, and add it when the pool has no hosts, which an upgrade with autoscale.min and autoscale.max set to 0 brings about once their pods have ended" .name) -}}
+{{- fail (printf "pools: adding autoscale.spareSlots would disconnect the hosts of pool %s, because Kubernetes resets its StatefulSet to one pod; omit the value for now, and add it when the pool has no hosts. To empty the pool, upgrade with autoscale.min and autoscale.max set to 0, remove the pods from its Nodes, and run kubectl tombolo remove for each host that was added by hand" .name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -117,7 +117,7 @@ func (s *slotScaler) scale() {
 		s.plan.next = shortPeriod
 	}
 	s.trackStart(wanted)
-	s.parkFrom(max(replicas, supply.replicas))
+	s.park()
 }
 
 // stabilize returns the next count. It follows an increase at once, and after surplusTime falls to the highest count of that period.
@@ -128,7 +128,8 @@ func (s *slotScaler) stabilize(wanted int) int {
 	}
 	previous := s.in.state.Slots
 	peak := min(max(previous.Peak, wanted), current)
-	if s.in.lasted(previous.Surplus, surplusTime) {
+	// Without a list, the step stores no state, so an expired timer would apply again in every step.
+	if s.in.lasted(previous.Surplus, surplusTime) && s.in.listed != nil {
 		return peak
 	}
 	s.plan.state.Slots.Surplus = s.in.since(true, previous.Surplus)
@@ -153,10 +154,12 @@ func (s *slotScaler) trackStart(wanted int) {
 	}
 }
 
-// parkFrom parks the slots that have no pod. None of them is in use, because the count covers those.
-func (s *slotScaler) parkFrom(replicas int) {
-	for index := replicas; index < s.in.slots.size && len(s.plan.park) < maxParks; index++ {
-		if !s.in.slots.leases[index].Parked {
+// park selects the free slots that have no pod. It includes those whose pod this step starts, because the address of an earlier pod would
+// hide that the new one does not start.
+func (s *slotScaler) park() {
+	supply := s.in.slots
+	for index := supply.replicas; index < supply.size && len(s.plan.park) < maxParks; index++ {
+		if !supply.leases[index].Parked && !supply.inUse(index) {
 			s.plan.park = append(s.plan.park, index)
 		}
 	}

@@ -118,6 +118,19 @@ func TestSlotsFallToThePeakOfAStablePeriodAndAreParkedAfterwards(t *testing.T) {
 	w.requireReplicas("after the second period", 2)
 }
 
+func TestAddressOfAnEarlierPodDoesNotHideAPodThatDoesNotStart(t *testing.T) {
+	w := newSlotWorld(t, 4, 3)
+	w.schedulable = 1
+	for index := range 4 {
+		w.supply.leases[index] = poolstore.Slot{Address: "earlier"}
+	}
+	w.stepAfter(0)
+	w.stepAfter(0)
+	if p := w.stepAfter(slotStartTime); !p.stalled || p.state.Slots.Starting != 1 {
+		t.Errorf("stalled is %t, with the timers %+v", p.stalled, p.state.Slots)
+	}
+}
+
 func TestClaimOfAParkedSlotStartsItsPodEvenIfTheDriverFails(t *testing.T) {
 	w := newSlotWorld(t, 10, 1)
 	w.stepAfter(0)

@@ -173,12 +173,14 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		return period, err
 	}
 	if err := s.checkTag(ctx, object, &o); err != nil {
+		o.listed = nil
+		s.executeSlots(ctx, o, decide(s.Policy, o))
 		return period, err
 	}
 	p, responded := decideOn(object, s.Policy, o)
 	s.verification = p.verification
 	if o.listed == nil { // the driver's list failed, so the plan only explains why pods wait, and gives each host its pod
-		s.warn(ctx, s.scaleSlots(ctx, o, p))
+		s.executeSlots(ctx, o, p)
 		s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))
 		s.report(o.now, p)
 		return p.next, nil

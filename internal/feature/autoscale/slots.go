@@ -46,6 +46,12 @@ func (s *scaler) observeSlots(ctx context.Context, slots []poolstore.Slot, nodes
 	return supply, nil
 }
 
+// executeSlots gives each host its pod in a step that may not touch the machines.
+func (s *scaler) executeSlots(ctx context.Context, o observation, p plan) {
+	s.warn(ctx, s.scaleSlots(ctx, o, p))
+	s.warn(ctx, s.parkSlots(ctx, o, p))
+}
+
 // scaleSlots sets the StatefulSet's replicas, unless someone else has changed them since they were observed.
 func (s *scaler) scaleSlots(ctx context.Context, o observation, p plan) error {
 	if p.replicas == 0 {
@@ -63,7 +69,7 @@ func (s *scaler) scaleSlots(ctx context.Context, o observation, p plan) error {
 		if _, err := sets.UpdateScale(ctx, s.Secret.Name, scale, metav1.UpdateOptions{}); err != nil {
 			return err
 		}
-		s.events.notify(notice{v1.EventTypeNormal, "ScaledSlots", fmt.Sprintf("%d of the %d slots have a pod", p.replicas, o.slots.size)})
+		s.events.notify(notice{v1.EventTypeNormal, "ScaledSlots", fmt.Sprintf("Scaled the StatefulSet to %d of %d slots", p.replicas, o.slots.size)})
 		return nil
 	})
 	if err != nil {
@@ -72,7 +78,7 @@ func (s *scaler) scaleSlots(ctx context.Context, o observation, p plan) error {
 	return nil
 }
 
-// parkSlots parks the plan's slots. It creates their missing Leases, which no pod does, once Helm has had the time to create them.
+// parkSlots parks the plan's slots. It creates a missing Lease, because a slot without a pod cannot create its own.
 func (s *scaler) parkSlots(ctx context.Context, o observation, p plan) error {
 	if o.slots == nil {
 		return nil

@@ -5,9 +5,13 @@ package node
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"testing"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link"
@@ -45,6 +49,30 @@ func TestBurstOfJoinsFillsTheLowestParkedSlots(t *testing.T) {
 	}
 	if !slices.Equal(claimed, []int{0, 1, 2, 3, 4}) {
 		t.Errorf("the claimed slots are %v", claimed)
+	}
+}
+
+func TestJoinThatMeetsAConflictStaysInTheLowSlots(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.annotateSecret("tombolo.dev/pool-on-demand", "true")
+	for index := 1; index < 50; index++ {
+		p.must(p.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+			Namespace: "ns", Name: store.NodeName("state", index), Annotations: map[string]string{annotationAddress: "pod"},
+		}}))
+	}
+	for i := range 8 {
+		conflicted := false
+		claim, err := p.store.Claim(t.Context(), "burst", store.Claim{ID: fmt.Sprint(i), Key: []byte{byte(i)}}, func(slot store.Slot) bool {
+			if !conflicted {
+				conflicted = true
+				p.must(p.store.UpdateSlot(t.Context(), slot.Index, func(*store.Slot) bool { return true }))
+			}
+			return false
+		})
+		p.must(err)
+		if index, _ := store.IndexOf("burst", claim.Node); index >= 8 {
+			t.Errorf("join %d got slot %d", i, index)
+		}
 	}
 }
 

@@ -77,7 +77,8 @@ func (r *repairer) leaseSource() *source {
 		list: func(ctx context.Context) (runtime.Object, error) {
 			return r.o.Store.Client().CoordinationV1().Leases(name.Namespace).List(ctx, metav1.ListOptions{})
 		},
-		watch: leases.Watch,
+		watch:        leases.Watch,
+		watchTimeout: leaseWatchTimeout,
 		sink: typedwatch.Store[*coordinationv1.Lease]{
 			What: "the pool's Leases",
 			OnList: func(all []*coordinationv1.Lease) {

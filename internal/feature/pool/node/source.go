@@ -21,8 +21,8 @@ import (
 const (
 	// relistDelay is the first step of the backoff between two watches.
 	relistDelay = 100 * time.Millisecond
-	// minWatchTimeout is long, because each watch costs a list of all slots in each slot. HTTP/2 pings detect a dead connection.
-	minWatchTimeout = 4 * time.Hour
+	// leaseWatchTimeout is long, because each watch costs a list of all slots in each slot. HTTP/2 pings detect a dead connection.
+	leaseWatchTimeout = 4 * time.Hour
 )
 
 // source keeps one part of the view current with a reflector, and records how far that part can be trusted.
@@ -37,6 +37,8 @@ type source struct {
 	list     func(context.Context) (runtime.Object, error)
 	watch    func(context.Context, metav1.ListOptions) (watch.Interface, error)
 	sink     cache.ReflectorStore
+	// watchTimeout is the least duration of a watch, or zero for the reflector's default.
+	watchTimeout time.Duration
 
 	started func()
 	// listed is true between a list and its watch.
@@ -51,7 +53,7 @@ func (s *source) follow(ctx context.Context, started func()) {
 	delay := backoff.Exponential(relistDelay, claimedPeriod)
 	delay.Jitter = 0.2
 	lw := &cache.ListWatch{ListWithContextFunc: s.relist, WatchFuncWithContext: s.open}
-	options := cache.ReflectorOptions{Name: s.resource, Backoff: &delay, MinWatchTimeout: minWatchTimeout}
+	options := cache.ReflectorOptions{Name: s.resource, Backoff: &delay, MinWatchTimeout: s.watchTimeout}
 	cache.NewReflectorWithOptions(listThenWatch{lw}, s.example, s.sink, options).RunWithContext(ctx)
 }
 

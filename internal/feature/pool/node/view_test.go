@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
+	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
@@ -96,9 +97,6 @@ func TestSourceListsAgainAfterEachWatch(t *testing.T) {
 			return &coordinationv1.LeaseList{ListMeta: metav1.ListMeta{ResourceVersion: strconv.Itoa(100 - lists)}}, nil
 		},
 		watch: func(_ context.Context, options metav1.ListOptions) (watch.Interface, error) {
-			if timeout := time.Duration(*options.TimeoutSeconds) * time.Second; timeout < time.Hour {
-				t.Errorf("the watch lasts only %s, although each one costs a list", timeout)
-			}
 			w := watch.NewFake()
 			versions <- options.ResourceVersion
 			watches <- w
@@ -122,4 +120,20 @@ func TestSourceListsAgainAfterEachWatch(t *testing.T) {
 		t.Errorf("between two watches, the state is %d", state)
 	}
 	<-watches
+}
+
+func TestLeaseWatchLastsForHours(t *testing.T) {
+	p := newTestPool(t, 1)
+	watches := 0
+	for _, action := range p.api.Actions() {
+		if watch, ok := action.(clienttesting.WatchActionImpl); ok && action.Matches("watch", "leases") {
+			watches++
+			if timeout := time.Duration(*watch.ListOptions.TimeoutSeconds) * time.Second; timeout < time.Hour {
+				t.Errorf("the watch lasts only %s, although each one costs a list of all slots", timeout)
+			}
+		}
+	}
+	if watches == 0 {
+		t.Error("the pod does not watch the Leases")
+	}
 }

@@ -27,8 +27,8 @@
 //     and the host's certificate has an organizational unit "label KEY=VALUE" per label. The annotation tombolo.dev/pool-labels lists the
 //     keys that a token may not set.
 //   - The key deleted-ID has a deleted token's expiry. The chart sets the annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled,
-//     tombolo.dev/pool-join-flags and tombolo.dev/release. The last names the release that may adopt a created Lease, and is also on the
-//     chart's ConfigMaps.
+//     tombolo.dev/pool-on-demand, tombolo.dev/pool-join-flags and tombolo.dev/release. The last names the release that may adopt a created
+//     Lease, and is also on the chart's ConfigMaps.
 //
 // A slot's Lease has these annotations below tombolo.dev/. An older pod keeps but ignores those that it does not know.
 //

@@ -25,6 +25,14 @@ func (s *Store) Park(ctx context.Context, index int) error {
 // Dormant reports whether a slot is parked, and nothing has requested its pod yet.
 func (slot Slot) Dormant() bool { return slot.Parked && slot.Claim == nil }
 
+// joinBatch is the number of slots over which the joins of a burst spread if a high slot would keep the pods of all lower ones.
+const joinBatch = 8
+
+// sortByBatch moves the low slots to the front, and keeps the order within each batch.
+func sortByBatch(slots []Slot) {
+	slices.SortStableFunc(slots, func(a, b Slot) int { return cmp.Compare(a.Index/joinBatch, b.Index/joinBatch) })
+}
+
 // lowestParked returns the parked slot that a new host gets. It is the lowest one, because a StatefulSet also runs all lower ordinals.
 func lowestParked(slots []Slot) (_ Slot, ok bool) {
 	parked := slices.DeleteFunc(slices.Clone(slots), func(slot Slot) bool { return !slot.Dormant() || slot.Kept() })

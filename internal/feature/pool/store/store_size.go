@@ -27,6 +27,8 @@ const (
 	annotationSize = "tombolo.dev/pool-size"
 	// annotationAutoscaled is "true" on the Secret of a pool that has an autoscaler.
 	annotationAutoscaled = "tombolo.dev/pool-autoscaled"
+	// annotationOnDemand is "true" on the Secret of a pool whose autoscaler sets the replicas.
+	annotationOnDemand = "tombolo.dev/pool-on-demand"
 )
 
 // unknownSize is the size of a pool that states none.
@@ -50,16 +52,16 @@ func StatedSize(object metav1.Object) (size int, ok bool) {
 // IsAutoscaled reports whether the pool's Secret states that the pool has an autoscaler.
 func IsAutoscaled(secret *v1.Secret) bool { return secret.Annotations[annotationAutoscaled] == "true" }
 
-// size reads the pool's size. The slots stay usable if the Secret is lost or has another format.
-func (s *Store) size(ctx context.Context) (int, error) {
+// shape reads the pool's size, and whether it has slots on demand. The slots stay usable if the Secret is lost or has another format.
+func (s *Store) shape(ctx context.Context) (size int, onDemand bool, _ error) {
 	secret, err := s.ReadSecret(ctx)
 	switch {
 	case secret != nil:
-		return SizeOf(secret), nil
+		return SizeOf(secret), secret.Annotations[annotationOnDemand] == "true", nil
 	case apierrors.IsNotFound(err):
-		return unknownSize, nil
+		return unknownSize, false, nil
 	}
-	return 0, err
+	return 0, false, err
 }
 
 // CreateSlot creates the empty Lease of a slot, unless it exists. uptime is how long the caller has waited for Helm to create it.

@@ -183,7 +183,7 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 
 // Slots returns all slots in the order of their indexes.
 func (s *Store) Slots(ctx context.Context) ([]Slot, error) {
-	size, err := s.size(ctx)
+	size, _, err := s.shape(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -297,7 +297,7 @@ func (s *Store) UpdateSlot(ctx context.Context, index int, change func(*Slot) bo
 // claim instead. After a conflict, it tries the slots that have a pod in an order that depends on the key: the joins of a burst would
 // otherwise all compete for one slot, and only one per round trip would succeed.
 func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(Slot) bool) (stored *Claim, err error) {
-	size, err := s.size(ctx)
+	size, onDemand, err := s.shape(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -309,6 +309,9 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 		}
 		if retrying {
 			shuffleForKey(slots, claim.Key)
+		}
+		if onDemand {
+			sortByBatch(slots)
 		}
 		retrying = true
 		for i, slot := range slots {
