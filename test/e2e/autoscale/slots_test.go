@@ -41,6 +41,12 @@ func TestSlotsFollowABurstInAFullCluster(t *testing.T) {
 	creating := p.cloud.HangIn("create")
 	begin := time.Now()
 	p.createDeployment(p.toleratingPod("web"), machines)
+	poll.Eventually(t, framework.Timeout, "the step's calls of create", func() error {
+		if created := len(p.cloud.Created()); created < machines {
+			return fmt.Errorf("%d machines exist", created)
+		}
+		return nil
+	})
 	p.killAutoscaler(creating)
 	p.awaitSlotPods(machines+1, framework.Timeout)
 	t.Logf("the slots' pods were ready after %s", time.Since(begin).Round(time.Second))
