@@ -32,15 +32,7 @@ func (p *PodProblem) Explain(lastWarning string) string {
 // containers cannot be stopped.
 func ProblemOf(pod *v1.Pod) *PodProblem {
 	status := &pod.Status
-	var ready, scheduled v1.PodCondition
-	for _, condition := range status.Conditions {
-		if condition.Type == v1.PodReady {
-			ready = condition
-		}
-		if condition.Type == v1.PodScheduled {
-			scheduled = condition
-		}
-	}
+	ready, scheduled := conditionOf(pod, v1.PodReady), conditionOf(pod, v1.PodScheduled)
 	switch {
 	case pod.DeletionTimestamp != nil && len(pod.Finalizers) > 0:
 		return &PodProblem{Reason: "Terminating", Detail: "the pod has the finalizers " + strings.Join(pod.Finalizers, ", ")}
@@ -67,6 +59,16 @@ func ProblemOf(pod *v1.Pod) *PodProblem {
 		}
 	}
 	return &PodProblem{Reason: cmp.Or(starting, ready.Reason, "NotReady"), Detail: ready.Message}
+}
+
+// conditionOf returns the zero value if the pod lacks the condition.
+func conditionOf(pod *v1.Pod, kind v1.PodConditionType) v1.PodCondition {
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == kind {
+			return condition
+		}
+	}
+	return v1.PodCondition{}
 }
 
 func describeExit(container string, exit *v1.ContainerStateTerminated) string {
