@@ -75,9 +75,9 @@ func (e *edge) startAutoscaler(endpoint string, qemu hypervisor) {
 	process, err := e.cluster.Run("tombolo-autoscale", cmd)
 	must(e.T, err)
 	e.Cleanup(func() { e.Logf("The autoscaler's log ends with:\n%s", process.LogTail(20)) })
-	e.awaitWithNode("the autoscaler leads", func() error {
+	e.awaitWithNode("the autoscaler is the leader", func() error {
 		if log := process.LogTail(20); !strings.Contains(log, "Leading the pool's autoscaling") {
-			return errors.New(log)
+			return fmt.Errorf("the autoscaler's log ends with:\n%s", log)
 		}
 		return nil
 	})
@@ -85,7 +85,7 @@ func (e *edge) startAutoscaler(endpoint string, qemu hypervisor) {
 
 func unschedulable(pod *v1.Pod) error {
 	if !slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool { return c.Reason == v1.PodReasonUnschedulable }) {
-		return fmt.Errorf("its conditions are %+v", pod.Status.Conditions)
+		return fmt.Errorf("the pod has the conditions %+v", pod.Status.Conditions)
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func conditionTime(pod *v1.Pod, kind v1.PodConditionType) time.Time {
 // awaitEmulator returns the directory of the only machine, and the time at which its emulator started.
 func (e *edge) awaitEmulator(qemu hypervisor) (dir string, started time.Time) {
 	e.Helper()
-	e.awaitWithNode("the driver starts a machine", func() error {
+	e.awaitWithNode("the driver starts exactly one machine", func() error {
 		dirs := qemu.machines()
 		if len(dirs) != 1 {
 			return fmt.Errorf("the machines are %q", dirs)
@@ -127,7 +127,7 @@ func (e *edge) awaitClaim() (claim *poolstore.Claim) {
 	e.Helper()
 	e.awaitWithNode("the host joins", func() (err error) {
 		if claim, err = e.claim(); err == nil && claim == nil {
-			err = errors.New("the slot is free")
+			err = errors.New("no host has claimed the slot")
 		}
 		return err
 	})
@@ -138,7 +138,7 @@ func (e *edge) awaitClaim() (claim *poolstore.Claim) {
 func (e *edge) logStartup(pending, started, podReady time.Time) {
 	e.Helper()
 	startOf := func(unit string) time.Time {
-		uptime, err := time.ParseDuration(e.on("systemctl show --value --property=ExecMainStartTimestampMonotonic "+unit) + "us")
+		uptime, err := time.ParseDuration(e.runOnMachine("systemctl show --value --property=ExecMainStartTimestampMonotonic "+unit) + "us")
 		must(e.T, err)
 		return started.Add(uptime)
 	}
@@ -157,9 +157,10 @@ func (e *edge) logStartup(pending, started, podReady time.Time) {
 func (e *edge) requireCleanUserDataRun(dir string) {
 	e.Helper()
 	e.awaitOutput("systemctl is-active cloud-final || true", "active")
-	output := e.on("cat /var/log/cloud-init-output.log")
+	output := e.runOnMachine("cat /var/log/cloud-init-output.log")
 	e.Logf("cloud-init printed:\n%s", output)
-	if result := e.on("cat /run/cloud-init/result.json"); !strings.Contains(result, "DataSourceNoCloud") || !strings.Contains(result, `"errors": []`) {
+	result := e.runOnMachine("cat /run/cloud-init/result.json")
+	if !strings.Contains(result, "DataSourceNoCloud") || !strings.Contains(result, `"errors": []`) {
 		e.Errorf("the result of cloud-init is %s, want the NoCloud data source and no errors", result)
 	}
 	userData, err := os.ReadFile(filepath.Join(dir, "seed/user-data"))
@@ -168,10 +169,10 @@ func (e *edge) requireCleanUserDataRun(dir string) {
 	must(e.T, err)
 	token, _, found := strings.Cut(invitation.FindString(string(userData)), "@")
 	if !found {
-		e.Fatal("the user data has no token")
+		e.Fatal("the user data has no invitation, want one with a token")
 	}
-	if strings.Contains(output+string(console)+e.on("cat /var/log/cloud-init.log; journalctl --no-pager"), token) {
-		e.Error("the machine has logged the token")
+	if strings.Contains(output+string(console)+e.runOnMachine("cat /var/log/cloud-init.log; journalctl --no-pager"), token) {
+		e.Error("the machine's console or logs contain the token, want it only in the user data")
 	}
 }
 
@@ -193,7 +194,7 @@ func (e *edge) awaitNoMachine(qemu hypervisor, dir string) {
 	must(e.T, err)
 	for _, file := range commands {
 		if command, _ := os.ReadFile(file); strings.Contains(string(command), filepath.Join(dir, "pid")) { // a process may exit meanwhile
-			e.Errorf("the emulator still runs: %s", file)
+			e.Errorf("the emulator of the deleted machine still runs: see %s", file)
 		}
 	}
 }

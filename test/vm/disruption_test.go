@@ -24,7 +24,7 @@ import (
 // runs its own node process.
 func TestHostDisruptions(t *testing.T) {
 	e := bootEdge(t, Options{NoCNI: true, Reboots: true})
-	e.on("swapoff /swap")
+	e.runOnMachine("swapoff /swap")
 	e.kubectl("create", "priorityclass", "important", "--value=1000")
 	e.allowNetwork()
 	for _, tt := range []struct {
@@ -38,9 +38,9 @@ func TestHostDisruptions(t *testing.T) {
 		{"poweroff", powerOff},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			part := e.part(t)
-			defer part.stopNode()
-			tt.test(part)
+			sub := e.forSubtest(t)
+			defer sub.stopNode()
+			tt.test(sub)
 		})
 	}
 }
@@ -95,7 +95,8 @@ func systemOOM(e *edge) {
 	pod := e.run("bystander", untilTerminated, func(p *v1.Pod) {
 		p.Spec.Containers[0].Resources = v1.ResourceRequirements{Limits: amounts("1", "32Mi")}
 	})
-	pid := e.on("tail -f /dev/null & echo $!; echo 1000 > /proc/$!/oom_score_adj; until grep -qx tail /proc/$!/comm; do sleep 1; done; " +
+	pid := e.runOnMachine("tail -f /dev/null & echo $!; echo 1000 > /proc/$!/oom_score_adj; " +
+		"until grep -qx tail /proc/$!/comm; do sleep 1; done; " +
 		"echo f > /proc/sysrq-trigger; wait")
 	e.awaitNodeEvent(v1.EventTypeWarning, "SystemOOM", "System OOM encountered, victim process: tail, pid: "+pid)
 	e.requireSame(pod)
@@ -115,7 +116,7 @@ spec: {containers: [{name: main, image: %q, command: [sh, -c, %q]}]}}`, images.B
 	e.configureLogind()
 	static := e.await(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: v1.NamespaceDefault, Name: "static-" + nodeName}}, "is Ready", ready)
 	pod := e.runWithHook("rebooted", "")
-	e.on("touch " + gateFile)
+	e.runOnMachine("touch " + gateFile)
 	e.shutDown("reboot")
 	e.hookTimes(e.awaitFailure(pod, "Terminated", shutdownMessage))
 	e.awaitNodeEvent(v1.EventTypeWarning, "Rebooted", "")
@@ -137,21 +138,21 @@ func powerOff(e *edge) {
 	e.configureLogind()
 	e.restartNode("--shutdown-grace-period-by-pod-priority=0=60s,1000=30s,2000000000=30s")
 	pods := []*v1.Pod{e.runWithHook("low", ""), e.runWithHook("middle", "important"), e.runWithHook("critical", "system-cluster-critical")}
-	e.on("rm -f " + gateFile)
+	e.runOnMachine("rm -f " + gateFile)
 	start := time.Now()
 	e.shutDown("poweroff")
 	e.awaitCondition(v1.NodeReady, v1.ConditionFalse, "node is shutting down")
 	late := e.start("late", untilTerminated, func(p *v1.Pod) { p.Spec.NodeName = nodeName })
 	e.await(late, "is rejected", failedWith("NodeShutdown", "Pod was rejected as the node is shutting down."))
-	e.on("touch " + gateFile)
+	e.runOnMachine("touch " + gateFile)
 	select {
 	case <-e.machine.process.Done():
 	case <-time.After(usual):
-		e.Fatal("the machine is still on")
+		e.Fatalf("the machine is still on after %s, want it powered off", usual)
 	}
 	e.Logf("the machine was off after %s", time.Since(start).Round(time.Second))
 	if console := e.machine.process.LogTail(5); !strings.Contains(console, "Power down") {
-		e.Errorf("the machine did not power down:\n%s", console)
+		e.Errorf("the machine's console does not end with \"Power down\":\n%s", console)
 	}
 	var previous float64
 	for _, pod := range pods {
@@ -191,10 +192,10 @@ func (e *edge) hookTimes(pod *v1.Pod) (begin, end float64) {
 	e.Helper()
 	exit := pod.Status.ContainerStatuses[0].State.Terminated
 	if exit == nil || exit.ExitCode != 0 {
-		e.Fatalf("pod %s terminated with %+v", pod.Name, exit)
+		e.Fatalf("the container of pod %s has the termination state %+v, want exit code 0", pod.Name, exit)
 	}
 	if _, err := fmt.Sscan(exit.Message, &begin, &end); err != nil {
-		e.Fatalf("the hook of pod %s wrote %q: %v", pod.Name, exit.Message, err)
+		e.Fatalf("the hook of pod %s wrote %q, want its start and end times: %v", pod.Name, exit.Message, err)
 	}
 	e.Logf("the hook of pod %s ran from %.2f to %.2f", pod.Name, begin, end)
 	return begin, end
@@ -206,7 +207,7 @@ func (e *edge) configureLogind() {
 	data, err := os.ReadFile("../../deploy/systemd/logind.conf")
 	must(e.T, err)
 	must(e.T, e.machine.Put(e.Context(), File{Path: "/etc/systemd/logind.conf.d/zz-tombolo.conf", Data: string(data)}))
-	e.on("systemctl kill --signal=HUP systemd-logind")
+	e.runOnMachine("systemctl kill --signal=HUP systemd-logind")
 }
 
 func (e *edge) awaitInhibitor() {
@@ -221,7 +222,7 @@ func (e *edge) awaitInhibitor() {
 func (e *edge) shutDown(command string) {
 	e.Helper()
 	e.awaitInhibitor()
-	e.on("systemctl " + command)
+	e.runOnMachine("systemctl " + command)
 }
 
 // restartNode replaces the node process with one that has the given flags.
@@ -246,7 +247,7 @@ func (e *edge) awaitLog(pod *v1.Pod, text string) {
 	e.Helper()
 	e.awaitWithNode("pod "+pod.Name+" logs "+text, func() error {
 		if log, err := e.cluster.Kubectl(e.Context(), "logs", pod.Name); !strings.Contains(log, text) {
-			return errors.Join(err, fmt.Errorf("its log is %q", log))
+			return errors.Join(err, fmt.Errorf("the pod's log is %q", log))
 		}
 		return nil
 	})
@@ -255,7 +256,8 @@ func (e *edge) awaitLog(pod *v1.Pod, text string) {
 func failedWith(reason, message string) func(*v1.Pod) error {
 	return func(p *v1.Pod) error {
 		if st := p.Status; st.Phase != v1.PodFailed || st.Reason != reason || !strings.Contains(st.Message, message) {
-			return fmt.Errorf("it is %s with reason %q and message %q", st.Phase, st.Reason, st.Message)
+			return fmt.Errorf("the pod is %s with reason %q and message %q, want Failed with reason %q and a message with %q",
+				st.Phase, st.Reason, st.Message, reason, message)
 		}
 		return nil
 	}
@@ -268,14 +270,15 @@ func (e *edge) awaitFailure(pod *v1.Pod, reason, message string) *v1.Pod {
 	if !slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool {
 		return c.Type == v1.DisruptionTarget && c.Status == v1.ConditionTrue && c.Reason == v1.PodReasonTerminationByKubelet
 	}) {
-		e.Errorf("pod %s has conditions %+v", pod.Name, pod.Status.Conditions)
+		e.Errorf("pod %s has the conditions %+v, want DisruptionTarget=True with reason TerminationByKubelet",
+			pod.Name, pod.Status.Conditions)
 	}
 	return pod
 }
 
 func (e *edge) awaitCondition(kind v1.NodeConditionType, status v1.ConditionStatus, message string) {
 	e.Helper()
-	e.awaitWithNode(fmt.Sprintf("the node has %s=%s", kind, status), func() error {
+	e.awaitWithNode(fmt.Sprintf("the Node has %s=%s with %q", kind, status, message), func() error {
 		node, err := e.cluster.Client().CoreV1().Nodes().Get(e.Context(), nodeName, metav1.GetOptions{})
 		if err != nil {
 			return err
@@ -283,7 +286,7 @@ func (e *edge) awaitCondition(kind v1.NodeConditionType, status v1.ConditionStat
 		if !slices.ContainsFunc(node.Status.Conditions, func(c v1.NodeCondition) bool {
 			return c.Type == kind && c.Status == status && strings.Contains(c.Message, message)
 		}) {
-			return fmt.Errorf("conditions %+v", node.Status.Conditions)
+			return fmt.Errorf("the Node has the conditions %+v", node.Status.Conditions)
 		}
 		return nil
 	})
@@ -291,14 +294,14 @@ func (e *edge) awaitCondition(kind v1.NodeConditionType, status v1.ConditionStat
 
 func (e *edge) awaitNodeEvent(kind, reason, message string) {
 	e.Helper()
-	e.awaitWithNode("the node has event "+reason, func() error {
+	e.awaitWithNode(fmt.Sprintf("the Node has the event %s with %q", reason, message), func() error {
 		selector := "involvedObject.kind=Node,type=" + kind + ",reason=" + reason
 		list, err := e.cluster.Client().CoreV1().Events("").List(e.Context(), metav1.ListOptions{FieldSelector: selector})
 		if err != nil {
 			return err
 		}
 		if !slices.ContainsFunc(list.Items, func(event v1.Event) bool { return strings.Contains(event.Message, message) }) {
-			return fmt.Errorf("events %+v", list.Items)
+			return fmt.Errorf("the events with that reason are %+v", list.Items)
 		}
 		return nil
 	})

@@ -36,7 +36,7 @@ func TestHostOnVM(t *testing.T) {
 		{"works with the cgroupfs driver", cgroupfsDriver},
 		{"leaks nothing of deleted pods", noLeaks},
 	} {
-		t.Run(tt.name, func(t *testing.T) { tt.test(e.part(t)) })
+		t.Run(tt.name, func(t *testing.T) { tt.test(e.forSubtest(t)) })
 	}
 }
 
@@ -47,24 +47,26 @@ func reportsNodeInfo(e *edge) {
 	own, err := os.ReadFile("/proc/sys/kernel/osrelease")
 	must(e.T, err)
 	info := node.Status.NodeInfo
-	if kernel := e.on("uname -r"); info.KernelVersion != kernel || kernel == strings.TrimSpace(string(own)) {
-		e.Errorf("the node has kernel %s, the machine %s, this machine %s", info.KernelVersion, kernel, own)
+	if kernel := e.runOnMachine("uname -r"); info.KernelVersion != kernel || kernel == strings.TrimSpace(string(own)) {
+		e.Errorf("the Node reports kernel %s, want the VM's %s, which must differ from the test machine's %s",
+			info.KernelVersion, kernel, own)
 	}
-	if !strings.HasPrefix(info.OSImage, "Debian") || info.MachineID != e.on("cat /etc/machine-id") || info.BootID != e.on("cat /proc/sys/kernel/random/boot_id") {
-		e.Errorf("the node reports %+v", info)
+	if !strings.HasPrefix(info.OSImage, "Debian") || info.MachineID != e.runOnMachine("cat /etc/machine-id") ||
+		info.BootID != e.runOnMachine("cat /proc/sys/kernel/random/boot_id") {
+		e.Errorf("the Node reports %+v, want Debian and the VM's machine ID and boot ID", info)
 	}
 	capacity := node.Status.Capacity
 	if capacity.Cpu().Value() != vCPUs || capacity.Memory().Value() != e.memory("MemTotal") {
-		e.Errorf("its capacity is %v", capacity)
+		e.Errorf("the Node's capacity is %v, want %d CPUs and the VM's MemTotal", capacity, vCPUs)
 	}
-	e.on("test -f /sys/fs/cgroup/cgroup.controllers && systemctl is-active systemd-journald dbus containerd tombolo-host")
+	e.runOnMachine("test -f /sys/fs/cgroup/cgroup.controllers && systemctl is-active systemd-journald dbus containerd tombolo-host")
 	e.Logf("%+v, %v", info, capacity)
 }
 
 // memory is a number of bytes from /proc/meminfo.
 func (e *edge) memory(name string) int64 {
 	e.Helper()
-	kib, err := strconv.ParseInt(e.on("awk '$1 == \""+name+":\" {print $2}' /proc/meminfo"), 10, 64)
+	kib, err := strconv.ParseInt(e.runOnMachine("awk '$1 == \""+name+":\" {print $2}' /proc/meminfo"), 10, 64)
 	must(e.T, err)
 	return kib * 1024
 }
@@ -74,20 +76,20 @@ const maxExposure = 7.0
 
 // confinedUnit checks the unit in deploy/systemd with systemd's own tools.
 func confinedUnit(e *edge) {
-	report := e.on("systemd-analyze security --no-pager tombolo-host.service")
+	report := e.runOnMachine("systemd-analyze security --no-pager tombolo-host.service")
 	lines := strings.Split(report, "\n")
 	verdict := lines[len(lines)-1]
 	e.Log(verdict)
 	_, after, _ := strings.Cut(verdict, "tombolo-host.service: ")
 	exposure, err := strconv.ParseFloat(strings.Fields(after + " ?")[0], 64)
 	if err != nil || exposure > maxExposure {
-		e.Errorf("want at most %.1f:\n%s", maxExposure, report)
+		e.Errorf("systemd-analyze reports no exposure of at most %.1f for tombolo-host.service:\n%s", maxExposure, report)
 	}
-	if out := e.on("systemd-analyze verify /etc/systemd/system/tombolo-host.service 2>&1"); out != "" {
-		e.Errorf("systemd-analyze verify: %s", out)
+	if out := e.runOnMachine("systemd-analyze verify /etc/systemd/system/tombolo-host.service 2>&1"); out != "" {
+		e.Errorf("systemd-analyze verify printed %q for tombolo-host.service, want no output", out)
 	}
-	if n := e.on("systemctl show --property=NRestarts --value tombolo-host"); n != "0" {
-		e.Errorf("tombolo host was restarted %s times", n)
+	if n := e.runOnMachine("systemctl show --property=NRestarts --value tombolo-host"); n != "0" {
+		e.Errorf("tombolo host was restarted %s times, want 0", n)
 	}
 	e.requireNoDenials()
 }
@@ -95,15 +97,16 @@ func confinedUnit(e *edge) {
 // requireNoDenials fails if the unit denies tombolo host a privilege that it needs.
 func (e *edge) requireNoDenials() {
 	e.Helper()
-	out := e.on(`journalctl --no-pager --boot --unit tombolo-host --grep "not permitted|permission denied|not implemented|read-only file system" || true`)
+	out := e.runOnMachine(`journalctl --no-pager --boot --unit tombolo-host ` +
+		`--grep "not permitted|permission denied|not implemented|read-only file system" || true`)
 	if !strings.Contains(out, "No entries") {
-		e.Errorf("tombolo host lacks a privilege:\n%s", out)
+		e.Errorf("the journal of tombolo host has denied operations, want none:\n%s", out)
 	}
 }
 
 // appArmor shows that containers have the profile that their pod names, and none run without it.
 func appArmor(e *edge) {
-	e.on(`echo 'profile dry flags=(attach_disconnected) { file, signal, deny /tmp/** w, }' | apparmor_parser --replace`)
+	e.runOnMachine(`echo 'profile dry flags=(attach_disconnected) { file, signal, deny /tmp/** w, }' | apparmor_parser --replace`)
 	profile := func(kind v1.AppArmorProfileType, name *string) func(*v1.Pod) {
 		return func(p *v1.Pod) {
 			p.Spec.RestartPolicy = v1.RestartPolicyNever
@@ -116,9 +119,9 @@ func appArmor(e *edge) {
 		"unconfined, wet":                                 profile(v1.AppArmorProfileTypeUnconfined, nil),
 		"dry (enforce), touch: /tmp/x: Permission denied": profile(v1.AppArmorProfileTypeLocalhost, new("dry")),
 	} {
-		pod := e.await(e.start("confined", script, edit), "ends", func(p *v1.Pod) error {
+		pod := e.await(e.start("confined", script, edit), "has succeeded", func(p *v1.Pod) error {
 			if p.Status.Phase != v1.PodSucceeded {
-				return fmt.Errorf("it is %s: %+v", p.Status.Phase, p.Status.ContainerStatuses)
+				return fmt.Errorf("the pod is %s, with the container statuses %+v", p.Status.Phase, p.Status.ContainerStatuses)
 			}
 			return nil
 		})
@@ -127,13 +130,14 @@ func appArmor(e *edge) {
 		}
 		e.remove(pod)
 	}
-	missing := e.await(e.start("missing", "exit 0", profile(v1.AppArmorProfileTypeLocalhost, new("none"))), "reports what is missing", func(p *v1.Pod) error {
+	missing := e.start("missing", "exit 0", profile(v1.AppArmorProfileTypeLocalhost, new("none")))
+	missing = e.await(missing, "reports that its AppArmor profile is missing", func(p *v1.Pod) error {
 		for _, c := range p.Status.ContainerStatuses {
 			if w := c.State.Waiting; w != nil && strings.Contains(w.Message, "apparmor profile not found none") {
 				return nil
 			}
 		}
-		return fmt.Errorf("containers %+v", p.Status.ContainerStatuses)
+		return fmt.Errorf("the pod has the container statuses %+v", p.Status.ContainerStatuses)
 	})
 	e.remove(missing)
 }
@@ -147,7 +151,7 @@ func podSlices(e *edge) {
 	// A container that requests less memory than it may use gets a share of the machine's swap, in pages.
 	share := request * e.memory("SwapTotal") / e.memory("MemTotal") / 4096 * 4096
 	if share == 0 {
-		e.Fatal("the machine has no swap")
+		e.Fatal("the container's share of the machine's swap is 0, want a machine with swap")
 	}
 	for _, tt := range []struct {
 		name      string
@@ -170,7 +174,7 @@ func podSlices(e *edge) {
 	} {
 		pod := e.run(tt.name, "exec sleep 1d", func(p *v1.Pod) { p.Spec.Containers[0].Resources = tt.resources })
 		if pod.Status.QOSClass != tt.class {
-			e.Errorf("pod %s is of class %s", pod.Name, pod.Status.QOSClass)
+			e.Errorf("pod %s has the QoS class %s, want %s", pod.Name, pod.Status.QOSClass, tt.class)
 		}
 		maps.Copy(tt.want.pod, map[string]string{
 			"memory.min": "0", "memory.low": "0", "memory.high": "max", "pids.max": strconv.Itoa(podPIDs), "hugetlb.2MB.max": "0",
@@ -179,15 +183,15 @@ func podSlices(e *edge) {
 		e.requireFiles(podSlice(pod), tt.want.pod)
 		e.requireFiles(containerScope(pod), tt.want.container)
 		e.remove(pod)
-		e.awaitWithNode("the end of its slice", func() error {
-			if left := e.on("ls -d " + podSlice(pod) + " 2> /dev/null || true"); left != "" {
-				return fmt.Errorf("left: %s", left)
+		e.awaitWithNode("the slice of pod "+pod.Name+" is removed", func() error {
+			if left := e.runOnMachine("ls -d " + podSlice(pod) + " 2> /dev/null || true"); left != "" {
+				return fmt.Errorf("the machine still has %s", left)
 			}
 			return nil
 		})
 	}
 	const top = "/sys/fs/cgroup/tombolo.slice/tombolo-kubepods.slice"
-	cpus, err := strconv.Atoi(strings.TrimSpace(e.on("nproc")))
+	cpus, err := strconv.Atoi(strings.TrimSpace(e.runOnMachine("nproc")))
 	if err != nil {
 		e.Fatal(err)
 	}
@@ -243,7 +247,8 @@ func (e *edge) requireSame(pod *v1.Pod) {
 	e.Helper()
 	now := e.await(pod, "is Ready", ready).Status.ContainerStatuses[0]
 	if before := pod.Status.ContainerStatuses[0]; now.ContainerID != before.ContainerID || now.RestartCount != 0 {
-		e.Errorf("container %s was replaced by %s, %d restarts", before.ContainerID, now.ContainerID, now.RestartCount)
+		e.Errorf("the pod has container %s with %d restarts, want container %s with none",
+			now.ContainerID, now.RestartCount, before.ContainerID)
 	}
 }
 
@@ -254,18 +259,18 @@ func underPressure(e *edge) {
 	})
 	for _, dir := range []string{podSlice(pod), containerScope(pod)} {
 		for _, resource := range []string{"memory", "io"} {
-			if _, err := stalled(e.on("cat " + dir + "/" + resource + ".pressure")); err != nil {
-				e.Errorf("%s of pod %s: %v", resource, pod.Name, err)
+			if _, err := stalled(e.runOnMachine("cat " + dir + "/" + resource + ".pressure")); err != nil {
+				e.Errorf("parsing %s.pressure of pod %s: %v", resource, pod.Name, err)
 			}
 		}
-		e.awaitWithNode("it waits for CPU", func() error {
-			text := e.on("cat " + dir + "/cpu.pressure")
+		e.awaitWithNode("cgroup "+dir+" reports a CPU stall time above 0", func() error {
+			text := e.runOnMachine("cat " + dir + "/cpu.pressure")
 			if stalled, err := stalled(text); err != nil || stalled == 0 {
-				return fmt.Errorf("%q, %w", text, err)
+				return fmt.Errorf("cpu.pressure contains %q (error: %w)", text, err)
 			}
 			return nil
 		})
-		e.Logf("pressure on %s:\n%s", dir, e.on("cd "+dir+" && grep . cpu.pressure memory.pressure io.pressure"))
+		e.Logf("pressure on %s:\n%s", dir, e.runOnMachine("cd "+dir+" && grep . cpu.pressure memory.pressure io.pressure"))
 	}
 	e.remove(pod)
 }
@@ -293,30 +298,32 @@ func outOfMemory(e *edge) {
 		other.Name, other.Command = "other", []string{"sh", "-c", "exit 137"}
 		p.Spec.Containers = append(p.Spec.Containers, other)
 	})
-	pod = e.await(pod, "runs", func(p *v1.Pod) error {
+	pod = e.await(pod, "runs its first container", func(p *v1.Pod) error {
 		if len(p.Status.ContainerStatuses) == 0 || p.Status.ContainerStatuses[0].State.Running == nil {
-			return fmt.Errorf("containers %+v", p.Status.ContainerStatuses)
+			return fmt.Errorf("the pod has the container statuses %+v", p.Status.ContainerStatuses)
 		}
 		return nil
 	})
 	// This OOM score exempts the process from the kill.
-	e.on("sleep 1d < /dev/null > /dev/null 2>&1 & echo -1000 > /proc/$!/oom_score_adj && echo $! > " + containerScope(pod) + "/cgroup.procs")
+	e.runOnMachine("sleep 1d < /dev/null > /dev/null 2>&1 & echo -1000 > /proc/$!/oom_score_adj && " +
+		"echo $! > " + containerScope(pod) + "/cgroup.procs")
 	if out, err := e.cluster.Kubectl(e.Context(), "exec", pod.Name, "-c", "greedy", "--", "touch", "/go"); err != nil {
-		e.Fatalf("exec: %q, %v", out, err)
+		e.Fatalf("kubectl exec could not create /go in container greedy: output %q, error %v", out, err)
 	}
 	e.await(pod, "reports how its containers terminated", func(p *v1.Pod) error {
 		for i, want := range []string{"OOMKilled", "Error"} {
 			end := p.Status.ContainerStatuses[i].State.Terminated
 			if end == nil || end.ExitCode != 137 || end.Reason != want {
-				return fmt.Errorf("container %s terminated with %+v", p.Status.ContainerStatuses[i].Name, end)
+				return fmt.Errorf("container %s has the termination state %+v, want exit code 137 and reason %s",
+					p.Status.ContainerStatuses[i].Name, end, want)
 			}
 		}
 		return nil
 	})
 	if log, _ := e.cluster.Kubectl(e.Context(), "logs", pod.Name, "-c", "greedy"); strings.Contains(log, "lived on") {
-		e.Errorf("only some of its processes were killed: %q", log)
+		e.Errorf("container greedy logged %q after the OOM kill, want all its processes killed", log)
 	}
-	e.Logf("the kernel reports for pod %s:\n%s", pod.Name, e.on("cat "+podSlice(pod)+"/memory.events"))
+	e.Logf("the kernel reports for pod %s:\n%s", pod.Name, e.runOnMachine("cat "+podSlice(pod)+"/memory.events"))
 	e.remove(pod)
 }
 
@@ -325,24 +332,24 @@ func killed(e *edge) {
 	pod := e.run("lasting", "echo running; exec sleep 1d", func(*v1.Pod) {})
 	requireUsable := func() {
 		e.Helper()
-		e.awaitWithNode("its log", func() error {
+		e.awaitWithNode("pod "+pod.Name+" has the log \"running\"", func() error {
 			if log, err := e.cluster.Kubectl(e.Context(), "logs", pod.Name); err != nil || log != "running\n" {
-				return fmt.Errorf("%q, %w", log, err)
+				return fmt.Errorf("kubectl logs printed %q (error: %w)", log, err)
 			}
 			return nil
 		})
 		if out, err := e.cluster.Kubectl(e.Context(), "exec", pod.Name, "--", "hostname"); err != nil || out != pod.Name+"\n" {
-			e.Errorf("exec: %q, %v", out, err)
+			e.Errorf("hostname in the pod printed %q (error: %v), want %s", out, err, pod.Name)
 		}
 		e.requireSame(pod)
 	}
 	requireUsable()
-	before := e.on("systemctl show --property=MainPID --value tombolo-host")
-	e.on("systemctl kill --signal=KILL tombolo-host")
+	before := e.runOnMachine("systemctl show --property=MainPID --value tombolo-host")
+	e.runOnMachine("systemctl kill --signal=KILL tombolo-host")
 	e.awaitWithNode("systemd starts tombolo host again", func() error {
-		out := e.on("systemctl show --property=MainPID --value tombolo-host; systemctl is-active tombolo-host || true")
+		out := e.runOnMachine("systemctl show --property=MainPID --value tombolo-host; systemctl is-active tombolo-host || true")
 		if pid, state, _ := strings.Cut(out, "\n"); pid == before || pid == "0" || state != "active" {
-			return fmt.Errorf("it is %s with pid %s, was %s", state, pid, before)
+			return fmt.Errorf("the unit is %s with PID %s, want active with a PID other than %s", state, pid, before)
 		}
 		return nil
 	})
@@ -355,11 +362,11 @@ func killed(e *edge) {
 	// The shell gives up when it cannot fork any more.
 	script := fmt.Sprintf("i=0; while [ $i -lt %d ]; do sleep 1d < /dev/null > /dev/null 2>&1 & i=$((i+1)); done", 2*podPIDs)
 	if out, err := e.cluster.Kubectl(e.Context(), "exec", pod.Name, "--", "sh", "-c", script); err == nil || !strings.Contains(err.Error(), "fork") {
-		e.Errorf("it started %d processes: %q, %v", 2*podPIDs, out, err)
+		e.Errorf("starting %d processes in the pod printed %q (error: %v), want a failed fork", 2*podPIDs, out, err)
 	}
 	// The kernel counts the event in the cgroup whose fork failed, not in the one that has the limit.
-	if out := e.on("cat " + containerScope(pod) + "/pids.events"); !strings.HasPrefix(out, "max ") || out == "max 0" {
-		e.Errorf("no fork hit the PID limit: %s", out)
+	if out := e.runOnMachine("cat " + containerScope(pod) + "/pids.events"); !strings.HasPrefix(out, "max ") || out == "max 0" {
+		e.Errorf("the container's pids.events contains %q, want a count above 0 for max", out)
 	}
 	e.requireSame(pod)
 }
@@ -367,7 +374,8 @@ func killed(e *edge) {
 // cgroupfsDriver switches containerd to its default cgroupfs driver, which Tombolo must follow.
 func cgroupfsDriver(e *edge) {
 	bySystemd := func(yes bool) {
-		e.on(fmt.Sprintf("sed -i 's/SystemdCgroup = .*/SystemdCgroup = %t/' /etc/containerd/config.toml && systemctl restart containerd", yes))
+		e.runOnMachine(fmt.Sprintf("sed -i 's/SystemdCgroup = .*/SystemdCgroup = %t/' /etc/containerd/config.toml && "+
+			"systemctl restart containerd", yes))
 	}
 	e.requireNone("cgroups of earlier pods", podCgroups) // cgroups that systemd created are not found after the switch
 	bySystemd(false)
@@ -412,9 +420,9 @@ const podCgroups = "find /sys/fs/cgroup -name '*kubepods*pod*.slice' -o -name 'c
 // requireNone waits until a script prints nothing.
 func (e *edge) requireNone(what, script string) {
 	e.Helper()
-	e.awaitWithNode("the end of the "+what, func() error {
-		if left := e.on(script); left != "" {
-			return fmt.Errorf("left: %s", left)
+	e.awaitWithNode("the machine has no "+what, func() error {
+		if left := e.runOnMachine(script); left != "" {
+			return fmt.Errorf("the machine still has %s", left)
 		}
 		return nil
 	})

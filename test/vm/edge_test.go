@@ -141,8 +141,8 @@ func (e *edge) report() {
 	}
 }
 
-// on runs a script on the machine.
-func (e *edge) on(script string) string {
+// runOnMachine runs a script on the machine and returns its trimmed output. It fails the test if the script fails.
+func (e *edge) runOnMachine(script string) string {
 	e.Helper()
 	ctx, cancel := context.WithTimeout(e.Context(), usual)
 	defer cancel()
@@ -163,8 +163,8 @@ func (e *edge) installHost() {
 	must(e.T, launcher.Setup.CreateCA(e.Context(), filepath.Join(e.cluster.StateDir(), "link")))
 	must(e.T, launcher.PrepareNode(e.Context()))
 	e.node.command = launcher.NodeCommand
-	e.on(fmt.Sprintf("fallocate -l %dM /swap && chmod 600 /swap && mkswap /swap && swapon /swap", swapMiB))
-	e.on("install -m 755 " + payloadDir + "/tombolo /usr/local/bin/tombolo")
+	e.runOnMachine(fmt.Sprintf("fallocate -l %dM /swap && chmod 600 /swap && mkswap /swap && swapon /swap", swapMiB))
+	e.runOnMachine("install -m 755 " + payloadDir + "/tombolo /usr/local/bin/tombolo")
 	for path, source := range map[string]string{
 		"/etc/tombolo/ca.crt": launcher.LinkFile("ca.crt"), "/etc/tombolo/host.crt": launcher.LinkFile("host-" + nodeName + ".crt"),
 		"/etc/tombolo/host.key":                    launcher.LinkFile("host-" + nodeName + ".key"),
@@ -178,7 +178,7 @@ func (e *edge) installHost() {
 		}
 		must(e.T, e.machine.Put(e.Context(), File{Path: path, Mode: mode, Data: string(data)}))
 	}
-	e.on("systemctl enable --now tombolo-host")
+	e.runOnMachine("systemctl enable --now tombolo-host")
 }
 
 // startNode starts tombolo node next to the control plane, with additional flags, and waits until the node is Ready.
@@ -190,7 +190,7 @@ func (e *edge) startNode(flags ...string) {
 	e.awaitWithNode("the new node process renews the Lease", func() error {
 		lease, err := e.cluster.Client().CoordinationV1().Leases(v1.NamespaceNodeLease).Get(e.Context(), nodeName, metav1.GetOptions{})
 		if err == nil && (lease.Spec.RenewTime == nil || lease.Spec.RenewTime.Time.Before(begin)) {
-			err = fmt.Errorf("the last renewal was at %v", lease.Spec.RenewTime)
+			err = fmt.Errorf("the Lease was last renewed at %v", lease.Spec.RenewTime)
 		}
 		return err
 	})
@@ -227,5 +227,5 @@ func (e *edge) readyNode(name string) (*v1.Node, error) {
 			return node, nil
 		}
 	}
-	return nil, fmt.Errorf("taints %v, conditions %+v", node.Spec.Taints, node.Status.Conditions)
+	return nil, fmt.Errorf("the Node has the taints %v and the conditions %+v", node.Spec.Taints, node.Status.Conditions)
 }

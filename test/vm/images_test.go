@@ -49,10 +49,13 @@ func (s *site) requirePullViaCluster(line string) {
 	must(s.T, private.Push(s.Context(), archive, images.Busybox, "team/app:1"))
 	values := filepath.Join(s.workstation.Dir(), "via-cluster.yaml")
 	must(s.T, os.WriteFile(values, []byte(viaClusterValues), 0o644))
-	s.do(fmt.Sprintf("kubectl --namespace tombolo create secret docker-registry logins --docker-server %s --docker-username %s --docker-password %s",
+	s.runOnWorkstation(fmt.Sprintf("kubectl --namespace tombolo create secret docker-registry logins "+
+		"--docker-server %s --docker-username %s --docker-password %s",
 		registry.ServiceHost, registry.User, password))
-	s.do(fmt.Sprintf("kubectl --namespace tombolo create configmap hosts --from-literal hosts='%s %s'", s.upstream, k8sRegistry))
-	s.do(fmt.Sprintf("helm upgrade tombolo oci://%s/team/charts/tombolo --version %s --namespace tombolo --wait --reuse-values "+
+	s.runOnWorkstation(fmt.Sprintf("kubectl --namespace tombolo create configmap hosts --from-literal hosts='%s %s'",
+		s.upstream, k8sRegistry))
+	s.runOnWorkstation(fmt.Sprintf("helm upgrade tombolo oci://%s/team/charts/tombolo --version %s "+
+		"--namespace tombolo --wait --reuse-values "+
 		"--values %s --set-file images.ca=%s > /dev/null", ownRegistry, version.Number(), values, s.cluster.CAFile()))
 
 	before := s.inventory()
@@ -72,10 +75,10 @@ func (s *site) requirePullViaCluster(line string) {
 	const search = `grep --recursive --files-with-matches --devices=skip --fixed-strings --file=- /etc /run /var/lib /var/log 2>/dev/null; true`
 	found, err := s.machine.run(s.Context(), search, strings.NewReader(password+"\n"))
 	if err != nil || strings.TrimSpace(found) != "" {
-		s.Errorf("these files have the password: %s (%v)", found, err)
+		s.Errorf("the machine has the registry's password in the files %q (error: %v), want it in none", found, err)
 	}
-	s.Log(s.on(uninstall + " 2>&1"))
-	s.on("nft delete table inet only-pool")
+	s.Log(s.runOnMachine(uninstall + " 2>&1"))
+	s.runOnMachine("nft delete table inet only-pool")
 	s.requireReleased()
 	s.requireInventory(before)
 }

@@ -30,7 +30,7 @@ const (
 // configured like Docker's.
 func TestHostInstall(t *testing.T) {
 	s := startSite(t, runtime.GOARCH)
-	s.do("go install ./cmd/kubectl-tombolo")
+	s.runOnWorkstation("go install ./cmd/kubectl-tombolo")
 	s.deploy(version.Number())
 	line := s.joinLine("")
 
@@ -45,7 +45,7 @@ func TestHostInstall(t *testing.T) {
 	s.step("the line installs containerd", func(s *site) {
 		before := s.inventory()
 		s.requireIdempotentJoin(s.byLine("root", line), version.Number())
-		s.Log(s.on(uninstall + " 2>&1"))
+		s.Log(s.runOnMachine(uninstall + " 2>&1"))
 		s.requireReleased()
 		s.requireInventory(before, ofContainerdPackage()...)
 	})
@@ -66,7 +66,7 @@ func TestHostInstall(t *testing.T) {
 	s.step("the same line installs the new binary beside another containerd", func(s *site) {
 		before := s.inventory()
 		s.requireIdempotentJoin(s.byLine(sudoUser, line), laterVersion)
-		s.Log(s.on(uninstall + " 2>&1"))
+		s.Log(s.runOnMachine(uninstall + " 2>&1"))
 		s.requireReleased()
 		s.requireInventory(before)
 		s.awaitOutput(neighborState, neighbor)
@@ -74,9 +74,9 @@ func TestHostInstall(t *testing.T) {
 	s.step("the plugin adds and removes a host beside another containerd", func(s *site) {
 		before := s.inventory()
 		s.requireIdempotentJoin(s.byPlugin, laterVersion)
-		s.do("kubectl tombolo remove " + burstNode)
+		s.runOnWorkstation("kubectl tombolo remove " + burstNode)
 		s.requireReleased()
-		s.Log(s.on(uninstall + " 2>&1"))
+		s.Log(s.runOnMachine(uninstall + " 2>&1"))
 		s.requireInventory(before)
 		s.awaitOutput(neighborState, neighbor)
 	})
@@ -85,20 +85,21 @@ func TestHostInstall(t *testing.T) {
 // deploy publishes a version, and installs or upgrades the release.
 func (s *site) deploy(number string) {
 	s.Helper()
-	s.do(fmt.Sprintf("make publish REGISTRY=%s/team VERSION=%s ARCHS=%s", ownRegistry, number, runtime.GOARCH))
-	s.do(fmt.Sprintf("helm upgrade --install tombolo oci://%s/team/charts/tombolo --version %s --namespace tombolo --create-namespace --wait "+
+	s.runOnWorkstation(fmt.Sprintf("make publish REGISTRY=%s/team VERSION=%s ARCHS=%s", ownRegistry, number, runtime.GOARCH))
+	s.runOnWorkstation(fmt.Sprintf("helm upgrade --install tombolo oci://%s/team/charts/tombolo --version %s "+
+		"--namespace tombolo --create-namespace --wait "+
 		"--set 'pools[0].name=burst,pools[0].size=1' > /dev/null", ownRegistry, number))
 }
 
 func (s *site) joinLine(flags string) string {
 	s.Helper()
-	return s.do("kubectl tombolo token create " + flags + " 2> /dev/null")
+	return s.runOnWorkstation("kubectl tombolo token create " + flags + " 2> /dev/null")
 }
 
 // A joiner tries to make the machine a node, and returns what the user sees.
 type joiner func() (string, error)
 
-func (s *site) byPlugin() (string, error) { return s.try(addHost) }
+func (s *site) byPlugin() (string, error) { return s.tryOnWorkstation(addHost) }
 
 // byLine runs a join line in a user's shell on the machine.
 func (s *site) byLine(user, line string) joiner {
@@ -123,7 +124,7 @@ func (s *site) wrap(command, script string) (restore func()) {
 	s.Helper()
 	path := "/usr/local/bin/" + command
 	must(s.T, s.machine.Put(s.Context(), File{Path: path, Mode: 0o755, Data: "#!/bin/sh\n" + script + "\n"}))
-	return func() { s.on("rm " + path) }
+	return func() { s.runOnMachine("rm " + path) }
 }
 
 // invitation matches the TOKEN@HOST:PORT in a join line.
@@ -133,9 +134,9 @@ var invitation = regexp.MustCompile(`tombolo1\.[^@\s]+@[0-9.:]+`)
 func (s *site) fillPool(line string) (release func()) {
 	s.Helper()
 	s.buildBinary()
-	s.do(fmt.Sprintf("%s host join %s --root %s", s.binary, invitation.FindString(line), s.TempDir()))
+	s.runOnWorkstation(fmt.Sprintf("%s host join %s --root %s", s.binary, invitation.FindString(line), s.TempDir()))
 	return func() {
-		s.do("kubectl tombolo token revoke " + burstNode)
+		s.runOnWorkstation("kubectl tombolo token revoke " + burstNode)
 		s.requireReleased()
 	}
 }
@@ -160,7 +161,7 @@ func (s *site) requireRejection(cause string, joins ...joiner) {
 		}
 	}
 	if now, err := s.slots(); err != nil || now != slots {
-		s.Errorf("the slots' holders are %q (%v), were %q", now, err, slots)
+		s.Errorf("the slots' holders are %q (error: %v) after the rejected join, want %q as before", now, err, slots)
 	}
 	s.requireInventory(before)
 }
@@ -171,11 +172,11 @@ func (s *site) requireIdempotentJoin(join joiner, number string) {
 	requireJoined := func() {
 		s.Helper()
 		if out, err := join(); err != nil || !strings.Contains(out, "Joined as node "+burstNode+".") {
-			s.Fatalf("the output does not name the node, or the join failed: %v", err)
+			s.Fatalf("the join printed %q (error: %v), want it to succeed as node %s", out, err, burstNode)
 		}
 	}
 	requireJoined()
-	if got := s.on("tombolo version"); !strings.Contains(got, number) {
+	if got := s.runOnMachine("tombolo version"); !strings.Contains(got, number) {
 		s.Errorf("the host runs %s, want version %s", got, number)
 	}
 	pod := s.run("guest", "echo running; "+untilTerminated, func(p *v1.Pod) {
@@ -185,12 +186,12 @@ func (s *site) requireIdempotentJoin(join joiner, number string) {
 	s.awaitLog(pod, "running")
 
 	const services = "systemctl show --property=MainPID tombolo-host tombolo-containerd"
-	files, pids := s.inventory(), s.on(services)
+	files, pids := s.inventory(), s.runOnMachine(services)
 	requireJoined()
 	// containerd updates its databases, and the connection holder exits when it is idle.
 	s.requireInventory(files, "file /var/lib/tombolo-containerd/", "process tombolo-heir ")
-	if now := s.on(services); now != pids {
-		s.Errorf("the services have %q, had %q", now, pids)
+	if now := s.runOnMachine(services); now != pids {
+		s.Errorf("the services have the PIDs %q after the repeated join, want %q as before", now, pids)
 	}
 	s.requireSame(pod)
 }
@@ -205,7 +206,7 @@ func (s *site) requireReleased() {
 		}
 		left, err := s.cluster.Kubectl(s.Context(), "get", "node/"+burstNode, "pod/guest", "--ignore-not-found", "--output", "name")
 		if err == nil && holders+left != "" {
-			err = fmt.Errorf("its holder is %q, and there is %q", holders, left)
+			err = fmt.Errorf("the slot's holder is %q, and the objects %q remain", holders, left)
 		}
 		return err
 	})
@@ -217,12 +218,12 @@ const neighborState = "systemctl show --property=MainPID containerd; ctr --names
 // startNeighbor configures the packaged containerd as Docker does, starts a container on it, and returns the output of neighborState.
 func (s *site) startNeighbor() string {
 	s.Helper()
-	s.put("/etc/containerd/config.toml", `disabled_plugins = ["cri"]`+"\n")
-	s.on("systemctl enable --now containerd && ctr --namespace moby images pull " + images.Busybox)
-	s.on("ctr --namespace moby run --detach --null-io " + images.Busybox + " neighbor sleep 1d")
-	state := s.on(neighborState)
+	s.writeMachineFile("/etc/containerd/config.toml", `disabled_plugins = ["cri"]`+"\n")
+	s.runOnMachine("systemctl enable --now containerd && ctr --namespace moby images pull " + images.Busybox)
+	s.runOnMachine("ctr --namespace moby run --detach --null-io " + images.Busybox + " neighbor sleep 1d")
+	state := s.runOnMachine(neighborState)
 	if !strings.Contains(state, "RUNNING") {
-		s.Fatalf("the machine's own container does not run: %s", state)
+		s.Fatalf("the machine's own container has the state %q, want RUNNING", state)
 	}
 	return state
 }

@@ -27,7 +27,7 @@ grep . /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding | se
 // inventory returns the state of the machine that an installation could change.
 func (e *edge) inventory() []string {
 	e.Helper()
-	return strings.Split(e.on(inventoryScript), "\n")
+	return strings.Split(e.runOnMachine(inventoryScript), "\n")
 }
 
 // ofContainerdPackage are the inventory entries that the installation of Debian's package changes.
@@ -55,6 +55,6 @@ func (e *edge) requireInventory(before []string, except ...string) {
 	collect("- ", before, after)
 	collect("+ ", after, before)
 	if len(changes) > 0 {
-		e.Errorf("the machine has changed:\n%s", strings.Join(changes, "\n"))
+		e.Errorf("the machine's inventory has these changes, want none:\n%s", strings.Join(changes, "\n"))
 	}
 }

@@ -33,7 +33,7 @@ const (
 // namespace can imitate.
 func TestMachines(t *testing.T) {
 	s := startSiteCluster(t)
-	s.do("go install -ldflags='-s -w' ./cmd/kubectl-tombolo")
+	s.runOnWorkstation("go install -ldflags='-s -w' ./cmd/kubectl-tombolo")
 	s.importBinary(laterVersion)
 	s.deployEdgePool(laterVersion, "--wait")
 	var containerd2 []File
@@ -43,15 +43,15 @@ func TestMachines(t *testing.T) {
 	s.boot(Options{NoContainerd: true, PersistentDisk: true, CPUs: 1, Suite: "trixie", Files: containerd2})
 	s.servePackages(s.upstream)
 	s.provision(s.upstream)
-	s.on("apt-get -q update && apt-get -q install -y --no-install-recommends containerd && systemctl start containerd")
-	s.do("kubectl create service clusterip web --tcp 80:80")
+	s.runOnMachine("apt-get -q update && apt-get -q install -y --no-install-recommends containerd && systemctl start containerd")
+	s.runOnWorkstation("kubectl create service clusterip web --tcp 80:80")
 
 	s.step("a leftover of nerdctl does not become the pod network", func(s *site) {
-		s.put(nerdctlFile, nerdctlNetwork)
+		s.writeMachineFile(nerdctlFile, nerdctlNetwork)
 		s.blockModules("nft_numgen", "nft_tproxy", "nft_reject_inet", "nf_conntrack_netlink", "nfnetlink_queue")
 		s.requireFailedAdd("nft_reject_inet", "nft_tproxy", "nf_conntrack_netlink", "nfnetlink_queue")
-		if instance, file := s.on(ownInstance), s.on("cat "+nerdctlFile); instance != "active" || file != nerdctlNetwork {
-			s.Errorf("tombolo-containerd is %s, and nerdctl's file is %s", instance, file)
+		if instance, file := s.runOnMachine(ownInstance), s.runOnMachine("cat "+nerdctlFile); instance != "active" || file != nerdctlNetwork {
+			s.Errorf("tombolo-containerd is %s and nerdctl's file contains %q, want active and %q", instance, file, nerdctlNetwork)
 		}
 	})
 	s.step("a kernel that cannot filter keeps pods away", func(s *site) {
@@ -62,21 +62,21 @@ func TestMachines(t *testing.T) {
 		s.awaitFault(networkUnavailable, v1.ConditionTrue, "nft_tproxy")
 		s.blockModules("nft_numgen")
 		s.awaitFault(networkUnavailable, v1.ConditionFalse)
-		s.do(addHost)
+		s.runOnWorkstation(addHost)
 	})
 
 	servers := []*v1.Pod{s.startServer("web-0"), s.startServer("web-1")}
 	s.step("Services work without nft_numgen", func(s *site) { s.requireNewPodWorks() })
 	s.step("the instance follows containerd from 1.7 to 2", func(s *site) { s.upgradeContainerd(servers) })
 	s.step("a limit on network namespaces keeps pods away", func(s *site) {
-		s.on("sysctl user.max_net_namespaces=0")
+		s.runOnMachine("sysctl user.max_net_namespaces=0")
 		s.start("first", untilTerminated, onEdgeNode) // nothing else reveals the fault
-		s.requireBlocked(func() { s.on("sysctl user.max_net_namespaces=10000") }, "user.max_*_namespaces")
+		s.requireBlocked(func() { s.runOnMachine("sysctl user.max_net_namespaces=10000") }, "user.max_*_namespaces")
 	})
 	s.step("a missing runc keeps pods away", func(s *site) {
-		runc := s.on("command -v runc")
-		s.on("mv " + runc + " /runc")
-		s.requireBlocked(func() { s.on("mv /runc " + runc) }, "install the host's containerd and runc packages again")
+		runc := s.runOnMachine("command -v runc")
+		s.runOnMachine("mv " + runc + " /runc")
+		s.requireBlocked(func() { s.runOnMachine("mv /runc " + runc) }, "install the host's containerd and runc packages again")
 	})
 	s.step("a wrong clock keeps pods away once it has failed a pull", func(s *site) {
 		restore := s.shiftClock(-3 * 365)
@@ -85,9 +85,9 @@ func TestMachines(t *testing.T) {
 		s.requireBlocked(restore, "clock", "timedatectl")
 	})
 	s.step("a lost DNS keeps pods away once it has failed a pull", func(s *site) {
-		s.on("cp /etc/hosts /hosts && sed -i /" + k8sRegistry + "/d /etc/hosts") // the machine has no nameserver
+		s.runOnMachine("cp /etc/hosts /hosts && sed -i /" + k8sRegistry + "/d /etc/hosts") // the machine has no nameserver
 		s.start("resolving", untilTerminated, pullingOnEdgeNode)
-		s.requireBlocked(func() { s.on("cp /hosts /etc/hosts") }, "DNS", "/etc/resolv.conf")
+		s.requireBlocked(func() { s.runOnMachine("cp /hosts /etc/hosts") }, "DNS", "/etc/resolv.conf")
 	})
 	for _, pod := range servers {
 		s.requireSame(pod)
@@ -106,19 +106,19 @@ func TestMachines(t *testing.T) {
 		s.requireFailedAdd(remedy, "cgroup_enable=memory", "reboot")
 		s.requireBlocked(func() { s.restart() }, remedy)
 	})
-	s.do("kubectl delete pods --all --wait && kubectl tombolo remove " + edgeNode)
-	s.on(uninstall + " && rm " + nerdctlFile)
-	s.on("mkdir -p /usr/lib/cni /opt/cni/bin && mount -o ro -t tmpfs none /usr/lib/cni && mount -o ro -t tmpfs none /opt/cni/bin")
-	s.on("systemctl restart containerd")
+	s.runOnWorkstation("kubectl delete pods --all --wait && kubectl tombolo remove " + edgeNode)
+	s.runOnMachine(uninstall + " && rm " + nerdctlFile)
+	s.runOnMachine("mkdir -p /usr/lib/cni /opt/cni/bin && mount -o ro -t tmpfs none /usr/lib/cni && mount -o ro -t tmpfs none /opt/cni/bin")
+	s.runOnMachine("systemctl restart containerd")
 	s.step("add fails with a wrong clock", func(s *site) {
 		defer s.shiftClock(-3 * 365)()
 		s.requireFailedAdd("not yet valid", "or clock")
 	})
 	s.step("a read-only bin_dir gets an own instance", func(s *site) {
 		s.awaitFault(podStartBlocked, v1.ConditionFalse)
-		s.do(addHost)
-		if instance := s.on(ownInstance); instance != "active" {
-			s.Errorf("tombolo-containerd is %s", instance)
+		s.runOnWorkstation(addHost)
+		if instance := s.runOnMachine(ownInstance); instance != "active" {
+			s.Errorf("tombolo-containerd is %s, want active", instance)
 		}
 		s.startServer("web-0")
 		s.requireNewPodWorks()
@@ -137,7 +137,7 @@ rm -r /tmp/package /tmp/containerd.deb`
 func (s *site) upgradeContainerd(running []*v1.Pod) {
 	restarting := s.run("restarting", "until [ -e /exit ]; do sleep 1; done", onEdgeNode)
 	s.awaitRuntime("containerd://1.7.")
-	s.on("set -e; " + upgradePackage)
+	s.runOnMachine("set -e; " + upgradePackage)
 	begin := time.Now()
 	s.awaitRuntime("containerd://2.")
 	s.Logf("The Node reports containerd 2 after %.0f s.", time.Since(begin).Seconds())
@@ -146,10 +146,10 @@ func (s *site) upgradeContainerd(running []*v1.Pod) {
 		s.requireSame(pod)
 	}
 	// The new container shares the shim of 1.7 with its sandbox (containerd#10888).
-	s.do("kubectl exec restarting -- touch /exit")
+	s.runOnWorkstation("kubectl exec restarting -- touch /exit")
 	s.await(restarting, "has restarted", func(pod *v1.Pod) error {
 		if pod.Status.ContainerStatuses[0].RestartCount == 0 {
-			return fmt.Errorf("it has the status %+v", pod.Status.ContainerStatuses[0])
+			return fmt.Errorf("the container has the status %+v", pod.Status.ContainerStatuses[0])
 		}
 		return ready(pod)
 	})
@@ -159,7 +159,7 @@ func (s *site) awaitRuntime(prefix string) {
 	s.Helper()
 	s.awaitEdgeNode("has the runtime "+prefix, func(node *v1.Node) error {
 		if version := node.Status.NodeInfo.ContainerRuntimeVersion; !strings.HasPrefix(version, prefix) {
-			return fmt.Errorf("it has %s", version)
+			return fmt.Errorf("the Node reports the runtime %s", version)
 		}
 		return nil
 	})
@@ -183,7 +183,7 @@ func (s *site) awaitFault(kind v1.NodeConditionType, status v1.ConditionStatus, 
 		if !slices.ContainsFunc(node.Status.Conditions, func(c v1.NodeCondition) bool {
 			return c.Type == kind && c.Status == status && containsAll(c.Message, texts)
 		}) {
-			return fmt.Errorf("it has the conditions %+v", node.Status.Conditions)
+			return fmt.Errorf("the Node has the conditions %+v", node.Status.Conditions)
 		}
 		return nil
 	})
@@ -198,16 +198,16 @@ func (s *site) requireBlocked(repair func(), texts ...string) {
 	s.Helper()
 	s.awaitFault(podStartBlocked, v1.ConditionTrue, texts...)
 	s.awaitFault(v1.NodeReady, v1.ConditionTrue)
-	if out, _ := s.try("kubectl tombolo status"); !containsAll(out, texts) {
-		s.Errorf("the status lacks one of %q", texts)
+	if out, _ := s.tryOnWorkstation("kubectl tombolo status"); !containsAll(out, texts) {
+		s.Errorf("kubectl tombolo status printed %q, want all of %q", out, texts)
 	}
 	pod := s.start("waiting", untilTerminated, onEdgeNode)
 	s.await(pod, "is unschedulable", func(pod *v1.Pod) error {
 		if pod.Spec.NodeName != "" {
-			s.Fatal("the scheduler has bound the pod")
+			s.Fatalf("the scheduler has bound pod %s to node %s, want it unschedulable", pod.Name, pod.Spec.NodeName)
 		}
 		if len(pod.Status.Conditions) == 0 || pod.Status.Conditions[0].Reason != v1.PodReasonUnschedulable {
-			return fmt.Errorf("it has the conditions %+v", pod.Status.Conditions)
+			return fmt.Errorf("the pod has the conditions %+v", pod.Status.Conditions)
 		}
 		return nil
 	})
@@ -217,9 +217,9 @@ func (s *site) requireBlocked(repair func(), texts ...string) {
 
 func (s *site) requireFailedAdd(texts ...string) {
 	s.Helper()
-	out, err := s.try(addHost)
+	out, err := s.tryOnWorkstation(addHost)
 	if _, message, _ := strings.Cut("\n"+out, "\nError: "); err == nil || !containsAll(message, texts) {
-		s.Errorf("add returned %v, want an error that contains %q", err, texts)
+		s.Errorf("adding the host returned %v, want an error that contains %q", err, texts)
 	}
 }
 
@@ -259,12 +259,12 @@ func (s *site) blockModules(names ...string) {
 	for _, name := range names {
 		fmt.Fprintf(&lines, "install %s /bin/false\n", name)
 	}
-	s.put("/etc/modprobe.d/blocked.conf", lines.String())
+	s.writeMachineFile("/etc/modprobe.d/blocked.conf", lines.String())
 }
 
 func (s *site) shiftClock(days int) (restore func()) {
 	s.Helper()
-	shift := func(days int) { s.on(fmt.Sprintf("date --set @$(($(date +%%s) + %d * 86400))", days)) }
+	shift := func(days int) { s.runOnMachine(fmt.Sprintf("date --set @$(($(date +%%s) + %d * 86400))", days)) }
 	shift(days)
 	return func() { shift(-days) }
 }
@@ -272,7 +272,7 @@ func (s *site) shiftClock(days int) (restore func()) {
 // restart boots the machine again, with additional kernel arguments.
 func (s *site) restart(arguments ...string) {
 	s.Helper()
-	s.on("sync")
+	s.runOnMachine("sync")
 	must(s.T, s.machine.CutPower())
 	s.machine.hardware.extraArguments = arguments
 	must(s.T, s.machine.PowerOn(s.Context()))

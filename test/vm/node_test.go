@@ -57,10 +57,10 @@ func (n *nodeProcess) terminate(how func(*testbed.Process) error) error {
 func TestEarlyNodeExitIsReported(t *testing.T) {
 	testbed.Long(t)
 	e := &edge{T: t, cluster: testbed.StartT(t, testbed.Options{}), binary: "sh", node: &nodeProcess{}}
-	e.part(t).runNode("-c", "exec sleep 1d")
+	e.forSubtest(t).runNode("-c", "exec sleep 1d")
 	first := e.node.process
 	if first == nil {
-		t.Fatal("the test does not see the process of its subtest")
+		t.Fatal("the test has no node process, want the one that its subtest started")
 	}
 	must(t, errors.Join(e.node.unexpectedExit(), e.node.kill(), e.node.unexpectedExit()))
 	<-first.Done()
@@ -68,6 +68,6 @@ func TestEarlyNodeExitIsReported(t *testing.T) {
 	e.runNode("-c", `printf 'address %s in use\n' already; exit 1`)
 	<-e.node.process.Done()
 	if err := e.node.stop(t.Context()); err == nil || !strings.Contains(err.Error(), "address already in use") {
-		t.Errorf("got %v, want an error with the log of the process", err)
+		t.Errorf("stopping the exited node process returned %v, want an error with its log", err)
 	}
 }

@@ -19,7 +19,7 @@ func withoutPodCgroups(e *edge) {
 	restartNode("--cgroups-per-qos=false", "--pod-max-pids=-1")
 	pod := e.run("unmanaged", "exec sleep 1d", func(*v1.Pod) {})
 	id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
-	if slice := e.on("systemctl show --property=Slice --value cri-containerd-" + id + ".scope"); slice != "tombolo-kubepods.slice" {
+	if slice := e.runOnMachine("systemctl show --property=Slice --value cri-containerd-" + id + ".scope"); slice != "tombolo-kubepods.slice" {
 		e.Errorf("the container is in %q, want tombolo-kubepods.slice", slice)
 	}
 	e.remove(pod)

@@ -68,9 +68,10 @@ func TestOfflineReboot(t *testing.T) {
 	e := bootEdge(t, Options{NoCNI: true, Reboots: true})
 	registry := e.serveRegistry()
 	e.allowNetwork()
-	e.put("/etc/tombolo/environment", "TOMBOLO_OFFLINE_MAX=24h\nTOMBOLO_OFFLINE_KEY_FILE=/etc/tombolo/offline.key\n")
-	e.put("/etc/systemd/system/offline-boot.service", offlineBootUnit)
-	e.on("head -c 32 /dev/urandom | base64 > /etc/tombolo/offline.key && systemctl restart tombolo-host && systemctl enable offline-boot")
+	e.writeMachineFile("/etc/tombolo/environment", "TOMBOLO_OFFLINE_MAX=24h\nTOMBOLO_OFFLINE_KEY_FILE=/etc/tombolo/offline.key\n")
+	e.writeMachineFile("/etc/systemd/system/offline-boot.service", offlineBootUnit)
+	e.runOnMachine("head -c 32 /dev/urandom | base64 > /etc/tombolo/offline.key && " +
+		"systemctl restart tombolo-host && systemctl enable offline-boot")
 	apply := e.cluster.KubectlCommand(t.Context(), "apply", "-f", "-")
 	apply.Stdin = strings.NewReader(offlineObjects + fmt.Sprintf(statefulSet, "fenced", "", images.Busybox, marksDir) +
 		fmt.Sprintf(statefulSet, "opted-in", "tombolo.dev/offline: always", images.Busybox, marksDir))
@@ -100,13 +101,13 @@ func TestOfflineReboot(t *testing.T) {
 	e.awaitOutput("cat "+marksDir+"/greeting", "hello")
 	e.awaitOutput("crictl ps --quiet | wc -l", "2")
 	e.awaitOutput(`journalctl --boot --unit tombolo-host | grep 'Not starting a StatefulSet pod' | grep -o 'default/[a-z0-9-]*'`, "default/fenced-0")
-	if year := e.on("date +%Y"); year != "1970" {
-		t.Errorf("the machine's year is %s", year)
+	if year := e.runOnMachine("date +%Y"); year != "1970" {
+		t.Errorf("the machine's year is %s, want 1970", year)
 	}
-	e.on("test ! -e " + marksDir + "/fenced")
-	offline := e.on("crictl ps --quiet --no-trunc")
+	e.runOnMachine("test ! -e " + marksDir + "/fenced")
+	offline := e.runOnMachine("crictl ps --quiet --no-trunc")
 
-	e.on(fmt.Sprintf("date --set=@%d && ip route add default via %s", time.Now().Unix(), e.cluster.Address()))
+	e.runOnMachine(fmt.Sprintf("date --set=@%d && ip route add default via %s", time.Now().Unix(), e.cluster.Address()))
 	e.restartNode(flags...)
 	e.awaitRestartedOnce(fenced)
 	for _, pod := range []*v1.Pod{app, optedIn} {
@@ -122,7 +123,7 @@ func TestOfflineReboot(t *testing.T) {
 		review, err := e.cluster.Client().AuthenticationV1().TokenReviews().Create(t.Context(),
 			&authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}, metav1.CreateOptions{})
 		if err == nil && !review.Status.Authenticated {
-			err = fmt.Errorf("the API server rejects it: %s", review.Status.Error)
+			err = fmt.Errorf("the API server rejects the pod's token: %s", review.Status.Error)
 		}
 		return err
 	})
@@ -163,11 +164,11 @@ func (e *edge) serveRegistry() *httptest.Server {
 		server.Close()
 		must(e.T, registry.Close())
 	})
-	e.put("/etc/containerd/certs.d/registry.k8s.io/hosts.toml", fmt.Sprintf("server = %q\n", server.URL))
+	e.writeMachineFile("/etc/containerd/certs.d/registry.k8s.io/hosts.toml", fmt.Sprintf("server = %q\n", server.URL))
 	return server
 }
 
-func (e *edge) put(path, data string) {
+func (e *edge) writeMachineFile(path, data string) {
 	e.Helper()
 	must(e.T, e.machine.Put(e.Context(), File{Path: path, Data: data}))
 }
@@ -178,7 +179,7 @@ func (e *edge) awaitOutput(script, want string) {
 	e.awaitWithNode(script+" prints "+want, func() error {
 		got, err := e.machine.Run(e.Context(), script)
 		if got = strings.TrimSpace(got); err == nil && got != want {
-			err = fmt.Errorf("it prints %q", got)
+			err = fmt.Errorf("the script prints %q", got)
 		}
 		return err
 	})
@@ -189,7 +190,7 @@ func (e *edge) awaitRestartedOnce(pod *v1.Pod) string {
 	e.Helper()
 	pod = e.await(pod, "is Ready with one restart", func(p *v1.Pod) error {
 		if p.UID != pod.UID || p.Status.ContainerStatuses[0].RestartCount != 1 {
-			return fmt.Errorf("it has UID %s and containers %+v", p.UID, p.Status.ContainerStatuses)
+			return fmt.Errorf("the pod has the UID %s and the container statuses %+v", p.UID, p.Status.ContainerStatuses)
 		}
 		return ready(p)
 	})

@@ -18,8 +18,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/images"
 )
 
-// part is the edge for a subtest.
-func (e *edge) part(t *testing.T) *edge {
+// forSubtest returns a copy of the edge that reports to a subtest.
+func (e *edge) forSubtest(t *testing.T) *edge {
 	other := *e
 	other.T = t
 	return &other
@@ -78,20 +78,20 @@ func ready(pod *v1.Pod) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("it is %s, with containers %+v", pod.Status.Phase, pod.Status.ContainerStatuses)
+	return fmt.Errorf("the pod is %s, with the container statuses %+v", pod.Status.Phase, pod.Status.ContainerStatuses)
 }
 
 // resize changes the pod through its subresource and waits until its status reports the requested resources.
 func (e *edge) resize(pod *v1.Pod, edit func(*v1.Pod)) {
 	e.Helper()
-	pod = e.await(pod, "is there", func(*v1.Pod) error { return nil })
+	pod = e.await(pod, "exists", func(*v1.Pod) error { return nil })
 	edit(pod)
 	pod, err := e.cluster.Client().CoreV1().Pods(pod.Namespace).UpdateResize(e.Context(), pod.Name, pod, metav1.UpdateOptions{})
 	must(e.T, err)
 	e.await(pod, "has the requested resources", func(p *v1.Pod) error {
 		for _, c := range p.Status.Conditions {
 			if c.Type == v1.PodResizePending || c.Type == v1.PodResizeInProgress {
-				return fmt.Errorf("condition %+v", c)
+				return fmt.Errorf("the pod still has the condition %+v", c)
 			}
 		}
 		got := p.Status.ContainerStatuses[0].Resources
@@ -103,7 +103,8 @@ func (e *edge) resize(pod *v1.Pod, edit func(*v1.Pod)) {
 			want = *p.Spec.Resources
 		}
 		if got == nil || !equality.Semantic.DeepEqual(*got, want) || p.Status.ObservedGeneration != p.Generation {
-			return fmt.Errorf("generation %d of %d, resources %+v", p.Status.ObservedGeneration, p.Generation, got)
+			return fmt.Errorf("the pod's status has generation %d and the resources %+v, want generation %d and %+v",
+				p.Status.ObservedGeneration, got, p.Generation, want)
 		}
 		return ready(p)
 	})
@@ -118,7 +119,7 @@ func (e *edge) remove(pod *v1.Pod) {
 		if apierrors.IsNotFound(err) {
 			return nil
 		}
-		return fmt.Errorf("it is there (%w)", err)
+		return fmt.Errorf("getting the pod did not return NotFound (error: %w)", err)
 	})
 }
 
@@ -142,7 +143,7 @@ func containerScope(pod *v1.Pod) string {
 // requireFiles compares the files of a cgroup with their expected content.
 func (e *edge) requireFiles(dir string, want map[string]string) {
 	e.Helper()
-	got := e.on("cd " + dir + ` && for f in *.*; do echo "$f=$(cat $f 2> /dev/null | head -n 1)"; done`)
+	got := e.runOnMachine("cd " + dir + ` && for f in *.*; do echo "$f=$(cat $f 2> /dev/null | head -n 1)"; done`)
 	has := map[string]string{}
 	for line := range strings.Lines(got) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")

@@ -26,42 +26,43 @@ const (
 func TestPoolService(t *testing.T) {
 	e := bootMachine(t, Options{NoCNI: true, Reboots: true})
 	join := payloadDir + "/tombolo host join " + e.startPool() + " --install-service --leave-on-shutdown"
-	e.put("/etc/tombolo/environment", "LEAVE_TIMEOUT=5m\n") // the CPU is emulated
-	e.Log(e.on(join))
+	e.writeMachineFile("/etc/tombolo/environment", "LEAVE_TIMEOUT=5m\n") // the CPU is emulated
+	e.Log(e.runOnMachine(join))
 	node := e.awaitNewPoolNode("")
-	if out := e.on("systemd-analyze verify tombolo-host.service tombolo-pool.service 2>&1"); out != "" {
-		t.Errorf("systemd-analyze verify: %s", out)
+	if out := e.runOnMachine("systemd-analyze verify tombolo-host.service tombolo-pool.service 2>&1"); out != "" {
+		t.Errorf("systemd-analyze verify printed %q for the units, want no output", out)
 	}
 
 	e.Log("Restarting the service and repeating the join keep the node and its pod")
 	pod := e.run("kept", untilTerminated, func(*v1.Pod) {})
 	const hostPID = "systemctl show --property=MainPID tombolo-host"
-	before := e.on("systemctl restart tombolo-host && " + hostPID)
-	if out := e.on(join); !strings.Contains(out, "already holds") || e.on(hostPID) != before {
-		t.Errorf("the repeated join changed the host: %s", out)
+	before := e.runOnMachine("systemctl restart tombolo-host && " + hostPID)
+	if out := e.runOnMachine(join); !strings.Contains(out, "already holds") || e.runOnMachine(hostPID) != before {
+		t.Errorf("the repeated join printed %q, want \"already holds\" and an unchanged PID of tombolo host", out)
 	}
 	if now := e.awaitNewPoolNode(""); now != node {
-		t.Errorf("the Node was replaced")
+		t.Errorf("the Node has the UID %s after the repeated join, want %s as before", now, node)
 	}
 	e.await(pod, "is still Ready", ready)
 
 	e.Log("After a revocation, the confined host process removes the pod and the pod network")
 	e.poolToken("revoke", poolNode)
 	e.awaitOutput("journalctl --unit tombolo-host | grep -c 'Removed the pods of the former node'", "1")
-	if left := e.on("ctr --namespace k8s.io containers list --quiet; ls -A /var/lib/tombolo/pods /etc/cni/net.d | grep -v '^/' || true"); left != "" {
-		t.Errorf("the former node left: %s", left)
+	const leftovers = "ctr --namespace k8s.io containers list --quiet; ls -A /var/lib/tombolo/pods /etc/cni/net.d | grep -v '^/' || true"
+	if left := e.runOnMachine(leftovers); left != "" {
+		t.Errorf("the former node left %q on the machine, want nothing", left)
 	}
-	e.Log(e.on(join))
+	e.Log(e.runOnMachine(join))
 	node = e.awaitNewPoolNode(node)
 
 	e.Log("A reboot drains the node, and the host joins again")
 	pod = e.run("drained", untilTerminated, withSlowHook)
-	e.on("systemctl reboot")
+	e.runOnMachine("systemctl reboot")
 	e.awaitNewPoolNode(node)
 	e.machine.drop() // the old connection may not have been closed
 	e.awaitOutput("cat /var/hooks/done", "drained")
 	if _, err := e.cluster.Client().CoreV1().Pods(pod.Namespace).Get(t.Context(), pod.Name, metav1.GetOptions{}); !apierrors.IsNotFound(err) {
-		t.Errorf("the drained pod remains: %v", err)
+		t.Errorf("getting the drained pod returned the error %v, want NotFound", err)
 	}
 	e.run("after-reboot", untilTerminated, func(*v1.Pod) {})
 }
@@ -102,7 +103,7 @@ func (e *edge) startPool() string {
 	e.awaitWithNode("the pool has created its CA", func() error {
 		secret, err := e.cluster.Client().CoreV1().Secrets(v1.NamespaceDefault).Get(e.Context(), poolName, metav1.GetOptions{})
 		if err == nil && len(secret.Data) == 0 {
-			err = fmt.Errorf("the Secret is empty: %s", e.node.process.LogTail(5))
+			err = fmt.Errorf("the pool's Secret is empty, and its log ends with:\n%s", e.node.process.LogTail(5))
 		}
 		return err
 	})

@@ -48,7 +48,7 @@ func TestPowerCuts(t *testing.T) {
 		s.deletePod(pod)
 	}
 	s.awaitSettled()
-	t.Log(s.on("containerd --version"))
+	t.Log(s.runOnMachine("containerd --version"))
 }
 
 // An operation is a change that has begun.
@@ -126,7 +126,7 @@ func (s *powerSite) requireRecovery(c cut) {
 
 // bootCheck returns a check that the Node has the machine's current boot ID.
 func (s *powerSite) bootCheck() func() error {
-	id := s.on("cat /proc/sys/kernel/random/boot_id")
+	id := s.runOnMachine("cat /proc/sys/kernel/random/boot_id")
 	return func() error {
 		node, err := s.cluster.Client().CoreV1().Nodes().Get(s.Context(), edgeNode, metav1.GetOptions{})
 		if err == nil && node.Status.NodeInfo.BootID != id {

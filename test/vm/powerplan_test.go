@@ -72,14 +72,14 @@ func TestPowerCutPlanFollowsSeedAndKinds(t *testing.T) {
 	}
 	first := plan(1)
 	if !slices.Equal(first, plan(1)) || slices.Equal(first, plan(2)) {
-		t.Error("the seed does not determine the plan")
+		t.Errorf("seed 1 gave the plan %+v, want the same plan again from seed 1 and another from seed 2", first)
 	}
 	for _, c := range plan(1, cutUpgrade) {
 		if c.kind != cutUpgrade {
-			t.Errorf("a plan of upgrades has the cut %+v", c)
+			t.Errorf("a plan of upgrades has the cut %+v, want only cuts of upgrades", c)
 		}
 	}
 	if _, err := planCuts(1, 10, []cutKind{"reboot"}); err == nil {
-		t.Error("an unknown kind is accepted")
+		t.Error("planCuts accepted the unknown kind \"reboot\", want an error")
 	}
 }

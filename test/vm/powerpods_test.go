@@ -167,7 +167,7 @@ func (s *powerSite) containers() (map[string]siteContainer, error) {
 			return nil, fmt.Errorf("parsing %q: %w", line, err)
 		}
 		if other, ok := all[pod]; ok && other.cgroup != c.cgroup {
-			s.Fatalf("%s runs twice:\n%s", pod, out)
+			s.Fatalf("pod %s runs in two containers, want one:\n%s", pod, out)
 		}
 		all[pod] = c
 	}
@@ -190,11 +190,11 @@ func (s *powerSite) checkPods() error {
 		container, runs := running[pod.Name]
 		switch {
 		case runs && pod.state == podGone:
-			s.Fatalf("%s runs although its deletion has completed", pod.Name)
+			s.Fatalf("pod %s runs although its deletion has completed", pod.Name)
 		case runs:
 			problems = append(problems, s.checkFiles(pod, container))
 		case pod.state == podRunning:
-			problems = append(problems, fmt.Errorf("%s does not run", pod.Name))
+			problems = append(problems, fmt.Errorf("pod %s has no running container, want one", pod.Name))
 		}
 		if !s.offline.Load() && !pod.deleted() {
 			problems = append(problems, checkContainerID(pod, container))
@@ -205,10 +205,11 @@ func (s *powerSite) checkPods() error {
 
 func (s *powerSite) checkFiles(pod *sitePod, c siteContainer) error {
 	if !s.files.allows(c.files) || !s.settings.allows(c.settings) {
-		return fmt.Errorf("%s has revision %d of %+v, and %d of %+v", pod.Name, c.files, s.files, c.settings, s.settings)
+		return fmt.Errorf("pod %s has revision %d of the files, want %+v, and revision %d of the settings, want %+v",
+			pod.Name, c.files, s.files, c.settings, s.settings)
 	}
 	if c.sum != fmt.Sprintf("%x", md5.Sum([]byte(configPadding(c.files)+pod.image.data))) {
-		return fmt.Errorf("%s has damaged files in its volume or image", pod.Name)
+		return fmt.Errorf("the files in the volume and the image of pod %s have the checksum %s, want that of their sources", pod.Name, c.sum)
 	}
 	return nil
 }
@@ -220,14 +221,14 @@ func (s *powerSite) checkAPI() error {
 			continue
 		}
 		if pod.deleted() {
-			return fmt.Errorf("%s is still terminating", pod.Name)
+			return fmt.Errorf("pod %s is still terminating", pod.Name)
 		}
 		if err := ready(pod.Pod); err != nil {
-			return fmt.Errorf("%s is not Ready: %w", pod.Name, err)
+			return fmt.Errorf("pod %s is not Ready: %w", pod.Name, err)
 		}
 		running := pod.Status.ContainerStatuses[0].State.Running
 		if running == nil || running.StartedAt.Time.Before(s.lastCut) {
-			return fmt.Errorf("%s has its status from before the power cut", pod.Name)
+			return fmt.Errorf("pod %s has the running state %+v, want a start after the power cut at %v", pod.Name, running, s.lastCut)
 		}
 	}
 	return nil
@@ -236,7 +237,7 @@ func (s *powerSite) checkAPI() error {
 func checkContainerID(pod *sitePod, c siteContainer) error {
 	id := strings.TrimPrefix(pod.Status.ContainerStatuses[0].ContainerID, "containerd://")
 	if !strings.Contains(c.cgroup, id) {
-		return fmt.Errorf("the status of %s has the container %s, which does not run", pod.Name, id)
+		return fmt.Errorf("the status of pod %s has the container %s, which does not run", pod.Name, id)
 	}
 	return nil
 }
@@ -260,7 +261,7 @@ func (s *powerSite) checkLeftovers() error {
 	for _, kind := range []string{"cni-eth0", "cni-lo", "netns"} {
 		found := linesWith(traces, kind+" /")
 		if len(found) > len(s.livePods()) {
-			return fmt.Errorf("the machine has %d pods, and %q", len(s.livePods()), found)
+			return fmt.Errorf("the machine has the %s entries %q, want at most one for each of its %d pods", kind, found, len(s.livePods()))
 		}
 	}
 	for _, pod := range s.pods {
@@ -271,7 +272,7 @@ func (s *powerSite) checkLeftovers() error {
 		}
 	}
 	if len(filters) > 0 {
-		left = append(left, strings.Fields(s.on(siteCtr+" containers list --quiet "+strings.Join(filters, " ")))...)
+		left = append(left, strings.Fields(s.runOnMachine(siteCtr+" containers list --quiet "+strings.Join(filters, " ")))...)
 	}
 	if len(left) > 0 {
 		return fmt.Errorf("deleted pods have left %q", left)

@@ -52,7 +52,7 @@ func startPowerSite(t *testing.T) *powerSite {
 		files:      siteConfig{name: "files"},
 		settings:   siteConfig{name: "settings"},
 	}
-	s.do("go install -ldflags='-s -w' ./cmd/kubectl-tombolo")
+	s.runOnWorkstation("go install -ldflags='-s -w' ./cmd/kubectl-tombolo")
 	s.importVersion(s.version)
 	s.importVersion(s.spare)
 	s.deployVersion("--wait")
@@ -89,20 +89,20 @@ func (s *powerSite) deployVersion(flags string) { s.deployEdgePool(s.version, fl
 
 // deployEdgePool uses the README's values. The pool has only one slot, so that a join fails if an earlier one has leaked it.
 func (s *site) deployEdgePool(version, flags string) {
-	s.do("helm upgrade --install tombolo charts/tombolo --namespace tombolo --create-namespace --set image.tag=" + version +
+	s.runOnWorkstation("helm upgrade --install tombolo charts/tombolo --namespace tombolo --create-namespace --set image.tag=" + version +
 		" --set 'pools[0].name=edge,pools[0].size=1,pools[0].profile=edge,profile=full,platform=auto' " + flags + " > /dev/null")
 }
 
 // provisionDurably has the test's only sync, which precedes the installation.
 func (s *powerSite) provisionDurably() {
 	s.provision(s.uplink)
-	s.on("sync")
+	s.runOnMachine("sync")
 }
 
 // replaceMachine retires the machine as a lost one, and boots a new one.
 func (s *powerSite) replaceMachine() {
 	must(s.T, s.machine.CutPower())
-	s.do("kubectl tombolo remove --force --timeout 0s " + edgeNode)
+	s.runOnWorkstation("kubectl tombolo remove --force --timeout 0s " + edgeNode)
 	s.joined, s.pods = false, nil
 	must(s.T, s.machine.Reimage(s.Context()))
 	must(s.T, s.machine.PowerOn(s.Context()))
@@ -111,7 +111,7 @@ func (s *powerSite) replaceMachine() {
 
 func (s *powerSite) ensureJoined() {
 	if !s.joined {
-		s.do(addHost)
+		s.runOnWorkstation(addHost)
 		s.joined = true
 	}
 }

@@ -86,8 +86,8 @@ func (s *site) servePackages(upstream netip.Addr) {
 // provision makes a new machine use the servers at upstream, and adds its user.
 func (s *site) provision(upstream netip.Addr) {
 	s.Helper()
-	s.put("/etc/apt/sources.list", "deb [trusted=yes] http://"+packageServer+"/ ./\n")
-	s.on(s.upstreamSetup(upstream) + " && echo 127.0.1.1 localhost $(hostname) >> /etc/hosts")
+	s.writeMachineFile("/etc/apt/sources.list", "deb [trusted=yes] http://"+packageServer+"/ ./\n")
+	s.runOnMachine(s.upstreamSetup(upstream) + " && echo 127.0.1.1 localhost $(hostname) >> /etc/hosts")
 	s.addSudoUser()
 }
 
@@ -95,7 +95,7 @@ func (s *site) provision(upstream netip.Addr) {
 func (s *site) step(name string, test func(*site)) {
 	s.Helper()
 	if !s.Run(name, func(t *testing.T) {
-		test(&site{edge: s.part(t), workstation: s.workstation, worker: s.worker, upstream: s.upstream})
+		test(&site{edge: s.forSubtest(t), workstation: s.workstation, worker: s.worker, upstream: s.upstream})
 	}) {
 		s.FailNow()
 	}
@@ -134,9 +134,9 @@ func (s *site) addSudoUser() {
 	s.Helper()
 	key, keyPEM, err := newKey()
 	must(s.T, err)
-	s.on("useradd --create-home --shell /bin/bash --password '*' " + sudoUser)
-	s.put("/home/"+sudoUser+"/.ssh/authorized_keys", string(ssh.MarshalAuthorizedKey(key.PublicKey())))
-	s.put("/etc/sudoers.d/"+sudoUser, sudoUser+" ALL=(ALL) NOPASSWD: ALL\n")
+	s.runOnMachine("useradd --create-home --shell /bin/bash --password '*' " + sudoUser)
+	s.writeMachineFile("/home/"+sudoUser+"/.ssh/authorized_keys", string(ssh.MarshalAuthorizedKey(key.PublicKey())))
+	s.writeMachineFile("/etc/sudoers.d/"+sudoUser, sudoUser+" ALL=(ALL) NOPASSWD: ALL\n")
 	for name, data := range map[string]string{
 		"vm_key":         keyPEM,
 		"vm_known_hosts": s.machine.Address().String() + " " + string(ssh.MarshalAuthorizedKey(s.machine.login.host)),
@@ -164,8 +164,8 @@ func (s *site) shell(ctx context.Context, commands string) *exec.Cmd {
 	return cmd
 }
 
-// try runs commands in the workstation's shell, and returns their stdout and stderr.
-func (s *site) try(commands string) (string, error) {
+// tryOnWorkstation runs commands in the workstation's shell, and returns their stdout and stderr.
+func (s *site) tryOnWorkstation(commands string) (string, error) {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(s.Context(), publishTimeout)
 	defer cancel()
@@ -175,10 +175,10 @@ func (s *site) try(commands string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// do is like try, and fails the test if a command fails.
-func (s *site) do(commands string) string {
+// runOnWorkstation is like tryOnWorkstation, and fails the test if a command fails.
+func (s *site) runOnWorkstation(commands string) string {
 	s.Helper()
-	out, err := s.try(commands)
+	out, err := s.tryOnWorkstation(commands)
 	must(s.T, err)
 	return out
 }

@@ -35,7 +35,7 @@ func (s *site) followTutorial(arch string) {
 	blocks := slices.SortedFunc(maps.Values(registered), func(a, b docs.Block) int { return a.Line - b.Line })
 	steps, cleanup := blocks[:len(blocks)-1], blocks[len(blocks)-1]
 	for _, block := range steps {
-		transcript += s.do(block.Text) + "\n"
+		transcript += s.runOnWorkstation(block.Text) + "\n"
 	}
 	for _, promised := range []string{
 		`(?m) edge-0 +Ready$`,
@@ -45,17 +45,17 @@ func (s *site) followTutorial(arch string) {
 		`"GET / HTTP/1.1" 200 .*"Wget"`,
 	} {
 		if !regexp.MustCompile(promised).MatchString(transcript) {
-			s.Errorf("no output matches %s", promised)
+			s.Errorf("the tutorial's commands printed nothing that matches %s", promised)
 		}
 	}
-	reported := s.do("kubectl get node " + edgeNode + " --output jsonpath={.status.nodeInfo.architecture}")
+	reported := s.runOnWorkstation("kubectl get node " + edgeNode + " --output jsonpath={.status.nodeInfo.architecture}")
 	if reported != arch {
 		s.Errorf("the Node has the architecture %s, want %s", reported, arch)
 	}
 	s.requireSelfUpgrade()
-	s.do(cleanup.Text)
-	if nodes := s.do("kubectl get nodes --output name"); nodes != "node/worker" {
-		s.Errorf("the cluster has the Nodes %q after the cleanup", nodes)
+	s.runOnWorkstation(cleanup.Text)
+	if nodes := s.runOnWorkstation("kubectl get nodes --output name"); nodes != "node/worker" {
+		s.Errorf("the cluster has the Nodes %q after the cleanup, want only node/worker", nodes)
 	}
 	s.requireInventory(before, ofContainerdPackage()...)
 }
@@ -63,26 +63,27 @@ func (s *site) followTutorial(arch string) {
 // requireSelfUpgrade upgrades the Helm release, and checks that the host follows it while the web server keeps running.
 func (s *site) requireSelfUpgrade() {
 	const webServer = "pgrep --oldest nginx"
-	before := s.on(webServer)
-	s.do(fmt.Sprintf("make publish REGISTRY=%s/team VERSION=%s", ownRegistry, laterVersion))
-	s.do(fmt.Sprintf("helm upgrade tombolo oci://%s/team/charts/tombolo --version %s --namespace tombolo --wait --reset-then-reuse-values > /dev/null",
+	before := s.runOnMachine(webServer)
+	s.runOnWorkstation(fmt.Sprintf("make publish REGISTRY=%s/team VERSION=%s", ownRegistry, laterVersion))
+	s.runOnWorkstation(fmt.Sprintf("helm upgrade tombolo oci://%s/team/charts/tombolo --version %s "+
+		"--namespace tombolo --wait --reset-then-reuse-values > /dev/null",
 		ownRegistry, laterVersion))
 	s.awaitWithNode("the host has upgraded itself", func() error { return s.checkUpgrade(upgrade.Current, laterVersion) })
-	installed := s.on(installedBinary + " version")
+	installed := s.runOnMachine(installedBinary + " version")
 	if !strings.Contains(installed, laterVersion) {
 		s.Errorf("the installed binary is %s, want version %s", installed, laterVersion)
 	}
-	ip := s.do("kubectl --namespace tutorial get service web --output jsonpath={.spec.clusterIP}")
+	ip := s.runOnWorkstation("kubectl --namespace tutorial get service web --output jsonpath={.spec.clusterIP}")
 	s.awaitWithNode("the web server reaches its backend", func() error {
 		out, err := s.worker.Exec(s.Context(), "timeout", "20", "busybox", "wget", "-qO-", "http://"+ip)
 		if err == nil && !strings.Contains(out, "Hello from backend-") {
-			err = fmt.Errorf("the response is %q", out)
+			err = fmt.Errorf("the web server responds with %q, want a greeting from a backend", out)
 		}
 		return err
 	})
-	after := s.on(webServer)
+	after := s.runOnMachine(webServer)
 	if after != before {
-		s.Errorf("the web server has PID %s, had %s", after, before)
+		s.Errorf("the web server has PID %s after the upgrade, want %s as before", after, before)
 	}
 }
 
@@ -94,7 +95,8 @@ func (s *site) checkUpgrade(state upgrade.State, version string) error {
 	}
 	gotState, gotVersion := node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationVersion]
 	if !strings.Contains(gotState, string(state)) || !strings.Contains(gotVersion, version) {
-		return fmt.Errorf("the host has version %s, and its upgrade is %s: %s", gotVersion, gotState, node.Annotations[upgrade.AnnotationMessage])
+		return fmt.Errorf("the host has version %s and the upgrade state %s (%s), want %s and %s",
+			gotVersion, gotState, node.Annotations[upgrade.AnnotationMessage], version, state)
 	}
 	return nil
 }

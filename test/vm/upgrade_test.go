@@ -37,7 +37,7 @@ func TestHostUpgrade(t *testing.T) {
 	s := upgradeSite{edge: bootMachine(t, Options{NoCNI: true, Reboots: true})}
 	s.old, s.next = s.binary, s.build("main.version=9.9.9")
 	s.join = payloadDir + "/tombolo host join " + s.startPool() + " --install-service --leave-on-shutdown"
-	s.Log(s.on(s.join))
+	s.Log(s.runOnMachine(s.join))
 	s.awaitNewPoolNode("")
 	s.pod = s.run("kept", untilTerminated, func(*v1.Pod) {})
 	for _, tt := range []struct {
@@ -50,8 +50,11 @@ func TestHostUpgrade(t *testing.T) {
 		{"an upgrade keeps a pod and a hook running", upgradeSite.succeeds},
 		{"a power cut leaves a working host", upgradeSite.powerCuts},
 	} {
-		part := s
-		if !t.Run(tt.name, func(t *testing.T) { part.edge = s.part(t); tt.test(part) }) {
+		sub := s
+		if !t.Run(tt.name, func(t *testing.T) {
+			sub.edge = s.forSubtest(t)
+			tt.test(sub)
+		}) {
 			return
 		}
 	}
@@ -61,20 +64,20 @@ func (s upgradeSite) withoutConsent() {
 	s.runNodeFrom(s.next)
 	s.awaitState(upgrade.Disabled, "--allow-upgrades")
 	s.requireBinary(s.old)
-	s.on("test ! -e " + upgradeDir)
+	s.runOnMachine("test ! -e " + upgradeDir)
 }
 
 func (s upgradeSite) crashes() {
 	s.offerBadBinary("crash")
-	s.Log(s.on(s.join + " --allow-upgrades"))
-	pid := s.on(mainPID)
+	s.Log(s.runOnMachine(s.join + " --allow-upgrades"))
+	pid := s.runOnMachine(mainPID)
 	s.awaitState(upgrade.Failed, "exited before the node confirmed it (exit status 2)")
 	s.requireUndisturbed(s.old, pid)
 }
 
 func (s upgradeSite) neverConnects() {
-	s.put("/etc/tombolo/environment", "TOMBOLO_UPGRADE_TIMEOUT=45s\n")
-	pid := s.on("systemctl restart tombolo-host && rm /etc/tombolo/environment && " + mainPID)
+	s.writeMachineFile("/etc/tombolo/environment", "TOMBOLO_UPGRADE_TIMEOUT=45s\n")
+	pid := s.runOnMachine("systemctl restart tombolo-host && rm /etc/tombolo/environment && " + mainPID)
 	s.offerBadBinary("hang")
 	s.awaitState(upgrade.Failed, "did not confirm the new binary within 45s")
 	s.kubectl("annotate", "node", poolNode, upgrade.AnnotationHold+"=true") // or the node would retry this binary during the next subtest
@@ -82,7 +85,7 @@ func (s upgradeSite) neverConnects() {
 }
 
 func (s upgradeSite) succeeds() {
-	pid := s.on("systemctl restart tombolo-host && " + mainPID) // restores the default timeout
+	pid := s.runOnMachine("systemctl restart tombolo-host && " + mainPID) // restores the default timeout
 	s.run("hooked", untilTerminated, func(p *v1.Pod) {
 		withSlowHook(p)
 		p.Spec.TerminationGracePeriodSeconds = new(int64(3600))
@@ -98,7 +101,7 @@ func (s upgradeSite) succeeds() {
 	s.awaitOutput("sha256sum < "+upgradeDir+"/previous", s.sum(s.old))
 	s.awaitOutput("sha256sum < /opt/cni/bin/tombolo", s.sum(s.next))
 
-	s.on("touch /var/hooks/gate")
+	s.runOnMachine("touch /var/hooks/gate")
 	s.kubectl("wait", "--for=delete", "pod/hooked", "--timeout="+usual.String())
 	s.awaitOutput("cat /var/hooks/log", "begin\nend")
 	s.requireNone("zombies", "grep -ls 'State:.Z' /proc/[0-9]*/status || true")
@@ -107,7 +110,7 @@ func (s upgradeSite) succeeds() {
 
 // powerCuts installs the old binary again, and cuts the power during the trial of the next one and then right after its rename.
 func (s upgradeSite) powerCuts() {
-	s.Log(s.on(s.join + " --allow-upgrades"))
+	s.Log(s.runOnMachine(s.join + " --allow-upgrades"))
 	s.cutPower(`until grep -qa supervisor /proc/$(`+mainPID+`)/environ; do sleep 1; done`, func() { s.runNodeFrom(s.next) })
 	s.stopNode() // or it would repeat the upgrade before the test has looked
 	s.requireBinary(s.old)
@@ -118,7 +121,7 @@ func (s upgradeSite) powerCuts() {
 	// The rename may not have reached the disk. The hold keeps the node from repeating the upgrade in that case.
 	s.kubectl("annotate", "node", poolNode, upgrade.AnnotationHold+"=true")
 	installed := s.old
-	if s.on("sha256sum < "+installedBinary) == s.sum(s.next) {
+	if s.runOnMachine("sha256sum < "+installedBinary) == s.sum(s.next) {
 		installed = s.next
 	}
 	s.requireBinary(installed)
@@ -128,9 +131,9 @@ func (s upgradeSite) powerCuts() {
 // cutPower calls start, and resets the machine without flushing its page cache once a bash script has returned.
 func (s upgradeSite) cutPower(script string, start func()) {
 	s.Helper()
-	s.put("/run/cut", script+"\necho b > /proc/sysrq-trigger\n")
+	s.writeMachineFile("/run/cut", script+"\necho b > /proc/sysrq-trigger\n")
 	must(s.T, s.machine.awaitReboot(s.Context(), func() error {
-		s.on("sync; setsid bash /run/cut < /dev/null > /dev/null 2>&1 &")
+		s.runOnMachine("sync; setsid bash /run/cut < /dev/null > /dev/null 2>&1 &")
 		start()
 		return nil
 	}))
@@ -166,13 +169,13 @@ func (s upgradeSite) offerBadBinary(fault string) {
 
 func (s upgradeSite) awaitState(state upgrade.State, message string) {
 	s.Helper()
-	s.awaitWithNode("the upgrade is "+string(state), func() error {
+	s.awaitWithNode(fmt.Sprintf("the upgrade is %s with the message %q", state, message), func() error {
 		node, err := s.cluster.Client().CoreV1().Nodes().Get(s.Context(), poolNode, metav1.GetOptions{})
 		if err != nil {
 			return err
 		}
 		if a := node.Annotations; a[upgrade.AnnotationState] != string(state) || !strings.Contains(a[upgrade.AnnotationMessage], message) {
-			return fmt.Errorf("the annotations are %v", a)
+			return fmt.Errorf("the Node has the annotations %v", a)
 		}
 		return nil
 	})
@@ -196,9 +199,9 @@ func (s upgradeSite) requireBinary(file string) {
 func (s upgradeSite) requireUndisturbed(binary, pid string) {
 	s.Helper()
 	s.requireBinary(binary)
-	s.on("test ! -e " + upgradeDir + "/tombolo")
-	if now := s.on(mainPID); now != pid {
-		s.Errorf("the main process is %s, was %s", now, pid)
+	s.runOnMachine("test ! -e " + upgradeDir + "/tombolo")
+	if now := s.runOnMachine(mainPID); now != pid {
+		s.Errorf("tombolo host has PID %s, want %s as before", now, pid)
 	}
 	s.awaitNewPoolNode("")
 	s.requireSame(s.pod)

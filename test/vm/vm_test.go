@@ -40,7 +40,7 @@ func TestQEMUCommandLine(t *testing.T) {
 		"-m":      {"2048"},
 	} {
 		if diff := cmp.Diff(want, value(flag)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", flag, diff)
+			t.Errorf("QEMU's arguments for %s (-want +got):\n%s", flag, diff)
 		}
 	}
 	kernel := strings.Fields(value("-append")[0])
@@ -67,21 +67,21 @@ func TestAptSourcesMatchSuite(t *testing.T) {
 	}
 	write("etc/os-release", "ID=debian\nVERSION_CODENAME=bookworm\n")
 	if _, _, err := sources(root); err == nil {
-		t.Error("no error without a source")
+		t.Error("sources succeeded on a system without apt sources, want an error")
 	}
 	own := write("etc/apt/sources.list.d/debian.sources", "Types: deb\nURIs: http://mirror.example/debian\nSuites: bookworm bookworm-updates\nComponents: main\n")
 	write("etc/apt/sources.list.d/other.list", "deb http://other.example other-bookworm main # as on bookworm\n")
 	line := write("etc/apt/sources.list", "deb http://mirror.example/debian bookworm main\n")
 	suite, files, err := sources(root)
 	if err != nil || suite != "bookworm" {
-		t.Errorf("suite %q, %v", suite, err)
+		t.Errorf("sources returned the suite %q (error: %v), want bookworm", suite, err)
 	}
 	if diff := cmp.Diff([]string{line, own}, files); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
+		t.Errorf("the source files of apt (-want +got):\n%s", diff)
 	}
 	write("etc/os-release", "ID=\"fedora\"\n")
 	if _, _, err := sources(root); err == nil || !strings.Contains(err.Error(), "fedora") {
-		t.Errorf("on another system: %v", err)
+		t.Errorf("sources returned %v on Fedora, want an error that names the system", err)
 	}
 }
 
@@ -103,7 +103,7 @@ func TestPayloadFilesKeepContentAndMode(t *testing.T) {
 	} {
 		size, err := tt.file.place(filepath.Join(dir, "tree"))
 		if err != nil || size != tt.size {
-			t.Errorf("%s: %d bytes, %v", tt.file.Path, size, err)
+			t.Errorf("placing %s returned %d bytes (error: %v), want %d", tt.file.Path, size, err, tt.size)
 		}
 		info, err := os.Lstat(filepath.Join(dir, "tree", tt.file.Path))
 		if err != nil {
@@ -115,7 +115,7 @@ func TestPayloadFilesKeepContentAndMode(t *testing.T) {
 	}
 	for _, bad := range []File{{Path: "etc/one"}, {Path: "/etc/"}, {Path: "/etc/one", Data: "again"}} {
 		if _, err := bad.place(filepath.Join(dir, "tree")); err == nil {
-			t.Errorf("%+v: no error", bad)
+			t.Errorf("placing %+v succeeded, want an error", bad)
 		}
 	}
 }
@@ -123,10 +123,10 @@ func TestPayloadFilesKeepContentAndMode(t *testing.T) {
 func TestImageKeyDependsOnInputs(t *testing.T) {
 	key := imageKey("bookworm", "amd64")
 	if key != imageKey("bookworm", "amd64") {
-		t.Error("it changes by itself")
+		t.Errorf("imageKey returned %s and then another key for the same inputs, want equal keys", key)
 	}
 	if key == imageKey("trixie", "amd64") || key == imageKey("bookworm", "arm64") {
-		t.Error("it does not change")
+		t.Errorf("imageKey returned %s also for another suite or architecture, want different keys", key)
 	}
 }
 
@@ -149,13 +149,13 @@ func TestMachineHasContainerdPrerequisites(t *testing.T) {
 		}
 	}
 	if !read[imagesFile] {
-		t.Errorf("there is no %s", imagesFile)
+		t.Errorf("the read-only files are %v, want %s among them", read, imagesFile)
 	}
 	var network map[string]any
 	if err := json.Unmarshal([]byte(there["/etc/cni/net.d/10-vm.conflist"].Data), &network); err != nil {
 		t.Error(err)
 	}
 	if !strings.Contains(there["/etc/cni/net.d/10-vm.conflist"].Data, `"10.192.4.0/22"`) {
-		t.Errorf("the network is %v", network)
+		t.Errorf("the CNI configuration is %v, want the pod CIDR 10.192.4.0/22 in it", network)
 	}
 }
