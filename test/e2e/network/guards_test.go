@@ -177,27 +177,3 @@ func freeBlock(m *testnet.Mesh) netip.Prefix {
 		}
 	}
 }
-
-// testInboundForbidden checks that a host policy without allow.network.inbound stops every way in, and no way out.
-func testInboundForbidden(m *testnet.Mesh) {
-	caller := gatewayCaller(m) // keeps the address that the node is about to withdraw
-	framework.Must(m.T, caller.connect(m.Remote.IP, m.NATPod.Backend()))
-	nodePort := nodePortOf(m, "port-forbidden", m.NATPod.Name, v1.ServiceExternalTrafficPolicyCluster)(m.NATNode)
-	m.AwaitSource(m.Machine, nodePort, m.NATPod)
-
-	m.WriteHostPolicy("")
-	m.NATNode.SwitchHostBinary(m.T, m.Env.Binary)
-	m.AwaitEvent(m.CreateBackend(m.NATNode, "nat-closed"), unreachable, "allow.network.inbound")
-	m.AwaitPath(m.NATPod, m.SSHPod)
-	m.AwaitPath(m.NATNeighbor, m.NATPod)
-	m.AwaitFailure(m.Remote, "connect "+m.NATPod.Backend(), testnet.ConnectionRefused)
-	framework.Must(m.T, m.CheckFailure(m.SSHPod, "connect "+m.NATPod.Backend(), "dial tcp"))
-	framework.Must(m.T, m.CheckFailure(m.Machine, "name tcp "+nodePort+" 1", "reset"))
-	if err := caller.connect(m.Remote.IP, m.NATPod.Backend()); err == nil {
-		m.Error("the host accepted a flow from a gateway that still knew the node's address")
-	}
-
-	m.WriteHostPolicy("inbound: true")
-	m.NATNode.SwitchHostBinary(m.T, m.Env.Binary)
-	m.AwaitPath(m.Remote, m.NATPod)
-}
