@@ -33,8 +33,10 @@ func TestAutoscalerDeletesABrokenMachineButNoneInAnOutage(t *testing.T) {
 	awaitReasons := func(text string) {
 		t.Helper()
 		poll.Eventually(t, framework.Timeout, "machines with the reason "+text, func() error {
-			if out := plugin.Run(t, true, "REASON", "machines"); strings.Count(out, text) != replicas {
-				return fmt.Errorf("kubectl tombolo machines prints:\n%s", out)
+			table := plugin.RequireSuccess(t, "machines")
+			table.RequireOutput("REASON")
+			if strings.Count(table.Output, text) != replicas {
+				return fmt.Errorf("kubectl tombolo machines prints:\n%s", table.Output)
 			}
 			return nil
 		})
@@ -42,7 +44,7 @@ func TestAutoscalerDeletesABrokenMachineButNoneInAnOutage(t *testing.T) {
 	p.createImpatientDeployment(replicas)
 	p.awaitSize(replicas)
 	awaitReasons("it runs 1 pod")
-	plugin.Run(t, true, `"node": "`+scaledPoolName+`-0"`, "machines", "--output", "json")
+	plugin.RequireSuccess(t, "machines", "--output", "json").RequireOutput(`"node": "` + scaledPoolName + `-0"`)
 	machines := p.cloud.Names()
 
 	t.Log("The pool's endpoint is down for longer than the tolerations and the idle time.")

@@ -49,7 +49,7 @@ func TestDrainTerminatesDaemons(t *testing.T) {
 				_, err := h.Tombolo(ctx, "leave")
 				framework.Must(t, err)
 			} else {
-				f.Run(t, true, "removed", "remove", h.Node())
+				f.RequireSuccess(t, "remove", h.Node()).RequireOutput("removed")
 			}
 			t.Logf("the command took %s", time.Since(start))
 			framework.Must(t, f.IsFree(ctx, h.Slot))

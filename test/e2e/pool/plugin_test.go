@@ -42,14 +42,15 @@ func TestKubectlPlugin(t *testing.T) {
 }
 
 func testPluginToken(t *testing.T, f *testpool.KubectlPlugin) {
-	f.Run(t, false, "forbidden", "token", "list", "--as", "stranger")
-	line := f.Run(t, true, "curl", "token", "create", "--endpoint", f.Balancer.Address())
-	invitation := regexp.MustCompile(`tombolo1\.[^\s']+`).FindString(line)
+	f.RequireFailure(t, "token", "list", "--as", "stranger").RequireOutput("forbidden")
+	created := f.RequireSuccess(t, "token", "create", "--endpoint", f.Balancer.Address())
+	created.RequireOutput("curl")
+	invitation := regexp.MustCompile(`tombolo1\.[^\s']+`).FindString(created.Output)
 	token, _, err := join.ParseInvitation(invitation)
 	framework.Must(t, err)
 	framework.Must(t, f.JoinAll(t.Context(), f.Members, invitation))
-	f.Run(t, true, "2 of 2 slots", "token", "list", "--pool", fleet.Name)
-	f.Run(t, true, "deleted", "token", "delete", token.ID)
+	f.RequireSuccess(t, "token", "list", "--pool", fleet.Name).RequireOutput("2 of 2 slots")
+	f.RequireSuccess(t, "token", "delete", token.ID).RequireOutput("deleted")
 }
 
 func testPluginRemove(t *testing.T, f *testpool.KubectlPlugin) {
@@ -69,16 +70,16 @@ func testPluginRemove(t *testing.T, f *testpool.KubectlPlugin) {
 		return err
 	}))
 
-	f.Run(t, false, "waiting for default/"+drained.Name(), "remove", drained.Node(), "--timeout", "2s")
+	f.RequireFailure(t, "remove", drained.Node(), "--timeout", "2s").RequireOutput("waiting for default/" + drained.Name())
 	framework.Must(t, f.ServesLogs(t.Context(), drained))
-	f.Run(t, true, "tombolo host uninstall", "remove", forced.Node(), "--force", "--timeout", "0s")
+	f.RequireSuccess(t, "remove", forced.Node(), "--force", "--timeout", "0s").RequireOutput("tombolo host uninstall")
 	framework.Must(t, f.IsFree(t.Context(), forced.Slot))
 
 	framework.Must(t, budgets.Delete(t.Context(), budget.Name, metav1.DeleteOptions{}))
-	f.Run(t, true, "tombolo host uninstall", "remove", drained.Node())
+	f.RequireSuccess(t, "remove", drained.Node()).RequireOutput("tombolo host uninstall")
 	framework.Must(t, f.IsFree(t.Context(), drained.Slot))
 	if _, err := os.Stat(filepath.Join(testpool.FleetMarks(drained), "prestop")); err != nil {
 		t.Errorf("the preStop hook did not run: %v", err)
 	}
-	f.Run(t, false, "no host of pool", "remove", drained.Node())
+	f.RequireFailure(t, "remove", drained.Node()).RequireOutput("no host of pool")
 }

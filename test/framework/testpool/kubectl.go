@@ -16,15 +16,47 @@ type KubectlPlugin struct {
 	Bin string
 }
 
-// Run checks whether a command succeeds and that its output has a text, and returns that output.
-func (f *KubectlPlugin) Run(t *testing.T, succeeds bool, text string, args ...string) string {
+// PluginResult is a command of the plugin that has exited.
+type PluginResult struct {
+	// Output combines stdout and stderr.
+	Output string
+	t      *testing.T
+	args   []string
+}
+
+// RequireSuccess runs kubectl tombolo, and fails the test if the command fails.
+func (f *KubectlPlugin) RequireSuccess(t *testing.T, args ...string) PluginResult {
+	t.Helper()
+	result, err := f.run(t, args)
+	if err != nil {
+		t.Fatalf("kubectl tombolo %v failed: %v", args, err)
+	}
+	return result
+}
+
+// RequireFailure runs kubectl tombolo, and fails the test if the command succeeds.
+func (f *KubectlPlugin) RequireFailure(t *testing.T, args ...string) PluginResult {
+	t.Helper()
+	result, err := f.run(t, args)
+	if err == nil {
+		t.Fatalf("kubectl tombolo %v succeeded, want a failure", args)
+	}
+	return result
+}
+
+func (f *KubectlPlugin) run(t *testing.T, args []string) (PluginResult, error) {
 	t.Helper()
 	cmd := f.Cluster.KubectlCommand(t.Context(), append([]string{"tombolo"}, args...)...)
 	cmd.Env = append(cmd.Env, "PATH="+f.Bin)
 	out, err := cmd.CombinedOutput()
-	if (err == nil) != succeeds || !strings.Contains(string(out), text) {
-		t.Fatalf("kubectl tombolo %v returned %v, want success=%t and %q:\n%s", args, err, succeeds, text, out)
-	}
 	t.Logf("kubectl tombolo %v:\n%s", args, join.Redact(string(out)))
-	return string(out)
+	return PluginResult{Output: string(out), t: t, args: args}, err
+}
+
+// RequireOutput fails the test unless the command's output contains text.
+func (r PluginResult) RequireOutput(text string) {
+	r.t.Helper()
+	if !strings.Contains(r.Output, text) {
+		r.t.Fatalf("the output of kubectl tombolo %v lacks %q", r.args, text)
+	}
 }
