@@ -26,10 +26,10 @@ func TestOfflineNetwork(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	cluster := testnet.StartCluster(t, testbed.Options{})
-	for name, builtIn := range map[string]bool{"built-in": true, "bridge": false} {
+	for name, startHost := range testnet.OfflineStarters() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			n := testnet.StartOfflineNetwork(t, cluster, name, builtIn)
+			n := startHost(t, cluster, name)
 			testnet.SetLinkCut(n.Fixture, "-I")
 			n.PutMark(n.Late.Name)
 			testnet.AwaitProbe(n.Fixture, n.Caller, "name tcp "+n.Late.Name+":80 1", n.Late.Name) // only the offline engine can have made it a backend
@@ -40,7 +40,8 @@ func TestOfflineNetwork(t *testing.T) {
 
 			attended := []*v1.Pod{n.Caller, n.Server, n.Late}
 			rebootOffline(n, attended...)
-			if stale := n.Unattended.Status.PodIP; builtIn && !slices.ContainsFunc(attended, func(p *v1.Pod) bool { return n.SandboxIP(p) == stale }) {
+			stale := n.Unattended.Status.PodIP
+			if n.BuiltIn && !slices.ContainsFunc(attended, func(p *v1.Pod) bool { return n.SandboxIP(p) == stale }) {
 				t.Errorf("no pod got the address %s, so the test cannot detect a stale rule", stale)
 			}
 			n.Check()

@@ -36,10 +36,10 @@ func testUpgradeOfTheNetwork(t *testing.T, current, old string) {
 	t.Run("online", func(t *testing.T) { testNetworkUpgrade(t, start(t, testbed.Options{DualStack: true}), current) })
 	t.Run("offline", func(t *testing.T) {
 		cluster := start(t, testbed.Options{})
-		for name, builtIn := range map[string]bool{"built-in": true, "bridge": false} {
+		for name, startHost := range testnet.OfflineStarters() {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				testUpgrade(testnet.StartOfflineNetwork(t, cluster, name, builtIn), current)
+				testUpgrade(startHost(t, cluster, name), current)
 			})
 		}
 	})

@@ -5,7 +5,6 @@ package testnet
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -24,48 +23,118 @@ import (
 // OfflineNetwork is a host with four pods, each behind a Service of its name.
 type OfflineNetwork struct {
 	*framework.Fixture
-	filtered bool
+	// BuiltIn is true if the pods use Tombolo's own pod network. Only then does the node enforce the NetworkPolicy.
+	BuiltIn bool
 	// A NetworkPolicy lets only caller and unattended reach server. late is ready while its mark exists. unattended is not in the checkpoint.
 	Unattended, Caller, Server, Late *v1.Pod
 }
 
-// StartOfflineNetwork adds a host with offline operation, and its pods, to the cluster of StartCluster.
-func StartOfflineNetwork(t *testing.T, cluster *framework.Fixture, name string, builtIn bool) *OfflineNetwork {
+// OfflineStarter adds a host with offline operation, and its pods, to the cluster of StartCluster.
+type OfflineStarter func(t *testing.T, cluster *framework.Fixture, name string) *OfflineNetwork
+
+// OfflineStarters returns an OfflineStarter for each kind of pod network, by name.
+func OfflineStarters() map[string]OfflineStarter {
+	return map[string]OfflineStarter{"built-in": startOfflineBuiltIn, "bridge": startOfflineBridge}
+}
+
+func startOfflineBuiltIn(t *testing.T, cluster *framework.Fixture, name string) *OfflineNetwork {
 	t.Helper()
-	f := CreateIsolatedHost(t, cluster, name, func(node *framework.Node) { node.Bare, node.HostArgs = builtIn, []string{"--offline-max=1h"} })
-	n := &OfflineNetwork{Fixture: f, filtered: builtIn}
-	(&Mesh{Fixture: f}).grant(f.AccountNamespace, f.ServiceAccount, watchRule("", "pods", "namespaces"), watchRule("networking.k8s.io", "networkpolicies"))
-	RunNode(f, "--offline", "--cluster-network=on", fmt.Sprintf("--network-policy=%t", builtIn))
-	framework.Must(t, f.AwaitNodeReady(t.Context()))
-	trusted := name + "-trusted"
-	serve := func(role string, edit ...func(*v1.Pod)) *v1.Pod {
-		own := name + "-" + role
-		CreateService(f, own, own)
-		return f.CreatePod(f.NewPod(own, "exec "+Netprobe+" serve", append(edit, framework.TolerateAllTaints, InGroups(own))...))
-	}
-	// This pod has the first address, which another pod gets after the reboot.
-	n.Unattended = f.AwaitPodReady(serve("unattended", InGroups(trusted), func(p *v1.Pod) {
-		p.Annotations = map[string]string{checkpoint.Annotation: checkpoint.Never}
-	}))
-	n.Caller, n.Server = serve("caller", InGroups(trusted)), serve("server")
-	n.Late = f.AwaitPhase(serve("late", framework.WithReadinessProbe(framework.NewProbe(1, framework.ExecHandler("test -e /marks/"+name+"-late")))), v1.PodRunning)
-	n.AwaitStored(f.AwaitPodReady(n.Caller), f.AwaitPodReady(n.Server), n.Late)
-	_, err := f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(t.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: networkingv1.NetworkPolicySpec{
-			PodSelector: *GroupSelector(n.Server.Name),
-			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: []networkingv1.NetworkPolicyPeer{{PodSelector: GroupSelector(trusted)}}}},
-		},
-	}, metav1.CreateOptions{})
-	framework.Must(t, err)
-	if builtIn {
-		n.AwaitFailure(n.Late, Address(n.SandboxIP(n.Server), BackendPort), ConnectionRefused)
-	}
-	CreateService(f, name+"-members", n.Server.Name, func(s *v1.ServiceSpec) { s.ClusterIP = v1.ClusterIPNone })
-	CreateService(f, name+"-peers", n.Late.Name, func(s *v1.ServiceSpec) { s.ClusterIP, s.PublishNotReadyAddresses = v1.ClusterIPNone, true })
-	for _, service := range []string{"unattended", "server", "late", "members", "peers"} {
-		AwaitStoredService(f, name+"-"+service)
-	}
+	f := CreateIsolatedHost(t, cluster, name, func(node *framework.Node) {
+		node.Bare = true
+		allowOffline(node)
+	})
+	n := &OfflineNetwork{Fixture: f, BuiltIn: true}
+	n.runOfflineNode("--network-policy=true")
+	n.startPods()
+	n.createPolicy()
+	n.AwaitFailure(n.Late, Address(n.SandboxIP(n.Server), BackendPort), ConnectionRefused)
+	n.createHeadlessServices()
+	n.awaitStoredServices()
 	return n
+}
+
+func startOfflineBridge(t *testing.T, cluster *framework.Fixture, name string) *OfflineNetwork {
+	t.Helper()
+	n := &OfflineNetwork{Fixture: CreateIsolatedHost(t, cluster, name, allowOffline)}
+	n.runOfflineNode("--network-policy=false")
+	n.startPods()
+	n.createPolicy()
+	n.createHeadlessServices()
+	n.awaitStoredServices()
+	return n
+}
+
+func allowOffline(node *framework.Node) {
+	node.HostArgs = []string{"--offline-max=1h"}
+}
+
+func (n *OfflineNetwork) runOfflineNode(policyFlag string) {
+	n.Helper()
+	mesh := &Mesh{Fixture: n.Fixture}
+	mesh.grant(n.AccountNamespace, n.ServiceAccount, watchRule("", "pods", "namespaces"), watchRule("networking.k8s.io", "networkpolicies"))
+	RunNode(n.Fixture, "--offline", "--cluster-network=on", policyFlag)
+	framework.Must(n.T, n.AwaitNodeReady(n.Context()))
+}
+
+// nameOf prefixes the name of a pod, Service or group with the node's name, because the hosts share a namespace.
+func (n *OfflineNetwork) nameOf(role string) string {
+	return n.NodeName + "-" + role
+}
+
+func (n *OfflineNetwork) startPods() {
+	n.Helper()
+	trusted := InGroups(n.nameOf("trusted"))
+	readyWhileMarked := framework.WithReadinessProbe(framework.NewProbe(1, framework.ExecHandler("test -e /marks/"+n.nameOf("late"))))
+
+	// This pod has the first address, which another pod gets after the reboot.
+	n.Unattended = n.AwaitPodReady(n.createPodWithService("unattended", trusted, withoutCheckpoint))
+
+	n.Caller = n.createPodWithService("caller", trusted)
+	n.Server = n.createPodWithService("server")
+	n.Late = n.AwaitPhase(n.createPodWithService("late", readyWhileMarked), v1.PodRunning)
+	n.AwaitStored(n.AwaitPodReady(n.Caller), n.AwaitPodReady(n.Server), n.Late)
+}
+
+func withoutCheckpoint(pod *v1.Pod) {
+	pod.Annotations = map[string]string{checkpoint.Annotation: checkpoint.Never}
+}
+
+func (n *OfflineNetwork) createPodWithService(role string, edits ...func(*v1.Pod)) *v1.Pod {
+	n.Helper()
+	name := n.nameOf(role)
+	CreateService(n.Fixture, name, name)
+	edits = append(edits, framework.TolerateAllTaints, InGroups(name))
+	return n.CreatePod(n.NewPod(name, "exec "+Netprobe+" serve", edits...))
+}
+
+// createPolicy lets only the trusted pods reach Server.
+func (n *OfflineNetwork) createPolicy() {
+	n.Helper()
+	trusted := networkingv1.NetworkPolicyPeer{PodSelector: GroupSelector(n.nameOf("trusted"))}
+	policy := &networkingv1.NetworkPolicy{
+		ObjectMeta: metav1.ObjectMeta{Name: n.NodeName},
+		Spec: networkingv1.NetworkPolicySpec{
+			PodSelector: *GroupSelector(n.Server.Name),
+			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: []networkingv1.NetworkPolicyPeer{trusted}}},
+		},
+	}
+	_, err := n.Client().NetworkingV1().NetworkPolicies(n.Namespace).Create(n.Context(), policy, metav1.CreateOptions{})
+	framework.Must(n.T, err)
+}
+
+func (n *OfflineNetwork) createHeadlessServices() {
+	n.Helper()
+	headless := func(spec *v1.ServiceSpec) { spec.ClusterIP = v1.ClusterIPNone }
+	publishNotReady := func(spec *v1.ServiceSpec) { spec.PublishNotReadyAddresses = true }
+	CreateService(n.Fixture, n.nameOf("members"), n.Server.Name, headless)
+	CreateService(n.Fixture, n.nameOf("peers"), n.Late.Name, headless, publishNotReady)
+}
+
+func (n *OfflineNetwork) awaitStoredServices() {
+	n.Helper()
+	for _, role := range []string{"unattended", "server", "late", "members", "peers"} {
+		AwaitStoredService(n.Fixture, n.nameOf(role))
+	}
 }
 
 // AwaitStoredService waits until the checkpoint has a Service's name. The node writes the checkpoint after the Service starts to work.
@@ -97,10 +166,10 @@ func (n *OfflineNetwork) Check() {
 	for _, protocol := range BothProtocols() {
 		AwaitProbe(n.Fixture, n.Caller, "name "+protocol+" "+n.Server.Name+":80 1", n.Server.Name)
 	}
-	AwaitProbe(n.Fixture, n.Caller, "lookup udp "+n.NodeName+"-members", n.SandboxIP(n.Server))
-	AwaitProbe(n.Fixture, n.Caller, "lookup udp "+n.NodeName+"-peers", n.SandboxIP(n.Late))
+	AwaitProbe(n.Fixture, n.Caller, "lookup udp "+n.nameOf("members"), n.SandboxIP(n.Server))
+	AwaitProbe(n.Fixture, n.Caller, "lookup udp "+n.nameOf("peers"), n.SandboxIP(n.Late))
 	AwaitProbe(n.Fixture, n.Late, "name tcp "+n.Caller.Name+":80 1", n.Caller.Name)
-	if n.filtered {
+	if n.BuiltIn {
 		RequireProbeFails(n.Fixture, n.Late, "connect "+n.Server.Name+":80", ConnectionRefused)
 		RequireProbeFails(n.Fixture, n.Late, "connect "+Address(n.SandboxIP(n.Server), BackendPort), ConnectionRefused)
 	}
