@@ -5,6 +5,8 @@ package main
 
 import (
 	"bytes"
+	"os"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -46,41 +48,60 @@ func TestPrintUsesFirstTargetWithMetricAsBaseline(t *testing.T) {
 	}
 }
 
-func TestParseStat(t *testing.T) {
-	const line = "42 (a (strange) name) S 1 42 42 0 -1 4194560 100 0 0 0 150 50 7 8 20 0 12 0 1000 123456789 2560 18446744073709551615 1 1"
-	cpu, memory, err := parseStat(line, 4096)
-	if err != nil || cpu != 2*time.Second || memory != 2560*4096 {
+func writeProc(t *testing.T, files fstest.MapFS) procDir {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, files); err != nil {
+		t.Fatal(err)
+	}
+	return procDir(dir)
+}
+
+func TestProcessUsageExcludesChildren(t *testing.T) {
+	line := "42 (a (strange) name) S 1 42 42 0 -1 4194560 100 0 0 0 150 50 7 8 20 0 12 0 1000 123456789 2560" + strings.Repeat(" 0", 28)
+	proc := writeProc(t, fstest.MapFS{
+		"42/stat": {Data: []byte(line)},
+		"1/stat":  {},
+		"2/stat":  {Data: []byte("2 (x) S 1")},
+		"3/stat":  {Data: []byte(strings.ReplaceAll(line, "150", "x"))},
+	})
+	cpu, memory, err := processUsage(proc, 42)
+	if err != nil || cpu != 2*time.Second || memory != 2560*int64(os.Getpagesize()) {
 		t.Errorf("cpu %v, memory %d, %v; want 2s of user and system time and 2560 pages", cpu, memory, err)
 	}
-	for _, bad := range []string{"", "42 (x) S 1", strings.ReplaceAll(line, "150", "x")} {
-		if _, _, err := parseStat(bad, 4096); err == nil {
-			t.Errorf("%q: no error", bad)
+	for _, malformed := range []int{1, 2, 3} {
+		if _, _, err := processUsage(proc, malformed); err == nil {
+			t.Errorf("process %d: no error", malformed)
 		}
 	}
 }
 
+func TestBenchMeasuresItsOwnProcess(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has /proc")
+	}
+	const least = 1 << 20 // the Go runtime alone needs more
+	if _, rss, err := processUsage(systemProc, os.Getpid()); err != nil || rss < least {
+		t.Errorf("the RSS is %d bytes, %v; want at least 1 MiB", rss, err)
+	}
+	if pss, err := readPSS(systemProc, os.Getpid()); err != nil || pss < least {
+		t.Errorf("the PSS is %d bytes, %v; want at least 1 MiB", pss, err)
+	}
+}
+
 func TestFamilyPSSAddsLiveChildren(t *testing.T) {
-	proc := fstest.MapFS{
+	proc := writeProc(t, fstest.MapFS{
 		"1/smaps_rollup":    {Data: []byte("00-ff ---p [rollup]\nRss: 900 kB\nPss: 500 kB\nPss_Anon: 100 kB\n")},
 		"1/task/1/children": {},
 		"1/task/2/children": {Data: []byte("7 8 ")},
 		"7/smaps_rollup":    {Data: []byte("00-ff ---p [rollup]\nRss: 300 kB\nPss: 20 kB\n")},
-	}
+	})
 	if got, err := familyPSS(proc, 1); err != nil || got != 520<<10 {
 		t.Errorf("%d bytes, %v; want 520 KiB", got, err)
 	}
 	if _, err := familyPSS(proc, 8); err == nil {
 		t.Error("a process that has exited: no error")
 	}
-}
-
-func FuzzParseStat(f *testing.F) {
-	f.Add("42 (a) S 1 42 42 0 -1 4194560 100 0 0 0 150 50 7 8 20 0 12 0 1000 123456789 2560")
-	f.Fuzz(func(t *testing.T, line string) {
-		if _, _, err := parseStat(line, 4096); err == nil && !strings.Contains(line, ")") {
-			t.Errorf("%q was taken", line)
-		}
-	})
 }
 
 func TestCountWritesOfOneUser(t *testing.T) {

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"syscall"
 	"time"
@@ -194,11 +193,11 @@ func (n *node) containerPID(ctx context.Context, id string) (int, error) {
 func (n *node) usage() (usage, error) {
 	var u usage
 	for _, p := range n.Processes {
-		cpu, rss, err := processUsage(p.PID())
+		cpu, rss, err := processUsage(systemProc, p.PID())
 		if err != nil {
 			return usage{}, err
 		}
-		pss, err := familyPSS(os.DirFS("/proc"), p.PID())
+		pss, err := familyPSS(systemProc, p.PID())
 		if err != nil {
 			return usage{}, err
 		}

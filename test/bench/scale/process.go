@@ -4,12 +4,12 @@
 package main
 
 import (
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
+	"io/fs"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 // usage is the current resource usage of a process and its cumulative CPU time.
@@ -18,51 +18,59 @@ type usage struct {
 	cpu                          time.Duration
 }
 
-func readUsage(pid int) (u usage, err error) {
-	var text strings.Builder
-	for _, name := range []string{"smaps_rollup", "status"} {
-		data, err := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, name))
-		if err != nil {
-			return u, fmt.Errorf("measuring a process: %w", err)
-		}
-		text.Write(data)
+func readUsage(pid int) (usage, error) {
+	process, err := procfs.NewProc(pid)
+	if err != nil {
+		return usage{}, fmt.Errorf("measuring a process: %w", err)
 	}
-	for key, to := range map[string]*float64{"Pss": &u.pss, "Anonymous": &u.anonymous, "Rss": &u.rss, "VmHWM": &u.peakRSS} {
-		if *to, err = mebibytes(text.String(), key); err != nil {
-			return u, fmt.Errorf("measuring process %d: %w", pid, err)
-		}
+	memory, err := process.ProcSMapsRollup()
+	if err != nil {
+		return usage{}, fmt.Errorf("measuring process %d: %w", pid, err)
 	}
-	u.cpu, err = readCPU(pid)
-	return u, err
+	status, err := process.NewStatus()
+	if err != nil {
+		return usage{}, fmt.Errorf("measuring process %d: %w", pid, err)
+	}
+	if min(memory.Pss, memory.Anonymous, memory.Rss, status.VmHWM) == 0 { // procfs returns 0 for a missing line
+		return usage{}, fmt.Errorf("measuring process %d: the kernel reports no memory usage", pid)
+	}
+	cpu, err := readCPU(pid)
+	if err != nil {
+		return usage{}, err
+	}
+	return usage{
+		pss:       mebibytes(memory.Pss),
+		anonymous: mebibytes(memory.Anonymous),
+		rss:       mebibytes(memory.Rss),
+		peakRSS:   mebibytes(status.VmHWM),
+		cpu:       cpu,
+	}, nil
 }
 
-// mebibytes returns the value of a line such as "Pss: 2048 kB".
-func mebibytes(text, key string) (float64, error) {
-	for line := range strings.Lines(text) {
-		if fields := strings.Fields(line); len(fields) == 3 && fields[0] == key+":" {
-			kib, err := strconv.ParseFloat(fields[1], 64)
-			return kib / 1024, err
-		}
-	}
-	return 0, fmt.Errorf("found no line %q", key)
+func mebibytes(bytes uint64) float64 {
+	return float64(bytes) / (1 << 20)
 }
 
 // readCPU adds up the run time of a process's threads. /proc/<pid>/stat counts in steps of 10 ms, too coarse for an idle process.
 func readCPU(pid int) (total time.Duration, err error) {
-	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid))
-	if err != nil || len(threads) == 0 {
-		return 0, fmt.Errorf("measuring process %d: the kernel reports no schedstat", pid)
+	threads, err := procfs.AllThreads(pid)
+	if err != nil {
+		return 0, fmt.Errorf("measuring a process: %w", err)
 	}
+	measured := 0
 	for _, thread := range threads {
-		data, err := os.ReadFile(thread)
-		if err != nil {
+		stat, err := thread.Schedstat()
+		if _, unreadable := errors.AsType[*fs.PathError](err); unreadable {
 			continue // the thread has exited
 		}
-		var nanoseconds int64
-		if _, err := fmt.Sscan(string(data), &nanoseconds); err != nil {
-			return 0, fmt.Errorf("reading %s: %w", thread, err)
+		if err != nil {
+			return 0, fmt.Errorf("measuring thread %d of process %d: %w", thread.PID, pid, err)
 		}
-		total += time.Duration(nanoseconds)
+		total += time.Duration(stat.RunningNanoseconds)
+		measured++
+	}
+	if measured == 0 {
+		return 0, fmt.Errorf("measuring process %d: the kernel reports no schedstat", pid)
 	}
 	return total, nil
 }

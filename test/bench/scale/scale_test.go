@@ -5,6 +5,7 @@ package main
 
 import (
 	"os"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -50,13 +51,22 @@ func TestRequestsOfOtherNodesAreExcluded(t *testing.T) {
 	}
 }
 
-func TestMebibytesMatchesTheWholeKey(t *testing.T) {
-	const text = "Pss_Anon:  1024 kB\nPss:   1536 kB\n"
-	if got, err := mebibytes(text, "Pss"); err != nil || got != 1.5 {
-		t.Errorf("got %v, %v, want 1.5", got, err)
+func TestMebibytesKeepsFractions(t *testing.T) {
+	if got := mebibytes(1536 << 10); got != 1.5 {
+		t.Errorf("got %v, want 1.5", got)
 	}
-	if _, err := mebibytes(text, "Rss"); err == nil {
-		t.Error("a missing key is no error")
+}
+
+func TestReadUsageMeasuresTheOwnProcess(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has /proc")
+	}
+	u, err := readUsage(os.Getpid())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if u.anonymous <= 0 || u.pss < u.anonymous || u.rss < u.pss || u.rss > 1024 || u.peakRSS < 1 || u.cpu <= 0 {
+		t.Errorf("got %+v, want 0 < anonymous <= PSS <= RSS <= 1024 MiB, a peak and CPU time", u)
 	}
 }
 
