@@ -88,7 +88,7 @@ func (o *statusOptions) showNodes(ctx context.Context, p *process, client kubern
 	rows := queryNodes(ctx, client, slices.DeleteFunc(list.Items, func(node v1.Node) bool {
 		return !isTombolo(&node) || p.cluster.pool != "" && node.Labels[poolstore.LabelPool] != p.cluster.pool
 	}))
-	findings := append(outdatedFindings(ctx, client), releaseFindings(ctx, client)...)
+	findings := chartFindings(ctx, client, discoverOnce(ctx, client))
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()

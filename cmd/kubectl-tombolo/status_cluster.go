@@ -75,7 +75,7 @@ type clusterView struct {
 }
 
 // observeCluster records each failed request in the view.
-func observeCluster(ctx context.Context, client kubernetes.Interface, node *v1.Node, row statusRow) *clusterView {
+func observeCluster(ctx context.Context, client kubernetes.Interface, node *v1.Node, row statusRow, discover discoverFunc) *clusterView {
 	v := &clusterView{node: node, row: row, events: map[types.UID][]v1.Event{}}
 	if list, err := client.CoreV1().Pods("").List(ctx, withField("spec.nodeName", node.Name)); err != nil {
 		v.podsErr = requestError("list pods in all namespaces", err)
@@ -92,7 +92,7 @@ func observeCluster(ctx context.Context, client kubernetes.Interface, node *v1.N
 	} else {
 		v.policies = list.Items
 	}
-	v.observePlatform(ctx, client)
+	v.observePlatform(ctx, client, discover)
 	for i := range v.pods {
 		pod := &v.pods[i]
 		if diagnostics.ProblemOf(pod) == nil || hasFailed(pod) {

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -14,9 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
-// chartObjects selects the objects of every release of the chart.
-const chartObjects = "app.kubernetes.io/name=tombolo"
-
 // onDeleteWorkload is a StatefulSet or DaemonSet whose pods are updated only when an operator deletes them.
 type onDeleteWorkload struct {
 	metav1.Object
@@ -26,8 +24,8 @@ type onDeleteWorkload struct {
 }
 
 // outdatedFindings names the pods of pools and gateways that wait for an operator, because kubectl rollout status rejects OnDelete.
-func outdatedFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
-	workloads, err := onDeleteWorkloads(ctx, client)
+func outdatedFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists) (findings []diagnostics.Finding) {
+	workloads, err := onDeleteWorkloads(ctx, client, lists)
 	if err != nil {
 		return checkOutdated.skip(err.Error())
 	}
@@ -52,23 +50,18 @@ func outdatedFindings(ctx context.Context, client kubernetes.Interface) (finding
 	return findings
 }
 
-func onDeleteWorkloads(ctx context.Context, client kubernetes.Interface) (workloads []onDeleteWorkload, _ error) {
-	pools, err := client.AppsV1().StatefulSets("").List(ctx, metav1.ListOptions{LabelSelector: chartObjects})
-	if err != nil {
-		return nil, requestError("list statefulsets in all namespaces", err)
+func onDeleteWorkloads(ctx context.Context, client kubernetes.Interface, lists *workloadLists) (workloads []onDeleteWorkload, _ error) {
+	if err := cmp.Or(lists.poolsErr, lists.gatewaysErr); err != nil {
+		return nil, err
 	}
-	for i := range pools.Items {
-		pool := &pools.Items[i]
+	for i := range lists.pools {
+		pool := &lists.pools[i]
 		if pool.Spec.UpdateStrategy.Type == appsv1.OnDeleteStatefulSetStrategyType {
 			workloads = append(workloads, onDeleteWorkload{pool, metav1.FormatLabelSelector(pool.Spec.Selector), pool.Status.UpdateRevision})
 		}
 	}
-	gateways, err := client.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{LabelSelector: chartObjects})
-	if err != nil {
-		return nil, requestError("list daemonsets in all namespaces", err)
-	}
-	for i := range gateways.Items {
-		gateway := &gateways.Items[i]
+	for i := range lists.gateways {
+		gateway := &lists.gateways[i]
 		if gateway.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
 			continue
 		}

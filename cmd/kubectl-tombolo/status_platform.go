@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
+	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
@@ -20,13 +21,21 @@ import (
 
 const useHostname = "set the node flag --node-ip-type=Hostname (chart value nodeDefaults.extraArgs)"
 
-func (v *clusterView) observePlatform(ctx context.Context, client kubernetes.Interface) {
+// discoverFunc returns the API server's version and API groups.
+type discoverFunc func() (platform.Server, error)
+
+// discoverOnce lets the checks of one command share one discovery, which runs when the first check needs it.
+func discoverOnce(ctx context.Context, client kubernetes.Interface) discoverFunc {
+	return sync.OnceValues(func() (platform.Server, error) { return platform.Discover(ctx, client.Discovery()) })
+}
+
+func (v *clusterView) observePlatform(ctx context.Context, client kubernetes.Interface, discover discoverFunc) {
 	if list, err := client.CoreV1().Nodes().List(ctx, platform.OrdinaryNodes()); err != nil {
 		v.nodesErr = requestError("list nodes", err)
 	} else {
 		v.ordinaryNodes = list.Items
 	}
-	if server, err := platform.Discover(ctx, client.Discovery()); err == nil {
+	if server, err := discover(); err == nil {
 		v.server = server
 	}
 }

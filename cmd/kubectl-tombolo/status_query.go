@@ -135,10 +135,10 @@ func queryNode(ctx context.Context, client kubernetes.Interface, node *v1.Node) 
 
 func queryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Node) statusDetails {
 	d := statusDetails{TypeMeta: typeMeta("NodeStatus"), statusRow: queryNode(ctx, client, node)}
-	d.ClusterChecks = append(observeCluster(ctx, client, node, d.statusRow).findings(), webhookFindings(ctx, client, node)...)
+	discover := discoverOnce(ctx, client)
+	d.ClusterChecks = append(observeCluster(ctx, client, node, d.statusRow, discover).findings(), webhookFindings(ctx, client, node)...)
 	d.ClusterChecks = append(d.ClusterChecks, nfsFindings(ctx, client, d.statusRow)...)
-	d.ClusterChecks = append(d.ClusterChecks, outdatedFindings(ctx, client)...)
-	d.ClusterChecks = append(d.ClusterChecks, releaseFindings(ctx, client)...)
+	d.ClusterChecks = append(d.ClusterChecks, chartFindings(ctx, client, discover)...)
 	if d.Error != "" {
 		d.ChecksError, d.HostLogError = d.Error, d.Error
 		return d

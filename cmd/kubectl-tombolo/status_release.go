@@ -62,13 +62,13 @@ type releaseView struct {
 }
 
 // releaseFindings reports the chart values that do not suit the cluster.
-func releaseFindings(ctx context.Context, client kubernetes.Interface) []diagnostics.Finding {
+func releaseFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists, discover discoverFunc) []diagnostics.Finding {
 	v := &releaseView{}
-	v.observeWorkloads(ctx, client)
+	v.addWorkloads(lists)
 	if len(v.workloads) == 0 {
 		return v.skipped
 	}
-	server, err := platform.Discover(ctx, client.Discovery())
+	server, err := discover()
 	if v.succeeded("discover the cluster's platform", err) {
 		v.server = server
 	}
@@ -86,26 +86,22 @@ func (v *releaseView) succeeded(request string, err error) bool {
 	return err == nil
 }
 
-func (v *releaseView) observeWorkloads(ctx context.Context, client kubernetes.Interface) {
-	options := metav1.ListOptions{LabelSelector: chartObjects}
-	pools, err := client.AppsV1().StatefulSets("").List(ctx, options)
-	if v.succeeded("list statefulsets in all namespaces", err) {
-		v.pools = pools.Items
-		for i := range pools.Items {
-			v.addWorkload(&pools.Items[i], &pools.Items[i].Spec.Template.Spec)
+// addWorkloads also records the lists that have failed as skipped.
+func (v *releaseView) addWorkloads(lists *workloadLists) {
+	for _, err := range []error{lists.poolsErr, lists.deploymentsErr, lists.gatewaysErr} {
+		if err != nil {
+			v.skipped = append(v.skipped, checkRelease.skip(err.Error())...)
 		}
 	}
-	deployments, err := client.AppsV1().Deployments("").List(ctx, options)
-	if v.succeeded("list deployments in all namespaces", err) {
-		for i := range deployments.Items {
-			v.addWorkload(&deployments.Items[i], &deployments.Items[i].Spec.Template.Spec)
-		}
+	v.pools = lists.pools
+	for i := range lists.pools {
+		v.addWorkload(&lists.pools[i], &lists.pools[i].Spec.Template.Spec)
 	}
-	gateways, err := client.AppsV1().DaemonSets("").List(ctx, options)
-	if v.succeeded("list daemonsets in all namespaces", err) {
-		for i := range gateways.Items {
-			v.addWorkload(&gateways.Items[i], &gateways.Items[i].Spec.Template.Spec)
-		}
+	for i := range lists.deployments {
+		v.addWorkload(&lists.deployments[i], &lists.deployments[i].Spec.Template.Spec)
+	}
+	for i := range lists.gateways {
+		v.addWorkload(&lists.gateways[i], &lists.gateways[i].Spec.Template.Spec)
 	}
 }
 

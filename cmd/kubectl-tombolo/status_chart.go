@@ -1,0 +1,53 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+
+	appsv1 "k8s.io/api/apps/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+// chartObjects selects the objects of every release of the chart.
+const chartObjects = "app.kubernetes.io/name=tombolo"
+
+// workloadLists are the workloads of every release of the chart. A list is empty if its request has failed.
+type workloadLists struct {
+	pools       []appsv1.StatefulSet
+	deployments []appsv1.Deployment
+	gateways    []appsv1.DaemonSet
+
+	poolsErr, deploymentsErr, gatewaysErr error
+}
+
+// chartFindings runs the checks that concern no single node.
+func chartFindings(ctx context.Context, client kubernetes.Interface, discover discoverFunc) []diagnostics.Finding {
+	lists := listWorkloads(ctx, client)
+	return append(outdatedFindings(ctx, client, lists), releaseFindings(ctx, client, lists, discover)...)
+}
+
+func listWorkloads(ctx context.Context, client kubernetes.Interface) *workloadLists {
+	lists := &workloadLists{}
+	options := metav1.ListOptions{LabelSelector: chartObjects}
+	if list, err := client.AppsV1().StatefulSets("").List(ctx, options); err != nil {
+		lists.poolsErr = requestError("list statefulsets in all namespaces", err)
+	} else {
+		lists.pools = list.Items
+	}
+	if list, err := client.AppsV1().Deployments("").List(ctx, options); err != nil {
+		lists.deploymentsErr = requestError("list deployments in all namespaces", err)
+	} else {
+		lists.deployments = list.Items
+	}
+	if list, err := client.AppsV1().DaemonSets("").List(ctx, options); err != nil {
+		lists.gatewaysErr = requestError("list daemonsets in all namespaces", err)
+	} else {
+		lists.gateways = list.Items
+	}
+	return lists
+}
