@@ -40,7 +40,8 @@ func processUsage(proc procDir, pid int) (cpu time.Duration, memory int64, err e
 	if err != nil {
 		return 0, 0, fmt.Errorf("measuring process %d: %w", pid, err)
 	}
-	return time.Duration(stat.UTime+stat.STime) * tick, int64(stat.ResidentMemory()), nil
+	cpu = time.Duration(stat.UTime+stat.STime) * tick //nolint:gosec // a CPU time is far below 292 years
+	return cpu, int64(stat.ResidentMemory()), nil
 }
 
 // familyPSS returns the PSS of a process and its children in bytes. A child that runs the same binary takes a share of the parent's
@@ -92,5 +93,5 @@ func readPSS(proc procDir, pid int) (int64, error) {
 	if memory.Pss == 0 { // procfs returns 0 for a missing line
 		return 0, fmt.Errorf("the kernel reports no PSS of process %d", pid)
 	}
-	return int64(memory.Pss), nil
+	return int64(memory.Pss), nil //nolint:gosec // a PSS is far below 8 EiB
 }

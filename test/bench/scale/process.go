@@ -66,7 +66,7 @@ func readCPU(pid int) (total time.Duration, err error) {
 		if err != nil {
 			return 0, fmt.Errorf("measuring thread %d of process %d: %w", thread.PID, pid, err)
 		}
-		total += time.Duration(stat.RunningNanoseconds)
+		total += time.Duration(stat.RunningNanoseconds) //nolint:gosec // a CPU time is far below 292 years
 		measured++
 	}
 	if measured == 0 {
