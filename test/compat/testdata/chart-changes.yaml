@@ -15,3 +15,9 @@
   only: [monitoring]
   changes:
     - '+ PrometheusRule * .spec.groups[tombolo-availability].rules[TomboloPodStartBlocked].*'
+
+- reason: A pool with slots on demand has fewer pods than slots. For any other pool, the metric of the size equals the number of pods.
+  only: [monitoring]
+  changes:
+    - '- PrometheusRule * .spec.groups[tombolo-pools].rules[TomboloPoolNearlyFull].expr=*'
+    - '+ PrometheusRule * .spec.groups[tombolo-pools].rules[TomboloPoolNearlyFull].expr=*tombolo_pool_size*'
