@@ -16,6 +16,7 @@ func All() []Release {
 		{"0.5", "e6f1f6ece9ca3e39f46f76cf239f893b35e32284"}, // adds failover, and the kubelet's names for local volumes
 		{"0.6", "9a739d6e8e8125602ade77630c14a26bf16a3ab9"}, // adds NFS volumes, the profile edge and joins at a node port
 		{"0.7", "b2e62eff5002811a6a066d47ff1474bde8719fa4"}, // adds pull leases, shutdown records and postponed upgrades
+		{"0.8", "8b41b45de6a85908e968fb25a7a6ef59702a08e2"}, // adds parked slots and the test sandbox
 	}
 }
 

@@ -39,7 +39,7 @@ func TestUpgradeWithOnDeleteResetsNothing(t *testing.T) {
 	t.Parallel()
 	t.Run("Helm 3", func(t *testing.T) {
 		t.Parallel()
-		j := startLongJob(t, framework.Helm3(t), framework.LastRelease)
+		j := startLongJob(t, framework.Helm3(t), "0.7") // the last release whose chart sets no update strategy
 		j.upgradeWithOnDelete("--wait")
 		j.returnToRollingUpdates()
 	})
