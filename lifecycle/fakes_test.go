@@ -48,7 +48,7 @@ func newFakeAPI() *fakeAPI { return &fakeAPI{pods: map[types.UID]*v1.Pod{}} }
 type fakeSource struct {
 	api    *fakeAPI
 	events chan PodEvent
-	ctx    context.Context //nolint:containedctx // ends deliveries when the engine stops.
+	ctx    context.Context // ends deliveries when the engine stops.
 }
 
 func (a *fakeAPI) source() *fakeSource { return &fakeSource{api: a, events: make(chan PodEvent, 1000)} }

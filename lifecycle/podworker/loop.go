@@ -24,7 +24,7 @@ type job struct {
 	runtime  *RuntimePod
 	deadline time.Time
 	begun    time.Time
-	ctx      context.Context //nolint:containedctx // scoped to this step and passed on explicitly.
+	ctx      context.Context // scoped to this step and passed on explicitly.
 	cancel   context.CancelFunc
 }
 

@@ -40,7 +40,7 @@ type Options struct {
 
 // Workers manages the workers of all pods.
 type Workers struct {
-	ctx     context.Context //nolint:containedctx // bounds every worker goroutine; Update takes no context.
+	ctx     context.Context // bounds every worker goroutine; Update takes no context.
 	opts    Options
 	metrics *metrics
 

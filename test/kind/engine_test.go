@@ -48,7 +48,7 @@ func startEngine(t *testing.T, name string) *privateEngine {
 func (e *privateEngine) startDocker(t *testing.T) {
 	t.Helper()
 	usr := filepath.Join(os.Getenv("TOMBOLO_KIND_PACKAGES"), "docker", "usr")
-	dockerd := exec.Command(filepath.Join(usr, "sbin", "dockerd")) //nolint:noctx // stopDocker ends it gracefully
+	dockerd := exec.Command(filepath.Join(usr, "sbin", "dockerd")) // no context: stopDocker stops it gracefully
 	dockerd.Env = append(os.Environ(), "PATH="+usr+"/sbin:"+usr+"/bin:"+os.Getenv("PATH"))
 	dockerd.Stderr = &e.log
 	dockerd.WaitDelay = 10 * time.Second // the children of a crashed daemon keep its log open

@@ -38,7 +38,8 @@ type command func(p *player, args args) error
 // commands are the commands of a script. Arguments in brackets are optional.
 var commands map[string]command
 
-func init() { //nolint:gochecknoinits // commands refer to each other through parse.
+// init fills the table, because the commands refer to each other through parse, which would be an initialization cycle.
+func init() {
 	commands = map[string]command{
 		"create":       createPod,     // create UID
 		"update":       updatePod,     // update NAME PATCH (a strategic merge patch)

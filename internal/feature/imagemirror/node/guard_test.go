@@ -119,7 +119,7 @@ func TestNodeReachesNoForbiddenServer(t *testing.T) {
 			if proxied.Load() && r.URL.Hostname() == forbiddenName {
 				return url.Parse(proxy.URL)
 			}
-			return nil, nil //nolint:nilnil // no proxy
+			return nil, nil // no proxy
 		}
 	})
 	requireFailure := func(image, want string) {

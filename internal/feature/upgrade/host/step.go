@@ -64,7 +64,7 @@ func (s step) environment(next role) []string {
 		return env
 	}
 	s.Version, s.Role = stepVersion, next
-	text, _ := json.Marshal(s) //nolint:errchkjson // it has only strings and a number
+	text, _ := json.Marshal(s) // cannot fail: s has only strings and a number
 	return append(env, stepVariable+"="+string(text))
 }
 
