@@ -164,16 +164,10 @@ clean: ## Remove bin, dist and the leftovers of killed testbeds, but not the cac
 
 ##@ Static checks
 
-# Each checkout has its own lint cache. golangci-lint looks up findings by the content of a package, but stores their absolute paths.
-# With a shared cache, it would apply the exclusions and the nolint comments to the files of another clone or worktree.
-LINT_CACHE = $${GOLANGCI_LINT_CACHE:-$${XDG_CACHE_HOME:-$$HOME/.cache}/golangci-lint}/checkouts$(CURDIR)
-LINT = $(WITH_PREBUILT) GOLANGCI_LINT_CACHE="$(LINT_CACHE)" golangci-lint run --allow-parallel-runners
-
 .PHONY: lint
 lint: ## Static checks
 	@$(PARTS) -prebuilt build lint
-	$(LINT) ./...
-	cd tools && $(LINT) --config ../.golangci.yml ./...
+	$(WITH_PREBUILT) .ci/lint
 
 .PHONY: compat
 compat: ## Check backward compatibility with the last release: Go API, protocol, CLI, config, chart values, metrics
