@@ -8,8 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -19,8 +17,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/tools/remotecommand"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -61,17 +57,6 @@ func awaitRotation(f *framework.Fixture, pod *v1.Pod) {
 		_, err := f.Host.Exec(f.Context(), "sh", "-c", `ls "$0".*`, strings.TrimSpace(path))
 		return err
 	})
-}
-
-// startWithShortLinkTimeout starts a node with a pod that prints a numbered line every 200 ms.
-func startWithShortLinkTimeout(t *testing.T) (*framework.Fixture, *v1.Pod) {
-	t.Helper()
-	node := framework.SharedEnvironment(t).NewNode(t)
-	node.NodeArgs = []string{"--link-timeout=15s"}
-	node.Start(t)
-	f := framework.NewFixture(t, node)
-	const script = `trap "exit 0" TERM; i=1; while :; do echo $i; i=$((i+1)); sleep 0.2; done`
-	return f, f.AwaitPodReady(f.CreatePod(f.NewPod("counter", script, framework.TolerateNodeOutages)))
 }
 
 // collector follows a log by the rules of Grafana Alloy. It resumes at the time of its last line, drops each line that is not newer,
@@ -121,7 +106,7 @@ func awaitCount(t *testing.T, what string, count *atomic.Int64, want int64) {
 func TestCollectorGetsEveryLineAfterLinkTimeout(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	f, pod := startWithShortLinkTimeout(t)
+	f, pod := framework.StartWithShortLinkTimeout(t)
 	c := &collector{}
 	ctx, cancel := context.WithCancel(t.Context())
 	var collecting sync.WaitGroup
@@ -131,8 +116,9 @@ func TestCollectorGetsEveryLineAfterLinkTimeout(t *testing.T) {
 		wait.UntilWithContext(ctx, func(ctx context.Context) { c.follow(ctx, f, pod) }, time.Second)
 	})
 	awaitCount(t, "lines before the outage", &c.lines, 5)
+	interrupted := c.interrupted.Load()
 	framework.Must(t, f.Host.Disconnect(t.Context()))
-	awaitCount(t, "interrupted streams", &c.interrupted, 1)
+	awaitCount(t, "interrupted streams", &c.interrupted, interrupted+1)
 	framework.Must(t, f.Host.Reconnect(t.Context()))
 	awaitCount(t, "lines after the outage", &c.lines, c.lines.Load()+5)
 	cancel()
@@ -144,22 +130,11 @@ func TestCollectorGetsEveryLineAfterLinkTimeout(t *testing.T) {
 	}
 }
 
-// execAsRunner runs a command with the client of GitLab's runner.
-func execAsRunner(f *framework.Fixture, pod *v1.Pod) error {
-	request := f.Client().CoreV1().RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("exec").
-		VersionedParams(&v1.PodExecOptions{Stdout: true, Command: []string{"true"}}, scheme.ParameterCodec)
-	executor, err := remotecommand.NewSPDYExecutor(f.Env.Cluster.RESTConfig(), http.MethodPost, request.URL())
-	if err != nil {
-		return err
-	}
-	return executor.StreamWithContext(f.Context(), remotecommand.StreamOptions{Stdout: io.Discard})
-}
-
 // startRequests starts a request of each of several clients. The returned function waits for their results.
 func startRequests(f *framework.Fixture, pod *v1.Pod) (results func() []error) {
 	errs := make([]error, 3)
 	var running sync.WaitGroup
-	running.Go(func() { errs[0] = execAsRunner(f, pod) })
+	running.Go(func() { errs[0] = framework.ExecAsRunner(f, pod) })
 	running.Go(func() { _, errs[1] = f.TryKubectl(nil, "exec", pod.Name, "--", "true") })
 	running.Go(func() { _, errs[2] = f.TryKubectl(nil, "logs", pod.Name) })
 	return func() []error {
@@ -171,7 +146,7 @@ func startRequests(f *framework.Fixture, pod *v1.Pod) (results func() []error) {
 func TestNewSessionsWaitForTheLink(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	f, pod := startWithShortLinkTimeout(t)
+	f, pod := framework.StartWithShortLinkTimeout(t)
 
 	f.StopHostProcess()
 	results := startRequests(f, pod)
@@ -192,27 +167,21 @@ func TestNewSessionsWaitForTheLink(t *testing.T) {
 
 	framework.Must(t, f.AwaitNodeReady(t.Context()))
 	f.KillHostProcess(t)
-	requireDialErrors(f, pod, 30*time.Second, 40*time.Second)
-	requireDialErrors(f, pod, 0, 10*time.Second) // the link has timed out by now
+	requireDialErrors(f, pod, 30*time.Second)
+	requireDialErrors(f, pod, 0) // the link has timed out by now
 }
 
-// requireDialErrors requires that requests fail within a range of time, with an error that GitLab's runner retries.
-func requireDialErrors(f *framework.Fixture, pod *v1.Pod, earliest, latest time.Duration) {
+// requireDialErrors requires that requests wait for the link, and then fail with an error that GitLab's runner retries.
+// TestRequestsForLostHostEndInTime has the upper limits.
+func requireDialErrors(f *framework.Fixture, pod *v1.Pod, earliest time.Duration) {
 	f.Helper()
 	began := time.Now()
-	results := startRequests(f, pod)
-	for _, path := range []string{"/metrics", "/metrics/resource", "/stats/summary"} {
-		_, _ = framework.GetViaNodeProxy(f, path) // only the time matters
-	}
-	if took := time.Since(began); took > 10*time.Second {
-		f.Errorf("the metrics and stats took %s", took)
-	}
-	errs := results()
-	if took := time.Since(began); took < earliest || took > latest {
-		f.Errorf("the requests failed after %s, want %s to %s", took, earliest, latest)
+	errs := startRequests(f, pod)()
+	if took := time.Since(began); took < earliest {
+		f.Errorf("the requests failed after %s, want at least %s", took, earliest)
 	}
 	for _, err := range errs {
-		if err == nil || !strings.Contains(err.Error(), "error dialing backend") {
+		if err == nil || !strings.Contains(err.Error(), framework.DialError) {
 			f.Errorf("a request returned %v", err)
 		}
 	}
