@@ -76,8 +76,8 @@ func TestSecondDeletionShortensGracePeriod(t *testing.T) {
 	})
 	time.Sleep(2 * time.Second) // into the grace period
 	three := int64(3)
-	begin := time.Now()
 	framework.Must(t, f.Client().CoreV1().Pods(f.Namespace).Delete(t.Context(), pod.Name, metav1.DeleteOptions{GracePeriodSeconds: &three}))
+	begin := time.Now()
 	f.AwaitPodGone(pod, framework.Timeout)
 	if took := time.Since(begin); took > 3*time.Second+slack+teardown {
 		t.Errorf("the pod was gone %v after the grace period was shortened to 3 s", took)

@@ -19,8 +19,8 @@ import (
 func nodeKilledDuringPodDeletion(f *framework.Fixture) {
 	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("ending", `trap "touch /marks/term; exit 0" TERM; sleep 1d & while :; do wait; done`,
 		framework.WithGracePeriod(20), framework.WithPreStop(`echo x >> /marks/hook; sleep 4; echo x >> /marks/hook-ended`))))
-	begin := time.Now()
 	f.DeletePod(pod)
+	begin := time.Now()
 	f.AwaitMark("hook")
 	f.KillNodeProcess(f.T)
 	f.RestartNodeProcess(f.T)

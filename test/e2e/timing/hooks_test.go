@@ -28,6 +28,7 @@ func TestPreStopHookReachesSlowSiblingContainer(t *testing.T) {
 		t.Errorf("the sibling was asked %d times", n)
 	}
 	framework.RequireOrder(f, "hook", "main-term")
+	f.AwaitEvent(pod, "Killing", "Stopping container main") // the events of the deletion arrive
 	if len(f.EventsOf(pod, "FailedPreStopHook")) > 0 {
 		t.Error("the hook is told to have failed")
 	}

@@ -56,9 +56,9 @@ func lostLink(f *framework.Fixture) {
 		{"exec", "islander", "--", "true"}, {"attach", "islander"}, {"port-forward", "islander", ":80"}, {"logs", "islander"},
 		{"logs", "-f", "--pod-running-timeout=" + logsRetryTimeout.String(), "islander"},
 	}
-	began := time.Now()
-	f.Kubectl(asked[0]...)
-	success := time.Since(began)
+	success := timeKubectl(f, asked[0]...)
+	framework.Must(f.T, success.err)
+	f.Logf("before the cut, %s", success)
 	awaitLink(f, 1, 0)
 	command := startKubectl(f, "begun", "exec", "islander", "--", "sh", "-c", "echo begun; exec sleep 1d")
 	log := startKubectl(f, "running", "logs", "-f", "islander")
@@ -88,20 +88,7 @@ func lostLink(f *framework.Fixture) {
 		f.Errorf("a log that was followed then: %q", out)
 	}
 	for _, args := range asked {
-		began := time.Now()
-		_, err := f.TryKubectl(nil, args...)
-		took := time.Since(began)
-		f.Logf("kubectl %s failed after %.2f s: %v", strings.Join(args, " "), took.Seconds(), err)
-		if err == nil || !strings.Contains(err.Error(), words) {
-			f.Errorf("kubectl %s: %v, want %q", args[0], err, words)
-		}
-		limit := success + failFastMargin
-		if slices.Contains(args, "-f") {
-			limit += logsRetryTimeout
-		}
-		if took > limit {
-			f.Errorf("kubectl %s failed after %s, and succeeded after %s", args[0], took, success)
-		}
+		requireFastFailure(f, args, words, success.took+failFastMargin)
 	}
 	awaitLink(f, 0, 1)
 	framework.AwaitNodeEvents(f, "HostLinkDown", words)
@@ -114,6 +101,23 @@ func lostLink(f *framework.Fixture) {
 	awaitLink(f, 1, 1)
 	f.Kubectl(asked[0]...)
 	f.RequireUnchanged(held)
+}
+
+// requireFastFailure requires that kubectl fails within the limit, and with a message.
+func requireFastFailure(f *framework.Fixture, args []string, message string, limit time.Duration) {
+	f.Helper()
+	if slices.Contains(args, "-f") {
+		limit += logsRetryTimeout
+	}
+	failure := timeKubectl(f, args...)
+	f.Log(failure)
+	if failure.err == nil || failure.took > limit {
+		f.Errorf("%s, want a failure within %s: %v", failure, limit, failure.err)
+	}
+	// The verbose log of the timed run could have the message although the user does not get it.
+	if _, err := f.TryKubectl(nil, args...); err == nil || !strings.Contains(err.Error(), message) {
+		f.Errorf("kubectl %s: %v, want %q", args[0], err, message)
+	}
 }
 
 // startKubectl starts kubectl and waits until it has written a text. The function that it returns waits for its end, and returns all that it wrote.

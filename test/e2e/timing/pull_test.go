@@ -26,8 +26,8 @@ func TestHangingPullIsIsolatedAndCanceledOnDeletion(t *testing.T) {
 	if got, err := f.GetPod(hung); err != nil || got.Status.Phase != v1.PodPending {
 		t.Errorf("the pull does not hang: %v", errors.Join(err, fmt.Errorf("%+v", got.Status.ContainerStatuses)))
 	}
-	begin := time.Now()
 	f.DeletePod(hung)
+	begin := time.Now()
 	f.AwaitPodGone(hung, framework.Timeout)
 	if took := time.Since(begin); took > framework.Timeout/2 { // the pull would hang for ever
 		t.Errorf("deleting a pod that pulls took %v", took)

@@ -4,6 +4,7 @@
 package timing
 
 import (
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -61,18 +62,20 @@ func testRestarts(m *testnet.Mesh) {
 			{"node ssh", &m.SSHNode.NodeProcess, func(m *testnet.Mesh) { m.SSHNode.RestartNodeProcess(m.T) }},
 		} {
 			m.Step(tc.name+" "+unix.SignalName(signal), func(m *testnet.Mesh) {
-				begin := time.Now()
+				awaitPaths := preparePathProbes(m, strings.ReplaceAll(tc.name, " ", "-")+"-"+unix.SignalName(signal))
+				signaled := time.Now()
 				if signal == unix.SIGTERM {
 					framework.Must(m.T, (*tc.process).Stop(m.Context()))
 				} else {
 					framework.Must(m.T, (*tc.process).Kill())
 				}
+				exited := time.Now()
 				tc.start(m)
-				for _, path := range [][2]testnet.Peer{{m.Remote, m.NATPod}, {m.Remote, m.SSHPod}, {m.NATPod, m.SSHPod}, {m.SSHPod, m.NATPod}} {
-					m.AwaitSource(path[0], m.Frontend(path[1].Name), path[1])
-				}
-				took := time.Since(begin)
-				if m.Logf("all paths worked %.1f s after the signal", took.Seconds()); took > testnet.ResumeLimit {
+				started := time.Now()
+				stop, resume := exited.Sub(signaled), awaitPaths().Sub(started)
+				m.Logf("the process stopped in %.1f s, and all paths worked %.1f s after its start; the test took %.1f s to start it",
+					stop.Seconds(), resume.Seconds(), started.Sub(exited).Seconds())
+				if stop+resume > testnet.ResumeLimit {
 					m.Errorf("traffic did not resume within %v", testnet.ResumeLimit)
 				}
 			})
@@ -80,6 +83,39 @@ func testRestarts(m *testnet.Mesh) {
 	}
 	for i, p := range parties {
 		m.FixtureOn(p.Node).RequireUnchanged(held[i])
+	}
+}
+
+// pathProbeScript waits for the mark NAME, and creates the mark NAME-INDEX once an address gives a response over TCP and UDP.
+const pathProbeScript = `(until [ -e /marks/%[1]s ]; do sleep 0.1; done
+	for protocol in tcp udp; do
+		until [ "$(%[3]s source $protocol %[4]s)" = "%[5]s" ]; do sleep 0.5; done
+	done
+	touch /marks/%[1]s-%[2]d) >/dev/null 2>&1 &`
+
+// preparePathProbes starts a waiting probe in the client of each path, so that containerd's start of an exec is not measured. The
+// returned function releases the probes, and returns when the last server saw its client's own address.
+func preparePathProbes(m *testnet.Mesh, name string) (await func() time.Time) {
+	m.Helper()
+	paths := [][2]testnet.Peer{{m.Remote, m.NATPod}, {m.Remote, m.SSHPod}, {m.NATPod, m.SSHPod}, {m.SSHPod, m.NATPod}}
+	for i, path := range paths {
+		from, to := path[0], path[1]
+		script := fmt.Sprintf(pathProbeScript, name, i, testnet.Netprobe, m.Frontend(to.Name), to.Name+" "+from.IP)
+		_, err := testnet.ExecIn(m.FixtureOn(from.Node), from.Pod, "sh", "-c", script)
+		framework.Must(m.T, err)
+	}
+	return func() time.Time {
+		m.Helper()
+		m.PutMark(name)
+		released := time.Now()
+		var worked []time.Time
+		for i, path := range paths {
+			mark, what := fmt.Sprint(name, "-", i), "the path from "+path[0].Name+" to "+path[1].Name
+			poll.Until(m.T, framework.Timeout, what, func() bool { return !m.MarkTime(mark).IsZero() })
+			m.Logf("%s worked after %.1f s", what, m.MarkTime(mark).Sub(released).Seconds())
+			worked = append(worked, m.MarkTime(mark))
+		}
+		return slices.MaxFunc(worked, time.Time.Compare)
 	}
 }
 

@@ -329,10 +329,19 @@ func (r *resumeTest) requireSameSession() {
 }
 
 // awaitSessionState waits until the server reports a state for the client's session. The state of a session that has ended is empty.
-func (r *resumeTest) awaitSessionState(want string) {
+// It returns when the last query began, which excludes the start of psql.
+func (r *resumeTest) awaitSessionState(want string) (queried time.Time) {
 	r.Helper()
-	testnet.AwaitExec(r.cluster, r.db, want,
-		r.postgres+"/psql", "-h", "/tmp", "-U", "postgres", "-Atc", "select state from pg_stat_activity where pid = "+r.backendPID)
+	query := "select state from pg_stat_activity where pid = " + r.backendPID
+	poll.Eventually(r.T, framework.Timeout, fmt.Sprintf("the session state %q", want), func() error {
+		queried = time.Now()
+		got, err := testnet.ExecIn(r.cluster, r.db, r.postgres+"/psql", "-h", "/tmp", "-U", "postgres", "-Atc", query)
+		if err == nil && got != want {
+			err = fmt.Errorf("it is %q", got)
+		}
+		return err
+	})
+	return queried
 }
 
 // testClusterSpeaksFirst lets the server respond after the NAT state is lost. The host has nothing to send, and gets no packet.
@@ -350,12 +359,12 @@ func (r *resumeTest) testClusterSpeaksFirst() {
 		}
 		return nil
 	})
-	working, requireReplaced := r.replace(func() { framework.Must(r.T, r.Host.LoseNATState(r.Context(), testbed.DropUntracked)) })
+	_, requireReplaced := r.replace(func() { framework.Must(r.T, r.Host.LoseNATState(r.Context(), testbed.DropUntracked)) })
 	r.PutMark("respond")
 	if got := await(); got != "DO" {
 		r.Fatalf("the statement's result is %q", got)
 	}
-	took := r.MarkTime("answers").Sub(working)
+	took := r.MarkTime("answers").Sub(r.MarkTime("respond"))
 	if r.Logf("the server's response on the idle connection arrived after %.2f s", took.Seconds()); took > catchUpLimit {
 		r.Errorf("want at most %v", catchUpLimit)
 	}
@@ -364,13 +373,13 @@ func (r *resumeTest) testClusterSpeaksFirst() {
 
 // testRelease releases the slot while its tunnel waits for a resumption. The host is cut off, so it cannot be what ends the session.
 func (r *resumeTest) testRelease() {
+	framework.AwaitRunning(r.Fixture, r.client, 1)
 	r.pool.Balancer.SetDown(true)
 	r.awaitSessionState("idle")
 	_, err := r.pool.Token(r.Context(), "revoke", r.NodeName)
 	framework.Must(r.T, err)
 	released := time.Now()
-	r.awaitSessionState("")
-	took := time.Since(released)
+	took := r.awaitSessionState("").Sub(released)
 	if r.Logf("the database session ended %.1f s after the release", took.Seconds()); took > endLimit {
 		r.Errorf("want at most %v", endLimit)
 	}

@@ -34,6 +34,7 @@ func TestContainerWithAnUnknownStopSignalIsKilled(t *testing.T) {
 		})))
 	}
 	deleted, forced := deafPod("deleted"), deafPod("forced")
+	framework.AwaitRunning(f, forced, 1)
 	f.ForceDeletePod(forced)
 	f.RequireStopped(f.WatchDeletion(deleted, framework.Timeout))
 	poll.Eventually(t, 30*time.Second, "the end of the pod that was deleted by force", func() error {
