@@ -71,6 +71,9 @@ func (a *annotationChanges) requireAtMost(t *testing.T, replacements int) {
 	t.Helper()
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if replacements > 0 && len(a.values) == 0 {
+		t.Error("the watch has reported no change, although a new pod publishes its address")
+	}
 	for changed, values := range a.values {
 		if limit := replacements * changesPerReplacement(changed.key); len(values) > limit {
 			t.Errorf("%s of %s has changed more than %d times: %q", changed.key, changed.object, limit, values)

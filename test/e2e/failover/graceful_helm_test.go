@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -21,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// gracefulWait is how long a new connection may wait while a process is replaced, including its drain.
+// gracefulWait is how long a new connection may wait while a process is replaced, including its drain but not its pod's start.
 const gracefulWait = 8 * time.Second
 
 // gracefulStops is a release with a gateway, a pool of two hosts and a named node, under requests that take 1 s.
@@ -32,7 +34,7 @@ type gracefulStops struct {
 	clients []string
 }
 
-// TestGracefulStopWithHelm replaces each process on the pods' paths. It is not parallel, because it measures how fast pods start.
+// TestGracefulStopWithHelm replaces each process on the pods' paths. It is not parallel, because its limit is less than 10 s.
 func TestGracefulStopWithHelm(t *testing.T) {
 	testbed.Long(t)
 	g := installGracefulStops(t)
@@ -40,17 +42,24 @@ func TestGracefulStopWithHelm(t *testing.T) {
 
 	// The load balancer sends both hosts to one pod, so one of the first two deletions also closes a forwarded link.
 	for _, slot := range []int{0, 1, 0, 0} {
-		g.requireNoLoss(fmt.Sprint("deletion of the pod of slot ", slot), func() { g.Kubectl("delete", "pod", fmt.Sprint(g.Object, "-", slot)) })
+		g.requireNoLoss(fmt.Sprint("deletion of the pod of slot ", slot), g.prepareSlotDeletion(slot))
 	}
 	g.deleteSlotUnderLongConnection()
 	g.deleteNamedNode()
 	g.deleteGateway()
-	g.requireNoLoss("restart of a host", func() { g.first.SwitchHostBinary(t, g.first.HostBinary) })
-	g.requireNoLoss("self-upgrade of a host", func() {
+	g.requireNoLoss("restart of a host", func() podStart {
+		g.first.SwitchHostBinary(t, g.first.HostBinary)
+		return podStart{}
+	})
+	g.requireNoLoss("self-upgrade of a host", func() podStart {
 		g.worker.Kubectl("annotate", "node", g.first.NodeName, upgrade.AnnotationHold+"-")
 		framework.AwaitHostVersion(g.worker, framework.ImageVersion, g.first.NodeName)
+		return podStart{}
 	})
 
+	if testnet.GatewayObjects(g.worker) == "" {
+		t.Error("the node has no interface, route or table of the running gateway")
+	}
 	g.Helm("uninstall", g.Name, "--namespace", g.Namespace)
 	poll.Eventually(t, framework.Timeout, "a node without the gateway's interface, route and table", func() error {
 		if left := testnet.GatewayObjects(g.worker); left != "" {
@@ -113,11 +122,56 @@ func startSlowClient(f *framework.Fixture, name, address string) string {
 	return name
 }
 
+// prepareDeletion finds the only pod that matches a label selector. The returned function deletes that pod, and returns the time from
+// the exit of its process to the start of its successor's.
+func (g *gracefulStops) prepareDeletion(namespace, selector string) func() podStart {
+	g.Helper()
+	list := func() []v1.Pod {
+		pods, err := g.worker.Client().CoreV1().Pods(namespace).List(g.Context(), metav1.ListOptions{LabelSelector: selector})
+		framework.Must(g.T, err)
+		return pods.Items
+	}
+	var pods []v1.Pod
+	poll.Until(g.T, framework.Timeout, "one pod with "+selector, func() bool {
+		pods = list()
+		return len(pods) == 1
+	})
+	old := &pods[0]
+	framework.AwaitRunning(g.worker, old, 1)
+	process := filepath.Join("/proc", framework.ContainerPID(g.worker, old), "stat")
+	_, err := os.Stat(process)
+	framework.Must(g.T, err)
+
+	return func() (start podStart) {
+		_, err := g.Env.Cluster.Kubectl(g.Context(), "delete", "pod", "--namespace", namespace, old.Name, "--wait=false")
+		framework.Must(g.T, err)
+		poll.Until(g.T, framework.Timeout, "the exit of the process of "+old.Name, func() bool {
+			_, err := os.Stat(process)
+			return err != nil
+		})
+		start.from = time.Now()
+		poll.Until(g.T, framework.Timeout, "the start of the successor of "+old.Name, func() bool {
+			for _, pod := range list() {
+				if pod.UID != old.UID {
+					start.to = firstContainerStart(g.worker, &pod)
+				}
+			}
+			return !start.to.IsZero()
+		})
+		return start
+	}
+}
+
+func (g *gracefulStops) prepareSlotDeletion(slot int) func() podStart {
+	g.Helper()
+	return g.prepareDeletion(g.Namespace, fmt.Sprintf("statefulset.kubernetes.io/pod-name=%s-%d", g.Object, slot))
+}
+
 // requireNoLoss checks the requests from just before stop until every client has connected again.
-func (g *gracefulStops) requireNoLoss(what string, stop func()) {
+func (g *gracefulStops) requireNoLoss(what string, stop func() podStart) {
 	g.Helper()
 	from := time.Now().Add(-2 * time.Second)
-	stop()
+	start := stop()
 	stopped := time.Now()
 	for _, client := range g.clients {
 		g.slowRequests(client, from, stopped)
@@ -125,40 +179,39 @@ func (g *gracefulStops) requireNoLoss(what string, stop func()) {
 	recovered := time.Now()
 	var waits []string
 	for _, client := range g.clients {
-		wait, failed := g.slowRequests(client, from, recovered)
-		waits = append(waits, fmt.Sprintf("%s %.1f s", client, wait.Seconds()))
-		if len(failed) > 0 || wait > gracefulWait {
-			g.Errorf("%s: %s waited for up to %v (limit: %v), and lost %d requests: %q", what, client, wait, gracefulWait, len(failed), failed)
+		var wait, outage, own time.Duration
+		for _, r := range g.slowRequests(client, from, recovered) {
+			wait, outage, own = max(wait, r.wait), max(outage, r.outage), max(own, r.ownWait(start))
+			if r.lost(start) {
+				g.Errorf("%s: %s lost a request %s", what, client, r)
+			} else if r.result != "ok" {
+				g.Logf("%s: the pod's start made a request of %s time out %s", what, client, r)
+			}
+		}
+		waits = append(waits, fmt.Sprintf("%s %.1f/%.1f/%.1f s", client, wait.Seconds(), outage.Seconds(), own.Seconds()))
+		if own > gracefulWait {
+			g.Errorf("%s: Tombolo made %s wait for up to %v (limit: %v)", what, client, own, gracefulWait)
 		}
 	}
-	g.Logf("%s: the longest waits were: %s", what, strings.Join(waits, ", "))
+	g.Logf("%s: Kubernetes took %.1f s to start a pod; the longest wait/outage/part of Tombolo were: %s",
+		what, start.duration().Seconds(), strings.Join(waits, ", "))
 }
 
-// slowRequests waits for the requests that a client started between two times. It returns their longest wait, and those that failed.
-func (g *gracefulStops) slowRequests(client string, from, to time.Time) (longest time.Duration, failed []string) {
+// slowRequests waits for the requests that a client started between two times, and returns them. There is at least one.
+func (g *gracefulStops) slowRequests(client string, from, to time.Time) (requests []slowRequest) {
 	g.Helper()
-	poll.Eventually(g.T, framework.Timeout, "the requests of "+client, func() error {
-		longest, failed = 0, nil
-		for line := range strings.Lines(g.worker.ReadMark(client)) {
-			var start, wait int64
-			var result string
-			if _, err := fmt.Sscan(line, &start, &wait, &result); err != nil {
-				return fmt.Errorf("parsing %q: %w", line, err)
-			}
-			if start > to.UnixMilli() {
-				return nil
-			}
-			if start < from.UnixMilli() {
-				continue
-			}
-			longest = max(longest, time.Duration(wait)*time.Millisecond)
-			if result != "ok" {
-				failed = append(failed, line)
-			}
+	poll.Eventually(g.T, framework.Timeout, "the requests of "+client, func() (err error) {
+		requests, err = parseSlowRequests(g.worker.ReadMark(client))
+		if err == nil && !slices.ContainsFunc(requests, func(r slowRequest) bool { return r.started.After(to) }) {
+			return poll.ErrNotYet
 		}
-		return poll.ErrNotYet
+		return err
 	})
-	return longest, failed
+	requests = slices.DeleteFunc(requests, func(r slowRequest) bool { return r.started.Before(from) || r.started.After(to) })
+	if len(requests) == 0 {
+		g.Fatalf("%s started no request from %s to %s", client, from.Format(time.StampMilli), to.Format(time.StampMilli))
+	}
+	return requests
 }
 
 // deleteSlotUnderLongConnection covers the longest drain, and checks that it ends with a reset.
@@ -166,7 +219,7 @@ func (g *gracefulStops) deleteSlotUnderLongConnection() {
 	const name = "long-lived"
 	g.first.CreatePod(g.first.NewPod(name, "exec "+testnet.Netprobe+" hold single:80 >>/marks/"+name+" 2>&1", framework.TolerateAllTaints, framework.WithRestartPolicy(v1.RestartPolicyNever)))
 	g.first.AwaitMarkLines(name, 1)
-	g.requireNoLoss("deletion of the pod of slot 0 under a long-lived connection", func() { g.Kubectl("delete", "pod", g.Object+"-0") })
+	g.requireNoLoss("deletion of the pod of slot 0 under a long-lived connection", g.prepareSlotDeletion(0))
 	if end := strings.ReplaceAll(g.first.ReadMark(name), "echo\n", ""); !strings.Contains(end, "connection reset by peer") {
 		g.Errorf("the long-lived connection ended with %q, want a reset", end)
 	}
@@ -176,21 +229,27 @@ func (g *gracefulStops) deleteSlotUnderLongConnection() {
 func (g *gracefulStops) deleteNamedNode() {
 	client := startSlowClient(g.worker, "to-exposed", "exposed."+g.Namespace+":80")
 	g.worker.AwaitMarkLines(client, 1)
+	deletePod := g.prepareDeletion(g.Namespace, "expose.tombolo.dev/exposed")
 	deleted := time.Now()
-	g.requireNoLoss("deletion of a named node's pod", func() { g.Kubectl("delete", "pod", "-l", "expose.tombolo.dev/exposed") })
-	if _, failed := g.slowRequests(client, time.Time{}, deleted); len(failed) > 0 {
-		g.Errorf("the exposed port lost requests in flight: %q", failed)
+	g.requireNoLoss("deletion of a named node's pod", deletePod)
+	for _, r := range g.slowRequests(client, time.Time{}, deleted) {
+		if r.result != "ok" {
+			g.Errorf("the exposed port lost a request in flight %s", r)
+		}
 	}
 }
 
 // deleteGateway also checks that no packet for the pool leaves the node.
 func (g *gracefulStops) deleteGateway() {
 	testnet.InNetwork(g.worker, fmt.Sprintf(`nft 'add table ip leaks; add chain ip leaks out { type filter hook postrouting priority 200; }
-		add rule ip leaks out ip daddr %s oifname != "tombolo-gw" counter drop'`, testbed.TomboloPool()))
-	g.requireNoLoss("deletion of the gateway's pod", func() {
-		g.worker.Kubectl("delete", "pod", "-l", "app.kubernetes.io/name=tombolo-gateway")
-	})
-	if rules := testnet.InNetwork(g.worker, "nft list table ip leaks; nft delete table ip leaks"); !strings.Contains(rules, "packets 0 ") {
+		add rule ip leaks out ip daddr %[1]s oifname != "tombolo-gw" counter drop
+		add rule ip leaks out ip daddr %[1]s counter accept'`, testbed.TomboloPool()))
+	g.requireNoLoss("deletion of the gateway's pod", g.prepareDeletion(g.worker.Namespace, "app.kubernetes.io/name=tombolo-gateway"))
+	rules := testnet.InNetwork(g.worker, "nft list table ip leaks; nft delete table ip leaks")
+	if !strings.Contains(rules, "packets 0 bytes 0 drop") {
 		g.Errorf("packets for the pool took another route:\n%s", rules)
+	}
+	if strings.Contains(rules, "packets 0 bytes 0 accept") {
+		g.Errorf("the rules saw no packet for the pool:\n%s", rules)
 	}
 }

@@ -6,6 +6,8 @@ package failover
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -19,7 +21,7 @@ import (
 )
 
 const (
-	// failoverLimit is the time from a worker's Node turning Unknown until the hosts' traffic must be back.
+	// failoverLimit is the time from a worker's Node turning Unknown until the hosts' traffic must be back, without the starts of pods.
 	failoverLimit = 20 * time.Second
 	// controlPlaneOutage exceeds the controller manager's default grace period of 50 s.
 	controlPlaneOutage = time.Minute
@@ -57,16 +59,26 @@ func TestFailoverWithHelm(t *testing.T) {
 // failOver follows the release through a fault of the victim and through its return.
 func failOver(c *testpool.TwoWorkers, fault testpool.WorkerFault) {
 	old := gatherOnVictim(c, fault.TakesAllPods)
+	for _, pod := range old {
+		if !runsOnVictim(c, pod) {
+			c.Fatalf("containerd does not report the process of pod %s before the fault", pod.Name)
+		}
+	}
 	changes := watchAnnotations(c)
+	deletedAt := watchPodDeletions(c.Fixture)
 	begin := time.Now()
 	var unknown time.Time
 	var successors []v1.Pod
+	var controllerStart podStart
 	c.During(fault, func() {
 		framework.Must(c.T, c.Survivor.Uncordon(c.Context()))
 		unknown = c.AwaitUnknownVictim()
 		c.Logf("the fault began at %s, and the Node was Unknown %.0f s later", begin.Format(time.TimeOnly), unknown.Sub(begin).Seconds())
 		successors = c.AwaitNodePodsOn(c.Survivor)
 		c.Logf("the new pods were ready %.1f s after that", time.Since(unknown).Seconds())
+		if fault.TakesAllPods {
+			controllerStart = firstControllerStart(c)
+		}
 		awaitSteadyTraffic(c, failoverLimit)
 		if fault.SparesAPIAccess {
 			requireExited(c, old)
@@ -82,15 +94,43 @@ func failOver(c *testpool.TwoWorkers, fault testpool.WorkerFault) {
 			c.Logf("%s: no request was lost", flow)
 			continue
 		}
+		deleted := deletedAt(nodePodOf(c, flow, old))
+		nodeStart := podStart{deleted, firstContainerStart(c.Fixture, nodePodOf(c, flow, successors))}
 		back := gap.to.Sub(unknown)
-		c.Logf("%s: back %.1f s after the Node turned Unknown; %s", flow, back.Seconds(), gap)
-		if back > failoverLimit {
+		ofController, ofNode := controllerStart.within(unknown, deleted), nodeStart.within(unknown, gap.to)
+		c.Logf("%s: back %.1f s after the Node turned Unknown, of which Kubernetes took %.1f s to start a failover pod and %.1f s for the "+
+			"node pod; %s", flow, back.Seconds(), ofController.Seconds(), ofNode.Seconds(), gap)
+		if back-ofController-ofNode > failoverLimit {
 			c.Errorf("%s: the limit is %s", flow, failoverLimit)
 		}
 	}
 	changes.requireAtMost(c.T, 0)
 	requireUndisturbed(c, successors)
 	requireFailoverEvents(c, old)
+}
+
+// nodePodOf returns the pod that carries a flow, whose name is a direction and the name of a host.
+func nodePodOf(c *testpool.TwoWorkers, flow string, pods []v1.Pod) *v1.Pod {
+	c.Helper()
+	_, host, _ := strings.Cut(flow, "-")
+	i := slices.IndexFunc(pods, func(pod v1.Pod) bool { return strings.HasPrefix(pod.Name, c.Release.Name+"-"+host) })
+	if i < 0 {
+		c.Fatalf("host %s has no node pod", host)
+	}
+	return &pods[i]
+}
+
+// firstControllerStart returns the start of the first failover pod on the survivor. It begins with the pod's creation, because the time
+// until the eviction of its predecessor depends on the chart's tolerations.
+func firstControllerStart(c *testpool.TwoWorkers) (first podStart) {
+	c.Helper()
+	for _, pod := range c.ReleasePods("app.kubernetes.io/component=failover") {
+		started := firstContainerStart(c.Fixture, &pod)
+		if !started.IsZero() && (first.to.IsZero() || started.Before(first.to)) {
+			first = podStart{pod.CreationTimestamp.Add(time.Second), started} // the timestamp is rounded down
+		}
+	}
+	return first
 }
 
 // loseControlPlane lets every Lease expire, which is no evidence against any worker.
@@ -140,10 +180,16 @@ func requireUndisturbed(c *testpool.TwoWorkers, nodePods []v1.Pod) {
 func requireExited(c *testpool.TwoWorkers, pods []v1.Pod) {
 	c.Helper()
 	for _, pod := range pods {
-		if id := c.VictimNode.RunningContainers(c.T, pod.UID)["node"]; pod.Status.ContainerStatuses[0].ContainerID == "containerd://"+id {
+		if runsOnVictim(c, pod) {
 			c.Errorf("the process of the deleted pod %s still runs", pod.Name)
 		}
 	}
+}
+
+// runsOnVictim reports whether the container in the pod's status is running.
+func runsOnVictim(c *testpool.TwoWorkers, pod v1.Pod) bool {
+	c.Helper()
+	return pod.Status.ContainerStatuses[0].ContainerID == "containerd://"+c.VictimNode.RunningContainers(c.T, pod.UID)["node"]
 }
 
 // requireFailoverEvents checks that an event records the deletion of each pod.

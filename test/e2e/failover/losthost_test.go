@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -22,7 +23,7 @@ import (
 )
 
 const (
-	// leaveLimit is how soon a lost host's pods get no more requests, and returnLimit how soon they are in their Services again.
+	// leaveLimit is how soon a lost host's pods are not ready and get no more requests, and returnLimit how soon they are ready again.
 	leaveLimit, returnLimit = 45 * time.Second, 10 * time.Second
 	// samplesPerSecond is the rate of netprobe sample.
 	samplesPerSecond = 10
@@ -47,6 +48,7 @@ func TestServicesFailOverFromLostHost(t *testing.T) {
 	// The only backend of this Service is on the host itself.
 	m.AwaitPath(m.NATNeighbor, m.NATPod)
 	inside, begin := startSampler(m, m.NATNode, m.Frontend(m.NATPod.Name)), time.Now()
+	replica := replicaOn(m, name, m.NATNode)
 	held := m.FixtureOn(m.NATNode).SnapshotPod(m.NATPod.Pod)
 
 	m.Step("restarts", func(m *testnet.Mesh) {
@@ -74,9 +76,11 @@ func TestServicesFailOverFromLostHost(t *testing.T) {
 			if outage != "short outage" {
 				testnet.RunNode(m.FixtureOn(m.NATNode))
 			}
-			awaitReadyEndpoints(m, name, 2, cut, leaveLimit)
+			awaitReadiness(m, replica, false, cut, leaveLimit)
+			awaitReadyEndpoints(m, name, 2)
 			framework.Must(m.T, m.NATNode.Host.Reconnect(m.Context()))
-			awaitReadyEndpoints(m, name, 3, time.Now(), returnLimit)
+			awaitReadiness(m, replica, true, time.Now(), returnLimit)
+			awaitReadyEndpoints(m, name, 3)
 			m.AwaitResponse(m.Remote, "name tcp "+frontend+" 60", replicas)
 		})
 	}
@@ -89,12 +93,13 @@ func TestServicesFailOverFromLostHost(t *testing.T) {
 		framework.Must(m.T, m.NATNode.Host.Disconnect(m.Context())) // first, so that no connection is reset
 		off := time.Now()
 		framework.Must(m.T, m.NATNode.Host.Remove(m.Context()))
-		awaitReadyEndpoints(m, name, 2, off, leaveLimit)
+		awaitReadiness(m, replica, false, off, leaveLimit)
+		limit := leaveLimit + awaitReadyEndpoints(m, name, 2)
 		for _, sampler := range outside {
-			if lost := lostRequests(m, sampler, off.Add(leaveLimit), off.Add(leaveLimit+45*time.Second)); len(lost) > 0 {
-				m.Errorf("%s lost requests later than %v after the power-off: %q", sampler, leaveLimit, lost)
+			if lost := lostRequests(m, sampler, off.Add(limit), off.Add(limit+45*time.Second)); len(lost) > 0 {
+				m.Errorf("%s lost requests later than %v after the power-off: %q", sampler, limit, lost)
 			}
-			m.Logf("%s lost these requests before that: %q", sampler, lostRequests(m, sampler, off, off.Add(leaveLimit)))
+			m.Logf("%s lost these requests before that: %q", sampler, lostRequests(m, sampler, off, off.Add(limit)))
 		}
 	})
 }
@@ -148,18 +153,45 @@ func endpointSlice(m *testnet.Mesh, service string) discoveryv1.EndpointSlice {
 	return list.Items[0]
 }
 
-// awaitReadyEndpoints fails the test unless a Service has that many ready endpoints within limit of since.
-func awaitReadyEndpoints(m *testnet.Mesh, service string, want int, since time.Time, limit time.Duration) {
+// replicaOn returns the only pod of a group on a node.
+func replicaOn(m *testnet.Mesh, group string, node *framework.Node) *v1.Pod {
 	m.Helper()
-	poll.Eventually(m.T, framework.Timeout+limit, fmt.Sprintf("%d ready endpoints of %s", want, service), func() error {
+	selected := metav1.ListOptions{LabelSelector: group, FieldSelector: "spec.nodeName=" + node.NodeName}
+	list, err := m.Client().CoreV1().Pods(m.Namespace).List(m.Context(), selected)
+	if err != nil || len(list.Items) != 1 {
+		m.Fatalf("the pods of %s on %s: %v, %v", group, node.NodeName, list, err)
+	}
+	return &list.Items[0]
+}
+
+// awaitReadiness fails the test unless the node reports the pod's readiness within limit of since.
+func awaitReadiness(m *testnet.Mesh, pod *v1.Pod, want bool, since time.Time, limit time.Duration) {
+	m.Helper()
+	m.AwaitPod(pod, framework.Timeout+limit, fmt.Sprintf("has Ready=%t", want), func(p *v1.Pod) error {
+		if ready := framework.PodReady(p) == nil; ready != want {
+			return poll.ErrNotYet
+		}
+		return nil
+	})
+	took := time.Since(since)
+	m.Logf("pod %s had Ready=%t after %.1f s", pod.Name, want, took.Seconds())
+	if took > limit {
+		m.Errorf("the limit is %v", limit)
+	}
+}
+
+// awaitReadyEndpoints waits until a Service has that many ready endpoints, and returns how long the EndpointSlice controller took.
+func awaitReadyEndpoints(m *testnet.Mesh, service string, want int) time.Duration {
+	m.Helper()
+	begin := time.Now()
+	poll.Eventually(m.T, framework.Timeout, fmt.Sprintf("%d ready endpoints of %s", want, service), func() error {
 		ready := slices.DeleteFunc(endpointSlice(m, service).Endpoints, func(e discoveryv1.Endpoint) bool { return !*e.Conditions.Ready })
 		if len(ready) != want {
 			return fmt.Errorf("%d are ready", len(ready))
 		}
 		return nil
 	})
-	took := time.Since(since)
-	if m.Logf("%s had %d ready endpoints after %.1f s", service, want, took.Seconds()); took > limit {
-		m.Errorf("the limit is %v", limit)
-	}
+	took := time.Since(begin)
+	m.Logf("%s had %d ready endpoints %.1f s later", service, want, took.Seconds())
+	return took
 }

@@ -6,6 +6,7 @@ package failover
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -84,9 +85,14 @@ func testHandBackOnSurvivingConnection(t *testing.T, cluster *framework.Fixture)
 func requireSessionSurvives(f *framework.Fixture, outage time.Duration, fault [2]func()) {
 	f.Helper()
 	fault[0]()
-	time.Sleep(outage)
+	time.Sleep(outage / 2)
+	midway := f.MarkLines(f.NodeName)
+	time.Sleep(outage / 2)
 	before := f.MarkLines(f.NodeName)
 	fault[1]()
+	if before != midway {
+		f.Errorf("the fault has not interrupted the session, which echoed %d lines meanwhile", before-midway)
+	}
 	ended := time.Now()
 	f.PutMark(f.NodeName + "-talk")
 	f.AwaitMarkLines(f.NodeName, before+1)
@@ -108,7 +114,9 @@ func requireSuccessorTakesOver(f *framework.Fixture, pod *v1.Pod) {
 	testnet.RunNode(f, "--link-timeout=1h")
 	awaitRemoteBackend(f, pod)
 	// The rules match only the current connection.
-	testnet.InNetwork(f, `for port in $(ss -Htn state established sport = :22 | sed 's/.*://'); do
+	testnet.InNetwork(f, `ports=$(ss -Htn state established sport = :22 | sed 's/.*://')
+		[ -n "$ports" ] || { echo "the host has no SSH connection" >&2; exit 1; }
+		for port in $ports; do
 		iptables -A INPUT -p tcp --sport $port -j DROP; iptables -A OUTPUT -p tcp --dport $port -j DROP; done`)
 	f.KillNodeProcess(f.T)
 	f.RestartNodeProcess(f.T)
@@ -126,6 +134,9 @@ func awaitRemoteBackend(f *framework.Fixture, pod *v1.Pod) {
 func requireNoLinkLoss(f *framework.Fixture) {
 	f.Helper()
 	metrics := framework.ScrapeNode(f)
+	if !strings.Contains(metrics, "\ntombolo_node_link_losses_total") {
+		f.Error("the node does not report the losses of its link")
+	}
 	if up, losses := framework.MetricSum(f.T, metrics, "tombolo_node_link_up"), framework.MetricSum(f.T, metrics, "tombolo_node_link_losses_total"); up != 1 || losses != 0 {
 		f.Errorf("the link is up: %v, and was lost %v times; want 1 and 0", up, losses)
 	}
