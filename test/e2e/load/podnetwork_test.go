@@ -126,6 +126,9 @@ func testLoad(f *framework.Fixture, worker *framework.Fixture, releaseNamespace 
 	total, detail := peak()
 	limit := nodePod.Spec.Containers[0].Resources.Limits.Memory()
 	f.Logf("peak memory of the node pod: %d MiB (%s); limit: %s", total>>20, detail, limit)
+	if total == 0 {
+		f.Error("the cgroup of the node pod reports no memory")
+	}
 	if total >= limit.Value() {
 		f.Error("the node pod reached its memory limit")
 	}

@@ -81,6 +81,7 @@ func TestPoolUnderBadJoins(t *testing.T) {
 	}
 
 	host := f.Members[0]
+	sentBefore := sent[0].Load() + sent[1].Load()
 	for range 3 { // the load balancer picks either pod
 		framework.Must(t, host.Process.Kill())
 		begin := time.Now()
@@ -90,6 +91,9 @@ func TestPoolUnderBadJoins(t *testing.T) {
 		cancel()
 		framework.Must(t, err)
 		t.Logf("the host served logs again after %.1f s", time.Since(begin).Seconds())
+	}
+	if sent[0].Load()+sent[1].Load() == sentBefore {
+		t.Error("no bad request reached the pool while the host reconnected")
 	}
 	stop()
 	f.RequireSlotStates(t, before)
