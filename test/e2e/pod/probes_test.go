@@ -6,6 +6,7 @@ package pod
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -117,10 +118,12 @@ func TestReadinessProbeTogglesPodReadiness(t *testing.T) {
 		pod = f.AwaitPod(pod, framework.Timeout, "is not Ready", notReady)
 		t.Logf("in after %.1f s, out after %.1f s", in.Seconds(), time.Since(begin).Seconds())
 	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == v1.PodReady && (c.Reason != "ContainersNotReady" || c.Message != "containers with unready status: [main]") {
-			t.Errorf("condition %+v", c)
-		}
+	const reason, message = "ContainersNotReady", "containers with unready status: [main]"
+	explains := func(c v1.PodCondition) bool {
+		return c.Type == v1.PodReady && c.Reason == reason && c.Message == message
+	}
+	if !slices.ContainsFunc(pod.Status.Conditions, explains) {
+		t.Errorf("the conditions are %+v, want Ready with reason %s and message %q", pod.Status.Conditions, reason, message)
 	}
 	if c := pod.Status.ContainerStatuses[0]; c.RestartCount != 0 || c.Ready || c.Started == nil || !*c.Started {
 		t.Errorf("container %+v", c)
@@ -212,11 +215,19 @@ func TestHangingExecProbesAreIsolatedAndBounded(t *testing.T) {
 	other := f.AwaitPodReady(f.CreatePod(f.NewPod("other", `exec sleep 1d`, framework.WithReadinessProbe(framework.NewProbe(1, framework.ExecHandler("true"))))))
 	t.Logf("another pod was Ready after %.1f s", time.Since(begin).Seconds())
 	most := make([]int, len(hung))
-	for time.Since(begin) < 20*time.Second {
+	sample := func() {
 		for i, pod := range hung {
 			most[i] = max(most[i], strings.Count(f.Kubectl("exec", pod.Name, "--", "ps"), "sleep ")-1)
 		}
+	}
+	poll.Until(t, framework.Timeout, "ps shows a process of a probe", func() bool {
+		sample()
+		return slices.Max(most) > 0
+	})
+	const samples = 20
+	for range samples {
 		time.Sleep(time.Second)
+		sample()
 	}
 	t.Logf("at most %v processes of the probes %q", most, scripts)
 	if most[0] > 2 || most[1] > 5 {
