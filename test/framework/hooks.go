@@ -15,9 +15,11 @@ func WithPreStopOnExit(p *v1.Pod) {
 	p.Annotations = map[string]string{"tombolo.dev/prestop-on-exit": "true"}
 }
 
-// ExitHookPod is a job whose hook marks its start, runs for some seconds and records what it observes.
+// ExitHookPod is a job whose hook marks its start, runs for some seconds and records what it observes. The hook does not end while the mark
+// NAME-hold exists.
 func ExitHookPod(f *Fixture, name string, edit ...func(*v1.Pod)) *v1.Pod {
-	hook := fmt.Sprintf(`echo x >> /marks/%[1]s-hook; echo "cleaning up after $JOB"; sleep 3; echo x >> /marks/%[1]s-cleaned`, name)
+	hook := fmt.Sprintf(`echo x >> /marks/%[1]s-hook; echo "cleaning up after $JOB"; sleep 3
+while [ -e /marks/%[1]s-hold ]; do sleep 0.1; done; echo x >> /marks/%[1]s-cleaned`, name)
 	edits := append([]func(*v1.Pod){WithRestartPolicy(v1.RestartPolicyNever), WithGracePeriod(30), WithPreStop(hook), func(p *v1.Pod) {
 		p.Spec.Containers[0].Env = []v1.EnvVar{{Name: "JOB", Value: name}}
 	}}, edit...)

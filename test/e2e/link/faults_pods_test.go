@@ -69,9 +69,10 @@ func linkCutInTheMiddle(f *framework.Fixture) {
 		return f.CreatePod(pod)
 	}
 	probed := f.SnapshotPod(create(fullFeaturedPod(f, "probed")))
+	endingHook := `echo x >> /marks/ending-hook; sleep 4; ` + untilMark("cut") + `; echo x >> /marks/ending-hook-ended`
 	ending := f.AwaitPodReady(create(f.NewPod("ending", `trap "echo x >> /marks/ending-term; exit 0" TERM; sleep 1d & while :; do wait; done`,
-		framework.WithGracePeriod(60), framework.WithPreStop(`echo x >> /marks/ending-hook; sleep 4; echo x >> /marks/ending-hook-ended`))))
-	hook := framework.ExecHook(`echo x >> /marks/hooked-hook; sleep 4; echo x >> /marks/hooked-hook-ended`)
+		framework.WithGracePeriod(60), framework.WithPreStop(endingHook))))
+	hook := framework.ExecHook(`echo x >> /marks/hooked-hook; sleep 4; ` + untilMark("cut") + `; echo x >> /marks/hooked-hook-ended`)
 	hooked := create(f.NewPod("hooked", `echo x >> /marks/hooked-main; exec sleep 1d`, framework.WithPostStart(hook)))
 	f.AwaitMark("hooked-hook")
 	f.DeletePod(ending)
@@ -82,6 +83,7 @@ func linkCutInTheMiddle(f *framework.Fixture) {
 		time.Sleep(150 * time.Millisecond)
 	}
 	framework.Must(f.T, f.Host.Disconnect(f.Context()))
+	f.PutMark("cut")
 	time.Sleep(cut)
 	framework.Must(f.T, f.Host.Reconnect(f.Context()))
 
@@ -95,6 +97,11 @@ func linkCutInTheMiddle(f *framework.Fixture) {
 	f.RequireUnchanged(probed)
 	framework.RequireOnce(f, "probed", f.AwaitPodReady(probed.Pod), "init", "side", "main", "poststart")
 	f.AwaitPodCollected(ending)
+}
+
+// untilMark returns a script that waits for a mark, so that a hook or a container is still running when a late fault strikes.
+func untilMark(name string) string {
+	return "until [ -e /marks/" + name + " ]; do sleep 0.1; done"
 }
 
 // nodeKilledWhileProbing checks that no pod becomes unready, even briefly.
@@ -116,7 +123,7 @@ func nodeKilledWhileProbing(f *framework.Fixture) {
 }
 
 func nodeKilledDuringPostStart(f *framework.Fixture) {
-	hook := framework.ExecHook(`echo x >> /marks/pod-hook; sleep 5; echo x >> /marks/pod-ended`)
+	hook := framework.ExecHook(`echo x >> /marks/pod-hook; sleep 5; ` + untilMark("killed") + `; echo x >> /marks/pod-ended`)
 	pod := f.CreatePod(f.NewPod("hooked", `echo x >> /marks/pod-main; exec sleep 1d`, framework.WithPostStart(hook)))
 	stop := framework.WatchPods(f, func(pod *v1.Pod) {
 		if framework.PodReady(pod) == nil && f.MarkTime("pod-ended").IsZero() {
@@ -126,6 +133,7 @@ func nodeKilledDuringPostStart(f *framework.Fixture) {
 	f.AwaitMark("pod-hook")
 	time.Sleep(time.Second)
 	f.KillNodeProcess(f.T)
+	f.PutMark("killed")
 	f.RestartNodeProcess(f.T)
 	pod = f.AwaitPodReady(pod)
 	stop()
@@ -255,11 +263,13 @@ func containerdRestartsRepeatedly(f *framework.Fixture) {
 	f.RequireStopped(d)
 	stop()
 	lost := lostByContainerd(f)
+	checked := 0
 	for _, u := range held {
 		if slices.ContainsFunc(slices.Collect(maps.Values(u.Running)), func(id string) bool { return lost[id] }) {
 			f.Logf("pod %s is not looked at: containerd itself did not find a container of it again: %s", u.Pod.Name, troubles[u.Pod.Name])
 			continue
 		}
+		checked++
 		if text := troubles[u.Pod.Name]; text != "" {
 			f.Errorf("pod %s: %s", u.Pod.Name, text)
 		}
@@ -268,6 +278,9 @@ func containerdRestartsRepeatedly(f *framework.Fixture) {
 		if n := f.MarkLines(u.Pod.Name + "-term"); n != 0 {
 			f.Errorf("pod %s was told to stop", u.Pod.Name)
 		}
+	}
+	if checked == 0 {
+		f.Errorf("containerd lost a container of each of the %d pods, so none was checked", len(held))
 	}
 }
 
@@ -286,18 +299,22 @@ func lostByContainerd(f *framework.Fixture) map[string]bool {
 }
 
 func nodeKilledDuringHookAfterExit(f *framework.Fixture) {
+	f.PutMark("killed-hold")
 	pod := f.CreatePod(framework.ExitHookPod(f, "killed", framework.WithPreStopOnExit))
 	f.AwaitMark("killed-hook")
 	f.KillNodeProcess(f.T)
+	framework.Must(f.T, os.Remove(f.MarkPath("killed-hold")))
 	f.RestartNodeProcess(f.T)
 	framework.RequireExitHookRuns(f, pod, 1)
 	// The node is also killed between the container's exit and its hook.
 	pod = f.CreatePod(framework.ExitHookPod(f, "between", framework.WithPreStopOnExit, func(p *v1.Pod) {
-		p.Spec.Containers[0].Command = []string{"sh", "-c", `echo x >> /marks/between-main; echo working; touch /marks/between-up; sleep 3; exit 3`}
+		script := `echo x >> /marks/between-main; echo working; touch /marks/between-up; ` + untilMark("between-exit") + `; exit 3`
+		p.Spec.Containers[0].Command = []string{"sh", "-c", script}
 	}))
 	f.AwaitMark("between-up")
 	f.KillNodeProcess(f.T)
-	time.Sleep(5 * time.Second)
+	f.PutMark("between-exit")
+	framework.AwaitRunning(f, pod, 0)
 	f.RestartNodeProcess(f.T)
 	framework.RequireExitHookRuns(f, pod, 1)
 }

@@ -17,12 +17,14 @@ import (
 func TestPodCompletesAfterExternalSandboxStop(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
-	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("robbed", `trap "exit 0" TERM; sleep 8 & wait $!; touch /marks/done`,
-		framework.WithRestartPolicy(v1.RestartPolicyOnFailure))))
+	// The work cannot end before the sandbox has been stopped, however late that is.
+	const script = `trap "exit 0" TERM; { sleep 8; until [ -e /marks/stopped ]; do sleep 0.1; done; } & wait $!; touch /marks/done`
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("robbed", script, framework.WithRestartPolicy(v1.RestartPolicyOnFailure))))
 	out, err := f.Host.Crictl(t.Context(), "pods", "-q", "--label", "io.kubernetes.pod.uid="+string(pod.UID))
 	framework.Must(t, err)
 	_, err = f.Host.Crictl(t.Context(), "stopp", strings.TrimSpace(out))
 	framework.Must(t, err)
+	f.PutMark("stopped")
 	f.AwaitPhase(pod, v1.PodSucceeded)
 	if f.MarkTime("done").IsZero() {
 		t.Error("the pod has succeeded, and its work is not done")
