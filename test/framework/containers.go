@@ -133,11 +133,18 @@ func (f *Fixture) SnapshotPod(pod *v1.Pod) PodSnapshot {
 	return PodSnapshot{Pod: pod, Running: f.RunningContainers(f.T, pod.UID)}
 }
 
-// RequireUnchanged fails if a container of the pod was restarted, or its status shows a restart.
+// RequireUnchanged fails if a container of the pod has stopped or was restarted, or its status shows a restart.
 func (f *Fixture) RequireUnchanged(u PodSnapshot) {
 	f.Helper()
 	pod := f.AwaitPodReady(u.Pod)
-	for name, id := range f.RunningContainers(f.T, pod.UID) {
+	running := f.RunningContainers(f.T, pod.UID)
+	// The Ready condition may be stale, for example while the node process is down.
+	for _, c := range pod.Spec.Containers {
+		if running[c.Name] == "" {
+			f.Errorf("container %s of pod %s is not running on the host of node %s", c.Name, pod.Name, f.NodeName)
+		}
+	}
+	for name, id := range running {
 		if u.Running[name] != id {
 			f.Errorf("container %s of pod %s was %s and is %s", name, pod.Name, u.Running[name], id)
 		}

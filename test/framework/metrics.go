@@ -31,12 +31,7 @@ func (f *Fixture) HostMetrics() string {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+net.JoinHostPort(f.Host.Address().String(), nodes.HostMetricsPort)+"/metrics", nil)
 	Must(f.T, err)
 	request.Close = true
-	resp, err := http.DefaultClient.Do(request)
-	Must(f.T, err)
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	Must(f.T, err)
-	return string(body)
+	return f.readMetrics(request)
 }
 
 // ScrapeNode returns the metrics of a node that has --metrics-address.
@@ -44,11 +39,20 @@ func ScrapeNode(f *Fixture) string {
 	f.Helper()
 	request, err := http.NewRequestWithContext(f.Context(), http.MethodGet, "http://"+f.MetricsAddress+"/metrics", nil)
 	Must(f.T, err)
+	return f.readMetrics(request)
+}
+
+// readMetrics stops the test unless the request succeeds, because every series would count as zero in an error page.
+func (f *Fixture) readMetrics(request *http.Request) string {
+	f.Helper()
 	response, err := http.DefaultClient.Do(request)
 	Must(f.T, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	Must(f.T, err)
+	if response.StatusCode != http.StatusOK {
+		f.Fatalf("GET %s returned %s: %s", request.URL, response.Status, body)
+	}
 	return string(body)
 }
 

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -177,21 +178,32 @@ func (f *Fixture) EventsOf(pod *v1.Pod, reason string) []v1.Event {
 	return list.Items
 }
 
-// WatchPods watches the pods of the namespace until stop is called.
+// WatchPods watches the pods of the namespace until stop is called. If the watch has ended before that or has delivered no pod, stop
+// fails the test, because the checks in seen would pass by mistake.
 func WatchPods(f *Fixture, seen func(*v1.Pod)) (stop func()) {
 	f.Helper()
 	w, err := f.Client().CoreV1().Pods(f.Namespace).Watch(f.Context(), metav1.ListOptions{TimeoutSeconds: new(int64(3600))})
 	Must(f.T, err)
+	var delivered, ended atomic.Bool
 	var wg sync.WaitGroup
 	wg.Go(func() {
+		defer ended.Store(true)
 		for ev := range w.ResultChan() {
 			if pod, ok := ev.Object.(*v1.Pod); ok && ev.Type != watch.Deleted {
+				delivered.Store(true)
 				seen(pod)
 			}
 		}
 	})
 	return func() {
+		f.Helper()
+		if ended.Load() {
+			f.Error("the watch of the pods has ended early")
+		}
 		w.Stop()
 		wg.Wait()
+		if !delivered.Load() {
+			f.Error("the watch of the pods has delivered no pod")
+		}
 	}
 }

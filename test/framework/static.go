@@ -86,7 +86,12 @@ func RequireStaticPodUnchanged(f *Fixture, s StaticPod, version string) {
 	if now := f.RunningContainers(f.T, s.UID); len(now) != 1 || now["main"] != s.running["main"] {
 		f.Errorf("static pod %s: containers %v, were %v", s.name, now, s.running)
 	}
-	for _, c := range s.Mirror.Status.ContainerStatuses {
+	mirror, err := f.Client().CoreV1().Pods(f.Namespace).Get(f.Context(), s.Mirror.Name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		mirror, err = s.Mirror, nil // the node may be replacing the mirror pod
+	}
+	Must(f.T, err)
+	for _, c := range mirror.Status.ContainerStatuses {
 		if c.RestartCount != 0 {
 			f.Errorf("static pod %s: %d restarts are told", s.name, c.RestartCount)
 		}

@@ -98,7 +98,13 @@ func (d *CSIDriver) inUse() (handles []string, err error) {
 
 // CheckInUse fails the test unless the Node lists a volume as in use. Inline volumes are exempt.
 func (d *CSIDriver) CheckInUse(when, handle string) {
-	if handles, err := d.inUse(); err == nil && !strings.HasPrefix(handle, "csi-") && !slices.Contains(handles, handle) { // csi-: inline
+	handles, err := d.inUse()
+	switch {
+	case strings.HasPrefix(handle, "csi-"): // an inline volume
+	case d.fixture.Context().Err() != nil: // the node still calls the driver during the test's cleanup
+	case err != nil:
+		d.fixture.Errorf("%s: reading the volumes in use: %v", when, err)
+	case !slices.Contains(handles, handle):
 		d.fixture.Errorf("%s: volume %s is not among the volumes in use, %q", when, handle, handles)
 	}
 }
