@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	authorizationv1 "k8s.io/api/authorization/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -68,15 +69,24 @@ func TestNodeTLSBootstrap(t *testing.T) {
 		for _, r := range framework.ListCSRs(t, n, "client") {
 			requesters = append(requesters, r.Spec.Username)
 		}
-		if account := "system:serviceaccount:" + n.AccountNamespace + ":" + n.ServiceAccount; !slices.Contains(requesters, account) {
+		account := "system:serviceaccount:" + n.AccountNamespace + ":" + n.ServiceAccount
+		if !slices.Contains(requesters, account) {
 			t.Errorf("certificates were asked for by %q, want %s first", requesters, account)
 		}
-		// The API server's audit log must show that the service account only requests certificates.
-		node, err := fixture.Client().CoreV1().Nodes().Get(fixture.Context(), n.NodeName, metav1.GetOptions{})
-		framework.Must(t, err)
-		for _, f := range node.ManagedFields {
-			if strings.Contains(f.Manager, "serviceaccount") {
-				t.Errorf("the node was written by %s", f.Manager)
+		// The service account may request certificates but not write the Node, so the node has registered with its own identity.
+		for action, want := range map[authorizationv1.ResourceAttributes]bool{
+			{Verb: "create", Group: "certificates.k8s.io", Resource: "certificatesigningrequests"}: true,
+			{Verb: "create", Resource: "nodes"}:                                                    false,
+			{Verb: "patch", Resource: "nodes", Name: n.NodeName}:                                   false,
+			{Verb: "patch", Resource: "nodes", Subresource: "status", Name: n.NodeName}:            false,
+		} {
+			review := &authorizationv1.SubjectAccessReview{
+				Spec: authorizationv1.SubjectAccessReviewSpec{User: account, ResourceAttributes: &action},
+			}
+			review, err := fixture.Client().AuthorizationV1().SubjectAccessReviews().Create(t.Context(), review, metav1.CreateOptions{})
+			framework.Must(t, err)
+			if review.Status.Allowed != want {
+				t.Errorf("the service account is allowed %+v: %t, want %t", action, review.Status.Allowed, want)
 			}
 		}
 	})

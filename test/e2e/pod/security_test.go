@@ -23,7 +23,7 @@ func TestSecurityContextIsApplied(t *testing.T) {
 	t.Parallel()
 	f := framework.OnSharedNode(t)
 	pod := f.CreatePod(f.NewPod("restricted", `grep -E '^(Uid|Gid|Groups|CapEff|CapBnd|NoNewPrivs|Seccomp):' /proc/self/status | tr -s '\t ' ' ' > /marks/status
-touch /written 2>/dev/null && echo writable >> /marks/status; true`, framework.WithRestartPolicy(v1.RestartPolicyNever), func(p *v1.Pod) {
+grep -E '^[^ ]+ / ' /proc/mounts > /marks/root`, framework.WithRestartPolicy(v1.RestartPolicyNever), func(p *v1.Pod) {
 		p.Spec.SecurityContext = &v1.PodSecurityContext{
 			RunAsNonRoot: ptr.To(true), RunAsUser: ptr.To(int64(1000)), RunAsGroup: ptr.To(int64(3000)),
 			SupplementalGroups: []int64{4000}, SeccompProfile: &v1.SeccompProfile{Type: v1.SeccompProfileTypeRuntimeDefault},
@@ -44,8 +44,9 @@ touch /written 2>/dev/null && echo writable >> /marks/status; true`, framework.W
 			t.Errorf("missing %q in:\n%s", want, got)
 		}
 	}
-	if strings.Contains(string(got), "writable") {
-		t.Error("the root file system is writable")
+	// A write to / would prove nothing, because this user lacks the permission even on a writable mount.
+	if mount := f.ReadMark("root"); !strings.Contains(mount, " ro,") {
+		t.Errorf("the root file system is mounted as %q, want it read-only", mount)
 	}
 }
 
