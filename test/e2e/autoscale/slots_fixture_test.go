@@ -114,6 +114,9 @@ func (p *scaledPool) requireReplicasDuring(least int32, action func()) {
 	framework.Must(p.T, err)
 	versions, err := framework.VersionsDuring[*appsv1.StatefulSet](watcher, action)
 	framework.Must(p.T, err)
+	if len(versions) == 0 {
+		p.Fatal("the watch has delivered no version of the pool's StatefulSet")
+	}
 	for _, set := range versions {
 		if *set.Spec.Replicas < least {
 			p.Fatalf("the pool was scaled to %d replicas, want at least %d", *set.Spec.Replicas, least)

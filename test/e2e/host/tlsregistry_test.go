@@ -254,10 +254,13 @@ func TestRegistryWithTLSAndAuthentication(t *testing.T) {
 	})
 	// A pull sends several requests. The next pull follows after ten seconds, then after twenty.
 	const most = 5
-	tries := r.refusals("wreck")
-	if len(tries) < most {
-		t.Errorf("the registry was asked at %v only", tries)
-	}
+	var tries []time.Time
+	poll.Eventually(t, framework.Timeout, "more requests than one pull may send", func() error {
+		if tries = r.refusals("wreck"); len(tries) <= most {
+			return fmt.Errorf("the registry was asked at %v only", tries)
+		}
+		return nil
+	})
 	for i := most; i < len(tries); i++ {
 		if pause := tries[i].Sub(tries[i-most]); pause < 10*time.Second {
 			t.Errorf("the registry was asked %d times within %v: %v", most+1, pause, tries)

@@ -34,6 +34,9 @@ func testParity(a applications) {
 		want := maps.Clone(ordinary)
 		// The reference passes only one machine, whose portmap plugin masquerades the clients in its own pod CIDR.
 		for _, name := range []string{"tcp-source-ip", "udp-source-ip", "udp-source-port"} {
+			if ordinary[name] == "" { // a probe that fails in the same way on every path would yield equal records
+				a.Fatalf("the ordinary node's record for %s lacks %s", familyName, name)
+			}
 			want[name+"/host-port"] = ordinary[name]
 		}
 		for _, match := range listedDifference.FindAllStringSubmatch(string(page), -1) {

@@ -57,6 +57,9 @@ func TestPodWithAllBasicFeatures(t *testing.T) {
 	if pod.Status.HostIP == "" || pod.Status.QOSClass != v1.PodQOSBestEffort || pod.Status.StartTime == nil {
 		t.Errorf("incomplete status %+v", pod.Status)
 	}
+	if n := len(pod.Status.InitContainerStatuses); n != 2 {
+		t.Errorf("the pod has %d init container statuses, want 2", n)
+	}
 	for _, c := range pod.Status.InitContainerStatuses {
 		if c.State.Terminated == nil || c.State.Terminated.Reason != "Completed" {
 			t.Errorf("init container %s: %+v", c.Name, c.State)

@@ -57,6 +57,9 @@ func TestRestartAllContainersRule(t *testing.T) {
 			t.Errorf("%s started %d times", name, n)
 		}
 	}
+	if n := len(pod.Status.InitContainerStatuses); n != 1 {
+		t.Errorf("the pod has %d init container statuses, want 1", n)
+	}
 	for _, c := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		if c.RestartCount != 1 {
 			t.Errorf("container %s: %d restarts", c.Name, c.RestartCount)

@@ -50,6 +50,9 @@ func TestJobSidecarsStartFirstAndStopLast(t *testing.T) {
 	f.Kubectl("wait", "--for=condition=Complete", "job/batch", "--timeout=90s")
 	framework.RequireOrder(f, "one-up", "one-ready", "between", "between-end", "two-up", "main-up", "main-end", "two-term", "two-end", "one-term", "one-end")
 	t.Logf("two was told to stop %v after main had ended, one %v after two had", f.MarkTime("two-term").Sub(f.MarkTime("main-end")), f.MarkTime("one-term").Sub(f.MarkTime("two-end")))
+	if n := len(pod.Status.InitContainerStatuses); n != 3 {
+		t.Errorf("the pod has %d init container statuses, want 3", n)
+	}
 	for _, c := range pod.Status.InitContainerStatuses {
 		if c.State.Terminated == nil || c.State.Terminated.ExitCode != 0 || c.RestartCount != 0 {
 			t.Errorf("container %s: %+v", c.Name, c)
