@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/tombolo-dev/tombolo/test/nodes"
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // shuffled is how many 8-byte integers the job sums. Each side sends a quarter of them to the other, which is 16 MiB.
@@ -42,6 +43,9 @@ func testRay(c cluster) {
 	}
 
 	queries := c.readFile(filepath.Join(c.bed.LogDir(), "internet-coredns.log"))
+	if !strings.Contains(queries, testbed.InternetDomain) { // the testbed looks it up when it starts the resolver
+		c.Errorf("the resolver does not log queries:\n%s", queries)
+	}
 	for _, server := range []string{"ray.io", "metadata.google.internal"} {
 		if strings.Contains(queries, server) {
 			c.Errorf("Ray looked up %s, although it must contact nothing outside the testbed", server)

@@ -320,7 +320,9 @@ func outOfMemory(e *edge) {
 		}
 		return nil
 	})
-	if log, _ := e.cluster.Kubectl(e.Context(), "logs", pod.Name, "-c", "greedy"); strings.Contains(log, "lived on") {
+	log, err := e.cluster.Kubectl(e.Context(), "logs", pod.Name, "-c", "greedy")
+	must(e.T, err)
+	if strings.Contains(log, "lived on") {
 		e.Errorf("container greedy logged %q after the OOM kill, want all its processes killed", log)
 	}
 	e.Logf("the kernel reports for pod %s:\n%s", pod.Name, e.runOnMachine("cat "+podSlice(pod)+"/memory.events"))

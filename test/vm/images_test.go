@@ -73,10 +73,14 @@ func (s *site) requirePullViaCluster(line string) {
 	}), "running")
 
 	const search = `grep --recursive --files-with-matches --devices=skip --fixed-strings --file=- /etc /run /var/lib /var/log 2>/dev/null; true`
+	// The search ignores errors, because files vanish. A file in its last directory shows that it has worked.
+	const control = "/var/log/search-control"
+	must(s.T, s.machine.Put(s.Context(), File{Path: control, Data: password + "\n"}))
 	found, err := s.machine.run(s.Context(), search, strings.NewReader(password+"\n"))
-	if err != nil || strings.TrimSpace(found) != "" {
-		s.Errorf("the machine has the registry's password in the files %q (error: %v), want it in none", found, err)
+	if err != nil || strings.TrimSpace(found) != control {
+		s.Errorf("the machine has the registry's password in the files %q (error: %v), want it only in %s", found, err, control)
 	}
+	s.runOnMachine("rm " + control)
 	s.Log(s.runOnMachine(uninstall + " 2>&1"))
 	s.runOnMachine("nft delete table inet only-pool")
 	s.requireReleased()

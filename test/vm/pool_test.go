@@ -48,7 +48,8 @@ func TestPoolService(t *testing.T) {
 	e.Log("After a revocation, the confined host process removes the pod and the pod network")
 	e.poolToken("revoke", poolNode)
 	e.awaitOutput("journalctl --unit tombolo-host | grep -c 'Removed the pods of the former node'", "1")
-	const leftovers = "ctr --namespace k8s.io containers list --quiet; ls -A /var/lib/tombolo/pods /etc/cni/net.d | grep -v '^/' || true"
+	const leftovers = "ctr --namespace k8s.io containers list --quiet && " +
+		"{ ls -A /var/lib/tombolo/pods /etc/cni/net.d | grep -v '^/' || true; }"
 	if left := e.runOnMachine(leftovers); left != "" {
 		t.Errorf("the former node left %q on the machine, want nothing", left)
 	}

@@ -4,6 +4,7 @@
 package host
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -28,12 +29,15 @@ func TestPowerCutThatEmptiesCNIResultsLetsThePodReturn(t *testing.T) {
 	pod := s.CreatePod(s.NewPod("app", countStarts))
 	s.AwaitMarkLines("starts", 1)
 	results := filepath.Join(s.Host.Changes(), "var/lib/cni/results")
+	if files, err := os.ReadDir(results); len(files) == 0 {
+		t.Fatalf("the running pod has no CNI result in %s (%v)", results, err)
+	}
 	s.cutPower(results)
 	s.AwaitMarkLines("starts", 2)
 	s.DeletePod(pod)
 	s.AwaitPodGone(pod, framework.Timeout)
-	if left, _ := filepath.Glob(results + "/*"); len(left) > 0 {
-		t.Errorf("the pod has left %v", left)
+	if left, err := os.ReadDir(results); err != nil || len(left) > 0 {
+		t.Errorf("the pod has left %v (%v)", left, err)
 	}
 }
 

@@ -124,6 +124,9 @@ func TestCheckDoesNotDisturbRunningNode(t *testing.T) {
 		return strings.Count(string(data), "Link is down") + strings.Count(string(data), "Host is not responding")
 	}
 	before, processes := log(), framework.HostProcesses(t, node)
+	if len(processes) == 0 {
+		t.Fatal("found no host process of the running node")
+	}
 	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, node.NodeCommand[1:]...).RequireOK(framework.MachineChecks...)
 	c := framework.RunCheck(t, node.Host.Command, node.Env.Binary, "unix://"+node.Host.ContainerdSocket(), "--root-dir", node.RootDir(), "--pod-logs-dir", node.LogsDir())
 	c.RequireOK(framework.MachineChecks...)
@@ -159,8 +162,8 @@ func TestCheckNetwork(t *testing.T) {
 		c.RequireFinding("network", check.OK, "the node will install the built-in pod network", "")
 		c.RequireFinding("network", check.OK, "the data path works", "")
 	}
-	if files, _ := os.ReadDir(node.Host.CNIConfDir()); len(files) > 0 {
-		t.Errorf("the check installed %v", files)
+	if files, err := os.ReadDir(node.Host.CNIConfDir()); err != nil || len(files) > 0 {
+		t.Errorf("after the check, the CNI configuration directory has %v (%v), want it empty", files, err)
 	}
 
 	admin, err := node.Env.Cluster.UserKubeconfig("surveyor", "system:masters")

@@ -12,7 +12,6 @@ import (
 	"syscall"
 	"testing"
 
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -152,9 +151,7 @@ func sshFailures(t *testing.T, node *framework.Node) {
 			lost.NodeArgs = tc.args
 			startLost(t, lost)
 			awaitLinkLog(t, lost, tc.messages...)
-			if c, err := lost.ReadyCondition(t.Context()); err == nil && c.Status == v1.ConditionTrue {
-				t.Errorf("the node is Ready: %+v", c)
-			}
+			requireNotReady(t, lost)
 		})
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/link/pki"
@@ -72,10 +73,23 @@ func TestNodeReportsWhyHostIsUnreachable(t *testing.T) {
 				}
 				return err
 			})
-			if c, err := node.ReadyCondition(t.Context()); err == nil && c.Status == v1.ConditionTrue {
-				t.Errorf("the node is Ready: %+v", c)
-			}
+			requireNotReady(t, node)
 		})
+	}
+}
+
+// requireNotReady fails the test unless the API server confirms that the Node is absent or not Ready.
+func requireNotReady(t *testing.T, node *framework.Node) {
+	t.Helper()
+	object, err := node.Env.Cluster.Client().CoreV1().Nodes().Get(t.Context(), node.NodeName, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return
+	}
+	framework.Must(t, err)
+	for _, c := range object.Status.Conditions {
+		if c.Type == v1.NodeReady && c.Status == v1.ConditionTrue {
+			t.Errorf("the node is Ready: %+v", c)
+		}
 	}
 }
 

@@ -269,6 +269,8 @@ func testOutages(f *framework.Fixture, client, local *v1.Pod) {
 
 // testHostReset checks that the command fails while pods run, and that --force restores the host's pristine network state.
 func testHostReset(f *framework.Fixture, client *v1.Pod, pristine string) {
+	// Otherwise, their absence after the reset would prove nothing.
+	poll.Until(f.T, framework.Timeout, "Tombolo's processes are visible on the host", func() bool { return len(tomboloProcesses(f)) > 0 })
 	framework.Must(f.T, f.NodeProcess.Stop(f.Context()))
 	framework.AwaitNoHostProcess(f.T, f.Node, framework.Timeout)
 	reset := func(flags ...string) (string, error) {

@@ -72,13 +72,16 @@ func TestConfigMapAndSecretVolumesAreUpdated(t *testing.T) {
 	}
 }
 
-// notOnDisk searches for a secret's bytes in the directories of the pod's Secret volumes, below the mounts.
+// notOnDisk searches for a secret's bytes in the directories of the pod's Secret volumes, below the mounts. The pod must have a
+// ConfigMap volume with the same bytes, which shows that the search works.
 func notOnDisk(f *framework.Fixture, uid, secret string) {
 	f.Helper()
 	script := `set -e; top=$(grep -o "[^ ]*/pods/` + uid + `" /proc/self/mounts | head -n 1); root=${top%/pods/*}
 		mkdir -p /tmp/bare && mount --bind "$root" /tmp/bare
 		found=$(grep -rl ` + secret + ` /tmp/bare --exclude-dir=kubernetes.io~configmap --exclude-dir=kubernetes.io~host-path || true)
-		umount /tmp/bare; echo "looked below $root"; echo "$found"`
+		control=$(grep -rl ` + secret + ` /tmp/bare/pods/` + uid + `/volumes/kubernetes.io~configmap || true)
+umount /tmp/bare; [ -n "$control" ] || { echo "the search does not even find the ConfigMap" >&2; exit 1; }
+echo "looked below $root"; echo "$found"`
 	out, err := f.Host.Exec(f.Context(), "sh", "-c", script)
 	framework.Must(f.T, err)
 	if !strings.Contains(out, "looked below /") || strings.Count(strings.TrimSpace(out), "\n") > 0 {
