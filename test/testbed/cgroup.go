@@ -22,6 +22,12 @@ import (
 // root of the host's cgroup namespace must be empty.
 const systemCgroup = "system"
 
+// controlPlaneCgroup is a sibling of the hosts' cgroups. No host can have this name.
+const controlPlaneCgroup = "control.plane"
+
+// controlPlaneWeight is the CPU weight of the control plane, relative to that of one host.
+const controlPlaneWeight = 4
+
 // A hierarchy is one mounted cgroup tree: one of several in v1 and hybrid set-ups, the only one in v2.
 type hierarchy struct {
 	Mount   string
@@ -59,7 +65,7 @@ func hierarchies() ([]hierarchy, error) {
 	return found, nil
 }
 
-// runCgroup is the name, in each hierarchy, of the cgroup that holds the hosts of a testbed.
+// runCgroup is the name, in each hierarchy, of the cgroup that holds the hosts and the control plane of a testbed.
 func runCgroup(id string) string { return "tombolo-testbed-" + id }
 
 // makeHostCgroup creates a host's cgroups in every hierarchy, with the controllers and CPUs of their parents.
@@ -69,25 +75,72 @@ func makeHostCgroup(id, host string) error {
 		return err
 	}
 	for _, h := range all {
-		parent := h.Mount
-		for _, name := range []string{runCgroup(id), host, systemCgroup} {
-			// For the host's own cgroup, the boot script does this after it has moved its processes to the cgroup "system".
-			if h.unified && name != systemCgroup {
-				if err := delegate(parent); err != nil && len(all) == 1 {
-					return err
-				}
-			}
-			child := filepath.Join(parent, name)
-			if err := os.Mkdir(child, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
-				return fmt.Errorf("creating cgroup: %w", err)
-			}
-			if err := inheritCPUs(parent, child); err != nil {
-				return err
-			}
-			parent = child
+		if err := h.makeCgroup(len(all) > 1, runCgroup(id), host, systemCgroup); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// makeCgroup creates the missing cgroups along a path. hybrid means that the machine has other hierarchies too.
+func (h hierarchy) makeCgroup(hybrid bool, path ...string) error {
+	parent := h.Mount
+	for _, name := range path {
+		// For the host's own cgroup, the boot script does this after it has moved its processes to the cgroup "system".
+		if h.unified && name != systemCgroup {
+			if err := delegate(parent); err != nil && !hybrid {
+				return err
+			}
+		}
+		child := filepath.Join(parent, name)
+		if err := os.Mkdir(child, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
+			return fmt.Errorf("creating cgroup: %w", err)
+		}
+		if err := inheritCPUs(parent, child); err != nil {
+			return err
+		}
+		parent = child
+	}
+	return nil
+}
+
+// addToControlPlaneCgroup moves a process into the testbed's share of the CPUs, and gives it precedence over the hosts there.
+//
+// The kernel divides the CPUs evenly among the cgroups of all testbeds and the cgroup or autogroup of the tests. In the latter, all control
+// planes would have to split one share with every test, node process and kubectl. A nice value has no effect across these groups.
+func addToControlPlaneCgroup(id string, pid int) error {
+	all, err := hierarchies()
+	if err != nil {
+		return err
+	}
+	for _, h := range all {
+		if !h.hasCPUController() {
+			continue
+		}
+		file, weight := "cpu.shares", 1024*controlPlaneWeight
+		if h.unified {
+			file, weight = "cpu.weight", 100*controlPlaneWeight
+		}
+		if err := h.makeCgroup(len(all) > 1, runCgroup(id), controlPlaneCgroup); err != nil {
+			return err
+		}
+		group := filepath.Join(h.Mount, runCgroup(id), controlPlaneCgroup)
+		if err := os.WriteFile(filepath.Join(group, file), []byte(strconv.Itoa(weight)), 0); err != nil {
+			return fmt.Errorf("setting the CPU weight of the control plane: %w", err)
+		}
+		if err := os.WriteFile(filepath.Join(group, "cgroup.procs"), []byte(strconv.Itoa(pid)), 0); err != nil {
+			return fmt.Errorf("moving process %d to the cgroup of the control plane: %w", pid, err)
+		}
+	}
+	return nil
+}
+
+func (h hierarchy) hasCPUController() bool {
+	if !h.unified {
+		return exists(filepath.Join(h.Mount, "cpu.shares"))
+	}
+	controllers, _ := os.ReadFile(filepath.Join(h.Mount, "cgroup.controllers"))
+	return slices.Contains(strings.Fields(string(controllers)), "cpu")
 }
 
 // delegate enables all controllers of a v2 cgroup for its children. In a hybrid hierarchy the kernel may reject some.

@@ -88,7 +88,7 @@ func temporaryStores() ([]*store, error) {
 	return stores, nil
 }
 
-// CleanOrphans removes the remains of testbeds that have hosts, but neither a running etcd nor a state directory that is in use.
+// CleanOrphans removes the remains of testbeds that have cgroups, but neither a running etcd nor a state directory that is in use.
 func CleanOrphans(ctx context.Context, log io.Writer) error {
 	all, err := hierarchies()
 	if err != nil {

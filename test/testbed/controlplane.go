@@ -45,6 +45,18 @@ func (o Options) saveCPU(cmd *exec.Cmd) *exec.Cmd {
 	return cmd
 }
 
+// runControlPlane starts a component of the control plane.
+func (c *Cluster) runControlPlane(ctx context.Context, name string, args ...string) (*Process, error) {
+	p, err := c.Run(name, c.opts.saveCPU(c.Command(context.WithoutCancel(ctx), name, args...)))
+	if err != nil || !c.opts.SaveCPU {
+		return p, err
+	}
+	if err := addToControlPlaneCgroup(c.id, p.PID()); err != nil {
+		return nil, p.failure(fmt.Sprintf("did not start (%v)", err))
+	}
+	return p, nil
+}
+
 func (c *Cluster) startControlPlane(ctx context.Context) error {
 	var err error
 	if c.etcdURL, err = c.startEtcd(ctx); err != nil {
@@ -73,7 +85,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 	}
 	url = fmt.Sprintf("http://127.0.0.1:%d", clientPort)
 	peerURL := fmt.Sprintf("http://127.0.0.1:%d", peerPort)
-	p, err := c.Run("etcd", c.opts.saveCPU(c.Command(context.WithoutCancel(ctx), "etcd",
+	p, err := c.runControlPlane(ctx, "etcd",
 		"--name=testbed",
 		"--data-dir="+filepath.Join(c.StateDir(), "etcd"),
 		"--listen-client-urls="+url, "--advertise-client-urls="+url,
@@ -82,7 +94,7 @@ func (c *Cluster) startEtcd(ctx context.Context) (url string, err error) {
 		"--unsafe-no-fsync",
 		// Write-heavy tests reach the default quota before compaction.
 		"--quota-backend-bytes=8589934592",
-	)))
+	)
 	if err != nil {
 		return "", err
 	}
@@ -125,7 +137,7 @@ func (c *Cluster) StartAPIServer(ctx context.Context) error {
 		flags = append(flags, "--feature-gates=WatchList=false")
 	}
 	flags = slices.Concat(flags, c.FeatureGateFlags(), c.opts.APIServerFlags)
-	p, err := c.Run("kube-apiserver", c.opts.saveCPU(c.Command(context.WithoutCancel(ctx), "kube-apiserver", flags...)))
+	p, err := c.runControlPlane(ctx, "kube-apiserver", flags...)
 	if err != nil {
 		return err
 	}
@@ -187,7 +199,7 @@ func (c *Cluster) StartManagers() error {
 		}
 		args = append(args, "--kubeconfig="+kubeconfig, "--leader-elect=false", "--secure-port=0")
 		args = append(args, c.FeatureGateFlags()...)
-		if _, err := c.Run(name, c.opts.saveCPU(c.Command(context.Background(), name, args...))); err != nil {
+		if _, err := c.runControlPlane(context.Background(), name, args...); err != nil {
 			return err
 		}
 	}

@@ -42,8 +42,21 @@ func TestTestbed(t *testing.T) {
 	t.Run("DisconnectAndReconnect", func(t *testing.T) { testDisconnect(t, c.Host("edge-2")) })
 	t.Run("APIServerReachesKubelet", func(t *testing.T) { testKubelet(t, c) })
 	t.Run("NodeIdentityIsConfined", func(t *testing.T) { testNodeIdentity(t, c) })
+	t.Run("ControlPlaneHasItsOwnCgroup", func(t *testing.T) { testControlPlaneCgroup(t, c) })
 	t.Run("RemovedHostIsGone", func(t *testing.T) { testRemove(t, c) })
 	t.Run("KilledTestbedIsCleanedBesideALivingOne", testKilled)
+}
+
+func testControlPlaneCgroup(t *testing.T, c *Cluster) {
+	groups, err := cgroupsBelow(filepath.Join(runCgroup(c.id), controlPlaneCgroup))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range controlPlane() {
+		if pid, err := c.PID(name); err != nil || !slices.Contains(members(groups), pid) {
+			t.Errorf("the cgroups %v lack %s (process %d, %v)", groups, name, pid, err)
+		}
+	}
 }
 
 // startPod starts a pod of one container through CRI and returns the address of the pod.

@@ -48,7 +48,8 @@ type Options struct {
 	// WithoutControlPlane leaves the control plane to the caller, who must sign it with CAFile and CAKeyFile, and call UseServer.
 	WithoutControlPlane bool
 	// SaveCPU makes the control plane and kubectl use one thread and collect garbage less often, because CPU time limits the speed of the
-	// tests. Benchmarks leave it unset, since they report the API server's usage.
+	// tests. It also gives the control plane its own cgroup, so that other tests cannot starve it. Benchmarks leave it unset, since they
+	// report the API server's usage.
 	SaveCPU bool
 }
 
