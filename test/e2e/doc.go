@@ -8,5 +8,5 @@
 // hostPath volumes, /metrics and user-facing log lines.
 //
 // Several tests and suites run at the same time, so a test waits for a condition, and asserts at most a lower limit on elapsed
-// time. An upper limit belongs in timing, failover or load, each of which runs alone. No test is retried.
+// time. An upper limit belongs in timing, failover or load, each of which runs alone, and counts only Tombolo's part.
 package e2e

@@ -3,6 +3,8 @@
 
 // Command e2e runs the end-to-end suites for make e2e. It builds all artifacts and test binaries first, continues after a failure, and
 // ends with one line per suite. The events of each package, with the time of each test, stay in bin/e2e/PACKAGE.json.
+//
+// A test that fails under high CPU steal runs once more, with its events in bin/e2e/PACKAGE-retry.json. Nothing else is retried.
 package main
 
 import (
@@ -22,7 +24,7 @@ import (
 
 type options struct {
 	suites          string
-	short           bool
+	short, shared   bool
 	verbose         bool
 	run, skip       string
 	count, parallel int
@@ -32,6 +34,7 @@ func main() {
 	var o options
 	flag.StringVar(&o.suites, "suite", "", "suites to run, separated by commas; all if empty")
 	flag.BoolVar(&o.short, "short", false, "leave out the long tests")
+	flag.BoolVar(&o.shared, "shared", false, "leave out the suites that always run alone, unless -suite names them")
 	flag.BoolVar(&o.verbose, "v", false, "print the log of each test")
 	flag.StringVar(&o.run, "run", "", "run only the tests that match, as with go test")
 	flag.StringVar(&o.skip, "skip", "", "leave out the tests that match, as with go test")
@@ -53,7 +56,7 @@ func main() {
 
 func run(ctx context.Context, o options) (err error) {
 	begin := time.Now()
-	suites, err := selectSuites(o.suites, o.short)
+	suites, err := selectSuites(o)
 	if err != nil {
 		return err
 	}
@@ -70,13 +73,17 @@ func run(ctx context.Context, o options) (err error) {
 	}
 	buildTime := time.Since(begin)
 
-	newWatcher := func() func() bool { return new(idleWatcher).hasRoom }
-	if o.short {
-		newWatcher = func() func() bool { return alwaysHasRoom }
-	} else {
+	window := quickWindow
+	if !o.short {
+		window = fullWindow
 		isolateHeavy(suites)
 	}
-	results := runSuites(suites, newWatcher, func(suite framework.Suite) result { return runSuite(ctx, suite, o) })
+	newWatcher := func() func() bool { return (&idleWatcher{window: window}).hasRoom }
+	history, stopRecording := recordCPU()
+	defer stopRecording()
+	results := runSuites(suites, newWatcher, func(suite framework.Suite) result {
+		return runSuite(suite, o, func(dir, events string, o options) packageRun { return runPackage(ctx, dir, events, o, history) })
+	})
 	if ctx.Err() != nil {
 		return errors.New("interrupted: the next run or make clean removes the testbeds")
 	}
@@ -103,12 +110,13 @@ func verdict(results []result) error {
 	return nil
 }
 
-// selectSuites returns the named suites, or all. With short, all does not include those that have only long tests.
-func selectSuites(names string, short bool) (suites []framework.Suite, err error) {
-	if names == "" {
-		return slices.DeleteFunc(framework.Suites(), func(s framework.Suite) bool { return short && s.Long }), nil
+// selectSuites returns the named suites, or else all that the options -short and -shared leave.
+func selectSuites(o options) (suites []framework.Suite, err error) {
+	if o.suites == "" {
+		leftOut := func(s framework.Suite) bool { return o.short && s.Long || o.shared && s.Alone }
+		return slices.DeleteFunc(framework.Suites(), leftOut), nil
 	}
-	for name := range strings.SplitSeq(names, ",") {
+	for name := range strings.SplitSeq(o.suites, ",") {
 		suite, err := framework.SuiteNamed(name)
 		if err != nil {
 			return nil, err

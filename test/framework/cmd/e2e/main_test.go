@@ -6,6 +6,7 @@ package main
 import (
 	"errors"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -55,13 +56,15 @@ func TestHeavySuiteRunsAloneOnIdleCPUs(t *testing.T) {
 
 func TestSummaryNamesTheFailedTests(t *testing.T) {
 	r := result{suite: framework.Suite{Name: "pod"}, took: 90 * time.Second}
-	err := r.count(strings.NewReader(`{"Action":"pass","Test":"TestA"}
+	run := readRun(strings.NewReader(`{"Action":"pass","Test":"TestA"}
 {"Action":"skip","Test":"TestB"}
 {"Action":"fail","Test":"TestC/step"}
 {"Action":"fail","Test":"TestC"}
-{"Action":"fail"}`))
-	if want := "FAIL pod          1m30s  1 passed, 1 skipped, failed: TestC"; err != nil || r.String() != want {
-		t.Errorf("the line is %q (%v), want %q", r, err, want)
+{"Action":"fail"}`), new(cpuHistory).steal)
+	r.add(run, packageRun{})
+	want := "FAIL pod          1m30s  1 passed, 1 skipped, failed: TestC\n       TestC: fail at 0.0% CPU steal"
+	if run.err != nil || r.String() != want {
+		t.Errorf("the summary is %q (%v), want %q", r, run.err, want)
 	}
 }
 
@@ -73,7 +76,7 @@ func TestSummaryOfASuiteWithoutTestsIsNotOK(t *testing.T) {
 }
 
 func TestUnknownSuiteIsRejectedWithTheKnownOnes(t *testing.T) {
-	if _, err := selectSuites("pod,pools", false); err == nil || !strings.Contains(err.Error(), "plugins, pool,") {
+	if _, err := selectSuites(options{suites: "pod,pools"}); err == nil || !strings.Contains(err.Error(), "plugins, pool,") {
 		t.Errorf("got %v, want an error that lists the suites", err)
 	}
 }
@@ -106,7 +109,7 @@ func TestRunWithoutAnyTestFails(t *testing.T) {
 }
 
 func TestOnlyALastingLullMakesRoom(t *testing.T) {
-	var w idleWatcher
+	w := idleWatcher{window: fullWindow}
 	var now cpuTimes
 	// secondsUntilRoom returns 0 if there is no room within the limit.
 	secondsUntilRoom := func(idle float64, limit int) int {
@@ -124,8 +127,40 @@ func TestOnlyALastingLullMakesRoom(t *testing.T) {
 	if got := secondsUntilRoom(1, 100); got != 11 {
 		t.Errorf("idle CPUs have room after %d s, want 11", got)
 	}
-	w = idleWatcher{}
-	if got := secondsUntilRoom(1, 100); got != idleSeconds+1 {
+	w = idleWatcher{window: fullWindow}
+	if got := secondsUntilRoom(1, 100); got != fullWindow.seconds+1 {
 		t.Errorf("the next suite has room after %d s, want a whole new window", got)
+	}
+}
+
+func TestStealHoldsBackAFurtherSuite(t *testing.T) {
+	for name, window := range map[string]window{"full": fullWindow, "quick": quickWindow} {
+		for steal, want := range map[float64]bool{0.05: true, 0.2: false} {
+			w := idleWatcher{window: window}
+			var room bool
+			for second := range 100 {
+				total := float64(second)
+				room = w.add(cpuTimes{idle: total / 2, steal: total * steal, total: total})
+			}
+			if room != want {
+				t.Errorf("half idle CPUs with a steal of %v have room in the %s window: %t, want %t", steal, name, room, want)
+			}
+		}
+	}
+}
+
+func TestSharedLeavesOutOnlyTheSuitesThatAlwaysRunAlone(t *testing.T) {
+	names := func(o options) (names []string) {
+		suites, err := selectSuites(o)
+		framework.Must(t, err)
+		for _, suite := range suites {
+			names = append(names, suite.Name)
+		}
+		return names
+	}
+	shared := names(options{short: true, shared: true})
+	leftOut := slices.DeleteFunc(names(options{short: true}), func(name string) bool { return slices.Contains(shared, name) })
+	if want := []string{"timing", "testbed"}; !slices.Equal(leftOut, want) {
+		t.Errorf("-shared leaves out %v, want %v", leftOut, want)
 	}
 }

@@ -4,10 +4,8 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 	"time"
 
@@ -21,43 +19,57 @@ type result struct {
 	took            time.Duration
 	passed, skipped int
 	failed          []string
+	// failures describe each failure of a test, with its retry.
+	failures []string
+	// failedEvents are the files with the events of the failed runs.
+	failedEvents []string
 }
 
-// event has the fields that a result needs from a line of go tool test2json.
-type event struct{ Action, Test string }
-
-func (r *result) countFile(name string) error {
-	file, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	return r.count(file)
-}
-
-func (r *result) count(events io.Reader) error {
-	for decoder := json.NewDecoder(events); decoder.More(); {
-		var e event
-		if err := decoder.Decode(&e); err != nil {
-			return fmt.Errorf("reading the events of the suite %s: %w", r.suite.Name, err)
-		}
-		if e.Test == "" || strings.Contains(e.Test, "/") {
-			continue
-		}
-		switch e.Action {
-		case "pass":
+// add counts the run of a package, and the run that retried some of its tests. The latter is the zero value if there was none.
+func (r *result) add(first, second packageRun) {
+	failed := len(r.failed)
+	for _, test := range first.tests {
+		switch test.action {
+		case actionPass:
 			r.passed++
-		case "skip":
+		case actionSkip:
 			r.skipped++
-		case "fail":
-			r.failed = append(r.failed, e.Test)
+		case actionFail:
+			r.addFailure(test, second)
 		}
 	}
-	return nil
+	retryPassedAll := len(second.tests) > 0 && len(r.failed) == failed
+	if !retryPassedAll {
+		r.err = cmp.Or(r.err, first.err)
+	}
+	r.err = cmp.Or(r.err, second.err)
+	for _, run := range []packageRun{first, second} {
+		if run.err != nil && run.events != "" {
+			r.failedEvents = append(r.failedEvents, run.events)
+		}
+	}
 }
 
-// String returns the suite's line in the summary.
+func (r *result) addFailure(test testRun, second packageRun) {
+	text := fmt.Sprintf("%s: fail at %.1f%% CPU steal", test.name, 100*test.steal)
+	retry, retried := second.find(test.name)
+	if retried {
+		text += fmt.Sprintf("; retry: %s at %.1f%%", retry.action, 100*retry.steal)
+	}
+	r.failures = append(r.failures, text)
+	if retry.action == actionPass {
+		r.passed++
+	} else {
+		r.failed = append(r.failed, test.name)
+	}
+}
+
+// String returns the suite's line in the summary, followed by one line per failure.
 func (r result) String() string {
+	return strings.Join(append([]string{r.line()}, r.failures...), "\n       ")
+}
+
+func (r result) line() string {
 	line := fmt.Sprintf("%-10s %7s  %d passed, %d skipped", r.suite.Name, r.took.Round(time.Second), r.passed, r.skipped)
 	switch {
 	case len(r.failed) > 0:

@@ -4,8 +4,6 @@
 package main
 
 import (
-	"fmt"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,13 +11,20 @@ import (
 	"github.com/tombolo-dev/tombolo/test/framework"
 )
 
-const (
-	// maxRunning is how many suites may run at the same time.
-	maxRunning = 2
-	// A further suite starts once the CPUs have been idle for idleShare of the last idleSeconds. On busy CPUs, it would only slow down
-	// the other suite, and most suites have shorter lulls.
-	idleSeconds = 30
-	idleShare   = 0.35
+// maxRunning is how many suites may run at the same time.
+const maxRunning = 2
+
+// A window is the condition for the start of a further suite: the CPUs were idle for the share minIdle of the last seconds.
+type window struct {
+	seconds int
+	minIdle float64
+}
+
+var (
+	// On busy CPUs, a further suite would only slow down the other one, and most suites have shorter lulls than fullWindow.
+	fullWindow = window{seconds: 30, minIdle: 0.35}
+	// The suites of the quick tests are too short to wait for a lull, so only steal holds them back.
+	quickWindow = window{seconds: 3}
 )
 
 // runSuites first runs each suite that needs the machine alone, and then those that may share it. newWatcher returns a function that
@@ -63,17 +68,11 @@ func isolateHeavy(suites []framework.Suite) {
 	}
 }
 
-// alwaysHasRoom replaces the idleWatcher for the quick tests, whose suites are too short to wait for its samples.
-func alwaysHasRoom() bool {
-	time.Sleep(time.Second)
-	return true
+// An idleWatcher has the samples of its window.
+type idleWatcher struct {
+	window  window
+	samples []cpuTimes
 }
-
-// cpuTimes has the CPU time since the boot, and its idle part.
-type cpuTimes struct{ idle, total float64 }
-
-// An idleWatcher has the samples of the last idleSeconds.
-type idleWatcher struct{ samples []cpuTimes }
 
 // hasRoom takes a sample after one second.
 func (w *idleWatcher) hasRoom() bool {
@@ -81,23 +80,13 @@ func (w *idleWatcher) hasRoom() bool {
 	return w.add(readCPUTimes())
 }
 
-// add reports whether the CPUs have been idle enough.
+// add reports whether the CPUs have been idle enough, and whether the hypervisor has left them to this machine.
 func (w *idleWatcher) add(now cpuTimes) bool {
 	w.samples = append(w.samples, now)
-	if len(w.samples) <= idleSeconds {
+	if len(w.samples) <= w.window.seconds {
 		return false
 	}
-	before := w.samples[0]
+	idle, steal := now.sharesSince(w.samples[0])
 	w.samples = w.samples[1:]
-	return now.idle-before.idle > idleShare*(now.total-before.total)
-}
-
-// readCPUTimes returns zero if it cannot read the times. The suites then run one at a time.
-func readCPUTimes() cpuTimes {
-	text, _ := os.ReadFile("/proc/stat")
-	var user, nice, system, idle, ioWait, irq, softIRQ float64
-	if _, err := fmt.Sscanf(string(text), "cpu %f %f %f %f %f %f %f", &user, &nice, &system, &idle, &ioWait, &irq, &softIRQ); err != nil {
-		return cpuTimes{}
-	}
-	return cpuTimes{idle: idle + ioWait, total: user + nice + system + idle + ioWait + irq + softIRQ}
+	return idle >= w.window.minIdle && steal <= highSteal
 }

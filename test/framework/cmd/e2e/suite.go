@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -48,31 +49,49 @@ func buildTests(ctx context.Context, suites []framework.Suite) error {
 	return nil
 }
 
-// runSuite runs the suite's packages one after the other.
-func runSuite(ctx context.Context, suite framework.Suite, o options) result {
+// runSuite runs the suite's packages one after the other, each with the retries of its tests.
+func runSuite(suite framework.Suite, o options, run func(dir, events string, o options) packageRun) result {
 	r := result{suite: suite}
 	begin := time.Now()
 	for _, dir := range suite.Packages() {
-		if ctx.Err() != nil {
-			break
+		first := run(dir, eventsFile(dir), o)
+		var second packageRun
+		// A count above 1 is meant to find every failure.
+		if tests := first.retryable(); len(tests) > 0 && o.count == 1 {
+			fmt.Printf("retrying after a failure under CPU steal: %s\n", strings.Join(tests, ", "))
+			retry := o
+			retry.run = "^(" + strings.Join(tests, "|") + ")$"
+			second = run(dir, eventsFile(dir+"-retry"), retry)
 		}
-		runErr := runPackage(ctx, dir, o)
-		countErr := r.countFile(eventsFile(dir))
-		r.err = cmp.Or(r.err, runErr, countErr)
+		r.add(first, second)
 	}
 	r.took = time.Since(begin)
 	return r
 }
 
-func runPackage(ctx context.Context, dir string, o options) error {
-	if err := os.RemoveAll(eventsFile(dir)); err != nil {
+// runPackage runs the tests of one package, and keeps their events in a file.
+func runPackage(ctx context.Context, dir, events string, o options, history *cpuHistory) packageRun {
+	runErr := runTestBinary(ctx, dir, events, o)
+	file, err := os.Open(events)
+	if err != nil {
+		return packageRun{err: cmp.Or(runErr, err)}
+	}
+	defer file.Close()
+	run := readRun(file, history.steal)
+	run.events = events
+	run.err = cmp.Or(runErr, run.err)
+	return run
+}
+
+func runTestBinary(ctx context.Context, dir, events string, o options) error {
+	if err := os.RemoveAll(events); err != nil {
 		return err
 	}
 	format := "testname"
 	if o.verbose {
 		format = "standard-verbose"
 	}
-	report := []string{"--format", format, "--hide-summary=all", "--jsonfile", eventsFile(dir), "--raw-command", "--"}
+	report := []string{"--format", format, "--hide-summary=all", "--jsonfile", events, "--raw-command", "--"}
 	test := []string{"go", "tool", "test2json", "-t", "-p", filepath.Base(dir), testBinary(dir)}
 	cmd := command(ctx, "gotestsum", slices.Concat(report, test, o.testFlags())...)
 	// The test binary is a descendant of gotestsum, and the testbed's processes exit with it.
@@ -99,16 +118,11 @@ func (o options) testFlags() []string {
 	return flags
 }
 
-// printFailures repeats the logs of the failed tests.
+// printFailures repeats the logs of the failed tests, also of those whose retry has passed.
 func printFailures(ctx context.Context, results []result) {
 	var files []string
 	for _, r := range results {
-		if r.err == nil {
-			continue
-		}
-		for _, dir := range r.suite.Packages() {
-			files = append(files, eventsFile(dir))
-		}
+		files = append(files, r.failedEvents...)
 	}
 	if len(files) == 0 {
 		return
