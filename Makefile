@@ -90,7 +90,7 @@ demo-kind-down: ## Remove the demo on kind
 .PHONY: check
 check: lint unit-quick ## Lint and unit tests, without root or a cluster (PKG=./cri/... ARGS='-run Stop')
 
-# .ci/run sets UNIT=unit, so that CI runs the unit tests only once, with the race detector.
+# .ci/run sets UNIT=unit-ci, so that CI runs the unit tests only once.
 UNIT ?= unit-quick
 .PHONY: test
 test: ## Unit tests and, as root, end-to-end tests on the demo's parts
@@ -109,8 +109,8 @@ test-ci: ## What .ci/run runs after make lint and make test; needs root
 	@$(STAGES) compat histories e2e-quick
 
 .PHONY: test-release
-test-release: ## What must pass before a release, in addition to CI: the fuzzer, and tests on the newest Kubernetes; needs root
-	@$(STAGES) fuzz e2e-newest conformance-quick
+test-release: ## What must pass before a release, in addition to CI: the race detector, the fuzzer, and tests on the newest Kubernetes; needs root
+	@$(STAGES) unit fuzz e2e-newest conformance-quick
 
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
@@ -199,14 +199,19 @@ UNIT_TEST = $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-
 # Matches the packages whose tests need no race detector. test/scenario runs the engine, and test/bubble works around a fault of the detector.
 HARNESS := /tombolo/test/(?!(scenario|bubble)$$)
 
-.PHONY: unit
+.PHONY: unit unit-ci
+unit: RACE_FILTER = cat
 unit: ## Unit tests, those of the product with the race detector (PKG=./cri/... ARGS='-run Stop')
+unit-ci: RACE_FILTER = .ci/race-packages
+unit-ci: ## The same tests, with the race detector only where it needs no second build of the Kubernetes clients
+unit unit-ci:
 	@$(PARTS) -prebuilt build unit
 	@packages="$$(go list -find $(PKG))"; \
 	product="$$(grep -vP '$(HARNESS)' <<<"$$packages" || (($$? == 1)))"; \
-	harnesses="$$(grep -P '$(HARNESS)' <<<"$$packages" || (($$? == 1)))"; \
-	[[ -z "$$product" ]] || CGO_ENABLED=1 $(UNIT_TEST) -race $(ARGS) $$product; \
-	[[ -z "$$harnesses" ]] || $(UNIT_TEST) $(ARGS) $$harnesses
+	raced="$$($(RACE_FILTER) <<<"$$product")"; \
+	others="$$(grep -vxF "$$raced" <<<"$$packages" || (($$? == 1)))"; \
+	[[ -z "$$raced" ]] || CGO_ENABLED=1 $(UNIT_TEST) -race $(ARGS) $$raced; \
+	[[ -z "$$others" ]] || $(UNIT_TEST) $(ARGS) $$others
 	@cd tools && $(UNIT_TEST) ./...
 
 # Go caches the result of each package, so only the packages that depend on a change are tested again.
@@ -257,9 +262,9 @@ e2e-smoke: demo-parts ## The end-to-end tests listed in test/e2e/smoke.txt, on t
 E2E = go run ./test/framework/cmd/e2e -suite '$(SUITE)'
 
 .PHONY: e2e-quick
-e2e-quick: build ## End-to-end tests except the long ones and those of e2e-smoke, on the prebuilt Kubernetes and the newest containerd; needs root
+e2e-quick: build ## The short end-to-end tests that e2e-smoke lacks, except the suites that run alone, on the prebuilt Kubernetes and the newest containerd; needs root
 	@$(PARTS) -mixed build gotestsum helm testbed network e2e
-	PATH="$$($(PARTS) -mixed bin):$$PATH" $(E2E) -short -skip "$(SMOKE_TESTS)" $(ARGS)
+	PATH="$$($(PARTS) -mixed bin):$$PATH" $(E2E) -short -shared -skip "$(SMOKE_TESTS)" $(ARGS)
 
 .PHONY: e2e-newest
 e2e-newest: build ## End-to-end tests except the long ones, on the newest Kubernetes and containerd; needs root

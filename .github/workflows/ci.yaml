@@ -23,7 +23,7 @@ jobs:
           - {name: lint, target: lint compat}
           - {name: unit, target: unit histories}
           - {name: e2e, target: e2e-smoke e2e-quick}
-          - {name: newest, target: test-release}
+          - {name: newest, target: fuzz e2e-newest conformance-quick}
     uses: ./.github/workflows/suite.yaml
     with:
       target: ${{ matrix.target }}

@@ -59,15 +59,19 @@ func TestEachEndToEndPackageIsInASuite(t *testing.T) {
 
 // TestPullRequestsRunEachStage keeps a stage that is added to CI from being left out on GitHub, whose jobs list the stages again.
 func TestPullRequestsRunEachStage(t *testing.T) {
-	ciStages := regexp.MustCompile(`(?m)^test-ci:.*\n\t@\$\(STAGES\) (.*)`).FindStringSubmatch(readFiles(t, "Makefile"))
-	if ciStages == nil {
-		t.Fatal("the Makefile's target test-ci has no list of stages")
+	stages := []string{"lint", "e2e-smoke"}
+	for _, target := range []string{"test-ci", "test-release"} {
+		list := regexp.MustCompile(`(?m)^` + target + `:.*\n\t@\$\(STAGES\) (.*)`).FindStringSubmatch(readFiles(t, "Makefile"))
+		if list == nil {
+			t.Fatalf("the Makefile's target %s has no list of stages", target)
+		}
+		stages = append(stages, strings.Fields(list[1])...)
 	}
 	var targets []string
 	for _, job := range regexp.MustCompile(`target: ([a-z0-9 -]+)}`).FindAllStringSubmatch(readFiles(t, ".github/workflows/ci.yaml"), -1) {
 		targets = append(targets, strings.Fields(job[1])...)
 	}
-	for _, stage := range append(strings.Fields(ciStages[1]), "lint", "unit", "e2e-smoke", "test-release") {
+	for _, stage := range stages {
 		if !slices.Contains(targets, stage) {
 			t.Errorf("ci.yaml has no job for the stage %s", stage)
 		}
