@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/containerd/errdefs"
@@ -126,37 +125,19 @@ func TestSwappedDirectoryIsNeverPinned(t *testing.T) {
 	if err := os.Symlink(secret, link); err != nil {
 		t.Fatal(err)
 	}
-	stop := make(chan struct{})
-	var swapping sync.WaitGroup
-	swapping.Go(func() {
-		for {
-			select {
-			case <-stop:
-				return
-			default:
-			}
-			_ = unix.Rename(part, away)
-			_ = unix.Rename(link, part)
-			_ = unix.Rename(part, link)
-			_ = unix.Rename(away, part)
-		}
-	})
-	pinned := 0
-	for range 300 {
+	swap := func() error {
+		return errors.Join(unix.Rename(part, away), unix.Rename(link, part), unix.Rename(part, link), unix.Rename(away, part))
+	}
+	raceWithSwaps(t, swap, func() error {
 		path, err := h.PinPath(t.Context(), testUID, pin(part))
 		if err != nil {
-			continue
+			return err
 		}
-		pinned++
 		if got := names(t, path); len(got) != 1 || got[0] != "mine" {
 			t.Errorf("it holds %q", got)
 		}
-	}
-	close(stop)
-	swapping.Wait()
-	if pinned == 0 {
-		t.Error("the path was never pinned")
-	}
+		return nil
+	})
 }
 
 func TestPinnedPathIncludesSubmounts(t *testing.T) {

@@ -8,7 +8,9 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/containerd/errdefs"
 	"golang.org/x/sys/unix"
@@ -19,6 +21,37 @@ import (
 
 func partOf(path string) host.SubPath {
 	return host.SubPath{Volume: "v", Kind: host.EmptyDirVolume, Path: path, Container: "c", Mount: 1}
+}
+
+// raceWithSwaps repeats attempt while another goroutine repeats swap. Any attempt may lose the race and fail, so the race continues
+// until enough attempts and swaps have succeeded.
+func raceWithSwaps(t *testing.T, swap, attempt func() error) {
+	t.Helper()
+	const minAttempts, minSuccesses = 300, 10
+	var stopped atomic.Bool
+	var swaps atomic.Int64
+	var swapper sync.WaitGroup
+	defer swapper.Wait()
+	defer stopped.Store(true)
+	swapper.Go(func() {
+		for !stopped.Load() {
+			if swap() == nil {
+				swaps.Add(1)
+			}
+		}
+	})
+	var lastErr error
+	deadline := time.Now().Add(time.Minute)
+	for attempts, successes := 0, 0; attempts < minAttempts || successes < minSuccesses || swaps.Load() < minSuccesses; attempts++ {
+		if attempts >= minAttempts && time.Now().After(deadline) {
+			t.Fatalf("only %d of %d attempts and %d swaps succeeded; last error: %v", successes, attempts, swaps.Load(), lastErr)
+		}
+		if err := attempt(); err != nil {
+			lastErr = err
+			continue
+		}
+		successes++
+	}
 }
 
 // names returns the names in a directory.
@@ -192,33 +225,20 @@ func TestSubPathCannotEscapeDuringARenameRace(t *testing.T) {
 	if err := os.Symlink(outside, filepath.Join(volume, "b")); err != nil {
 		t.Fatal(err)
 	}
-	done := make(chan struct{})
-	var swapper sync.WaitGroup
-	swapper.Go(func() {
-		for {
-			select {
-			case <-done:
-				return
-			default:
-				_ = unix.Renameat2(unix.AT_FDCWD, filepath.Join(volume, "a"), unix.AT_FDCWD, filepath.Join(volume, "b"), unix.RENAME_EXCHANGE)
-			}
-		}
-	})
-	found := 0
-	for range 300 {
+	swap := func() error {
+		return unix.Renameat2(unix.AT_FDCWD, filepath.Join(volume, "a"), unix.AT_FDCWD, filepath.Join(volume, "b"), unix.RENAME_EXCHANGE)
+	}
+	raceWithSwaps(t, swap, func() error {
 		path, err := h.EnsureSubPath(t.Context(), testUID, partOf("a/new"))
 		if err != nil {
-			continue
+			return err
 		}
-		found++
 		if got := names(t, path); len(got) > 0 {
 			t.Fatalf("found %q", got)
 		}
-	}
-	close(done)
-	swapper.Wait()
+		return nil
+	})
 	if got := names(t, outside); len(got) != 1 {
 		t.Errorf("outside: %q", got)
 	}
-	t.Logf("%d of 300 attempts found the directory", found)
 }

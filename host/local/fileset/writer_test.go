@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -299,7 +300,7 @@ func TestInterruptedFirstWriteIsCompleteOrNotFound(t *testing.T) {
 func TestReaderNeverSeesATornOrMissingFile(t *testing.T) {
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
-	const updates = 200
+	const updates, minRounds = 200, 20
 	names := []string{"a", "b", "dir/c"}
 	write := func(n int) error {
 		text := strings.Repeat(fmt.Sprint(n, " "), 500)
@@ -309,6 +310,7 @@ func TestReaderNeverSeesATornOrMissingFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	done := make(chan struct{})
+	var rounds atomic.Int64
 	var readers sync.WaitGroup
 	readers.Go(func() {
 		for {
@@ -331,9 +333,11 @@ func TestReaderNeverSeesATornOrMissingFile(t *testing.T) {
 					return
 				}
 			}
+			rounds.Add(1)
 		}
 	})
-	for n := 1; n <= updates; n++ {
+	// The reader may be scheduled late, so the updates continue until it has overlapped with them.
+	for n := 1; (n <= updates || rounds.Load() < minRounds) && !t.Failed(); n++ {
 		if err := write(n); err != nil {
 			t.Fatal(err)
 		}
