@@ -6,6 +6,7 @@ package podsource
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/url"
 	"slices"
@@ -399,13 +400,25 @@ func TestListedPodsFollowRemovalOfTheirPredecessors(t *testing.T) {
 	if err := s.Replace(list("new-1", "new-2"), ""); err != nil {
 		t.Fatal(err)
 	}
-	after, _ := s.read()
-	for _, ev := range diff(before, after) {
-		if ev.Type == lifecycle.PodRemoved {
-			return
+	wantEvents := func(when string, want ...string) {
+		t.Helper()
+		after, _ := s.read()
+		var got []string
+		for _, ev := range diff(before, after) {
+			got = append(got, fmt.Sprint(ev.Type, " ", ev.Pod.Name))
 		}
-		t.Errorf("%s is reported as %s while old-1 and old-2 still count as present", ev.Pod.Name, ev.Type)
+		if !slices.Equal(got, want) {
+			t.Errorf("%s, the events are %q, want %q", when, got, want)
+		}
 	}
+	removed, added := fmt.Sprint(lifecycle.PodRemoved), fmt.Sprint(lifecycle.PodAdded)
+	wantEvents("while the old pods count as present")
+	s.confirm("old-1")
+	s.release(nil)
+	wantEvents("after the first confirmation", removed+" old-1")
+	s.confirm("old-2")
+	s.release(nil)
+	wantEvents("after both confirmations", removed+" old-1", removed+" old-2", added+" new-1", added+" new-2")
 }
 
 func TestAbsenceOfTheOnlyPodIsConfirmed(t *testing.T) {
