@@ -53,6 +53,7 @@ var linkMark = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
 // TestDocsLinksResolve checks that each link names a file of the repository and, if it has an anchor, a heading in it.
 func TestDocsLinksResolve(t *testing.T) {
+	anchors := 0
 	for name, text := range documents(t) {
 		for _, found := range linkMark.FindAllStringSubmatch(text, -1) {
 			target, anchor, _ := strings.Cut(found[1], "#")
@@ -71,10 +72,14 @@ func TestDocsLinksResolve(t *testing.T) {
 			if anchor == "" || info.IsDir() {
 				continue
 			}
+			anchors++
 			if data, err := os.ReadFile(path); err != nil || !headings(string(data))[anchor] {
 				t.Errorf("%s links to %s, which has no such heading", name, found[1])
 			}
 		}
+	}
+	if anchors == 0 {
+		t.Error("no link to a heading was found")
 	}
 }
 

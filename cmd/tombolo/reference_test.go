@@ -200,6 +200,7 @@ func TestSettingsHaveFlagEnvAndConfigKey(t *testing.T) {
 
 func TestCommandExamplesParse(t *testing.T) {
 	_, root := testTree()
+	parsed := 0
 	var visit func(cmd *cobra.Command)
 	visit = func(cmd *cobra.Command) {
 		if cmd.Example == "" || cmd.Long == "" || cmd.Short == "" {
@@ -217,6 +218,7 @@ func TestCommandExamplesParse(t *testing.T) {
 					break
 				}
 			}
+			parsed++
 			_, fresh := testTree()
 			named, flags, err := fresh.Find(fields[1:])
 			if err == nil {
@@ -231,4 +233,7 @@ func TestCommandExamplesParse(t *testing.T) {
 		}
 	}
 	visit(root)
+	if parsed == 0 {
+		t.Error("no example runs tombolo")
+	}
 }

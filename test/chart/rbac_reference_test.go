@@ -231,6 +231,7 @@ func requireEveryRuleRendered(t *testing.T, manifests string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	rules := 0
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -240,9 +241,13 @@ func requireEveryRuleRendered(t *testing.T, manifests string) {
 			continue
 		}
 		for _, rule := range ruleLines.FindAllString(string(text), -1) {
+			rules++
 			if !strings.Contains(byTemplate[filepath.Base(file)], rule) {
 				t.Errorf("%s: add the values that render this rule to rbacCases:\n%s", file, rule)
 			}
 		}
+	}
+	if rules == 0 {
+		t.Error("no rule was found in the templates")
 	}
 }

@@ -101,15 +101,20 @@ func TestRegisteredTestsExist(t *testing.T) {
 
 // TestShellBlocksHaveValidSyntax has bash read each block of commands.
 func TestShellBlocksHaveValidSyntax(t *testing.T) {
+	checked := 0
 	for _, b := range blocks(t) {
 		if !b.IsShell() {
 			continue
 		}
+		checked++
 		cmd := exec.CommandContext(t.Context(), "bash", "-n")
 		cmd.Stdin = strings.NewReader(b.Text)
 		if out, err := cmd.CombinedOutput(); err != nil || len(out) > 0 {
 			t.Errorf("%s: %v: %s", b.Name(), err, out)
 		}
+	}
+	if checked == 0 {
+		t.Error("no shell block was found")
 	}
 }
 

@@ -16,6 +16,7 @@ func TestTableRowsHaveTheCellsOfTheirHeader(t *testing.T) {
 	if err != nil || len(pages) == 0 {
 		t.Fatalf("the pages are %q: %v", pages, err)
 	}
+	tables := 0
 	for _, page := range append(pages, filepath.Join(repository, "README.md")) {
 		text, err := os.ReadFile(page)
 		if err != nil {
@@ -25,6 +26,7 @@ func TestTableRowsHaveTheCellsOfTheirHeader(t *testing.T) {
 			if !strings.HasPrefix(paragraph, "|") {
 				continue
 			}
+			tables++
 			rows := strings.Split(strings.TrimSpace(paragraph), "\n")
 			for _, row := range rows {
 				if !strings.HasPrefix(row, "<!--") && countSeparators(row) != countSeparators(rows[0]) {
@@ -32,6 +34,9 @@ func TestTableRowsHaveTheCellsOfTheirHeader(t *testing.T) {
 				}
 			}
 		}
+	}
+	if tables == 0 {
+		t.Error("no table was found")
 	}
 }
 

@@ -52,6 +52,9 @@ func TestEveryAlertHasACaseAndIsDocumented(t *testing.T) {
 	must(t, err)
 	manual, err := os.ReadFile("../../docs/operations.md")
 	must(t, err)
+	if len(rules.Alerts()) == 0 {
+		t.Fatal("the rules have no alert")
+	}
 	var want, got []string
 	for _, alert := range rules.Alerts() {
 		if !strings.Contains(string(cases), fmt.Sprintf("alertname=%q", alert.Name)) {
@@ -74,6 +77,9 @@ func TestEveryAlertHasACaseAndIsDocumented(t *testing.T) {
 func TestDashboardQueriesParse(t *testing.T) {
 	dashboard, err := ReadDashboard()
 	must(t, err)
+	if len(dashboard.Panels) == 0 {
+		t.Fatal("the dashboard has no panel")
+	}
 	var rules strings.Builder
 	rules.WriteString("groups:\n- name: dashboard\n  rules:\n")
 	ids := map[int]bool{}

@@ -71,7 +71,10 @@ func TestGlob(t *testing.T) {
 }
 
 func FuzzParseCase(f *testing.F) {
-	files, _ := filepath.Glob("cases/*.txt")
+	files, err := filepath.Glob("cases/*.txt")
+	if err != nil || len(files) == 0 {
+		f.Fatalf("no cases: %v", err)
+	}
 	for _, file := range files {
 		b, err := os.ReadFile(file)
 		if err != nil {

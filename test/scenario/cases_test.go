@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -19,6 +20,9 @@ func TestCases(t *testing.T) {
 		t.Fatalf("no cases: %v", err)
 	}
 	only := os.Getenv("SCENARIO_CASE")
+	if only != "" && !slices.Contains(files, "cases/"+only+".txt") {
+		t.Fatalf("SCENARIO_CASE=%s names no file in cases", only)
+	}
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txt")
 		if only != "" && name != only {

@@ -51,6 +51,9 @@ func TestPlanKeepsFaultsThatMovePodsApart(t *testing.T) {
 	for seed := range uint64(100) {
 		lanes := plan(seed, 20*time.Minute)
 		moving := slices.DeleteFunc(slices.Concat(lanes[:]...), stays)
+		if len(moving) < 2 {
+			t.Errorf("seed %d: only %d faults move pods", seed, len(moving))
+		}
 		for i, a := range moving {
 			for _, b := range moving[:i] {
 				if a.at < b.at+b.length && b.at < a.at+a.length {

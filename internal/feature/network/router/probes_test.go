@@ -42,15 +42,20 @@ func TestEachExpressionInTheSourceHasAProbe(t *testing.T) {
 	files, err := filepath.Glob("*.go")
 	succeed(t, err)
 	literal := regexp.MustCompile(`\bexpr\.(\w+)\{`)
+	found := 0
 	for _, file := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
 		source, err := os.ReadFile(file)
 		succeed(t, err)
 		for _, match := range literal.FindAllStringSubmatch(string(source), -1) {
+			found++
 			name := strings.ToLower(match[1])
 			if !isProbed(name, hostFeatures) && !slices.Contains(optional[file], name) {
 				t.Errorf("%s uses expr.%s, whose module has no probe", file, match[1])
 			}
 		}
+	}
+	if found == 0 {
+		t.Error("no expression was found in the source")
 	}
 }
 
