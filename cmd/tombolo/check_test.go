@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -58,9 +59,10 @@ func TestCheckFindingsAndExitCode(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &report); err != nil || report.Kind != "CheckReport" || errs != "" {
 		t.Fatalf("%v, %s%s", err, out, errs)
 	}
-	for _, f := range report.Findings {
-		if (f.Check == "link" || f.Check == "runtime") && f.Status == check.Failed {
-			t.Errorf("%+v", f)
+	for _, name := range []string{"link", "runtime"} {
+		findings := slices.DeleteFunc(slices.Clone(report.Findings), func(f check.Finding) bool { return f.Check != name })
+		if len(findings) == 0 || slices.ContainsFunc(findings, func(f check.Finding) bool { return f.Status == check.Failed }) {
+			t.Errorf("the check %q is missing or failed: %+v", name, report.Findings)
 		}
 	}
 }

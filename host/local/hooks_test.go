@@ -151,6 +151,9 @@ func TestHookIsRecordedBeforeItStarts(t *testing.T) {
 		if data, err := os.ReadFile(path); err != nil || !strings.Contains(string(data), "endedAt") {
 			t.Errorf("record after it: %q, %v", data, err)
 		}
+		if rt.ran() != 1 {
+			t.Errorf("the hook ran %d times, want once", rt.ran())
+		}
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"sync"
 	"testing"
 	"time"
@@ -26,11 +27,15 @@ func TestStalledStreamBlocksNoOtherStreamOrCall(t *testing.T) {
 		wg.Go(func() {
 			for {
 				if err := w.SetWriteDeadline(time.Now().Add(time.Second)); err != nil {
+					t.Error(err)
 					return
 				}
 				n, err := w.Write(block)
 				written[i] += n
 				if err != nil {
+					if !os.IsTimeout(err) {
+						t.Errorf("direction %d failed before it was full: %v", i, err)
+					}
 					return
 				}
 			}

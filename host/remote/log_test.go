@@ -66,6 +66,9 @@ func TestLogArrivesCompleteAndInOrder(t *testing.T) {
 	if !bytes.Equal(got.Bytes(), want.Bytes()) {
 		t.Errorf("%d bytes arrived of %d, or in another order", got.Len(), want.Len())
 	}
+	if got, want := strings.Count(onlyErr.String(), "\n"), 20_000/7+1; got != want {
+		t.Errorf("standard error has %d lines, want %d", got, want)
+	}
 	for line := range strings.Lines(onlyErr.String()) {
 		var n int
 		if _, err := fmt.Sscan(line, &n); err != nil || n%7 != 0 {

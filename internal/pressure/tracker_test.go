@@ -74,7 +74,11 @@ func TestAllocatable(t *testing.T) {
 		if err := CheckReservations(tc.policy, list("4", "1Gi", "100G")); (err != nil) != tc.want.Cpu().IsZero() {
 			t.Errorf("%s: CheckReservations returns %v", name, err)
 		}
-		for resourceName, got := range Allocatable(tc.policy, list("4", "1Gi", "100G")) {
+		allocatable := Allocatable(tc.policy, list("4", "1Gi", "100G"))
+		if len(allocatable) != len(tc.want) {
+			t.Errorf("%s: allocatable is %v, want %v", name, allocatable, tc.want)
+		}
+		for resourceName, got := range allocatable {
 			if want := tc.want[resourceName]; got.Cmp(want) != 0 {
 				t.Errorf("%s: allocatable %s is %s, want %s", name, resourceName, &got, &want)
 			}

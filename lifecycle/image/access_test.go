@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/containerd/errdefs"
@@ -250,6 +251,9 @@ func TestPrivateImageRequiresItsCredentials(t *testing.T) {
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "same"), "")
 	i.secrets.put("same", "4", "r.example.com", "me:changed") // recreated with other content
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "same"), "ErrImagePull: 401 Unauthorized for me", "me:changed")
+	if len(i.records.keys()) == 0 {
+		t.Error("no record was written")
+	}
 	for _, key := range i.records.keys() {
 		if content := i.records.records[key]; strings.Contains(content, "good") || strings.Contains(content, "me") && !strings.Contains(content, "name") {
 			t.Errorf("a record has what is secret: %s", content)
@@ -351,12 +355,14 @@ func TestCrashedPullHidesAllCandidateNames(t *testing.T) {
 func TestPullCompletingBetweenLookupsIsDetected(t *testing.T) {
 	i := newAccessEnv("me:good")
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
+	var pulled atomic.Bool
 	status := i.images.status
 	i.images.status = func(image string) (*runtimeapi.Image, error) {
 		i.images.status = status
 		if got := i.use(t, privateImage, v1.PullIfNotPresent, "mine"); got != "" { // after the records were read
 			t.Error(got)
 		}
+		pulled.Store(true)
 		return status(image)
 	}
 	i.records.listed = make(chan struct{}, 10)
@@ -367,6 +373,9 @@ func TestPullCompletingBetweenLookupsIsDetected(t *testing.T) {
 	}
 	if got := i.use(t, privateImage, v1.PullNever); !strings.HasPrefix(got, "ErrImageNeverPull") {
 		t.Errorf("got %q with records older than the image", got)
+	}
+	if !pulled.Load() {
+		t.Error("no pull completed between the lookups")
 	}
 }
 

@@ -62,6 +62,9 @@ func TestEveryPermissionHasPurposeAndRemedy(t *testing.T) {
 		if node {
 			perms = NodePermissions("edge-1", true, true)
 		}
+		if len(perms) == 0 {
+			t.Errorf("no permission is listed (node: %t)", node)
+		}
 		for _, r := range perms {
 			if r.For == "" || r.remedy(Identity{User: "u", Node: node}) == "" {
 				t.Errorf("%+v", r)

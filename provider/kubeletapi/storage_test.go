@@ -5,6 +5,8 @@ package kubeletapi
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -172,11 +174,16 @@ func TestStorageIsMeasuredOnDemandWithoutBlockingScrapes(t *testing.T) {
 	if b.summary(t, "").Pods[0].EphemeralStorage == nil {
 		t.Error("a scrape during a measurement lacks the previous result")
 	}
+	volumeSeries := func() []string {
+		all := slices.Collect(maps.Keys(b.metricsAt(t, "/metrics")))
+		return slices.DeleteFunc(all, func(series string) bool { return !strings.HasPrefix(series, "kubelet_volume_stats_") })
+	}
+	if len(volumeSeries()) == 0 {
+		t.Error("the pod has no volume metrics")
+	}
 	b.view.pods = nil
-	for series := range b.metricsAt(t, "/metrics") {
-		if strings.HasPrefix(series, "kubelet_volume_stats_") {
-			t.Errorf("%s remains after the pod is gone", series)
-		}
+	if left := volumeSeries(); len(left) > 0 {
+		t.Errorf("%q remain after the pod is gone", left)
 	}
 }
 

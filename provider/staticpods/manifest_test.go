@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -215,7 +216,9 @@ func TestManifestURLCredentialsAreSentButRedacted(t *testing.T) {
 		"duplicate key": body(web + "kind: Pod\n"), "redirect": redirect(closed.URL + "/?token=s3cret"), "bad redirect": redirect("http://u:s3cret@[/?token=s3cret"),
 	} {
 		t.Run(name, func(t *testing.T) {
+			var requested atomic.Bool
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				requested.Store(true)
 				if _, password, _ := r.BasicAuth(); password != "s3cret" || r.FormValue("token") != "s3cret" || r.Header.Get("X-Key") != "s3cret" {
 					t.Error("the request lacks credentials")
 				}
@@ -233,6 +236,9 @@ func TestManifestURLCredentialsAreSentButRedacted(t *testing.T) {
 			})
 			for _, event := range m.feeds[0].poll(t.Context()) {
 				fmt.Fprintln(&shown, event.Pod)
+			}
+			if handler != nil && !requested.Load() {
+				t.Error("the server received no request")
 			}
 			_, err := m.Live(t.Context(), "default", "web-n")
 			if len(recorder.Events) != 1 {

@@ -6,6 +6,7 @@ package fleet
 import (
 	"net"
 	"net/netip"
+	"os"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -35,6 +36,9 @@ func TestBalancerClosesDespiteAStalledBackend(t *testing.T) {
 		if err := client.SetWriteDeadline(time.Now().Add(200 * time.Millisecond)); err != nil {
 			t.Fatal(err)
 		}
+	}
+	if !os.IsTimeout(err) {
+		t.Fatalf("a write failed before the buffers were full: %v", err)
 	}
 
 	var closed atomic.Bool

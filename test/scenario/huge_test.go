@@ -123,6 +123,9 @@ func checkMessages(t *testing.T, pod *v1.Pod) {
 	if pod == nil || !terminal(pod) {
 		t.Fatalf("the container has not terminated: %+v", pod)
 	}
+	if got, want := len(pod.Status.ContainerStatuses), len(pod.Spec.Containers); got != want {
+		t.Fatalf("%d containers have a status, want %d", got, want)
+	}
 	size := 0
 	for _, s := range pod.Status.ContainerStatuses {
 		if s.State.Terminated == nil || s.State.Terminated.Message == "" {

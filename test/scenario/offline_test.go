@@ -620,15 +620,19 @@ func TestOfflineReboot(t *testing.T) {
 }
 
 func (e *edge) expectNoCredentialOnDisk() {
-	root := os.DirFS(e.root)
+	root, searched := os.DirFS(e.root), 0
 	e.must(fs.WalkDir(root, ".", func(file string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() || strings.HasPrefix(file, "offline/memory/") {
 			return err
 		}
+		searched++
 		data, err := fs.ReadFile(root, file)
 		if bytes.Contains(data, []byte(credential)) || bytes.Contains(data, []byte(base64.StdEncoding.EncodeToString([]byte(credential)))) {
 			e.violate(outcome, "%s holds a credential", file)
 		}
 		return err
 	}))
+	if searched == 0 {
+		e.violate(outcome, "%s has no file to search for a credential", e.root)
+	}
 }

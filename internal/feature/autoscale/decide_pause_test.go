@@ -257,6 +257,9 @@ func TestRestoredCopyDeletesNoMachineOfTheOriginal(t *testing.T) {
 			w.run(time.Hour)
 			c := w.restoredCopy(backup, inBackup)
 			c.run(2 * maxPause)
+			if len(c.alive()) == 0 {
+				t.Fatal("the copy has no machine")
+			}
 			for _, name := range c.alive() {
 				if c.last.stranded[name] != strandedUnverified {
 					t.Errorf("no alert names machine %s: %v", name, c.last.stranded)

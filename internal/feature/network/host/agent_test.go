@@ -348,9 +348,18 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 	m.awaitTunnels(c, "10.96.0.20:80")
 	resolves("after the return", map[string]string{"example.test.": "192.0.2.1"})
 	m.stopAndResolve(c, "tcp")
+	m.requireFallback()
 	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
 	m.requireUntouched()
 	m.eventually(noFallback)
+}
+
+// requireFallback proves that noFallback can detect the process.
+func (m *machine) requireFallback() {
+	m.Helper()
+	if noFallback() == nil {
+		m.Error("the process of the DNS fallback is not found")
+	}
 }
 
 func noFallback() error {

@@ -158,11 +158,13 @@ func TestPodNetworkWithoutFibModule(t *testing.T) {
 	succeed(t, errors.Join(netlink.AddrAdd(loopback, &netlink.Addr{IPNet: IPNet(Single(leased))}), r.RepairForwarding(), send(leased, leased, 8080)))
 	expect(leased)
 
+	inspected := 0
 	requireNoFib := func() error {
 		conn := &nftables.Conn{}
 		chains, err := conn.ListChains()
 		for _, c := range chains {
 			rules, failed := conn.GetRules(c.Table, c)
+			inspected += len(rules)
 			for _, rule := range rules {
 				if slices.ContainsFunc(rule.Exprs, func(e expr.Any) bool { _, isFib := e.(*expr.Fib); return isFib }) {
 					t.Errorf("chain %s uses fib", c.Name)
@@ -173,4 +175,7 @@ func TestPodNetworkWithoutFibModule(t *testing.T) {
 		return err
 	}
 	succeed(t, errors.Join(requireNoFib(), r.Do(requireNoFib)))
+	if inspected == 0 {
+		t.Error("no rule was found")
+	}
 }

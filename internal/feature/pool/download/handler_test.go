@@ -235,6 +235,9 @@ func TestBudgetLimitsTheDownloadsUntilItRefills(t *testing.T) {
 				t.Fatal("the script is limited neither by the budget nor by the rate beyond it")
 			}
 		}
+		if got := request(h, http.MethodGet, "/join.sh").Code; got != http.StatusServiceUnavailable {
+			t.Errorf("beyond the limit, the script has the status %d, want 503", got)
+		}
 		time.Sleep(time.Hour)
 		if got := request(h, http.MethodGet, path).Body.Len(); got != size {
 			t.Errorf("after an hour, the download has %d bytes", got)

@@ -41,6 +41,9 @@ func TestLineRunsTheInstallation(t *testing.T) {
 			if got, want := m.read("stdin"), p.invitation.Token.Text()+"@"+p.invitation.Endpoint.String()+"\n"; got != want {
 				t.Errorf("stdin is %q, want %q", got, want)
 			}
+			if m.read("commands") == "" || m.read("environment") == "" {
+				t.Error("the commands or the environment were not recorded")
+			}
 			if secret := strings.Split(p.invitation.Token.Text(), ".")[2]; strings.Contains(m.read("commands")+m.read("environment"), secret) {
 				t.Error("the secret is in the arguments of curl or sudo, or in the environment")
 			}

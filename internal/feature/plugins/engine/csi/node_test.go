@@ -49,6 +49,9 @@ func TestDriverIsAdvertisedWhileItIsRegistered(t *testing.T) {
 	w.api.ClearActions()
 	w.StartHost()
 	w.startNode(true)
+	w.elapse("the read of the CSINode", func() bool {
+		return slices.ContainsFunc(w.api.Actions(), func(a clienttesting.Action) bool { return a.Matches("get", "csinodes") })
+	})
 	for _, action := range w.api.Actions() {
 		if verb := action.GetVerb(); verb != "get" {
 			t.Errorf("restarts cause a %s of %s", verb, action.GetResource().Resource)
