@@ -105,12 +105,12 @@ else
 endif
 
 .PHONY: test-ci
-test-ci: ## What .ci/run runs after make lint and make test; needs root
-	@$(STAGES) compat histories e2e-quick
+test-ci: ## What .ci/run runs in addition to make lint and make test; needs root
+	@$(STAGES) compat e2e-quick
 
 .PHONY: test-release
-test-release: ## What must pass before a release, in addition to CI: the race detector, the fuzzer, and tests on the newest Kubernetes; needs root
-	@$(STAGES) unit fuzz e2e-newest conformance-quick
+test-release: ## What must pass before a release, in addition to CI: the race detector, the histories, the fuzzer, and tests on the newest Kubernetes; needs root
+	@$(STAGES) unit histories fuzz e2e-newest conformance-quick
 
 .PHONY: test-full
 test-full: SELECTION := -group all -slow
@@ -196,9 +196,12 @@ vulncheck: ## Report the known vulnerabilities that Tombolo's code can reach; ne
 
 # Tests run with -vet=off: lint runs vet already, and go test would also vet every dependency, which takes minutes on a cold cache.
 UNIT_TEST = $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -vet=off
+# Without inlining, the generated code of the Kubernetes API compiles in two thirds of the time.
+RACE = -race '-gcflags=k8s.io/api/...=$(TOMBOLO_GCFLAGS) -l'
 # Matches the packages whose tests need no race detector. test/scenario runs the engine, and test/bubble works around a fault of the detector.
 HARNESS := /tombolo/test/(?!(scenario|bubble)$$)
 
+# With -short, test/scenario runs at the same small size as with the race detector.
 .PHONY: unit unit-ci
 unit: RACE_FILTER = cat
 unit: ## Unit tests, those of the product with the race detector (PKG=./cri/... ARGS='-run Stop')
@@ -210,8 +213,8 @@ unit unit-ci:
 	product="$$(grep -vP '$(HARNESS)' <<<"$$packages" || (($$? == 1)))"; \
 	raced="$$($(RACE_FILTER) <<<"$$product")"; \
 	others="$$(grep -vxF "$$raced" <<<"$$packages" || (($$? == 1)))"; \
-	[[ -z "$$raced" ]] || CGO_ENABLED=1 $(UNIT_TEST) -race $(ARGS) $$raced; \
-	[[ -z "$$others" ]] || $(UNIT_TEST) $(ARGS) $$others
+	[[ -z "$$raced" ]] || CGO_ENABLED=1 $(UNIT_TEST) $(RACE) $(ARGS) $$raced; \
+	[[ -z "$$others" ]] || $(UNIT_TEST) -short $(ARGS) $$others
 	@cd tools && $(UNIT_TEST) ./...
 
 # Go caches the result of each package, so only the packages that depend on a change are tested again.
