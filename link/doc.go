@@ -19,6 +19,7 @@
 //     anonymous clients share one. The line proves its token with a one-way digest, whose reader can use up that token's budget, but cannot
 //     join.
 //   - Each lane is authenticated like the link, and only the two processes that set up a tunnel can resume it.
+//   - Tombolo creates private key files that only their owner can read, and warns about a key file that all users can access (pki.Exposed).
 //
 // # Concurrency
 //

@@ -21,6 +21,8 @@
 // For one node, the plugin compares the cluster's objects, which it reads with the user's credentials, with the network state that the node
 // reports. It sends no test traffic. A check that lacks a permission or that state is skipped with the reason.
 //
+// Besides the permissions in the help text, the check webhooks lists webhook configurations and EndpointSlices, and gets namespaces.
+//
 // A DaemonSet gets a patch only if taints or a node affinity against the label type=virtual-kubelet keep it away. The patch only appends,
 // admits no other provider's virtual nodes, and fails if the DaemonSet has changed since. These DaemonSets are listed without a warning:
 //

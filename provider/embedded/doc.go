@@ -19,7 +19,7 @@
 // the node and leaves its pods running. Call Wait before the process exits.
 //
 // The command examples/virtual-kubelet is a complete program, which also serves the kubelet API with TLS, authentication and authorization.
-// It connects to a "tombolo host" that is set up as in docs/install-manual.md. Run it with "go run ./examples/virtual-kubelet -help".
+// It connects to a "tombolo host" that is set up as in docs/named-nodes.md. Run it with "go run ./examples/virtual-kubelet -help".
 //
 // # Packages for embedders
 //

@@ -45,6 +45,9 @@
 //   - It reads container_network_* from the sandbox's network namespace. These series have the sandbox's image, and its ID as the name.
 //   - It reads the node's network and memory usage from /proc, for /stats/summary.
 //
+// A host of release 0.7 or earlier does not provide container_processes, container_threads_max, or the container_memory_* metrics that end
+// in max_usage_bytes, failcnt, mapped_file, kernel_usage, total_active_file_bytes and total_inactive_file_bytes.
+//
 // A scrape returns the cached storage measurement, and starts a new one in the background if that is a minute old or the pod's running
 // containers have changed. Without scrapes, the host measures nothing. A scrape waits up to half a second for a pod without a recent
 // measurement. Ephemeral storage is the sum of the running containers' writable layers and logs, the hosts file, and the emptyDir and
@@ -70,6 +73,8 @@
 //
 // A pod that the node reports as Running without running it (podrules.Substituted) is listed like an idle pod, with a negligible usage.
 // Its log has one line, the status message. Streams fail with that message, because the pod has no process.
+//
+// The pod has the usual pod and log directories on the host, but they are empty, and are created only while the host is connected.
 //
 // # Streams
 //

@@ -18,6 +18,10 @@
 //     earlier Unknown would evict a pod with a short toleration during a restart of the host process. A pod that has shortened only
 //     not-ready takes precedence.
 //
+// A tolerationSeconds of 300 is Kubernetes' default, and does not count as the pod's own toleration. An unlimited toleration of unreachable
+// counts only if the pod tolerates not-ready for at most the link timeout plus 10 s, because only such a pod could be evicted before
+// unreachable replaces not-ready.
+//
 // # Differences from the kubelet
 //
 //   - When no pod can start although the runtime reports no fault, the kubelet's Node keeps attracting pods. Tombolo's gets the condition

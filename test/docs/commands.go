@@ -23,13 +23,11 @@ const (
 	cliGuide    = "docs/cli.md"
 	policyGuide = "docs/host-policy.md"
 	gpuGuide    = "docs/gpus.md"
-	helmGuide   = "docs/install-helm.md"
-	manualGuide = "docs/install-manual.md"
+	namedNodes  = "docs/named-nodes.md"
 	identity    = "docs/identity.md"
 	offline     = "docs/offline.md"
 	platforms   = "docs/platforms.md"
 	pools       = "docs/pools.md"
-	reverse     = "docs/link-reverse.md"
 	ssh         = "docs/link-ssh.md"
 	tutorial    = "docs/tutorial.md"
 	tutorialVM  = "TestTutorial"
@@ -80,12 +78,12 @@ func Run() map[Key]string {
 		{tutorial, `kubectl -n tutorial get pods -o wide`}:   tutorialVM,
 		{tutorial, `kubectl delete namespace tutorial`}:      tutorialVM,
 
-		{manualGuide, "make build"}: firstHour,
-		{manualGuide, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1"}: firstHour,
-		{manualGuide, "umask 077"}: firstHour,
-		{manualGuide, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --cert-dir /var/lib/tombolo-node \`}: firstHour,
-		{manualGuide, "kubectl create -f - <<END"}: firstHour,
-		{manualGuide, "kubectl get pod hello"}:     firstHour,
+		{namedNodes, "make build"}: firstHour,
+		{namedNodes, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1"}: firstHour,
+		{namedNodes, "umask 077"}: firstHour,
+		{namedNodes, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --cert-dir /var/lib/tombolo-node \`}: firstHour,
+		{namedNodes, "kubectl create -f - <<END"}: firstHour,
+		{namedNodes, "kubectl get pod hello"}:     firstHour,
 
 		{policyGuide, `tombolo host --policy /etc/tombolo/policy.yaml \`}:                                                                          firstHour,
 		{checkGuide, "tombolo check unix:///run/containerd/containerd.sock"}:                                                                       firstHour,
@@ -94,11 +92,11 @@ func Run() map[Key]string {
 		{cliGuide, "tombolo config default node > node.yaml"}:                                                                                      firstHour,
 		{cliGuide, "tombolo config check node.yaml"}:                                                                                               firstHour,
 
-		{reverse, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host reverse://edge-1 --listen :8470 \`}: firstHour,
-		{reverse, `tombolo host --connect node.example.com:8470 \`}:                                                                  firstHour,
-		{reverse, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --join-dir /var/lib/tombolo-join \`}:       firstHour,
-		{reverse, "tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470"}:                          firstHour,
-		{reverse, "tombolo host join tombolo1.….….…@node.example.com:8470"}:                                                          firstHour,
+		{namedNodes, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host reverse://edge-1 --listen :8470 \`}: firstHour,
+		{namedNodes, `tombolo host --connect node.example.com:8470 \`}:                                                                  firstHour,
+		{namedNodes, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --join-dir /var/lib/tombolo-join \`}:       firstHour,
+		{namedNodes, "tombolo token create --join-dir /var/lib/tombolo-join --endpoint node.example.com:8470"}:                          firstHour,
+		{namedNodes, "tombolo host join tombolo1.….….…@node.example.com:8470"}:                                                          firstHour,
 
 		{ssh, `ssh-keygen -t ed25519 -N "" -f tombolo-ssh`}:                                                            firstHour,
 		{ssh, "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub"}:                                                      firstHour,
@@ -107,37 +105,25 @@ func Run() map[Key]string {
 		{ssh, "echo 'edge ALL=(root) NOPASSWD: ALL' > /etc/sudoers.d/tombolo"}:                                         firstHour,
 		{ssh, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host ssh://root@192.0.2.10 \`}: firstHour,
 
-		{helmGuide, "tombolo pki init"}:                                                firstHour,
-		{helmGuide, "kubectl create namespace tombolo"}:                                firstHour,
-		{helmGuide, helmLine("install")}:                                               firstHour,
-		{helmGuide, "kubectl drain edge-1 --ignore-daemonsets --delete-emptydir-data"}: firstHour,
-		{chartGuide, "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values nodes.yaml"}:          firstHour,
-		{reverse, "kubectl -n tombolo exec deployment/tombolo-edge-1 -- tombolo token create --endpoint node.example.com:8470"}: firstHour,
+		{namedNodes, "tombolo pki init"}:                                                                                           firstHour,
+		{namedNodes, "kubectl create namespace tombolo"}:                                                                           firstHour,
+		{namedNodes, helmLine("install")}:                                                                                          firstHour,
+		{namedNodes, "kubectl drain edge-1 --ignore-daemonsets --delete-emptydir-data"}:                                            firstHour,
+		{chartGuide, "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --values nodes.yaml"}:             firstHour,
+		{namedNodes, "kubectl -n tombolo exec deployment/tombolo-edge-1 -- tombolo token create --endpoint node.example.com:8470"}: firstHour,
 	}
 }
 
-// linkedFrom lists, for a block that stands in one document, the documents that send their reader to it. The block's test runs it
-// as a step of each of them.
-func linkedFrom() map[Key][]string {
-	return map[Key][]string{
-		{helmGuide, "tombolo pki init"}: {manualGuide, reverse},
-	}
-}
-
-// RunBy returns the blocks of the documents in root that an end-to-end test has to run. A block also appears under the key of each
-// document that links to it.
+// RunBy returns the blocks of the documents in root that an end-to-end test has to run.
 func RunBy(root, test string) (map[Key]Block, error) {
 	all, err := All(root)
 	if err != nil {
 		return nil, err
 	}
-	run, linked, out := Run(), linkedFrom(), map[Key]Block{}
+	run, out := Run(), map[Key]Block{}
 	for _, b := range all {
 		if b.IsShell() && run[b.Key()] == test {
 			out[b.Key()] = b
-			for _, file := range linked[b.Key()] {
-				out[Key{file, b.First()}] = b
-			}
 		}
 	}
 	return out, nil
@@ -168,7 +154,7 @@ func NotRun() map[Key]string {
 		{"deploy/drivers/README.md", "kubectl -n tombolo create configmap tombolo-burst-autoscaler"}:                   "it needs a cloud image and KVM",
 		{"deploy/drivers/README.md", "EC2_LAUNCH_TEMPLATE=burst tombolo autoscale check-driver deploy/drivers/aws.sh"}: "it needs EC2; make drivers runs the check against moto",
 
-		{helmGuide, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
+		{namedNodes, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 
 		{pools, helmLine("install")}:                                                                    poolSteps,
 		{pools, "kubectl tombolo token create --validity 720h"}:                                         "it needs a load balancer; TestKubectlPlugin runs it with its own address",

@@ -64,7 +64,7 @@ type edge struct {
 	node *nodeProcess
 }
 
-// startEdge boots the machine, installs tombolo host there as docs/install-helm.md describes, and starts its node.
+// startEdge boots the machine, installs tombolo host there as docs/named-nodes.md describes, and starts its node.
 func startEdge(t *testing.T) *edge {
 	t.Helper()
 	e := bootEdge(t, Options{})
@@ -151,7 +151,7 @@ func (e *edge) runOnMachine(script string) string {
 	return strings.TrimSpace(out)
 }
 
-// installHost follows docs/install-helm.md, and gives the machine swap.
+// installHost follows docs/named-nodes.md, and gives the machine swap.
 func (e *edge) installHost() {
 	e.Helper()
 	launcher := &nodes.Tombolo{

@@ -5,6 +5,9 @@
 // traffic to a share in the cluster, so it must outlive both. Unlike the graceful shutdown of the feature shutdown, this needs no node
 // and no setting, and changes no pod's status.
 //
+// A container that exits with 0 during a shutdown, or up to half a second before the shutdown was detected, is reported with the exit code
+// 255. An exit code that the API server already has never changes.
+//
 // # Delaying the shutdown
 //
 // The host's unit allows 15 seconds for a stop, and an upgrade never replaces it. logind allows 5 seconds by default. The host therefore

@@ -16,6 +16,9 @@ import (
 
 // Window is the HTTP/2 connection window of a link over WebSocket, in bytes. A proxy's sockets buffer megabytes whatever the
 // TCP_NOTSENT_LOWAT of the ends, and every call would queue behind them. The value is that of SSH links, which have the same problem.
+//
+// A pool's host that joined at a wss:// address also limits its data to the cluster to Window. A named node's host sends without that
+// limit.
 const Window = 384 << 10
 
 // frameSize fits the largest TLS record, so that each record is one frame.

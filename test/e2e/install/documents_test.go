@@ -21,14 +21,19 @@ import (
 
 // The documents whose blocks TestFirstHour runs.
 const (
-	manualGuide  = "docs/install-manual.md"
-	checkGuide   = "docs/check.md"
-	cliGuide     = "docs/cli.md"
-	chartGuide   = "charts/tombolo/README.md"
-	helmGuide    = "docs/install-helm.md"
-	policyGuide  = "docs/host-policy.md"
-	reverseGuide = "docs/link-reverse.md"
-	sshGuide     = "docs/link-ssh.md"
+	namedNodes  = "docs/named-nodes.md"
+	checkGuide  = "docs/check.md"
+	cliGuide    = "docs/cli.md"
+	chartGuide  = "charts/tombolo/README.md"
+	policyGuide = "docs/host-policy.md"
+	sshGuide    = "docs/link-ssh.md"
+)
+
+// The setups that namedNodes describes. Each has its own subtest and working directories.
+const (
+	manualGuide  = namedNodes + " outside the cluster"
+	helmGuide    = namedNodes + " with Helm"
+	reverseGuide = namedNodes + " over a reverse link"
 )
 
 // fromFirstHour are files that the first hour left where the node runs.
@@ -114,20 +119,20 @@ func (g *guide) fine(out string) {
 // behindNAT has the machine connect to the node, with certificates and then by a token.
 func behindNAT(g *guide) {
 	keys := g.workstation.file("tombolo-pki")
-	g.run(g.workstation, g.block(reverseGuide, "tombolo pki init"))
+	g.run(g.workstation, g.block(namedNodes, "tombolo pki init"))
 	g.carry(g.edge, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "host-edge-1.crt"), filepath.Join(keys, "host-edge-1.key"))
 	g.carry(g.workstation, append(g.bootstrapFiles(), filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))...)
-	g.startNode(g.block(reverseGuide, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host reverse://"))
-	host := g.start(g.edge, "tombolo-host", g.block(reverseGuide, "tombolo host --connect"))
+	g.startNode(g.block(namedNodes, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --host reverse://"))
+	host := g.start(g.edge, "tombolo-host", g.block(namedNodes, "tombolo host --connect"))
 	framework.Must(g.T, g.node.AwaitNodeReady(g.Context()))
 	framework.Must(g.T, g.node.NodeProcess.Kill())
 	framework.Must(g.T, host.Kill())
 
 	g.open(reverseGuide + " by a token")
 	g.carry(g.workstation, g.bootstrapFiles()...)
-	g.startNode(g.block(reverseGuide, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --join-dir"))
-	printed := g.retried(g.workstation, g.block(reverseGuide, "tombolo token create"))
-	join := g.replaced(g.block(reverseGuide, "tombolo host join"), "tombolo host join tombolo1.….….…@"+workstationName+":8470", strings.TrimSpace(printed))
+	g.startNode(g.block(namedNodes, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --join-dir"))
+	printed := g.retried(g.workstation, g.block(namedNodes, "tombolo token create"))
+	join := g.replaced(g.block(namedNodes, "tombolo host join"), "tombolo host join tombolo1.….….…@"+workstationName+":8470", strings.TrimSpace(printed))
 	g.start(g.edge, "tombolo-host", join)
 	framework.Must(g.T, g.node.AwaitNodeReady(g.Context()))
 }
@@ -206,16 +211,16 @@ func withHelm(g *guide) {
 	g.linkCharts()
 	g.linkHelm()
 
-	g.run(g.workstation, g.block(helmGuide, "tombolo pki init"))
+	g.run(g.workstation, g.block(namedNodes, "tombolo pki init"))
 	for name, installed := range map[string]string{"ca.crt": "ca.crt", "host-edge-1.crt": "host.crt", "host-edge-1.key": "host.key"} {
 		g.install(g.edge, filepath.Join("/etc/tombolo", installed), g.read(g.workstation.file(filepath.Join("tombolo-pki", name))))
 	}
 	host := g.start(g.edge, "tombolo-host", g.unitCommand())
-	g.run(g.workstation, g.block(helmGuide, "kubectl create namespace tombolo"))
-	g.values(g.setting(helmGuide, "# nodes.yaml"))
-	install := g.replaced(g.block(helmGuide, "helm install tombolo"), docs.PublishedChart(), "charts/tombolo")
+	g.run(g.workstation, g.block(namedNodes, "kubectl create namespace tombolo"))
+	g.values(g.setting(namedNodes, "# nodes.yaml"))
+	install := g.replaced(g.block(namedNodes, "helm install tombolo"), docs.PublishedChart(), "charts/tombolo")
 	g.requireOutputInOrder(g.run(g.workstation, install), "STATUS: deployed", edgeName, "A pod runs on "+edgeName)
-	g.run(g.workstation, g.block(helmGuide, "kubectl drain edge-1"))
+	g.run(g.workstation, g.block(namedNodes, "kubectl drain edge-1"))
 	if left := g.run(g.workstation, "kubectl -n tombolo get pods -o name -l "+framework.NodePodSelector+"\nkubectl get node edge-1 -o name --ignore-not-found"); left != "" {
 		g.Fatalf("the Node was deleted before its process was gone; there is %s", left)
 	}
@@ -223,9 +228,9 @@ func withHelm(g *guide) {
 	g.run(g.workstation, "kubectl delete namespace tombolo")
 
 	// The document assumes a volume provisioner. The testbed has no route from the machine to a Service, so the join is tested above.
-	g.values(g.replaced(g.setting(reverseGuide, "persistentVolumeClaim"), "persistentVolumeClaim: {claimName: edge-1-join}", "emptyDir: {}"))
+	g.values(g.replaced(g.setting(namedNodes, "persistentVolumeClaim"), "persistentVolumeClaim: {claimName: edge-1-join}", "emptyDir: {}"))
 	g.requireOutputInOrder(g.run(g.workstation, g.block(chartGuide, "helm install tombolo")), "STATUS: deployed")
-	g.requireOutputInOrder(g.retried(g.workstation, g.block(reverseGuide, "kubectl -n tombolo exec")), "tombolo host join tombolo1.", "@"+workstationName+":8470")
+	g.requireOutputInOrder(g.retried(g.workstation, g.block(namedNodes, "kubectl -n tombolo exec")), "tombolo host join tombolo1.", "@"+workstationName+":8470")
 	g.run(g.workstation, "helm uninstall tombolo --namespace tombolo\nkubectl delete namespace tombolo")
 	withHelmOverSSH(g)
 }

@@ -53,26 +53,26 @@ func TestFirstHour(t *testing.T) {
 	}
 }
 
-// firstHour runs the seven steps of the manual installation.
+// firstHour runs the manual installation, whose node process is outside the cluster.
 func firstHour(g *guide) {
 	began := time.Now()
 	g.build()
 	g.Logf("1. Build: %.1f s", time.Since(began).Seconds())
 
-	g.run(g.workstation, g.block(manualGuide, "tombolo pki init"))
+	g.run(g.workstation, g.block(namedNodes, "tombolo pki init"))
 	keys := g.workstation.file("tombolo-pki")
 	g.carry(g.edge, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "host-edge-1.crt"), filepath.Join(keys, "host-edge-1.key"))
-	startHost := g.block(manualGuide, "tombolo host --tls-cert-file")
+	startHost := g.block(namedNodes, "tombolo host --tls-cert-file")
 	host := g.start(g.edge, "tombolo-host", startHost)
-	g.run(g.workstation, g.block(manualGuide, "umask 077"))
+	g.run(g.workstation, g.block(namedNodes, "umask 077"))
 	g.carry(g.workstation, filepath.Join(keys, "ca.crt"), filepath.Join(keys, "node-edge-1.crt"), filepath.Join(keys, "node-edge-1.key"))
-	startNode := g.block(manualGuide, "tombolo node --name edge-1")
+	startNode := g.block(namedNodes, "tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --cert-dir")
 	g.startNode(startNode)
 	framework.Must(g.T, g.node.AwaitNodeReady(g.Context()))
 	g.requireOutputInOrder(g.run(g.workstation, "kubectl get nodes -o wide\n"), edgeName, "Ready", workstationAddress, "containerd://2.")
 	g.Logf("until the node was Ready: %.1f s", time.Since(began).Seconds())
 
-	g.requireOutputInOrder(g.typed(g.workstation, g.block(manualGuide, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "This is hello.", "up")
+	g.requireOutputInOrder(g.typed(g.workstation, g.block(namedNodes, "kubectl create -f -"), "echo This is $(hostname).\nexit\n"), "condition met", "This is hello.", "up")
 	was := g.hello()
 	g.Logf("until the pod was seen from inside: %.1f s", time.Since(began).Seconds())
 
@@ -86,7 +86,7 @@ func firstHour(g *guide) {
 	if now := g.hello(); now != was {
 		g.Errorf("the pod is %+v, was %+v", now, was)
 	}
-	end := g.run(g.workstation, g.block(manualGuide, "kubectl get pod hello"))
+	end := g.run(g.workstation, g.block(namedNodes, "kubectl get pod hello"))
 	if !regexp.MustCompile(`hello +1/1 +Running +0 `).MatchString(end) {
 		g.Errorf("the pod is not as it was")
 	}
@@ -97,7 +97,7 @@ func firstHour(g *guide) {
 // build builds the binary in the repository, and copies it to both places.
 func (g *guide) build() {
 	g.Helper()
-	block := g.block(manualGuide, "make build")
+	block := g.block(namedNodes, "make build")
 	cmd := exec.CommandContext(g.Context(), "bash", "-euc", block)
 	cmd.Dir = repo.Path()
 	g.finish(cmd, block)

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -37,9 +38,9 @@ type guide struct {
 	edge, workstation *place
 	// node is the machine as a node of the cluster.
 	node *framework.Node
-	// left are the blocks that have not run yet, and started counts the starts of each process.
-	left    map[docs.Key]docs.Block
-	started map[string]int
+	// blocks are all blocks of the test, left are those that have not run yet, and started counts the starts of each process.
+	blocks, left map[docs.Key]docs.Block
+	started      map[string]int
 }
 
 // place is a machine on which commands are run, with the working directory of one document.
@@ -52,12 +53,12 @@ type place struct {
 // newGuide creates the reader's cluster and the two machines. test is the name under which test/docs registers the blocks.
 func newGuide(t *testing.T, test string) *guide {
 	t.Helper()
-	left, err := docs.RunBy(repo.Path(), test)
+	blocks, err := docs.RunBy(repo.Path(), test)
 	framework.Must(t, err)
 	// Like those of kubeadm, its API server does not verify the certificates of kubelets.
 	env := framework.NewEnvironment(t, testbed.Options{Log: os.Stdout, APIServerFlags: []string{"--kubelet-certificate-authority="}})
 	c := env.Cluster
-	g := &guide{T: t, cluster: c, left: left, started: map[string]int{}, edge: &place{}, workstation: &place{}}
+	g := &guide{T: t, cluster: c, blocks: blocks, left: maps.Clone(blocks), started: map[string]int{}, edge: &place{}, workstation: &place{}}
 	g.edge.host, err = c.AddHost(t.Context(), edgeName, testbed.HostOptions{})
 	framework.Must(t, err)
 	g.workstation.host, err = c.AddHost(t.Context(), "desk", testbed.HostOptions{WithoutContainerd: true})
@@ -125,7 +126,9 @@ func (g *guide) prepareMachines() {
 
 // subtest is the guide for a subtest.
 func (g *guide) subtest(t *testing.T) *guide {
-	return &guide{T: t, cluster: g.cluster, edge: g.edge, workstation: g.workstation, node: g.node, left: g.left, started: g.started}
+	sub := *g
+	sub.T = t
+	return &sub
 }
 
 // open starts a document, in new working directories, on a cluster without the Node.
@@ -144,7 +147,7 @@ func (g *guide) open(name string) {
 // block returns the block of a document that begins with a text. The caller must then run it.
 func (g *guide) block(document, begin string) string {
 	g.Helper()
-	for key, b := range g.left {
+	for key, b := range g.blocks {
 		if key.File == document && strings.HasPrefix(key.First, begin) {
 			delete(g.left, key)
 			return b.Text

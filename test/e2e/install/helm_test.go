@@ -22,7 +22,7 @@ import (
 // heldPods run while the release is changed.
 const heldPods = 20
 
-// TestHelmRelease follows releases from install to uninstall as docs/install-helm.md describes, with the image from make image, in a
+// TestHelmRelease follows releases from install to uninstall as docs/named-nodes.md describes, with the image from make image, in a
 // namespace that enforces the restricted Pod Security Standard.
 func TestHelmRelease(t *testing.T) {
 	testbed.Long(t)

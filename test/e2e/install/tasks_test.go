@@ -62,7 +62,7 @@ func followTaskPages(t *testing.T, helm string) {
 	env := framework.NewEnvironment(t, testbed.Options{})
 	blocks, err := docs.RunBy(repo.Path(), "TestTaskPages")
 	framework.Must(t, err)
-	g, dir := &guide{T: t, left: blocks}, t.TempDir()
+	g, dir := &guide{T: t, blocks: blocks, left: maps.Clone(blocks)}, t.TempDir()
 	framework.Must(t, os.Symlink(repo.Path("charts"), filepath.Join(dir, "charts")))
 	bin := filepath.Join(dir, "bin")
 	framework.Must(t, os.Mkdir(bin, 0o755))

@@ -123,6 +123,9 @@
 //   - A datagram to a closed port behind one of the node's own NodePorts causes no ICMP error, because the node pod has no raw socket.
 //   - When the control plane marks a pod unready because its node is unreachable, local clients lose the backend if kube-proxy still sees
 //     the API. With Tombolo, clients on the host keep using it, because the pod still serves them.
+//   - kube-proxy ignores an EndpointSlice with the label service.kubernetes.io/headless. Tombolo uses its endpoints if the Service has a
+//     ClusterIP, because that Service is not headless.
+//   - kube-proxy serves its health and metrics on the ports 10256 and 10249. Nothing listens there on a host, which runs no kube-proxy.
 //
 // # Threats
 //

@@ -12,6 +12,10 @@
 // If the API server was down before the link, an eviction that the node could not report is lost, and that pod runs again. A pod whose
 // deletion began just before the outage may have been restarted by the offline engine, and terminates after the hand-back.
 //
+// While the API server is down, a reconnected host keeps managing its pods, because the hand-back must first write their statuses. Changes
+// to static pods do not reach the host until then. A node process that is restarted without --offline takes the pods back at once, and the
+// host discards its checkpoint and the statuses that it recorded.
+//
 // If the host cannot write the checkpoint, the Node gets the event OfflineOperationFailed, the previous entries remain, and the node
 // retries every 10 s.
 //

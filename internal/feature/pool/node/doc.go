@@ -34,6 +34,8 @@
 // still in flight, the repetition may claim a second slot, which is freed like that of an absent host. A former member keeps its pods and
 // its key until the pool has accepted the token. Only the token of a new autoscaled machine replaces an identity from another pool.
 //
+// A host consumes one use of a token, even if it repeats the join. A join that fails because the pool is full consumes none.
+//
 // A pod serves at most 48 joins and connections for unknown slots at once, and closes the oldest of the busiest source beyond that. They do
 // not displace the handshake of a slot's host.
 //

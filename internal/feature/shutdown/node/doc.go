@@ -10,6 +10,9 @@
 // A cancellation spares the priority groups that have not started to terminate. With ssh:// and unix://, the host's lock ends with the SSH
 // connection or the node process.
 //
+// If InhibitDelayMaxSec is less than the total grace period, all periods shrink by the same factor. A priority group without pods does not
+// count toward the total. The shutdown continues when the API server has the pods' final statuses, or at the latest at the deadline.
+//
 // # The reserve
 //
 // The last 3 s of the total delay, at most a quarter, are reserved for killing the remaining containers and reporting their exits.
