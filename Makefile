@@ -196,8 +196,8 @@ vulncheck: ## Report the known vulnerabilities that Tombolo's code can reach; ne
 
 # Tests run with -vet=off: lint runs vet already, and go test would also vet every dependency, which takes minutes on a cold cache.
 UNIT_TEST = $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -vet=off
-# Without inlining, the generated code of the Kubernetes API compiles in two thirds of the time.
-RACE = -race '-gcflags=k8s.io/api/...=$(TOMBOLO_GCFLAGS) -l'
+# Without inlining, the Kubernetes libraries compile in about two thirds of the time.
+RACE = -race '-gcflags=k8s.io/...=$(TOMBOLO_GCFLAGS) -l'
 # Matches the packages whose tests need no race detector. test/scenario runs the engine, and test/bubble works around a fault of the detector.
 HARNESS := /tombolo/test/(?!(scenario|bubble)$$)
 
