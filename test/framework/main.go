@@ -19,6 +19,12 @@ import (
 // PreparedVariable tells a suite that make e2e has prepared the machine and built the artifacts.
 const PreparedVariable = "TOMBOLO_E2E_PREPARED"
 
+// RetryVariable tells a suite that it repeats some tests of its previous run.
+const RetryVariable = "TOMBOLO_E2E_RETRY"
+
+// SuiteErrorPrefix starts the line with which a suite reports a failure of its setup or teardown.
+const SuiteErrorPrefix = "the suite has failed outside its tests: "
+
 // current is the suite of this process.
 var current Suite
 
@@ -30,7 +36,7 @@ func Main(m *testing.M) {
 	}
 	code, err := runSuite(m)
 	if err != nil {
-		fmt.Println(err)
+		fmt.Println(SuiteErrorPrefix + err.Error())
 		code = 1
 	}
 	os.Exit(code)

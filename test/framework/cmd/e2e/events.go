@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
 )
 
 // The actions with which go tool test2json reports the end of a test.
@@ -35,7 +37,8 @@ type testRun struct {
 // A packageRun is one run of a test binary.
 type packageRun struct {
 	tests []testRun
-	// complete means that the binary reached its verdict. After a panic or a timeout, some tests have no result.
+	// complete means that the binary reached its verdict, and that its teardown succeeded. After a panic or a timeout, some tests have
+	// no result.
 	complete bool
 	// events is the file with its events.
 	events string
@@ -55,6 +58,9 @@ func readRun(events io.Reader, steal func(from, to time.Time) float64) packageRu
 		if e.Test == "" && (e.Output == "PASS\n" || e.Output == "FAIL\n") {
 			run.complete = true
 		}
+		if strings.HasPrefix(e.Output, framework.SuiteErrorPrefix) {
+			run.complete = false
+		}
 		if e.Test == "" || strings.Contains(e.Test, "/") {
 			continue
 		}
@@ -68,7 +74,7 @@ func readRun(events io.Reader, steal func(from, to time.Time) float64) packageRu
 	return run
 }
 
-// retryable returns the tests that failed under high steal. An incomplete run has none, because a retry would hide its missing results.
+// retryable returns the tests that failed under high steal. An incomplete run has none, because a retry would hide its other faults.
 func (p packageRun) retryable() (names []string) {
 	for _, test := range p.tests {
 		if p.complete && test.action == actionFail && test.steal > highSteal {

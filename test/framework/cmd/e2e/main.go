@@ -28,6 +28,8 @@ type options struct {
 	verbose         bool
 	run, skip       string
 	count, parallel int
+	// retry is not a flag. It marks the second run of the tests that failed under CPU steal.
+	retry bool
 }
 
 func main() {

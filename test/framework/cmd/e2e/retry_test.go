@@ -52,8 +52,8 @@ func TestOnlyAFailureUnderHighStealIsRetried(t *testing.T) {
 				if started > len(tc.runs) {
 					t.Fatalf("the package runs %d times, want %d", started, len(tc.runs))
 				}
-				if started > 1 && o.run != "^(TestA)$" {
-					t.Errorf("the retry selects %q, want only TestA", o.run)
+				if started > 1 && (o.run != "^(TestA)$" || !o.retry) {
+					t.Errorf("the second run has the options %+v, want a retry of only TestA", o)
 				}
 				return tc.runs[started-1]
 			})
@@ -89,7 +89,12 @@ func TestStealOfATestCountsOnlyWhileItRan(t *testing.T) {
 	if run := readRun(strings.NewReader(events), history.steal); run.complete {
 		t.Error("a run without a verdict counts as complete")
 	}
-	run := readRun(strings.NewReader(events+`{"Action":"output","Output":"FAIL\n"}`), history.steal)
+	const verdict = `{"Action":"output","Output":"FAIL\n"}`
+	const teardown = `{"Action":"output","Output":"` + framework.SuiteErrorPrefix + `a mount is busy\n"}`
+	if run := readRun(strings.NewReader(events+verdict+teardown), history.steal); run.complete {
+		t.Error("a run whose teardown has failed counts as complete")
+	}
+	run := readRun(strings.NewReader(events+verdict), history.steal)
 	want := []testRun{{"TestSerial", actionFail, 0.4}, {"TestParallel", actionFail, 0}}
 	if !run.complete || !slices.Equal(run.tests, want) {
 		t.Errorf("the run is %+v, want a complete one with %+v", run, want)

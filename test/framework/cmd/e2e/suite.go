@@ -59,9 +59,10 @@ func runSuite(suite framework.Suite, o options, run func(dir, events string, o o
 		// A count above 1 is meant to find every failure.
 		if tests := first.retryable(); len(tests) > 0 && o.count == 1 {
 			fmt.Printf("retrying after a failure under CPU steal: %s\n", strings.Join(tests, ", "))
-			retry := o
-			retry.run = "^(" + strings.Join(tests, "|") + ")$"
-			second = run(dir, eventsFile(dir+"-retry"), retry)
+			again := o
+			again.retry = true
+			again.run = "^(" + strings.Join(tests, "|") + ")$"
+			second = run(dir, eventsFile(dir+"-retry"), again)
 		}
 		r.add(first, second)
 	}
@@ -99,6 +100,9 @@ func runTestBinary(ctx context.Context, dir, events string, o options) error {
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.Dir = repo.Path(dir)
 	cmd.Env = append(cmd.Environ(), "TOMBOLO_E2E=1", framework.PreparedVariable+"=1")
+	if o.retry {
+		cmd.Env = append(cmd.Env, framework.RetryVariable+"=1")
+	}
 	return cmd.Run()
 }
 
