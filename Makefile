@@ -53,6 +53,8 @@ export CGO_ENABLED ?= $(if $(filter -race,$(ARGS)),1,0)
 # A binary records its build flags, and the image's binary must be identical to the Dockerfile's.
 image image-dockerfile release publish: GOFLAGS := $(GOFLAGS)
 export GOFLAGS += -tags=grpcnotrace -trimpath '-gcflags=all=$(TOMBOLO_GCFLAGS)'
+# The package patterns in TOMBOLO_NO_INLINING compile in about two thirds of the time, and run slower. Only .ci/run sets the variable.
+export GOFLAGS += $(foreach pattern,$(TOMBOLO_NO_INLINING),'-gcflags=$(pattern)=$(TOMBOLO_GCFLAGS) -l')
 
 ##@ Try Tombolo
 
@@ -104,7 +106,9 @@ else
 	@echo 'systems or change networks. To include them, run: sudo env "PATH=$$PATH" make test'
 endif
 
+# The other suites do not fit into the time limit of .ci/run. make test-release and the job on GitHub run them.
 .PHONY: test-ci
+test-ci: export SUITE := autoscale,install,network,pod
 test-ci: ## What .ci/run runs in addition to make lint and make test; needs root
 	@$(STAGES) compat e2e-quick
 
@@ -196,7 +200,7 @@ vulncheck: ## Report the known vulnerabilities that Tombolo's code can reach; ne
 
 # Tests run with -vet=off: lint runs vet already, and go test would also vet every dependency, which takes minutes on a cold cache.
 UNIT_TEST = $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -vet=off
-# Without inlining, the Kubernetes libraries compile in about two thirds of the time.
+# The Kubernetes libraries compile faster without inlining.
 RACE = -race '-gcflags=k8s.io/...=$(TOMBOLO_GCFLAGS) -l'
 # Matches the packages whose tests need no race detector. test/scenario runs the engine, and test/bubble works around a fault of the detector.
 HARNESS := /tombolo/test/(?!(scenario|bubble)$$)

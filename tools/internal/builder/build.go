@@ -23,6 +23,10 @@ import (
 // built, so they must leave its code as it is.
 const gcflagsVariable = "TOMBOLO_GCFLAGS"
 
+// noInliningVariable names the environment variable with the package patterns that the Makefile compiles without inlining. The parts
+// follow it to share Go's build cache with Tombolo.
+const noInliningVariable = "TOMBOLO_NO_INLINING"
+
 // Provide installs system packages by the names of Part.Needs; it does nothing for those present.
 type Provide func(ctx context.Context, packages []string) error
 
@@ -159,7 +163,11 @@ func goCommands(ctx context.Context, t target, output string) ([]*exec.Cmd, erro
 		cmd.Dir = t.folder
 		return cmd
 	}
-	flags := append(goArguments(t.Part, t.version), "-gcflags=all="+os.Getenv(gcflagsVariable))
+	gcflags := os.Getenv(gcflagsVariable)
+	flags := append(goArguments(t.Part, t.version), "-gcflags=all="+gcflags)
+	for pattern := range strings.FieldsSeq(os.Getenv(noInliningVariable)) {
+		flags = append(flags, "-gcflags="+pattern+"="+gcflags+" -l")
+	}
 	// With -v the go command names each package it compiles: that is the progress shown.
 	build := append([]string{"build", "-v"}, flags...)
 	if !t.Test {
