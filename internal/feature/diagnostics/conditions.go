@@ -13,7 +13,7 @@ const ReasonHostLinkDown = "HostLinkDown"
 
 // The Node conditions for a fault of the machine that must not evict pods. A Node gets each of them when it is first true.
 const (
-	// PodStartBlocked means that new pods cannot start. The Node's allocatable pods are zero meanwhile.
+	// PodStartBlocked means that new pods cannot start. The Node also reports DiskPressure meanwhile, for its taint.
 	PodStartBlocked v1.NodeConditionType = "PodStartBlocked"
 	// ClusterNetworkUnavailable means that the settings request the cluster network, but the host cannot have it.
 	ClusterNetworkUnavailable v1.NodeConditionType = "ClusterNetworkUnavailable"
