@@ -174,34 +174,34 @@ func (g *gracefulStops) requireNoLoss(what string, stop func() podStart) {
 	start := stop()
 	stopped := time.Now()
 	for _, client := range g.clients {
-		g.slowRequests(client, from, stopped)
+		g.slowRequests(client, start, from, stopped)
 	}
 	recovered := time.Now()
 	var waits []string
 	for _, client := range g.clients {
 		var wait, outage, own time.Duration
-		for _, r := range g.slowRequests(client, from, recovered) {
+		for _, r := range g.slowRequests(client, start, from, recovered) {
 			wait, outage, own = max(wait, r.wait), max(outage, r.outage), max(own, r.ownWait(start))
 			if r.lost(start) {
 				g.Errorf("%s: %s lost a request %s", what, client, r)
 			} else if r.result != "ok" {
 				g.Logf("%s: the pod's start made a request of %s time out %s", what, client, r)
 			}
+			if r.ownWait(start) > gracefulWait {
+				g.Errorf("%s: Tombolo made %s wait for %v (limit: %v) in a request %s", what, client, r.ownWait(start), gracefulWait, r)
+			}
 		}
 		waits = append(waits, fmt.Sprintf("%s %.1f/%.1f/%.1f s", client, wait.Seconds(), outage.Seconds(), own.Seconds()))
-		if own > gracefulWait {
-			g.Errorf("%s: Tombolo made %s wait for up to %v (limit: %v)", what, client, own, gracefulWait)
-		}
 	}
-	g.Logf("%s: Kubernetes took %.1f s to start a pod; the longest wait/outage/part of Tombolo were: %s",
-		what, start.duration().Seconds(), strings.Join(waits, ", "))
+	g.Logf("%s: Kubernetes took %.1f s from %s to start a pod; the longest wait/outage/part of Tombolo were: %s",
+		what, start.duration().Seconds(), start.from.Format(time.StampMilli), strings.Join(waits, ", "))
 }
 
 // slowRequests waits for the requests that a client started between two times, and returns them. There is at least one.
-func (g *gracefulStops) slowRequests(client string, from, to time.Time) (requests []slowRequest) {
+func (g *gracefulStops) slowRequests(client string, start podStart, from, to time.Time) (requests []slowRequest) {
 	g.Helper()
 	poll.Eventually(g.T, framework.Timeout, "the requests of "+client, func() (err error) {
-		requests, err = parseSlowRequests(g.worker.ReadMark(client))
+		requests, err = parseSlowRequests(g.worker.ReadMark(client), start)
 		if err == nil && !slices.ContainsFunc(requests, func(r slowRequest) bool { return r.started.After(to) }) {
 			return poll.ErrNotYet
 		}
@@ -232,7 +232,7 @@ func (g *gracefulStops) deleteNamedNode() {
 	deletePod := g.prepareDeletion(g.Namespace, "expose.tombolo.dev/exposed")
 	deleted := time.Now()
 	g.requireNoLoss("deletion of a named node's pod", deletePod)
-	for _, r := range g.slowRequests(client, time.Time{}, deleted) {
+	for _, r := range g.slowRequests(client, podStart{}, time.Time{}, deleted) {
 		if r.result != "ok" {
 			g.Errorf("the exposed port lost a request in flight %s", r)
 		}

@@ -19,13 +19,14 @@ type slowRequest struct {
 	started time.Time
 	// wait is the duration of the dial.
 	wait time.Duration
-	// outage is the time until the dial ended, or until a later request had connected if that was earlier.
+	// outage is the time until the dial ended, or until a later request had connected if that was earlier. A connection to the old process
+	// does not count, because it can overtake a request that the outage then catches.
 	outage time.Duration
 	result string
 }
 
 // parseSlowRequests parses the complete lines of a client's log.
-func parseSlowRequests(log string) (requests []slowRequest, err error) {
+func parseSlowRequests(log string, start podStart) (requests []slowRequest, err error) {
 	for line := range strings.Lines(log[:strings.LastIndexByte(log, '\n')+1]) {
 		var started, wait int64
 		if _, err := fmt.Sscan(line, &started, &wait, new(string)); err != nil {
@@ -44,8 +45,8 @@ func parseSlowRequests(log string) (requests []slowRequest, err error) {
 			continue
 		}
 		requests[i].outage = r.wait
-		if r.result == "ok" {
-			connected = r.started.Add(r.wait)
+		if ended := r.started.Add(r.wait); r.result == "ok" && ended.After(start.from) {
+			connected = ended
 		}
 	}
 	return requests, nil
@@ -70,7 +71,7 @@ func (r slowRequest) lost(start podStart) bool {
 }
 
 func (r slowRequest) String() string {
-	return fmt.Sprintf("at %s, after %v: %s", r.started.Format(time.StampMilli), r.wait, r.result)
+	return fmt.Sprintf("at %s, after %v in an outage of %v: %s", r.started.Format(time.StampMilli), r.wait, r.outage, r.result)
 }
 
 func TestOwnWaitExcludesOnlyThePodStart(t *testing.T) {
@@ -87,12 +88,13 @@ func TestOwnWaitExcludesOnlyThePodStart(t *testing.T) {
 		{"slow pod start", "0 19000 ok\n12000 0 ok\n", between(2, 11), 4 * time.Second, false},
 		{"slow process", "0 19000 ok\n12000 0 ok\n", between(2, 4), 11 * time.Second, false},
 		{"hang after the outage", "0 19000 ok\n4000 0 ok\n", between(1, 3), 17 * time.Second, false},
-		{"path without the pod", "0 9000 ok\n200 0 ok\n", between(1, 8), 9 * time.Second, false},
+		{"path without the pod", "0 9000 ok\n200 0 ok\n1200 0 ok\n", between(1, 8), 8800 * time.Millisecond, false},
+		{"overtaken before the outage", "0 11000 ok\n200 0 ok\n9000 0 ok\n", between(1, 8), 3 * time.Second, false},
 		{"timeout by a slow pod start", "0 20000 " + timeout + "\n12000 0 ok\n", between(2, 11), 4 * time.Second, false},
 		{"timeout in a short outage", "0 5000 " + timeout + "\n4000 0 ok\n", between(1, 3), 3 * time.Second, true},
 		{"reset", "0 12000 received \"\": connection reset by peer\n", between(2, 11), 3 * time.Second, true},
 	} {
-		requests, err := parseSlowRequests(tc.log)
+		requests, err := parseSlowRequests(tc.log, tc.start)
 		if err != nil {
 			t.Fatalf("%s: %v", tc.name, err)
 		}
