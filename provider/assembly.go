@@ -148,7 +148,7 @@ func (a *assembly) nodeStatus(
 		Config: nodestatus.Config{
 			Name: o.Name, ProviderID: o.ProviderID, Labels: o.Labels, Taints: o.Taints, ClusterID: o.ClusterID,
 			NodeIP: o.address.get, SecondaryNodeIP: o.SecondaryNodeIP, AddressType: o.AddressType, Port: int32(a.bound().Port()),
-			MaxPods: o.MaxPods, Capacity: o.Capacity, Eviction: o.Eviction, ClusterDomain: o.ClusterDomain,
+			MaxPods: o.MaxPods, Capacity: o.Capacity, Eviction: o.Eviction, ClusterDomain: o.ClusterDomain, NoPodCgroups: o.NoPodCgroups,
 			ResolvConf: host.ResolvConf.Path, KubeletVersion: nodestatus.KubeletVersion(o.Version),
 		},
 		Machine: host.Monitor, SetPodCIDRs: host.Runtime.SetPodCIDRs, External: o.frontend.nodeController(),

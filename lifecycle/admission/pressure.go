@@ -12,6 +12,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -27,7 +28,7 @@ func activePressures(facts Facts) []v1.NodeConditionType {
 	}
 	var out []v1.NodeConditionType
 	for _, c := range facts.Node.Status.Conditions {
-		if c.Status == v1.ConditionTrue && slices.Contains(pressures, c.Type) {
+		if pressure.Active(c) && slices.Contains(pressures, c.Type) {
 			out = append(out, c.Type)
 		}
 	}

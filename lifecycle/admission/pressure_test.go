@@ -9,6 +9,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
+func TestPodWaitsOnANodeThatOnlyWithholdsPods(t *testing.T) {
+	withheld := v1.NodeCondition{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue, Reason: "PodsCannotStart"}
+	node := &v1.Node{Status: v1.NodeStatus{Conditions: []v1.NodeCondition{withheld}}}
+	if r := checkPressure(parse(t, "spec: {containers: [{name: a}]}"), Facts{Node: node}); r != nil {
+		t.Errorf("the pod is rejected with %+v", r)
+	}
+}
+
 func TestNodePressureRejectsPods(t *testing.T) {
 	const (
 		memory, disk = v1.NodeMemoryPressure, v1.NodeDiskPressure

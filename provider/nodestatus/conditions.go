@@ -5,6 +5,7 @@ package nodestatus
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	utilerrors "k8s.io/apimachinery/pkg/util/errors"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/provider/machine"
 )
@@ -45,18 +47,23 @@ var pressureWordings = []struct {
 	},
 }
 
-// conditions returns the kubelet's conditions, with ready last. Pressure in prior is carried over until the host first reports its facts.
-func conditions(s *machine.State, ready v1.NodeCondition, p *pressures, prior []v1.NodeCondition, now time.Time) []v1.NodeCondition {
-	var out []v1.NodeCondition
+// conditions returns the faults and the kubelet's conditions, with ready last. Pressure in prior is carried over until the host first
+// reports its facts.
+func conditions(
+	s *machine.State, faults []v1.NodeCondition, ready v1.NodeCondition, p *pressures, prior []v1.NodeCondition, now time.Time,
+) []v1.NodeCondition {
+	out := slices.Clone(faults)
 	for _, w := range pressureWordings {
 		status, text := v1.ConditionFalse, w.no
 		old := condition(prior, w.kind)
-		if p.active(w.kind, now) || (s.Facts == nil && old != nil && old.Status == v1.ConditionTrue) {
+		if p.active(w.kind, now) || (s.Facts == nil && old != nil && pressure.Active(*old)) {
 			status, text = v1.ConditionTrue, w.yes
 		}
 		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: text.reason, Message: text.message})
 	}
-	return timestamped(append(out, ready), prior, now)
+	out = append(out, ready)
+	withholdPods(out)
+	return timestamped(out, prior, now)
 }
 
 // timestamped sets the times of the conditions. An unchanged status keeps its lastTransitionTime from prior.
@@ -118,12 +125,24 @@ func condition(list []v1.NodeCondition, kind v1.NodeConditionType) *v1.NodeCondi
 	return nil
 }
 
+// eventStatus returns the status of a condition as its events report it, or "" if it is missing. Withholding pods is no disk pressure.
+func eventStatus(list []v1.NodeCondition, kind v1.NodeConditionType) v1.ConditionStatus {
+	switch c := condition(list, kind); {
+	case c == nil:
+		return ""
+	case pressure.WithholdsPods(*c):
+		return v1.ConditionFalse
+	default:
+		return c.Status
+	}
+}
+
 // transitions returns the event reasons for the conditions whose status changed, in condition order.
 func transitions(before, after []v1.NodeCondition) []string {
 	var out []string
 	changed := func(kind v1.NodeConditionType) (active, changed bool) {
-		was, is := condition(before, kind), condition(after, kind)
-		return is.Status == v1.ConditionTrue, was == nil || was.Status != is.Status
+		was, is := eventStatus(before, kind), eventStatus(after, kind)
+		return is == v1.ConditionTrue, was != is
 	}
 	for _, w := range pressureWordings {
 		if active, ok := changed(w.kind); ok {

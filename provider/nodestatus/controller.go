@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -107,6 +106,8 @@ type Controller struct {
 	resolvConf *string
 	// runtimeOutdated is set while the host reports that containerd needs a restart.
 	runtimeOutdated bool
+	// controllersMissing is set while the host lacks a cgroup controller that only some pods need.
+	controllersMissing bool
 	// devicesFailedAt is when publishDevices last failed.
 	devicesFailedAt time.Time
 
@@ -188,6 +189,7 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 	c.reportReservations(node)
 	c.reportResolvConf(&state)
 	c.reportOutdatedRuntime(&state)
+	c.reportMissingControllers(&state)
 	c.syncPodCIDRs(ctx, &state)
 	if state.Link != nil || condition(node.Status.Conditions, v1.NodeReady).Status != v1.ConditionTrue {
 		return notReadyPeriod
@@ -238,11 +240,8 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	}
 	preexisting := c.preexisting != nil || !c.registering && api != nil
 	engine := cmp.Or(c.opts.Engine(), c.firstTest.check(s, preexisting, now))
-	node.Status.Conditions = slices.Concat(
-		timestamped(faultConditions(c.faults(s), prior), prior, now),
-		conditions(s, ready(s, node.Status.Capacity, engine, c.statusWithoutLink(s, prior, now)), &c.pressures, prior, now),
-	)
-	withholdPods(node)
+	readyCondition := ready(s, node.Status.Capacity, engine, c.statusWithoutLink(s, prior, now))
+	node.Status.Conditions = conditions(s, faultConditions(c.faults(s), prior), readyCondition, &c.pressures, prior, now)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.registering {

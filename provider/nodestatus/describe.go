@@ -43,6 +43,8 @@ type Config struct {
 	ClusterID string
 	// MaxPods is the node's pod capacity.
 	MaxPods int
+	// NoPodCgroups is set if the node creates no pod and QoS cgroups.
+	NoPodCgroups bool
 	// Capacity overrides the detected capacity of the listed resources.
 	Capacity v1.ResourceList
 	// Eviction determines the allocatable resources. Nil means evict.DefaultPolicy.
@@ -91,6 +93,9 @@ func (c *Config) inherit(existing *v1.Node) *v1.Node {
 	old := existing.DeepCopy().Status
 	node.Status.Capacity = ownedResources(old.Capacity)
 	node.Status.Allocatable = ownedResources(old.Allocatable)
+	if pods, ok := old.Capacity[v1.ResourcePods]; ok {
+		node.Status.Allocatable[v1.ResourcePods] = pods // release 0.8 reports zero while pods cannot start
+	}
 	node.Status.NodeInfo = old.NodeInfo
 	node.Status.NodeInfo.KubeletVersion = c.KubeletVersion
 	node.Status.RuntimeHandlers = old.RuntimeHandlers

@@ -113,7 +113,7 @@ func TestDescribeReportsRemoteMachine(t *testing.T) {
 			var p pressures
 			p.observe(s.Facts, epoch)
 			node := c.describe(&s)
-			node.Status.Conditions = conditions(&s, ready(&s, node.Status.Capacity, nil, v1.ConditionFalse), &p, nil, epoch)
+			node.Status.Conditions = conditions(&s, nil, ready(&s, node.Status.Capacity, nil, v1.ConditionFalse), &p, nil, epoch)
 			golden(t, name, node)
 		})
 	}
@@ -274,7 +274,7 @@ func TestConditionsKeepLastTransitionTime(t *testing.T) {
 		{Type: v1.NodeMemoryPressure, Status: v1.ConditionFalse, LastTransitionTime: old},
 	}
 	c := testConfig()
-	got := conditions(&s, ready(&s, c.capacity(s.Facts), nil, v1.ConditionFalse), &pressures{}, prior, epoch)
+	got := conditions(&s, nil, ready(&s, c.capacity(s.Facts), nil, v1.ConditionFalse), &pressures{}, prior, epoch)
 	if at := condition(got, v1.NodeMemoryPressure).LastTransitionTime; !at.Equal(&old) {
 		t.Errorf("unchanged condition has its transition at %v", at)
 	}
@@ -286,7 +286,7 @@ func TestConditionsKeepLastTransitionTime(t *testing.T) {
 func TestConditionsKeepPressureWithoutStats(t *testing.T) {
 	s := machine.State{Link: &machine.Outage{Since: epoch, Err: errRefused}}
 	prior := []v1.NodeCondition{{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue}}
-	got := conditions(&s, ready(&s, nil, nil, v1.ConditionFalse), &pressures{}, prior, epoch)
+	got := conditions(&s, nil, ready(&s, nil, nil, v1.ConditionFalse), &pressures{}, prior, epoch)
 	if is := condition(got, v1.NodeDiskPressure).Status; is != v1.ConditionTrue {
 		t.Errorf("DiskPressure = %s after a restart with the link down", is)
 	}

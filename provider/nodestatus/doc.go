@@ -22,10 +22,21 @@
 // counts only if the pod tolerates not-ready for at most the link timeout plus 10 s, because only such a pod could be evicted before
 // unreachable replaces not-ready.
 //
+// # While pods cannot start
+//
+// A Node that has PodStartBlocked, or is Ready without a link, reports DiskPressure with the reason PodsCannotStart. A node may not taint
+// itself, but the node controller derives a NoSchedule taint from that condition. Every DaemonSet's pod tolerates the taint, so networking
+// agents still roll out, and cluster-autoscaler counts the Node as unready. Each alternative breaks something:
+//
+//   - NotReady evicts the running pods.
+//   - Without allocatable pods, the scheduler cannot bind the agents, and cluster-autoscaler copies the zero into its template.
+//   - NetworkUnavailable belongs to a cloud's route controller, which resets it. The pods on hosts often have to tolerate its taint.
+//   - A cordon cannot be told from one that an administrator requests meanwhile, and would outlast a rollback.
+//
 // # Differences from the kubelet
 //
-//   - When no pod can start although the runtime reports no fault, the kubelet's Node keeps attracting pods. Tombolo's gets the condition
-//     PodStartBlocked and no allocatable pods.
+//   - When no pod can start although the runtime reports no fault, the kubelet's Node keeps attracting pods. Tombolo's gets the conditions
+//     PodStartBlocked and DiskPressure.
 //   - When the API server is older than the node, the kubelet reports its own version. Tombolo reports the API server's version. The skew
 //     policy forbids a newer kubelet.
 //   - When no provider ID is configured, the kubelet leaves it empty. Tombolo registers with tombolo://NAME. Cloud controllers delete a

@@ -7,11 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/link/safetext"
@@ -52,7 +50,7 @@ func (t *firstTest) check(s *machine.State, preexisting bool, now time.Time) err
 // faults returns all faults in the form of Options.Faults. A Node without a pod network is NotReady, and is not blocked as well, because
 // the pod of a CNI agent may have to provide that network.
 func (c *Controller) faults(s *machine.State) []v1.NodeCondition {
-	faults := hostFaults(s)
+	faults := c.opts.Config.hostFaults(s)
 	if c.opts.Faults != nil {
 		faults = append(faults, c.opts.Faults()...)
 	}
@@ -63,13 +61,13 @@ func (c *Controller) faults(s *machine.State) []v1.NodeCondition {
 }
 
 // hostFaults returns what keeps pods from starting according to the host, in the form of Options.Faults.
-func hostFaults(s *machine.State) []v1.NodeCondition {
+func (c *Config) hostFaults(s *machine.State) []v1.NodeCondition {
 	blocked := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue}
 	test, failure := diagnostics.SandboxTestOf(s.Runtime)
-	switch missing := missingControllers(s); {
-	case len(missing) > 0:
-		blocked.Reason = "CgroupControllersMissing"
-		blocked.Message = fmt.Sprintf("the host lacks the cgroup controllers %s: %s", strings.Join(missing, ", "), diagnostics.EnableControllers)
+	switch {
+	case c.lacksRequiredControllers(s):
+		blocked.Reason = reasonControllersMissing
+		blocked.Message = missingControllersMessage(s)
 	case !s.Known() || test == diagnostics.SandboxPending:
 		blocked.Status = v1.ConditionUnknown
 	case test == diagnostics.SandboxFailed:
@@ -83,14 +81,6 @@ func hostFaults(s *machine.State) []v1.NodeCondition {
 		return nil
 	}
 	return []v1.NodeCondition{blocked}
-}
-
-// missingControllers returns the cgroup controllers without which a container with limits cannot start. An older host reports none.
-func missingControllers(s *machine.State) []string {
-	if s.Facts == nil || len(s.Facts.Controllers) == 0 {
-		return nil
-	}
-	return slices.DeleteFunc([]string{"cpu", "memory"}, func(name string) bool { return slices.Contains(s.Facts.Controllers, name) })
 }
 
 // faultConditions merges the reported faults into one condition of each kind, without timestamps. A fault that is still unknown keeps the
@@ -114,16 +104,6 @@ func faultConditions(reported, prior []v1.NodeCondition) (out []v1.NodeCondition
 		}
 	}
 	return out
-}
-
-// withholdPods keeps the scheduler from sending pods that cannot start. NotReady would evict the running pods, a node may not taint
-// itself, and pods can tolerate the taint of any condition.
-func withholdPods(node *v1.Node) {
-	ready := condition(node.Status.Conditions, v1.NodeReady)
-	readyWithoutLink := ready.Status == v1.ConditionTrue && ready.Reason == ReasonHostLinkDown
-	if readyWithoutLink || diagnostics.Fault(node, diagnostics.PodStartBlocked) != "" {
-		node.Status.Allocatable[v1.ResourcePods] = *resource.NewQuantity(0, resource.DecimalSI)
-	}
 }
 
 // reportFaults records an event for each fault that has appeared.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
@@ -32,21 +33,36 @@ func blockedState() machine.State {
 	return stateWith(diagnostics.RuntimeStartsPods, "Chosen", "runc is missing\x1b[2J")
 }
 
-// expectBlocked checks the condition and the allocatable pods of a Ready Node. text is "" if pods can start.
-func (c *cluster) expectBlocked(what, text string) {
+// expectWithheld checks that only DiskPressure keeps pods away. DaemonSets tolerate its taint, and cluster-autoscaler takes no Node with it
+// for a template. Both need the allocatable pods.
+func (c *cluster) expectWithheld(what string, want bool) {
 	c.t.Helper()
-	c.expectReady(what, readyText)
-	node := c.node()
-	message, pods := diagnostics.Fault(node, diagnostics.PodStartBlocked), node.Status.Allocatable.Pods()
-	if blocked := text != ""; !strings.Contains(message, text) || (message != "") != blocked || pods.IsZero() != blocked {
-		c.t.Errorf("%s: the fault is %q with %s allocatable pods, want %q", what, message, pods, text)
+	status := c.node().Status
+	wanted := "False KubeletHasNoDiskPressure"
+	if want {
+		wanted = "True PodsCannotStart"
 	}
-	if strings.Contains(message, "\x1b") || node.Status.Capacity.Pods().IsZero() {
-		c.t.Errorf("%s: the fault is %q, and the capacity is %v", what, message, node.Status.Capacity)
+	if disk := condition(status.Conditions, v1.NodeDiskPressure); string(disk.Status)+" "+disk.Reason != wanted {
+		c.t.Errorf("%s: DiskPressure is %s %s, want %s", what, disk.Status, disk.Reason, wanted)
+	}
+	if pods := status.Allocatable.Pods(); pods.IsZero() || !pods.Equal(*status.Capacity.Pods()) {
+		c.t.Errorf("%s: the Node offers %s pods, want %s", what, pods, status.Capacity.Pods())
 	}
 }
 
-func TestNodeStaysReadyButOffersNoPodsWhileTheyCannotStart(t *testing.T) {
+// expectBlocked checks the conditions and the allocatable pods of a Ready Node. text is "" if pods can start.
+func (c *cluster) expectBlocked(what, text string) {
+	c.t.Helper()
+	c.expectReady(what, readyText)
+	blocked := text != ""
+	c.expectWithheld(what, blocked)
+	message := diagnostics.Fault(c.node(), diagnostics.PodStartBlocked)
+	if !strings.Contains(message, text) || (message != "") != blocked || strings.Contains(message, "\x1b") {
+		c.t.Errorf("%s: the fault is %q, want %q", what, message, text)
+	}
+}
+
+func TestNodeStaysReadyButWithholdsPodsWhileTheyCannotStart(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
@@ -66,7 +82,55 @@ func TestNodeStaysReadyButOffersNoPodsWhileTheyCannotStart(t *testing.T) {
 		c.machine.set(testState())
 		c.after(time.Second)
 		c.expectBlocked("after the repair", "")
+		if events := c.recorded(); len(events) > 0 {
+			t.Errorf("the events of the repair are %v", events)
+		}
 	})
+}
+
+func TestBlockedNodeStillReportsALackOfDiskSpace(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := run(t, blockedState())
+		c.after(time.Minute)
+		c.recorded()
+		since := condition(c.node().Status.Conditions, v1.NodeDiskPressure).LastTransitionTime
+		full := blockedState()
+		full.Facts.Filesystems[0].AvailableBytes = 0
+		c.machine.set(full)
+		c.after(time.Minute)
+		disk := condition(c.node().Status.Conditions, v1.NodeDiskPressure)
+		if disk.Reason != "KubeletHasDiskPressure" || !disk.LastTransitionTime.Equal(&since) {
+			t.Errorf("the condition is %+v, want the kubelet's reason and a transition at %s", disk, since)
+		}
+		if events := c.recorded(); !slices.Equal(events, []string{"NodeHasDiskPressure"}) {
+			t.Errorf("the events are %v", events)
+		}
+	})
+}
+
+func TestBlockedNodeIsTakenOverWhileItsHostIsAway(t *testing.T) {
+	for name, edit := range map[string]func(*v1.NodeStatus){
+		"from release 0.8": func(status *v1.NodeStatus) { status.Allocatable[v1.ResourcePods] = resource.MustParse("0") },
+		"after a restart": func(status *v1.NodeStatus) {
+			status.Conditions = append(status.Conditions,
+				v1.NodeCondition{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue, Reason: "PodsCannotStart"})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				config, state := testConfig(), testState()
+				left := config.describe(&state)
+				left.Status.Conditions = []v1.NodeCondition{{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc is missing"}}
+				edit(&left.Status)
+				c := run(t, machine.State{Link: downState().Link}, left)
+				c.after(time.Minute)
+				c.expectWithheld(name, true)
+				c.machine.set(testState())
+				c.after(time.Second)
+				c.expectBlocked(name+", with the repaired host", "")
+			})
+		})
+	}
 }
 
 func TestNodeWithoutAPodNetworkAcceptsACNIAgent(t *testing.T) {
@@ -77,20 +141,45 @@ func TestNodeWithoutAPodNetworkAcceptsACNIAgent(t *testing.T) {
 		s.Runtime.Status.Conditions[1].Status = false
 		c.machine.set(s)
 		c.after(time.Second)
-		if c.node().Status.Allocatable.Pods().IsZero() || !strings.Contains(c.ready(), "network not ready") {
+		c.expectWithheld("without a network", false)
+		if !strings.Contains(c.ready(), "network not ready") {
 			t.Errorf("the Node has the status %+v", c.node().Status)
 		}
 	})
 }
 
-func TestNodeWithoutTheMemoryControllerOffersNoPods(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		s := testState()
-		s.Facts.Controllers = []string{"cpu", "pids"}
-		c := run(t, s)
-		c.after(time.Minute)
-		c.expectBlocked("without the controller", "/boot/firmware/cmdline.txt")
-	})
+func TestHostWithoutTheMemoryControllerGetsPodsOnlyIfSomeCanStart(t *testing.T) {
+	const remedy = "/boot/firmware/cmdline.txt"
+	for name, tc := range map[string]struct {
+		cgroupVersion int
+		noPodCgroups  bool
+		fault, event  string
+	}{
+		"cgroup v1":                     {cgroupVersion: 1, fault: remedy, event: "PodStartBlocked"},
+		"cgroup v2":                     {cgroupVersion: 2, fault: remedy, event: "PodStartBlocked"},
+		"cgroup v1 without pod cgroups": {cgroupVersion: 1, noPodCgroups: true, event: "CgroupControllersMissing"},
+		"cgroup v2 without pod cgroups": {cgroupVersion: 2, noPodCgroups: true, fault: remedy, event: "PodStartBlocked"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				c := newCluster(t, testState())
+				c.config.NoPodCgroups = tc.noPodCgroups
+				c.start()
+				t.Cleanup(c.stop)
+				c.after(time.Minute)
+				c.recorded()
+				s := testState()
+				s.Facts.CgroupVersion = tc.cgroupVersion
+				s.Facts.Controllers = []string{"cpu", "pids"}
+				c.machine.set(s)
+				c.after(time.Minute)
+				c.expectBlocked(name, tc.fault)
+				if events := c.recorded(); !slices.Equal(events, []string{tc.event}) {
+					t.Errorf("%s: the events are %v, want %s", name, events, tc.event)
+				}
+			})
+		})
+	}
 }
 
 func TestOnlyANewNodeWaitsForItsHostsTest(t *testing.T) {

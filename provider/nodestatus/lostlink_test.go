@@ -105,9 +105,7 @@ func TestReadyTurnsUnknownAtTheLinkTimeout(t *testing.T) {
 			if got := c.ready(); !strings.HasPrefix(got, before+" HostLinkDown: ") {
 				t.Errorf("before the timeout, Ready is %s, want %s", got, before)
 			}
-			if pods := c.node().Status.Allocatable.Pods(); pods.IsZero() != (before == "True") {
-				t.Errorf("while Ready is %s without a link, the Node offers %s pods", before, pods)
-			}
+			c.expectWithheld("while Ready is "+before+" without a link", before == "True")
 			c.after(2 * time.Second)
 			if got := c.ready(); !strings.HasPrefix(got, "Unknown HostLinkDown: ") {
 				t.Errorf("after the timeout, Ready is %s", got)
@@ -115,6 +113,7 @@ func TestReadyTurnsUnknownAtTheLinkTimeout(t *testing.T) {
 			c.machine.set(testState())
 			c.after(time.Second)
 			c.expectReady("link up", readyText)
+			c.expectWithheld("link up", false)
 			want := []string{"HostLinkDown", "HostLinkUp", "NodeNotReady", "NodeReady"}
 			if d := cmp.Diff(want, slices.Sorted(slices.Values(c.recorded()))); d != "" {
 				t.Errorf("events (-want +got):\n%s", d)

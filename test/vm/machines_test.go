@@ -45,6 +45,8 @@ func TestMachines(t *testing.T) {
 	s.provision(s.upstream)
 	s.runOnMachine("apt-get -q update && apt-get -q install -y --no-install-recommends containerd && systemctl start containerd")
 	s.runOnWorkstation("kubectl create service clusterip web --tcp 80:80")
+	// A UDP port makes the host clean up conntrack entries.
+	s.runOnWorkstation(`kubectl patch service web --patch '{"spec": {"ports": [{"name": "udp", "port": 53, "protocol": "UDP"}]}}'`)
 
 	s.step("a leftover of nerdctl does not become the pod network", func(s *site) {
 		s.writeMachineFile(nerdctlFile, nerdctlNetwork)
@@ -55,18 +57,24 @@ func TestMachines(t *testing.T) {
 		}
 	})
 	s.step("a kernel that cannot filter keeps pods away", func(s *site) {
-		s.requireBlocked(func() { s.blockModules("nft_numgen", "nft_tproxy") }, "nft_reject_inet")
+		s.requireBlocked(func() { s.blockModules("nft_numgen", "nft_tproxy", "nf_conntrack_netlink") }, "nft_reject_inet")
 	})
 	s.step("add fails without the cluster network", func(s *site) {
 		s.requireFailedAdd("nft_tproxy")
 		s.awaitFault(networkUnavailable, v1.ConditionTrue, "nft_tproxy")
-		s.blockModules("nft_numgen")
+		s.blockModules("nft_numgen", "nf_conntrack_netlink")
 		s.awaitFault(networkUnavailable, v1.ConditionFalse)
 		s.runOnWorkstation(addHost)
 	})
 
 	servers := []*v1.Pod{s.startServer("web-0"), s.startServer("web-1")}
-	s.step("Services work without nft_numgen", func(s *site) { s.requireNewPodWorks() })
+	s.step("Services work without nft_numgen and nf_conntrack_netlink", func(s *site) {
+		s.requireNewPodWorks()
+		warning := []string{"A UDP client", "nf_conntrack_netlink"}
+		if out, _ := s.tryOnWorkstation("kubectl tombolo status " + edgeNode); !containsAll(out, warning) {
+			s.Errorf("kubectl tombolo status printed %q, want all of %q", out, warning)
+		}
+	})
 	s.step("the instance follows containerd from 1.7 to 2", func(s *site) { s.upgradeContainerd(servers) })
 	s.step("a limit on network namespaces keeps pods away", func(s *site) {
 		s.runOnMachine("sysctl user.max_net_namespaces=0")
@@ -198,6 +206,12 @@ func (s *site) requireBlocked(repair func(), texts ...string) {
 	s.Helper()
 	s.awaitFault(podStartBlocked, v1.ConditionTrue, texts...)
 	s.awaitFault(v1.NodeReady, v1.ConditionTrue)
+	s.awaitEdgeNode("has the taint "+v1.TaintNodeDiskPressure, func(node *v1.Node) error {
+		if !slices.ContainsFunc(node.Spec.Taints, func(taint v1.Taint) bool { return taint.Key == v1.TaintNodeDiskPressure }) {
+			return fmt.Errorf("the Node has the taints %v", node.Spec.Taints)
+		}
+		return nil
+	})
 	if out, _ := s.tryOnWorkstation("kubectl tombolo status"); !containsAll(out, texts) {
 		s.Errorf("kubectl tombolo status printed %q, want all of %q", out, texts)
 	}
@@ -223,10 +237,12 @@ func (s *site) requireFailedAdd(texts ...string) {
 	}
 }
 
-// onEdgeNode makes a pod tolerate every taint, so that only the Node's resources can keep it away.
+// onEdgeNode gives a pod all tolerations that the manual recommends.
 func onEdgeNode(pod *v1.Pod) {
 	pod.Spec.NodeSelector = map[string]string{v1.LabelHostname: edgeNode}
-	pod.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}}
+	for _, key := range []string{"virtual-kubelet.io/provider", v1.TaintNodeNotReady, v1.TaintNodeUnreachable, v1.TaintNodeNetworkUnavailable} {
+		pod.Spec.Tolerations = append(pod.Spec.Tolerations, v1.Toleration{Key: key, Operator: v1.TolerationOpExists})
+	}
 	pod.Spec.DNSPolicy = v1.DNSClusterFirst
 }
 

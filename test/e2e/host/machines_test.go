@@ -130,7 +130,7 @@ func (c machineChange) test(t *testing.T, beforeJoin bool) {
 	}
 	pod := f.CreatePod(f.NewPod("new", "exec sleep 1d", func(pod *v1.Pod) {
 		if !c.notReady {
-			framework.TolerateAllTaints(pod)
+			tolerateAsInTheManual(pod)
 		}
 	}))
 	if c.texts != nil {
@@ -190,6 +190,15 @@ func (c machineChange) awaitExplanation(f *framework.Fixture) {
 	path := fmt.Sprintf(`jsonpath={.status.conditions[?(@.type=="%s")]['status','message']}`, kind)
 	awaitTexts(f, append([]string{string(status) + " "}, c.texts...), "get", "node", f.NodeName, "--output", path)
 	awaitTexts(f, c.texts, "tombolo", "status", f.NodeName)
+	if !c.notReady {
+		awaitTexts(f, []string{v1.TaintNodeDiskPressure}, "get", "node", f.NodeName, "--output", "jsonpath={.spec.taints[*].key}")
+	}
+}
+
+// tolerateAsInTheManual adds the tolerations for outages and for a cloud's route controller.
+func tolerateAsInTheManual(pod *v1.Pod) {
+	framework.TolerateNodeOutages(pod)
+	pod.Spec.Tolerations = append(pod.Spec.Tolerations, v1.Toleration{Key: v1.TaintNodeNetworkUnavailable, Operator: v1.TolerationOpExists})
 }
 
 // awaitTexts repeats a kubectl command until its output contains all texts, whatever its exit status.

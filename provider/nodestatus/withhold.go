@@ -1,0 +1,36 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodestatus
+
+import (
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/pressure"
+)
+
+// withholdPods sets DiskPressure among a Node's conditions while pods cannot start, unless the disk is really short of space.
+func withholdPods(conditions []v1.NodeCondition) {
+	cause := withholdingCause(conditions)
+	disk := condition(conditions, v1.NodeDiskPressure)
+	if cause == "" || disk.Status == v1.ConditionTrue {
+		return
+	}
+	disk.Status = v1.ConditionTrue
+	disk.Reason = pressure.ReasonPodsCannotStart
+	disk.Message = "this condition only keeps new pods off the Node, and does not mean that disk space is low: " + cause
+}
+
+// withholdingCause returns why the Node must not get new pods although it may be Ready, or "".
+func withholdingCause(conditions []v1.NodeCondition) string {
+	ready := condition(conditions, v1.NodeReady)
+	blocked := condition(conditions, diagnostics.PodStartBlocked)
+	switch {
+	case ready.Status == v1.ConditionTrue && ready.Reason == ReasonHostLinkDown:
+		return "the link to the host is down"
+	case blocked != nil && blocked.Status == v1.ConditionTrue:
+		return "the condition " + string(diagnostics.PodStartBlocked) + " states why they cannot start"
+	}
+	return ""
+}
