@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/pressure"
 )
 
 // maxPlacements limits the pod placements that consolidation simulates per decision. Machines with fewer pods are simulated first, so the
@@ -67,8 +68,16 @@ func newDrainSimulator(in *snapshot, machines *machineSet, backoffs map[string]r
 	for _, host := range machines.manualHosts() {
 		s.own = append(s.own, host.node.Name)
 	}
+	s.ordinary = slices.DeleteFunc(s.ordinary, s.withholdsPods)
+	s.own = slices.DeleteFunc(s.own, s.withholdsPods)
 	slices.Sort(s.own)
 	return s
+}
+
+// withholdsPods reports whether pods cannot start on a Node. A pod that tolerates all taints would still fit there in the simulation.
+func (s *drainSimulator) withholdsPods(name string) bool {
+	node := s.sim.Node(name)
+	return node != nil && slices.ContainsFunc(node.Status.Conditions, pressure.WithholdsPods)
 }
 
 // assess returns a machine's pods in the order of their eviction, or why they cannot all be rescheduled.
