@@ -38,7 +38,10 @@ func (p *process) printRows(rows []statusRow) error {
 			cells[i] = printable(cmp.Or(cell, "-"))
 		}
 		fmt.Fprintln(table, strings.Join(cells, "\t"))
-		warnings := []string{row.Error, row.faultWarning(), row.routeWarning(), row.podWarning(), row.nfsWarning(rows), row.upgradeWarning()}
+		warnings := []string{
+			row.Error, row.notReadyWarning(), row.faultWarning(), row.pressureWarning(),
+			row.routeWarning(), row.podWarning(), row.nfsWarning(rows), row.upgradeWarning(),
+		}
 		for _, problem := range warnings {
 			if problem != "" && affected[problem] == nil {
 				problems = append(problems, problem)

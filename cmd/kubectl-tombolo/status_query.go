@@ -55,6 +55,10 @@ type statusRow struct {
 	// These are the messages of the Node's conditions of the same names, while those are true.
 	PodStartBlocked           string `json:"podStartBlocked,omitempty"`
 	ClusterNetworkUnavailable string `json:"clusterNetworkUnavailable,omitempty"`
+	// Pressure lists the Node's conditions that report a shortage.
+	Pressure []string `json:"pressure,omitempty"`
+	// NotReadyMessage is the message of the Ready condition while that is False although the link is up.
+	NotReadyMessage string `json:"notReadyMessage,omitempty"`
 	// Error is why the node's process did not report its status. The row then has only what the Node object shows.
 	Error string `json:"error,omitempty"`
 }
@@ -86,6 +90,7 @@ func rowOf(node *v1.Node) statusRow {
 	row.NetworkUnavailable = networkCondition(node).Status == v1.ConditionTrue
 	row.PodStartBlocked = diagnostics.Fault(node, diagnostics.PodStartBlocked)
 	row.ClusterNetworkUnavailable = diagnostics.Fault(node, diagnostics.ClusterNetworkUnavailable)
+	row.Pressure = pressuresOf(node)
 	_, row.NodeVersion, _ = strings.Cut(node.Status.NodeInfo.KubeletVersion, versionMark+".")
 	for _, c := range node.Status.Conditions {
 		if c.Type != v1.NodeReady {
@@ -93,6 +98,8 @@ func rowOf(node *v1.Node) statusRow {
 		}
 		if row.Ready = c.Status; c.Reason == diagnostics.ReasonHostLinkDown {
 			row.Link, row.LinkMessage = diagnostics.LinkDown, c.Message
+		} else if c.Status == v1.ConditionFalse {
+			row.NotReadyMessage = c.Message
 		}
 	}
 	return row

@@ -1,0 +1,38 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"strings"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+func TestStatusNamesAHostUnderPressure(t *testing.T) {
+	for reason, want := range map[string]bool{"KubeletHasDiskPressure": true, "PodsCannotStart": false} {
+		a := statusAPI{}
+		node := a.addNode("edge", v1.ConditionTrue, diagnostics.Status{})
+		disk := v1.NodeCondition{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue, Reason: reason}
+		node.Status.Conditions = append(node.Status.Conditions, disk)
+		got := a.run(t).expect(0)
+		if strings.Contains(got.stderr, "Warning: edge: the Node has DiskPressure") != want {
+			t.Errorf("with the reason %s, the warnings are:\n%s", reason, got.stderr)
+		}
+	}
+}
+
+func TestStatusStatesWhyAConnectedHostIsNotReady(t *testing.T) {
+	for reason, want := range map[string]bool{"KubeletNotReady": true, diagnostics.ReasonHostLinkDown: false} {
+		a := statusAPI{}
+		ready := &a.addNode("edge", v1.ConditionFalse, diagnostics.Status{}).Status.Conditions[0]
+		ready.Reason, ready.Message = reason, "node is shutting down"
+		got := a.run(t).expect(0)
+		if strings.Contains(got.stderr, "Warning: edge: the Node is not Ready: node is shutting down") != want {
+			t.Errorf("with the reason %s, the warnings are:\n%s", reason, got.stderr)
+		}
+	}
+}
