@@ -41,6 +41,7 @@ func Component(o Options) component.Component {
 		u.env, u.host, u.logger = env, upgradepb.NewUpgradeServiceClient(env.Host), env.Logger.With("part", "upgrade")
 		u.runtimeReady, u.networkReady, u.linkDown = env.Monitor.RuntimeReady, env.Monitor.NetworkReady, env.Monitor.LinkDown
 		u.startsPods = env.Monitor.StartsPods
+		u.shuttingDown = env.Ready // graceful shutdown is the only component with a readiness check
 		// The NodeRestriction admission plugin denies a node's identity every Lease but its own.
 		u.rollout.connect(cmp.Or(env.Account, env.Client), env.Clock)
 		env.Registerer.MustRegister(u.metrics.version, u.metrics.state)

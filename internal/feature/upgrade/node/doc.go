@@ -16,7 +16,8 @@
 //
 // The node confirms a new binary once the host reports the right hash, has kept its connection for 10 s and reaches the container runtime.
 // If the runtime reported NetworkReady before the transfer, it must still do so, unless the node process has restarted in between. The
-// same holds for a test sandbox that started. A restart of the host or its node resets the soak timer, and a lost link pauses the timer.
+// same holds for a test sandbox that started, which an older host does not run. A restart of the host or its node resets the soak timer,
+// and a lost link pauses the timer.
 //
 // The binary is compressed with gzip. The node adapts the transfer rate to the link's latency, aiming to add at most 100 ms to other calls.
 // An interrupted transfer resumes, unless the node or the host is too old for that. After a transfer that made no progress, the backoff

@@ -63,7 +63,8 @@ func writeBinary(t *testing.T, version string, size int) string {
 type fakeHost struct {
 	installed, trial                   string
 	failure                            *upgradepb.Failure
-	denied, arch                       string
+	denied, arch, version              string
+	shutdownErr                        error
 	stateErr, uploadErr                error
 	runtimeErr, networkErr, sandboxErr error
 	// reverts makes every new binary fail, and vanishes powers the machine off once it has the binary.
@@ -94,7 +95,7 @@ type fakeHost struct {
 }
 
 func newFakeHost() *fakeHost {
-	return &fakeHost{installed: "old", arch: runtime.GOARCH, changed: time.Now(), reason: "it\x1b crashed"}
+	return &fakeHost{installed: "old", arch: runtime.GOARCH, version: "0.8.0", changed: time.Now(), reason: "it\x1b crashed"}
 }
 
 func (h *fakeHost) connect(up bool) {
@@ -121,6 +122,7 @@ func (h *fakeHost) GetState(context.Context, *upgradepb.GetStateRequest, ...grpc
 		return nil, h.stateErr
 	}
 	state := &upgradepb.GetStateResponse{Sha256: h.installed, Architecture: h.arch, Allowed: h.denied == "", DeniedReason: h.denied, Failure: h.failure}
+	state.Version = h.version
 	if !h.release03 {
 		state.ProcessId, state.Partial = strconv.Itoa(h.process), &upgradepb.Partial{Sha256: h.partialSum, Size: int64(len(h.partial))}
 	}
@@ -256,6 +258,7 @@ func (m *member) start(version string) {
 	u.host, u.logger = m.fakeHost, slog.New(slog.DiscardHandler)
 	u.rollout.connect(f.client, u.env.Clock)
 	u.startsPods = func() (bool, error) { return true, m.sandboxErr }
+	u.shuttingDown = func() error { return m.shutdownErr }
 	u.networkReady = func() error { return m.networkErr }
 	u.linkDown, u.runtimeReady = m.linkDown, func() error { return errors.Join(m.linkDown(), m.runtimeErr) }
 }

@@ -31,6 +31,8 @@ type observation struct {
 	sendAt  time.Time
 	// notReady is set if the upgraded host is connected but not ready, and departed if it has disconnected from a drained Node.
 	notReady, departed bool
+	// fault is the host's fault that last counted against the new binary, or "".
+	fault string
 	// losses is the number of complete transfers after which the host did not run the binary.
 	losses int
 	// healthy is set if the host is connected and ready, and soaked if its process has been so for the soak time.
@@ -109,16 +111,25 @@ func planFailure(o observation, cause string, conclusive bool) (action, status) 
 	if !isNew {
 		next = none
 	}
-	return next, status{upgrade.Failed, cause + advice}
+	return next, status{upgrade.Failed, cause + o.faultSentence() + advice}
 }
 
 func monitoredStatus(o observation) status {
 	broken := o.notReady && o.lock.Phase == suspect
 	if broken || (!o.healthy && o.lock.missing(o.now)) {
-		return status{upgrade.Failed, fmt.Sprintf("The host is missing or not ready after its upgrade. Check the machine, or annotate this Node with %s=true",
-			upgrade.AnnotationHold)}
+		return status{upgrade.Failed, fmt.Sprintf(
+			"The host is missing or not ready after its upgrade%s. Check the machine, or annotate this Node with %s=true",
+			o.faultSentence(), upgrade.AnnotationHold)}
 	}
 	return status{state: upgrade.Current}
+}
+
+// faultSentence returns the text that adds the host's fault to a message, or "".
+func (o observation) faultSentence() string {
+	if o.fault == "" {
+		return ""
+	}
+	return ". Its fault with the new binary: " + o.fault
 }
 
 func planWithoutHost(lock upgradeLock, now time.Time) (action, status) {

@@ -49,6 +49,7 @@ type upgrader struct {
 	host                                 upgradepb.UpgradeServiceClient
 	runtimeReady, networkReady, linkDown func() error
 	startsPods                           func() (known bool, err error)
+	shuttingDown                         func() error
 	logger                               *slog.Logger
 	metrics                              metrics
 	rollout                              rollout
@@ -84,6 +85,8 @@ type upgrader struct {
 	hadNetwork bool
 	// startedPods is the same for the host's test sandbox.
 	startedPods bool
+	// fault is the host's fault that last counted against the new binary. It outlasts a revert, whose reason names only the timeout.
+	fault string
 	// delivered is set from the end of a complete transfer until the upgrade's outcome is known. losses counts the complete transfers after
 	// which the host still ran another binary.
 	delivered bool
@@ -133,6 +136,7 @@ func (u *upgrader) step(ctx context.Context) {
 	o.losses = u.countLosses(o.sum)
 	o.departed = u.installed && u.linkDown() != nil && drained(node)
 	u.observeHealth(&o)
+	o.fault = u.fault
 	next, s := plan(o)
 	switch next {
 	case release:
@@ -193,13 +197,14 @@ func (u *upgrader) observeHealth(o *observation) {
 		return
 	}
 	u.installed = true
-	_, startErr := u.startsPods()
-	o.healthy = u.runtimeReady() == nil && (!u.hadNetwork || u.networkReady() == nil) && (!u.startedPods || startErr == nil)
+	fault := u.regression()
+	o.healthy = fault == nil
 	if !o.healthy && o.now.Sub(u.linkAt) < settleTime {
 		u.health.pause() // right after a reconnect, the cached runtime status may be stale
 		return
 	}
 	o.notReady = !o.healthy
+	u.setFault(fault)
 	// An older host reports no process ID, so each of its reconnects counts as a restart and resets the soak timer.
 	u.health.observe(cmp.Or(u.report.GetProcessId(), u.linkAt.String()), o.healthy, o.now)
 	o.soaked = u.health.total >= u.rollout.soakTime
@@ -341,11 +346,14 @@ func (u *upgrader) confirm(ctx context.Context) error {
 	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	if err := u.CheckRuntime(call, u.hadNetwork); err != nil {
+		u.setFault(err)
 		return err
 	}
 	if known, err := u.startsPods(); u.startedPods && (!known || err != nil) {
+		u.setFault(err)
 		return err
 	}
+	u.setFault(nil)
 	_, err := u.host.Confirm(call, &upgradepb.ConfirmRequest{Sha256: u.binary.Sum})
 	if err != nil {
 		u.fetchAt = u.env.Clock.Now()
@@ -367,6 +375,9 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	case !u.fetchAt.IsZero() || u.runtimeReady() != nil: // the node could not confirm a disconnected or unready host's upgrade
 		u.yield(ctx)
 		return status{upgrade.Waiting, "The host is not connected, or its container runtime is not ready"}
+	case u.shuttingDown() != nil: // the host would keep the upgrade lock while it is off, and its restart would cut the grace periods short
+		u.yield(ctx)
+		return status{upgrade.Waiting, "The host is shutting down"}
 	}
 	if !u.postponed.Since.IsZero() {
 		waiting, postponed := u.postpone(now)
@@ -388,9 +399,8 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 		u.yield(ctx)
 		return waiting
 	}
-	u.hadNetwork = u.networkReady() == nil
-	known, startErr := u.startsPods()
-	u.startedPods = known && startErr == nil
+	u.recordBaseline()
+	u.setFault(nil)
 	sendingStatus := status{upgrade.Upgrading, "The host is receiving " + u.Version}
 	if storedBytes(u.report, u.binary) == 0 {
 		u.env.Status.Event(v1.EventTypeNormal, reasonStarted, fmt.Sprintf("Upgrading the host from %s to %s", u.HostVersion(), u.Version))
@@ -412,6 +422,8 @@ func (u *upgrader) renew(ctx context.Context, last bool) error {
 		return errors.New("a protected pod has started on the host")
 	case held(u.env.Status.Node()):
 		return errors.New("the host was held")
+	case u.shuttingDown() != nil:
+		return errors.New("the host is shutting down")
 	case last:
 		// Only a reconnect from now on can be the host's restart. Record the link's last change here, because the restart may precede the
 		// response to the upload.

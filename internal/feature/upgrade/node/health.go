@@ -1,0 +1,48 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/tombolo-dev/tombolo/link/safetext"
+)
+
+// firstTestingRelease is the first release whose host runs a test sandbox.
+var firstTestingRelease = version.MajorMinor(0, 8)
+
+// runsTestSandbox reports whether a host of this version is known to run a test sandbox. A host reports nothing about a test that has
+// passed, so only its version distinguishes it from one that runs none.
+func runsTestSandbox(hostVersion string) bool {
+	parsed, err := version.ParseGeneric(hostVersion)
+	return err == nil && parsed.AtLeast(firstTestingRelease)
+}
+
+// recordBaseline records what works with the host's current binary, and must therefore work with the new one.
+func (u *upgrader) recordBaseline() {
+	u.hadNetwork = u.networkReady() == nil
+	known, err := u.startsPods()
+	u.startedPods = runsTestSandbox(u.report.GetVersion()) && known && err == nil
+}
+
+// regression returns the host's fault if it counts against the new binary, and otherwise nil.
+func (u *upgrader) regression() error {
+	err := u.runtimeReady()
+	if u.hadNetwork {
+		err = cmp.Or(err, u.networkReady())
+	}
+	if _, startErr := u.startsPods(); u.startedPods {
+		err = cmp.Or(err, startErr)
+	}
+	return err
+}
+
+func (u *upgrader) setFault(err error) {
+	u.fault = ""
+	if err != nil {
+		u.fault = safetext.Excerpt(err.Error())
+	}
+}
