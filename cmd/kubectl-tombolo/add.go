@@ -130,8 +130,9 @@ func (o *addOptions) run(ctx context.Context, p *process, destinations []string)
 	}
 	p.warnOfMissingPreset(ctx, pool.client, secret)
 	if flags := poolstore.DefaultJoinFlags(secret, o.installFlags); len(flags) > 0 {
-		fmt.Fprintf(p.stderr, "The pool's profile installs with %s. To override a flag, set it after --, each time you add the machine. "+
-			"Unless you set --allow-upgrades=false, the cluster can run any program as root there, regardless of a host policy.\n",
+		fmt.Fprintf(p.stderr, "The pool's profile installs with %s. To override a flag, set it after --. "+
+			"An installed machine keeps its settings. "+
+			"With --allow-upgrades, the cluster can run any program as root there, regardless of a host policy.\n",
 			printable(strings.Join(flags, " ")))
 	}
 	if err := p.awaitPool(ctx, pool); err != nil {

@@ -215,6 +215,7 @@ func TestJoinLinesHaveThePoolsFlagsUnlessTheUserSetsThem(t *testing.T) {
 	for own, want := range map[string]string{
 		"":                       "--offline-max=720h --allow-upgrades",
 		"--allow-upgrades=false": "--offline-max=720h --allow-upgrades=false",
+		"--allow-upgrades":       "--offline-max=720h --allow-upgrades --allow-upgrades",
 		"--offline-max 24h":      "--allow-upgrades --offline-max 24h",
 	} {
 		line := m.run(append([]string{"token", "create", "--"}, strings.Fields(own)...)...).expect(0).stdout

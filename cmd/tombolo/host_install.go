@@ -36,6 +36,9 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
   tombolo host install - --leave-on-shutdown --proxy http://proxy.example.com:3128 < token`,
 		Args: oneInvitation,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := p.dropPoolDefaults(cmd.Flags()); err != nil {
+				return err
+			}
 			if err := o.resolveOptIns(cmd.Flags(), p); err != nil { // before keepSettings restores an earlier --config
 				return err
 			}
@@ -48,6 +51,9 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
 				return err
 			}
 			if err := o.keepLeaveOnShutdown(cmd, p, j); err != nil {
+				return err
+			}
+			if err := o.reportRestrictions(cmd.Flags(), p); err != nil {
 				return err
 			}
 			p.requireGracefulStop()

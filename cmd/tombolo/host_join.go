@@ -146,6 +146,14 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 }
 
 func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, argument string) error {
+	if o.service.install {
+		if err := o.resolveOptIns(cmd.Flags(), p); err != nil { // before an earlier --config is restored
+			return err
+		}
+		if err := p.keepConfig(cmd.Flags()); err != nil {
+			return err
+		}
+	}
 	j, err := o.joiner(cmd, p, argument)
 	if err != nil {
 		return err
@@ -154,7 +162,7 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, argument string) e
 		if err := p.system.Check(); err != nil { // before the token or a slot is used
 			return fmt.Errorf("--install-service: %w", err)
 		}
-		if err := o.resolveOptIns(cmd.Flags(), p); err != nil {
+		if err := o.reportRestrictions(cmd.Flags(), p); err != nil {
 			return err
 		}
 	}

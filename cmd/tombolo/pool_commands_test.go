@@ -45,6 +45,8 @@ type commandPool struct {
 	address string
 	system  hostservice.System
 	effects *fakeEffects
+	// env holds further environment variables of the commands.
+	env map[string]string
 }
 
 func newCommandPool(t *testing.T, size int) *commandPool {
@@ -101,7 +103,10 @@ func (c *commandPool) start(ctx context.Context, args ...string) (out *output, w
 	out = &output{}
 	p := &process{
 		lookupEnv: func(name string) (string, bool) {
-			value, ok := map[string]string{"TOMBOLO_POOL_SECRET": "tombolo/state"}[name]
+			if name == "TOMBOLO_POOL_SECRET" {
+				return "tombolo/state", true
+			}
+			value, ok := c.env[name]
 			return value, ok
 		},
 		stdout: out, stderr: out, clock: fastClock{}, system: c.system,

@@ -56,6 +56,8 @@ type process struct {
 
 	// configured lists the subcommands that accept --config, in help order.
 	configured []configured
+	// args are the command's arguments.
+	args []string
 	// origins records where the running subcommand's flag values came from.
 	origins settings.Origins
 }
@@ -95,6 +97,7 @@ func run(ctx context.Context, args []string, lookupEnv func(string) (string, boo
 
 func (p *process) run(ctx context.Context, args []string) int {
 	p.graceful = make(chan struct{}, 1)
+	p.args = args
 	root := newRootCommand(p)
 	root.SetArgs(args)
 	if target, _, _ := root.Find(args); target == root { // before a subcommand, -v is that subcommand's verbosity

@@ -15,7 +15,7 @@
 //   - /etc/systemd/system/tombolo-host.service is the unit. Its drop-in joined.conf also has the dependency on the root directory.
 //   - /etc/tombolo/joined.env has the address, the root directory, the proxy, and --containerd, --pod-logs-dir, --config, --allow-upgrades
 //     and --site-cidr if they are set. "tombolo host install" adds its offline flags. A repeated command keeps the owner's earlier opt-ins
-//     (docs/host-upgrades.md).
+//     and --config (docs/host-upgrades.md).
 //
 // --leave-on-shutdown adds these:
 //

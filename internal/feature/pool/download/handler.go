@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
-// Options configure a Handler. Only Dir, SecretHash and Registerer are optional.
+// Options configure a Handler. Only Dir, SecretHash, JoinFlags and Registerer are optional.
 type Options struct {
 	Pool string
 	Pin  joinscript.Pin
@@ -31,6 +31,8 @@ type Options struct {
 	Own, Dir string
 	// SecretHash returns the hash of the secret of a token that is valid now, or nil. It must make no API request.
 	SecretHash func(tokenID string) []byte
+	// JoinFlags returns the flags that the pool adds to its join lines. It must make no API request.
+	JoinFlags func() []string
 
 	// Clock must follow the real time, because it sets the deadlines of connections.
 	Clock      clock.Clock
@@ -41,7 +43,6 @@ type Options struct {
 // Handler serves the files that package joinscript names. It looks only at the last element of a request's path.
 type Handler struct {
 	o      Options
-	script string
 	finder binaries.Finder
 	// queue serves the anonymous account, and tokenQueue all others, so that anonymous clients cannot take their turns.
 	queue, tokenQueue *queue
@@ -53,7 +54,6 @@ type Handler struct {
 func New(o Options) *Handler {
 	return &Handler{
 		o:          o,
-		script:     joinscript.Script(o.Pin),
 		queue:      newQueue(defaultLimits, o.Clock),
 		tokenQueue: newQueue(defaultLimits, o.Clock),
 		downloads:  newMetric(o.Registerer, o.Pool),
@@ -70,7 +70,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Allow", "GET, HEAD")
 		http.Error(w, "method not allowed", http.StatusMethodNotAllowed)
 	case name == joinscript.ScriptFile:
-		h.serveText(w, r, name, h.script)
+		h.serveText(w, r, name, h.script())
 	case name == joinscript.ChecksumsFile:
 		h.serveText(w, r, name, h.checksums())
 	case isBinary:
@@ -106,6 +106,13 @@ func (h *Handler) serveText(w http.ResponseWriter, r *http.Request, name, text s
 	}
 	_ = http.NewResponseController(w).SetWriteDeadline(h.o.Clock.Now().Add(q.stall)) // fails only on a closed connection
 	serve(w, r, strings.NewReader(text))
+}
+
+func (h *Handler) script() string {
+	if h.o.JoinFlags == nil {
+		return joinscript.Script(h.o.Pin, nil)
+	}
+	return joinscript.Script(h.o.Pin, h.o.JoinFlags())
 }
 
 func (h *Handler) checksums() string {

@@ -18,6 +18,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
 
@@ -51,6 +52,17 @@ func TestLineRunsTheInstallation(t *testing.T) {
 				t.Error("the installation did not run through sudo")
 			}
 		})
+	}
+}
+
+func TestScriptPassesThePoolsFlagsThroughSudo(t *testing.T) {
+	p, m := newTestPool(t), newMachine(t, "sh")
+	pod := p.pod(strings.Replace(stubBinary("v1", 0), "export -p", `echo "$`+joinscript.DefaultsVariable+`"`, 1))
+	pod.o.JoinFlags = func() []string { return []string{"--allow-upgrades", "--root=/it's$(a)"} }
+	m.stub("id", "echo 1000")
+	m.joins(p.serve(pod).invitation.Line(), "v1")
+	if got, want := m.read("environment"), "--allow-upgrades --root=/it's$(a)\n"; got != want {
+		t.Errorf("the variable is %q, want %q", got, want)
 	}
 }
 

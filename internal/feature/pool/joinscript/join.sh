@@ -3,6 +3,8 @@
 # "tombolo host install". The enclosing braces make a truncated copy a syntax error.
 set -eu
 pin='@PIN@'
+# The pool's own flags, which do not override an earlier installation.
+export TOMBOLO_POOL_JOIN_FLAGS='@DEFAULTS@'
 
 fail() {
 	printf 'Error: %s\n' "$1" >&2
@@ -120,7 +122,7 @@ download() {
 
 # The installation and the package manager need these variables. sudo drops them, and every user can read arguments, so their values,
 # which may contain a password, precede the token on stdin.
-passed='TOMBOLO_PROXY HTTPS_PROXY https_proxy HTTP_PROXY http_proxy NO_PROXY no_proxy SSL_CERT_FILE SSL_CERT_DIR'
+passed='TOMBOLO_PROXY HTTPS_PROXY https_proxy HTTP_PROXY http_proxy NO_PROXY no_proxy SSL_CERT_FILE SSL_CERT_DIR TOMBOLO_POOL_JOIN_FLAGS'
 
 write_input() {
 	for name in $passed; do

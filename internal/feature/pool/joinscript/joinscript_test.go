@@ -65,7 +65,7 @@ func TestCheckFlags(t *testing.T) {
 
 // TestTruncatedScriptDoesNotParse cuts the script at and within each line, and appends what the join line appends.
 func TestTruncatedScriptDoesNotParse(t *testing.T) {
-	whole := Script(Pin{})
+	whole := Script(Pin{}, nil)
 	parses := func(text string) bool {
 		return exec.CommandContext(t.Context(), "sh", "-n", "-c", text+"exit 1").Run() == nil
 	}

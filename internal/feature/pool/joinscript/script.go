@@ -24,5 +24,7 @@ var Architectures = []string{"amd64", "arm64"}
 //go:embed join.sh
 var script string
 
-// Script returns the join script of the pool whose downloads have this pin.
-func Script(pin Pin) string { return strings.Replace(script, "@PIN@", pin.String(), 1) }
+// Script returns the join script of the pool whose downloads have this pin, and which adds these flags to its join lines.
+func Script(pin Pin, defaults []string) string {
+	return strings.NewReplacer("@PIN@", pin.String(), "'@DEFAULTS@'", quote(strings.Join(defaults, " "))).Replace(script)
+}

@@ -49,7 +49,7 @@ func newDownloads(e *env, ca *pki.CA) (*downloads, error) {
 	handler := download.New(download.Options{
 		Pool: o.Pool, Pin: identity.Pin, Own: binaries.Own, Dir: binaries.ImageDir,
 		Clock: clock.RealClock{}, Logger: o.Logger, Registerer: o.Registerer,
-		SecretHash: e.secretHash,
+		SecretHash: e.secretHash, JoinFlags: e.view.readJoinFlags,
 	})
 	return &downloads{handler: handler, config: identity.TLS, logger: o.Logger}, nil
 }

@@ -36,6 +36,21 @@ func TestEveryPodServesDownloadsWithThePinnedKey(t *testing.T) {
 	}
 }
 
+func TestScriptHasThePoolsCurrentFlags(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.annotateSecret("tombolo.dev/pool-join-flags", "--offline-max=720h --allow-upgrades")
+	p.eventually("the pod knows the flags", func() bool { return len(p.members[0].view.readJoinFlags()) > 0 })
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+	response, err := client.Get("https://" + p.members[0].address + "/join.sh")
+	p.must(err)
+	defer response.Body.Close()
+	script, err := io.ReadAll(response.Body)
+	p.must(err)
+	if !strings.Contains(string(script), "='--offline-max=720h --allow-upgrades'\n") {
+		t.Errorf("the script lacks the flags:\n%s", script)
+	}
+}
+
 func TestDownloadersDoNotEvictJoins(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	dial := func(protocol string) *tls.Conn {

@@ -36,6 +36,8 @@ type view struct {
 	slots         map[int]store.Slot
 	// size is the pool's size. slots may have entries beyond it, which count as missing.
 	size int
+	// joinFlags are the flags that the pool adds to its join lines.
+	joinFlags []string
 	// addresses holds the last address of each slot. A pod still runs when its Lease is lost.
 	addresses map[int]string
 	// relays holds the connections that this pod has opened, or is opening, to the pods of other slots.
@@ -77,6 +79,13 @@ func (v *view) setShape(secret *v1.Secret) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.size = store.SizeOf(secret)
+	v.joinFlags = store.DefaultJoinFlags(secret, nil)
+}
+
+func (v *view) readJoinFlags() []string {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.joinFlags
 }
 
 // hasAutoscaler is also true if the autoscaler has never started.
