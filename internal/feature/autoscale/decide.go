@@ -54,6 +54,7 @@ func decide(policy Policy, o observation) plan {
 	} else {
 		reconcile(in, machines, verifier, p)
 	}
+	p.protections = changedProtections(in, machines)
 	if o.slots != nil {
 		slots := slotScaler{in: in, machines: machines, plan: p}
 		slots.scale()

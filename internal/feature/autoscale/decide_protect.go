@@ -108,3 +108,24 @@ func (m machine) protection() string {
 }
 
 func (m machine) protected() bool { return m.protection() != "" }
+
+// changedProtections returns the claims of absent hosts whose slots do not state the machine's protection, with the value to record. The
+// pool releases no such slot without a record, so this must also work in a step in which the driver's list has failed.
+func changedProtections(in *snapshot, machines *machineSet) (changed []claim) {
+	tracker := tracker{in: in}
+	for _, stored := range machines.all {
+		m := *stored // such a step changes no record
+		tracker.trackProtection(&m)
+		protection := poolstore.Unprotected
+		if m.protected() {
+			protection = poolstore.Protected
+		}
+		for _, c := range m.view.claims {
+			if c.absent && c.protection != protection {
+				c.protection = protection
+				changed = append(changed, c)
+			}
+		}
+	}
+	return changed
+}

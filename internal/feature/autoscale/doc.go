@@ -86,7 +86,8 @@
 // # What keeps a failed machine
 //
 //   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node. If
-//     such a machine vanishes from the list, its slot is released without a call of delete.
+//     such a machine vanishes from the list, its slot is released without a call of delete. While a host is absent, the slot's Lease
+//     states whether its machine is protected, and the pool releases the slot only if it is not.
 //   - A pause, while most machines have failed, which is attributed to the pool and not to the machines. One probe machine at a time
 //     tests the pool. The machines that had failed before a new one became Ready do not count toward a pause. In a full pool, a host
 //     that works for reachedTime replaces the probe. The end of a pause restarts the machines' timers.
@@ -120,7 +121,7 @@
 //	  secrets     SECRET             get, update
 //	  configmaps  SECRET-autoscaler  get, update   the state; the events about machines and the driver refer to this object
 //	  leases      SECRET-autoscaler  get, update   leader election
-//	  leases      SECRET-N           update        releases
+//	  leases      SECRET-N           update        releases, and the protection of absent hosts
 //	  leases                         list
 //	  leases      SECRET-N           create        only for SpareSlots, like the next line
 //	  statefulsets/scale  SECRET     get, update

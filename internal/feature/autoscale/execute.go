@@ -53,6 +53,7 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 		s.warn(ctx, s.allowReuse(ctx, slot))
 	}
 	s.warn(ctx, s.parkSlots(ctx, o, p))
+	s.warn(ctx, s.recordProtections(ctx, p))
 	if p.stalled {
 		s.reportStalledSlot(ctx, p.state.Slots.Starting)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
@@ -47,6 +48,9 @@ type member struct {
 type claim struct {
 	slot int
 	id   string
+	// absent and protection are the slot's fields of the same names.
+	absent     bool
+	protection poolstore.Protection
 }
 
 // connected reports whether the Node is Ready and its host is connected, which proves that the machine exists. A slot claim alone does not,

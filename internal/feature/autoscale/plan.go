@@ -21,6 +21,8 @@ type plan struct {
 	// a local volume, and are now opened to the next host.
 	release []string
 	reuse   []int
+	// protections holds the claims of absent hosts whose slots get a new record of the protection.
+	protections []claim
 	// replicas is the new count of the StatefulSet, or 0. park holds the slots to park. stalled is true if the pod of the slot
 	// state.Slots.Starting is overdue.
 	replicas int

@@ -46,10 +46,23 @@ func (s *scaler) observeSlots(ctx context.Context, slots []poolstore.Slot, nodes
 	return supply, nil
 }
 
-// executeSlots gives each host its pod in a step that may not touch the machines.
+// executeSlots updates the slots in a step that may not touch the machines.
 func (s *scaler) executeSlots(ctx context.Context, o observation, p plan) {
 	s.warn(ctx, s.scaleSlots(ctx, o, p))
 	s.warn(ctx, s.parkSlots(ctx, o, p))
+	s.warn(ctx, s.recordProtections(ctx, p))
+}
+
+// recordProtections writes to the slots of absent hosts whether the pool may release them.
+func (s *scaler) recordProtections(ctx context.Context, p plan) error {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	for _, c := range p.protections {
+		if err := s.store.RecordProtection(ctx, c.slot, c.id, c.protection); err != nil {
+			return fmt.Errorf("recording the protection of slot %d: %w", c.slot, err)
+		}
+	}
+	return nil
 }
 
 // scaleSlots sets the StatefulSet's replicas, unless someone else has changed them since they were observed.

@@ -71,8 +71,12 @@ type vm struct {
 	omitted time.Time
 	// hung is true if the runtime does not respond, while the link is up.
 	hung bool
-	// blocked is true if the Node is Ready, but no pod can start.
-	blocked bool
+	// blocked is true if the Node is Ready, but no pod can start. pressured is true under disk pressure.
+	blocked, pressured bool
+	// staysReady is true if the Node is Ready while the host is disconnected.
+	staysReady bool
+	// release08 makes such a Node, or a blocked one, report no allocatable pods instead of having a taint.
+	release08 bool
 	// awaited is true if a new pod of the slot waits for the node.
 	awaited bool
 	// failed is since when the node has not worked. terminating has the evicted pods that it has not stopped.
@@ -182,7 +186,7 @@ func (w *world) advance(d time.Duration) {
 			continue
 		}
 		w.evictFromFailedNode(name)
-		if w.works(m) && !m.cordoned {
+		if w.works(m) && !m.cordoned && !m.pressured {
 			w.schedule(name)
 		}
 	}
@@ -288,7 +292,17 @@ func (w *world) nodeOf(name string) *v1.Node {
 	if m.blocked {
 		fault := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc is missing"}
 		node.Status.Conditions = append(node.Status.Conditions, fault)
+	}
+	readyWithoutLink := m.staysReady && !w.connected(m)
+	if readyWithoutLink {
+		ready := v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: diagnostics.ReasonHostLinkDown}
+		node.Status.Conditions = append(node.Status.Conditions, ready)
+	}
+	switch withholds := m.blocked || readyWithoutLink; {
+	case withholds && m.release08:
 		node.Status.Allocatable[v1.ResourcePods] = resource.Quantity{}
+	case withholds || m.pressured:
+		node.Spec.Taints = []v1.Taint{{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}}
 	}
 	return node
 }

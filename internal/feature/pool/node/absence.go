@@ -26,7 +26,6 @@ type absence struct {
 	slot    *slotState
 	leaves  *leaves
 	rollout *rollout
-	volumes *volumes
 	// witnessed is the ID of the last claim whose host has been connected to this process. Only watchHost uses it.
 	witnessed string
 	// paused is true while the release is due, but most hosts are absent.
@@ -104,25 +103,24 @@ func (a *absence) releaseIfDue(ctx context.Context, claim *store.Claim, absent t
 	if absent < a.o.ReleaseAfter {
 		return absent
 	}
-	if a.autoscalerMayKeep(ctx, claim) {
+	if a.autoscalerKeeps(claim) {
 		return 0
 	}
 	a.releaseAbsent(ctx, claim)
 	return absent
 }
 
-// autoscalerMayKeep reports whether an annotation or a volume may protect the claim's machine. The release is then left to the
-// autoscaler, because a released host could not return to its Node.
-func (a *absence) autoscalerMayKeep(ctx context.Context, claim *store.Claim) bool {
-	if claim.Machine == "" || !a.view.hasAutoscaler() {
+// autoscalerKeeps reports whether the release is left to the autoscaler, because a released host could not return to its Node. That
+// includes an autoscaled machine without a record, as under an autoscaler that is down or older.
+func (a *absence) autoscalerKeeps(claim *store.Claim) bool {
+	if !a.view.hasAutoscaler() {
 		return false
 	}
-	node, err := a.node.get(ctx)
-	if err != nil || node != nil && store.ProtectingAnnotation(node) != "" {
-		return true
+	protection := a.slot.lastRead().Protection
+	if protection == store.ProtectionUnknown {
+		return claim.Machine != ""
 	}
-	found, err := a.volumes.find(ctx)
-	return err != nil || found[a.o.Slot] != ""
+	return protection != store.Unprotected
 }
 
 func (a *absence) mayBePartitioned(ctx context.Context) bool {

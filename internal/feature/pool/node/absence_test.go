@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
@@ -67,40 +66,49 @@ func TestOnlyAPodThatHasSeenAHostWitnessesItsAbsence(t *testing.T) {
 	p.advance("the new pod reports only the absence", func() bool { return p.slot(0).Absent && !p.slot(0).Witnessed })
 }
 
-func TestProtectedAutoscaledMachineKeepsItsSlot(t *testing.T) {
-	for name, protect := range map[string]func(*testPool, bool){
-		"annotation": func(p *testPool, on bool) {
-			node := p.firstNode()
-			metav1.SetMetaDataAnnotation(&node.ObjectMeta, store.AnnotationScaleDownDisabled, fmt.Sprint(on))
-			_, err := p.api.CoreV1().Nodes().Update(p.t.Context(), node, metav1.UpdateOptions{})
-			p.must(err)
-		},
-		"volume": func(p *testPool, on bool) {
-			if on {
-				p.must(p.api.Tracker().Add(volumeOn("db", v1.LabelHostname, "burst-0")))
-			} else {
-				p.must(p.api.CoreV1().PersistentVolumes().Delete(p.t.Context(), "db", metav1.DeleteOptions{}))
-			}
-		},
+// absentAutoscaledHost returns a pool whose first host is absent. machine is the name in the claims, which a restored claim lacks.
+func absentAutoscaledHost(t *testing.T, machine string) *testPool {
+	p := newTestPool(t, 2).published().useLimit(store.TokenLimit{Uses: 2, Machine: machine})
+	p.annotateSecret("tombolo.dev/pool-autoscaled", "true")
+	p.eventually("the pod knows of the autoscaler", p.members[0].view.hasAutoscaler)
+	conn := p.connect(p.join(0), 0)
+	<-p.members[0].conns
+	p.connect(p.join(0), 1)
+	<-p.members[1].conns
+	p.must(conn.Close())
+	p.eventually("the host is disconnected", func() bool { return !p.members[0].slot.connected() })
+	// Without a tick of the clock, so that the release cannot precede the test's record.
+	p.members[0].slot.takeSeen()
+	p.members[0].slot.publishPresence(t.Context(), presence{claimID: p.slot(0).Claim.ID, absent: true})
+	return p
+}
+
+func TestAutoscaledMachineKeepsItsSlotUntilItIsRecordedAsUnprotected(t *testing.T) {
+	for name, c := range map[string]struct {
+		machine string
+		record  store.Protection
+	}{
+		"protected":                       {"machine", store.Protected},
+		"protected with a restored claim": {"", store.Protected},
+		"the autoscaler is down or older": {"machine", store.ProtectionUnknown},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := newTestPool(t, 2).published().useLimit(store.TokenLimit{Uses: 2, Machine: "machine"})
-			p.annotateSecret("tombolo.dev/pool-autoscaled", "true")
-			p.eventually("the pod knows of the autoscaler", p.members[0].view.hasAutoscaler)
-			conn := p.connect(p.join(0), 0)
-			<-p.members[0].conns
-			p.connect(p.join(0), 1)
-			<-p.members[1].conns
-			protect(p, true)
-			p.must(conn.Close())
-			p.advance("the host is absent", func() bool { return p.slot(0).Absent })
-			released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
+			p := absentAutoscaledHost(t, c.machine)
+			id := p.slot(0).Claim.ID
+			p.must(p.store.RecordProtection(t.Context(), 0, id, c.record))
 			p.polls(40)
-			if !p.slot(0).Absent {
-				t.Fatalf("the slot has the claim %+v", p.slot(0).Claim)
+			if slot := p.slot(0); !slot.Absent || slot.Protection != c.record {
+				t.Fatalf("the slot has the claim %+v and the protection %q", slot.Claim, slot.Protection)
 			}
-			protect(p, false)
+			p.must(p.store.RecordProtection(t.Context(), 0, id, store.Unprotected))
+			released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
 			p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
 		})
 	}
+}
+
+func TestManualHostOfAnAutoscaledPoolIsReleasedWithoutARecord(t *testing.T) {
+	p := absentAutoscaledHost(t, "")
+	released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
+	p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
 }

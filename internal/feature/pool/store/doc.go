@@ -39,6 +39,7 @@
 //     whose Node a new pod waits for).
 //   - pool-revision (a StatefulSet revision), and pool-witnessed (the ID of the claim whose absent host the slot's pod has seen).
 //   - pool-parked ("true"), which counts only while pool-address is empty. A host may claim such a slot, although it has no pod.
+//   - pool-protection, in JSON with version "1", has a claim's ID and whether the autoscaler keeps the machine of its absent host.
 //
 // # What a credential allows
 //

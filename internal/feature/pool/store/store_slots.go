@@ -81,6 +81,8 @@ type Slot struct {
 	Absent bool
 	// Witnessed is true if the absent host has been connected to the slot's current pod, which rules out a restored copy of the cluster.
 	Witnessed bool
+	// Protection is the autoscaler's record for an absent host.
+	Protection Protection
 	// Awaited is true if AnnotationAwaited names the active claim.
 	Awaited bool
 	// Revision is the value of annotationRevision. An older pod does not change it.
@@ -178,6 +180,9 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 	slot.Absent = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[annotationAbsent])
 	slot.Witnessed = slot.Absent && slot.Claim.Active(lease.Annotations[annotationWitnessed])
 	slot.Awaited = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[AnnotationAwaited])
+	if slot.Absent {
+		slot.Protection = parseProtection(lease.Annotations[annotationProtection], slot.Claim)
+	}
 	return slot
 }
 
@@ -249,6 +254,7 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	delete(lease.Annotations, annotationClaim)
 	delete(lease.Annotations, annotationAbsent)
 	delete(lease.Annotations, annotationWitnessed)
+	delete(lease.Annotations, annotationProtection)
 	delete(lease.Annotations, AnnotationAwaited)
 	delete(lease.Annotations, annotationVolume)
 	if slot.Claim == nil && slot.Volume != "" {
@@ -270,6 +276,9 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 		}
 		if slot.Witnessed {
 			lease.Annotations[annotationWitnessed] = slot.Claim.ID
+		}
+		if slot.Absent && slot.Protection != ProtectionUnknown {
+			lease.Annotations[annotationProtection] = formatProtection(slot.Protection, slot.Claim)
 		}
 		if slot.Awaited {
 			lease.Annotations[AnnotationAwaited] = slot.Claim.ID
