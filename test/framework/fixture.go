@@ -127,3 +127,12 @@ func (f *Fixture) TryKubectl(stdin io.Reader, args ...string) (string, error) {
 func (f *Fixture) KubectlCommand(ctx context.Context, args ...string) *exec.Cmd {
 	return f.Env.Cluster.KubectlCommand(ctx, append([]string{"-n", f.Namespace}, args...)...)
 }
+
+// Plugin runs kubectl tombolo, and returns all of its output.
+func (f *Fixture) Plugin(args ...string) (string, error) {
+	cmd := f.Env.Cluster.KubectlCommand(f.Context(), append([]string{"tombolo"}, args...)...)
+	cmd.Env = append(cmd.Env, "PATH="+KubectlPluginDir(f.T)+":"+os.Getenv("PATH"))
+	out, err := cmd.CombinedOutput()
+	f.Logf("$ kubectl tombolo %s\n%s", strings.Join(args, " "), out)
+	return string(out), err
+}

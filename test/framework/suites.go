@@ -36,6 +36,7 @@ func Suites() []Suite {
 	return []Suite{
 		{Name: "load", Parallel: 1, Alone: true, Long: true, Artifacts: helm()},
 		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},
+		{Name: "brokenhost", Parallel: 3, Alone: true, Long: true, Artifacts: helm(kubectlPlugin, releases[LastRelease])},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
 		{Name: "autoscale", Parallel: 8, Heavy: true, Artifacts: helm(kubectlPlugin, releases["0.7"])},

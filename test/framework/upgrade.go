@@ -4,6 +4,7 @@
 package framework
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -19,9 +20,14 @@ import (
 // AllowUpgrades gives a host its own copy of the binary, and its owner's consent.
 func AllowUpgrades(t *testing.T, node *Node, args ...string) {
 	t.Helper()
+	Must(t, TryAllowUpgrades(t.Context(), node, args...))
+}
+
+// TryAllowUpgrades is AllowUpgrades with an error instead of a failure.
+func TryAllowUpgrades(ctx context.Context, node *Node, args ...string) error {
 	node.HostBinary, node.HostArgs = filepath.Join(node.Host.Dir(), "bin", "tombolo"), append(args, "--allow-upgrades")
-	_, err := node.Host.Exec(t.Context(), "install", "-D", node.Env.Binary, node.HostBinary)
-	Must(t, err)
+	_, err := node.Host.Exec(ctx, "install", "-D", node.Env.Binary, node.HostBinary)
+	return err
 }
 
 // NodeAnnotation returns "" if the Node does not exist yet.

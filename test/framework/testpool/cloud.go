@@ -27,6 +27,8 @@ type Cloud struct {
 	broken bool
 	// bootTime is added to the boot of each new machine.
 	bootTime time.Duration
+	// provision, if set, runs on each new machine before its join.
+	provision func(context.Context, *framework.Node) error
 	// The next call of hangVerb closes hanging, and does not return while its caller lives.
 	hangVerb string
 	hanging  chan struct{}
@@ -53,13 +55,14 @@ func (c *Cloud) newMachine(name string) *CloudMachine {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return &CloudMachine{
-		Node:     c.Endpoint.Env.NewJoiningHost(framework.UniqueName(c.t), c.Endpoint.ListenPort),
-		Created:  time.Now(),
-		Settled:  make(chan struct{}),
-		t:        c.t,
-		name:     name,
-		broken:   c.broken,
-		bootTime: c.bootTime,
+		Node:      c.Endpoint.Env.NewJoiningHost(framework.UniqueName(c.t), c.Endpoint.ListenPort),
+		Created:   time.Now(),
+		Settled:   make(chan struct{}),
+		t:         c.t,
+		name:      name,
+		broken:    c.broken,
+		bootTime:  c.bootTime,
+		provision: c.provision,
 	}
 }
 
@@ -101,6 +104,13 @@ func (c *Cloud) SetBootTime(bootTime time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.bootTime = bootTime
+}
+
+// SetProvisioning sets a step that runs on each new machine before its join. It may be nil.
+func (c *Cloud) SetProvisioning(provision func(context.Context, *framework.Node) error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.provision = provision
 }
 
 // BreakNewMachines keeps new machines from booting.

@@ -23,9 +23,10 @@ type CloudMachine struct {
 
 	t *testing.T
 	// name is the autoscaler's name for the machine.
-	name     string
-	broken   bool
-	bootTime time.Duration
+	name      string
+	broken    bool
+	bootTime  time.Duration
+	provision func(context.Context, *framework.Node) error
 }
 
 // Boot fails the test if a machine that is not broken cannot join.
@@ -50,6 +51,11 @@ func (m *CloudMachine) startHost(ctx context.Context, invitation string) (err er
 		return err
 	}
 	m.Booted = time.Now()
+	if m.provision != nil {
+		if err := m.provision(ctx, m.Node); err != nil {
+			return err
+		}
+	}
 	if err := errors.Join(m.ConnectCRI(), framework.JoinHost(ctx, m.Node, invitation)); err != nil {
 		return err
 	}

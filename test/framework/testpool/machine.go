@@ -5,7 +5,6 @@ package testpool
 
 import (
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -34,13 +33,4 @@ func (m SSHMachine) Add(flags ...string) (string, error) {
 	destination := testbed.SSHUser + "@" + m.Host.Address().String()
 	args := []string{"add", destination, "-F", os.DevNull, "-i", m.ssh.KeyFile, "-o", "UserKnownHostsFile=" + m.ssh.KnownHosts}
 	return m.Plugin(append(args, flags...)...)
-}
-
-// Plugin runs kubectl tombolo, and returns all of its output.
-func (m SSHMachine) Plugin(args ...string) (string, error) {
-	cmd := m.Env.Cluster.KubectlCommand(m.Context(), append([]string{"tombolo"}, args...)...)
-	cmd.Env = append(cmd.Env, "PATH="+framework.KubectlPluginDir(m.T)+":"+os.Getenv("PATH"))
-	out, err := cmd.CombinedOutput()
-	m.Logf("$ kubectl tombolo %s\n%s", strings.Join(args, " "), out)
-	return string(out), err
 }

@@ -223,7 +223,7 @@ func Sets() []Set {
 		{
 			Name: "e2e-long", Why: "make e2e: the programs that only long tests use, after e2e",
 			Parts: []string{"kubeadm"},
-			Needs: []string{"docker-registry", "nginx", "openssh-client", "prometheus", "zstd"},
+			Needs: []string{"dbus-daemon", "docker-registry", "nginx", "openssh-client", "prometheus", "zstd"},
 		},
 		{
 			Name: "conformance", Why: "make conformance: Kubernetes' own suite, after testbed",

@@ -35,6 +35,7 @@ func known() map[string]probe {
 		"buildah":                   {command: "buildah"},
 		"ca-certificates":           {files: []string{"/etc/ssl/certs/ca-certificates.crt"}},
 		"curl":                      {files: []string{"/usr/bin/curl"}},
+		"dbus-daemon":               {command: "dbus-daemon"},
 		"dpkg-dev":                  {command: "dpkg-scanpackages"},
 		"e2fsprogs":                 {command: "mkfs.ext4"},
 		"gcc":                       {command: "gcc"},
