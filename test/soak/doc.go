@@ -14,7 +14,8 @@
 //  1. Warm-up: the last release is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, the
 //     burst pool gets autoscale.spareSlots, and the state of the hosts and the usage of the processes become the baseline.
 //  2. Faults: the workloads run again for the duration, while two lanes inject the faults that the seed determines. The last third of the
-//     duration restarts none of Tombolo's processes, so that leaks can accumulate.
+//     duration restarts none of Tombolo's processes, so that leaks can accumulate. During its first half, one edge host cannot start pods,
+//     and a DaemonSet that stands in for kube-proxy must roll out nevertheless.
 //  3. Checks: the cluster must converge within five minutes. The workloads are then deleted, and the baseline must return.
 //
 // The type check lists the checks. A seed repeats the faults and their times, but not the scheduling of the processes, so a failure may
@@ -33,5 +34,6 @@
 //
 // # Concurrency
 //
-// The two lanes, the load, the cloud and the pod watch run at once. Each type states whether it is safe for concurrent use.
+// The two lanes, the blocked host's fault, the load, the cloud and the pod watch run at once. Each type states whether it is safe for
+// concurrent use.
 package main

@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/tombolo-dev/tombolo/test/nodes"
 )
 
 // errNoTarget means that a fault had nothing to act on, such as a process that was not running.
 var errNoTarget = errors.New("no target")
 
-// injectFaults runs the lanes, and returns when their last faults have ended and the duration has passed.
+// injectFaults runs the lanes and blocks a host. It returns when the last fault has ended and the duration has passed.
 func (r *run) injectFaults(ctx context.Context) error {
 	begin := time.Now()
 	group, ctx := errgroup.WithContext(ctx)
@@ -36,6 +38,17 @@ func (r *run) injectFaults(ctx context.Context) error {
 			return nil
 		})
 	}
+	group.Go(func() error {
+		f := planBlock(r.seed, r.duration)
+		if !sleep(ctx, f.at-time.Since(begin)) {
+			return ctx.Err()
+		}
+		r.faults.Add(1)
+		if err := r.blockHost(ctx, f, nodes.AgentStandIn(blockNamespace, agentName)); err != nil {
+			return fmt.Errorf("injecting the fault %q: %w", f.kind, err)
+		}
+		return nil
+	})
 	return group.Wait()
 }
 

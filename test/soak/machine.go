@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"sync"
@@ -32,6 +33,8 @@ type machine struct {
 	launcher *nodes.Tombolo
 	// node is the name of the machine's Node.
 	node string
+	// runc is the path of that program.
+	runc string
 
 	mu             sync.Mutex
 	path           *testbed.Path // nil while the machine is off
@@ -40,6 +43,7 @@ type machine struct {
 	cuts           int // that are in progress
 	containerdDown bool
 	diskFull       bool
+	runcBroken     bool
 	disruptions    disruptions
 }
 
@@ -57,7 +61,7 @@ func (r *run) addMachine(ctx context.Context, name, invitation string, args ...s
 	if err != nil {
 		return nil, err
 	}
-	m := &machine{host: host, disk: disk{host}, seed: r.seed, stopService: func() {}}
+	m := &machine{host: host, disk: disk{host}, seed: r.seed, runc: filepath.Join(r.cluster.Bin(), "runc"), stopService: func() {}}
 	_, endpoint, _ := strings.Cut(invitation, "@")
 	m.launcher = nodes.NewJoiningHost(host, m.binary(), endpoint)
 	m.launcher.DataDir = m.disk.path()

@@ -9,6 +9,21 @@ import (
 	"time"
 )
 
+const (
+	// breakRunc replaces the runc $0 with a script in the directory $1 that cannot create containers. It passes the other commands on,
+	// so that the fault excuses no missing hook or stop signal.
+	breakRunc = `install "$0" "$1/runc"
+cat >"$1/broken-runc" <<EOF
+#!/bin/sh
+case " \$* " in *" create "*) exit 1 ;; esac
+exec "$1/runc" "\$@"
+EOF
+chmod +x "$1/broken-runc"
+mount --bind "$1/broken-runc" "$0"`
+	// repairRunc unmounts lazily, because a call of the script may be in flight.
+	repairRunc = `umount --lazy "$0"`
+)
+
 // during runs a fault of a running machine: begin, wait and end. The other lane may act during wait, and the cloud may remove the machine.
 func (m *machine) during(begin func() error, wait func(), end func() error) error {
 	m.mu.Lock()
@@ -82,6 +97,24 @@ func (m *machine) fillDisk(wait func()) error {
 	})
 }
 
+// setRuncBroken also works for a machine that is off, whose boot then applies the change.
+func (m *machine) setRuncBroken(ctx context.Context, broken bool) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.runcBroken = broken
+	switch {
+	case m.path == nil:
+		return nil
+	case broken:
+		return m.changeRunc(ctx, breakRunc)
+	}
+	return m.changeRunc(ctx, repairRunc)
+}
+
+func (m *machine) changeRunc(ctx context.Context, script string) error {
+	return errorOf(m.host.Exec(ctx, "sh", "-ec", script, m.runc, m.host.Dir()))
+}
+
 func (m *machine) losePower(ctx context.Context, wait func()) error {
 	return m.during(func() error {
 		from := time.Now()
@@ -103,6 +136,11 @@ func (m *machine) boot(ctx context.Context) error {
 	}
 	if !m.diskFull {
 		if err := m.disk.free(); err != nil {
+			return err
+		}
+	}
+	if m.runcBroken {
+		if err := m.changeRunc(ctx, breakRunc); err != nil {
 			return err
 		}
 	}

@@ -22,6 +22,7 @@ const (
 	faultFullDisk   faultKind = "full disk"
 	faultDriver     faultKind = "failing driver"
 	faultPowerLoss  faultKind = "power loss"
+	faultBlock      faultKind = "broken runc"
 	faultRollback   faultKind = "rollback to the last release and upgrade"
 
 	faultWorkerPowerLoss faultKind = "worker power loss"
@@ -63,7 +64,7 @@ func (c card) movesPods() bool {
 	return slices.Contains([]faultKind{faultWorkerPowerLoss, faultWorkerPartition, faultWorkerDrain, faultRollback}, c.kind)
 }
 
-// deck has every fault but the rollback. Faults are drawn without replacement, so that a run of 20 minutes has each kind.
+// deck has every fault but the rollback and the broken runc. Faults are drawn without replacement, so that a run of 20 minutes has each kind.
 func deck() []card {
 	cards := []card{
 		{kind: faultContainerd, shortest: time.Second, longest: 40 * time.Second},
@@ -133,4 +134,10 @@ func plan(seed uint64, duration time.Duration) [laneCount][]fault {
 		}
 		lanes[lane], free[lane] = append(lanes[lane], f), f.at+f.length
 	}
+}
+
+// planBlock returns the fault that blocks an edge host beside the lanes. It starts in the last third, in which no fault stops a
+// DaemonSet's rollout by taking a worker away.
+func planBlock(seed uint64, duration time.Duration) fault {
+	return fault{kind: faultBlock, at: duration * 2 / 3, length: duration / 6, choice: int(seed % poolSize)}
 }

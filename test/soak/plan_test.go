@@ -63,3 +63,19 @@ func TestPlanKeepsFaultsThatMovePodsApart(t *testing.T) {
 		}
 	}
 }
+
+func TestEachRunBlocksAHost(t *testing.T) {
+	hosts := map[int]bool{}
+	for _, duration := range []time.Duration{time.Minute, 20 * time.Minute} {
+		for seed := range uint64(10) {
+			f := planBlock(seed, duration)
+			if f.length <= 0 || f.at+f.length > duration {
+				t.Errorf("seed %d: %+v is not a part of %s", seed, f, duration)
+			}
+			hosts[f.choice] = true
+		}
+	}
+	if len(hosts) != poolSize {
+		t.Errorf("the seeds block the hosts %v, want each of %d", hosts, poolSize)
+	}
+}

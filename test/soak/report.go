@@ -27,6 +27,7 @@ const (
 	checkOwner       check = "the owner's objects stay"
 	checkConvergence check = "the cluster converges"
 	checkDecision    check = "only a decision destroys pods, Nodes and machines"
+	checkOthers      check = "a blocked host changes nothing for the other nodes"
 	checkMachines    check = "no machine is left over"
 	checkWrites      check = "no acknowledged write is lost"
 	checkStreams     check = "no connection corrupts its bytes"
@@ -38,7 +39,7 @@ const (
 
 var allChecks = []check{
 	checkDeletion, checkOverlap, checkStop, checkPreStop, checkStatus, checkDelay, checkSecret, checkOwner, checkConvergence, checkDecision,
-	checkMachines, checkWrites, checkStreams, checkLeftovers, checkGoroutines, checkFiles, checkHeap,
+	checkOthers, checkMachines, checkWrites, checkStreams, checkLeftovers, checkGoroutines, checkFiles, checkHeap,
 }
 
 // A violation is one failure of a check.

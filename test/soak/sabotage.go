@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/soak/journal"
 )
 
@@ -47,6 +48,11 @@ func (r *run) runSabotage(ctx context.Context, base baseline, begin time.Time) e
 		return err
 	}
 	r.limit = sabotageLimit
+	// An agent that runs on the hosts cannot be replaced on a blocked one.
+	agent := nodes.AgentStandIn(blockNamespace, agentName, nodes.RunOnHosts)
+	if err := r.blockHost(ctx, fault{kind: faultBlock}, agent); err != nil {
+		return err
+	}
 	// The link is down when the checks expect it to be up.
 	var err error
 	cutErr := r.edge[0].cutLink(func() {
