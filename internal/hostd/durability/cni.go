@@ -9,8 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/tombolo-dev/tombolo/cri"
 )
 
 // cniResultsDir is libcni's cache, which containerd cannot move. Its files are named NETWORK-SANDBOX-INTERFACE.
@@ -27,7 +25,7 @@ func (g *Guard) tearDown(ctx context.Context, sandbox string, call func(context.
 		return err
 	}
 	status, statusErr := g.containerd.cri.SandboxStatus(ctx, sandbox)
-	if statusErr != nil || !cri.IsLabelled(status.GetLabels()) {
+	if statusErr != nil || !isOurs(status.GetLabels()) {
 		return err
 	}
 	for _, path := range damaged {

@@ -33,8 +33,8 @@
 // # CNI results
 //
 // libcni does not sync the result that it caches for a sandbox, and its older versions fail every teardown on an empty one
-// (https://github.com/containerd/containerd/issues/8197). After a failed teardown of one of Tombolo's sandboxes, the Guard removes the
-// damaged results of that sandbox and repeats the call.
+// (https://github.com/containerd/containerd/issues/8197). After a failed teardown of a Tombolo pod's sandbox or of the test sandbox, the
+// Guard removes the damaged results of that sandbox and repeats the call.
 //
 // # Limits
 //

@@ -307,3 +307,17 @@ func TestTeardownRemovesOnlyDamagedResultsOfOwnSandbox(t *testing.T) {
 		t.Errorf("the results are %v, want %v", left, want)
 	}
 }
+
+func TestTeardownRemovesADamagedResultOfTheTestSandbox(t *testing.T) {
+	f := newFake(t)
+	f.stopErr = errors.New("unexpected end of JSON input")
+	f.sandboxes = []*containersapi.Container{{Labels: testSandboxLabels}}
+	result := filepath.Join(f.guard.cniResultsDir, "net-a1-eth0")
+	if err := os.WriteFile(result, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	f.wantSteps(f.guard.Client().StopSandbox(t.Context(), "a1"), "stop stop error")
+	if _, err := os.Stat(result); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the empty result is left: %v", err)
+	}
+}

@@ -13,6 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 )
 
 // interruptedPull is a pull of an earlier boot, with containerd's current state.
@@ -103,7 +104,12 @@ func isPinned(image *imagesapi.Image) bool { return image.GetLabels()[labelPinne
 // inUse reports whether a sandbox has a container or belongs to another CRI client.
 func (p interruptedPull) inUse(sandbox *containersapi.Container) bool {
 	hasContainer := slices.ContainsFunc(p.containers, func(c *runtimeapi.Container) bool { return c.GetPodSandboxId() == sandbox.GetID() })
-	return hasContainer || !cri.IsLabelled(sandbox.GetLabels())
+	return hasContainer || !isOurs(sandbox.GetLabels())
+}
+
+// isOurs reports whether labels mark the sandbox of a Tombolo pod, or a test sandbox.
+func isOurs(labels map[string]string) bool {
+	return cri.IsLabelled(labels) || labels[watchdog.LabelTestSandbox] != ""
 }
 
 // previousImage returns a record of the image that had the pulled name before the pull, or nil.

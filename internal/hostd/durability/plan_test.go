@@ -19,6 +19,8 @@ import (
 
 var ownLabels = cri.Identity{Cluster: "cluster", Node: "node"}.Labels()
 
+var testSandboxLabels = map[string]string{"tombolo.dev/test-sandbox": "/root-dir"}
+
 // records returns the image records of one manifest.
 func records(manifest string, names ...string) []*imagesapi.Image {
 	var images []*imagesapi.Image
@@ -32,6 +34,7 @@ func TestRollbackRemovesOnlyWhatThePullAdded(t *testing.T) {
 	const tag, oldID, newID = "app:1", "sha256:old", "sha256:new"
 	pulled := records("pulled", tag, newID)
 	ownSandbox := []*containersapi.Container{{ID: "sandbox", Image: tag, Labels: ownLabels}}
+	testSandbox := []*containersapi.Container{{ID: "sandbox", Image: tag, Labels: testSandboxLabels}}
 	for name, c := range map[string]struct {
 		before, after []*imagesapi.Image
 		sandboxes     []*containersapi.Container
@@ -53,6 +56,11 @@ func TestRollbackRemovesOnlyWhatThePullAdded(t *testing.T) {
 			after:     pulled,
 			sandboxes: ownSandbox,
 			want:      rollbackPlan{removeSnapshots: ownSandbox, removeImages: []string{tag, newID}},
+		},
+		"the test sandbox loses its snapshot": {
+			after:     pulled,
+			sandboxes: testSandbox,
+			want:      rollbackPlan{removeSnapshots: testSandbox, removeImages: []string{tag, newID}},
 		},
 		"a sandbox with a container keeps its image": {
 			after:      pulled,
