@@ -25,7 +25,10 @@ var remedies = []struct {
 		"correct the host's DNS, proxy, CA certificates or clock, or let it pull through the cluster (docs/images.md)",
 	},
 	{[]string{"the kernel lacks"}, ""}, // the CNI plugin's error has the remedy
-	{[]string{"failed to setup network"}, "repair the host's CNI configuration and plugins, or remove that configuration to get the built-in pod network"},
+	{
+		[]string{"failed to setup network", "failed to destroy network"},
+		"repair the host's CNI configuration and plugins, or remove that configuration to get the built-in pod network",
+	},
 	{[]string{"executable file not found", "binary not installed", "fork/exec"}, "install the host's containerd and runc packages again"},
 	{[]string{"open /etc/hosts"}, "restore the host's /etc/hosts, which containerd copies for each sandbox"},
 	{[]string{"overlay", "failed to mount"}, "run modprobe overlay on the host, and keep containerd's root directory on a filesystem such as ext4 or XFS"},

@@ -44,15 +44,25 @@ func (t *tester) runSandbox(closing context.Context) error {
 		return nil
 	}
 	network, _ := cni.Inspect(config) // the node reports an unreadable configuration
-	_, err := t.runtime.RunSandbox(ctx, sandboxConfig(t.opts.RootDir, facts.CgroupDriver, network.Standard), "")
-	if removeErr := t.removeSandboxes(ctx); removeErr != nil {
-		t.opts.Logger.Debug("Failed to remove the test sandbox", "error", removeErr)
-	}
+	err := t.runOnlySandbox(ctx, sandboxConfig(t.opts.RootDir, facts.CgroupDriver, network.Standard))
 	if err == nil {
 		return nil
 	}
 	if _, downErr := t.runtime.Version(ctx); downErr != nil {
 		return errInconclusive
+	}
+	return err
+}
+
+// runOnlySandbox starts no sandbox while an earlier one exists. containerd keeps a failed sandbox whose network it cannot tear down, so
+// each test would otherwise leak a network namespace.
+func (t *tester) runOnlySandbox(ctx context.Context, config *runtimeapi.PodSandboxConfig) error {
+	if err := t.removeSandboxes(ctx); err != nil {
+		return fmt.Errorf("the previous one cannot be removed: %w", err)
+	}
+	_, err := t.runtime.RunSandbox(ctx, config, "")
+	if removeErr := t.removeSandboxes(ctx); removeErr != nil {
+		t.opts.Logger.Debug("Failed to remove the test sandbox", "error", removeErr)
 	}
 	return err
 }
