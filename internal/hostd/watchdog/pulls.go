@@ -5,6 +5,7 @@ package watchdog
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
@@ -19,8 +20,6 @@ import (
 )
 
 const (
-	// neutralName does not exist, and belongs to no tenant. A working nameserver reports that.
-	neutralName = "tombolo.invalid."
 	// lookupPeriod is the time between two tests of a broken DNS, and the timeout of a lookup.
 	lookupPeriod = 15 * time.Second
 	// failureValidity exceeds the longest backoff of a pull. The fault ends with the failing pods, because the host's nameserver may itself
@@ -84,8 +83,8 @@ func registryName(image string) string {
 	return name
 }
 
-// checkDNS returns a fault while pulls fail, no nameserver responds, and a registry that used to resolve does not. A host that has
-// never resolved a registry, such as an air-gapped one, does not depend on DNS.
+// checkDNS returns a fault while pulls fail, and the lookup of a registry that used to resolve gets no answer, unless only that
+// registry's domain is affected. A host that has never resolved a registry, such as an air-gapped one, does not depend on DNS.
 func (p *pullWatch) checkDNS(ctx context.Context, now time.Time) *fault {
 	if name := p.pulledFrom.Swap(nil); name != nil && *name != p.resolved && p.lookup(ctx, *name) == nil {
 		p.resolved = *name
@@ -101,7 +100,7 @@ func (p *pullWatch) checkDNS(ctx context.Context, now time.Time) *fault {
 	}
 	p.next = now.Add(lookupPeriod)
 	p.fault = nil
-	if err := p.lookup(ctx, p.resolved); err != nil && !p.nameserverResponds(ctx) {
+	if err := p.lookup(ctx, p.resolved); !isAnswer(err) && !isAnswer(p.lookup(ctx, neutralName(p.resolved))) {
 		p.fault = &fault{
 			reason:  "DNSFailed",
 			message: fmt.Sprintf("the host's DNS has stopped working (%v), so it cannot pull images: correct /etc/resolv.conf or the nameservers", err),
@@ -110,7 +109,15 @@ func (p *pullWatch) checkDNS(ctx context.Context, now time.Time) *fault {
 	return p.fault
 }
 
-func (p *pullWatch) nameserverResponds(ctx context.Context) bool {
-	dnsErr, failed := errors.AsType[*net.DNSError](p.lookup(ctx, neutralName))
+// isAnswer reports whether a lookup has returned addresses, or that the name has none.
+func isAnswer(err error) bool {
+	dnsErr, failed := errors.AsType[*net.DNSError](err)
 	return !failed || dnsErr.IsNotFound
+}
+
+// neutralName returns a name in a registry's top-level domain, which no tenant controls. A local resolver has not cached it and must
+// forward it, whereas systemd-resolved answers for a reserved domain such as "invalid" even if its upstream nameservers are down.
+func neutralName(registry string) string {
+	topLevel := registry[strings.LastIndex(registry, ".")+1:]
+	return rand.Text() + "." + topLevel + "."
 }

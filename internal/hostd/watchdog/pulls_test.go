@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,30 +17,40 @@ import (
 )
 
 func TestOnlyALostDNSMakesAFailedPullAFault(t *testing.T) {
+	notFound, serverFailure := &net.DNSError{IsNotFound: true}, &net.DNSError{Err: "server misbehaving"}
 	working := func(name string) error {
-		if name == neutralName {
-			return &net.DNSError{IsNotFound: true}
+		if name == "registry-1.docker.io" || name == "tenant.example" {
+			return nil
 		}
-		return nil
+		return notFound
 	}
 	down := func(string) error { return &net.DNSError{Err: "connection refused"} }
 	domainDown := func(name string) error {
-		if name == neutralName {
-			return working(name)
+		if strings.HasSuffix(strings.TrimSuffix(name, "."), "tenant.example") {
+			return serverFailure
 		}
-		return down(name)
+		return working(name)
 	}
+	upstreamDown := func(name string) error {
+		if strings.HasSuffix(name, ".invalid.") {
+			return notFound
+		}
+		return serverFailure
+	}
+	nameDeleted := func(string) error { return notFound }
 	for name, c := range map[string]struct {
 		image, user   string
 		before, after func(string) error
 		want          bool
 	}{
-		"the DNS is lost":            {image: "nginx", before: working, after: down, want: true},
-		"the image is wrong":         {image: "nginx", before: working, after: working},
-		"a tenant's domain fails":    {image: "tenant.example/app", before: working, after: domainDown},
-		"the host has never had DNS": {image: "nginx", before: down, after: down},
-		"the registry is an address": {image: "192.0.2.1:5000/app", before: working, after: down},
-		"the cluster pulls":          {image: "nginx", user: imagemirror.TokenUser, before: working, after: down},
+		"the DNS is lost":             {image: "nginx", before: working, after: down, want: true},
+		"systemd-resolved is cut off": {image: "nginx", before: working, after: upstreamDown, want: true},
+		"a tenant's name is deleted":  {image: "tenant.example/app", before: working, after: nameDeleted},
+		"the image is wrong":          {image: "nginx", before: working, after: working},
+		"a tenant's domain fails":     {image: "tenant.example/app", before: working, after: domainDown},
+		"the host has never had DNS":  {image: "nginx", before: down, after: down},
+		"the registry is an address":  {image: "192.0.2.1:5000/app", before: working, after: down},
+		"the cluster pulls":           {image: "nginx", user: imagemirror.TokenUser, before: working, after: down},
 	} {
 		dns, now := c.before, time.Now()
 		p := &pullWatch{lookup: func(_ context.Context, name string) error { return dns(name) }}
