@@ -24,6 +24,8 @@ const (
 	maxDeferrals = 4
 	// maxAttempts bounds the comparisons for one fingerprint, because they never succeed if the binary has been removed.
 	maxAttempts = 6
+	// trialBackoff is the number of periods that are skipped after a failed trial.
+	trialBackoff = 5
 )
 
 // machine is the follower's view of containerd and its files.
@@ -33,7 +35,9 @@ type machine interface {
 	PackageManagerRuns() bool
 	// Compare returns equal versions for a containerd whose binary is unknown.
 	Compare(context.Context) (comparison, error)
-	// Restart restarts Tombolo's own instance, unless the installed binary rejects its configuration.
+	// Try returns an error unless the installed binary serves CRI with the configuration. It leaves the running containerd alone.
+	Try(context.Context) error
+	// Restart restarts Tombolo's own instance.
 	Restart(context.Context) error
 }
 
@@ -56,6 +60,8 @@ type follower struct {
 	// seen is the last fingerprint, and handled the last one that needs no more work.
 	seen, handled       string
 	attempts, deferrals int
+	// skips is the number of periods until the next trial.
+	skips int
 	// restartedFor is the installed version at the last restart, which prevents a loop of restarts.
 	restartedFor string
 }
@@ -74,6 +80,11 @@ func (f *follower) step(ctx context.Context) {
 	f.seen = f.machine.Fingerprint(ctx)
 	if f.seen != previous {
 		f.attempts = 0
+		f.skips = 0
+		return
+	}
+	if f.skips > 0 {
+		f.skips--
 		return
 	}
 	if f.seen == f.handled || f.machine.PackageManagerRuns() {
@@ -105,9 +116,19 @@ func (f *follower) follow(ctx context.Context) bool {
 	case f.restartedFor == c.installed:
 		f.report(c, "a restart has not changed that, so check ExecStart in "+hostservice.ContainerdUnit)
 	default:
-		return f.restart(ctx, c)
+		return f.passesTrial(ctx, c) && f.restart(ctx, c)
 	}
 	return true
+}
+
+// passesTrial reports whether the files that are installed now have served CRI.
+func (f *follower) passesTrial(ctx context.Context, c comparison) bool {
+	if err := f.machine.Try(ctx); err != nil {
+		f.reportObstacle(c, err)
+		f.skips = trialBackoff
+		return false
+	}
+	return f.machine.Fingerprint(ctx) == f.seen
 }
 
 // restart returns false if it must be repeated.
@@ -119,7 +140,7 @@ func (f *follower) restart(ctx context.Context, c comparison) bool {
 		return false
 	}
 	if err := f.machine.Restart(ctx); err != nil {
-		f.report(c, fmt.Sprintf("correct the following, and the host restarts %s: %v", hostservice.ContainerdUnit, err))
+		f.reportObstacle(c, err)
 		return false
 	}
 	f.logger.Info("Restarted containerd, because its binary was replaced", "previous", c.running, "version", c.installed)
@@ -127,6 +148,10 @@ func (f *follower) restart(ctx context.Context, c comparison) bool {
 	f.deferrals = 0
 	f.restartedFor = c.installed
 	return true
+}
+
+func (f *follower) reportObstacle(c comparison, err error) {
+	f.report(c, fmt.Sprintf("correct the following, and the host restarts %s: %v", hostservice.ContainerdUnit, err))
 }
 
 func (f *follower) report(c comparison, remedy string) {

@@ -29,6 +29,10 @@ type fakeMachine struct {
 	files, restarts, retests int
 	locked, ignoresRestart   bool
 	compareErr, restartErr   error
+	trials                   int
+	trialErr                 error
+	// duringTrial, if set, runs in each trial.
+	duringTrial func()
 }
 
 func newFakeMachine(t *testing.T, own bool) *fakeMachine {
@@ -47,6 +51,14 @@ func newFakeMachine(t *testing.T, own bool) *fakeMachine {
 func (m *fakeMachine) Fingerprint(context.Context) string          { return fmt.Sprint(m.files, m.restarts) }
 func (m *fakeMachine) PackageManagerRuns() bool                    { return m.locked }
 func (m *fakeMachine) Compare(context.Context) (comparison, error) { return m.comparison, m.compareErr }
+
+func (m *fakeMachine) Try(context.Context) error {
+	m.trials++
+	if m.duringTrial != nil {
+		m.duringTrial()
+	}
+	return m.trialErr
+}
 
 func (m *fakeMachine) Restart(context.Context) error {
 	if m.restartErr != nil {
@@ -129,10 +141,35 @@ func TestStartInFlightDefersTheRestartForALimitedTime(t *testing.T) {
 }
 
 func TestRejectedConfigurationIsReportedUntilItIsCorrected(t *testing.T) {
+	const stepsPerMinute = 6
 	m := newFakeMachine(t, true)
-	m.restartErr = errors.New("conf.d/own.toml is invalid")
+	m.trialErr = errors.New("conf.d/own.toml is invalid")
 	m.install("2.4")
-	m.expect(100, 0, "conf.d/own.toml is invalid")
+	m.expect(10*stepsPerMinute, 0, "conf.d/own.toml is invalid")
+	if m.trials != 10 {
+		t.Errorf("the follower has run %d trials in 10 minutes, want 10", m.trials)
+	}
+	m.trialErr = nil
+	m.expect(stepsPerMinute, 1, "")
+}
+
+func TestBinaryThatIsReplacedDuringItsTrialGetsAnother(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.install("2.3")
+	m.duringTrial = func() { m.install("2.4") }
+	m.expect(2, 0, "")
+	m.duringTrial = nil
+	m.expect(2, 1, "")
+	if m.trials != 2 {
+		t.Errorf("the follower has run %d trials, want 2", m.trials)
+	}
+}
+
+func TestFailedRestartIsReportedAndRepeated(t *testing.T) {
+	m := newFakeMachine(t, true)
+	m.restartErr = errors.New("the unit is masked")
+	m.install("2.4")
+	m.expect(100, 0, "the unit is masked")
 	m.restartErr = nil
 	m.expect(1, 1, "")
 }

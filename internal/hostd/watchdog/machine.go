@@ -140,13 +140,35 @@ func (m *localMachine) Compare(ctx context.Context) (comparison, error) {
 	}, nil
 }
 
-// Restart implements machine. A containerd that rejects its configuration would stay down, and the Node's pods would be evicted.
-func (m *localMachine) Restart(ctx context.Context) error {
+// Try implements machine. "config dump" checks the settings that the trial replaces, and its errors name the owner's files.
+func (m *localMachine) Try(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	if _, err := runCommand(ctx, m.command[0], slices.Concat(m.command[1:], []string{"config", "dump"})...); err != nil {
 		return err
 	}
+	return runTrial(ctx, m.command[0], configPath(m.command))
+}
+
+// configPath returns the configuration file of a containerd with this command line.
+func configPath(command []string) string {
+	for i, argument := range command {
+		name, value, hasValue := strings.Cut(argument, "=")
+		switch {
+		case name != "--config" && name != "-c":
+		case hasValue:
+			return value
+		case i+1 < len(command):
+			return command[i+1]
+		}
+	}
+	return "/etc/containerd/config.toml"
+}
+
+// Restart implements machine.
+func (m *localMachine) Restart(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
 	_, err := runCommand(ctx, "systemctl", "restart", hostservice.ContainerdUnit)
 	return err
 }
@@ -158,8 +180,12 @@ func runCommand(ctx context.Context, name string, args ...string) (string, error
 	cmd.Stderr = &stderr
 	output, err := cmd.Output()
 	if err != nil {
-		lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
-		return "", fmt.Errorf("running %s: %w: %s", filepath.Base(name), err, lines[len(lines)-1])
+		return "", fmt.Errorf("running %s: %w: %s", filepath.Base(name), err, lastLine(stderr.String()))
 	}
 	return string(output), nil
+}
+
+func lastLine(text string) string {
+	text = strings.TrimSpace(text)
+	return text[strings.LastIndex(text, "\n")+1:]
 }
