@@ -21,6 +21,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
+// checkKernel is replaced in tests.
+var checkKernel = router.CheckKernel
+
 // dataPlane is the running cluster network: the proxy, the DNS server and the capture state of the router.
 type dataPlane struct {
 	router   *router.Router
@@ -80,6 +83,9 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 		} else {
 			a.inbound.Store(a.plane)
 		}
+	}
+	if err := checkKernel(router.UDPCleanup); err != nil {
+		p.warn(networkpb.ReasonClusterNetworkFailed, "A UDP client that keeps sending stays with a Service's removed endpoint, because %v", err)
 	}
 	a.renewRemoteLocked()
 	return &networkpb.ConfigureResponse{

@@ -121,6 +121,9 @@ func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) err
 		return nil
 	}
 	routed := slices.Concat(prefixes, cidrsOf(ports))
+	if !conntrackNetlinkModule.available() { // the flows are unknown, so no route is removed
+		return changeRoutes(bridgeTable, routed, nil, bridgeRoute)
+	}
 	inUse, err := r.destinationsInUse()
 	if err != nil { // any route may be in use, so none is removed
 		return errors.Join(err, changeRoutes(bridgeTable, routed, nil, bridgeRoute))

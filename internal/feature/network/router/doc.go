@@ -69,7 +69,8 @@
 // limits have no probe, because loading ifb creates interfaces on the host; the pod's error names them.
 //
 // Outside a site, nft_fib_inet is optional. Without it, the rules list the host's addresses, so a hostPort works at a new address only
-// after the next repair.
+// after the next repair. Outside a site and without UDP hostPorts, nf_conntrack_netlink is optional too. Without it, stale conntrack entries
+// stay until they time out.
 //
 // # Concurrency
 //

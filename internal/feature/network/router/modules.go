@@ -20,7 +20,7 @@ import (
 )
 
 // Feature is a set of the parts of the network that need kernel modules.
-type Feature uint8
+type Feature uint16
 
 // The features. On a host, each of them needs PodNetwork as well.
 const (
@@ -32,9 +32,11 @@ const (
 	NetworkPolicy
 	// ClusterIPv6 is what the cluster network and the gateway need in addition if the router has IPv6.
 	ClusterIPv6
+	// UDPCleanup moves a UDP flow off a Service's removed backend. The cluster network works without it.
+	UDPCleanup
 	udpHostPorts
 	gatewayNetwork
-	hostFeatures = PodNetwork | ClusterNetwork | SiteNetwork | NetworkPolicy | ClusterIPv6 | udpHostPorts
+	hostFeatures = PodNetwork | ClusterNetwork | SiteNetwork | NetworkPolicy | ClusterIPv6 | UDPCleanup | udpHostPorts
 	// capturing are the features that divert flows to the proxy.
 	capturing = ClusterNetwork | gatewayNetwork
 )
@@ -61,6 +63,13 @@ var (
 	// fibModule is optional, except in a site.
 	fibModule = ruleModule("nft_fib_inet", "CONFIG_NFT_FIB_INET", SiteNetwork, destinationIsLocal())
 
+	conntrackNetlinkModule = &module{
+		name:     "nf_conntrack_netlink",
+		config:   "CONFIG_NF_CT_NETLINK",
+		neededBy: UDPCleanup | SiteNetwork | udpHostPorts,
+		try:      tryConntrackNetlink,
+	}
+
 	// modules lists each module after the one that its probe needs. deploy/kernel/tombolo.config has the same options.
 	modules = []*module{
 		{name: "veth", config: "CONFIG_VETH", neededBy: PodNetwork | gatewayNetwork, try: tryVeth},
@@ -79,7 +88,7 @@ var (
 			mergedIn: "5.7",
 		},
 		{config: "CONFIG_NF_CONNTRACK_MARK", neededBy: capturing | SiteNetwork, try: tryRule(conntrackMarkIs(0)), after: ctModule},
-		{name: "nf_conntrack_netlink", config: "CONFIG_NF_CT_NETLINK", neededBy: ClusterNetwork | SiteNetwork | udpHostPorts, try: tryConntrackNetlink},
+		conntrackNetlinkModule,
 		{config: "CONFIG_IP_MULTIPLE_TABLES", neededBy: capturing, try: tryPolicyRouting(ipv4)},
 		{config: "CONFIG_IPV6_MULTIPLE_TABLES", neededBy: ClusterIPv6, try: tryPolicyRouting(ipv6)},
 		ruleModule("nft_tproxy", "CONFIG_NFT_TPROXY", capturing, toProxy()),

@@ -208,8 +208,11 @@ func changeRoutes(table int, added, removed []netip.Prefix, build func(netip.Pre
 }
 
 // deleteUDPConntrack deletes the UDP conntrack entries that match. UDP has no end of connection, so a busy client would otherwise
-// keep a translation that no longer applies.
+// keep a translation that no longer applies. It does nothing if the kernel lacks UDPCleanup.
 func deleteUDPConntrack(match func(destination, backend netip.AddrPort) bool) error {
+	if !conntrackNetlinkModule.available() {
+		return nil
+	}
 	return deleteConntrack(func(flow *netlink.ConntrackFlow) bool {
 		return flow.Forward.Protocol == unix.IPPROTO_UDP &&
 			match(addrPort(flow.Forward.DstIP, flow.Forward.DstPort), addrPort(flow.Reverse.SrcIP, flow.Reverse.SrcPort))

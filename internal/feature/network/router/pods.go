@@ -60,7 +60,7 @@ type podState struct {
 
 // Attach allocates the pod's addresses and connects its namespace. After a failure, the caller must call Detach.
 func (r *Router) Attach(pod Pod) ([]Address, error) {
-	// The check precedes the pod's record, because Detach would fail for the same reason.
+	// The check precedes the pod's record, so that a rejected pod leaves nothing behind.
 	if slices.ContainsFunc(pod.HostPorts, func(p HostPort) bool { return p.Protocol == UDP }) {
 		if err := CheckKernel(udpHostPorts); err != nil {
 			return nil, fmt.Errorf("forwarding a UDP hostPort: %w", err)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/nftables"
+	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 )
@@ -159,7 +160,8 @@ func TestModulesOfLaterRulesAreCheckedFirst(t *testing.T) {
 	requireMissing(Config{PodCIDRs: []netip.Prefix{netip.MustParsePrefix("fd74:6f6d:626f:7::/64")}}.CheckClusterNetwork(), "CONFIG_IPV6")
 
 	hideModules("CONFIG_NF_CT_NETLINK")
-	requireMissing(CheckKernel(PodNetwork|ClusterNetwork), "nf_conntrack_netlink")
+	requireMissing(CheckKernel(UDPCleanup), "nf_conntrack_netlink")
+	requireMissing(CheckKernel(SiteNetwork), "nf_conntrack_netlink")
 	r, err := Ensure(config)
 	succeed(t, err)
 	namespace, err := NewNamespace()
@@ -184,4 +186,40 @@ func TestProbesSucceedOnACompleteKernel(t *testing.T) {
 			t.Errorf("probing %s: %v", m, err)
 		}
 	}
+}
+
+func TestClusterNetworkWorksWithoutConntrackNetlink(t *testing.T) {
+	if !inOwnNamespaces(t) {
+		return
+	}
+	hideModules("CONFIG_NF_CT_NETLINK")
+	config := Config{RootDir: t.TempDir(), PodCIDRs: []netip.Prefix{netip.MustParsePrefix("10.251.7.0/24")}}
+	succeed(t, config.CheckClusterNetwork())
+	r, err := Ensure(config)
+	succeed(t, err)
+	// This kernel has the module, so a flow that stays shows that the router has not used it.
+	frontend, backend := netip.MustParseAddrPort("10.96.0.5:53"), netip.MustParseAddrPort("10.251.7.9:53")
+	client := netip.MustParseAddr("10.251.7.2").AsSlice()
+	stale := &netlink.ConntrackFlow{
+		FamilyType: unix.AF_INET,
+		TimeOut:    600,
+		Forward:    netlink.IPTuple{Protocol: UDP, SrcIP: client, SrcPort: 1000, DstIP: frontend.Addr().AsSlice(), DstPort: 53},
+		Reverse:    netlink.IPTuple{Protocol: UDP, SrcIP: backend.Addr().AsSlice(), SrcPort: 53, DstIP: client, DstPort: 1000},
+	}
+	succeed(t, r.Do(func() error { return netlink.ConntrackCreate(netlink.ConntrackTable, unix.AF_INET, stale) }))
+	requireFlows := func(want int) {
+		t.Helper()
+		succeed(t, r.DropStaleUDP([]Service{{Protocol: UDP, Frontend: frontend}}, nil, true))
+		var flows []*netlink.ConntrackFlow
+		succeed(t, r.Do(func() (err error) {
+			flows, err = listConntrack(ipv4)
+			return err
+		}))
+		if len(flows) != want {
+			t.Errorf("the router has the flows %v, want %d", flows, want)
+		}
+	}
+	requireFlows(1)
+	conntrackNetlinkModule.try = tryConntrackNetlink
+	requireFlows(0)
 }
