@@ -118,7 +118,8 @@ func (g *gracefulStops) startClients() {
 func startSlowClient(f *framework.Fixture, name, address string) string {
 	f.Helper()
 	const script = "until %[1]s name tcp %[2]s 1; do sleep 0.5; done; exec %[1]s slow %[2]s >>/marks/%[3]s"
-	f.CreatePod(f.NewPod(name, fmt.Sprintf(script, testnet.Netprobe, address, name), framework.TolerateAllTaints, framework.WithGracePeriod(0)))
+	command := fmt.Sprintf(script, testnet.Netprobe, address, name)
+	f.CreatePod(f.NewPod(name, command, framework.TolerateAllTaints, framework.WithGracePeriod(0), reserveCPU))
 	return name
 }
 
