@@ -15,12 +15,20 @@
 // each entry with the package that handles it. A package's path omits internal, internal/feature and internal/protocol. An entry does not
 // apply to the releases before its feature existed. docs/compatibility.md has the promises, and each package describes its stored formats.
 //
+// Up to release 0.8:
+//
+//   - autoscale, pool/node: The autoscaler writes no pool-protection, so a newer pod leaves the release of its absent hosts to it. A pod
+//     ignores that annotation, and keeps a slot only for its Node's annotation or for a volume that names its Node.
+//   - pool/joinscript, cmd/tombolo: The script does not set TOMBOLO_POOL_JOIN_FLAGS, and host install ignores it, so the profile's flags
+//     override an earlier installation. A command omits a flag of the pool that the user repeats, so a newer pool takes it for its own.
+//   - provider/nodestatus: A node keeps pods away with zero allocatable pods, and not with DiskPressure.
+//
 // Up to release 0.7:
 //
 //   - diagnostics: A node's status lacks Testing, and Network's Failed, Disabled and Warnings. A node sets neither PodStartBlocked nor
 //     ClusterNetworkUnavailable, and ignores the runtime conditions that a host adds.
 //   - hostd/poweroff: If either end runs such a release, a pod that fails through a shutdown's default steps lacks DisruptionTarget.
-//   - hostd/reset, hostd/watchdog: A host runs no test sandbox, and does not remove one that a killed newer host has left.
+//   - hostd/reset, hostd/watchdog, upgrade/node: A host runs no test sandbox, and does not remove one that a killed newer host has left.
 //   - provider/nodestatus: A node reports Ready as False throughout an outage of its link. The plugin takes Unknown for a stopped node.
 //   - streaming: If either end runs such a release, a followed log ends with the link's TCP connection. A host ignores DialRequest.log.
 //   - network: A node refuses the kubelet port at a Node's address. If either end runs such a release, a host has no route of its own to a
