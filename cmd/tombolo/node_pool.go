@@ -172,6 +172,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 			return &poolnode.Instance{
 				Metrics: registry,
 				Live:    health.Live,
+				Ready:   health.Ready,
 				Run: func(ctx context.Context, host link.Acceptor, claim *poolstore.Claim) error {
 					options := slot.providerOptions(p, s, config, logger)
 					options.Host.Acceptor, options.Registry, options.Health = host, registry, health

@@ -95,7 +95,12 @@ func (a *absence) sawHost(claim *store.Claim) bool {
 }
 
 func (a *absence) presenceOf(claim *store.Claim, present bool) presence {
-	return presence{claimID: claim.ID, absent: !present, witnessed: !present && a.witnessed == claim.ID}
+	return presence{
+		claimID:   claim.ID,
+		absent:    !present,
+		witnessed: !present && a.witnessed == claim.ID,
+		unready:   present && a.o.NodeReady != nil && a.o.NodeReady() != nil,
+	}
 }
 
 // releaseIfDue takes and returns the absence that counts toward ReleaseAfter.

@@ -72,6 +72,9 @@
 // wait, which also suspends the release. It also records the last revision that passed, which distinguishes a rollout from a failover or a
 // rollback. The pool's Service includes pods that are not ready.
 //
+// A pod also records while its Node is not Ready. If the next pod starts slowly, the node controller overwrites the condition and its
+// taint, so nothing else distinguishes a broken host from a bad release.
+//
 // # Concurrency
 //
 // All types are safe for concurrent use.

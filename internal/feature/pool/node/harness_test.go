@@ -77,8 +77,10 @@ type testPool struct {
 type testMember struct {
 	*Member
 	partitioned atomic.Bool
-	address     string
-	stop        func()
+	// unready is true while the node reports that its Node is not Ready.
+	unready atomic.Bool
+	address string
+	stop    func()
 	// conns yields the connections that the node received. runs counts the nodes that were started.
 	conns chan net.Conn
 	runs  atomic.Int64
@@ -155,6 +157,12 @@ func (p *testPool) start(slot int) *testMember {
 		Pool: "burst", Slot: slot, Store: p.store, AsNode: p.api, Listener: hosts, PeerListener: peers, PeerAddress: peers.Addr().String(),
 		ProviderIDPrefix: "aws:///", ReleaseAfter: p.releaseAfter, Validity: time.Hour, Clock: p.clock, Logger: slog.New(slog.DiscardHandler),
 		MayBePartitioned: func(context.Context) bool { return m.partitioned.Load() },
+		NodeReady: func() error {
+			if m.unready.Load() {
+				return errNodeNotReady
+			}
+			return nil
+		},
 		RunNode: func(ctx context.Context, host link.Acceptor, claim *store.Claim) error {
 			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: store.NodeName("burst", slot), Labels: labels.Merge(claim.Labels, store.NodeLabels("burst", testSecret))}, Spec: v1.NodeSpec{ProviderID: claim.ProviderID}})
 			m.runs.Add(1)

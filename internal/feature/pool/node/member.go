@@ -36,7 +36,7 @@ const (
 // Never is the Options.ReleaseAfter of a persistent pool, which releases no host for its absence.
 const Never = time.Duration(math.MaxInt64)
 
-// Options configure a Member. Only Watcher, LinkTimeout, ProviderIDPrefix, MayBePartitioned and Registerer are optional.
+// Options configure a Member. Only Watcher, LinkTimeout, ProviderIDPrefix, MayBePartitioned, NodeReady and Registerer are optional.
 type Options struct {
 	Pool string
 	Slot int
@@ -59,6 +59,8 @@ type Options struct {
 	// RunNode runs the slot's node until ctx is canceled, with NodeLabels and the claim's labels and provider ID. It is called once
 	// per claim, never concurrently, and must not modify the claim.
 	RunNode func(ctx context.Context, host link.Acceptor, claim *store.Claim) error
+	// NodeReady returns an error unless the running node reports its Node as Ready. It must not block.
+	NodeReady func() error
 
 	Clock      clock.Clock
 	Logger     *slog.Logger

@@ -28,13 +28,15 @@ import (
 type Instance struct {
 	Metrics prometheus.Gatherer
 	Live    func() error
+	// Ready has the contract of Options.NodeReady.
+	Ready func() error
 	// Run has the contract of Options.RunNode.
 	Run func(ctx context.Context, host link.Acceptor, claim *store.Claim) error
 }
 
 // Process is "tombolo node --pool": a Member with its API clients, listeners and metrics endpoint.
 type Process struct {
-	// Options need no clients, listeners, RunNode or Registerer, because Run sets them.
+	// Options need no clients, listeners, RunNode, NodeReady or Registerer, because Run sets them.
 	Options Options
 	// Config impersonates the slot's node.
 	Config *rest.Config
@@ -64,6 +66,7 @@ func (p Process) Run(ctx context.Context) (err error) {
 		defer current.Store(p.NewNode())
 		return current.Load().Run(ctx, host, claim)
 	}
+	options.NodeReady = func() error { return current.Load().Ready() }
 	if err := p.connect(ctx, &options); err != nil {
 		return err
 	}

@@ -113,6 +113,7 @@ func (r *rollout) begin(ctx context.Context) error {
 			ready:        condition.Status,
 			absent:       slot.Absent,
 			awaited:      slot.Awaited,
+			unready:      slot.Unready,
 			samePod:      slot.Address == r.o.PeerAddress,
 			newRevision:  r.revision != "" && r.revision != slot.Revision,
 			neighborLost: above || below,

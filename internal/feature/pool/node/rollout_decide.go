@@ -24,6 +24,8 @@ type podStart struct {
 	// ready is the status of the Node's Ready condition.
 	ready           v1.ConditionStatus
 	absent, awaited bool
+	// unready is true if the previous pod last found the Node not Ready.
+	unready bool
 	// samePod is true after a restart of the container.
 	samePod bool
 	// newRevision is true if the pod's revision is known, and is not the last one that passed in the slot.
@@ -35,8 +37,9 @@ type podStart struct {
 func (s podStart) waits() bool {
 	switch {
 	case !s.absent:
-		// The status is False for an absent or broken host. Unknown only means that this pod was slow to start.
-		return s.awaited || s.ready == v1.ConditionTrue || s.ready == v1.ConditionUnknown
+		// The status is False for an absent or broken host. If this pod was slow to start, the node controller has replaced either status
+		// with Unknown.
+		return s.awaited || s.ready == v1.ConditionTrue || (s.ready == v1.ConditionUnknown && !s.unready)
 	case !s.awaited:
 		// The host has only just disconnected, probably because the rollout replaced the pod that passed its connection on.
 		return s.newRevision && s.ready == v1.ConditionTrue

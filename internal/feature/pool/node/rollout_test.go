@@ -120,6 +120,46 @@ func TestNewPodWaitsOnlyForANodeThatWorked(t *testing.T) {
 	}
 }
 
+func TestSlowPodWaitsOnlyForANodeThatWorked(t *testing.T) {
+	for name, c := range map[string]struct{ recovers, rolledBack, waits bool }{
+		"broken host":                     {},
+		"host that has recovered":         {recovers: true, waits: true},
+		"older pod that recorded nothing": {rolledBack: true, waits: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newTestPool(t, 1).published()
+			p.withReadyHosts()
+			p.members[0].unready.Store(true)
+			p.polls(4)
+			if c.recovers {
+				p.members[0].unready.Store(false)
+				p.polls(4)
+			}
+			p.whileStopped(0, func() {
+				if c.rolledBack {
+					p.editLease(0, func(a map[string]string) { a["tombolo.dev/pool-address"] = "127.0.0.1:1" })
+				}
+				p.reportReadyFor(0, v1.ConditionUnknown, "NodeStatusUnknown") // the node controller overwrites both True and False
+			})
+			if err := p.members[0].Ready(); (err != nil) != c.waits {
+				t.Errorf("readiness = %v", err)
+			}
+		})
+	}
+}
+
+func TestBadReleaseThatStartsSlowlyStaysStopped(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withReadyHosts()[0]
+	for range 2 { // the second pod follows one that has recorded the Node as not Ready
+		p.whileStopped(0, func() { p.reportReadyFor(0, v1.ConditionUnknown, "NodeStatusUnknown") })
+		p.members[0].unready.Store(true)
+		p.connect(host, 0)
+		p.polls(4)
+		p.awaitReadiness(0, errNodeNotReady)
+	}
+}
+
 func TestLostNeighbors(t *testing.T) {
 	// A letter is a slot: free, present, absent since before the rollout, lost in it, or the pod's own (x).
 	for layout, want := range map[string][2]bool{

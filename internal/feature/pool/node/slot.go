@@ -53,6 +53,8 @@ type presence struct {
 	witnessed bool
 	claimID   string
 	absent    bool
+	// unready is true if the host was present, but its Node was not Ready.
+	unready bool
 }
 
 // claim returns the slot's claim as last read, or nil.
@@ -162,6 +164,7 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	if seen := s.presence.Load(); seen != nil {
 		slot.Absent = slot.Claim.Active(seen.claimID) && seen.absent
 		slot.Witnessed = slot.Absent && seen.witnessed
+		slot.Unready = slot.Claim.Active(seen.claimID) && seen.unready
 	}
 	return !reflect.DeepEqual(stored, *slot)
 }

@@ -38,6 +38,7 @@
 //   - pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
 //     whose Node a new pod waits for).
 //   - pool-revision (a StatefulSet revision), and pool-witnessed (the ID of the claim whose absent host the slot's pod has seen).
+//   - pool-unready (the address of a pod whose host is connected, but whose Node is not Ready).
 //   - pool-parked ("true"), which counts only while pool-address is empty. A host may claim such a slot, although it has no pod.
 //   - pool-protection, in JSON with version "1", has a claim's ID and whether the autoscaler keeps the machine of its absent host.
 //

@@ -35,6 +35,9 @@ const (
 	annotationAbsent = "tombolo.dev/pool-absent"
 	// annotationWitnessed repeats annotationAbsent if the host has been connected to the slot's current pod.
 	annotationWitnessed = "tombolo.dev/pool-witnessed"
+	// annotationUnready repeats the address of a pod whose host is connected, but whose Node is not Ready. An older pod changes only the
+	// address, which voids the record.
+	annotationUnready = "tombolo.dev/pool-unready"
 	// annotationRecorder repeats the address of a pod that records its releases. An older pod changes only the address.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
@@ -81,6 +84,8 @@ type Slot struct {
 	Absent bool
 	// Witnessed is true if the absent host has been connected to the slot's current pod, which rules out a restored copy of the cluster.
 	Witnessed bool
+	// Unready is true if the slot's pod last found the host connected, but the Node not Ready.
+	Unready bool
 	// Protection is the autoscaler's record for an absent host.
 	Protection Protection
 	// Awaited is true if AnnotationAwaited names the active claim.
@@ -179,6 +184,7 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 	}
 	slot.Absent = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[annotationAbsent])
 	slot.Witnessed = slot.Absent && slot.Claim.Active(lease.Annotations[annotationWitnessed])
+	slot.Unready = slot.Address != "" && slot.Address == lease.Annotations[annotationUnready]
 	slot.Awaited = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[AnnotationAwaited])
 	if slot.Absent {
 		slot.Protection = parseProtection(lease.Annotations[annotationProtection], slot.Claim)
@@ -254,6 +260,7 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	delete(lease.Annotations, annotationClaim)
 	delete(lease.Annotations, annotationAbsent)
 	delete(lease.Annotations, annotationWitnessed)
+	delete(lease.Annotations, annotationUnready)
 	delete(lease.Annotations, annotationProtection)
 	delete(lease.Annotations, AnnotationAwaited)
 	delete(lease.Annotations, annotationVolume)
@@ -276,6 +283,9 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 		}
 		if slot.Witnessed {
 			lease.Annotations[annotationWitnessed] = slot.Claim.ID
+		}
+		if slot.Unready {
+			lease.Annotations[annotationUnready] = slot.Address
 		}
 		if slot.Absent && slot.Protection != ProtectionUnknown {
 			lease.Annotations[annotationProtection] = formatProtection(slot.Protection, slot.Claim)
