@@ -4,6 +4,8 @@
 package diagnostics
 
 import (
+	"slices"
+
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
@@ -21,7 +23,8 @@ const (
 
 // The conditions that a host adds to the container runtime's status while they are false. An older host adds none.
 const (
-	// RuntimeStartsPods is false if the host's test sandbox has failed or, with ReasonTesting, has no result yet.
+	// RuntimeStartsPods is false if the host's test sandbox has failed or, with ReasonTesting, has no result yet. A host also adds it while
+	// it is true, except in release 0.8.
 	RuntimeStartsPods = "TomboloStartsPods"
 	ReasonTesting     = "Testing"
 	// RuntimeCurrent is false if containerd's binary has been replaced, and the host will not restart containerd.
@@ -61,6 +64,13 @@ func SandboxTestOf(status *runtimeapi.StatusResponse) (state SandboxTest, messag
 		return SandboxPending, ""
 	}
 	return SandboxFailed, c.GetMessage()
+}
+
+// ReportsSandboxTest reports whether the status has the state of a test sandbox. status may be nil.
+func ReportsSandboxTest(status *runtimeapi.StatusResponse) bool {
+	return slices.ContainsFunc(status.GetStatus().GetConditions(), func(c *runtimeapi.RuntimeCondition) bool {
+		return c.GetType() == RuntimeStartsPods
+	})
 }
 
 // Fault returns the message of a Node's condition if that is true, and otherwise "".

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
@@ -64,6 +65,20 @@ func TestHealthyHostIsTestedOnceAndAfterEachChange(t *testing.T) {
 	r.expect(time.Second, "", 1)
 	r.retestNow()
 	r.expect(time.Second, "", 1)
+}
+
+func TestPassedTestIsReported(t *testing.T) {
+	r := newTesterRig(t)
+	r.expect(time.Second, "", 1)
+	w := &Watchdog{tester: r.tester, follower: &follower{outdated: r.outdated}}
+	conditions := w.conditions()
+	if len(conditions) != 1 || conditions[0].GetType() != diagnostics.RuntimeStartsPods || !conditions[0].GetStatus() {
+		t.Errorf("the conditions are %v, want only a true %s", conditions, diagnostics.RuntimeStartsPods)
+	}
+	status := &runtimeapi.StatusResponse{Status: &runtimeapi.RuntimeStatus{Conditions: conditions}}
+	if !diagnostics.ReportsSandboxTest(status) || diagnostics.ReportsSandboxTest(nil) {
+		t.Error("the node cannot distinguish this host from one that runs no test")
+	}
 }
 
 func TestPodThatFailsByItselfBlocksNothing(t *testing.T) {

@@ -115,15 +115,14 @@ func (c watchedConn) Invoke(ctx context.Context, method string, args, reply any,
 	return err
 }
 
-// conditions returns the conditions that are false.
-func (w *Watchdog) conditions() (conditions []*runtimeapi.RuntimeCondition) {
+// conditions returns the state of the test sandbox, and the other conditions that are false. A passed test distinguishes this host from
+// an older one that runs none.
+func (w *Watchdog) conditions() []*runtimeapi.RuntimeCondition {
+	startsPods := &runtimeapi.RuntimeCondition{Type: diagnostics.RuntimeStartsPods, Status: true}
 	if fault := w.tester.fault.Load(); fault != nil {
-		conditions = append(conditions, &runtimeapi.RuntimeCondition{
-			Type:    diagnostics.RuntimeStartsPods,
-			Reason:  fault.reason,
-			Message: fault.message,
-		})
+		startsPods = &runtimeapi.RuntimeCondition{Type: diagnostics.RuntimeStartsPods, Reason: fault.reason, Message: fault.message}
 	}
+	conditions := []*runtimeapi.RuntimeCondition{startsPods}
 	if message := w.follower.outdated.Load(); message != nil {
 		conditions = append(conditions, &runtimeapi.RuntimeCondition{
 			Type:    diagnostics.RuntimeCurrent,

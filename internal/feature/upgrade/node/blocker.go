@@ -33,7 +33,7 @@ type peers struct {
 	lastMissing time.Time
 }
 
-func (r *record) peers(node, target string, now time.Time) (p peers) {
+func (r *record) peers(node, target string, blocked bool, now time.Time) (p peers) {
 	for _, name := range slices.Sorted(maps.Keys(r.Locks)) {
 		if name == node {
 			continue
@@ -43,13 +43,13 @@ func (r *record) peers(node, target string, now time.Time) (p peers) {
 			p.inFlight++
 		}
 		if l.Target == target {
-			p.add(name, l, now)
+			p.add(name, l, blocked, now)
 		}
 	}
 	return p
 }
 
-func (p *peers) add(name string, l upgradeLock, now time.Time) {
+func (p *peers) add(name string, l upgradeLock, blocked bool, now time.Time) {
 	switch {
 	case l.Phase == failed:
 		p.failed = name
@@ -63,6 +63,7 @@ func (p *peers) add(name string, l upgradeLock, now time.Time) {
 		p.suspect = name
 	case l.Phase == unhealthy:
 		p.unhealthy = name
+	case l.Blocked && !blocked: // its soak cannot show whether the binary starts pods
 	case l.Phase == healthy && now.Before(l.Until): // a removed node never releases its lock, so check the deadline
 		p.healthy++
 	case l.active(now):
@@ -76,9 +77,9 @@ func (p *peers) resumeAt() time.Time {
 	return p.lastMissing.Add(missingBackoff[min(excess, len(missingBackoff)-1)])
 }
 
-// blocker returns why node may not start or continue an upgrade to target, or the zero status if it may.
-func (r *record) blocker(node, target string, now time.Time) status {
-	lock, p := r.Locks[node], r.peers(node, target, now)
+// blocker returns why node may not start or continue an upgrade to target, or the zero status if it may. blocked is as in node's lock.
+func (r *record) blocker(node, target string, blocked bool, now time.Time) status {
+	lock, p := r.Locks[node], r.peers(node, target, blocked, now)
 	// An upgrade in flight waits for neither the canary nor the parallelism limit. Otherwise, once the last healthy host's lock is released,
 	// two nodes would take each other for the canary and cancel their transfers.
 	begun := lock.inFlight(now)

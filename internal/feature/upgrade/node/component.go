@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
@@ -41,6 +42,7 @@ func Component(o Options) component.Component {
 		u.env, u.host, u.logger = env, upgradepb.NewUpgradeServiceClient(env.Host), env.Logger.With("part", "upgrade")
 		u.runtimeReady, u.networkReady, u.linkDown = env.Monitor.RuntimeReady, env.Monitor.NetworkReady, env.Monitor.LinkDown
 		u.startsPods = env.Monitor.StartsPods
+		u.reportsSandboxTest = func() bool { return diagnostics.ReportsSandboxTest(env.Monitor.State().Runtime) }
 		u.shuttingDown = env.Ready // graceful shutdown is the only component with a readiness check
 		// The NodeRestriction admission plugin denies a node's identity every Lease but its own.
 		u.rollout.connect(cmp.Or(env.Account, env.Client), env.Clock)

@@ -4,7 +4,7 @@
 // Package node is the node's side of host upgrades. It publishes the host's version, sends the node's own binary to a host that runs
 // another one, and confirms the binary once it works. The nodes of a Helm release coordinate the rollout through one Lease, in which each
 // upgrading node holds an upgrade lock. The first host is the canary: the others wait until it has soaked, that is, until it has been
-// healthy with the new binary for the soak time.
+// healthy with the new binary for the soak time. A host that cannot start pods is a canary only for other such hosts.
 //
 // A node keeps its upgrade lock for an hour after its host has soaked, and records in the lock's phase whether the host is healthy. It
 // records a disconnect at once, because a pool stops the node of a host that stays disconnected. Older nodes ignore these phases, apart
@@ -46,7 +46,7 @@
 // The Lease's annotation tombolo.dev/host-upgrades has each node's upgrade lock or failure under the key "turns", in JSON with version "1".
 // With another version, no upgrade starts. The ConfigMap with the Lease's name has annotations for the limit on parallel upgrades and the
 // soak time, which override the Lease's if the node can read the ConfigMap. An older node keeps a lock in the phase suspect, and counts it
-// toward the limit until it expires.
+// toward the limit until it expires. It also drops the field blocked, which the lock's own node restores at its next write.
 //
 // The Node's annotation tombolo.dev/host-upgrade-postponed has the time at which a protected pod first postponed the pending upgrade, in
 // JSON with version "1". A protected pod that starts during a transfer cancels the transfer. One that starts when the new binary already

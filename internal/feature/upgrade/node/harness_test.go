@@ -82,6 +82,8 @@ type fakeHost struct {
 	partialSum string
 	// release03 makes the host report neither its process nor a partial binary.
 	release03 bool
+	// reportsPassedTest makes the host report a test sandbox that has passed, unlike release 0.8.
+	reportsPassedTest bool
 	// The link breaks after linkBytes of an upload, unless that is zero. received counts the bytes of all uploads.
 	linkBytes, received int
 	// onChunk is called for each chunk.
@@ -258,6 +260,7 @@ func (m *member) start(version string) {
 	u.host, u.logger = m.fakeHost, slog.New(slog.DiscardHandler)
 	u.rollout.connect(f.client, u.env.Clock)
 	u.startsPods = func() (bool, error) { return true, m.sandboxErr }
+	u.reportsSandboxTest = func() bool { return m.reportsPassedTest }
 	u.shuttingDown = func() error { return m.shutdownErr }
 	u.networkReady = func() error { return m.networkErr }
 	u.linkDown, u.runtimeReady = m.linkDown, func() error { return errors.Join(m.linkDown(), m.runtimeErr) }

@@ -14,10 +14,13 @@ import (
 // firstTestingRelease is the first release whose host runs a test sandbox.
 var firstTestingRelease = version.MajorMinor(0, 8)
 
-// runsTestSandbox reports whether a host of this version is known to run a test sandbox. A host reports nothing about a test that has
-// passed, so only its version distinguishes it from one that runs none.
-func runsTestSandbox(hostVersion string) bool {
-	parsed, err := version.ParseGeneric(hostVersion)
+// runsTestSandbox reports whether the host is known to run a test sandbox. An older host reports nothing about a test that has passed, so
+// only its version distinguishes it from one that runs none.
+func (u *upgrader) runsTestSandbox() bool {
+	if u.reportsSandboxTest() {
+		return true
+	}
+	parsed, err := version.ParseGeneric(u.report.GetVersion())
 	return err == nil && parsed.AtLeast(firstTestingRelease)
 }
 
@@ -25,7 +28,14 @@ func runsTestSandbox(hostVersion string) bool {
 func (u *upgrader) recordBaseline() {
 	u.hadNetwork = u.networkReady() == nil
 	known, err := u.startsPods()
-	u.startedPods = runsTestSandbox(u.report.GetVersion()) && known && err == nil
+	u.startedPods = u.runsTestSandbox() && known && err == nil
+}
+
+// observeBlocked updates whether the host is blocked. A pending test, as after each restart of the host, changes nothing.
+func (u *upgrader) observeBlocked() {
+	if known, err := u.startsPods(); known {
+		u.rollout.blocked = err != nil && !u.startedPods
+	}
 }
 
 // regression returns the host's fault if it counts against the new binary, and otherwise nil.

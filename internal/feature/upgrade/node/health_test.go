@@ -36,6 +36,99 @@ func TestFaultThatThePreviousVersionCouldNotReportStopsNoRollout(t *testing.T) {
 	}
 }
 
+func TestNewBinaryThatStartsNoPodsIsNotConfirmedAfterACustomVersion(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleet(t, 2, 1)
+		first := f.members[0]
+		first.version, first.reportsPassedTest = "dev", true
+		first.onChunk = func() { first.sandboxErr = errRunc }
+		f.run(10 * time.Minute)
+		f.want(upgrade.Upgrading, upgrade.Waiting)
+	})
+}
+
+// newFleetWithBlockedHosts returns four hosts with the default soak time, of which the first ones cannot start pods.
+func newFleetWithBlockedHosts(t *testing.T, blocked, limit int) *fleet {
+	f := newFleet(t, 4, limit)
+	f.editLease(func(a map[string]string) { delete(a, annotationSoakTime) })
+	for _, m := range f.members[:blocked] {
+		m.sandboxErr = errRunc
+	}
+	return f
+}
+
+func TestBlockedHostDoesNotDelayTheCanary(t *testing.T) {
+	for _, limit := range []int{1, 3} {
+		bubble.Test(t, func(t *testing.T) {
+			f := newFleetWithBlockedHosts(t, 1, limit)
+			f.run(2 * time.Minute)
+			f.want(upgrade.Current, upgrade.Current, upgrade.Waiting, upgrade.Waiting)
+			f.members[2].wantMessage("Waiting until the host of edge-1 has been healthy")
+			f.run(defaultSoakTime + time.Minute)
+			f.want(upgrade.Current, upgrade.Current, upgrade.Current, upgrade.Current)
+			if f.peak > limit {
+				t.Errorf("%d hosts were upgraded at once, want at most %d", f.peak, limit)
+			}
+		})
+	}
+}
+
+func TestSoakOfABlockedHostCountsOnlyOnceItStartsPods(t *testing.T) {
+	for name, c := range map[string]struct {
+		sandboxErr error
+		want       upgrade.State
+	}{
+		"it stays blocked":        {errRunc, upgrade.Waiting},
+		"the new binary fixes it": {nil, upgrade.Current},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				f := newFleetWithBlockedHosts(t, 1, 3)
+				first := f.members[0]
+				for _, m := range f.members[1:] {
+					m.connect(false)
+				}
+				f.run(time.Minute)
+				first.sandboxErr = c.sandboxErr
+				f.run(2 * defaultSoakTime)
+
+				f.client.ClearActions()
+				f.run(time.Minute)
+				if actions := f.client.Actions(); len(actions) != 0 {
+					t.Errorf("after the soak, the nodes sent %d API requests", len(actions))
+				}
+
+				first.process.startsPods = func() (bool, error) { return false, nil } // a pending test changes nothing
+				for _, m := range f.members[1:] {
+					m.connect(true)
+				}
+				f.run(2 * time.Minute)
+				f.want(upgrade.Current, upgrade.Current, c.want, c.want)
+			})
+		})
+	}
+}
+
+func TestBlockedHostIsTheCanaryOfOtherBlockedHosts(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleetWithBlockedHosts(t, 4, 3)
+		f.run(defaultSoakTime - time.Minute)
+		f.wantNoFollower()
+		f.run(3 * time.Minute)
+		f.want(upgrade.Current, upgrade.Current, upgrade.Current, upgrade.Current)
+	})
+}
+
+func TestNewBinaryThatBlocksTheCanaryReachesNoOtherHost(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleetWithBlockedHosts(t, 0, 3)
+		first := f.members[0]
+		first.onChunk = func() { first.sandboxErr = errRunc }
+		f.run(10 * time.Minute)
+		f.wantNoFollower()
+	})
+}
+
 func TestStoppedRolloutNamesTheFaultThatPreventedTheConfirmation(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)

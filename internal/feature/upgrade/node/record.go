@@ -41,7 +41,7 @@ var lockTTLs = map[phase]time.Duration{
 const renewInterval = time.Minute
 
 // upgradeLock is one node's entry in the rollout's Lease. It permits the node to upgrade its host, and reports the progress to the other
-// nodes. The zero value means that the node holds no lock. No field contains data from a host.
+// nodes. The zero value means that the node holds no lock. No field contains text from a host.
 type upgradeLock struct {
 	// Target is the version to which the host is upgraded, which is the node's own.
 	Target  string    `json:"target"`
@@ -50,6 +50,9 @@ type upgradeLock struct {
 	// Until is when the node releases a lock in the phase healthy. It is separate from Expires, because an older node counts every unexpired
 	// lock toward the limit on parallel upgrades.
 	Until time.Time `json:"until,omitzero"`
+	// Blocked is set while the host cannot start pods, unless that counts against the new binary. Such a host is a canary only for other
+	// blocked hosts.
+	Blocked bool `json:"blocked,omitempty"`
 }
 
 // newLock returns an upgrade lock in phase p whose TTL starts at now.

@@ -48,6 +48,8 @@ type rollout struct {
 	lock     upgradeLock
 	soakTime time.Duration
 	loaded   bool
+	// blocked is the value of Blocked for this node's locks.
+	blocked bool
 }
 
 // connect sets the API client. It is called again after each restart of the component.
@@ -81,7 +83,7 @@ func (r *rollout) set(ctx context.Context, l upgradeLock) error {
 // lock in the phase suspect is only renewed.
 func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (blocker status, err error) {
 	err = r.update(ctx, func(rec *record) upgradeLock {
-		blocker = rec.blocker(r.node, r.target, now)
+		blocker = rec.blocker(r.node, r.target, r.blocked, now)
 		if lock := rec.Locks[r.node]; lock.Phase == suspect && lock.Target == r.target {
 			return lock.renewed(r.target, suspect, now)
 		}
@@ -97,10 +99,17 @@ func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (blocker 
 	return blocker, err
 }
 
+// withBlocked returns l as this node stores it.
+func (r *rollout) withBlocked(l upgradeLock) upgradeLock {
+	l.Blocked = r.blocked && l != (upgradeLock{})
+	return l
+}
+
 // update writes the upgrade lock that next returns to the Lease, with a compare-and-swap. After a conflict, it calls next again.
 func (r *rollout) update(ctx context.Context, next func(*record) upgradeLock) error {
 	if r.lease.Name == "" {
-		r.lock, r.loaded = next(&record{limit: 1, Locks: map[string]upgradeLock{r.node: r.lock}}), true
+		rec := &record{limit: 1, Locks: map[string]upgradeLock{r.node: r.lock}}
+		r.lock, r.loaded = r.withBlocked(next(rec)), true
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
@@ -116,7 +125,7 @@ func (r *rollout) update(ctx context.Context, next func(*record) upgradeLock) er
 			return err
 		}
 		r.soakTime = rec.soakTime
-		lock = next(rec)
+		lock = r.withBlocked(next(rec))
 		if lock == rec.Locks[r.node] {
 			return nil
 		}

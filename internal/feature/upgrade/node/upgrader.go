@@ -49,6 +49,7 @@ type upgrader struct {
 	host                                 upgradepb.UpgradeServiceClient
 	runtimeReady, networkReady, linkDown func() error
 	startsPods                           func() (known bool, err error)
+	reportsSandboxTest                   func() bool
 	shuttingDown                         func() error
 	logger                               *slog.Logger
 	metrics                              metrics
@@ -122,6 +123,7 @@ func (u *upgrader) step(ctx context.Context) {
 		return
 	}
 	u.fetch(ctx)
+	u.observeBlocked()
 	if !u.rollout.loaded && u.disabled == "" {
 		u.useLease(func() error { return u.rollout.load(ctx) })
 	}
@@ -273,7 +275,7 @@ func (u *upgrader) useLease(use func() error) {
 }
 
 func (u *upgrader) store(ctx context.Context, next upgradeLock) {
-	if next != u.rollout.lock {
+	if u.rollout.withBlocked(next) != u.rollout.lock {
 		u.useLease(func() error { return u.rollout.set(ctx, next) })
 	}
 }
