@@ -137,6 +137,10 @@ generate: ## Generate code from the protocol definitions
 	@$(PARTS) build generate
 	$(WITH_PARTS) buf generate
 
+.PHONY: docs
+docs: ## Build the manual's site in bin/site, and fail for a broken link or anchor; needs micromamba
+	@tools/site/build.sh
+
 .PHONY: image
 image: ## Assemble bin/tombolo-image.tar, the container image for amd64 and arm64, and its SBOMs, without a container builder
 	go run -C tools ./cmd/image -version $(VERSION) -out $(CURDIR)/bin/tombolo-image.tar
