@@ -12,7 +12,7 @@ tests:
     set: {gateway: {enabled: false}}
     asserts:
       - hasDocuments: {count: 0}
-  - it: has three capabilities and no access to the node's files
+  - it: has four capabilities and no access to the node's files
     documentSelector: {path: kind, value: DaemonSet}
     asserts:
       - equal:
