@@ -24,7 +24,7 @@
 //   - provider/nodestatus: A node keeps pods away with zero allocatable pods, and not with DiskPressure.
 //   - hostd/watchdog, upgrade/node: A host omits the runtime condition of a test sandbox that has passed, so the node relies on its version.
 //   - pool/store: A pod does not write pool-unready, so a successor that starts slowly waits for a Node that was already not Ready.
-//   - upgrade/node: A node ignores the field blocked of an upgrade lock, and drops it when it writes the Lease.
+//   - upgrade/node: A node ignores the fields blocked and unexplained of an upgrade lock, and drops them when it writes the Lease.
 //
 // Up to release 0.7:
 //

@@ -21,6 +21,10 @@ var missingBackoff = []time.Duration{0, 0, 10 * time.Minute, 40 * time.Minute, 3
 // missingLifetime is how long a host that went missing after its upgrade counts toward the rollout's backoff.
 const missingLifetime = 48 * time.Hour
 
+// maxUnexplained is how many hosts with an unexplained lock stop the rollout while no host is healthy. A single one may have been broken
+// before its upgrade.
+const maxUnexplained = 2
+
 // peers summarizes the upgrade locks of the other nodes. inFlight counts upgrades to any version, and the other fields cover only upgrades
 // to this node's version.
 type peers struct {
@@ -31,6 +35,13 @@ type peers struct {
 	// missing lists the nodes whose hosts went missing after the upgrade. lastMissing is when the most recent one did.
 	missing     []string
 	lastMissing time.Time
+	// unexplained lists the nodes whose hosts may be blocked by the new binary.
+	unexplained []string
+}
+
+// startsPodsElsewhere reports whether another node's host has soaked with target, and is not blocked.
+func (r *record) startsPodsElsewhere(node, target string, now time.Time) bool {
+	return r.peers(node, target, false, now).healthy > 0
 }
 
 func (r *record) peers(node, target string, blocked bool, now time.Time) (p peers) {
@@ -63,6 +74,8 @@ func (p *peers) add(name string, l upgradeLock, blocked bool, now time.Time) {
 		p.suspect = name
 	case l.Phase == unhealthy:
 		p.unhealthy = name
+	case l.Unexplained && l.active(now):
+		p.unexplained = append(p.unexplained, name)
 	case l.Blocked && !blocked: // its soak cannot show whether the binary starts pods
 	case l.Phase == healthy && now.Before(l.Until): // a removed node never releases its lock, so check the deadline
 		p.healthy++
@@ -89,6 +102,10 @@ func (r *record) blocker(node, target string, blocked bool, now time.Time) statu
 	case p.suspect != "" && lock.Phase != suspect: // two nodes that retry failed upgrades must not block each other
 		return status{upgrade.Stopped, fmt.Sprintf(
 			"The upgrade of %s to %s failed, and the rollout continues once that host is healthy with it", p.suspect, target)}
+	case len(p.unexplained) >= maxUnexplained && p.healthy == 0:
+		return status{upgrade.Stopped, fmt.Sprintf(
+			"The hosts of %s cannot start pods after the upgrade to %s, and the rollout continues once one of them can",
+			strings.Join(p.unexplained, ", "), target)}
 	case now.Before(p.resumeAt()):
 		return status{upgrade.Stopped, fmt.Sprintf("The hosts of %s are missing after the upgrade to %s, and the rollout continues at %s",
 			strings.Join(p.missing, ", "), target, p.resumeAt().UTC().Format(time.RFC3339))}

@@ -39,6 +39,9 @@
 // hosts down without a crash slows to one canary in six hours. A host does not count as missing if its Node is cordoned or being scaled
 // down when it disconnects.
 //
+// A host that cannot start pods after its upgrade is unexplained if its node does not know whether it could before, as after an older host
+// or a restart of the node process. It keeps its lock until it starts pods or another host has soaked. Two such hosts stop the rollout.
+//
 // A host that reports a false state can delay or stop the rollout, but cannot affect which binary another host gets.
 //
 // # Stored formats
@@ -46,7 +49,8 @@
 // The Lease's annotation tombolo.dev/host-upgrades has each node's upgrade lock or failure under the key "turns", in JSON with version "1".
 // With another version, no upgrade starts. The ConfigMap with the Lease's name has annotations for the limit on parallel upgrades and the
 // soak time, which override the Lease's if the node can read the ConfigMap. An older node keeps a lock in the phase suspect, and counts it
-// toward the limit until it expires. It also drops the field blocked, which the lock's own node restores at its next write.
+// toward the limit until it expires. It also drops the fields blocked and unexplained, which the lock's own node restores at its
+// next write.
 //
 // The Node's annotation tombolo.dev/host-upgrade-postponed has the time at which a protected pod first postponed the pending upgrade, in
 // JSON with version "1". A protected pod that starts during a transfer cancels the transfer. One that starts when the new binary already

@@ -29,6 +29,7 @@ func (u *upgrader) recordBaseline() {
 	u.hadNetwork = u.networkReady() == nil
 	known, err := u.startsPods()
 	u.startedPods = u.runsTestSandbox() && known && err == nil
+	u.rollout.explained = known && err != nil
 }
 
 // observeBlocked updates whether the host is blocked. A pending test, as after each restart of the host, changes nothing.
@@ -36,6 +37,14 @@ func (u *upgrader) observeBlocked() {
 	if known, err := u.startsPods(); known {
 		u.rollout.blocked = err != nil && !u.startedPods
 	}
+}
+
+// unexplainedFault returns why the host is blocked if the new binary may be the cause, and otherwise "".
+func (u *upgrader) unexplainedFault() string {
+	if _, err := u.startsPods(); err != nil && u.rollout.unexplained() {
+		return safetext.Excerpt(err.Error())
+	}
+	return ""
 }
 
 // regression returns the host's fault if it counts against the new binary, and otherwise nil.

@@ -183,3 +183,91 @@ func TestHostThatShutsDownDelaysNoOthers(t *testing.T) {
 		})
 	}
 }
+
+// newFleetFrom07 returns four hosts that run no test sandbox. Those with the given indexes fail it with the new binary.
+func newFleetFrom07(t *testing.T, limit int, failing ...int) *fleet {
+	f := newFleetWithBlockedHosts(t, 0, limit)
+	for _, m := range f.members {
+		m.version = "0.7.0"
+	}
+	for _, i := range failing {
+		m := f.members[i]
+		m.process.startsPods = func() (bool, error) {
+			if m.installed == "old" && m.trial == "" {
+				return true, nil
+			}
+			return true, m.sandboxErr
+		}
+		m.sandboxErr = errRunc
+	}
+	return f
+}
+
+func TestNewBinaryThatStartsNoPodsStopsAfterTwoHostsWithoutABaseline(t *testing.T) {
+	for _, limit := range []int{1, 3} {
+		bubble.Test(t, func(t *testing.T) {
+			f := newFleetFrom07(t, limit, 0, 1, 2, 3)
+			f.run(monitorTime + 3*defaultSoakTime)
+			f.want(upgrade.Current, upgrade.Current, upgrade.Stopped, upgrade.Stopped)
+			f.members[0].wantMessage(errRunc.Error())
+			f.members[2].wantMessage("The hosts of edge-0, edge-1 cannot start pods")
+		})
+	}
+}
+
+func TestRolloutContinuesAfterTwoBrokenHostsWithoutABaseline(t *testing.T) {
+	for name, resume := range map[string]func(*fleet){
+		"repair":  func(f *fleet) { f.members[0].sandboxErr = nil },
+		"hold":    func(f *fleet) { f.members[0].annotate(upgrade.AnnotationHold, "true") },
+		"removal": func(f *fleet) { f.members[0].process = nil },
+		"discard": func(f *fleet) { f.editLease(func(a map[string]string) { delete(a, annotationRecord) }) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				f := newFleetFrom07(t, 1, 0, 1)
+				f.run(2 * defaultSoakTime)
+				f.want(upgrade.Current, upgrade.Current, upgrade.Stopped, upgrade.Stopped)
+				resume(f)
+				f.run(3 * defaultSoakTime)
+				f.want(upgrade.Current, upgrade.Current, upgrade.Current, upgrade.Current)
+			})
+		})
+	}
+}
+
+func TestOneBrokenHostWithoutABaselineStopsNoOthers(t *testing.T) {
+	for broken := range 4 {
+		bubble.Test(t, func(t *testing.T) {
+			f := newFleetFrom07(t, 1, broken)
+			f.run(2 * defaultSoakTime)
+			f.want(upgrade.Current, upgrade.Current, upgrade.Current, upgrade.Current)
+		})
+	}
+}
+
+func TestHealthyHostExplainsTheBrokenOnesForALateHost(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleetFrom07(t, 1, 0, 2)
+		late := f.members[3]
+		late.connect(false)
+		f.run(monitorTime + 3*defaultSoakTime)
+		late.connect(true)
+		f.run(2 * time.Minute)
+		f.want(upgrade.Current, upgrade.Current, upgrade.Current, upgrade.Current)
+	})
+}
+
+func TestRestartedNodeHasNoBaseline(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFleetWithBlockedHosts(t, 0, 1)
+		for _, m := range f.members {
+			m.onChunk = func() { m.sandboxErr = errRunc }
+		}
+		for _, m := range f.members[:2] {
+			f.run(time.Minute)
+			m.start("v2")
+		}
+		f.run(2 * defaultSoakTime)
+		f.want(upgrade.Current, upgrade.Current, upgrade.Stopped, upgrade.Stopped)
+	})
+}

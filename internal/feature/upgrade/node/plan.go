@@ -33,6 +33,9 @@ type observation struct {
 	notReady, departed bool
 	// fault is the host's fault that last counted against the new binary, or "".
 	fault string
+	// unexplained is set if the new binary may be why the host is blocked. unexplainedFault is then its fault, unless a test is pending.
+	unexplained      bool
+	unexplainedFault string
 	// losses is the number of complete transfers after which the host did not run the binary.
 	losses int
 	// healthy is set if the host is connected and ready, and soaked if its process has been so for the soak time.
@@ -120,6 +123,9 @@ func monitoredStatus(o observation) status {
 		return status{upgrade.Failed, fmt.Sprintf(
 			"The host is missing or not ready after its upgrade%s. Check the machine, or annotate this Node with %s=true",
 			o.faultSentence(), upgrade.AnnotationHold)}
+	}
+	if o.unexplainedFault != "" {
+		return status{upgrade.Current, "The host cannot start pods, and the new binary may be the cause: " + o.unexplainedFault}
 	}
 	return status{state: upgrade.Current}
 }

@@ -53,6 +53,9 @@ type upgradeLock struct {
 	// Blocked is set while the host cannot start pods, unless that counts against the new binary. Such a host is a canary only for other
 	// blocked hosts.
 	Blocked bool `json:"blocked,omitempty"`
+	// Unexplained is set with Blocked if the installed binary may be the cause: the host is not known to have been blocked before, and no
+	// other host has shown that the binary starts pods. Such a lock stays in the phase soaking.
+	Unexplained bool `json:"unexplained,omitempty"`
 }
 
 // newLock returns an upgrade lock in phase p whose TTL starts at now.

@@ -50,6 +50,8 @@ type rollout struct {
 	loaded   bool
 	// blocked is the value of Blocked for this node's locks.
 	blocked bool
+	// explained is set if the new binary is not why the host is blocked. A new node process does not know that.
+	explained bool
 }
 
 // connect sets the API client. It is called again after each restart of the component.
@@ -68,10 +70,10 @@ func (r *rollout) load(ctx context.Context) error {
 	})
 }
 
-// set replaces this node's upgrade lock. It does not renew a lock in the phase suspect that an operator has removed from the Lease.
+// set replaces this node's upgrade lock. It does not renew a suspect or unexplained lock that an operator has removed from the Lease.
 func (r *rollout) set(ctx context.Context, l upgradeLock) error {
 	return r.update(ctx, func(rec *record) upgradeLock {
-		renews := l.Phase == suspect && r.lock.Phase == suspect
+		renews := (l.Phase == suspect && r.lock.Phase == suspect) || (l.Phase == soaking && r.lock.Unexplained)
 		if renews && rec.Locks[r.node] == (upgradeLock{}) {
 			return upgradeLock{}
 		}
@@ -102,8 +104,11 @@ func (r *rollout) advance(ctx context.Context, p phase, now time.Time) (blocker 
 // withBlocked returns l as this node stores it.
 func (r *rollout) withBlocked(l upgradeLock) upgradeLock {
 	l.Blocked = r.blocked && l != (upgradeLock{})
+	l.Unexplained = r.unexplained() && l.monitored()
 	return l
 }
+
+func (r *rollout) unexplained() bool { return r.blocked && !r.explained }
 
 // update writes the upgrade lock that next returns to the Lease, with a compare-and-swap. After a conflict, it calls next again.
 func (r *rollout) update(ctx context.Context, next func(*record) upgradeLock) error {
@@ -125,6 +130,7 @@ func (r *rollout) update(ctx context.Context, next func(*record) upgradeLock) er
 			return err
 		}
 		r.soakTime = rec.soakTime
+		r.explained = r.explained || rec.startsPodsElsewhere(r.node, r.target, r.clock.Now())
 		lock = r.withBlocked(next(rec))
 		if lock == rec.Locks[r.node] {
 			return nil

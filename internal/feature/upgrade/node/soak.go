@@ -52,6 +52,8 @@ func monitoredLock(o observation) upgradeLock {
 		return unhealthyLock(o)
 	case lock.Phase == healthy && !o.now.Before(lock.Until):
 		return upgradeLock{}
+	case o.soaked && o.unexplained: // a release of the lock would let the binary block further hosts
+		return lock.renewed(lock.Target, soaking, o.now)
 	case o.soaked && lock.Until.IsZero():
 		return upgradeLock{Target: lock.Target, Phase: healthy, Until: storedTime(o.now.Add(monitorTime))}
 	case o.soaked:

@@ -139,6 +139,8 @@ func (u *upgrader) step(ctx context.Context) {
 	o.departed = u.installed && u.linkDown() != nil && drained(node)
 	u.observeHealth(&o)
 	o.fault = u.fault
+	o.unexplained = u.rollout.unexplained()
+	o.unexplainedFault = u.unexplainedFault()
 	next, s := plan(o)
 	switch next {
 	case release:
