@@ -113,11 +113,13 @@ func (m machine) protected() bool { return m.protection() != "" }
 // pool releases no such slot without a record, so this must also work in a step in which the driver's list has failed.
 func changedProtections(in *snapshot, machines *machineSet) (changed []claim) {
 	tracker := tracker{in: in}
+	// While the volumes are unreadable, any machine may have one.
+	volumesUnknown := !in.DeleteLocalVolumes && slices.Contains(in.cluster.unreadable, resourceVolumes)
 	for _, stored := range machines.all {
 		m := *stored // such a step changes no record
 		tracker.trackProtection(&m)
 		protection := poolstore.Unprotected
-		if m.protected() {
+		if m.protected() || volumesUnknown {
 			protection = poolstore.Protected
 		}
 		for _, c := range m.view.claims {

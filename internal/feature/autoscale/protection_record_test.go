@@ -55,3 +55,16 @@ func TestSlotOfAnAbsentHostStatesTheProtection(t *testing.T) {
 		t.Errorf("the next absence starts with the protection %q: %v", slot.Protection, err)
 	}
 }
+
+func TestNoMachineIsRecordedAsUnprotectedWhileVolumesAreUnreadable(t *testing.T) {
+	for deleteLocalVolumes, want := range map[bool]poolstore.Protection{false: poolstore.Protected, true: poolstore.Unprotected} {
+		in := &snapshot{}
+		in.DeleteLocalVolumes = deleteLocalVolumes
+		in.cluster.unreadable = []string{resourceVolumes}
+		absent := &poolMachine{view: member{claims: []claim{{id: "a", absent: true}}}}
+		changed := changedProtections(in, &machineSet{all: []*poolMachine{absent}})
+		if len(changed) != 1 || changed[0].protection != want {
+			t.Errorf("with deleteLocalVolumes=%t, the records are %+v, want one with %q", deleteLocalVolumes, changed, want)
+		}
+	}
+}

@@ -26,6 +26,7 @@ type absence struct {
 	slot    *slotState
 	leaves  *leaves
 	rollout *rollout
+	volumes *volumes
 	// witnessed is the ID of the last claim whose host has been connected to this process. Only watchHost uses it.
 	witnessed string
 	// paused is true while the release is due, but most hosts are absent.
@@ -108,7 +109,7 @@ func (a *absence) releaseIfDue(ctx context.Context, claim *store.Claim, absent t
 	if absent < a.o.ReleaseAfter {
 		return absent
 	}
-	if a.autoscalerKeeps(claim) {
+	if a.autoscalerKeeps(ctx, claim) {
 		return 0
 	}
 	a.releaseAbsent(ctx, claim)
@@ -117,7 +118,7 @@ func (a *absence) releaseIfDue(ctx context.Context, claim *store.Claim, absent t
 
 // autoscalerKeeps reports whether the release is left to the autoscaler, because a released host could not return to its Node. That
 // includes an autoscaled machine without a record, as under an autoscaler that is down or older.
-func (a *absence) autoscalerKeeps(claim *store.Claim) bool {
+func (a *absence) autoscalerKeeps(ctx context.Context, claim *store.Claim) bool {
 	if !a.view.hasAutoscaler() {
 		return false
 	}
@@ -125,7 +126,18 @@ func (a *absence) autoscalerKeeps(claim *store.Claim) bool {
 	if protection == store.ProtectionUnknown {
 		return claim.Machine != ""
 	}
-	return protection != store.Unprotected
+	return protection != store.Unprotected || a.mayBeProtected(ctx)
+}
+
+// mayBeProtected reports whether an annotation or a volume may protect the machine now. The record of an autoscaler that has gone down can
+// be older than either.
+func (a *absence) mayBeProtected(ctx context.Context) bool {
+	node, err := a.node.get(ctx)
+	if err != nil || node != nil && store.ProtectingAnnotation(node) != "" {
+		return true
+	}
+	found, err := a.volumes.find(ctx)
+	return err != nil || found[a.o.Slot] != ""
 }
 
 func (a *absence) mayBePartitioned(ctx context.Context) bool {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
+	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
@@ -111,4 +112,35 @@ func TestManualHostOfAnAutoscaledPoolIsReleasedWithoutARecord(t *testing.T) {
 	p := absentAutoscaledHost(t, "")
 	released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
 	p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
+}
+
+func TestProtectionThatIsNewerThanTheRecordKeepsTheSlot(t *testing.T) {
+	for name, protect := range map[string]func(*testPool, bool){
+		"annotation": func(p *testPool, on bool) {
+			node := p.firstNode()
+			metav1.SetMetaDataAnnotation(&node.ObjectMeta, store.AnnotationScaleDownDisabled, fmt.Sprint(on))
+			_, err := p.api.CoreV1().Nodes().Update(p.t.Context(), node, metav1.UpdateOptions{})
+			p.must(err)
+		},
+		"volume": func(p *testPool, on bool) {
+			if on {
+				p.must(p.api.Tracker().Add(volumeOn("db", v1.LabelHostname, "burst-0")))
+			} else {
+				p.must(p.api.CoreV1().PersistentVolumes().Delete(p.t.Context(), "db", metav1.DeleteOptions{}))
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := absentAutoscaledHost(t, "machine")
+			p.must(p.store.RecordProtection(t.Context(), 0, p.slot(0).Claim.ID, store.Unprotected))
+			protect(p, true)
+			p.polls(40)
+			if !p.slot(0).Absent {
+				t.Fatalf("the slot has the claim %+v", p.slot(0).Claim)
+			}
+			protect(p, false)
+			released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
+			p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
+		})
+	}
 }

@@ -107,7 +107,7 @@ func New(o Options) *Member {
 	m.leaves = &leaves{env: e, slot: m.slot, authorizer: m.authorizer}
 	m.rollout = &rollout{env: e, slot: m.slot, blocker: errUninspected}
 	m.volumes = &volumes{env: e, slot: m.slot}
-	m.absence = &absence{env: e, rollout: m.rollout, slot: m.slot, leaves: m.leaves}
+	m.absence = &absence{env: e, rollout: m.rollout, slot: m.slot, leaves: m.leaves, volumes: m.volumes}
 	m.requests = &requests{
 		env:        e,
 		slot:       m.slot,
