@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -15,6 +16,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 )
+
+const offlineMaxFlag = "offline-max"
 
 // hasService reports whether this machine has an earlier installation, which may be its owner's own unit.
 func (p *process) hasService() bool {
@@ -50,41 +53,78 @@ func (p *process) keepConfig(flags *pflag.FlagSet) error {
 	return flags.Lookup("config").Value.Set(installed[settings.EnvName("config")])
 }
 
-// reportRestrictions prints the restrictions that a repeated installation keeps. o.optIns and o.config must be final.
+// reportRestrictions prints the restrictions that a repeated installation keeps or lifts. o.optIns and o.config must be final.
 func (o *hostJoinOptions) reportRestrictions(flags *pflag.FlagSet, p *process) error {
 	if !p.hasService() {
 		return nil
 	}
-	service, err := o.serviceFlags(p)
+	installed, err := p.system.Environment()
 	if err != nil {
 		return err
 	}
+	before, err := p.serviceFlags(installed, "")
+	if err != nil {
+		return err
+	}
+	after, err := p.serviceFlags(o.optIns, o.config)
+	if err != nil {
+		return err
+	}
+	defaults, _ := p.lookupEnv(joinscript.DefaultsVariable)
+	var report strings.Builder
 	var kept []string
-	for _, name := range []string{allowUpgradesFlag, "offline-max", "policy"} {
-		value := service.Lookup(name).Value.String()
-		unrestricted := value == "true" || value == ""
-		if !unrestricted && !flags.Changed(name) {
+	for _, name := range []string{allowUpgradesFlag, offlineMaxFlag, "policy"} {
+		old, value := before.Lookup(name).Value.String(), after.Lookup(name).Value.String()
+		switch {
+		case lifts(name, old, value):
+			fmt.Fprintf(&report, "Lifting a restriction of the installed service: --%s=%s becomes --%s=%s\n", name, old, name, value)
+		case !unrestricted(value) && !flags.Changed(name) && !isPoolDefault(defaults, name, value):
 			kept = append(kept, "--"+name+"="+value)
 		}
 	}
 	if len(kept) > 0 {
-		_, err = fmt.Fprintf(p.stdout, "Keeping the restrictions of the installed service: %s\n", strings.Join(kept, " "))
+		fmt.Fprintf(&report, "Keeping the restrictions of the installed service: %s\n", strings.Join(kept, " "))
 	}
+	_, err = fmt.Fprint(p.stdout, report.String())
 	return err
 }
 
-// serviceFlags returns the flags of "tombolo host" with the values that the service will have.
-func (o *hostJoinOptions) serviceFlags(p *process) (*pflag.FlagSet, error) {
+// unrestricted reports whether the value of --allow-upgrades or --policy restricts nothing.
+func unrestricted(value string) bool { return value == "true" || value == "" }
+
+// lifts reports whether a flag's new value permits more than its old one.
+func lifts(name, old, value string) bool {
+	if name != offlineMaxFlag {
+		return unrestricted(value) && !unrestricted(old)
+	}
+	oldLimit, oldErr := time.ParseDuration(old)
+	limit, err := time.ParseDuration(value)
+	return oldErr == nil && err == nil && limit > oldLimit
+}
+
+// isPoolDefault reports whether the pool's own flags, in defaults, set a duration flag to value.
+func isPoolDefault(defaults, name, value string) bool {
+	for flag := range strings.FieldsSeq(defaults) {
+		if text, found := strings.CutPrefix(flag, "--"+name+"="); found {
+			limit, err := time.ParseDuration(text)
+			return err == nil && limit.String() == value
+		}
+	}
+	return false
+}
+
+// serviceFlags returns the flags of "tombolo host" with the values that the service has with these stored variables and this --config.
+func (p *process) serviceFlags(stored map[string]string, config string) (*pflag.FlagSet, error) {
 	environment, err := p.system.OwnerEnvironment()
 	if err != nil {
 		return nil, err
 	}
-	maps.Copy(environment, o.optIns)
+	maps.Copy(environment, stored)
 	sources := settings.Sources{LookupEnv: func(name string) (string, bool) {
 		value, ok := environment[name]
 		return value, ok
 	}}
-	if file, err := settings.Read(cmp.Or(o.config, environment[settings.EnvName("config")])); err == nil {
+	if file, err := settings.Read(cmp.Or(config, environment[settings.EnvName("config")])); err == nil {
 		sources.File = file
 	}
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)

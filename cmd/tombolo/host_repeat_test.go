@@ -11,6 +11,7 @@ import (
 
 const (
 	keptRestrictions = "Keeping the restrictions of the installed service: "
+	lifted           = "Lifting a restriction of the installed service: "
 	allowsUpgrades   = `TOMBOLO_ALLOW_UPGRADES="true"`
 	offlineForAMonth = `TOMBOLO_OFFLINE_MAX="720h0m0s"`
 )
@@ -100,4 +101,28 @@ func TestRepeatedJoinKeepsTheConfigFileWithItsPolicy(t *testing.T) {
 
 	m.want(exitSuccess, "is enabled and started", append(join, "--config=")...)
 	wantContains(t, readText(t, m.path("etc/tombolo/joined.env")), false, "TOMBOLO_CONFIG")
+}
+
+func TestRepeatedInstallationPrintsEachRestrictionThatItLifts(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	m.runEdgeLine("--allow-upgrades=false", "--offline-max=24h")
+	out, _ := m.runEdgeLine()
+	wantContains(t, out, false, lifted)
+
+	m.env = nil // the line was saved before the profile was removed
+	out = m.want(exitSuccess, "Joined", m.command("install", m.invitation, "--offline-max=720h", "--allow-upgrades")...)
+	wantContains(t, out, true,
+		lifted+"--allow-upgrades=false becomes --allow-upgrades=true\n", lifted+"--offline-max=24h0m0s becomes --offline-max=720h0m0s\n")
+
+	out, _ = m.runEdgeLine("--offline-max=1h", "--allow-upgrades")
+	wantContains(t, out, false, lifted)
+}
+
+func TestProfileIsNoRestriction(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	m.runEdgeLine()
+	out, _ := m.runEdgeLine()
+	wantContains(t, out, false, keptRestrictions, lifted)
 }
