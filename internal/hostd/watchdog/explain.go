@@ -10,6 +10,9 @@ import (
 
 const checkDisk = "the kernel makes a filesystem read-only after a disk error, which dmesg shows"
 
+// cniAddFailed is a part of containerd's error for a failed CNI ADD.
+const cniAddFailed = "failed to setup network"
+
 // remedies maps parts of containerd's errors to their usual remedy. The first match applies.
 var remedies = []struct {
 	parts  []string
@@ -26,7 +29,7 @@ var remedies = []struct {
 	},
 	{[]string{"the kernel lacks"}, ""}, // the CNI plugin's error has the remedy
 	{
-		[]string{"failed to setup network", "failed to destroy network"},
+		[]string{cniAddFailed, "failed to destroy network"},
 		"repair the host's CNI configuration and plugins, or remove that configuration to get the built-in pod network",
 	},
 	{[]string{"executable file not found", "binary not installed", "fork/exec"}, "install the host's containerd and runc packages again"},

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/uuid"
@@ -44,27 +45,51 @@ func (t *tester) runSandbox(closing context.Context) error {
 		return nil
 	}
 	network, _ := cni.Inspect(config) // the node reports an unreadable configuration
-	err := t.runOnlySandbox(ctx, sandboxConfig(t.opts.RootDir, facts.CgroupDriver, network.Standard))
-	if err == nil {
-		return nil
-	}
-	if _, downErr := t.runtime.Version(ctx); downErr != nil {
-		return errInconclusive
-	}
-	return err
+	return t.runOnlySandbox(ctx, sandboxConfig(t.opts.RootDir, facts.CgroupDriver, network.Standard))
 }
 
-// runOnlySandbox starts no sandbox while an earlier one exists. containerd keeps a failed sandbox whose network it cannot tear down, so
-// each test would otherwise leak a network namespace.
+// runOnlySandbox starts no sandbox while an earlier one exists. containerd keeps a sandbox whose network it cannot tear down, so each
+// test would otherwise leak a network namespace. Pods may start nevertheless, so the last start decides the result.
 func (t *tester) runOnlySandbox(ctx context.Context, config *runtimeapi.PodSandboxConfig) error {
 	if err := t.removeSandboxes(ctx); err != nil {
-		return fmt.Errorf("the previous one cannot be removed: %w", err)
+		switch {
+		case t.runtimeIsDown(ctx):
+			return errInconclusive
+		case t.lastStartFailed.Load():
+			return fmt.Errorf("the previous one cannot be removed: %w", err)
+		}
+		t.opts.Logger.Warn("Failed to remove the previous test sandbox; skipping the test", "error", err)
+		return nil
 	}
 	_, err := t.runtime.RunSandbox(ctx, config, "")
 	if removeErr := t.removeSandboxes(ctx); removeErr != nil {
 		t.opts.Logger.Debug("Failed to remove the test sandbox", "error", removeErr)
 	}
+	if err != nil && t.runtimeIsDown(ctx) {
+		return errInconclusive
+	}
+	t.lastStartFailed.Store(err != nil)
 	return err
+}
+
+func (t *tester) runtimeIsDown(ctx context.Context) bool {
+	_, err := t.runtime.Version(ctx)
+	return err != nil
+}
+
+// observePodSandbox records the result of a pod's sandbox. Of its failures, only those of the CNI count as the last start, because the
+// pod's spec causes most others.
+func (t *tester) observePodSandbox(config *runtimeapi.PodSandboxConfig, err error) {
+	network := config.GetLinux().GetSecurityContext().GetNamespaceOptions().GetNetwork()
+	switch {
+	case err == nil && network == runtimeapi.NamespaceMode_POD:
+		t.lastStartFailed.Store(false)
+	case err != nil && strings.Contains(err.Error(), cniAddFailed):
+		t.lastStartFailed.Store(true)
+	}
+	if err != nil {
+		t.retestSoon()
+	}
 }
 
 // removeSandboxes also removes the test sandboxes of a process that was killed.

@@ -18,11 +18,15 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 )
 
-// fakeRuntime keeps a sandbox whose CNI has failed both ADD and DEL, as containerd 1.6 and 1.7 do.
+var errAddFailed = errors.New("failed to setup network for sandbox")
+
+// fakeRuntime keeps a sandbox whose CNI fails DEL, even after a failed ADD, as containerd 1.6 and 1.7 do. It stores only test sandboxes.
 type fakeRuntime struct {
 	grpc.ClientConnInterface
-	rootDir   string
-	cniFails  bool
+	rootDir string
+	// runErr is why no sandbox starts.
+	runErr    error
+	delFails  bool
 	sandboxes []*runtimeapi.PodSandbox
 }
 
@@ -34,13 +38,15 @@ func (f *fakeRuntime) Invoke(_ context.Context, _ string, args, reply any, _ ...
 	switch request := args.(type) {
 	case *runtimeapi.RunPodSandboxRequest:
 		id := request.GetConfig().GetMetadata().GetUid()
-		f.sandboxes = append(f.sandboxes, &runtimeapi.PodSandbox{Id: id, Labels: request.GetConfig().GetLabels()})
-		if f.cniFails {
-			return errors.New("failed to setup network for sandbox")
+		if labels := request.GetConfig().GetLabels(); labels[LabelTestSandbox] != "" {
+			f.sandboxes = append(f.sandboxes, &runtimeapi.PodSandbox{Id: id, Labels: labels})
+		}
+		if f.runErr != nil {
+			return f.runErr
 		}
 		reply.(*runtimeapi.RunPodSandboxResponse).PodSandboxId = id
 	case *runtimeapi.StopPodSandboxRequest:
-		if f.cniFails {
+		if f.delFails {
 			return errors.New("failed to destroy network for sandbox")
 		}
 	case *runtimeapi.RemovePodSandboxRequest:
@@ -52,9 +58,9 @@ func (f *fakeRuntime) Invoke(_ context.Context, _ string, args, reply any, _ ...
 }
 
 func TestCNIThatFailsAddAndDelLeavesOneTestSandbox(t *testing.T) {
-	runtime := &fakeRuntime{rootDir: t.TempDir(), cniFails: true}
-	for range 2 { // the second process finds the sandbox of the first
-		r := newRigOn(t, runtime)
+	runtime := &fakeRuntime{rootDir: t.TempDir(), runErr: errAddFailed, delFails: true}
+	requireBlocked := func(r *testerRig) {
+		t.Helper()
 		r.expect(10*time.Minute, "SandboxFailed", 14)
 		if len(runtime.sandboxes) != 1 {
 			t.Fatalf("the tests have left %d sandboxes, want 1", len(runtime.sandboxes))
@@ -63,12 +69,62 @@ func TestCNIThatFailsAddAndDelLeavesOneTestSandbox(t *testing.T) {
 			t.Errorf("the message %q lacks the remedy", message)
 		}
 	}
-	r := newRigOn(t, runtime)
-	r.expect(time.Minute, "SandboxFailed", 5)
-	runtime.cniFails = false
+	requireBlocked(newRigOn(t, runtime))
+
+	r := newRigOn(t, runtime) // the second process finds the sandbox of the first
+	r.expect(time.Minute, "", 1)
+	r.startPod(runtime, runtimeapi.NamespaceMode_POD)
+	requireBlocked(r)
+
+	runtime.runErr = nil
+	runtime.delFails = false
 	r.expect(lastRetry, "", 1)
 	if len(runtime.sandboxes) > 0 {
 		t.Errorf("%d sandboxes are left after the repair", len(runtime.sandboxes))
+	}
+}
+
+func TestCNIThatFailsOnlyDelBlocksNothing(t *testing.T) {
+	runtime := &fakeRuntime{rootDir: t.TempDir(), delFails: true}
+	for range 2 { // the second process finds the sandbox of the first, as after an upgrade
+		runtime.runErr = nil
+		r := newRigOn(t, runtime)
+		r.expect(time.Minute, "", 1)
+		r.retestNow()
+		r.expect(time.Minute, "", 1)
+		runtime.runErr = errors.New("the pod's sysctl does not exist")
+		r.startPod(runtime, runtimeapi.NamespaceMode_POD)
+		r.expect(time.Minute, "", 1)
+		if len(runtime.sandboxes) != 1 {
+			t.Fatalf("the tests have left %d sandboxes, want 1", len(runtime.sandboxes))
+		}
+	}
+}
+
+func TestPodsShowWhetherAddWorksWhileDelFails(t *testing.T) {
+	runtime := &fakeRuntime{rootDir: t.TempDir(), delFails: true}
+	r := newRigOn(t, runtime)
+	r.expect(time.Minute, "", 1)
+	runtime.runErr = errAddFailed
+	r.startPod(runtime, runtimeapi.NamespaceMode_POD)
+	r.expect(10*time.Minute, "SandboxFailed", 14)
+
+	runtime.runErr = nil
+	r.startPod(runtime, runtimeapi.NamespaceMode_NODE)
+	r.expect(lastRetry, "SandboxFailed", 1)
+	r.startPod(runtime, runtimeapi.NamespaceMode_POD)
+	r.expect(lastRetry, "", 1)
+}
+
+// startPod runs a pod's sandbox as an engine does.
+func (r *testerRig) startPod(runtime *fakeRuntime, network runtimeapi.NamespaceMode) {
+	r.t.Helper()
+	conn := watchedConn{ClientConnInterface: runtime, watchdog: &Watchdog{tester: r.tester}}
+	security := &runtimeapi.LinuxSandboxSecurityContext{NamespaceOptions: &runtimeapi.NamespaceOption{Network: network}}
+	config := &runtimeapi.PodSandboxConfig{Linux: &runtimeapi.LinuxPodSandboxConfig{SecurityContext: security}}
+	_, err := runtimeapi.NewRuntimeServiceClient(conn).RunPodSandbox(r.t.Context(), &runtimeapi.RunPodSandboxRequest{Config: config})
+	if !errors.Is(err, runtime.runErr) {
+		r.t.Fatalf("the pod's error is %v, want %v", err, runtime.runErr)
 	}
 }
 

@@ -47,6 +47,8 @@ type tester struct {
 	polled chan struct{}
 	// podFailed and runtimeChanged are the requests for a test.
 	podFailed, runtimeChanged atomic.Bool
+	// lastStartFailed replaces the test while the previous test sandbox cannot be removed.
+	lastStartFailed atomic.Bool
 
 	// Only the goroutine of run uses the following fields.
 	sandboxFault *fault

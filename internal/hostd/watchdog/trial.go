@@ -27,12 +27,14 @@ import (
 const (
 	// trialParent is in memory, so a trial that fails every minute does not wear the disk.
 	trialParent     = "/run"
+	trialPattern    = "tombolo-trial-*"
 	trialPollPeriod = 200 * time.Millisecond
 )
 
 // runTrial runs a containerd in a temporary directory until it serves CRI, and returns why it does not.
 func runTrial(ctx context.Context, binary, config string) error {
-	dir, err := os.MkdirTemp(trialParent, "tombolo-trial-")
+	removeEarlierTrials()
+	dir, err := os.MkdirTemp(trialParent, trialPattern)
 	if err != nil {
 		return fmt.Errorf("creating a directory for a trial: %w", err)
 	}
@@ -71,6 +73,14 @@ func runTrial(ctx context.Context, binary, config string) error {
 		cause = fmt.Sprintf("%v: %s", exitErr, lastLine(log.String()))
 	}
 	return fmt.Errorf("the new binary did not serve CRI in a trial: %s", cause)
+}
+
+// removeEarlierTrials removes the directories that a killed process has left, because they may contain registry credentials.
+func removeEarlierTrials() {
+	dirs, _ := filepath.Glob(filepath.Join(trialParent, trialPattern)) // the pattern is valid
+	for _, dir := range dirs {
+		_ = os.RemoveAll(dir) // a leftover does not affect the next trial
+	}
 }
 
 // runAsDependent runs a command that the kernel kills if this process dies. That signal is tied to the thread that starts the command.

@@ -132,6 +132,22 @@ func inodes(t *testing.T) map[string]uint64 {
 	return found
 }
 
+func TestTrialRemovesTheFilesOfAKilledProcess(t *testing.T) {
+	if !inOwnNamespaces(t) {
+		return
+	}
+	writeFile(t, instanceConfig, "version = 2")
+	writeFile(t, "/run/other/file", "")
+	before := inodes(t)
+	writeFile(t, "/run/tombolo-trial-123/0", "password")
+	if err := runTrial(t.Context(), "/bin/false", instanceConfig); err == nil {
+		t.Error("the trial of a binary that exits has succeeded")
+	}
+	if diff := cmp.Diff(before, inodes(t)); diff != "" {
+		t.Errorf("the files differ from those before both trials: %s", diff)
+	}
+}
+
 // upgradedMachine is a real containerd whose binary counts as replaced.
 type upgradedMachine struct{ *localMachine }
 

@@ -101,16 +101,12 @@ func (c watchedConn) Invoke(ctx context.Context, method string, args, reply any,
 	if request, ok := args.(*runtimeapi.PullImageRequest); ok && ctx.Err() == nil {
 		c.watchdog.tester.pulls.observe(request, err)
 	}
-	switch response := reply.(type) {
-	case *runtimeapi.RunPodSandboxResponse:
-		if err != nil && ctx.Err() == nil {
-			c.watchdog.tester.retestSoon()
-		}
-	case *runtimeapi.StatusResponse:
-		if err == nil && response.GetStatus() != nil {
-			c.watchdog.tester.poll(response)
-			response.Status.Conditions = append(response.Status.Conditions, c.watchdog.conditions()...)
-		}
+	if request, ok := args.(*runtimeapi.RunPodSandboxRequest); ok && ctx.Err() == nil {
+		c.watchdog.tester.observePodSandbox(request.GetConfig(), err)
+	}
+	if response, ok := reply.(*runtimeapi.StatusResponse); ok && err == nil && response.GetStatus() != nil {
+		c.watchdog.tester.poll(response)
+		response.Status.Conditions = append(response.Status.Conditions, c.watchdog.conditions()...)
 	}
 	return err
 }
