@@ -7,9 +7,11 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 )
 
@@ -50,6 +52,30 @@ func TestPodsAvoidVirtualNodesUnderAnyAffinity(t *testing.T) {
 				if byHostname || len(term.MatchFields) > 0 {
 					t.Errorf("%s: Karpenter ignores the %s pod because of the term %v", name, workload, term)
 				}
+			}
+		}
+	}
+}
+
+func TestHelmTestOfAPoolAvoidsBlockedNodes(t *testing.T) {
+	const provider = "virtual-kubelet.io/provider"
+	for values, own := range map[string][]string{
+		"pools[0].size=2": nil,
+		"nodeDefaults.taints={tide=high:NoSchedule}":              {"tide"},
+		"pools[0].taints={tide=high:NoSchedule,storm:NoSchedule}": {"tide", "storm"},
+	} {
+		decoded := decodeStrictly(t, release("", "pools[0].name=burst,pools[0].size=2", values))
+		tolerations := lookUp[*v1.Pod](t, decoded, "Pod shore-tombolo-burst-test").Spec.Tolerations
+		want := map[v1.Taint]bool{
+			{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}: false,
+			{Key: "other", Effect: v1.TaintEffectNoExecute}:                   true,
+		}
+		for _, key := range append(own, provider, v1.TaintNodeNetworkUnavailable, v1.TaintNodeMemoryPressure, v1.TaintNodeUnschedulable) {
+			want[v1.Taint{Key: key, Value: "high", Effect: v1.TaintEffectNoSchedule}] = true
+		}
+		for taint, tolerated := range want {
+			if got := corev1.TolerationsTolerateTaint(logr.Discard(), tolerations, &taint, false); got != tolerated {
+				t.Errorf("%s: the pod tolerates %s: %t, want %t", values, taint.ToString(), got, tolerated)
 			}
 		}
 	}

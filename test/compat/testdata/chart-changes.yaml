@@ -1,3 +1,8 @@
 # The intended differences between the chart of the last release and this one, as TestChartBehavior prints them: "-" is removed, "+" is
 # added, and "!" is a failure to render. "*" matches any text. "only" and "except" name scenarios.
 # Empty this list with each release.
+
+- reason: A pool's test pod must avoid a Node whose pods cannot start, which has a taint instead of zero allocatable pods.
+  changes:
+    - '- test hook Pod * .spec.tolerations*'
+    - '+ test hook Pod * .spec.tolerations*'
