@@ -29,6 +29,8 @@ const (
 	catchUpLimit = 5 * time.Second
 	// endLimit is how soon a connection that cannot resume must end. It is far below the default --link-timeout.
 	endLimit = 20 * time.Second
+	// linkTunnels counts the TCP and the UDP tunnel, which resume independently. Only a tunnel that has resumed opens a failover connection.
+	linkTunnels = 2
 	// poolHostMetrics is on the host's loopback interface, whose address never changes.
 	poolHostMetrics = "127.0.0.1:" + nodes.HostMetricsPort
 )
@@ -212,7 +214,7 @@ func (r *resumeTest) awaitChunk(transfer string, sentAfter time.Time) (at time.T
 }
 
 // replace applies a replacement and returns the time since which the path works. The returned function, for use after traffic has
-// resumed, requires that the old sockets carry nothing, that a new one does, and that both ends have counted a resumption.
+// resumed, requires that the old sockets carry nothing, that a new one does, and that both ends have resumed each tunnel.
 func (r *resumeTest) replace(apply func()) (working time.Time, requireReplaced func()) {
 	r.Helper()
 	nodeCount, hostCount := r.resumptions()
@@ -237,8 +239,8 @@ func (r *resumeTest) replace(apply func()) (working time.Time, requireReplaced f
 		if !replaced {
 			r.Fatalf("no new socket has received data: %v, then %v", old, now)
 		}
-		poll.Eventually(r.T, endLimit, "a resumption in both ends' metrics", func() error {
-			if node, host := r.resumptions(); node <= nodeCount || host <= hostCount {
+		poll.Eventually(r.T, endLimit, "a resumption of each tunnel in both ends' metrics", func() error {
+			if node, host := r.resumptions(); node < nodeCount+linkTunnels || host < hostCount+linkTunnels {
 				return fmt.Errorf("the node's count went from %v to %v, and the host's from %v to %v", nodeCount, node, hostCount, host)
 			}
 			return nil
