@@ -4,6 +4,7 @@
 package watchdog
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -57,9 +58,9 @@ type follower struct {
 	settled func()
 	logger  *slog.Logger
 
-	// seen is the last fingerprint, and handled the last one that needs no more work.
-	seen, handled       string
-	attempts, deferrals int
+	// first and seen are the first and the last fingerprint, and handled is the last one that needs no more work.
+	first, seen, handled string
+	attempts, deferrals  int
 	// skips is the number of periods until the next trial.
 	skips int
 	// restartedFor is the installed version at the last restart, which prevents a loop of restarts.
@@ -78,6 +79,7 @@ func (f *follower) run(ctx context.Context, clk clock.Clock) {
 func (f *follower) step(ctx context.Context) {
 	previous := f.seen
 	f.seen = f.machine.Fingerprint(ctx)
+	f.first = cmp.Or(f.first, f.seen)
 	if f.seen != previous {
 		f.attempts = 0
 		f.skips = 0
@@ -93,7 +95,7 @@ func (f *follower) step(ctx context.Context) {
 	if !f.follow(ctx) {
 		return
 	}
-	if f.handled != "" { // the start of the process has its own test
+	if f.handled != "" || f.seen != f.first { // the start of the process has its own test
 		f.settled()
 	}
 	f.handled = f.seen

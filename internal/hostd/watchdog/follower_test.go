@@ -21,7 +21,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// fakeMachine has a follower that has handled the initial state.
+// fakeMachine is the machine of its follower.
 type fakeMachine struct {
 	t        *testing.T
 	follower *follower
@@ -35,7 +35,15 @@ type fakeMachine struct {
 	duringTrial func()
 }
 
+// newFakeMachine returns a machine whose follower has handled the initial state.
 func newFakeMachine(t *testing.T, own bool) *fakeMachine {
+	m := newUnseenMachine(t, own)
+	m.expect(5, 0, "")
+	return m
+}
+
+// newUnseenMachine returns a machine whose follower has run no step.
+func newUnseenMachine(t *testing.T, own bool) *fakeMachine {
 	m := &fakeMachine{t: t, comparison: comparison{running: "1.7", installed: "1.7", own: own}}
 	m.follower = &follower{
 		machine:  m,
@@ -44,7 +52,6 @@ func newFakeMachine(t *testing.T, own bool) *fakeMachine {
 		settled:  func() { m.retests++ },
 		logger:   slog.New(slog.DiscardHandler),
 	}
-	m.expect(5, 0, "")
 	return m
 }
 
@@ -102,6 +109,16 @@ func TestOwnInstanceRestartsOnceThePackagesAreComplete(t *testing.T) {
 	m.expect(100, 1, "")
 	m.install("1.7")
 	m.expect(2, 2, "")
+}
+
+func TestChangeInTheFirstPeriodRequestsATest(t *testing.T) {
+	m := newUnseenMachine(t, false)
+	m.expect(1, 0, "")
+	m.files++
+	m.expect(5, 0, "")
+	if m.retests != 1 {
+		t.Errorf("the follower has requested %d tests, want 1", m.retests)
+	}
 }
 
 func TestFailedComparisonIsRepeated(t *testing.T) {
