@@ -100,7 +100,7 @@ func startViaClusterTest(t *testing.T) *viaClusterTest {
 	return v
 }
 
-// joinHost adds the pool's host, whose sandbox image is pause.
+// joinHost adds the pool's host, and waits until its Node is blocked, because the host cannot pull its sandbox image, pause.
 func (v *viaClusterTest) joinHost(t *testing.T, e *framework.Environment, pause string) {
 	t.Helper()
 	ctx := t.Context()
@@ -118,10 +118,12 @@ func (v *viaClusterTest) joinHost(t *testing.T, e *framework.Environment, pause 
 	framework.Must(t, err)
 	invitation, err := v.pool.Invitation(ctx, time.Hour)
 	framework.Must(t, err)
-	framework.Must(t, v.pool.JoinAll(ctx, hosts, invitation))
+	framework.Must(t, v.machine.Join(ctx, invitation))
+	framework.Must(t, v.machine.Connect(ctx))
 
 	node := e.AttachNode(t, v.machine.Node(), v.machine.Host)
 	v.Fixture = framework.NewFixture(t, node)
+	awaitTexts(v.Fixture, []string{v1.TaintNodeDiskPressure}, "get", "node", v.NodeName, "--output", "jsonpath={.spec.taints[*].key}")
 }
 
 func (v *viaClusterTest) restartHost(configDir string) {
