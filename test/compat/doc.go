@@ -24,9 +24,9 @@
 // # Upgrade tests
 //
 // In each test named TestUpgrade…, a released binary writes the state and starts the pods. The test then replaces one process at a time,
-// and fails if that restarts a container. CI includes one test per link, from the last release. Long tests add the other features of that
-// release, and the formats that each earlier release introduced. These commands run all of them, and the unit tests that read the
-// testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
+// and fails if that restarts a container. make e2e-quick includes one test per link, from the last release. Long tests add the other
+// features of that release, and the formats that each earlier release introduced. These commands run all of them, and the unit tests that
+// read the testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
 //
 //	make e2e SUITE=upgrade
 //	make unit ARGS='-run ^TestRelease0'
