@@ -31,7 +31,7 @@
 //   - NotReady evicts the running pods.
 //   - Without allocatable pods, the scheduler cannot bind the agents, and cluster-autoscaler copies the zero into its template.
 //   - NetworkUnavailable belongs to a cloud's route controller, which resets it. The pods on hosts often have to tolerate its taint.
-//   - A cordon cannot be told from one that an administrator requests meanwhile, and would outlast a rollback.
+//   - A cordon is indistinguishable from one that an administrator requests meanwhile, and would persist after a rollback.
 //
 // # Differences from the kubelet
 //

@@ -158,7 +158,7 @@ func (upgradedMachine) Compare(context.Context) (comparison, error) {
 func TestContainerdRestartsOnlyAfterItsBinaryHasServedCRI(t *testing.T) {
 	binary, err := exec.LookPath("containerd")
 	if err != nil {
-		t.Skip(err)
+		t.Skipf("needs containerd on the PATH: %v", err)
 	}
 	if !inOwnNamespaces(t) {
 		return
