@@ -332,7 +332,7 @@ conformance: build ## Run the Kubernetes e2e suite on Tombolo and on a real kube
 	$(WITH_PARTS) go run ./test/conformance $(SELECTION) $(ARGS)
 
 .PHONY: soak
-soak: ## Run the whole product under random faults, and check its invariants; needs root, takes DURATION and 10 minutes (SEED=1 DURATION=20m)
+soak: ## Run the whole product under random faults, and check its invariants; needs root, takes DURATION and 12 minutes (SEED=1 DURATION=20m)
 	@$(PARTS) build helm testbed network compare
 	@$(PARTS) system e2fsprogs nftables
 	$(WITH_PARTS) go run ./test/soak -seed $(or $(SEED),1) -duration $(or $(DURATION),20m) $(ARGS)

@@ -13,10 +13,12 @@
 //
 //  1. Warm-up: the last release is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, the
 //     burst pool gets autoscale.spareSlots, and the state of the hosts and the usage of the processes become the baseline.
-//  2. Faults: the workloads run again for the duration, while two lanes inject the faults that the seed determines. The last third of the
+//  2. Outage: the workloads run again, and the API server stops. The edge hosts then lose their links until their offline engines have
+//     taken over. All traffic must flow before and after that cut, and only then does the API server return.
+//  3. Faults: the workloads continue for the duration, while two lanes inject the faults that the seed determines. The last third of the
 //     duration restarts none of Tombolo's processes, so that leaks can accumulate. During its first half, one edge host cannot start pods,
 //     and a DaemonSet that stands in for kube-proxy must roll out nevertheless.
-//  3. Checks: the cluster must converge within five minutes. The workloads are then deleted, and the baseline must return.
+//  4. Checks: the cluster must converge within five minutes. The workloads are then deleted, and the baseline must return.
 //
 // The type check lists the checks. A seed repeats the faults and their times, but not the scheduling of the processes, so a failure may
 // need several runs. A failure prints the seed, the timeline and the directory of the logs, which also has the containers' journal.

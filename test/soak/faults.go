@@ -20,8 +20,13 @@ import (
 // errNoTarget means that a fault had nothing to act on, such as a process that was not running.
 var errNoTarget = errors.New("no target")
 
-// injectFaults runs the lanes and blocks a host. It returns when the last fault has ended and the duration has passed.
+// injectFaults injects the outage, and then runs the lanes and blocks a host. It returns when the last fault has ended and the duration
+// has passed.
 func (r *run) injectFaults(ctx context.Context) error {
+	if err := r.injectOutage(ctx, planOutage(r.seed)); err != nil {
+		return fmt.Errorf("injecting the outage of the API server: %w", err)
+	}
+	r.report.logf("injecting random faults for %s", r.duration)
 	begin := time.Now()
 	group, ctx := errgroup.WithContext(ctx)
 	for _, lane := range plan(r.seed, r.duration) {

@@ -89,12 +89,17 @@ func deck() []card {
 	return cards
 }
 
+// drawBetween returns a function that draws whole seconds from a range.
+func drawBetween(random *rand.Rand) func(from, to time.Duration) time.Duration {
+	return func(from, to time.Duration) time.Duration {
+		return (from + time.Duration(random.Int64N(int64(to-from)+1))).Round(time.Second)
+	}
+}
+
 // plan returns the faults of each lane, in order. The faults of one lane do not overlap, and all end within the duration.
 func plan(seed uint64, duration time.Duration) [laneCount][]fault {
 	random := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // the faults must be repeatable
-	between := func(from, to time.Duration) time.Duration {
-		return (from + time.Duration(random.Int64N(int64(to-from)+1))).Round(time.Second)
-	}
+	between := drawBetween(random)
 	var (
 		lanes      [laneCount][]fault
 		free       [laneCount]time.Duration // when each lane's last fault ends
@@ -140,4 +145,21 @@ func plan(seed uint64, duration time.Duration) [laneCount][]fault {
 // DaemonSet's rollout by taking a worker away.
 func planBlock(seed uint64, duration time.Duration) fault {
 	return fault{kind: faultBlock, at: duration * 2 / 3, length: duration / 6, choice: int(seed % poolSize)}
+}
+
+// An outage is an outage of the API server, during which the edge hosts lose their links and regain them.
+type outage struct {
+	// at counts from the start of the load, and cutAfter from the end of the API server.
+	at, cutAfter, cutLength time.Duration
+}
+
+// planOutage returns the outage that precedes the lanes. The API server stops first, so that the hosts' pods stay in their Services.
+// The offline engines take over during each cut, and some cuts outlast the link timeout.
+func planOutage(seed uint64) outage {
+	between := drawBetween(rand.New(rand.NewPCG(seed, 1))) //nolint:gosec // the faults must be repeatable
+	return outage{
+		at:        between(2*time.Second, 20*time.Second),
+		cutAfter:  between(2*recent, 3*recent),
+		cutLength: between(45*time.Second, 80*time.Second),
+	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 )
 
 func TestPlanDependsOnlyOnTheSeed(t *testing.T) {
@@ -77,5 +79,26 @@ func TestEachRunBlocksAHost(t *testing.T) {
 	}
 	if len(hosts) != poolSize {
 		t.Errorf("the seeds block the hosts %v, want each of %d", hosts, poolSize)
+	}
+}
+
+func TestEachOutageStartsTheOfflineEngines(t *testing.T) {
+	const linkTimeout = time.Minute
+	timesOut := map[bool]bool{}
+	for seed := range uint64(100) {
+		o := planOutage(seed)
+		if o != planOutage(seed) {
+			t.Errorf("seed %d gives two outages", seed)
+		}
+		if o.cutLength <= offlinehost.TakeoverDelay+recent {
+			t.Errorf("seed %d: the cut of %+v may end before the offline engines take over", seed, o)
+		}
+		if o.cutAfter <= recent {
+			t.Errorf("seed %d: the first check of %+v would count traffic from before the outage", seed, o)
+		}
+		timesOut[o.cutLength > linkTimeout] = true
+	}
+	if !timesOut[true] || !timesOut[false] {
+		t.Errorf("the cuts outlast the link timeout: %v, want both kinds", timesOut)
 	}
 }

@@ -28,6 +28,7 @@ const (
 	checkConvergence check = "the cluster converges"
 	checkDecision    check = "only a decision destroys pods, Nodes and machines"
 	checkOthers      check = "a blocked host changes nothing for the other nodes"
+	checkTraffic     check = "the pods' traffic needs no API server"
 	checkMachines    check = "no machine is left over"
 	checkWrites      check = "no acknowledged write is lost"
 	checkStreams     check = "no connection corrupts its bytes"
@@ -39,7 +40,7 @@ const (
 
 var allChecks = []check{
 	checkDeletion, checkOverlap, checkStop, checkPreStop, checkStatus, checkDelay, checkSecret, checkOwner, checkConvergence, checkDecision,
-	checkOthers, checkMachines, checkWrites, checkStreams, checkLeftovers, checkGoroutines, checkFiles, checkHeap,
+	checkOthers, checkTraffic, checkMachines, checkWrites, checkStreams, checkLeftovers, checkGoroutines, checkFiles, checkHeap,
 }
 
 // A violation is one failure of a check.

@@ -111,7 +111,6 @@ func (r *run) runPhases(ctx context.Context) error {
 	if r.sabotage {
 		return r.runSabotage(ctx, base, begin)
 	}
-	r.report.logf("injecting faults for %s", r.duration)
 	if err := r.underLoad(ctx, r.injectFaults); err != nil {
 		return errors.Join(err, r.report.err())
 	}

@@ -57,6 +57,7 @@ func (r *run) runSabotage(ctx context.Context, base baseline, begin time.Time) e
 	var err error
 	cutErr := r.edge[0].cutLink(func() {
 		r.checkConvergence(ctx)
+		r.requireTraffic(ctx, "with a cut link")
 		err = r.checkPodStarts(ctx)
 	})
 	if err := errors.Join(err, cutErr, r.checkDatabase(ctx, begin), r.checkSecrecy(ctx)); err != nil {
