@@ -21,7 +21,7 @@
 //     ignores that annotation, and keeps a slot only for its Node's annotation or for a volume that names its Node.
 //   - pool/joinscript, cmd/tombolo: The script does not set TOMBOLO_POOL_JOIN_FLAGS, and host install ignores it, so the profile's flags
 //     override an earlier installation. A command omits a flag of the pool that the user repeats, so a newer pool takes it for its own.
-//   - provider/nodestatus: A node keeps pods away with zero allocatable pods, and not with DiskPressure.
+//   - provider/nodestatus: A node keeps pods away with zero allocatable pods, and not with DiskPressure and a label.
 //   - hostd/watchdog, upgrade/node: A host omits the runtime condition of a test sandbox that has passed, so the node relies on its version.
 //   - pool/store: A pod does not write pool-unready, so a successor that starts slowly waits for a Node that was already not Ready.
 //   - upgrade/node: A node ignores the fields blocked and unexplained of an upgrade lock, and drops them when it writes the Lease.

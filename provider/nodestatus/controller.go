@@ -242,6 +242,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	engine := cmp.Or(c.opts.Engine(), c.firstTest.check(s, preexisting, now))
 	readyCondition := ready(s, node.Status.Capacity, engine, c.statusWithoutLink(s, prior, now))
 	node.Status.Conditions = conditions(s, faultConditions(c.faults(s), prior), readyCondition, &c.pressures, prior, now)
+	labelWithholding(node, api != nil)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.registering {

@@ -11,9 +11,11 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/provider/machine"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
@@ -33,8 +35,8 @@ func blockedState() machine.State {
 	return stateWith(diagnostics.RuntimeStartsPods, "Chosen", "runc is missing\x1b[2J")
 }
 
-// expectWithheld checks that only DiskPressure keeps pods away. DaemonSets tolerate its taint, and cluster-autoscaler takes no Node with it
-// for a template. Both need the allocatable pods.
+// expectWithheld checks that only DiskPressure and the label keep pods away. DaemonSets tolerate the taint, and cluster-autoscaler takes no
+// Node with it for a template. Both need the allocatable pods.
 func (c *cluster) expectWithheld(what string, want bool) {
 	c.t.Helper()
 	status := c.node().Status
@@ -44,6 +46,9 @@ func (c *cluster) expectWithheld(what string, want bool) {
 	}
 	if disk := condition(status.Conditions, v1.NodeDiskPressure); string(disk.Status)+" "+disk.Reason != wanted {
 		c.t.Errorf("%s: DiskPressure is %s %s, want %s", what, disk.Status, disk.Reason, wanted)
+	}
+	if _, labeled := c.node().Labels[nodelabel.PodsCannotStart]; labeled != want {
+		c.t.Errorf("%s: the Node has the label %s: %t, want %t", what, nodelabel.PodsCannotStart, labeled, want)
 	}
 	if pods := status.Allocatable.Pods(); pods.IsZero() || !pods.Equal(*status.Capacity.Pods()) {
 		c.t.Errorf("%s: the Node offers %s pods, want %s", what, pods, status.Capacity.Pods())
@@ -129,6 +134,32 @@ func TestBlockedNodeIsTakenOverWhileItsHostIsAway(t *testing.T) {
 				c.after(time.Second)
 				c.expectBlocked(name+", with the repaired host", "")
 			})
+		})
+	}
+}
+
+func TestRepairRemovesTheLabelThatAnEarlierProcessSet(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		earlier := run(t, blockedState())
+		earlier.after(time.Second)
+		earlier.expectWithheld("before the restart", true)
+		c := run(t, testState(), earlier.node())
+		c.after(time.Second)
+		c.expectBlocked("after the restart", "")
+	})
+}
+
+func TestDeletedNodeReturnsWithTheLabelOnlyWhileItIsBlocked(t *testing.T) {
+	for text, state := range map[string]machine.State{"runc is missing": blockedState(), "": testState()} {
+		bubble.Test(t, func(t *testing.T) {
+			c := run(t, blockedState())
+			c.after(time.Minute)
+			if err := c.client.CoreV1().Nodes().Delete(t.Context(), c.node().Name, metav1.DeleteOptions{}); err != nil {
+				t.Fatal(err)
+			}
+			c.machine.set(state)
+			c.after(time.Minute)
+			c.expectBlocked("after the deletion", text)
 		})
 	}
 }

@@ -25,7 +25,9 @@ const NoProviderID = "none"
 const annotationLastApplied = "virtual-kubelet.io/last-applied-object-meta"
 
 // enforcedLabels state facts about the host, so an edit of one is reverted. Edits of all other labels are kept.
-var enforcedLabels = []string{v1.LabelHostname, v1.LabelOSStable, v1.LabelArchStable, kubeletapis.LabelOS, kubeletapis.LabelArch}
+var enforcedLabels = []string{
+	v1.LabelHostname, v1.LabelOSStable, v1.LabelArchStable, kubeletapis.LabelOS, kubeletapis.LabelArch, nodelabel.PodsCannotStart,
+}
 
 // providerID returns spec.providerID for a new Node. deleted is the ID of the Node that it replaces, if any. The ID is not empty
 // by default, because cloud controllers delete a NotReady Node without one.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/pressure"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 // withholdPods sets DiskPressure among a Node's conditions while pods cannot start, unless the disk is really short of space.
@@ -20,6 +21,15 @@ func withholdPods(conditions []v1.NodeCondition) {
 	disk.Status = v1.ConditionTrue
 	disk.Reason = pressure.ReasonPodsCannotStart
 	disk.Message = "this condition only keeps new pods off the Node, and does not mean that disk space is low: " + cause
+}
+
+// labelWithholding sets or removes the label for pods that tolerate all taints. A Node that does not exist yet gets none, because
+// virtual-kubelet removes only a label that it has patched, and not one with which it has created the Node.
+func labelWithholding(node *v1.Node, exists bool) {
+	delete(node.Labels, nodelabel.PodsCannotStart)
+	if exists && withholdingCause(node.Status.Conditions) != "" {
+		node.Labels[nodelabel.PodsCannotStart] = "true"
+	}
 }
 
 // withholdingCause returns why the Node must not get new pods although it may be Ready, or "".

@@ -7,12 +7,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 func TestPodsAvoidVirtualNodesUnderAnyAffinity(t *testing.T) {
@@ -57,26 +57,15 @@ func TestPodsAvoidVirtualNodesUnderAnyAffinity(t *testing.T) {
 	}
 }
 
-func TestHelmTestOfAPoolAvoidsBlockedNodes(t *testing.T) {
-	const provider = "virtual-kubelet.io/provider"
-	for values, own := range map[string][]string{
-		"pools[0].size=2": nil,
-		"nodeDefaults.taints={tide=high:NoSchedule}":              {"tide"},
-		"pools[0].taints={tide=high:NoSchedule,storm:NoSchedule}": {"tide", "storm"},
-	} {
-		decoded := decodeStrictly(t, release("", "pools[0].name=burst,pools[0].size=2", values))
-		tolerations := lookUp[*v1.Pod](t, decoded, "Pod shore-tombolo-burst-test").Spec.Tolerations
-		want := map[v1.Taint]bool{
-			{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}: false,
-			{Key: "other", Effect: v1.TaintEffectNoExecute}:                   true,
-		}
-		for _, key := range append(own, provider, v1.TaintNodeNetworkUnavailable, v1.TaintNodeMemoryPressure, v1.TaintNodeUnschedulable) {
-			want[v1.Taint{Key: key, Value: "high", Effect: v1.TaintEffectNoSchedule}] = true
-		}
-		for taint, tolerated := range want {
-			if got := corev1.TolerationsTolerateTaint(logr.Discard(), tolerations, &taint, false); got != tolerated {
-				t.Errorf("%s: the pod tolerates %s: %t, want %t", values, taint.ToString(), got, tolerated)
-			}
+func TestHelmTestOfAPoolAvoidsOnlyBlockedNodes(t *testing.T) {
+	pod := lookUp[*v1.Pod](t, decodeStrictly(t, release("", "pools[0].name=burst,pools[0].size=2")), "Pod shore-tombolo-burst-test")
+	if !slices.Contains(pod.Spec.Tolerations, v1.Toleration{Operator: v1.TolerationOpExists}) {
+		t.Errorf("the pod has the tolerations %v, want one for all taints", pod.Spec.Tolerations)
+	}
+	for label, want := range map[string]bool{"other": true, nodelabel.PodsCannotStart: false} {
+		node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"tombolo.dev/pool": "burst", label: "true"}}}
+		if got, err := nodeaffinity.GetRequiredNodeAffinity(pod).Match(node); err != nil || got != want {
+			t.Errorf("the pod matches a Node with the label %s: %t, %v", label, got, err)
 		}
 	}
 }

@@ -11,12 +11,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/pressure"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
-// withholdPods adds the condition and the taint of a Node on which pods cannot start.
+// withholdPods adds the condition, the label and the taint of a Node on which pods cannot start.
 func withholdPods(node *v1.Node) {
 	condition := v1.NodeCondition{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue, Reason: pressure.ReasonPodsCannotStart}
 	node.Status.Conditions = append(node.Status.Conditions, condition)
+	node.Labels[nodelabel.PodsCannotStart] = "true"
 	node.Spec.Taints = append(node.Spec.Taints, v1.Taint{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule})
 }
 

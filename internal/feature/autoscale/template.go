@@ -16,6 +16,7 @@ import (
 	kubeletapis "k8s.io/kubelet/pkg/apis"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 )
 
@@ -132,6 +133,7 @@ func (s shape) expected(machine string, view member) (*v1.Node, []*v1.Pod) {
 				node.Labels[key] = value
 			}
 		}
+		delete(node.Labels, nodelabel.PodsCannotStart) // ignored like the Node's taints
 		for name, quantity := range view.node.Status.Allocatable {
 			if quantity.Cmp(node.Status.Allocatable[name]) > 0 {
 				node.Status.Allocatable[name] = quantity

@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 const (
@@ -111,6 +112,7 @@ func (t templateLearner) sample(view member) Template {
 	for key, value := range view.node.Labels {
 		s.Labels[key] = strings.ReplaceAll(value, view.node.Name, namePlaceholder)
 	}
+	delete(s.Labels, nodelabel.PodsCannotStart)
 	for _, taint := range view.node.Spec.Taints {
 		if isTypical(taint, view.pods) {
 			taint.TimeAdded = nil

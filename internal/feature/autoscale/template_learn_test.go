@@ -9,6 +9,8 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 func withCPU(node *v1.Node, cpu string) *v1.Node {
@@ -33,6 +35,10 @@ func TestLearnedTemplate(t *testing.T) {
 		"label on a minority": {
 			func(s *scene) { s.join("a").Labels["disk"] = "ssd"; s.join("b") },
 			func(s *scene) { s.pend(1, "web", "1", selecting("disk", "ssd")) }, 0, "node selector",
+		},
+		"label of a blocked node": {
+			func(s *scene) { withholdPods(s.join("a")) },
+			func(s *scene) { s.pend(1, "web", "1", selecting(nodelabel.PodsCannotStart, "true")) }, 0, "node selector",
 		},
 		"hostname of a former node": {
 			func(s *scene) { s.join("a") }, func(s *scene) { s.pend(1, "web", "1", selecting(v1.LabelHostname, "node-a")) }, 0, "node selector",

@@ -16,6 +16,9 @@ import (
 // Site names a Node's site. It is the consent of the cluster's owner to direct traffic between the hosts of that site.
 const Site = "tombolo.dev/site"
 
+// PodsCannotStart is on a Node only while the Node withholds pods. Unlike a taint, it can keep away a pod that tolerates all taints.
+const PodsCannotStart = "tombolo.dev/pods-cannot-start"
+
 // Check returns an error for each label in the value of flag that is invalid or Restricted.
 func Check(flag string, labels map[string]string) (problems []error) {
 	for _, key := range slices.Sorted(maps.Keys(labels)) {

@@ -2,7 +2,6 @@
 # added, and "!" is a failure to render. "*" matches any text. "only" and "except" name scenarios.
 # Empty this list with each release.
 
-- reason: A pool's test pod must avoid a Node whose pods cannot start, which has a taint instead of zero allocatable pods.
+- reason: A pool's test pod must avoid a Node whose pods cannot start, which has a label instead of zero allocatable pods.
   changes:
-    - '- test hook Pod * .spec.tolerations*'
-    - '+ test hook Pod * .spec.tolerations*'
+    - '+ test hook Pod * .spec.affinity*'

@@ -15,6 +15,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -128,21 +129,33 @@ func (c machineChange) test(t *testing.T, beforeJoin bool) {
 	if c.texts != nil {
 		c.awaitExplanation(f)
 	}
-	pod := f.CreatePod(f.NewPod("new", "exec sleep 1d", func(pod *v1.Pod) {
-		if !c.notReady {
-			tolerateAsInTheManual(pod)
-		}
-	}))
+	pods := c.createPods(f)
 	if c.texts != nil {
-		awaitUnschedulable(f, pod)
+		for _, pod := range pods {
+			awaitUnschedulable(f, pod)
+		}
 		c.undo(f)
 	}
-	f.AwaitPodReady(pod)
+	for _, pod := range pods {
+		f.AwaitPodReady(pod)
+	}
 	if c.check != "" {
 		poll.Eventually(t, framework.Timeout, c.check, func() error { return onMachine(f, c.check) })
 	}
 	if !beforeJoin {
 		f.RequireUnchanged(running)
+	}
+}
+
+// createPods creates the pods that must wait for the repair, if the change needs one.
+func (c machineChange) createPods(f *framework.Fixture) []*v1.Pod {
+	f.Helper()
+	if c.notReady {
+		return []*v1.Pod{f.CreatePod(f.NewPod("new", "exec sleep 1d"))}
+	}
+	return []*v1.Pod{
+		f.CreatePod(f.NewPod("new", "exec sleep 1d", tolerateAsInTheManual)),
+		f.CreatePod(f.NewPod("tolerant", "exec sleep 1d", placeAsHelmTest)),
 	}
 }
 
@@ -199,6 +212,14 @@ func (c machineChange) awaitExplanation(f *framework.Fixture) {
 func tolerateAsInTheManual(pod *v1.Pod) {
 	framework.TolerateNodeOutages(pod)
 	pod.Spec.Tolerations = append(pod.Spec.Tolerations, v1.Toleration{Key: v1.TaintNodeNetworkUnavailable, Operator: v1.TolerationOpExists})
+}
+
+// placeAsHelmTest lets a pod tolerate all taints, and keeps it off a blocked Node by its affinity.
+func placeAsHelmTest(pod *v1.Pod) {
+	pod.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}}
+	unblocked := v1.NodeSelectorRequirement{Key: nodelabel.PodsCannotStart, Operator: v1.NodeSelectorOpDoesNotExist}
+	required := &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{{MatchExpressions: []v1.NodeSelectorRequirement{unblocked}}}}
+	pod.Spec.Affinity = &v1.Affinity{NodeAffinity: &v1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: required}}
 }
 
 // awaitTexts repeats a kubectl command until its output contains all texts, whatever its exit status.

@@ -21,19 +21,15 @@ spec:
   nodeSelector:
     {{ ternary "tombolo.dev/pool" "kubernetes.io/hostname" $pool }}: {{ .name | quote }}
   tolerations:
-    {{- if $pool }}
-    {{- /* A Node whose pods cannot start has the taint disk-pressure, and no toleration can exclude one key. */}}
-    {{- $keys := list "virtual-kubelet.io/provider" "node.kubernetes.io/network-unavailable" "node.kubernetes.io/memory-pressure" "node.kubernetes.io/unschedulable" }}
-    {{- range include "tombolo.requiredTaints" (dict "root" $ "entry" .) | splitList "," | compact }}
-    {{- $keys = append $keys (splitList "=" . | first) }}
-    {{- end }}
-    {{- range uniq $keys }}
-    - {key: {{ quote . }}, operator: Exists}
-    {{- end }}
-    - {operator: Exists, effect: NoExecute}
-    {{- else }}
     - operator: Exists
-    {{- end }}
+  {{- if $pool }}
+  affinity:
+    nodeAffinity:
+      requiredDuringSchedulingIgnoredDuringExecution:
+        nodeSelectorTerms:
+          - matchExpressions:
+              - {key: tombolo.dev/pods-cannot-start, operator: DoesNotExist}
+  {{- end }}
   restartPolicy: Never
   activeDeadlineSeconds: 240 # fails with a reason before Helm's own timeout of 300 s
   terminationGracePeriodSeconds: 1
