@@ -47,10 +47,7 @@ func (p *process) applySettings(cmd *cobra.Command) error {
 	if i < 0 {
 		return usage(p.apply(cmd, nil))
 	}
-	path, err := cmd.Flags().GetString("config")
-	if name := settings.EnvName("config"); err == nil && !cmd.Flags().Changed("config") {
-		path, _ = p.lookupEnv(name)
-	}
+	path := p.configPath(cmd)
 	if path == "" {
 		return p.applyFile(p.configured[i], nil)
 	}
@@ -59,6 +56,15 @@ func (p *process) applySettings(cmd *cobra.Command) error {
 		return p.withEnvErrors(p.configured[i], errors.New(prefixLines("--config: ", err)))
 	}
 	return p.applyFile(p.configured[i], file)
+}
+
+// configPath returns the config file of a command that accepts one, or "".
+func (p *process) configPath(cmd *cobra.Command) string {
+	path, err := cmd.Flags().GetString("config")
+	if err == nil && !cmd.Flags().Changed("config") {
+		path, _ = p.lookupEnv(settings.EnvName("config"))
+	}
+	return path
 }
 
 // applyFile applies the environment and file, which may be nil. If that fails, it also validates the flags, so that all errors

@@ -6,7 +6,6 @@ package main
 import (
 	"io"
 	"log/slog"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -149,6 +148,7 @@ removes its pods and waits for the next 'tombolo host join'.`,
 			}
 			options := o.daemonOptions(p, logger)
 			options.Stack.LogTail = tail
+			options.Proxy = p.followProxy(o.connect.proxy, p.configPath(cmd), logger)
 			return daemon.Run(cmd.Context(), options)
 		},
 	}
@@ -171,10 +171,6 @@ func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) daemon.Opti
 			SiteCIDR: o.site.prefix(), RegistryConfig: hostinstall.RegistryConfig(o.containerd, o.mirror.dir),
 		},
 		Stdio: o.stdio, Stdin: p.stdin, Stdout: p.stdout, Listen: o.listen, Connect: o.connect.address, Files: o.files, Nodes: o.nodes,
-		Proxy: func(address string) (*url.URL, error) {
-			proxy, err := (&connectOptions{address: address, proxy: o.connect.proxy}).proxyURL(p.lookupEnv)
-			return proxy, usage([]error{err})
-		},
 		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,
 		AllowUpgrades: o.allowUpgrades, UpgradeTimeout: o.upgradeTimeout,
 		Loaded: func() { logExposed(logger, o.files.KeyFile, o.offline.keyFile) }, Opened: p.requireGracefulStop,

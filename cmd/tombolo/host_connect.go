@@ -4,7 +4,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
@@ -14,7 +13,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/spf13/pflag"
-	"golang.org/x/net/http/httpproxy"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
@@ -31,7 +29,7 @@ type connectOptions struct {
 func (o *connectOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.address, "connect", "", "connect to 'tombolo node' at this address instead of listening on --listen: host:port, or "+
 		"wss://host[:port][/path] through an ingress. 'tombolo node' must run with --host reverse://NAME or --pool")
-	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy through which to reach the --connect address, as http://[user:password@]host:port; "+
+	fs.StringVar(&o.proxy, "proxy", "", "proxy through which to reach the --connect address, as "+proxySyntax+"; "+
 		"defaults to HTTPS_PROXY, unless NO_PROXY matches that address")
 }
 
@@ -73,38 +71,16 @@ func (o *hostOptions) useJoined() []error {
 
 // proxyURL returns the proxy from --proxy or the environment, or nil for a direct connection.
 func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.URL, error) {
-	if o.proxy != "" {
-		return reverse.ParseProxy(o.proxy)
-	}
-	env := func(name string) string {
-		value, _ := lookupEnv(name)
-		return value
-	}
-	environment := &httpproxy.Config{
-		HTTPSProxy: cmp.Or(env("HTTPS_PROXY"), env("https_proxy")),
-		NoProxy:    cmp.Or(env("NO_PROXY"), env("no_proxy")),
-	}
-	e, _ := endpoint.Parse(o.address) // the callers report an invalid address
-	found, err := environment.ProxyFunc()(&url.URL{Scheme: "https", Host: e.Address()})
-	if err != nil {
-		return nil, errors.New("HTTPS_PROXY: invalid URL; must be http://host:port")
-	}
-	if found == nil {
-		return nil, nil
-	}
-	proxy, err := reverse.ParseProxy(found.String())
-	if err != nil {
-		return nil, fmt.Errorf("HTTPS_PROXY: %w", err)
-	}
-	return proxy, nil
+	return newProxySettings(o.proxy, lookupEnv).proxyFor(o.address)
 }
 
 var trustVariables = []string{"SSL_CERT_FILE", "SSL_CERT_DIR"}
 
-// trustEnvironment returns the variables that select the trust store for a wss:// address, with absolute paths, for a systemd unit.
-func (o *connectOptions) trustEnvironment(lookupEnv func(string) (string, bool)) (map[string]string, error) {
+// trustEnvironment returns the variables that select the trust store for a wss:// address or an https:// proxy, with absolute paths, for a
+// systemd unit.
+func (o *connectOptions) trustEnvironment(proxy string, lookupEnv func(string) (string, bool)) (map[string]string, error) {
 	environment := map[string]string{}
-	if e, _ := endpoint.Parse(o.address); !e.WebSocket {
+	if e, _ := endpoint.Parse(o.address); !e.WebSocket && !strings.HasPrefix(proxy, "https://") {
 		return environment, nil
 	}
 	for _, name := range trustVariables {

@@ -125,7 +125,11 @@ func TestProxyURL(t *testing.T) {
 		"not for the node":   {"", map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": ".example.com"}, ""},
 		"for plain HTTP":     {"", map[string]string{"HTTP_PROXY": "http://proxy:3128"}, ""},
 		"of the flag":        {"http://other:1", map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": "*"}, "other:1"},
-		"of another kind":    {"", map[string]string{"HTTPS_PROXY": "socks5://u:secret@proxy"}, "HTTPS_PROXY: proxy: unsupported scheme"},
+		"of another kind":    {"", map[string]string{"HTTPS_PROXY": "socks4://u:secret@proxy"}, "HTTPS_PROXY: proxy: unsupported scheme"},
+		"with TLS":           {"", map[string]string{"HTTPS_PROXY": "https://proxy:3128"}, "proxy:3128"},
+		"with SOCKS":         {"", map[string]string{"HTTPS_PROXY": "socks5://proxy"}, "proxy:1080"},
+		"with a lone %":      {"", map[string]string{"HTTPS_PROXY": "http://ops:100%sure@proxy:3128"}, "proxy:3128"},
+		"with a space":       {"", map[string]string{"HTTPS_PROXY": "u:secret@pro xy:3128"}, "HTTPS_PROXY: proxy: not a URL"},
 		"at no port":         {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:99999"}, "HTTPS_PROXY: proxy: the port"},
 		"that is no URL":     {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:x"}, "HTTPS_PROXY: "},
 	} {
@@ -167,6 +171,10 @@ func TestServiceGetsTheTrustStoreOfAWebSocketJoin(t *testing.T) {
 			t.Errorf("%s: the environment is %v, %v; want %q", address, got, err, want)
 		}
 	}
+	got, err := (&hostJoinOptions{connectOptions: connectOptions{address: "example.com:8470"}}).serviceEnvironment(p, "https://proxy:443")
+	if err != nil || got["SSL_CERT_FILE"] != dir+"/ca.crt" {
+		t.Errorf("with an https:// proxy, the environment is %v, %v", got, err)
+	}
 }
 
 func TestHostConnectFlagsValidation(t *testing.T) {
@@ -178,7 +186,7 @@ func TestHostConnectFlagsValidation(t *testing.T) {
 		{m.connectArgs("node"), `--connect "node": must be the node's host:port`},
 		{m.connectArgs("https://node:1"), `--connect "https://node:1": must be the node's host:port`},
 		{m.connectArgs("node:1", "--listen", ":9"), "--listen and --connect are mutually exclusive"},
-		{m.connectArgs("node:1", "--proxy", "https://u:secret@proxy"), "--proxy: proxy: unsupported scheme \"https\""},
+		{m.connectArgs("node:1", "--proxy", "ftp://u:secret@proxy"), "--proxy: proxy: unsupported scheme"},
 		{m.connectArgs("node:1", "--proxy", "http://u:secret@proxy:99999"), "--proxy: proxy: the port is not from 1 to 65535"},
 		{m.args("--node-name", "edge-1,"), `"edge-1,": must be comma-separated node names, none of them empty`},
 		{m.args("--node-name", "edge-1, edge-2"), `"edge-1, edge-2": must be comma-separated node names, none of them empty or surrounded by spaces`},

@@ -99,7 +99,7 @@ func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {
 		"and a first join accepts any name. Omit it for a pool, which assigns the names")
 	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of this host's Node, e.g. aws:///eu-west-1a/i-0abc, by which "+
 		"cluster-autoscaler finds the machine. Use it only to join a pool that sets the chart value providerIDPrefix")
-	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy through which this host connects to the cluster, as http://[user:password@]host:port")
+	fs.StringVar(&o.proxy, "proxy", "", "proxy through which this host connects to the cluster, as "+proxySyntax)
 	fs.BoolVar(&o.allowUpgrades, allowUpgradesFlag, false, "let the cluster upgrade the installed binary. The cluster can then run any program as root on this machine, regardless of the host policy")
 	o.site.addFlags(fs, "")
 	o.mirror.addFlags(fs, "")
@@ -277,7 +277,7 @@ func (o *hostJoinOptions) newService(p *process, j poolhost.Joiner) (hostservice
 
 // serviceEnvironment returns the settings of this join for the units. It omits defaults, which would override the owner's settings.
 func (o *hostJoinOptions) serviceEnvironment(p *process, proxy string) (map[string]string, error) {
-	environment, err := o.trustEnvironment(p.lookupEnv)
+	environment, err := o.trustEnvironment(proxy, p.lookupEnv)
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,7 @@ func (o *hostLeaveOptions) addFlags(fs *pflag.FlagSet) {
 	o.memberOptions.addFlags(fs)
 	fs.StringVar(&o.address, "connect", "", "host:port or wss:// URL of the pool to leave; defaults to the address used for the join, and "+
 		"any newer address that the pool has sent to this host")
-	fs.StringVar(&o.proxy, "proxy", "", "HTTP proxy through which to reach the pool; defaults to the proxy that this host used to join")
+	fs.StringVar(&o.proxy, "proxy", "", "proxy through which to reach the pool; defaults to the proxy that this host used to join")
 	fs.DurationVar(&o.timeout, "timeout", defaultLeaveTimeout, "how long to wait for pods to terminate before the pool deletes this "+
 		"host's Node; 0 deletes the Node immediately")
 }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package reverse implements reverse:// links, in which the host dials the node. On the node, an Acceptor accepts the connections
-// of one host, keeps the newest, and returns it from Dial. The host connects, optionally through an HTTP proxy, and reads a
+// of one host, keeps the newest, and returns it from Dial. The host connects, optionally through a proxy, and reads a
 // greeting in which the node accepts or rejects it.
 //
 // The package does not know what the connections carry or where certificates come from. The caller's TLS configuration must

@@ -6,6 +6,7 @@ package reverse
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -13,11 +14,16 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/containerd/errdefs"
+	netproxy "golang.org/x/net/proxy"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
+	"github.com/tombolo-dev/tombolo/internal/util/truststore"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -27,45 +33,109 @@ const maxProxyResponse = 64 << 10
 // Dialer opens a TCP connection.
 type Dialer func(ctx context.Context, address string) (net.Conn, error)
 
-// ParseProxy parses http://[user:password@]host:port. Errors are InvalidArgument and never contain the password.
+// proxyPorts has the default port of each supported scheme.
+var proxyPorts = map[string]string{"http": "80", "https": "443", "socks5": "1080"}
+
+// percentEscape matches a valid escape in a URL.
+var percentEscape = regexp.MustCompile(`%[[:xdigit:]]{2}`)
+
+// ParseProxy parses SCHEME://[user:password@]host[:port] with the scheme http, https or socks5. A SOCKS proxy always resolves the names,
+// so socks5h becomes socks5. Errors are InvalidArgument and never contain the password.
 func ParseProxy(text string) (*url.URL, error) {
 	invalid := func(why string) (*url.URL, error) {
-		return nil, fmt.Errorf("proxy: %s: must be http://host:port or http://user:password@host:port: %w", why, errdefs.ErrInvalidArgument)
+		return nil, fmt.Errorf("proxy: %s: must be http://[user:password@]host:port, or the same with https:// or socks5://: %w",
+			why, errdefs.ErrInvalidArgument)
 	}
-	u, err := url.Parse(text)
+	scheme, rest, _ := strings.Cut(text, "://")
+	if scheme = strings.ToLower(scheme); scheme == "socks5h" {
+		scheme = "socks5"
+	}
+	at := strings.LastIndex(rest, "@")
+	u, err := url.Parse(scheme + "://" + rest[at+1:])
 	switch {
+	case proxyPorts[scheme] == "":
+		return invalid("unsupported scheme") // not quoted, because it is the password if the real scheme is missing
 	case err != nil:
 		return invalid("not a URL")
-	case u.Scheme != "http":
-		return invalid(fmt.Sprintf("unsupported scheme %q", u.Scheme))
 	case u.Hostname() == "":
 		return invalid("no host")
 	case u.Path != "" && u.Path != "/" || u.RawQuery != "" || u.Fragment != "":
 		return invalid("unexpected path, query or fragment after the port")
 	}
 	if u.Port() == "" {
-		u.Host = net.JoinHostPort(u.Hostname(), "80")
+		u.Host = net.JoinHostPort(u.Hostname(), proxyPorts[scheme])
 	}
 	if n, err := strconv.ParseUint(u.Port(), 10, 16); err != nil || n == 0 {
 		return invalid("the port is not from 1 to 65535")
 	}
+	if at > 0 {
+		u.User = parseUser(rest[:at])
+	}
 	return u, nil
 }
 
-// Through returns a Dialer that tunnels through a proxy with HTTP CONNECT.
+// parseUser decodes the valid escapes of user[:password]. Like curl, it keeps the characters that package url rejects, such as a lone %.
+func parseUser(text string) *url.Userinfo {
+	decode := func(escape string) string {
+		decoded, _ := url.PathUnescape(escape)
+		return decoded
+	}
+	user, password, _ := strings.Cut(text, ":")
+	return url.UserPassword(percentEscape.ReplaceAllStringFunc(user, decode), percentEscape.ReplaceAllStringFunc(password, decode))
+}
+
+// Through returns a Dialer that tunnels through a proxy from ParseProxy. The machine's trust store verifies an https:// proxy.
 func Through(proxy *url.URL, dial Dialer) Dialer {
 	return func(ctx context.Context, address string) (net.Conn, error) {
 		conn, err := dial(ctx, proxy.Host)
 		if err != nil {
 			return nil, fmt.Errorf("connecting to the proxy %s: %w", proxy.Host, err)
 		}
-		if err := tunnel(ctx, conn, proxy, address); err != nil {
+		switch proxy.Scheme {
+		case "socks5":
+			err = tunnelSOCKS(ctx, conn, proxy, address)
+		case "https":
+			conn, err = tunnelTLS(ctx, conn, proxy, address)
+		default:
+			err = tunnel(ctx, conn, proxy, address)
+		}
+		if err != nil {
 			_ = conn.Close()
 			return nil, fmt.Errorf("opening a tunnel through the proxy %s to %s: %w", proxy.Host, address, err)
 		}
 		return conn, nil
 	}
 }
+
+// tunnelTLS is tunnel inside TLS. It also returns the connection on failure.
+func tunnelTLS(ctx context.Context, socket net.Conn, proxy *url.URL, address string) (net.Conn, error) {
+	secured := tls.Client(socket, &tls.Config{MinVersion: tls.VersionTLS12, ServerName: proxy.Hostname(), RootCAs: truststore.Roots()})
+	if err := secured.HandshakeContext(ctx); err != nil {
+		return socket, fmt.Errorf("performing the TLS handshake with the proxy: %w: check that the proxy serves TLS, or else use http://, "+
+			"and that its CA is in this machine's trust store", safetext.ShortError(err))
+	}
+	return lanes.Conn{Conn: secured, Socket: socket}, tunnel(ctx, secured, proxy, address)
+}
+
+// tunnelSOCKS performs the SOCKS5 handshake on conn.
+func tunnelSOCKS(ctx context.Context, conn net.Conn, proxy *url.URL, address string) error {
+	var auth *netproxy.Auth
+	if proxy.User != nil {
+		password, _ := proxy.User.Password()
+		auth = &netproxy.Auth{User: proxy.User.Username(), Password: password}
+	}
+	socks, err := netproxy.SOCKS5("tcp", proxy.Host, auth, openConn{conn})
+	if err != nil {
+		return err
+	}
+	_, err = socks.(netproxy.ContextDialer).DialContext(ctx, "tcp", address) //nolint:errcheck // SOCKS5 returns a ContextDialer
+	return err
+}
+
+// openConn is a dialer whose connection is already open.
+type openConn struct{ conn net.Conn }
+
+func (c openConn) Dial(string, string) (net.Conn, error) { return c.conn, nil }
 
 // proxyAuthError describes a proxy authentication failure and its remedy.
 func proxyAuthError(user *url.Userinfo, status int) error {

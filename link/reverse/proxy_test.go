@@ -7,15 +7,21 @@ import (
 	"bufio"
 	"context"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/containerd/errdefs"
 	"go.uber.org/goleak"
+
+	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -23,20 +29,110 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func TestParseProxy(t *testing.T) {
 	for text, want := range map[string]string{
 		"http://proxy.example.com:3128": "proxy.example.com:3128", "http://u:p@proxy": "proxy:80", "http://[::1]": "[::1]:80", "http://proxy/": "proxy:80",
+		"HTTPS://proxy": "proxy:443", "socks5://proxy": "proxy:1080", "socks5h://u:p@proxy:1": "proxy:1",
 	} {
 		if u, err := ParseProxy(text); err != nil || u.Host != want {
 			t.Errorf("%s: %v, %v", text, u, err)
 		}
 	}
 	for text, want := range map[string]string{
-		"": "scheme", "proxy:3128": "scheme", "https://u:secret@proxy": `scheme "https"`, "http://": "no host", "http://:3128": "no host",
-		"http://u:secret@proxy:x": "not a URL", "http://u:secret@proxy/path": "after the port", "socks5://proxy:1": "scheme",
+		"": "scheme", "proxy:3128": "scheme", "u:secret://x@proxy": "scheme", "http://": "no host", "http://:3128": "no host",
+		"http://u:secret@proxy:x": "not a URL", "http://u:secret@proxy/path": "after the port", "socks4://u:secret@proxy:1": "scheme",
 		"http://u:secret@proxy:99999": "port is not from 1 to 65535", "http://proxy:0": "port is not from 1 to 65535",
 	} {
 		if u, err := ParseProxy(text); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%q: %v, %v, want %q", text, u, err, want)
 		}
 	}
+}
+
+func TestProxyPasswordNeedsNoEscapes(t *testing.T) {
+	for text, want := range map[string]string{"100%sure": "100%sure", "a%40b%": "a@b%", "12/a@b#c?d:e f": "12/a@b#c?d:e f", "%2541": "%41"} {
+		u, err := ParseProxy(`http://CORP\ops:` + text + "@proxy:3128")
+		if err == nil {
+			u, err = ParseProxy(u.String()) // the form that a join stores
+		}
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		if got, _ := u.User.Password(); got != want || u.User.Username() != `CORP\ops` || u.Host != "proxy:3128" {
+			t.Errorf("%s: got %s, want the password %s", text, u, want)
+		}
+	}
+}
+
+func requireEcho(t *testing.T, proxy string) {
+	t.Helper()
+	u, err := ParseProxy(proxy)
+	if err != nil {
+		t.Fatal(err)
+	}
+	conn, err := Through(u, dial)(t.Context(), "node:1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	got := make([]byte, 4)
+	_, _ = io.WriteString(conn, "echo")
+	if _, err := io.ReadFull(conn, got); err != nil || string(got) != "echo" {
+		t.Errorf("%q, %v", got, err)
+	}
+}
+
+func TestHTTPSProxyIsVerifiedByTheCurrentTrustStore(t *testing.T) {
+	proxy := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, password, _ := parseBasic(r); password != "secret" || r.RequestURI != "node:1" {
+			t.Errorf("%+v", r)
+		}
+		conn, _, _ := http.NewResponseController(w).Hijack()
+		defer conn.Close()
+		_, _ = io.WriteString(conn, "HTTP/1.1 200 OK\r\n\r\n")
+		_, _ = io.Copy(conn, conn)
+	}))
+	proxy.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
+	proxy.StartTLS()
+	defer proxy.Close()
+	bundle := filepath.Join(t.TempDir(), "ca.crt")
+	t.Setenv("SSL_CERT_FILE", bundle)
+	u := &url.URL{Scheme: "https", Host: proxy.Listener.Addr().String(), User: url.UserPassword("u", "secret")}
+	if _, err := Through(u, dial)(t.Context(), "node:1"); err == nil || !strings.Contains(err.Error(), "trust store") {
+		t.Errorf("an untrusted proxy gives %v", err)
+	}
+	if err := os.WriteFile(bundle, pki.EncodeCertificate(proxy.Certificate()), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	requireEcho(t, u.String())
+}
+
+func TestSOCKSProxyReceivesThePasswordAndTheName(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	defer listener.Close()
+	serving.Go(func() {
+		conn, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		defer conn.Close()
+		for _, step := range []struct{ request, response string }{ // RFC 1928 and RFC 1929
+			{"\x05\x02\x00\x02", "\x05\x02"},
+			{"\x01\x01u\x02p%", "\x01\x00"},
+			{"\x05\x01\x00\x03\x04node\x00\x01", "\x05\x00\x00\x01\x00\x00\x00\x00\x00\x00"},
+		} {
+			got := make([]byte, len(step.request))
+			if _, err := io.ReadFull(conn, got); err != nil || string(got) != step.request {
+				t.Errorf("the proxy received %q and %v, want %q", got, err, step.request)
+				return
+			}
+			_, _ = io.WriteString(conn, step.response)
+		}
+		_, _ = io.Copy(conn, conn)
+	})
+	requireEcho(t, "socks5://u:p%@"+listener.Addr().String())
 }
 
 // fakeProxy responds to the first request on a connection.

@@ -13,6 +13,7 @@ import (
 
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 const (
@@ -49,7 +50,15 @@ func proxyEnvironment(joinProxy *url.URL, lookupEnv func(string) (string, bool))
 	}
 	escape := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace
 	return fmt.Sprintf("HTTPS_PROXY=\"%s\"\nHTTP_PROXY=\"%s\"\nNO_PROXY=\"%s\"\n",
-		escape(httpsProxy), escape(cmp.Or(get("HTTP_PROXY"), httpsProxy)), escape(strings.Join(direct, ",")))
+		escape(strictURL(httpsProxy)), escape(strictURL(cmp.Or(get("HTTP_PROXY"), httpsProxy))), escape(strings.Join(direct, ",")))
+}
+
+// strictURL escapes a proxy's password, because containerd silently ignores a URL that package url rejects.
+func strictURL(proxy string) string {
+	if parsed, err := reverse.ParseProxy(proxy); err == nil {
+		return parsed.String()
+	}
+	return proxy
 }
 
 // writeEnvironment never replaces the file. The file is private, because a proxy URL can contain a password.

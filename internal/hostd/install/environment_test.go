@@ -29,6 +29,10 @@ func TestProxyEnvironment(t *testing.T) {
 			proxy: joinProxy, env: map[string]string{"HTTPS_PROXY": "http://other:1"},
 			https: "http://u:p%22w@join:3128", http: "http://u:p%22w@join:3128", noProxy: local,
 		},
+		"a password that Go cannot parse": {
+			env:   map[string]string{"https_proxy": "http://u:100%sure@s:1"},
+			https: "http://u:100%25sure@s:1", http: "http://u:100%25sure@s:1", noProxy: local,
+		},
 		"a pool that is exempt": {
 			env:   map[string]string{"https_proxy": "http://s:1", "http_proxy": "http://h:1", "no_proxy": ".corp, a\"b\nlocalhost"},
 			https: "http://s:1", http: "http://h:1", noProxy: `.corp,a\"b,` + local,

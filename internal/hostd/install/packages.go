@@ -20,6 +20,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
@@ -113,7 +114,8 @@ func (i *Installer) installPackage(ctx context.Context, proxy *url.URL) error {
 		return err
 	}
 	if proxy != nil {
-		i.proxyEnv = []string{"http_proxy=" + proxy.String(), "https_proxy=" + proxy.String()}
+		text := joinscript.CurlProxy(proxy.String())
+		i.proxyEnv = []string{"http_proxy=" + text, "https_proxy=" + text}
 	}
 	err := i.runPackageManager(ctx, manager, interrupted)
 	ctx = context.WithoutCancel(ctx) // an interruption must not leave the mask

@@ -211,7 +211,13 @@ func TestLineUsesTheTrustStoreForWebSocketEndpoints(t *testing.T) {
 
 // startProxy starts an HTTP proxy that connects every client to the pool, and counts the clients.
 func (p *testPool) startProxy(clients *atomic.Int64) (address string) {
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	proxy := httptest.NewServer(p.proxyHandler(clients))
+	p.Cleanup(proxy.Close)
+	return proxy.Listener.Addr().String()
+}
+
+func (p *testPool) proxyHandler(clients *atomic.Int64) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		clients.Add(1)
 		pool, err := net.Dial("tcp", p.server.Listener.Addr().String())
 		if err != nil {
@@ -223,9 +229,7 @@ func (p *testPool) startProxy(clients *atomic.Int64) (address string) {
 		_, _ = io.WriteString(client, "HTTP/1.1 200 OK\r\n\r\n")
 		go func() { _, _ = io.Copy(client, pool) }()
 		_, _ = io.Copy(pool, client)
-	}))
-	p.Cleanup(proxy.Close)
-	return proxy.Listener.Addr().String()
+	})
 }
 
 func TestLineUsesTheProxy(t *testing.T) {
@@ -256,6 +260,29 @@ func TestLineUsesTheProxy(t *testing.T) {
 	m.joins(p.invitation.Line(), "v1")
 	if clients.Load() != 0 {
 		t.Error("the line ignores NO_PROXY")
+	}
+}
+
+func TestLineTrustsAnHTTPSProxyLikeTheHost(t *testing.T) {
+	p, m := servingPool(t), newMachine(t, "dash")
+	var clients atomic.Int64
+	proxy := httptest.NewTLSServer(p.proxyHandler(&clients))
+	defer proxy.Close()
+	must(t, os.WriteFile(m.path("ca.crt"), pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: proxy.Certificate().Raw}), 0o600))
+	m.env, p.invitation.Flags = []string{"SSL_CERT_FILE=" + m.path("ca.crt")}, []string{"--proxy", proxy.URL}
+	m.joins(p.invitation.Line(), "v1")
+	if clients.Load() == 0 {
+		t.Error("the proxy had no clients")
+	}
+}
+
+func TestScriptHidesThePasswordOfAProxyThatCurlRejects(t *testing.T) {
+	m := newMachine(t, "dash")
+	m.env = []string{"TOMBOLO_PROXY=http://user:hunter/2@127.0.0.1:1"}
+	m.stub("sleep", "exit 1")
+	stdout, stderr, status := m.run(servingPool(t).invitation.Line())
+	if status == 0 || !strings.Contains(stderr, "TOMBOLO_PROXY") || strings.Contains(stdout+stderr, "hunter") {
+		t.Errorf("exit %d: %s%s", status, stdout, stderr)
 	}
 }
 

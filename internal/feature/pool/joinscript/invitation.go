@@ -70,9 +70,13 @@ func (i Invitation) Line() string {
 	curl = append(curl, "-H", ProofHeader+":"+Proof(i.Token.ID, i.Token.SecretHash()))
 	curl = append(curl, i.connectionFlags()...)
 	curl = append(curl, i.Endpoint.URL()+"/"+ScriptFile)
+	download := quote(curl...)
+	if strings.HasPrefix(valueOf("--proxy", i.Flags), "https://") { // curl does not apply that variable to a proxy
+		download += ` ${SSL_CERT_FILE:+--proxy-cacert "$SSL_CERT_FILE"}`
+	}
 	// A complete script exits by itself, so "exit 1" ends only a failed or empty download.
 	return fmt.Sprintf(`echo %s | sh -c "$(%s; %s; echo exit 1)" %s`,
-		quote(i.Token.Text()+"@"+i.Endpoint.String()), quote(curl...), printRemedy, quote(append([]string{"sh"}, i.Flags...)...))
+		quote(i.Token.Text()+"@"+i.Endpoint.String()), download, printRemedy, quote(append([]string{"sh"}, i.Flags...)...))
 }
 
 // printRemedy follows curl's own message if the name does not resolve (6), or the connection fails (7) or times out (28).
@@ -85,9 +89,17 @@ func (i Invitation) connectionFlags() (flags []string) {
 		flags = append(flags, "-k", "--pinnedpubkey", i.Pin.String()) // -k skips only the chain, not the pin
 	}
 	if proxy := valueOf("--proxy", i.Flags); proxy != "" {
-		flags = append(flags, "--noproxy", "", "-x", proxy)
+		flags = append(flags, "--noproxy", "", "-x", CurlProxy(proxy))
 	}
 	return flags
+}
+
+// CurlProxy returns a proxy's URL for curl and package managers, which let a SOCKS proxy resolve names only with the scheme socks5h.
+func CurlProxy(proxy string) string {
+	if rest, ok := strings.CutPrefix(proxy, "socks5://"); ok {
+		return "socks5h://" + rest
+	}
+	return proxy
 }
 
 // UserData returns a cloud-config that runs the line at the first boot. cloud-init runs runcmd as a script that only root can read.

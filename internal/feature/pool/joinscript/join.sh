@@ -41,6 +41,7 @@ choose_proxy() {
 	done
 	direct=
 	[ -n "$proxy" ] || proxy=${HTTPS_PROXY:-${https_proxy:-}} direct=${NO_PROXY:-${no_proxy:-}}
+	case $proxy in socks5://*) proxy=socks5h://${proxy#*://} ;; esac # the proxy resolves the name
 }
 
 # decode prints the bytes of a text in unpadded base64url. It uses only builtins, which keeps the secret out of process arguments.
@@ -71,12 +72,17 @@ get() {
 	set -- -H "Tombolo-Download:$proof" "$@"
 	# The pin replaces the check of the certificate chain.
 	[ -z "$pin" ] || set -- --insecure --pinnedpubkey "$pin" "$@"
+	case $proxy in https://*) [ -z "${SSL_CERT_FILE:-}" ] || set -- --proxy-cacert "$SSL_CERT_FILE" "$@" ;; esac
 	why=$(https_proxy=$proxy curl -fsSgL --max-redirs 0 --noproxy "$direct" --connect-timeout 20 --speed-limit 1 --speed-time 60 "$@" "$url/$path" 2>&1) && return
 	case $? in
 	23) fail "the download does not fit into ${dir%/*} ($why): free up space there, or set TMPDIR" ;;
 	33) rm -f "$file" ;; # a proxy does not support resuming
 	47) fail "$url responds with a redirect ($why): let the ingress pass this path to the pool without a login" ;;
 	60 | 90) fail "$url did not authenticate ($why): check the address and the proxy, and set this machine's clock if it is wrong" ;;
+	esac
+	# This message of curl quotes the password.
+	case $why in *'Unsupported proxy'*)
+		fail "curl rejects the URL in --proxy, TOMBOLO_PROXY or HTTPS_PROXY: check its scheme and port, and percent-encode the password" ;;
 	esac
 	return 1
 }

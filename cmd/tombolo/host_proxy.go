@@ -1,0 +1,94 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/url"
+	"strings"
+
+	"golang.org/x/net/http/httpproxy"
+
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+	"github.com/tombolo-dev/tombolo/link/reverse"
+)
+
+const proxySyntax = "SCHEME://[user:password@]host:port with the scheme http, https or socks5"
+
+// proxySettings are the values of --proxy, HTTPS_PROXY and NO_PROXY.
+type proxySettings struct{ flag, httpsProxy, noProxy string }
+
+func newProxySettings(flag string, lookupEnv func(string) (string, bool)) proxySettings {
+	env := func(name string) string {
+		upper, _ := lookupEnv(name)
+		lower, _ := lookupEnv(strings.ToLower(name))
+		return cmp.Or(upper, lower)
+	}
+	return proxySettings{flag: flag, httpsProxy: env("HTTPS_PROXY"), noProxy: env("NO_PROXY")}
+}
+
+// proxyFor returns the proxy for a node's address, or nil for a direct connection.
+func (s proxySettings) proxyFor(address string) (*url.URL, error) {
+	if s.flag != "" {
+		return reverse.ParseProxy(s.flag)
+	}
+	// Package httpproxy only matches NO_PROXY here, because it silently ignores a URL that it cannot parse.
+	matcher := &httpproxy.Config{HTTPSProxy: "placeholder", NoProxy: s.noProxy}
+	e, _ := endpoint.Parse(address) // the callers report an invalid address
+	if proxied, _ := matcher.ProxyFunc()(&url.URL{Scheme: "https", Host: e.Address()}); proxied == nil || s.httpsProxy == "" {
+		return nil, nil
+	}
+	text := s.httpsProxy
+	if !strings.Contains(text, "://") {
+		text = "http://" + text
+	}
+	proxy, err := reverse.ParseProxy(text)
+	if err != nil {
+		return nil, fmt.Errorf("HTTPS_PROXY: %w", err)
+	}
+	return proxy, nil
+}
+
+// followProxy returns the host process's function for the proxy of an address. If the process has its settings from the service's files or
+// its config file, each call reads those again, so that a new password or proxy needs no restart.
+func (p *process) followProxy(flag, config string, logger *slog.Logger) func(address string) (*url.URL, error) {
+	own := newProxySettings(flag, p.lookupEnv)
+	atStart, err := p.storedProxySettings(config)
+	follows := err == nil && atStart == own
+	warnings := ratelog.New(logger, p.clock)
+	return func(address string) (*url.URL, error) {
+		current := own
+		if follows {
+			if stored, err := p.storedProxySettings(config); err == nil {
+				current = stored
+			}
+		}
+		proxy, err := current.proxyFor(address)
+		if err != nil {
+			warnings.Warn("Skipping an address whose proxy setting is invalid", "address", address, "error", err)
+		}
+		return proxy, usage([]error{err})
+	}
+}
+
+// storedProxySettings returns the settings that the service would have after a restart.
+func (p *process) storedProxySettings(config string) (proxySettings, error) {
+	if _, err := settings.Read(config); err != nil && config != "" { // serviceFlags would take a broken file for one without a proxy
+		return proxySettings{}, err
+	}
+	installed, installedErr := p.system.Environment()
+	environment, ownerErr := p.system.OwnerEnvironment()
+	flags, err := p.serviceFlags(installed, config)
+	if err := errors.Join(installedErr, ownerErr, err); err != nil {
+		return proxySettings{}, err
+	}
+	maps.Copy(environment, installed)
+	return newProxySettings(flags.Lookup("proxy").Value.String(), func(name string) (string, bool) { return environment[name], true }), nil
+}
