@@ -47,6 +47,9 @@ type Certificates struct {
 	mu     sync.Mutex
 	loaded *identity
 	seen   [3]os.FileInfo // at the last load attempt, successful or not
+	// unstored takes the place of the files while they have the certificate replaced. Both are nil until UseRenewal is called.
+	unstored *tls.Certificate
+	replaced *x509.Certificate
 }
 
 // identity is a consistent snapshot of the files.
@@ -119,10 +122,26 @@ func (c *Certificates) serverConfig(nodes Nodes) *tls.Config {
 	return config
 }
 
-// current reloads the files if they changed, and returns their last valid contents.
+// UseRenewal makes new connections present a renewal that could not be stored, for as long as the files have the certificate previous.
+func (c *Certificates) UseRenewal(renewal tls.Certificate, previous *x509.Certificate) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.unstored, c.replaced = &renewal, previous
+}
+
+// current returns the identity for a new connection.
 func (c *Certificates) current() *identity {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	loaded := c.reload()
+	if loaded.certificate.Leaf.Equal(c.replaced) {
+		return &identity{certificate: *c.unstored, caPool: loaded.caPool}
+	}
+	return loaded
+}
+
+// reload reads the files if they changed, and returns their last valid contents. The caller must hold mu.
+func (c *Certificates) reload() *identity {
 	now := c.stat()
 	if slices.EqualFunc(c.seen[:], now[:], unchanged) {
 		return c.loaded

@@ -4,6 +4,8 @@
 package link
 
 import (
+	"crypto/tls"
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -112,5 +114,31 @@ func TestLoadCertificatesNamesTheBadFile(t *testing.T) {
 				t.Errorf("got %v, want the flag and %s", err, path)
 			}
 		})
+	}
+}
+
+func TestUnstoredRenewalAppliesUntilTheFilesHaveAnotherCertificate(t *testing.T) {
+	a := newAuthority(t)
+	files := a.files(a.host(expired()))
+	certificates, err := LoadCertificates(files, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pair := a.host(valid())
+	renewal, err := tls.X509KeyPair(pair.CertificatePEM, pair.KeyPEM)
+	if err != nil {
+		t.Fatal(err)
+	}
+	certificates.UseRenewal(renewal, certificates.current().certificate.Leaf)
+	write(t, files.CAFile, append(a.ca.Pair().CertificatePEM, '\n')) // a disk may have room for one of the files
+	if !certificates.current().certificate.Leaf.Equal(renewal.Leaf) {
+		t.Error("the renewal is not in use")
+	}
+	joined := a.files(a.host(valid()))
+	if err := errors.Join(os.Rename(joined.CertFile, files.CertFile), os.Rename(joined.KeyFile, files.KeyFile)); err != nil {
+		t.Fatal(err)
+	}
+	if certificates.current().certificate.Leaf.Equal(renewal.Leaf) {
+		t.Error("the renewal hides the certificate of a later join")
 	}
 }

@@ -6,8 +6,10 @@ package join
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"crypto/x509"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -32,12 +34,25 @@ type RenewerOptions struct {
 	Files Files
 	// Renew requests a new certificate for name.
 	Renew func(ctx context.Context, name string) (*Identity, error)
+	// Unstored receives a renewal of previous that could not be stored, as on a full disk, so that the host can connect with it. Run stores
+	// it later. Optional.
+	Unstored func(renewal tls.Certificate, previous *x509.Certificate)
 	// Logger is optional.
 	Logger *slog.Logger
 }
 
 // Renewer renews a host's certificate before it expires.
-type Renewer struct{ o RenewerOptions }
+type Renewer struct {
+	o        RenewerOptions
+	unstored atomic.Pointer[unstoredRenewal]
+}
+
+// unstoredRenewal is a renewal of previous that exists only in memory. It is renewed in turn at dueAt.
+type unstoredRenewal struct {
+	id       *Identity
+	previous *x509.Certificate
+	dueAt    time.Time
+}
 
 // NewRenewer returns a Renewer. Call Run to start it.
 func NewRenewer(o RenewerOptions) *Renewer {
@@ -64,6 +79,8 @@ func (r *Renewer) Run(ctx context.Context) {
 		delay = max(0, delay-step)
 		switch {
 		case cert == nil, step < left:
+		case r.storeAgain(ctx, cert):
+			delay = minRenewInterval
 		case r.renew(ctx, cert):
 			delay = max(minRenewInterval, lifetimeOf(cert)/maxRenewalsPerLifetime)
 		default:
@@ -94,7 +111,10 @@ func (r *Renewer) untilRenewal(cert *x509.Certificate) time.Duration {
 func (r *Renewer) renew(ctx context.Context, cert *x509.Certificate) bool {
 	id, err := r.o.Renew(ctx, cert.Subject.CommonName)
 	if err == nil {
-		err = r.o.Files.Renew(ctx, id, cert)
+		if err = r.o.Files.Renew(ctx, id, cert); err != nil && r.keep(id, cert) {
+			r.o.Logger.Warn("Failed to store the renewed host certificate; using it from memory", "not_after", id.NotAfter, "error", err)
+			return false
+		}
 	}
 	if err != nil {
 		if ctx.Err() == nil {
@@ -104,5 +124,29 @@ func (r *Renewer) renew(ctx context.Context, cert *x509.Certificate) bool {
 		return false
 	}
 	r.o.Logger.Info("Renewed the host certificate", "not_after", id.NotAfter)
+	return true
+}
+
+// keep puts a renewal into use without storing it, and reports whether that is possible.
+func (r *Renewer) keep(id *Identity, previous *x509.Certificate) bool {
+	pair, err := tls.X509KeyPair(id.Certificate, id.Key)
+	if err != nil || r.o.Unstored == nil {
+		return false
+	}
+	left := max(r.untilRenewal(pair.Leaf), lifetimeOf(pair.Leaf)/maxRenewalsPerLifetime)
+	r.unstored.Store(&unstoredRenewal{id: id, previous: previous, dueAt: r.o.Files.Clock.Now().Add(left).Round(0)}) // by the wall clock
+	r.o.Unstored(pair, previous)
+	return true
+}
+
+// storeAgain tries to store the renewal of cert that is in memory. It returns false if there is none, or if that one is due as well.
+func (r *Renewer) storeAgain(ctx context.Context, cert *x509.Certificate) bool {
+	renewal := r.unstored.Load()
+	if renewal == nil || !renewal.previous.Equal(cert) || r.o.Files.Clock.Now().After(renewal.dueAt) {
+		return false
+	}
+	if r.o.Files.Renew(ctx, renewal.id, cert) == nil { // renew has logged the failure
+		r.o.Logger.Info("Stored the renewed host certificate", "not_after", renewal.id.NotAfter)
+	}
 	return true
 }

@@ -5,8 +5,11 @@ package join
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"log/slog"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -95,6 +98,45 @@ func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
 		<-done
 		if !strings.Contains(log.String(), "Failed to renew") || !strings.Contains(log.String(), "tombolo host join with a new token") {
 			t.Error(log.String())
+		}
+	})
+}
+
+func TestRenewerKeepsACertificateUntilItCanBeStored(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
+		if err != nil {
+			t.Fatal(err)
+		}
+		files := Files{Dir: dir, Clock: clock.RealClock{}}
+		// A directory in the place of the CA's file makes each write fail, even for root.
+		if err := errors.Join(files.Write(t.Context(), issued(t, ca, time.Hour)), os.Remove(files.Authority()), os.Mkdir(files.Authority(), 0o700)); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * time.Hour)
+		var requests atomic.Int32
+		var inUse atomic.Pointer[x509.Certificate]
+		renewer := NewRenewer(RenewerOptions{
+			Files: files,
+			Renew: func(context.Context, string) (*Identity, error) {
+				requests.Add(1)
+				return issued(t, ca, time.Hour), nil
+			},
+			Unstored: func(renewal tls.Certificate, _ *x509.Certificate) { inUse.Store(renewal.Leaf) },
+		})
+		renewer.RenewNow(t.Context())
+		go renewer.Run(t.Context())
+		time.Sleep(time.Hour + time.Minute)
+		if leaf := inUse.Load(); requests.Load() != 2 || leaf == nil || time.Now().After(leaf.NotAfter) {
+			t.Fatalf("%d requests were made, want two that leave a valid certificate in use", requests.Load())
+		}
+		if err := os.Remove(files.Authority()); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * minRenewInterval)
+		if leaf, err := files.Leaf(); err != nil || !leaf.Equal(inUse.Load()) {
+			t.Errorf("the certificate in use was not stored: %v", err)
 		}
 	})
 }

@@ -117,6 +117,7 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 		Certificates: certificates,
 		Nodes:        o.Nodes,
 		Proxy:        proxy,
+		Router:       fixedAddress{o},
 		Clock:        o.Stack.Clock,
 		Logger:       logger,
 		Registerer:   registry,
@@ -136,7 +137,7 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 			Member: member, Connect: o.Connect, Proxy: o.Proxy, Renew: certificates.Renew, Logger: logger,
 		})
 		nodes.endpoints, options.Router, preferred = endpoints, endpoints, endpoints.Preferred()
-		renewer := join.NewRenewer(join.RenewerOptions{Files: files, Renew: endpoints.Renew, Logger: logger})
+		renewer := join.NewRenewer(join.RenewerOptions{Files: files, Renew: endpoints.Renew, Unstored: certificates.UseRenewal, Logger: logger})
 		nodes.renew, options.Expired = renewer.Run, renewer.RenewNow
 	}
 	// The window is fixed until the process restarts, also if the pool moves. NewConnector reports an invalid address.
@@ -158,6 +159,21 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 	}
 	return nodes, nil
 }
+
+// fixedAddress is the link.Router of a host that has not joined, for which only the proxy can change.
+type fixedAddress struct{ o *Options }
+
+// Routes returns nothing while the proxy setting is invalid, so the last route stays in use.
+func (f fixedAddress) Routes() []link.Route {
+	proxy, err := f.o.Proxy(f.o.Connect)
+	if err != nil {
+		return nil
+	}
+	return []link.Route{{Address: f.o.Connect, Proxy: proxy}}
+}
+
+// Connected does nothing.
+func (fixedAddress) Connected(link.Route) {}
 
 // noteOrigin records the machine of a host that joined with an earlier release, and warns on a copy.
 func noteOrigin(member poolhost.Membership, logger *slog.Logger) {

@@ -5,6 +5,7 @@ package pool
 
 import (
 	"bytes"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -16,7 +17,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/clock"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/test/fleet"
@@ -29,6 +29,9 @@ import (
 // shortestValidity is the minimum of --join-validity.
 const shortestValidity = 3 * time.Minute
 
+// storeLimit covers the delay after a failed renewal.
+const storeLimit = 3*time.Minute + framework.Timeout
+
 // edgeSite is a host of a persistent pool. It runs one pod, which has the site's name and selects it by its label.
 type edgeSite struct {
 	*fleet.Host
@@ -36,7 +39,8 @@ type edgeSite struct {
 	name string
 }
 
-// TestPersistentPool cuts two of three sites off until their certificates have expired. One returns, and the other was revoked.
+// TestPersistentPool cuts two of three sites off until their certificates have expired. One returns with a full disk, and the other was
+// revoked.
 func TestPersistentPool(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -82,6 +86,7 @@ func TestPersistentPool(t *testing.T) {
 		t.Fatal("a site that is cut off is Ready, or has learned of its revocation")
 	}
 	offline := berlin.containers(t)
+	freeSpace := berlin.fillCertificateDisk(t)
 	framework.Must(t, errors.Join(berlin.Reconnect(t.Context()), rome.Reconnect(t.Context())))
 
 	framework.AwaitLog(t, berlin.Process, framework.LogHandBack)
@@ -92,9 +97,14 @@ func TestPersistentPool(t *testing.T) {
 		}
 		return errors.Join(framework.PodReady(pod), f.NodeReady(t.Context(), berlin.Node()))
 	})
-	if notAfter := berlin.notAfter(t); notAfter.Before(time.Now()) {
-		t.Errorf("the returned host's certificate expired at %s", notAfter)
-	}
+	framework.AwaitLog(t, berlin.Process, "no space left on device")
+	freeSpace()
+	poll.Eventually(t, storeLimit, "the returned host has stored its new certificate", func() error {
+		if notAfter := berlin.notAfter(t); notAfter.Before(time.Now()) {
+			return fmt.Errorf("the stored one expired at %s", notAfter)
+		}
+		return nil
+	})
 	want := before[berlin.Name()]
 	want.Containers = offline
 	before[berlin.Name()] = want
@@ -162,9 +172,24 @@ func (s edgeSite) containers(t *testing.T) string {
 
 func (s edgeSite) notAfter(t *testing.T) time.Time {
 	t.Helper()
-	cert, err := poolhost.JoinedFiles(s.root(), clock.RealClock{}).Leaf()
+	data, err := s.Exec(t.Context(), "cat", poolhost.JoinedFiles(s.root(), nil).Pair()) // in the host's mount namespace
 	framework.Must(t, err)
-	return cert.NotAfter
+	pair, err := tls.X509KeyPair([]byte(data), []byte(data))
+	framework.Must(t, err)
+	return pair.Leaf.NotAfter
+}
+
+// fillCertificateDisk moves the host's certificates to a filesystem without free space.
+func (s edgeSite) fillCertificateDisk(t *testing.T) (freeSpace func()) {
+	t.Helper()
+	dir := poolhost.JoinedFiles(s.root(), nil).Dir
+	const script = `cd "$0" && mount -t tmpfs -o size=64k,mode=700 full "$0" && cp -a . "$0" && ! cat /dev/zero > "$0/filler"`
+	_, err := s.Exec(t.Context(), "sh", "-c", script, dir)
+	framework.Must(t, err)
+	return func() {
+		_, err := s.Exec(t.Context(), "rm", filepath.Join(dir, "filler"))
+		framework.Must(t, err)
+	}
 }
 
 func (s edgeSite) awaitStarts(t *testing.T, n int) {
