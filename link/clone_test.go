@@ -6,7 +6,6 @@ package link
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/utils/clock"
 
@@ -50,11 +49,11 @@ func TestSingleNodeKeepsItsHostAndReportsAClone(t *testing.T) {
 
 	clone := connector(hostid.Machine{ID: "b", Copied: true})
 	for range 2 {
-		route, err := newDialer(Route{Address: clone.o.Address}, time.Minute)
+		route, err := newDialer(Route{Address: clone.o.Address})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := clone.connect(route); err == nil || !strings.Contains(err.Error(), "tombolo host reset") {
+		if _, err := clone.connect(t.Context(), route, func() error { return nil }); err == nil || !strings.Contains(err.Error(), "tombolo host reset") {
 			t.Fatalf("the clone was not rejected with the remedy: %v", err)
 		}
 	}

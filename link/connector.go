@@ -33,6 +33,9 @@ import (
 // attemptTimeout bounds one connection attempt, from dialing to the node's greeting.
 const attemptTimeout = 20 * time.Second
 
+// greetingTimeout bounds the wait for the greeting, during which no other route can succeed. A node closes the connection by then.
+const greetingTimeout = 10 * time.Second
+
 // stableAfter is how long a connection must last to reset the backoff, so that a node that drops every connection is not
 // redialed in a tight loop.
 const stableAfter = 10 * time.Second
@@ -56,7 +59,7 @@ type ConnectorOptions struct {
 	Machine hostid.Machine
 	// Nodes lists the allowed nodes. By default, any node with a certificate from the CA is allowed.
 	Nodes Nodes
-	// Proxy is an HTTP CONNECT proxy, or nil to connect directly.
+	// Proxy is a result of reverse.ParseProxy, or nil to connect directly.
 	Proxy *url.URL
 	// Router, if set, replaces Address and Proxy with routes that may change. Optional.
 	Router Router
@@ -102,7 +105,7 @@ var _ net.Listener = (*Connector)(nil)
 
 // NewConnector returns a Connector. It does not connect until Accept is called.
 func NewConnector(o ConnectorOptions) (*Connector, error) {
-	first, err := newDialer(Route{Address: o.Address, Proxy: o.Proxy}, attemptTimeout)
+	first, err := newDialer(Route{Address: o.Address, Proxy: o.Proxy})
 	if err != nil {
 		return nil, err
 	}
@@ -150,18 +153,15 @@ func (c *Connector) Accept() (net.Conn, error) {
 		if !c.waitBackoff() {
 			return nil, net.ErrClosed
 		}
-		for i, d := range c.round(failedRounds) {
-			if i > 0 {
-				d.timeout = fallbackLimit(c.o.Clock.Since(lostAt))
-			}
-			secured, err := c.connect(d)
-			if err == nil {
-				return c.accepted(d, secured), nil
-			}
-			if c.ctx.Err() != nil {
-				return nil, net.ErrClosed
-			}
-			c.failed(d, err)
+		winner, failures := dialRound(c.ctx, c.round(failedRounds), fallbackLimit(c.o.Clock.Since(lostAt)), c.connect)
+		for _, failure := range failures {
+			c.failed(failure.dialer, failure.err)
+		}
+		if winner != nil {
+			return c.accepted(winner.dialer, winner.conn), nil
+		}
+		if c.ctx.Err() != nil {
+			return nil, net.ErrClosed
 		}
 	}
 }
@@ -179,13 +179,14 @@ func (c *Connector) round(failedRounds int) []*dialer {
 func (c *Connector) accepted(d *dialer, secured *tls.Conn) net.Conn {
 	c.attempts.WithLabelValues(attemptWelcome).Inc()
 	c.current.Store(d)
+	c.lanes.SetConnectedAt(c.o.Clock.Now())
 	c.recordAttempt(d.Address, nil)
 	c.tracker.setTarget(d.Address)
 	if c.o.Router != nil {
 		c.o.Router.Connected(d.Route)
 	}
 	tracked := &conn{Conn: &notifyingConn{Conn: secured, onClose: c.release(c.o.Clock.Now())}, tracker: c.tracker}
-	return &acceptedConn{conn: tracked, state: secured.ConnectionState()}
+	return &acceptedConn{conn: tracked, state: secured.ConnectionState(), connector: c}
 }
 
 func (c *Connector) failed(d *dialer, err error) {
@@ -223,16 +224,16 @@ func (c *Connector) release(begin time.Time) func() {
 		if c.o.Clock.Since(begin) >= stableAfter {
 			c.growsAt = c.o.Clock.Now().Add(restartWindow)
 		}
+		c.lanes.SetConnectedAt(time.Time{})
 		c.free <- struct{}{}
 	}
 }
 
-func (c *Connector) connect(d *dialer) (*tls.Conn, error) {
-	ctx, cancel := context.WithTimeout(c.ctx, d.timeout)
+// connect is the routeDial for the link's main connection.
+func (c *Connector) connect(ctx context.Context, d *dialer, commit func() error) (*tls.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	secured, err := dialStaggered(ctx, func(ctx context.Context, commit func() error) (*tls.Conn, error) {
-		return c.dialTLS(ctx, d, reverse.Protocol, commit)
-	})
+	secured, err := c.dialRoute(ctx, d, reverse.Protocol, commit)
 	if err != nil {
 		return nil, err
 	}
@@ -241,6 +242,35 @@ func (c *Connector) connect(d *dialer) (*tls.Conn, error) {
 		return nil, err
 	}
 	return secured, nil
+}
+
+// findPath returns nil if the node responds on any route. It dials a lane, because a main connection would replace the one in use.
+func (c *Connector) findPath(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, fallbackTimeout)
+	defer cancel()
+	winner, _ := dialRound(ctx, c.round(0), fallbackTimeout, func(ctx context.Context, d *dialer, commit func() error) (*tls.Conn, error) {
+		lane, err := lanes.FromTLS(c.dialRoute(ctx, d, lanes.Protocol, commit))
+		if err != nil {
+			return nil, err
+		}
+		return nil, lane.Probe(ctx)
+	})
+	if winner == nil {
+		return errors.New("the node responds on no route")
+	}
+	return nil
+}
+
+// dialRoute is dialTLS with staggered dials.
+func (c *Connector) dialRoute(ctx context.Context, d *dialer, protocol string, commit func() error) (*tls.Conn, error) {
+	return dialStaggered(ctx, func(ctx context.Context, commitDial func() error) (*tls.Conn, error) {
+		return c.dialTLS(ctx, d, protocol, func() error {
+			if err := commitDial(); err != nil {
+				return err
+			}
+			return commit()
+		})
+	})
 }
 
 // dialTLS connects to the node and performs the TLS handshake. It calls commit once it has verified the node, and presents the host's
@@ -257,7 +287,12 @@ func (c *Connector) dialTLS(ctx context.Context, d *dialer, protocol string, com
 		if err := verify(state); err != nil {
 			return err
 		}
-		return commit()
+		addresses.confirm(raw)
+		err := commit()
+		if err != nil {
+			_ = raw.Close() // the node would count a TLS alert as a rejected connection
+		}
+		return err
 	}
 	secured := tls.Client(raw, config)
 	if err := secured.HandshakeContext(ctx); err != nil {
@@ -268,6 +303,8 @@ func (c *Connector) dialTLS(ctx context.Context, d *dialer, protocol string, com
 }
 
 func (c *Connector) awaitGreeting(ctx context.Context, secured *tls.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, greetingTimeout)
+	defer cancel()
 	stop := context.AfterFunc(ctx, func() { _ = secured.NetConn().Close() })
 	err := reverse.ReadGreeting(secured)
 	if !stop() {
@@ -306,8 +343,12 @@ func (c connectorCredentials) Clone() credentials.TransportCredentials { return 
 // acceptedConn is a connection that the node has accepted, with its TLS state.
 type acceptedConn struct {
 	*conn
-	state tls.ConnectionState
+	state     tls.ConnectionState
+	connector *Connector
 }
+
+// FindPath implements liveness.PathFinder.
+func (c *acceptedConn) FindPath(ctx context.Context) error { return c.connector.findPath(ctx) }
 
 // notifyingConn calls onClose when it is first closed.
 type notifyingConn struct {

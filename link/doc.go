@@ -23,5 +23,5 @@
 //
 // # Concurrency
 //
-// All types are safe for concurrent use. Only sshlink and reverse start goroutines.
+// All types are safe for concurrent use. Only sshlink and reverse start goroutines that outlive a call.
 package link

@@ -11,17 +11,16 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
+	"github.com/tombolo-dev/tombolo/internal/util/truststore"
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 // Join requests a certificate from the node at address with a join token. proxy may be nil.
 func Join(ctx context.Context, address string, proxy *url.URL, token join.Token, request join.Request) (*join.Identity, error) {
-	serverName, dial, err := nodeDialer(address, proxy)
-	if err != nil {
-		return nil, err
-	}
-	id, err := join.Ask(ctx, dial, serverName, token, request)
+	id, err := send(address, proxy, func(serverName string, dial join.Dial) (*join.Identity, error) {
+		return join.Ask(ctx, dial, serverName, token, request)
+	})
 	if e, _ := endpoint.Parse(address); isAlert(err) && !e.WebSocket { // an HTTPS server rejects the ALPN protocol
 		err = fmt.Errorf("%w (if the address is that of an ingress, use wss://%s)", err, address)
 	}
@@ -30,29 +29,40 @@ func Join(ctx context.Context, address string, proxy *url.URL, token join.Token,
 
 // InspectToken requests the description of a token from the pool at address; see join.Inspect. proxy may be nil.
 func InspectToken(ctx context.Context, address string, proxy *url.URL, token join.Token) (join.TokenInfo, error) {
-	serverName, dial, err := nodeDialer(address, proxy)
-	if err != nil {
-		return join.TokenInfo{}, err
-	}
-	return join.Inspect(ctx, dial, serverName, token)
+	return send(address, proxy, func(serverName string, dial join.Dial) (join.TokenInfo, error) {
+		return join.Inspect(ctx, dial, serverName, token)
+	})
 }
 
 // Renew requests a new certificate from the node at address, authenticating with the current one.
 func (c *Certificates) Renew(ctx context.Context, address string, proxy *url.URL, name string) (*join.Identity, error) {
-	serverName, dial, err := nodeDialer(address, proxy)
-	if err != nil {
-		return nil, err
-	}
-	return join.Renew(ctx, dial, c.hostConfig(join.Protocol, serverName, nil), name)
+	return send(address, proxy, func(serverName string, dial join.Dial) (*join.Identity, error) {
+		return join.Renew(ctx, dial, c.hostConfig(join.Protocol, serverName, nil), name)
+	})
 }
 
 // Leave takes one step toward leaving the pool at address; see join.Leave.
 func (c *Certificates) Leave(ctx context.Context, address string, proxy *url.URL, mode join.LeaveMode) (join.LeaveStatus, error) {
+	return send(address, proxy, func(serverName string, dial join.Dial) (join.LeaveStatus, error) {
+		return join.Leave(ctx, dial, c.hostConfig(join.Protocol, serverName, nil), mode)
+	})
+}
+
+// send makes one request of the join protocol to the node at address.
+func send[T any](address string, proxy *url.URL, request func(serverName string, dial join.Dial) (T, error)) (response T, err error) {
 	serverName, dial, err := nodeDialer(address, proxy)
 	if err != nil {
-		return join.LeaveStatus{}, err
+		return response, err
 	}
-	return join.Leave(ctx, dial, c.hostConfig(join.Protocol, serverName, nil), mode)
+	var conn net.Conn
+	response, err = request(serverName, func(ctx context.Context) (_ net.Conn, err error) {
+		conn, err = dial(ctx)
+		return conn, err
+	})
+	if err == nil {
+		addresses.confirm(conn)
+	}
+	return response, err
 }
 
 // nodeDialer returns the TLS server name and the dial function for a node's address.
@@ -61,15 +71,15 @@ func nodeDialer(address string, proxy *url.URL) (serverName string, dial join.Di
 	if err != nil {
 		return "", nil, err
 	}
-	dialAddress := reverse.Dialer(dialTCP)
+	dialAddress := reverse.Dialer(addresses.dial)
 	if proxy != nil {
-		dialAddress = reverse.Through(proxy, dialTCP)
+		dialAddress = reverse.Through(proxy, addresses.dial)
 	}
 	return e.Host, func(ctx context.Context) (net.Conn, error) {
 		socket, err := dialAddress(ctx, e.Address())
 		if err != nil || !e.WebSocket {
 			return socket, err
 		}
-		return wss.Client(ctx, socket, e, nil)
+		return wss.Client(ctx, socket, e, truststore.Roots())
 	}, nil
 }

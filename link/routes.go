@@ -5,13 +5,14 @@ package link
 
 import (
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/link/join"
 )
 
-// fallbackTimeout bounds an attempt on a route other than the preferred one. A former address that drops packets thus delays the next
-// attempt no longer than the backoff may.
+// fallbackTimeout bounds how long a round continues after the preferred route has failed. A former address that drops packets thus delays
+// the next attempt no longer than the backoff may.
 const fallbackTimeout = 10 * time.Second
 
 // fallbackLimit shortens fallbackTimeout early in an outage. The likely cause is then a restart of the node, whose return a fallback that
@@ -28,7 +29,7 @@ type Route struct {
 
 // A Router provides a Connector with several routes to the same node.
 type Router interface {
-	// Routes returns the preferred route, and then the fallbacks. Each time the first one fails, the Connector tries the next fallback.
+	// Routes returns the preferred route, and then the fallbacks. The Connector tries those while the first one fails or hangs.
 	Routes() []Route
 	// Connected is called when the node has accepted the host on a route.
 	Connected(Route)
@@ -39,29 +40,24 @@ type dialer struct {
 	Route
 	serverName string
 	dial       join.Dial
-	timeout    time.Duration
 }
 
-func newDialer(route Route, timeout time.Duration) (*dialer, error) {
+func newDialer(route Route) (*dialer, error) {
 	serverName, dial, err := nodeDialer(route.Address, route.Proxy)
-	return &dialer{Route: route, serverName: serverName, dial: dial, timeout: timeout}, err
+	return &dialer{Route: route, serverName: serverName, dial: dial}, err
 }
 
-// roundDialers returns what to dial, without a backoff in between, after a number of failed rounds. It skips invalid routes.
+// roundDialers returns the valid routes in the order for a round. The fallbacks rotate, because a round may end before the last one starts.
 func roundDialers(routes []Route, failedRounds int) []*dialer {
 	var valid []*dialer
 	for _, route := range routes {
-		if d, err := newDialer(route, fallbackTimeout); err == nil {
+		if d, err := newDialer(route); err == nil {
 			valid = append(valid, d)
 		}
 	}
-	if len(valid) == 0 {
-		return nil
-	}
-	preferred, fallbacks := valid[0], valid[1:]
-	preferred.timeout = attemptTimeout
-	if len(fallbacks) == 0 {
+	if len(valid) < 2 {
 		return valid
 	}
-	return []*dialer{preferred, fallbacks[failedRounds%len(fallbacks)]}
+	first := 1 + failedRounds%(len(valid)-1)
+	return slices.Concat(valid[:1], valid[first:], valid[1:first])
 }

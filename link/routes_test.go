@@ -9,16 +9,15 @@ import (
 	"time"
 )
 
-func TestRoundTriesThePreferredRouteAndOneFallbackInTurn(t *testing.T) {
+func TestRoundStartsWithThePreferredRouteAndRotatesTheFallbacks(t *testing.T) {
 	routes := []Route{{Address: "a:1"}, {Address: "no port"}, {Address: "b:1"}, {Address: "wss://c"}}
-	for failedRounds, want := range [][]string{{"a:1", "b:1"}, {"a:1", "wss://c"}, {"a:1", "b:1"}} {
-		dialers := roundDialers(routes, failedRounds)
+	for failedRounds, want := range [][]string{{"a:1", "b:1", "wss://c"}, {"a:1", "wss://c", "b:1"}, {"a:1", "b:1", "wss://c"}} {
 		var got []string
-		for _, d := range dialers {
+		for _, d := range roundDialers(routes, failedRounds) {
 			got = append(got, d.Address)
 		}
-		if !slices.Equal(got, want) || dialers[0].timeout != attemptTimeout || dialers[1].timeout != fallbackTimeout {
-			t.Errorf("round %d dials %v for %s and %s, want %v", failedRounds, got, dialers[0].timeout, dialers[1].timeout, want)
+		if !slices.Equal(got, want) {
+			t.Errorf("round %d dials %v, want %v", failedRounds, got, want)
 		}
 	}
 	if got := roundDialers(routes[:2], 1); len(got) != 1 {

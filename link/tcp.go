@@ -5,14 +5,28 @@ package link
 
 import (
 	"context"
+	"errors"
 	"net"
+	"syscall"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 )
 
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
+	return dialTCPExcept(ctx, address, func(string) bool { return false })
+}
+
+// dialTCPExcept omits the IP addresses of a name for which skip returns true.
+func dialTCPExcept(ctx context.Context, address string, skip func(ipPort string) bool) (net.Conn, error) {
 	dialer := net.Dialer{Control: setDialOptions, Resolver: resolver}
-	conn, err := dialer.DialContext(ctx, "tcp", address)
+	selective := dialer
+	selective.Control = func(network, ipPort string, raw syscall.RawConn) error {
+		if skip(ipPort) {
+			return errors.New("the address was skipped")
+		}
+		return setDialOptions(network, ipPort, raw)
+	}
+	conn, err := selective.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 )
 
 // Links run only on Linux. On other systems, for which kubectl-tombolo is built, sockets keep their default options.
-var setDialOptions, setSocketOptions func(network, address string, raw syscall.RawConn) error
+func setDialOptions(string, string, syscall.RawConn) error   { return nil }
+func setSocketOptions(string, string, syscall.RawConn) error { return nil }
 
 var resolver = net.DefaultResolver

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/containerd/errdefs"
 )
@@ -69,8 +70,9 @@ type Hub struct {
 	// peerReplaced is true if the last lane since the start of the newest tunnel reached a process that did not have its tunnel.
 	peerReplaced atomic.Bool
 
-	mu      sync.Mutex
-	tunnels map[Credentials]Tunnel
+	mu          sync.Mutex
+	tunnels     map[Credentials]Tunnel
+	connectedAt time.Time
 }
 
 // NewHub returns a Hub. dial is nil at the end that listens.
@@ -78,6 +80,20 @@ func NewHub(dial Dialer) *Hub { return &Hub{dial: dial, tunnels: map[Credentials
 
 // Dials reports whether this end opens the lanes.
 func (h *Hub) Dials() bool { return h.dial != nil }
+
+// SetConnectedAt records when this end dialed the link's open main connection. The zero time means that none is open.
+func (h *Hub) SetConnectedAt(at time.Time) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.connectedAt = at
+}
+
+// ConnectedAt returns the last value of SetConnectedAt.
+func (h *Hub) ConnectedAt() time.Time {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.connectedAt
+}
 
 // Register makes a tunnel known until unregister is called.
 func (h *Hub) Register(c Credentials, t Tunnel) (unregister func()) {
@@ -197,6 +213,15 @@ func FromTLS(secured *tls.Conn, err error) (Conn, error) {
 
 // Close sends no TLS close_notify, which would block during an outage.
 func (c Conn) Close() error { return c.Socket.Close() }
+
+// Probe returns nil if the peer responds to a key that names no tunnel. It closes the connection.
+func (c Conn) Probe(ctx context.Context) error {
+	defer c.Close()
+	if err := c.handshake(ctx, func() error { return present(c, Credentials{Key: NewSecret()}) }); !errors.Is(err, ErrUnknownTunnel) {
+		return err
+	}
+	return nil
+}
 
 // handshake calls exchange, and closes the connection if that fails or ctx is done first.
 func (c Conn) handshake(ctx context.Context, exchange func() error) error {

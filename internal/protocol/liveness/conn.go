@@ -4,6 +4,7 @@
 package liveness
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -51,6 +52,12 @@ type Observer interface {
 	SetSilent(silent bool)
 }
 
+// PathFinder is an optional interface of a watched connection that its owner would dial again. While the connection is silent, FindPath is
+// called until it returns nil, which means that the peer has responded on a new connection.
+type PathFinder interface {
+	FindPath(context.Context) error
+}
+
 // Options configure Watch. Only Timeout is required.
 type Options struct {
 	// Timeout is how long the connection may receive nothing before it is closed.
@@ -78,6 +85,7 @@ type Conn struct {
 	mu          sync.Mutex
 	timer       clock.Timer
 	socket      *socket // nil unless the connection runs over a socket from Expose
+	paths       *prober // nil unless the connection is a silent PathFinder
 	closed      bool
 	established bool          // data has arrived at least once
 	quiet       time.Duration // since data last arrived
@@ -168,17 +176,28 @@ func (c *Conn) check() (keep bool) {
 		case pathUnchanged:
 		}
 	}
-	if c.quiet >= SilentAfter && (!c.established || c.o.Superseded != nil && c.o.Superseded()) {
+	if c.quiet >= SilentAfter && (!c.established || c.superseded()) {
 		return false
 	}
 	c.setSilent(c.quiet >= SilentAfter)
 	return c.quiet-c.recoveredAt < time.Duration(c.timeout.Load())
 }
 
+// superseded reports whether a silent connection has a replacement. The caller must hold mu.
+func (c *Conn) superseded() bool {
+	return c.paths != nil && c.paths.reachable.Load() || c.o.Superseded != nil && c.o.Superseded()
+}
+
 // setSilent reports a change. The caller must hold mu.
 func (c *Conn) setSilent(silent bool) {
 	if c.silent.Swap(silent) == silent {
 		return
+	}
+	if finder, ok := c.Conn.(PathFinder); ok && silent {
+		c.paths = probePaths(finder, c.clock)
+	} else if ok {
+		c.paths.stop()
+		c.paths = nil
 	}
 	if observer, ok := c.Conn.(Observer); ok {
 		observer.SetSilent(silent)

@@ -34,6 +34,8 @@
 //   - The end that dials gets a new address: it ends 2 s after that end next sends.
 //   - A NAT or firewall loses its state and drops the packets: it ends after about 15 s. The end that dials detects this with two empty TCP
 //     connections to the same address, 7 s apart.
+//   - A proxy or an ingress acknowledges packets but passes nothing on, or only another address of the node works: a reverse:// host ends
+//     it after about 30 s. While the connection is silent, the host tests whether the node responds on any route (PathFinder).
 //   - A new node process logs in over ssh://: it ends once it is silent.
 //
 // A reverse:// host then dials more than once a second for 90 s, or until the timeout while pods have connections through it. Afterwards it
@@ -41,5 +43,5 @@
 //
 // # Concurrency
 //
-// A Conn is safe for concurrent use. It runs a timer and, during an outage, at most one goroutine, which Close waits for.
+// A Conn is safe for concurrent use. It runs a timer and, during an outage, at most two goroutines, which Close waits for.
 package liveness

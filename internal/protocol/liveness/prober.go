@@ -25,23 +25,40 @@ const (
 	probeAfter = 5 * time.Second
 	// confirmDelay separates two successful probes. The stalled socket retransmits at least once in that time.
 	confirmDelay = fallbackLimit + 2*period
+	// replaceDelay is how long a silent connection may take to recover once a PathFinder has reached the peer. It covers the retransmission
+	// backoff of a proxy after a short outage, and still has the link back within 45 s.
+	replaceDelay = 15 * time.Second
 )
 
 // prober distinguishes an outage from a connection that can never recover, for example because an address has changed or a
 // firewall has lost its state. In the second case, waiting for the timeout would only delay the reconnection.
 type prober struct {
-	// reachable is set once the peer has accepted two connections, confirmDelay apart.
+	// reachable is set once the prober's test has succeeded.
 	reachable atomic.Bool
 	cancel    context.CancelFunc
 	running   sync.WaitGroup
 }
 
-func startProber(probe func(context.Context) error, clk clock.Clock) *prober {
+// probeSocket succeeds once the peer has accepted two connections, confirmDelay apart.
+func probeSocket(probe func(context.Context) error, clk clock.Clock) *prober {
+	return startProber(clk, func(ctx context.Context) bool {
+		return probe(ctx) == nil && backoff.Sleep(ctx, clk, confirmDelay) && probe(ctx) == nil
+	})
+}
+
+// probePaths succeeds replaceDelay after finder has reached the peer.
+func probePaths(finder PathFinder, clk clock.Clock) *prober {
+	return startProber(clk, func(ctx context.Context) bool {
+		return finder.FindPath(ctx) == nil && backoff.Sleep(ctx, clk, replaceDelay)
+	})
+}
+
+func startProber(clk clock.Clock, test func(context.Context) bool) *prober {
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &prober{cancel: cancel}
 	p.running.Go(func() {
 		for ok := true; ok; ok = backoff.Sleep(ctx, clk, period) {
-			if probe(ctx) == nil && backoff.Sleep(ctx, clk, confirmDelay) && probe(ctx) == nil {
+			if test(ctx) {
 				p.reachable.Store(true)
 				return
 			}

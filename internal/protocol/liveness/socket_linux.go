@@ -88,7 +88,7 @@ func (s *socket) check() pathEvent {
 		return pathUnchanged
 	}
 	if s.stalled += period; s.stalled >= probeAfter && s.prober == nil && s.conn.probe != nil {
-		s.prober = startProber(s.conn.probe, s.clock)
+		s.prober = probeSocket(s.conn.probe, s.clock)
 	}
 	if s.prober != nil && s.prober.reachable.Load() || s.stalled > period && s.moved() {
 		return pathGone

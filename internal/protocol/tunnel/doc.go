@@ -43,8 +43,8 @@
 //
 // Only an RPC on the main connection creates or resumes a tunnel, so the host's checks of RPCs apply: the version gate, fencing and the
 // offline engine's gate. A lane needs mTLS and the tunnel's random key, and outlives that RPC only by laneGrace, or by listenerGrace at the
-// listening end. QUIC is no alternative, because it would cross neither an ingress nor a CONNECT proxy. A resumable stream below TLS would
-// skip the certificate checks on resumption.
+// listening end and while the link has already reconnected. QUIC is no alternative, because it would cross neither an ingress nor a CONNECT
+// proxy. A resumable stream below TLS would skip the certificate checks on resumption.
 //
 // The package must not know about Services or the kernel's packet path.
 //

@@ -80,6 +80,8 @@ func (r *Resumable) check() time.Duration {
 	if r.opts.Hub.Dials() && r.main != nil {
 		period = min(period, r.probeIfSilent(now))
 		r.dialLanes(now)
+	} else if r.resumptionOverdue(now) {
+		r.dialLanes(now)
 	}
 	r.checksIdle = !slices.ContainsFunc(r.carriers(), func(c *carrier) bool { return len(c.inFlight) > 0 })
 	if !r.checksIdle {
@@ -112,9 +114,17 @@ func (r *Resumable) findStalls(now time.Time) {
 	}
 }
 
+// resumptionOverdue reports whether the link has reconnected, but the node's RPC has not arrived to resume the tunnel. The new connection has
+// then probably died too, which takes the link about 15 s to detect.
+func (r *Resumable) resumptionOverdue(now time.Time) bool {
+	connectedAt := r.opts.Hub.ConnectedAt()
+	awaited := r.main == nil && r.credentials != nil && now.Sub(r.mainLostAt) < listenerGrace
+	return awaited && connectedAt.After(r.mainLostAt) && now.Sub(connectedAt) >= minStallTime
+}
+
 func (r *Resumable) allowsLanes(now time.Time) bool {
 	grace := listenerGrace
-	if r.opts.Hub.Dials() {
+	if r.opts.Hub.Dials() && !r.resumptionOverdue(now) {
 		grace = laneGrace
 	}
 	return r.main != nil || now.Sub(r.mainLostAt) < grace
