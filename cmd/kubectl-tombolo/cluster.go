@@ -69,15 +69,22 @@ func (p *process) connect(configure func(*rest.Config)) (kubernetes.Interface, c
 
 // findPools connects to the cluster, and returns the pools that match --namespace and --pool. There is at least one.
 func (p *process) findPools(ctx context.Context) (kubernetes.Interface, []poolstore.Pool, error) {
+	return p.findPoolsWith(ctx, poolstore.Find)
+}
+
+// poolFinder returns the pools in a namespace, or in all namespaces if it is empty.
+type poolFinder func(ctx context.Context, client kubernetes.Interface, namespace string) ([]poolstore.Pool, error)
+
+func (p *process) findPoolsWith(ctx context.Context, find poolFinder) (kubernetes.Interface, []poolstore.Pool, error) {
 	client, loader, err := p.connect(poolnode.ConfigureClient)
 	if err != nil {
 		return nil, nil, err
 	}
 	namespace := p.cluster.overrides.Context.Namespace
-	pools, err := poolstore.Find(ctx, client, namespace)
+	pools, err := find(ctx, client, namespace)
 	if namespace == "" && errdefs.IsPermissionDenied(err) { // the user may be confined to the context's namespace
 		if namespace, _, err = loader.Namespace(); err == nil {
-			pools, err = poolstore.Find(ctx, client, namespace)
+			pools, err = find(ctx, client, namespace)
 		}
 	}
 	switch {

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"text/tabwriter"
 
 	"github.com/containerd/errdefs"
@@ -31,8 +32,8 @@ func newMachinesCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "machines",
 		Short: "List the autoscaler's machines, and why each is kept",
-		Long: `Lists the machines of all autoscaled pools, or of the one that --pool selects, as of their autoscaler's last decision. Hosts that
-joined in another way appear in 'kubectl tombolo status'.`,
+		Long: `Lists the machines of all autoscaled pools, or of the one that --pool selects, as of their autoscaler's last decision. That includes
+the machines of a pool that a GitOps tool has pruned. Hosts that joined in another way appear in 'kubectl tombolo status'.`,
 		Example: `  kubectl tombolo machines
   kubectl tombolo machines --pool burst --output json`,
 		Args: exactArgs(0, "no arguments: select a pool with --pool"),
@@ -40,11 +41,12 @@ joined in another way appear in 'kubectl tombolo status'.`,
 			if output != "text" && output != "json" {
 				return usagef("--output %q: must be text or json", output)
 			}
-			client, pools, err := p.findPools(cmd.Context())
+			var finder orphanFinder
+			client, pools, err := p.findPoolsWith(cmd.Context(), finder.find)
 			if err != nil {
 				return err
 			}
-			rows, err := p.readMachines(cmd.Context(), client, pools)
+			rows, err := p.readMachines(cmd.Context(), client, pools, finder.orphaned)
 			if err != nil && len(rows) == 0 {
 				return err
 			}
@@ -59,11 +61,12 @@ joined in another way appear in 'kubectl tombolo status'.`,
 }
 
 // readMachines returns the rows of the pools that it can read, also together with an error about the others.
-func (p *process) readMachines(ctx context.Context, client kubernetes.Interface, pools []poolstore.Pool) ([]machineRow, error) {
+func (p *process) readMachines(ctx context.Context, client kubernetes.Interface, pools, orphaned []poolstore.Pool) ([]machineRow, error) {
 	rows, problems := []machineRow{}, []error{}
 	for _, pool := range pools {
 		machines, err := inventory.Read(ctx, client, pool.Secret)
-		if errdefs.IsNotFound(err) {
+		isOrphaned := slices.Contains(orphaned, pool)
+		if errdefs.IsNotFound(err) || err == nil && isOrphaned && len(machines) == 0 {
 			if len(pools) == 1 {
 				fmt.Fprintf(p.stderr, "Warning: pool %s has no autoscaler: set autoscale in its Helm values\n", pool.Name)
 			}
@@ -74,7 +77,14 @@ func (p *process) readMachines(ctx context.Context, client kubernetes.Interface,
 			continue
 		}
 		for _, m := range machines {
+			if isOrphaned { // the stored state and reason are outdated
+				m.Status = inventory.Status{Node: m.Node, Reason: "its autoscaler has been removed"}
+			}
 			rows = append(rows, machineRow{Machine: m, Pool: pool.Name, Namespace: pool.Secret.Namespace})
+		}
+		if isOrphaned {
+			p.printWarnings(orphanWarning(pool, machines))
+			continue
 		}
 		// The machines are worth printing even if the user may not read the Lease.
 		if running, err := inventory.HasLeader(ctx, client, pool.Secret, p.clock.Now()); err == nil && !running {

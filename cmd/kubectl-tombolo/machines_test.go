@@ -5,15 +5,20 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	clienttesting "k8s.io/client-go/testing"
 
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
@@ -59,4 +64,34 @@ func TestMachinesReportsAStoppedAutoscalerAndAnUnreadableState(t *testing.T) {
 	c.addAutoscaler(newer, `{"version":"2"}`, time.Now())
 	c.addAutoscaler(burst, twoMachines(), time.Now().Add(-time.Hour))
 	c.run("machines").expect(exitFailure, "m-b burst ready", "the autoscaler of pool burst is not running", "written by a newer release")
+}
+
+func TestMachinesAndStatusNameTheMachinesOfARemovedAutoscaler(t *testing.T) {
+	c := newCluster(t)
+	addState := func(pool, state string) metav1.ObjectMeta {
+		labels := map[string]string{"app.kubernetes.io/name": "tombolo", poolstore.LabelPool: pool}
+		meta := metav1.ObjectMeta{Namespace: "tombolo", Name: "shore-" + pool + "-autoscaler", Labels: labels}
+		c.add(&v1.ConfigMap{ObjectMeta: meta, Data: map[string]string{"state": state}})
+		return meta
+	}
+	c.add(&appsv1.Deployment{ObjectMeta: addState("burst", `{"version":"1","machines":{"managed":{}}}`)})
+	addState("pruned", twoMachines())
+	addState("emptied", `{"version":"1"}`)
+
+	const warning = "pool pruned has no autoscaler, and its machines m-b, m-a may still be billed; put the pool back"
+	const cleanUp = "kubectl -n tombolo delete configmap shore-pruned-autoscaler"
+	for _, result := range []result{
+		c.run("machines").expect(0, "m-b pruned unknown burst-0 10h its autoscaler has been removed", warning, cleanUp),
+		c.run("status").expect(0, warning, cleanUp),
+	} {
+		if strings.Count(result.stderr, "has no autoscaler") != 1 || strings.Contains(result.stderr, "emptied") {
+			t.Errorf("stderr = %q, want a warning only for the pruned pool", result.stderr)
+		}
+	}
+	c.run("machines", "--pool", "emptied").expect(0, "pool emptied has no autoscaler", "No machines found.")
+
+	c.PrependReactor("list", "configmaps", func(action clienttesting.Action) (bool, runtime.Object, error) {
+		return true, nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("no binding"))
+	})
+	c.run("machines").expect(0, "managed burst")
 }

@@ -5,6 +5,7 @@ package main
 
 import (
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -14,14 +15,10 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale"
 )
 
-// uninstallRemedy follows the reasons of a failure. Helm marks the release as uninstalling before it runs a hook, and never undoes that.
-const uninstallRemedy = `the release still runs: remove these pods or correct the cause, and repeat helm uninstall; or add --no-hooks, and delete the machines yourself
-to keep the release, run helm rollback RELEASE REVISION with the last revision in helm history, because helm upgrade fails until then`
-
 func newPrepareUninstallCommand(p *process) *cobra.Command {
 	var kubeconfig, jobName string
 	var secrets []string
-	uninstall := autoscale.Uninstall{}
+	uninstall := autoscale.Uninstall{Tool: autoscale.Helm}
 	cmd := &cobra.Command{
 		Use:     "prepare-uninstall",
 		Short:   "Make the autoscalers delete their idle machines before helm uninstall, and fail if any machine remains",
@@ -44,20 +41,20 @@ func newPrepareUninstallCommand(p *process) *cobra.Command {
 			if uninstall.Client, err = newClient(kubeconfig, "prepare-uninstall", func(*rest.Config) {}); err != nil {
 				return err
 			}
-			uninstall.Clock = p.clock
+			uninstall.Job, uninstall.Clock, uninstall.Logger = job, p.clock, slog.New(slog.NewTextHandler(p.stderr, nil))
 			p.requireGracefulStop()
 			if job.Name != "" {
-				requested, err := uninstall.Requested(cmd.Context(), job)
+				uninstall.Tool, err = uninstall.Requester(cmd.Context())
 				if err != nil {
-					return fmt.Errorf("%w\n%s", err, uninstallRemedy)
+					return fmt.Errorf("%w\n%s", err, uninstall.Tool.Remedy())
 				}
-				if !requested {
+				if uninstall.Tool == "" {
 					fmt.Fprintln(p.stderr, "No machine is deleted, because no uninstall created this Job. Pass --no-hooks to helm template.")
 					return nil
 				}
 			}
 			if err := uninstall.Prepare(cmd.Context()); err != nil {
-				return fmt.Errorf("%w\n%s", err, uninstallRemedy)
+				return fmt.Errorf("%w\n%s", err, uninstall.Tool.Remedy())
 			}
 			return nil
 		},

@@ -60,3 +60,22 @@ func TestUninstallHookNeedsNoNewAccountFromTheAdministrator(t *testing.T) {
 		}
 	}
 }
+
+func TestStateOfAnAutoscaledPoolSurvivesAPruneButNotHelmUninstall(t *testing.T) {
+	var kept []string
+	for _, o := range objects(t, release("autoscale", "pools[0].size=2,pools[0].autoscale.max=2,pools[1].name=manual,pools[1].size=1")) {
+		annotations := o.GetAnnotations()
+		if annotations["helm.sh/resource-policy"] != "" {
+			t.Errorf("helm uninstall leaves the %s %s", o.GetKind(), o.GetName())
+		}
+		keptByArgoCD := annotations["argocd.argoproj.io/sync-options"] == "Prune=false,Delete=false"
+		if keptByArgoCD && annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled" {
+			kept = append(kept, o.GetKind()+" "+o.GetName())
+		}
+	}
+	slices.Sort(kept)
+	want := []string{"ConfigMap " + autoscaler, "Lease shore-tombolo-burst-0", "Lease shore-tombolo-burst-1", "Secret shore-tombolo-burst"}
+	if d := cmp.Diff(want, kept); d != "" {
+		t.Errorf("the objects that a prune keeps (-want +got):\n%s", d)
+	}
+}

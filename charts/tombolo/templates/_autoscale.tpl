@@ -18,6 +18,13 @@ autoscaler (the name of the autoscaler's objects). */}}
 {{- ternary $secrets list (gt (len $secrets) 1) | toJson -}}
 {{- end -}}
 
+{{/* The annotations of an autoscaled pool's state, which must outlive a prune, because no hook or guard has deleted the machines before
+it. They omit Helm's policy, so that helm uninstall leaves nothing. */}}
+{{- define "tombolo.survivePrune" -}}
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
+kustomize.toolkit.fluxcd.io/prune: disabled
+{{- end -}}
+
 {{/* Selects the release's autoscaler pods. It must not match the selectors of the node pods. */}}
 {{- define "tombolo.autoscalerSelector" -}}
 app.kubernetes.io/name: "{{ .Chart.Name }}-autoscaler"

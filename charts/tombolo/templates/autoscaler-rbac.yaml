@@ -112,6 +112,11 @@ rules:
     resources: [services]
     resourceNames: ["{{ .object }}-link"]
     verbs: [get]
+  # A new UID shows that the pool was removed and put back.
+  - apiGroups: [apps]
+    resources: [deployments]
+    resourceNames: [{{ quote $name }}]
+    verbs: [get]
   {{- $peers := list }}
   {{- range without (include "tombolo.poolOrder" $ | fromJsonArray) .object }}{{ $peers = append $peers (print . "-autoscaler") }}{{ end }}
   {{- with $peers }}

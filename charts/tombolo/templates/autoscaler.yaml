@@ -24,6 +24,7 @@ metadata:
   annotations:
     tombolo.dev/release: {{ quote $.Release.Name }}
     tombolo.dev/pool-size: {{ int .size | quote }}
+    {{- include "tombolo.survivePrune" $ | nindent 4 }}
 ---
 apiVersion: coordination.k8s.io/v1
 kind: Lease

@@ -20,6 +20,7 @@ metadata:
     tombolo.dev/platform: {{ quote $platform }}
     {{- if .autoscale }}
     tombolo.dev/pool-autoscaled: "true"
+    {{- include "tombolo.survivePrune" $ | nindent 4 }}
     {{- end }}
     {{- if include "tombolo.slotsOnDemand" . }}
     tombolo.dev/pool-on-demand: "true"
@@ -35,6 +36,7 @@ metadata:
     {{- include "tombolo.keep" $ | nindent 4 }}
     {{- end }}
 type: Opaque
+{{- $autoscale := .autoscale }}
 {{- range include "tombolo.perSlot" (list $name .size) | fromJsonArray }}
 ---
 apiVersion: coordination.k8s.io/v1
@@ -44,6 +46,10 @@ metadata:
   namespace: {{ quote $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
+  {{- if $autoscale }}
+  annotations:
+    {{- include "tombolo.survivePrune" $ | nindent 4 }}
+  {{- end }}
 spec: {}
 {{- end }}
 {{- end }}

@@ -43,11 +43,14 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [list]
-  # The Job does nothing if a tool has applied it as an ordinary object.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
+  # The Job does nothing if a tool has applied it as an ordinary object. Under Argo CD, it removes its own limits.
   - apiGroups: [batch]
     resources: [jobs]
     resourceNames: [{{ quote $name }}]
-    verbs: [get]
+    verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

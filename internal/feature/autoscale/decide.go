@@ -73,6 +73,7 @@ func decide(policy Policy, o observation) plan {
 // machine records and the plan.
 func reconcile(in *snapshot, machines *machineSet, verifier *verifier, p *plan) {
 	tracker := tracker{in: in, machines: machines, verifier: verifier, plan: p}
+	tracker.trackInstallation()
 	tracker.adopt()
 	listIncomplete := tracker.track()
 

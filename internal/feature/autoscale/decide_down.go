@@ -71,7 +71,7 @@ func (r *idleRemover) removable(m *poolMachine) bool {
 	maybeUnlisted = maybeUnlisted || !m.view.connected() && !m.Missing.IsZero() && !m.Unlisted && !r.in.lasted(m.Missing, vanishTime)
 	// A machine does not count as idle right after a failed consolidation, because the evicted pod's replacement may need it.
 	unused := m.emptied() || m.Move.Started.IsZero() && r.in.lasted(m.Idle, r.in.IdleTime)
-	return m.Settled && unused && !m.protected() && !r.verifier.unverified(m) && !m.view.blocksRollout() && !maybeUnlisted
+	return m.Settled && unused && !m.protected() && !r.verifier.unverified(m) && !m.blocksRollout() && !maybeUnlisted
 }
 
 // retire cordons a removable machine, and starts its deletion once no pod binding from before the cordon can be in flight.

@@ -60,7 +60,7 @@ func (e *explainer) stranded(m *poolMachine) (_ strandCause, reason string) {
 	case e.verifier.unverified(m) && !view.linked():
 		return strandedUnverified, "its host has not connected since the autoscaler started, so this cluster may be a restored copy; " +
 			"if it is not, delete the machine by hand"
-	case view.blocksRollout():
+	case m.blocksRollout():
 		return strandedRollout, "its node has not been Ready since the slot's pod was replaced; see the Node's event PoolRolloutBlocked"
 	default:
 		return e.strandedByContent(m)

@@ -93,7 +93,7 @@ func (h *failureHandler) vanished(m *poolMachine) bool {
 // waits only for the grace periods of evicted pods, because such a node may never confirm their termination.
 func (h *failureHandler) nodeFailure(m *poolMachine) (reason, why string) {
 	switch view := m.view; {
-	case view.blocksRollout() || view.busy() && !view.evictedBy(h.in.now) && !view.useless():
+	case m.blocksRollout() || view.busy() && !view.evictedBy(h.in.now) && !view.useless():
 	case m.Ready.IsZero():
 		if h.in.lasted(m.Created, h.in.JoinTimeout) {
 			return reasonNeverJoined, "its node is not Ready after " + h.in.JoinTimeout.String()

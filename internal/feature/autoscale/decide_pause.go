@@ -126,7 +126,9 @@ func (d *outageDetector) markFaulty() {
 	})
 	for _, m := range d.machines.all {
 		failedBefore := !m.NotReady.IsZero() && m.NotReady.Before(d.in.now)
-		m.Faulty = !m.view.connected() && (m.Faulty || poolWorks && failedBefore && m.joined())
+		// A machine of a previous installation gets as long to reconnect as a new one gets to join.
+		overdue := d.in.lasted(m.Reinstalled, d.in.JoinTimeout)
+		m.Faulty = !m.view.connected() && (m.Faulty || overdue || poolWorks && failedBefore && m.joined())
 	}
 }
 

@@ -51,6 +51,7 @@ func (t *tracker) track() (listIncomplete bool) {
 	for _, m := range t.machines.all {
 		t.trackDriver(m)
 		t.trackNode(m)
+		t.trackReturn(m)
 		if t.trackUnlisted(m) {
 			listIncomplete = true
 		}

@@ -95,6 +95,8 @@
 //     only if it has started it, or if it or the slot's current pod has seen the host connected. A machine that has never been Ready also
 //     counts if it was created shortly before the process became the leader: within JoinTimeout or recentTime, whichever is longer.
 //     A process that starts within recentTime of its predecessor inherits the verification of the disconnected machines.
+//     So does the first process of a pool that was pruned and put back, which finds the same ConfigMap and another Deployment. A machine
+//     that then stays away for JoinTimeout counts neither toward a pause nor as a blocked rollout.
 //     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
 //
 // # Incomplete lists
@@ -105,7 +107,8 @@
 //
 // An uninstall only files a request. Its Helm hook puts an annotation with an expiry on the state's ConfigMap, and waits until the state
 // has no machine. Meanwhile the autoscaler decides with the minimum, the maximum and the waiting times at 0, and responds with the machines
-// that are in use.
+// that are in use. Under Argo CD, the hook renews its request until the machines are gone. A prune runs no hook, so the chart exempts the
+// ConfigMap, the Secret and the slots' Leases from it.
 //
 // # Threats
 //
@@ -126,6 +129,7 @@
 //	  leases      SECRET-N           create        only for SpareSlots, like the next line
 //	  statefulsets/scale  SECRET     get, update
 //	  services    SECRET-link        get           unless the endpoint is set
+//	  deployments SECRET-autoscaler  get           without it, a pool that is put back does not verify its machines
 //	  configmaps, leases             get           of the autoscalers of the other pools in PoolOrder
 //	In the cluster:
 //	  pods, daemonsets, nodes        list, watch
@@ -159,7 +163,7 @@
 //
 //   - The ConfigMap's key state has the machines, the backoffs and the learned template. With another version, the autoscaler changes
 //     nothing. The key driverPool has the value of TOMBOLO_POOL. A machine's record also has its protection and its
-//     verification, which an older autoscaler drops, like the timers of the slots.
+//     verification, which an older autoscaler drops, like the timers of the slots and the UIDs of the installation.
 //   - Its annotation tombolo.dev/uninstall has the expiry of an uninstall's request and the response, and tombolo.dev/autoscaler-offer the
 //     offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's

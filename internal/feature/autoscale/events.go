@@ -49,13 +49,13 @@ func startEvents(ctx context.Context, o Options) *events {
 	return &events{
 		recorder: broadcaster.NewRecorder(scheme.Scheme, v1.EventSource{Component: "tombolo-autoscaler", Host: o.Pool}),
 		logger:   o.Logger,
-		subject: &v1.ObjectReference{
-			APIVersion: "v1",
-			Kind:       "ConfigMap",
-			Namespace:  o.Secret.Namespace,
-			Name:       o.Secret.Name + objectSuffix,
-		},
+		subject:  stateReference(o.Secret),
 	}
+}
+
+// stateReference refers to the autoscaler's ConfigMap of the pool with this Secret.
+func stateReference(secret types.NamespacedName) *v1.ObjectReference {
+	return &v1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: secret.Namespace, Name: secret.Name + objectSuffix}
 }
 
 func (e *events) notify(n notice) {

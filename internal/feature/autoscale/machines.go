@@ -39,6 +39,12 @@ func (m *poolMachine) stays() bool {
 	return m.Phase != deleting && m.view.connected() && (m.view.busy() || m.protected())
 }
 
+// blocksRollout reports whether the node has not recovered since its node pod was replaced, possibly because of a bad release. Deleting its
+// machine would let the rollout continue with the pool's next node pod. A reinstallation is no rollout.
+func (m *poolMachine) blocksRollout() bool {
+	return m.view.awaited && !m.view.connected() && m.Reinstalled.IsZero()
+}
+
 // machineSet holds the machine records during one scaling decision. It works on copies, so the observed state stays unchanged.
 type machineSet struct {
 	in *snapshot

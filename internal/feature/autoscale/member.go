@@ -109,7 +109,3 @@ func (m member) evictedBy(t time.Time) bool {
 func (m member) busy() bool {
 	return slices.ContainsFunc(m.workloads, func(pod *v1.Pod) bool { return !m.absent || pod.DeletionTimestamp == nil })
 }
-
-// blocksRollout reports whether the node has not recovered since its node pod was replaced, possibly because of a bad release. Deleting its
-// machine would let the rollout continue with the pool's next node pod.
-func (m member) blocksRollout() bool { return m.awaited && !m.connected() }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
@@ -64,6 +65,8 @@ type scaler struct {
 	// clusterTag is the default tag of the pool's machines, which is derived from this cluster's identity.
 	clusterTag   string
 	verification verification
+	// deployment is the UID of the autoscaler's Deployment. It is empty if there is none, or RBAC does not allow reading it.
+	deployment types.UID
 	// results holds the outcomes of driver calls until a stored state reflects them.
 	results map[string]result
 	// orderSince is when this leader first read which pods the other pools serve.
@@ -147,6 +150,12 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
 	if err != nil {
 		return fmt.Errorf("reading the namespace kube-system, whose UID identifies the cluster: %w", apierr.Classify(err))
 	}
+	deployment, err := s.Client.AppsV1().Deployments(s.Secret.Namespace).Get(reading, s.Secret.Name+objectSuffix, metav1.GetOptions{})
+	if err == nil {
+		s.deployment = deployment.UID
+	} else if !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
+		return fmt.Errorf("reading the autoscaler's Deployment: %w", apierr.Classify(err))
+	}
 	s.clusterTag, s.verification = driverPool(s.Pool, s.Secret, cluster.UID), verification{since: s.Clock.Now()}
 	s.driver = driver.Driver{Path: s.Driver, Pool: cmp.Or(s.DriverPool, s.clusterTag), Timeout: s.DriverTimeout}
 	s.store, s.events = poolstore.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
@@ -171,6 +180,9 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 	o, err := s.observe(ctx, stored)
 	if err != nil {
 		return period, err
+	}
+	if s.deployment != "" {
+		o.installation = installation{ConfigMap: object.UID, Deployment: s.deployment}
 	}
 	if err := s.checkTag(ctx, object, &o); err != nil {
 		o.listed = nil

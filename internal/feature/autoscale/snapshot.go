@@ -15,6 +15,7 @@ type observation struct {
 	// results holds, by machine, the outcomes of the driver calls since the state was stored. A restart loses them.
 	results      map[string]result
 	verification verification
+	installation installation
 	// listed holds the pool's machines according to the driver's list command, which was started at listedAt. It is nil if that failed.
 	listedAt time.Time
 	listed   map[string]bool

@@ -38,6 +38,8 @@ type state struct {
 	// Moves holds a consolidation backoff for each controller whose last evicted pod was not replaced properly.
 	Moves map[string]retry `json:"moves,omitempty"`
 	Slots slotTimers       `json:"slots,omitzero"`
+	// Installation is the one whose autoscaler has stored the state.
+	Installation installation `json:"installation,omitzero"`
 }
 
 // machine is the stored record of one machine in the autoscaler's ConfigMap.
@@ -70,6 +72,8 @@ type machine struct {
 	// Verified is when a leader last knew that the disconnected machine belongs to this cluster, and not to one that this cluster was
 	// restored from. It is zero while the host is connected.
 	Verified time.Time `json:"verified,omitzero"`
+	// Reinstalled is when the pool was put back after its removal. It is zero once the host has connected since then.
+	Reinstalled time.Time `json:"reinstalled,omitzero"`
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`

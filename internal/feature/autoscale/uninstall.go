@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -28,15 +29,22 @@ import (
 // uninstallHold is how long the pools stay empty after a successful Prepare, while Helm deletes their autoscalers.
 const uninstallHold = time.Minute
 
+// errInterrupted does not wrap context.Canceled, which would count as a graceful stop and let the uninstall continue.
+var errInterrupted = errors.New("interrupted while waiting for the deletion of the machines")
+
 // Uninstall empties the pools of a release through their running autoscalers. It needs get and update on each autoscaler's ConfigMap,
-// and list on the Leases.
+// list on the Leases, create on events, and get and patch on the hook's Job.
 type Uninstall struct {
 	// Secrets names the pools.
 	Secrets []types.NamespacedName
 	// Timeout limits the wait for the deletions. An autoscaler that has machines must respond within half of it.
 	Timeout time.Duration
-	Client  kubernetes.Interface
-	Clock   clock.Clock
+	// Job names the hook's Job, if there is one. Tool is what has created it.
+	Job    types.NamespacedName
+	Tool   Tool
+	Client kubernetes.Interface
+	Clock  clock.Clock
+	Logger *slog.Logger
 }
 
 // poolProgress is how far one pool is from having no machine.
@@ -49,9 +57,16 @@ type poolProgress struct {
 }
 
 // Prepare returns nil once every machine is deleted, which needs no autoscaler if there was none. Otherwise it names the machines
-// that remain, and the pools scale as before.
+// that remain, and the pools scale as before. Under Argo CD, it waits for those machines instead.
 func (u Uninstall) Prepare(ctx context.Context) error {
-	err := u.await(ctx)
+	await := u.await
+	if u.Tool == ArgoCD {
+		await = u.awaitWithoutLimit
+	}
+	err := await(ctx)
+	if err != nil && ctx.Err() == nil {
+		u.reportBlocked(ctx, err)
+	}
 	for _, secret := range u.Secrets {
 		// The error is ignored, because the uninstall request then still expires at its original time.
 		_, _ = u.update(context.WithoutCancel(ctx), secret, func(object *v1.ConfigMap) bool {
@@ -79,8 +94,7 @@ func (u Uninstall) await(ctx context.Context) error {
 			return err
 		}
 		if !backoff.Sleep(ctx, u.Clock, shortPeriod) {
-			// The error does not wrap context.Canceled, which would count as a graceful stop and let the uninstall continue.
-			return errors.New("interrupted while waiting for the deletion of the machines")
+			return errInterrupted
 		}
 	}
 }
@@ -128,6 +142,11 @@ func (u Uninstall) machinesOf(ctx context.Context, secret types.NamespacedName, 
 	}
 	slices.Sort(machines)
 	return slices.Compact(machines), nil
+}
+
+// read returns a pool's ConfigMap. A missing one counts as empty.
+func (u Uninstall) read(ctx context.Context, secret types.NamespacedName) (*v1.ConfigMap, error) {
+	return u.update(ctx, secret, func(*v1.ConfigMap) bool { return false })
 }
 
 // update writes a pool's ConfigMap if change returns true, and returns it. A missing ConfigMap counts as empty.

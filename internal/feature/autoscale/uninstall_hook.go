@@ -12,10 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -47,41 +45,44 @@ type hookEvidence struct {
 	machines []string
 }
 
-// Requested reports whether an uninstall has created the hook's Job. It changes nothing. If that is unknown and there are machines, it
-// fails, because one wrong result would delete them, and the other would leave them running without an autoscaler.
-func (u Uninstall) Requested(ctx context.Context, job types.NamespacedName) (bool, error) {
+// Requester returns the tool whose uninstall has created the hook's Job, or "" if none has. It changes nothing. If that is unknown and there
+// are machines, it fails, because one wrong result would delete them, and the other would leave them running without an autoscaler.
+func (u Uninstall) Requester(ctx context.Context) (Tool, error) {
 	begin := u.Clock.Now()
-	evidence, err := u.readEvidence(ctx, job)
+	evidence, err := u.readEvidence(ctx)
 	// A tool that applies objects in parallel may create the Job before its RoleBinding.
 	for err != nil && u.Clock.Since(begin) < u.Timeout/8 {
 		if !backoff.Sleep(ctx, u.Clock, shortPeriod) {
 			break
 		}
-		evidence, err = u.readEvidence(ctx, job)
+		evidence, err = u.readEvidence(ctx)
 	}
 	if ctx.Err() != nil {
 		// The error does not wrap context.Canceled, which would count as a graceful stop and let the uninstall continue.
-		return false, errors.New("interrupted while reading the hook's Job")
+		return "", errors.New("interrupted while reading the hook's Job")
 	}
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	cause := evidence.cause()
 	if cause == causeUnknown && len(evidence.machines) > 0 {
-		return false, fmt.Errorf("the machines %s are kept, because it is unknown whether an uninstall created the Job %s: "+
+		return "", fmt.Errorf("the machines %s are kept, because it is unknown whether an uninstall created the Job %s: "+
 			"uninstall with helm, and let the hook get its Job; if you apply the output of helm template, pass --no-hooks",
-			strings.Join(evidence.machines[:min(len(evidence.machines), maxBlockers)], ", "), job)
+			strings.Join(evidence.machines[:min(len(evidence.machines), maxBlockers)], ", "), u.Job)
 	}
-	return cause == causeUninstall, nil
+	if cause != causeUninstall {
+		return "", nil
+	}
+	return toolOf(evidence.job), nil
 }
 
 // readEvidence reads the pools' machines and the hook's own Job. It reads the Job last, so that a Forbidden error cannot come from a
 // RoleBinding that is not in effect yet.
-func (u Uninstall) readEvidence(ctx context.Context, job types.NamespacedName) (e hookEvidence, _ error) {
+func (u Uninstall) readEvidence(ctx context.Context) (e hookEvidence, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	for i, secret := range u.Secrets {
-		object, err := u.update(ctx, secret, func(*v1.ConfigMap) bool { return false })
+		object, err := u.read(ctx, secret)
 		if err != nil {
 			return e, err
 		}
@@ -94,12 +95,12 @@ func (u Uninstall) readEvidence(ctx context.Context, job types.NamespacedName) (
 		}
 		e.machines = append(e.machines, machines...)
 	}
-	object, err := u.Client.BatchV1().Jobs(job.Namespace).Get(ctx, job.Name, metav1.GetOptions{})
+	object, err := u.Client.BatchV1().Jobs(u.Job.Namespace).Get(ctx, u.Job.Name, metav1.GetOptions{})
 	if apierrors.IsForbidden(err) {
 		return e, nil
 	}
 	if err != nil {
-		return e, fmt.Errorf("reading the Job %s: %w", job, apierr.Classify(err))
+		return e, fmt.Errorf("reading the Job %s: %w", u.Job, apierr.Classify(err))
 	}
 	e.job = &object.ObjectMeta
 	return e, nil

@@ -62,8 +62,8 @@ func TestHookCause(t *testing.T) {
 	check("another tool without the permission", nil, metav1.ObjectMeta{}, causeUnknown)
 }
 
-// requested runs Uninstall.Requested for a Job of Terraform, while RBAC denies get on a resource for some time.
-func (r *rig) requested(resource string, denied time.Duration) (bool, error) {
+// requested runs Uninstall.Requester for a Job of Terraform, while RBAC denies get on a resource for some time.
+func (r *rig) requested(resource string, denied time.Duration) (Tool, error) {
 	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: *hookJobBy("Terraform")}))
 	begin := r.clock.Now()
 	r.api.PrependReactor("get", resource, func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -71,18 +71,19 @@ func (r *rig) requested(resource string, denied time.Duration) (bool, error) {
 	})
 	hook := Uninstall{Secrets: []types.NamespacedName{r.Secret}, Timeout: uninstallTimeout, Client: r.api}
 	hook.Clock = steppingClock{r.clock, r.clock.Step}
-	return hook.Requested(r.t.Context(), types.NamespacedName{Namespace: "ns", Name: "hook"})
+	hook.Job = types.NamespacedName{Namespace: "ns", Name: "hook"}
+	return hook.Requester(r.t.Context())
 }
 
 func TestHookWaitsForItsRoleBinding(t *testing.T) {
 	r, _ := rigAtMinimum(t, 1)
-	if requested, err := r.requested("*", 10*time.Second); requested || err != nil {
+	if requested, err := r.requested("*", 10*time.Second); requested != "" || err != nil {
 		t.Errorf("got %v and the error %v", requested, err)
 	}
 }
 
 func TestHookOfUnknownCauseFailsOnlyWithMachines(t *testing.T) {
-	if requested, err := newRig(t).requested("jobs", time.Hour); requested || err != nil {
+	if requested, err := newRig(t).requested("jobs", time.Hour); requested != "" || err != nil {
 		t.Errorf("without machines, got %v and the error %v", requested, err)
 	}
 	r, machines := rigAtMinimum(t, 1)

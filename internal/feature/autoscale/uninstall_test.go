@@ -37,7 +37,7 @@ func (c steppingClock) NewTimer(d time.Duration) clock.Timer {
 }
 
 func (r *rig) uninstall(ctx context.Context, pass func(time.Duration), others ...types.NamespacedName) error {
-	hook := Uninstall{Secrets: append(others, r.Secret), Timeout: uninstallTimeout, Client: r.api, Clock: steppingClock{r.clock, pass}}
+	hook := Uninstall{Secrets: append(others, r.Secret), Timeout: uninstallTimeout, Client: r.api, Clock: steppingClock{r.clock, pass}, Logger: r.Logger}
 	return hook.Prepare(ctx)
 }
 

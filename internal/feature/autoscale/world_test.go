@@ -96,6 +96,7 @@ type world struct {
 	stored       []byte
 	results      map[string]result
 	verification verification
+	installation installation
 	serial       int
 	last         plan
 	// before and after are the pools that are preferred to this one, and the others.
@@ -227,6 +228,7 @@ func (w *world) lists(m *vm) bool {
 
 func (w *world) observe() observation {
 	o := observation{results: w.results, verification: w.verification, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
+	o.installation = w.installation
 	if w.stored != nil {
 		if err := json.Unmarshal(w.stored, &o.state); err != nil {
 			w.t.Fatal(err)

@@ -157,9 +157,10 @@ func (p *scaledPool) awaitCreated(n int) {
 	})
 }
 
-func (p *scaledPool) createImpatientDeployment(replicas int32) {
+func (p *scaledPool) createImpatientDeployment(replicas int32, tolerations ...v1.Toleration) {
 	p.Helper()
 	pod := burstPod(p.Fixture, "web", "40Ti")
+	pod.Spec.Tolerations = tolerations
 	for _, key := range []string{v1.TaintNodeNotReady, v1.TaintNodeUnreachable} {
 		pod.Spec.Tolerations = append(pod.Spec.Tolerations,
 			v1.Toleration{Key: key, Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute, TolerationSeconds: new(int64(5))})

@@ -1,6 +1,6 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package inventory reads the machines of a pool from the autoscaler's stored state. The kubectl plugin uses it, so it builds on every
-// operating system and does not import the autoscaler.
+// Package inventory reads the machines of a pool from the autoscaler's stored state, and finds the pools that have lost their autoscaler.
+// The kubectl plugin uses it, so it builds on every operating system and does not import the autoscaler.
 package inventory

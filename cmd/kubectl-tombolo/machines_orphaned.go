@@ -1,0 +1,76 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+)
+
+// checkMachines is the check for machines that have no autoscaler.
+const checkMachines clusterCheck = "machines"
+
+// orphanFinder also finds the pools of which only the autoscaler's state is left.
+type orphanFinder struct {
+	// orphaned holds the pools without an autoscaler that the last call of find has returned.
+	orphaned []poolstore.Pool
+}
+
+func (f *orphanFinder) find(ctx context.Context, client kubernetes.Interface, namespace string) ([]poolstore.Pool, error) {
+	pools, err := poolstore.Find(ctx, client, namespace)
+	if err != nil {
+		return nil, err
+	}
+	// A user without the permissions still sees the machines of the pools that have Leases.
+	f.orphaned, err = inventory.FindOrphaned(ctx, client, namespace)
+	if err != nil && !errdefs.IsPermissionDenied(err) {
+		return nil, err
+	}
+	for _, pool := range f.orphaned {
+		if !slices.Contains(pools, pool) {
+			pools = append(pools, pool)
+		}
+	}
+	return pools, nil
+}
+
+// orphanFindings names the machines that have no autoscaler, in all namespaces.
+func orphanFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
+	pools, err := inventory.FindOrphaned(ctx, client, "")
+	if err != nil {
+		return checkMachines.skip(err.Error())
+	}
+	for _, pool := range pools {
+		machines, err := inventory.Read(ctx, client, pool.Secret)
+		if err != nil {
+			findings = append(findings, checkMachines.warn("pool "+pool.Name+" has no autoscaler, and its machines are unknown", err.Error())...)
+		}
+		findings = append(findings, orphanWarning(pool, machines)...)
+	}
+	return findings
+}
+
+// orphanWarning returns the finding about the machines of a pool without an autoscaler, if it has any.
+func orphanWarning(pool poolstore.Pool, machines []inventory.Machine) []diagnostics.Finding {
+	if len(machines) == 0 {
+		return nil
+	}
+	var names []string
+	for _, m := range machines {
+		names = append(names, m.Name)
+	}
+	message := fmt.Sprintf("pool %s has no autoscaler, and its machines %s may still be billed", pool.Name, strings.Join(names, ", "))
+	remedy := fmt.Sprintf("put the pool back with its name and its autoscale; or delete them in the cloud, and run kubectl -n %s delete configmap %s",
+		pool.Secret.Namespace, pool.Secret.Name+inventory.ObjectSuffix)
+	return checkMachines.warn(message, remedy)
+}

@@ -1,0 +1,118 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+// Tool is the program that uninstalls a release.
+type Tool string
+
+// Helm also stands for the programs that embed it, apart from Flux.
+const (
+	Helm   Tool = "Helm"
+	Flux   Tool = "Flux"
+	ArgoCD Tool = "Argo CD"
+)
+
+// toolOf returns the tool that has created the hook's Job, which may be nil.
+func toolOf(job *metav1.ObjectMeta) Tool {
+	if job == nil {
+		return Helm
+	}
+	creators := managersOf(*job, "containers")
+	switch {
+	case slices.ContainsFunc(creators, func(manager string) bool { return strings.HasPrefix(manager, "argocd") }):
+		return ArgoCD
+	case slices.Contains(creators, "helm-controller"):
+		return Flux
+	}
+	return Helm
+}
+
+// Remedy returns the advice that follows the reasons of a blocked uninstall.
+func (t Tool) Remedy() string {
+	switch t {
+	case ArgoCD:
+		return "Argo CD deletes the Application once the machines are gone: remove these pods or correct the cause; " +
+			"or remove the Application's finalizer pre-delete-finalizer.argocd.argoproj.io, and delete the machines yourself"
+	case Flux:
+		return "Flux repeats the uninstall: remove these pods or correct the cause; " +
+			"or set the HelmRelease's uninstall.disableHooks, and delete the machines yourself"
+	default: // Helm marks the release as uninstalling before it runs a hook, and never undoes that
+		return "the release still runs: remove these pods or correct the cause, and repeat helm uninstall; " +
+			"or add --no-hooks, and delete the machines yourself\n" +
+			"to keep the release, run helm rollback RELEASE REVISION with the last revision in helm history, because helm upgrade fails until then"
+	}
+}
+
+// awaitWithoutLimit returns once the machines are gone or ctx is canceled. Argo CD recreates a hook that has failed, and can then
+// mistake it for a successful one (argo-cd#29100).
+func (u Uninstall) awaitWithoutLimit(ctx context.Context) error {
+	u.liftJobLimits(ctx)
+	var last report
+	for {
+		err := u.await(ctx)
+		if err == nil || ctx.Err() != nil {
+			return err
+		}
+		if err.Error() != last.message || u.Clock.Since(last.at) >= podEventPeriod {
+			last = report{message: err.Error(), at: u.Clock.Now()}
+			u.Logger.Warn("Waiting for the deletion of the machines", "reason", err, "remedy", u.Tool.Remedy())
+			u.reportBlocked(ctx, err)
+		}
+		// The request outlasts this pause, so the pools create no machine.
+		if !backoff.Sleep(ctx, u.Clock, uninstallHold/2) {
+			return errInterrupted
+		}
+	}
+}
+
+// liftJobLimits keeps the hook's Job from failing at its deadline, or because its pod is evicted.
+func (u Uninstall) liftJobLimits(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	patch := fmt.Appendf(nil, `{"spec":{"activeDeadlineSeconds":null,"backoffLimit":%d}}`, math.MaxInt32)
+	if _, err := u.Client.BatchV1().Jobs(u.Job.Namespace).Patch(ctx, u.Job.Name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+		u.Logger.Warn("Failed to remove the deadline of the hook's Job", "error", err)
+	}
+}
+
+// reportBlocked records the reason and the remedy as an event on each pool's ConfigMap, because a tool may delete the hook's pod and log.
+func (u Uninstall) reportBlocked(ctx context.Context, reason error) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	now := metav1.NewTime(u.Clock.Now())
+	for _, secret := range u.Secrets {
+		subject := stateReference(secret)
+		if object, err := u.read(ctx, secret); err == nil {
+			subject.UID = object.UID
+		}
+		_, err := u.Client.CoreV1().Events(secret.Namespace).Create(ctx, &v1.Event{
+			ObjectMeta:     metav1.ObjectMeta{Name: fmt.Sprintf("%s.%x", subject.Name, now.UnixNano())},
+			InvolvedObject: *subject,
+			Type:           v1.EventTypeWarning,
+			Reason:         "UninstallBlocked",
+			Message:        strings.ReplaceAll(reason.Error()+"\n"+u.Tool.Remedy(), "\n", "; "),
+			Source:         v1.EventSource{Component: "tombolo-uninstall"},
+			FirstTimestamp: now,
+			LastTimestamp:  now,
+			Count:          1,
+		}, metav1.CreateOptions{})
+		if err != nil {
+			u.Logger.Warn("Failed to record an event", "error", err)
+		}
+	}
+}

@@ -1,0 +1,175 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/framework/testpool"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+const (
+	argoManager = "--field-manager=argocd-controller"
+	// onDeletePatch is that of docs/gitops.md.
+	onDeletePatch = `{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}`
+)
+
+// application applies and prunes a release as Argo CD does.
+type application struct {
+	*scaledPool
+	plugin *testpool.KubectlPlugin
+}
+
+// TestPrunedReleaseLeavesNoMachineUnnamed uses a pool at its maximum, which has no room for a machine that tests for an outage.
+func TestPrunedReleaseLeavesNoMachineUnnamed(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	const replicas = 2
+	p := prepareScaledRelease(t, replicas, "--set", "pools[0].size=2,pools[0].autoscale.joinTimeout=2m,gateway.enabled=false")
+	a := application{p, &testpool.KubectlPlugin{Fleet: testpool.Fleet{Cluster: p.Env.Cluster}, Bin: framework.KubectlPluginDir(t)}}
+	a.sync()
+	p.createImpatientDeployment(replicas, framework.BurstDeployment(t).Spec.Template.Spec.Tolerations...)
+	p.awaitSize(replicas)
+	machines := p.cloud.Names()
+
+	t.Log("The pre-delete hook waits for the busy machines, and its reason outlives it.")
+	a.requireHookWaits()
+
+	t.Log("The plugin names the machines of a pruned release, and the remedy.")
+	a.switchToOnDelete()
+	a.prune()
+	for _, command := range []string{"machines", "status"} {
+		result := a.plugin.RequireSuccess(t, command)
+		for _, text := range append([]string{"has no autoscaler", "put the pool back", "delete them in the cloud"}, machines...) {
+			result.RequireOutput(text)
+		}
+	}
+
+	t.Log("The machines work again once the release is back.")
+	p.awaitPendingPod()
+	a.sync()
+	p.awaitSize(replicas)
+	p.requireCreated(replicas)
+
+	t.Log("Machines that have shut down in the meantime are replaced, whether or not the driver lists them.")
+	p.awaitReason("it runs 1 pod")
+	a.prune()
+	stopped := p.cloud.SettledMachine(machines[0])
+	framework.Must(t, stopped.Host.Disconnect(t.Context()))
+	framework.Must(t, stopped.Host.KillContainerd())
+	p.cloud.Delete(machines[1])
+	p.awaitPendingPod()
+	begin := time.Now()
+	a.sync("--set", "podAnnotations.revision=next")
+	poll.Eventually(t, 3*time.Minute+2*framework.Timeout, "the deletion of the stopped machine", func() error {
+		if slices.Contains(p.cloud.Names(), machines[0]) {
+			return fmt.Errorf("the events are:\n%s", p.machineEvents())
+		}
+		return nil
+	})
+	p.awaitSize(replicas)
+	p.requireCreated(2 * replicas)
+	t.Logf("the replacements work %s after the release's return:\n%s", time.Since(begin).Round(time.Second), p.machineEvents())
+	if table := a.plugin.RequireSuccess(t, "machines").Output; strings.Contains(table, machines[0]) || strings.Contains(table, machines[1]) {
+		t.Error("the autoscaler still has a record of an old machine")
+	}
+}
+
+// requireHookWaits creates the pre-delete hook while the machines run pods, and then deletes it.
+func (a application) requireHookWaits() {
+	hooks := a.render(func(o *unstructured.Unstructured) bool { return o.GetAnnotations()["helm.sh/hook"] == "pre-delete" })
+	a.inRelease("create", argoManager, "--filename", hooks)
+	job := "job/" + a.release.FullName() + "--uninstall"
+	status := func() string {
+		return a.inRelease("get", job, "-o", "jsonpath=failed={.status.failed},deadline={.spec.activeDeadlineSeconds}")
+	}
+	poll.Eventually(a.T, framework.Timeout, "a report or a failure of the hook", func() error {
+		if !strings.Contains(a.machineEvents(), "UninstallBlocked") && strings.HasPrefix(status(), "failed=,") {
+			return poll.ErrNotYet
+		}
+		return nil
+	})
+	a.cloud.AwaitLists(2)
+	if got := status(); got != "failed=,deadline=" {
+		a.Errorf("the hook's Job has %s, want neither a failure nor a deadline", got)
+	}
+	a.inRelease("delete", job, "--cascade=foreground")
+	a.inRelease("delete", "--ignore-not-found", "--filename", hooks)
+	events := a.machineEvents()
+	if !strings.Contains(events, "runs the pod "+a.Namespace+"/web") || !strings.Contains(events, "Argo CD") || strings.Contains(events, "helm") {
+		a.Errorf("the events lack the reason or the advice for Argo CD:\n%s", events)
+	}
+}
+
+// switchToOnDelete checks that a server-side apply needs the manual's patch, and nothing else.
+func (a application) switchToOnDelete() {
+	isPool := func(o *unstructured.Unstructured) bool { return o.GetKind() == "StatefulSet" }
+	pool := a.render(isPool, "--set", "poolDefaults.updateStrategy.type=OnDelete")
+	apply := []string{"apply", "--server-side", "--force-conflicts", argoManager, "--filename", pool}
+	if _, err := a.Env.Cluster.Kubectl(a.Context(), apply...); err == nil || !strings.Contains(err.Error(), "only allowed for updateStrategy") {
+		a.Errorf("without the patch, the switch to OnDelete returns %v", err)
+	}
+	a.inRelease("patch", "statefulset", a.release.FullName()+"-"+scaledPoolName, "-p", onDeletePatch)
+	a.inRelease(apply...)
+}
+
+// sync applies everything but the hooks and the Leases.
+func (a application) sync(flags ...string) {
+	a.Helper()
+	file := a.render(func(o *unstructured.Unstructured) bool { return !isHook(o) && o.GetKind() != "Lease" }, flags...)
+	_, err := a.Env.Cluster.Kubectl(a.Context(), "apply", "--server-side", "--force-conflicts", argoManager, "--filename", file)
+	framework.Must(a.T, err)
+}
+
+// prune deletes each rendered object that lacks Prune=false, and waits until the release's pods are gone.
+func (a application) prune() {
+	a.Helper()
+	file := a.render(func(o *unstructured.Unstructured) bool {
+		return !isHook(o) && !strings.Contains(o.GetAnnotations()["argocd.argoproj.io/sync-options"], "Prune=false")
+	})
+	_, err := a.Env.Cluster.Kubectl(a.Context(), "delete", "--ignore-not-found", "--filename", file)
+	framework.Must(a.T, err)
+	poll.Eventually(a.T, framework.Timeout, "a release without pods", func() error {
+		if pods := a.inRelease("get", "pods", "-o", "name"); pods != "" {
+			return fmt.Errorf("there are %s", pods)
+		}
+		return nil
+	})
+}
+
+func isHook(o *unstructured.Unstructured) bool { return o.GetAnnotations()["helm.sh/hook"] != "" }
+
+// render writes the selected objects of helm template to a file, and returns its path.
+func (a application) render(selects func(*unstructured.Unstructured) bool, flags ...string) string {
+	a.Helper()
+	rendered, err := chart.Helm(a.Context(), slices.Concat([]string{"template"}, a.args, flags)...)
+	framework.Must(a.T, err)
+	objects, err := chart.Objects(rendered)
+	framework.Must(a.T, err)
+	var manifests bytes.Buffer
+	for _, o := range objects {
+		if !selects(o) {
+			continue
+		}
+		text, err := o.MarshalJSON()
+		framework.Must(a.T, err)
+		manifests.Write(text)
+	}
+	file := filepath.Join(a.TempDir(), "manifests.json")
+	framework.Must(a.T, os.WriteFile(file, manifests.Bytes(), 0o600))
+	return file
+}
