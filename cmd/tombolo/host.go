@@ -156,7 +156,7 @@ removes its pods and waits for the next 'tombolo host join'.`,
 	p.addConfigFlag(cmd, kindHost, func() error { return o.validate(false) })
 	cmd.AddCommand(
 		newHostInstallCommand(p), newHostUninstallCommand(p), newHostJoinCommand(p), newHostLeaveCommand(p),
-		newHostStatusCommand(p), newHostOfflineCommand(p), newHostResetCommand(p),
+		newHostStatusCommand(p), newHostOfflineCommand(p), newHostResetCommand(p), newHostStopPodsCommand(p),
 	)
 	return cmd
 }

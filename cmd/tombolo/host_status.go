@@ -43,7 +43,7 @@ containerd is not running, the command shows the rest, warns about what is unkno
 				return err
 			}
 			defer closeRuntime()
-			status, err := hoststatus.Read(cmd.Context(), rootDir, runtime)
+			status, err := hoststatus.Read(cmd.Context(), rootDir, runtime, p.clock.Now())
 			if err != nil {
 				return err
 			}

@@ -8,6 +8,9 @@
 // A container that exits with 0 during a shutdown, or up to half a second before the shutdown was detected, is reported with the exit code
 // 255. An exit code that the API server already has never changes.
 //
+// TerminatePods is for a shutdown that the machine decides on itself, and also runs the preStop hooks. The runtime does not identify
+// sidecars, so all containers of a pod are signaled together.
+//
 // # Delaying the shutdown
 //
 // The host's unit allows 15 seconds for a stop, and an upgrade never replaces it. logind allows 5 seconds by default. The host therefore

@@ -14,10 +14,13 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
+	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
@@ -50,6 +53,8 @@ type Pod struct {
 	Restarts     int64       `json:"restarts"`
 	InCheckpoint bool        `json:"inCheckpoint"`
 	Containers   []Container `json:"containers,omitempty"`
+	// ProtectedBy is the annotation with which a Running pod forbids its disruption, as of the creation of its sandbox.
+	ProtectedBy string `json:"protectedBy,omitempty"`
 	// Problem is why the pod does not start or is not ready. It is empty while the node runs the pods.
 	Problem string `json:"problem,omitempty"`
 }
@@ -66,7 +71,7 @@ type Container struct {
 func (c Container) failed() bool { return c.ExitCode != nil && *c.ExitCode != 0 }
 
 // listPods returns Tombolo's pods by UID. It omits those without a directory in rootDir, which belong to another root directory.
-func listPods(ctx context.Context, rootDir string, runtime Runtime) (map[string]*Pod, error) {
+func listPods(ctx context.Context, rootDir string, runtime Runtime, now time.Time) (map[string]*Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, runtimeTimeout)
 	defer cancel()
 	sandboxes, err := runtime.SelectSandboxes(ctx, nil)
@@ -77,7 +82,7 @@ func listPods(ctx context.Context, rootDir string, runtime Runtime) (map[string]
 	if err != nil {
 		return nil, err
 	}
-	pods := map[string]*Pod{}
+	pods, protections := map[string]*Pod{}, map[string]string{}
 	for _, sandbox := range sandboxes {
 		labels := sandbox.GetLabels()
 		uid := labels[cri.LabelPodUID]
@@ -89,6 +94,7 @@ func listPods(ctx context.Context, rootDir string, runtime Runtime) (map[string]
 		}
 		if sandbox.GetState() == runtimeapi.PodSandboxState_SANDBOX_READY {
 			pods[uid].State = Waiting
+			protections[uid] = protectionOf(sandbox, now)
 		}
 	}
 	// The attempt orders the runs of a container even if the clock has jumped.
@@ -107,8 +113,21 @@ func listPods(ctx context.Context, rootDir string, runtime Runtime) (map[string]
 			return nil, err
 		}
 		pod.add(name, status)
+		if pod.State == Running {
+			pod.ProtectedBy = protections[c.GetLabels()[cri.LabelPodUID]]
+		}
 	}
 	return pods, nil
+}
+
+// protectionOf returns the annotation that protects a sandbox's pod, or "". A DaemonSet's pod never finishes, and so has no protection.
+func protectionOf(sandbox *runtimeapi.PodSandbox, now time.Time) string {
+	if drain.IsDaemonSandbox(sandbox.GetLabels(), sandbox.GetAnnotations()) {
+		return ""
+	}
+	started := metav1.NewTime(time.Unix(0, sandbox.GetCreatedAt()))
+	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: sandbox.GetAnnotations()}, Status: v1.PodStatus{StartTime: &started}}
+	return protection.Annotation(pod, now)
 }
 
 func newPod(namespace, name, uid, state string) *Pod {

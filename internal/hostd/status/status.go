@@ -83,7 +83,7 @@ type Checkpoint struct {
 }
 
 // Read returns the status of the host with this root directory. A host process or runtime that is unavailable causes a warning.
-func Read(ctx context.Context, rootDir string, runtime Runtime) (*Status, error) {
+func Read(ctx context.Context, rootDir string, runtime Runtime, now time.Time) (*Status, error) {
 	lock, err := openLock(rootDir)
 	if err != nil {
 		return nil, err
@@ -114,7 +114,7 @@ func Read(ctx context.Context, rootDir string, runtime Runtime) (*Status, error)
 	}
 	s.Checkpoint = Checkpoint{Exists: store.Has(checkpoint.NodeKey), Pods: len(stored)}
 
-	pods, err := listPods(ctx, rootDir, runtime)
+	pods, err := listPods(ctx, rootDir, runtime, now)
 	if err != nil {
 		s.warn("The state of the pods is unknown: %v: start containerd or correct --containerd", err)
 	}

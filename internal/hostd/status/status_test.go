@@ -123,11 +123,38 @@ func listen(t *testing.T, root string, supervisor Supervisor) {
 
 func readText(t *testing.T, root string, runtime Runtime) string {
 	t.Helper()
-	status, err := Read(t.Context(), root, runtime)
+	status, err := Read(t.Context(), root, runtime, now)
 	must(t, err)
 	var text strings.Builder
 	must(t, status.WriteText(&text))
 	return text.String()
+}
+
+func TestOnlyARunningWorkloadIsProtected(t *testing.T) {
+	const key, running, exited = "karpenter.sh/do-not-disrupt", -1, 0
+	for name, c := range map[string]struct {
+		value, generation string
+		exitCode          int32
+		want              string
+	}{
+		"annotated":        {value: "true", exitCode: running, want: key},
+		"not annotated":    {exitCode: running},
+		"finished":         {value: "true", exitCode: exited},
+		"within its time":  {value: "3h", exitCode: running, want: key},
+		"beyond its time":  {value: "1h", exitCode: running},
+		"from a DaemonSet": {value: "true", generation: "1", exitCode: running},
+	} {
+		runtime := &fakeRuntime{statuses: map[string]*runtimeapi.ContainerStatus{}}
+		sandbox := runtime.addSandbox("job", runtimeapi.PodSandboxState_SANDBOX_READY)
+		sandbox.Annotations, sandbox.CreatedAt = map[string]string{key: c.value}, now.Add(-2*time.Hour).UnixNano()
+		sandbox.Labels["pod-template-generation"] = c.generation
+		runtime.addContainer("job", "app", 0, c.exitCode)
+		pods, err := listPods(t.Context(), newRoot(t), runtime, now)
+		must(t, err)
+		if got := pods["job"].ProtectedBy; got != c.want {
+			t.Errorf("a pod that is %s is protected by %q, want %q", name, got, c.want)
+		}
+	}
 }
 
 func TestStatusOfAnOfflineHost(t *testing.T) {

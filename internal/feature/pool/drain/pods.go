@@ -27,6 +27,11 @@ func IsDaemon(pod *v1.Pod) bool {
 	return owner != nil && owner.Kind == "DaemonSet" || pod.Annotations[annotationDaemon] == "true"
 }
 
+// IsDaemonSandbox is IsDaemon for a pod's sandbox, which has no owner references. The DaemonSet controller sets the label.
+func IsDaemonSandbox(labels, annotations map[string]string) bool {
+	return labels["pod-template-generation"] != "" || annotations[annotationDaemon] == "true"
+}
+
 // Stays reports whether pod is a DaemonSet pod or a mirror pod, which would be recreated on a cordoned node.
 func Stays(pod *v1.Pod) bool {
 	return IsDaemon(pod) || metav1.HasAnnotation(pod.ObjectMeta, v1.MirrorPodAnnotationKey)
