@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/selfshutdown"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
@@ -84,6 +85,8 @@ The Helm chart runs this command for each pool that sets autoscale. One process 
 		"a machine for it; a longer delay lets another autoscaler act first")
 	fs.DurationVar(&o.JoinTimeout, "join-timeout", 15*time.Minute, "how long the autoscaler waits for a new machine to become a Ready "+
 		"Node; after that, it deletes the machine")
+	fs.DurationVar(&o.ShutdownAfter, "shutdown-after", 0, "how long a new machine may run without a link to its pool before it "+
+		"terminates its pods and powers off, at least 1h; if unset, a machine never shuts itself down")
 	fs.DurationVar(&o.DriverTimeout, "driver-timeout", 2*time.Minute, "timeout for each run of the --driver executable")
 	fs.StringToStringVar(&o.resources, "machine-resources", nil, "capacity that the Node of a new machine will have, e.g. "+
 		"cpu=4,memory=15Gi,nvidia.com/gpu=1; cpu and memory are required, and pods defaults to 110")
@@ -139,6 +142,8 @@ func (o *autoscaleOptions) validate(hasMax bool) error {
 		errorIf(o.ConsolidateAfter < 0, "--consolidate-after %s: must be positive; omit it to turn consolidation off", o.ConsolidateAfter),
 		errorIf(o.ScaleUpDelay < 0, "--scale-up-delay %s: must not be negative", o.ScaleUpDelay),
 		errorIf(o.JoinTimeout <= 0, "--join-timeout %s: must be positive", o.JoinTimeout),
+		errorIf(o.ShutdownAfter != 0 && o.ShutdownAfter < selfshutdown.MinLimit,
+			"--shutdown-after %s: must be at least 1h; omit it to keep machines running without a link", o.ShutdownAfter),
 		errorIf(o.DriverTimeout <= 0, "--driver-timeout %s: must be positive", o.DriverTimeout),
 		capacityProblems, systemProblems, kubeProblems, nodelabel.Check("node-labels", o.labels), taintProblems, checkEndpoint("endpoint", o.Endpoint),
 		errorIf(flagsErr != nil, "--install-flag %v", flagsErr), checkMetricsAddress(o.metricsAddress), o.log.check(),

@@ -34,6 +34,8 @@ create)
 	false) set -- ;;
 	*) echo "EC2_SPOT must be true or false" >&2; exit 2 ;;
 	esac
+	# A stopped instance would still cost its disk. EC2 allows no other behavior for a one-time spot instance.
+	[ "${TOMBOLO_DELETE_ON_SHUTDOWN:-}" != true ] || set -- "$@" --instance-initiated-shutdown-behavior terminate
 	found=$(tagged machine "$name" </dev/null)
 	[ -z "$found" ] || exit 0
 	template=${EC2_LAUNCH_TEMPLATE:?must be the name of a launch template}

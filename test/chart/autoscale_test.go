@@ -61,6 +61,22 @@ func TestBadSpareSlotsAreRejectedWithTheRange(t *testing.T) {
 	}
 }
 
+func TestShutdownAfterIsADurationOfAtLeastAnHour(t *testing.T) {
+	needHelm(t)
+	for value, valid := range map[string]bool{
+		"1h": true, "3600s": true, "1h30m": true, "720h": true,
+		"59m59s": false, "0s": false, "0": false, "-24h": false, "86400": false, "1d": false, "true": false, "": false, "9999999999h": false,
+	} {
+		_, err := Template(t.Context(), release("autoscale", "pools[0].autoscale.shutdownAfter="+value))
+		const want = "set a duration of at least 1h"
+		if valid && err != nil {
+			t.Errorf("the value %q causes %v, want no error", value, err)
+		} else if !valid && (err == nil || !strings.Contains(err.Error(), want)) {
+			t.Errorf("the value %q causes %v, want an error with %q", value, err, want)
+		}
+	}
+}
+
 func TestPoolsAdmissionPolicyCoversTheAutoscaler(t *testing.T) {
 	r := release("autoscale")
 	users := `"system:node:burst-1","system:serviceaccount:` + r.Namespace + ":" + autoscaler + `"]`

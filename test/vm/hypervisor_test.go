@@ -20,7 +20,7 @@ import (
 // data does not need, because the CPU is emulated.
 const cloudInitConfig = `datasource_list: [ NoCloud ]
 network: {config: disabled}
-cloud_init_modules: [set_hostname]
+cloud_init_modules: [bootcmd, set_hostname]
 cloud_config_modules: [runcmd]
 cloud_final_modules: [scripts-user]
 `
@@ -32,8 +32,8 @@ type hypervisor struct {
 }
 
 // prepareHypervisor prepares a Debian image that has cloud-init, and neither containerd nor tombolo. It starts no machine, but e.machine
-// reaches the one that the driver starts.
-func (e *edge) prepareHypervisor() hypervisor {
+// reaches the one that the driver starts. upstream is the result of serveUpstreams.
+func (e *edge) prepareHypervisor(upstream netip.Addr) hypervisor {
 	e.Helper()
 	cache, err := testbed.CacheDir()
 	must(e.T, err)
@@ -46,7 +46,6 @@ func (e *edge) prepareHypervisor() hypervisor {
 	must(e.T, err)
 	e.machine = &Machine{name: nodeName, image: img, port: port, login: access}
 
-	upstream := e.serveUpstreams()
 	e.newServer(netip.AddrPortFrom(upstream, 80), http.FileServer(http.Dir(img.repository()))).Start()
 	h := hypervisor{stateDir: filepath.Join(e.cluster.StateDir(), "qemu")}
 	payload, err := makePayload(e.Context(), h.stateDir, append(keys,

@@ -189,6 +189,12 @@
 {{- if and .autoscale.consolidateAfter (not (regexMatch "[1-9]" .autoscale.consolidateAfter)) -}}
 {{- fail (printf "pools: autoscale.consolidateAfter of %s must be positive, such as 5m; omit it to turn consolidation off" .name) -}}
 {{- end -}}
+{{- $shutdown := .autoscale.shutdownAfter -}}
+{{- /* dateModify parses a duration as the flag does, and returns the date unchanged if the duration is invalid. */ -}}
+{{- $start := toDate "2006" "2000" -}}
+{{- if and (not (kindIs "invalid" $shutdown)) (lt (((dateModify (toString $shutdown) $start).Sub $start).Hours) 1.0) -}}
+{{- fail (printf "pools: autoscale.shutdownAfter of %s is %s; set a duration of at least 1h in the units h, m and s, such as 24h, or omit it to keep machines running without a link" .name (toJson $shutdown)) -}}
+{{- end -}}
 {{- $resources := default dict .autoscale.resources -}}
 {{- if not (and $resources.cpu $resources.memory) -}}
 {{- fail (printf "pools: autoscale.resources of %s needs cpu and memory; set them to the capacity of one machine" .name) -}}

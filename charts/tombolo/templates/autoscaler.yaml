@@ -140,7 +140,7 @@ spec:
             {{- if hasKey .autoscale "priorityCutoff" }}
             - --priority-cutoff={{ int .autoscale.priorityCutoff }}
             {{- end }}
-            {{- $durations := dict "idle-time" .autoscale.idleTime "consolidate-after" .autoscale.consolidateAfter "scale-up-delay" .autoscale.scaleUpDelay "join-timeout" .autoscale.joinTimeout "driver-timeout" $driver.timeout }}
+            {{- $durations := dict "idle-time" .autoscale.idleTime "consolidate-after" .autoscale.consolidateAfter "scale-up-delay" .autoscale.scaleUpDelay "join-timeout" .autoscale.joinTimeout "shutdown-after" .autoscale.shutdownAfter "driver-timeout" $driver.timeout }}
             {{- range $flag, $duration := $durations }}
             {{- with $duration }}
             - --{{ $flag }}={{ . }}

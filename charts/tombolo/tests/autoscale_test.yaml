@@ -53,6 +53,7 @@ tests:
             idleTime: 1h
             scaleUpDelay: 0s
             joinTimeout: 5m
+            shutdownAfter: 24h
             resources: {cpu: 4, memory: 16Gi, nvidia.com/gpu: 1}
             extraArgs: [--install-flag=--leave-on-shutdown]
             podLabels: {azure.workload.identity/use: "true", app.kubernetes.io/name: other}
@@ -80,6 +81,7 @@ tests:
             - --idle-time=1h
             - --join-timeout=5m
             - --scale-up-delay=0s
+            - --shutdown-after=24h
             - --machine-resources=cpu=3
             - --machine-resources=memory=16Gi
             - --machine-resources=nvidia.com/gpu=1

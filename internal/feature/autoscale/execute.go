@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/selfshutdown"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
@@ -78,7 +79,8 @@ func (s *scaler) create(ctx context.Context, o observation, name string) (_ resu
 	if err != nil {
 		return createFailed, fmt.Errorf("creating the token of machine %s: %w", name, err)
 	}
-	if !s.recordCall(ctx, verbCreate, s.driver.Create(ctx, name, invitation.UserData())) {
+	userData := invitation.UserData() + selfshutdown.CloudConfig(s.ShutdownAfter)
+	if !s.recordCall(ctx, verbCreate, s.driver.Create(ctx, name, userData)) {
 		return createFailed, nil
 	}
 	return created, nil

@@ -31,7 +31,7 @@ import (
 
 const apiTimeout = 30 * time.Second
 
-// Options configure Run. DriverPool, Endpoint, InstallFlags and Registerer are optional.
+// Options configure Run. DriverPool, Endpoint, InstallFlags, ShutdownAfter and Registerer are optional.
 type Options struct {
 	Policy
 	Secret types.NamespacedName
@@ -42,6 +42,8 @@ type Options struct {
 	// Endpoint is where machines reach the pool. InstallFlags are for their "tombolo host install".
 	Endpoint     string
 	InstallFlags []string
+	// ShutdownAfter is how long a new machine may run without a link before it shuts itself down.
+	ShutdownAfter time.Duration
 	// PoolOrder names the Secrets of all autoscaled pools in the namespace, the preferred one first. If set, it must
 	// include this pool's Secret.
 	PoolOrder []string
@@ -159,6 +161,7 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
 	s.clusterTag, s.verification = driverPool(s.Pool, s.Secret, cluster.UID), verification{since: s.Clock.Now()}
 	s.driver = driver.Driver{Path: s.Driver, Pool: cmp.Or(s.DriverPool, s.clusterTag), Timeout: s.DriverTimeout}
 	s.store, s.events = poolstore.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
+	s.driver.DeleteOnShutdown = s.ShutdownAfter > 0
 	s.driver.Warn = s.events.driverWarning
 	labels := map[string]string{}
 	maps.Copy(labels, s.Template.Labels)

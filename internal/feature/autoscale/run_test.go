@@ -168,6 +168,23 @@ func valueOf(metric prometheus.Metric) float64 {
 	return m.GetCounter().GetValue() + m.GetGauge().GetValue()
 }
 
+func TestOnlyShutdownAfterChangesWhatTheDriverReceives(t *testing.T) {
+	for _, limit := range []time.Duration{0, 90 * time.Minute} {
+		r := newRig(t)
+		r.ShutdownAfter = limit
+		r.must(os.WriteFile(r.Driver, []byte(fileDriver+`[ "$1" != create ] || echo "$TOMBOLO_DELETE_ON_SHUTDOWN" >>"$2"`), 0o755))
+		r.started().addPod()
+		r.stepAfter(0)
+		received, err := os.ReadFile(filepath.Join(r.dir, "machines", r.machines()[0]))
+		r.must(err)
+		for _, text := range []string{"\nbootcmd:\n", " limit=5400\n", "\ntrue\n"} {
+			if got, want := strings.Contains(string(received), text), limit > 0; got != want {
+				t.Errorf("with the limit %s, the presence of %q is %t, want %t, in:\n%s", limit, text, got, want, received)
+			}
+		}
+	}
+}
+
 func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 	r := newRig(t).started()
 	r.must(os.WriteFile(filepath.Join(r.dir, "machines", "other"), nil, 0o644))

@@ -352,19 +352,53 @@ func (e *ec2) with(parameter string) (found []url.Values) {
 	return found
 }
 
+// aws runs a command of the CLI against the server of startEC2.
+func aws(t *testing.T, args ...string) string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "aws", append([]string{"ec2", "--output", "text"}, args...)...).CombinedOutput()
+	if err != nil {
+		t.Fatalf("aws %v: %v: %s", args, err, out)
+	}
+	return strings.TrimSpace(string(out))
+}
+
+func useLaunchTemplate(t *testing.T) {
+	t.Helper()
+	image := aws(t, "describe-images", "--query", "Images[0].ImageId")
+	aws(t, "create-launch-template", "--launch-template-name", "hosts", "--launch-template-data", "InstanceType=t3.small,ImageId="+image)
+	t.Setenv("EC2_LAUNCH_TEMPLATE", "hosts")
+}
+
+func TestAWSDriverHasEC2TerminateAMachineThatShutsItselfDown(t *testing.T) {
+	const parameter = "InstanceInitiatedShutdownBehavior"
+	d := deployed(t, "aws.sh", true)
+	e := startEC2(t)
+	useLaunchTemplate(t)
+	must(t, d.Create(t.Context(), "unchanged", "data"))
+	if launches := e.with("UserData"); len(launches) != 1 || launches[0].Has(parameter) {
+		t.Errorf("the launches are %v, want one without %s", launches, parameter)
+	}
+
+	d.DeleteOnShutdown = true
+	for name, spot := range map[string]string{"on-demand": "false", "spot": "true"} {
+		t.Setenv("EC2_SPOT", spot)
+		must(t, d.Create(t.Context(), name, "data"))
+		id := aws(t, "describe-instances", "--filters", "Name=tag:Name,Values="+name, "--query", "Reservations[].Instances[].InstanceId")
+		behavior := aws(t, "describe-instance-attribute", "--instance-id", id,
+			"--attribute", "instanceInitiatedShutdownBehavior", "--query", parameter+".Value")
+		if behavior != "terminate" {
+			t.Errorf("the %s instance has the shutdown behavior %q, want terminate", name, behavior)
+		}
+	}
+	if launches := e.with("InstanceMarketOptions.MarketType"); len(launches) != 1 {
+		t.Errorf("the spot launches are %v, want one", launches)
+	}
+}
+
 func TestAWSDriver(t *testing.T) {
 	d := deployed(t, "aws.sh", true)
 	e := startEC2(t)
-	aws := func(args ...string) string {
-		out, err := exec.CommandContext(t.Context(), "aws", append([]string{"ec2", "--output", "text"}, args...)...).CombinedOutput()
-		if err != nil {
-			t.Fatalf("aws %v: %v: %s", args, err, out)
-		}
-		return strings.TrimSpace(string(out))
-	}
-	image := aws("describe-images", "--query", "Images[0].ImageId")
-	aws("create-launch-template", "--launch-template-name", "hosts", "--launch-template-data", "InstanceType=t3.small,ImageId="+image)
-	t.Setenv("EC2_LAUNCH_TEMPLATE", "hosts")
+	useLaunchTemplate(t)
 	wantConformance(t, d)
 	if launches := e.with("UserData"); len(launches) != 1 || launches[0].Has("InstanceMarketOptions.MarketType") ||
 		launches[0].Get("UserData") != base64.StdEncoding.EncodeToString([]byte(checkUserData)) {
@@ -374,11 +408,11 @@ func TestAWSDriver(t *testing.T) {
 	t.Setenv("EC2_SPOT", "true")
 	must(t, d.Create(t.Context(), "a", "data"))
 	must(t, d.Create(t.Context(), "a-2", "data"))
-	spot := strings.Fields(aws("describe-instances", "--query", "Reservations[].Instances[?InstanceLifecycle=='spot'].InstanceId"))
+	spot := strings.Fields(aws(t, "describe-instances", "--query", "Reservations[].Instances[?InstanceLifecycle=='spot'].InstanceId"))
 	if len(spot) != 2 {
 		t.Fatalf("the spot instances are %q", spot)
 	}
-	aws("stop-instances", "--instance-ids", spot[1])
+	aws(t, "stop-instances", "--instance-ids", spot[1])
 	wantList(t, d, "a", "a-2")
 	if len(e.with("NextToken")) == 0 {
 		t.Error("list has requested no second page")

@@ -27,6 +27,8 @@ type Driver struct {
 	Pool string
 	// Timeout limits each call. It must be positive.
 	Timeout time.Duration
+	// DeleteOnShutdown is set if the machines shut themselves down. The driver receives it in TOMBOLO_DELETE_ON_SHUTDOWN.
+	DeleteOnShutdown bool
 	// Warn, if set, receives the warnings that a successful driver call printed, as one redacted line.
 	Warn func(message string)
 }

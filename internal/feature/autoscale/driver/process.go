@@ -25,6 +25,9 @@ func (d Driver) run(ctx context.Context, stdin string, args []string, out *outpu
 	defer cancel()
 	cmd := exec.CommandContext(callCtx, d.Path, args...) //nolint:gosec // the pool's administrator chooses the driver
 	cmd.Env = append(os.Environ(), "TOMBOLO_DRIVER_PROTOCOL="+Protocol, "TOMBOLO_POOL="+d.Pool)
+	if d.DeleteOnShutdown {
+		cmd.Env = append(cmd.Env, "TOMBOLO_DELETE_ON_SHUTDOWN=true")
+	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = strings.NewReader(stdin), &out.stdout, &out.stderr, pipeTimeout
 	group, stopWatchdog, err := startWatchdog()
 	if err != nil {

@@ -1,0 +1,174 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package selfshutdown
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
+)
+
+const countFile = "tombolo-seconds-without-link-v1"
+
+// fakes replace the machine's programs. Each period is a line of the file periods, and the boot ends after $PERIODS of them.
+var fakes = map[string]string{
+	"systemd-run": `shift $(($# - 2)); exec "$@"`,
+	"sleep":       `echo "$1" >>sleeps; [ "$(wc -l <sleeps)" -le "$PERIODS" ]`,
+	"systemctl":   `echo "systemctl $*" >>calls; [ ! -e broken-systemd ]`,
+	"tombolo": `if [ "$2" = status ]; then echo >>periods; exec cat "status-$(wc -l <periods)"; fi
+echo "tombolo $*" >>calls; [ ! -e old-release ]`,
+}
+
+// machine is a directory with a disk's files. Its PATH has only the fakes and harmless tools, so that the real systemctl is out of reach.
+type machine struct {
+	*testing.T
+	dir string
+}
+
+func (m machine) must(err error) {
+	m.Helper()
+	if err != nil {
+		m.Fatal(err)
+	}
+}
+
+func newMachine(t *testing.T) machine {
+	m := machine{T: t, dir: t.TempDir()}
+	for name, script := range fakes {
+		m.write(name, "#!/bin/sh\n"+script+"\n")
+	}
+	for _, tool := range []string{"cat", "head", "mv", "rm", "sed", "timeout", "wc"} {
+		path, err := exec.LookPath(tool)
+		m.must(err)
+		m.must(os.Symlink(path, filepath.Join(m.dir, tool)))
+	}
+	return m
+}
+
+func (m machine) write(name, text string) {
+	m.must(os.WriteFile(filepath.Join(m.dir, name), []byte(text), 0o700))
+}
+
+func (m machine) read(name string) string {
+	data, _ := os.ReadFile(filepath.Join(m.dir, name)) // a missing file is empty
+	return string(data)
+}
+
+// statuses are what the host reports in a period. In any other period, such as "-", the command fails.
+var statuses = map[rune]hoststatus.Status{
+	'C': {Link: hoststatus.Link{State: hoststatus.LinkConnected, OfflineSeconds: new(int64(0))}},
+	// The link was up between two checks.
+	'b': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected, OfflineSeconds: new(int64(20))}},
+	// The pool has rejected the host ever since its process started.
+	'r': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected, Addresses: []hoststatus.Address{{LastError: `"offlineSeconds": 0`}}}},
+	// The time includes a jump of the clock, or time without power.
+	'j': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected, OfflineSeconds: new(int64(7 * 86400))}},
+	'p': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected}, Pods: []hoststatus.Pod{{}, {ProtectedBy: "karpenter.sh/do-not-disrupt"}}},
+}
+
+// boot runs the user data's bootcmd with a limit of 4 periods of 6 hours, and returns the number of periods that have passed.
+func (m machine) boot(periods string) int {
+	m.Helper()
+	m.write("periods", "")
+	m.write("sleeps", "")
+	m.write("calls", "")
+	for i, period := range periods {
+		name := fmt.Sprint("status-", i+1)
+		m.must(os.RemoveAll(filepath.Join(m.dir, name)))
+		if status, ok := statuses[period]; ok {
+			text, err := json.MarshalIndent(status, "", "  ")
+			m.must(err)
+			m.write(name, string(text))
+		}
+	}
+	var config struct{ Bootcmd, Runcmd []string }
+	m.must(yaml.UnmarshalStrict([]byte(joinscript.Invitation{}.UserData()+CloudConfig(24*time.Hour)), &config))
+	script := strings.NewReplacer("/run/", "./", "period=60\n", "period=21600\n").Replace(config.Bootcmd[0])
+	cmd := exec.CommandContext(m.Context(), "/bin/sh", "-c", script)
+	cmd.Dir, cmd.Env = m.dir, []string{"PATH=" + m.dir, fmt.Sprint("PERIODS=", len(periods))}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		m.Fatalf("the timer failed: %v\n%s", err, out)
+	}
+	return strings.Count(m.read("periods"), "\n")
+}
+
+const orderlyShutdown = "systemctl stop tombolo-host.service\ntombolo host stop-pods\nsystemctl poweroff --ignore-inhibitors\n"
+
+func TestTimerPowersOffOnlyAfterTheLimitWithoutALink(t *testing.T) {
+	// A space separates two boots, and "!" follows the period in which the machine must power off.
+	for name, history := range map[string]string{
+		"the machine has a link":                    "CCCCCCCCC",
+		"the machine never joins":                   "----!",
+		"the pool rejects the host":                 "Crrrr!",
+		"each outage is shorter than the limit":     "CrrrCrrrC",
+		"the link returns between two checks":       "rrrbrrr",
+		"the clock jumps":                           "CjjjCjjjj!",
+		"the host process restarts":                 "Cj-rr!",
+		"the machine reboots":                       "Cr r rr!",
+		"a link resets the count of earlier boots":  "rrr C rrr",
+		"a user starts the machine again":           "rrrr! jjjj!",
+		"a protected pod finishes":                  "Cpppppr!",
+		"a protected pod runs for another day":      "Cpppppppp!",
+		"a reboot does not extend the postponement": "pppppp pp!",
+		"the link returns during the postponement":  "ppppppCrrr",
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMachine(t)
+			for boot := range strings.FieldsSeq(history) {
+				periods, powersOff := strings.CutSuffix(boot, "!")
+				want := ""
+				if powersOff {
+					want = orderlyShutdown
+				}
+				if passed, calls := m.boot(periods), m.read("calls"); passed != len(periods) || calls != want {
+					t.Fatalf("the boot %s ended after %d periods with the calls %q, want %d and %q", boot, passed, calls, len(periods), want)
+				}
+			}
+		})
+	}
+}
+
+func TestTimerStoresItsCountOnlyDuringAnOutage(t *testing.T) {
+	m := newMachine(t)
+	for _, damaged := range []string{"", "\x00\x00", "099999", "-1", "1e9"} {
+		m.write(countFile, damaged)
+		m.boot("r")
+		if count := m.read(countFile); count != "21600\n" {
+			t.Errorf("the count %q becomes %q after one period, want 21600", damaged, count)
+		}
+	}
+	m.boot("C")
+	if files, _ := filepath.Glob(filepath.Join(m.dir, countFile+"*")); len(files) > 0 {
+		t.Errorf("a connected machine has the files %q, want none", files)
+	}
+}
+
+func TestTimerOutlastsAFullDiskAnOldHostAndAFailedPowerOff(t *testing.T) {
+	m := newMachine(t)
+	m.must(os.Symlink("/dev/full", filepath.Join(m.dir, countFile+".new")))
+	m.write("old-release", "")
+	m.write("broken-systemd", "")
+	m.boot("rrrrr")
+	if calls := m.read("calls"); calls != orderlyShutdown+orderlyShutdown {
+		t.Errorf("the calls are %q, want two attempts to shut down", calls)
+	}
+}
+
+func TestCloudConfigIsNoJinjaTemplate(t *testing.T) {
+	for _, delimiter := range []string{"{{", "{%", "{#"} {
+		if strings.Contains(CloudConfig(time.Hour), delimiter) {
+			t.Errorf("the text contains %s, which cloud-init would expand in user data with a computed provider ID", delimiter)
+		}
+	}
+}
