@@ -78,8 +78,9 @@ func TestMachines(t *testing.T) {
 	s.step("the instance follows containerd from 1.7 to 2", func(s *site) { s.upgradeContainerd(servers) })
 	s.step("a limit on network namespaces keeps pods away", func(s *site) {
 		s.runOnMachine("sysctl user.max_net_namespaces=0")
-		s.start("first", untilTerminated, onEdgeNode) // nothing else reveals the fault
+		first := s.start("first", untilTerminated, onEdgeNode) // nothing else reveals the fault
 		s.requireBlocked(func() { s.runOnMachine("sysctl user.max_net_namespaces=10000") }, "user.max_*_namespaces")
+		s.remove(first) // the next step removes runc, and the retries of a termination would then occupy the emulator
 	})
 	s.step("a missing runc keeps pods away", func(s *site) {
 		runc := s.runOnMachine("command -v runc")
