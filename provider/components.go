@@ -34,10 +34,17 @@ func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]com
 		networknode.Component(network, o.Offline.Enabled),
 		imagemirrornode.Component(imagemirrornode.Settings(o.Images)),
 		shutdownnode.Component(o.ShutdownGracePeriods),
-		protectionnode.Component(o.ProtectUntil),
+		protectionnode.Component(o.ProtectUntil, o.protectionDenial),
 		o.upgradeComponent(conn),
 		announce.Component(o.PoolSecret),
 		draingate.Component(o.PoolSecret.Name != ""),
 		o.offlineComponent(clients, conn), // must be last, because it reads what the others set
 	}, func(c component.Component) bool { return c == nil }), nil
+}
+
+func (o *Options) protectionDenial() string {
+	if o.ProtectionDenial == nil {
+		return ""
+	}
+	return o.ProtectionDenial()
 }

@@ -70,6 +70,7 @@ func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	} else {
 		s.Network = &diagnostics.Network{OwnCNI: true, Off: "the node does not manage the host's network"}
 	}
+	s.ProtectionDenial = h.opts.protectionDenial()
 	s.Testing = h.testing(s.Network)
 	writeJSON(w, s)
 }

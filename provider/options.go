@@ -68,6 +68,8 @@ type Options struct {
 	NoPodCgroups bool
 
 	// Kubernetes is the API client configuration. It should authenticate as system:node:<Name> in the group system:nodes.
+	// With several API servers, set the environment variables HTTP2_READ_IDLE_TIMEOUT_SECONDS and HTTP2_PING_TIMEOUT_SECONDS to 10, as
+	// tombolo node does. With client-go's defaults, the Node can lose Ready when one of the servers dies without a reset.
 	Kubernetes *rest.Config
 	// Bootstrap enables TLS bootstrapping: the credentials in Kubernetes are only used to request the node's client certificate,
 	// which authenticates all other requests and is rotated before it expires.
@@ -118,6 +120,9 @@ type Options struct {
 	// ProtectUntil, if set, is called periodically, and must not block. While the host has a pod that forbids its disruption, the
 	// argument is the time at which the link would time out, and otherwise zero. Such a pod then also postpones the host's upgrade.
 	ProtectUntil func(time.Time)
+	// ProtectionDenial, if set, returns why the protection from ProtectUntil has no effect, or "". It must not block. The node reports the
+	// result in its status, and in an event on each such pod.
+	ProtectionDenial func() string
 
 	// Images configures pulls through the link.
 	Images Images

@@ -36,3 +36,11 @@ func TestStatusStatesWhyAConnectedHostIsNotReady(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusStatesWhyANodePodIsNotProtected(t *testing.T) {
+	a := statusAPI{}
+	a.addNode("burst-0", v1.ConditionTrue, diagnostics.Status{ProtectionDenial: "the reason; the remedy"})
+	if got := a.run(t).expect(0); !strings.Contains(got.stderr, "Warning: burst-0: the reason; the remedy") {
+		t.Errorf("the warnings are:\n%s", got.stderr)
+	}
+}

@@ -178,6 +178,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 					options.Host.Acceptor, options.Registry, options.Health = host, registry, health
 					options.ProviderID, options.Labels = cmp.Or(claim.ProviderID, options.ProviderID), o.slotLabels(claim)
 					options.ProtectUntil = annotator.ProtectUntil
+					options.ProtectionDenial = annotator.Denial
 					return provider.Run(ctx, options)
 				},
 			}

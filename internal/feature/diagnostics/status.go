@@ -49,6 +49,8 @@ type Status struct {
 	Network *Network `json:"network,omitempty"`
 	// NFSClientID stands for the host's NFSv4 client identity, while the host mounts such a share.
 	NFSClientID string `json:"nfsClientID,omitempty"`
+	// ProtectionDenial is why the node pod lacks the annotations that a pod on its host needs, with the remedy.
+	ProtectionDenial string `json:"protectionDenial,omitempty"`
 }
 
 // Network is the state of the host's network, as the node last configured it.

@@ -17,17 +17,19 @@ import (
 	corev1apply "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 const (
 	// startupGrace is how long the annotations of an earlier container stay if the node reports nothing, as in a free slot.
 	startupGrace = time.Minute
-	// retryPeriod follows a failed request, and deniedPeriod one that lacked a permission.
+	// retryPeriod follows a failed request, and deniedPeriod a denied one.
 	retryPeriod  = 5 * time.Second
-	deniedPeriod = 5 * time.Minute
+	deniedPeriod = time.Minute
 )
 
 var annotations = map[string]string{protection.DoNotDisrupt: "true", protection.SafeToEvict: "false"}
@@ -40,6 +42,8 @@ type Annotator struct {
 
 	// until is nil before the first ProtectUntil.
 	until atomic.Pointer[time.Time]
+	// denial is the result of Denial, or nil.
+	denial atomic.Pointer[string]
 	// warned limits the log to one warning until a request succeeds. Only Run uses it.
 	warned bool
 }
@@ -47,10 +51,17 @@ type Annotator struct {
 // ProtectUntil replaces the time at which the protection ends. It is safe for concurrent use, and does not block.
 func (a *Annotator) ProtectUntil(until time.Time) { a.until.Store(&until) }
 
+// Denial returns why the pod lacks the protection that it needs, with the remedy, or "". It is safe for concurrent use.
+func (a *Annotator) Denial() string { return ptr.Deref(a.denial.Load(), "") }
+
 // Run updates the pod whenever its protection starts or ends, until ctx is canceled. The client must have a request timeout.
 func (a *Annotator) Run(ctx context.Context, client kubernetes.Interface) {
 	started := a.Clock.Now()
-	var applied *bool // nil while the pod's state is unknown
+	var (
+		applied   *bool // nil while the pod's state is unknown
+		requested bool
+		retryAt   time.Time
+	)
 	for backoff.Sleep(ctx, a.Clock, reportPeriod) {
 		until := a.until.Load()
 		if until == nil && a.Clock.Since(started) < startupGrace {
@@ -60,11 +71,20 @@ func (a *Annotator) Run(ctx context.Context, client kubernetes.Interface) {
 		if applied != nil && *applied == protected {
 			continue
 		}
-		if err := a.apply(ctx, client, protected); err != nil {
-			applied = nil
-			a.backOff(ctx, err)
+		if requested == protected && a.Clock.Now().Before(retryAt) {
 			continue
 		}
+		requested = protected
+		if !protected {
+			a.denial.Store(nil)
+		}
+		if err := a.apply(ctx, client, protected); err != nil {
+			applied = nil
+			a.reportFailure(err, protected)
+			retryAt = a.Clock.Now().Add(retryDelay(err))
+			continue
+		}
+		a.denial.Store(nil)
 		if protected || applied != nil {
 			a.Logger.Info("Changed the node pod's protection from autoscalers", "protected", protected)
 		}
@@ -82,23 +102,32 @@ func (a *Annotator) apply(ctx context.Context, client kubernetes.Interface, prot
 		_, err := client.CoreV1().Pods(a.Pod.Namespace).Apply(ctx, pod, metav1.ApplyOptions{FieldManager: "tombolo-" + path.Base(key)})
 		setByUser := apierrors.HasStatusCause(err, metav1.CauseTypeFieldManagerConflict)
 		if err != nil && !setByUser {
-			return fmt.Errorf("applying the annotation %s: %w", key, err)
+			return err // without the key, so that the message is the same in each attempt
 		}
 	}
 	return nil
 }
 
-// backOff reports a failed request, and waits until the next one is due.
-func (a *Annotator) backOff(ctx context.Context, err error) {
-	if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) && !apierrors.IsBadRequest(err) {
+func (a *Annotator) reportFailure(err error, protected bool) {
+	remedy := remedyFor(err)
+	if remedy == "" {
 		a.Logger.Debug("Failed to annotate the node pod, will retry", "error", err)
-		backoff.Sleep(ctx, a.Clock, retryPeriod)
 		return
+	}
+	if protected {
+		const format = "The node pod %s may not annotate itself, so an autoscaler can interrupt the host's protected pods: %s; %s"
+		a.denial.Store(new(fmt.Sprintf(format, a.Pod, safetext.Excerpt(err.Error()), remedy)))
 	}
 	if !a.warned {
 		a.Logger.Warn("The node pod may not annotate itself, so an autoscaler can interrupt the host's protected pods",
-			"pod", a.Pod.String(), "error", err, "remedy", "let the pool's service account patch this pod; see docs/rbac.md")
+			"pod", a.Pod.String(), "error", err, "remedy", remedy)
 	}
 	a.warned = true
-	backoff.Sleep(ctx, a.Clock, deniedPeriod)
+}
+
+func retryDelay(err error) time.Duration {
+	if isDenied(err) {
+		return deniedPeriod
+	}
+	return retryPeriod
 }

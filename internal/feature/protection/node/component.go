@@ -5,7 +5,6 @@ package node
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -18,8 +17,9 @@ import (
 // reportPeriod is short, because an autoscaler can select the worker until the annotations are set.
 const reportPeriod = time.Second
 
-// Component sets Env.ProtectedPod, and passes the end of the node pod's protection to protectUntil. It is nil without protectUntil.
-func Component(protectUntil func(time.Time)) component.Component {
+// Component sets Env.ProtectedPod, and passes the end of the node pod's protection to protectUntil. It records the result of denial
+// on the pods that need the protection. It is nil without protectUntil.
+func Component(protectUntil func(time.Time), denial func() string) component.Component {
 	if protectUntil == nil {
 		return nil
 	}
@@ -28,19 +28,27 @@ func Component(protectUntil func(time.Time)) component.Component {
 			synced := env.Engine.Synced()
 			return protection.FirstPod(env.Engine.Pods(), env.Clock.Now()), synced
 		}
+		events := &denialEvents{recorder: env.EngineOptions.Recorder}
 		return component.Infallible(func(ctx context.Context) {
 			for backoff.Sleep(ctx, env.Clock, reportPeriod) {
-				report(env, protectUntil)
+				protecting := report(env, protectUntil)
+				events.update(protecting, denial(), env.Clock.Now())
 			}
 		}), nil
 	}
 }
 
-// report leaves the annotations as they are until a new process has listed its pods, and its host has connected.
-func report(env *component.Env, protectUntil func(time.Time)) {
+// report returns the pods that protect the slot. It leaves the annotations as they are until a new process has listed its pods, and its
+// host has connected.
+func report(env *component.Env, protectUntil func(time.Time)) (protecting []*v1.Pod) {
 	synced := env.Engine.Synced()
 	now := env.Clock.Now()
-	protected := slices.ContainsFunc(env.Engine.Pods(), func(pod *v1.Pod) bool { return protection.ProtectsSlot(pod, now) })
+	for _, pod := range env.Engine.Pods() {
+		if protection.ProtectsSlot(pod, now) {
+			protecting = append(protecting, pod)
+		}
+	}
+	protected := len(protecting) > 0
 	lastSeen := env.LastSeen()
 	switch {
 	case protected && !lastSeen.IsZero():
@@ -48,4 +56,5 @@ func report(env *component.Env, protectUntil func(time.Time)) {
 	case !protected && synced:
 		protectUntil(time.Time{})
 	}
+	return protecting
 }
