@@ -28,7 +28,7 @@ func newClient(kubeconfig, command string, configure func(*rest.Config)) (kubern
 	var config *rest.Config
 	var err error
 	if kubeconfig == "" {
-		if config, err = rest.InClusterConfig(); errors.Is(err, rest.ErrNotInCluster) {
+		if config, err = inClusterConfig(); errors.Is(err, rest.ErrNotInCluster) {
 			err = usageError{errors.New("--kubeconfig is required outside a cluster: set it")}
 		}
 	} else if config, err = clientcmd.BuildConfigFromFlags("", kubeconfig); err != nil {

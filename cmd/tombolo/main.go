@@ -33,6 +33,7 @@ func main() {
 		return
 	}
 	debug.SetMemoryLimit(memlimit.Default(os.DirFS("/"), os.Getenv))
+	shortenHealthCheck()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // restores default signal handling, so that a second signal kills the process
 	os.Exit(run(ctx, os.Args[1:], os.LookupEnv, os.Stdin, os.Stdout, os.Stderr))

@@ -78,7 +78,7 @@ func (o *nodeOptions) loadConfig() (config *rest.Config, bootstrap bool, err err
 		flag, path = "bootstrap-kubeconfig", o.identity.bootstrapKubeconfig
 	}
 	if path == "" {
-		config, err := rest.InClusterConfig()
+		config, err := inClusterConfig()
 		if errors.Is(err, rest.ErrNotInCluster) {
 			err = usageError{errors.New("--kubeconfig is required outside a cluster: set it, or set --bootstrap-kubeconfig")}
 		}

@@ -138,7 +138,7 @@ func (c *Client) ReportTo(report func(kind, reason, message string)) { c.request
 
 // Run requests and rotates certificates until ctx is canceled. It returns an error only if the options are invalid.
 func (c *Client) Run(ctx context.Context) error {
-	defer c.transport.close()
+	defer c.transport.CloseIdleConnections()
 	return c.requests.renew(ctx, certificate.Config{
 		ClientsetFn:             c.clientset,
 		Template:                &x509.CertificateRequest{Subject: c.o.subject()},

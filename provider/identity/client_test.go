@@ -63,7 +63,7 @@ func TestCertificateRotationKeepsInFlightRequests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer transport.close()
+	defer transport.CloseIdleConnections()
 	client := &http.Client{Transport: transport}
 	get := func(path string) io.ReadCloser {
 		t.Helper()
@@ -114,7 +114,7 @@ func keeper(t *testing.T, config *rest.Config, certPEM, keyPEM []byte) *Client {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(c.transport.close)
+	t.Cleanup(c.transport.CloseIdleConnections)
 	return c
 }
 

@@ -77,8 +77,8 @@ func (t *transport) renew() error {
 	return nil
 }
 
-// close closes idle connections.
-func (t *transport) close() { t.current.Load().CloseIdleConnections() }
+// CloseIdleConnections implements utilnet.CloseIdler.
+func (t *transport) CloseIdleConnections() { t.current.Load().CloseIdleConnections() }
 
 // restConfig returns a client configuration that uses the transport.
 func (t *transport) restConfig() (*rest.Config, error) {

@@ -12,6 +12,8 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/rest"
 	"k8s.io/component-helpers/apimachinery/lease"
 	"k8s.io/klog/v2"
 )
@@ -28,7 +30,16 @@ func (c *Controller) keepLease(ctx context.Context) {
 	ctx = klog.NewContext(ctx, logr.FromSlogHandler(c.logger.Handler()))
 	name := c.opts.Config.Name
 	own := func(l *coordinationv1.Lease) error { return c.ownLease(ctx, l) }
-	lease.NewController(c.opts.Clock, c.opts.Client, name, leaseSeconds, nil, leasePeriod, name, v1.NamespaceNodeLease, own).Run(ctx)
+	onFailure := c.closeIdleConnections
+	lease.NewController(c.opts.Clock, c.opts.Client, name, leaseSeconds, onFailure, leasePeriod, name, v1.NamespaceNodeLease, own).Run(ctx)
+}
+
+// closeIdleConnections follows repeated failures, as in the kubelet. HTTP/1.1 has no health check, so each idle connection to a dead API
+// server would cost another timeout.
+func (c *Controller) closeIdleConnections() {
+	if client, _ := c.opts.Client.CoordinationV1().RESTClient().(*rest.RESTClient); client != nil && client.Client != nil {
+		utilnet.CloseIdleConnectionsFor(client.Client.Transport)
+	}
 }
 
 // ownLease sets the Node as the owner of a new Lease, so that the Lease is garbage-collected with it.

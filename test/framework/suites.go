@@ -35,7 +35,7 @@ func Suites() []Suite {
 	everyRelease := slices.Collect(maps.Values(releases))
 	return []Suite{
 		{Name: "load", Parallel: 1, Alone: true, Long: true, Artifacts: helm()},
-		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm()},
+		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "brokenhost", Parallel: 3, Alone: true, Long: true, Artifacts: helm(kubectlPlugin, releases[LastRelease])},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},

@@ -157,6 +157,14 @@ func (c *Cluster) KillAPIServer() error {
 	return errors.Join(p.kill(), c.store.removeProcess(p))
 }
 
+// ReplaceSigningKey restarts kube-apiserver with a new key for service account tokens, which invalidates all existing tokens.
+func (c *Cluster) ReplaceSigningKey(ctx context.Context) error {
+	if err := errors.Join(c.KillAPIServer(), c.createSigningKey()); err != nil {
+		return err
+	}
+	return c.StartAPIServer(ctx)
+}
+
 // EtcdURL is the client URL of etcd, for a Cluster that Start has returned.
 func (c *Cluster) EtcdURL() string { return c.etcdURL }
 

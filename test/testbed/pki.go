@@ -155,6 +155,15 @@ func writePEM(file, kind string, der []byte, mode os.FileMode) error {
 	return nil
 }
 
+func (c *Cluster) createSigningKey() error {
+	files := c.pair("service-account")
+	key, err := newKey(files.key)
+	if err != nil {
+		return err
+	}
+	return writePublicKey(key, files.cert)
+}
+
 // createPKI creates all CAs and the control plane's certificates.
 func (c *Cluster) createPKI() error {
 	for name, file := range map[string]string{"tombolo-testbed": "ca", "tombolo-testbed-front-proxy": "front-proxy-ca"} {
@@ -162,11 +171,7 @@ func (c *Cluster) createPKI() error {
 			return err
 		}
 	}
-	key, err := newKey(c.pair("service-account").key)
-	if err != nil {
-		return err
-	}
-	if err := writePublicKey(key, c.pair("service-account").cert); err != nil {
+	if err := c.createSigningKey(); err != nil {
 		return err
 	}
 	ca, err := readCA(c.pair("ca"))
