@@ -22,6 +22,18 @@ func withholdPods(node *v1.Node) {
 	node.Spec.Taints = append(node.Spec.Taints, v1.Taint{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule})
 }
 
+func TestPodThatAvoidsBlockedNodesWaitsForItsStartingMachine(t *testing.T) {
+	s := newScene(t)
+	unblocked := v1.NodeSelectorRequirement{Key: nodelabel.PodsCannotStart, Operator: v1.NodeSelectorOpDoesNotExist}
+	required := &v1.NodeSelector{NodeSelectorTerms: []v1.NodeSelectorTerm{{MatchExpressions: []v1.NodeSelectorRequirement{unblocked}}}}
+	s.pend(1, "web", "1", func(p *v1.Pod) {
+		p.Spec.Affinity = &v1.Affinity{NodeAffinity: &v1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: required}}
+	})
+	machine := s.expect(time.Minute, 1, "")[0]
+	withholdPods(s.join(machine))
+	s.expect(time.Second, 0, "")
+}
+
 func TestConsolidationMovesNoPodToANodeThatCannotStartIt(t *testing.T) {
 	tolerateAll := func(p *v1.Pod) { p.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists}} }
 	for name, pool := range map[string]string{"a named node": "", "a machine of the pool": "a"} {
