@@ -4,12 +4,18 @@
 package pool
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/test/chart"
+	"github.com/tombolo-dev/tombolo/test/docs"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -38,6 +44,7 @@ func TestREADMEInstall(t *testing.T) {
 		testnet.AwaitProbe(worker, onWorker, "name tcp on-host:80 1", onHost.Pod.Name)
 	}
 	awaitBothDirections()
+	awaitDocumentedStatus(host, "ok       link")
 
 	t.Log("The pod outlasts a dropped link, and the traffic resumes.")
 	framework.Must(t, host.Host.Disconnect(t.Context()))
@@ -46,4 +53,23 @@ func TestREADMEInstall(t *testing.T) {
 	host.Kubectl("wait", "--for=condition=Ready", "node/"+host.NodeName, "--timeout", framework.Timeout.String())
 	awaitBothDirections()
 	host.RequireUnchanged(onHost)
+
+	t.Log("The status explains a broken runc.")
+	_, err = host.Host.Exec(t.Context(), "mount", "--bind", os.DevNull, filepath.Join(worker.Env.Cluster.Bin(), "runc"))
+	framework.Must(t, err)
+	host.CreatePod(host.NewPod("waiting", "exec sleep 1d", framework.TolerateAllTaints)) // its failure reveals the fault
+	awaitDocumentedStatus(host, "FAILED   runtime")
+}
+
+// awaitDocumentedStatus waits until kubectl tombolo status prints the manual's example that has a line.
+func awaitDocumentedStatus(host *framework.Fixture, line string) {
+	host.Helper()
+	example := string(framework.DocBlock(host.T, repo.Path("docs/troubleshooting.md"), line))
+	poll.Eventually(host.T, framework.Timeout, "the status of the manual", func() error {
+		out, _ := host.Plugin("status", host.NodeName) // a failed check sets the exit status
+		if !docs.ShowsOutput(example, out) {
+			return fmt.Errorf("the status is:\n%s\nthe manual shows:\n%s", out, example)
+		}
+		return nil
+	})
 }
