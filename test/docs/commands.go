@@ -69,6 +69,8 @@ func Run() map[Key]string {
 		{uninstall, "kubectl delete namespace tombolo"}:                                                     taskPages,
 		{uninstall, "tombolo host reset --force"}:                                                           taskPages,
 
+		{gpuGuide, "kubectl create -f - <<END"}: "TestGPUJobStartsAPoolFromZero",
+
 		{tutorial, `make publish REGISTRY=registry.example.com/team VERSION=` + version.Number()}: tutorialVM,
 		{tutorial, helmLine("install")}:                      tutorialVM,
 		{tutorial, `kubectl tombolo add admin@192.0.2.10`}:   tutorialVM,

@@ -222,7 +222,7 @@ func Sets() []Set {
 		},
 		{
 			Name: "e2e-long", Why: "make e2e: the programs that only long tests use, after e2e",
-			Parts: []string{"kubeadm"},
+			Parts: []string{"kubeadm", "sample-device-plugin"},
 			Needs: []string{"dbus-daemon", "docker-registry", "nginx", "openssh-client", "prometheus", "zstd"},
 		},
 		{
