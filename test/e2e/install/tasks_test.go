@@ -150,10 +150,20 @@ pools:
 func (c *taskCluster) installWithGitOps() {
 	c.writeValues(1)
 	c.guide.requireOutputInOrder(c.follow(gitOpsPage, "helm install"), "NOTES:", taskPool)
-	c.follow(gitOpsPage, "helm template")
+	c.render()
 	c.follow(gitOpsPage, "kubectl create namespace")
 	c.StopBalancer = c.StartBalancer(c.Endpoint)
 	c.Token = fleet.PrintedToken.FindString(c.InPod("token", "create", "--endpoint", c.Endpoint.ListenAddress()))
+}
+
+// render omits --api-versions on a cluster that lacks the API, as the page instructs.
+func (c *taskCluster) render() {
+	const group = "admissionregistration.k8s.io/v1"
+	block := c.guide.block(gitOpsPage, "helm template")
+	if !strings.Contains(c.Kubectl("get", "--raw", "/apis/"+group), `"MutatingAdmissionPolicy"`) {
+		block = c.guide.replaced(block, "--api-versions "+group+"/MutatingAdmissionPolicy", "")
+	}
+	c.shell(block)
 }
 
 // restore requires that the running host returns by itself, and that a token of the old cluster is still listed.
