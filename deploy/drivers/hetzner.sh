@@ -4,12 +4,12 @@ set -eu
 [ "${TOMBOLO_DRIVER_PROTOCOL:-}" = 1 ] || { echo "TOMBOLO_DRIVER_PROTOCOL must be 1" >&2; exit 2; }
 label=tombolo.dev/pool=${TOMBOLO_POOL:?}
 
-list() { hcloud server list "$@" --output noheader --output columns=name; }
+list() { hcloud server list "$@" --output noheader; }
 
 # exists looks for the name among all servers, so that delete also finds one that has lost its label.
 # It ends the script if the request fails, so that a failure never counts as absence.
 exists() {
-	names=$(list </dev/null) || exit
+	names=$(list --output columns=name </dev/null) || exit
 	printf '%s\n' "$names" | tr -d ' ' | grep -qxF "$1"
 }
 
@@ -30,8 +30,10 @@ create) # Hetzner rejects a second server with the same name.
 	;;
 delete) if exists "${2:?}"; then hcloud server delete "$2" >/dev/null; fi ;;
 list)
-	names=$(list --selector "$label")
-	printf '%s\n' "$names" | tr -d ' '
+	servers=$(list --selector "$label" --output columns=name,status)
+	printf '%s\n' "$servers" | while read -r name status; do
+		if [ "${TOMBOLO_DELETE_ON_SHUTDOWN:-}" = true ] && [ "$status" = off ]; then echo "$name stopped"; else echo "$name"; fi
+	done
 	;;
 *) echo "usage: $0 create NAME | delete NAME | list" >&2; exit 2 ;;
 esac

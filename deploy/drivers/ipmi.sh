@@ -6,8 +6,9 @@ set -eu
 cd "${IPMI_SEED_DIR:?must be the directory of the seeds}/${TOMBOLO_POOL:?}"
 exec 9<.
 flock 9
+retries=
 
-power() { ipmitool -I lanplus -H "$bmc" -U "${IPMI_USER:?}" -E chassis power "$1" </dev/null; }
+power() { ipmitool -I lanplus -H "$bmc" -U "${IPMI_USER:?}" -E $retries chassis power "$1" </dev/null; }
 is_off() { [ "$(power status)" = "Chassis Power is off" ]; }
 name_of() { [ ! -e "$bmc/meta-data" ] || sed -n 's/^instance-id: //p' "$bmc/meta-data"; }
 
@@ -46,6 +47,12 @@ assign_server() {
 	exit 1
 }
 
+# describe prints the line of list for the name $1. A BMC that does not respond soon does not fail the list, and its server counts as running.
+describe() {
+	retries='-N 1 -R 3'
+	if [ "${TOMBOLO_DELETE_ON_SHUTDOWN:-}" = true ] && is_off; then echo "$1 stopped"; else echo "$1"; fi
+}
+
 case ${1:-} in
 create)
 	find_server "${2:?}" || assign_server "$2"
@@ -57,6 +64,12 @@ delete)
 	until is_off; do sleep 2; done
 	rm -f "$bmc/user-data" "$bmc/meta-data"
 	;;
-list) for bmc in *; do name_of; done ;;
+list)
+	for bmc in *; do
+		name=$(name_of)
+		if [ -n "$name" ]; then describe "$name" & fi
+	done
+	wait
+	;;
 *) echo "usage: $0 create NAME | delete NAME | list" >&2; exit 2 ;;
 esac

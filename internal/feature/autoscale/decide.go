@@ -39,6 +39,8 @@ type Policy struct {
 	DeleteLocalVolumes bool
 	// SpareSlots, if positive, makes the autoscaler set the replicas of the pool's StatefulSet, so that this many free slots have a pod.
 	SpareSlots int
+	// ShutdownAfter, if positive, is how long a new machine may run without a link before it shuts itself down.
+	ShutdownAfter time.Duration
 }
 
 // decide returns the next state and the effects that lead to it. It is pure.

@@ -144,7 +144,7 @@ func (d *outageDetector) countHosts() (c hostCounts, complete bool) {
 		switch {
 		case m.view.connected():
 			c.working++
-		case m.Faulty:
+		case m.Faulty, m.shutItselfDown:
 		case m.view.linked():
 			c.broken++
 		case d.in.listed[m.name]:

@@ -52,6 +52,7 @@ func (t *tracker) track() (listIncomplete bool) {
 		t.trackDriver(m)
 		t.trackNode(m)
 		t.trackReturn(m)
+		t.trackStopped(m)
 		if t.trackUnlisted(m) {
 			listIncomplete = true
 		}

@@ -50,11 +50,14 @@ func (v *verifier) verify(name string) { v.current.verified[name] = true }
 func (v *verifier) forget(name string) { delete(v.current.verified, name) }
 
 // unverified reports whether a machine may work for another cluster, of which this one is a restored copy.
-func (v *verifier) unverified(m *poolMachine) bool {
+func (v *verifier) unverified(m *poolMachine) bool { return !v.belongsHere(m) && !m.shutItselfDown }
+
+// belongsHere reports whether a machine is known to belong to this cluster.
+func (v *verifier) belongsHere(m *poolMachine) bool {
 	unfinished := !m.Adopted && m.Ready.IsZero() && (m.view.token && !m.view.used || len(m.view.claims) > 0)
 	startedHere := unfinished && m.Created.After(v.current.since.Add(-max(v.in.JoinTimeout, recentTime)))
 	inherited := (unfinished || !m.Ready.IsZero()) && m.Verified.After(v.current.since.Add(-recentTime))
-	return !v.current.verified[m.name] && !startedHere && !inherited
+	return v.current.verified[m.name] || startedHere || inherited
 }
 
 // track stores that a disconnected machine belongs to this cluster, because the next leader could not verify that itself. It stores nothing
@@ -63,7 +66,7 @@ func (v *verifier) track(m *poolMachine) {
 	switch {
 	case m.view.linked():
 		m.Verified = time.Time{}
-	case !v.unverified(m):
+	case v.belongsHere(m):
 		m.Verified = v.in.now.Truncate(recentTime / 3) // rounding the time saves ConfigMap updates
 	}
 }

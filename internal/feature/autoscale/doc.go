@@ -97,6 +97,8 @@
 //     A process that starts within recentTime of its predecessor inherits the verification of the disconnected machines.
 //     So does the first process of a pool that was pruned and put back, which finds the same ConfigMap and another Deployment. A machine
 //     that then stays away for JoinTimeout counts neither toward a pause nor as a blocked rollout.
+//     A machine that is powered off and has had no link for ShutdownAfter works for no cluster, so it needs no verification, and does
+//     not count in those two ways either.
 //     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
 //
 // # Incomplete lists

@@ -14,6 +14,9 @@ type poolMachine struct {
 	machine
 	name string
 	view member
+	// shutItselfDown is true if the machine is powered off, and has had no link for ShutdownAfter. It then works for no cluster, and will
+	// not return. Each decision concludes this again, because an operator may start the machine.
+	shutItselfDown bool
 }
 
 // state returns booting, ready, not_ready or deleting, for the machine's status and the metric label "state".
@@ -42,7 +45,7 @@ func (m *poolMachine) stays() bool {
 // blocksRollout reports whether the node has not recovered since its node pod was replaced, possibly because of a bad release. Deleting its
 // machine would let the rollout continue with the pool's next node pod. A reinstallation is no rollout.
 func (m *poolMachine) blocksRollout() bool {
-	return m.view.awaited && !m.view.connected() && m.Reinstalled.IsZero()
+	return m.view.awaited && !m.view.connected() && m.Reinstalled.IsZero() && !m.shutItselfDown
 }
 
 // machineSet holds the machine records during one scaling decision. It works on copies, so the observed state stays unchanged.

@@ -38,8 +38,9 @@ func (s *scaler) tokenID(machine string) string {
 // the stored state first.
 func (s *scaler) observe(ctx context.Context, stored state) (observation, error) {
 	o := observation{state: stored, results: s.results, verification: s.verification, listedAt: s.Clock.Now()}
-	names, err := s.driver.List(ctx)
+	names, stopped, err := s.driver.List(ctx)
 	if s.recordCall(ctx, verbList, err) {
+		o.stopped = stopped
 		o.listed = map[string]bool{}
 		for _, name := range names {
 			if strings.HasPrefix(name, s.machineName("")) {

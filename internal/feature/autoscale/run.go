@@ -31,7 +31,7 @@ import (
 
 const apiTimeout = 30 * time.Second
 
-// Options configure Run. DriverPool, Endpoint, InstallFlags, ShutdownAfter and Registerer are optional.
+// Options configure Run. DriverPool, Endpoint, InstallFlags and Registerer are optional.
 type Options struct {
 	Policy
 	Secret types.NamespacedName
@@ -42,8 +42,6 @@ type Options struct {
 	// Endpoint is where machines reach the pool. InstallFlags are for their "tombolo host install".
 	Endpoint     string
 	InstallFlags []string
-	// ShutdownAfter is how long a new machine may run without a link before it shuts itself down.
-	ShutdownAfter time.Duration
 	// PoolOrder names the Secrets of all autoscaled pools in the namespace, the preferred one first. If set, it must
 	// include this pool's Secret.
 	PoolOrder []string

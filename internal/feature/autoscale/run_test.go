@@ -185,6 +185,25 @@ func TestOnlyShutdownAfterChangesWhatTheDriverReceives(t *testing.T) {
 	}
 }
 
+func TestStepsDeleteAMachineThatTheDriverReportsAsStopped(t *testing.T) {
+	r := newRig(t)
+	r.ShutdownAfter = time.Hour
+	const script = `#!/bin/sh
+cd "${0%/*}"
+case $1 in
+list) printf '%s\n' "$TOMBOLO_POOL-off stopped" "$TOMBOLO_POOL-on" ;;
+delete) echo "$2" >>deleted ;;
+esac`
+	r.must(os.WriteFile(r.Driver, []byte(script), 0o755))
+	r.started().stepAfter(0)
+	r.stepAfter(2 * time.Hour)
+	deleted, err := os.ReadFile(filepath.Join(filepath.Dir(r.Driver), "deleted"))
+	r.must(err)
+	if want := r.machineName("off") + "\n"; string(deleted) != want {
+		t.Errorf("the driver has deleted %q, want %q", deleted, want)
+	}
+}
+
 func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 	r := newRig(t).started()
 	r.must(os.WriteFile(filepath.Join(r.dir, "machines", "other"), nil, 0o644))

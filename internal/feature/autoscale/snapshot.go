@@ -19,7 +19,9 @@ type observation struct {
 	// listed holds the pool's machines according to the driver's list command, which was started at listedAt. It is nil if that failed.
 	listedAt time.Time
 	listed   map[string]bool
-	now      time.Time
+	// stopped holds the listed machines that the driver reports as powered off.
+	stopped map[string]bool
+	now     time.Time
 	// members holds each machine's observed join token, pool slot, Node and pods. It includes hosts that the autoscaler did not create.
 	members   map[string]member
 	freeSlots int

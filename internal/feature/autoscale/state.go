@@ -74,6 +74,10 @@ type machine struct {
 	Verified time.Time `json:"verified,omitzero"`
 	// Reinstalled is when the pool was put back after its removal. It is zero once the host has connected since then.
 	Reinstalled time.Time `json:"reinstalled,omitzero"`
+	// Linked is about when the host last had a link, and Stopped since when the driver has reported the machine as powered off. Both are
+	// zero in a pool without ShutdownAfter.
+	Linked  time.Time `json:"linked,omitzero"`
+	Stopped time.Time `json:"stopped,omitzero"`
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`

@@ -56,7 +56,7 @@ func (s *scaler) checkTag(ctx context.Context, object *v1.ConfigMap, o *observat
 	// The restored state has no machines, but the original cluster may have created some after the backup, so the old tag is listed too.
 	previous := s.driver
 	previous.Pool = old
-	names, err := previous.List(ctx)
+	names, _, err := previous.List(ctx)
 	if !s.recordCall(ctx, verbList, err) || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, old+"-") }) {
 		return s.errOtherTag(old)
 	}

@@ -67,6 +67,8 @@ type vm struct {
 	volume bool
 	// foreign is true if the host connects to another cluster, of which this one is a restored copy.
 	foreign bool
+	// stopped is true if the list reports the machine as powered off.
+	stopped bool
 	// omitted is when the list shows the machine again.
 	omitted time.Time
 	// hung is true if the runtime does not respond, while the link is up.
@@ -91,6 +93,7 @@ type world struct {
 	now          time.Time
 	random       *rand.Rand
 	slots        int
+	kept         []int
 	vms          map[string]*vm
 	pods         []*v1.Pod
 	stored       []byte
@@ -229,6 +232,8 @@ func (w *world) lists(m *vm) bool {
 func (w *world) observe() observation {
 	o := observation{results: w.results, verification: w.verification, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
 	o.installation = w.installation
+	o.kept = w.kept
+	o.stopped = map[string]bool{}
 	if w.stored != nil {
 		if err := json.Unmarshal(w.stored, &o.state); err != nil {
 			w.t.Fatal(err)
@@ -246,6 +251,7 @@ func (w *world) observe() observation {
 		m := w.vms[name]
 		if o.listed != nil && w.lists(m) {
 			o.listed[name] = true
+			o.stopped[name] = m.stopped
 		}
 		if m.volume {
 			o.cluster.objects.Volumes = append(o.cluster.objects.Volumes, localVolumeOn(name))

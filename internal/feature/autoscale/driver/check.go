@@ -46,6 +46,7 @@ func Check(ctx context.Context, path string, timeout time.Duration, out io.Write
 		{"create succeeds", true, create},
 		{"a repeated create succeeds", false, create},
 		{"list prints the machine's name once", false, func(ctx context.Context) error { return d.awaitList(ctx, timeout, name) }},
+		{"list reports the machine as running", false, func(ctx context.Context) error { return d.awaitRunning(ctx, name) }},
 		{"list omits the machines of other pools", false, func(ctx context.Context) error { return d.checkOtherPool(ctx, name) }},
 		{"delete succeeds", true, remove},
 		{"a repeated delete succeeds", false, remove},
@@ -75,7 +76,7 @@ func Check(ctx context.Context, path string, timeout time.Duration, out io.Write
 func (d Driver) awaitList(ctx context.Context, timeout time.Duration, want ...string) error {
 	var got []string
 	err := wait.PollUntilContextTimeout(ctx, listPeriod, timeout, true, func(context.Context) (_ bool, err error) {
-		got, err = d.List(ctx) // List has its own timeout, so the poll's deadline does not apply
+		got, _, err = d.List(ctx) // List has its own timeout, so the poll's deadline does not apply
 		if err != nil {
 			return false, errors.New(err.Error()) // not wrapped, so that a timeout of List is not mistaken for that of the poll
 		}
@@ -87,11 +88,24 @@ func (d Driver) awaitList(ctx context.Context, timeout time.Duration, want ...st
 	return err
 }
 
+// awaitRunning polls the list of a pool whose machines shut themselves down, until it does not report a new machine as stopped.
+func (d Driver) awaitRunning(ctx context.Context, name string) error {
+	d.DeleteOnShutdown = true
+	err := wait.PollUntilContextTimeout(ctx, listPeriod, d.Timeout, true, func(context.Context) (bool, error) {
+		names, stopped, err := d.List(ctx)
+		return slices.Contains(names, name) && !stopped[name], err
+	})
+	if err != nil {
+		return fmt.Errorf("waiting for the line %q with TOMBOLO_DELETE_ON_SHUTDOWN=true: %w", name, err)
+	}
+	return nil
+}
+
 // checkOtherPool verifies that the driver does not list the machine under another pool name. A failed list passes, because a driver may
 // serve only the pools that it was set up for.
 func (d Driver) checkOtherPool(ctx context.Context, name string) error {
 	d.Pool += "-other"
-	if names, _ := d.List(ctx); slices.Contains(names, name) {
+	if names, _, _ := d.List(ctx); slices.Contains(names, name) {
 		return fmt.Errorf("it prints %s also for TOMBOLO_POOL=%s", name, d.Pool)
 	}
 	return ctx.Err()

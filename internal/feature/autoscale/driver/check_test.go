@@ -28,8 +28,9 @@ func TestCheckReportsBrokenRuleAndCleansUp(t *testing.T) {
 		``:                                       "PASS  delete succeeds for a machine that does not exist\n",
 		`[ $1 != list ] || echo production`:      `FAIL  list prints nothing for a pool without machines: it prints ["production"]`,
 		`[ $1 != create ] || trap 'exit 1' EXIT`: "FAIL  create succeeds: driver create",
-		`[ $1 != create ] || [ ! -s machines ] || exit 1`:        "FAIL  a repeated create succeeds",
-		`[ $1 != create ] || echo "$TOMBOLO_POOL $2" >>machines`: "FAIL  list prints the machine's name once: driver list: line 2 repeats",
+		`[ $1 != create ] || [ ! -s machines ] || exit 1`:                                                          "FAIL  a repeated create succeeds",
+		`[ $1 != create ] || echo "$TOMBOLO_POOL $2" >>machines`:                                                   "FAIL  list prints the machine's name once: driver list: line 2 repeats",
+		`[ $1 != list ] || exec sed -n "s/^$TOMBOLO_POOL \(.*\)/\1${TOMBOLO_DELETE_ON_SHUTDOWN:+ off}/p" machines`: "FAIL  list reports the machine as running",
 		`TOMBOLO_POOL=all`: "FAIL  list omits the machines of other pools",
 		`[ $1 != delete ] || [ -s machines ] || exit 1`:          "FAIL  a repeated delete succeeds",
 		`[ $1 != delete ] || [ -e ok ] || { touch ok; exit 1; }`: "SKIP  list omits the deleted machine",
@@ -44,6 +45,14 @@ func TestCheckReportsBrokenRuleAndCleansUp(t *testing.T) {
 
 func TestAwaitListReportsMachineThatStays(t *testing.T) {
 	if err := script(t, "echo a").awaitList(t.Context(), time.Millisecond); err == nil || !strings.Contains(err.Error(), `["a"] instead of []`) {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestAwaitRunningReportsMachineThatStaysStopped(t *testing.T) {
+	d := script(t, "echo a stopped")
+	d.Timeout = time.Second
+	if err := d.awaitRunning(t.Context(), "a"); err == nil || !strings.Contains(err.Error(), `waiting for the line "a"`) {
 		t.Errorf("got %v", err)
 	}
 }

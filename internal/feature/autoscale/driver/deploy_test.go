@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -87,9 +88,48 @@ esac`)
 		t.Error("delete misses a server that list omits")
 	}
 	must(t, os.WriteFile(filepath.Join(filepath.Dir(fake.Path), "down"), nil, 0o600))
-	if _, err := d.List(t.Context()); err == nil || d.Delete(t.Context(), "a") == nil {
+	if _, _, err := d.List(t.Context()); err == nil || d.Delete(t.Context(), "a") == nil {
 		t.Error("the driver hides a failed request")
 	}
+}
+
+// wantStoppedOnlyOnRequest checks the output of list. Release 0.8 requests no state, and rejects a line that has one.
+func wantStoppedOnlyOnRequest(t *testing.T, d Driver, running []string, stopped string) {
+	t.Helper()
+	for _, d.DeleteOnShutdown = range []bool{false, true} {
+		out, err := d.call(t.Context(), "", "list")
+		must(t, err)
+		line := stopped
+		if d.DeleteOnShutdown {
+			line += " stopped"
+		}
+		got := strings.Split(strings.TrimSpace(string(out.stdout.data)), "\n")
+		slices.Sort(got)
+		if want := slices.Concat(running, []string{line}); !slices.Equal(got, want) {
+			t.Errorf("with DeleteOnShutdown %t, list prints %q, want %q", d.DeleteOnShutdown, got, want)
+		}
+	}
+}
+
+func TestHetznerDriverReportsAServerThatIsOff(t *testing.T) {
+	fakeCommand(t, "hcloud", `case $* in
+*columns=name,status*) printf '%s\n' 'a     running' 'b     initializing' 'off   starting' 'z     off   ' ;;
+*) printf '%s\n' a b off z ;;
+esac`)
+	wantStoppedOnlyOnRequest(t, deployed(t, "hetzner.sh", false), []string{"a", "b", "off"}, "z")
+}
+
+func TestIPMIDriverReportsAServerThatIsOffDespiteADeadBMC(t *testing.T) {
+	d, seeds := deployed(t, "ipmi.sh", false), t.TempDir()
+	fakeCommand(t, "ipmitool", `[ "$4" != dead ] && echo "Chassis Power is $4"`)
+	t.Setenv("IPMI_SEED_DIR", seeds)
+	t.Setenv("IPMI_USER", "admin")
+	must(t, os.MkdirAll(filepath.Join(seeds, d.Pool, "unused"), 0o700))
+	for bmc, name := range map[string]string{"on": "a", "dead": "b", "off": "z"} {
+		must(t, os.MkdirAll(filepath.Join(seeds, d.Pool, bmc), 0o700))
+		must(t, os.WriteFile(filepath.Join(seeds, d.Pool, bmc, "meta-data"), []byte("instance-id: "+name+"\n"), 0o600))
+	}
+	wantStoppedOnlyOnRequest(t, d, []string{"a", "b"}, "z")
 }
 
 func TestHetznerDriverWarnsWithoutAFirewallOrAnOptOut(t *testing.T) {
@@ -151,7 +191,7 @@ status) echo "Chassis Power is $(cat "$4" 2>/dev/null || echo off)" ;;
 esac`)
 	t.Setenv("IPMI_SEED_DIR", seeds)
 	t.Setenv("IPMI_USER", "admin")
-	if _, err := d.List(t.Context()); err == nil {
+	if _, _, err := d.List(t.Context()); err == nil {
 		t.Error("list succeeds although the seeds are lost")
 	}
 	for _, dir := range []string{CheckPool + "/spare", d.Pool + "/busy", d.Pool + "/free"} {
@@ -274,7 +314,7 @@ func TestAWSDriverUsesKeysWithoutASlashAndFindsTheOldOnes(t *testing.T) {
 	}
 	for _, prefix := range []string{"tombolo-", "tombolo.dev/"} {
 		write("failing-key", prefix+"pool")
-		_, listErr := d.List(t.Context())
+		_, _, listErr := d.List(t.Context())
 		write("failing-key", prefix+"machine")
 		if listErr == nil || d.Delete(t.Context(), "a") == nil || d.Create(t.Context(), "a", "data") == nil {
 			t.Errorf("the driver hides a failed request for the keys %s*", prefix)

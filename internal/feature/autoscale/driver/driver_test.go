@@ -61,18 +61,35 @@ func TestListValidatesOutput(t *testing.T) {
 		`printf 'a\tb\n'`:                        `line 1 is "a\tb"`,
 		`printf '\033[1ma\n'`:                    `line 1 is "\x1b[1ma"`,
 		`printf 'a \n'`:                          `line 1 is "a "`,
+		`echo a stopped`:                         `line 1 is "a stopped"`,
 		`printf 'a\na\n'`:                        `line 2 repeats "a"`,
 		`echo tombolo1.0123456789ab.secret.hash`: `line 1 is "tombolo1.0123456789ab.…"`,
 		`echo a; echo denied >&2; exit 3`:        "driver list: exit status 3; stderr: denied",
 		`seq 300000`:                             "the output exceeds",
 		`echo a; sleep 600 &`:                    "may be incomplete",
 	} {
-		names, err := script(t, text).List(t.Context())
+		names, _, err := script(t, text).List(t.Context())
 		got := fmt.Sprint(names)
 		if err != nil && names == nil {
 			got = err.Error()
 		}
 		if !strings.Contains(got, want) || (err == nil) != strings.HasPrefix(want, "[") {
+			t.Errorf("%s: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestListAcceptsStoppedMachinesIfTheyShutThemselvesDown(t *testing.T) {
+	for text, want := range map[string]string{
+		`printf 'a\nstopped\n'`:     "[a stopped] map[] <nil>",
+		`printf 'a stopped\r\nb\n'`: "[a b] map[a:true] <nil>",
+		`printf 'a\na stopped\n'`:   `line 2 repeats "a"`,
+		`echo a off`:                `line 1 is "a off"`,
+		`echo ' stopped'`:           `line 1 is " stopped"`,
+	} {
+		d := script(t, text)
+		d.DeleteOnShutdown = true
+		if got := fmt.Sprintln(d.List(t.Context())); !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %s", text, got, want)
 		}
 	}
@@ -100,7 +117,7 @@ func TestUnusableExecutableNamesRemedy(t *testing.T) {
 	d := script(t, "")
 	must(t, os.WriteFile(d.Path, []byte("echo a\n"), 0o755))
 	for _, d.Path = range []string{d.Path, d.Path + "-missing", filepath.Dir(d.Path)} {
-		if _, err := d.List(t.Context()); err == nil || !strings.Contains(err.Error(), "must be an executable file") {
+		if _, _, err := d.List(t.Context()); err == nil || !strings.Contains(err.Error(), "must be an executable file") {
 			t.Errorf("%s: %v", d.Path, err)
 		}
 	}
@@ -151,7 +168,7 @@ func TestSuccessfulCallLeavesNoProcessInGroup(t *testing.T) {
 
 func wantList(t *testing.T, d Driver, want ...string) {
 	t.Helper()
-	got, err := d.List(t.Context())
+	got, _, err := d.List(t.Context())
 	slices.Sort(got)
 	if err != nil || !slices.Equal(got, want) {
 		t.Fatalf("list: got %q, %v, want %q", got, err, want)

@@ -1,0 +1,34 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"cmp"
+	"time"
+)
+
+const (
+	// stoppedTime is how long one leader must see a machine powered off, which rules out a power cycle and a slow start.
+	stoppedTime = 15 * time.Minute
+	// linkedPrecision rounds the stored time of a link, which saves ConfigMap updates.
+	linkedPrecision = 10 * time.Minute
+)
+
+// trackStopped records when a machine last had a link and since when it has been powered off, and concludes whether it has shut itself down.
+func (t *tracker) trackStopped(m *poolMachine) {
+	switch {
+	case t.in.ShutdownAfter == 0:
+		m.Linked = time.Time{}
+	case m.view.linked(): // the heartbeat counts, because a Node still looks Ready when its cluster starts again
+		m.Linked = m.view.readiness().LastHeartbeatTime.UTC().Truncate(linkedPrecision)
+	}
+	m.Stopped = t.in.since(t.in.stopped[m.name] && !m.view.linked(), m.Stopped)
+
+	staysOff := t.in.lasted(m.Stopped, stoppedTime) && t.in.lasted(t.in.verification.since, stoppedTime)
+	// Without a record of its link, the machine may have had one until the autoscaler first found it NotReady.
+	overdue := t.in.ShutdownAfter > 0 && t.in.lasted(cmp.Or(m.Linked, m.NotReady), t.in.ShutdownAfter+stoppedTime)
+	// Only a lost record showed which machine has the data of a free slot's volume.
+	mayHaveVolume := m.Adopted && len(m.view.claims) == 0 && len(t.in.kept) > 0
+	m.shutItselfDown = staysOff && overdue && !mayHaveVolume
+}
