@@ -89,17 +89,18 @@ func installGPUPool(t *testing.T) *scaledPool {
 	r.StartBalancer(endpoint)
 	script := filepath.Join(t.TempDir(), "driver.sh")
 	framework.Must(t, os.WriteFile(script, []byte(fleet.CloudDriver), 0o600))
+	driver := fmt.Sprintf(`{"image": %q, "env": [{"name": "CLOUD", "value": %q}]}`, images.Busybox, cloud.URL)
 	p := &scaledPool{Fixture: f, release: r, cloud: cloud, args: r.Args()}
 	p.helmAndWait("install",
 		"--set", "gateway.namespace="+f.Namespace,
 		"--set", "pools[0].service.type=ClusterIP,pools[0].endpoint="+endpoint.ListenAddress(),
 		"--set", "pools[0].autoscale.idleTime=20s",
-		"--set-json", fmt.Sprintf(`pools[0].autoscale.driver={"image": %q, "env": [{"name": "CLOUD", "value": %q}]}`, images.Busybox, cloud.URL),
+		"--set-json", "pools[0].autoscale.driver="+driver,
 		"--set-file", "pools[0].autoscale.driver.script="+script)
 	return p
 }
 
-// installSamplePlugin creates the page's RuntimeClass, and a DaemonSet that is placed as NVIDIA's chart places its own with the page's values.
+// installSamplePlugin creates the page's RuntimeClass, and a DaemonSet with the placement that the page gives NVIDIA's plugin.
 func (p *scaledPool) installSamplePlugin() {
 	p.Helper()
 	inputs := docs.Block{Text: gpuBlock(p.T, "helm repo add")}.HereDocuments()
