@@ -30,7 +30,7 @@ func TestAutoscaledMachine(t *testing.T) {
 	// The slot's serving certificate is self-signed.
 	e := startCluster(t, testbed.Options{APIServerFlags: []string{"--kubelet-certificate-authority="}})
 	e.buildBinary()
-	qemu := e.prepareHypervisor(e.serveUpstreams())
+	qemu := e.prepareHypervisor(e.serveUpstreams(), vCPUs)
 	_, endpoint, _ := strings.Cut(e.startPool(), "@")
 	e.startAutoscaler(endpoint, qemu)
 

@@ -33,7 +33,7 @@ type hypervisor struct {
 
 // prepareHypervisor prepares a Debian image that has cloud-init, and neither containerd nor tombolo. It starts no machine, but e.machine
 // reaches the one that the driver starts. upstream is the result of serveUpstreams.
-func (e *edge) prepareHypervisor(upstream netip.Addr) hypervisor {
+func (e *edge) prepareHypervisor(upstream netip.Addr, cpus int) hypervisor {
 	e.Helper()
 	cache, err := testbed.CacheDir()
 	must(e.T, err)
@@ -57,7 +57,15 @@ func (e *edge) prepareHypervisor(upstream netip.Addr) hypervisor {
 	), nil)
 	must(e.T, err)
 	// The machine is its own gateway, so that no packet leaves the testbed's network.
-	arguments := hardware{name: nodeName, image: img, payload: payload, tap: port.Interface(), address: port.Address(), gateway: address}.arguments()
+	arguments := hardware{
+		name:    nodeName,
+		image:   img,
+		payload: payload,
+		tap:     port.Interface(),
+		address: port.Address(),
+		gateway: address,
+		cpus:    cpus,
+	}.arguments()
 	h.env = []string{
 		"QEMU_STATE_DIR=" + h.stateDir, "QEMU_IMAGE=" + img.disk(), "QEMU_IMAGE_FORMAT=raw", "QEMU_ARGS='" + strings.Join(arguments, "' '") + "'",
 	}
@@ -80,6 +88,8 @@ func (h hypervisor) machines() []string {
 func (h hypervisor) report(e *edge) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
+	events, err := e.cluster.Kubectl(ctx, "get", "events", "--sort-by=.lastTimestamp")
+	e.Logf("The events (%v):\n%s", err, events)
 	for _, dir := range h.machines() {
 		out, err := e.machine.Run(ctx, "cat /var/log/cloud-init-output.log; journalctl --no-pager --lines 100")
 		e.Logf("The console ends with:\n%s\nThe machine's logs (%v):\n%s", tail(filepath.Join(dir, "console.log"), 25), err, out)

@@ -16,9 +16,11 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // shortLimit replaces the chart's hour on the machine. A tenth of it suffices for the host's reconnection.
@@ -31,7 +33,7 @@ pools:
     autoscale:
       shutdownAfter: 1h
       joinTimeout: 30m
-      resources: {cpu: 2, memory: 1800Mi}
+      resources: {cpu: 1, memory: 1800Mi}
       extraArgs: [--install-flag=--leave-on-shutdown]
       driver: {image: %s, script: %q, env: [{name: CLOUD, value: %q}]}
 `
@@ -39,7 +41,7 @@ pools:
 // TestMachineShutsItselfDown follows a machine of the chart's autoscaler through two outages and the deletion of the release's namespace.
 func TestMachineShutsItselfDown(t *testing.T) {
 	s := startSiteCluster(t)
-	qemu := s.prepareHypervisor(s.upstream)
+	qemu := s.prepareHypervisor(s.upstream, 1)
 	s.importBinary(laterVersion)
 	values := filepath.Join(s.workstation.Dir(), "values.yaml")
 	must(t, os.WriteFile(values, fmt.Appendf(nil, selfShutdownValues, laterVersion, images.Busybox, fleet.CloudDriver, s.serveDriver(qemu)), 0o600))
@@ -52,8 +54,12 @@ func TestMachineShutsItselfDown(t *testing.T) {
 	})
 	dir, _ := s.awaitEmulator(qemu)
 	s.awaitOutput("head -n 1 "+timerScript, "limit=3600")
+	poll.Eventually(t, 3*usual, "the host has joined within the pool's joinTimeout", func() error {
+		_, err := s.cluster.Client().CoreV1().Nodes().Get(t.Context(), burstNode, metav1.GetOptions{})
+		return err
+	})
 	s.await(pod, "is Ready", ready)
-	s.awaitOutput("systemctl is-active cloud-final tombolo-self-shutdown | xargs", "active active")
+	s.awaitOutput("systemctl is-active cloud-final tombolo-self-shutdown || true", "active\nactive")
 	s.runOnMachine(fmt.Sprintf("sed -i 's/^limit=.*/limit=%.0f/; s/^period=.*/period=5/' %s && systemctl restart tombolo-self-shutdown",
 		shortLimit.Seconds(), timerScript))
 	// The console outlives the machine's disk.
