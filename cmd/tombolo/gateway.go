@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/types"
 
+	failovernode "github.com/tombolo-dev/tombolo/internal/feature/failover/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/gateway"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
@@ -79,7 +80,7 @@ func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefi
 	if err != nil {
 		return err
 	}
-	client, err := newClusterClient(o.kubeconfig, "gateway")
+	client, err := newClient(o.kubeconfig, "gateway", failovernode.ConfigureClient)
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,8 @@
 //
 //   - autoscale, pool/node: The autoscaler writes no pool-protection, so a newer pod leaves the release of its absent hosts to it. A pod
 //     ignores that annotation, and keeps a slot only for its Node's annotation or for a volume that names its Node.
+//   - failover/node, network, offline: If either end runs such a release, no tunnel opens before the hand-back. A host lacks InspectPods,
+//     ignores cannot_resume, and rejects FindSuccessor until then. A node changes its peer key in each hand-back.
 //   - pool/joinscript, cmd/tombolo: The script does not set TOMBOLO_POOL_JOIN_FLAGS, and host install ignores it, so the profile's flags
 //     override an earlier installation. A command omits a flag of the pool that the user repeats, so a newer pool takes it for its own.
 //   - provider/nodestatus: A node keeps pods away with zero allocatable pods, and not with DiskPressure and a label.

@@ -265,6 +265,98 @@ func (*InspectRequest) Descriptor() ([]byte, []int) {
 	return file_network_proto_rawDescGZIP(), []int{0}
 }
 
+// InspectPodsRequest is empty.
+type InspectPodsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InspectPodsRequest) Reset() {
+	*x = InspectPodsRequest{}
+	mi := &file_network_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InspectPodsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InspectPodsRequest) ProtoMessage() {}
+
+func (x *InspectPodsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InspectPodsRequest.ProtoReflect.Descriptor instead.
+func (*InspectPodsRequest) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{1}
+}
+
+// InspectPodsResponse describes the pods that run on the host.
+type InspectPodsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As in InspectResponse.
+	TunnelInstance uint64 `protobuf:"varint,1,opt,name=tunnel_instance,json=tunnelInstance,proto3" json:"tunnel_instance,omitempty"`
+	// The UID of the pod that has each IP, for the ready sandboxes outside the host network.
+	PodUids       map[string]string `protobuf:"bytes,2,rep,name=pod_uids,json=podUids,proto3" json:"pod_uids,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InspectPodsResponse) Reset() {
+	*x = InspectPodsResponse{}
+	mi := &file_network_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InspectPodsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InspectPodsResponse) ProtoMessage() {}
+
+func (x *InspectPodsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_network_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InspectPodsResponse.ProtoReflect.Descriptor instead.
+func (*InspectPodsResponse) Descriptor() ([]byte, []int) {
+	return file_network_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *InspectPodsResponse) GetTunnelInstance() uint64 {
+	if x != nil {
+		return x.TunnelInstance
+	}
+	return 0
+}
+
+func (x *InspectPodsResponse) GetPodUids() map[string]string {
+	if x != nil {
+		return x.PodUids
+	}
+	return nil
+}
+
 // InspectResponse describes the host's network setup.
 type InspectResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -306,7 +398,7 @@ type InspectResponse struct {
 
 func (x *InspectResponse) Reset() {
 	*x = InspectResponse{}
-	mi := &file_network_proto_msgTypes[1]
+	mi := &file_network_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -318,7 +410,7 @@ func (x *InspectResponse) String() string {
 func (*InspectResponse) ProtoMessage() {}
 
 func (x *InspectResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[1]
+	mi := &file_network_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -331,7 +423,7 @@ func (x *InspectResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InspectResponse.ProtoReflect.Descriptor instead.
 func (*InspectResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{1}
+	return file_network_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *InspectResponse) GetPodNetwork() PodNetwork {
@@ -459,7 +551,7 @@ type ForwardChain struct {
 
 func (x *ForwardChain) Reset() {
 	*x = ForwardChain{}
-	mi := &file_network_proto_msgTypes[2]
+	mi := &file_network_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -471,7 +563,7 @@ func (x *ForwardChain) String() string {
 func (*ForwardChain) ProtoMessage() {}
 
 func (x *ForwardChain) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[2]
+	mi := &file_network_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -484,7 +576,7 @@ func (x *ForwardChain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardChain.ProtoReflect.Descriptor instead.
 func (*ForwardChain) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{2}
+	return file_network_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ForwardChain) GetName() string {
@@ -520,7 +612,7 @@ type ConfigureRequest struct {
 
 func (x *ConfigureRequest) Reset() {
 	*x = ConfigureRequest{}
-	mi := &file_network_proto_msgTypes[3]
+	mi := &file_network_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -532,7 +624,7 @@ func (x *ConfigureRequest) String() string {
 func (*ConfigureRequest) ProtoMessage() {}
 
 func (x *ConfigureRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[3]
+	mi := &file_network_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -545,7 +637,7 @@ func (x *ConfigureRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureRequest.ProtoReflect.Descriptor instead.
 func (*ConfigureRequest) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{3}
+	return file_network_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *ConfigureRequest) GetPodCidrs() []string {
@@ -602,7 +694,7 @@ type UpdateRequest struct {
 
 func (x *UpdateRequest) Reset() {
 	*x = UpdateRequest{}
-	mi := &file_network_proto_msgTypes[4]
+	mi := &file_network_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -614,7 +706,7 @@ func (x *UpdateRequest) String() string {
 func (*UpdateRequest) ProtoMessage() {}
 
 func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[4]
+	mi := &file_network_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -627,7 +719,7 @@ func (x *UpdateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateRequest.ProtoReflect.Descriptor instead.
 func (*UpdateRequest) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{4}
+	return file_network_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *UpdateRequest) GetBaseVersion() uint64 {
@@ -690,7 +782,7 @@ type Filter struct {
 
 func (x *Filter) Reset() {
 	*x = Filter{}
-	mi := &file_network_proto_msgTypes[5]
+	mi := &file_network_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -702,7 +794,7 @@ func (x *Filter) String() string {
 func (*Filter) ProtoMessage() {}
 
 func (x *Filter) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[5]
+	mi := &file_network_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -715,7 +807,7 @@ func (x *Filter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Filter.ProtoReflect.Descriptor instead.
 func (*Filter) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{5}
+	return file_network_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Filter) GetOpenIngress() []string {
@@ -786,7 +878,7 @@ type FilterRule struct {
 
 func (x *FilterRule) Reset() {
 	*x = FilterRule{}
-	mi := &file_network_proto_msgTypes[6]
+	mi := &file_network_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -798,7 +890,7 @@ func (x *FilterRule) String() string {
 func (*FilterRule) ProtoMessage() {}
 
 func (x *FilterRule) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[6]
+	mi := &file_network_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -811,7 +903,7 @@ func (x *FilterRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilterRule.ProtoReflect.Descriptor instead.
 func (*FilterRule) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{6}
+	return file_network_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *FilterRule) GetSources() *Addresses {
@@ -864,7 +956,7 @@ type Addresses struct {
 
 func (x *Addresses) Reset() {
 	*x = Addresses{}
-	mi := &file_network_proto_msgTypes[7]
+	mi := &file_network_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -876,7 +968,7 @@ func (x *Addresses) String() string {
 func (*Addresses) ProtoMessage() {}
 
 func (x *Addresses) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[7]
+	mi := &file_network_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -889,7 +981,7 @@ func (x *Addresses) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Addresses.ProtoReflect.Descriptor instead.
 func (*Addresses) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{7}
+	return file_network_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Addresses) GetPods() []string {
@@ -950,7 +1042,7 @@ type Cluster struct {
 
 func (x *Cluster) Reset() {
 	*x = Cluster{}
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -962,7 +1054,7 @@ func (x *Cluster) String() string {
 func (*Cluster) ProtoMessage() {}
 
 func (x *Cluster) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[8]
+	mi := &file_network_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -975,7 +1067,7 @@ func (x *Cluster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cluster.ProtoReflect.Descriptor instead.
 func (*Cluster) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{8}
+	return file_network_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Cluster) GetServiceCidrs() []string {
@@ -1091,7 +1183,7 @@ type SitePeer struct {
 
 func (x *SitePeer) Reset() {
 	*x = SitePeer{}
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1103,7 +1195,7 @@ func (x *SitePeer) String() string {
 func (*SitePeer) ProtoMessage() {}
 
 func (x *SitePeer) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[9]
+	mi := &file_network_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1116,7 +1208,7 @@ func (x *SitePeer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SitePeer.ProtoReflect.Descriptor instead.
 func (*SitePeer) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{9}
+	return file_network_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SitePeer) GetNode() string {
@@ -1157,7 +1249,7 @@ type PortRange struct {
 
 func (x *PortRange) Reset() {
 	*x = PortRange{}
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1169,7 +1261,7 @@ func (x *PortRange) String() string {
 func (*PortRange) ProtoMessage() {}
 
 func (x *PortRange) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[10]
+	mi := &file_network_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1182,7 +1274,7 @@ func (x *PortRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PortRange.ProtoReflect.Descriptor instead.
 func (*PortRange) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{10}
+	return file_network_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PortRange) GetCidr() string {
@@ -1228,7 +1320,7 @@ type ServiceRecord struct {
 
 func (x *ServiceRecord) Reset() {
 	*x = ServiceRecord{}
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1240,7 +1332,7 @@ func (x *ServiceRecord) String() string {
 func (*ServiceRecord) ProtoMessage() {}
 
 func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[11]
+	mi := &file_network_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1253,7 +1345,7 @@ func (x *ServiceRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceRecord.ProtoReflect.Descriptor instead.
 func (*ServiceRecord) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{11}
+	return file_network_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ServiceRecord) GetName() string {
@@ -1299,7 +1391,7 @@ type LocalService struct {
 
 func (x *LocalService) Reset() {
 	*x = LocalService{}
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1311,7 +1403,7 @@ func (x *LocalService) String() string {
 func (*LocalService) ProtoMessage() {}
 
 func (x *LocalService) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[12]
+	mi := &file_network_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1324,7 +1416,7 @@ func (x *LocalService) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocalService.ProtoReflect.Descriptor instead.
 func (*LocalService) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{12}
+	return file_network_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *LocalService) GetProtocol() Protocol {
@@ -1382,7 +1474,7 @@ type Name struct {
 
 func (x *Name) Reset() {
 	*x = Name{}
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1394,7 +1486,7 @@ func (x *Name) String() string {
 func (*Name) ProtoMessage() {}
 
 func (x *Name) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[13]
+	mi := &file_network_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1407,7 +1499,7 @@ func (x *Name) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Name.ProtoReflect.Descriptor instead.
 func (*Name) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{13}
+	return file_network_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Name) GetName() string {
@@ -1443,7 +1535,7 @@ type ConfigureResponse struct {
 
 func (x *ConfigureResponse) Reset() {
 	*x = ConfigureResponse{}
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1455,7 +1547,7 @@ func (x *ConfigureResponse) String() string {
 func (*ConfigureResponse) ProtoMessage() {}
 
 func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[14]
+	mi := &file_network_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1468,7 +1560,7 @@ func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureResponse.ProtoReflect.Descriptor instead.
 func (*ConfigureResponse) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{14}
+	return file_network_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ConfigureResponse) GetDnsServers() []string {
@@ -1519,7 +1611,7 @@ type Warning struct {
 
 func (x *Warning) Reset() {
 	*x = Warning{}
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1531,7 +1623,7 @@ func (x *Warning) String() string {
 func (*Warning) ProtoMessage() {}
 
 func (x *Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[15]
+	mi := &file_network_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1544,7 +1636,7 @@ func (x *Warning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warning.ProtoReflect.Descriptor instead.
 func (*Warning) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{15}
+	return file_network_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Warning) GetReason() string {
@@ -1575,7 +1667,7 @@ type PeerHello struct {
 
 func (x *PeerHello) Reset() {
 	*x = PeerHello{}
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1587,7 +1679,7 @@ func (x *PeerHello) String() string {
 func (*PeerHello) ProtoMessage() {}
 
 func (x *PeerHello) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[16]
+	mi := &file_network_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1600,7 +1692,7 @@ func (x *PeerHello) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerHello.ProtoReflect.Descriptor instead.
 func (*PeerHello) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{16}
+	return file_network_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PeerHello) GetNode() string {
@@ -1630,7 +1722,7 @@ type PeerWelcome struct {
 
 func (x *PeerWelcome) Reset() {
 	*x = PeerWelcome{}
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1642,7 +1734,7 @@ func (x *PeerWelcome) String() string {
 func (*PeerWelcome) ProtoMessage() {}
 
 func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[17]
+	mi := &file_network_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1655,7 +1747,7 @@ func (x *PeerWelcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerWelcome.ProtoReflect.Descriptor instead.
 func (*PeerWelcome) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{17}
+	return file_network_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PeerWelcome) GetRefusal() string {
@@ -1683,7 +1775,7 @@ type Batch struct {
 
 func (x *Batch) Reset() {
 	*x = Batch{}
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1695,7 +1787,7 @@ func (x *Batch) String() string {
 func (*Batch) ProtoMessage() {}
 
 func (x *Batch) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[18]
+	mi := &file_network_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1708,7 +1800,7 @@ func (x *Batch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Batch.ProtoReflect.Descriptor instead.
 func (*Batch) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{18}
+	return file_network_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Batch) GetFrames() []*Frame {
@@ -1746,7 +1838,7 @@ type Segment struct {
 
 func (x *Segment) Reset() {
 	*x = Segment{}
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1758,7 +1850,7 @@ func (x *Segment) String() string {
 func (*Segment) ProtoMessage() {}
 
 func (x *Segment) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[19]
+	mi := &file_network_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1771,7 +1863,7 @@ func (x *Segment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Segment.ProtoReflect.Descriptor instead.
 func (*Segment) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{19}
+	return file_network_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Segment) GetFrames() []*Frame {
@@ -1849,7 +1941,7 @@ type Greeting struct {
 
 func (x *Greeting) Reset() {
 	*x = Greeting{}
-	mi := &file_network_proto_msgTypes[20]
+	mi := &file_network_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1861,7 +1953,7 @@ func (x *Greeting) String() string {
 func (*Greeting) ProtoMessage() {}
 
 func (x *Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[20]
+	mi := &file_network_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1874,7 +1966,7 @@ func (x *Greeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Greeting.ProtoReflect.Descriptor instead.
 func (*Greeting) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{20}
+	return file_network_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Greeting) GetProtocol() Protocol {
@@ -1938,7 +2030,7 @@ type Frame struct {
 
 func (x *Frame) Reset() {
 	*x = Frame{}
-	mi := &file_network_proto_msgTypes[21]
+	mi := &file_network_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1950,7 +2042,7 @@ func (x *Frame) String() string {
 func (*Frame) ProtoMessage() {}
 
 func (x *Frame) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[21]
+	mi := &file_network_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1963,7 +2055,7 @@ func (x *Frame) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Frame.ProtoReflect.Descriptor instead.
 func (*Frame) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{21}
+	return file_network_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Frame) GetFlow() uint64 {
@@ -2159,7 +2251,7 @@ type Open struct {
 
 func (x *Open) Reset() {
 	*x = Open{}
-	mi := &file_network_proto_msgTypes[22]
+	mi := &file_network_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2171,7 +2263,7 @@ func (x *Open) String() string {
 func (*Open) ProtoMessage() {}
 
 func (x *Open) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[22]
+	mi := &file_network_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2184,7 +2276,7 @@ func (x *Open) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Open.ProtoReflect.Descriptor instead.
 func (*Open) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{22}
+	return file_network_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Open) GetProtocol() Protocol {
@@ -2225,7 +2317,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_network_proto_msgTypes[23]
+	mi := &file_network_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2237,7 +2329,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_network_proto_msgTypes[23]
+	mi := &file_network_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2250,7 +2342,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_network_proto_rawDescGZIP(), []int{23}
+	return file_network_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Report) GetDnsQueries() map[string]uint64 {
@@ -2286,7 +2378,14 @@ var File_network_proto protoreflect.FileDescriptor
 const file_network_proto_rawDesc = "" +
 	"\n" +
 	"\rnetwork.proto\x12\x12tombolo.network.v1\"\x10\n" +
-	"\x0eInspectRequest\"\x87\x05\n" +
+	"\x0eInspectRequest\"\x14\n" +
+	"\x12InspectPodsRequest\"\xcb\x01\n" +
+	"\x13InspectPodsResponse\x12'\n" +
+	"\x0ftunnel_instance\x18\x01 \x01(\x04R\x0etunnelInstance\x12O\n" +
+	"\bpod_uids\x18\x02 \x03(\v24.tombolo.network.v1.InspectPodsResponse.PodUidsEntryR\apodUids\x1a:\n" +
+	"\fPodUidsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x87\x05\n" +
 	"\x0fInspectResponse\x12?\n" +
 	"\vpod_network\x18\x01 \x01(\x0e2\x1e.tombolo.network.v1.PodNetworkR\n" +
 	"podNetwork\x12\x1b\n" +
@@ -2475,9 +2574,10 @@ const file_network_proto_rawDesc = "" +
 	"\x10REASON_LINK_DOWN\x10\n" +
 	"\x12\x19\n" +
 	"\x15REASON_NETWORK_POLICY\x10\v\x12\x16\n" +
-	"\x12REASON_HOST_POLICY\x10\f2\xbf\x04\n" +
+	"\x12REASON_HOST_POLICY\x10\f2\x9f\x05\n" +
 	"\x0eNetworkService\x12R\n" +
-	"\aInspect\x12\".tombolo.network.v1.InspectRequest\x1a#.tombolo.network.v1.InspectResponse\x12X\n" +
+	"\aInspect\x12\".tombolo.network.v1.InspectRequest\x1a#.tombolo.network.v1.InspectResponse\x12^\n" +
+	"\vInspectPods\x12&.tombolo.network.v1.InspectPodsRequest\x1a'.tombolo.network.v1.InspectPodsResponse\x12X\n" +
 	"\tConfigure\x12$.tombolo.network.v1.ConfigureRequest\x1a%.tombolo.network.v1.ConfigureResponse\x12R\n" +
 	"\x06Update\x12!.tombolo.network.v1.UpdateRequest\x1a%.tombolo.network.v1.ConfigureResponse\x12H\n" +
 	"\fStreamTunnel\x12\x19.tombolo.network.v1.Batch\x1a\x19.tombolo.network.v1.Batch(\x010\x01\x12J\n" +
@@ -2498,88 +2598,94 @@ func file_network_proto_rawDescGZIP() []byte {
 }
 
 var file_network_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_network_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_network_proto_goTypes = []any{
-	(PodNetwork)(0),           // 0: tombolo.network.v1.PodNetwork
-	(Protocol)(0),             // 1: tombolo.network.v1.Protocol
-	(Reason)(0),               // 2: tombolo.network.v1.Reason
-	(*InspectRequest)(nil),    // 3: tombolo.network.v1.InspectRequest
-	(*InspectResponse)(nil),   // 4: tombolo.network.v1.InspectResponse
-	(*ForwardChain)(nil),      // 5: tombolo.network.v1.ForwardChain
-	(*ConfigureRequest)(nil),  // 6: tombolo.network.v1.ConfigureRequest
-	(*UpdateRequest)(nil),     // 7: tombolo.network.v1.UpdateRequest
-	(*Filter)(nil),            // 8: tombolo.network.v1.Filter
-	(*FilterRule)(nil),        // 9: tombolo.network.v1.FilterRule
-	(*Addresses)(nil),         // 10: tombolo.network.v1.Addresses
-	(*Cluster)(nil),           // 11: tombolo.network.v1.Cluster
-	(*SitePeer)(nil),          // 12: tombolo.network.v1.SitePeer
-	(*PortRange)(nil),         // 13: tombolo.network.v1.PortRange
-	(*ServiceRecord)(nil),     // 14: tombolo.network.v1.ServiceRecord
-	(*LocalService)(nil),      // 15: tombolo.network.v1.LocalService
-	(*Name)(nil),              // 16: tombolo.network.v1.Name
-	(*ConfigureResponse)(nil), // 17: tombolo.network.v1.ConfigureResponse
-	(*Warning)(nil),           // 18: tombolo.network.v1.Warning
-	(*PeerHello)(nil),         // 19: tombolo.network.v1.PeerHello
-	(*PeerWelcome)(nil),       // 20: tombolo.network.v1.PeerWelcome
-	(*Batch)(nil),             // 21: tombolo.network.v1.Batch
-	(*Segment)(nil),           // 22: tombolo.network.v1.Segment
-	(*Greeting)(nil),          // 23: tombolo.network.v1.Greeting
-	(*Frame)(nil),             // 24: tombolo.network.v1.Frame
-	(*Open)(nil),              // 25: tombolo.network.v1.Open
-	(*Report)(nil),            // 26: tombolo.network.v1.Report
-	nil,                       // 27: tombolo.network.v1.Report.DnsQueriesEntry
-	nil,                       // 28: tombolo.network.v1.Report.DroppedDatagramsEntry
+	(PodNetwork)(0),             // 0: tombolo.network.v1.PodNetwork
+	(Protocol)(0),               // 1: tombolo.network.v1.Protocol
+	(Reason)(0),                 // 2: tombolo.network.v1.Reason
+	(*InspectRequest)(nil),      // 3: tombolo.network.v1.InspectRequest
+	(*InspectPodsRequest)(nil),  // 4: tombolo.network.v1.InspectPodsRequest
+	(*InspectPodsResponse)(nil), // 5: tombolo.network.v1.InspectPodsResponse
+	(*InspectResponse)(nil),     // 6: tombolo.network.v1.InspectResponse
+	(*ForwardChain)(nil),        // 7: tombolo.network.v1.ForwardChain
+	(*ConfigureRequest)(nil),    // 8: tombolo.network.v1.ConfigureRequest
+	(*UpdateRequest)(nil),       // 9: tombolo.network.v1.UpdateRequest
+	(*Filter)(nil),              // 10: tombolo.network.v1.Filter
+	(*FilterRule)(nil),          // 11: tombolo.network.v1.FilterRule
+	(*Addresses)(nil),           // 12: tombolo.network.v1.Addresses
+	(*Cluster)(nil),             // 13: tombolo.network.v1.Cluster
+	(*SitePeer)(nil),            // 14: tombolo.network.v1.SitePeer
+	(*PortRange)(nil),           // 15: tombolo.network.v1.PortRange
+	(*ServiceRecord)(nil),       // 16: tombolo.network.v1.ServiceRecord
+	(*LocalService)(nil),        // 17: tombolo.network.v1.LocalService
+	(*Name)(nil),                // 18: tombolo.network.v1.Name
+	(*ConfigureResponse)(nil),   // 19: tombolo.network.v1.ConfigureResponse
+	(*Warning)(nil),             // 20: tombolo.network.v1.Warning
+	(*PeerHello)(nil),           // 21: tombolo.network.v1.PeerHello
+	(*PeerWelcome)(nil),         // 22: tombolo.network.v1.PeerWelcome
+	(*Batch)(nil),               // 23: tombolo.network.v1.Batch
+	(*Segment)(nil),             // 24: tombolo.network.v1.Segment
+	(*Greeting)(nil),            // 25: tombolo.network.v1.Greeting
+	(*Frame)(nil),               // 26: tombolo.network.v1.Frame
+	(*Open)(nil),                // 27: tombolo.network.v1.Open
+	(*Report)(nil),              // 28: tombolo.network.v1.Report
+	nil,                         // 29: tombolo.network.v1.InspectPodsResponse.PodUidsEntry
+	nil,                         // 30: tombolo.network.v1.Report.DnsQueriesEntry
+	nil,                         // 31: tombolo.network.v1.Report.DroppedDatagramsEntry
 }
 var file_network_proto_depIdxs = []int32{
-	0,  // 0: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
-	5,  // 1: tombolo.network.v1.InspectResponse.dropping_chains:type_name -> tombolo.network.v1.ForwardChain
-	11, // 2: tombolo.network.v1.ConfigureRequest.cluster:type_name -> tombolo.network.v1.Cluster
-	8,  // 3: tombolo.network.v1.ConfigureRequest.filter:type_name -> tombolo.network.v1.Filter
-	11, // 4: tombolo.network.v1.UpdateRequest.added:type_name -> tombolo.network.v1.Cluster
-	11, // 5: tombolo.network.v1.UpdateRequest.removed:type_name -> tombolo.network.v1.Cluster
-	8,  // 6: tombolo.network.v1.UpdateRequest.filter:type_name -> tombolo.network.v1.Filter
-	9,  // 7: tombolo.network.v1.Filter.ingress:type_name -> tombolo.network.v1.FilterRule
-	9,  // 8: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
-	10, // 9: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
-	10, // 10: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
-	15, // 11: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
-	16, // 12: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
-	13, // 13: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
-	14, // 14: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
-	12, // 15: tombolo.network.v1.Cluster.site_peers:type_name -> tombolo.network.v1.SitePeer
-	1,  // 16: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
-	1,  // 17: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
-	18, // 18: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
-	24, // 19: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
-	24, // 20: tombolo.network.v1.Segment.frames:type_name -> tombolo.network.v1.Frame
-	23, // 21: tombolo.network.v1.Segment.greeting:type_name -> tombolo.network.v1.Greeting
-	1,  // 22: tombolo.network.v1.Greeting.protocol:type_name -> tombolo.network.v1.Protocol
-	25, // 23: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
-	2,  // 24: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
-	26, // 25: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
-	1,  // 26: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
-	27, // 27: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
-	18, // 28: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
-	28, // 29: tombolo.network.v1.Report.dropped_datagrams:type_name -> tombolo.network.v1.Report.DroppedDatagramsEntry
-	3,  // 30: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
-	6,  // 31: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
-	7,  // 32: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
-	21, // 33: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
-	21, // 34: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
-	22, // 35: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
-	21, // 36: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
-	4,  // 37: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
-	17, // 38: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
-	17, // 39: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
-	21, // 40: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
-	21, // 41: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
-	22, // 42: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
-	21, // 43: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
-	37, // [37:44] is the sub-list for method output_type
-	30, // [30:37] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	29, // 0: tombolo.network.v1.InspectPodsResponse.pod_uids:type_name -> tombolo.network.v1.InspectPodsResponse.PodUidsEntry
+	0,  // 1: tombolo.network.v1.InspectResponse.pod_network:type_name -> tombolo.network.v1.PodNetwork
+	7,  // 2: tombolo.network.v1.InspectResponse.dropping_chains:type_name -> tombolo.network.v1.ForwardChain
+	13, // 3: tombolo.network.v1.ConfigureRequest.cluster:type_name -> tombolo.network.v1.Cluster
+	10, // 4: tombolo.network.v1.ConfigureRequest.filter:type_name -> tombolo.network.v1.Filter
+	13, // 5: tombolo.network.v1.UpdateRequest.added:type_name -> tombolo.network.v1.Cluster
+	13, // 6: tombolo.network.v1.UpdateRequest.removed:type_name -> tombolo.network.v1.Cluster
+	10, // 7: tombolo.network.v1.UpdateRequest.filter:type_name -> tombolo.network.v1.Filter
+	11, // 8: tombolo.network.v1.Filter.ingress:type_name -> tombolo.network.v1.FilterRule
+	11, // 9: tombolo.network.v1.Filter.egress:type_name -> tombolo.network.v1.FilterRule
+	12, // 10: tombolo.network.v1.FilterRule.sources:type_name -> tombolo.network.v1.Addresses
+	12, // 11: tombolo.network.v1.FilterRule.destinations:type_name -> tombolo.network.v1.Addresses
+	17, // 12: tombolo.network.v1.Cluster.local_services:type_name -> tombolo.network.v1.LocalService
+	18, // 13: tombolo.network.v1.Cluster.names:type_name -> tombolo.network.v1.Name
+	15, // 14: tombolo.network.v1.Cluster.ports:type_name -> tombolo.network.v1.PortRange
+	16, // 15: tombolo.network.v1.Cluster.service_records:type_name -> tombolo.network.v1.ServiceRecord
+	14, // 16: tombolo.network.v1.Cluster.site_peers:type_name -> tombolo.network.v1.SitePeer
+	1,  // 17: tombolo.network.v1.PortRange.protocol:type_name -> tombolo.network.v1.Protocol
+	1,  // 18: tombolo.network.v1.LocalService.protocol:type_name -> tombolo.network.v1.Protocol
+	20, // 19: tombolo.network.v1.ConfigureResponse.warnings:type_name -> tombolo.network.v1.Warning
+	26, // 20: tombolo.network.v1.Batch.frames:type_name -> tombolo.network.v1.Frame
+	26, // 21: tombolo.network.v1.Segment.frames:type_name -> tombolo.network.v1.Frame
+	25, // 22: tombolo.network.v1.Segment.greeting:type_name -> tombolo.network.v1.Greeting
+	1,  // 23: tombolo.network.v1.Greeting.protocol:type_name -> tombolo.network.v1.Protocol
+	27, // 24: tombolo.network.v1.Frame.open:type_name -> tombolo.network.v1.Open
+	2,  // 25: tombolo.network.v1.Frame.abort:type_name -> tombolo.network.v1.Reason
+	28, // 26: tombolo.network.v1.Frame.report:type_name -> tombolo.network.v1.Report
+	1,  // 27: tombolo.network.v1.Open.protocol:type_name -> tombolo.network.v1.Protocol
+	30, // 28: tombolo.network.v1.Report.dns_queries:type_name -> tombolo.network.v1.Report.DnsQueriesEntry
+	20, // 29: tombolo.network.v1.Report.warnings:type_name -> tombolo.network.v1.Warning
+	31, // 30: tombolo.network.v1.Report.dropped_datagrams:type_name -> tombolo.network.v1.Report.DroppedDatagramsEntry
+	3,  // 31: tombolo.network.v1.NetworkService.Inspect:input_type -> tombolo.network.v1.InspectRequest
+	4,  // 32: tombolo.network.v1.NetworkService.InspectPods:input_type -> tombolo.network.v1.InspectPodsRequest
+	8,  // 33: tombolo.network.v1.NetworkService.Configure:input_type -> tombolo.network.v1.ConfigureRequest
+	9,  // 34: tombolo.network.v1.NetworkService.Update:input_type -> tombolo.network.v1.UpdateRequest
+	23, // 35: tombolo.network.v1.NetworkService.StreamTunnel:input_type -> tombolo.network.v1.Batch
+	23, // 36: tombolo.network.v1.NetworkService.DatagramTunnel:input_type -> tombolo.network.v1.Batch
+	24, // 37: tombolo.network.v1.NetworkService.ResumableTunnel:input_type -> tombolo.network.v1.Segment
+	23, // 38: tombolo.network.v1.NetworkService.SelfTest:input_type -> tombolo.network.v1.Batch
+	6,  // 39: tombolo.network.v1.NetworkService.Inspect:output_type -> tombolo.network.v1.InspectResponse
+	5,  // 40: tombolo.network.v1.NetworkService.InspectPods:output_type -> tombolo.network.v1.InspectPodsResponse
+	19, // 41: tombolo.network.v1.NetworkService.Configure:output_type -> tombolo.network.v1.ConfigureResponse
+	19, // 42: tombolo.network.v1.NetworkService.Update:output_type -> tombolo.network.v1.ConfigureResponse
+	23, // 43: tombolo.network.v1.NetworkService.StreamTunnel:output_type -> tombolo.network.v1.Batch
+	23, // 44: tombolo.network.v1.NetworkService.DatagramTunnel:output_type -> tombolo.network.v1.Batch
+	24, // 45: tombolo.network.v1.NetworkService.ResumableTunnel:output_type -> tombolo.network.v1.Segment
+	23, // 46: tombolo.network.v1.NetworkService.SelfTest:output_type -> tombolo.network.v1.Batch
+	39, // [39:47] is the sub-list for method output_type
+	31, // [31:39] is the sub-list for method input_type
+	31, // [31:31] is the sub-list for extension type_name
+	31, // [31:31] is the sub-list for extension extendee
+	0,  // [0:31] is the sub-list for field type_name
 }
 
 func init() { file_network_proto_init() }
@@ -2587,7 +2693,7 @@ func file_network_proto_init() {
 	if File_network_proto != nil {
 		return
 	}
-	file_network_proto_msgTypes[21].OneofWrappers = []any{
+	file_network_proto_msgTypes[23].OneofWrappers = []any{
 		(*Frame_Open)(nil),
 		(*Frame_Opened)(nil),
 		(*Frame_Data)(nil),
@@ -2605,7 +2711,7 @@ func file_network_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_network_proto_rawDesc), len(file_network_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   26,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

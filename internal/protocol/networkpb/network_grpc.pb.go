@@ -23,6 +23,7 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	NetworkService_Inspect_FullMethodName         = "/tombolo.network.v1.NetworkService/Inspect"
+	NetworkService_InspectPods_FullMethodName     = "/tombolo.network.v1.NetworkService/InspectPods"
 	NetworkService_Configure_FullMethodName       = "/tombolo.network.v1.NetworkService/Configure"
 	NetworkService_Update_FullMethodName          = "/tombolo.network.v1.NetworkService/Update"
 	NetworkService_StreamTunnel_FullMethodName    = "/tombolo.network.v1.NetworkService/StreamTunnel"
@@ -40,6 +41,9 @@ const (
 type NetworkServiceClient interface {
 	// Inspect reports the host's network setup without changing it.
 	Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error)
+	// InspectPods reports what a node needs to carry the pods' traffic. The host also serves it and the tunnels while its offline engine
+	// runs the pods, when it rejects the other calls.
+	InspectPods(ctx context.Context, in *InspectPodsRequest, opts ...grpc.CallOption) (*InspectPodsResponse, error)
 	// Configure applies the complete desired state. It is idempotent, and the state outlives the host process.
 	Configure(ctx context.Context, in *ConfigureRequest, opts ...grpc.CallOption) (*ConfigureResponse, error)
 	// Update changes the state of the last Configure, and applies it again. It fails with FAILED_PRECONDITION unless the host has the
@@ -70,6 +74,16 @@ func (c *networkServiceClient) Inspect(ctx context.Context, in *InspectRequest, 
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(InspectResponse)
 	err := c.cc.Invoke(ctx, NetworkService_Inspect_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *networkServiceClient) InspectPods(ctx context.Context, in *InspectPodsRequest, opts ...grpc.CallOption) (*InspectPodsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(InspectPodsResponse)
+	err := c.cc.Invoke(ctx, NetworkService_InspectPods_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -157,6 +171,9 @@ type NetworkService_SelfTestClient = grpc.BidiStreamingClient[Batch, Batch]
 type NetworkServiceServer interface {
 	// Inspect reports the host's network setup without changing it.
 	Inspect(context.Context, *InspectRequest) (*InspectResponse, error)
+	// InspectPods reports what a node needs to carry the pods' traffic. The host also serves it and the tunnels while its offline engine
+	// runs the pods, when it rejects the other calls.
+	InspectPods(context.Context, *InspectPodsRequest) (*InspectPodsResponse, error)
 	// Configure applies the complete desired state. It is idempotent, and the state outlives the host process.
 	Configure(context.Context, *ConfigureRequest) (*ConfigureResponse, error)
 	// Update changes the state of the last Configure, and applies it again. It fails with FAILED_PRECONDITION unless the host has the
@@ -185,6 +202,9 @@ type UnimplementedNetworkServiceServer struct{}
 
 func (UnimplementedNetworkServiceServer) Inspect(context.Context, *InspectRequest) (*InspectResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Inspect not implemented")
+}
+func (UnimplementedNetworkServiceServer) InspectPods(context.Context, *InspectPodsRequest) (*InspectPodsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method InspectPods not implemented")
 }
 func (UnimplementedNetworkServiceServer) Configure(context.Context, *ConfigureRequest) (*ConfigureResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Configure not implemented")
@@ -239,6 +259,24 @@ func _NetworkService_Inspect_Handler(srv interface{}, ctx context.Context, dec f
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(NetworkServiceServer).Inspect(ctx, req.(*InspectRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _NetworkService_InspectPods_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(InspectPodsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(NetworkServiceServer).InspectPods(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: NetworkService_InspectPods_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(NetworkServiceServer).InspectPods(ctx, req.(*InspectPodsRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -317,6 +355,10 @@ var NetworkService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Inspect",
 			Handler:    _NetworkService_Inspect_Handler,
+		},
+		{
+			MethodName: "InspectPods",
+			Handler:    _NetworkService_InspectPods_Handler,
 		},
 		{
 			MethodName: "Configure",

@@ -58,7 +58,7 @@ type Guard struct {
 	replaced chan error
 }
 
-// ConfigureClient gives a Guard's client a connection that notices a partition in about ten seconds, without any request. The health
+// ConfigureClient gives a client a connection that notices a partition in about ten seconds, without any request. The health
 // check of HTTP/2 needs 20 s.
 func ConfigureClient(config *rest.Config) {
 	keepAlive := net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: 2 * time.Second, Count: 3}

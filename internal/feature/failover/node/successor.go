@@ -75,8 +75,8 @@ func (g *Guard) searchWhileIsolated(ctx context.Context, host Host) (found bool)
 	return false
 }
 
-// needsRedial reports whether the host can find a successor only without its connection, given the error of a search. A host also
-// rejects the call while its offline engine runs.
+// needsRedial reports whether the host can find a successor only without its connection, given the error of a search. An older host
+// also rejects the call while its offline engine runs.
 func (h Host) needsRedial(err error) bool {
 	if errdefs.IsNotImplemented(err) {
 		return h.Lanes != nil && h.Lanes.InUse() // only such tunnels outlive the connection

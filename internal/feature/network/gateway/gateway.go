@@ -24,6 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/capture"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/icmprelay"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -161,10 +162,11 @@ func (g *gateway) forgetAttempt(t tunnel.Target) {
 func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed chan struct{}) (*peer.Watch, error) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, apiTimeout)
-		watch, err := peer.NewWatch(attempt, g.Client)
+		watch, err := peer.NewWatch(attempt, g.Client, g.Clock)
 		if err == nil && g.NodeName != "" {
 			g.pods, err = newLocalPods(attempt, g.Client, g.NodeName, g.Clock)
 		}
+		err = objectcache.ConfirmDenial(attempt, g.Client, err)
 		if cancel(); err == nil {
 			err = g.renewToken(ctx)
 		}

@@ -197,6 +197,11 @@ func (s *service) Inspect(ctx context.Context, _ *networkpb.InspectRequest) (*ne
 	return resp, errgrpc.ToGRPC(err)
 }
 
+func (s *service) InspectPods(ctx context.Context, _ *networkpb.InspectPodsRequest) (*networkpb.InspectPodsResponse, error) {
+	uids, err := s.agent.podUIDs(ctx)
+	return &networkpb.InspectPodsResponse{TunnelInstance: s.agent.instance, PodUids: uids}, errgrpc.ToGRPC(err)
+}
+
 func (s *service) Configure(ctx context.Context, req *networkpb.ConfigureRequest) (*networkpb.ConfigureResponse, error) {
 	resp, err := s.agent.configure(ctx, req, s.policy)
 	return resp, errgrpc.ToGRPC(explainPermission(err))

@@ -14,11 +14,13 @@ import (
 
 // New returns a Controller, which is idle until Run is called.
 func New(o Options) (*Controller, error) {
-	identity, err := peer.NewIdentity()
+	identity, err := identityOf(o.Previous)
 	if err != nil {
 		return nil, err
 	}
-	c := &Controller{opts: o, dialer: NewDialer(o.PodIPs, o.Clock), signal: &changeSignal{changed: make(chan struct{}, 1)}}
+	c := &Controller{opts: o, signal: &changeSignal{changed: make(chan struct{}, 1)}}
+	c.runningPods = &runningPods{engineIPs: o.PodIPs, enginePods: o.LocalPods}
+	c.dialer = NewDialer(c.runningPods.ips, o.Clock)
 	c.opts.Previous = nil // lets the previous Controller be garbage-collected
 	c.dialer.statuses = o.Statuses
 	c.assembleStatus()
@@ -29,6 +31,14 @@ func New(o Options) (*Controller, error) {
 		c.dialer.preserver = newSourcePreserver(&o, identity, c.tunnels.traffic)
 	}
 	return c, nil
+}
+
+// identityOf keeps the key across a restart, because gateways and other nodes could learn a new one only from the API server.
+func identityOf(previous *Controller) (*peer.Identity, error) {
+	if previous != nil {
+		return previous.peerPort.identity, nil
+	}
+	return peer.NewIdentity()
 }
 
 // assembleStatus creates the components that report the network's state to the pod lifecycle engine and to the cluster.
@@ -71,6 +81,7 @@ func (c *Controller) assembleState() {
 		scope:       c.scope,
 		signal:      c.signal,
 		running:     &c.running,
+		clock:       o.Clock,
 		logger:      o.Logger,
 	}
 	c.cluster.directory.Store(&peer.Directory{})
@@ -92,7 +103,7 @@ func (c *Controller) assembleState() {
 		enforced:    o.NetworkPolicy,
 		snapshots:   snapshots,
 		nodeName:    o.NodeName,
-		runningPods: o.LocalPods,
+		runningPods: c.runningPods.byIP,
 		setPolicies: c.dialer.SetPolicies,
 	}
 	c.host = &hostClient{NetworkServiceClient: o.Host, hostDown: o.HostDown, waiting: c.refreshPolicies, clock: o.Clock}

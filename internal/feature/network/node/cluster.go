@@ -15,6 +15,7 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
@@ -32,6 +33,7 @@ type clusterWatch struct {
 	scope       *scopeTracker
 	signal      *changeSignal
 	running     *sync.WaitGroup
+	clock       clock.Clock
 	logger      *slog.Logger
 
 	watcher *watcher // nil until the informers have started
@@ -60,7 +62,9 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	informers := append(c.watcher.others(), c.watcher.services, c.watcher.slices)
 	// After an RBAC denial, the watch on Nodes is retried only while the tunnels are up, so that an API outage cannot delay a reconnection.
 	if c.peers == nil && c.settings.watchesNodes() && (!c.peersDenied || connected) {
-		peers, err := withCredentials(ctx, c.credentials, peer.NewWatch)
+		peers, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*peer.Watch, error) {
+			return peer.NewWatch(ctx, client, c.clock)
+		})
 		switch {
 		case err == nil:
 			c.peers = peers

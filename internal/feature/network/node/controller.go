@@ -101,14 +101,15 @@ type Controller struct {
 	network hostNetwork
 
 	// The following components are shared with other goroutines: the pod lifecycle engine, the flow handlers and the informers.
-	dialer    *Dialer
-	signal    *changeSignal
-	scope     *scopeTracker
-	hostIPs   *hostIPSelector
-	dns       *dnsSettings
-	gate      *policyGate
-	status    *networkStatus
-	snapshots *snapshotter
+	dialer      *Dialer
+	signal      *changeSignal
+	scope       *scopeTracker
+	hostIPs     *hostIPSelector
+	dns         *dnsSettings
+	gate        *policyGate
+	status      *networkStatus
+	snapshots   *snapshotter
+	runningPods *runningPods
 
 	// The following components are used only by the goroutine of Run.
 	host      *hostClient
@@ -225,6 +226,8 @@ func (c *Controller) stop(ctx context.Context) {
 // period returns the time from a reconciliation with the result err to the next one.
 func (c *Controller) period(err error, networkReady bool) time.Duration {
 	switch {
+	case c.runningPods.offline.Load() != nil && c.tunnels.connected():
+		return offlinePeriod
 	case isTransient(err) || c.network.claimPending || err == nil && c.tunnels.on() && !c.tunnels.connected():
 		return pollPeriod / 2
 	case c.tunnels.traffic.metrics.Warned.Load():

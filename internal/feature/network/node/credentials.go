@@ -7,6 +7,8 @@ import (
 	"context"
 
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 )
 
 // credentials holds two API clients: client has the node's identity, and account, which may be nil, the process's own credentials.
@@ -16,12 +18,16 @@ type credentials struct{ client, account kubernetes.Interface }
 func withCredentials[T any](ctx context.Context, c credentials, use func(context.Context, kubernetes.Interface) (T, error)) (T, error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	if c.account == nil {
-		return use(ctx, c.client)
+	try := func(client kubernetes.Interface) (T, error) {
+		result, err := use(ctx, client)
+		return result, objectcache.ConfirmDenial(ctx, client, err)
 	}
-	result, err := use(ctx, c.account)
+	if c.account == nil {
+		return try(c.client)
+	}
+	result, err := try(c.account)
 	if isDenied(err) {
-		if result, nodeErr := use(ctx, c.client); !isDenied(nodeErr) {
+		if result, nodeErr := try(c.client); !isDenied(nodeErr) {
 			return result, nodeErr
 		}
 	}

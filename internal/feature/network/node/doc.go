@@ -29,7 +29,8 @@
 //
 // --pod-to-pod has no effect on direct traffic within a site.
 //
-// With offline operation, the last NetworkPolicy rules follow the host's pods to their new IPs.
+// With offline operation, the last NetworkPolicy rules follow the host's pods to their new IPs. While the offline engine runs the pods, a
+// node that had the cluster network on sends no state. It reads the pods' IPs from the host every second, and serves their flows.
 //
 // # The cost of a change
 //

@@ -75,6 +75,11 @@ func (c *Controller) reconcile(ctx context.Context) error {
 // problems that need an administrator's attention to found.
 func (c *Controller) configure(ctx context.Context, found warnings) (offReason string, err error) {
 	host, err := callHost(ctx, c.host, c.host.Inspect, &networkpb.InspectRequest{})
+	if errdefs.IsUnavailable(err) {
+		c.followOfflineEngine(ctx)
+	} else if err == nil {
+		c.runningPods.offline.Store(nil)
+	}
 	if errdefs.IsNotImplemented(err) {
 		c.turnOff(ctx)
 		c.network.filterOnly = false

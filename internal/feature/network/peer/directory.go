@@ -17,6 +17,7 @@ import (
 	coordinationinformers "k8s.io/client-go/informers/coordination/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
@@ -166,7 +167,7 @@ func (m *Member) inSite() bool {
 type Watch struct{ Nodes, Leases cache.SharedIndexInformer }
 
 // NewWatch returns informers that are not started yet. It fails if client may not watch their objects.
-func NewWatch(ctx context.Context, client kubernetes.Interface) (*Watch, error) {
+func NewWatch(ctx context.Context, client kubernetes.Interface, clk clock.Clock) (*Watch, error) {
 	if _, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 1}); err != nil {
 		return nil, fmt.Errorf("listing Nodes: %w", apierr.Classify(err))
 	}
@@ -176,7 +177,8 @@ func NewWatch(ctx context.Context, client kubernetes.Interface) (*Watch, error) 
 	}
 	probe.Stop()
 	return &Watch{
-		Nodes: objectcache.NewInformer(client, client.CoreV1().Nodes(), &v1.Node{}),
+		// A node that starts when the API server returns has no traffic until its peers have read its key.
+		Nodes: objectcache.NewInformer(client, objectcache.Retrying(client, client.CoreV1().Nodes(), clk), &v1.Node{}),
 		Leases: coordinationinformers.NewFilteredLeaseInformer(client, v1.NamespaceNodeLease, 0, nil,
 			func(o *metav1.ListOptions) { o.LabelSelector = networkpb.LabelPodCIDR }),
 	}, nil

@@ -8,12 +8,16 @@
 // hand-back: Resume stops the engine, the node writes the journal to the API, and Confirm admits the node. The node's next
 // complete checkpoint closes the epoch. Only one engine thus acts at a time, and each step can be repeated.
 //
+// The pods' traffic does not wait for the hand-back: a node may open its tunnels and read the pods' IPs, while the offline engine
+// configures the network. A node may also look for its successor, for which it would otherwise close the link.
+//
 // The offline engine is a lifecycle.Engine whose pod source, objects and status sink use files. It reaches the host through the same server
 // as a node, over an in-memory connection, so the host policy and the once-only hooks apply to it. It never confirms a deletion, so it
 // leaves a pod alone whose entry is missing or damaged.
 //
 // After a start of the host process, the Supervisor waits as long as in an outage, so that a reachable node can report deletions first.
-// Until the hand-back, it rejects a node process even if the checkpoint was cleared or has expired.
+// In an open epoch, that wait ends when the node reports that it cannot reach the API server. Until the hand-back, the Supervisor rejects
+// a node process even if the checkpoint was cleared or has expired.
 //
 // The journal outlives a checkpoint that has expired, was cleared by command, or was erased after a named node's revocation. It is erased
 // with the checkpoint when the host leaves its pool or is released, when a node without offline operation or another node connects, and

@@ -16,7 +16,10 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/host/remote"
+	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/poll/pollpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -25,7 +28,18 @@ func (s *Supervisor) Register(server grpc.ServiceRegistrar) {
 	offlinepb.RegisterOfflineServiceServer(server, &service{Supervisor: s})
 }
 
-func isOfflineMethod(method string) bool {
+// precedesHandBack reports whether a node may make a call before it has resumed. No such call changes a pod or the host's network, or
+// shows a container to the node's engine.
+func precedesHandBack(method string) bool {
+	switch method {
+	case networkpb.NetworkService_InspectPods_FullMethodName,
+		networkpb.NetworkService_ResumableTunnel_FullMethodName,
+		networkpb.NetworkService_StreamTunnel_FullMethodName,
+		networkpb.NetworkService_DatagramTunnel_FullMethodName,
+		failoverpb.FailoverService_FindSuccessor_FullMethodName,
+		pollpb.PollService_Poll_FullMethodName: // each call on this stream passes Admit
+		return true
+	}
 	return strings.HasPrefix(method, "/"+offlinepb.OfflineService_ServiceDesc.ServiceName+"/")
 }
 
@@ -44,9 +58,13 @@ func identify(ctx context.Context) (remote.Caller, error) {
 }
 
 // Inspect implements offlinepb.OfflineServiceServer.
-func (s *service) Inspect(ctx context.Context, _ *offlinepb.InspectRequest) (*offlinepb.InspectResponse, error) {
+func (s *service) Inspect(ctx context.Context, req *offlinepb.InspectRequest) (*offlinepb.InspectResponse, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	// A node without the API server cannot report deletions, and the pods have no cluster network until an engine runs.
+	if req.GetCannotResume() && s.state.Open && s.lastContact.Equal(s.startedAt) {
+		s.lastContact = s.startedAt.Add(-TakeoverDelay)
+	}
 	return s.describe(remote.CallerOf(ctx)), nil
 }
 

@@ -41,8 +41,9 @@ type Options struct {
 
 // Supervisor starts and stops the offline engine, and serves OfflineService.
 type Supervisor struct {
-	opts     Options
-	warnings *ratelog.Logger
+	opts      Options
+	warnings  *ratelog.Logger
+	startedAt time.Time
 
 	// work serializes the use of the store and the starts and stops of the engine. It is a channel, so that a caller can give up.
 	work    chan struct{}
@@ -66,7 +67,8 @@ type Supervisor struct {
 
 // New returns a Supervisor, which starts no engine until Run is called.
 func New(o Options) *Supervisor {
-	s := &Supervisor{opts: o, warnings: ratelog.New(o.Logger, o.Clock), work: make(chan struct{}, 1), lastContact: o.Clock.Now()}
+	s := &Supervisor{opts: o, warnings: ratelog.New(o.Logger, o.Clock), work: make(chan struct{}, 1), startedAt: o.Clock.Now()}
+	s.lastContact = s.startedAt
 	s.journal = loadJournal(o.Store, s.warnings)
 	data, err := o.Store.State()
 	if err == nil {
@@ -212,7 +214,7 @@ func (s *Supervisor) Admit(ctx context.Context, caller remote.Caller, method str
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case s.mustResume(caller) && !isOfflineMethod(method):
+	case s.mustResume(caller) && !precedesHandBack(method):
 		return errMustResume
 	case caller.Process == s.attending:
 		s.lastContact = s.opts.Clock.Now()

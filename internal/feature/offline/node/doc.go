@@ -6,8 +6,8 @@
 //
 // An engine that ran before the offline engine has stale statuses and probe results. So the node stops its engine when Agent.Run returns
 // ErrTakeover, calls Agent.Resume, and starts a new engine. The hand-back thus equals a restart of the node process: the node replaces all
-// of its components, and only the tunnels pass to the new ones. The process itself does not restart, because it would lose a client
-// certificate that is only in memory.
+// of its components, and only the tunnels and the peer key pass to the new ones. The process itself does not restart, because it would lose
+// a client certificate that is only in memory.
 //
 // If the API server was down before the link, an eviction that the node could not report is lost, and that pod runs again. A pod whose
 // deletion began just before the outage may have been restarted by the offline engine, and terminates after the hand-back.

@@ -27,8 +27,11 @@ func (a *Agent) mayResume(ctx context.Context) bool {
 	if a.opts.Clock.Now().Before(a.resumeAfter) {
 		return false
 	}
-	_, err := a.listPods(ctx)
-	return err == nil
+	if _, err := a.listPods(ctx); err != nil {
+		_, _ = call(ctx, a.opts.Host.Inspect, &offlinepb.InspectRequest{CannotResume: true}) // Run repeats the call
+		return false
+	}
+	return true
 }
 
 func (a *Agent) listPods(ctx context.Context) ([]v1.Pod, error) {

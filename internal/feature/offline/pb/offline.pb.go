@@ -77,9 +77,11 @@ func (Storage) EnumDescriptor() ([]byte, []int) {
 	return file_offline_proto_rawDescGZIP(), []int{0}
 }
 
-// InspectRequest is empty.
+// InspectRequest describes the caller.
 type InspectRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whether the caller has to resume, but cannot reach the API server. A host process that has just started then stops waiting for it.
+	CannotResume  bool `protobuf:"varint,1,opt,name=cannot_resume,json=cannotResume,proto3" json:"cannot_resume,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -114,10 +116,17 @@ func (*InspectRequest) Descriptor() ([]byte, []int) {
 	return file_offline_proto_rawDescGZIP(), []int{0}
 }
 
+func (x *InspectRequest) GetCannotResume() bool {
+	if x != nil {
+		return x.CannotResume
+	}
+	return false
+}
+
 // InspectResponse describes offline operation on the host.
 type InspectResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Whether the offline engine has taken over. The host then rejects the caller's calls to all other services.
+	// Whether the offline engine has taken over. The host then rejects the caller's calls that could change its pods or its network.
 	MustResume bool `protobuf:"varint,1,opt,name=must_resume,json=mustResume,proto3" json:"must_resume,omitempty"`
 	// The host's --offline-max.
 	MaxSeconds int64 `protobuf:"varint,2,opt,name=max_seconds,json=maxSeconds,proto3" json:"max_seconds,omitempty"`
@@ -622,8 +631,9 @@ var File_offline_proto protoreflect.FileDescriptor
 
 const file_offline_proto_rawDesc = "" +
 	"\n" +
-	"\roffline.proto\x12\x12tombolo.offline.v1\"\x10\n" +
-	"\x0eInspectRequest\"l\n" +
+	"\roffline.proto\x12\x12tombolo.offline.v1\"5\n" +
+	"\x0eInspectRequest\x12#\n" +
+	"\rcannot_resume\x18\x01 \x01(\bR\fcannotResume\"l\n" +
 	"\x0fInspectResponse\x12\x1f\n" +
 	"\vmust_resume\x18\x01 \x01(\bR\n" +
 	"mustResume\x12\x1f\n" +

@@ -1,0 +1,27 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package objectcache
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/containerd/errdefs"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/kubernetes"
+)
+
+var errStarting = fmt.Errorf("the API server has not loaded its RBAC rules yet: %w", errdefs.ErrUnavailable)
+
+// ConfirmDenial returns err, unless that is a denial by an API server that has just started. Such a server even denies a request for
+// its version, and the result is then Unavailable.
+func ConfirmDenial(ctx context.Context, client kubernetes.Interface, err error) error {
+	if !apierrors.IsForbidden(err) {
+		return err
+	}
+	if _, versionErr := client.Discovery().ServerVersionWithContext(ctx); apierrors.IsForbidden(versionErr) {
+		return errStarting
+	}
+	return err
+}

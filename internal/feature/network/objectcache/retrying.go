@@ -1,0 +1,62 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package objectcache
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/klog/v2"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+)
+
+const outageRetryPeriod = time.Second
+
+// Retrying returns a Resource of client that repeats each request until an API server serves it. An informer would instead raise its
+// backoff to a minute, and stay outdated for twice as long after the outage. It still backs off from a server that rejects it.
+func Retrying[L runtime.Object](client kubernetes.Interface, resource Resource[L], clk clock.Clock) Resource[L] {
+	return retrying[L]{client: client, resource: resource, clock: clk}
+}
+
+type retrying[L runtime.Object] struct {
+	client   kubernetes.Interface
+	resource Resource[L]
+	clock    clock.Clock
+}
+
+func (r retrying[L]) List(ctx context.Context, options metav1.ListOptions) (L, error) {
+	return outlastOutage(ctx, r.client, r.clock, func() (L, error) { return r.resource.List(ctx, options) })
+}
+
+func (r retrying[L]) Watch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
+	return outlastOutage(ctx, r.client, r.clock, func() (watch.Interface, error) { return r.resource.Watch(ctx, options) })
+}
+
+func outlastOutage[T any](ctx context.Context, client kubernetes.Interface, clk clock.Clock, request func() (T, error)) (T, error) {
+	result, err := request()
+	if isOutage(err) && ctx.Err() == nil {
+		klog.FromContext(ctx).Error(err, "Failed to reach the API server, will retry") // in place of the informer's line
+	}
+	for isOutage(ConfirmDenial(ctx, client, err)) && backoff.Sleep(ctx, clk, outageRetryPeriod) {
+		result, err = request()
+	}
+	return result, err
+}
+
+// isOutage reports whether a request got no response, or that of a load balancer without a backend.
+func isOutage(err error) bool {
+	if response, ok := errors.AsType[*apierrors.StatusError](err); ok {
+		return response.Status().Code == http.StatusBadGateway || response.Status().Code == http.StatusServiceUnavailable
+	}
+	return err != nil
+}

@@ -1,0 +1,38 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package host
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/tombolo-dev/tombolo/host/remote"
+	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+func TestNodeOnlyCarriesTrafficBeforeTheHandBack(t *testing.T) {
+	s := newSite(t)
+	s.stayOffline(TakeoverDelay)
+	takenOverAt := s.service.lastContact
+	s.clock.Step(heartbeat)
+	caller := remote.Caller{Node: "edge-0", Process: "1", Offline: true}
+	for method, want := range map[string]error{
+		networkpb.NetworkService_ResumableTunnel_FullMethodName: nil,
+		failoverpb.FailoverService_FindSuccessor_FullMethodName: nil,
+		networkpb.NetworkService_Configure_FullMethodName:       errMustResume,
+		networkpb.NetworkService_Update_FullMethodName:          errMustResume,
+		// An older node would send its whole configuration after each inspection.
+		networkpb.NetworkService_Inspect_FullMethodName: errMustResume,
+		"/runtime.v1.RuntimeService/ListPodSandbox":     errMustResume,
+		"/runtime.v1.RuntimeService/StopContainer":      errMustResume,
+	} {
+		if err := s.service.Admit(t.Context(), caller, method); !errors.Is(err, want) {
+			t.Errorf("Admit(%s) = %v, want %v", method, err, want)
+		}
+	}
+	if !s.service.lastContact.Equal(takenOverAt) {
+		t.Error("the calls of a node that has not resumed delay the offline engine")
+	}
+}
