@@ -245,7 +245,7 @@ func (g *gracefulStops) deleteGateway() {
 	testnet.InNetwork(g.worker, fmt.Sprintf(`nft 'add table ip leaks; add chain ip leaks out { type filter hook postrouting priority 200; }
 		add rule ip leaks out ip daddr %[1]s oifname != "tombolo-gw" counter drop
 		add rule ip leaks out ip daddr %[1]s counter accept'`, testbed.TomboloPool()))
-	g.requireNoLoss("deletion of the gateway's pod", g.prepareDeletion(g.worker.Namespace, "app.kubernetes.io/name=tombolo-gateway"))
+	g.requireNoLoss("deletion of the gateway's pod", g.prepareDeletion(g.worker.Namespace, gatewaySelector))
 	rules := testnet.InNetwork(g.worker, "nft list table ip leaks; nft delete table ip leaks")
 	if !strings.Contains(rules, "packets 0 bytes 0 drop") {
 		g.Errorf("packets for the pool took another route:\n%s", rules)

@@ -9,11 +9,9 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
-	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -39,7 +37,7 @@ func TestOfflineNetwork(t *testing.T) {
 			n.AwaitFailure(n.Caller, n.Late.Name+":80", waitsForLink)
 
 			attended := []*v1.Pod{n.Caller, n.Server, n.Late}
-			rebootOffline(n, attended...)
+			n.Reboot(attended...)
 			stale := n.Unattended.Status.PodIP
 			if n.BuiltIn && !slices.ContainsFunc(attended, func(p *v1.Pod) bool { return n.SandboxIP(p) == stale }) {
 				t.Errorf("no pod got the address %s, so the test cannot detect a stale rule", stale)
@@ -65,41 +63,8 @@ func TestOfflineNetwork(t *testing.T) {
 		caller, server := f.CreatePod(f.NewPod("plain-caller", "exec sleep 1d")), f.CreatePod(f.NewPod("plain-server", "exec "+testnet.Netprobe+" serve"))
 		n.AwaitStored(f.AwaitPodReady(caller), f.AwaitPodReady(server))
 		testnet.SetLinkCut(f, "-I")
-		rebootOffline(n, caller, server)
+		n.Reboot(caller, server)
 		testnet.AwaitProbe(f, caller, "name tcp "+testnet.Address(n.SandboxIP(server), testnet.BackendPort)+" 1", server.Name)
 		testnet.AwaitInternet(f, caller, "www")
 	})
-}
-
-// loseVolatileState runs on the host. The hosts of a testbed share the PID namespace, so the UTS namespace identifies the DNS process.
-const loseVolatileState = `for p in /proc/[0-9]*; do
-	if [ "$p/ns/uts" -ef /proc/self/ns/uts ] && [ "$(cat "$p/comm")" = tombolo-dns ]; then kill -KILL "${p#/proc/}"; fi
-done
-ip link delete tombolo0
-for bridge in $(ip -brief link show type bridge | cut -d ' ' -f 1); do ip link delete "$bridge"; done
-umount /run/tombolo/router "$1/offline/memory"
-rm -r /run/tombolo`
-
-// rebootOffline emulates a reboot, and waits until the offline engine has started the attended pods.
-func rebootOffline(n *testnet.OfflineNetwork, attended ...*v1.Pod) {
-	n.Helper()
-	n.KillHostProcess(n.T)
-	sandboxes, err := n.Runtime.ListPodSandbox(n.Context(), &runtimeapi.ListPodSandboxRequest{})
-	framework.Must(n.T, err)
-	for _, sandbox := range sandboxes.GetItems() {
-		_, err := n.Runtime.StopPodSandbox(n.Context(), &runtimeapi.StopPodSandboxRequest{PodSandboxId: sandbox.GetId()})
-		framework.Must(n.T, err)
-	}
-	_, err = n.Host.Exec(n.Context(), "sh", "-ec", loseVolatileState, "sh", n.RootDir())
-	framework.Must(n.T, err)
-	testnet.InNetwork(n.Fixture, `nft list tables | grep tombolo | while read -r table; do nft delete $table; done`)
-	framework.Must(n.T, n.StartHostProcess())
-	for _, pod := range attended {
-		poll.Eventually(n.T, framework.Timeout, "pod "+pod.Name+" after the reboot", func() error {
-			if len(n.RunningContainers(n.T, pod.UID)) == 0 {
-				return poll.ErrNotYet
-			}
-			return nil
-		})
-	}
 }

@@ -200,3 +200,36 @@ func (n *OfflineNetwork) SandboxIP(pod *v1.Pod) string {
 	n.Fatalf("pod %s has no ready sandbox", pod.Name)
 	return ""
 }
+
+// loseVolatileState runs on the host. The hosts of a testbed share the PID namespace, so the UTS namespace identifies the DNS process.
+const loseVolatileState = `for p in /proc/[0-9]*; do
+	if [ "$p/ns/uts" -ef /proc/self/ns/uts ] && [ "$(cat "$p/comm")" = tombolo-dns ]; then kill -KILL "${p#/proc/}"; fi
+done
+ip link delete tombolo0
+for bridge in $(ip -brief link show type bridge | cut -d ' ' -f 1); do ip link delete "$bridge"; done
+umount /run/tombolo/router "$1/offline/memory"
+rm -r /run/tombolo`
+
+// Reboot emulates a reboot, and waits until the offline engine has started the attended pods.
+func (n *OfflineNetwork) Reboot(attended ...*v1.Pod) {
+	n.Helper()
+	n.KillHostProcess(n.T)
+	sandboxes, err := n.Runtime.ListPodSandbox(n.Context(), &runtimeapi.ListPodSandboxRequest{})
+	framework.Must(n.T, err)
+	for _, sandbox := range sandboxes.GetItems() {
+		_, err := n.Runtime.StopPodSandbox(n.Context(), &runtimeapi.StopPodSandboxRequest{PodSandboxId: sandbox.GetId()})
+		framework.Must(n.T, err)
+	}
+	_, err = n.Host.Exec(n.Context(), "sh", "-ec", loseVolatileState, "sh", n.RootDir())
+	framework.Must(n.T, err)
+	InNetwork(n.Fixture, `nft list tables | grep tombolo | while read -r table; do nft delete $table; done`)
+	framework.Must(n.T, n.StartHostProcess())
+	for _, pod := range attended {
+		poll.Eventually(n.T, framework.Timeout, "pod "+pod.Name+" after the reboot", func() error {
+			if len(n.RunningContainers(n.T, pod.UID)) == 0 {
+				return poll.ErrNotYet
+			}
+			return nil
+		})
+	}
+}
