@@ -56,19 +56,32 @@ func (s proxySettings) proxyFor(address string) (*url.URL, error) {
 	return proxy, nil
 }
 
-// followProxy returns the host process's function for the proxy of an address. If the process has its settings from the service's files or
-// its config file, each call reads those again, so that a new password or proxy needs no restart.
+// follow returns s with the changes between two versions of the stored settings. A value that differed from the stored one has another
+// source, such as the command line, and stays.
+func (s proxySettings) follow(before, after proxySettings) proxySettings {
+	pick := func(own, before, after string) string {
+		if own == before {
+			return after
+		}
+		return own
+	}
+	return proxySettings{
+		flag:       pick(s.flag, before.flag, after.flag),
+		httpsProxy: pick(s.httpsProxy, before.httpsProxy, after.httpsProxy),
+		noProxy:    pick(s.noProxy, before.noProxy, after.noProxy),
+	}
+}
+
+// followProxy returns the host process's function for the proxy of an address. Each call reads the service's files and the config file
+// again, so that a new password or proxy needs no restart.
 func (p *process) followProxy(flag, config string, logger *slog.Logger) func(address string) (*url.URL, error) {
 	own := newProxySettings(flag, p.lookupEnv)
-	atStart, err := p.storedProxySettings(config)
-	follows := err == nil && atStart == own
+	atStart, _ := p.storedProxySettings(config) // unreadable files are not the source of own
 	warnings := ratelog.New(logger, p.clock)
 	return func(address string) (*url.URL, error) {
 		current := own
-		if follows {
-			if stored, err := p.storedProxySettings(config); err == nil {
-				current = stored
-			}
+		if stored, err := p.storedProxySettings(config); err == nil {
+			current = own.follow(atStart, stored)
 		}
 		proxy, err := current.proxyFor(address)
 		if err != nil {

@@ -45,7 +45,8 @@ func TestOnlyTheServiceFollowsTheProxyInItsFiles(t *testing.T) {
 		noError(t, os.WriteFile(filepath.Join(root, "etc/tombolo", file), []byte(line), 0o600))
 	}
 	store("joined.env", `TOMBOLO_PROXY="http://first:1"`)
-	p := &process{lookupEnv: func(string) (string, bool) { return "", false }, system: hostservice.System{Root: root}, clock: clock.RealClock{}}
+	inherited := map[string]string{"NO_PROXY": "localhost"} // not from the files
+	p := &process{lookupEnv: func(name string) (string, bool) { return inherited[name], true }, system: hostservice.System{Root: root}, clock: clock.RealClock{}}
 	log := &output{}
 	logger := slog.New(slog.NewTextHandler(log, nil))
 	service, byHand := p.followProxy("http://first:1", "", logger), p.followProxy("http://own:1", "", logger)
