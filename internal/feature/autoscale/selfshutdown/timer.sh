@@ -2,6 +2,8 @@
 period=60
 # A protected pod postpones the shutdown for as long as it postpones a host upgrade.
 postponement=86400
+# The postponement ends after this many checks in a row without such a pod, which outlasts a restart of containerd or of the machine.
+lapse=10
 file=tombolo-seconds-without-link-v1
 PATH=$PATH:/opt/bin
 
@@ -9,6 +11,17 @@ PATH=$PATH:/opt/bin
 field() { printf '%s\n' "$status" | sed -n "s/^ *\"$1\": \([^,]*\).*/\1/p" | head -n 1; }
 
 is_number() { case $1 in '' | 0?* | *[!0-9]*) false ;; esac; }
+
+# read_status fails if the command does, and logs its error unless that is the same as in the last check.
+read_status() {
+	previous=$error
+	error=
+	status=$(timeout -k 5 50 tombolo host status --output json 2>&1) && return
+	error="tombolo host status exited with status $?: $status"
+	status=
+	[ "$error" = "$previous" ] || printf '%s\n' "$error"
+	false
+}
 
 shut_down() {
 	echo "Shutting down, because this machine has had no link to its pool for $seconds s"
@@ -20,20 +33,26 @@ shut_down() {
 
 seconds=$(cat "$file" 2>/dev/null)
 is_number "$seconds" || seconds=0
+unprotected=0
 # The loop counts its sleeps and reads no clock. Each sleep overlaps the work, so that a slow machine counts as fast as any other.
 sleep "$period" &
 while wait $!; do
 	sleep "$period" &
+	# A running host whose status is unreadable may have a link.
+	if ! read_status && systemctl is-active --quiet tombolo-host.service; then continue; fi
+	before=$seconds
 	seconds=$((seconds + period))
-	status=$(timeout -k 5 50 tombolo host status --output json 2>/dev/null)
 	offline=$(field offlineSeconds)
 	if is_number "$offline" && [ "$offline" -lt "$seconds" ]; then seconds=$offline; fi
 	if [ "$seconds" = 0 ]; then
 		rm -f "$file"
 	else
+		[ "$before" != 0 ] || echo "This machine has no link to its pool, and shuts down if that lasts for $limit s"
 		echo "$seconds" >"$file.new" && mv "$file.new" "$file"
 	fi
+	unprotected=$((unprotected + 1))
+	[ -z "$(field protectedBy)" ] || unprotected=0
 	due=$limit
-	[ -z "$(field protectedBy)" ] || due=$((limit + postponement))
+	[ "$unprotected" -ge "$lapse" ] || due=$((limit + postponement))
 	[ "$seconds" -lt "$due" ] || shut_down
 done

@@ -25,8 +25,12 @@ const countFile = "tombolo-seconds-without-link-v1"
 var fakes = map[string]string{
 	"systemd-run": `shift $(($# - 2)); exec "$@"`,
 	"sleep":       `echo "$1" >>sleeps; [ "$(wc -l <sleeps)" -le "$PERIODS" ]`,
-	"systemctl":   `echo "systemctl $*" >>calls; [ ! -e broken-systemd ]`,
-	"tombolo": `if [ "$2" = status ]; then echo >>periods; exec cat "status-$(wc -l <periods)"; fi
+	"systemctl": `if [ "$1" = is-active ]; then [ -e "active-$(wc -l <periods)" ]; exit; fi
+echo "systemctl $*" >>calls; [ ! -e broken-systemd ]`,
+	"tombolo": `if [ "$2" = status ]; then
+	echo >>periods; cat "status-$(wc -l <periods)" 2>/dev/null && exit
+	echo "unreadable record" >&2; exit 1
+fi
 echo "tombolo $*" >>calls; [ ! -e old-release ]`,
 }
 
@@ -65,7 +69,8 @@ func (m machine) read(name string) string {
 	return string(data)
 }
 
-// statuses are what the host reports in a period. In any other period, such as "-", the command fails.
+// statuses are what the host reports in a period. In any other period, the command fails: in "f" while the host process runs, and
+// in "-" while it does not.
 var statuses = map[rune]hoststatus.Status{
 	'C': {Link: hoststatus.Link{State: hoststatus.LinkConnected, OfflineSeconds: new(int64(0))}},
 	// The link was up between two checks.
@@ -77,7 +82,8 @@ var statuses = map[rune]hoststatus.Status{
 	'p': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected}, Pods: []hoststatus.Pod{{}, {ProtectedBy: "karpenter.sh/do-not-disrupt"}}},
 }
 
-// boot runs the user data's bootcmd with a limit of 4 periods of 6 hours, and returns the number of periods that have passed.
+// boot runs the user data's bootcmd with a limit of 4 periods of 6 hours, in which a protection lapses after 2 periods. It returns the
+// number of periods that have passed, and writes the timer's output to the file journal.
 func (m machine) boot(periods string) int {
 	m.Helper()
 	m.write("periods", "")
@@ -86,6 +92,11 @@ func (m machine) boot(periods string) int {
 	for i, period := range periods {
 		name := fmt.Sprint("status-", i+1)
 		m.must(os.RemoveAll(filepath.Join(m.dir, name)))
+		active := fmt.Sprint("active-", i+1)
+		m.must(os.RemoveAll(filepath.Join(m.dir, active)))
+		if period != '-' {
+			m.write(active, "")
+		}
 		if status, ok := statuses[period]; ok {
 			text, err := json.MarshalIndent(status, "", "  ")
 			m.must(err)
@@ -94,12 +105,14 @@ func (m machine) boot(periods string) int {
 	}
 	var config struct{ Bootcmd, Runcmd []string }
 	m.must(yaml.UnmarshalStrict([]byte(joinscript.Invitation{}.UserData()+CloudConfig(24*time.Hour)), &config))
-	script := strings.NewReplacer("/run/", "./", "period=60\n", "period=21600\n").Replace(config.Bootcmd[0])
+	script := strings.NewReplacer("/run/", "./", "period=60\n", "period=21600\n", "lapse=10\n", "lapse=2\n").Replace(config.Bootcmd[0])
 	cmd := exec.CommandContext(m.Context(), "/bin/sh", "-c", script)
 	cmd.Dir, cmd.Env = m.dir, []string{"PATH=" + m.dir, fmt.Sprint("PERIODS=", len(periods))}
-	if out, err := cmd.CombinedOutput(); err != nil {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
 		m.Fatalf("the timer failed: %v\n%s", err, out)
 	}
+	m.write("journal", string(out))
 	return strings.Count(m.read("periods"), "\n")
 }
 
@@ -118,7 +131,11 @@ func TestTimerPowersOffOnlyAfterTheLimitWithoutALink(t *testing.T) {
 		"the machine reboots":                       "Cr r rr!",
 		"a link resets the count of earlier boots":  "rrr C rrr",
 		"a user starts the machine again":           "rrrr! jjjj!",
-		"a protected pod finishes":                  "Cpppppr!",
+		"a protected pod finishes":                  "Cppppprr!",
+		"single checks miss a protected pod":        "Cppprp-pp!",
+		"a protected pod restarts after a reboot":   "pppp rppp!",
+		"the status of a running host fails":        "Cfffffffff",
+		"a failing status keeps the count":          "Crrfffrr!",
 		"a protected pod runs for another day":      "Cpppppppp!",
 		"a reboot does not extend the postponement": "pppppp pp!",
 		"the link returns during the postponement":  "ppppppCrrr",
@@ -151,6 +168,16 @@ func TestTimerStoresItsCountOnlyDuringAnOutage(t *testing.T) {
 	m.boot("C")
 	if files, _ := filepath.Glob(filepath.Join(m.dir, countFile+"*")); len(files) > 0 {
 		t.Errorf("a connected machine has the files %q, want none", files)
+	}
+}
+
+func TestTimerLogsAFailingStatusAndTheStartOfItsCountOnce(t *testing.T) {
+	m := newMachine(t)
+	m.boot("CfffCrrr")
+	for _, text := range []string{"unreadable record", "no link"} {
+		if journal := m.read("journal"); strings.Count(journal, text) != 1 {
+			t.Errorf("the journal is %q, want %q once", journal, text)
+		}
 	}
 }
 
