@@ -58,6 +58,15 @@ func (t Tool) Remedy() string {
 	}
 }
 
+// remedy adds how to end a hook that has no time limit, and whose request would keep a pool empty that is kept or put back.
+func (u Uninstall) remedy() string {
+	if u.Tool != ArgoCD {
+		return u.Tool.Remedy()
+	}
+	return fmt.Sprintf("%s\nif you abort the deletion or put the release back, run kubectl -n %s delete job %s, "+
+		"because the pools create no machine until then", u.Tool.Remedy(), u.Job.Namespace, u.Job.Name)
+}
+
 // awaitWithoutLimit returns once the machines are gone or ctx is canceled. Argo CD recreates a hook that has failed, and can then
 // mistake it for a successful one (argo-cd#29100).
 func (u Uninstall) awaitWithoutLimit(ctx context.Context) error {
@@ -70,7 +79,7 @@ func (u Uninstall) awaitWithoutLimit(ctx context.Context) error {
 		}
 		if err.Error() != last.message || u.Clock.Since(last.at) >= podEventPeriod {
 			last = report{message: err.Error(), at: u.Clock.Now()}
-			u.Logger.Warn("Waiting for the deletion of the machines", "reason", err, "remedy", u.Tool.Remedy())
+			u.Logger.Warn("Waiting for the deletion of the machines", "reason", err, "remedy", u.remedy())
 			u.reportBlocked(ctx, err)
 		}
 		// The request outlasts this pause, so the pools create no machine.
@@ -105,7 +114,7 @@ func (u Uninstall) reportBlocked(ctx context.Context, reason error) {
 			InvolvedObject: *subject,
 			Type:           v1.EventTypeWarning,
 			Reason:         "UninstallBlocked",
-			Message:        strings.ReplaceAll(reason.Error()+"\n"+u.Tool.Remedy(), "\n", "; "),
+			Message:        strings.ReplaceAll(reason.Error()+"\n"+u.remedy(), "\n", "; "),
 			Source:         v1.EventSource{Component: "tombolo-uninstall"},
 			FirstTimestamp: now,
 			LastTimestamp:  now,

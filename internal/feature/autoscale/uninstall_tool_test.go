@@ -88,7 +88,10 @@ func TestHookUnderArgoCDWaitsForAnAutoscalerThatIsDownUntilItIsInterrupted(t *te
 		t.Errorf("got the error %v", err)
 	}
 	if events := r.blockedEvents(); len(events) != 2 || !strings.Contains(events[0], "does not respond") {
-		t.Errorf("the events are %q, want the reason and one repetition", events)
+		t.Fatalf("the events are %q, want the reason and one repetition", events)
+	}
+	if event := r.blockedEvents()[0]; !strings.Contains(event, "kubectl -n ns delete job hook") {
+		t.Errorf("the event %q does not name the Job to delete", event)
 	}
 }
 
