@@ -42,6 +42,8 @@ type pause struct {
 	Reached time.Time `json:"reached,omitzero"`
 	// Recovered is the time since which most machines have worked again.
 	Recovered time.Time `json:"recovered,omitzero"`
+	// Inherited is true if the pause was active before the pool was put back, so that the removal does not explain the failures.
+	Inherited bool `json:"inherited,omitempty"`
 }
 
 // active reports whether the pause is in effect.
@@ -90,9 +92,12 @@ type outageDetector struct {
 
 // updatePause pauses scaling when most of the pool's hosts have failed, and resumes it when they have recovered.
 func (d *outageDetector) updatePause() {
-	d.markFaulty()
-	c, complete := d.countHosts()
 	p := d.in.state.Pause
+	if p.active(d.in.now) && d.in.installation.follows(d.in.state.Installation) {
+		p.Inherited = true
+	}
+	d.markFaulty(p)
+	c, complete := d.countHosts()
 	cause := c.cause()
 	p.Recovered = d.in.since(p.Cause != "" && cause == "", p.Recovered)
 	full := d.machines.count((*poolMachine).joined) >= max(d.in.Max, 1)
@@ -118,8 +123,8 @@ func (d *outageDetector) updatePause() {
 
 // markFaulty marks the machines that were already failing when another machine proved that the pool works. They do not count as evidence of
 // a pool-wide outage. The mark is cleared when a machine works again.
-func (d *outageDetector) markFaulty() {
-	reached := d.in.lasted(d.in.state.Pause.Reached, reachedTime)
+func (d *outageDetector) markFaulty(p pause) {
+	reached := d.in.lasted(p.Reached, reachedTime)
 	poolWorks := slices.ContainsFunc(d.machines.all, func(m *poolMachine) bool {
 		justReady := !m.Adopted && m.Ready.Equal(d.in.now)
 		return m.view.connected() && (reached || justReady)
@@ -127,7 +132,7 @@ func (d *outageDetector) markFaulty() {
 	for _, m := range d.machines.all {
 		failedBefore := !m.NotReady.IsZero() && m.NotReady.Before(d.in.now)
 		// A machine of a previous installation gets as long to reconnect as a new one gets to join.
-		overdue := d.in.lasted(m.Reinstalled, d.in.JoinTimeout)
+		overdue := !p.Inherited && d.in.lasted(m.Reinstalled, d.in.JoinTimeout)
 		m.Faulty = !m.view.connected() && (m.Faulty || overdue || poolWorks && failedBefore && m.joined())
 	}
 }

@@ -33,8 +33,7 @@ func (t *tracker) trackInstallation() {
 		return
 	}
 	for _, m := range t.machines.all {
-		wasUnverified := !m.NotReady.IsZero() && m.Verified.IsZero()
-		if wasUnverified {
+		if m.Unverified {
 			continue
 		}
 		t.verifier.verify(m.name)

@@ -73,6 +73,41 @@ func TestMachineThatReturnsToAPoolThatIsPutBackIsKeptInALaterOutage(t *testing.T
 	w.expectCalls("after the outage", 2, 0)
 }
 
+func TestMachineThatWasLinkedButBrokenIsReplacedWhenThePoolIsPutBack(t *testing.T) {
+	for name, fail := range map[string]func(*vm){
+		"its Node was NotReady": func(m *vm) { m.hung = true },
+		"its Node was blocked":  func(m *vm) { m.blocked = true },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, machines := installedWorld(t, 1)
+			fail(machines[0])
+			w.run(30 * time.Second)
+			machines[0].shutDown()
+			w.putBack(time.Hour)
+			w.run(time.Hour)
+			w.expect("after the replacement", 1, 0)
+			w.expectCalls("after the replacement", 2, 1)
+		})
+	}
+}
+
+func TestPauseOutlastsANewDeployment(t *testing.T) {
+	for name, limit := range map[string]int{"the pool is full": 2, "test machines fail to join": 3} {
+		t.Run(name, func(t *testing.T) {
+			w, machines := installedWorld(t, 2)
+			w.Max, w.evicts, w.outage = limit, true, w.now.Add(2*time.Hour)
+			w.run(10 * time.Minute)
+			w.putBack(time.Minute)
+			w.run(3 * time.Hour)
+			for _, m := range machines {
+				if !m.gone.IsZero() {
+					t.Errorf("a machine was deleted because of the outage\n%s", w.stored)
+				}
+			}
+		})
+	}
+}
+
 func TestPoolThatIsPutBackKeepsAProtectedMachine(t *testing.T) {
 	w, machines := installedWorld(t, 1)
 	machines[0].volume = true

@@ -69,4 +69,5 @@ func (v *verifier) track(m *poolMachine) {
 	case v.belongsHere(m):
 		m.Verified = v.in.now.Truncate(recentTime / 3) // rounding the time saves ConfigMap updates
 	}
+	m.Unverified = !m.view.linked() && m.Verified.IsZero()
 }

@@ -96,9 +96,9 @@
 //     counts if it was created shortly before the process became the leader: within JoinTimeout or recentTime, whichever is longer.
 //     A process that starts within recentTime of its predecessor inherits the verification of the disconnected machines.
 //     So does the first process of a pool that was pruned and put back, which finds the same ConfigMap and another Deployment. A machine
-//     that then stays away for JoinTimeout counts neither toward a pause nor as a blocked rollout.
-//     A machine that is powered off and has had no link for ShutdownAfter works for no cluster, so it needs no verification, and does
-//     not count in those two ways either.
+//     that then stays away for JoinTimeout counts neither toward a pause nor as a blocked rollout, but an earlier pause continues.
+//     A machine that is powered off and has had no link to this cluster for ShutdownAfter is assumed to have shut itself down. It needs
+//     no verification, and does not count in those two ways either. A restored copy thus deletes a machine that is off for stoppedTime.
 //     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
 //
 // # Incomplete lists

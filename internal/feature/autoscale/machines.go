@@ -14,8 +14,8 @@ type poolMachine struct {
 	machine
 	name string
 	view member
-	// shutItselfDown is true if the machine is powered off, and has had no link for ShutdownAfter. It then works for no cluster, and will
-	// not return. Each decision concludes this again, because an operator may start the machine.
+	// shutItselfDown is true if the machine is powered off, and has had no link for ShutdownAfter. It is then assumed
+	// not to return. Each decision concludes this again, because an operator may start the machine.
 	shutItselfDown bool
 }
 
