@@ -8,7 +8,7 @@
 // hand-back: Resume stops the engine, the node writes the journal to the API, and Confirm admits the node. The node's next
 // complete checkpoint closes the epoch. Only one engine thus acts at a time, and each step can be repeated.
 //
-// The pods' traffic does not wait for the hand-back: a node may open its tunnels and read the pods' IPs, while the offline engine
+// The pods' traffic does not wait for the hand-back: a node may read the pods' IPs and then open its tunnels, while the offline engine
 // configures the network. A node may also look for its successor, for which it would otherwise close the link.
 //
 // The offline engine is a lifecycle.Engine whose pod source, objects and status sink use files. It reaches the host through the same server

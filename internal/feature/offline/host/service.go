@@ -29,13 +29,15 @@ func (s *Supervisor) Register(server grpc.ServiceRegistrar) {
 }
 
 // precedesHandBack reports whether a node may make a call before it has resumed. No such call changes a pod or the host's network, or
-// shows a container to the node's engine.
-func precedesHandBack(method string) bool {
+// shows a container to the node's engine. A node that does not inspect the pods gets no tunnel, because it would apply the NetworkPolicies
+// of each IP's previous pod.
+func precedesHandBack(method string, inspectsPods bool) bool {
 	switch method {
-	case networkpb.NetworkService_InspectPods_FullMethodName,
-		networkpb.NetworkService_ResumableTunnel_FullMethodName,
+	case networkpb.NetworkService_ResumableTunnel_FullMethodName,
 		networkpb.NetworkService_StreamTunnel_FullMethodName,
-		networkpb.NetworkService_DatagramTunnel_FullMethodName,
+		networkpb.NetworkService_DatagramTunnel_FullMethodName:
+		return inspectsPods
+	case networkpb.NetworkService_InspectPods_FullMethodName,
 		failoverpb.FailoverService_FindSuccessor_FullMethodName,
 		pollpb.PollService_Poll_FullMethodName: // each call on this stream passes Admit
 		return true

@@ -18,6 +18,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -63,6 +64,8 @@ type Supervisor struct {
 	// attending is the process that has sent a checkpoint, and so knows its pods. Each of its calls renews lastContact.
 	attending   string
 	lastContact time.Time
+	// inspecting is the process that has called InspectPods since the last takeover.
+	inspecting string
 }
 
 // New returns a Supervisor, which starts no engine until Run is called.
@@ -125,6 +128,7 @@ func (s *Supervisor) check(ctx context.Context) {
 	takeOver := silent && !expired && s.session == nil && s.opts.Store.Has(checkpoint.NodeKey)
 	if takeOver {
 		s.state.Open, s.resumeToken, s.admitted, s.attending = true, "", "", ""
+		s.inspecting = ""
 	}
 	s.mu.Unlock()
 	inOutage := s.state.Stopwatch.Elapsed >= TakeoverDelay && s.opts.Store.Has(checkpoint.NodeKey)
@@ -213,8 +217,12 @@ func (s *Supervisor) Admit(ctx context.Context, caller remote.Caller, method str
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if method == networkpb.NetworkService_InspectPods_FullMethodName {
+		s.inspecting = caller.Process
+	}
+	inspectsPods := s.inspecting != "" && caller.Process == s.inspecting
 	switch {
-	case s.mustResume(caller) && !precedesHandBack(method):
+	case s.mustResume(caller) && !precedesHandBack(method, inspectsPods):
 		return errMustResume
 	case caller.Process == s.attending:
 		s.lastContact = s.opts.Clock.Now()

@@ -19,7 +19,7 @@ func TestNodeOnlyCarriesTrafficBeforeTheHandBack(t *testing.T) {
 	s.clock.Step(heartbeat)
 	caller := remote.Caller{Node: "edge-0", Process: "1", Offline: true}
 	for method, want := range map[string]error{
-		networkpb.NetworkService_ResumableTunnel_FullMethodName: nil,
+		networkpb.NetworkService_InspectPods_FullMethodName:     nil,
 		failoverpb.FailoverService_FindSuccessor_FullMethodName: nil,
 		networkpb.NetworkService_Configure_FullMethodName:       errMustResume,
 		networkpb.NetworkService_Update_FullMethodName:          errMustResume,
@@ -35,4 +35,35 @@ func TestNodeOnlyCarriesTrafficBeforeTheHandBack(t *testing.T) {
 	if !s.service.lastContact.Equal(takenOverAt) {
 		t.Error("the calls of a node that has not resumed delay the offline engine")
 	}
+}
+
+func TestTunnelsOpenOnlyForAProcessThatInspectedThePodsSinceTheTakeover(t *testing.T) {
+	s := newSite(t)
+	admit := func(process, method string) error {
+		return s.service.Admit(t.Context(), remote.Caller{Node: "edge-0", Process: process, Offline: true}, method)
+	}
+	inspectPods := func() {
+		if err := admit("1", networkpb.NetworkService_InspectPods_FullMethodName); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantTunnels := func(process string, want error) {
+		t.Helper()
+		for _, method := range []string{
+			networkpb.NetworkService_ResumableTunnel_FullMethodName,
+			networkpb.NetworkService_StreamTunnel_FullMethodName,
+			networkpb.NetworkService_DatagramTunnel_FullMethodName,
+		} {
+			if err := admit(process, method); !errors.Is(err, want) {
+				t.Errorf("Admit(%s) of process %q = %v, want %v", method, process, err, want)
+			}
+		}
+	}
+	inspectPods()
+	s.stayOffline(TakeoverDelay)
+	wantTunnels("1", errMustResume)
+	wantTunnels("", errMustResume)
+	inspectPods()
+	wantTunnels("1", nil)
+	wantTunnels("2", errMustResume)
 }
