@@ -12,6 +12,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/klog/v2"
@@ -20,7 +21,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-const outageRetryPeriod = time.Second
+// minRetryDelay gets jitter of up to the same length, so that the clients do not all reach a returning API server at once.
+const minRetryDelay = 500 * time.Millisecond
 
 // Retrying returns a Resource of client that repeats each request until an API server serves it. An informer would instead raise its
 // backoff to a minute, and stay outdated for twice as long after the outage. It still backs off from a server that rejects it.
@@ -47,7 +49,7 @@ func outlastOutage[T any](ctx context.Context, client kubernetes.Interface, clk 
 	if isOutage(err) && ctx.Err() == nil {
 		klog.FromContext(ctx).Error(err, "Failed to reach the API server, will retry") // in place of the informer's line
 	}
-	for isOutage(ConfirmDenial(ctx, client, err)) && backoff.Sleep(ctx, clk, outageRetryPeriod) {
+	for isOutage(ConfirmDenial(ctx, client, err)) && backoff.Sleep(ctx, clk, wait.Jitter(minRetryDelay, 1)) {
 		result, err = request()
 	}
 	return result, err

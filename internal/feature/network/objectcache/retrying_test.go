@@ -63,3 +63,19 @@ func TestRetryingOutlastsOnlyAnOutage(t *testing.T) {
 		})
 	}
 }
+
+func TestRetryingClientsDoNotReturnTogether(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		delays := map[time.Duration]bool{}
+		for range 10 {
+			nodes := failingNodes{err: syscall.ECONNREFUSED, until: time.Now().Add(time.Minute)}
+			if _, err := Retrying(fake.NewSimpleClientset(), nodes, clock.RealClock{}).List(t.Context(), metav1.ListOptions{}); err != nil {
+				t.Fatal(err)
+			}
+			delays[time.Since(nodes.until)] = true
+		}
+		if len(delays) == 1 {
+			t.Errorf("all clients returned with the same delay: %v", delays)
+		}
+	})
+}
