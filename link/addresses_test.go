@@ -9,6 +9,8 @@ import (
 	"time"
 
 	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestOnlyAddressIsDialedEvenIfItIsSuspect(t *testing.T) {
@@ -22,7 +24,7 @@ func TestOnlyAddressIsDialedEvenIfItIsSuspect(t *testing.T) {
 		t.Fatal("the skipped address was dialed")
 	}
 	clk := clocktesting.NewFakeClock(time.Now())
-	picker := &addressPicker{dialExcept: dialTCPExcept, clock: clk, unconfirmed: map[string]time.Time{}}
+	picker := &addressPicker{dialExcept: dialTCPExcept, clock: clk, unconfirmed: map[string]time.Time{}, unanswered: map[string]time.Time{}}
 	for range 2 {
 		conn, err := picker.dial(t.Context(), address)
 		if err != nil {
@@ -34,4 +36,33 @@ func TestOnlyAddressIsDialedEvenIfItIsSuspect(t *testing.T) {
 		}
 		clk.Step(suspectAfter)
 	}
+}
+
+func TestDeadAddressRarelyDelaysTheDialsToASuspect(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newFakeNet(t)
+		dial := func() string { // no connection is confirmed, as while the node restarts
+			time.Sleep(500 * time.Millisecond)
+			conn, err := addresses.dial(t.Context(), "pool:443")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			return conn.RemoteAddr().String()
+		}
+		n.setFault(fault{layer: layerTCP, silent: true}, "pool-b")
+		dials := 0
+		for began := time.Now(); time.Since(began) < time.Minute; dials++ {
+			dial()
+		}
+		if dials < 100 {
+			t.Errorf("the reachable address got %d of 120 dials", dials)
+		}
+		n.setFault(fault{}, "pool-b")
+		for began := time.Now(); dial() != "pool-b"; {
+			if time.Since(began) > recoveryLimit/2 {
+				t.Fatal("the repaired address is not dialed")
+			}
+		}
+	})
 }

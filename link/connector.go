@@ -202,6 +202,9 @@ func (c *Connector) failed(d *dialer, err error) {
 		}
 	}
 	if c.o.Expired != nil && errors.Is(err, rejection.ErrExpired) {
+		if c.o.Router != nil { // so that the renewal does not wait for the routes that hang
+			c.o.Router.Connected(d.Route)
+		}
 		c.o.Expired(c.ctx)
 	}
 }

@@ -70,7 +70,7 @@ func (c remoteConn) RemoteAddr() net.Addr { return c.remote }
 func newFakeNet(t *testing.T) *fakeNet {
 	n := &fakeNet{ctx: t.Context(), node: inbox.New(nodeAddr("node:8470")), faults: map[string]fault{}}
 	original := addresses
-	addresses = &addressPicker{dialExcept: n.dial, clock: original.clock, unconfirmed: map[string]time.Time{}}
+	addresses = &addressPicker{dialExcept: n.dial, clock: original.clock, unconfirmed: map[string]time.Time{}, unanswered: map[string]time.Time{}}
 	t.Cleanup(func() {
 		n.running.Wait()
 		addresses = original

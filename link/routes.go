@@ -31,7 +31,7 @@ type Route struct {
 type Router interface {
 	// Routes returns the preferred route, and then the fallbacks. The Connector tries those while the first one fails or hangs.
 	Routes() []Route
-	// Connected is called when the node has accepted the host on a route.
+	// Connected is called when the node has accepted the host on a route, and before ConnectorOptions.Expired.
 	Connected(Route)
 }
 

@@ -4,9 +4,12 @@
 package link
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
 )
 
 func TestRoundStartsWithThePreferredRouteAndRotatesTheFallbacks(t *testing.T) {
@@ -30,5 +33,27 @@ func TestFallbackGetsMoreTimeAsTheOutageLasts(t *testing.T) {
 		if got := fallbackLimit(outage); got != want {
 			t.Errorf("after %s, a fallback gets %s, want %s", outage, got, want)
 		}
+	}
+}
+
+// lastRoute is a Router that records where the node has responded.
+type lastRoute struct {
+	fixedRoutes
+	address string
+}
+
+func (r *lastRoute) Connected(route Route) { r.address = route.Address }
+
+func TestRouterLearnsTheWorkingRouteBeforeAnExpiredCertificateIsRenewed(t *testing.T) {
+	router, renewedAt := &lastRoute{}, ""
+	c, err := NewConnector(ConnectorOptions{Address: "hangs:1", Router: router, Expired: func(context.Context) { renewedAt = router.address }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	c.failed(&dialer{Route: Route{Address: "works:1"}}, rejection.ErrExpired)
+	c.failed(&dialer{Route: Route{Address: "hangs:1"}}, errRoundEnded)
+	if renewedAt != "works:1" || router.address != "works:1" {
+		t.Errorf("the router had %q at the renewal, and then %q", renewedAt, router.address)
 	}
 }

@@ -125,12 +125,13 @@ func TestProxyURL(t *testing.T) {
 		"not for the node":   {"", map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": ".example.com"}, ""},
 		"for plain HTTP":     {"", map[string]string{"HTTP_PROXY": "http://proxy:3128"}, ""},
 		"of the flag":        {"http://other:1", map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": "*"}, "other:1"},
-		"of another kind":    {"", map[string]string{"HTTPS_PROXY": "socks4://u:secret@proxy"}, "HTTPS_PROXY: proxy: unsupported scheme"},
+		"of another kind":    {"", map[string]string{"HTTPS_PROXY": "socks4://u:secret@proxy"}, "HTTPS_PROXY: unsupported scheme"},
+		"of an invalid flag": {"socks4://u:secret@proxy", nil, "--proxy or TOMBOLO_PROXY: unsupported scheme"},
 		"with TLS":           {"", map[string]string{"HTTPS_PROXY": "https://proxy:3128"}, "proxy:3128"},
 		"with SOCKS":         {"", map[string]string{"HTTPS_PROXY": "socks5://proxy"}, "proxy:1080"},
 		"with a lone %":      {"", map[string]string{"HTTPS_PROXY": "http://ops:100%sure@proxy:3128"}, "proxy:3128"},
-		"with a space":       {"", map[string]string{"HTTPS_PROXY": "u:secret@pro xy:3128"}, "HTTPS_PROXY: proxy: not a URL"},
-		"at no port":         {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:99999"}, "HTTPS_PROXY: proxy: the port"},
+		"with a space":       {"", map[string]string{"HTTPS_PROXY": "u:secret@pro xy:3128"}, "HTTPS_PROXY: not a URL"},
+		"at no port":         {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:99999"}, "HTTPS_PROXY: the port"},
 		"that is no URL":     {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:x"}, "HTTPS_PROXY: "},
 	} {
 		o := connectOptions{address: "node.example.com:8470", proxy: tc.flag}
@@ -186,8 +187,8 @@ func TestHostConnectFlagsValidation(t *testing.T) {
 		{m.connectArgs("node"), `--connect "node": must be the node's host:port`},
 		{m.connectArgs("https://node:1"), `--connect "https://node:1": must be the node's host:port`},
 		{m.connectArgs("node:1", "--listen", ":9"), "--listen and --connect are mutually exclusive"},
-		{m.connectArgs("node:1", "--proxy", "ftp://u:secret@proxy"), "--proxy: proxy: unsupported scheme"},
-		{m.connectArgs("node:1", "--proxy", "http://u:secret@proxy:99999"), "--proxy: proxy: the port is not from 1 to 65535"},
+		{m.connectArgs("node:1", "--proxy", "ftp://u:secret@proxy"), "--proxy: unsupported scheme"},
+		{m.connectArgs("node:1", "--proxy", "http://u:secret@proxy:99999"), "--proxy: the port is not from 1 to 65535"},
 		{m.args("--node-name", "edge-1,"), `"edge-1,": must be comma-separated node names, none of them empty`},
 		{m.args("--node-name", "edge-1, edge-2"), `"edge-1, edge-2": must be comma-separated node names, none of them empty or surrounded by spaces`},
 		{[]string{"host", "--stdio", "--node-name", "edge-1"}, "--node-name applies only to a host that is reached over the network and conflicts with --stdio"},
@@ -226,5 +227,19 @@ func TestHostNodeNameAllowlist(t *testing.T) {
 	log, _ = m.start(t, "--node-name", "node-1")
 	if _, err := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`)).Host.Facts(t.Context()); err != nil {
 		t.Errorf("its own node: %v", err)
+	}
+}
+
+// Release 0.8 ignored such a value, so the host must keep that binary instead of installing one that cannot start.
+func TestUpgradeCheckRejectsAnInvalidProxyVariable(t *testing.T) {
+	t.Setenv("TOMBOLO_UPGRADE_STEP", `{"version": 1, "role": "check"}`)
+	args := newMachine(t).connectArgs("node:1")
+	for proxy, valid := range map[string]bool{"http://u:secret@proxy:x": false, "http://u:100%secret@proxy:1": true} {
+		lookupEnv := func(name string) (string, bool) { return map[string]string{"HTTPS_PROXY": proxy}[name], name == "HTTPS_PROXY" }
+		log := &output{}
+		code := run(t.Context(), args, lookupEnv, nil, nil, log)
+		if text := log.String(); (code == exitSuccess) != valid || strings.Contains(text, "HTTPS_PROXY: ") == valid || strings.Contains(text, "secret") {
+			t.Errorf("%s: exit %d: %s", proxy, code, text)
+		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/net/http/httpproxy"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/link/reverse"
@@ -37,7 +38,11 @@ func newProxySettings(flag string, lookupEnv func(string) (string, bool)) proxyS
 // proxyFor returns the proxy for a node's address, or nil for a direct connection.
 func (s proxySettings) proxyFor(address string) (*url.URL, error) {
 	if s.flag != "" {
-		return reverse.ParseProxy(s.flag)
+		proxy, err := reverse.ParseProxy(s.flag)
+		if err != nil {
+			return nil, fmt.Errorf("--proxy or TOMBOLO_PROXY: %w", err)
+		}
+		return proxy, nil
 	}
 	// Package httpproxy only matches NO_PROXY here, because it silently ignores a URL that it cannot parse.
 	matcher := &httpproxy.Config{HTTPSProxy: "placeholder", NoProxy: s.noProxy}
@@ -45,11 +50,7 @@ func (s proxySettings) proxyFor(address string) (*url.URL, error) {
 	if proxied, _ := matcher.ProxyFunc()(&url.URL{Scheme: "https", Host: e.Address()}); proxied == nil || s.httpsProxy == "" {
 		return nil, nil
 	}
-	text := s.httpsProxy
-	if !strings.Contains(text, "://") {
-		text = "http://" + text
-	}
-	proxy, err := reverse.ParseProxy(text)
+	proxy, err := joinscript.ParseProxyVariable(s.httpsProxy)
 	if err != nil {
 		return nil, fmt.Errorf("HTTPS_PROXY: %w", err)
 	}

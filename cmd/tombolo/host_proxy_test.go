@@ -54,7 +54,7 @@ func TestOnlyTheServiceFollowsTheProxyInItsFiles(t *testing.T) {
 	for line, want := range map[string]string{
 		`TOMBOLO_PROXY="http://u:new@first:1"`: "http://u:new@first:1 <nil>",
 		"":                                     "http://third:1 <nil>",
-		`TOMBOLO_PROXY="http://u:secret@first:x"`: "<nil> proxy: not a URL",
+		`TOMBOLO_PROXY="http://u:secret@first:x"`: "<nil> --proxy or TOMBOLO_PROXY: not a URL",
 	} {
 		store("joined.env", line)
 		if got := fmt.Sprintln(service("node:1")); !strings.HasPrefix(got, want) {

@@ -40,10 +40,10 @@ var proxyPorts = map[string]string{"http": "80", "https": "443", "socks5": "1080
 var percentEscape = regexp.MustCompile(`%[[:xdigit:]]{2}`)
 
 // ParseProxy parses SCHEME://[user:password@]host[:port] with the scheme http, https or socks5. A SOCKS proxy always resolves the names,
-// so socks5h becomes socks5. Errors are InvalidArgument and never contain the password.
+// so socks5h becomes socks5. Errors are InvalidArgument and never contain the password. The caller adds the setting's name.
 func ParseProxy(text string) (*url.URL, error) {
 	invalid := func(why string) (*url.URL, error) {
-		return nil, fmt.Errorf("proxy: %s: must be http://[user:password@]host:port, or the same with https:// or socks5://: %w",
+		return nil, fmt.Errorf("%s: must be http://[user:password@]host:port, or the same with https:// or socks5://: %w",
 			why, errdefs.ErrInvalidArgument)
 	}
 	scheme, rest, _ := strings.Cut(text, "://")

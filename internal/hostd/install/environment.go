@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 const (
@@ -55,7 +55,7 @@ func proxyEnvironment(joinProxy *url.URL, lookupEnv func(string) (string, bool))
 
 // strictURL escapes a proxy's password, because containerd silently ignores a URL that package url rejects.
 func strictURL(proxy string) string {
-	if parsed, err := reverse.ParseProxy(proxy); err == nil {
+	if parsed, err := joinscript.ParseProxyVariable(proxy); err == nil {
 		return parsed.String()
 	}
 	return proxy

@@ -33,6 +33,10 @@ func TestProxyEnvironment(t *testing.T) {
 			env:   map[string]string{"https_proxy": "http://u:100%sure@s:1"},
 			https: "http://u:100%25sure@s:1", http: "http://u:100%25sure@s:1", noProxy: local,
 		},
+		"such a password without a scheme": {
+			env:   map[string]string{"https_proxy": "u:100%sure@s:1"},
+			https: "http://u:100%25sure@s:1", http: "http://u:100%25sure@s:1", noProxy: local,
+		},
 		"a pool that is exempt": {
 			env:   map[string]string{"https_proxy": "http://s:1", "http_proxy": "http://h:1", "no_proxy": ".corp, a\"b\nlocalhost"},
 			https: "http://s:1", http: "http://h:1", noProxy: `.corp,a\"b,` + local,

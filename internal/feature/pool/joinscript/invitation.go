@@ -42,8 +42,12 @@ type Invitation struct {
 	Flags []string
 }
 
-// CheckFlags returns an InvalidArgument error unless flags can be part of a single line.
+// CheckFlags returns an InvalidArgument error unless flags can be part of a single line, and their proxy is valid.
 func CheckFlags(flags []string) error {
+	flags, err := normalizeProxy(flags)
+	if err != nil {
+		return err
+	}
 	for i, flag := range flags {
 		if i == 0 && !strings.HasPrefix(flag, "-") || strings.ContainsFunc(flag, func(r rune) bool { return !unicode.IsPrint(r) }) {
 			return fmt.Errorf("%q: must be a flag of tombolo host install, without control characters: %w", flag, errdefs.ErrInvalidArgument)
@@ -63,6 +67,7 @@ func (i Invitation) Render(format Format) string {
 // Line returns the join line for a POSIX shell, without a newline. Further flags can be appended to it. The token stays out of all
 // process arguments, because echo is a builtin, provided that the line itself is no argument: pass it to a shell on stdin.
 func (i Invitation) Line() string {
+	i.Flags, _ = normalizeProxy(i.Flags) // CheckFlags has reported the error
 	// Without -L, curl would print the body of a redirect, and the shell would run it.
 	curl := []string{"curl", "-fsSgL", "--max-redirs", "0", "-m30", "--retry", "3", "--retry-connrefused"}
 	// An address that drops packets gets two attempts, and fails after 25 s.
@@ -92,14 +97,6 @@ func (i Invitation) connectionFlags() (flags []string) {
 		flags = append(flags, "--noproxy", "", "-x", CurlProxy(proxy))
 	}
 	return flags
-}
-
-// CurlProxy returns a proxy's URL for curl and package managers, which let a SOCKS proxy resolve names only with the scheme socks5h.
-func CurlProxy(proxy string) string {
-	if rest, ok := strings.CutPrefix(proxy, "socks5://"); ok {
-		return "socks5h://" + rest
-	}
-	return proxy
 }
 
 // UserData returns a cloud-config that runs the line at the first boot. cloud-init runs runcmd as a script that only root can read.

@@ -36,6 +36,14 @@ func TestLine(t *testing.T) {
 			"wss://example.com:8443", []string{"--proxy=http://p:1"},
 			"TOKEN@wss://example.com:8443", "--noproxy '' -x http://p:1 https://example.com:8443/join.sh", " --proxy=http://p:1",
 		},
+		{
+			"wss://example.com", []string{"--proxy", "socks5://u:a/b@c d@p"}, "TOKEN@wss://example.com",
+			"--noproxy '' -x socks5h://u:a%2Fb%40c%20d@p:1080 https://example.com/join.sh", " --proxy socks5://u:a%2Fb%40c%20d@p:1080",
+		},
+		{
+			"wss://example.com", []string{"--proxy=http://u:a/b@p:1"}, "TOKEN@wss://example.com",
+			"--noproxy '' -x http://u:a%2Fb@p:1 https://example.com/join.sh", " --proxy=http://u:a%2Fb@p:1",
+		},
 	} {
 		at, err := endpoint.Parse(tc.endpoint)
 		if err != nil {
@@ -63,6 +71,15 @@ func TestCheckFlags(t *testing.T) {
 	}
 }
 
+func TestInvalidProxyIsRejectedWithoutItsPassword(t *testing.T) {
+	for _, proxy := range []string{"http://u:secret@p:99999", "socks4://u:secret@p", "u:secret@p:1", "http://u:secret@p:1\r"} {
+		err := CheckFlags([]string{"--proxy", proxy})
+		if !errdefs.IsInvalidArgument(err) || !strings.HasPrefix(err.Error(), "--proxy: ") || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%q: %v", proxy, err)
+		}
+	}
+}
+
 // TestTruncatedScriptDoesNotParse cuts the script at and within each line, and appends what the join line appends.
 func TestTruncatedScriptDoesNotParse(t *testing.T) {
 	whole := Script(Pin{}, nil)
@@ -87,7 +104,7 @@ func TestTruncatedScriptDoesNotParse(t *testing.T) {
 func TestUserDataIsTemplateOnlyForComputedProviderID(t *testing.T) {
 	for want, flags := range map[string][]string{
 		"## template: jinja\n#cloud-config\n": {"--provider-id", "aws:///{{ v1.availability_zone }}/{{ v1.instance_id }}"},
-		"#cloud-config\n":                     {"--provider-id=metal://7", "--proxy=http://user:{{@proxy"},
+		"#cloud-config\n":                     {"--provider-id=metal://7", "--root=/{{"},
 	} {
 		if got := (Invitation{Flags: flags}).UserData(); !strings.HasPrefix(got, want) || !strings.Contains(got, flags[1]) {
 			t.Errorf("%q: want the header %q in:\n%s", flags, want, got)
