@@ -235,7 +235,9 @@ func TestUpgradeCheckRejectsAnInvalidProxyVariable(t *testing.T) {
 	t.Setenv("TOMBOLO_UPGRADE_STEP", `{"version": 1, "role": "check"}`)
 	args := newMachine(t).connectArgs("node:1")
 	for proxy, valid := range map[string]bool{"http://u:secret@proxy:x": false, "http://u:100%secret@proxy:1": true} {
-		lookupEnv := func(name string) (string, bool) { return map[string]string{"HTTPS_PROXY": proxy}[name], name == "HTTPS_PROXY" }
+		lookupEnv := func(name string) (string, bool) {
+			return map[string]string{"HTTPS_PROXY": proxy}[name], name == "HTTPS_PROXY"
+		}
 		log := &output{}
 		code := run(t.Context(), args, lookupEnv, nil, nil, log)
 		if text := log.String(); (code == exitSuccess) != valid || strings.Contains(text, "HTTPS_PROXY: ") == valid || strings.Contains(text, "secret") {

@@ -49,7 +49,7 @@ func Roots() *x509.CertPool {
 // read concatenates the readable files of the store.
 func read() (all []byte) {
 	add := func(path string) bool {
-		data, err := os.ReadFile(path)
+		data, err := os.ReadFile(path) //nolint:gosec // the owner of the machine chooses the trust store
 		all = append(append(all, data...), '\n')
 		return err == nil
 	}
