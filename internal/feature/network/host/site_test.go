@@ -345,6 +345,7 @@ func TestSiteFallsBackToTheLinkAndReturns(t *testing.T) {
 
 	p.setFirewall(t, nftables.ChainPolicyDrop)
 	awaitBusy("link")
+	s.send() // waits for the end of the fallback, whose first step has moved the UDP flow
 	s.expect(s.pod, p.address(testPort), "link")
 	s.expect(s.pod, service, "link")
 	for _, w := range []*networkpb.Warning{<-warnings, s.send().GetWarnings()[0]} {
