@@ -371,6 +371,41 @@ func TestSiteFallsBackToTheLinkAndReturns(t *testing.T) {
 	}
 }
 
+// The proxy's socket of a connection over the link stays in TIME_WAIT, and has the addresses of a later connection from the same port.
+func TestDirectConnectionReusesThePortOfOneOverTheLink(t *testing.T) {
+	if !isolate(t) {
+		return
+	}
+	s := newSite(t, "192.168.5.0/24")
+	p := s.addPeer("peer", "192.168.5.4", "10.251.8.0/24")
+	p.setFirewall(t, nftables.ChainPolicyDrop)
+	s.openLink()
+	s.send()
+	askFromFixedPort := func() (response []byte) {
+		dialer := net.Dialer{LocalAddr: &net.TCPAddr{Port: 20000}, Timeout: timeout}
+		must(t, s.pod.do(func() error {
+			conn, err := dialer.Dial("tcp", p.address(testPort))
+			if err != nil {
+				return err
+			}
+			defer conn.Close()
+			response, err = io.ReadAll(conn)
+			return err
+		}))
+		return response
+	}
+	s.await(p.address(testPort), "link")
+	if got := askFromFixedPort(); !bytes.HasPrefix(got, []byte("link")) {
+		t.Fatalf("got %q while the path is blocked, want a response over the link", got)
+	}
+
+	p.setFirewall(t, nftables.ChainPolicyAccept)
+	s.await(p.address(testPort), "peer")
+	if got := askFromFixedPort(); !bytes.HasPrefix(got, []byte("peer")) {
+		t.Errorf("got %q after the path returned, want the peer's response", got)
+	}
+}
+
 func TestSiteBackendsShareAServiceOffline(t *testing.T) {
 	if !isolate(t) {
 		return

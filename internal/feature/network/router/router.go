@@ -147,6 +147,8 @@ var routerSysctls = map[string]string{
 	"ipv4/icmp_ratemask":         "0", "ipv6/icmp/ratelimit": "0", // every rejected datagram gets its error
 	"ipv4/icmp_echo_ignore_all": "1", "ipv6/icmp/echo_ignore_all": "1", // the router must not answer pings to captured addresses
 	"ipv4/ip_nonlocal_bind": "1", "ipv6/ip_nonlocal_bind": "1", // sockets use captured addresses as their own
+	// Early demultiplexing drops a forwarded packet that matches a socket of the proxy in TIME_WAIT. The setting also applies to IPv6.
+	"ipv4/ip_early_demux": "0",
 }
 
 func newRouterNamespace() (*Namespace, error) {
