@@ -69,6 +69,9 @@ func (n *Node) startKubelet(ctx context.Context) error {
 	if _, err := h.Exec(ctx, "sh", "-ec", mountRoot, "sh", filepath.Join(dir, "root"), kubeletRoot); err != nil {
 		return err
 	}
+	if err := isolateSysctls(ctx, h); err != nil {
+		return err
+	}
 	config := strings.NewReplacer(
 		"{{.Address}}", h.Address().String(), "{{.CAFile}}", c.CAFile(), "{{.CertFile}}", cert, "{{.KeyFile}}", key,
 		"{{.Socket}}", h.ContainerdSocket(), "{{.Dir}}", h.Dir(), "{{.MaxPods}}", maxPods,

@@ -4,6 +4,7 @@
 package nodes
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
@@ -11,7 +12,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestKubeletRegistersNode checks that the real kubelet runs on a testbed host and exits when the host is removed.
+// TestKubeletRegistersNode checks that the real kubelet runs on a testbed host, leaves the sysctls of this machine unchanged, and exits
+// when the host is removed.
 func TestKubeletRegistersNode(t *testing.T) {
 	testbed.RequireE2E(t)
 	cluster := testbed.StartT(t, testbed.Options{})
@@ -22,9 +24,13 @@ func TestKubeletRegistersNode(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	before := readGlobalSysctls(t)
 	node, err := Start(t.Context(), cluster, host, Kubelet, "")
 	if err != nil {
 		t.Fatal(err)
+	}
+	if after := readGlobalSysctls(t); !maps.Equal(after, before) {
+		t.Errorf("the kubelet changed the sysctls of this machine from %q to %q", before, after)
 	}
 	if _, err := cluster.Kubectl(t.Context(), "run", "hello", "--image=docker.io/library/busybox:1.37", "--restart=Never", "--",
 		"echo", "hello"); err != nil {
@@ -36,4 +42,17 @@ func TestKubeletRegistersNode(t *testing.T) {
 	if err := node.Stop(t.Context()); err != nil {
 		t.Error(err)
 	}
+}
+
+func readGlobalSysctls(t *testing.T) map[string]string {
+	t.Helper()
+	values := map[string]string{}
+	for _, sysctl := range globalSysctls {
+		value, err := os.ReadFile(filepath.Join("/proc/sys", sysctl))
+		if err != nil {
+			t.Fatal(err)
+		}
+		values[sysctl] = string(value)
+	}
+	return values
 }
