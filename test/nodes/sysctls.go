@@ -15,10 +15,11 @@ import (
 var globalSysctls = []string{"kernel/panic", "kernel/panic_on_oops", "vm/overcommit_memory", "vm/panic_on_oom"}
 
 // mountSysctlCopies mounts a copy over each sysctl in its arguments. The second procfs is for pods with a user namespace, which may mount
-// /proc only while the host has an instance without such mounts.
-const mountSysctlCopies = `mountpoint -q /run/sysctls/proc && exit
+// /proc only while the host has an instance without such mounts. The tmpfs hides that procfs from the tests that list /run.
+const mountSysctlCopies = `mountpoint -q /run/sysctls && exit
 mkdir -p /run/sysctls/proc
 mount -t proc proc /run/sysctls/proc
+mount -t tmpfs tmpfs /run/sysctls
 for sysctl; do
 	copy=/run/sysctls/${sysctl##*/}
 	cat "/proc/sys/$sysctl" >"$copy"
