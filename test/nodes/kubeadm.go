@@ -141,10 +141,7 @@ func installKubelet(ctx context.Context, host *testbed.Host) error {
 	if err := host.PrepareForInstaller(ctx); err != nil {
 		return err
 	}
-	if _, err := host.Exec(ctx, "sh", "-ec", mountRoot, "sh", filepath.Join(host.Dir(), "kubelet"), kubeletRoot); err != nil {
-		return err
-	}
-	if err := isolateSysctls(ctx, host); err != nil {
+	if err := isolateKubelet(ctx, host, filepath.Join(host.Dir(), "kubelet")); err != nil {
 		return err
 	}
 	_, err := host.Exec(ctx, "sh", "-c", `printf %s "$1" >/etc/systemd/system/kubelet.service`, "sh", kubeletUnit)

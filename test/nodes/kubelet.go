@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // kubeletConfig keeps the kubelet's defaults, except where this environment requires a change: it has no cgroup v2 and no systemd, files
@@ -47,6 +49,14 @@ mount --bind "$1" "$2"
 mount --make-private "$2"
 mount --make-shared "$2"`
 
+// isolateKubelet keeps a kubelet on the host from changing this machine. The kubelet's root directory is stored in root.
+func isolateKubelet(ctx context.Context, host *testbed.Host, root string) error {
+	if _, err := host.Exec(ctx, "sh", "-ec", mountRoot, "sh", root, kubeletRoot); err != nil {
+		return err
+	}
+	return isolateSysctls(ctx, host)
+}
+
 // startKubelet starts the real kubelet on the host.
 func (n *Node) startKubelet(ctx context.Context) error {
 	c, h := n.cluster, n.Host
@@ -66,10 +76,7 @@ func (n *Node) startKubelet(ctx context.Context) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if _, err := h.Exec(ctx, "sh", "-ec", mountRoot, "sh", filepath.Join(dir, "root"), kubeletRoot); err != nil {
-		return err
-	}
-	if err := isolateSysctls(ctx, h); err != nil {
+	if err := isolateKubelet(ctx, h, filepath.Join(dir, "root")); err != nil {
 		return err
 	}
 	config := strings.NewReplacer(
