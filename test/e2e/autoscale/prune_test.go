@@ -24,7 +24,7 @@ import (
 
 const (
 	argoManager = "--field-manager=argocd-controller"
-	// onDeletePatch is that of docs/gitops.md.
+	// onDeletePatch is that of docs/upgrade.md.
 	onDeletePatch = `{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}`
 )
 
