@@ -67,7 +67,7 @@ While the host is unreachable, the Node is NotReady with reason HostLinkDown. On
 			}
 			ctx, cancel := prestop.WithHooks(cmd.Context()) // the drain needs the link, and a pool's listeners
 			defer cancel()
-			return o.runGuarded(ctx, p, logger, func(ctx context.Context) error {
+			return o.runGuarded(ctx, p, settings, logger, func(ctx context.Context) error {
 				if o.pool.name != "" {
 					return o.runPool(ctx, p, settings, logger)
 				}

@@ -15,6 +15,7 @@ import (
 
 	failovernode "github.com/tombolo-dev/tombolo/internal/feature/failover/node"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
+	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
@@ -56,7 +57,7 @@ func (o *ownPodOptions) mayBePartitioned(ctx context.Context) bool {
 }
 
 // runGuarded calls run once the process's pod is confirmed, and returns early if that pod is replaced.
-func (o *nodeOptions) runGuarded(ctx context.Context, p *process, logger *slog.Logger, run func(context.Context) error) error {
+func (o *nodeOptions) runGuarded(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger, run func(context.Context) error) error {
 	pod, ok := o.ownPod.parse()
 	if !ok {
 		return run(ctx)
@@ -69,7 +70,7 @@ func (o *nodeOptions) runGuarded(ctx context.Context, p *process, logger *slog.L
 		return err
 	}
 	o.ownPod.guard = failovernode.NewGuard(pod, client, p.clock, logger.With("part", "failover"))
-	err = o.confirmOwnPod(ctx, logger)
+	err = o.confirmOwnPod(ctx, s, logger)
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}
@@ -80,7 +81,7 @@ func (o *nodeOptions) runGuarded(ctx context.Context, p *process, logger *slog.L
 }
 
 // confirmOwnPod serves only the probes meanwhile. A host that reaches a replaced pod is thus refused, and tries another one at once.
-func (o *nodeOptions) confirmOwnPod(ctx context.Context, logger *slog.Logger) error {
+func (o *nodeOptions) confirmOwnPod(ctx context.Context, s *nodeSettings, logger *slog.Logger) error {
 	live := func() error { return nil }
 	ready := func() error {
 		return errors.New("waiting for the API server, to confirm that this process's pod exists")
@@ -90,5 +91,9 @@ func (o *nodeOptions) confirmOwnPod(ctx context.Context, logger *slog.Logger) er
 		return err
 	}
 	err = o.ownPod.guard.Confirm(ctx)
+	if err == nil && s.target.Scheme == link.SchemeTLS {
+		o.ownPod.guard.AwaitPredecessor(ctx)
+		err = ctx.Err()
+	}
 	return errors.Join(err, stop())
 }

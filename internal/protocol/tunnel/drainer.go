@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// stopGrace is how long a terminating process waits for its active flows. It is short because new connections wait until the
+	// StopGrace is how long a terminating process waits for its active flows. It is short because new connections wait until the
 	// replacement process runs. That process should be up for the SYN that a client retransmits after 7 s, because the next SYN follows
 	// only after 11 or 15 s.
-	stopGrace = 2 * time.Second
+	StopGrace = 2 * time.Second
 	// A drain resets the flows that have been idle for more than graceSweeps sweeps (one per second), because any request on them already
-	// takes longer than stopGrace.
-	graceSweeps = int(stopGrace / sweepPeriod)
+	// takes longer than StopGrace.
+	graceSweeps = int(StopGrace / sweepPeriod)
 	// drainPeriod is the polling interval of a drain. It is also the time that the peer gets at the end to write the last data to its
 	// sockets.
 	drainPeriod = 50 * time.Millisecond
@@ -119,7 +119,7 @@ func (d *Drainer) track(s *Session) {
 	})
 }
 
-// Drain makes GateOpen and GateAccept reject new flows permanently. It returns when no flow is active, stopGrace has passed or ctx is done.
+// Drain makes GateOpen and GateAccept reject new flows permanently. It returns when no flow is active, StopGrace has passed or ctx is done.
 func (d *Drainer) Drain(ctx context.Context) {
 	start := d.clock.Now()
 	d.mu.Lock()
@@ -128,13 +128,13 @@ func (d *Drainer) Drain(ctx context.Context) {
 	if !d.step() {
 		return
 	}
-	d.logger.Info("Draining the pods' connections", "timeout", stopGrace.String())
+	d.logger.Info("Draining the pods' connections", "timeout", StopGrace.String())
 	for busy := true; backoff.Sleep(ctx, d.clock, drainPeriod); busy = d.step() {
 		if !busy {
 			d.logger.Info("Drained the pods' connections", "duration", d.clock.Since(start).String())
 			return
 		}
-		if d.clock.Since(start) >= stopGrace {
+		if d.clock.Since(start) >= StopGrace {
 			d.logger.Info("Resetting the pods' connections that are still active")
 			return
 		}

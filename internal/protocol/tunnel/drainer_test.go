@@ -40,7 +40,7 @@ func TestDrainDuration(t *testing.T) {
 	}{
 		"short request":               {port: echoPort, lasts: time.Second, want: time.Second},
 		"request that is nearly done": {port: echoPort, idle: 1900 * time.Millisecond, lasts: time.Second, want: time.Second},
-		"long-lived connection":       {port: echoPort, lasts: time.Hour, want: stopGrace},
+		"long-lived connection":       {port: echoPort, lasts: time.Hour, want: StopGrace},
 		"idle keep-alive connection":  {port: echoPort, idle: 5 * time.Second, lasts: time.Hour, reset: true},
 		"DNS":                         {port: dnsPort, lasts: time.Hour},
 	} {

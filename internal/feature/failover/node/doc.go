@@ -10,6 +10,7 @@
 //     and exits if there is one. A rejected token counts as no access: it may have expired during an outage.
 //   - A process starts only after it has read its pod. A partitioned kubelet restarts the container of a deleted pod, and fencing would
 //     take that process for the newest.
+//   - A process with a tls:// host first lets a deleted predecessor drain its connections. Any other host waits for the old process itself.
 //
 // An older reverse:// host cannot look for a successor. If such a host can resume its tunnels, the process closes the main connection to it
 // periodically, and the host then finds the successor or resumes them. Any other such host keeps its connection, because its flows would

@@ -51,8 +51,8 @@ type Guard struct {
 	clock      clock.Clock
 	failureLog *ratelog.Logger
 
-	// nodeName is the Node that runs the pod. It is nil until the pod has been read.
-	nodeName atomic.Pointer[string]
+	// own is nil until the pod has been read.
+	own atomic.Pointer[v1.Pod]
 	// isolated is true while the API server does not serve the process.
 	isolated atomic.Bool
 	replaced chan error
@@ -142,7 +142,7 @@ func (g *Guard) read(ctx context.Context) (version string, _ error) {
 	}
 	for i := range list.Items {
 		if pod := &list.Items[i]; pod.UID == g.pod.UID {
-			g.nodeName.Store(new(pod.Spec.NodeName))
+			g.own.Store(pod)
 			return list.ResourceVersion, nil
 		}
 	}
@@ -176,13 +176,13 @@ func (g *Guard) errDeleted() error {
 // MayBePartitioned reports whether the pod's kubelet has stopped renewing its Lease, so that a failover may follow. The kubelet has
 // this process's clock. It returns false if the cluster does not show such a Lease to the process.
 func (g *Guard) MayBePartitioned(ctx context.Context) bool {
-	name := g.nodeName.Load()
-	if name == nil {
+	own := g.own.Load()
+	if own == nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	lease, err := g.client.CoordinationV1().Leases(v1.NamespaceNodeLease).Get(ctx, *name, metav1.GetOptions{})
+	lease, err := g.client.CoordinationV1().Leases(v1.NamespaceNodeLease).Get(ctx, own.Spec.NodeName, metav1.GetOptions{})
 	if err != nil {
 		return !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err)
 	}
