@@ -84,7 +84,7 @@ func (o *nodeOptions) runGuarded(ctx context.Context, p *process, s *nodeSetting
 func (o *nodeOptions) confirmOwnPod(ctx context.Context, s *nodeSettings, logger *slog.Logger) error {
 	live := func() error { return nil }
 	ready := func() error {
-		return errors.New("waiting for the API server, to confirm that this process's pod exists")
+		return errors.New("waiting for the API server, to confirm that this process's pod exists, or for the previous pod to stop")
 	}
 	stop, err := serving.StartHealth(ctx, o.identity.metricsAddress, serving.NewRegistry(), live, ready, logger)
 	if err != nil {
@@ -93,7 +93,7 @@ func (o *nodeOptions) confirmOwnPod(ctx context.Context, s *nodeSettings, logger
 	err = o.ownPod.guard.Confirm(ctx)
 	if err == nil && s.target.Scheme == link.SchemeTLS {
 		o.ownPod.guard.AwaitPredecessor(ctx)
-		err = ctx.Err()
+		err = o.ownPod.guard.Confirm(ctx) // the pod may have been deleted during the wait
 	}
 	return errors.Join(err, stop())
 }
