@@ -14,10 +14,18 @@ if (($$ != 1)); then
 	podman_cgroups() { find /sys/fs/cgroup -maxdepth 2 -name libpod_parent; }
 	foreign=$(podman_cgroups)
 	export TOMBOLO_KIND_CGROUP=${work##*/}
+	# kind's kubelets set these sysctls, which belong to no namespace. This machine would afterwards reboot on any kernel oops.
+	declare -A sysctls
+	for file in /proc/sys/kernel/panic{,_on_oops} /proc/sys/vm/{overcommit_memory,panic_on_oom}; do
+		sysctls[$file]=$(<"$file")
+	done
 	clean() {
 		rm -rf "$work"
 		[[ -n $foreign ]] || podman_cgroups | xargs -I{} find {} -depth -type d -delete
 		find /sys/fs/cgroup -maxdepth 2 -name "$TOMBOLO_KIND_CGROUP" | xargs -I{} find {} -depth -type d -delete
+		for file in "${!sysctls[@]}"; do
+			[[ $(<"$file") == "${sysctls[$file]}" ]] || echo "${sysctls[$file]}" >"$file"
+		done
 	}
 	trap clean EXIT
 	TMPDIR=$work unshare --net --mount --pid --fork --kill-child --mount-proc "$0" "$@"
