@@ -124,11 +124,15 @@ func growPool(p *testpool.HelmPool) {
 			"pod":    p.Kubectl("get", "pod", p.Object+"-0", "-o", "jsonpath={.metadata.uid} {.status.containerStatuses[0].containerID}"),
 		}
 	}
+	// The slot's pod removes this annotation only at its first poll after the Node has become Ready.
+	poll.Until(p.T, framework.Timeout, "a Lease that records a Ready Node", func() bool {
+		return !strings.Contains(state()["Lease"], "tombolo.dev/pool-unready")
+	})
 	before := state()
 	p.Helm("upgrade", append(p.Args(), "--set", "pools[0].size=2", "--wait", "--timeout", framework.HelmTimeout)...)
 	for what, after := range state() {
 		if after == "" || after != before[what] {
-			p.Errorf("the upgrade changed or emptied the %s", what)
+			p.Errorf("the upgrade changed or emptied the %s: it was %q, and is %q", what, before[what], after)
 		}
 	}
 }
