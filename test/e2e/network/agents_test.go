@@ -42,6 +42,7 @@ func TestNetworkAgentOfADeploymentIsNotRun(t *testing.T) {
 	framework.Must(t, err)
 	admin, err := node.Env.Cluster.UserKubeconfig("harbormaster", "system:masters")
 	framework.Must(t, err)
+	framework.AwaitLog(t, node.HostProcess, "Serving nodes")
 	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, slices.Concat(node.NodeCommand[1:], []string{"--kubeconfig", admin})...).
 		RequireFinding("network", check.Warning, "Deployment "+f.Namespace+"/typha", "patch deployment typha")
 
