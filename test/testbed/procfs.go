@@ -45,6 +45,20 @@ func (r recorded) alive() bool {
 	return err == nil && start == r.Start && status != 'Z' && status != 'X'
 }
 
+// exited reports whether all threads of the process have exited. A process is a zombie as soon as its first thread has, but its sockets
+// stay open until the last one does.
+func (r recorded) exited() bool {
+	_, start, err := readStat(r.PID)
+	if err != nil || start != r.Start {
+		return true
+	}
+	if r.alive() {
+		return false
+	}
+	threads, err := os.ReadDir(filepath.Join("/proc", strconv.Itoa(r.PID), "task"))
+	return err != nil || len(threads) <= 1
+}
+
 // signal signals the process and the rest of its group. An exited process is not an error.
 func (r recorded) signal(sig syscall.Signal) error {
 	if !r.alive() {
@@ -80,7 +94,7 @@ func (r recorded) kill() error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	if err := poll(ctx, func() bool { return !r.alive() }); err != nil {
+	if err := poll(ctx, r.exited); err != nil {
 		return fmt.Errorf("process %d (%s) is still there 10 s after SIGKILL", r.PID, r.Name)
 	}
 	return nil
