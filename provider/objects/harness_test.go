@@ -42,9 +42,9 @@ type api struct {
 	mu sync.Mutex
 	// failure, if set, is returned by every read and request.
 	failure error
-	// lists counts the lists of each kind. open counts the watches that were not stopped.
-	lists map[string]int
-	open  []*countedWatch
+	// gets and lists count the requests for each kind. open counts the watches that were not stopped.
+	gets, lists map[string]int
+	open        []*countedWatch
 	// notified lists the pods that were passed to Changed, in order.
 	notified []types.UID
 	// warnings are the recorded events.
@@ -74,7 +74,8 @@ func (w *countedWatch) Stop() {
 func inBubble(t *testing.T, objects []runtime.Object, body func(t *testing.T, a *api, o *Objects)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
-		a := &api{t: t, client: fake.NewClientset(objects...), lists: map[string]int{}}
+		a := &api{t: t, client: fake.NewClientset(objects...), gets: map[string]int{}, lists: map[string]int{}}
+		a.client.PrependReactor("get", "*", a.get)
 		a.client.PrependReactor("list", "*", a.list)
 		a.client.PrependReactor("create", "serviceaccounts", a.token)
 		a.client.PrependWatchReactor("*", a.watch)
@@ -145,6 +146,13 @@ func (a *api) watched(kind string) int {
 		}
 	}
 	return n
+}
+
+func (a *api) get(action clientgotesting.Action) (bool, runtime.Object, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.gets[action.GetResource().Resource]++
+	return a.failure != nil, nil, a.failure
 }
 
 func (a *api) list(action clientgotesting.Action) (bool, runtime.Object, error) {

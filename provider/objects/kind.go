@@ -4,8 +4,11 @@
 package objects
 
 import (
+	"context"
+
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
@@ -13,12 +16,14 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
-// kind describes how to list and watch ConfigMaps or Secrets.
+// kind describes how to get, list and watch ConfigMaps or Secrets.
 type kind[T metav1.Object] struct {
 	// name is the kind as the kubelet spells it in errors. It is also a metric label value.
 	name string
 	// example is an empty object that gives the reflector its expected type.
 	example T
+	// get reads the latest version of one object from the API server.
+	get func(ctx context.Context, name types.NamespacedName) (T, error)
 	// listWatch calls typedwatch.ListWatch for the objects of this kind in a namespace.
 	listWatch func(namespace, selector string, observe func(error)) cache.ListerWatcher
 	// immutable reports whether the object is marked immutable.
@@ -30,6 +35,9 @@ type kind[T metav1.Object] struct {
 func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 	return kind[*v1.ConfigMap]{
 		name: "configmap", example: &v1.ConfigMap{},
+		get: func(ctx context.Context, name types.NamespacedName) (*v1.ConfigMap, error) {
+			return client.CoreV1().ConfigMaps(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
+		},
 		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
 			return typedwatch.ListWatch(client, client.CoreV1().ConfigMaps(namespace), selector, observe)
 		},
@@ -43,6 +51,9 @@ func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 func secretsOf(client kubernetes.Interface) kind[*v1.Secret] {
 	return kind[*v1.Secret]{
 		name: "secret", example: &v1.Secret{},
+		get: func(ctx context.Context, name types.NamespacedName) (*v1.Secret, error) {
+			return client.CoreV1().Secrets(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
+		},
 		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
 			return typedwatch.ListWatch(client, client.CoreV1().Secrets(namespace), selector, observe)
 		},

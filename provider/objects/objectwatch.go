@@ -33,6 +33,27 @@ type objectWatch[T metav1.Object] struct {
 	cancel  context.CancelFunc
 }
 
+// run watches the object until ctx is canceled. With urgent set, a get precedes the watch, because the API server may delay a watch's
+// consistent first result by 100 ms, until etcd reports its progress.
+func (f *objectWatch[T]) run(ctx context.Context, urgent bool) {
+	if urgent {
+		f.get(ctx)
+	}
+	f.reflector().RunWithContext(ctx)
+}
+
+// get stores the object if the API server returns it. The watch that follows reports every other outcome.
+func (f *objectWatch[T]) get(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
+	defer cancel()
+	object, err := f.watches.kind.get(ctx, f.entry.name)
+	if err != nil {
+		return
+	}
+	object.SetManagedFields(nil)
+	f.store(object, true)
+}
+
 func (f *objectWatch[T]) reflector() *cache.Reflector {
 	k, name := &f.watches.kind, f.entry.name
 	selector := fields.OneTermEqualSelector(metav1.ObjectNameField, name.Name).String()

@@ -84,7 +84,7 @@ func (w *watches[T]) run(ctx context.Context) {
 	w.mu.Lock()
 	w.ctx = ctx
 	for _, e := range w.entries {
-		w.start(e)
+		w.start(e, false)
 	}
 	w.mu.Unlock()
 	tick := w.clock.NewTicker(sweepPeriod)
@@ -140,7 +140,7 @@ func (w *watches[T]) register(pod *v1.Pod, name string) (*entry[T], <-chan struc
 	}
 	e.pods[pod.UID] = w.kind.mounted(pod, name)
 	e.lastRead = w.clock.Now()
-	w.start(e)
+	w.start(e, pod.Status.Phase == v1.PodPending) // running pods would add a request per object to each start of the node process
 	return e, e.synced
 }
 
@@ -209,16 +209,17 @@ func (w *watches[T]) sweep() {
 	}
 }
 
-// start starts watching the object, unless it is already watched or is immutable. The caller must hold w.mu.
-func (w *watches[T]) start(e *entry[T]) {
+// start starts watching the object, unless it is already watched or is immutable. urgent means that a pod's start waits for the
+// object. The caller must hold w.mu.
+func (w *watches[T]) start(e *entry[T], urgent bool) {
 	if e.active != nil || e.final || w.ctx == nil || w.stopped {
 		return
 	}
 	ctx, cancel := context.WithCancel(w.ctx) //nolint:gosec // canceled by stop or when run returns
-	e.active, e.failure, e.startedAt = &objectWatch[T]{watches: w, entry: e, cancel: cancel}, nil, w.clock.Now()
+	active := &objectWatch[T]{watches: w, entry: e, cancel: cancel}
+	e.active, e.failure, e.startedAt = active, nil, w.clock.Now()
 	w.metrics.watches.WithLabelValues(w.kind.name).Inc()
-	reflector := e.active.reflector()
-	w.reflectors.Go(func() { reflector.RunWithContext(ctx) })
+	w.reflectors.Go(func() { active.run(ctx, urgent) })
 }
 
 // stop cancels the object's watch, if any. The caller must hold w.mu.
