@@ -8,9 +8,9 @@
 //	    ─► in-place resize ─► pending postStart hooks ─► ephemeral ─► init and sidecar ─► regular containers
 //
 // A failed step aborts the sync, but a failed container start blocks other starts only for a non-sidecar init container.
-// Between syncs the Syncer keeps only waiting reasons, crash-loop backoff, postStart results, interrupted containers and
-// applied cgroup settings. Each sync starts from the runtime's state, so it sees the effect of a call whose response was lost.
-// A hook with no cached result is requested again; the host runs it once and records the result.
+// Between syncs the Syncer keeps only waiting reasons, crash-loop backoff, postStart results, interrupted containers,
+// applied cgroup settings and, for a few seconds, prefetched results. Each sync starts from the runtime's state, so it sees the effect
+// of a call whose response was lost. A hook with no cached result is requested again; the host runs it once and records the result.
 //
 // A pass runs the steps of one sync. It delegates to configBuilder (CRI configs), cgroupSync (the pod cgroup and resizes), podImages
 // (pulls), prefetcher and starter (container starts and postStart hooks), which share the pod's state in a scope.

@@ -5,6 +5,7 @@ package podsync
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
@@ -44,7 +46,9 @@ var (
 // prefetched holds the results of the idempotent host calls that precede the creation of a container. They depend neither on each
 // other nor on the sandbox, so they share one round trip. A call that fails leaves its field empty, and is repeated in its turn.
 type prefetched struct {
-	image *image.Found
+	// image is the result for imageName, which an update of the pod can change.
+	image     *image.Found
+	imageName string
 	// loggedRestarts is the result of Logs.RestartCount.
 	loggedRestarts *int32
 	// terminationLog is the termination message file for the expected restartCount.
@@ -54,11 +58,11 @@ type prefetched struct {
 	hostsPath, hosts string
 }
 
-// prefetch is a set of calls for the containers that a sync starts.
+// prefetch is a set of calls for the containers that start next.
 type prefetch struct {
 	calls  sync.WaitGroup
 	cancel context.CancelFunc
-	// results are by container name, and lack the hosts file, which the containers share.
+	// results are the unused ones by container name. They lack the hosts file, which the containers share.
 	results          map[string]*prefetched
 	hostsPath, hosts string
 	// firstUsed is when the first result was taken.
@@ -69,7 +73,15 @@ type prefetch struct {
 type prefetcher struct {
 	*scope
 	reasons *containermap.Map[waiting]
+	// kept has the prefetches between syncs, for the containers that follow an init container.
+	kept    *podmap.Map[*prefetch]
 	current *prefetch // may be nil
+}
+
+// newPrefetcher returns a prefetcher that continues with the results that the pod's previous sync has left.
+func (s *Syncer) newPrefetcher(sc *scope) *prefetcher {
+	current, _ := s.prefetches.Get(sc.pod.UID)
+	return &prefetcher{scope: sc, reasons: s.reasons, kept: &s.prefetches, current: current}
 }
 
 // toStart returns the init and regular containers that a sync starts, in their order.
@@ -79,6 +91,19 @@ func toStart(pod *v1.Pod, a *Actions) (containers []*v1.Container) {
 	}
 	for _, i := range a.ToStart {
 		containers = append(containers, &pod.Spec.Containers[i])
+	}
+	return containers
+}
+
+// toStartInNewSandbox returns the containers of toStart, followed by those that have never been created and that a later sync starts.
+func toStartInNewSandbox(pod *v1.Pod, status *cri.PodStatus, a *Actions) []*v1.Container {
+	containers := toStart(pod, a)
+	for _, group := range [][]v1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
+		for i := range group {
+			if c := &group[i]; status.Newest(c.Name) == nil && !slices.Contains(containers, c) {
+				containers = append(containers, c)
+			}
+		}
 	}
 	return containers
 }
@@ -121,7 +146,7 @@ func (p *prefetcher) isWaiting(c *v1.Container) bool {
 // fetchFor adds the calls for one container to the current prefetch. The result may be read once they have returned.
 func (p *prefetcher) fetchFor(ctx context.Context, c *v1.Container, images imageFinder, volumes terminationLogs) *prefetched {
 	calls, newest, published := &p.current.calls, p.status.Newest(c.Name), p.publishedRestarts(c)
-	out := &prefetched{restartCount: restartNumber(newest, published, 0)}
+	out := &prefetched{imageName: c.Image, restartCount: restartNumber(newest, published, 0)}
 	if !p.opts.ReuseImages {
 		calls.Go(func() { out.image = images.Find(ctx, c) })
 	}
@@ -159,6 +184,7 @@ func (p *prefetcher) await(ctx context.Context, c *v1.Container) prefetched {
 	f := p.current
 	f.calls.Wait()
 	result := *f.results[c.Name]
+	delete(f.results, c.Name)
 	result.hostsPath = f.hostsPath
 	if f.firstUsed.IsZero() {
 		f.firstUsed = p.opts.Clock.Now()
@@ -175,7 +201,30 @@ func (p *prefetcher) await(ctx context.Context, c *v1.Container) prefetched {
 // covers reports whether the current prefetch has recent results for c.
 func (p *prefetcher) covers(c *v1.Container) bool {
 	f := p.current
-	return f != nil && f.results[c.Name] != nil && (f.firstUsed.IsZero() || p.opts.Clock.Since(f.firstUsed) < prefetchLifetime)
+	if f == nil || p.expired(f) {
+		return false
+	}
+	result := f.results[c.Name]
+	return result != nil && result.imageName == c.Image
+}
+
+func (p *prefetcher) expired(f *prefetch) bool {
+	return !f.firstUsed.IsZero() && p.opts.Clock.Since(f.firstUsed) >= prefetchLifetime
+}
+
+// finish ends the sync's prefetch, and keeps its unused results for the next sync. It drops a result without an image, because one new
+// prefetch for all such containers is faster than a lookup for each.
+func (p *prefetcher) finish() {
+	f := p.current
+	p.end()
+	p.kept.Forget(p.pod.UID)
+	if f == nil || f.firstUsed.IsZero() || p.expired(f) { // without a first use, the results would never expire
+		return
+	}
+	maps.DeleteFunc(f.results, func(_ string, result *prefetched) bool { return result.image == nil })
+	if len(f.results) > 0 {
+		p.kept.Set(p.pod.UID, f)
+	}
 }
 
 // end waits for the calls in flight. It does not cancel them: the host could then apply a write after a later one.

@@ -56,7 +56,7 @@ func (p *pass) createSandbox(ctx context.Context) error {
 		}
 		return err
 	}
-	p.prefetch.begin(ctx, toStart(p.pod, &p.actions), true)
+	p.prefetch.begin(ctx, toStartInNewSandbox(p.pod, p.status, &p.actions), true)
 	begin := p.opts.Clock.Now()
 	batched, inspection := batch.WithRequest(ctx, p.opts.Identity, p.pod.UID, begin)
 	id, err := p.opts.Runtime.RunSandbox(batched, p.sandbox, handler)

@@ -40,7 +40,7 @@ func (s *Syncer) newPass(sc *scope, t *ticket) *pass {
 	if s.opts.Cgroups != nil {
 		cgroup.desired = cgroupFor(sc.pod, s.opts.MaxPIDs)
 	}
-	config, prefetch, result := newConfigBuilder(sc), &prefetcher{scope: sc, reasons: s.reasons}, &Result{}
+	config, prefetch, result := newConfigBuilder(sc), s.newPrefetcher(sc), &Result{}
 	starter := &starter{scope: sc, syncer: s, config: config, images: config.images, prefetch: prefetch, ticket: t, result: result}
 	return &pass{scope: sc, syncer: s, cgroup: cgroup, config: config, prefetch: prefetch, starter: starter, ticket: t, result: result}
 }
@@ -58,7 +58,7 @@ func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) R
 		t = s.startLimiter.newTicket()
 	}
 	p := s.newPass(&scope{opts: &s.opts, pod: pod, status: status, ips: status.IPs, actions: computeActions(in)}, t)
-	defer p.prefetch.end()
+	defer p.prefetch.finish()
 	defer t.release()
 	for _, step := range []func(context.Context) error{
 		p.prepareDevices, p.prepare, p.kill, p.restartAll, p.prune, p.ensureSandbox, p.resize,

@@ -240,6 +240,7 @@ type Syncer struct {
 	cgroups      *cgroupCache
 	startLimiter *startLimiter
 	unstarted    podmap.Map[string] // container IDs; see Unstarted
+	prefetches   podmap.Map[*prefetch]
 }
 
 // New returns a Syncer.
@@ -270,6 +271,7 @@ func (s *Syncer) Forget(uid types.UID) {
 	s.reasons.Forget(uid)
 	s.loops.forget(uid)
 	s.unstarted.Forget(uid)
+	s.prefetches.Forget(uid)
 	s.hooks.Forget(uid)
 	s.interrupted.Forget(uid)
 	s.cgroups.forget(uid)

@@ -5,6 +5,7 @@ package scenario
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,13 +55,14 @@ func (w *linked) run(t *testing.T, exiting string, done func(*v1.Pod) bool) []st
 	})
 }
 
-func TestTypicalPodStartsInEightRoundTrips(t *testing.T) {
+func TestTypicalPodStartsInSevenRoundTrips(t *testing.T) {
 	runLinked(t, nil, func(t *testing.T, w *linked) {
 		w.makeTypical()
+		thrice := func(method string) string { return strings.Repeat(method+" ", 3) }
+		sandbox := "EnsureHostsFile " + thrice("EnsureTerminationLog") + thrice("ImageStatus") + thrice("ListImageRecords") +
+			thrice("RestartCount") + "RunPodSandbox"
 		wantTrips(t, w.run(t, "setup", ready),
-			"EnsurePod EnsurePodCgroup WriteFiles WriteFiles", sandboxTrip, "CreateContainer", listTrip,
-			"EnsureHostsFile EnsureTerminationLog EnsureTerminationLog ImageStatus ImageStatus ListImageRecords ListImageRecords RestartCount RestartCount",
-			"CreateContainer", "CreateContainer", "Probe")
+			"EnsurePod EnsurePodCgroup WriteFiles WriteFiles", sandbox, "CreateContainer", listTrip, "CreateContainer", "CreateContainer", "Probe")
 		if exit := w.API.Pod(nameOf(w.pod)).Status.InitContainerStatuses[0].State.Terminated; exit.Message != "done" {
 			t.Errorf("the init container has ended with %+v", exit)
 		}
@@ -125,6 +127,45 @@ func TestImageIsLookedUpAgainAfterAPullOfTheContainerBefore(t *testing.T) {
 			t.Error("the second container has not looked up its image after the pull")
 		}
 	})
+}
+
+func TestImageIsLookedUpAgainAfterAnInitContainerIfTheResultMayBeOutdated(t *testing.T) {
+	for _, tc := range []struct {
+		name       string
+		initPolicy v1.PullPolicy
+		meanwhile  func(*linked)
+		lookups    int
+	}{
+		{"a short init container", v1.PullIfNotPresent, func(*linked) {}, 0},
+		{"a long init container", v1.PullIfNotPresent, (*linked).settle, 2},
+		{"an init container that pulls", v1.PullAlways, func(*linked) {}, 2},
+		{"an update of the image", v1.PullIfNotPresent, func(w *linked) {
+			w.Runtime.AddImages("example.com/web:2")
+			w.API.Edit(nameOf(w.pod), func(pod *v1.Pod) { pod.Spec.Containers[1].Image = "example.com/web:2" })
+		}, 1},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			runLinked(t, nil, func(t *testing.T, w *linked) {
+				w.makeTypical()
+				w.pod.Spec.InitContainers[0].ImagePullPolicy = tc.initPolicy
+				if err := w.API.Create(w.pod); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Second)
+				tc.meanwhile(w)
+				time.Sleep(time.Second)
+				before := len(w.Runtime.Calls("ImageStatus"))
+				w.Runtime.Exit(w.Runtime.Containers(w.pod.UID)[0].ID, 0)
+				w.settle()
+				if !ready(w.API.Pod(nameOf(w.pod))) {
+					t.Fatal("the pod is not ready")
+				}
+				if lookups := len(w.Runtime.Calls("ImageStatus")) - before; lookups != tc.lookups {
+					t.Errorf("the node looked up %d images after the init container, want %d", lookups, tc.lookups)
+				}
+			})
+		})
+	}
 }
 
 func TestStalledTerminationMessageDoesNotHoldBackAnInspection(t *testing.T) {
