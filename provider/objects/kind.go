@@ -8,6 +8,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
@@ -24,8 +25,8 @@ type kind[T metav1.Object] struct {
 	example T
 	// get reads the latest version of one object from the API server.
 	get func(ctx context.Context, name types.NamespacedName) (T, error)
-	// listWatch calls typedwatch.ListWatch for the objects of this kind in a namespace.
-	listWatch func(namespace, selector string, observe func(error)) cache.ListerWatcher
+	// listWatch calls typedwatch.ListWatch for the objects of this kind in a namespace. No list is older than minVersion, unless that is "".
+	listWatch func(namespace, selector, minVersion string, observe func(error)) cache.ListerWatcher
 	// immutable reports whether the object is marked immutable.
 	immutable func(T) bool
 	// mounted reports whether one of the pod's volumes references the named object.
@@ -38,8 +39,9 @@ func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 		get: func(ctx context.Context, name types.NamespacedName) (*v1.ConfigMap, error) {
 			return client.CoreV1().ConfigMaps(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
 		},
-		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
-			return typedwatch.ListWatch(client, client.CoreV1().ConfigMaps(namespace), selector, observe)
+		listWatch: func(namespace, selector, minVersion string, observe func(error)) cache.ListerWatcher {
+			resource := notOlderThan[*v1.ConfigMapList]{Client: client.CoreV1().ConfigMaps(namespace), version: minVersion}
+			return typedwatch.ListWatch(client, resource, selector, observe)
 		},
 		immutable: func(m *v1.ConfigMap) bool { return ptr.Deref(m.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
@@ -54,14 +56,30 @@ func secretsOf(client kubernetes.Interface) kind[*v1.Secret] {
 		get: func(ctx context.Context, name types.NamespacedName) (*v1.Secret, error) {
 			return client.CoreV1().Secrets(name.Namespace).Get(ctx, name.Name, metav1.GetOptions{})
 		},
-		listWatch: func(namespace, selector string, observe func(error)) cache.ListerWatcher {
-			return typedwatch.ListWatch(client, client.CoreV1().Secrets(namespace), selector, observe)
+		listWatch: func(namespace, selector, minVersion string, observe func(error)) cache.ListerWatcher {
+			resource := notOlderThan[*v1.SecretList]{Client: client.CoreV1().Secrets(namespace), version: minVersion}
+			return typedwatch.ListWatch(client, resource, selector, observe)
 		},
 		immutable: func(s *v1.Secret) bool { return ptr.Deref(s.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
 			return anySource(pod, func(v *v1.VolumeProjection) bool { return v.Secret != nil && v.Secret.Name == name })
 		},
 	}
+}
+
+// notOlderThan sets a minimum resource version for a reflector's first list. Without WatchList, that list accepts any version, so a
+// lagging API server could revert an object that a get has returned.
+type notOlderThan[L runtime.Object] struct {
+	typedwatch.Client[L]
+	version string
+}
+
+func (c notOlderThan[L]) List(ctx context.Context, opts metav1.ListOptions) (L, error) {
+	if c.version != "" && opts.ResourceVersion == "0" {
+		opts.ResourceVersion = c.version
+		opts.ResourceVersionMatch = metav1.ResourceVersionMatchNotOlderThan
+	}
+	return c.Client.List(ctx, opts)
 }
 
 // anySource reports whether matches accepts any of the pod's configMap volumes, secret volumes or projected volume sources.

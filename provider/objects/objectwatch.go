@@ -23,6 +23,9 @@ import (
 // minWatchTimeout is the minimum timeout requested for a watch. As in the kubelet, it is long because there may be many watches.
 const minWatchTimeout = 30 * time.Minute
 
+// getTimeout leaves most of a read's syncTimeout to the watch that follows a get.
+const getTimeout = syncTimeout / 3
+
 // watchBackoff applies after a failed list or watch. It peaks at 9 s with jitter, so volumes recover soon after an API outage.
 var watchBackoff = wait.Backoff{Duration: 500 * time.Millisecond, Factor: 2, Jitter: 0.5, Steps: 10, Cap: 6 * time.Second}
 
@@ -33,28 +36,30 @@ type objectWatch[T metav1.Object] struct {
 	cancel  context.CancelFunc
 }
 
-// run watches the object until ctx is canceled. With urgent set, a get precedes the watch, because the API server may delay a watch's
-// consistent first result by 100 ms, until etcd reports its progress.
+// run watches the object until ctx is canceled. With urgent set, a get precedes the watch, because the API server may delay the first
+// result of a WatchList by 100 ms, until etcd reports its progress.
 func (f *objectWatch[T]) run(ctx context.Context, urgent bool) {
+	version := ""
 	if urgent {
-		f.get(ctx)
+		version = f.get(ctx)
 	}
-	f.reflector().RunWithContext(ctx)
+	f.reflector(version).RunWithContext(ctx)
 }
 
-// get stores the object if the API server returns it. The watch that follows reports every other outcome.
-func (f *objectWatch[T]) get(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
+// get stores the object and returns its resource version. After an error it returns "", and the watch that follows reports the cause.
+func (f *objectWatch[T]) get(ctx context.Context) (version string) {
+	ctx, cancel := context.WithTimeout(ctx, getTimeout)
 	defer cancel()
 	object, err := f.watches.kind.get(ctx, f.entry.name)
 	if err != nil {
-		return
+		return ""
 	}
 	object.SetManagedFields(nil)
 	f.store(object, true)
+	return object.GetResourceVersion()
 }
 
-func (f *objectWatch[T]) reflector() *cache.Reflector {
+func (f *objectWatch[T]) reflector(minVersion string) *cache.Reflector {
 	k, name := &f.watches.kind, f.entry.name
 	selector := fields.OneTermEqualSelector(metav1.ObjectNameField, name.Name).String()
 	backoff := watchBackoff
@@ -65,7 +70,7 @@ func (f *objectWatch[T]) reflector() *cache.Reflector {
 		OnDelete: f.remove,
 		OnList:   f.replace,
 	}
-	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, selector, f.failed), k.example, store, cache.ReflectorOptions{
+	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, selector, minVersion, f.failed), k.example, store, cache.ReflectorOptions{
 		Name: k.name, Clock: f.watches.clock, MinWatchTimeout: minWatchTimeout, Backoff: &backoff,
 	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgotesting "k8s.io/client-go/testing"
 )
@@ -52,6 +53,24 @@ func TestOnlyAPendingPodReadsAnObjectAheadOfItsWatch(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestLaggingAPIServerDoesNotRevertAnObjectThatAPendingPodHasRead(t *testing.T) {
+	inBubble(t, []runtime.Object{configMap("m", "2")}, func(t *testing.T, a *api, o *Objects) {
+		a.client.PrependReactor("list", "configmaps", func(action clientgotesting.Action) (bool, runtime.Object, error) {
+			list, _ := action.(clientgotesting.ListActionImpl)
+			current := list.ListOptions.ResourceVersion == "rv-2" && list.ListOptions.ResourceVersionMatch == metav1.ResourceVersionMatchNotOlderThan
+			return !current, &v1.ConfigMapList{Items: []v1.ConfigMap{*configMap("m", "1")}}, nil
+		})
+		pod := podOf("a", inPhase(v1.PodPending))
+		value(o, pod, "m")
+		if watches := a.watched("configmaps"); watches != 1 {
+			t.Fatalf("%d watches are open, want 1", watches)
+		}
+		if got := value(o, pod, "m"); got != "2" {
+			t.Errorf("the pod read %q after the list, want 2", got)
+		}
+	})
 }
 
 func TestWatchReportsWhatAPendingPodCouldNotGet(t *testing.T) {
