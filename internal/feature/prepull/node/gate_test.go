@@ -11,7 +11,6 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	k8stesting "k8s.io/client-go/testing"
@@ -134,11 +133,7 @@ func TestWaitEndsEarly(t *testing.T) {
 			func(r *rig) { r.set(func() { r.pullErr = errors.New("write: no space left on device") }) }, downloadTime, "Warning CannotWaitForImages",
 		},
 		"a lost permission": {
-			func(r *rig) {
-				r.api.PrependReactor("get", "*", func(a k8stesting.Action) (bool, runtime.Object, error) {
-					return true, nil, apierrors.NewForbidden(a.GetResource().GroupResource(), "shop", nil)
-				})
-			}, readPeriod, "Warning CannotWaitForImages",
+			func(r *rig) { r.set(func() { r.forbidden = true }) }, readPeriod, "Warning CannotWaitForImages",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc"
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -101,6 +102,8 @@ type rig struct {
 	// pullErr fails each download at its end.
 	pullErr           error
 	apiDown, linkDown bool
+	// forbidden makes the API server deny every get.
+	forbidden bool
 	// steps has the writes of the condition, the checkpoint and the deletion in the engine, in their order.
 	steps []string
 }
@@ -116,9 +119,12 @@ func inRig(t *testing.T, test func(*rig)) {
 			node:     &v1.Node{},
 			images:   map[string]bool{oldImage: true},
 		}
-		r.api.PrependReactor("get", "*", func(k8stesting.Action) (bool, runtime.Object, error) {
+		r.api.PrependReactor("get", "*", func(a k8stesting.Action) (bool, runtime.Object, error) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
+			if r.forbidden {
+				return true, nil, apierrors.NewForbidden(a.GetResource().GroupResource(), "shop", nil)
+			}
 			return r.apiDown, nil, errors.New("connection refused")
 		})
 		r.start()
