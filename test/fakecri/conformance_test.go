@@ -62,7 +62,7 @@ const (
 
 var programs = map[string][]string{
 	ignoresTERM: {"sh", "-c", "trap '' TERM; while :; do sleep 1; done"},
-	graceful:    {"sh", "-c", "trap 'exit 0' TERM; while :; do sleep 0.1; done"},
+	graceful:    {"sh", "-c", "trap 'exit 0' TERM; : >/trapped; while :; do sleep 0.1; done"},
 	failing:     {"sh", "-c", "exit 3"},
 	broken:      {"/no/such/program"},
 }
@@ -139,6 +139,12 @@ func (g *testPod) start(name string) string {
 	}
 	if err := g.c.StartContainer(g.t.Context(), id); err != nil {
 		g.t.Fatal(err)
+	}
+	if name == graceful { // the kernel drops a signal to PID 1 until that process has a handler
+		awaitTrap := []string{"sh", "-c", "until [ -e /trapped ]; do sleep 0.1; done"}
+		if _, err := g.c.ExecSync(g.t.Context(), id, awaitTrap, 30*time.Second); err != nil {
+			g.t.Fatal(err)
+		}
 	}
 	return id
 }
