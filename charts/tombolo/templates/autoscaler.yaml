@@ -78,6 +78,10 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   replicas: 1
+  {{- if .autoscale.spareSlots }}
+  # A new autoscaler scales the pool's StatefulSet at once, and Helm 4's --wait fails if that coincides with the end of the wait.
+  minReadySeconds: 5
+  {{- end }}
   strategy:
     type: Recreate
   revisionHistoryLimit: 3

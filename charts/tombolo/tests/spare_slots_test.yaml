@@ -21,6 +21,11 @@ tests:
     documentSelector: {path: kind, value: Deployment}
     asserts:
       - contains: {path: "spec.template.spec.containers[0].args", content: --spare-slots=2}
+  - it: keeps Helm waiting until a new autoscaler has scaled the StatefulSet
+    template: templates/autoscaler.yaml
+    documentSelector: {path: kind, value: Deployment}
+    asserts:
+      - equal: {path: spec.minReadySeconds, value: 5}
   - it: lets the autoscaler scale only its pool
     template: templates/autoscaler-rbac.yaml
     documentSelector: {path: kind, value: Role}
