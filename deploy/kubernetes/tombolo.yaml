@@ -10,8 +10,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
   annotations:
     argocd.argoproj.io/sync-wave: "-1" # the API server rejects a pod whose class does not exist yet
 value: 1000000000 # the highest that an ordinary workload can have
@@ -28,8 +28,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 spec:
   podSelector:
     matchLabels:
@@ -48,8 +48,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 spec:
   podSelector:
     matchLabels:
@@ -90,8 +90,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 automountServiceAccountToken: false
 ---
 # Source: tombolo/templates/serviceaccount.yaml
@@ -104,8 +104,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
     tombolo.dev/node: edge-1
 automountServiceAccountToken: false
 ---
@@ -120,8 +120,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -137,8 +137,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [""]
     resources: [nodes]
@@ -154,8 +154,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [crd.projectcalico.org, projectcalico.org]
     resources: [felixconfigurations]
@@ -172,8 +172,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [apps]
     resources: [daemonsets]
@@ -192,8 +192,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -216,8 +216,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
     tombolo.dev/node: edge-1
 rules:
   - apiGroups: [""]
@@ -238,8 +238,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -258,8 +258,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -276,8 +276,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -294,8 +294,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -314,8 +314,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
     tombolo.dev/node: edge-1
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -337,8 +337,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -354,8 +354,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -372,8 +372,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [""]
     resources: [pods]
@@ -392,8 +392,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -415,8 +415,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -432,8 +432,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -453,8 +453,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -474,8 +474,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -495,8 +495,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -516,8 +516,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -538,8 +538,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -560,8 +560,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
     tombolo.dev/node: edge-1
 spec:
   # Only one process may run per node, so the old pod stops before the new one starts. Pods on the host keep running.
@@ -580,8 +580,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo
-        app.kubernetes.io/version: 0.10.0
-        helm.sh/chart: tombolo-0.10.0
+        app.kubernetes.io/version: 0.11.0
+        helm.sh/chart: tombolo-0.11.0
         tombolo.dev/node: edge-1
       annotations:
         kubectl.kubernetes.io/default-container: node
@@ -623,7 +623,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "ghcr.io/tombolo-dev/tombolo:0.10.0"
+          image: "ghcr.io/tombolo-dev/tombolo:0.11.0"
           imagePullPolicy: IfNotPresent
           args:
             - node
@@ -732,8 +732,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 spec:
   replicas: 2 # one of them outlives any single machine
   strategy:
@@ -752,8 +752,8 @@ spec:
         app.kubernetes.io/instance: tombolo
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: tombolo-failover
-        app.kubernetes.io/version: 0.10.0
-        helm.sh/chart: tombolo-0.10.0
+        app.kubernetes.io/version: 0.11.0
+        helm.sh/chart: tombolo-0.11.0
     spec:
       serviceAccountName: "tombolo--failover"
       automountServiceAccountToken: false # the projected volume "account" provides the token
@@ -807,7 +807,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: failover
-          image: "ghcr.io/tombolo-dev/tombolo:0.10.0"
+          image: "ghcr.io/tombolo-dev/tombolo:0.11.0"
           imagePullPolicy: IfNotPresent
           args:
             - failover
@@ -864,8 +864,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
   annotations:
     tombolo.dev/host-upgrade-soak-time: 5m
     tombolo.dev/max-parallel-host-upgrades: "1"
@@ -881,8 +881,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -927,8 +927,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -957,8 +957,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 spec:
   policyName: "tombolo-tombolo-nodes"
   validationActions: [Deny]
@@ -972,8 +972,8 @@ metadata:
     app.kubernetes.io/instance: tombolo
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: tombolo
-    app.kubernetes.io/version: 0.10.0
-    helm.sh/chart: tombolo-0.10.0
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
 spec:
   policyName: "tombolo-tombolo-failover"
   validationActions: [Deny]

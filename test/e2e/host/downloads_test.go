@@ -318,6 +318,7 @@ func TestDownloadIsDiscarded(t *testing.T) {
 			framework.Must(s.T, err)
 		},
 		"by release 0.9 after a reboot": func(s *downloadSite) {
+			testbed.Long(s.T)
 			s.HostBinary = framework.RequireRelease(s.T, "0.9")
 			s.cutPower()
 		},

@@ -21,6 +21,7 @@ import (
 
 // TestStatusShowsCongestionControlOfEachEnd locks the host's routes to Reno, so the kernel denies BBR to that end only.
 func TestStatusShowsCongestionControlOfEachEnd(t *testing.T) {
+	testbed.Long(t)
 	t.Parallel()
 	env := framework.SharedEnvironment(t)
 	released := framework.RequireRelease(t, "0.9")

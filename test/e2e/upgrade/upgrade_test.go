@@ -84,7 +84,7 @@ func testUpgradeOfEitherEnd(t *testing.T, node *framework.Node, old string) {
 // connectToAPIServer is a script that succeeds only with the cluster network.
 const connectToAPIServer = "nc -w 5 $KUBERNETES_SERVICE_HOST $KUBERNETES_SERVICE_PORT -e true"
 
-// TestUpgradeFromEarlierReleases lets releases 0.3 to 0.8 write the formats that they introduced. Release 0.3 also writes the plugin
+// TestUpgradeFromEarlierReleases lets releases 0.3 to 0.9 write the formats that they introduced. Release 0.3 also writes the plugin
 // records and the offline journal, of which TestUpgradeFromRelease02 has only a part. The tests of 0.1 and of the last release cover
 // each link.
 func TestUpgradeFromEarlierReleases(t *testing.T) {
@@ -111,6 +111,8 @@ func TestUpgradeFromEarlierReleases(t *testing.T) {
 		{"0.7", "network", func(t *testing.T, old string) { testUpgradeOfTheNetwork(t, env.Binary, old) }},
 		{"0.8", "host", host},
 		{"0.8", "pool", func(t *testing.T, old string) { testUpgradeOfAPool(t, env.Binary, old) }},
+		{"0.9", "host", host},
+		{"0.9", "pool", func(t *testing.T, old string) { testUpgradeOfAPool(t, env.Binary, old) }},
 	} {
 		t.Run(tc.release+"/"+tc.name, func(t *testing.T) {
 			t.Parallel()
