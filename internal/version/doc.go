@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package version holds the version that this tree is released as, and documents the version skew between releases and the corner cases of
-// upgrades and rollbacks. docs/upgrade-notes.md has the operator's steps. It imports only the standard library.
+// upgrades and rollbacks. CHANGELOG.md has the operator's steps. It imports only the standard library.
 //
 // The file VERSION is the only source. After changing it, update the chart, the Dockerfile, the docs and the generated files:
 //

@@ -30,8 +30,8 @@
 //   - provider/hostconn has the options of the host connection.
 //   - link has the certificate files and host URLs in those options.
 //
-// Some options have types from other packages, such as lifecycle/evict. All other exported packages implement Tombolo itself. They stay
-// compatible (docs/compatibility.md), but new capabilities do not appear in them.
+// Some options have types from other packages, such as lifecycle/evict. The names above and the options stay compatible
+// (docs/compatibility.md). All other exported names implement Tombolo itself, and can change in any release.
 //
 // No other Tombolo package may import this one or nodeutil. nodeutil links most of an API server, whose packages replace gRPC's global
 // logger and publish pprof on http.DefaultServeMux, so do not serve that mux.

@@ -12,6 +12,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -19,19 +20,61 @@ import (
 const module = "github.com/tombolo-dev/tombolo"
 
 var (
-	typeChange    = regexp.MustCompile(`: changed from (.*) to (.*)\n`)
-	qualifiedName = regexp.MustCompile(regexp.QuoteMeta(module) + `/[\w/]+\.\w+`)
+	changedName    = regexp.MustCompile(`^- \./([\w/-]+)\.(?:\(\*)?(\w+)`)
+	removedPackage = regexp.MustCompile(`^- package ` + regexp.QuoteMeta(module) + `/([\w/-]+): removed`)
+	typeChange     = regexp.MustCompile(`: changed from (.*) to (.*)\n`)
+	qualifiedName  = regexp.MustCompile(regexp.QuoteMeta(module) + `/[\w/]+\.\w+`)
 )
+
+// documentedNames has, by package, the names that the released provider/embedded/doc.go shows, and the types of their options. A type
+// includes its fields and methods.
+var documentedNames = map[string][]string{
+	"provider/embedded": {"New", "Node"},
+	"provider": {
+		"Run", "NewEmbedded", "Embedded", "Options", "CSIPolicy", "Health", "HostUpgrades", "Images", "Network", "Offline", "StaticPods",
+	},
+	"provider/hostconn":   {"Options", "Join", "SSH"},
+	"provider/kubeletapi": {"DebugOptions", "TLSOptions"},
+	"link":                {"Files"},
+	"lifecycle/evict":     {"DefaultPolicy", "Policy", "Threshold", "Amount", "Signal"},
+}
 
 func TestGoAPI(t *testing.T) {
 	old, exported := releasedTree(t), filepath.Join(t.TempDir(), "released.api")
 	mustRun(t, old, "apidiff", "-m", "-w", exported, module)
 	aliases := typeAliases(t)
-	// apidiff ignores internal packages itself, and tools is a separate module.
 	for change := range strings.Lines(mustRun(t, currentTree, "apidiff", "-m", "-incompatible", exported, module)) {
-		inTests := strings.HasPrefix(change, "- ./test/") || strings.HasPrefix(change, "- package "+module+"/test/")
-		if !inTests && !onlyRenamesTypes(change, aliases) {
-			t.Errorf("incompatible change; keep the old name in deprecated.go: %s", change)
+		if isDocumented(change) && !onlyRenamesTypes(change, aliases) {
+			t.Errorf("incompatible change of a name that the last release documents: %s", change)
+		}
+	}
+}
+
+// isDocumented reports whether a line of apidiff is about one of documentedNames, or about the removal of its package.
+func isDocumented(change string) bool {
+	if m := changedName.FindStringSubmatch(change); m != nil {
+		return slices.Contains(documentedNames[m[1]], m[2])
+	}
+	if m := removedPackage.FindStringSubmatch(change); m != nil {
+		return documentedNames[m[1]] != nil
+	}
+	return true // a line in an unknown format must not hide a break
+}
+
+func TestOnlyDocumentedNamesAreCompared(t *testing.T) {
+	for change, want := range map[string]bool{
+		"- ./provider.Options.MaxPods: removed":            true,
+		"- ./provider.(*Embedded).Wait: removed":           true,
+		"- ./provider/embedded.New: removed":               true,
+		"- package " + module + "/link: removed":           true,
+		"a new format":                                     true,
+		"- ./provider.Provider: removed":                   false,
+		"- ./link.Options.Clock: removed":                  false,
+		"- ./lifecycle/podrules.Run: removed":              false,
+		"- package " + module + "/lifecycle/pleg: removed": false,
+	} {
+		if got := isDocumented(change); got != want {
+			t.Errorf("isDocumented(%q) = %t, want %t", change, got, want)
 		}
 	}
 }

@@ -32,20 +32,10 @@ var sampleValues = map[string]string{
 	"": "true", "duration": "1s", "int": "1", "int32": "1", "string": "x", "strings": "x,y", "stringToString": "x=y",
 }
 
-// hiddenAliases are the released flag aliases that the help does not list.
+// hiddenAliases are the flag aliases that the released manual shows, and the help does not list.
 var hiddenAliases = map[string]string{"--log-format": "--logging-format"}
 
-// hiddenFlags has the released flags that the help does not list, by command, and hiddenKeys has their lines in a config file.
-var (
-	hiddenFlags = map[string][]string{
-		"node":                        {"--own-pod=x"},
-		"host":                        {"--stdio", "--inspect"},
-		"autoscale prepare-uninstall": {"--job=x"},
-	}
-	hiddenKeys = map[string][]string{"node": {`ownPod: ""`}, "host": {"stdio: false", "inspect: false"}}
-)
-
-// TestCommandLine runs the current binary with what the released binary documents, so a hidden, deprecated alias passes.
+// TestCommandLine runs the current binary with what the released binary documents.
 func TestCommandLine(t *testing.T) {
 	cache, err := testbed.CacheDir()
 	must(t, err)
@@ -66,11 +56,6 @@ func TestCommandLine(t *testing.T) {
 		} {
 			file := filepath.Join(t.TempDir(), command+".yaml")
 			config := mustRun(t, ".", old, "config", "default", command)
-			for _, line := range hiddenKeys[command] {
-				if !strings.Contains(config, "\n"+line) {
-					config += "\n" + line
-				}
-			}
 			must(t, os.WriteFile(file, []byte(config), 0o600))
 			mustRun(t, ".", current, append([]string{"config", "check", file, "--"}, required...)...)
 		}
@@ -85,7 +70,7 @@ func checkCommand(t *testing.T, old, current string, path []string) (flags int) 
 	}
 	text, err := help(old, path)
 	must(t, err)
-	args := slices.Clone(hiddenFlags[strings.Join(path, " ")])
+	var args []string
 	for _, m := range flagLine.FindAllStringSubmatch(flagSection.FindString(text), -1) {
 		flags++
 		value := cmp.Or(sampleValues[m[3]], "x")

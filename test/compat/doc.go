@@ -1,25 +1,24 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package compat checks that the working tree is backward compatible with the last release (docs/compatibility.md): the Go API,
-// the protocol, commands, flags, config and policy keys, chart values, metric names and the host's systemd unit. Run it with make compat.
+// Package compat checks the promises of docs/compatibility.md against the last release: what its manual shows still works, and its nodes
+// and hosts work with the current ones. Run it with make compat.
 //
 // The checks read the release from git, so regenerating a golden file cannot make them pass. The tests in test/e2e/upgrade cover
 // stored state, version skew and the kubelet API routes, and the tests named TestRelease0N... read files that release 0.N wrote.
 //
 // # Checks
 //
-//   - apidiff reports no incompatible change of the Go API, and "buf breaking" none of the link protocol.
+//   - apidiff reports no incompatible change of a Go name in the list documentedNames. Other exported names may change.
 //   - The current code accepts every command and flag in the released help, the released default config files, and every policy key.
-//   - The chart's schema keeps every released key and enum value and requires no new key, and the chart renders with the released values.
-//   - Both charts have the same defaults, and render the same objects from the same values, without a cluster. Each difference needs a
-//     reason in testdata/chart-changes.yaml, and each entry there must match a difference.
-//   - Every metric name in the released source is still in the source.
+//   - The chart's schema keeps every released key and enum value, except those in removedEnumValues, and requires no new key. The chart
+//     renders the values that the released manual shows. What it renders, and its defaults, may change.
+//   - Every metric name in the released manual is still in the source.
+//   - "buf breaking" reports no incompatible change of the link protocol.
 //   - The host's unit grants no capability, system call, address family or namespace that the released unit denies, because a host upgrade
 //     keeps the unit.
 //
-// The checks do not detect a narrowed type or pattern in the chart schema, or a renamed one-word metric label. The comparison of the
-// charts ignores the order of lists and what depends on lookup, and of a new object it reads only the name and whether it is a hook.
+// The checks do not detect a narrowed type or pattern in the chart schema, or a renamed one-word metric label.
 //
 // # Upgrade tests
 //

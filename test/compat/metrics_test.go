@@ -8,9 +8,13 @@ package compat
 import (
 	"go/ast"
 	"go/token"
+	"maps"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -21,13 +25,23 @@ var snakeCase = regexp.MustCompile(`^[a-z0-9]*(_[a-z0-9]+)+$`)
 
 // TestMetricNames compares source code, because a scrape omits every metric vector that has no samples yet.
 func TestMetricNames(t *testing.T) {
-	old := metricNames(t, releasedTree(t))
+	old := documentedMetricNames(t, releasedTree(t))
 	if !old.HasAll("kubelet_pleg_relist_duration_seconds", "tombolo_host_up", "container_cpu_usage_seconds_total") {
 		t.Fatalf("known metrics were not found in the release: %v", sets.List(old))
 	}
 	for _, name := range sets.List(old.Difference(metricNames(t, currentTree))) {
 		t.Errorf("the released metric or label %s is missing", name)
 	}
+}
+
+// documentedMetricNames returns those of a tree's metricNames that its metrics reference shows.
+func documentedMetricNames(t *testing.T, tree string) sets.Set[string] {
+	t.Helper()
+	reference, err := os.ReadFile(filepath.Join(tree, "docs/metrics.md"))
+	must(t, err)
+	names := metricNames(t, tree)
+	maps.DeleteFunc(names, func(name string, _ sets.Empty) bool { return !strings.Contains(string(reference), name) })
+	return names
 }
 
 // metricNames returns the snake_case string literals in the product files that import the Prometheus client, each prefixed with
