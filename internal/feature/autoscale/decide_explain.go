@@ -59,9 +59,11 @@ func (e *explainer) stranded(m *poolMachine) (_ strandCause, reason string) {
 	case e.in.mayBeInUse(view) && !m.Deleted && (m.Adopted || !m.Ready.IsZero()):
 		return strandedUnclaimed, "it has no slot, and may run the pods of a Node whose claim is lost"
 	case m.Phase == deleting || e.pause.active(e.in.now):
+	case e.verifier.unverified(m) && !m.Stopped.IsZero() && m.protectionUnknown():
+		return strandedUnverified, "it is stopped, and its record is lost, so it may hold data; " + unverifiedRemedy
 	case e.verifier.unverified(m) && !m.Stopped.IsZero():
 		return strandedUnverified, "it is stopped, and stays until it has had no link for " + e.in.ShutdownAfter.String() +
-			" and no local volume may be on it; it counts toward autoscale.max, so to replace it sooner, delete the machine by hand"
+			"; it counts toward autoscale.max, so to replace it sooner, delete the machine by hand"
 	case e.verifier.unverified(m) && !m.Reinstalled.IsZero():
 		return strandedUnverified, "its host has not connected since the pool was put back, so it may serve another cluster; " + unverifiedRemedy
 	case e.verifier.unverified(m) && !view.linked():

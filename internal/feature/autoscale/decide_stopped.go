@@ -28,7 +28,11 @@ func (t *tracker) trackStopped(m *poolMachine) {
 	staysOff := t.in.lasted(m.Stopped, stoppedTime) && t.in.lasted(t.in.verification.since, stoppedTime)
 	// Without a record of its link, the machine may have had one until the autoscaler first found it NotReady.
 	overdue := t.in.ShutdownAfter > 0 && t.in.lasted(cmp.Or(m.Linked, m.NotReady), t.in.ShutdownAfter+stoppedTime)
-	// Only a lost record showed which machine has the data of a free slot's volume.
-	mayHaveVolume := m.Adopted && len(m.view.claims) == 0 && len(t.in.kept) > 0
-	m.shutItselfDown = staysOff && overdue && !mayHaveVolume
+	m.shutItselfDown = staysOff && overdue && !m.protectionUnknown()
+}
+
+// protectionUnknown reports whether the machine has lost both its record and its Node, which alone showed whether an annotation or a local
+// volume protects it.
+func (m *poolMachine) protectionUnknown() bool {
+	return m.Adopted && len(m.view.claims) == 0
 }

@@ -52,7 +52,8 @@ func TestStoppedMachineIsReplacedAfterARestartOfTheCluster(t *testing.T) {
 	}
 }
 
-func TestStoppedMachineWithoutARecordIsReplacedAfterShutdownAfter(t *testing.T) {
+// Only the lost record showed whether an annotation or a volume protected the machine.
+func TestStoppedMachineWithoutARecordIsKept(t *testing.T) {
 	w, machines := stoppedWorld(t, 1)
 	name := w.alive()[0]
 	w.free(name)
@@ -60,12 +61,13 @@ func TestStoppedMachineWithoutARecordIsReplacedAfterShutdownAfter(t *testing.T) 
 	machines[0].released = false
 	w.stored = nil
 	w.restartCluster(forever)
-	w.run(testShutdownAfter)
-	w.expectCalls("while the machine may just have lost its link", 1, 0)
-	w.expectReason(name, "it is stopped")
-	w.run(30 * time.Minute)
-	w.expectCalls("after the replacement", 2, 1)
-	w.expect("after the replacement", 1, 0)
+	w.run(testShutdownAfter + time.Hour)
+	w.expectCalls("long after shutdownAfter", 1, 0)
+	w.expectReason(name, "it is stopped, and its record is lost")
+
+	w.Max = 2
+	w.run(time.Hour)
+	w.expectCalls("once the pool has room", 2, 0)
 }
 
 func TestStoppedMachineIsKeptUnlessItHasShutItselfDown(t *testing.T) {
@@ -83,9 +85,8 @@ func TestStoppedMachineIsKeptUnlessItHasShutItselfDown(t *testing.T) {
 			m.volume = true
 			w.restartCluster(forever)
 		},
-		"it has no record, and may have a free slot's volume": func(w *world, m *vm) {
+		"it has no record, and its slot's Lease is empty": func(w *world, m *vm) {
 			m.claimLost = w.now.Add(forever)
-			w.kept = []int{0}
 			w.stored = nil
 			w.restart()
 			w.run(testShutdownAfter)

@@ -100,6 +100,7 @@
 //     a pause nor as a blocked rollout, but an earlier pause continues.
 //     A machine that is powered off and has had no link to this cluster for ShutdownAfter is assumed to have shut itself down. It needs
 //     no verification, and does not count in those two ways either. A restored copy thus deletes a machine that is off for stoppedTime.
+//     That excludes a machine with neither a record nor a slot, whose protection is unknown.
 //     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
 //
 // # Incomplete lists

@@ -191,11 +191,19 @@ func TestStepsDeleteAMachineThatTheDriverReportsAsStopped(t *testing.T) {
 	const script = `#!/bin/sh
 cd "${0%/*}"
 case $1 in
-list) printf '%s\n' "$TOMBOLO_POOL-off stopped" "$TOMBOLO_POOL-on" ;;
+list) printf '%s\n' "$TOMBOLO_POOL-off stopped" "$TOMBOLO_POOL-on" "$TOMBOLO_POOL-unrecorded stopped" ;;
 delete) echo "$2" >>deleted ;;
 esac`
 	r.must(os.WriteFile(r.Driver, []byte(script), 0o755))
 	r.started().stepAfter(0)
+	stored, object, err := r.readState(t.Context())
+	r.must(err)
+	for _, name := range []string{"off", "on"} { // as if this autoscaler had started them
+		record := stored.Machines[r.machineName(name)]
+		record.Adopted = false
+		stored.Machines[r.machineName(name)] = record
+	}
+	r.must(r.writeState(t.Context(), object, stored, false))
 	r.stepAfter(2 * time.Hour)
 	deleted, err := os.ReadFile(filepath.Join(filepath.Dir(r.Driver), "deleted"))
 	r.must(err)
