@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/pressure"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 	"github.com/tombolo-dev/tombolo/provider/machine"
@@ -117,6 +118,9 @@ func ownedResources(list v1.ResourceList) v1.ResourceList {
 func (c *Config) skeleton(os, arch string) *v1.Node {
 	// The node IP does not serve Services, and a cloud load balancer controller can fail on a node that is not its instance.
 	labels := map[string]string{v1.LabelHostname: c.Name, v1.LabelNodeExcludeBalancers: "true", labelExcludeDisruption: "true"}
+	if len(c.Taints) > 0 { // a Node without taints serves as an ordinary one, which may also run Tombolo's own pods
+		labels[nodelabel.VirtualNode] = "true"
+	}
 	if os != "" {
 		labels[v1.LabelOSStable], labels[kubeletapis.LabelOS] = os, os
 	}

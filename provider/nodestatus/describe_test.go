@@ -156,9 +156,22 @@ func TestInheritWithoutKnownArchitectureSetsNoEmptyLabels(t *testing.T) {
 	want := map[string]string{
 		"kubernetes.io/hostname": "edge-1", "topology.kubernetes.io/zone": "island", "example.com/kind": "edge",
 		"node.kubernetes.io/exclude-from-external-load-balancers": "true", "node.kubernetes.io/exclude-disruption": "true",
+		"tombolo.dev/virtual-node": "true",
 	}
 	if d := cmp.Diff(want, node.Labels); d != "" {
 		t.Errorf("labels (-want +got):\n%s", d)
+	}
+}
+
+func TestOnlyATaintedNodeKeepsTheGatewayAway(t *testing.T) {
+	const label = "tombolo.dev/virtual-node"
+	c := testConfig()
+	if labels := c.skeleton("linux", "amd64").Labels; labels[label] != "true" {
+		t.Errorf("a Node with taints has the labels %v, want %s=true", labels, label)
+	}
+	c.Taints = nil
+	if node := c.skeleton("linux", "amd64"); metav1.HasLabel(node.ObjectMeta, label) {
+		t.Errorf("a Node without taints has the labels %v, want no %s", node.Labels, label)
 	}
 }
 

@@ -60,6 +60,9 @@ func (t Template) labels() map[string]string {
 		v1.LabelNodeExcludeBalancers:            "true",
 		"node.kubernetes.io/exclude-disruption": "true",
 	}
+	if len(t.Taints) > 0 {
+		labels[nodelabel.VirtualNode] = "true"
+	}
 	maps.Copy(labels, t.Labels)
 	labels[kubeletapis.LabelOS] = cmp.Or(labels[kubeletapis.LabelOS], labels[v1.LabelOSStable])
 	labels[kubeletapis.LabelArch] = cmp.Or(labels[kubeletapis.LabelArch], labels[v1.LabelArchStable])

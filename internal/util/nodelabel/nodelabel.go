@@ -16,6 +16,9 @@ import (
 // Site names a Node's site. It is the consent of the cluster's owner to direct traffic between the hosts of that site.
 const Site = "tombolo.dev/site"
 
+// VirtualNode keeps Tombolo's own pods off a Node. The gateway tolerates all taints, and would expose its token to the host.
+const VirtualNode = "tombolo.dev/virtual-node"
+
 // PodsCannotStart is on a Node only while the Node withholds pods. Unlike a taint, it can keep away a pod that tolerates all taints.
 const PodsCannotStart = "tombolo.dev/pods-cannot-start"
 

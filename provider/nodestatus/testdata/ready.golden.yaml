@@ -11,6 +11,7 @@ metadata:
     kubernetes.io/os: linux
     node.kubernetes.io/exclude-disruption: "true"
     node.kubernetes.io/exclude-from-external-load-balancers: "true"
+    tombolo.dev/virtual-node: "true"
     topology.kubernetes.io/zone: island
   name: edge-1
 spec:
