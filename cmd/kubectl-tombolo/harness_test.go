@@ -129,6 +129,30 @@ func (c *cluster) setClaim(id string) {
 	must(c.t, c.Tracker().Update(coordinationv1.SchemeGroupVersion.WithResource("leases"), lease, lease.Namespace))
 }
 
+// setAbsent claims a slot for a disconnected host.
+func (c *cluster) setAbsent(slot int) {
+	name := poolstore.NodeName(burst.Name, slot)
+	text, err := json.Marshal(poolstore.Claim{Version: "1", ID: "of-" + name, Node: name, Hostname: "till"})
+	must(c.t, err)
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+		Namespace:   "tombolo",
+		Name:        "shore-" + name,
+		Labels:      map[string]string{poolstore.LabelPool: burst.Name},
+		Annotations: map[string]string{claimAnnotation: string(text), "tombolo.dev/pool-absent": "of-" + name},
+	}}
+	must(c.t, c.Tracker().Update(coordinationv1.SchemeGroupVersion.WithResource("leases"), lease, lease.Namespace))
+}
+
+// expectNoChange checks that the commands have only read.
+func (c *cluster) expectNoChange() {
+	c.t.Helper()
+	for _, action := range c.Actions() {
+		if verb := action.GetVerb(); verb != "get" && verb != "list" {
+			c.t.Errorf("a rejected command sent %v", action)
+		}
+	}
+}
+
 func poolNode(name string, ready v1.ConditionStatus) *v1.Node {
 	return &v1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: poolstore.NodeLabels(burst.Name, burst.Secret)},

@@ -33,10 +33,7 @@ type removal struct {
 func newRemoval(t *testing.T) *removal {
 	r := &removal{cluster: newCluster(t), budget: func() bool { return true }}
 	r.setClaim("first")
-	owner := []metav1.OwnerReference{{Kind: "DaemonSet", Controller: new(true)}}
-	r.add(poolNode("burst-0", v1.ConditionTrue),
-		&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}},
-		&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "agent", OwnerReferences: owner}})
+	r.add(poolNode("burst-0", v1.ConditionTrue), shopPod("web", "ReplicaSet"), shopPod("agent", "DaemonSet"))
 	r.PrependReactor("create", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		if !r.budget() {
 			return true, nil, apierrors.NewTooManyRequests("the budget allows no disruption", 0)
@@ -57,6 +54,15 @@ func newRemoval(t *testing.T) *removal {
 		return true, lease, nil
 	})
 	return r
+}
+
+// shopPod returns a pod, which has no controller if the kind is empty.
+func shopPod(name, controllerKind string) *v1.Pod {
+	pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
+	if controllerKind != "" {
+		pod.OwnerReferences = []metav1.OwnerReference{{Kind: controllerKind, Controller: new(true)}}
+	}
+	return pod
 }
 
 func (r *removal) expectSteps(want ...string) {
@@ -140,9 +146,5 @@ func TestRemoveRejectsOtherNodes(t *testing.T) {
 	c.run("remove", "burst-1").expect(exitFailure, "no host of pool burst is node burst-1")
 	c.run("remove", "burst-1", "--pool", spot.Name).expect(exitFailure, "check --namespace and --pool")
 	c.run("remove", "worker").expect(exitFailure, "node worker does not exist")
-	for _, action := range c.Actions() {
-		if verb := action.GetVerb(); verb != "get" && verb != "list" {
-			t.Errorf("a rejected command sent %v", action)
-		}
-	}
+	c.expectNoChange()
 }

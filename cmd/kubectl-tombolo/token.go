@@ -123,7 +123,9 @@ func newTokenRevokeCommand(p *process) *cobra.Command {
 		Use:   "revoke [NODE...]",
 		Short: "Release hosts at once, without a drain",
 		Long: `Revokes the hosts that node names, --token, --absent or --all select. Within seconds and without a drain, the pool deletes their
-Nodes and frees their slots, and each host removes its pods. 'kubectl tombolo remove' drains a node first.`,
+Nodes and frees their slots, and each host removes its pods. 'kubectl tombolo remove' drains a node first.
+
+--absent and --all list the hosts, and ask for a confirmation.`,
 		Example: `  kubectl tombolo token revoke burst-3 burst-7
   kubectl tombolo token revoke --token 0a1b2c3d4e5f`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -135,6 +137,9 @@ Nodes and frees their slots, and each host removes its pods. 'kubectl tombolo re
 			if err != nil {
 				return err
 			}
+			if r, err = pool.store.Confirm(cmd.Context(), r, p.stdin, p.stderr); err != nil {
+				return err
+			}
 			return pool.store.Revoke(cmd.Context(), r, p.stdout)
 		},
 	}
@@ -142,5 +147,6 @@ Nodes and frees their slots, and each host removes its pods. 'kubectl tombolo re
 	cmd.Flags().StringVar(&r.Token, "token", "", "ID of a join token; deletes the token and revokes every host that joined with it")
 	cmd.Flags().BoolVar(&r.Absent, "absent", false, "release every disconnected host now, even while releases are paused because most hosts are absent")
 	cmd.Flags().BoolVar(&r.All, "all", false, "delete all tokens and revoke all hosts")
+	cmd.Flags().BoolVarP(&r.Yes, "yes", "y", false, "confirm --absent or --all without a question")
 	return cmd
 }

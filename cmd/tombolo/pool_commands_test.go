@@ -110,7 +110,7 @@ func (c *commandPool) start(ctx context.Context, args ...string) (out *output, w
 			value, ok := c.env[name]
 			return value, ok
 		},
-		stdout: out, stderr: out, clock: fastClock{}, system: c.system,
+		stdin: strings.NewReader(""), stdout: out, stderr: out, clock: fastClock{}, system: c.system,
 		poolClient: func(string) (kubernetes.Interface, error) { return c.api, nil },
 	}
 	if c.effects != nil {
@@ -270,14 +270,19 @@ func TestPoolRevocationSelectsHosts(t *testing.T) {
 	}{
 		{[]string{"burst-1"}, "node burst-1 revoked\n", 3},
 		{[]string{"--token", firstID}, "token " + firstID + " deleted\nnode burst-0 revoked\nnode burst-2 revoked\n", 1},
-		{[]string{"--all"}, "token " + secondID + " deleted\nnode burst-3 revoked\n", 0},
-		{[]string{"--all"}, "the pool has no tokens and no hosts\n", 0},
+		{[]string{"--all", "--yes"}, "token " + secondID + " deleted\nnode burst-3 revoked\n", 0},
+		{[]string{"--all", "--yes"}, "the pool has no tokens and no hosts\n", 0},
 	} {
-		if out := c.want(exitSuccess, "", append([]string{"token", "revoke"}, step.args...)...); out != step.want {
+		if out := c.want(exitSuccess, "", append([]string{"token", "revoke"}, step.args...)...); withoutHostList(out) != step.want {
 			t.Errorf("%v: %q, want %q", step.args, out, step.want)
 		}
 		c.awaitClaimed(step.claimed)
 	}
+}
+
+// withoutHostList removes the table of one host that precedes a confirmation.
+func withoutHostList(out string) string {
+	return regexp.MustCompile(`^NODE .*\n.*\n`).ReplaceAllString(out, "")
 }
 
 func TestPoolRevocationOfAbsentHosts(t *testing.T) {
@@ -296,7 +301,8 @@ func TestPoolRevocationOfAbsentHosts(t *testing.T) {
 			t.Fatalf("want one absent host: %s", list)
 		}
 	}
-	c.want(exitSuccess, "node burst-0 revoked", "token", "revoke", "--absent")
+	c.want(exitFailure, "nothing was revoked", "token", "revoke", "--absent")
+	c.want(exitSuccess, "node burst-0 revoked", "token", "revoke", "--absent", "--yes")
 	c.awaitClaimed(0)
 
 	slots := []poolstore.Slot{{Claim: &poolstore.Claim{Token: "a"}}, {Index: 1, Claim: &poolstore.Claim{Token: "a"}, Absent: true}}

@@ -312,7 +312,7 @@ seconds and rejects it until it joins again with a new token. Pods on the host k
 
 For a pool, revokes the hosts that node names, --token, --absent or --all select. Within seconds and without a drain, the pool deletes
 their Nodes and frees their slots, and each host removes its pods. A host that is revoked by name can join again while it has a
-valid token.`,
+valid token. --absent and --all list the hosts, and ask for a confirmation.`,
 		Example: `  tombolo token revoke --join-dir /var/lib/tombolo-join
 
   # in a pool's pod
@@ -344,6 +344,7 @@ valid token.`,
 	cmd.Flags().BoolVar(&r.Absent, "absent", false, "remove every disconnected host from the pool now, even if automatic removal is "+
 		"paused because most hosts are disconnected")
 	cmd.Flags().BoolVar(&r.All, "all", false, "delete all join tokens of the pool, and revoke all of its hosts")
+	cmd.Flags().BoolVarP(&r.Yes, "yes", "y", false, "confirm --absent or --all without a question")
 	return cmd
 }
 
@@ -385,6 +386,9 @@ func (o *tokenOptions) revokeInPool(ctx context.Context, p *process, r poolstore
 	}
 	store, err := o.openPool(p)
 	if err != nil {
+		return err
+	}
+	if r, err = store.Confirm(ctx, r, p.stdin, p.stderr); err != nil {
 		return err
 	}
 	return store.Revoke(ctx, r, p.stdout)

@@ -67,7 +67,7 @@ func Run() map[Key]string {
 		{backup, helmLine("upgrade")}:                                                                      taskPages,
 
 		{uninstall, "kubectl drain -l tombolo.dev/virtual-node --ignore-daemonsets --delete-emptydir-data"}: taskPages,
-		{uninstall, "kubectl tombolo token revoke --all --namespace tombolo --pool burst"}:                  taskPages,
+		{uninstall, "kubectl tombolo token revoke --all --yes --namespace tombolo --pool burst"}:                  taskPages,
 		{uninstall, "helm uninstall tombolo --namespace tombolo"}:                                           taskPages,
 		{uninstall, "kubectl delete --filename tombolo.yaml"}:                                               taskPages,
 		{uninstall, "kubectl delete namespace tombolo"}:                                                     taskPages,

@@ -74,7 +74,7 @@ func TestHostInstall(t *testing.T) {
 	s.step("the plugin adds and removes a host beside another containerd", func(s *site) {
 		before := s.inventory()
 		s.requireIdempotentJoin(s.byPlugin, laterVersion)
-		s.runOnWorkstation("kubectl tombolo remove " + burstNode)
+		s.runOnWorkstation("kubectl tombolo remove --force " + burstNode)
 		s.requireReleased()
 		s.Log(s.runOnMachine(uninstall + " 2>&1"))
 		s.requireInventory(before)

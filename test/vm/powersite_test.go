@@ -102,7 +102,7 @@ func (s *powerSite) provisionDurably() {
 // replaceMachine retires the machine as a lost one, and boots a new one.
 func (s *powerSite) replaceMachine() {
 	must(s.T, s.machine.CutPower())
-	s.runOnWorkstation("kubectl tombolo remove --force --timeout 0s " + edgeNode)
+	s.runOnWorkstation("kubectl tombolo remove --force --delete-emptydir-data --timeout 0s " + edgeNode)
 	s.joined, s.pods = false, nil
 	must(s.T, s.machine.Reimage(s.Context()))
 	must(s.T, s.machine.PowerOn(s.Context()))

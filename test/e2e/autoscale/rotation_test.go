@@ -62,7 +62,7 @@ func TestRecoveryFromACompromise(t *testing.T) {
 	p.requireHostsReject(old, 4)
 
 	p.Kubectl("delete", "deployment", "web") // the autoscaler would replace its machines
-	p.mustFollow("kubectl tombolo token revoke --all")
+	p.mustFollow("kubectl tombolo token revoke --all", "kubectl", "echo y | kubectl")
 	p.awaitReadyNodes(0)
 	for key := range p.left {
 		t.Errorf("the test has not run the block %q", key.First)

@@ -49,7 +49,7 @@ func TestDrainTerminatesDaemons(t *testing.T) {
 				_, err := h.Tombolo(ctx, "leave")
 				framework.Must(t, err)
 			} else {
-				f.RequireSuccess(t, "remove", h.Node()).RequireOutput("removed")
+				f.RequireSuccess(t, "remove", h.Node(), "--force").RequireOutput("removed") // the pod web has no controller
 			}
 			t.Logf("the command took %s", time.Since(start))
 			framework.Must(t, f.IsFree(ctx, h.Slot))

@@ -108,7 +108,7 @@ func TestPoolWithHelm(t *testing.T) {
 	requireBadUpgradeStops(p)
 	upgradeWithoutHost(p, second, secondNode)
 
-	p.InPod("token", "revoke", "--all")
+	p.InPod("token", "revoke", "--all", "--yes")
 	p.Kubectl("wait", "--for=delete", "node", "-l", "tombolo.dev/pool="+pool, "--timeout", framework.HelmTimeout)
 	p.Helm("uninstall", p.Name, "--namespace", p.Namespace)
 	poll.Eventually(t, framework.Timeout, "nothing of the release is in the cluster", p.CheckUninstalled)

@@ -13,12 +13,14 @@ import (
 
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
+	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -36,7 +38,8 @@ func TestKubectlPlugin(t *testing.T) {
 	f.Members, err = f.AddHosts(t.Context(), 2, testbed.HostOptions{})
 	framework.Must(t, err)
 
-	if t.Run("hosts join with the printed token", func(t *testing.T) { testPluginToken(t, f) }) {
+	if t.Run("hosts join with the printed token", func(t *testing.T) { testPluginToken(t, f) }) &&
+		t.Run("remove and revoke destroy nothing without consent", func(t *testing.T) { testPluginConsent(t, f) }) {
 		t.Run("remove respects a PodDisruptionBudget", func(t *testing.T) { testPluginRemove(t, f) })
 	}
 }
@@ -53,8 +56,48 @@ func testPluginToken(t *testing.T, f *testpool.KubectlPlugin) {
 	f.RequireSuccess(t, "token", "delete", token.ID).RequireOutput("deleted")
 }
 
-func testPluginRemove(t *testing.T, f *testpool.KubectlPlugin) {
+// testPluginConsent leaves a pod with a controller on each host.
+func testPluginConsent(t *testing.T, f *testpool.KubectlPlugin) {
 	f.StartPods(t, f.Members...)
+	before, h := f.SlotStates(t), f.Members[0]
+	f.RequireFailure(t, "remove", h.Node()).RequireOutput("without a controller")
+	adoptPods(t, f)
+
+	framework.Must(t, h.Process.Stop(t.Context()))
+	poll.Eventually(t, framework.Timeout, "an absent host", func() error {
+		slots, err := f.Slots(t.Context())
+		if err == nil && !slots[h.Slot].Absent {
+			return poll.ErrNotYet
+		}
+		return err
+	})
+	f.RequireFailure(t, "remove", h.Node()).RequireOutput("is disconnected")
+	f.RequireFailure(t, "token", "revoke", "--absent").RequireOutput(h.Node())
+	f.RequireFailure(t, "token", "revoke", "--all").RequireOutput("nothing was revoked")
+
+	framework.Must(t, h.Connect(t.Context()))
+	f.RequireSlotStates(t, before)
+	node, err := f.Client.CoreV1().Nodes().Get(t.Context(), h.Node(), metav1.GetOptions{})
+	framework.Must(t, err)
+	if node.Spec.Unschedulable {
+		t.Error("a rejected command has cordoned the Node")
+	}
+}
+
+// adoptPods gives the members' pods a controller that does not replace them.
+func adoptPods(t *testing.T, f *testpool.KubectlPlugin) {
+	t.Helper()
+	owner, err := f.Client.CoreV1().ServiceAccounts(metav1.NamespaceDefault).Get(t.Context(), "default", metav1.GetOptions{})
+	framework.Must(t, err)
+	const format = `{"metadata":{"ownerReferences":[{"apiVersion":"v1","kind":"ServiceAccount","name":%q,"uid":%q,"controller":true}]}}`
+	patch := fmt.Appendf(nil, format, owner.Name, owner.UID)
+	for _, h := range f.Members {
+		_, err := f.Client.CoreV1().Pods(metav1.NamespaceDefault).Patch(t.Context(), h.Name(), types.MergePatchType, patch, metav1.PatchOptions{})
+		framework.Must(t, err)
+	}
+}
+
+func testPluginRemove(t *testing.T, f *testpool.KubectlPlugin) {
 	drained, forced := f.Members[0], f.Members[1]
 	budgets := f.Client.PolicyV1().PodDisruptionBudgets(metav1.NamespaceDefault)
 	budget, err := budgets.Create(t.Context(), &policyv1.PodDisruptionBudget{

@@ -156,7 +156,7 @@ func (p *statePool) releaseAndReturn() {
 	}
 	p.InPod("token", "revoke", p.hosts[1].node)
 	p.awaitListed(p.hosts[0].node + " absent")
-	p.InPod("token", "revoke", "--absent")
+	p.InPod("token", "revoke", "--absent", "--yes")
 	p.awaitListed("0 of 2 slots")
 	p.recreateLeases(p.Object+"-0", p.Object+"-1")
 	for _, h := range p.hosts {

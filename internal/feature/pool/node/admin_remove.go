@@ -5,6 +5,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -35,10 +36,12 @@ type Removal struct {
 	Clock  clock.Clock
 	Pool   store.Pool
 	Node   string
-	// Timeout limits the drain. When it has passed, Force releases the slot although pods remain. Without Force,
-	// DaemonSet pods get their grace periods beyond it.
+	// Timeout limits the drain. Without Force, DaemonSet pods get their grace periods beyond it.
 	Timeout time.Duration
-	Force   bool
+	// Force allows the loss of pods that have no controller, are on a disconnected host, or remain after Timeout.
+	Force bool
+	// DeleteEmptyDirData allows the loss of emptyDir volumes, which Force does not.
+	DeleteEmptyDirData bool
 	// Progress receives one line per step.
 	Progress io.Writer
 }
@@ -67,6 +70,9 @@ func (r Removal) Run(ctx context.Context) error {
 	run := removal{Removal: r, store: state, node: node{name: r.Node, poolID: r.Pool.ID(), own: r.Client}, slot: slots[i]}
 	run.daemons = &drain.Daemons{}
 	if run.slot.Claim.Released == "" {
+		if err := run.check(ctx, run.slot); err != nil {
+			return err
+		}
 		if err := run.drain(ctx); err != nil {
 			return err
 		}
@@ -101,6 +107,10 @@ func (r removal) evict(ctx context.Context) (remaining []string, bounded bool, _
 	if err := r.cordon(ctx); err != nil {
 		return nil, false, err
 	}
+	// A pod may have arrived before the cordon, and the host may disconnect at any time.
+	if err := r.check(ctx, current); err != nil {
+		return nil, false, err
+	}
 	remaining, err = r.node.drainer().Step(ctx, drain.Evict, r.Clock.Now())
 	if err != nil || len(remaining) > 0 {
 		return remaining, false, err
@@ -110,8 +120,8 @@ func (r removal) evict(ctx context.Context) (remaining []string, bounded bool, _
 }
 
 func (r removal) drain(ctx context.Context) error {
-	if r.slot.Absent {
-		fmt.Fprintf(r.Progress, "the host of node %s is disconnected, so its pods cannot terminate; --force --timeout 0s does not wait for them\n", r.Node)
+	if r.slot.Absent && r.Force && r.Timeout > 0 {
+		fmt.Fprintf(r.Progress, "node %s is disconnected, so its pods cannot terminate; --timeout 0s does not wait for them\n", r.Node)
 	}
 	for start, reported := r.Clock.Now(), ""; ; {
 		remaining, bounded, err := r.evict(ctx)
@@ -126,13 +136,7 @@ func (r removal) drain(ctx context.Context) error {
 			state = err.Error()
 		}
 		if r.Clock.Since(start) >= r.Timeout && (r.Force || !bounded) {
-			if r.Force {
-				fmt.Fprintf(r.Progress, "releasing node %s before its drain is complete: %s\n", r.Node, state)
-				return nil
-			}
-			return fmt.Errorf("node %s was not drained within %s, and stays in the pool: %s\n"+
-				"a PodDisruptionBudget may block the eviction: repeat the command, add --force to delete the remaining pods, or run kubectl uncordon %[1]s",
-				r.Node, r.Timeout, state)
+			return r.afterTimeout(state, err)
 		}
 		if state != reported {
 			reported = state
@@ -142,6 +146,19 @@ func (r removal) drain(ctx context.Context) error {
 			return fmt.Errorf("draining node %s (repeat the command, or run kubectl uncordon %[1]s): %w", r.Node, ctx.Err())
 		}
 	}
+}
+
+// afterTimeout returns nil if the slot is to be released although the drain's last step has ended in state, or with err.
+func (r removal) afterTimeout(state string, err error) error {
+	switch {
+	case errors.As(err, &lossError{}):
+		return fmt.Errorf("%w\nnode %s stays in the pool: repeat the command, or run kubectl uncordon %[2]s", err, r.Node)
+	case r.Force:
+		fmt.Fprintf(r.Progress, "releasing node %s before its drain is complete: %s\n", r.Node, state)
+		return nil
+	}
+	return fmt.Errorf("node %s was not drained within %s, and stays in the pool: %s\na PodDisruptionBudget may block the eviction: "+
+		"repeat the command, add --force to delete the remaining pods, or run kubectl uncordon %[1]s", r.Node, r.Timeout, state)
 }
 
 // awaitFree waits until the slot's pod has freed the slot, which it does after it has deleted the Node and its pods.

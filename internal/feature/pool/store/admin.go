@@ -16,6 +16,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/link/join"
 	"github.com/tombolo-dev/tombolo/link/safetext"
@@ -68,7 +69,7 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 	fmt.Fprintln(table, "\nNODE\tSTATE\tHOSTNAME\tADDRESS\tTOKEN\tJOINED"+labeled.format("LABELS"))
 	for _, slot := range claimed {
 		c := slot.Claim
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s\n", cmp.Or(c.Node, fmt.Sprintf("(slot %d)", slot.Index)), slot.State(),
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s%s\n", slot.nodeName(), slot.State(),
 			cmp.Or(safetext.Short(c.Hostname), "<none>"), cmp.Or(c.Peer, "<none>"), cmp.Or(c.Token, "<none>"), c.Joined.UTC().Format(time.RFC3339),
 			labeled.format(labels.FormatLabels(c.Labels)))
 	}
@@ -90,6 +91,11 @@ func (shown optionalColumns) format(cells ...string) string {
 		return ""
 	}
 	return "\t" + strings.Join(cells, "\t")
+}
+
+// nodeName names a slot that has a claim, even an unreadable one.
+func (slot Slot) nodeName() string {
+	return cmp.Or(slot.Claim.Node, fmt.Sprintf("(slot %d)", slot.Index))
 }
 
 // State describes a slot that has a claim.
@@ -120,6 +126,10 @@ type Revocation struct {
 	All   bool
 	// Absent selects the hosts that are disconnected.
 	Absent bool
+	// Yes makes Confirm ask no question.
+	Yes bool
+	// listed limits the selection to the claims that Confirm has listed, unless it is nil.
+	listed sets.Set[string]
 }
 
 // Selectors counts the ways in which r selects hosts. A valid Revocation has one.
@@ -210,6 +220,9 @@ func (r Revocation) SelectSlots(slots []Slot) ([]Slot, error) {
 		if !slices.ContainsFunc(slots, func(s Slot) bool { return s.Claim.Node == node }) {
 			return nil, fmt.Errorf("no host of this pool is node %q, so nothing was revoked: see tombolo token list", node)
 		}
+	}
+	if r.listed != nil {
+		slots = slices.DeleteFunc(slots, func(s Slot) bool { return !r.listed.Has(s.Claim.ID) })
 	}
 	return slices.DeleteFunc(slots, func(s Slot) bool {
 		return !r.All && (!r.Absent || !s.Absent) && !slices.Contains(r.Nodes, s.Claim.Node) && (r.Token == "" || s.Claim.Token != r.Token)
