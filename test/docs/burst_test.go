@@ -52,9 +52,7 @@ func TestBurstGuideRendersItsPool(t *testing.T) {
 
 // poolValues are the chart values that the README and the burst guide set.
 type poolValues struct {
-	Profile  string           `json:"profile"`
-	Platform string           `json:"platform"`
-	Pools    []map[string]any `json:"pools"`
+	Pools []map[string]any `json:"pools"`
 }
 
 func parseValues(t *testing.T, b Block) poolValues {

@@ -38,7 +38,6 @@ const (
 	firstHour   = "TestFirstHour"
 	demo        = "TestDemo"
 	poolSteps   = "it needs a load balancer; TestPoolWithHelm runs these commands with its own names and address"
-	thatCluster = "it needs a cluster of that platform"
 	makeTargets = "it runs the test suite, which includes this test"
 )
 
@@ -67,7 +66,7 @@ func Run() map[Key]string {
 		{backup, helmLine("upgrade")}:                                                                      taskPages,
 
 		{uninstall, "kubectl drain -l tombolo.dev/virtual-node --ignore-daemonsets --delete-emptydir-data"}: taskPages,
-		{uninstall, "kubectl tombolo token revoke --all --yes --namespace tombolo --pool burst"}:                  taskPages,
+		{uninstall, "kubectl tombolo token revoke --all --yes --namespace tombolo --pool burst"}:            taskPages,
 		{uninstall, "helm uninstall tombolo --namespace tombolo"}:                                           taskPages,
 		{uninstall, "kubectl delete --filename tombolo.yaml"}:                                               taskPages,
 		{uninstall, "kubectl delete namespace tombolo"}:                                                     taskPages,
@@ -197,15 +196,7 @@ func NotRun() map[Key]string {
 
 		{security, "gh attestation verify tombolo-linux-amd64 --repo tombolo-dev/tombolo"}: "it needs a release on GitHub",
 
-		{platforms, "   helm registry login registry.example.com --registry-config ~/.docker/config.json"}: "it needs the reader's registry; the tutorial has the other commands",
-		{platforms, "   kubectl tombolo add admin@192.0.2.10"}:                                             "the tutorial has the same command",
-
-		{platforms, published + ` --set platform=k3s \`}:       thatCluster,
-		{platforms, published + ` --set platform=eks \`}:       thatCluster,
-		{platforms, published + ` --set platform=gke \`}:       thatCluster,
-		{platforms, published + ` --set platform=aks \`}:       thatCluster,
-		{platforms, published + ` --set platform=openshift \`}: thatCluster,
-		{platforms, published + ` --set platform=kind \`}:      thatCluster,
+		{platforms, helmLine("install")}: "it needs a kind cluster and the reader's registry",
 
 		{platforms, published + ` --set gateway.namespace=kube-system \`}: "it needs Talos; TestTalosAdmitsTheGatewayOfItsCommand uses its flags",
 

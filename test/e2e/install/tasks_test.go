@@ -156,14 +156,12 @@ func (c *taskCluster) installWithGitOps() {
 	c.Token = fleet.PrintedToken.FindString(c.InPod("token", "create", "--endpoint", c.Endpoint.ListenAddress()))
 }
 
-// render omits --api-versions on a cluster that lacks the API, as the page instructs.
+// render passes the cluster's version, as the page instructs.
 func (c *taskCluster) render() {
-	const group = "admissionregistration.k8s.io/v1"
+	server, err := c.Env.Cluster.Client().Discovery().ServerVersion()
+	framework.Must(c.T, err)
 	block := c.guide.block(gitOpsPage, "helm template")
-	if !strings.Contains(c.Kubectl("get", "--raw", "/apis/"+group), `"MutatingAdmissionPolicy"`) {
-		block = c.guide.replaced(block, "--api-versions "+group+"/MutatingAdmissionPolicy", "")
-	}
-	c.shell(block)
+	c.shell(c.guide.replaced(block, "--kube-version 1.37", "--kube-version "+server.GitVersion))
 }
 
 // restore requires that the running host returns by itself, and that a token of the old cluster is still listed.
