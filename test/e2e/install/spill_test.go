@@ -36,6 +36,10 @@ func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
 	ordinary.Start(t)
 	burst.Start(t)
 	f := framework.NewFixture(t, burst)
+	virtual := f.Kubectl("get", "nodes", "-l", "tombolo.dev/virtual-node,"+label+"="+pool, "-o", "jsonpath={.items[*].metadata.name}")
+	if virtual != burst.NodeName {
+		t.Errorf("the Nodes %q have the label that keeps the gateway away, want only the tainted %s", virtual, burst.NodeName)
+	}
 	deployment := framework.BurstDeployment(t)
 	deployment.Spec.Template.Spec.NodeSelector = map[string]string{label: pool}
 	deployment.Spec.Template.Spec.TerminationGracePeriodSeconds = ptr.To[int64](1)
