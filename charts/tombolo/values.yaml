@@ -5,11 +5,12 @@ enabled: true
 
 # -- Kind of cluster, for the settings that it needs: `eks`, `gke`, `aks`, `k3s` (also for RKE2), `kind` or `openshift`. `auto` detects
 # it, and "" applies no preset. Other values override these settings. See [Platforms](../../docs/platforms.md).
-platform: ""
+platform: auto
 
-# -- `full` gives the hosts [all that an ordinary node has](../../docs/network.md#the-full-profile). It turns on the values that are marked
-# "Follows `profile`", which are otherwise off. An explicit value overrides it.
-profile: ""
+# -- `full` turns on the values that are marked "Follows `profile`", so that the hosts have
+# [all that an ordinary node has](../../docs/network.md#the-full-profile), and `minimal` turns them off. An explicit value overrides it.
+# Defaults to `full`, but is required if `rbac.create` or `serviceAccount.create` is false.
+profile: null
 
 global:
   # -- Registry mirror. Overrides `image.registry` and `test.image.registry`.
@@ -18,8 +19,9 @@ global:
 image:
   # -- Registry of the Tombolo image.
   registry: ghcr.io
-  # -- Repository of the Tombolo image.
-  repository: tombolo-dev/tombolo
+  # -- Repository of the Tombolo image. `make publish` sets it. In the source tree, it is required, unless another registry has the image
+  # as `tombolo-dev/tombolo`.
+  repository: ""
   # -- Image tag. Defaults to the chart's `appVersion`; ignored if `image.digest` is set.
   tag: ""
   # -- Image digest (`sha256:…`), to pin the image.
@@ -121,6 +123,9 @@ cluster:
   # `env`, and all namespaces and NetworkPolicies.
   # Follows `profile`.
   enforceNetworkPolicy: null
+  # -- Accept that Calico's, Cilium's and the Admin network policies do not apply to pods on the hosts. Otherwise, `helm install` fails if
+  # the cluster has one.
+  ignoreOtherNetworkPolicies: false
   # -- Give `hostNetwork` pods, and so every process on the hosts, the cluster network. A host policy must allow it.
   # Follows `profile`.
   hostNetworkRoutes: null
@@ -145,7 +150,7 @@ cluster:
 
 gateway:
   # -- Run [the gateway](../../docs/network-inbound.md#the-gateway) on every ordinary Linux node, so that the cluster reaches pods on
-  # the hosts. Enable it in only one release per cluster. Follows `profile`.
+  # the hosts. A cluster has one gateway, so further releases set `external`. Follows `profile`.
   enabled: null
   # -- Existing namespace for the gateway, instead of the release's. Pod Security must allow the `privileged` level there.
   namespace: ""
@@ -218,7 +223,7 @@ identity:
   impersonate: true
   # -- If `impersonate` is false, let kube-controller-manager approve the nodes' client CSRs. The service accounts can then become
   # any node (docs/identity.md). If false, approve each new node pod's CSR with `kubectl certificate approve NAME`.
-  autoApprove: true
+  autoApprove: false
   # -- Request kubelet API serving certificates from the cluster. Kubernetes does not approve these CSRs automatically. Defaults
   # to true with the approver and on the platforms `eks`, `k3s` and `openshift`.
   servingCertificate: null

@@ -17,6 +17,27 @@ metadata:
 value: 1000000000 # the highest that an ordinary workload can have
 description: The pods that Tombolo's hosts depend on.
 ---
+# Source: tombolo/templates/approver.yaml
+# The approver listens on no port.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: "tombolo--approver"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/instance: tombolo
+      app.kubernetes.io/name: tombolo-approver
+  policyTypes:
+    - Ingress
+---
 # Source: tombolo/templates/failover.yaml
 # The controller listens on no port.
 apiVersion: networking.k8s.io/v1
@@ -67,11 +88,6 @@ spec:
         - namespaceSelector: {}
     - ports:
         - port: 8471
-      from:
-        - namespaceSelector: {}
-          podSelector:
-            matchLabels:
-              app.kubernetes.io/name: "tombolo"
     - ports:
         - endPort: 32767
           port: 30000
@@ -80,11 +96,39 @@ spec:
           port: 30000
           protocol: TCP
 ---
+# Source: tombolo/templates/approver.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "tombolo--approver"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+automountServiceAccountToken: false
+---
 # Source: tombolo/templates/failover.yaml
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: "tombolo--failover"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+automountServiceAccountToken: false
+---
+# Source: tombolo/templates/gateway.yaml
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: "tombolo--gateway"
   namespace: "tombolo"
   labels:
     app.kubernetes.io/instance: tombolo
@@ -127,6 +171,30 @@ metadata:
     tombolo.dev/max-parallel-host-upgrades: "1"
     tombolo.dev/release: "tombolo"
 ---
+# Source: tombolo/templates/approver.yaml
+# RBAC can limit approval to a signer, but not to a requester. No node may therefore have this role.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "tombolo-tombolo:approver"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+rules:
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [list, watch]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests/approval]
+    verbs: [update]
+  - apiGroups: [certificates.k8s.io]
+    resources: [signers]
+    resourceNames: ["kubernetes.io/kubelet-serving"]
+    verbs: [approve]
+---
 # Source: tombolo/templates/failover-rbac.yaml
 # Lets the failover controller find lost Nodes.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -143,6 +211,27 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch]
+---
+# Source: tombolo/templates/gateway.yaml
+# Lets the gateway read the Tombolo nodes' peer addresses, keys and pod CIDRs.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: "tombolo-tombolo:gateway"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+rules:
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list, watch]
+  # The gateway connects pods on the hosts only to the pods of its own node.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
 ---
 # Source: tombolo/templates/rbac-address.yaml
 # Lets the nodes see whether Calico would take their address for a machine's.
@@ -205,6 +294,22 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
+  # For tombolo.dev/pull-before-stop. A template reveals as much as its pods, which the nodes may already read.
+  - apiGroups: [apps]
+    resources: [controllerrevisions, daemonsets, deployments, replicasets, statefulsets]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [list, watch]
 ---
 # Source: tombolo/templates/rbac.yaml
 # The node's service account may impersonate only that node. The Node authorizer grants the node's own permissions.
@@ -229,6 +334,26 @@ rules:
     resourceNames: ["system:nodes"]
     verbs: [impersonate]
 ---
+# Source: tombolo/templates/approver.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "tombolo-tombolo:approver"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "tombolo-tombolo:approver"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--approver"
+    namespace: "tombolo"
+---
 # Source: tombolo/templates/failover-rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -247,6 +372,26 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: "tombolo--failover"
+    namespace: "tombolo"
+---
+# Source: tombolo/templates/gateway.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: "tombolo-tombolo:gateway"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: "tombolo-tombolo:gateway"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--gateway"
     namespace: "tombolo"
 ---
 # Source: tombolo/templates/rbac-address.yaml
@@ -326,6 +471,24 @@ subjects:
     name: "tombolo-edge-1"
     namespace: "tombolo"
 ---
+# Source: tombolo/templates/approver.yaml
+# Lets the approver read the addresses of the node pods.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo-tombolo:approver"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+---
 # Source: tombolo/templates/failover-rbac.yaml
 # A node process exits when its own pod is deleted. RBAC cannot name the pods of a Deployment.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -382,6 +545,48 @@ rules:
     resources: [events]
     verbs: [create, patch]
 ---
+# Source: tombolo/templates/gateway.yaml
+# Lets the gateway verify which node holds a pod CIDR.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo-tombolo:gateway-leases"
+  namespace: kube-node-lease
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [list, watch]
+---
+# Source: tombolo/templates/gateway.yaml
+# Lets the gateway request the token that it presents to the nodes.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo-tombolo:gateway-account"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+rules:
+  - apiGroups: [""]
+    resources: [serviceaccounts/token]
+    resourceNames: ["tombolo--gateway"]
+    verbs: [create]
+  # A gateway that stops makes clients wait for its successor, unless its DaemonSet is gone.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    resourceNames: ["tombolo--gateway"]
+    verbs: [get]
+---
 # Source: tombolo/templates/host-upgrades.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -421,6 +626,27 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create, list, watch]
+---
+# Source: tombolo/templates/approver.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo-tombolo:approver"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo-tombolo:approver"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--approver"
+    namespace: "tombolo"
 ---
 # Source: tombolo/templates/failover-rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -483,6 +709,48 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: "tombolo--failover"
+    namespace: "tombolo"
+---
+# Source: tombolo/templates/gateway.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo-tombolo:gateway-account"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo-tombolo:gateway-account"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--gateway"
+    namespace: "tombolo"
+---
+# Source: tombolo/templates/gateway.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo-tombolo:gateway-leases"
+  namespace: "kube-node-lease"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo-tombolo:gateway-leases"
+subjects:
+  - kind: ServiceAccount
+    name: "tombolo--gateway"
     namespace: "tombolo"
 ---
 # Source: tombolo/templates/host-upgrades.yaml
@@ -549,6 +817,247 @@ subjects:
   - apiGroup: rbac.authorization.k8s.io
     kind: User
     name: "system:node:edge-1"
+---
+# Source: tombolo/templates/gateway.yaml
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: "tombolo--gateway"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+spec:
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 0 # a machine can run only one gateway
+      maxUnavailable: 10%
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/instance: tombolo
+      app.kubernetes.io/name: tombolo-gateway
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/instance: tombolo
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: tombolo-gateway
+        app.kubernetes.io/version: 0.11.0
+        helm.sh/chart: tombolo-0.11.0
+    spec:
+      serviceAccountName: "tombolo--gateway"
+      automountServiceAccountToken: false # the projected volume "account" provides the token
+      enableServiceLinks: false
+      hostNetwork: true
+      priorityClassName: "system-node-critical"
+      tolerations:
+        - operator: Exists
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                - key: kubernetes.io/os
+                  operator: In
+                  values:
+                  - linux
+                - key: type
+                  operator: NotIn
+                  values:
+                  - virtual-kubelet
+                - key: tombolo.dev/virtual-node
+                  operator: DoesNotExist
+                matchFields:
+                - key: metadata.name
+                  operator: NotIn
+                  values:
+                  - edge-1
+      securityContext:
+        runAsUser: 0 # Kubernetes gives added capabilities only to root
+        runAsGroup: 0
+        seccompProfile:
+          type: RuntimeDefault
+        seLinuxOptions:
+          type: "spc_t"
+      containers:
+        - name: gateway
+          image: "registry.invalid/tombolo:0.11.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - gateway
+            - "--service-account=tombolo/tombolo--gateway"
+            - "--pod-network-pool=10.251.0.0/16"
+            - --metrics-address=127.0.0.1:8474
+            - --log-format=json
+            - --v=0
+          env:
+            - name: TOMBOLO_NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+          livenessProbe:
+            httpGet:
+              host: 127.0.0.1
+              path: /healthz
+              port: 8474
+            periodSeconds: 20
+            timeoutSeconds: 5
+            failureThreshold: 3
+          readinessProbe:
+            httpGet:
+              host: 127.0.0.1
+              path: /readyz
+              port: 8474
+            periodSeconds: 5
+            timeoutSeconds: 5
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 96Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+              add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN] # the gateway drops the last two once its network namespace exists
+          volumeMounts:
+            - name: account
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
+      volumes:
+        - name: account
+          projected:
+            defaultMode: 0440
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 3600
+              - configMap:
+                  name: kube-root-ca.crt
+                  items:
+                    - key: ca.crt
+                      path: ca.crt
+              - downwardAPI:
+                  items:
+                    - path: namespace
+                      fieldRef:
+                        fieldPath: metadata.namespace
+---
+# Source: tombolo/templates/approver.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: "tombolo--approver"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+spec:
+  replicas: 1
+  strategy:
+    type: Recreate
+  revisionHistoryLimit: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/instance: tombolo
+      app.kubernetes.io/name: tombolo-approver
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/instance: tombolo
+        app.kubernetes.io/managed-by: Helm
+        app.kubernetes.io/name: tombolo-approver
+        app.kubernetes.io/version: 0.11.0
+        helm.sh/chart: tombolo-0.11.0
+    spec:
+      serviceAccountName: "tombolo--approver"
+      automountServiceAccountToken: false # the projected volume "account" provides the token
+      enableServiceLinks: false
+      priorityClassName: "tombolo-tombolo-critical"
+      nodeSelector:
+        kubernetes.io/os: linux
+      tolerations:
+        - effect: NoExecute
+          key: node.kubernetes.io/not-ready
+          operator: Exists
+          tolerationSeconds: 30
+        - effect: NoExecute
+          key: node.kubernetes.io/unreachable
+          operator: Exists
+          tolerationSeconds: 30
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
+              - key: tombolo.dev/virtual-node
+                operator: DoesNotExist
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: approver
+          image: "registry.invalid/tombolo:0.11.0"
+          imagePullPolicy: IfNotPresent
+          args:
+            - approver
+            - "--namespace=tombolo"
+            - "--serving-signer-name=kubernetes.io/kubelet-serving"
+            - "--nodes=edge-1=tombolo-edge-1"
+            - --log-format=json
+            - --v=0
+          resources:
+            limits:
+              memory: 256Mi
+            requests:
+              cpu: 25m
+              memory: 64Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: account
+              mountPath: /var/run/secrets/kubernetes.io/serviceaccount
+              readOnly: true
+      volumes:
+        - name: account
+          projected:
+            defaultMode: 0440
+            sources:
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 3600
+              - configMap:
+                  name: kube-root-ca.crt
+                  items:
+                    - key: ca.crt
+                      path: ca.crt
+              - downwardAPI:
+                  items:
+                    - path: namespace
+                      fieldRef:
+                        fieldPath: metadata.namespace
 ---
 # Source: tombolo/templates/deployment.yaml
 apiVersion: apps/v1
@@ -623,13 +1132,14 @@ spec:
           type: RuntimeDefault
       containers:
         - name: node
-          image: "ghcr.io/tombolo-dev/tombolo:0.11.0"
+          image: "registry.invalid/tombolo:0.11.0"
           imagePullPolicy: IfNotPresent
           args:
             - node
             - --node-ip=$(POD_IP)
             - --port=10250
             - --metrics-address=:8472
+            - --rotate-server-certificates
             - "--node-labels=tombolo.dev/virtual-node=true"
             - "--node-labels=type=virtual-kubelet"
             - "--register-with-taints=virtual-kubelet.io/provider=tombolo:NoSchedule"
@@ -649,8 +1159,17 @@ spec:
             - {name: TOMBOLO_IMPERSONATE_NODE, value: "true"}
             - {name: TOMBOLO_CERT_DIR, value: /var/lib/tombolo/certificates}
             - {name: TOMBOLO_CLIENT_CA_FROM_CLUSTER, value: "true"}
+            - {name: TOMBOLO_ROTATE_SERVER_CERTIFICATES, value: "true"}
+            - {name: TOMBOLO_SERVING_SIGNER_NAME, value: "kubernetes.io/kubelet-serving"}
+            - {name: TOMBOLO_DIRECT_ENDPOINTS, value: "true"}
+            - {name: TOMBOLO_GATEWAY_SERVICE_ACCOUNT, value: "tombolo/tombolo--gateway"}
+            - {name: TOMBOLO_HOST_NETWORK_INBOUND, value: "true"}
+            - {name: TOMBOLO_HOST_NETWORK_ROUTES, value: "true"}
             - {name: TOMBOLO_HOST_UPGRADE_LEASE, value: "tombolo/tombolo-host-upgrades"}
+            - {name: TOMBOLO_NETWORK_POLICY, value: "true"}
             - {name: TOMBOLO_PEER_PORT, value: "8471"}
+            - {name: TOMBOLO_POD_TO_POD, value: "true"}
+            - {name: TOMBOLO_PRESERVE_SOURCE_IP, value: "true"}
             - {name: TOMBOLO_HOST, value: "tls://192.0.2.10:8470"}
             - {name: TOMBOLO_HOST_CA_FILE, value: /etc/tombolo/link/ca.crt}
             - {name: TOMBOLO_HOST_CERT_FILE, value: /etc/tombolo/link/tls.crt}
@@ -807,7 +1326,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: failover
-          image: "ghcr.io/tombolo-dev/tombolo:0.11.0"
+          image: "registry.invalid/tombolo:0.11.0"
           imagePullPolicy: IfNotPresent
           args:
             - failover

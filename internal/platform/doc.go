@@ -20,8 +20,7 @@
 //
 // # Reasons for the presets
 //
-// The chart's platform=auto reads the API server's version, its API groups and the Nodes. No preset enables the approver, because it holds
-// a cluster-wide permission.
+// The chart's platform=auto reads the API server's version, its API groups and the Nodes.
 //
 //   - EKS signs kubelet-serving CSRs only for its own kubelets (https://github.com/admiraltyio/admiralty/issues/120). Fargate runs no
 //     DaemonSets, so the gateway avoids it.

@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package addons tests unmodified cluster add-ons against the chart, installed with a pool and profile: full. The host is behind NAT, and
+// Package addons tests unmodified cluster add-ons against the chart, installed with a pool. The host is behind NAT, and
 // has no CNI plugins and no route to the cluster's pods. The tests need the build tag addons, and the parts that their target provides:
 //
 //	make e2e-addons

@@ -41,8 +41,8 @@ func TestAutoscalerMayChangeOnlyThePoolsObjects(t *testing.T) {
 
 func TestConsolidateAfterAddsItsFlagAndPermissions(t *testing.T) {
 	needHelm(t)
-	for on, r := range map[bool]Release{false: release("autoscale"), true: release("autoscale", "pools[0].autoscale.consolidateAfter=5m")} {
-		text := template(t, r)
+	for on, values := range map[bool]string{false: "profile=minimal", true: "profile=minimal,pools[0].autoscale.consolidateAfter=5m"} {
+		text := template(t, release("autoscale", values))
 		for _, word := range []string{"--consolidate-after=5m", "replicasets", "replicationcontrollers", "poddisruptionbudgets"} {
 			if strings.Contains(text, word) != on {
 				t.Errorf("consolidation is %t, but the presence of %s is not", on, word)

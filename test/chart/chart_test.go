@@ -125,7 +125,7 @@ func TestReadmeDocumentsEveryValue(t *testing.T) {
 func TestHelmLint(t *testing.T) {
 	needHelm(t)
 	for _, values := range []string{"one", "full", "pool", "autoscale"} {
-		out, err := Helm(t.Context(), "lint", "--strict", "--values", filepath.Join("testdata", values+".yaml"), chartDir)
+		out, err := Helm(t.Context(), "lint", "--strict", "--values", ImageValues(), "--values", filepath.Join("testdata", values+".yaml"), chartDir)
 		if err != nil {
 			t.Errorf("%v\n%s", err, out)
 		}
@@ -217,7 +217,8 @@ func TestRBACPermissions(t *testing.T) {
 		name, values string
 		set          []string
 	}{
-		{"rights", "one", nil},
+		{"rights", "one", []string{"profile=full"}},
+		{"rights-minimal", "one", nil},
 		{"rights-certificates", "one", []string{"identity.impersonate=false"}},
 		{"rights-approver", "one", []string{"platform=eks", "identity.approver.enabled=true"}},
 		{"rights-network-off", "one", []string{"cluster.network=off"}},
@@ -227,7 +228,7 @@ func TestRBACPermissions(t *testing.T) {
 		{"rights-unapproved", "full", nil},
 	} {
 		var lines []string
-		for _, o := range objects(t, release(tc.values, tc.set...)) {
+		for _, o := range objects(t, release(tc.values, append([]string{"profile=minimal"}, tc.set...)...)) {
 			lines = append(lines, permissions(t, o)...)
 		}
 		slices.Sort(lines)
@@ -248,7 +249,7 @@ func TestRBACPermissions(t *testing.T) {
 // TestNodeCannotActAsAnotherNode checks which service account is bound to which role.
 func TestNodeCannotActAsAnotherNode(t *testing.T) {
 	users, accounts := map[string]string{}, map[string]string{} // by the name of the role
-	for _, o := range objects(t, release("one", "nodes[1].name=edge-2", "nodes[1].link=tls://a:1", "nodes[1].tls.existingSecret=s")) {
+	for _, o := range objects(t, release("one", "profile=minimal", "nodes[1].name=edge-2,nodes[1].link=tls://a:1,nodes[1].tls.existingSecret=s")) {
 		for _, line := range permissions(t, o) {
 			if role, user, ok := strings.Cut(line, " may impersonate users of [\"\"] "); ok {
 				users[strings.TrimPrefix(role, "ClusterRole ")] = user

@@ -87,7 +87,7 @@ func TestHelmUnittestSuites(t *testing.T) {
 	if err != nil {
 		prereq.Missing(t, fmt.Errorf("%w: run make unit", err))
 	}
-	out, err := exec.CommandContext(t.Context(), program, "--strict", "--color=false", chartDir).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), program, "--strict", "--color=false", "--values", ImageValues(), chartDir).CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

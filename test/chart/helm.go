@@ -5,6 +5,7 @@ package chart
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +16,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/yaml"
+
+	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
 // ErrNoHelm means that helm is not on the PATH. make unit and make e2e put it there.
@@ -31,11 +34,19 @@ type Release struct {
 	Set    []string
 	// WithoutTests omits the objects of helm test.
 	WithoutTests bool
+	// KubeVersion is the version of Kubernetes for which Template renders. It defaults to the oldest supported one, not to Helm's own.
+	KubeVersion string
 }
 
-// Args are the arguments of helm that name the release, the chart and its values.
+// oldestKubernetes is the oldest version that the chart accepts.
+const oldestKubernetes = "1.33.0"
+
+// ImageValues returns the path of a values file that names the image as the tests assemble it.
+func ImageValues() string { return repo.Path("test", "chart", "image.yaml") }
+
+// Args are the arguments of helm that name the release, the chart and its values, which override [ImageValues].
 func (r Release) Args() []string {
-	args := []string{r.Name, r.Chart, "--namespace", r.Namespace}
+	args := []string{r.Name, r.Chart, "--namespace", r.Namespace, "--values", ImageValues()}
 	for _, file := range r.Values {
 		args = append(args, "--values", file)
 	}
@@ -47,7 +58,7 @@ func (r Release) Args() []string {
 
 // Template renders the release's manifests.
 func Template(ctx context.Context, r Release) (string, error) {
-	args := append([]string{"template"}, r.Args()...)
+	args := append([]string{"template", "--kube-version", cmp.Or(r.KubeVersion, oldestKubernetes)}, r.Args()...)
 	if r.WithoutTests {
 		args = append(args, "--skip-tests")
 	}

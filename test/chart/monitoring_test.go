@@ -53,7 +53,7 @@ func TestPrometheusRuleHasTheRulesUnchanged(t *testing.T) {
 }
 
 func TestConfigMapHasTheDashboardUnchanged(t *testing.T) {
-	decoded := decodeStrictly(t, release("", "metrics.dashboard.enabled=true"))
+	decoded := decodeStrictly(t, release("", "profile=minimal", "metrics.dashboard.enabled=true"))
 	got := lookUp[*v1.ConfigMap](t, decoded, "ConfigMap shore-tombolo-dashboard").Data
 	if d := cmp.Diff(map[string]string{"tombolo-fleet.json": readMonitoringFile(t, "dashboard.json")}, got); d != "" {
 		t.Errorf("data (-want +got):\n%s", d)

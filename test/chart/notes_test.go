@@ -11,7 +11,7 @@ import (
 
 func TestNotesNameTheGatewaysRequirementOnOpenShift(t *testing.T) {
 	needHelm(t)
-	for values, want := range map[string]bool{"platform=openshift,gateway.enabled=true": true, "platform=openshift": false, "gateway.enabled=true": false} {
+	for values, want := range map[string]bool{"platform=openshift": true, "platform=openshift,gateway.enabled=false": false, "gateway.enabled=true": false} {
 		out, err := Helm(t.Context(), append([]string{"install", "--dry-run=client", "--set", values}, release("one").Args()...)...)
 		if err != nil {
 			t.Fatal(err)

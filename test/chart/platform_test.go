@@ -21,7 +21,7 @@ func TestPlatformAutoRendersLikeTheDetectedPreset(t *testing.T) {
 		{"--api-versions=config.openshift.io/v1", "openshift"},
 	} {
 		render := func(platform string) string {
-			flags := []string{"template", tc.cluster, "--set", "profile=full,pools[0]." + internalScheme + ",platform=" + platform}
+			flags := []string{"template", tc.cluster, "--set", "pools[0]." + internalScheme + ",platform=" + platform}
 			out, err := Helm(t.Context(), slices.Concat(flags, release("pool").Args())...)
 			if err != nil {
 				t.Fatal(err)

@@ -23,7 +23,8 @@ func TestPoolBatch(t *testing.T) {
 		{version: "1.35.3+k3s1", values: "pools[0].size=30"},
 		{version: "1.34.9", values: "pools[0].size=1"},
 	} {
-		out, err := Helm(t.Context(), "template", chartDir, "--kube-version", c.version, "--set", "pools[0].name=burst,"+c.values,
+		out, err := Helm(t.Context(), "template", chartDir, "--values", ImageValues(),
+			"--kube-version", c.version, "--set", "pools[0].name=burst,pools[0].service.type=NodePort,"+c.values,
 			"--show-only", "templates/pool.yaml")
 		if err != nil {
 			t.Fatal(err)

@@ -24,8 +24,8 @@ const rbacIntroduction = `# RBAC reference
 
 ` +
 	"This page lists every RBAC permission that Tombolo's Helm chart grants. Each heading names chart values, and its table lists the\n" +
-	"permissions that those values add. If you set `rbac.create: false`, you must grant the permissions yourself. Each node process\n" +
-	"(`tombolo node`) also has the permissions that the Node authorizer grants to its user, `system:node:<name>`.\n" +
+	"permissions that those values add. If you set `rbac.create: false`, you must grant the permissions yourself, and state the `profile`.\n" +
+	"Each node process (`tombolo node`) also has the permissions that the Node authorizer grants to its user, `system:node:<name>`.\n" +
 	"\n" +
 	"The tables use the object names of an example installation: the Helm release `tombolo` in the namespace `tombolo`. The example has\n" +
 	"one entry of `nodes`, named `edge-1`, and one [pool](pools.md), named `burst`, for up to two hosts.\n" +
@@ -53,7 +53,7 @@ var rbacCases = []struct{ title, without, with string }{
 	{"An entry of `nodes` without `ssh`, for host upgrades", sshNode, tlsNode},
 	{"An entry of `nodes`, with `identity.impersonate: false`", sshNode, sshNode + ",identity.impersonate=false"},
 	{
-		"`identity.impersonate: false` with `identity.autoApprove` (default)",
+		"`identity.impersonate: false` with `identity.autoApprove`",
 		sshNode + ",identity.impersonate=false", sshNode + ",identity.impersonate=false,identity.autoApprove=true",
 	},
 	{"An entry of `pools`", "", onePool},
@@ -64,19 +64,23 @@ var rbacCases = []struct{ title, without, with string }{
 	{"A `cluster.podPool` (default)", nodeAndPool, withPodPool},
 	{"The cluster network: `cluster.network: on`, or `auto` with a pod pool (default)", nodeAndPool, nodeAndPool + ",cluster.network=on"},
 	{"The cluster network with a pod pool, unless `cluster.peerPort` is -1", withPodPool + ",cluster.network=auto", withPeers},
-	{"The cluster network with `cluster.podToPod`", nodeAndPool + ",cluster.network=on", nodeAndPool + ",cluster.network=on,cluster.podToPod=true"},
 	{
-		"The cluster network with `cluster.directEndpoints`",
+		"The cluster network with `cluster.podToPod` (default)",
+		nodeAndPool + ",cluster.network=on", nodeAndPool + ",cluster.network=on,cluster.podToPod=true",
+	},
+	{
+		"The cluster network with `cluster.directEndpoints` (default)",
 		nodeAndPool + ",cluster.network=on", nodeAndPool + ",cluster.network=on,cluster.directEndpoints=true",
 	},
-	{"The cluster network with `cluster.enforceNetworkPolicy`", withPeers, withPeers + ",cluster.enforceNetworkPolicy=true"},
-	{"`gateway.enabled`", withPeers, withPeers + ",gateway.enabled=true"},
+	{"The cluster network with `cluster.enforceNetworkPolicy` (default)", withPeers, withPeers + ",cluster.enforceNetworkPolicy=true"},
+	{"`cluster.enforceNetworkPolicy` with a pod pool, but no cluster network", withPodPool, withPodPool + ",cluster.enforceNetworkPolicy=true"},
+	{"`gateway.enabled` (default)", withPeers, withPeers + ",gateway.enabled=true"},
 	{
-		"`gateway.enabled` with `cluster.preserveSourceIP`",
+		"`gateway.enabled` with `cluster.preserveSourceIP` (default)",
 		withPeers + ",gateway.enabled=true", withPeers + ",gateway.enabled=true,cluster.preserveSourceIP=true",
 	},
 	{"`gateway.enabled` with `platform: openshift`", withPeers + ",gateway.enabled=true", withPeers + ",gateway.enabled=true,platform=openshift"},
-	{"`identity.approver.enabled`", tlsNode, tlsNode + ",identity.approver.enabled=true"},
+	{"`identity.approver.enabled` (default)", tlsNode, tlsNode + ",identity.approver.enabled=true"},
 	{"A pool with `autoscale`", onePool, onePool + "," + autoscaled},
 	{"A pool with `autoscale.spareSlots`", onePool + "," + autoscaled, onePool + "," + autoscaled + ",pools[0].autoscale.spareSlots=1"},
 	{"A pool with `autoscale.consolidateAfter`", onePool + "," + autoscaled, onePool + "," + autoscaled + ",pools[0].autoscale.consolidateAfter=5m"},

@@ -17,7 +17,7 @@ import (
 // everyPod renders each kind of pod that the chart has, and returns their specs by the kind and name of their objects.
 func everyPod(t *testing.T, set ...string) map[string]v1.PodSpec {
 	t.Helper()
-	set = append(set, "profile=full", "nodes[0].name=edge-1", "nodes[0].link=tls://a:1", "nodes[0].tls.existingSecret=s")
+	set = append(set, "nodes[0].name=edge-1", "nodes[0].link=tls://a:1", "nodes[0].tls.existingSecret=s")
 	specs := map[string]v1.PodSpec{}
 	for name, object := range decodeStrictly(t, release("autoscale", set...)) {
 		switch o := object.(type) {

@@ -66,7 +66,7 @@ func TestRenderedHookNeverFails(t *testing.T) {
 
 func TestUninstallHookNeedsNoNewAccountFromTheAdministrator(t *testing.T) {
 	for _, set := range []string{"rbac.create=false", "serviceAccount.create=false"} {
-		job := lookUp[*batchv1.Job](t, decodeStrictly(t, release("autoscale", set)), "Job "+uninstallHook)
+		job := lookUp[*batchv1.Job](t, decodeStrictly(t, release("autoscale", "profile=full", set)), "Job "+uninstallHook)
 		if got := job.Spec.Template.Spec.ServiceAccountName; got != autoscaler {
 			t.Errorf("with %s, the hook has the account %s", set, got)
 		}
@@ -75,7 +75,8 @@ func TestUninstallHookNeedsNoNewAccountFromTheAdministrator(t *testing.T) {
 
 func TestStateOfAnAutoscaledPoolSurvivesAPruneButNotHelmUninstall(t *testing.T) {
 	var kept []string
-	for _, o := range objects(t, release("autoscale", "pools[0].size=2,pools[0].autoscale.max=2,pools[1].name=manual,pools[1].size=1")) {
+	r := release("autoscale", "pools[0].size=2,pools[0].autoscale.max=2", "pools[1].name=manual,pools[1].size=1,pools[1].releaseAfter=10m")
+	for _, o := range objects(t, r) {
 		annotations := o.GetAnnotations()
 		if annotations["helm.sh/resource-policy"] != "" {
 			t.Errorf("helm uninstall leaves the %s %s", o.GetKind(), o.GetName())

@@ -1,6 +1,5 @@
 # The demo adds the pool's endpoint, which is the NodePort on the ordinary node. A real cluster has a load balancer instead.
-image: {tag: demo}
-profile: full
+image: {repository: tombolo-dev/tombolo, tag: demo}
 nodeDefaults:
   taints:
     - virtual-kubelet.io/provider=tombolo:NoSchedule # excludes the pods that may not burst

@@ -35,8 +35,9 @@ func TestBurstGuideRendersItsPool(t *testing.T) {
 			_, rest, _ := strings.Cut(findBlock(t, burstGuide, helmLine(verb)).Text, "\n")
 			flags := strings.Fields(strings.ReplaceAll(rest, "'", ""))
 			flags[slices.Index(flags, "--values")+1] = file
+			image := chart.ImageValues()
 			t.Chdir(repository) // the command names the driver by a relative path
-			out, err := chart.Helm(t.Context(), append([]string{"template", "tombolo", "charts/tombolo"}, flags...)...)
+			out, err := chart.Helm(t.Context(), append([]string{"template", "tombolo", "charts/tombolo", "--values", image}, flags...)...)
 			if errors.Is(err, chart.ErrNoHelm) {
 				prereq.Missing(t, err)
 			}

@@ -58,13 +58,13 @@ func (p *Pool) createObjects(ctx context.Context) error {
 	return p.writeKubeconfig(ctx)
 }
 
-// renderObjects returns the pool's state and RBAC objects as a stream of JSON, as the chart renders them with the default values.
+// renderObjects returns the pool's state and RBAC objects as a stream of JSON, as the chart renders them with the minimal profile.
 func (p *Pool) renderObjects(ctx context.Context) (io.Reader, error) {
 	rendered, err := chart.Template(ctx, chart.Release{
 		Chart:        repo.Path("charts", "tombolo"),
 		Name:         releaseName,
 		Namespace:    namespace,
-		Set:          []string{"pools[0].name=" + Name, "pools[0].size=" + strconv.Itoa(p.options.Size)},
+		Set:          []string{"profile=minimal", "pools[0].name=" + Name, "pools[0].size=" + strconv.Itoa(p.options.Size)},
 		WithoutTests: true,
 	})
 	if err != nil {

@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/repo"
 )
@@ -85,7 +86,7 @@ func DocumentedHelm(t *testing.T, env *Environment, page, verb, text string) []s
 	if i := slices.Index(flags, "--values"); i >= 0 {
 		flags[i+1] = repo.Path(flags[i+1])
 	}
-	return append([]string{verb, "tombolo", ChartPath(), "--kubeconfig", env.Cluster.Kubeconfig()}, flags...)
+	return append([]string{verb, "tombolo", ChartPath(), "--kubeconfig", env.Cluster.Kubeconfig(), "--values", chart.ImageValues()}, flags...)
 }
 
 // READMEInstall returns the arguments of the README's helm install, with the repository's chart and an imported TomboloImage.

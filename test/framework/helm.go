@@ -71,6 +71,7 @@ func NewNodeRelease(t *testing.T, from, to *Node) *HelmRelease {
 }
 
 // NewHelmRelease creates a restricted namespace for a release whose pods run on from, and adds the testbed's settings to its values.
+// The profile is minimal, because the namespace rejects the gateway, and other releases may share the cluster.
 func NewHelmRelease(t *testing.T, from *Node, name, values string) *HelmRelease {
 	t.Helper()
 	env := from.Env
@@ -87,7 +88,7 @@ func NewHelmRelease(t *testing.T, from *Node, name, values string) *HelmRelease 
 	})
 	env.AwaitAccount(t, r.Namespace)
 	file := filepath.Join(t.TempDir(), "values.yaml")
-	Must(t, os.WriteFile(file, []byte(TestbedValues(t, from)+values), 0o600))
+	Must(t, os.WriteFile(file, []byte("profile: minimal"+TestbedValues(t, from)+values), 0o600))
 	r.Values = []string{file}
 	return r
 }
@@ -99,7 +100,7 @@ func TestbedValues(t *testing.T, from *Node) string {
 	Must(t, err)
 	// ClusterIPs are unreachable on the testbed. The API server verifies serving certificates there.
 	return fmt.Sprintf(`
-image: {tag: %s, pullPolicy: Never}
+image: {repository: tombolo-dev/tombolo, tag: %s, pullPolicy: Never}
 nodeSelector: {kubernetes.io/hostname: %s}
 identity: {servingCertificate: true}
 extraEnv:

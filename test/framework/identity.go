@@ -91,7 +91,7 @@ func bootstrapFlags(ctx context.Context, node *Node) ([]string, error) {
 func applyAccount(ctx context.Context, node *Node) error {
 	objects, err := node.Env.Render(ctx, chart.Release{Name: "release", Namespace: node.AccountNamespace, Set: []string{
 		"nodes[0].name=" + node.NodeName, "nodes[0].link=tls://192.0.2.1:8470", "nodes[0].tls.existingSecret=link",
-		"identity.impersonate=false", fmt.Sprintf("identity.autoApprove=%v", !node.Unapproved),
+		"profile=minimal", "identity.impersonate=false", fmt.Sprintf("identity.autoApprove=%v", !node.Unapproved),
 	}})
 	if err != nil {
 		return err

@@ -8,8 +8,10 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
+	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/prereq"
 	"github.com/tombolo-dev/tombolo/test/released"
 	"github.com/tombolo-dev/tombolo/test/repo"
@@ -48,6 +50,22 @@ func buildRelease(ctx context.Context, commit, path string) error {
 		return err
 	}
 	return install(ctx, binary, path)
+}
+
+// ReleasedTag is the tag of the image that [Node.ImportRelease] loads.
+const ReleasedTag = "released"
+
+// ImportRelease loads the image of a release into the host's containerd, and returns the directory of that release's chart.
+func (n *Node) ImportRelease(t *testing.T, version string) string {
+	t.Helper()
+	binary, tree := RequireRelease(t, version), t.TempDir()
+	all := released.All()
+	release := all[slices.IndexFunc(all, func(r released.Release) bool { return r.Version == version })]
+	Must(t, released.Extract(t.Context(), repo.Path(), release.Commit, tree))
+	archive := filepath.Join(tree, "image.tar")
+	Must(t, images.WriteFile(archive, images.Tombolo(binary, ReleasedTag)))
+	Must(t, n.Host.ImportImages(t.Context(), archive))
+	return filepath.Join(tree, "charts", "tombolo")
 }
 
 // RequireRelease returns the binary of a release.

@@ -9,11 +9,17 @@ import "k8s.io/apimachinery/pkg/util/version"
 // on an older Kubernetes than make e2e-newest and make e2e.
 func (f *Fixture) RequireKubernetes(minor, feature string) {
 	f.Helper()
-	server, err := f.Client().Discovery().ServerVersion()
-	Must(f.T, err)
-	running, err := version.ParseGeneric(server.GitVersion)
+	running, err := version.ParseGeneric(f.KubernetesVersion())
 	Must(f.T, err)
 	if running.LessThan(version.MustParseGeneric(minor)) {
 		f.Skipf("%s needs Kubernetes %s, and the cluster runs %s: run make e2e-newest", feature, minor, running)
 	}
+}
+
+// KubernetesVersion returns the API server's version, as helm template needs it for --kube-version.
+func (f *Fixture) KubernetesVersion() string {
+	f.Helper()
+	server, err := f.Client().Discovery().ServerVersion()
+	Must(f.T, err)
+	return server.GitVersion
 }

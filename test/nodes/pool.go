@@ -29,8 +29,7 @@ const (
 )
 
 // poolValues is formatted with the pod pool and the pool's endpoint.
-var poolValues = fmt.Sprintf(`profile: full
-image: {tag: %s}
+var poolValues = fmt.Sprintf(`image: {repository: tombolo-dev/tombolo, tag: %s}
 cluster: {podPool: [%%s]}
 nodeDefaults: {taints: []}
 tolerations: [{key: %s, operator: Exists}]
@@ -41,7 +40,7 @@ pools:
 // invitation matches the token and the endpoint in a join line.
 var invitation = regexp.MustCompile(`[^\s']+@[^\s']+`)
 
-// StartPool installs the chart with "profile: full" on [Worker], and joins two hosts behind NAT to its pool. The worker has a taint and
+// StartPool installs the chart on [Worker], and joins two hosts behind NAT to its pool. The worker has a taint and
 // the pool's Nodes have none, so all other pods run on the hosts. binary is tombolo, and registry is as in [testbed.HostOptions].
 func StartPool(ctx context.Context, cluster *testbed.Cluster, binary, registry string) error {
 	hosts := make([]*testbed.Host, poolHosts)

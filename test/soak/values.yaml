@@ -1,4 +1,4 @@
-image: {tag: {{.Tag}}, pullPolicy: Never}
+image: {repository: tombolo-dev/tombolo, tag: {{.Tag}}, pullPolicy: Never}
 identity: {approver: {enabled: true}}
 gateway: {enabled: true}
 hostUpgrades: {maxParallel: 2, soakTime: 5s}

@@ -90,7 +90,7 @@ func (s *powerSite) deployVersion(flags string) { s.deployEdgePool(s.version, fl
 // deployEdgePool uses the README's values. The pool has only one slot, so that a join fails if an earlier one has leaked it.
 func (s *site) deployEdgePool(version, flags string) {
 	s.runOnWorkstation("helm upgrade --install tombolo charts/tombolo --namespace tombolo --create-namespace --set image.tag=" + version +
-		" --set 'pools[0].name=edge,pools[0].size=1,pools[0].profile=edge,profile=full,platform=auto' " + flags + " > /dev/null")
+		" --values test/chart/image.yaml --set 'pools[0].name=edge,pools[0].size=1,pools[0].profile=edge' " + flags + " > /dev/null")
 }
 
 // provisionDurably has the test's only sync, which precedes the installation.

@@ -26,7 +26,7 @@ import (
 // shortLimit replaces the chart's hour on the machine. A tenth of it suffices for the host's reconnection.
 const shortLimit = 150 * time.Second
 
-const selfShutdownValues = `image: {tag: %s}
+const selfShutdownValues = `image: {repository: tombolo-dev/tombolo, tag: %s}
 pools:
   - name: burst
     size: 1

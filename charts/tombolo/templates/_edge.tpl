@@ -1,8 +1,13 @@
 {{/* This file resolves profile: edge of a pool. An explicit value wins, and the profile leaves out what such a value rules out. */}}
 
-{{/* The pool's releaseAfter, or "" for the node's default. */}}
-{{- define "tombolo.releaseAfter" -}}
+{{/* The releaseAfter that the pool's values state, directly or through the profile, or nothing. */}}
+{{- define "tombolo.statedReleaseAfter" -}}
 {{- default (ternary "never" "" (eq (default "" .profile) "edge")) .releaseAfter -}}
+{{- end -}}
+
+{{/* The pool's releaseAfter. An absent host may still run its pods, so the default releases only machines that an autoscaler replaces. */}}
+{{- define "tombolo.releaseAfter" -}}
+{{- include "tombolo.statedReleaseAfter" . | default (ternary "never" "10m" (empty (or .autoscale .providerIDPrefix))) -}}
 {{- end -}}
 
 {{/* "true" if an entry of nodes or pools has offline operation. */}}

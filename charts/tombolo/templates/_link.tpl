@@ -63,16 +63,21 @@ replace its load balancer otherwise. */}}
 
 {{/* The annotations of the link Service .name of .type, as YAML: those of the values in .service, whose path is .path, and the platform's
 defaults. On EKS, a new load balancer is internet-facing. One that exists keeps its scheme, because AWS would replace it. The values do not
-imply that scheme: release 0.3 set none, and 0.4 a public one. */}}
+imply that scheme: release 0.3 set none, and 0.4 a public one. AWS's built-in provider ignores the scheme, so an internal load balancer
+also gets the annotation that this provider reads, unless it exists without it. */}}
 {{- define "tombolo.linkAnnotations" -}}
 {{- $annotations := deepCopy (dig "annotations" dict (default dict .service)) -}}
 {{- $scheme := "service.beta.kubernetes.io/aws-load-balancer-scheme" -}}
 {{- $internal := "service.beta.kubernetes.io/aws-load-balancer-internal" -}}
 {{- $stated := pick $annotations $scheme $internal -}}
-{{- if and (eq (include "tombolo.serverPlatform" .root) "eks") (eq (default "LoadBalancer" .type) "LoadBalancer") (not $stated) -}}
+{{- if eq (default "LoadBalancer" .type) "LoadBalancer" -}}
 {{- $current := lookup "v1" "Service" .root.Release.Namespace .name -}}
+{{- $exists := eq (dig "spec" "type" "" $current) "LoadBalancer" -}}
 {{- $kept := pick (dig "metadata" "annotations" dict $current) $scheme $internal -}}
-{{- if or $kept (eq (dig "spec" "type" "" $current) "LoadBalancer") -}}
+{{- if eq (get $stated $scheme) "internal" -}}
+{{- $annotations = merge $annotations (ternary $kept (dict $internal "true") $exists) -}}
+{{- else if and (not $stated) (eq (include "tombolo.serverPlatform" .root) "eks") -}}
+{{- if or $kept $exists -}}
 {{- $annotations = merge $annotations $kept -}}
 {{- else if include "tombolo.readsCluster" .root -}}
 {{- $_ := set $annotations $scheme "internet-facing" -}}
@@ -80,5 +85,24 @@ imply that scheme: release 0.3 set none, and 0.4 a public one. */}}
 {{- fail (printf "platform eks: without access to the cluster, the chart cannot determine the scheme of the load balancer of Service %s; set %s to internal or internet-facing in %s.annotations. If the load balancer exists, set its current scheme, or AWS replaces it. Hosts outside the VPC need internet-facing" .name $scheme .path) -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
 {{- toYaml $annotations -}}
+{{- end -}}
+
+{{/* The Services through which hosts connect, as a JSON list. Each has the arguments of tombolo.linkAnnotations, except root. */}}
+{{- define "tombolo.linkServices" -}}
+{{- $services := list -}}
+{{- range .Values.nodes -}}
+{{- if hasPrefix "reverse://" .link -}}
+{{- $name := include "tombolo.link" (dict "root" $ "name" .name) -}}
+{{- $service := dig "service" dict (default dict .reverse) -}}
+{{- $services = append $services (dict "name" $name "type" (default "LoadBalancer" $service.type) "service" $service "path" "nodes[].reverse.service") -}}
+{{- end -}}
+{{- end -}}
+{{- range .Values.pools -}}
+{{- $name := printf "%s-%s-link" (include "tombolo.fullname" $) .name -}}
+{{- $type := include "tombolo.poolServiceType" (dict "root" $ "entry" .) -}}
+{{- $services = append $services (dict "name" $name "type" $type "service" (default dict .service) "path" "pools[].service") -}}
+{{- end -}}
+{{- toJson $services -}}
 {{- end -}}

@@ -74,7 +74,6 @@ admission policy may allow only its present capabilities. */}}
   "TOMBOLO_POD_TO_POD" $switches.podToPod
   "TOMBOLO_DIRECT_ENDPOINTS" $switches.directEndpoints
   "TOMBOLO_PRESERVE_SOURCE_IP" (and (include "tombolo.gatewayAccount" .root) $switches.preserveSourceIP)
-  "TOMBOLO_NETWORK_POLICY" $switches.enforceNetworkPolicy
   "TOMBOLO_HOST_NETWORK_ROUTES" $switches.hostNetworkRoutes
   "TOMBOLO_HOST_NETWORK_INBOUND" $hostInbound
   "TOMBOLO_HOST_NODE_PORTS" $cluster.hostNodePorts
@@ -82,6 +81,10 @@ admission policy may allow only its present capabilities. */}}
   "TOMBOLO_EXPOSE" (join "," $expose) -}}
 {{- if $value }}{{ $_ := set $env $name (toString $value) }}{{ end -}}
 {{- end -}}
+{{- end -}}
+{{- /* Without the variable, a node enforces the policies only on the built-in pod network. */ -}}
+{{- if or $relays (not $switches.enforceNetworkPolicy) -}}
+{{- $_ := set $env "TOMBOLO_NETWORK_POLICY" (toString $switches.enforceNetworkPolicy) -}}
 {{- end -}}
 {{- toYaml (dict "relays" $relays "peers" $peers "nodePorts" $nodePorts "env" $env) -}}
 {{- end -}}

@@ -25,12 +25,15 @@ GitOps tools pass the API groups, but not always the version's suffix. */}}
 {{- $platform -}}
 {{- end -}}
 
-{{/* The API version in which the cluster serves MutatingAdmissionPolicy, or nothing. */}}
+{{/* The API version in which the cluster serves MutatingAdmissionPolicy, or nothing. Unless helm template is given the cluster's kinds,
+it knows none, not even Deployment, and the version of Kubernetes decides. */}}
 {{- define "tombolo.mutatingPolicyVersion" -}}
 {{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" -}}
 admissionregistration.k8s.io/v1
 {{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy" -}}
 admissionregistration.k8s.io/v1beta1
+{{- else if and (not (.Capabilities.APIVersions.Has "apps/v1/Deployment")) (semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version) -}}
+admissionregistration.k8s.io/v1
 {{- end -}}
 {{- end -}}
 

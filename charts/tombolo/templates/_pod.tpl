@@ -14,6 +14,7 @@ TOMBOLO_IMAGES_VIA_CLUSTER: {{ join "," $images.viaCluster | quote }}
 TOMBOLO_IMAGES_PAUSE_REPOSITORIES: {{ join "," $images.pauseRepositories | quote }}
 TOMBOLO_IMAGES_CREDENTIALS_FILE: {{ if $images.existingSecret }}/etc/tombolo/image-credentials/.dockerconfigjson{{ end }}
 TOMBOLO_IMAGES_CA_FILE: {{ if $images.ca }}/etc/tombolo/image-ca/ca.crt{{ end }}
+TOMBOLO_POOL_RELEASE_AFTER: {{ if .pool }}{{ include "tombolo.releaseAfter" .entry | quote }}{{ end }}
 TOMBOLO_OFFLINE: {{ include "tombolo.offline" .entry }}
 TOMBOLO_OFFLINE_PERSIST_SECRETS: {{ dig "offline" "persistSecrets" false .entry }}
 {{- end -}}
@@ -193,9 +194,6 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             {{- if $pool }}
             - {name: TOMBOLO_POOL_LISTEN, value: ":8473"}
             {{- end }}
-            {{- with include "tombolo.releaseAfter" . }}
-            - {name: TOMBOLO_POOL_RELEASE_AFTER, value: {{ quote . }}}
-            {{- end }}
             {{- with .providerIDPrefix }}
             - {name: TOMBOLO_POOL_PROVIDER_ID_PREFIX, value: {{ quote . }}}
             {{- end }}
@@ -282,7 +280,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             {{- $resources := $defaults.resources }}
             {{- if $pool }}{{ $resources = dig "resources" $resources (default dict $root.Values.poolDefaults) }}{{ end }}
             {{- include "tombolo.resources" (dict "root" $root "role" (ternary "slot" "node" $pool) "kind" (ternary "StatefulSet" "Deployment" $pool)
-              "name" $name "resources" (dig "resources" $resources .) "priorityClassName" $.priorityClassName) | nindent 12 }}
+              "name" $name "resources" (dig "resources" $resources .)) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -73,10 +73,10 @@ argocd.argoproj.io/sync-options: Prune=false
 kustomize.toolkit.fluxcd.io/prune: disabled
 {{- end -}}
 
-{{/* "true" if an uninstall keeps the Service of the pool .entry: the pool is persistent, and its hosts know an address that Kubernetes
-has allocated. A DNS name can be pointed at a new load balancer, so the old one need not stay and be billed. */}}
+{{/* "true" if an uninstall keeps the Service of the pool .entry: the values ask for a persistent pool, and its hosts know an address
+that Kubernetes has allocated. A load balancer is billed, so it is not kept by default, or if a DNS name can be pointed at a new one. */}}
 {{- define "tombolo.keepsPoolService" -}}
-{{- if eq (include "tombolo.releaseAfter" .entry) "never" -}}
+{{- if eq (include "tombolo.statedReleaseAfter" .entry) "never" -}}
 {{- $type := include "tombolo.poolServiceType" . -}}
 {{- $named := regexMatch "^(wss://)?[0-9.-]*[A-Za-z][A-Za-z0-9.-]*(:[0-9]+)?(/|$)" (default "" .entry.endpoint) -}}
 {{- if or (eq $type "NodePort") (and (eq $type "LoadBalancer") (not $named)) }}true{{ end -}}

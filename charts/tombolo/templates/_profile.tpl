@@ -1,9 +1,24 @@
 {{/* This file resolves the value profile. */}}
 
+{{/* The profile: full or minimal. The schema does not check the value, because its error could not name the remedy. */}}
+{{- define "tombolo.profile" -}}
+{{- $profile := .Values.profile -}}
+{{- if kindIs "invalid" $profile -}}
+{{- if not (and .Values.rbac.create .Values.serviceAccount.create) -}}
+{{- fail "profile: is required if rbac.create or serviceAccount.create is false, because missing permissions would stop all traffic of the hosts' pods; set it to full or minimal, and provide that profile's accounts and permissions (docs/rbac.md)" -}}
+{{- end -}}
+{{- $profile = "full" -}}
+{{- end -}}
+{{- if not (has $profile (list "full" "minimal")) -}}
+{{- fail (printf "profile: is %q; omit it, or set it to full or minimal. If --reuse-values has kept an older chart's default, use --reset-then-reuse-values" $profile) -}}
+{{- end -}}
+{{- $profile -}}
+{{- end -}}
+
 {{/* The switches that profile sets, as a YAML map of booleans. An explicit value wins. The profile leaves out what other values rule
 out, so that it never makes them invalid. Values reused from an older chart lack some of the keys. */}}
 {{- define "tombolo.switches" -}}
-{{- $full := eq (default "" .Values.profile) "full" -}}
+{{- $full := eq (include "tombolo.profile" .) "full" -}}
 {{- $switches := dict -}}
 {{- range list "podToPod" "enforceNetworkPolicy" "hostNetworkRoutes" "hostNetworkInbound" "directEndpoints" -}}
 {{- $_ := set $switches . (list (get $.Values.cluster .) $full) -}}

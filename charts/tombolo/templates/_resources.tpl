@@ -38,15 +38,12 @@ approver: {cpu: 10m, memory: 32Mi}
 {{/* The container resources .resources of the workload with .role, .kind and .name, as YAML. .namespace defaults to the release's.
 
 A request of "auto" becomes the role's default, or the limit if that is lower. A workload that still has the request of release 0.5 keeps
-it, because a controller deletes a pod before it learns that a larger one is rejected or unschedulable. Without access to the cluster, a
-workload without a .priorityClassName counts as such a workload, because it cannot preempt. */}}
+it, because a controller deletes a pod before it learns that a larger one is rejected or unschedulable. */}}
 {{- define "tombolo.resources" -}}
 {{- $former := get (include "tombolo.formerRequests" . | fromYaml) .role -}}
 {{- $current := dict -}}
 {{- with lookup "apps/v1" .kind (default .root.Release.Namespace .namespace) .name -}}
 {{- $current = dig "resources" "requests" dict (first .spec.template.spec.containers) -}}
-{{- else -}}
-{{- if and (not .priorityClassName) (not (include "tombolo.readsCluster" .root)) }}{{ $current = $former }}{{ end -}}
 {{- end -}}
 {{- $resources := deepCopy (default dict .resources) -}}
 {{- range $name, $request := get (include "tombolo.autoRequests" . | fromYaml) .role -}}
@@ -64,6 +61,5 @@ workload without a .priorityClassName counts as such a workload, because it cann
 {{- define "tombolo.controllerResources" -}}
 {{- $defaults := dict "requests" (dict "cpu" "auto" "memory" "auto") "limits" (dict "memory" "256Mi") -}}
 {{- $resources := dig "resources" $defaults (default dict .values) -}}
-{{- $class := include "tombolo.priorityClassName" .root -}}
-{{- include "tombolo.resources" (dict "root" .root "role" .role "kind" "Deployment" "name" .name "resources" $resources "priorityClassName" $class) -}}
+{{- include "tombolo.resources" (dict "root" .root "role" .role "kind" "Deployment" "name" .name "resources" $resources) -}}
 {{- end -}}

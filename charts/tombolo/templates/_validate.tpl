@@ -45,6 +45,8 @@
 {{- include "tombolo.checkNetwork" . -}}
 {{- include "tombolo.checkPools" . -}}
 {{- include "tombolo.checkAutoscalers" . -}}
+{{- include "tombolo.checkOtherPolicies" . -}}
+{{- include "tombolo.checkServiceLB" . -}}
 {{- if include "tombolo.approver" . -}}
 {{- if not (include "tombolo.servingCertificate" .) -}}
 {{- fail "identity.approver.enabled: the nodes request no serving certificates; set identity.servingCertificate to true" -}}
@@ -130,7 +132,7 @@
 {{- fail (printf "pools: %s cannot use offline operation, because it releases a disconnected host; set releaseAfter: never and omit autoscale, or omit offline and --offline" .name) -}}
 {{- end -}}
 {{- if and $persistent .autoscale -}}
-{{- fail (printf "pools: %s cannot use autoscale with releaseAfter: never, because the autoscaler deletes disconnected machines; omit autoscale, or omit releaseAfter and offline" .name) -}}
+{{- fail (printf "pools: %s cannot use autoscale with releaseAfter: never, because the autoscaler deletes disconnected machines; omit autoscale, or omit releaseAfter" .name) -}}
 {{- end -}}
 {{- if and (dig "offline" "persistSecrets" false .) (not (include "tombolo.offline" .)) -}}
 {{- fail (printf "pools: offline.persistSecrets of %s requires offline.enabled; set both or neither" .name) -}}
@@ -138,7 +140,7 @@
 {{- if hasKey . "expose" -}}
 {{- fail (printf "pools: %s cannot use expose, because the Service would also select free slots; omit expose and set gateway.enabled, or list the host in nodes" .name) -}}
 {{- end -}}
-{{- if regexMatch "^(0+h)?(0+m)?(0*[12]?[0-9]s)?$" (default "10m" .releaseAfter) -}}
+{{- if regexMatch "^(0+h)?(0+m)?(0*[12]?[0-9]s)?$" (include "tombolo.releaseAfter" .) -}}
 {{- fail (printf "pools: releaseAfter of %s is %s; set at least 30s, or never" .name .releaseAfter) -}}
 {{- end -}}
 {{- if and .ingress .httpRoute -}}

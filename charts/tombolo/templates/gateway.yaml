@@ -7,11 +7,7 @@
 {{- $platform := include "tombolo.serverPlatform" . }}
 {{- /* These labels must not match the selectors of the node pods. */}}
 {{- $selector := dict "app.kubernetes.io/name" (print .Chart.Name "-gateway") "app.kubernetes.io/instance" .Release.Name }}
-{{- /* Pod Security accepts a DaemonSet and rejects only its pods, so the release would seem to succeed. */}}
-{{- $level := dig "metadata" "labels" "pod-security.kubernetes.io/enforce" "privileged" (lookup "v1" "Namespace" "" $namespace) }}
-{{- if ne $level "privileged" }}
-{{- fail (printf "gateway.enabled: namespace %s enforces the Pod Security level %s, which forbids the gateway's host network and capabilities; set gateway.namespace to a namespace with the label pod-security.kubernetes.io/enforce=privileged, or use nodes[].expose" $namespace $level) }}
-{{- end }}
+{{- include "tombolo.checkGateway" . }}
 {{- if .Values.serviceAccount.create }}
 ---
 apiVersion: v1
@@ -226,10 +222,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- /* If the other pods have no class, the gateway is sized as if it had none either. */}}
-            {{- $class := and (include "tombolo.priorityClassName" .) $gateway.priorityClassName }}
             {{- include "tombolo.resources" (dict "root" . "role" "gateway" "kind" "DaemonSet" "namespace" $namespace "name" $name
-              "resources" $gateway.resources "priorityClassName" $class) | nindent 12 }}
+              "resources" $gateway.resources) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

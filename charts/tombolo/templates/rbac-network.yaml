@@ -74,7 +74,7 @@ subjects:
 {{- end }}
 {{- if $isolated }}
 ---
-# Lets the nodes whose cluster network is off find the cluster's IP families for the built-in pod network.
+# Lets the nodes whose cluster network is off find the cluster's IP families, and the policies for the built-in pod network.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -85,6 +85,14 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [servicecidrs]
     verbs: [list]
+  {{- if $switches.enforceNetworkPolicy }}
+  - apiGroups: [""]
+    resources: [namespaces, pods]
+    verbs: [list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [list, watch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -56,22 +56,25 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* Fails an upgrade that would shorten releaseAfter of a pool by omission, as --set on one of its fields does. */ -}}
+{{- /* Fails an upgrade that would shorten releaseAfter of a pool or drop its profile by omission, as --set on one of its fields does. */ -}}
 {{- range .Values.pools -}}
 {{- $extra := toJson (list $.Values.extraEnv $.Values.nodeDefaults.extraArgs .extraArgs) -}}
-{{- $stated := or (include "tombolo.releaseAfter" .) (regexMatch "TOMBOLO_POOL_RELEASE_AFTER|--pool-release-after" $extra) -}}
+{{- $stated := or (include "tombolo.statedReleaseAfter" .) (regexMatch "TOMBOLO_POOL_RELEASE_AFTER|--pool-release-after" $extra) -}}
 {{- if and (not $stated) (include "tombolo.poolHasHosts" (dict "root" $ "entry" .)) -}}
-{{- $live := lookup "apps/v1" "StatefulSet" $.Release.Namespace (printf "%s-%s" (include "tombolo.fullname" $) .name) -}}
-{{- $default := "10m" -}}
-{{- $before := $default -}}
-{{- range dig "spec" "template" "spec" "containers" list $live -}}
-{{- range .env }}{{ if eq .name "TOMBOLO_POOL_RELEASE_AFTER" }}{{ $before = default $default .value }}{{ end }}{{ end -}}
+{{- $name := printf "%s-%s" (include "tombolo.fullname" $) .name -}}
+{{- $remedy := "--set replaces the whole list, so repeat every field that helm get values shows, or set releaseAfter explicitly to confirm the change" -}}
+{{- if dig "metadata" "annotations" "tombolo.dev/pool-join-flags" "" (lookup "v1" "Secret" $.Release.Namespace $name) -}}
+{{- fail (printf "pools: the upgrade drops profile: edge from pool %s, whose hosts would lose offline operation; %s" .name $remedy) -}}
+{{- end -}}
+{{- $after := include "tombolo.releaseAfter" . -}}
+{{- $before := $after -}}
+{{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "StatefulSet" $.Release.Namespace $name) -}}
+{{- range .env }}{{ if eq .name "TOMBOLO_POOL_RELEASE_AFTER" }}{{ $before = default $after .value }}{{ end }}{{ end -}}
 {{- range .args }}{{ if hasPrefix "--pool-release-after=" . }}{{ $before = trimPrefix "--pool-release-after=" . }}{{ end }}{{ end -}}
 {{- end -}}
 {{- $now := now -}}
-{{- if or (eq $before "never") ((dateModify $before $now).After (dateModify $default $now)) -}}
-{{- $value := ternary "profile: edge or releaseAfter: never" (print "releaseAfter: " $before) (eq $before "never") -}}
-{{- fail (printf "pools: the upgrade drops %s from pool %s, which would then release a host that is absent for %s; --set replaces the whole list, so repeat every field that helm get values shows, or set releaseAfter explicitly to confirm the change" $value .name $default) -}}
+{{- if and (ne $after "never") (or (eq $before "never") ((dateModify $before $now).After (dateModify $after $now))) -}}
+{{- fail (printf "pools: the upgrade drops releaseAfter: %s from pool %s, which would then release a host that is absent for %s; %s" $before .name $after $remedy) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -25,7 +25,7 @@ tests:
         documentIndex: 1
   - it: are two roles for certificates and a binding to one that every cluster has
     template: templates/rbac.yaml
-    set: {identity: {impersonate: false}}
+    set: {identity: {impersonate: false, autoApprove: true}}
     asserts:
       - hasDocuments: {count: 5}
       - contains:
@@ -48,8 +48,16 @@ tests:
     documentSelector: {path: '$[?(@.kind == "ClusterRole")].metadata.name', value: shore-tombolo-coast-request}
     asserts:
       - lengthEqual: {path: rules, count: 1}
+  - it: do not let a node pod become any node by default
+    template: templates/rbac.yaml
+    set: {identity: {impersonate: false}}
+    documentIndex: 0
+    asserts:
+      - equal:
+          path: rules
+          value: [{apiGroups: [certificates.k8s.io], resources: [certificatesigningrequests], verbs: [create, get, list, watch]}]
   - it: are made by somebody else
-    set: {rbac: {create: false}}
+    set: {profile: full, rbac: {create: false}}
     template: templates/rbac.yaml
     asserts:
       - hasDocuments: {count: 0}
@@ -62,7 +70,7 @@ tests:
       - equal: {path: automountServiceAccountToken, value: false}
       - equal: {path: metadata.annotations, value: {example.com/owner: coast}}
   - it: are accounts made by somebody else
-    set: {serviceAccount: {create: false}}
+    set: {profile: full, serviceAccount: {create: false}}
     asserts:
       - hasDocuments: {count: 0}
         template: templates/serviceaccount.yaml
@@ -75,6 +83,7 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: --rotate-server-certificates}
   - it: knows the API server by the cluster
     template: templates/deployment.yaml
+    set: {profile: minimal}
     asserts:
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_CLIENT_CA_FROM_CLUSTER, value: 'true'}}
       - contains: {path: 'spec.template.spec.containers[0].args', content: --port=10250}

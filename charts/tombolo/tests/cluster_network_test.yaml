@@ -83,7 +83,7 @@ tests:
         documentIndex: 5
   - it: grants no access to Leases without a pool
     template: templates/rbac-network.yaml
-    set: {cluster: {network: 'on', podPool: []}}
+    set: {profile: minimal, cluster: {network: 'on', podPool: []}}
     asserts:
       - hasDocuments: {count: 2}
       - equal: {path: metadata.name, value: 'shore-tombolo-coast:cluster-network'}
@@ -98,9 +98,25 @@ tests:
     set: {cluster: {network: 'off', podPool: []}}
     asserts:
       - hasDocuments: {count: 0}
+  - it: lets a node without the cluster network read the policies, which it enforces by default
+    set: {cluster: {network: 'off'}}
+    asserts:
+      - contains: {path: rules, content: {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list, watch]}}
+        template: templates/rbac-network.yaml
+        documentIndex: 0
+      - notContains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_NETWORK_POLICY}, any: true}
+        template: templates/deployment.yaml
+  - it: turns the policies off for a node without the cluster network
+    set: {cluster: {network: 'off', enforceNetworkPolicy: false}}
+    asserts:
+      - lengthEqual: {path: rules, count: 1}
+        template: templates/rbac-network.yaml
+        documentIndex: 0
+      - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_NETWORK_POLICY, value: 'false'}}
+        template: templates/deployment.yaml
   - it: grants nothing without rbac.create
     template: templates/rbac-network.yaml
-    set: {rbac: {create: false}}
+    set: {profile: full, rbac: {create: false}}
     asserts:
       - hasDocuments: {count: 0}
   - it: grants nothing without nodes

@@ -17,7 +17,6 @@ tests:
     template: templates/pool.yaml
     documentSelector: {path: metadata.name, value: shore-tombolo-burst}
     asserts:
-      - notContains: {path: *env, content: *never}
       - notContains: {path: *env, content: *offline}
   - it: keeps the pool's Secret, and states the flags of the join lines in it
     template: templates/pool-state.yaml

@@ -4,6 +4,7 @@ suite: load balancers on EKS
 release: {name: shore, namespace: coast}
 set:
   platform: eks
+  gateway: {enabled: false}
   networkPolicy: {enabled: false}
 kubernetesProvider:
   scheme:
@@ -37,6 +38,22 @@ kubernetesProvider:
         annotations: &public {service.beta.kubernetes.io/aws-load-balancer-scheme: internet-facing}
       spec: {type: LoadBalancer}
       status: *provisioned
+    - apiVersion: v1
+      kind: Service
+      metadata:
+        name: shore-tombolo-both-link
+        namespace: coast
+        annotations: &both
+          service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+          service.beta.kubernetes.io/aws-load-balancer-internal: "true"
+      spec: {type: LoadBalancer}
+    - apiVersion: v1
+      kind: Service
+      metadata:
+        name: shore-tombolo-scheme-link
+        namespace: coast
+        annotations: &internal {service.beta.kubernetes.io/aws-load-balancer-scheme: internal}
+      spec: {type: LoadBalancer}
 tests:
   - it: makes the load balancers of pools and reverse links internet-facing
     set:
@@ -49,11 +66,11 @@ tests:
   - it: lets the values choose an internal one, also with the older annotation
     set:
       pools:
-        - {name: a, size: 1, service: {annotations: &internal {service.beta.kubernetes.io/aws-load-balancer-scheme: internal}}}
+        - {name: a, size: 1, service: {annotations: *internal}}
         - {name: b, size: 1, service: {annotations: *older}}
         - {name: c, size: 1, service: {type: NodePort}}
     asserts:
-      - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *internal}}
+      - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *both}}
       - {template: templates/pool.yaml, documentIndex: 3, equal: {path: metadata.annotations, value: *older}}
       - {template: templates/pool.yaml, documentIndex: 5, notExists: {path: metadata.annotations}}
   - it: keeps the scheme of an existing load balancer
@@ -67,3 +84,20 @@ tests:
     asserts:
       - {template: templates/pool.yaml, documentIndex: 1, notExists: {path: metadata.annotations}}
       - {template: templates/pool.yaml, documentIndex: 3, equal: {path: metadata.annotations, value: *older}}
+  - it: keeps both annotations of an internal load balancer, without a warning
+    set:
+      pools: [{name: both, size: 1, service: {annotations: *internal}}]
+    asserts:
+      - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *both}}
+      - {template: templates/NOTES.txt, notMatchRegexRaw: {pattern: is public}}
+  - it: leaves an existing load balancer that has only the scheme, and warns
+    set:
+      pools: [{name: scheme, size: 1, service: {annotations: *internal}}]
+    asserts:
+      - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *internal}}
+      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: Service shore-tombolo-scheme-link is public}}
+  - it: drops both annotations for the scheme internet-facing
+    set:
+      pools: [{name: both, size: 1, service: {annotations: *public}}]
+    asserts:
+      - {template: templates/pool.yaml, documentIndex: 1, equal: {path: metadata.annotations, value: *public}}

@@ -178,7 +178,9 @@ tests:
     kubernetesProvider:
       scheme:
         v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
+        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
       objects:
+        - {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: kube-proxy, namespace: kube-system}}
         - {apiVersion: v1, kind: Namespace, metadata: {name: coast, labels: {pod-security.kubernetes.io/enforce: restricted}}}
     asserts:
-      - failedTemplate: {errorPattern: namespace coast enforces the Pod Security level restricted}
+      - failedTemplate: {errorPattern: namespace coast enforces the Pod Security level restricted.* pod-security.kubernetes.io/enforce=privileged}

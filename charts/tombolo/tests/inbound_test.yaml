@@ -8,6 +8,7 @@ set:
     - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
 tests:
   - it: admits other node pods to the peer port, and all clients to NodePorts
+    set: {gateway: {enabled: false}}
     template: templates/networkpolicy.yaml
     asserts:
       - equal:

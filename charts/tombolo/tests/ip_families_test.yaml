@@ -2,6 +2,7 @@ suite: the IP families of the link Services
 release: {name: shore, namespace: coast}
 templates: [templates/pool.yaml, templates/reverse.yaml, templates/configmap.yaml]
 set:
+  platform: "" # the fake client lists only the kinds of which it has an object
   priorityClassName: high
   pools: [{name: edge, size: 1}]
   nodes: [{name: till, link: "reverse://till", tls: {existingSecret: s}}]

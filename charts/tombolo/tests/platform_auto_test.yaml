@@ -4,7 +4,6 @@ suite: platform auto
 templates: [templates/pool-state.yaml]
 release: {name: shore, namespace: coast}
 set:
-  platform: auto
   pools: [{name: burst, size: 1}]
 kubernetesProvider:
   scheme:

@@ -10,7 +10,7 @@ set:
       tls: {existingSecret: edge-1-link}
 tests:
   - it: requests certificates from the EKS signer, without an approver
-    set: {platform: eks}
+    set: {platform: eks, profile: minimal}
     asserts:
       - contains: {path: &env 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_ROTATE_SERVER_CERTIFICATES, value: 'true'}}
         template: templates/deployment.yaml
@@ -94,7 +94,7 @@ tests:
       - contains: {path: *env, content: {name: TOMBOLO_ROTATE_SERVER_CERTIFICATES, value: 'true'}}
   - it: rejects the approver if a node can become any node
     template: templates/deployment.yaml
-    set: {identity: {impersonate: false, approver: {enabled: true}}}
+    set: {identity: {impersonate: false, autoApprove: true, approver: {enabled: true}}}
     asserts:
       - failedTemplate: {errorPattern: 'identity.approver.enabled: with identity.autoApprove'}
   - it: rejects an approver that has nothing to approve

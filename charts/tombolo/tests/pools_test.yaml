@@ -107,8 +107,27 @@ tests:
     set: {networkPolicy: {nodePortRange: 8473-9000}}
     asserts:
       - contains: {path: 'spec.ingress[3].ports', content: {protocol: TCP, port: 8474, endPort: 9000}}
+  - it: releases an absent host by default only where an autoscaler replaces it
+    template: templates/pool.yaml
+    set:
+      networkPolicy: {enabled: false}
+      pools:
+        - {name: manual, size: 1}
+        - {name: scaled, size: 1, autoscale: {resources: {cpu: 1, memory: 1Gi}, driver: {image: i, command: /driver}}}
+        - {name: group, size: 1, providerIDPrefix: "aws:///"}
+    asserts:
+      - {documentIndex: 0, contains: {path: &variables 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: never}}}
+      - {documentIndex: 2, contains: {path: *variables, content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: 10m}}}
+      - {documentIndex: 4, contains: {path: *variables, content: {name: TOMBOLO_POOL_RELEASE_AFTER, value: 10m}}}
+  - it: lets extraEnv set the time
+    template: templates/pool.yaml
+    set: {extraEnv: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: 1h}]}
+    documentIndex: 0
+    asserts:
+      - contains: {path: *variables, content: {name: TOMBOLO_POOL_RELEASE_AFTER}, any: true, count: 1}
   - it: creates the state without content
     template: templates/pool-state.yaml
+    set: {pools: [{name: burst, size: 3, releaseAfter: 10m}]}
     asserts:
       - hasDocuments: {count: 4}
       - notExists: {path: data}
@@ -124,7 +143,7 @@ tests:
       - hasDocuments: {count: 2}
   - it: creates no roles without rbac.create
     template: templates/pool-rbac.yaml
-    set: {rbac: {create: false}}
+    set: {profile: full, rbac: {create: false}}
     asserts:
       - hasDocuments: {count: 0}
   - it: accepts the longest name, the shortest releaseAfter and a node with a similar name
@@ -156,7 +175,7 @@ tests:
       - failedTemplate: {errorPattern: 'longer than 52 characters; shorten .* to 38 characters'}
   - it: rejects offline
     template: templates/deployment.yaml
-    set: {pools: [{name: burst, size: 1, offline: {enabled: true}}]}
+    set: {pools: [{name: burst, size: 1, releaseAfter: 10m, offline: {enabled: true}}]}
     asserts:
       - failedTemplate: {errorPattern: 'burst cannot use offline operation.*set releaseAfter: never'}
   - it: rejects autoscale in a persistent pool
@@ -171,7 +190,7 @@ tests:
       - failedTemplate: {errorPattern: offline.persistSecrets of burst requires offline.enabled}
   - it: rejects --offline in the defaults
     template: templates/deployment.yaml
-    set: {nodeDefaults: {extraArgs: [--offline]}}
+    set: {nodeDefaults: {extraArgs: [--offline]}, pools: [{name: burst, size: 1, providerIDPrefix: "aws:///"}]}
     asserts:
       - failedTemplate: {errorPattern: 'burst cannot use offline operation'}
   - it: rejects expose

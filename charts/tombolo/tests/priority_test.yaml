@@ -4,6 +4,7 @@ suite: priority
 templates: [templates/pool.yaml, templates/priorityclass.yaml]
 release: {name: shore, namespace: coast}
 set:
+  platform: "" # the fake client lists only the kinds of which it has an object
   pools: [{name: burst, size: 1}]
 tests:
   - it: creates a class that no ordinary workload exceeds
@@ -23,7 +24,7 @@ tests:
       - &unnamed {template: templates/pool.yaml, documentIndex: 0, notExists: {path: spec.template.spec.priorityClassName}}
       - *noClass
   - it: creates no class without rbac.create
-    set: {rbac: {create: false}}
+    set: {profile: full, rbac: {create: false}}
     asserts:
       - *unnamed
       - *noClass

@@ -4,13 +4,12 @@ suite: profile
 templates: [templates/deployment.yaml, templates/approver.yaml, templates/gateway.yaml, templates/NOTES.txt]
 release: {name: shore, namespace: coast}
 set:
-  profile: full
   nodes:
     - name: edge-1
       link: tls://192.0.2.10:8470
       tls: {existingSecret: edge-1-link}
 tests:
-  - it: turns on every switch
+  - it: turns on every switch by default
     template: templates/deployment.yaml
     asserts:
       - contains: {path: &env 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_POD_TO_POD, value: 'true'}}
@@ -56,8 +55,11 @@ tests:
     template: templates/approver.yaml
     set: {identity: {servingCertificate: false}}
     asserts: *absent
-  - it: warns about NetworkPolicies without the profile
-    template: templates/NOTES.txt
-    set: {profile: ""}
+  - it: turns every switch off with minimal, and warns about NetworkPolicies
+    set: {profile: minimal}
     asserts:
-      - matchRegexRaw: {pattern: NetworkPolicies are not enforced}
+      - {template: templates/deployment.yaml, contains: {path: *env, content: {name: TOMBOLO_NETWORK_POLICY, value: 'false'}}}
+      - {template: templates/deployment.yaml, notContains: {path: *env, content: {name: TOMBOLO_POD_TO_POD, value: 'true'}}}
+      - {template: templates/gateway.yaml, hasDocuments: {count: 0}}
+      - {template: templates/approver.yaml, hasDocuments: {count: 0}}
+      - {template: templates/NOTES.txt, matchRegexRaw: {pattern: NetworkPolicies are not enforced}}

@@ -23,12 +23,12 @@ tests:
     documentIndex: 0
     asserts:
       - equal: {path: *requests, value: {memory: 128Mi}}
-  - it: keeps the former requests if it knows neither a priority nor the cluster
-    set: {rbac: {create: false}}
+  - it: has the documented requests if it knows neither a priority nor the cluster
+    set: {profile: full, rbac: {create: false}}
     template: templates/pool.yaml
     documentIndex: 0
     asserts:
-      - equal: {path: *requests, value: {cpu: 5m, memory: 48Mi}}
+      - equal: {path: *requests, value: {cpu: 100m, memory: 128Mi}}
   - it: takes the approver's resources
     set:
       identity:

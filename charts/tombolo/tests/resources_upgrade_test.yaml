@@ -4,6 +4,8 @@ suite: requests in an upgrade
 templates: [templates/pool.yaml, templates/gateway.yaml, templates/failover.yaml]
 release: {name: shore, namespace: coast, upgrade: true}
 set:
+  platform: "" # the fake client lists only the kinds of which it has an object
+  gateway: {enabled: false}
   priorityClassName: mine
   pools: [{name: old, size: 2}]
 kubernetesProvider:

@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 suite: changes to a pool that is in use
 release: {name: shore, namespace: coast, upgrade: true}
+set:
+  platform: ""
+  gateway: {enabled: false}
 kubernetesProvider:
   scheme:
     v1/ResourceQuota: {gvr: {version: v1, resource: resourcequotas}, namespaced: true}
@@ -142,12 +145,12 @@ tests:
 
   - it: keeps the Secret of a persistent pool at an uninstall, but not its Leases
     set:
-      pools: [{name: edge, size: 1, releaseAfter: never}, {name: burst, size: 2}]
+      pools: [{name: edge, size: 1}, {name: burst, size: 2, releaseAfter: 10m}]
     asserts:
       - {template: templates/pool-state.yaml, documentIndex: 0, equal: &kept {path: 'metadata.annotations["helm.sh/resource-policy"]', value: keep}}
       - {template: templates/pool-state.yaml, documentIndex: 1, notExists: &deleted {path: 'metadata.annotations["helm.sh/resource-policy"]'}}
       - {template: templates/pool-state.yaml, documentIndex: 2, notExists: *deleted}
-  - it: keeps the Service of a persistent pool only if a new one would have another address
+  - it: keeps the Service only of an explicitly persistent pool, and if a new one would have another address
     set:
       networkPolicy: {enabled: false}
       pools:
@@ -187,6 +190,16 @@ tests:
     asserts:
       - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
 
+  - it: rejects an upgrade that drops the profile of a pool with hosts
+    kubernetesProvider:
+      objects:
+        - apiVersion: v1
+          kind: Secret
+          metadata: {name: shore-tombolo-burst, namespace: coast, annotations: {tombolo.dev/pool-join-flags: --allow-upgrades}}
+    set:
+      pools: [{name: burst, size: 5}]
+    asserts:
+      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops profile: edge from pool burst"}}
   - it: rejects an upgrade that drops the persistence of a pool with hosts
     kubernetesProvider: &persistent
       objects:
@@ -195,9 +208,9 @@ tests:
           metadata: {name: shore-tombolo-burst, namespace: coast}
           spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: never}]}]}}}
     set:
-      pools: [{name: burst, size: 5}]
+      pools: [{name: burst, size: 5, autoscale: *autoscale}]
     asserts:
-      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops profile: edge or releaseAfter: never from pool burst"}}
+      - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops releaseAfter: never from pool burst"}}
   - it: rejects an upgrade that drops a long releaseAfter
     kubernetesProvider:
       objects:
@@ -206,7 +219,7 @@ tests:
           metadata: {name: shore-tombolo-burst, namespace: coast}
           spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: 1h30m}]}]}}}
     set:
-      pools: [{name: burst, size: 5}]
+      pools: [{name: burst, size: 5, autoscale: *autoscale}]
     asserts:
       - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 1h30m from pool burst"}}
   - it: accepts an upgrade that drops a releaseAfter within the default
@@ -217,13 +230,19 @@ tests:
           metadata: {name: shore-tombolo-burst, namespace: coast}
           spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: 600s}]}]}}}
     set:
-      pools: [{name: burst, size: 5}]
+      pools: [{name: burst, size: 5, autoscale: *autoscale}]
     asserts:
       - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: accepts an upgrade that keeps the profile
     kubernetesProvider: *persistent
     set:
       pools: [{name: burst, size: 5, profile: edge}]
+    asserts:
+      - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
+  - it: accepts an upgrade that leaves the persistence to the default
+    kubernetesProvider: *persistent
+    set:
+      pools: [{name: burst, size: 5}]
     asserts:
       - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: accepts an explicit releaseAfter
@@ -240,7 +259,7 @@ tests:
           metadata: {name: shore-tombolo-empty, namespace: coast}
           spec: {template: {spec: {containers: [{name: node, env: [{name: TOMBOLO_POOL_RELEASE_AFTER, value: never}]}]}}}
     set:
-      pools: [{name: burst, size: 5}, {name: empty, size: 1}]
+      pools: [{name: burst, size: 5}, {name: empty, size: 1, providerIDPrefix: "aws:///"}]
     asserts:
       - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}
   - it: rejects an upgrade that drops the flag from extraArgs
@@ -251,12 +270,12 @@ tests:
           metadata: {name: shore-tombolo-burst, namespace: coast}
           spec: {template: {spec: {containers: [{name: node, args: [--pool-release-after=24h]}]}}}
     set:
-      pools: [{name: burst, size: 5}]
+      pools: [{name: burst, size: 5, autoscale: *autoscale}]
     asserts:
       - {template: templates/upgrade-guards.yaml, failedTemplate: {errorPattern: "drops releaseAfter: 24h from pool burst"}}
   - it: accepts an upgrade that keeps the flag in extraArgs
     kubernetesProvider: *flag
     set:
-      pools: [{name: burst, size: 5, extraArgs: [--pool-release-after=24h]}]
+      pools: [{name: burst, size: 5, autoscale: *autoscale, extraArgs: [--pool-release-after=24h]}]
     asserts:
       - {template: templates/upgrade-guards.yaml, notFailedTemplate: {}}

@@ -1,5 +1,4 @@
-image: {tag: addons}
-profile: full
+image: {repository: tombolo-dev/tombolo, tag: addons}
 pools:
   - name: burst
     size: 1

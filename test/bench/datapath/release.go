@@ -44,7 +44,7 @@ func installChart(ctx context.Context, cluster *testbed.Cluster, binary, chartDi
 		return err
 	}
 	release := chart.Release{Chart: chartDir, Name: releaseName, Namespace: releaseName, Set: []string{
-		"pools[0].name=burst,pools[0].size=1,profile=full",
+		"pools[0].name=burst,pools[0].size=1",
 		fmt.Sprintf("pools[0].service.type=NodePort,pools[0].service.nodePort=%d", poolNodePort),
 		"image.tag=" + imageTag,
 	}}

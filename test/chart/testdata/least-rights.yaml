@@ -1,10 +1,9 @@
 # Turns off every default that needs a permission.
+profile: minimal
 cluster:
   network: "off"
   podPool: []
   peerPort: -1
 kubeletAPI:
   clientCAFromCluster: false
-identity:
-  autoApprove: false
 failover: {enabled: false}

@@ -136,7 +136,8 @@ func (d *demo) start(ctx context.Context, config string) (show.Setup, error) {
 	}
 	// The endpoint is a name, because the containers may swap their addresses when the engine restarts.
 	endpoint := net.JoinHostPort(workerName, linkPort)
-	install := "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --wait --set image.tag=" + imageTag + " \\\n" +
+	install := "helm install tombolo charts/tombolo --namespace tombolo --create-namespace --wait \\\n" +
+		"    --set image.repository=tombolo-dev/tombolo,image.tag=" + imageTag + " \\\n" +
 		"    --values " + readmeValues + " \\\n" +
 		"    --set '" + evictionValue + "' \\\n" +
 		"    --set 'pools[0].service.type=NodePort,pools[0].service.nodePort=" + linkPort + ",pools[0].endpoint=" + endpoint + "' >/dev/null"

@@ -135,7 +135,7 @@ func isHook(o *unstructured.Unstructured) bool { return o.GetAnnotations()["helm
 // render writes the selected objects of helm template to a file, and returns its path.
 func (a application) render(selects func(*unstructured.Unstructured) bool, flags ...string) string {
 	a.Helper()
-	rendered, err := chart.Helm(a.Context(), slices.Concat([]string{"template"}, a.args, flags)...)
+	rendered, err := chart.Helm(a.Context(), slices.Concat([]string{"template", "--kube-version", a.KubernetesVersion()}, a.args, flags)...)
 	framework.Must(a.T, err)
 	objects, err := chart.Objects(rendered)
 	framework.Must(a.T, err)

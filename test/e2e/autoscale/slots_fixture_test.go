@@ -23,25 +23,16 @@ import (
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/fleet"
 	"github.com/tombolo-dev/tombolo/test/framework"
-	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/poll"
-	"github.com/tombolo-dev/tombolo/test/released"
-	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // installRelease installs the chart and the image of an earlier version.
 func (p *scaledPool) installRelease(version string) {
-	binary, tree := framework.RequireRelease(p.T, version), p.TempDir()
-	releases := released.All()
-	release := releases[slices.IndexFunc(releases, func(r released.Release) bool { return r.Version == version })]
-	framework.Must(p.T, released.Extract(p.Context(), repo.Path(), release.Commit, tree))
-	archive := filepath.Join(tree, "image.tar")
-	framework.Must(p.T, images.WriteFile(archive, images.Tombolo(binary, "released")))
-	framework.Must(p.T, p.Host.ImportImages(p.Context(), archive))
 	args := slices.Clone(p.args)
-	args[slices.Index(args, p.release.Chart)] = filepath.Join(tree, "charts", "tombolo")
-	p.release.Helm("install", append(args, "--set=image.tag=released", "--wait", "--timeout", framework.HelmTimeout)...)
+	args[slices.Index(args, p.release.Chart)] = p.ImportRelease(p.T, version)
+	args = append(args, "--set=profile=") // up to release 0.10, the minimal profile has no name
+	p.release.Helm("install", append(args, "--set=image.tag="+framework.ReleasedTag, "--wait", "--timeout", framework.HelmTimeout)...)
 }
 
 func (p *scaledPool) poolObject() string  { return p.release.FullName() + "-" + scaledPoolName }
@@ -142,7 +133,7 @@ func (p *scaledPool) requireScaleIsBounded(size int32) {
 
 // applyServerSide applies the rendered manifests as a GitOps tool does.
 func (p *scaledPool) applyServerSide() {
-	rendered, err := chart.Helm(p.Context(), slices.Concat([]string{"template", "--no-hooks", "--kube-version=1.37.0"}, p.args)...)
+	rendered, err := chart.Helm(p.Context(), slices.Concat([]string{"template", "--no-hooks", "--kube-version", p.KubernetesVersion()}, p.args)...)
 	framework.Must(p.T, err)
 	file := filepath.Join(p.TempDir(), "manifests.yaml")
 	framework.Must(p.T, os.WriteFile(file, []byte(rendered), 0o600))

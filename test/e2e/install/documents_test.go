@@ -295,7 +295,7 @@ func (g *guide) values(shown string) {
 	server, err := url.Parse(g.cluster.Server())
 	framework.Must(g.T, err)
 	framework.Must(g.T, os.WriteFile(g.workstation.file("nodes.yaml"), fmt.Appendf(nil, `%s
-image: {tag: %s, pullPolicy: Never}
+image: {repository: tombolo-dev/tombolo, tag: %s, pullPolicy: Never}
 nodeSelector: {kubernetes.io/hostname: desk}
 extraEnv:
   - {name: KUBERNETES_SERVICE_HOST, value: %q}

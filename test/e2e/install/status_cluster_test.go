@@ -42,7 +42,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 	subject := `WARNING +daemonsets +DaemonSet ` + st.Namespace
 
 	output := st.awaitStatus(anyReport, node,
-		`WARNING +networkpolicy +this node does not enforce .*these select its pods: `+st.Namespace+`/deny\n.*profile=full`,
+		`WARNING +networkpolicy +this node does not enforce .*these select its pods: `+st.Namespace+`/deny\n.*enforceNetworkPolicy=true`,
 		`WARNING +pod-ips +ordinary nodes .* cannot reach.*\n.*gateway.enabled`,
 		`WARNING +pod-ips +this node's pods cannot reach.*\n.*cluster.podToPod`,
 		`WARNING +metrics +the cluster has no resource metrics API.*\n.*install metrics-server`,

@@ -232,7 +232,7 @@ func (h *ipv6Host) checkHostNetwork() {
 
 func (h *ipv6Host) checkPolicy() {
 	group := "denied-" + h.NodeName
-	denyEgress(h.Fixture, group)
+	testnet.DenyEgress(h.Fixture, group)
 	denied := h.AwaitPodReady(h.CreatePod(testnet.BackendPod(h.Fixture, group, testnet.InGroups(group))))
 	service := "name tcp " + testnet.Address(testnet.ClusterIP(h.Fixture, "single"), testnet.ServicePort) + " 1"
 	testnet.AwaitProbe(h.Fixture, h.client, service, "remote-0")

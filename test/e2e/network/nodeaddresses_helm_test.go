@@ -50,7 +50,7 @@ func TestNodeAddressesWithHelm(t *testing.T) {
 	})
 	t.Run("a NetworkPolicy denies the kubelet API", func(t *testing.T) {
 		f := f.Subtest(t)
-		denyEgress(f, "denied")
+		testnet.DenyEgress(f, "denied")
 		denied := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "denied", testnet.InGroups("denied"))))
 		for _, node := range []*v1.Node{ownNode, otherNode, ordinaryNode} {
 			testnet.RequireProbeFails(f, denied, "connect "+kubeletAddress(node), "refused")

@@ -81,7 +81,7 @@ func TestHostAnswersAtTheAddressesOfNodeLocalDNSCache(t *testing.T) {
 	})
 	t.Run("a NetworkPolicy must allow the queries", func(t *testing.T) {
 		f := f.Subtest(t)
-		denyEgress(f, "denied")
+		testnet.DenyEgress(f, "denied")
 		allowEgress(f, "allowed", cacheIPv4+"/32")
 		awaitLookups(f, "pair", testnet.ClusterIP(f, "pair"), start("allowed", testnet.InGroups("allowed")))
 		testnet.RequireProbeFails(f, start("denied", testnet.InGroups("denied")), "lookup udp single", "refused")

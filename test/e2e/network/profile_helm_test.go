@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -36,7 +35,7 @@ func TestFullProfileWithHelm(t *testing.T) {
 
 	t.Run("a NetworkPolicy denies all egress", func(t *testing.T) {
 		f := f.Subtest(t)
-		denyEgress(f, "denied")
+		testnet.DenyEgress(f, "denied")
 		denied := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "denied", testnet.InGroups("denied"))))
 		testnet.AwaitProbe(f, client, service, "remote-0")
 		for _, probe := range []string{service, nameOfPod(ordinary), nameOfPod(client)} {
@@ -67,7 +66,7 @@ func TestFullProfileWithHelm(t *testing.T) {
 		allow("installCNI: true")
 		f := joinHelmPool(worker.Subtest(t), pool, "full-1", "--policy", file)
 		awaitWarning(f, "ClusterNetworkFailed", "allow.network.capturedCIDRs")
-		denyEgress(f, "confined")
+		testnet.DenyEgress(f, "confined")
 		free := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "free")))
 		confined := f.AwaitPodReady(f.CreatePod(testnet.BackendPod(f, "confined", testnet.InGroups("confined"))))
 		testnet.AwaitProbe(f, free, nameOfPod(confined), "confined")
@@ -98,16 +97,4 @@ func joinHelmPool(worker *framework.Fixture, pool *testpool.HelmPool, name strin
 // nameOfPod returns the netprobe command that requests a backend's name at its IP.
 func nameOfPod(pod *v1.Pod) string {
 	return "name tcp " + testnet.Address(pod.Status.PodIP, testnet.BackendPort) + " 1"
-}
-
-func denyEgress(f *framework.Fixture, group string) {
-	f.Helper()
-	_, err := f.Client().NetworkingV1().NetworkPolicies(f.Namespace).Create(f.Context(), &networkingv1.NetworkPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: group},
-		Spec: networkingv1.NetworkPolicySpec{
-			PodSelector: metav1.LabelSelector{MatchLabels: map[string]string{group: "member"}},
-			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeEgress},
-		},
-	}, metav1.CreateOptions{})
-	framework.Must(f.T, err)
 }

@@ -5,7 +5,6 @@ package upgrade
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -16,10 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
-	"github.com/tombolo-dev/tombolo/test/images"
 	"github.com/tombolo-dev/tombolo/test/poll"
-	"github.com/tombolo-dev/tombolo/test/released"
-	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -56,22 +52,17 @@ func TestUpgradeWithOnDeleteResetsNothing(t *testing.T) {
 // startLongJob installs the chart, the image and the host of a release.
 func startLongJob(t *testing.T, helm, version string) *longJob {
 	t.Helper()
-	binary, tree := framework.RequireRelease(t, version), t.TempDir()
-	releases := released.All()
-	release := releases[slices.IndexFunc(releases, func(r released.Release) bool { return r.Version == version })]
-	framework.Must(t, released.Extract(t.Context(), repo.Path(), release.Commit, tree))
-	archive := filepath.Join(tree, "image.tar")
-	framework.Must(t, images.WriteFile(archive, images.Tombolo(binary, "released")))
 	worker := testnet.StartCluster(t, testbed.Options{})
-	framework.Must(t, worker.Host.ImportImages(t.Context(), archive))
+	releasedChart := worker.ImportRelease(t, version)
 	pool := testpool.InstallHelmPool(t, worker.Node, "tide", func(r *framework.HelmRelease) {
 		r.Program = helm
-		r.Chart = filepath.Join(tree, "charts", "tombolo")
-		r.Set = append(r.Set, "image.tag=released", "profile=full", "pools[0].releaseAfter=1h", "gateway.namespace="+worker.Namespace)
+		r.Chart = releasedChart
+		r.Set = append(r.Set, "image.tag="+framework.ReleasedTag, "profile=full")
+		r.Set = append(r.Set, "pools[0].releaseAfter=1h", "gateway.namespace="+worker.Namespace)
 	})
 	machine := pool.Boot("tide-0")
 	framework.AllowUpgrades(t, machine)
-	_, err := machine.Host.Exec(t.Context(), "install", binary, machine.HostBinary)
+	_, err := machine.Host.Exec(t.Context(), "install", framework.RequireRelease(t, version), machine.HostBinary)
 	framework.Must(t, err)
 	framework.Must(t, pool.Join(machine))
 

@@ -150,5 +150,5 @@ func (v *clusterView) metricsFindings() []diagnostics.Finding {
 
 // enable returns the remedy for a setting of the full profile.
 func enable(value, flag string) string {
-	return fmt.Sprintf("set the chart value profile=full or %s=true (node flag %s)", value, flag)
+	return fmt.Sprintf("set the chart value %s=true (node flag %s)", value, flag)
 }

@@ -85,18 +85,24 @@ func (v *releaseView) gatewayFindings() (findings []diagnostics.Finding) {
 	return findings
 }
 
-// balancerFindings warns about the load balancers on EKS that have no explicit scheme. The chart does not change an existing one.
+// balancerFindings warns about the load balancers on EKS that may have another scheme than intended. The chart does not change an existing one.
 func (v *releaseView) balancerFindings() (findings []diagnostics.Finding) {
 	if v.server.Platform() != platform.EKS {
 		return nil
 	}
 	for i := range v.services {
 		service := &v.services[i]
-		scheme := cmp.Or(service.Annotations[awsBalancerPrefix+"scheme"], service.Annotations[awsBalancerPrefix+"internal"])
-		if service.Spec.Type == v1.ServiceTypeLoadBalancer && scheme == "" {
-			findings = append(findings, checkRelease.warn(
-				"the load balancer of Service "+qualifiedName(service)+" may be internal, and so unreachable for hosts outside the VPC",
+		if service.Spec.Type != v1.ServiceTypeLoadBalancer || service.Annotations[awsBalancerPrefix+"internal"] != "" {
+			continue
+		}
+		subject := "the load balancer of Service " + qualifiedName(service)
+		switch scheme := service.Annotations[awsBalancerPrefix+"scheme"]; {
+		case scheme == "":
+			findings = append(findings, checkRelease.warn(subject+" may be internal, and so unreachable for hosts outside the VPC",
 				"set "+awsBalancerPrefix+"scheme to internet-facing or internal in service.annotations; a new scheme changes the address")...)
+		case scheme == "internal" && service.Spec.LoadBalancerClass == nil: // the built-in provider serves no Service that has a class
+			findings = append(findings, checkRelease.warn(subject+" is public, unless the AWS Load Balancer Controller manages it",
+				"to get an internal one with a new address, delete the Service and upgrade the Helm release")...)
 		}
 	}
 	return findings

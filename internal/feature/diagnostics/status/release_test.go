@@ -27,11 +27,13 @@ import (
 
 const everyRole = "profile=full,nodes[0].name=edge,nodes[0].link=tls://a:1,nodes[0].tls.existingSecret=s"
 
+const internalScheme = `pools[0].service.annotations.service\.beta\.kubernetes\.io/aws-load-balancer-scheme=internal`
+
 // installChart returns a fake cluster of a Kubernetes version with the objects that the chart renders for a pool and further values.
 func installChart(t *testing.T, kubeVersion, values string) *fake.Clientset {
 	t.Helper()
 	manifests, err := chart.Helm(t.Context(), "template", "tombolo", "../../../../charts/tombolo", "--namespace", "t",
-		"--kube-version", kubeVersion, "--set", "pools[0].name=burst,pools[0].size=1,"+values)
+		"--values", chart.ImageValues(), "--kube-version", kubeVersion, "--set", "profile=minimal,pools[0].name=burst,pools[0].size=1,"+values)
 	if errors.Is(err, chart.ErrNoHelm) {
 		prereq.Missing(t, err)
 	}
@@ -92,13 +94,14 @@ func TestStatusAdvisesOnTheChartsValues(t *testing.T) {
 		want            []string
 	}{
 		{"", everyRole, nil},
-		{"", "rbac.create=false", []string{"t/tombolo-burst (5m, 48Mi) are below the defaults", "t/tombolo-burst have no PriorityClass"}},
+		{"", "rbac.create=false", []string{"t/tombolo-burst have no PriorityClass"}},
+		{"", "poolDefaults.resources.requests.cpu=5m", []string{"t/tombolo-burst (5m, 128Mi) are below the defaults"}},
 		{"", "profile=full,gateway.resources.limits.memory=64Mi", []string{"gateway.resources.requests to {cpu: 100m, memory: 96Mi}"}},
 		{"", "profile=full,gateway.netRaw=false", []string{"t/tombolo--gateway lacks NET_RAW, which it needs only to relay ping"}},
 		{"", "pools[0].resources.limits.cpu=1,pools[0].resources.limits.memory=1Gi", nil},
 
-		{eks, "", []string{"t/tombolo-burst-link may be internal"}},
-		{eks, `pools[0].service.annotations.service\.beta\.kubernetes\.io/aws-load-balancer-scheme=internal`, nil},
+		{eks, "platform=", []string{"t/tombolo-burst-link may be internal"}},
+		{eks, internalScheme, nil},
 		{eks, ingress, []string{public, target}},
 		{eks, ingress + "pools[0].service.type=NodePort", []string{public}},
 		{eks, ingress + "pools[0].ingress.className=nginx", nil},
@@ -124,6 +127,16 @@ func TestStatusAdvisesOnTheChartsValues(t *testing.T) {
 			requireReleaseFindings(t, installChart(t, cmp.Or(c.version, "v1.37.0"), c.values), c.want...)
 		})
 	}
+}
+
+func TestStatusWarnsOfALoadBalancerThatHasOnlyTheInternalScheme(t *testing.T) {
+	client := installChart(t, "v1.37.0-eks-1", internalScheme)
+	service, err := client.CoreV1().Services("t").Get(t.Context(), "tombolo-burst-link", metav1.GetOptions{})
+	must(t, err)
+	delete(service.Annotations, awsBalancerPrefix+"internal")
+	_, err = client.CoreV1().Services("t").Update(t.Context(), service, metav1.UpdateOptions{})
+	must(t, err)
+	requireReleaseFindings(t, client, "t/tombolo-burst-link is public, unless")
 }
 
 func TestStatusNamesWhyAPoolWithSlotsOnDemandCannotGrow(t *testing.T) {
