@@ -28,8 +28,11 @@ type Network struct {
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.
 	Gateway types.NamespacedName
-	// These settings correspond to --pod-to-pod, --network-policy, --host-network-routes and --node-ports.
-	PodToPod, NetworkPolicy, HostRoutes, NodePorts bool
+	// These settings correspond to --pod-to-pod, --host-network-routes and --node-ports.
+	PodToPod, HostRoutes, NodePorts bool
+	// NetworkPolicies apply on the built-in pod network unless IgnoreNetworkPolicy is set. NetworkPolicy also applies them to the traffic
+	// that the node relays for a host with its own CNI.
+	NetworkPolicy, IgnoreNetworkPolicy bool
 	// DirectEndpoints corresponds to --direct-endpoints.
 	DirectEndpoints bool
 	// PreserveSourceIP corresponds to --preserve-source-ip. It has no effect without Gateway and the peer port.
@@ -60,7 +63,8 @@ func (n *Network) settings() (s networknode.Settings, err error) {
 	}
 	s = networknode.Settings{
 		Pool: n.Pool, PodCIDRs: n.PodCIDRs, AllowedHostCIDRs: n.AllowedHostCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway,
-		PodToPod: n.PodToPod, NetworkPolicy: n.NetworkPolicy, HostRoutes: n.HostRoutes, NodePorts: n.NodePorts,
+		PodToPod: n.PodToPod, HostRoutes: n.HostRoutes, NodePorts: n.NodePorts,
+		NetworkPolicy: !n.IgnoreNetworkPolicy, BuiltInPolicyOnly: !n.NetworkPolicy,
 		HostInbound: n.HostInbound, HostNodePorts: n.HostNodePorts, DirectEndpoints: n.DirectEndpoints,
 		PreserveSourceIP: n.PreserveSourceIP && n.Gateway.Name != "" && n.PeerPort >= 0,
 	}

@@ -168,7 +168,8 @@ func (o *checkOptions) network() check.Network {
 	n, _ := o.node.network.validate() // checkOptions.validate has already reported the errors
 	return check.Network{
 		Mode: n.Mode, Pool: n.Pool, PodCIDRs: n.PodCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway, Expose: n.Expose,
-		PodToPod: n.PodToPod, NetworkPolicy: n.NetworkPolicy, PreserveSourceIP: n.PreserveSourceIP, ClusterDNS: o.node.clusterDNS,
+		PodToPod: n.PodToPod, PreserveSourceIP: n.PreserveSourceIP, ClusterDNS: o.node.clusterDNS,
+		NetworkPolicy: n.NetworkPolicy, IgnoreNetworkPolicy: n.IgnoreNetworkPolicy,
 	}
 }
 

@@ -16,7 +16,7 @@ func TestInboundFlagsValidation(t *testing.T) {
 		"--gateway-service-account=a/b --peer-port=-1": "needs the peer port",
 		"--expose=443=webhook":                         "must be port=namespace/service:port",
 		"--expose=443=a/b:https,443=a/c:1":             "port 443 is already in use",
-		"--network-policy --cluster-network=off":       "need the cluster network",
+		"--pod-to-pod --cluster-network=off":           "need the cluster network",
 	} {
 		if _, err := parseNode(t, strings.Fields(args)...).validate(); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: error %v, want %q", args, err, want)

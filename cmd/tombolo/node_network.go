@@ -31,6 +31,8 @@ type networkOptions struct {
 	expose, egress []string
 
 	podToPod, directEndpoints, networkPolicy, hostRoutes, nodePorts, hostInbound, hostNodePorts bool
+	// policyFlag distinguishes an explicit --network-policy from the default.
+	policyFlag *pflag.Flag
 }
 
 func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
@@ -58,8 +60,9 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 		"port of every Node; the node process then watches all pods")
 	fs.BoolVar(&o.directEndpoints, "direct-endpoints", false,
 		"let the host's pods reach Service endpoints that are not pod IPs, such as the API server's, at the endpoint's own IP and port")
-	fs.BoolVar(&o.networkPolicy, "network-policy", false, "enforce NetworkPolicy for the pods on the host; the node process then watches "+
-		"all pods, namespaces and policies")
+	fs.BoolVar(&o.networkPolicy, "network-policy", true, "enforce NetworkPolicy for the pods on the built-in pod network; the node process "+
+		"then watches all pods, namespaces and policies. An explicit true also filters the traffic that it relays for a host with its own CNI")
+	o.policyFlag = fs.Lookup("network-policy")
 	fs.BoolVar(&o.hostRoutes, "host-network-routes", false, "let hostNetwork pods, and therefore every process on the host, reach "+
 		"Services, pod IPs and cluster DNS. If the host has a HostPolicy, the policy must set allow.network.hostRoutes")
 	fs.BoolVar(&o.hostInbound, "host-network-inbound", false, "let the cluster reach the ports that hostNetwork pods declare; "+
@@ -85,7 +88,9 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 	}
 	gateway, invalid := parseNamespacedName("gateway-service-account", o.gateway, "a service account", true)
 	network.PeerPort, network.Gateway, network.Expose = o.peerPort, gateway, o.expose
-	network.PodToPod, network.NetworkPolicy, network.HostRoutes, network.NodePorts = o.podToPod, o.networkPolicy, o.hostRoutes, o.nodePorts
+	network.PodToPod, network.HostRoutes, network.NodePorts = o.podToPod, o.hostRoutes, o.nodePorts
+	network.NetworkPolicy = o.networkPolicy && o.policyFlag.Changed
+	network.IgnoreNetworkPolicy = !o.networkPolicy
 	network.HostInbound, network.HostNodePorts = o.hostInbound, o.hostNodePorts
 	network.DirectEndpoints = o.directEndpoints
 	network.PreserveSourceIP = o.preserveSource
@@ -96,8 +101,8 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 		}
 	}
 	return network, slices.Concat(problems, invalid, o.checkInbound(),
-		errorIf(mode == networknode.Off && (o.networkPolicy || o.podToPod || o.hostRoutes || len(o.expose) > 0),
-			"--network-policy, --pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"),
+		errorIf(mode == networknode.Off && (o.podToPod || o.hostRoutes || len(o.expose) > 0),
+			"--pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"),
 		errorIf(mode == networknode.Off && o.directEndpoints, "--direct-endpoints needs the cluster network: omit it, or --cluster-network=off"),
 		errorIf(mode == networknode.Off && (o.hostInbound || o.hostNodePorts || len(network.EgressCIDRs) > 0),
 			"--host-network-inbound, --host-node-ports and --egress-cidrs need the cluster network: omit them, or --cluster-network=off"))

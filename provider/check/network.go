@@ -34,8 +34,10 @@ type Network struct {
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.
 	Gateway types.NamespacedName
-	// PodToPod and NetworkPolicy correspond to --pod-to-pod and --network-policy.
-	PodToPod, NetworkPolicy bool
+	// PodToPod corresponds to --pod-to-pod.
+	PodToPod bool
+	// NetworkPolicy and IgnoreNetworkPolicy correspond to an explicit --network-policy of true and of false.
+	NetworkPolicy, IgnoreNetworkPolicy bool
 	// PreserveSourceIP corresponds to --preserve-source-ip.
 	PreserveSourceIP bool
 	// Expose holds the entries of --expose.
@@ -67,14 +69,15 @@ func (o *Options) observeNetwork(ctx context.Context, host networkpb.NetworkServ
 	}
 	s := &o.Network
 	n.exposes, n.settings = len(s.Expose) > 0, networknode.Settings{
-		Mode:             mode,
-		Pool:             s.Pool,
-		PodCIDRs:         s.PodCIDRs,
-		PeerPort:         s.PeerPort,
-		Gateway:          s.Gateway,
-		PodToPod:         s.PodToPod,
-		PreserveSourceIP: s.PreserveSourceIP,
-		NetworkPolicy:    s.NetworkPolicy,
+		Mode:              mode,
+		Pool:              s.Pool,
+		PodCIDRs:          s.PodCIDRs,
+		PeerPort:          s.PeerPort,
+		Gateway:           s.Gateway,
+		PodToPod:          s.PodToPod,
+		PreserveSourceIP:  s.PreserveSourceIP,
+		NetworkPolicy:     !s.IgnoreNetworkPolicy,
+		BuiltInPolicyOnly: !s.NetworkPolicy,
 	}
 	if n.host, err = host.Inspect(ctx, &networkpb.InspectRequest{}); err != nil {
 		if err = errgrpc.ToNative(err); errdefs.IsNotImplemented(err) {
@@ -214,16 +217,14 @@ func (n *observedNetwork) evaluateInbound(d networknode.Decision) []Finding {
 
 func (n *observedNetwork) evaluateEnforcement(d networknode.Decision) []Finding {
 	switch {
-	case !n.settings.NetworkPolicy:
+	case !d.NetworkPolicy || d.BuiltIn:
 		return nil
 	case n.host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL:
 		return []Finding{warning(checkNetwork, "the host has its own CNI, so --network-policy covers only traffic that crosses the link",
 			"use a CNI that enforces NetworkPolicy, or the built-in pod network")}
-	case d.NoClusterNetwork != "":
-		return []Finding{failed(checkNetwork, "containers do not start, because --network-policy needs the cluster network: "+d.NoClusterNetwork,
-			"fix this on the host, or omit --network-policy")}
 	default:
-		return nil
+		return []Finding{failed(checkNetwork, "containers do not start, because --network-policy needs a pod network: "+d.NoPodNetwork,
+			"fix this on the host, or omit --network-policy")}
 	}
 }
 

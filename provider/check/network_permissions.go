@@ -61,6 +61,13 @@ func (n *observedNetwork) needs(d networknode.Decision) (needs []networkNeed) {
 			notAsNode:   true, // the host keeps its installed CIDRs
 		})
 	}
+	if d.NetworkPolicy && (d.BuiltIn || d.NoClusterNetwork == "") {
+		needs = append(needs, networkNeed{
+			permissions: slices.Concat(watchOf("", "pods"), watchOf("", "namespaces"), watchOf(groupNetworking, "networkpolicies")),
+			without:     "NetworkPolicy cannot be evaluated, so the pods' traffic is rejected",
+			alternative: "set --network-policy=false",
+		})
+	}
 	if d.NoClusterNetwork != "" {
 		return needs
 	}
@@ -70,9 +77,6 @@ func (n *observedNetwork) needs(d networknode.Decision) (needs []networkNeed) {
 		alternative: "set --cluster-network=off",
 	}
 	switch {
-	case s.NetworkPolicy:
-		cluster.permissions = slices.Concat(cluster.permissions, watchOf("", "pods"), watchOf("", "namespaces"), watchOf(groupNetworking, "networkpolicies"))
-		cluster.without, cluster.alternative = "the cluster network is off, and NetworkPolicy cannot be evaluated", "omit --network-policy"
 	case s.PodToPod:
 		cluster.permissions, cluster.alternative = append(cluster.permissions, watchOf("", "pods")...), "omit --pod-to-pod"
 	case s.PreserveSourceIP:

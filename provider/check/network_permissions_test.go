@@ -61,6 +61,16 @@ func TestNetworkPermissions(t *testing.T) {
 			settings: networknode.Settings{NetworkPolicy: true}, credentials: account("namespaces", "networkpolicies"),
 			want: []string{"failed: account cannot list namespaces, watch namespaces, list networkpolicies.networking.k8s.io"},
 		},
+		"NetworkPolicy without the cluster network": {
+			settings:    networknode.Settings{Mode: networknode.Off, NetworkPolicy: true, BuiltInPolicyOnly: true},
+			credentials: account("endpointslices", "networkpolicies"),
+			want:        []string{"or set --network-policy=false"},
+		},
+		"NetworkPolicy with an own CNI": {
+			settings:    networknode.Settings{Mode: networknode.On, NetworkPolicy: true, BuiltInPolicyOnly: true},
+			host:        networkpb.PodNetwork_POD_NETWORK_EXTERNAL,
+			credentials: account("pods", "namespaces", "networkpolicies"),
+		},
 		"granted to the node": {settings: networknode.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", all...), credentialWithout(node)}},
 		"claim as the node":   {credentials: []credential{credentialWithout(node)}, want: []string{"or set --pod-cidr"}},
 		"before bootstrapping": {

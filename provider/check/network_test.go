@@ -84,7 +84,7 @@ func TestNetworkFindings(t *testing.T) {
 		{"gateway, off", "no CNI", []edit{gateway, inbound, mode(networknode.Off)}, []string{install, "cannot reach pods: --cluster-network is off"}},
 		{"gateway, outside the pool", "no CNI", []edit{gateway, inbound, podCIDR("10.250.0.0/24")}, []string{install, dataPath, "--pod-cidr is outside --pod-network-pool"}},
 		{"NetworkPolicy, own CNI", "", []edit{enforce, external}, []string{ready, "warning: the host has its own CNI, so --network-policy"}},
-		{"NetworkPolicy, no capture", "no CNI", []edit{enforce, noCapture}, []string{install, "warning: pods cannot reach the cluster", "failed: containers do not start"}},
+		{"NetworkPolicy, no capture", "no CNI", []edit{enforce, noCapture}, []string{install, "warning: pods cannot reach the cluster"}},
 		{"invalid subnet", "no CNI", []edit{subnet("x")}, []string{install, dataPath, "warning: the host reported an invalid CIDR"}},
 		{"unknown Service CIDRs", "no CNI", []edit{func(n *observedNetwork) { n.serviceCIDRs = nil }}, []string{install, dataPath, "skipped: the Service CIDRs were not checked"}},
 	} {

@@ -61,7 +61,8 @@ func (p *Pod) Start(ctx context.Context) (err error) {
 		"--pool-release-after", options.ReleaseAfter.String(), "--kubeconfig", p.pool.kubeconfig(),
 		"--node-ip", p.address.String(), "--address", p.address.String(), "--listen", p.LinkAddress(),
 		"--pool-listen", p.port(forwardPort), "--peer-port", strconv.Itoa(peerPort), "--metrics-address", p.port(metricsPort),
-		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints=")
+		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints=",
+		"--network-policy=false") // as with "profile: minimal", which large pools use
 	cmd.Args, cmd.Env = append(cmd.Args, options.NodeArgs...), append(cmd.Environ(), options.NodeEnv...)
 	cmd.Args = append(cmd.Args, p.Args...)
 	p.Process, err = cluster.Run(NodeName(p.Slot), cmd)

@@ -91,7 +91,8 @@ func bootstrapFlags(ctx context.Context, node *Node) ([]string, error) {
 func applyAccount(ctx context.Context, node *Node) error {
 	objects, err := node.Env.Render(ctx, chart.Release{Name: "release", Namespace: node.AccountNamespace, Set: []string{
 		"nodes[0].name=" + node.NodeName, "nodes[0].link=tls://192.0.2.1:8470", "nodes[0].tls.existingSecret=link",
-		"profile=minimal", "identity.impersonate=false", fmt.Sprintf("identity.autoApprove=%v", !node.Unapproved),
+		"profile=minimal", "cluster.enforceNetworkPolicy=true",
+		"identity.impersonate=false", fmt.Sprintf("identity.autoApprove=%v", !node.Unapproved),
 	}})
 	if err != nil {
 		return err
@@ -112,11 +113,12 @@ func applyAccount(ctx context.Context, node *Node) error {
 	return node.Env.Apply(ctx, needed)
 }
 
-// AllowClusterNetwork grants a node the permissions that the cluster network of a release needs with --pod-cidr.
+// AllowClusterNetwork grants a node the permissions that NetworkPolicy and the cluster network need with --pod-cidr.
 func (e *Environment) AllowClusterNetwork(t *testing.T, node string) {
 	t.Helper()
+	const resources = "endpointslices.discovery.k8s.io,servicecidrs.networking.k8s.io,pods,namespaces,networkpolicies.networking.k8s.io"
 	for _, args := range [][]string{
-		{"create", "clusterrole", "network-" + node, "--verb=list,watch", "--resource=endpointslices.discovery.k8s.io,servicecidrs.networking.k8s.io"},
+		{"create", "clusterrole", "network-" + node, "--verb=list,watch", "--resource=" + resources},
 		{"create", "clusterrolebinding", "network-" + node, "--clusterrole=network-" + node, "--user=system:node:" + node},
 	} {
 		_, err := e.Cluster.Kubectl(t.Context(), args...)

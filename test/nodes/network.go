@@ -105,11 +105,11 @@ func awaitClusterDNS(ctx context.Context, cluster *testbed.Cluster, host *testbe
 	return nil
 }
 
-// AuthorizeClusterNetwork lets a node's own identity read what Tombolo's cluster network needs. That identity cannot claim a pod CIDR,
-// so the node also needs --pod-cidr.
+// AuthorizeClusterNetwork lets a node's own identity read what NetworkPolicy and the cluster network need. That identity cannot claim a pod
+// CIDR, so the node also needs --pod-cidr.
 func AuthorizeClusterNetwork(ctx context.Context, cluster *testbed.Cluster, node string) error {
-	return authorize(ctx, cluster, "system:node:"+node,
-		readRule(discoveryv1.GroupName, "endpointslices"), readRule(networkingv1.GroupName, "servicecidrs"))
+	return authorize(ctx, cluster, "system:node:"+node, readRule(v1.GroupName, "namespaces", "pods"),
+		readRule(discoveryv1.GroupName, "endpointslices"), readRule(networkingv1.GroupName, "networkpolicies", "servicecidrs"))
 }
 
 func readRule(group string, resources ...string) rbacv1.PolicyRule {

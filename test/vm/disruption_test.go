@@ -48,7 +48,8 @@ func TestHostDisruptions(t *testing.T) {
 // allowNetwork grants the node the permissions that the cluster network needs.
 func (e *edge) allowNetwork() {
 	e.Helper()
-	e.kubectl("create", "clusterrole", "network", "--verb=list,watch", "--resource=endpointslices.discovery.k8s.io,servicecidrs.networking.k8s.io")
+	e.kubectl("create", "clusterrole", "network", "--verb=list,watch",
+		"--resource=endpointslices.discovery.k8s.io,servicecidrs.networking.k8s.io,pods,namespaces,networkpolicies.networking.k8s.io")
 	e.kubectl("create", "clusterrolebinding", "network", "--clusterrole=network", "--user=system:node:"+nodeName)
 }
 

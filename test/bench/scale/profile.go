@@ -21,7 +21,7 @@ type variant struct {
 
 // variants returns one variant per host. The first is the reference.
 func (o *options) variants() []variant {
-	all := []variant{{name: "default flags"}, {name: "profile", args: []string{"--pod-to-pod", "--network-policy", "--direct-endpoints"}}}
+	all := []variant{{name: "minimal"}, {name: "profile", args: []string{"--pod-to-pod", "--network-policy", "--direct-endpoints"}}}
 	if o.compare != "" {
 		all = append(all, variant{name: o.compare, binary: o.compare, args: []string{"--pod-to-pod", "--network-policy"}})
 	}

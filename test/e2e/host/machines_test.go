@@ -109,6 +109,7 @@ func (c machineChange) test(t *testing.T, beforeJoin bool) {
 	node := framework.SharedEnvironment(t).NewNode(t)
 	node.Bare = true
 	node.NodeArgs = []string{"--pod-cidr=" + framework.UniquePodCIDR(t)}
+	node.Env.AllowClusterNetwork(t, node.NodeName)
 	node.RemoveAfter(t)
 	framework.Must(t, node.CreateHost(t.Context()))
 	f := framework.NewFixture(t, node)

@@ -32,6 +32,7 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 	s.HostArgs = []string{"--policy", policy}
 	s.NodeArgs = []string{
 		"--node-labels=type=virtual-kubelet,tombolo.dev/virtual-node=true", "--pod-cidr=" + framework.UniquePodCIDR(t), "--peer-port=-1", "--node-ports=false",
+		"--network-policy=false",
 	}
 	env.AllowClusterNetwork(t, s.NodeName)
 	s.Start(t)

@@ -37,6 +37,7 @@ func TestKubectlPluginStatus(t *testing.T) {
 	label := "--node-labels=" + selector
 	guarded, open := env.NewNode(t), env.NewNode(t) // in the order of the output
 	open.Bare, open.HostArgs, open.NodeArgs = true, []string{"--offline-max=1h"}, []string{"--offline", "--pod-cidr=" + framework.UniquePodCIDR(t), label}
+	open.NodeArgs = append(open.NodeArgs, "--network-policy=false") // the node has no permissions for the network
 	guarded.Reverse, guarded.Joins = true, true
 	guarded.HostArgs, guarded.NodeArgs = []string{"--policy", policy}, []string{"--join-validity=720h", label}
 	open.Start(t)

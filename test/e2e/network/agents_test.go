@@ -27,6 +27,7 @@ func TestNetworkAgentOfADeploymentIsNotRun(t *testing.T) {
 	t.Parallel()
 	node := framework.SharedEnvironment(t).NewNode(t)
 	node.Bare, node.NodeArgs = true, []string{"--node-labels=tombolo.dev/virtual-node=true", "--pod-cidr=" + framework.UniquePodCIDR(t), "--cluster-network=off"}
+	node.Env.AllowClusterNetwork(t, node.NodeName)
 	node.RemoveAfter(t)
 	framework.Must(t, node.CreateHost(t.Context()))
 	f := framework.NewFixture(t, node)

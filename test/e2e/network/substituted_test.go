@@ -29,6 +29,7 @@ func TestSubstitutedPodLooksLikeAQuietRunningPod(t *testing.T) {
 	node := framework.SharedEnvironment(t).NewNode(t)
 	node.Bare = true
 	node.NodeArgs = []string{"--pod-cidr=" + framework.UniquePodCIDR(t), "--cluster-network=off"}
+	node.Env.AllowClusterNetwork(t, node.NodeName)
 	node.RemoveAfter(t)
 	framework.Must(t, node.CreateHost(t.Context()))
 	f := framework.NewFixture(t, node)

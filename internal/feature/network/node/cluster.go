@@ -36,7 +36,10 @@ type clusterWatch struct {
 	clock       clock.Clock
 	logger      *slog.Logger
 
-	watcher *watcher // nil until the informers have started
+	// watcher and policies are nil until their informers have started. They share allPods, which is nil until one of them needs it.
+	watcher  *watcher
+	policies *policyWatcher
+	allPods  *objectcache.Pods
 	// peers is nil without the permission or the need to watch Nodes.
 	peers       *peer.Watch
 	peersDenied bool
@@ -48,7 +51,24 @@ type clusterWatch struct {
 	unfiltered, filtered *podindex.Index
 }
 
-// watch starts the informers on first use, and waits for their caches to sync. connected is whether the tunnels to the host are up.
+// watchPolicies starts the informers for NetworkPolicy on first use.
+func (c *clusterWatch) watchPolicies(ctx context.Context) error {
+	if c.policies != nil {
+		return nil
+	}
+	w, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*policyWatcher, error) {
+		return newPolicyWatcher(ctx, client, c.nodeName)
+	})
+	if err != nil {
+		return err
+	}
+	c.policies = w
+	w.informers().Start(ctx, c.running, c.signal.notify)
+	c.startPods(ctx, w.pods)
+	return nil
+}
+
+// watch starts the informers for the cluster network on first use. connected is whether the tunnels to the host are up.
 func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	if c.watcher == nil {
 		w, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*watcher, error) {
@@ -59,7 +79,6 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 		}
 		c.start(ctx, w)
 	}
-	informers := append(c.watcher.others(), c.watcher.services, c.watcher.slices)
 	// After an RBAC denial, the watch on Nodes is retried only while the tunnels are up, so that an API outage cannot delay a reconnection.
 	if c.peers == nil && c.settings.watchesNodes() && (!c.peersDenied || connected) {
 		peers, err := withCredentials(ctx, c.credentials, func(ctx context.Context, client kubernetes.Interface) (*peer.Watch, error) {
@@ -77,6 +96,18 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 			c.logger.Info("Pods cannot reach other Tombolo hosts, or the unlisted ports of headless Services; grant list and watch on nodes and on leases in kube-node-lease", "error", err)
 		}
 	}
+	return nil
+}
+
+// awaitSync waits for the caches of all informers that have started.
+func (c *clusterWatch) awaitSync(ctx context.Context) error {
+	var informers objectcache.Group
+	if c.watcher != nil {
+		informers = append(c.watcher.others(), c.watcher.services, c.watcher.slices)
+	}
+	if c.policies != nil {
+		informers = append(informers, c.policies.informers()...)
+	}
 	if c.peers != nil {
 		informers = append(informers, c.peers.Informers()...)
 	}
@@ -85,8 +116,8 @@ func (c *clusterWatch) watch(ctx context.Context, connected bool) error {
 	if err := informers.AwaitSync(ctx); err != nil {
 		return err
 	}
-	if c.watcher.pods != nil {
-		if err := c.watcher.pods.AwaitSync(ctx); err != nil {
+	if c.allPods != nil {
+		if err := c.allPods.AwaitSync(ctx); err != nil {
 			return err
 		}
 	}
@@ -103,7 +134,15 @@ func (c *clusterWatch) start(ctx context.Context, w *watcher) {
 	objectcache.Group{w.services, w.slices}.Start(ctx, c.running, func() {})
 	w.others().Start(ctx, c.running, c.signal.notify)
 	if w.pods != nil {
-		w.pods.Start(ctx, c.running, c.signal.notifyPods)
+		c.startPods(ctx, w.pods)
+	}
+}
+
+// startPods starts the watch on all pods, unless one runs already.
+func (c *clusterWatch) startPods(ctx context.Context, pods *objectcache.Pods) {
+	if c.allPods == nil {
+		c.allPods = pods
+		pods.Start(ctx, c.running, c.signal.notifyPods)
 	}
 }
 
@@ -159,7 +198,7 @@ func (c *clusterWatch) hostCIDRsOf(nodes []*v1.Node, directory *peer.Directory) 
 // pods returns the cached pods, without the IPs that another Tombolo node reports outside its permitted CIDRs. It returns the same pointer
 // until the pods or the topology change.
 func (c *clusterWatch) pods() *podindex.Index {
-	all := c.watcher.pods.Snapshot()
+	all := c.allPods.Snapshot()
 	if all != c.unfiltered {
 		c.unfiltered, c.filtered = all, c.hostCIDRs.Filter(all)
 	}

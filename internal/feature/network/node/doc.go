@@ -45,7 +45,7 @@
 //   - For a Service with backends on the host or in its site, an external address, or a port that the node serves, it recomputes that
 //     Service, merges it with the others of these kinds, and sends the difference. The host rewrites the rules of these Services if they
 //     changed.
-//   - For a NetworkPolicy, or a pod's labels or addresses with --network-policy, it applies the policies to the pods of the host and its
+//   - For a NetworkPolicy, or a pod's labels or addresses, it applies the policies to the pods of the host and its
 //     site, and sends the whole filter if that changed.
 //   - For such a pod with --pod-to-pod, it visits one pod per Node. If the CNI does not use the Nodes' pod CIDRs, it visits all pods, but
 //     at most once per second for 10,000 pods. A new pod becomes reachable by address that much later. NetworkPolicy is not delayed.

@@ -63,13 +63,16 @@ func (p *policyGate) setGate(g gate) {
 	}
 }
 
-// openGate lets the containers of localPods start, or fails their start if the host cannot enforce NetworkPolicy. The host must already
-// have accepted the rules for these pods.
-func (p *policyGate) openGate(localPods map[netip.Addr]types.UID) {
-	if p.unfiltered {
+// openGate lets the containers of the pods that the rules cover start, or fails their start if the host cannot enforce NetworkPolicy. The
+// host must already have accepted the rules.
+func (p *policyGate) openGate(rules *policyBuilder) {
+	switch {
+	case !rules.enforced:
+		p.setGate(gate{open: true})
+	case p.unfiltered:
 		p.setGate(gate{failure: "the host cannot enforce NetworkPolicy: upgrade tombolo host"})
-	} else {
-		p.setGate(gate{covered: localPods})
+	default:
+		p.setGate(gate{covered: rules.localPods})
 	}
 }
 
@@ -104,7 +107,7 @@ func (p *policyGate) AwaitPolicies(ctx context.Context, uid types.UID, ips []str
 
 // policyBuilder compiles the NetworkPolicies for the dialer and for the host.
 type policyBuilder struct {
-	// enforced is set with --network-policy. snapshots is set with offline operation, whose checkpoint needs localPods even without policies.
+	// enforced is Decision.NetworkPolicy. snapshots is set with offline operation, whose checkpoint needs localPods even without policies.
 	enforced, snapshots bool
 	nodeName            string
 	runningPods         func() map[netip.Addr]*v1.Pod
@@ -116,6 +119,15 @@ type policyBuilder struct {
 	localPods map[netip.Addr]types.UID
 	// overLimit holds the namespaces whose NetworkPolicies exceed the size limits, so that the filter omits some of their rules.
 	overLimit []string
+}
+
+// setEnforced turns the enforcement on or off, as the host's pod network requires.
+func (b *policyBuilder) setEnforced(enforced bool) {
+	b.enforced = enforced
+	if !enforced {
+		b.filter, b.overLimit = nil, nil
+		b.setPolicies(nil)
+	}
 }
 
 // rebuildPolicies gives the dialer the current policies, and computes the host's filter.
@@ -137,8 +149,8 @@ func (b *policyBuilder) rebuildPolicies(cluster *clusterWatch, table *services.T
 // evaluator returns the current policies, and the UIDs of the pods on this node that they cover.
 func (b *policyBuilder) evaluator(cluster *clusterWatch, ownCIDRs []netip.Prefix) (*netpolicy.Evaluator, map[netip.Addr]types.UID) {
 	pods, local := indexPods(cluster.pods(), b.runningPods(), b.nodeName, ownCIDRs)
-	policies := objectcache.List[*networkingv1.NetworkPolicy](cluster.watcher.policies)
-	return netpolicy.New(policies, objectcache.List[*v1.Namespace](cluster.watcher.namespaces), pods), local
+	policies := objectcache.List[*networkingv1.NetworkPolicy](cluster.policies.policies)
+	return netpolicy.New(policies, objectcache.List[*v1.Namespace](cluster.policies.namespaces), pods), local
 }
 
 // indexPods returns the pod index for NetworkPolicy evaluation, and the UIDs of this node's pods by IP. running holds this node's

@@ -53,16 +53,16 @@ func TestContainersWaitForThePoliciesOfTheirOwnPod(t *testing.T) {
 			t.Fatal(err)
 		}
 		ips := []string{"10.251.1.2"}
-		c.gate.openGate(map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"})
+		c.gate.openGate(&policyBuilder{enforced: true, localPods: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"}})
 		if err := c.gate.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsUnavailable(err) {
 			t.Errorf("with the policies of another pod: %v", err)
 		}
-		c.gate.openGate(map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"})
+		c.gate.openGate(&policyBuilder{enforced: true, localPods: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}})
 		if err := c.gate.AwaitPolicies(t.Context(), "new", ips); err != nil {
 			t.Errorf("with its own policies: %v", err)
 		}
 		c.gate.unfiltered = true
-		c.gate.openGate(map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"})
+		c.gate.openGate(&policyBuilder{enforced: true, localPods: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}})
 		if err := c.gate.AwaitPolicies(t.Context(), "new", ips); !errdefs.IsFailedPrecondition(err) {
 			t.Errorf("on a host that cannot filter: %v", err)
 		}

@@ -35,7 +35,7 @@ type hostNetwork struct {
 	// claimPending is set while a transient error keeps the node from learning its pod CIDRs, as when a restarted process has connected to
 	// its host but not yet read its Node.
 	claimPending bool
-	// filterOnly is set if the host enforces NetworkPolicies but has no cluster network, as when the host's policy denies that network.
+	// filterOnly is set if the host enforces NetworkPolicies but has no cluster network, as with --cluster-network=off.
 	filterOnly bool
 	site       site
 	// noIPv6 is why the host's own network cannot reach the cluster's IPv6 addresses, with the remedy, or "".
@@ -57,8 +57,8 @@ func (c *Controller) reconcile(ctx context.Context) error {
 			c.scope.setUnmanaged()
 		}
 	}
-	if c.opts.NetworkPolicy && offReason != "" && !c.network.filterOnly {
-		if c.network.externalCNI {
+	if offReason != "" && !c.network.filterOnly {
+		if c.network.externalCNI || !c.policies.enforced {
 			c.gate.setGate(gate{open: true})
 		} else {
 			found.add(networkpb.ReasonNetworkPolicyFailed, "Containers do not start, because NetworkPolicy cannot be enforced: %s", offReason)
@@ -89,6 +89,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 		c.network.filterOnly = false
 		c.hostIPs.setHostAddresses(c.network.ownCIDRs, false)
 		c.status.builtIn.Store(new(false))
+		c.policies.setEnforced(c.opts.NetworkPolicy && !c.opts.BuiltInPolicyOnly)
 		c.scope.setUnmanaged()
 		return "the host runs a version without the cluster network: upgrade tombolo host", nil
 	} else if err != nil {
@@ -96,6 +97,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	}
 	decision := c.opts.Decide(host)
 	c.status.builtIn.Store(new(decision.BuiltIn))
+	c.policies.setEnforced(decision.NetworkPolicy)
 	c.network.site = c.opts.siteOf(host)
 	c.network.subnets, _ = networkpb.Parse(host.GetSubnets()[:min(len(host.GetSubnets()), maxHostSubnets)], netip.ParsePrefix)
 	c.network.noIPv6 = whyNoIPv6(host)
@@ -103,8 +105,9 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	c.network.routes, _ = networkpb.Parse(host.GetRoutes()[:min(len(host.GetRoutes()), maxHostSubnets)], netip.ParsePrefix)
 	addProblems(found, host, decision)
 	c.network.externalCNI, c.network.hostAccepts = host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL, host.GetAcceptsInbound()
-	if c.network.externalCNI && c.opts.NetworkPolicy {
-		found.add(networkpb.ReasonNetworkPolicyFailed, "The host has its own CNI, which must enforce NetworkPolicy for the traffic that does not cross the link")
+	if c.network.externalCNI && decision.NetworkPolicy && decision.NoClusterNetwork == "" {
+		found.add(networkpb.ReasonNetworkPolicyFailed,
+			"The host has its own CNI, which must enforce NetworkPolicy for the traffic that does not cross the link")
 	}
 	req := &networkpb.ConfigureRequest{}
 	if decision.BuiltIn {
@@ -127,30 +130,69 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 		c.hostIPs.setHostAddresses(c.network.ownCIDRs, decision.NoClusterNetwork == "" && host.GetAcceptsHostInbound())
 	}
 	c.network.filterOnly = false
-	if c.opts.NetworkPolicy && decision.BuiltIn && decision.Unexpected {
-		return decision.NoClusterNetwork, c.configureFilterOnly(ctx, req, host, found)
-	}
-	return c.configureCluster(ctx, req, host, decision.NoClusterNetwork, found)
+	return c.configureCluster(ctx, req, host, decision, found)
 }
 
-// configureCluster adds the Service state and the NetworkPolicy filter to req, and sends it to the host. If offReason is set or RBAC denies
-// the watches, it turns the cluster network off instead, and returns the reason.
-func (c *Controller) configureCluster(
-	ctx context.Context, req *networkpb.ConfigureRequest, host *networkpb.InspectResponse, offReason string, found warnings,
-) (string, error) {
-	if offReason == "" {
-		if err := c.cluster.watch(ctx, c.tunnels.connected()); isDenied(err) {
-			offReason = fmt.Sprintf("%v; grant list and watch on %s, or set --cluster-network=off", err, strings.Join(c.opts.watched(), ", "))
-			found.add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach the cluster: %s", offReason)
+// startWatches starts the informers that the decision needs. It returns why the cluster network is off, or "", and whether the node has the
+// informers for NetworkPolicy. A missing permission turns the cluster network off.
+func (c *Controller) startWatches(ctx context.Context, d Decision, found warnings) (offReason string, hasPolicies bool, err error) {
+	wanted := d.NoClusterNetwork == ""
+	denied := func(err error, remedy string) string {
+		reason := fmt.Sprintf("%v; %s", err, remedy)
+		if wanted {
+			found.add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach the cluster: %s", reason)
+		}
+		return reason
+	}
+	hasPolicies = d.NetworkPolicy && (d.BuiltIn || wanted)
+	if hasPolicies {
+		if err := c.cluster.watchPolicies(ctx); isDenied(err) {
+			return denied(err, policyRemedy), false, nil
 		} else if err != nil {
-			return "", err
-		} else if c.network.claimPending && (c.network.site.address.IsValid() || c.cluster.hasPeerRecord()) {
-			// Until the node knows its pod CIDRs, the configuration would omit the other hosts. Sending it would cut the direct connections to
-			// them, and reject new ones.
-			return "", errScopeUnknown
+			return "", false, err
 		}
 	}
-	if offReason == "" {
+	if !wanted {
+		return d.NoClusterNetwork, hasPolicies, nil
+	}
+	err = c.cluster.watch(ctx, c.tunnels.connected())
+	if isDenied(err) {
+		remedy := "grant list and watch on " + strings.Join(c.opts.watched(), ", ") + ", or set --cluster-network=off"
+		return denied(err, remedy), hasPolicies, nil
+	}
+	return "", hasPolicies, err
+}
+
+// configureCluster adds the Service state and the NetworkPolicy filter to req, and sends it to the host. If the decision or RBAC rules out
+// the cluster network, it sends at most the filter, and returns the reason.
+func (c *Controller) configureCluster(
+	ctx context.Context, req *networkpb.ConfigureRequest, host *networkpb.InspectResponse, d Decision, found warnings,
+) (string, error) {
+	offReason, hasPolicies, err := c.startWatches(ctx, d, found)
+	if err != nil {
+		return "", err
+	}
+	filterOnly := offReason != "" && hasPolicies && d.BuiltIn
+	if offReason == "" || filterOnly {
+		if err := c.cluster.awaitSync(ctx); err != nil {
+			return "", err
+		}
+	}
+	switch {
+	case filterOnly:
+		c.turnOff(ctx)
+		c.network.filterOnly = true
+		req.Filter = c.rebuildFilter()
+	case offReason != "":
+		c.turnOff(ctx)
+		if d.NetworkPolicy {
+			req.Filter = &networkpb.Filter{} // fails closed: an empty filter denies all traffic
+		}
+	case c.network.claimPending && (c.network.site.address.IsValid() || c.cluster.hasPeerRecord()):
+		// Until the node knows its pod CIDRs, the configuration would omit the other hosts. Sending it would cut the direct connections to
+		// them, and reject new ones.
+		return "", errScopeUnknown
+	default:
 		c.signal.othersChanged.Store(true) // the inspection may have changed the pod CIDRs or the site
 		state := c.rebuild(ctx)
 		req.Cluster, req.Filter = state.Cluster, state.Filter
@@ -159,11 +201,6 @@ func (c *Controller) configureCluster(
 		c.tunnels.ensureTunnels(ctx, host.GetTunnelInstance())
 		if err := c.peerPort.listenForPeers(ctx, c.network); err != nil {
 			found.add(networkpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
-		}
-	} else {
-		c.turnOff(ctx)
-		if c.opts.NetworkPolicy {
-			req.Filter = &networkpb.Filter{} // fails closed: an empty filter denies all traffic
 		}
 	}
 	return offReason, c.apply(ctx, req, host, found)

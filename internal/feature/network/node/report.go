@@ -29,7 +29,7 @@ func (c *Controller) publishReport() {
 		Disabled:           c.opts.Mode == Off,
 		Warnings:           c.warnings.messages(partIsOff...),
 		NoInbound:          c.podWarner.unreachableRemedy(c.network),
-		NetworkPolicy:      c.opts.NetworkPolicy,
+		NetworkPolicy:      c.policies.enforced,
 		PodToPod:           c.opts.PodToPod,
 		HostNetworkRoutes:  c.opts.HostRoutes,
 		HostNetworkInbound: c.opts.HostInbound,

@@ -59,6 +59,8 @@ type Settings struct {
 	// NetworkPolicy enforces NetworkPolicies, and NodePorts serves NodePorts at the node's IP.
 	NetworkPolicy, NodePorts bool
 	Expose                   []services.Exposed
+	// BuiltInPolicyOnly limits NetworkPolicy to the built-in pod network. Otherwise, the node also filters what it relays for a host's own CNI.
+	BuiltInPolicyOnly bool
 	// Egress holds the destinations outside the cluster that the node dials for pods.
 	Egress []services.Egress
 	// HostInbound makes hostNetwork pods reachable from the cluster, and HostNodePorts serves NodePorts at the host's addresses.
@@ -69,16 +71,13 @@ type Settings struct {
 func (s *Settings) watchesNodes() bool { return s.PodToPod || s.DirectEndpoints || s.PeerPort >= 0 }
 
 // watchesPods reports whether the cluster network needs the pods of other nodes.
-func (s *Settings) watchesPods() bool { return s.PodToPod || s.NetworkPolicy || s.PreserveSourceIP }
+func (s *Settings) watchesPods() bool { return s.PodToPod || s.PreserveSourceIP }
 
 // watched returns the resources that the node must be allowed to list and watch.
 func (s *Settings) watched() []string {
 	resources := []string{"endpointslices", "servicecidrs"}
 	if s.watchesPods() {
 		resources = append(resources, "pods")
-	}
-	if s.NetworkPolicy {
-		resources = append(resources, "namespaces", "networkpolicies")
 	}
 	return resources
 }
@@ -92,6 +91,8 @@ type Decision struct {
 	// NoClusterNetwork is why the cluster network is off. Unexpected is true if the settings asked for it.
 	NoClusterNetwork string
 	Unexpected       bool
+	// NetworkPolicy is true if the node enforces NetworkPolicies for this host.
+	NetworkPolicy bool
 }
 
 // Decide chooses the networks that a host gets, from the settings and the result of inspecting the host.
@@ -107,6 +108,7 @@ func (s *Settings) Decide(host *networkpb.InspectResponse) (d Decision) {
 	default:
 		d.BuiltIn = true
 	}
+	d.NetworkPolicy = s.NetworkPolicy && (d.BuiltIn || !s.BuiltInPolicyOnly)
 	switch {
 	case s.Mode == Off:
 		d.NoClusterNetwork = "--cluster-network is off"

@@ -20,7 +20,7 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 		c.tables.topology = c.cluster.readTopology(c.network)
 	}
 	if othersChanged && c.dialer.preserver != nil {
-		c.dialer.preserver.locator.Store(newPodLocator(c.cluster.watcher.pods.Snapshot, c.tables.topology.ordinaryNodes, c.opts.NodeIP()))
+		c.dialer.preserver.locator.Store(newPodLocator(c.cluster.allPods.Snapshot, c.tables.topology.ordinaryNodes, c.opts.NodeIP()))
 	}
 	if c.opts.PodToPod && (othersChanged || podsChanged) {
 		c.tables.pods.current = c.cluster.pods()
@@ -29,7 +29,7 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	previous := c.tables.table
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, &c.cluster.watcher.serviceChanges)
-	if othersChanged || podsChanged || !c.opts.NetworkPolicy || !sameDNS(previous, table) {
+	if othersChanged || podsChanged || !c.policies.enforced || !sameDNS(previous, table) {
 		c.policies.rebuildPolicies(c.cluster, table, c.network.ownCIDRs)
 	}
 	req := &networkpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.policies.filter}
@@ -71,7 +71,7 @@ func (c *Controller) update(ctx context.Context) error {
 	case c.sender.sent.GetCluster() == nil:
 		return nil
 	case !c.sender.difference(req, c.tables.table).Changes():
-		c.gate.openGate(c.policies.localPods)
+		c.gate.openGate(c.policies)
 		c.snapshots.takeSnapshot(c.tables.table, c.policies.localPods, c.network.externalCNI)
 		return nil
 	}
@@ -88,7 +88,7 @@ func (c *Controller) send(ctx context.Context, req *networkpb.ConfigureRequest) 
 	c.dns.hostRoutes.Store(resp.GetHostRoutes())
 	c.gate.unfiltered = req.GetFilter() != nil && !resp.GetFiltered() && !c.network.externalCNI
 	if req.GetCluster() != nil || c.network.filterOnly {
-		c.gate.openGate(c.policies.localPods)
+		c.gate.openGate(c.policies)
 	}
 	c.nameservers.served = resp.GetDnsServers()
 	c.dns.setServers(req.GetCluster().GetDnsServers(), resp.GetDnsServers())

@@ -21,13 +21,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
-// watcher holds the informer caches from which the Service table and the NetworkPolicy rules are built.
+// watcher holds the informer caches from which the Service table is built.
 type watcher struct {
 	serviceChanges
 	cidrs cache.SharedIndexInformer // nil if the ServiceCIDR API is absent or not readable
-	// The remaining caches are nil unless the settings need them.
-	policies, namespaces cache.SharedIndexInformer
-	pods                 *objectcache.Pods
+	pods  *objectcache.Pods         // nil unless the settings need it
 }
 
 // isDenied reports whether err is an authentication or authorization failure.
@@ -49,16 +47,6 @@ func newWatcher(ctx context.Context, node, client kubernetes.Interface, nodeName
 			return nil, fmt.Errorf("listing pods: %w", apierr.Classify(err))
 		}
 		w.pods = objectcache.NewPods(objectcache.AllPods(client), nodeName)
-	}
-	if s.NetworkPolicy {
-		if _, err := client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll).List(ctx, one); err != nil {
-			return nil, fmt.Errorf("listing NetworkPolicies: %w", apierr.Classify(err))
-		}
-		if _, err := client.CoreV1().Namespaces().List(ctx, one); err != nil {
-			return nil, fmt.Errorf("listing namespaces: %w", apierr.Classify(err))
-		}
-		w.policies = objectcache.NewInformer(client, client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll), &networkingv1.NetworkPolicy{})
-		w.namespaces = objectcache.NewInformer(client, client.CoreV1().Namespaces(), &v1.Namespace{})
 	}
 	cidrs, err := ListServiceCIDRs(ctx, client)
 	if len(cidrs) > 0 {
@@ -91,10 +79,12 @@ func appendCIDRs(cidrs []netip.Prefix, object *networkingv1.ServiceCIDR) []netip
 	return cidrs
 }
 
-// others returns the informers for ServiceCIDRs, NetworkPolicies and namespaces, where they exist.
+// others returns the informer for ServiceCIDRs, if it exists.
 func (w *watcher) others() objectcache.Group {
-	return slices.DeleteFunc(objectcache.Group{w.cidrs, w.policies, w.namespaces},
-		func(informer cache.SharedIndexInformer) bool { return informer == nil })
+	if w.cidrs == nil {
+		return nil
+	}
+	return objectcache.Group{w.cidrs}
 }
 
 // serviceCIDRs returns the cached Service CIDRs in order.
