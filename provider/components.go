@@ -41,7 +41,7 @@ func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]com
 		// virtual-kubelet's PodController would delete a waiting pod at the end of its grace period.
 		prepullnode.Component(o.frontend == standalone{}),
 		o.upgradeComponent(conn),
-		announce.Component(o.PoolSecret),
+		announce.Component(o.PoolSecret, o.MachineProtection),
 		draingate.Component(o.PoolSecret.Name != ""),
 		o.offlineComponent(clients, conn), // must be last, because it reads what the others set
 	}, func(c component.Component) bool { return c == nil }), nil

@@ -118,6 +118,9 @@ type Options struct {
 
 	// PoolSecret corresponds to --pool-secret. If it is set, the node sends that pool's endpoint to the host.
 	PoolSecret types.NamespacedName
+	// MachineProtection, if set, returns why the pool's autoscaler protects the host's machine, or "". It must not block. While the result
+	// is known, the node sends it to the host.
+	MachineProtection func() (reason string, known bool)
 
 	// ProtectUntil, if set, is called periodically, and must not block. While the host has a pod that forbids its disruption, the
 	// argument is the time at which the link would time out, and otherwise zero. Such a pod then also postpones the host's upgrade.

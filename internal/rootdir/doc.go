@@ -31,4 +31,5 @@
 //   - link/machine.json has the IDs of the machine that joined, which its clones lack. Without it, the host records its own machine when it
 //     starts. An older host ignores the file, and an older node the ALPN entry tombolo-machine/1/... that carries them.
 //   - link/endpoints.json has the addresses of the host's pool. Without it, the host uses only --connect, as an older host does.
+//   - link/protection.json has the reason why an autoscaled machine is protected. A damaged file, or one of another version, protects it.
 package rootdir

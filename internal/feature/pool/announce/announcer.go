@@ -38,13 +38,14 @@ const (
 	minBackoff, maxBackoff = 10 * time.Second, time.Hour
 )
 
-// Component returns the announcements of the pool with this Secret, or nil if secret is zero.
-func Component(secret types.NamespacedName) component.Component {
+// Component returns the announcements of the pool with this Secret, or nil if secret is zero. machineProtection may be nil.
+func Component(secret types.NamespacedName, machineProtection func() (reason string, known bool)) component.Component {
 	if secret.Name == "" {
 		return nil
 	}
 	return func(env *component.Env) (component.Run, error) {
 		a := &announcer{env: env, secret: secret, host: poolpb.NewEndpointServiceClient(env.Host), linkDown: env.Monitor.LinkDown}
+		a.protection.recorded = machineProtection
 		return component.Infallible(func(ctx context.Context) {
 			defer a.nodePorts.watch.Wait()
 			for backoff.Sleep(ctx, env.Clock, stepPeriod) {
@@ -60,7 +61,8 @@ type announcer struct {
 	host     poolpb.EndpointServiceClient
 	linkDown func() error
 
-	nodePorts nodePorts
+	nodePorts  nodePorts
+	protection protection
 	// service, endpoint and second are from the last successful read of the Service. second is the IPv6 address of a dual-stack load
 	// balancer, or "". The next read is at readAt.
 	service          *v1.Service
@@ -84,8 +86,9 @@ func (a *announcer) step(ctx context.Context) {
 	}
 	if changed := a.env.LinkChanged(); a.endpoint != before || !changed.Equal(a.linkAt) {
 		a.linkAt, a.callAt, a.calls = changed, now, backoff.Exponential(minBackoff, maxBackoff)
-		a.nodePorts.sent = nil
+		a.nodePorts.sent, a.protection.sent = nil, nil
 	}
+	a.sendProtection(ctx)
 	a.findNodePorts(ctx, readDue)
 	a.sendNodePorts(ctx)
 	if a.endpoint != "" && !a.callAt.IsZero() && !now.Before(a.callAt) && a.linkDown() == nil {

@@ -30,10 +30,10 @@ type slot struct {
 	announcer *announcer
 	linkAt    time.Time
 	// The host responds with failure or err, except for the endpoint reachable.
-	failure, reachable string
-	err                error
-	calls, events      int
-	nodePorts          []string
+	failure, reachable     string
+	err                    error
+	calls, events          int
+	nodePorts, protections []string
 }
 
 func newSlot(t *testing.T) *slot {

@@ -9,5 +9,7 @@
 // If the pool has only a node port, the component watches the Nodes, and sends that port at several of them. A connected host thus follows
 // a replacement of all of the cluster's nodes.
 //
+// The component also sends whether an autoscaled machine is protected, once per connection and per change.
+//
 // All state except the cache of the Nodes belongs to one goroutine.
 package announce

@@ -199,6 +199,89 @@ func (*SetNodePortsResponse) Descriptor() ([]byte, []int) {
 	return file_endpoint_proto_rawDescGZIP(), []int{3}
 }
 
+// SetProtectionRequest has the protection of an autoscaled machine.
+type SetProtectionRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Why the machine is protected, or empty if it is not.
+	Reason        string `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetProtectionRequest) Reset() {
+	*x = SetProtectionRequest{}
+	mi := &file_endpoint_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetProtectionRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetProtectionRequest) ProtoMessage() {}
+
+func (x *SetProtectionRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_endpoint_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetProtectionRequest.ProtoReflect.Descriptor instead.
+func (*SetProtectionRequest) Descriptor() ([]byte, []int) {
+	return file_endpoint_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *SetProtectionRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+// SetProtectionResponse means that the host has stored the protection durably.
+type SetProtectionResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetProtectionResponse) Reset() {
+	*x = SetProtectionResponse{}
+	mi := &file_endpoint_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetProtectionResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetProtectionResponse) ProtoMessage() {}
+
+func (x *SetProtectionResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_endpoint_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetProtectionResponse.ProtoReflect.Descriptor instead.
+func (*SetProtectionResponse) Descriptor() ([]byte, []int) {
+	return file_endpoint_proto_rawDescGZIP(), []int{5}
+}
+
 var File_endpoint_proto protoreflect.FileDescriptor
 
 const file_endpoint_proto_rawDesc = "" +
@@ -210,10 +293,14 @@ const file_endpoint_proto_rawDesc = "" +
 	"\afailure\x18\x01 \x01(\tR\afailure\"3\n" +
 	"\x13SetNodePortsRequest\x12\x1c\n" +
 	"\taddresses\x18\x01 \x03(\tR\taddresses\"\x16\n" +
-	"\x14SetNodePortsResponse2\xbf\x01\n" +
+	"\x14SetNodePortsResponse\".\n" +
+	"\x14SetProtectionRequest\x12\x16\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\"\x17\n" +
+	"\x15SetProtectionResponse2\x9f\x02\n" +
 	"\x0fEndpointService\x12O\n" +
 	"\bAnnounce\x12 .tombolo.pool.v1.AnnounceRequest\x1a!.tombolo.pool.v1.AnnounceResponse\x12[\n" +
-	"\fSetNodePorts\x12$.tombolo.pool.v1.SetNodePortsRequest\x1a%.tombolo.pool.v1.SetNodePortsResponseB9Z7github.com/tombolo-dev/tombolo/internal/feature/pool/pbb\x06proto3"
+	"\fSetNodePorts\x12$.tombolo.pool.v1.SetNodePortsRequest\x1a%.tombolo.pool.v1.SetNodePortsResponse\x12^\n" +
+	"\rSetProtection\x12%.tombolo.pool.v1.SetProtectionRequest\x1a&.tombolo.pool.v1.SetProtectionResponseB9Z7github.com/tombolo-dev/tombolo/internal/feature/pool/pbb\x06proto3"
 
 var (
 	file_endpoint_proto_rawDescOnce sync.Once
@@ -227,20 +314,24 @@ func file_endpoint_proto_rawDescGZIP() []byte {
 	return file_endpoint_proto_rawDescData
 }
 
-var file_endpoint_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_endpoint_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
 var file_endpoint_proto_goTypes = []any{
-	(*AnnounceRequest)(nil),      // 0: tombolo.pool.v1.AnnounceRequest
-	(*AnnounceResponse)(nil),     // 1: tombolo.pool.v1.AnnounceResponse
-	(*SetNodePortsRequest)(nil),  // 2: tombolo.pool.v1.SetNodePortsRequest
-	(*SetNodePortsResponse)(nil), // 3: tombolo.pool.v1.SetNodePortsResponse
+	(*AnnounceRequest)(nil),       // 0: tombolo.pool.v1.AnnounceRequest
+	(*AnnounceResponse)(nil),      // 1: tombolo.pool.v1.AnnounceResponse
+	(*SetNodePortsRequest)(nil),   // 2: tombolo.pool.v1.SetNodePortsRequest
+	(*SetNodePortsResponse)(nil),  // 3: tombolo.pool.v1.SetNodePortsResponse
+	(*SetProtectionRequest)(nil),  // 4: tombolo.pool.v1.SetProtectionRequest
+	(*SetProtectionResponse)(nil), // 5: tombolo.pool.v1.SetProtectionResponse
 }
 var file_endpoint_proto_depIdxs = []int32{
 	0, // 0: tombolo.pool.v1.EndpointService.Announce:input_type -> tombolo.pool.v1.AnnounceRequest
 	2, // 1: tombolo.pool.v1.EndpointService.SetNodePorts:input_type -> tombolo.pool.v1.SetNodePortsRequest
-	1, // 2: tombolo.pool.v1.EndpointService.Announce:output_type -> tombolo.pool.v1.AnnounceResponse
-	3, // 3: tombolo.pool.v1.EndpointService.SetNodePorts:output_type -> tombolo.pool.v1.SetNodePortsResponse
-	2, // [2:4] is the sub-list for method output_type
-	0, // [0:2] is the sub-list for method input_type
+	4, // 2: tombolo.pool.v1.EndpointService.SetProtection:input_type -> tombolo.pool.v1.SetProtectionRequest
+	1, // 3: tombolo.pool.v1.EndpointService.Announce:output_type -> tombolo.pool.v1.AnnounceResponse
+	3, // 4: tombolo.pool.v1.EndpointService.SetNodePorts:output_type -> tombolo.pool.v1.SetNodePortsResponse
+	5, // 5: tombolo.pool.v1.EndpointService.SetProtection:output_type -> tombolo.pool.v1.SetProtectionResponse
+	3, // [3:6] is the sub-list for method output_type
+	0, // [0:3] is the sub-list for method input_type
 	0, // [0:0] is the sub-list for extension type_name
 	0, // [0:0] is the sub-list for extension extendee
 	0, // [0:0] is the sub-list for field type_name
@@ -257,7 +348,7 @@ func file_endpoint_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_endpoint_proto_rawDesc), len(file_endpoint_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   4,
+			NumMessages:   6,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

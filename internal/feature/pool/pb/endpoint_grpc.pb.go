@@ -22,15 +22,16 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	EndpointService_Announce_FullMethodName     = "/tombolo.pool.v1.EndpointService/Announce"
-	EndpointService_SetNodePorts_FullMethodName = "/tombolo.pool.v1.EndpointService/SetNodePorts"
+	EndpointService_Announce_FullMethodName      = "/tombolo.pool.v1.EndpointService/Announce"
+	EndpointService_SetNodePorts_FullMethodName  = "/tombolo.pool.v1.EndpointService/SetNodePorts"
+	EndpointService_SetProtection_FullMethodName = "/tombolo.pool.v1.EndpointService/SetProtection"
 )
 
 // EndpointServiceClient is the client API for EndpointService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// EndpointService lets a pool move to another address. It is optional: an older host returns UNIMPLEMENTED, and so does one that has
+// EndpointService makes a host store facts about its pool. It is optional: an older host returns UNIMPLEMENTED, and so does one that has
 // not joined with a token.
 type EndpointServiceClient interface {
 	// Announce makes the host store the pool's endpoint beside the addresses that it knows, and test it unless it has reached the pool
@@ -39,6 +40,9 @@ type EndpointServiceClient interface {
 	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
 	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64. An older host that has Announce may lack it.
 	SetNodePorts(ctx context.Context, in *SetNodePortsRequest, opts ...grpc.CallOption) (*SetNodePortsResponse, error)
+	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. An
+	// older host that has the other methods may lack it.
+	SetProtection(ctx context.Context, in *SetProtectionRequest, opts ...grpc.CallOption) (*SetProtectionResponse, error)
 }
 
 type endpointServiceClient struct {
@@ -69,11 +73,21 @@ func (c *endpointServiceClient) SetNodePorts(ctx context.Context, in *SetNodePor
 	return out, nil
 }
 
+func (c *endpointServiceClient) SetProtection(ctx context.Context, in *SetProtectionRequest, opts ...grpc.CallOption) (*SetProtectionResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetProtectionResponse)
+	err := c.cc.Invoke(ctx, EndpointService_SetProtection_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // EndpointServiceServer is the server API for EndpointService service.
 // All implementations must embed UnimplementedEndpointServiceServer
 // for forward compatibility.
 //
-// EndpointService lets a pool move to another address. It is optional: an older host returns UNIMPLEMENTED, and so does one that has
+// EndpointService makes a host store facts about its pool. It is optional: an older host returns UNIMPLEMENTED, and so does one that has
 // not joined with a token.
 type EndpointServiceServer interface {
 	// Announce makes the host store the pool's endpoint beside the addresses that it knows, and test it unless it has reached the pool
@@ -82,6 +96,9 @@ type EndpointServiceServer interface {
 	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
 	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64. An older host that has Announce may lack it.
 	SetNodePorts(context.Context, *SetNodePortsRequest) (*SetNodePortsResponse, error)
+	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. An
+	// older host that has the other methods may lack it.
+	SetProtection(context.Context, *SetProtectionRequest) (*SetProtectionResponse, error)
 	mustEmbedUnimplementedEndpointServiceServer()
 }
 
@@ -97,6 +114,9 @@ func (UnimplementedEndpointServiceServer) Announce(context.Context, *AnnounceReq
 }
 func (UnimplementedEndpointServiceServer) SetNodePorts(context.Context, *SetNodePortsRequest) (*SetNodePortsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetNodePorts not implemented")
+}
+func (UnimplementedEndpointServiceServer) SetProtection(context.Context, *SetProtectionRequest) (*SetProtectionResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetProtection not implemented")
 }
 func (UnimplementedEndpointServiceServer) mustEmbedUnimplementedEndpointServiceServer() {}
 func (UnimplementedEndpointServiceServer) testEmbeddedByValue()                         {}
@@ -155,6 +175,24 @@ func _EndpointService_SetNodePorts_Handler(srv interface{}, ctx context.Context,
 	return interceptor(ctx, in, info, handler)
 }
 
+func _EndpointService_SetProtection_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetProtectionRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(EndpointServiceServer).SetProtection(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: EndpointService_SetProtection_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(EndpointServiceServer).SetProtection(ctx, req.(*SetProtectionRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // EndpointService_ServiceDesc is the grpc.ServiceDesc for EndpointService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -169,6 +207,10 @@ var EndpointService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SetNodePorts",
 			Handler:    _EndpointService_SetNodePorts_Handler,
+		},
+		{
+			MethodName: "SetProtection",
+			Handler:    _EndpointService_SetProtection_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
