@@ -50,7 +50,11 @@ func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 	// helped holds the controllers that got a pod onto a new node. That node causes no backoff for them: their pods may exclude each other in
 	// a way that is not simulated, so one more node would help.
 	helped := map[string]bool{}
+	taints := map[string][]v1.Taint{}
 	for _, m := range b.machines.all {
+		if node := m.view.node; node != nil {
+			taints[node.Name] = node.Spec.Taints
+		}
 		switch view := m.view; {
 		case !b.machines.usable(m):
 		case b.settling[m.name] && view.busy():
@@ -74,10 +78,28 @@ func (b *podBackoff) delayDeclined(candidates []candidate, promised shape) {
 		if helped[groupOf(c.pod)] {
 			nodes = idle
 		}
-		if len(nodes) > 0 && b.in.lasted(unschedulableSince(c.pod), settleTime) && b.sim.FirstFit(c.pod, nodes) >= 0 {
+		if len(nodes) == 0 || !b.in.lasted(unschedulableSince(c.pod), settleTime) {
+			continue
+		}
+		if i := b.sim.FirstFit(c.pod, nodes); i >= 0 {
 			b.delay(groupOf(c.pod))
+			b.recordTaint(c.pod, taints[nodes[i]])
 		}
 	}
+}
+
+// recordTaint stores which of a node's real taints has repelled a pod. If none has, the stored taint no longer explains that pod.
+func (b *podBackoff) recordTaint(pod *v1.Pod, taints []v1.Taint) {
+	taint, repelled := fit.Untolerated(taints, pod.Spec.Tolerations)
+	if repelled || b.plan.state.repels(pod) {
+		b.plan.state.Repelling = v1.Taint{Key: taint.Key, Value: taint.Value, Effect: taint.Effect}
+	}
+}
+
+// repels reports whether a pod does not tolerate the taint that has last caused a backoff.
+func (s *state) repels(pod *v1.Pod) bool {
+	_, untolerated := fit.Untolerated([]v1.Taint{s.Repelling}, pod.Spec.Tolerations)
+	return untolerated && s.Repelling.Key != ""
 }
 
 // delay extends the scale-up backoff of one controller's pods. If maxGroups backoffs are already stored, it delays all

@@ -112,8 +112,7 @@ func (p *packer) addBin(m *poolMachine, node *v1.Node, pods []*v1.Pod) {
 // place finds room for a pod, on a new machine if need be. It returns why the pool declines the pod, or "".
 func (p *packer) place(c candidate) (why string) {
 	if until := p.plan.state.Groups[groupOf(c.pod)].Until; p.in.now.Before(until) {
-		return cmp.Or(p.fitFailure(c.pod, p.shape),
-			"a new node left it Pending, for example because of DRA or a CSI driver's limits; the next attempt is at "+timestamp(until))
+		return cmp.Or(p.fitFailure(c.pod, p.shape), p.backoffCause(c.pod)+"; the next attempt is at "+timestamp(until))
 	}
 	if i := p.sim.FirstFit(c.pod, p.bins); i >= 0 {
 		p.use(i, c.pod)
@@ -140,7 +139,25 @@ func (p *packer) place(c candidate) (why string) {
 		p.addBin(m, shape.node(m.name), shape.daemons)
 		p.use(len(p.bins)-1, c.pod)
 	} else if len(p.plan.create) >= p.allowed {
-		return p.limit
+		return p.limit + p.idleTaint(c.pod)
+	}
+	return ""
+}
+
+// backoffCause returns why a pod has a backoff, although it fits the template.
+func (p *packer) backoffCause(pod *v1.Pod) string {
+	if p.plan.state.repels(pod) {
+		return "a new node left it Pending, because the pod does not tolerate the taint " + p.plan.state.Repelling.ToString()
+	}
+	return "a new node left it Pending, for example because of DRA or a CSI driver's limits"
+}
+
+// idleTaint returns a clause about a taint that keeps a pod off an idle machine, or "".
+func (p *packer) idleTaint(pod *v1.Pod) string {
+	for _, name := range p.bins {
+		if taint, repelled := fit.Untolerated(p.sim.Node(name).Spec.Taints, pod.Spec.Tolerations); repelled {
+			return "; the pod does not tolerate the taint " + taint.ToString() + " of the node " + name
+		}
 	}
 	return ""
 }

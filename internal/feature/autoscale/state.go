@@ -32,6 +32,8 @@ type state struct {
 	// Pending despite a new node.
 	Create retry            `json:"create,omitzero"`
 	Groups map[string]retry `json:"groups,omitempty"`
+	// Repelling is the last taint of a new node that caused a backoff in Groups. It explains that backoff after the node is gone.
+	Repelling v1.Taint `json:"repelling,omitzero"`
 	// Learned is the node template as observed on the pool's real Nodes, which corrects the configured one.
 	Learned learned `json:"learned,omitzero"`
 	Pause   pause   `json:"pause,omitzero"`
@@ -81,6 +83,8 @@ type machine struct {
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`
+	// VolumesUnknown is true if the machine may have run pods, and the autoscaler may not read the volumes.
+	VolumesUnknown bool `json:"volumesUnknown,omitempty"`
 	// Movable is the time since which the pods have fitted elsewhere. Move is the current consolidation, and Moves delays the next after
 	// one has failed. These fields have the names of their JSON keys.
 	Movable time.Time     `json:"movable,omitzero"`

@@ -67,7 +67,12 @@ func (p *placement) evaluate(n *v1.Node) verdict {
 }
 
 func (p *placement) untolerated(n *v1.Node) (v1.Taint, bool) {
-	return corev1helpers.FindMatchingUntoleratedTaint(klog.Logger{}, n.Spec.Taints, p.tolerations, func(t *v1.Taint) bool {
+	return Untolerated(n.Spec.Taints, p.tolerations)
+}
+
+// Untolerated returns the first of a node's taints that repels a pod with these tolerations.
+func Untolerated(taints []v1.Taint, tolerations []v1.Toleration) (v1.Taint, bool) {
+	return corev1helpers.FindMatchingUntoleratedTaint(klog.Logger{}, taints, tolerations, func(t *v1.Taint) bool {
 		return t.Effect != v1.TaintEffectPreferNoSchedule
 	}, true)
 }
