@@ -107,7 +107,7 @@ network interface. The command can be repeated after an interruption.`,
 	}
 	o.addFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&o.force, "force", false, "kill running pods, and continue even if the pool or containerd is unreachable. If "+
-		"the pool is unreachable, it deletes the Node once its releaseAfter (a chart value) has passed")
+		"the pool is unreachable, the Node stays until you remove it, or for the pool's releaseAfter (a chart value)")
 	return cmd
 }
 

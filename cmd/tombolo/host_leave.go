@@ -54,8 +54,8 @@ Run it while 'tombolo host' and containerd are running, because they terminate t
 		},
 	}
 	o.addFlags(cmd.Flags())
-	cmd.Flags().BoolVar(&o.force, "force", false, "remove this host's pods and certificate even if the pool is unreachable; the pool "+
-		"then deletes the Node once its releaseAfter (a chart value) has passed")
+	cmd.Flags().BoolVar(&o.force, "force", false, "remove this host's pods and certificate even if the pool is unreachable; the Node "+
+		"then stays until you remove it, or for the pool's releaseAfter (a chart value)")
 	return cmd
 }
 

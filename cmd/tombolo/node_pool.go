@@ -30,8 +30,7 @@ import (
 )
 
 const (
-	defaultPoolListen   = ":8473"
-	defaultReleaseAfter = 10 * time.Minute
+	defaultPoolListen = ":8473"
 	// minReleaseAfter exceeds the time that a host needs to notice a dead connection and reconnect.
 	minReleaseAfter = 30 * time.Second
 )
@@ -42,30 +41,37 @@ type poolOptions struct {
 	slot         int
 	secret       string
 	listen       string
-	releaseAfter time.Duration
+	releaseAfter durationOrNever
 	idPrefix     string
 	// secretName is secret as checkPool has parsed it.
 	secretName types.NamespacedName
 }
 
-// durationOrNever is a duration flag that also accepts "never".
-type durationOrNever time.Duration
+// durationOrNever is a duration flag that also accepts "never", and "" for the default.
+type durationOrNever struct {
+	value time.Duration
+	set   bool
+}
 
 func (*durationOrNever) Type() string { return "duration" }
 
 func (d *durationOrNever) String() string {
-	if time.Duration(*d) == poolnode.Never {
+	switch {
+	case !d.set:
+		return ""
+	case d.value == poolnode.Never:
 		return "never"
 	}
-	return time.Duration(*d).String()
+	return d.value.String()
 }
 
-func (d *durationOrNever) Set(text string) error {
-	value, err := time.ParseDuration(text)
+func (d *durationOrNever) Set(text string) (err error) {
+	*d = durationOrNever{set: text != ""}
 	if text == "never" {
-		value, err = poolnode.Never, nil
+		d.value = poolnode.Never
+	} else if d.set {
+		d.value, err = time.ParseDuration(text)
 	}
-	*d = durationOrNever(value)
 	return err
 }
 
@@ -79,10 +85,9 @@ func (o *poolOptions) addFlags(fs *pflag.FlagSet) {
 		"tokens. Leases named <name>-0, <name>-1 and so on record which hosts have joined"+onlyPool)
 	fs.StringVar(&o.listen, "pool-listen", defaultPoolListen, "address:port on which to accept host connections forwarded by the "+
 		"pool's other node processes, which dial this port at --node-ip"+onlyPool)
-	o.releaseAfter = defaultReleaseAfter
-	fs.Var((*durationOrNever)(&o.releaseAfter), "pool-release-after", "how long a host may stay disconnected before the pool deletes its "+
-		"Node, revokes its certificate and frees its place for another host. The value \"never\" keeps the Node, and is required for "+
-		"--offline"+onlyPool)
+	fs.Var(&o.releaseAfter, "pool-release-after", "how long a host may stay disconnected before the pool deletes its Node, revokes its "+
+		"certificate and frees its place for another host. The default is \"never\", which --offline requires, or 10m in a pool with an "+
+		"autoscaler or --pool-provider-id-prefix"+onlyPool)
 	fs.Lookup("pool-release-after").Annotations = map[string][]string{settings.OwnRemedy: {"must be a duration, e.g. 90s or 24h, or never"}}
 	fs.StringVar(&o.idPrefix, "pool-provider-id-prefix", "", "prefix, e.g. aws:///, that the --provider-id of a joining host must have; "+
 		"the ID becomes the Node's spec.providerID. Without a prefix, the pool rejects every host that sets --provider-id"+onlyPool)
@@ -94,12 +99,16 @@ func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
 	var secret []error
 	p.secretName, secret = parseNamespacedName("pool-secret", p.secret, "the pool's Secret", false)
 	label, labeled := o.labels[poolstore.LabelPool]
+	if o.offline.Enabled && !p.releaseAfter.set && p.idPrefix == "" {
+		p.releaseAfter = durationOrNever{value: poolnode.Never, set: true} // even if the pool gets an autoscaler
+	}
 	problems := slices.Concat(
 		checkFormat("pool", p.name, validation.IsDNS1123Label(poolstore.NodeName(p.name, max(p.slot, 0)))),
 		checkAtLeast("pool-slot", p.slot, 0), secret, checkListenAddress("pool-listen", p.listen), checkListenAddress("listen", o.hostListen),
-		errorIf(p.releaseAfter < minReleaseAfter, "--pool-release-after %s: must be at least %s, or never", p.releaseAfter, minReleaseAfter),
+		errorIf(p.releaseAfter.set && p.releaseAfter.value < minReleaseAfter,
+			"--pool-release-after %s: must be at least %s, or never", &p.releaseAfter, minReleaseAfter),
 		errorIf(!nodeIP.IsValid() || nodeIP.IsUnspecified(), "--node-ip is required with --pool: set the address at which the pool's other processes reach this one"),
-		errorIf(o.offline.Enabled && p.releaseAfter != poolnode.Never,
+		errorIf(o.offline.Enabled && p.releaseAfter.value != poolnode.Never,
 			"--offline in a pool requires --pool-release-after=never, because a release deletes the Node of a disconnected host: set it, or omit --offline"),
 		errorIf(labeled && label != p.name, "--node-labels %s: the pool sets this label: omit it", poolstore.LabelPool),
 		o.join.checkValidity(), o.unusedHostFlags(link.SchemeReverse),
@@ -118,7 +127,9 @@ func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
 
 // checkUnused rejects pool flags without --pool.
 func (o *poolOptions) checkUnused() []error {
-	return append(errorIf(o.slot != 0 || o.secret != "" || cmp.Or(o.listen, defaultPoolListen) != defaultPoolListen || cmp.Or(o.releaseAfter, defaultReleaseAfter) != defaultReleaseAfter,
+	// A complete config file may state the default.
+	releases := o.releaseAfter.set && o.releaseAfter.value != poolnode.DefaultReleaseAfter
+	return append(errorIf(o.slot != 0 || o.secret != "" || cmp.Or(o.listen, defaultPoolListen) != defaultPoolListen || releases,
 		"--pool-slot, --pool-secret, --pool-listen and --pool-release-after require --pool: omit them, or set --pool"),
 		errorIf(o.idPrefix != "", "--pool-provider-id-prefix requires --pool: omit it, or set --pool")...)
 }
@@ -162,8 +173,9 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 	defer stop()
 	return poolnode.Process{
 		Options: poolnode.Options{
-			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter, Validity: o.join.validity, LinkTimeout: o.linkTimeout,
-			ProviderIDPrefix: o.pool.idPrefix, MayBePartitioned: o.ownPod.mayBePartitioned, Clock: p.clock, Logger: logger,
+			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter.value, Validity: o.join.validity,
+			LinkTimeout: o.linkTimeout, ProviderIDPrefix: o.pool.idPrefix, MayBePartitioned: o.ownPod.mayBePartitioned,
+			Clock: p.clock, Logger: logger,
 		},
 		Config: config, Secret: o.pool.secretName, Listen: o.hostListen, PeerListen: o.pool.listen, NodeIP: s.nodeIP,
 		MetricsAddress: o.identity.metricsAddress, Version: buildVersion(), Started: p.requireGracefulStop,
@@ -173,12 +185,16 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 				Metrics: registry,
 				Live:    health.Live,
 				Ready:   health.Ready,
-				Run: func(ctx context.Context, host link.Acceptor, claim *poolstore.Claim) error {
+				Run: func(ctx context.Context, host link.Acceptor, claim *poolstore.Claim, machine func() poolstore.MachineRecord) error {
 					options := slot.providerOptions(p, s, config, logger)
 					options.Host.Acceptor, options.Registry, options.Health = host, registry, health
 					options.ProviderID, options.Labels = cmp.Or(claim.ProviderID, options.ProviderID), o.slotLabels(claim)
 					options.ProtectUntil = annotator.ProtectUntil
 					options.ProtectionDenial = annotator.Denial
+					options.MachineProtection = func() (string, bool) {
+						record := machine()
+						return record.ProtectedBecause, record.Claim == claim.ID
+					}
 					return provider.Run(ctx, options)
 				},
 			}

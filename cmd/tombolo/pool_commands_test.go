@@ -509,7 +509,7 @@ func TestLeaveNeedsForceWithoutThePool(t *testing.T) {
 
 	c.want(exitFailure, "set --force", m.host("leave", closed, "--timeout=0s")...)
 	m.wantPod(true)
-	c.want(exitSuccess, "after its releaseAfter", m.host("leave", closed, "--timeout=0s", "--force")...)
+	c.want(exitSuccess, "The Node stays until", m.host("leave", closed, "--timeout=0s", "--force")...)
 	m.wantPod(false)
 	m.wantNoIdentity()
 }

@@ -223,7 +223,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A claimed slot has no host.
-          description: The host of {{ or $labels.pod $labels.instance }} in pool {{ $labels.pool }} is not connected. Its slot is released after releaseAfter, unless that is never.
+          description: The host of {{ or $labels.pod $labels.instance }} in pool {{ $labels.pool }} is not connected. It keeps its slot until you remove it, or for the pool's releaseAfter.
       - alert: TomboloPoolReleasesPaused
         expr: |
           sum by (pool) (tombolo_pool_release_paused) > 0

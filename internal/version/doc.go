@@ -15,6 +15,14 @@
 // each entry with the package that handles it. A package's path omits internal, internal/feature and internal/protocol. An entry does not
 // apply to the releases before its feature existed. docs/compatibility.md has the promises, and each package describes its stored formats.
 //
+// Up to release 0.10:
+//
+//   - autoscale, pool/node: A pod writes no pool-overdue, so a newer autoscaler deletes an absent machine only after its pods are evicted.
+//     That autoscaler records every absent machine as protected, which keeps such a pod from releasing it. An autoscaler ignores
+//     pool-overdue, writes no pool-machine, and releases a failed machine before it deletes it.
+//   - autoscale/selfshutdown, pool/host: A host lacks SetProtection and ignores link/protection.json, so its machine powers off although
+//     it is protected. A timer spares the protected machine of a newer host, except while "tombolo host status" fails.
+//
 // Up to release 0.9:
 //
 //   - autoscale: The autoscaler of a pool that is put back deletes the earlier machines that do not reconnect. It also stores the field

@@ -58,11 +58,14 @@ func (p *Pod) Start(ctx context.Context) (err error) {
 	}
 	cmd := cluster.Command(context.WithoutCancel(ctx), "nice", "-n", niceness, cmp.Or(p.Binary, options.Binary), "node",
 		"--pool", Name, "--pool-slot", strconv.Itoa(p.Slot), "--pool-secret", namespace+"/"+stateName,
-		"--pool-release-after", options.ReleaseAfter.String(), "--kubeconfig", p.pool.kubeconfig(),
+		"--kubeconfig", p.pool.kubeconfig(),
 		"--node-ip", p.address.String(), "--address", p.address.String(), "--listen", p.LinkAddress(),
 		"--pool-listen", p.port(forwardPort), "--peer-port", strconv.Itoa(peerPort), "--metrics-address", p.port(metricsPort),
 		"--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-from-cluster", "--register-with-taints=",
 		"--network-policy=false") // as with "profile: minimal", which large pools use
+	if options.ReleaseAfter != 0 {
+		cmd.Args = append(cmd.Args, "--pool-release-after", options.ReleaseAfter.String())
+	}
 	cmd.Args, cmd.Env = append(cmd.Args, options.NodeArgs...), append(cmd.Environ(), options.NodeEnv...)
 	cmd.Args = append(cmd.Args, p.Args...)
 	p.Process, err = cluster.Run(NodeName(p.Slot), cmd)

@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// Options configure a Pool. Binary, Size and ReleaseAfter are required.
+// Options configure a Pool. Binary and Size are required.
 type Options struct {
 	Binary       string // tombolo
 	Size         int

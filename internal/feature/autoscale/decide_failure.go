@@ -18,6 +18,7 @@ type failureHandler struct {
 
 // handle deletes a machine that has failed, or reconsiders its deletion.
 func (h *failureHandler) handle(m *poolMachine) {
+	m.vanished = h.vanished(m)
 	if m.Phase == deleting {
 		h.reconsider(m)
 		return
@@ -45,7 +46,7 @@ func (h *failureHandler) reconsider(m *poolMachine) {
 	case m.view.connected() && m.view.busy():
 		m.cancelDeletion()
 		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", m.name, m.view.node.Name)
-	case m.protected() && !m.Deleted && !h.vanished(m):
+	case m.protected() && !m.Deleted && !m.vanished:
 		m.cancelDeletion()
 		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", m.name, m.protection())
 	}
@@ -58,12 +59,14 @@ func (h *failureHandler) failure(m *poolMachine) (reason, why string) {
 	case h.in.results[m.name] == createFailed && !claimed:
 		return "MachineNotCreated", "its creation failed"
 	case h.in.mayBeInUse(m.view):
-	case h.vanished(m):
+	case m.vanished:
 		return classifyFailure(m, "MachineVanished", "the driver does not list it")
 	case h.verifier.unverified(m), m.protected():
 	case m.view.released && !claimed:
 		return classifyFailure(m, "MachineReleased", "the pool has released its host")
 	case h.plan.state.Pause.keeps(m, h.in.now):
+	case m.view.overdue && !m.view.ready() && !m.blocksRollout():
+		return classifyFailure(m, "MachineAbsent", "its host has been disconnected for the pool's releaseAfter")
 	case claimed:
 		return h.nodeFailure(m)
 	case h.in.lasted(m.Unclaimed, h.in.JoinTimeout):

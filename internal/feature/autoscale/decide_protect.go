@@ -103,28 +103,25 @@ func (m machine) protection() string {
 		return "its Node has the annotation " + m.Annotation
 	case len(m.Volumes) > 0:
 		return "it has the data of the PersistentVolume " + m.Volumes[0] + "; delete that volume's claim, or set autoscale.deleteLocalVolumes"
+	case m.VolumesUnknown:
+		return "it may have the data of a PersistentVolume; let the autoscaler's service account list and watch " + resourceVolumes
 	}
 	return ""
 }
 
 func (m machine) protected() bool { return m.protection() != "" }
 
-// changedProtections returns the claims of absent hosts whose slots do not state the machine's protection, with the value to record. The
-// pool releases no such slot without a record, so this must also work in a step in which the driver's list has failed.
+// changedProtections returns the claims whose slots do not state the machine's protection, with the value to record. The host needs that
+// record before it loses its link, so this must also work in a step in which the driver's list has failed.
 func changedProtections(in *snapshot, machines *machineSet) (changed []claim) {
 	tracker := tracker{in: in}
-	// While the volumes are unreadable, any machine may have one.
-	volumesUnknown := !in.DeleteLocalVolumes && slices.Contains(in.cluster.unreadable, resourceVolumes)
 	for _, stored := range machines.all {
 		m := *stored // such a step changes no record
 		tracker.trackProtection(&m)
-		protection := poolstore.Unprotected
-		if m.protected() || volumesUnknown {
-			protection = poolstore.Protected
-		}
 		for _, c := range m.view.claims {
-			if c.absent && c.protection != protection {
-				c.protection = protection
+			record := poolstore.MachineRecord{Claim: c.id, ProtectedBecause: m.protection()}
+			if c.machine != record || c.absent && c.protection != poolstore.Protected {
+				c.machine = record
 				changed = append(changed, c)
 			}
 		}

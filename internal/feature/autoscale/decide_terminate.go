@@ -66,6 +66,9 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	}
 	// A failed delete is retried only after its backoff.
 	if t.in.now.Before(m.Delete.Until) {
+		if m.vanished && len(m.view.claims) > 0 {
+			t.plan.release = append(t.plan.release, m.name)
+		}
 		return
 	}
 	// The record is dropped only after a successful delete that began when no delayed creation could still produce the machine.
@@ -84,6 +87,12 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	}
 	waitingForPods := evictor.shutDown(m)
 	if waitingForPods {
+		return
+	}
+	// A failed machine cannot confirm that its pods have stopped. A release would let them run twice, so it waits until the machine is gone.
+	gone := m.vanished || m.Deleted && !t.in.listed[m.name]
+	if len(m.view.claims) > 0 && !m.view.connected() && !gone {
+		t.plan.fence = append(t.plan.fence, m.name)
 		return
 	}
 	// If the machine is already deleted but a delayed creation may still produce it, the final delete waits until that is impossible.

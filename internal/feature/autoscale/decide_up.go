@@ -26,7 +26,7 @@ type provisioner struct {
 // scaleUp packs the pending pods onto booting and new machines, keeps the minimum, and returns the machines that pods wait for.
 func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
 	if unreadable := p.in.cluster.unreadable; len(unreadable) > 0 && len(pending) > 0 {
-		p.plan.notify(v1.EventTypeWarning, "PermissionsMissing", "Machines may start in vain, or be deleted with local volumes: "+
+		p.plan.notify(v1.EventTypeWarning, "PermissionsMissing", "Machines may start in vain, or be kept: "+
 			"let the autoscaler's service account list and watch %s", strings.Join(unreadable, ", "))
 	}
 	p.plan.state.Groups = remainingBackoffs(p.in.state.Groups, pending, p.in.now)

@@ -42,6 +42,9 @@
 // before the release keeps the machine. Before a deletion, the autoscaler evicts a connected machine's remaining pods in three groups: those
 // below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
 //
+// A machine that does not work may still run its pods, so the order is reversed: the driver deletes it, and the slot is released once the
+// list lacks it. The slot's pod counts the pool's releaseAfter and marks the slot as overdue, after which no pod keeps the machine.
+//
 // A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected.
 //
 // While a Node without a claim has pods, a machine without a claim may be running them. That machine does not count as vanished, released
@@ -85,9 +88,9 @@
 //
 // # What keeps a failed machine
 //
-//   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node. If
-//     such a machine vanishes from the list, its slot is released without a call of delete. While a host is absent, the slot's Lease
-//     states whether its machine is protected, and the pool releases the slot only if it is not.
+//   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node.
+//     While the volumes are unreadable, every machine that has joined is protected. If such a machine vanishes from the list, its slot is
+//     released without a call of delete. The slot's Lease repeats the protection for the host (see package selfshutdown).
 //   - A pause, while most machines have failed, which is attributed to the pool and not to the machines. One probe machine at a time
 //     tests the pool. The machines that had failed before a new one became Ready do not count toward a pause. In a full pool, a host
 //     that works for reachedTime replaces the probe. The end of a pause restarts the machines' timers.
@@ -128,7 +131,7 @@
 //	  secrets     SECRET             get, update
 //	  configmaps  SECRET-autoscaler  get, update   the state; the events about machines and the driver refer to this object
 //	  leases      SECRET-autoscaler  get, update   leader election
-//	  leases      SECRET-N           update        releases, and the protection of absent hosts
+//	  leases      SECRET-N           update        releases, and the machines' protection
 //	  leases                         list
 //	  leases      SECRET-N           create        only for SpareSlots, like the next line
 //	  statefulsets/scale  SECRET     get, update
@@ -139,7 +142,8 @@
 //	  pods, daemonsets, nodes        list, watch
 //	  namespaces, limitranges,       list, watch   without these, the autoscaler warns and simulates less
 //	  runtimeclasses, storageclasses,
-//	  persistentvolumes, persistentvolumeclaims
+//	  persistentvolumeclaims
+//	  persistentvolumes              list, watch   without it, every machine is protected
 //	  nodes       POOL-N             get, patch    cordons and taints
 //	  pods/eviction                  create
 //	  poddisruptionbudgets,          list, watch   only for consolidation

@@ -47,6 +47,9 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 	for _, name := range p.remove {
 		run(name, func() (result, error) { return s.remove(ctx, name, o.members[name]) })
 	}
+	for _, name := range p.fence {
+		run(name, func() (result, error) { return s.deleteMachine(ctx, name), nil })
+	}
 	for _, name := range p.release {
 		s.warn(ctx, s.releaseHost(ctx, name, o.members[name]))
 	}
@@ -91,10 +94,14 @@ func (s *scaler) remove(ctx context.Context, name string, view member) (result, 
 	if err := s.releaseHost(ctx, name, view); err != nil {
 		return 0, fmt.Errorf("releasing machine %s: %w", name, err)
 	}
+	return s.deleteMachine(ctx, name), nil
+}
+
+func (s *scaler) deleteMachine(ctx context.Context, name string) result {
 	if !s.recordCall(ctx, verbDelete, s.driver.Delete(ctx, name)) {
-		return deleteFailed, nil
+		return deleteFailed
 	}
-	return deleted, nil
+	return deleted
 }
 
 func (s *scaler) releaseHost(ctx context.Context, name string, view member) error {

@@ -259,7 +259,7 @@ func (w *world) disconnect(m *vm) {
 // freeze stops a machine for good, while the cloud still lists it.
 func (w *world) freeze(m *vm) {
 	if m.node && !w.listEmpty && !w.now.Before(m.visible) {
-		m.offline = w.now.Add(1000 * time.Hour)
+		m.offline, m.overdue = w.now.Add(1000*time.Hour), len(w.pods)%2 == 0
 	}
 }
 

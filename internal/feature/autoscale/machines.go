@@ -17,6 +17,8 @@ type poolMachine struct {
 	// shutItselfDown is true if the machine is powered off, and has had no link for ShutdownAfter. It is then assumed
 	// not to return. Each decision concludes this again, because an operator may start the machine.
 	shutItselfDown bool
+	// vanished is true if the machine has been missing from a reliable list for long enough to count as gone.
+	vanished bool
 }
 
 // state returns booting, ready, not_ready or deleting, for the machine's status and the metric label "state".

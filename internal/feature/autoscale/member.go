@@ -30,6 +30,8 @@ type member struct {
 	absent   bool
 	// wasConnected is true if the host is disconnected now, but has been connected to the current node pod of its slot.
 	wasConnected bool
+	// overdue is true if the node pod has counted the pool's releaseAfter since the host disconnected.
+	overdue bool
 	// awaited is true if the machine's node pod has been replaced, as in a rollout, and waits for the Node to be Ready again.
 	awaited bool
 	// node is the machine's Node, or nil. For a draining or deleting machine, node and pods come from the API server and
@@ -48,9 +50,10 @@ type member struct {
 type claim struct {
 	slot int
 	id   string
-	// absent and protection are the slot's fields of the same names.
+	// absent, protection and machine are the slot's fields of the same names.
 	absent     bool
 	protection poolstore.Protection
+	machine    poolstore.MachineRecord
 }
 
 // connected reports whether the Node is Ready and its host is connected, which proves that the machine exists. A slot claim alone does not,

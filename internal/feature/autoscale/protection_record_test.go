@@ -4,16 +4,21 @@
 package autoscale
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-
-	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/watch"
+	clienttesting "k8s.io/client-go/testing"
 )
 
-func TestSlotOfAnAbsentHostStatesTheProtection(t *testing.T) {
+func TestSlotStatesTheProtectionOfItsMachine(t *testing.T) {
 	r := newRig(t).started()
 	r.addPod()
 	r.stepAfter(0)
@@ -26,45 +31,45 @@ func TestSlotOfAnAbsentHostStatesTheProtection(t *testing.T) {
 		stored, _, err := r.readState(t.Context())
 		return err == nil && stored.Machines[r.machines()[0]].protected()
 	})
-	setAbsent := func(absent bool) {
-		r.must(r.store.UpdateSlot(t.Context(), 0, func(slot *poolstore.Slot) bool {
-			slot.Absent = absent
-			return true
-		}))
-	}
-	requireAfterAStep := func(when string, want poolstore.Protection) {
+	requireAfterAStep := func(when, reason string) {
 		t.Helper()
 		r.stepAfter(0)
-		slot, err := r.store.Slot(t.Context(), 0)
-		r.must(err)
-		if slot.Protection != want {
-			t.Fatalf("%s, the slot's protection is %q, want %q", when, slot.Protection, want)
+		slot := r.firstSlot()
+		if got := slot.Machine.ProtectedBecause; slot.Machine.Claim != slot.Claim.ID || (got == "") != (reason == "") ||
+			!strings.Contains(got, reason) {
+			t.Fatalf("%s, the slot has the record %+v, want the reason %q", when, slot.Machine, reason)
 		}
 	}
-	requireAfterAStep("with a connected host", poolstore.ProtectionUnknown)
-	setAbsent(true)
-	requireAfterAStep("with an absent host", poolstore.Protected)
+	requireAfterAStep("with a volume", "PersistentVolume data")
 
 	r.must(os.WriteFile(filepath.Join(r.dir, "fail-list"), nil, 0o644))
 	r.DeleteLocalVolumes = true
-	requireAfterAStep("with the pool's consent and a failing driver", poolstore.Unprotected)
-
-	setAbsent(false)
-	setAbsent(true)
-	if slot, err := r.store.Slot(t.Context(), 0); err != nil || slot.Protection != poolstore.ProtectionUnknown {
-		t.Errorf("the next absence starts with the protection %q: %v", slot.Protection, err)
-	}
+	requireAfterAStep("with the pool's consent and a failing driver", "")
 }
 
-func TestNoMachineIsRecordedAsUnprotectedWhileVolumesAreUnreadable(t *testing.T) {
-	for deleteLocalVolumes, want := range map[bool]poolstore.Protection{false: poolstore.Protected, true: poolstore.Unprotected} {
-		in := &snapshot{}
-		in.DeleteLocalVolumes = deleteLocalVolumes
-		in.cluster.unreadable = []string{resourceVolumes}
-		absent := &poolMachine{view: member{claims: []claim{{id: "a", absent: true}}}}
-		changed := changedProtections(in, &machineSet{all: []*poolMachine{absent}})
-		if len(changed) != 1 || changed[0].protection != want {
-			t.Errorf("with deleteLocalVolumes=%t, the records are %+v, want one with %q", deleteLocalVolumes, changed, want)
+func TestWithdrawnPermissionMakesTheVolumesUnreadable(t *testing.T) {
+	r := newRig(t)
+	var denied atomic.Bool
+	first := watch.NewFake()
+	var opened atomic.Bool
+	forbidden := apierrors.NewForbidden(v1.Resource(resourceVolumes), "", errors.New("no permission"))
+	r.api.PrependWatchReactor(resourceVolumes, func(clienttesting.Action) (bool, watch.Interface, error) {
+		if !opened.Swap(true) {
+			return true, first, nil
 		}
+		return denied.Load(), nil, forbidden
+	})
+	r.started()
+	unreadable := func() bool {
+		c, _ := r.watches.cluster()
+		return slices.Contains(c.unreadable, resourceVolumes)
 	}
+	if unreadable() {
+		t.Fatal("the volumes are unreadable with the permission")
+	}
+	denied.Store(true)
+	first.Stop()
+	r.eventually("the stale cache does not count", unreadable)
+	denied.Store(false)
+	r.eventually("the volumes are readable again", func() bool { return !unreadable() })
 }

@@ -53,12 +53,12 @@ func (s *scaler) executeSlots(ctx context.Context, o observation, p plan) {
 	s.warn(ctx, s.recordProtections(ctx, p))
 }
 
-// recordProtections writes to the slots of absent hosts whether the pool may release them.
+// recordProtections writes to the slots whether their machines are protected.
 func (s *scaler) recordProtections(ctx context.Context, p plan) error {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	for _, c := range p.protections {
-		if err := s.store.RecordProtection(ctx, c.slot, c.id, c.protection); err != nil {
+		if err := s.store.RecordMachine(ctx, c.slot, c.machine); err != nil {
 			return fmt.Errorf("recording the protection of slot %d: %w", c.slot, err)
 		}
 	}

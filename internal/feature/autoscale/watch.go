@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -43,6 +44,8 @@ type watches struct {
 	pods, nodes, daemonSets cache.SharedIndexInformer
 	// optional holds, by resource, the informers that the RBAC rules of an older release do not permit. Scaling continues without them.
 	optional map[string]cache.SharedIndexInformer
+	// volumesDenied is true while the cache of the volumes is stale, because their permission has been withdrawn.
+	volumesDenied *atomic.Bool
 	// disruptions holds the optional informers that only consolidation needs.
 	disruptions map[string]cache.SharedIndexInformer
 	// wake signals that a pod has become unschedulable.
@@ -55,6 +58,28 @@ type watches struct {
 type lister[L runtime.Object] interface {
 	List(context.Context, metav1.ListOptions) (L, error)
 	Watch(context.Context, metav1.ListOptions) (watch.Interface, error)
+}
+
+// denialRecorder is a lister that records whether RBAC denies its requests. Only an open watch proves that it does not.
+type denialRecorder[L runtime.Object] struct {
+	lister[L]
+	denied atomic.Bool
+}
+
+func (d *denialRecorder[L]) List(ctx context.Context, o metav1.ListOptions) (L, error) {
+	list, err := d.lister.List(ctx, o)
+	if apierrors.IsForbidden(err) {
+		d.denied.Store(true)
+	}
+	return list, err
+}
+
+func (d *denialRecorder[L]) Watch(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
+	w, err := d.lister.Watch(ctx, o)
+	if err == nil || apierrors.IsForbidden(err) {
+		d.denied.Store(err != nil)
+	}
+	return w, err
 }
 
 func newInformer[L runtime.Object](client kubernetes.Interface, resource lister[L], example runtime.Object, fields string) cache.SharedIndexInformer {
@@ -73,6 +98,7 @@ func newInformer[L runtime.Object](client kubernetes.Interface, resource lister[
 // startWatches starts the informers in the WaitGroup running, and returns when they have synced. They stop when ctx is canceled.
 func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*watches, error) {
 	core := o.Client.CoreV1()
+	volumes := &denialRecorder[*v1.PersistentVolumeList]{lister: core.PersistentVolumes()}
 	w := &watches{
 		pods:       newInformer(o.Client, core.Pods(metav1.NamespaceAll), &v1.Pod{}, unfinishedPods),
 		nodes:      newInformer(o.Client, core.Nodes(), &v1.Node{}, ""),
@@ -80,12 +106,13 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*wat
 		optional: map[string]cache.SharedIndexInformer{
 			resourceNamespaces:     newInformer(o.Client, core.Namespaces(), &v1.Namespace{}, ""),
 			resourceClaims:         newInformer(o.Client, core.PersistentVolumeClaims(metav1.NamespaceAll), &v1.PersistentVolumeClaim{}, ""),
-			resourceVolumes:        newInformer(o.Client, core.PersistentVolumes(), &v1.PersistentVolume{}, ""),
+			resourceVolumes:        newInformer(o.Client, volumes, &v1.PersistentVolume{}, ""),
 			resourceStorageClasses: newInformer(o.Client, o.Client.StorageV1().StorageClasses(), &storagev1.StorageClass{}, ""),
 			resourceLimitRanges:    newInformer(o.Client, core.LimitRanges(metav1.NamespaceAll), &v1.LimitRange{}, ""),
 			resourceRuntimeClasses: newInformer(o.Client, o.Client.NodeV1().RuntimeClasses(), &nodev1.RuntimeClass{}, ""),
 		},
-		wake: make(chan struct{}, 1),
+		volumesDenied: &volumes.denied,
+		wake:          make(chan struct{}, 1),
 	}
 	if o.ConsolidateAfter > 0 {
 		w.disruptions = disruptionInformers(o.Client)
@@ -150,7 +177,7 @@ func whenForbidden(informer cache.SharedIndexInformer) <-chan struct{} {
 // cluster returns the cached objects, and the pods that wait for a new node.
 func (w *watches) cluster() (c cluster, pending []*v1.Pod) {
 	for _, resource := range slices.Sorted(maps.Keys(w.optional)) {
-		if !w.optional[resource].HasSynced() {
+		if !w.optional[resource].HasSynced() || resource == resourceVolumes && w.volumesDenied.Load() {
 			c.unreadable = append(c.unreadable, resource)
 		}
 	}

@@ -81,6 +81,8 @@ type vm struct {
 	release08 bool
 	// awaited is true if a new pod of the slot waits for the node.
 	awaited bool
+	// overdue is true if the slot's pod reports an absence as longer than releaseAfter.
+	overdue bool
 	// failed is since when the node has not worked. terminating has the evicted pods that it has not stopped.
 	failed      time.Time
 	terminating []*v1.Pod
@@ -114,6 +116,8 @@ type world struct {
 	faults                               float64
 	listFails, listEmpty, broken, noCash bool
 	deleteFails, deleteMisses            bool
+	// unreadable has the resources that the autoscaler may not list.
+	unreadable []string
 	// outage is when the pool's endpoint returns.
 	outage time.Time
 	// evicts is true if the pods of a node are evicted after it has failed for five minutes.
@@ -233,6 +237,7 @@ func (w *world) observe() observation {
 	o := observation{results: w.results, verification: w.verification, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
 	o.installation = w.installation
 	o.kept = w.kept
+	o.cluster.unreadable = w.unreadable
 	o.stopped = map[string]bool{}
 	if w.stored != nil {
 		if err := json.Unmarshal(w.stored, &o.state); err != nil {
@@ -268,6 +273,7 @@ func (w *world) observe() observation {
 				view.named, view.awaited = true, m.awaited
 				view.claims, view.absent, view.node, view.pods = []claim{{id: name}}, !w.connected(m), w.nodeOf(name), w.podsOn(name)
 				view.pods = append(view.pods, m.terminating...)
+				view.overdue = view.absent && m.overdue
 				view.nodeName, view.wasConnected = name, view.absent && !m.foreign
 			}
 		}
@@ -323,7 +329,7 @@ func (w *world) step() {
 	text, _ := json.Marshal(p.state)
 	if o.listed == nil {
 		o.state.Version = stateVersion
-		if before, _ := json.Marshal(o.state); string(before) != string(text) || len(slices.Concat(p.create, p.remove, p.cordon, p.uncordon)) > 0 {
+		if before, _ := json.Marshal(o.state); string(before) != string(text) || len(slices.Concat(p.create, p.remove, p.fence, p.cordon, p.uncordon)) > 0 {
 			w.t.Fatalf("%s: a failed list led to %+v", w.now, p)
 		}
 		return
@@ -344,6 +350,9 @@ func (w *world) step() {
 			w.vms[name] = &vm{}
 		}
 		effects = append(effects, func() { w.vms[name].token = false }, func() { w.release(name, o.members[name]) }, func() { w.remove(name) })
+	}
+	for _, name := range p.fence {
+		effects = append(effects, func() { w.remove(name) })
 	}
 	for _, name := range p.release {
 		effects = append(effects, func() { w.vms[name].token = false }, func() { w.release(name, o.members[name]) })
@@ -409,13 +418,16 @@ func (w *world) hasWork(name string) bool {
 }
 
 func (w *world) checkUnused(name string) {
-	if m := w.vms[name]; m.gone.IsZero() && m.node && (m.protected || w.hasWork(name)) {
+	if m := w.vms[name]; m.gone.IsZero() && m.node && (m.protected || w.hasWork(name) && (!m.overdue || w.connected(m))) {
 		w.t.Fatalf("%s: machine %s is removed while it is in use: %+v\n%s", w.now, name, m, w.stored)
 	}
 }
 
 func (w *world) release(name string, view member) {
 	w.checkUnused(name)
+	if m := w.vms[name]; len(view.claims) > 0 && !view.connected() && m.gone.IsZero() && w.lists(m) {
+		w.t.Fatalf("%s: the failed machine %s loses its Node while the driver lists it: %+v\n%s", w.now, name, m, w.stored)
+	}
 	if len(view.claims) > 0 {
 		w.free(name)
 	}

@@ -53,7 +53,7 @@ func (m Membership) Leave(ctx context.Context, o LeaveOptions) error {
 				return fmt.Errorf("%w\nthe host keeps its pods and its certificate: retry, or set --force to remove them without the pool", err)
 			}
 			o.Warn(err)
-			result = "The pool frees the slot after its releaseAfter; if that is never, revoke the node."
+			result = "The Node stays until you run kubectl tombolo remove --force, or for the pool's releaseAfter."
 		}
 	}
 	if err := m.Forget(ctx); err != nil {

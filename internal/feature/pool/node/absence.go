@@ -11,6 +11,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
@@ -33,14 +34,21 @@ type absence struct {
 	paused atomic.Bool
 }
 
-// watchHost returns when the claim has ended, and ends it once the host has been absent for ReleaseAfter. The absence is a count of
+// count is the part of an absence that counts toward releaseAfter.
+type count struct {
+	elapsed time.Duration
+	// overdue is true if the count has reached releaseAfter before, and the release was left to the autoscaler.
+	overdue bool
+}
+
+// watchHost returns when the claim has ended, and ends it once the host has been absent for releaseAfter. The absence is a count of
 // consecutive successful polls, not a timestamp, so that an outage of this pod or of the API server does not add to it. A pause
 // restarts the count, because the hosts return one by one after a shared outage.
 func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 	defer a.paused.Store(false)
-	period := min(claimedPeriod, a.o.ReleaseAfter/4)
-	var absent, unpaused time.Duration
-	nextEvent := a.o.ReleaseAfter
+	period := min(claimedPeriod, a.releaseAfter()/4)
+	var absent, nextEvent time.Duration
+	var unpaused count
 	for present := true; ctx.Err() == nil && a.slot.claim().Active(claim.ID); {
 		result := a.slot.poll(ctx, period)
 		if result == interrupted {
@@ -56,32 +64,34 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 			return // a stopping pod closes the connection itself, which is no absence of the host
 		}
 		if result == read {
-			a.slot.publishPresence(ctx, a.presenceOf(claim, present))
+			a.slot.publishPresence(ctx, a.presenceOf(claim, present, unpaused.overdue))
 		}
 		if present || wasPresent {
-			absent, unpaused, nextEvent = 0, 0, a.o.ReleaseAfter
+			absent, nextEvent, unpaused = 0, 0, count{}
 			a.paused.Store(false)
 			continue
 		}
-		absent, unpaused = absent+period, unpaused+period
-		switch gone, claimed, err := a.countAbsent(ctx, unpaused >= a.o.ReleaseAfter); {
+		absent += period
+		unpaused.elapsed += period
+		limit := a.releaseAfter()
+		switch gone, claimed, err := a.countAbsent(ctx, unpaused.elapsed >= limit); {
 		case err != nil, a.mayBePartitioned(ctx):
-			unpaused = 0
-		case absent >= a.o.ReleaseAfter && a.isScaledDown(ctx, claim):
+			unpaused = count{}
+		case absent >= limit && a.isScaledDown(ctx, claim) && !a.autoscalerKeeps(ctx, claim):
 			a.releaseAbsent(ctx, claim)
 		case 2*gone > claimed:
-			unpaused = 0
-			if absent >= nextEvent {
+			unpaused = count{}
+			if absent >= max(limit, nextEvent) {
 				nextEvent = absent + eventPeriod
 				a.reportPause(gone, claimed)
 			}
 		case a.rollout.explainsAbsence():
 			// Otherwise a bad release would destroy one host after the other, because each release lets the rollout continue.
-			unpaused = 0
+			unpaused = count{}
 		default:
 			a.paused.Store(false)
 			unpaused = a.releaseIfDue(ctx, claim, unpaused)
-			nextEvent = a.o.ReleaseAfter
+			nextEvent = 0
 		}
 	}
 }
@@ -95,38 +105,38 @@ func (a *absence) sawHost(claim *store.Claim) bool {
 	return seen
 }
 
-func (a *absence) presenceOf(claim *store.Claim, present bool) presence {
+func (a *absence) presenceOf(claim *store.Claim, present, overdue bool) presence {
 	return presence{
 		claimID:   claim.ID,
 		absent:    !present,
+		overdue:   !present && overdue,
 		witnessed: !present && a.witnessed == claim.ID,
 		unready:   present && a.o.NodeReady != nil && a.o.NodeReady() != nil,
 	}
 }
 
-// releaseIfDue takes and returns the absence that counts toward ReleaseAfter.
-func (a *absence) releaseIfDue(ctx context.Context, claim *store.Claim, absent time.Duration) time.Duration {
-	if absent < a.o.ReleaseAfter {
+// releaseIfDue returns the count with which the absence continues.
+func (a *absence) releaseIfDue(ctx context.Context, claim *store.Claim, absent count) count {
+	if absent.elapsed < a.releaseAfter() {
 		return absent
 	}
 	if a.autoscalerKeeps(ctx, claim) {
-		return 0
+		return count{overdue: true}
 	}
 	a.releaseAbsent(ctx, claim)
 	return absent
 }
 
-// autoscalerKeeps reports whether the release is left to the autoscaler, because a released host could not return to its Node. That
-// includes an autoscaled machine without a record, as under an autoscaler that is down or older.
+// autoscalerKeeps reports whether the release is left to the autoscaler, which first deletes the machine, so that no pod runs twice. That
+// also holds while the autoscaler is down.
 func (a *absence) autoscalerKeeps(ctx context.Context, claim *store.Claim) bool {
 	if !a.view.hasAutoscaler() {
 		return false
 	}
-	protection := a.slot.lastRead().Protection
-	if protection == store.ProtectionUnknown {
-		return claim.Machine != "" || !a.joinedManually(claim) && a.mayBeProtected(ctx)
+	if claim.Machine != "" || a.slot.lastRead().Protection != store.ProtectionUnknown {
+		return true
 	}
-	return protection != store.Unprotected || a.mayBeProtected(ctx)
+	return !a.joinedManually(claim) && a.mayBeNeeded(ctx)
 }
 
 // joinedManually reports whether the host of a claim without a Machine is known to be no autoscaled machine. A placeholder and a restored
@@ -139,9 +149,12 @@ func (a *absence) joinedManually(claim *store.Claim) bool {
 	return slices.ContainsFunc(tokens, func(token store.Token) bool { return token.ID == claim.Token && token.Machine() == "" })
 }
 
-// mayBeProtected reports whether an annotation or a volume may protect the machine now. The record of an autoscaler that has gone down can
-// be older than either.
-func (a *absence) mayBeProtected(ctx context.Context) bool {
+// mayBeNeeded reports whether the slot of an unidentified machine may have a workload, a protecting annotation or a volume.
+func (a *absence) mayBeNeeded(ctx context.Context) bool {
+	pods, err := a.node.drainer().Pods(ctx)
+	if err != nil || slices.ContainsFunc(pods, drain.IsWorkload) {
+		return true
+	}
 	node, err := a.node.get(ctx)
 	if err != nil || node != nil && store.ProtectingAnnotation(node) != "" {
 		return true

@@ -84,27 +84,45 @@ func absentAutoscaledHost(t *testing.T, machine string) *testPool {
 	return p
 }
 
-func TestAutoscaledMachineKeepsItsSlotUntilItIsRecordedAsUnprotected(t *testing.T) {
+func (p *testPool) isOverdue() bool { return p.lease(0).Annotations["tombolo.dev/pool-overdue"] != "" }
+
+func TestOverdueMachineIsLeftToTheAutoscaler(t *testing.T) {
 	for name, c := range map[string]struct {
 		machine string
 		record  store.Protection
 	}{
-		"protected":                       {"machine", store.Protected},
-		"protected with a restored claim": {"", store.Protected},
-		"the autoscaler is down or older": {"machine", store.ProtectionUnknown},
+		"usual record":                         {"machine", store.Protected},
+		"restored claim":                       {"", store.Protected},
+		"the autoscaler is down":               {"machine", store.ProtectionUnknown},
+		"the autoscaler is of release 0.10":    {"machine", store.Unprotected},
+		"restored claim under that autoscaler": {"", store.Unprotected},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := absentAutoscaledHost(t, c.machine)
-			id := p.slot(0).Claim.ID
-			p.must(p.store.RecordProtection(t.Context(), 0, id, c.record))
-			p.polls(40)
-			if slot := p.slot(0); !slot.Absent || slot.Protection != c.record {
-				t.Fatalf("the slot has the claim %+v and the protection %q", slot.Claim, slot.Protection)
+			p.must(p.store.UpdateSlot(t.Context(), 0, func(slot *store.Slot) bool {
+				slot.Protection = c.record
+				return true
+			}))
+			p.polls(80)
+			if slot := p.slot(0); !slot.Absent || !p.exists("nodes", "", "burst-0") {
+				t.Fatalf("the Node is gone, or the slot has the claim %+v", slot.Claim)
 			}
-			p.must(p.store.RecordProtection(t.Context(), 0, id, store.Unprotected))
-			released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
-			p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
+			p.advance("the slot is overdue", p.isOverdue)
 		})
+	}
+}
+
+func TestPartitionAndRestartEndTheOverdueState(t *testing.T) {
+	p := absentAutoscaledHost(t, "machine")
+	p.advance("the slot is overdue", p.isOverdue)
+	p.members[0].partitioned.Store(true)
+	p.advance("a partition explains the absence", func() bool { return !p.isOverdue() })
+	p.members[0].partitioned.Store(false)
+	p.advance("the slot is overdue again", p.isOverdue)
+	p.whileStopped(0, func() {})
+	p.published()
+	if p.isOverdue() {
+		t.Error("the new pod has taken over its predecessor's count")
 	}
 }
 
@@ -134,23 +152,12 @@ func (p *testPool) setProtectingVolume(on bool) {
 var protections = map[string]func(*testPool, bool){
 	"annotation": (*testPool).setProtectingAnnotation,
 	"volume":     (*testPool).setProtectingVolume,
-}
-
-func TestProtectionThatIsNewerThanTheRecordKeepsTheSlot(t *testing.T) {
-	for name, protect := range protections {
-		t.Run(name, func(t *testing.T) {
-			p := absentAutoscaledHost(t, "machine")
-			p.must(p.store.RecordProtection(t.Context(), 0, p.slot(0).Claim.ID, store.Unprotected))
-			protect(p, true)
-			p.polls(40)
-			if !p.slot(0).Absent {
-				t.Fatalf("the slot has the claim %+v", p.slot(0).Claim)
-			}
-			protect(p, false)
-			released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
-			p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
-		})
-	}
+	"unreadable volumes": func(p *testPool, on bool) {
+		p.volumesError.Store(nil)
+		if on {
+			p.volumesError.Store(errVolumesForbidden)
+		}
+	},
 }
 
 func TestProtectionKeepsTheSlotOfAMachineWhoseClaimWasLost(t *testing.T) {
@@ -181,9 +188,19 @@ func TestProtectionKeepsTheSlotOfAMachineWhoseClaimWasLost(t *testing.T) {
 						t.Fatalf("the pod is gone, or the slot has the claim %+v", p.slot(0).Claim)
 					}
 					protect(p, false)
+					p.polls(80)
+					if !p.exists("pods", "app", "db") {
+						t.Fatal("the pod is deleted, although its machine may still run it")
+					}
+					protect(p, true)
+					p.must(p.api.CoreV1().Pods("app").Delete(t.Context(), "db", metav1.DeleteOptions{}))
+					p.polls(80)
+					if !p.slot(0).Absent {
+						t.Fatalf("without pods, the slot has the claim %+v", p.slot(0).Claim)
+					}
+					protect(p, false)
 				}
-				released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
-				p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
+				p.advance("the Node is deleted", func() bool { return !p.exists("nodes", "", "burst-0") })
 			})
 		}
 	}

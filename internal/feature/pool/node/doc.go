@@ -59,6 +59,9 @@
 // A Member counts its host's absence in memory, in successful reads of the Lease. An outage of the slot's pod or of the API server restarts
 // the count. So does the absence of most hosts, which each pod publishes in its Lease.
 //
+// A Member does not release an autoscaled machine. It marks the Lease as overdue instead, and the autoscaler deletes the machine and then
+// releases the slot. The same holds for a slot with workloads whose host may be such a machine.
+//
 // A claim that is restored from a certificate lacks the hostname and the address. A reserved slot is released like that of an absent host.
 // A host whose slot another host has taken cannot return after five releases in that slot.
 //

@@ -53,7 +53,18 @@ func (e *env) reportClone(message string) {
 	e.events.Event(e.nodeRef(), v1.EventTypeWarning, hostid.ReasonCloned, message)
 }
 
-func (e *env) persistent() bool { return e.o.ReleaseAfter == Never }
+// releaseAfter returns Options.ReleaseAfter or its default, which changes when the pool gets or loses an autoscaler.
+func (e *env) releaseAfter() time.Duration {
+	switch {
+	case e.o.ReleaseAfter != 0:
+		return e.o.ReleaseAfter
+	case e.o.ProviderIDPrefix != "" || e.view.hasAutoscaler():
+		return DefaultReleaseAfter
+	}
+	return Never
+}
+
+func (e *env) persistent() bool { return e.releaseAfter() == Never }
 
 // retry calls do until it succeeds. It returns false if ctx is canceled first.
 func (e *env) retry(ctx context.Context, action string, do func(context.Context) error) bool {

@@ -13,8 +13,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
@@ -36,7 +38,11 @@ const (
 // Never is the Options.ReleaseAfter of a persistent pool, which releases no host for its absence.
 const Never = time.Duration(math.MaxInt64)
 
-// Options configure a Member. Only Watcher, LinkTimeout, ProviderIDPrefix, MayBePartitioned, NodeReady and Registerer are optional.
+// DefaultReleaseAfter applies to a pool whose machines are replaced automatically: one with an autoscaler or a ProviderIDPrefix.
+const DefaultReleaseAfter = 10 * time.Minute
+
+// Options configure a Member. Only Watcher, ReleaseAfter, LinkTimeout, ProviderIDPrefix, MayBePartitioned, NodeReady and Registerer are
+// optional.
 type Options struct {
 	Pool string
 	Slot int
@@ -48,7 +54,8 @@ type Options struct {
 	// Listener accepts hosts. PeerListener accepts the pool's other pods, which reach it at PeerAddress. Run closes both.
 	Listener, PeerListener net.Listener
 	PeerAddress            string
-	// ReleaseAfter is how long a host may stay disconnected, or Never. Validity is the lifetime of its certificates.
+	// ReleaseAfter is how long a host may stay disconnected, or Never. Zero is Never, unless DefaultReleaseAfter applies.
+	// Validity is the lifetime of the host's certificates.
 	ReleaseAfter, Validity time.Duration
 	// LinkTimeout is how long the pod keeps a silent connection that it passes on to another pod.
 	LinkTimeout time.Duration
@@ -133,6 +140,9 @@ func (m *Member) Ready() error {
 	}
 	return m.rollout.ready()
 }
+
+// Machine returns the autoscaler's record for the machine of the slot's claim, as last read.
+func (m *Member) Machine() store.MachineRecord { return m.slot.lastRead().Machine }
 
 // Run serves the pool until ctx is canceled or the node fails. Stopping releases nothing.
 func (m *Member) Run(ctx context.Context) error {
@@ -265,6 +275,10 @@ func (m *Member) free(ctx context.Context, claim *store.Claim) error {
 		return err
 	}
 	found, err := m.volumes.find(ctx)
+	if errdefs.IsPermissionDenied(err) {
+		m.events.Event(m.nodeRef(), v1.EventTypeWarning, reasonKept, "The slot admits no new host, because a volume may name its Node: "+
+			volumesRemedy)
+	}
 	if err != nil {
 		return err
 	}

@@ -145,3 +145,23 @@ func TestCertificateFromAClockThatWasAheadLastsAsLongAsItsClaim(t *testing.T) {
 	p.revoke(0)
 	p.requireRevoked(host)
 }
+
+func TestOnlyPoolsThatReplaceMachinesReleaseByDefault(t *testing.T) {
+	for name, c := range map[string]struct {
+		options    Options
+		autoscaled bool
+		want       time.Duration
+	}{
+		"default":            {want: Never},
+		"autoscaler":         {autoscaled: true, want: 10 * time.Minute},
+		"provider IDs":       {options: Options{ProviderIDPrefix: "aws:///"}, want: 10 * time.Minute},
+		"explicit duration":  {options: Options{ReleaseAfter: time.Minute}, want: time.Minute},
+		"explicit exception": {options: Options{ReleaseAfter: Never, ProviderIDPrefix: "aws:///"}, want: Never},
+	} {
+		e := &env{o: c.options, view: newView()}
+		e.view.autoscaled.Store(c.autoscaled)
+		if got := e.releaseAfter(); got != c.want || e.persistent() != (c.want == Never) {
+			t.Errorf("%s: releaseAfter is %s and persistent %t, want %s", name, got, e.persistent(), c.want)
+		}
+	}
+}

@@ -30,8 +30,8 @@ type Instance struct {
 	Live    func() error
 	// Ready has the contract of Options.NodeReady.
 	Ready func() error
-	// Run has the contract of Options.RunNode.
-	Run func(ctx context.Context, host link.Acceptor, claim *store.Claim) error
+	// Run has the contract of Options.RunNode. machine is Member.Machine.
+	Run func(ctx context.Context, host link.Acceptor, claim *store.Claim, machine func() store.MachineRecord) error
 }
 
 // Process is "tombolo node --pool": a Member with its API clients, listeners and metrics endpoint.
@@ -62,15 +62,16 @@ func (p Process) Run(ctx context.Context) (err error) {
 	current.Store(p.NewNode())
 	options, logger, registry := p.Options, p.Options.Logger, prometheus.NewRegistry()
 	options.Logger, options.Registerer = logger.With("part", "pool"), registry
+	var member *Member
 	options.RunNode = func(ctx context.Context, host link.Acceptor, claim *store.Claim) error {
 		defer current.Store(p.NewNode())
-		return current.Load().Run(ctx, host, claim)
+		return current.Load().Run(ctx, host, claim, member.Machine)
 	}
 	options.NodeReady = func() error { return current.Load().Ready() }
 	if err := p.connect(ctx, &options); err != nil {
 		return err
 	}
-	member := New(options)
+	member = New(options)
 	gatherer := prometheus.Gatherers{registry, prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) { return current.Load().Metrics.Gather() })}
 	stop, err := serving.StartHealth(ctx, p.MetricsAddress, gatherer, func() error { return current.Load().Live() }, member.Ready, logger)
 	if err != nil {

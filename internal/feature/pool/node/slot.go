@@ -55,6 +55,8 @@ type presence struct {
 	witnessed bool
 	claimID   string
 	absent    bool
+	// overdue is true if the autoscaler may delete the absent host's machine.
+	overdue bool
 	// unready is true if the host was present, but its Node was not Ready.
 	unready bool
 }
@@ -131,11 +133,11 @@ func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bo
 	return nil
 }
 
-// isOutdated reports whether the slot lacks this pod's address, claim or Move, or another pod has found a volume for it.
+// isOutdated reports whether the slot lacks this pod's address, claim or Move, or another process has recorded a volume or a machine.
 func (s *slotState) isOutdated(slot store.Slot) bool {
 	held := s.claim()
 	return s.published.Load() && slot.Address != s.o.PeerAddress || held != nil && !slot.Claim.Active(held.ID) ||
-		slot.Volume != s.lastRead().Volume || slot.Move != s.lastRead().Move
+		slot.Volume != s.lastRead().Volume || slot.Move != s.lastRead().Move || slot.Machine != s.lastRead().Machine
 }
 
 // reconcile corrects a slot that was just read with what this pod knows, and reports whether that changed it.
@@ -163,9 +165,11 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	if s.published.Load() {
 		slot.Address, slot.Recorder = s.o.PeerAddress, s.o.PeerAddress
 	}
+	slot.Overdue = false // the count of an earlier process has ended
 	if seen := s.presence.Load(); seen != nil {
 		slot.Absent = slot.Claim.Active(seen.claimID) && seen.absent
 		slot.Witnessed = slot.Absent && seen.witnessed
+		slot.Overdue = slot.Absent && seen.overdue
 		slot.Unready = slot.Claim.Active(seen.claimID) && seen.unready
 	}
 	s.moves.reconcile(slot, s.lastRead().Move)

@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -25,6 +24,8 @@ import (
 // reasonKept is the reason of the event for a free slot that admits no new host.
 const reasonKept = "PoolSlotKept"
 
+const volumesRemedy = "let the pool's service account get and list persistentvolumes"
+
 // slotsNamedBy returns the slots of a pool whose Node a bound volume requires.
 func slotsNamedBy(volume *v1.PersistentVolume, pool string) (slots []int) {
 	for _, name := range store.NodesNamedBy(volume) {
@@ -39,8 +40,7 @@ func slotsNamedBy(volume *v1.PersistentVolume, pool string) (slots []int) {
 // pod of a free slot starts and at each join, because a watch would cost every pod a copy of all volumes.
 type volumes struct {
 	*env
-	slot          *slotState
-	warnForbidden sync.Once
+	slot *slotState
 
 	// Only Member.runSlot uses these fields. reported is the volume of the last event.
 	inspected  bool
@@ -48,7 +48,7 @@ type volumes struct {
 	reportedAt time.Time
 }
 
-// find returns one volume for each slot that has any. Without the permission, which an older pod did not need, it finds none.
+// find returns one volume for each slot that has any.
 func (v *volumes) find(ctx context.Context) (map[int]string, error) {
 	found := map[int]string{}
 	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
@@ -66,19 +66,21 @@ func (v *volumes) find(ctx context.Context) (map[int]string, error) {
 		return nil
 	})
 	if apierrors.IsForbidden(err) {
-		v.warnForbidden.Do(func() {
-			v.o.Logger.Warn("The pool may not list PersistentVolumes, so a new host can get a former host's volume without its data",
-				"remedy", "grant the verbs get and list, as the chart does", "error", err)
-		})
-	} else if err != nil {
+		err = fmt.Errorf("%w: %s", err, volumesRemedy)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("listing PersistentVolumes: %w", apierr.Classify(err))
 	}
 	return found, nil
 }
 
-// markFreeSlots precedes a claim. It covers a volume that was bound while its slot was free, and a slot that an older pod freed.
+// markFreeSlots precedes a claim. It covers a volume that was bound while its slot was free, and a slot that an older pod freed. A join
+// does not need the permission, because no released slot becomes free without it.
 func (v *volumes) markFreeSlots(ctx context.Context) error {
 	found, err := v.find(ctx)
+	if apierrors.IsForbidden(err) {
+		return nil
+	}
 	if len(found) == 0 {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/retry"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/join"
 )
@@ -174,7 +175,24 @@ func TestJoinNeedsTheVolumesUnlessTheirListIsForbidden(t *testing.T) {
 	if _, err := link.Join(t.Context(), p.members[0].address, nil, p.token, p.request()); err == nil || errors.Is(err, join.ErrRefused) {
 		t.Errorf("got %v, want a temporary error", err)
 	}
-	p.volumesError.Store(apierrors.NewForbidden(v1.Resource("persistentvolumes"), "", errors.New("RBAC of release 0.3")))
+	p.volumesError.Store(errVolumesForbidden)
 	p.requireJoinAs("burst-0")
-	p.revoke(0)
+}
+
+var errVolumesForbidden = apierrors.NewForbidden(v1.Resource("persistentvolumes"), "", errors.New("no permission"))
+
+func TestReleasedSlotAdmitsNoHostWhileVolumesAreUnreadable(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	p.requireJoinAs("burst-0")
+	p.volumesError.Store(errVolumesForbidden)
+	p.must(p.store.Release(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
+	p.eventually("the slot is free, or an event names the permission", func() bool {
+		p.clock.Step(100 * time.Millisecond)
+		return p.slot(0).Claimable() || p.hasEvent(metav1.NamespaceDefault, reasonKept, "get and list persistentvolumes")
+	})
+	if p.slot(0).Claimable() {
+		t.Fatal("the next host would get the name that a volume may require")
+	}
+	p.volumesError.Store(nil)
+	p.eventually("the slot is free", func() bool { p.clock.Step(100 * time.Millisecond); return p.slot(0).Claimable() })
 }

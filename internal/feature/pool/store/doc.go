@@ -43,7 +43,9 @@
 //   - pool-unready (the address of a pod whose host is connected, but whose Node is not Ready).
 //   - pool-parked ("true"), which counts only while pool-address is empty. A host may claim such a slot, although it has no pod.
 //   - During a rotation, pool-next-ca (the pod's address and the next CA's ID), and pool-move in JSON with version "1".
-//   - pool-protection, in JSON with version "1", has a claim's ID and whether the autoscaler keeps the machine of its absent host.
+//   - pool-overdue (the address of a pod that leaves the release of its absent host to the autoscaler, and has counted releaseAfter).
+//   - pool-protection, in JSON with version "1", has a claim's ID and whether the slot of its absent host is left to the autoscaler.
+//   - pool-machine, in JSON with version "1", has a claim's ID and why the autoscaler protects its machine.
 //
 // # What a credential allows
 //

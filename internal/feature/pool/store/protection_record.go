@@ -8,18 +8,34 @@ import (
 	"encoding/json"
 )
 
-// annotationProtection, on a slot's Lease, holds a protectionRecord.
-const annotationProtection = "tombolo.dev/pool-protection"
+// Annotations of a slot's Lease, with a protectionRecord and a machineRecord.
+const (
+	annotationProtection = "tombolo.dev/pool-protection"
+	annotationMachine    = "tombolo.dev/pool-machine"
+)
 
-// Protection is the autoscaler's decision whether it keeps the machine of an absent host.
+// Protection states whether the slot of an absent host is left to the autoscaler.
 type Protection string
 
-// The values of Protection. A slot has no record while its host is connected, so a decision applies to one absence.
+// The values of Protection. A slot has no record while its host is connected. Only an older autoscaler writes Unprotected, for which an
+// older pod releases the slot while the machine may still run.
 const (
 	ProtectionUnknown Protection = ""
 	Protected         Protection = "protected"
 	Unprotected       Protection = "unprotected"
 )
+
+// MachineRecord is what the autoscaler has decided about the machine of a claim. It is zero if that is unknown.
+type MachineRecord struct {
+	Claim string `json:"claim"`
+	// ProtectedBecause is why the autoscaler never deletes the machine, or "".
+	ProtectedBecause string `json:"protectedBecause,omitempty"`
+}
+
+type machineRecord struct {
+	Version string `json:"version"`
+	MachineRecord
+}
 
 type protectionRecord struct {
 	Version    string     `json:"version"`
@@ -36,18 +52,34 @@ func parseProtection(text string, claim *Claim) Protection {
 	return record.Protection
 }
 
-func formatProtection(protection Protection, claim *Claim) string {
-	text, _ := json.Marshal(protectionRecord{Version: FormatVersion, Claim: claim.ID, Protection: protection}) // this type always encodes
-	return string(text)
+// parseMachine ignores the same records as parseProtection.
+func parseMachine(text string, claim *Claim) MachineRecord {
+	var record machineRecord
+	if json.Unmarshal([]byte(text), &record) != nil || record.Version != FormatVersion || !claim.Active(record.Claim) {
+		return MachineRecord{}
+	}
+	return record.MachineRecord
 }
 
-// RecordProtection sets Slot.Protection, unless the claim has ended or its host has returned.
-func (s *Store) RecordProtection(ctx context.Context, index int, claimID string, protection Protection) error {
+// formatProtection adds the autoscaler's records of a claimed slot to annotations. Their types always encode.
+func (s Slot) formatProtection(annotations map[string]string) {
+	if s.Absent && s.Protection != ProtectionUnknown {
+		text, _ := json.Marshal(protectionRecord{Version: FormatVersion, Claim: s.Claim.ID, Protection: s.Protection})
+		annotations[annotationProtection] = string(text)
+	}
+	if s.Machine != (MachineRecord{}) {
+		text, _ := json.Marshal(machineRecord{Version: FormatVersion, MachineRecord: s.Machine})
+		annotations[annotationMachine] = string(text)
+	}
+}
+
+// RecordMachine sets Slot.Machine, and marks the slot of an absent host as Protected. It does nothing if the claim has ended.
+func (s *Store) RecordMachine(ctx context.Context, index int, record MachineRecord) error {
 	return s.UpdateSlot(ctx, index, func(slot *Slot) bool {
-		if !slot.Claim.Active(claimID) || !slot.Absent || slot.Protection == protection {
+		if !slot.Claim.Active(record.Claim) {
 			return false
 		}
-		slot.Protection = protection
+		slot.Machine, slot.Protection = record, Protected
 		return true
 	})
 }

@@ -39,6 +39,8 @@ const (
 	// annotationUnready repeats the address of a pod whose host is connected, but whose Node is not Ready. An older pod changes only the
 	// address, which voids the record.
 	annotationUnready = "tombolo.dev/pool-unready"
+	// annotationOverdue repeats the address of a pod whose host has been absent for releaseAfter. An older pod voids it in the same way.
+	annotationOverdue = "tombolo.dev/pool-overdue"
 	// annotationRecorder repeats the address of a pod that records its releases. An older pod changes only the address.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
@@ -87,8 +89,11 @@ type Slot struct {
 	Witnessed bool
 	// Unready is true if the slot's pod last found the host connected, but the Node not Ready.
 	Unready bool
-	// Protection is the autoscaler's record for an absent host.
+	// Overdue is true if the slot's pod would have released the absent host by now, but leaves that to the autoscaler.
+	Overdue bool
+	// Protection is the autoscaler's record for an absent host, and Machine its record for the machine of the active claim.
 	Protection Protection
+	Machine    MachineRecord
 	// Awaited is true if AnnotationAwaited names the active claim.
 	Awaited bool
 	// Revision is the value of annotationRevision. An older pod does not change it.
@@ -191,7 +196,9 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 	slot.Witnessed = slot.Absent && slot.Claim.Active(lease.Annotations[annotationWitnessed])
 	slot.Unready = slot.Address != "" && slot.Address == lease.Annotations[annotationUnready]
 	slot.Awaited = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[AnnotationAwaited])
+	slot.Machine = parseMachine(lease.Annotations[annotationMachine], slot.Claim)
 	if slot.Absent {
+		slot.Overdue = slot.Address != "" && slot.Address == lease.Annotations[annotationOverdue]
 		slot.Protection = parseProtection(lease.Annotations[annotationProtection], slot.Claim)
 	}
 	return slot
@@ -262,13 +269,12 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	if slot.Revision != "" {
 		lease.Annotations[annotationRevision] = slot.Revision
 	}
-	delete(lease.Annotations, annotationClaim)
-	delete(lease.Annotations, annotationAbsent)
-	delete(lease.Annotations, annotationWitnessed)
-	delete(lease.Annotations, annotationUnready)
-	delete(lease.Annotations, annotationProtection)
-	delete(lease.Annotations, AnnotationAwaited)
-	delete(lease.Annotations, annotationVolume)
+	for _, key := range []string{
+		annotationClaim, annotationAbsent, annotationWitnessed, annotationUnready, annotationOverdue, annotationProtection, annotationMachine,
+		AnnotationAwaited, annotationVolume,
+	} {
+		delete(lease.Annotations, key)
+	}
 	if slot.Claim == nil && slot.Volume != "" {
 		lease.Annotations[annotationVolume] = slot.Volume
 	}
@@ -293,9 +299,10 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 		if slot.Unready {
 			lease.Annotations[annotationUnready] = slot.Address
 		}
-		if slot.Absent && slot.Protection != ProtectionUnknown {
-			lease.Annotations[annotationProtection] = formatProtection(slot.Protection, slot.Claim)
+		if slot.Overdue {
+			lease.Annotations[annotationOverdue] = slot.Address
 		}
+		slot.formatProtection(lease.Annotations)
 		if slot.Awaited {
 			lease.Annotations[AnnotationAwaited] = slot.Claim.ID
 		}
