@@ -33,7 +33,7 @@ func newStatusCommand(p *process) *cobra.Command {
 		Short: "Show the links, versions and pods of Tombolo nodes, or check one node",
 		Long: `Prints one row per Tombolo node, and names the pods that are not ready, are outdated, or postpone an upgrade.
 It warns about DaemonSet rollouts that offline nodes stall, machines that have no autoscaler, unfinished uninstall hooks,
-and chart values that do not suit the cluster, such as requests below the defaults.
+chart values that do not suit the cluster, and the Calico, Cilium and Admin network policies that the hosts ignore.
 
 With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the
 host's recent log if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
@@ -41,7 +41,7 @@ It also warns about unenforced NetworkPolicies, unreachable pod IPs, missing res
 
 The command needs permission to list or get nodes, and to get nodes/proxy. A bundle also needs permission to list pods and events.
 The warnings need those too, and permission to list DaemonSets, StatefulSets, Deployments, ControllerRevisions, Jobs,
-Services, Ingresses, NetworkPolicies and ConfigMaps, and to get Deployments, ConfigMaps and nodes.metrics.k8s.io.
+Services, Ingresses, network policies of each kind and ConfigMaps, and to get Deployments, ConfigMaps and nodes.metrics.k8s.io.
 The warnings about a pool's CA need permission to list Leases, and to get the pool's Secret.`,
 		Example: `  kubectl tombolo status -l location=berlin
   kubectl tombolo status edge-3 --bundle edge-3.tar.gz`,

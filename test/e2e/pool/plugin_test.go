@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,7 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestKubectlPlugin covers token and remove. The tests in test/vm cover add, which needs systemd.
+// TestKubectlPlugin covers token, remove and one warning of status. The tests in test/vm cover add, which needs systemd.
 func TestKubectlPlugin(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -40,6 +41,7 @@ func TestKubectlPlugin(t *testing.T) {
 
 	if t.Run("hosts join with the printed token", func(t *testing.T) { testPluginToken(t, f) }) &&
 		t.Run("remove and revoke destroy nothing without consent", func(t *testing.T) { testPluginConsent(t, f) }) {
+		t.Run("status names the policies that the hosts ignore", func(t *testing.T) { testPluginOtherPolicies(t, f) })
 		t.Run("remove respects a PodDisruptionBudget", func(t *testing.T) { testPluginRemove(t, f) })
 	}
 }
@@ -64,24 +66,30 @@ func testPluginConsent(t *testing.T, f *testpool.KubectlPlugin) {
 	adoptPods(t, f)
 
 	framework.Must(t, h.Process.Stop(t.Context()))
-	poll.Eventually(t, framework.Timeout, "an absent host", func() error {
-		slots, err := f.Slots(t.Context())
-		if err == nil && !slots[h.Slot].Absent {
-			return poll.ErrNotYet
-		}
-		return err
-	})
+	awaitSlotState(t, f, h, "absent")
 	f.RequireFailure(t, "remove", h.Node()).RequireOutput("is disconnected")
 	f.RequireFailure(t, "token", "revoke", "--absent").RequireOutput(h.Node())
 	f.RequireFailure(t, "token", "revoke", "--all").RequireOutput("nothing was revoked")
 
 	framework.Must(t, h.Connect(t.Context()))
+	awaitSlotState(t, f, h, "claimed")
 	f.RequireSlotStates(t, before)
 	node, err := f.Client.CoreV1().Nodes().Get(t.Context(), h.Node(), metav1.GetOptions{})
 	framework.Must(t, err)
 	if node.Spec.Unschedulable {
 		t.Error("a rejected command has cordoned the Node")
 	}
+}
+
+func awaitSlotState(t *testing.T, f *testpool.KubectlPlugin, h *fleet.Host, state string) {
+	t.Helper()
+	poll.Eventually(t, framework.Timeout, "a slot that is "+state, func() error {
+		slots, err := f.Slots(t.Context())
+		if err == nil && slots[h.Slot].State() != state {
+			return poll.ErrNotYet
+		}
+		return err
+	})
 }
 
 // adoptPods gives the members' pods a controller that does not replace them.
@@ -95,6 +103,29 @@ func adoptPods(t *testing.T, f *testpool.KubectlPlugin) {
 		_, err := f.Client.CoreV1().Pods(metav1.NamespaceDefault).Patch(t.Context(), h.Name(), types.MergePatchType, patch, metav1.PatchOptions{})
 		framework.Must(t, err)
 	}
+}
+
+// The CRD has the names of Cilium's, and no schema.
+const (
+	ciliumCRD = `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: ciliumnetworkpolicies.cilium.io},
+  spec: {group: cilium.io, scope: Namespaced, names: {kind: CiliumNetworkPolicy, plural: ciliumnetworkpolicies},
+    versions: [{name: v2, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`
+	ciliumPolicy = `{apiVersion: cilium.io/v2, kind: CiliumNetworkPolicy, metadata: {name: deny, namespace: kube-public}}`
+)
+
+func testPluginOtherPolicies(t *testing.T, f *testpool.KubectlPlugin) {
+	for _, manifest := range []string{ciliumCRD, ciliumPolicy} {
+		if out := f.RequireSuccess(t, "status").Output; strings.Contains(out, "CiliumNetworkPolicy") {
+			t.Error("the status names a kind of which the cluster has no object")
+		}
+		file := filepath.Join(t.TempDir(), "object.yaml")
+		framework.Must(t, os.WriteFile(file, []byte("---\n"+manifest), 0o600))
+		poll.Eventually(t, framework.Timeout, "the object's creation", func() error {
+			_, err := f.Cluster.Kubectl(t.Context(), "apply", "-f", file)
+			return err
+		})
+	}
+	f.RequireSuccess(t, "status").RequireOutput("CiliumNetworkPolicy.cilium.io")
 }
 
 func testPluginRemove(t *testing.T, f *testpool.KubectlPlugin) {

@@ -29,15 +29,15 @@ func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 	if err := cmp.Or(v.daemonSetsErr, v.podsErr); err != nil {
 		return checkDaemonSets.skip(err.Error())
 	}
-	var ready, substituted, tunnels, elsewhere []string
+	var ready, substituted, left, elsewhere []string
 	for i := range v.daemonSets {
 		ds := &v.daemonSets[i]
 		pod := v.podOf(ds)
 		place := placementOf(ds, v.node)
 		switch {
 		case ds.DeletionTimestamp != nil:
-		case pod != nil && podrules.Substituted(&pod.Status) && agents.IsKonnectivity(&pod.ObjectMeta):
-			tunnels = append(tunnels, qualifiedName(ds))
+		case pod != nil && podrules.Substituted(&pod.Status) && (agents.IsKonnectivity(&pod.ObjectMeta) || agents.IsOpenShiftPod(pod)):
+			left = append(left, qualifiedName(ds))
 		case pod != nil && podrules.Substituted(&pod.Status):
 			substituted = append(substituted, qualifiedName(ds))
 		case pod != nil && isPodReady(pod):
@@ -54,8 +54,8 @@ func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 	if len(substituted) > 0 {
 		summary += "; replaced by the built-in pod network: " + strings.Join(substituted, ", ")
 	}
-	if len(tunnels) > 0 {
-		summary += "; left to the ordinary nodes: " + strings.Join(tunnels, ", ")
+	if len(left) > 0 {
+		summary += "; left to the ordinary nodes: " + strings.Join(left, ", ")
 	}
 	if len(elsewhere) > 0 {
 		summary += "; meant for other nodes: " + strings.Join(elsewhere, ", ")

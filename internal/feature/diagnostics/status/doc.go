@@ -20,6 +20,6 @@
 // admits no other provider's virtual nodes, and fails if the DaemonSet has changed since. These DaemonSets are listed without a warning:
 //
 //   - Those that select other nodes or another operating system, or avoid the label tombolo.dev/virtual-node, as the gateway does.
-//   - Networking agents, Konnectivity's agent, and the well-known agents of clouds and load balancers.
+//   - Networking agents, Konnectivity's agent, OpenShift's own DaemonSets, and the well-known agents of clouds and load balancers.
 //   - Those that a platform's add-on manager reconciles, because it would revert a patch.
 package status

@@ -83,6 +83,9 @@ func isClusterBound(ds *appsv1.DaemonSet) bool {
 	if agents.IsKonnectivity(&template.ObjectMeta) && !agents.IsOverridden(&template.ObjectMeta) {
 		return true
 	}
+	if agents.IsOpenShift(ds.Namespace, template) {
+		return true
+	}
 	if agents.Blocked(&template.ObjectMeta, &template.Spec) != "" || ds.Labels["addonmanager.kubernetes.io/mode"] == "Reconcile" {
 		return true
 	}

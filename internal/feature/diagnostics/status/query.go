@@ -118,7 +118,8 @@ func QueryList(ctx context.Context, client kubernetes.Interface, selector, pool 
 	rows := queryNodes(ctx, client, slices.DeleteFunc(list.Items, func(node v1.Node) bool {
 		return !IsTombolo(&node) || pool != "" && node.Labels[poolstore.LabelPool] != pool
 	}))
-	findings := slices.Concat(chartFindings(ctx, client, discoverOnce(ctx, client)),
+	discover := discoverOnce(ctx, client)
+	findings := slices.Concat(chartFindings(ctx, client, discover), otherPolicyFindings(ctx, client, discover),
 		orphanFindings(ctx, client), uninstallFindings(ctx, client), rolloutFindings(ctx, client), systemPodFindings(ctx, client))
 	findings = append(findings, poolCAFindings(ctx, client, func(p poolstore.Pool) bool { return pool == "" || p.Name == pool })...)
 	return List{TypeMeta: typeMeta("NodeStatusList"), Items: rows, ClusterChecks: findings}, nil
@@ -165,6 +166,7 @@ func QueryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 	d := Details{TypeMeta: typeMeta("NodeStatus"), Row: QueryNode(ctx, client, node)}
 	discover := discoverOnce(ctx, client)
 	d.ClusterChecks = append(observeCluster(ctx, client, node, d.Row, discover).findings(), webhookFindings(ctx, client, node)...)
+	d.ClusterChecks = append(d.ClusterChecks, otherPolicyFindings(ctx, client, discover)...)
 	d.ClusterChecks = append(d.ClusterChecks, nfsFindings(ctx, client, d.Row)...)
 	d.ClusterChecks = append(d.ClusterChecks, chartFindings(ctx, client, discover)...)
 	d.ClusterChecks = append(d.ClusterChecks, rolloutFindings(ctx, client)...)

@@ -29,6 +29,8 @@ type systemPods struct {
 	deployments []appsv1.Deployment
 	// pods are those of kube-system, and of each namespace that has a workload of Konnectivity's agent.
 	pods []v1.Pod
+	// hasPolicy is true if the chart's admission policy keeps new pods of kube-system off the hosts.
+	hasPolicy bool
 }
 
 // systemPodFindings needs only the API server, because an agent on an offline host can cut the way to all nodes.
@@ -66,7 +68,20 @@ func (s *systemPods) observe(ctx context.Context, client kubernetes.Interface) e
 		}
 		s.pods = append(s.pods, pods.Items...)
 	}
+	s.hasPolicy = hasSystemPodPolicy(ctx, client)
 	return nil
+}
+
+// hasSystemPodPolicy returns false if a request fails, because the remedy for a cluster without the policy works in every cluster.
+func hasSystemPodPolicy(ctx context.Context, client kubernetes.Interface) bool {
+	isPolicy := func(policy metav1.PartialObjectMetadata) bool { return strings.HasSuffix(policy.Name, "-system-pods") }
+	for _, version := range []string{"v1", "v1beta1"} {
+		path := "admissionregistration.k8s.io/" + version + "/mutatingadmissionpolicies"
+		if policies, _ := listMetadata(ctx, client, path, "labelSelector", chartObjects); slices.ContainsFunc(policies, isPolicy) {
+			return true
+		}
+	}
+	return false
 }
 
 func systemNamespaces(daemonSets []appsv1.DaemonSet, deployments []appsv1.Deployment) []string {
@@ -121,19 +136,22 @@ func servesTheCluster(pod *v1.Pod) bool {
 	case workload.IsDaemonSet():
 		return isAgent && pod.Status.StartTime != nil && !agents.IsOverridden(&pod.ObjectMeta)
 	case workload.Kind == "Deployment":
-		return isAgent || pod.Namespace == metav1.NamespaceSystem && slices.ContainsFunc(pod.Spec.Tolerations, toleratesAll)
+		return isAgent || isTolerantSystemPod(pod)
 	}
 	return false
 }
 
-// toleratesAll accepts a toleration of only NoSchedule, because that is the effect of Tombolo's taint.
-func toleratesAll(t v1.Toleration) bool {
-	return t.Key == "" && t.Operator == v1.TolerationOpExists && (t.Effect == "" || t.Effect == v1.TaintEffectNoSchedule)
+func isTolerantSystemPod(pod *v1.Pod) bool {
+	return pod.Namespace == metav1.NamespaceSystem && slices.ContainsFunc(pod.Spec.Tolerations, agents.ToleratesAll)
 }
 
 // remedy is for the pods of one workload.
 func (s *systemPods) remedy(pods []*v1.Pod) string {
 	workload := agents.WorkloadOf(pods[0])
+	if !workload.IsDaemonSet() && s.hasPolicy && isTolerantSystemPod(pods[0]) {
+		return "its new pods stay off the hosts unless they select a host or name Tombolo's taint, so run: kubectl -n " + workload.Namespace +
+			" rollout restart deployment " + workload.Name
+	}
 	if !workload.IsDaemonSet() {
 		return "to keep it off the hosts, " + workload.KeepAway(s.templateOf(workload, pods[0]), s.hosts...)
 	}

@@ -22,6 +22,11 @@ func RequiredTerms(spec *v1.PodSpec) []v1.NodeSelectorTerm {
 	return nil
 }
 
+// ToleratesAll accepts a toleration of only NoSchedule, because that is the effect of Tombolo's taint.
+func ToleratesAll(t v1.Toleration) bool {
+	return t.Key == "" && t.Operator == v1.TolerationOpExists && (t.Effect == "" || t.Effect == v1.TaintEffectNoSchedule)
+}
+
 // Narrow returns a copy of term with a requirement on Tombolo's label, or on the node's name if it lacks that label.
 func Narrow(term v1.NodeSelectorTerm, node *v1.Node, onLabel, onName v1.NodeSelectorOperator) v1.NodeSelectorTerm {
 	out := term.DeepCopy()

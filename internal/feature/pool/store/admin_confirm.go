@@ -33,9 +33,9 @@ func (s *Store) Confirm(ctx context.Context, r Revocation, in io.Reader, prompts
 		return r, err
 	}
 	writeHosts(prompts, slots)
-	question := fmt.Sprintf("Delete all join tokens, and revoke all %d hosts, which deletes their pods?", len(slots))
+	question := "Delete all join tokens, and revoke all hosts, which deletes their pods?"
 	if r.Absent {
-		question = fmt.Sprintf("Revoke these %d hosts, which deletes their pods although they may still run?", len(slots))
+		question = "Revoke these hosts, which deletes their pods although they may still run?"
 		r.listed = sets.New[string]()
 		for _, slot := range slots {
 			r.listed.Insert(slot.Claim.ID)
