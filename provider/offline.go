@@ -14,6 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/component"
 	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 	"github.com/tombolo-dev/tombolo/provider/podsource"
@@ -58,4 +59,12 @@ func (o *Options) offlineComponent(clients *clients, conn *hostconn.Connection) 
 		options.CertificateValidity = o.Host.Join.Validity
 	}
 	return offlinenode.Component(options)
+}
+
+// nodeLabels adds the label of offline operation to the configured ones.
+func (o *Options) nodeLabels() map[string]string {
+	if !o.Offline.Enabled {
+		return o.Labels
+	}
+	return merged(o.Labels, map[string]string{nodelabel.OfflineNode: "true"})
 }

@@ -51,3 +51,12 @@ func TestNextAssemblyRegistersTheSameMetrics(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANodeWithOfflineOperationHasItsLabel(t *testing.T) {
+	for enabled, want := range map[bool]string{false: "", true: "true"} {
+		o := Options{Offline: Offline{Enabled: enabled}, Labels: map[string]string{"site": "berlin"}}
+		if got := o.nodeLabels(); got["tombolo.dev/offline-node"] != want || got["site"] != "berlin" {
+			t.Errorf("with offline operation %t, the labels are %v", enabled, got)
+		}
+	}
+}

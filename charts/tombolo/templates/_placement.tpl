@@ -3,7 +3,9 @@
 {{/* The labels that the Nodes of .entry register with on .platform. */}}
 {{- define "tombolo.nodeLabels" -}}
 {{- $platform := ternary (dict "kubernetes.azure.com/managed" "false") dict (eq .platform "aks") -}}
-{{- include "tombolo.merge" (list $platform .root.Values.nodeDefaults.labels .entry.labels (dict "tombolo.dev/virtual-node" "true")) -}}
+{{- $fixed := dict "tombolo.dev/virtual-node" "true" -}}
+{{- if eq (default "" .entry.profile) "edge" }}{{ $_ := set $fixed "tombolo.dev/edge-node" "true" }}{{ end -}}
+{{- include "tombolo.merge" (list $platform .root.Values.nodeDefaults.labels .entry.labels $fixed) -}}
 {{- end -}}
 
 {{/* The taints that .entry registers with, as comma-separated key=value:effect. The "=" is present even without a value. */}}

@@ -9,6 +9,11 @@
 {{- $tolerations = append $tolerations (dict "key" (first $parts) "operator" "Equal" "value" (index $parts 1) "effect" (last $parts)) }}
 {{- end }}
 {{- end }}
+{{- /* The owner of a site can read the Secrets of its pods, so a label on the namespace does not send a pod there. */}}
+{{- $sites := list "tombolo.dev/edge-node" "tombolo.dev/offline-node" }}
+{{- $exclusion := dict "labels" $sites "selects" (print
+  "r.operator == 'In' && r.key in ['tombolo.dev/pool', 'kubernetes.io/hostname'] || "
+  "r.operator in ['In', 'Exists'] && r.key in " (toJson $sites)) }}
 apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicy
 metadata:
@@ -41,16 +46,25 @@ spec:
       expression: object.spec.?nodeName.orValue('') == ''
     - name: is-not-of-a-daemonset
       expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
+  {{- with $tolerations }}
+  variables:
+    - name: missing
+      expression: >-
+        {{ toJson . }}.filter(wanted, !object.spec.?tolerations.orValue([]).exists(t,
+          t.?key.orValue('') in ['', wanted.key] && t.?effect.orValue('') in ['', wanted.effect] &&
+          (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == wanted.value)))
+    {{- include "tombolo.exclusionVariables" $exclusion | nindent 4 }}
+  {{- end }}
   mutations:
-    {{- with $tolerations }}
+    {{- if $tolerations }}
+    # One patch has both changes, so that an error cannot leave a pod with the tolerations and without the exclusion.
     - patchType: JSONPatch
       jsonPatch:
         expression: >-
+          size(variables.missing) == 0 ? [] :
           (has(object.spec.tolerations) ? [] : [JSONPatch{op: 'add', path: '/spec/tolerations', value: []}]) +
-          {{ toJson . }}.filter(wanted, !object.spec.?tolerations.orValue([]).exists(t,
-            t.?key.orValue('') in ['', wanted.key] && t.?effect.orValue('') in ['', wanted.effect] &&
-            (t.?operator.orValue('') == 'Exists' || t.?value.orValue('') == wanted.value)
-          )).map(wanted, JSONPatch{op: 'add', path: '/spec/tolerations/-', value: wanted})
+          variables.missing.map(wanted, JSONPatch{op: 'add', path: '/spec/tolerations/-', value: wanted}) +
+          {{- include "tombolo.exclusionPatch" $exclusion | nindent 10 }}
     {{- end }}
     # A pod that already has a preference about the label, for or against, keeps it.
     - patchType: JSONPatch

@@ -13,11 +13,18 @@ tests:
       - contains: {path: &env 'spec.template.spec.containers[0].env', content: &never {name: TOMBOLO_POOL_RELEASE_AFTER, value: never}}
       - contains: {path: *env, content: &offline {name: TOMBOLO_OFFLINE, value: 'true'}}
       - contains: {path: 'spec.template.spec.containers[0].args', content: --node-labels=tombolo.dev/offline-node=true}
+  - it: labels the Nodes, also without offline operation
+    template: templates/pool.yaml
+    documentSelector: *site
+    set: {pools: [{name: site, size: 2, profile: edge, offline: {enabled: false}}]}
+    asserts:
+      - contains: {path: &args 'spec.template.spec.containers[0].args', content: &edge --node-labels=tombolo.dev/edge-node=true}
   - it: leaves another pool as it is
     template: templates/pool.yaml
     documentSelector: {path: metadata.name, value: shore-tombolo-burst}
     asserts:
       - notContains: {path: *env, content: *offline}
+      - notContains: {path: *args, content: *edge}
   - it: keeps the pool's Secret, and states the flags of the join lines in it
     template: templates/pool-state.yaml
     documentSelector: *site

@@ -19,6 +19,9 @@ const Site = "tombolo.dev/site"
 // VirtualNode keeps Tombolo's own pods off a Node. The gateway tolerates all taints, and would expose its token to the host.
 const VirtualNode = "tombolo.dev/virtual-node"
 
+// OfflineNode marks a Node with offline operation, which burst pods avoid.
+const OfflineNode = "tombolo.dev/offline-node"
+
 // PodsCannotStart is on a Node only while the Node withholds pods. Unlike a taint, it can keep away a pod that tolerates all taints.
 const PodsCannotStart = "tombolo.dev/pods-cannot-start"
 

@@ -4,21 +4,12 @@
 package autoscale
 
 import (
-	"context"
-	"errors"
-	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/yaml"
 
-	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -26,83 +17,73 @@ import (
 
 const burstLabel = "tombolo.dev/burst=true"
 
-// TestBurstPolicyMutatesOnlyPodsThatMayBurst submits pods to the API server as dry runs. It has its own cluster, because the policies
-// of other tests' releases would mutate the pods too.
+// TestBurstPolicyMutatesOnlyPodsThatMayBurst submits pods to the API server as dry runs.
 func TestBurstPolicyMutatesOnlyPodsThatMayBurst(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	env := framework.NewEnvironment(t, testbed.Options{})
-	kubectl := func(args ...string) {
-		t.Helper()
-		_, err := env.Cluster.Kubectl(t.Context(), args...)
-		framework.Must(t, err)
-	}
-	r := chart.Release{Chart: framework.ChartPath(), Name: "spill", Namespace: "spill", Set: []string{
-		"pools[0].name=spill,pools[0].size=1", "nodeDefaults.taints={a=b:NoSchedule,c:NoExecute,d=e:PreferNoSchedule}",
-	}}
-	manifests, err := chart.Helm(t.Context(), append([]string{
-		"template", "--dry-run=server", "--kubeconfig", env.Cluster.Kubeconfig(), "--show-only", "templates/burst.yaml",
-	}, r.Args()...)...)
-	framework.Must(t, err)
-	file := filepath.Join(t.TempDir(), "burst.yaml")
-	framework.Must(t, os.WriteFile(file, []byte(manifests), 0o600))
-	kubectl("apply", "-f", file)
-	kubectl("create", "namespace", "labeled")
-	kubectl("label", "namespace", "labeled", burstLabel)
-	env.AwaitAccount(t, "labeled")
+	env := startPolicyCluster(t, "nodeDefaults.taints={a=b:NoSchedule,c:NoExecute,d=e:PreferNoSchedule}")
+	labelNamespace(t, env, "labeled")
 	env.AwaitAccount(t, "default")
-	awaitBurstPolicy(t, env, "labeled")
 
 	const (
-		ab        = `{key: a, operator: Equal, value: b, effect: NoSchedule}`
-		c         = `{key: c, operator: Equal, effect: NoExecute}`
-		preferred = `preferredDuringSchedulingIgnoredDuringExecution`
-		ordinary  = `{weight: 100, preference: {matchExpressions: [{key: tombolo.dev/virtual-node, operator: DoesNotExist}]}}`
-		affinity  = `affinity: {nodeAffinity: {` + preferred + `: [` + ordinary + `]}}`
-		mutated   = `{tolerations: [` + ab + `,` + c + `], ` + affinity + `}`
+		both      = `{key: a, operator: Equal, value: b, effect: NoSchedule}, {key: c, operator: Equal, effect: NoExecute}`
+		tolerated = `tolerations: [` + both + `], `
+		ordinary  = `{weight: 100, preference: {matchExpressions: [` + noHost + `]}}`
+		preferred = `preferredDuringSchedulingIgnoredDuringExecution: [` + ordinary + `]`
 		zone      = `{weight: 1, preference: {matchExpressions: [{key: zone, operator: Exists}]}}`
-		required  = `requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: rack, operator: Exists}]}]}`
 		apart     = `podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}`
+		noEdge    = `{key: tombolo.dev/edge-node, operator: DoesNotExist}`
+		noSite    = noEdge + `, {key: tombolo.dev/offline-node, operator: DoesNotExist}`
+		pool      = `{matchExpressions: [{key: tombolo.dev/pool, operator: In, values: [site]}]}`
+		otherPool = `{key: tombolo.dev/pool, operator: NotIn, values: [site]}`
+		host      = `{matchFields: [{key: metadata.name, operator: In, values: [site-0]}]}`
+		otherHost = `matchFields: [{key: metadata.name, operator: NotIn, values: [site-0]}]`
+		open      = `{` + tolerated + `affinity: {nodeAffinity: {` + preferred + `}}}`
 	)
-	for name, tc := range map[string]struct{ metadata, spec, want string }{
+	within := func(terms string) string {
+		return `{` + tolerated + `affinity: {nodeAffinity: {` + requiredTerms(terms) + `, ` + preferred + `}}}`
+	}
+	mutated := within(`{matchExpressions: [` + noSite + `]}`)
+	checkPlacements(t, env, "labeled", map[string]placementCase{
 		"plain pod":      {want: mutated},
 		"mutated before": {spec: mutated, want: mutated},
 		"own settings": {
-			spec: `{tolerations: [{key: a, value: other}], affinity: {nodeAffinity: {` + required + `, ` + preferred + `: [` + zone + `]}}}`,
-			want: `{tolerations: [{key: a, value: other}, ` + ab + `,` + c + `], affinity: {nodeAffinity: {` + required + `, ` + preferred + `: [` + zone + `,` + ordinary + `]}}}`,
+			spec: `{tolerations: [{key: a, value: other}], affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [` + zone + `]}}}`,
+			want: strings.NewReplacer(both, `{key: a, value: other}, `+both, ordinary, zone+`, `+ordinary).Replace(mutated),
 		},
-		"only pod anti-affinity": {
-			spec: `{affinity: {` + apart + `}}`,
-			want: `{tolerations: [` + ab + `,` + c + `], affinity: {` + apart + `, nodeAffinity: {` + preferred + `: [` + ordinary + `]}}}`,
+		"only pod anti-affinity": {spec: `{affinity: {` + apart + `}}`, want: strings.Replace(mutated, `affinity: {`, `affinity: {`+apart+`, `, 1)},
+		"several terms": {
+			spec: requiring(`{matchExpressions: [` + otherPool + `]}, {` + otherHost + `}, {}, {matchExpressions: [` + noEdge + `]}`),
+			want: within(`{matchExpressions: [` + otherPool + `, ` + noSite + `]}, {` + otherHost + `, matchExpressions: [` + noSite + `]}, {}, ` +
+				`{matchExpressions: [` + noSite + `]}`),
 		},
-		"tolerates everything": {spec: `{tolerations: [{operator: Exists}]}`, want: `{tolerations: [{operator: Exists}], ` + affinity + `}`},
-		"other namespace":      {metadata: `{namespace: default}`},
-		"DaemonSet pod":        {metadata: `{ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: d, uid: u}]}`},
-		"mirror pod":           {metadata: `{annotations: {kubernetes.io/config.mirror: x}}`, spec: `{nodeName: some}`},
-		"node pod":             {metadata: `{labels: {app.kubernetes.io/name: tombolo}}`},
-		"autoscaler pod":       {metadata: `{labels: {app.kubernetes.io/name: tombolo-autoscaler}}`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			pod, want := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "labeled"}}, v1.PodSpec{}
-			framework.Must(t, errors.Join(yaml.Unmarshal([]byte(tc.metadata), &pod.ObjectMeta), yaml.Unmarshal([]byte(tc.spec), &pod.Spec), yaml.Unmarshal([]byte(tc.want), &want)))
-			got, err := admittedPlacement(t.Context(), env, pod)
-			framework.Must(t, err)
-			if d := cmp.Diff(want, got, cmpopts.EquateEmpty()); d != "" {
-				t.Errorf("tolerations and affinity (-want +got):\n%s", d)
-			}
-		})
-	}
+		"terms for a pool and a host": {
+			spec: requiring(pool + `, ` + host + `, {matchExpressions: [` + hasRack + `]}`),
+			want: within(pool + `, ` + host + `, {matchExpressions: [` + hasRack + `, ` + noSite + `]}`),
+		},
+		"selects a pool":        {spec: `{nodeSelector: {tombolo.dev/pool: site}}`, want: open},
+		"selects a host":        {spec: `{nodeSelector: {kubernetes.io/hostname: site-0}}`, want: open},
+		"selects offline Nodes": {spec: `{nodeSelector: {tombolo.dev/offline-node: "true"}}`, want: open},
+		"selects any host":      {spec: `{nodeSelector: {tombolo.dev/virtual-node: "true"}}`, want: mutated},
+		"own tolerations":       {spec: `{tolerations: [` + both + `]}`, want: open},
+		"tolerates everything":  {spec: `{tolerations: [{operator: Exists}]}`, want: strings.Replace(open, both, `{operator: Exists}`, 1)},
+		"other namespace":       {metadata: `{namespace: default}`},
+		"DaemonSet pod":         {metadata: `{ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: d, uid: u}]}`},
+		"mirror pod":            {metadata: `{annotations: {kubernetes.io/config.mirror: x}}`, spec: `{nodeName: some}`},
+		"node pod":              {metadata: `{labels: {app.kubernetes.io/name: tombolo}}`},
+		"autoscaler pod":        {metadata: `{labels: {app.kubernetes.io/name: tombolo-autoscaler}}`},
+	})
 }
 
-// admittedPlacement returns the affinity and the tolerations that admission gives a pod, without Kubernetes' default tolerations.
-func admittedPlacement(ctx context.Context, env *framework.Environment, pod *v1.Pod) (v1.PodSpec, error) {
-	pod.Name, pod.Spec.Containers = "probe", []v1.Container{{Name: "main", Image: "none"}}
-	got, err := env.Cluster.Client().CoreV1().Pods(pod.Namespace).Create(ctx, pod, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
-	if err != nil {
-		return v1.PodSpec{}, err
-	}
-	own := slices.DeleteFunc(got.Spec.Tolerations, func(t v1.Toleration) bool { return strings.HasPrefix(t.Key, "node.kubernetes.io/") })
-	return v1.PodSpec{Tolerations: own, Affinity: got.Spec.Affinity}, nil
+// labelNamespace creates a namespace whose pods may burst.
+func labelNamespace(t *testing.T, env *framework.Environment, name string) {
+	t.Helper()
+	_, err := env.Cluster.Kubectl(t.Context(), "create", "namespace", name)
+	framework.Must(t, err)
+	_, err = env.Cluster.Kubectl(t.Context(), "label", "namespace", name, burstLabel)
+	framework.Must(t, err)
+	env.AwaitAccount(t, name)
+	awaitBurstPolicy(t, env, name)
 }
 
 // awaitBurstPolicy waits until the API server applies the policy in a namespace.

@@ -46,6 +46,7 @@ func TestKonnectivityWithTheREADMEValues(t *testing.T) {
 		execOnTheWorker(c)
 	})
 	c.run("an agent that already runs is kept and named", keepRunningAgent)
+	c.run("the chart's policy keeps a system Deployment off the host", keepSystemDeploymentAway)
 	c.run("the status has a patch for a system Deployment", moveSystemDeployment)
 	c.run("the event has a patch for the agent's Deployment", moveAgentDeployment)
 }
@@ -183,8 +184,16 @@ func keepRunningAgent(c *konnectivityCluster) {
 	}
 }
 
+// createDeploymentOnHost names Tombolo's taint, so the API server need not have noticed the deletion of the chart's policy.
+func createDeploymentOnHost(c *konnectivityCluster, name string, template v1.PodTemplateSpec) []v1.Pod {
+	taint := v1.Toleration{Key: "virtual-kubelet.io/provider", Operator: v1.TolerationOpExists}
+	template.Spec.Tolerations = append(template.Spec.Tolerations, taint)
+	createDeployment(c, name, template)
+	return c.awaitPods(name, hostNode, 2)
+}
+
 // createDeployment starts two replicas, which prefer the host. Each of their two required terms matches both nodes.
-func createDeployment(c *konnectivityCluster, name string, template v1.PodTemplateSpec) []v1.Pod {
+func createDeployment(c *konnectivityCluster, name string, template v1.PodTemplateSpec) {
 	has := func(key string) v1.NodeSelectorTerm {
 		return v1.NodeSelectorTerm{MatchExpressions: []v1.NodeSelectorRequirement{{Key: key, Operator: v1.NodeSelectorOpExists}}}
 	}
@@ -202,7 +211,6 @@ func createDeployment(c *konnectivityCluster, name string, template v1.PodTempla
 		Spec:       appsv1.DeploymentSpec{Replicas: new(int32(2)), Selector: selectWorkload(name), Template: template},
 	}, metav1.CreateOptions{})
 	framework.Must(c.T, err)
-	return c.awaitPods(name, hostNode, 2)
 }
 
 // expectMoved waits until a Deployment has left the host, and checks that it has kept its own affinity.
@@ -219,11 +227,25 @@ func expectMoved(c *konnectivityCluster, name string) {
 	}
 }
 
-func moveSystemDeployment(c *konnectivityCluster) {
-	const name = "resolver"
+func systemTemplate(name string) v1.PodTemplateSpec {
 	template := nodes.AgentStandIn(metav1.NamespaceSystem, name).Spec.Template
 	template.Labels = selectWorkload(name).MatchLabels
-	createDeployment(c, name, template)
+	return template
+}
+
+// keepSystemDeploymentAway ends by deleting the policy, so that the later steps see a cluster that does not serve the API.
+func keepSystemDeploymentAway(c *konnectivityCluster) {
+	const name = "scaler"
+	c.RequireKubernetes("1.36", "MutatingAdmissionPolicy")
+	createDeployment(c, name, systemTemplate(name))
+	expectMoved(c, name)
+	c.system("delete", "deployment", name, "--cascade=foreground")
+	c.Kubectl("delete", "mutatingadmissionpolicy", "tombolo-tombolo-system-pods")
+}
+
+func moveSystemDeployment(c *konnectivityCluster) {
+	const name = "resolver"
+	createDeploymentOnHost(c, name, systemTemplate(name))
 	c.paste(c.statusCommand("Deployment kube-system/"+name, hostNode))
 	expectMoved(c, name)
 }
@@ -231,7 +253,7 @@ func moveSystemDeployment(c *konnectivityCluster) {
 // moveAgentDeployment replaces the DaemonSet, so that all agents run on the host.
 func moveAgentDeployment(c *konnectivityCluster) {
 	c.system("delete", "daemonset", agent, "--cascade=foreground")
-	pods := createDeployment(c, agent, c.agentTemplate(agent, "app"))
+	pods := createDeploymentOnHost(c, agent, c.agentTemplate(agent, "app"))
 	printed := c.statusCommand("Deployment kube-system/" + agent)
 	if printed == "" {
 		c.Fatal("the status has no patch")
