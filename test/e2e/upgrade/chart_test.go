@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	v1 "k8s.io/api/core/v1"
+
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
@@ -21,6 +23,8 @@ type releasedSite struct {
 	*framework.HelmRelease
 	worker, host   *framework.Fixture
 	open, confined framework.PodSnapshot
+	// client runs on the ordinary node.
+	client *v1.Pod
 }
 
 // TestUpgradeWithTheREADMEsValues uses the last release's deploy/pool.yaml. The host follows the chart's version over its link.
@@ -77,6 +81,7 @@ func startReleasedSite(t *testing.T, values func(chartDir string) string) *relea
 		HelmRelease: r,
 		worker:      worker,
 		host:        host,
+		client:      worker.AwaitPodReady(worker.CreatePod(testnet.BackendPod(worker, "client"))),
 		open:        host.SnapshotPod(host.CreatePod(testnet.BackendPod(host, "open", testnet.InGroups("open")))),
 		confined:    host.SnapshotPod(host.CreatePod(testnet.BackendPod(host, "confined", testnet.InGroups("confined")))),
 	}
@@ -109,8 +114,7 @@ const toCluster = "name tcp single:80 1"
 
 func (s *releasedSite) requireFullProfile() {
 	s.Helper()
-	client := s.worker.AwaitPodReady(testnet.BackendPod(s.worker, "remote-1"))
-	testnet.AwaitProbe(s.worker, client, "name tcp on-host:80 1", "open")
+	testnet.AwaitProbe(s.worker, s.client, "name tcp on-host:80 1", "open")
 	testnet.AwaitProbe(s.host, s.open.Pod, toCluster, "remote-0")
 	testnet.RequireProbeFails(s.host, s.confined.Pod, "name tcp "+testnet.Address(testnet.ClusterIP(s.worker, "single"), 80)+" 1", "refused")
 	s.requireSameContainers()
