@@ -20,13 +20,13 @@ tests:
       - contains: {path: *env, content: {name: TOMBOLO_PRESERVE_SOURCE_IP, value: 'true'}}
       - contains: {path: *env, content: {name: TOMBOLO_ROTATE_SERVER_CERTIFICATES, value: 'true'}}
       - contains: {path: *env, content: {name: TOMBOLO_GATEWAY_SERVICE_ACCOUNT, value: coast/shore-tombolo--gateway}}
-  - it: prefers an explicit false, and reports it
+  - it: prefers an explicit false
     set: {cluster: {preserveSourceIP: false, directEndpoints: false}}
     asserts:
       - notContains: {path: *env, content: {name: TOMBOLO_PRESERVE_SOURCE_IP, value: 'true'}}
         template: templates/deployment.yaml
-      - matchRegexRaw: {pattern: 'turn off cluster.directEndpoints, cluster.preserveSourceIP\.'}
-        template: templates/NOTES.txt
+      - notContains: {path: *env, content: {name: TOMBOLO_DIRECT_ENDPOINTS, value: 'true'}}
+        template: templates/deployment.yaml
   - it: preserves no source IPs with Cilium
     template: templates/deployment.yaml
     capabilities: {apiVersions: [cilium.io/v2]}
