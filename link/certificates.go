@@ -92,6 +92,15 @@ func (c *Certificates) CheckUsage(usage x509.ExtKeyUsage) error {
 		c.files.CertFile, leaf.Subject.CommonName, role, command, errdefs.ErrInvalidArgument)
 }
 
+// HostName returns the name that "tombolo pki host" put into the local certificate, or "" for any other certificate.
+func (c *Certificates) HostName() string {
+	subject := c.current().certificate.Leaf.Subject
+	if !slices.Contains(subject.Organization, pki.OrganizationHost) {
+		return ""
+	}
+	return subject.CommonName
+}
+
 // clientConfig returns the TLS configuration for one handshake with serverName.
 func (c *Certificates) clientConfig(protocol, serverName string) *tls.Config {
 	id := c.current()

@@ -67,8 +67,8 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	o.mirror.addFlags(fs, "")
 	o.plugins.addFlags(fs, "")
 	o.site.addFlags(fs, "")
-	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; if unset, the cluster may run "+
-		"any pod here, including privileged ones")
+	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; defaults to "+
+		hostd.DefaultPolicyFile+" if that exists. Without a policy, the cluster may run any pod here, including privileged ones")
 	fs.StringVar(&o.listen, "listen", defaultHostListen, "address:port on which to accept the mTLS connection from 'tombolo node'")
 	o.connect.addFlags(fs)
 	o.offline.addFlags(fs)
@@ -83,7 +83,7 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.files.KeyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
 	fs.StringVar(&o.files.CAFile, "client-ca-file", "", "CA bundle used to verify the certificate of 'tombolo node'")
 	fs.StringSliceVar(&o.nodes, "node-name", nil, "comma-separated names of the Nodes that may control this host, as given to 'tombolo "+
-		"pki node --name'; if unset, every node certificate from the CA is accepted")
+		"pki node --name'; defaults to the name that 'tombolo pki host' put into --tls-cert-file, and is required with any other certificate")
 	o.files.Names = link.FileNames{CA: "--client-ca-file", Cert: "--tls-cert-file", Key: "--tls-private-key-file"}
 	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve Prometheus metrics, e.g. 127.0.0.1:8471; disabled if unset")
 	o.log.addFlags(fs)
@@ -124,15 +124,15 @@ func newHostCommand(p *process) *cobra.Command {
 		Use:   "host",
 		Short: "Let 'tombolo node', which does the kubelet's work remotely, control this machine's containerd",
 		Long: `Runs on the machine with containerd. Proxies CRI and handles what CRI does not cover, such as pod directories, volumes, logs
-and lifecycle hooks. Nodes authenticate with mTLS: the client certificate must be signed by --client-ca-file and, if --node-name
-is set, issued for one of those names. The process starts even if containerd is down and keeps its state only under --root.
+and lifecycle hooks. Nodes authenticate with mTLS: the client certificate must be signed by --client-ca-file, and issued
+for a name in --node-name. The process starts even if containerd is down and keeps its state only under --root.
 Pods keep running when it stops.
 
 With --connect the host dials the node instead of listening, for machines behind NAT or a firewall that blocks inbound
 connections. All traffic uses one TCP connection, which is re-established indefinitely. If no certificate flags are set, the
 host uses the certificate from 'tombolo host join' and renews it automatically. If a pool releases the host's slot, the host
 removes its pods and waits for the next 'tombolo host join'.`,
-		Example: `  tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1
+		Example: `  tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt
 
   # with a config file
   tombolo host --config /etc/tombolo/host.yaml`,
@@ -147,6 +147,9 @@ removes its pods and waits for the next 'tombolo host join'.`,
 				return err
 			}
 			options := o.daemonOptions(p, logger)
+			if options.UpgradesByProfile, err = o.upgradesByProfile(p); err != nil {
+				return err
+			}
 			options.Stack.LogTail = tail
 			options.Proxy = p.followProxy(o.connect.proxy, p.configPath(cmd), logger)
 			return daemon.Run(cmd.Context(), options)
@@ -162,8 +165,8 @@ removes its pods and waits for the next 'tombolo host join'.`,
 }
 
 // daemonOptions returns the options of the host process.
-func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) daemon.Options {
-	return daemon.Options{
+func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) *daemon.Options {
+	return &daemon.Options{
 		Stack: hostd.Options{
 			Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
 			ImageCredentials: imagecredshost.Options{Config: o.credentials.config, BinDir: o.credentials.binDir},
@@ -172,7 +175,7 @@ func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) daemon.Opti
 		},
 		Stdio: o.stdio, Stdin: p.stdin, Stdout: p.stdout, Listen: o.listen, Connect: o.connect.address, Files: o.files, Nodes: o.nodes,
 		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,
-		AllowUpgrades: o.allowUpgrades, UpgradeTimeout: o.upgradeTimeout,
+		AllowUpgrades: o.allowUpgrades, UpgradeTimeout: o.upgradeTimeout, SystemRoot: p.system.Root,
 		Loaded: func() { logExposed(logger, o.files.KeyFile, o.offline.keyFile) }, Opened: p.requireGracefulStop,
 	}
 }

@@ -32,8 +32,8 @@ func (m *machine) reverseNode(t *testing.T) (c *hostconn.Connection, address str
 	_ = listener.Close()
 	c, err = hostconn.Connect(hostconn.Options{Target: "reverse://edge-1", Listen: address, Files: link.Files{
 		CAFile:   filepath.Join(m.pki, "ca.crt"),
-		CertFile: filepath.Join(m.pki, "node-node-1.crt"),
-		KeyFile:  filepath.Join(m.pki, "node-node-1.key"),
+		CertFile: filepath.Join(m.pki, "node-edge-1.crt"),
+		KeyFile:  filepath.Join(m.pki, "node-edge-1.key"),
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -199,34 +199,6 @@ func TestHostConnectFlagsValidation(t *testing.T) {
 		if code != exitUsage || !strings.Contains(errs, tc.want) || strings.Contains(errs, "secret") {
 			t.Errorf("exit %d, %s, want %q", code, errs, tc.want)
 		}
-	}
-}
-
-func TestHostNodeNameAllowlist(t *testing.T) {
-	m := newMachine(t)
-	const anybody = "Any node with a certificate from this CA can control this host; restrict it with --node-name"
-	log, stop := m.start(t)
-	c := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`))
-	if _, err := c.Host.Facts(t.Context()); err != nil {
-		t.Error(err)
-	}
-	stop()
-	if n := strings.Count(log.String(), anybody); n != 1 {
-		t.Errorf("%d lines say that any node may lead:\n%s", n, log)
-	}
-	log, stop = m.start(t, "--node-name", "node-2,node-3")
-	address := log.await(t, `Serving nodes.* address=(\S+)`)
-	if _, err := m.connect(t, address).Host.Facts(t.Context()); err == nil {
-		t.Error("another node was answered")
-	}
-	log.await(t, `msg="Rejected connection".*only node-2, node-3 may control this host`)
-	stop()
-	if strings.Contains(log.String(), anybody) {
-		t.Errorf("it says that any node may lead:\n%s", log)
-	}
-	log, _ = m.start(t, "--node-name", "node-1")
-	if _, err := m.connect(t, log.await(t, `Serving nodes.* address=(\S+)`)).Host.Facts(t.Context()); err != nil {
-		t.Errorf("its own node: %v", err)
 	}
 }
 

@@ -181,7 +181,7 @@ func TestOnlyAnAuthenticatedRevocationErasesTheCheckpoint(t *testing.T) {
 	log, _ := m.start(t, "--offline-max=1h", "--listen", defaultHostListen, "--connect", listener.Addr().String())
 	log.await(t, "Connecting to the node")
 	for _, node := range []*machine{otherCA, m} {
-		pair, err := tls.LoadX509KeyPair(filepath.Join(node.pki, "node-node-1.crt"), filepath.Join(node.pki, "node-node-1.key"))
+		pair, err := tls.LoadX509KeyPair(filepath.Join(node.pki, "node-edge-1.crt"), filepath.Join(node.pki, "node-edge-1.key"))
 		noError(t, err)
 		conn, err := listener.Accept() // the host dials again only after it has handled the previous attempt
 		noError(t, err)

@@ -35,6 +35,11 @@ func (o *hostJoinOptions) resolveOptIns(flags *pflag.FlagSet, p *process) error 
 			o.optIns[variable] = value
 		}
 	}
+	if flags.Changed(allowUpgradesFlag) {
+		o.optIns[consentVariable] = setByOwner
+	} else if setBy := installed[consentVariable]; setBy != "" && !inConfig.Changed(allowUpgradesFlag) {
+		o.optIns[consentVariable] = setBy
+	}
 	// The host rejects a key file without offline operation.
 	switch limit, err := time.ParseDuration(o.optIns[settings.EnvName("offline-max")]); {
 	case err == nil && limit == 0:

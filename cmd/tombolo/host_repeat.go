@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,6 +43,12 @@ func (p *process) dropPoolDefaults(flags *pflag.FlagSet) error {
 		flag.Changed = false
 	}
 	return nil
+}
+
+// setOnlyByPool reports whether a flag is on the command line only because of the pool's profile.
+func (p *process) setOnlyByPool(name string) bool {
+	defaults, _ := p.lookupEnv(joinscript.DefaultsVariable)
+	return slices.Contains(joinscript.Defaulted(defaults, p.args), name)
 }
 
 // keepConfig restores the installed service's --config, whose file may name a host policy, unless the flag is set.

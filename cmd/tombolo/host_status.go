@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -47,6 +48,11 @@ containerd is not running, the command shows the rest, warns about what is unkno
 			if err != nil {
 				return err
 			}
+			file, err := p.servicePolicy(config)
+			if err != nil {
+				return err
+			}
+			status.CheckPolicy(cmp.Or(status.Policy, file))
 			if output.json() {
 				return printJSON(p.stdout, status)
 			}

@@ -25,20 +25,16 @@ first. A machine that shuts itself down because of the chart value autoscale.shu
 			if err := usage(o.complete(cmd, p)); err != nil {
 				return err
 			}
-			installed, err := p.system.Environment()
-			if err != nil {
-				return err
-			}
-			service, err := p.serviceFlags(installed, o.config)
+			policy, err := p.servicePolicy(o.config)
 			if err != nil {
 				return err
 			}
 			logger := slog.New(slog.NewTextHandler(p.stderr, nil))
-			return explainInterruption(cmd.Context(), daemon.StopPods(cmd.Context(), daemon.Options{
+			return explainInterruption(cmd.Context(), daemon.StopPods(cmd.Context(), &daemon.Options{
 				Stack: hostd.Options{
 					Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Clock: p.clock, Logger: logger, LinkLogger: logger,
 				},
-				PolicyFile: service.Lookup("policy").Value.String(),
+				PolicyFile: policy, SystemRoot: p.system.Root,
 			}))
 		},
 	}

@@ -19,8 +19,10 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
@@ -62,6 +64,7 @@ type machine struct {
 	dir    string
 	pki    string
 	socket string
+	env    map[string]string
 }
 
 func newMachine(t *testing.T) *machine {
@@ -71,7 +74,7 @@ func newMachine(t *testing.T) *machine {
 	for _, args := range [][]string{
 		{"pki", "init", "--dir", m.pki},
 		{"pki", "host", "--dir", m.pki, "--name", "edge-1", "--address", "127.0.0.1"},
-		{"pki", "node", "--dir", m.pki, "--name", "node-1"},
+		{"pki", "node", "--dir", m.pki, "--name", "edge-1"},
 	} {
 		if code, _, errs := execute(args...); code != exitSuccess {
 			t.Fatalf("%v: %s", args, errs)
@@ -88,15 +91,23 @@ func (m *machine) args(more ...string) []string {
 	}, more...)
 }
 
+// run runs a command for which dir is the root of the filesystem.
+func (m *machine) run(ctx context.Context, stdout, stderr io.Writer, args []string) int {
+	p := &process{stdout: stdout, stderr: stderr, clock: clock.RealClock{}, system: hostservice.System{Root: m.dir}}
+	p.lookupEnv = func(name string) (string, bool) {
+		value, ok := m.env[name]
+		return value, ok
+	}
+	return p.run(ctx, args)
+}
+
 // start runs a host process until stop is called, which returns its exit code.
 func (m *machine) start(t *testing.T, more ...string) (log *output, stop func() int) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	log = &output{}
 	code := make(chan int, 1)
-	go func() {
-		code <- run(ctx, m.args(more...), func(string) (string, bool) { return "", false }, nil, io.Discard, log)
-	}()
+	go func() { code <- m.run(ctx, io.Discard, log, m.args(more...)) }()
 	stop = sync.OnceValue(func() int {
 		cancel()
 		return <-code
@@ -109,8 +120,8 @@ func (m *machine) connect(t *testing.T, address string) *hostconn.Connection {
 	t.Helper()
 	c, err := hostconn.Connect(hostconn.Options{Target: "tls://" + address, Logger: slog.New(slog.DiscardHandler), Files: link.Files{
 		CAFile:   filepath.Join(m.pki, "ca.crt"),
-		CertFile: filepath.Join(m.pki, "node-node-1.crt"),
-		KeyFile:  filepath.Join(m.pki, "node-node-1.key"),
+		CertFile: filepath.Join(m.pki, "node-edge-1.crt"),
+		KeyFile:  filepath.Join(m.pki, "node-edge-1.key"),
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -270,7 +281,7 @@ func TestHostInvalidFilesAndAddresses(t *testing.T) {
 	if code != exitFailure || !strings.Contains(errs, "missing.crt") || !strings.Contains(errs, "--client-ca-file") {
 		t.Errorf("missing file: exit %d, %s", code, errs)
 	}
-	code, _, errs = execute(m.args("--tls-cert-file", filepath.Join(m.pki, "node-node-1.crt"), "--tls-private-key-file", filepath.Join(m.pki, "node-node-1.key"))...)
+	code, _, errs = execute(m.args("--tls-cert-file", filepath.Join(m.pki, "node-edge-1.crt"), "--tls-private-key-file", filepath.Join(m.pki, "node-edge-1.key"))...)
 	if code != exitFailure || !strings.Contains(errs, "--tls-cert-file") || !strings.Contains(errs, "tombolo pki host") {
 		t.Errorf("a node's certificate: exit %d, %s", code, errs)
 	}

@@ -101,7 +101,7 @@ func newPKIHostCommand(p *process) *cobra.Command {
 		},
 	}
 	o.addFlags(cmd.Flags(), defaultIssuedValidity)
-	cmd.Flags().StringVar(&o.name, "name", "", "name of the host that the certificate is for")
+	cmd.Flags().StringVar(&o.name, "name", "", "name of the host, and by default of the only Node that may control it")
 	cmd.Flags().StringSliceVar(&o.addresses, "address", nil, "IP address or DNS name, without a port, at which 'tombolo node' reaches "+
 		"the host (a subject alternative name); can be repeated. Omit it if the host runs with --connect")
 	return cmd

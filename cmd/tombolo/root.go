@@ -140,7 +140,7 @@ read a config file (--config). Flags take precedence over the environment, and t
 Exit codes:
 ` + exitCodeTable(),
 		Example: `  # on the machine with containerd
-  tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1
+  tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt
 
   # next to the cluster, for a machine that has only an SSH server and containerd
   tombolo node --name edge-1 --host ssh://root@192.0.2.10 --host-ssh-known-hosts known_hosts --host-ssh-key-file id_ed25519`,

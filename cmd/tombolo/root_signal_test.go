@@ -78,13 +78,13 @@ func TestSignalStopsCommandBlockedOnPipe(t *testing.T) {
 		t.Fatal(err)
 	}
 	node := []string{"node", "--name=edge-1", "--address=127.0.0.1", "--port=" + freePort(t), "--host=tls://192.0.2.1:8470",
-		"--host-ca-file=" + filepath.Join(m.pki, "ca.crt"), "--host-cert-file=" + filepath.Join(m.pki, "node-node-1.crt")}
+		"--host-ca-file=" + filepath.Join(m.pki, "ca.crt"), "--host-cert-file=" + filepath.Join(m.pki, "node-edge-1.crt")}
 	for name, args := range map[string][]string{ // the pipe is the value of the last flag, or standard input
 		"token on standard input": {"host", "join", "-", "--root=" + t.TempDir()},
 		"settings":                {"host", "--config"},
 		"key of a host":           m.args("--tls-private-key-file"),
 		"policy of a host":        m.args("--policy"),
-		"kubeconfig":              append(node, "--host-key-file="+filepath.Join(m.pki, "node-node-1.key"), "--kubeconfig"),
+		"kubeconfig":              append(node, "--host-key-file="+filepath.Join(m.pki, "node-edge-1.key"), "--kubeconfig"),
 		"key of a node":           append(node, "--kubeconfig="+kubeconfig, "--host-key-file"),
 	} {
 		t.Run(name, func(t *testing.T) {

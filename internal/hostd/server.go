@@ -9,7 +9,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc/credentials"
 
-	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
@@ -32,15 +31,6 @@ type ServerOptions struct {
 type OfflineGate interface {
 	remote.Gate
 	remote.Extensions
-}
-
-// LoadPolicy loads a HostPolicy file for a stack with these options.
-func (o *Options) LoadPolicy(file string) (*policy.Policy, error) {
-	dirs := policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir}
-	if !o.NoPlugins {
-		dirs.Kubelet = filepath.Clean(o.RootDir)
-	}
-	return policy.Load(file, dirs)
 }
 
 // NewServer returns a server for the stack. Stop the server before closing the stack.

@@ -92,7 +92,7 @@ type Stack struct {
 	machine   *local.Host      // nil with Options.Inspect
 
 	components []component
-	// closeExtensions is set by Extensions.
+	// closeExtensions is set by Extensions or ServeInProcess.
 	closeExtensions func()
 }
 

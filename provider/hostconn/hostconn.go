@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/netip"
@@ -23,9 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/host/remote"
-	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
-	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
-	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
@@ -117,7 +113,7 @@ type Connection struct {
 }
 
 // Connect creates a connection without waiting for the host: calls fail with Unavailable while the host is unreachable. An error
-// means that the options are invalid or, for unix://, that another process has locked the root directory.
+// means that the options are invalid or, for unix://, that the host policy is invalid or another process has locked the root directory.
 func Connect(o Options) (*Connection, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
@@ -219,40 +215,6 @@ func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Conne
 	if c.Facts = machine; !o.Inspect {
 		c.Host = machine
 	}
-	return c, nil
-}
-
-// connectLocal runs the host stack in this process. The connection to containerd is the node's link, so it gets the link's log and
-// metrics. There is no CRIObserver, because the node registers the CRI metrics for its own calls.
-func connectLocal(o Options, target link.Target) (*Connection, error) {
-	stack, err := hostd.Open(context.Background(), hostd.Options{
-		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
-		Program: o.Program, NoPlugins: o.NoPlugins, SiteCIDR: o.SiteCIDR, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
-		ImageCredentials: imagecredshost.Options{
-			Config:     o.ImageCredentialProviderConfig,
-			BinDir:     o.ImageCredentialProviderBinDir,
-			Registerer: o.Registerer,
-		},
-		RegistryConfig: imagemirrorhost.Config{Dir: o.RegistryConfigDir},
-		LinkLogger:     o.Logger, LinkRegisterer: o.Registerer,
-	})
-	if err != nil {
-		return nil, err
-	}
-	extensions, err := stack.Extensions()
-	if err != nil {
-		return nil, errors.Join(err, stack.Close(context.Background()))
-	}
-	c := &Connection{
-		CRI:        stack.CRI,
-		Host:       stack.Host,
-		Facts:      stack.Facts,
-		Extensions: extensions,
-		Target:     target.String(),
-		link:       stack.Link,
-		close:      stack.Close,
-	}
-	c.version.Store(&o.Version)
 	return c, nil
 }
 

@@ -20,6 +20,14 @@ const (
 // MessagePostponed starts the value of AnnotationMessage while a protected pod postpones the upgrade.
 const MessagePostponed = "The host's upgrade is postponed"
 
+// The host's old binary passes these between the node and the new binary as opaque text, so they must keep their wording.
+const (
+	// Declined precedes the reason in the output of a new binary that is not at fault, but must not be installed on this host.
+	Declined = "the host declines this upgrade: "
+	// AttemptOtherName ends the attempt ID of a node whose link certificate has another name than the host's.
+	AttemptOtherName = "+other-name"
+)
+
 // Gauges of a node.
 const (
 	// MetricVersion has one series, with the label "version".
@@ -34,7 +42,7 @@ type State string
 const (
 	// Current means that the host runs the node's binary.
 	Current State = "Current"
-	// Disabled means that the node cannot upgrade the host, for example without the consent of the host's owner.
+	// Disabled means that the node cannot upgrade the host, for example without the consent of the host's owner, or if the host declined.
 	Disabled State = "Disabled"
 	// Held means that an operator has excluded the host from upgrades with AnnotationHold.
 	Held State = "Held"

@@ -6,17 +6,16 @@ package daemon
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/host/remote"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
@@ -45,18 +44,25 @@ type Options struct {
 	// Files and Nodes authenticate and authorize the nodes.
 	Files link.Files
 	Nodes []string
+	// PolicyFile defaults to the hostd.DefaultPolicyFile below SystemRoot, if that exists.
+	PolicyFile, SystemRoot string
 	// Each of these is off if it is unset.
-	PolicyFile, MetricsAddress, OfflineKeyFile string
-	OfflineMax                                 time.Duration
+	MetricsAddress, OfflineKeyFile string
+	OfflineMax                     time.Duration
 	// AllowUpgrades lets the node replace the binary, and UpgradeTimeout limits the new binary's trial.
 	AllowUpgrades  bool
 	UpgradeTimeout time.Duration
+	// UpgradesByProfile is set if AllowUpgrades is only the default of a pool's profile, which does not apply under a policy.
+	UpgradesByProfile bool
 	// Loaded is called once the files have been read, and Opened once the process needs a graceful shutdown.
 	Loaded, Opened func()
+
+	// loadedPolicy is the file of the policy in force, or nil.
+	loadedPolicy atomic.Pointer[string]
 }
 
 // Run serves nodes until ctx is canceled. During an upgrade, it replaces the process.
-func Run(ctx context.Context, o Options) error {
+func Run(ctx context.Context, o *Options) error {
 	if o.Stdio {
 		return o.serveClaims(ctx, nil)
 	}
@@ -66,6 +72,7 @@ func Run(ctx context.Context, o Options) error {
 		Version:     o.Stack.Version,
 		Clock:       o.Stack.Clock,
 		Logger:      o.Stack.Logger,
+		Settings:    upgradeSettings{o},
 		Check:       o.check,
 		Serve:       o.serveClaims,
 		Supervising: o.Opened,
@@ -145,20 +152,6 @@ func (o *Options) run(ctx context.Context, revoked func()) (err error) {
 		return o.serveStdio(ctx, server, logger)
 	}
 	return serving.BoundedStop(ctx, logger, func() error { return o.serve(ctx, server, supervisor, nodes, registry, logger) })
-}
-
-// loadPolicy loads --policy. It returns nil if the flag is unset.
-func (o *Options) loadPolicy(logger *slog.Logger) (*policy.Policy, error) {
-	if o.PolicyFile == "" {
-		logger.Info("No host policy is set; pods are unrestricted unless --policy is set")
-		return nil, nil
-	}
-	rules, err := o.Stack.LoadPolicy(o.PolicyFile)
-	if err != nil {
-		return nil, fmt.Errorf("--policy: %w", err)
-	}
-	logger.Info("Loaded host policy", "policy", o.PolicyFile)
-	return rules, nil
 }
 
 // serve runs the listeners until ctx is canceled or one of them fails. supervisor is nil if offline operation is off.

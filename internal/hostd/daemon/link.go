@@ -62,16 +62,17 @@ func (o *Options) access(revoked func(), logger *slog.Logger, registry *promethe
 	if err != nil {
 		return nil, err
 	}
-	if len(o.Nodes) == 0 && !o.joined() {
-		logger.Warn("Any node with a certificate from this CA can control this host; restrict it with --node-name", "client_ca_file", o.Files.CAFile)
+	accepted, err := o.nodes(certificates)
+	if err != nil {
+		return nil, err
 	}
 	if o.Connect != "" {
-		return o.connect(revoked, certificates, logger, registry)
+		return o.connect(revoked, certificates, accepted, logger, registry)
 	}
 	hub := lanes.NewHub(nil)
 	return &access{
 		lanes:       hub,
-		credentials: certificates.ServerCredentials(link.ServerOptions{Nodes: o.Nodes, Lanes: hub, Logger: logger, Registerer: registry}),
+		credentials: certificates.ServerCredentials(link.ServerOptions{Nodes: accepted, Lanes: hub, Logger: logger, Registerer: registry}),
 		listen: func(ctx context.Context) (net.Listener, error) {
 			listener, err := link.Listen(ctx, o.Listen)
 			if err != nil {
@@ -98,13 +99,28 @@ func (o *Options) certificates(logger *slog.Logger) (*link.Certificates, error) 
 	return certificates, nil
 }
 
+// nodes returns the nodes that may control the host. A joined host needs no list, because its CA belongs to one node or pool.
+func (o *Options) nodes(certificates *link.Certificates) (link.Nodes, error) {
+	if len(o.Nodes) > 0 || o.joined() {
+		return o.Nodes, nil
+	}
+	name := certificates.HostName()
+	if name == "" {
+		return nil, fmt.Errorf("--node-name is required, because tombolo pki host did not issue %s: "+
+			"set it to the common name of the node's certificate", o.Files.CertFile)
+	}
+	return link.Nodes{name}, nil
+}
+
 // joined reports whether the host uses the certificate from "tombolo host join".
 func (o *Options) joined() bool {
 	return o.Files.CertFile == poolhost.JoinedFiles(o.Stack.RootDir, nil).Pair()
 }
 
 // connect returns the transport that dials the node.
-func (o *Options) connect(revoked func(), certificates *link.Certificates, logger *slog.Logger, registry *prometheus.Registry) (*access, error) {
+func (o *Options) connect(
+	revoked func(), certificates *link.Certificates, accepted link.Nodes, logger *slog.Logger, registry *prometheus.Registry,
+) (*access, error) {
 	proxy, err := o.Proxy(o.Connect)
 	if err != nil {
 		return nil, err
@@ -116,7 +132,7 @@ func (o *Options) connect(revoked func(), certificates *link.Certificates, logge
 	options := link.ConnectorOptions{
 		Address:      o.Connect,
 		Certificates: certificates,
-		Nodes:        o.Nodes,
+		Nodes:        accepted,
 		Proxy:        proxy,
 		Router:       fixedAddress{o},
 		Clock:        o.Stack.Clock,

@@ -7,6 +7,8 @@ import (
 	"context"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/tombolo-dev/tombolo/host/remote"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
@@ -19,6 +21,7 @@ const statusRetryPeriod = 5 * time.Second
 // serveStatus serves "tombolo host status" until stop is called. supervisor is nil if offline operation is off.
 func (o *Options) serveStatus(ctx context.Context, server *remote.Server, supervisor *offlinehost.Supervisor, nodes *access) (stop func() error) {
 	options := hoststatus.ServerOptions{RootDir: o.Stack.RootDir, Owner: server.Owner, Routes: nodes.routes, Clock: o.Stack.Clock}
+	options.Policy = ptr.Deref(o.loadedPolicy.Load(), "")
 	if supervisor != nil {
 		options.Supervisor = supervisor
 	}

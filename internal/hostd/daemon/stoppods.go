@@ -21,9 +21,9 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
-// StopPods terminates the pods without a node, ahead of the machine's shutdown. Of o, it needs only PolicyFile and the required fields
-// of Stack. It returns FailedPrecondition while a host process holds the root directory.
-func StopPods(ctx context.Context, o Options) (err error) {
+// StopPods terminates the pods without a node, ahead of the machine's shutdown. Of o, it needs only PolicyFile, SystemRoot and the
+// required fields of Stack. It returns FailedPrecondition while a host process holds the root directory.
+func StopPods(ctx context.Context, o *Options) (err error) {
 	clk, logger := o.Stack.Clock, o.Stack.Logger
 	rules, err := o.loadPolicy(logger)
 	if err != nil {

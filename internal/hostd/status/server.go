@@ -55,6 +55,7 @@ type response struct {
 	Link          Link                 `json:"link"`
 	OfflineEngine OfflineEngine        `json:"standby"`
 	Problems      map[types.UID]string `json:"problems,omitempty"`
+	Policy        string               `json:"policy,omitempty"`
 	// Waiting is ServerOptions.Waiting.
 	Waiting bool `json:"waiting,omitempty"`
 }
@@ -72,6 +73,8 @@ type ServerOptions struct {
 	Waiting bool
 	// Owner is required unless Waiting is set.
 	Owner func() remote.Owner
+	// Policy is the file of the host policy in force, or "".
+	Policy string
 	// Routes is nil unless the host dials the node.
 	Routes func() []link.RouteState
 	// Supervisor is nil if offline operation is off.
@@ -146,6 +149,7 @@ func (s *Server) serve(ctx context.Context, conn net.Conn) {
 	}
 	resp, err := s.handle(ctx, req)
 	resp.Link.Addresses = s.addresses()
+	resp.Policy = s.opts.Policy
 	if err != nil {
 		resp.Error = err.Error()
 	}

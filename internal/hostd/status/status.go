@@ -13,6 +13,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	"github.com/tombolo-dev/tombolo/link/safetext"
@@ -24,6 +25,8 @@ type Status struct {
 	OfflineEngine OfflineEngine `json:"standby"`
 	Checkpoint    Checkpoint    `json:"checkpoint"`
 	Pods          []Pod         `json:"pods"`
+	// Policy is the file of the host policy that the host process enforces.
+	Policy string `json:"policy,omitempty"`
 	// Warnings name what is unknown, and why.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -100,6 +103,7 @@ func Read(ctx context.Context, rootDir string, runtime Runtime, now time.Time) (
 	default:
 		s.Link, s.OfflineEngine = resp.Link, resp.OfflineEngine
 		s.Link.Node = safetext.Printable(s.Link.Node)
+		s.Policy = safetext.Printable(resp.Policy)
 	}
 
 	store, err := checkpoint.Open(rootDir, nil)
@@ -123,6 +127,18 @@ func Read(ctx context.Context, rootDir string, runtime Runtime, now time.Time) (
 		s.Pods[i].Problem = cmp.Or(resp.Problems[types.UID(pod.UID)], s.whyUnattended(pod))
 	}
 	return s, ctx.Err()
+}
+
+// CheckPolicy warns if a new host process could not load the policy file, or if the running one has not. file may be "".
+func (s *Status) CheckPolicy(file string) {
+	if file == "" {
+		return
+	}
+	if _, err := policy.Load(file, policy.Dirs{}); err != nil {
+		s.warn("The host process cannot start with its policy: %v", err)
+	} else if s.Policy == "" && s.OfflineEngine.State != Unknown {
+		s.warn("The host process has not loaded %s: restart it", file)
+	}
 }
 
 // whyUnattended returns why no engine starts a pod's containers, or "".

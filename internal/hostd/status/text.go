@@ -38,6 +38,9 @@ func (s *Status) WriteText(out io.Writer) error {
 	} else {
 		fmt.Fprint(w, "Checkpoint:\tNone\n")
 	}
+	if s.Policy != "" {
+		fmt.Fprintf(w, "Policy:\t%s\n", s.Policy)
+	}
 	fmt.Fprint(w, "\nNAMESPACE\tNAME\tSTATE\tRESTARTS\tIN CHECKPOINT\n")
 	for _, pod := range s.Pods {
 		restarts, stored := strconv.FormatInt(pod.Restarts, 10), "no"

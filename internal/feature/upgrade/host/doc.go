@@ -26,7 +26,7 @@
 //
 // A process that a reboot ends, or that exits because of a full disk, has not crashed. A kill or a startup error counts as a crash, but is
 // reported with a different reason, for which the node retries the upgrade. The host reverts only if the previous binary accepts the
-// configuration.
+// configuration, and would not ignore the default policy file.
 //
 // # Stored formats
 //
@@ -39,5 +39,5 @@
 //   - It also has a new binary's crashes (probation.json) and an interrupted upload (partial-SHA256). An older host ignores both. A record
 //     of another version reverts nothing.
 //   - An older host may read the probation, but ignore its bootID and the fatal error of the last process (crash.log).
-//   - The node recognizes an inconclusive failure by the beginning of its reason, so a reason must keep its wording.
+//   - The node recognizes an inconclusive failure and a declined upgrade by the reason, so a reason must keep its wording.
 package host

@@ -33,11 +33,19 @@ type probation struct {
 	Crashes int       `json:"crashes,omitempty"`
 	// BootID is the kernel's boot ID at Started.
 	BootID string `json:"bootID,omitempty"`
+	// DefaultPolicy is set if the previous binary loads the default policy file.
+	DefaultPolicy bool `json:"defaultPolicy,omitempty"`
 }
 
 // newProbation returns the initial crash record of a new binary that the node has just confirmed.
 func newProbation(trial step, now time.Time) probation {
-	return probation{Version: probationVersion, SHA256: trial.SHA256, Attempt: trial.Attempt, Until: now.Add(probationTime)}
+	return probation{
+		Version:       probationVersion,
+		SHA256:        trial.SHA256,
+		Attempt:       trial.Attempt,
+		Until:         now.Add(probationTime),
+		DefaultPolicy: trial.DefaultPolicy,
+	}
 }
 
 // started returns the record after a process start at now. It counts a crash if the previous process did not shut down cleanly.

@@ -57,6 +57,7 @@ func runHost(dir, allowed, timeout string) error {
 	}
 	return Run(ctx, Options{
 		Allowed: allowed == "true", Timeout: limit, Version: "test", Clock: clock.RealClock{}, Logger: slog.Default(), Supervising: func() {},
+		Settings: fileSettings(dir),
 		Check: func(context.Context) error {
 			if _, err := os.Stat(filepath.Join(dir, "invalid")); err == nil {
 				return errors.New("--policy: unknown key")
@@ -80,6 +81,20 @@ func runHost(dir, allowed, timeout string) error {
 			return nil
 		},
 	})
+}
+
+// fileSettings is a directory in which the file "policy.yaml" stands for the default policy.
+type fileSettings string
+
+func (fileSettings) Objection() error         { return nil }
+func (fileSettings) CheckNodeName(bool) error { return nil }
+
+func (dir fileSettings) DefaultPolicy() string {
+	file := filepath.Join(string(dir), "policy.yaml")
+	if _, err := os.Stat(file); err != nil {
+		return ""
+	}
+	return file
 }
 
 // machine has a copy of the test binary installed.

@@ -140,7 +140,11 @@ func (c *crashCounter) revertCrashLoop(ctx context.Context) bool {
 }
 
 func (c *crashCounter) revert(ctx context.Context) error {
+	if file := c.service.options.Settings.DefaultPolicy(); file != "" && !c.record.DefaultPolicy {
+		return fmt.Errorf("the previous binary would ignore the host policy %s", file)
+	}
 	current := c.service.step
+	current.DefaultPolicy = true
 	// Revert only if the previous binary accepts the configuration. A revert would not help if the configuration causes the crashes, or now
 	// needs the new binary.
 	ctx, cancel := context.WithTimeout(ctx, c.service.options.Timeout)

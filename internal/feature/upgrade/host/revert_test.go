@@ -28,6 +28,24 @@ func TestCrashLoopRevertsAConfirmedBinary(t *testing.T) {
 	requireCode(t, m.upload(m.next, ""), codes.FailedPrecondition, "has failed before")
 }
 
+func TestCrashLoopRevertsOnlyToABinaryThatLoadsThePolicy(t *testing.T) {
+	m := startMachine(t, true, time.Minute)
+	must(t, os.WriteFile(filepath.Join(m.dir, "policy.yaml"), nil, 0o600))
+	m.install()
+	m.restart(syscall.SIGKILL, maxCrashes)
+	m.requireFailure(m.next, "", "3 times")
+
+	must(t, os.Remove(m.binary.path(failureFile)))
+	m.install()
+	must(t, m.signal(syscall.SIGTERM))
+	record, _ := m.binary.probation()
+	record.DefaultPolicy = false // as after an upgrade from release 0.10
+	must(t, m.binary.write(probationFile, record))
+	m.start(true, time.Minute)
+	m.restart(syscall.SIGKILL, maxCrashes)
+	m.requireInstalled(m.next, crashFile, previousFile, probationFile)
+}
+
 func TestCrashLoopWithFatalErrorsIsConclusive(t *testing.T) {
 	m := startMachine(t, true, time.Minute)
 	m.install()

@@ -17,6 +17,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/dependent"
 )
@@ -24,15 +25,27 @@ import (
 // DefaultTimeout is the default of Options.Timeout. It outlasts a short link outage and a restart of the node's pod.
 const DefaultTimeout = 5 * time.Minute
 
+// Settings are the host's settings that can prevent an upgrade or a revert. The methods must be safe for concurrent use.
+type Settings interface {
+	// DefaultPolicy returns the policy file that a new process would load without --policy naming it, or "".
+	DefaultPolicy() string
+	// Objection returns why the serving process must not receive a binary now, although Options.Allowed is set.
+	Objection() error
+	// CheckNodeName returns an error if a new process would not accept the node for lack of --node-name. otherName is set if the
+	// certificates of the node and the host have different names.
+	CheckNodeName(otherName bool) error
+}
+
 // Options configure Run.
 type Options struct {
 	// Allowed is set if the host's owner permits upgrades. Without it, no file is changed.
 	Allowed bool
 	// Timeout limits a new binary's configuration check and, separately, how long that binary may run without the node's confirmation.
-	Timeout time.Duration
-	Version string
-	Clock   clock.PassiveClock
-	Logger  *slog.Logger
+	Timeout  time.Duration
+	Version  string
+	Clock    clock.PassiveClock
+	Logger   *slog.Logger
+	Settings Settings
 	// Check validates the host's configuration. It runs beside the serving process, and must change nothing.
 	Check func(context.Context) error
 	// Serve is the main function of the host process. It serves the Service until ctx is canceled.
@@ -53,6 +66,9 @@ func Run(ctx context.Context, o Options) error {
 	}
 	switch current.Role {
 	case roleCheck:
+		if err := o.decline(current); err != nil {
+			return fmt.Errorf("%s%w", upgrade.Declined, err)
+		}
 		return o.Check(ctx)
 	case roleSupervisor:
 		return o.supervise(ctx, current)
@@ -82,6 +98,16 @@ func Run(ctx context.Context, o Options) error {
 		o.Logger.Warn("Failed to stop cleanly before the upgrade", "error", err)
 	}
 	return staged.exec(binaries.Own, roleSupervisor)
+}
+
+// decline returns why this binary must not replace the running one, although neither is at fault. It runs in the new binary, because
+// the running one may predate these defaults.
+func (o *Options) decline(s step) error {
+	if file := o.Settings.DefaultPolicy(); file != "" && !s.DefaultPolicy {
+		return fmt.Errorf("it would activate the host policy %s, which the running version ignores: "+
+			"review that file and install the new version on the machine, or remove the file", file)
+	}
+	return o.Settings.CheckNodeName(strings.HasSuffix(s.Attempt, upgrade.AttemptOtherName))
 }
 
 // supervise runs the new binary as a child process until it is confirmed or fails, and then executes whichever binary is installed. A

@@ -80,6 +80,14 @@ func (s *Service) denial() error {
 	return nil
 }
 
+// uploadDenial is denial, or else the objection of the host's settings. A trial has no objection, because its binary already runs.
+func (s *Service) uploadDenial() error {
+	if err := s.denial(); err != nil || s.step.Role == roleTrial {
+		return err
+	}
+	return s.options.Settings.Objection()
+}
+
 // GetState implements UpgradeService.
 func (s *Service) GetState(context.Context, *upgradepb.GetStateRequest) (*upgradepb.GetStateResponse, error) {
 	own, err := s.own.Find("", binaries.Own, runtime.GOARCH)
@@ -96,7 +104,7 @@ func (s *Service) GetState(context.Context, *upgradepb.GetStateRequest) (*upgrad
 		ProcessId:            s.processID,
 		Partial:              s.step.Binary.partial(),
 	}
-	if err := s.denial(); err != nil {
+	if err := s.uploadDenial(); err != nil {
 		state.Allowed, state.DeniedReason = false, err.Error()
 	}
 	return state, nil
@@ -113,7 +121,7 @@ func (s *Service) Upload(stream uploadStream) error {
 
 // stage receives a new binary, and keeps it for the restart if it accepts the host's configuration.
 func (s *Service) stage(stream uploadStream) error {
-	if err := s.denial(); err != nil {
+	if err := s.uploadDenial(); err != nil {
 		return fmt.Errorf("%w: %w", err, errdefs.ErrPermissionDenied)
 	}
 	if !s.files.TryLock() {
@@ -138,7 +146,7 @@ func (s *Service) stage(stream uploadStream) error {
 		}
 		return fmt.Errorf("receiving the binary: %w", err)
 	}
-	next := step{Binary: binary, SHA256: header.GetSha256(), Attempt: header.GetAttempt()}
+	next := step{Binary: binary, SHA256: header.GetSha256(), Attempt: header.GetAttempt(), DefaultPolicy: true}
 	if err := s.check(stream.Context(), next); err != nil {
 		return err
 	}

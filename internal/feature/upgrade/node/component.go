@@ -29,6 +29,8 @@ type Options struct {
 	Managed bool
 	// HostVersion returns the sanitized version that the host last reported, or "".
 	HostVersion func() string
+	// HasOtherName reports whether the node's link certificate has another common name than the host's.
+	HasOtherName func() bool
 	// CheckRuntime calls the host's container runtime, and returns an error unless the runtime is ready and, if network is set, so is
 	// the pod network.
 	CheckRuntime func(ctx context.Context, network bool) error

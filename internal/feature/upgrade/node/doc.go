@@ -31,6 +31,9 @@
 // cause it. The node then retries the same host with a new attempt ID, and the rollout stays stopped until that host has soaked or is
 // missing. Retries do not count toward the limit on parallel upgrades. A restart of the node process restarts the current backoff delay.
 //
+// A host declines a binary whose defaults would activate its policy file or lock out its node. That is no failure: the node releases its
+// upgrade lock, and sends the binary again only after a change of the retry annotation.
+//
 // If a host reconnects with the old binary and reports no failure, as after a reboot, the node retries the upgrade. The fourth time is an
 // inconclusive failure, and a restart of the node process resets that count.
 //

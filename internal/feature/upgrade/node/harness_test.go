@@ -231,6 +231,8 @@ type member struct {
 	name    string
 	process *upgrader
 	events  []string
+	// hasOtherName is set if the names in the link certificates differ.
+	hasOtherName bool
 }
 
 func (m *member) Node() *v1.Node {
@@ -247,7 +249,8 @@ func (m *member) start(version string) {
 	f := m.fleet
 	m.process = newUpgrader(Options{
 		Node: m.name, Version: version, Binary: writeBinary(f.t, version, 4*chunkBytes), Lease: f.lease,
-		HostVersion: func() string { return "v1" },
+		HostVersion:  func() string { return "v1" },
+		HasOtherName: func() bool { return m.hasOtherName },
 		CheckRuntime: func(_ context.Context, network bool) error {
 			if network {
 				return errors.Join(m.runtimeErr, m.networkErr)

@@ -91,6 +91,10 @@ func plan(o observation) (action, status) {
 		return none, status{upgrade.Waiting, "The host is trying a binary other than the node's, and will revert it"}
 	case o.attempt.retries > 0:
 		reason := o.host.GetFailure().GetReason()
+		if declined := declinedReason.FindStringSubmatch(reason); declined != nil {
+			return release, status{upgrade.Disabled, "The host declined the upgrade: " + safetext.Excerpt(declined[1]) +
+				". A new value of " + upgrade.AnnotationRetry + " tries again"}
+		}
 		return planFailure(o, "The host rejected or reverted the binary: "+safetext.Excerpt(reason), !inconclusiveReason.MatchString(reason))
 	case o.losses > maxLosses:
 		return planFailure(o, fmt.Sprintf("The host restarted %d times without the binary, which may crash the machine", o.losses), false)

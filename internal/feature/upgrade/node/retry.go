@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
@@ -26,6 +27,9 @@ var inconclusiveReason = regexp.MustCompile(`^(` + strings.Join([]string{
 	`the new binary exited before the node confirmed it \((signal: (killed|terminated)|exit status [01])\)`, // a panic has status 2
 	`the new binary was killed`,
 }, "|") + `)`)
+
+// declinedReason matches the failure of a host that has declined the binary, and captures the explanation.
+var declinedReason = regexp.MustCompile(`^the (?:new|running) binary failed to check .*?` + upgrade.Declined + `(.*)`)
 
 // An attempt identifies one try to upgrade the host to a binary. The host stores this ID with a failure, so the number of retries survives
 // a restart of the node.
@@ -45,7 +49,7 @@ func (a attempt) String() string {
 // nextAttempt returns the attempt ID for the next transfer, because the host rejects the ID of its last failure. If that failure was for
 // the same binary and retry annotation, the retry count is incremented. Otherwise it is zero.
 func nextAttempt(failure *upgradepb.Failure, sum, request string) attempt {
-	failedRequest, count, _ := strings.Cut(failure.GetAttempt(), "-")
+	failedRequest, count, _ := strings.Cut(strings.TrimSuffix(failure.GetAttempt(), upgrade.AttemptOtherName), "-")
 	if failure.GetSha256() != sum || failedRequest != request {
 		return attempt{request: request}
 	}

@@ -409,10 +409,18 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	}
 	u.publish(ctx, node, sendingStatus)
 	t := transfer{host: u.host, clock: u.env.Clock, proceed: func(last bool) error { return u.renew(ctx, last) }}
-	err := t.run(ctx, u.binary, u.attempt.String())
+	err := t.run(ctx, u.binary, u.attemptID())
 	u.last = &transferStart{process: u.report.GetProcessId(), offset: max(t.offset, storedBytes(u.report, u.binary))}
 	u.finish(&t, err)
 	return sendingStatus
+}
+
+// attemptID returns the ID of the next transfer, from which the new binary also learns whether its default --node-name fits this node.
+func (u *upgrader) attemptID() string {
+	if u.HasOtherName() {
+		return u.attempt.String() + upgrade.AttemptOtherName
+	}
+	return u.attempt.String()
 }
 
 // renew renews the upgrade lock during a transfer. Before the last chunk, it records in the lock that the host may restart.

@@ -1,0 +1,77 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/pflag"
+
+	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	"github.com/tombolo-dev/tombolo/internal/hostd"
+)
+
+// consentVariable is stored with the installer's --allow-upgrades, and records who set that flag. Release 0.10 did not store it.
+const consentVariable = "TOMBOLO_ALLOW_UPGRADES_SET_BY"
+
+// The values of consentVariable.
+const (
+	setByOwner   = "owner"
+	setByProfile = "profile"
+)
+
+// servicePolicy returns the policy file that the installed service would load with this --config, or "".
+func (p *process) servicePolicy(config string) (string, error) {
+	installed, err := p.system.Environment()
+	if err != nil {
+		return "", err
+	}
+	service, err := p.serviceFlags(installed, config)
+	if err != nil {
+		return "", err
+	}
+	return hostd.FindPolicy(p.system.Root, service.Lookup("policy").Value.String()), nil
+}
+
+// limitProfileConsent drops an --allow-upgrades that only the pool's profile has set, if the machine has a policy. Otherwise it records
+// the flag's origin, for a policy that is added later.
+func (o *hostJoinOptions) limitProfileConsent(flags *pflag.FlagSet, p *process) error {
+	if !flags.Changed(allowUpgradesFlag) || !p.setOnlyByPool(allowUpgradesFlag) {
+		return nil
+	}
+	file, err := p.servicePolicy(o.config)
+	if err != nil {
+		return err
+	}
+	if file == "" {
+		o.optIns[consentVariable] = setByProfile
+		return nil
+	}
+	o.allowUpgrades = false
+	delete(o.optIns, consentVariable)
+	delete(o.optIns, settings.EnvName(allowUpgradesFlag))
+	_, err = fmt.Fprintf(p.stdout, "Ignoring --%s of the pool's profile, because this machine has a host policy (%s)\n", allowUpgradesFlag, file)
+	return err
+}
+
+// upgradesByProfile reports whether the host's --allow-upgrades may be only the default of a pool's profile.
+func (o *hostOptions) upgradesByProfile(p *process) (bool, error) {
+	variable := settings.EnvName(allowUpgradesFlag)
+	if !o.allowUpgrades || p.origins[allowUpgradesFlag] != variable {
+		return false, nil
+	}
+	installed, err := p.system.Environment()
+	if err != nil || installed[variable] == "" || installed[consentVariable] == setByOwner {
+		return false, err
+	}
+	if installed[consentVariable] == "" && o.policy != "" { // release 0.10 accepted upgrades with these settings
+		return false, nil
+	}
+	delete(installed, variable)
+	owners, err := p.serviceFlags(installed, "")
+	if err != nil {
+		return false, err
+	}
+	return owners.Lookup(allowUpgradesFlag).Value.String() != "true", nil
+}
