@@ -43,6 +43,7 @@ type hostOptions struct {
 	mirror         mirrorOptions
 	plugins        pluginOptions
 	site           siteOptions
+	metadata       metadataOptions
 	listen         string
 	connect        connectOptions
 	stdio          bool
@@ -67,6 +68,7 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	o.mirror.addFlags(fs, "")
 	o.plugins.addFlags(fs, "")
 	o.site.addFlags(fs, "")
+	o.metadata.addFlags(fs)
 	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; defaults to "+
 		hostd.DefaultPolicyFile+" if that exists. Without a policy, the cluster may run any pod here, including privileged ones")
 	fs.StringVar(&o.listen, "listen", defaultHostListen, "address:port on which to accept the mTLS connection from 'tombolo node'")
@@ -95,7 +97,8 @@ func (o *hostOptions) validate(onHost bool) error {
 	o.containerd = socketPath(o.containerd)
 	problems := slices.Concat(
 		checkAbsolute("containerd", o.containerd), checkAbsolute("root", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir),
-		o.log.check(), o.disk.check(), o.credentials.check(), o.mirror.check(), o.site.check(), o.offline.check(o.stdio),
+		o.log.check(), o.disk.check(), o.credentials.check(), o.mirror.check(), o.site.check(), o.metadata.check(),
+		o.offline.check(o.stdio),
 	)
 	if o.stdio {
 		return usage(append(problems, o.checkStdio()...))
@@ -172,6 +175,7 @@ func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) *daemon.Opt
 			ImageCredentials: imagecredshost.Options{Config: o.credentials.config, BinDir: o.credentials.binDir},
 			Program:          connholder.Self, NoPlugins: !o.plugins.enabled, Inspect: o.inspect, Clock: p.clock, Logger: logger,
 			SiteCIDR: o.site.prefix(), RegistryConfig: hostinstall.RegistryConfig(o.containerd, o.mirror.dir),
+			BlockedMetadata: o.metadata.blocked(),
 		},
 		Stdio: o.stdio, Stdin: p.stdin, Stdout: p.stdout, Listen: o.listen, Connect: o.connect.address, Files: o.files, Nodes: o.nodes,
 		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,

@@ -41,13 +41,14 @@ type hostJoinOptions struct {
 	providerID string
 	timeout    time.Duration
 	service    serviceOptions
-	// allowUpgrades, site and mirror are passed on to the service.
+	// allowUpgrades, blockMetadata, site and mirror are passed on to the service.
 	allowUpgrades bool
+	blockMetadata bool
 	site          siteOptions
 	mirror        mirrorOptions
 	// offline is set only by "tombolo host install".
 	offline hostOfflineOptions
-	// optIns are the service's variables for allowUpgrades, site, mirror and offline.
+	// optIns are the service's variables for allowUpgrades, blockMetadata, site, mirror and offline.
 	optIns map[string]string
 	// invitation is the TOKEN@HOST:PORT in the argument.
 	invitation string
@@ -101,6 +102,7 @@ func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {
 		"cluster-autoscaler finds the machine. Use it only to join a pool that sets the chart value providerIDPrefix")
 	fs.StringVar(&o.proxy, "proxy", "", "proxy through which this host connects to the cluster, as "+proxySyntax)
 	fs.BoolVar(&o.allowUpgrades, allowUpgradesFlag, false, "let the cluster upgrade the installed binary. The cluster can then run any program as root on this machine, regardless of the host policy")
+	fs.BoolVar(&o.blockMetadata, blockMetadataFlag, false, blockMetadataUsage)
 	o.site.addFlags(fs, "")
 	o.mirror.addFlags(fs, "")
 	fs.DurationVar(&o.timeout, "timeout", defaultJoinTimeout, "how long to retry while the join address is unreachable; 0 makes one "+
@@ -185,6 +187,9 @@ func (o *hostJoinOptions) connectCommand() string {
 	}
 	if o.allowUpgrades {
 		command += " --" + allowUpgradesFlag
+	}
+	if o.blockMetadata {
+		command += " --" + blockMetadataFlag
 	}
 	if o.site.cidr != "" {
 		command += " --" + siteCIDRFlag + " " + o.site.cidr

@@ -64,8 +64,7 @@ func applyHostConfig(cmd *cobra.Command, path string) (err error) {
 	new(hostOptions).addFlags(hostFlags)
 	hostFlags.VisitAll(func(f *pflag.Flag) {
 		// A copy of an opt-in in the service's environment would outlast its removal from the file.
-		optIn := f.Name == allowUpgradesFlag || f.Name == siteCIDRFlag || f.Name == registryConfigFlag || strings.HasPrefix(f.Name, "offline-")
-		if own := cmd.Flags().Lookup(f.Name); own != nil && !optIn {
+		if own := cmd.Flags().Lookup(f.Name); own != nil && !slices.Contains(optInFlags, f.Name) {
 			f = own
 		}
 		merged.AddFlag(f)

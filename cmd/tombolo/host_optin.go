@@ -11,6 +11,9 @@ import (
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 )
 
+// optInFlags are the installer's flags that the service gets, and that a repeated installation keeps.
+var optInFlags = []string{allowUpgradesFlag, blockMetadataFlag, siteCIDRFlag, registryConfigFlag, offlineMaxFlag, "offline-key-file"}
+
 // resolveOptIns sets o.optIns. A flag is stored even if it withdraws an opt-in, because it must override the config file and
 // /etc/tombolo/environment. Without the flag, the installed value is kept, unless the config file that is named now has the key.
 func (o *hostJoinOptions) resolveOptIns(flags *pflag.FlagSet, p *process) error {
@@ -27,7 +30,7 @@ func (o *hostJoinOptions) resolveOptIns(flags *pflag.FlagSet, p *process) error 
 		delete(installed, keyFile)
 	}
 	o.optIns = map[string]string{}
-	for _, name := range []string{allowUpgradesFlag, siteCIDRFlag, registryConfigFlag, "offline-max", "offline-key-file"} {
+	for _, name := range optInFlags {
 		variable := settings.EnvName(name)
 		if flags.Changed(name) {
 			o.optIns[variable] = flags.Lookup(name).Value.String()

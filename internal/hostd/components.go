@@ -100,7 +100,13 @@ func openNetwork(ctx context.Context, s *Stack) (component, error) {
 	})
 	prestop.Register(ctx, agent.Drain)
 	return component{
-		service:    func(p *policy.Policy) remote.Extensions { return agent.Service(networkhost.PolicyFrom(p)) },
+		service: func(p *policy.Policy) remote.Extensions { return agent.Service(networkhost.PolicyFrom(p)) },
+		interceptCRI: func(runtime grpc.ClientConnInterface) grpc.ClientConnInterface {
+			if o.Program == "" { // as for "tombolo host stop-pods", which must not lift the block
+				return runtime
+			}
+			return agent.BlockMetadata(o.BlockedMetadata, runtime)
+		},
 		close:      infallible(agent.Close),
 		closePhase: closeBeforeUnlock, // the next process must find the router's sockets free
 	}, nil

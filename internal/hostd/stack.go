@@ -53,6 +53,8 @@ type Options struct {
 	NoPlugins bool
 	// SiteCIDR, if valid, is the LAN in which the host may exchange pod traffic directly with other hosts.
 	SiteCIDR netip.Prefix
+	// BlockedMetadata has the addresses of the metadata services to which pods must not connect.
+	BlockedMetadata []netip.Addr
 	// Inspect opens a read-only stack that neither creates nor locks RootDir.
 	Inspect bool
 	// LockTimeout is how long to wait for another process to release RootDir. Zero fails immediately.

@@ -72,7 +72,6 @@ func startSharedNode(env *Environment) error {
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
 	shared.node = env.NewNamedNode("shared")
-	shared.node.HostArgs = []string{"--node-name", shared.node.NodeName}
 	if err := shared.node.UseLink(os.Getenv(linkVariable)); err != nil {
 		return err
 	}

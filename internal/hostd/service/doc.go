@@ -13,9 +13,9 @@
 //   - /usr/local/bin/tombolo is the binary that ran the command. If that directory is read-only, the binary is /opt/bin/tombolo, and the
 //     units name that path.
 //   - /etc/systemd/system/tombolo-host.service is the unit. Its drop-in joined.conf also has the dependency on the root directory.
-//   - /etc/tombolo/joined.env has the address, the root directory, the proxy, and --containerd, --pod-logs-dir, --config, --allow-upgrades
-//     and --site-cidr if they are set. "tombolo host install" adds its offline flags. A repeated command keeps the owner's earlier opt-ins
-//     and --config (docs/host-upgrades.md).
+//   - /etc/tombolo/joined.env has the address, the root directory, the proxy, and --containerd, --pod-logs-dir, --config, --allow-upgrades,
+//     --block-metadata and --site-cidr if they are set. "tombolo host install" adds its offline flags. A repeated command keeps the
+//     owner's earlier opt-ins and --config (docs/host-upgrades.md). TOMBOLO_ALLOW_UPGRADES_SET_BY is "owner" or "profile".
 //
 // --leave-on-shutdown adds these:
 //

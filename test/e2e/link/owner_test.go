@@ -18,11 +18,13 @@ import (
 func TestHostIsOwnedByOneNode(t *testing.T) {
 	t.Parallel()
 	env := framework.SharedEnvironment(t)
-	node := env.StartNode(t)
+	node, second := env.NewNode(t), env.NewNode(t)
+	node.HostArgs = []string{"--node-name", node.NodeName + "," + second.NodeName}
+	node.Start(t)
 	f := framework.NewFixture(t, node)
 	held := f.SnapshotPod(f.CreatePod(f.NewPod("moored", `trap "exit 0" TERM; echo running; sleep 1d & while :; do wait; done`)))
 
-	second := node.SecondNode(t)
+	second.Host = node.Host
 	framework.Must(t, second.PrepareNode(t.Context()))
 	framework.Must(t, second.StartNodeProcess())
 	t.Cleanup(func() {

@@ -24,7 +24,7 @@ import (
 func TestHostBehindNAT(t *testing.T) {
 	t.Parallel()
 	node := framework.SharedEnvironment(t).NewNode(t)
-	node.Reverse, node.HostArgs = true, []string{"--node-name", node.NodeName}
+	node.Reverse = true
 	node.Start(t)
 	f := framework.NewFixture(t, node)
 	held := f.SnapshotPod(f.CreatePod(f.NewPod("moored", `trap "exit 0" TERM; echo running; sleep 1d & while :; do wait; done`)))
@@ -147,6 +147,7 @@ func startImpostor(t *testing.T, node *framework.Node, process, name string) *te
 	p, err := node.Env.Cluster.Run(node.NodeName+"-"+process, node.Env.Cluster.Command(context.Background(), node.Env.Binary, "host",
 		"--containerd", filepath.Join(dir, "none.sock"), "--root", filepath.Join(dir, "root"), "--pod-logs-dir", filepath.Join(dir, "logs"),
 		"--plugins=false", // the process has no mount namespace of its own, and is killed before it could remove a mount
+		"--node-name", node.NodeName,
 		"--connect", node.ListenAddress(), "--tls-cert-file", cert, "--tls-private-key-file", key, "--client-ca-file", node.LinkFile("ca.crt")))
 	framework.Must(t, err)
 	t.Cleanup(func() {

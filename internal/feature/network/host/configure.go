@@ -265,7 +265,8 @@ func Remove(o RemoveOptions) error {
 	if o.CNI.ConfDir == "" {
 		o.CNI = cri.CNIConfig{ConfDir: "/etc/cni/net.d", BinDirs: []string{"/opt/cni/bin", "/usr/lib/cni"}}
 	}
-	return errors.Join(cni.Uninstall(o.CNI, o.RootDir), explainPermission(removeRouter(o.RootDir)))
+	block := router.MetadataBlock{RootDir: o.RootDir}
+	return errors.Join(cni.Uninstall(o.CNI, o.RootDir), explainPermission(block.Remove()), explainPermission(removeRouter(o.RootDir)))
 }
 
 func removeRouter(rootDir string) error {

@@ -38,6 +38,7 @@
 //   - The table "inet tombolo-site" and a VXLAN socket on UDP port 8470 exist only while the host has peers in a site.
 //   - Two rules with the comment "tombolo" are in iptables' filter table if its FORWARD chain denies by default.
 //   - With --network-policy, the file network-policy in the root directory keeps pod traffic blocked after a reboot until the rules arrive.
+//   - With --block-metadata, the table "inet tombolo-metadata-HASH" exists on any pod network. HASH identifies the root directory.
 //
 // These sysctls below "net." are set:
 //

@@ -30,7 +30,8 @@ func nftablesFirewalls() (firewalls []*firewall, err error) {
 		return nil, fmt.Errorf("listing nftables chains: %w", err)
 	}
 	for _, c := range all {
-		if familyNames[c.Table.Family] != "" && c.Hooknum != nil && *c.Hooknum == *nftables.ChainHookForward && c.Table.Name != hostTable && c.Table.Name != gatewayLink {
+		own := c.Table.Name == hostTable || c.Table.Name == gatewayLink || strings.HasPrefix(c.Table.Name, metadataTablePrefix)
+		if familyNames[c.Table.Family] != "" && c.Hooknum != nil && *c.Hooknum == *nftables.ChainHookForward && !own {
 			firewalls = append(firewalls, nftablesFirewall(c))
 		}
 	}

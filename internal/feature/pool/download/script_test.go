@@ -336,6 +336,24 @@ func TestLineWorksWithANoexecTemporaryDirectory(t *testing.T) {
 `+lookPath(t, "ls")+` -A /usr/local/bin >&2`, "v1")
 }
 
+func TestSharedUserDataBlocksTheMetadataService(t *testing.T) {
+	p, m := newTestPool(t), newMachine(t, "sh")
+	p.serve(p.pod(strings.Replace(stubBinary("v1", 0), "export -p", `echo "$TOMBOLO_BLOCK_METADATA"`, 1)))
+	m.stub("id", "echo 1000")
+	for shared, want := range map[bool]string{true: "true\n", false: "\n"} {
+		var config struct {
+			Commands []string `json:"runcmd"`
+		}
+		p.invitation.Shared = shared
+		if err := yaml.UnmarshalStrict([]byte(p.invitation.UserData()), &config); err != nil {
+			t.Fatal(err)
+		}
+		if _, stderr, status := m.run(strings.Join(config.Commands, "\n")); status != 0 || m.read("environment") != want {
+			t.Errorf("shared is %t: exit %d with the variable %q: %s", shared, status, m.read("environment"), stderr)
+		}
+	}
+}
+
 func TestUserDataRetriesTheLine(t *testing.T) {
 	p := newTestPool(t)
 	pod := p.pod(stubBinary("v1", 0))

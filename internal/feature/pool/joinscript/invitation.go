@@ -41,6 +41,8 @@ type Invitation struct {
 	NextPin *Pin
 	// Flags are passed to "tombolo host install". They must pass CheckFlags.
 	Flags []string
+	// Shared is set if more than one machine can join with the token.
+	Shared bool
 }
 
 // CheckFlags returns an InvalidArgument error unless flags can be part of a single line, and their proxy is valid.
@@ -105,6 +107,12 @@ func (i Invitation) connectionFlags() (flags []string) {
 	return flags
 }
 
+// blockMetadata sets --block-metadata of the installer. It uses the flag's variable, which a flag overrides, and which an older pool's
+// installer ignores, while it would reject the flag.
+const blockMetadata = `    # Pods must not read this token from the metadata service. The variable sets the installer's --block-metadata.
+    export TOMBOLO_BLOCK_METADATA=true
+`
+
 // UserData returns a cloud-config that runs the given shell commands and then the line at the first boot. cloud-init runs runcmd as a
 // script that only root can read.
 // If --provider-id contains a Jinja expression, the user data is a template, which cloud-init fills in with the machine's instance data.
@@ -113,12 +121,16 @@ func (i Invitation) UserData(first ...string) string {
 	if strings.Contains(valueOf("--provider-id", i.Flags), "{{") {
 		header = "## template: jinja\n"
 	}
+	block := ""
+	if i.Shared {
+		block = blockMetadata
+	}
 	var items strings.Builder
 	for _, command := range first {
 		items.WriteString("  - |\n    " + strings.ReplaceAll(command, "\n", "\n    ") + "\n")
 	}
-	return header + "#cloud-config\nruncmd:\n" + items.String() + `  - |
-    # The retries outlast a network that is still coming up, and a pool that is briefly full.
+	return header + "#cloud-config\nruncmd:\n" + items.String() + "  - |\n" + block +
+		`    # The retries outlast a network that is still coming up, and a pool that is briefly full.
     attempt=1
     until ` + i.Line() + `; do
       [ $((attempt += 1)) -le 60 ] || exit 1

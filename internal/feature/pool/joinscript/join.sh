@@ -129,6 +129,7 @@ download() {
 # The installation and the package manager need these variables. sudo drops them, and every user can read arguments, so their values,
 # which may contain a password, precede the token on stdin.
 passed='TOMBOLO_PROXY HTTPS_PROXY https_proxy HTTP_PROXY http_proxy NO_PROXY no_proxy SSL_CERT_FILE SSL_CERT_DIR TOMBOLO_POOL_JOIN_FLAGS'
+passed="$passed TOMBOLO_BLOCK_METADATA"
 
 write_input() {
 	for name in $passed; do

@@ -169,6 +169,7 @@ func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, 
 	}
 	identity, err := download.NewIdentity(trust.CA)
 	invitation := joinscript.Invitation{Token: token, Endpoint: at, Pin: identity.Pin, Flags: append(DefaultJoinFlags(secret, flags), flags...)}
+	invitation.Shared = record.Limit == nil || record.Limit.Uses != 1
 	if err != nil || !trust.Moving {
 		return invitation, err
 	}
