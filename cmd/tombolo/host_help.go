@@ -7,7 +7,7 @@ package main
 var hostFlagGroups = []flagGroup{
 	{"General", []string{"containerd", "config", "help"}},
 	{"Link", []string{"listen", "connect", "proxy", "tls-cert-file", "tls-private-key-file", "client-ca-file"}},
-	{"Security", []string{"node-name", "policy", blockMetadataFlag}},
+	{"Security", []string{"node-name", "policy", blockMetadataFlag, "metadata-addresses"}},
 	{"Network", []string{siteCIDRFlag}},
 	{"Image", []string{
 		registryConfigFlag, "image-credential-provider-config", "image-credential-provider-bin-dir", "image-gc-high-threshold",

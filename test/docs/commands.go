@@ -21,7 +21,6 @@ const (
 	chartGuide  = "charts/tombolo/README.md"
 	checkGuide  = "docs/check.md"
 	cliGuide    = "docs/cli.md"
-	policyGuide = "docs/host-policy.md"
 	gpuGuide    = "docs/gpus.md"
 	namedNodes  = "docs/named-nodes.md"
 	identity    = "docs/identity.md"
@@ -103,13 +102,12 @@ func Run() map[Key]string {
 		{tutorial, `kubectl delete namespace tutorial`}:      tutorialVM,
 
 		{namedNodes, "make build"}: firstHour,
-		{namedNodes, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt --node-name edge-1"}: firstHour,
+		{namedNodes, "tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt"}: firstHour,
 		{namedNodes, "umask 077"}: firstHour,
 		{namedNodes, `tombolo node --name edge-1 --bootstrap-kubeconfig bootstrap.kubeconfig --cert-dir /var/lib/tombolo-node \`}: firstHour,
 		{namedNodes, "kubectl create -f - <<END"}: firstHour,
 		{namedNodes, "kubectl get pod hello"}:     firstHour,
 
-		{policyGuide, `tombolo host --policy /etc/tombolo/policy.yaml \`}:                                                                          firstHour,
 		{checkGuide, "tombolo check unix:///run/containerd/containerd.sock"}:                                                                       firstHour,
 		{checkGuide, "tombolo check tls://192.0.2.10:8470 --host-ca-file ca.crt --host-cert-file node-edge-1.crt --host-key-file node-edge-1.key"}: firstHour,
 		{checkGuide, "tombolo check --config /etc/tombolo/node.yaml --kubeconfig node.kubeconfig -o json"}:                                         firstHour,

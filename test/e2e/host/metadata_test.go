@@ -31,7 +31,7 @@ func TestHostBlocksTheMetadataService(t *testing.T) {
 			node.HostArgs, node.HostWrapper = []string{"--block-metadata", "--metadata-addresses", address}, framework.UnitCapabilities(t)
 			node.Start(t)
 			f := framework.NewFixture(t, node)
-			script := `wget -qO- -T 20 http://` + address + `/user-data 2>&1; wget -qO- -T 20 http://` + address + `:53/user-data || :`
+			script := `wget -qO- http://` + address + `/user-data 2>&1; wget -qO- http://` + address + `:53/user-data || :`
 			fetch := func(name string, hostNetwork bool) string {
 				pod := f.NewPod(name, script, framework.WithRestartPolicy(v1.RestartPolicyNever))
 				pod.Spec.HostNetwork = hostNetwork

@@ -96,7 +96,8 @@ func checkedUnderPolicy(g *guide) {
 	g.carry(g.edge, g.fromFirstHour("tombolo-pki/ca.crt", "tombolo-pki/host-edge-1.crt", "tombolo-pki/host-edge-1.key")...)
 	g.carry(g.workstation, g.fromFirstHour("tombolo-pki/ca.crt", "tombolo-pki/node-edge-1.crt", "tombolo-pki/node-edge-1.key")...)
 	g.install(g.edge, "/etc/tombolo/policy.yaml", g.setting(policyGuide, "kind: HostPolicy"))
-	host := g.start(g.edge, "tombolo-host", g.block(policyGuide, "tombolo host --policy"))
+	host := g.start(g.edge, "tombolo-host", g.block(namedNodes, "tombolo host --tls-cert-file"))
+	framework.AwaitLog(g.T, host, "Loaded host policy")
 	framework.AwaitLog(g.T, host, "Serving nodes")
 	for _, out := range []string{
 		g.check(g.edge, g.block(checkGuide, "tombolo check unix://")),
