@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -16,11 +17,15 @@ import (
 	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
+	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 // Status is the output of "tombolo host status -o json". Its strings have no control characters.
 type Status struct {
+	// Protection is nil unless the machine is protected. It must be the first field, see Protection.OfflineSeconds.
+	Protection    *Protection   `json:"protection,omitempty"`
 	Link          Link          `json:"link"`
 	OfflineEngine OfflineEngine `json:"standby"`
 	Checkpoint    Checkpoint    `json:"checkpoint"`
@@ -47,6 +52,14 @@ const (
 
 // Unknown is the state of the link, the offline engine or a pod if its source is unavailable.
 const Unknown = "Unknown"
+
+// Protection keeps an autoscaled machine from powering itself off.
+type Protection struct {
+	Because string `json:"protectedBecause"`
+	// OfflineSeconds is always 0. The self-shutdown timer of an earlier release stays on its machine, and limits its count to the first key
+	// of this name.
+	OfflineSeconds int64 `json:"offlineSeconds"`
+}
 
 // Link is the state of the connection to the node.
 type Link struct {
@@ -93,6 +106,9 @@ func Read(ctx context.Context, rootDir string, runtime Runtime, now time.Time) (
 	}
 	defer lock.Close()
 	s := &Status{Link: Link{State: Unknown}, OfflineEngine: OfflineEngine{State: Unknown}}
+	if reason := poolhost.Protection(filepath.Join(rootDir, rootdir.LinkDir)); reason != "" {
+		s.Protection = &Protection{Because: safetext.Printable(reason)}
+	}
 	resp, err := call(ctx, rootDir, commandStatus)
 	switch {
 	case errors.Is(err, errNoServer):

@@ -284,3 +284,19 @@ func TestClearReportsTheErrorOfTheHostProcess(t *testing.T) {
 		t.Errorf("Clear: %v", err)
 	}
 }
+
+func TestStoredProtectionIsReportedWithoutAHostProcess(t *testing.T) {
+	root := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(root, rootdir.LockFile), nil, 0o600))
+	must(t, os.Mkdir(filepath.Join(root, rootdir.LinkDir), 0o700))
+	for _, reason := range []string{"it has data", ""} {
+		must(t, os.WriteFile(filepath.Join(root, rootdir.LinkDir, "protection.json"), []byte(`{"version":1,"reason":"`+reason+`"}`), 0o600))
+		s, err := Read(t.Context(), root, &fakeRuntime{}, now)
+		must(t, err)
+		var text strings.Builder
+		must(t, s.WriteText(&text))
+		if want := reason != ""; (s.Protection != nil) != want || strings.Contains(text.String(), "itself off, because "+reason) != want {
+			t.Errorf("with the reason %q, the protection is %+v and the status:\n%s", reason, s.Protection, &text)
+		}
+	}
+}

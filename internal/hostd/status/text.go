@@ -32,6 +32,9 @@ func (s *Status) WriteText(out io.Writer) error {
 			fmt.Fprintf(w, "Last error:\t%s\n", address.LastError)
 		}
 	}
+	if s.Protection != nil {
+		fmt.Fprintf(w, "Protected:\tThe machine does not power itself off, because %s\n", s.Protection.Because)
+	}
 	fmt.Fprintf(w, "Standby:\t%s\n", s.OfflineEngine.text())
 	if s.Checkpoint.Exists {
 		fmt.Fprintf(w, "Checkpoint:\t%d pod(s)\n", s.Checkpoint.Pods)

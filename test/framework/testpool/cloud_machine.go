@@ -6,6 +6,7 @@ package testpool
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -20,6 +21,8 @@ type CloudMachine struct {
 	*framework.Node
 	Created, Booted time.Time
 	Settled         chan struct{}
+	// MayBeBusy lets the autoscaler delete the machine with its containers.
+	MayBeBusy atomic.Bool
 
 	t *testing.T
 	// name is the autoscaler's name for the machine.
@@ -65,7 +68,7 @@ func (m *CloudMachine) startHost(ctx context.Context, invitation string) (err er
 // RequireIdle fails the test if the machine runs a container.
 func (m *CloudMachine) RequireIdle() {
 	<-m.Settled
-	if m.Runtime == nil {
+	if m.Runtime == nil || m.MayBeBusy.Load() {
 		return
 	}
 	running, err := m.Runtime.ListContainers(m.t.Context(), &runtimeapi.ListContainersRequest{

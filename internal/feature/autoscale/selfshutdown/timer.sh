@@ -5,6 +5,7 @@ postponement=86400
 # The postponement ends after this many checks in a row without such a pod, which outlasts a restart of containerd or of the machine.
 lapse=10
 file=tombolo-seconds-without-link-v1
+protected=tombolo-protected-v1
 PATH=$PATH:/opt/bin
 
 # field prints the first value of a key in the host's status, which is empty if tombolo is not installed.
@@ -20,6 +21,16 @@ read_status() {
 	error="tombolo host status exited with status $?: $status"
 	status=
 	[ "$error" = "$previous" ] || printf '%s\n' "$error"
+}
+
+# is_protected remembers the protection in a file, which applies while the status is unreadable.
+is_protected() {
+	if [ -n "$(field protectedBecause)" ]; then
+		[ -e "$protected" ] || true >"$protected"
+		return 0
+	fi
+	[ -z "$status" ] || rm -f "$protected"
+	[ -e "$protected" ]
 }
 
 shut_down() {
@@ -38,6 +49,11 @@ sleep "$period" &
 while wait $!; do
 	sleep "$period" &
 	read_status
+	if is_protected; then
+		seconds=0
+		rm -f "$file"
+		continue
+	fi
 	# A running host may have a link unless it reports otherwise. The link's state is the first one in the status.
 	case $(field state) in
 	'"Connected"' | '"Disconnected"') ;;

@@ -86,6 +86,11 @@ var statuses = map[rune]hoststatus.Status{
 	'r': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected, Addresses: []hoststatus.Address{{LastError: `"offlineSeconds": 0`}}}},
 	// The time includes a jump of the clock, or time without power.
 	'j': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected, OfflineSeconds: new(int64(7 * 86400))}},
+	'P': {Protection: &hoststatus.Protection{Because: "it has data"}, Link: hoststatus.Link{
+		State: hoststatus.LinkDisconnected, OfflineSeconds: new(int64(7 * 86400)),
+	}},
+	// The machine is protected, and no host process runs.
+	'Q': {Protection: &hoststatus.Protection{Because: "it has data"}, Link: hoststatus.Link{State: hoststatus.Unknown}},
 	'p': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected}, Pods: []hoststatus.Pod{{}, {ProtectedBy: "karpenter.sh/do-not-disrupt"}}},
 }
 
@@ -118,7 +123,7 @@ func (m machine) boot(periods string) int {
 		m.must(os.RemoveAll(filepath.Join(m.dir, name)))
 		active := fmt.Sprint("active-", i+1)
 		m.must(os.RemoveAll(filepath.Join(m.dir, active)))
-		if period != '-' && period != '_' {
+		if period != '-' && period != '_' && period != 'Q' {
 			m.write(active, "")
 		}
 		if status, ok := statuses[period]; ok {
@@ -161,6 +166,9 @@ func TestTimerPowersOffOnlyAfterTheLimitWithoutALink(t *testing.T) {
 		"a failing status keeps the count":          "Crrfffrr!",
 		"a protected pod runs for another day":      "Cpppppppp!",
 		"a reboot does not extend the postponement": "pppppp pp!",
+		"the machine is protected":                  "CPPPPPPPPPP PPPPPPPPPP QQQQQQQQQQ",
+		"a protected machine loses its status":      "P--------- ----------",
+		"the protection ends":                       "rrrPCrrrr!",
 		"the link returns during the postponement":  "ppppppCrrr",
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -176,6 +184,21 @@ func TestTimerPowersOffOnlyAfterTheLimitWithoutALink(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestTimerOfRelease010SparesAProtectedMachine(t *testing.T) {
+	m := newMachine(t)
+	m.boot("C")
+	released, err := os.ReadFile("testdata/release-0.10/timer.sh")
+	m.must(err)
+	m.write("tombolo-self-shutdown.sh", "limit=86400\n"+strings.Replace(string(released), "period=60\n", "period=21600\n", 1))
+	const protected = "rrrPPPPPPPPPPQQQQQQQQQQ"
+	if passed, calls := m.boot(protected), m.read("calls"); passed != len(protected) || calls != "" {
+		t.Errorf("the protected machine ran for %d periods with the calls %q", passed, calls)
+	}
+	if m.boot("rrrrrrrrrrrr"); m.read("calls") != orderlyShutdown {
+		t.Errorf("the calls without the protection are %q, want a shutdown", m.read("calls"))
 	}
 }
 
