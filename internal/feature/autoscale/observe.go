@@ -114,7 +114,9 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (_ []poolstore
 			o.otherTag = strings.TrimSuffix(c.Machine, "-"+c.Token)
 		}
 		view := o.members[name]
-		view.claims = append(view.claims, claim{slot: slot.Index, id: c.ID, absent: slot.Absent, protection: slot.Protection, machine: slot.Machine})
+		view.claims = append(view.claims, claim{
+			slot: slot.Index, id: c.ID, absent: slot.Absent, protection: slot.Protection, machine: slot.Machine,
+		})
 		view.named = view.named || c.Machine == name
 		// If two hosts raced for the join token, the machine's Node is that of the host whose key the token recorded. The first claim needs no
 		// matching key, because a restored claim may have a renewed one.

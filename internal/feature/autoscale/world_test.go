@@ -329,7 +329,8 @@ func (w *world) step() {
 	text, _ := json.Marshal(p.state)
 	if o.listed == nil {
 		o.state.Version = stateVersion
-		if before, _ := json.Marshal(o.state); string(before) != string(text) || len(slices.Concat(p.create, p.remove, p.fence, p.cordon, p.uncordon)) > 0 {
+		effects := slices.Concat(p.create, p.remove, p.fence, p.cordon, p.uncordon)
+		if before, _ := json.Marshal(o.state); string(before) != string(text) || len(effects) > 0 {
 			w.t.Fatalf("%s: a failed list led to %+v", w.now, p)
 		}
 		return

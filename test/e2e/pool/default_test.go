@@ -90,7 +90,10 @@ func startDatabase(t *testing.T, f *testpool.Fleet) (pod *v1.Pod) {
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: v1.PodTemplateSpec{
 				ObjectMeta: metav1.ObjectMeta{Labels: labels},
-				Spec:       v1.PodSpec{Containers: []v1.Container{framework.ShellContainer("main", `trap "exit 0" TERM; sleep 3600 & wait`)}},
+				Spec: v1.PodSpec{
+					Containers: []v1.Container{framework.ShellContainer("main", `trap "exit 0" TERM; sleep 3600 & wait`)},
+					Volumes:    []v1.Volume{{Name: "marks"}},
+				},
 			},
 		},
 	}, metav1.CreateOptions{})

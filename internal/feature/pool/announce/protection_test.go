@@ -20,7 +20,9 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func (s *slot) SetProtection(_ context.Context, req *poolpb.SetProtectionRequest, _ ...grpc.CallOption) (*poolpb.SetProtectionResponse, error) {
+func (s *slot) SetProtection(
+	_ context.Context, req *poolpb.SetProtectionRequest, _ ...grpc.CallOption,
+) (*poolpb.SetProtectionResponse, error) {
 	if s.err == nil {
 		s.protections = append(s.protections, req.GetReason())
 	}
