@@ -10,6 +10,7 @@ import (
 	imagemirrornode "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/node"
 	konnectivitynode "github.com/tombolo-dev/tombolo/internal/feature/konnectivity/node"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	openshiftnode "github.com/tombolo-dev/tombolo/internal/feature/openshift/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/announce"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/draingate"
 	prepullnode "github.com/tombolo-dev/tombolo/internal/feature/prepull/node"
@@ -35,6 +36,7 @@ func (o *Options) components(clients *clients, conn *hostconn.Connection) ([]com
 	return slices.DeleteFunc([]component.Component{
 		networknode.Component(network, o.Offline.Enabled),
 		konnectivitynode.Component,
+		openshiftnode.Component,
 		imagemirrornode.Component(imagemirrornode.Settings(o.Images)),
 		shutdownnode.Component(o.ShutdownGracePeriods),
 		protectionnode.Component(o.ProtectUntil, o.protectionDenial),

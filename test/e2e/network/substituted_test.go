@@ -35,7 +35,7 @@ func TestSubstitutedPodLooksLikeAQuietRunningPod(t *testing.T) {
 	f := framework.NewFixture(t, node)
 	testnet.RunNode(f)
 	framework.Must(t, node.AwaitNodeReady(t.Context()))
-	pod := createSubstitutedPod(f)
+	pod := createSubstitutedPod(f, "kube-proxy")
 
 	t.Run("the host has its directories", func(t *testing.T) {
 		for _, dir := range []string{
@@ -59,9 +59,9 @@ func TestSubstitutedPodLooksLikeAQuietRunningPod(t *testing.T) {
 	t.Run("its directories are collected", func(t *testing.T) { f.Subtest(t).AwaitPodCollected(pod) })
 }
 
-// createSubstitutedPod creates a stand-in for kube-proxy's DaemonSet, and returns its pod once that is Running.
-func createSubstitutedPod(f *framework.Fixture) (pod *v1.Pod) {
-	labels := map[string]string{"k8s-app": "kube-proxy"}
+// createSubstitutedPod creates a stand-in for an agent's DaemonSet, and returns its pod once that is Running.
+func createSubstitutedPod(f *framework.Fixture, agent string) (pod *v1.Pod) {
+	labels := map[string]string{"k8s-app": agent}
 	template := f.NewPod("agent", "exec sleep 1d", framework.TolerateAllTaints,
 		framework.WithVolumes(map[string]v1.VolumeSource{"scratch": {EmptyDir: &v1.EmptyDirVolumeSource{}}}))
 	template.Spec.HostNetwork = true

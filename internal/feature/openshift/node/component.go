@@ -1,0 +1,30 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"context"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
+)
+
+// Component adds the admission check of OpenShift's DaemonSets.
+func Component(env *component.Env) (component.Run, error) {
+	next := env.EngineOptions.Admit
+	env.EngineOptions.Admit = func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
+		if agents.IsOpenShiftPod(pod) {
+			return &admission.Rejection{Reason: agents.Reason, Substituted: true, Message: agents.WorkloadOf(pod).Name + " is not started " +
+				"on this host, because it serves only the machines that OpenShift manages. The pod counts as available. " + agents.Hints(pod)}
+		}
+		if next == nil {
+			return nil
+		}
+		return next(pod, facts)
+	}
+	return component.Infallible(func(ctx context.Context) { <-ctx.Done() }), nil
+}

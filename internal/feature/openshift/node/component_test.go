@@ -1,0 +1,52 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
+)
+
+func TestOnlyOpenShiftsOwnDaemonSetsAreSubstituted(t *testing.T) {
+	const operator, daemon = "openshift-machine-config-operator", "machine-config-daemon"
+	ofNextCheck := &admission.Rejection{Reason: "Next"}
+	env := &component.Env{EngineOptions: &lifecycle.Options{}}
+	env.EngineOptions.Admit = func(*v1.Pod, admission.Facts) *admission.Rejection { return ofNextCheck }
+	if _, err := Component(env); err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		namespace, app, kind, taint, override string
+		substituted                           bool
+	}{
+		daemon:                   {namespace: operator, app: daemon, kind: "DaemonSet", substituted: true},
+		"tuned":                  {namespace: "openshift-cluster-node-tuning-operator", kind: "DaemonSet", substituted: true},
+		"node-ca":                {namespace: "openshift-image-registry", kind: "DaemonSet", substituted: true},
+		"the annotation":         {namespace: operator, app: daemon, kind: "DaemonSet", override: "true"},
+		"a Deployment":           {namespace: "openshift-monitoring", kind: "ReplicaSet"},
+		"an optional operator":   {namespace: "openshift-logging", kind: "DaemonSet"},
+		"a DaemonSet for a host": {namespace: "openshift-dns", kind: "DaemonSet", taint: "virtual-kubelet.io/provider"},
+	} {
+		pod := &v1.Pod{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace:       c.namespace,
+				Labels:          map[string]string{"k8s-app": c.app},
+				Annotations:     map[string]string{agents.AnnotationRun: c.override},
+				OwnerReferences: []metav1.OwnerReference{{Kind: c.kind, Controller: new(true)}},
+			},
+			Spec: v1.PodSpec{Tolerations: []v1.Toleration{{Key: c.taint, Operator: v1.TolerationOpExists}}},
+		}
+		got := env.EngineOptions.Admit(pod, admission.Facts{})
+		if got.Substituted != c.substituted || !c.substituted && got != ofNextCheck {
+			t.Errorf("%s: the result is %+v", name, got)
+		}
+	}
+}
