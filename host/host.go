@@ -217,6 +217,8 @@ type HookResult struct {
 	ContainerEnded bool
 	// HTTPFallback reports that an HTTPS request reached a plain HTTP server and succeeded when retried without TLS and credentials.
 	HTTPFallback bool
+	// Duration is how long the hook ran. It is zero if that is unknown, as after a restart of the host process.
+	Duration time.Duration
 }
 
 // HookRunner runs a lifecycle hook exactly once per (pod, container ID, kind), even if the caller or the link fails meanwhile. The

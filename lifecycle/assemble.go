@@ -72,7 +72,7 @@ func assemble(o Options) *Engine {
 	})
 	steps := newPodSteps(o, view, statuses, killer, images, collector, metrics)
 	orphans := orphan.New(orphan.Options{
-		Pods: view.pods, Workers: view.workers, PLEG: view.pleg, GetLive: o.Source.Live, Stop: steps.stopper.stopRuntimePod,
+		Pods: view.pods, Workers: view.workers, PLEG: view.pleg, GetLive: o.Source.Live, Stop: steps.stopper.stopStray,
 		Collect: collector.Collect, Grace: removedGrace, Killed: metrics.orphans, Clock: o.Clock, Logger: o.Logger,
 	})
 	beat := &heartbeat{clock: o.Clock}
@@ -125,7 +125,7 @@ func newPodView(o Options) *podView {
 		DigestPeriod: digestPeriod, Registerer: o.Registerer,
 	})
 	workers := podworker.NewUnstarted(podworker.Options{
-		Cache: cache, Clock: o.Clock, LastSeen: o.LastSeen, Warn: eventRecorder{o.Recorder}.warn,
+		Cache: cache, Clock: o.Clock, Warn: eventRecorder{o.Recorder}.warn,
 		Logger: part(o.Logger, "podworker"), Registerer: o.Registerer,
 	})
 	resizes := resize.New(resize.Options{Clock: o.Clock, Recorder: o.Recorder, Runtime: o.Runtime})

@@ -104,7 +104,7 @@ func TestPodDeletedDuringLongLinkLossKeepsGraceTime(t *testing.T) {
 		w.api.delete("a", 30)
 		time.Sleep(5 * time.Minute)
 		w.cri.Mend()
-		w.eventually("gone", 30*time.Second, w.gone("a"))
+		w.eventually("gone", 40*time.Second, w.gone("a"))
 		if n := len(w.host.hookRuns()); n != 1 {
 			t.Errorf("preStop was requested %d times", n)
 		}
@@ -112,8 +112,8 @@ func TestPodDeletedDuringLongLinkLossKeepsGraceTime(t *testing.T) {
 		if len(c.Signals) != 2 {
 			t.Fatalf("signals %+v, want TERM and KILL", c.Signals)
 		}
-		if between := c.Signals[1].At.Sub(c.Signals[0].At); between < 8*time.Second || between > 11*time.Second {
-			t.Errorf("%s between TERM and KILL, want what is left of ten seconds", between)
+		if between := c.Signals[1].At.Sub(c.Signals[0].At); between < 29*time.Second || between > 31*time.Second {
+			t.Errorf("%s between TERM and KILL, want the whole grace period", between)
 		}
 	})
 }

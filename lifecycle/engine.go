@@ -213,14 +213,14 @@ func (e *Engine) SyncPod(ctx context.Context, t podworker.UpdateType, pod *v1.Po
 	return e.steps.SyncPod(ctx, t, pod, rs)
 }
 
-// SyncTerminatingPod runs the exit hooks of containers that exited on their own, then stops all containers by the deadline.
-func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, deadline time.Time) error {
-	return e.steps.SyncTerminatingPod(ctx, pod, rs, deadline)
+// SyncTerminatingPod runs the exit hooks of containers that exited on their own, then stops all containers within the grace period.
+func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, grace podworker.Grace) error {
+	return e.steps.SyncTerminatingPod(ctx, pod, rs, grace)
 }
 
 // SyncTerminatingRuntimePod stops all containers of an orphaned pod, using only what the runtime reports about it.
-func (e *Engine) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.RuntimePod, deadline time.Time) error {
-	return e.steps.SyncTerminatingRuntimePod(ctx, p, deadline)
+func (e *Engine) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.RuntimePod, grace podworker.Grace) error {
+	return e.steps.SyncTerminatingRuntimePod(ctx, p, grace)
 }
 
 // SyncTerminatedPod removes the pod's volumes and directory and finalizes its status, which allows the API object to be deleted.

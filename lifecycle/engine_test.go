@@ -310,7 +310,7 @@ func TestTerminationResumesAfterLinkLoss(t *testing.T) {
 			t.Fatal("the object was deleted while the container's state was unknown")
 		}
 		w.cri.Mend()
-		w.eventually("gone", 25*time.Second, w.gone("a"))
+		w.eventually("gone", 30*time.Second, w.gone("a")) // the cut has canceled the stop, of whose period 27 s were left
 		if n := len(w.host.hookRuns()); n != 1 {
 			t.Errorf("preStop was requested %d times", n)
 		}

@@ -27,8 +27,13 @@ type podKiller struct {
 }
 
 // kill terminates a pod within grace and fails it, without blocking. A pod that is already terminating keeps its outcome, and
-// only its deadline can move earlier. kill reports whether it failed the pod.
+// only its grace period can shrink. kill reports whether it failed the pod.
 func (k *podKiller) kill(pod *v1.Pod, why *status.Failure, grace time.Duration) bool {
+	return k.killBy(pod, why, grace, time.Time{})
+}
+
+// killBy is kill with a deadline that no outage postpones.
+func (k *podKiller) killBy(pod *v1.Pod, why *status.Failure, grace time.Duration, deadline time.Time) bool {
 	current, ok := k.pods.Get(pod.UID)
 	if !ok {
 		return false
@@ -37,7 +42,7 @@ func (k *podKiller) kill(pod *v1.Pod, why *status.Failure, grace time.Duration) 
 	if failed {
 		k.log.Info("Killing pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "reason", why.Reason, "message", why.Message)
 	}
-	k.workers.Update(podworker.Update{Type: podworker.Kill, Pod: k.resizes.Allocated(current), Grace: &grace})
+	k.workers.Update(podworker.Update{Type: podworker.Kill, Pod: k.resizes.Allocated(current), Grace: &grace, Deadline: deadline})
 	return failed
 }
 

@@ -148,7 +148,7 @@ func (s *shutdown) terminate(group int, end time.Time) (stopped bool) {
 			}
 			own := podrules.GracePeriod(pod, v1.DefaultTerminationGracePeriodSeconds*time.Second)
 			why := &status.Failure{Reason: shutdownReason, Message: shutdownMessage, Disruption: shutdownMessage}
-			m.killer.kill(pod, why, min(own, end.Sub(m.clock.Now())))
+			m.killer.killBy(pod, why, own, end)
 		}
 		stopped = stopped && g != group
 	}

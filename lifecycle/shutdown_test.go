@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -128,6 +129,22 @@ func TestShutdownIsDoneAtTheDeadlineIfPodsCannotBeStopped(t *testing.T) {
 		defer end()
 		if took := awaitDone(); took != 20*time.Second {
 			t.Errorf("done after %s", took)
+		}
+	})
+}
+
+func TestOutageDoesNotPostponeAShutdown(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.runWithPriority("a", 0, fakecri.TERM{After: time.Hour}, func(p *v1.Pod) { p.Spec.TerminationGracePeriodSeconds = new(int64(60)) })
+		start := time.Now()
+		w.cri.Inject(fakecri.Fault{Method: "StopContainer", Err: errdefs.ErrUnavailable, Times: 8})
+		awaitDone, end := w.shutDown(map[int32]time.Duration{0: 30 * time.Second}, 30*time.Second)
+		defer end()
+		awaitDone()
+		calls := w.cri.Calls("StopContainer")
+		last := calls[len(calls)-1]
+		if sent, kill := last.At.Sub(start), last.At.Add(last.Grace).Sub(start); sent < 8*time.Second || kill > 28*time.Second {
+			t.Errorf("the last stop came after %s, and kills the container after %s", sent, kill)
 		}
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
@@ -71,11 +72,7 @@ func (s *podSteps) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.
 	}
 	deadline, limited := status.Deadline(pod, st.StartTime)
 	if podrules.Terminal(st.Phase) {
-		switch {
-		case st.Reason != status.ReasonDeadlineExceeded:
-		case status.CompletionReported(pod):
-			out.Begun = deadline
-		default:
+		if st.Reason == status.ReasonDeadlineExceeded && !status.CompletionReported(pod) {
 			s.recorder.Event(podref.Pod(pod), v1.EventTypeNormal, status.ReasonDeadlineExceeded, status.MessageDeadlineExceeded)
 		}
 		out.Terminal = true
@@ -159,8 +156,8 @@ func (s *podSteps) ready(pod *v1.Pod) error {
 // publishTimeout limits how long publishing a status may delay a pod's termination.
 const publishTimeout = time.Second
 
-// SyncTerminatingPod runs the exit hooks of containers that exited on their own, then stops all containers by the deadline.
-func (s *podSteps) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, deadline time.Time) error {
+// SyncTerminatingPod runs the exit hooks of containers that exited on their own, then stops all containers within the grace period.
+func (s *podSteps) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, grace podworker.Grace) error {
 	s.probes.StopStartupAndLiveness(pod.UID)
 	rs = s.sync.Interpret(pod, rs)
 	publishCtx, cancel := context.WithTimeout(ctx, publishTimeout)
@@ -170,15 +167,16 @@ func (s *podSteps) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.
 		// An unreadable termination message must not block termination or use up the grace period. The status is published again below.
 		s.log.Warn("Failed to publish the status of a terminating pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 	}
-	if exithook.NeedsClock(pod, rs) && s.machine.Facts() == nil && s.clock.Now().Before(deadline) {
-		return fmt.Errorf("host clock offset, which is needed to evaluate container exit times, is not known yet: %w", errdefs.ErrUnavailable)
-	}
-	rs, err = s.exits.Run(ctx, pod, rs, deadline)
+	req := termination.Request{Pod: pod, Grace: grace.Period, Deadline: grace.Deadline, Unstarted: s.sync.Unstarted(pod.UID)}
+	req, err = s.stopper.term.Prepare(ctx, req, func(deadline time.Time) (err error) {
+		rs, err = s.runExitHooks(ctx, pod, rs, deadline)
+		return err
+	})
 	if err != nil {
 		return err
 	}
 	defer s.pleg.Hold(pod.UID)()
-	req := termination.Request{Pod: pod, Status: rs, Deadline: deadline, Unstarted: s.sync.Unstarted(pod.UID)}
+	req.Status = rs
 	if pod.DeletionTimestamp == nil && podsync.CannotRunAgain(pod, rs) {
 		req.Notice = s.sync.Interrupts(pod)
 	}
@@ -199,6 +197,17 @@ func (s *podSteps) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.
 	return s.releaseBeforeTerminal(ctx, pod)
 }
 
+// runExitHooks runs the exit hooks that are due, and returns the latest runtime status. It first waits for the host's clock offset if
+// that is needed to evaluate the containers' exit times.
+func (s *podSteps) runExitHooks(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, deadline time.Time) (*cri.PodStatus, error) {
+	for exithook.NeedsClock(pod, rs) && s.machine.Facts() == nil && s.clock.Now().Before(deadline) {
+		if !backoff.Sleep(ctx, s.clock, terminationPoll) {
+			return nil, ctx.Err()
+		}
+	}
+	return s.exits.Run(ctx, pod, rs, deadline)
+}
+
 // releaseBeforeTerminal frees a stopped pod's devices. It must precede the terminal phase, on which the control plane gives them to
 // another pod.
 func (s *podSteps) releaseBeforeTerminal(ctx context.Context, pod *v1.Pod) error {
@@ -210,8 +219,8 @@ func (s *podSteps) releaseBeforeTerminal(ctx context.Context, pod *v1.Pod) error
 }
 
 // SyncTerminatingRuntimePod stops all containers of an orphaned pod.
-func (s *podSteps) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.RuntimePod, deadline time.Time) error {
-	return s.stopper.stopRuntimePod(ctx, p, deadline)
+func (s *podSteps) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.RuntimePod, grace podworker.Grace) error {
+	return s.stopper.stopRuntimePod(ctx, p, grace)
 }
 
 // SyncTerminatedPod removes the pod's volumes and directory and finalizes its status, which allows the API object to be deleted.
@@ -242,7 +251,7 @@ func (s *podSteps) cleanUp(ctx context.Context, pod *v1.Pod) error {
 		return err
 	}
 	stray := &podworker.RuntimePod{UID: pod.UID, Namespace: pod.Namespace, Name: pod.Name}
-	if stopErr := s.stopper.stopRuntimePod(ctx, stray, s.clock.Now().Add(removedGrace)); stopErr != nil {
+	if stopErr := s.stopper.stopStray(ctx, stray, s.clock.Now().Add(removedGrace)); stopErr != nil {
 		return errors.Join(err, stopErr)
 	}
 	return s.volumes.Cleanup(ctx, pod.UID)

@@ -32,13 +32,18 @@ type podStopper struct {
 }
 
 // stopRuntimePod stops all containers of an orphaned pod, using only what the runtime reports about it.
-func (s *podStopper) stopRuntimePod(ctx context.Context, p *podworker.RuntimePod, deadline time.Time) error {
+func (s *podStopper) stopRuntimePod(ctx context.Context, p *podworker.RuntimePod, grace podworker.Grace) error {
 	rs, err := s.observe(ctx, p.UID)
 	if err != nil {
 		return err
 	}
-	_, err = s.stop(ctx, termination.Request{Status: rs, Deadline: deadline})
+	_, err = s.stop(ctx, termination.Request{Status: rs, Grace: grace.Period, Deadline: grace.Deadline})
 	return err
+}
+
+// stopStray stops, by the deadline, what has started after its pod had terminated.
+func (s *podStopper) stopStray(ctx context.Context, p *podworker.RuntimePod, deadline time.Time) error {
+	return s.stopRuntimePod(ctx, p, podworker.Grace{Deadline: deadline})
 }
 
 // stop terminates the pod and returns a runtime status that shows it stopped. The sandbox stop, the inspection and the reads of the

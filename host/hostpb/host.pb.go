@@ -3902,8 +3902,10 @@ type RunHookResponse struct {
 	HttpFallback bool `protobuf:"varint,5,opt,name=http_fallback,json=httpFallback,proto3" json:"http_fallback,omitempty"`
 	// Whether the hook was cut short because its container exited.
 	ContainerEnded bool `protobuf:"varint,6,opt,name=container_ended,json=containerEnded,proto3" json:"container_ended,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// How long the hook ran. It is absent if that is unknown, and before release 0.11.
+	Duration      *durationpb.Duration `protobuf:"bytes,7,opt,name=duration,proto3" json:"duration,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RunHookResponse) Reset() {
@@ -3976,6 +3978,13 @@ func (x *RunHookResponse) GetContainerEnded() bool {
 		return x.ContainerEnded
 	}
 	return false
+}
+
+func (x *RunHookResponse) GetDuration() *durationpb.Duration {
+	if x != nil {
+		return x.Duration
+	}
+	return nil
 }
 
 // ProbeRequest is one attempt of a network probe.
@@ -4966,14 +4975,15 @@ const file_host_proto_rawDesc = "" +
 	"\n" +
 	"HTTPHeader\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"\xd3\x01\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"\x8a\x02\n" +
 	"\x0fRunHookResponse\x12\x1b\n" +
 	"\texit_code\x18\x01 \x01(\x05R\bexitCode\x12\x16\n" +
 	"\x06output\x18\x02 \x01(\tR\x06output\x12\x1b\n" +
 	"\ttimed_out\x18\x03 \x01(\bR\btimedOut\x12 \n" +
 	"\vinterrupted\x18\x04 \x01(\bR\vinterrupted\x12#\n" +
 	"\rhttp_fallback\x18\x05 \x01(\bR\fhttpFallback\x12'\n" +
-	"\x0fcontainer_ended\x18\x06 \x01(\bR\x0econtainerEnded\"\xc1\x02\n" +
+	"\x0fcontainer_ended\x18\x06 \x01(\bR\x0econtainerEnded\x125\n" +
+	"\bduration\x18\a \x01(\v2\x19.google.protobuf.DurationR\bduration\"\xc1\x02\n" +
 	"\fProbeRequest\x129\n" +
 	"\bhttp_get\x18\x01 \x01(\v2\x1c.tombolo.host.v1.HTTPRequestH\x00R\ahttpGet\x12/\n" +
 	"\x03tcp\x18\x02 \x01(\v2\x1b.tombolo.host.v1.TCPRequestH\x00R\x03tcp\x122\n" +
@@ -5185,72 +5195,73 @@ var file_host_proto_depIdxs = []int32{
 	57, // 26: tombolo.host.v1.RunHookRequest.http_get:type_name -> tombolo.host.v1.HTTPRequest
 	74, // 27: tombolo.host.v1.RunHookRequest.sleep:type_name -> google.protobuf.Duration
 	58, // 28: tombolo.host.v1.HTTPRequest.headers:type_name -> tombolo.host.v1.HTTPHeader
-	57, // 29: tombolo.host.v1.ProbeRequest.http_get:type_name -> tombolo.host.v1.HTTPRequest
-	61, // 30: tombolo.host.v1.ProbeRequest.tcp:type_name -> tombolo.host.v1.TCPRequest
-	62, // 31: tombolo.host.v1.ProbeRequest.grpc:type_name -> tombolo.host.v1.GRPCRequest
-	62, // 32: tombolo.host.v1.ProbeRequest.grpc_tls:type_name -> tombolo.host.v1.GRPCRequest
-	74, // 33: tombolo.host.v1.ProbeRequest.timeout:type_name -> google.protobuf.Duration
-	2,  // 34: tombolo.host.v1.ProbeResponse.outcome:type_name -> tombolo.host.v1.ProbeOutcome
-	72, // 35: tombolo.host.v1.WatchPodsRequest.labels:type_name -> tombolo.host.v1.WatchPodsRequest.LabelsEntry
-	74, // 36: tombolo.host.v1.WatchPodsRequest.digest_period:type_name -> google.protobuf.Duration
-	68, // 37: tombolo.host.v1.DialResponse.connected:type_name -> tombolo.host.v1.Connected
-	69, // 38: tombolo.host.v1.DialResponse.eof:type_name -> tombolo.host.v1.EndOfStream
-	40, // 39: tombolo.host.v1.MeasurePodResponse.ContainersEntry.value:type_name -> tombolo.host.v1.ContainerUsage
-	3,  // 40: tombolo.host.v1.HostService.Hello:input_type -> tombolo.host.v1.HelloRequest
-	5,  // 41: tombolo.host.v1.HostService.Facts:input_type -> tombolo.host.v1.FactsRequest
-	11, // 42: tombolo.host.v1.HostService.EnsurePod:input_type -> tombolo.host.v1.EnsurePodRequest
-	13, // 43: tombolo.host.v1.HostService.EnsureVolume:input_type -> tombolo.host.v1.EnsureVolumeRequest
-	18, // 44: tombolo.host.v1.HostService.WriteFiles:input_type -> tombolo.host.v1.WriteFilesRequest
-	21, // 45: tombolo.host.v1.HostService.EnsureSubPath:input_type -> tombolo.host.v1.EnsureSubPathRequest
-	23, // 46: tombolo.host.v1.HostService.ReadVolumeFile:input_type -> tombolo.host.v1.ReadVolumeFileRequest
-	25, // 47: tombolo.host.v1.HostService.EnsureTerminationLog:input_type -> tombolo.host.v1.EnsureTerminationLogRequest
-	34, // 48: tombolo.host.v1.HostService.EnsureHostsFile:input_type -> tombolo.host.v1.EnsureHostsFileRequest
-	32, // 49: tombolo.host.v1.HostService.EnsureIDRange:input_type -> tombolo.host.v1.EnsureIDRangeRequest
-	27, // 50: tombolo.host.v1.HostService.EnsurePodCgroup:input_type -> tombolo.host.v1.EnsurePodCgroupRequest
-	30, // 51: tombolo.host.v1.HostService.SetCgroupTiers:input_type -> tombolo.host.v1.SetCgroupTiersRequest
-	36, // 52: tombolo.host.v1.HostService.RemovePod:input_type -> tombolo.host.v1.RemovePodRequest
-	38, // 53: tombolo.host.v1.HostService.MeasurePod:input_type -> tombolo.host.v1.MeasurePodRequest
-	41, // 54: tombolo.host.v1.HostService.ListPods:input_type -> tombolo.host.v1.ListPodsRequest
-	44, // 55: tombolo.host.v1.HostService.ListImageRecords:input_type -> tombolo.host.v1.ListImageRecordsRequest
-	46, // 56: tombolo.host.v1.HostService.PutImageRecord:input_type -> tombolo.host.v1.PutImageRecordRequest
-	48, // 57: tombolo.host.v1.HostService.ReadLog:input_type -> tombolo.host.v1.ReadLogRequest
-	50, // 58: tombolo.host.v1.HostService.ReadTail:input_type -> tombolo.host.v1.ReadTailRequest
-	52, // 59: tombolo.host.v1.HostService.RestartCount:input_type -> tombolo.host.v1.RestartCountRequest
-	54, // 60: tombolo.host.v1.HostService.RemoveLogs:input_type -> tombolo.host.v1.RemoveLogsRequest
-	56, // 61: tombolo.host.v1.HostService.RunHook:input_type -> tombolo.host.v1.RunHookRequest
-	60, // 62: tombolo.host.v1.HostService.Probe:input_type -> tombolo.host.v1.ProbeRequest
-	64, // 63: tombolo.host.v1.HostService.WatchPods:input_type -> tombolo.host.v1.WatchPodsRequest
-	66, // 64: tombolo.host.v1.HostService.Dial:input_type -> tombolo.host.v1.DialRequest
-	4,  // 65: tombolo.host.v1.HostService.Hello:output_type -> tombolo.host.v1.HelloResponse
-	6,  // 66: tombolo.host.v1.HostService.Facts:output_type -> tombolo.host.v1.FactsResponse
-	12, // 67: tombolo.host.v1.HostService.EnsurePod:output_type -> tombolo.host.v1.EnsurePodResponse
-	17, // 68: tombolo.host.v1.HostService.EnsureVolume:output_type -> tombolo.host.v1.EnsureVolumeResponse
-	20, // 69: tombolo.host.v1.HostService.WriteFiles:output_type -> tombolo.host.v1.WriteFilesResponse
-	22, // 70: tombolo.host.v1.HostService.EnsureSubPath:output_type -> tombolo.host.v1.EnsureSubPathResponse
-	24, // 71: tombolo.host.v1.HostService.ReadVolumeFile:output_type -> tombolo.host.v1.ReadVolumeFileResponse
-	26, // 72: tombolo.host.v1.HostService.EnsureTerminationLog:output_type -> tombolo.host.v1.EnsureTerminationLogResponse
-	35, // 73: tombolo.host.v1.HostService.EnsureHostsFile:output_type -> tombolo.host.v1.EnsureHostsFileResponse
-	33, // 74: tombolo.host.v1.HostService.EnsureIDRange:output_type -> tombolo.host.v1.EnsureIDRangeResponse
-	29, // 75: tombolo.host.v1.HostService.EnsurePodCgroup:output_type -> tombolo.host.v1.EnsurePodCgroupResponse
-	31, // 76: tombolo.host.v1.HostService.SetCgroupTiers:output_type -> tombolo.host.v1.SetCgroupTiersResponse
-	37, // 77: tombolo.host.v1.HostService.RemovePod:output_type -> tombolo.host.v1.RemovePodResponse
-	39, // 78: tombolo.host.v1.HostService.MeasurePod:output_type -> tombolo.host.v1.MeasurePodResponse
-	42, // 79: tombolo.host.v1.HostService.ListPods:output_type -> tombolo.host.v1.ListPodsResponse
-	45, // 80: tombolo.host.v1.HostService.ListImageRecords:output_type -> tombolo.host.v1.ListImageRecordsResponse
-	47, // 81: tombolo.host.v1.HostService.PutImageRecord:output_type -> tombolo.host.v1.PutImageRecordResponse
-	49, // 82: tombolo.host.v1.HostService.ReadLog:output_type -> tombolo.host.v1.ReadLogResponse
-	51, // 83: tombolo.host.v1.HostService.ReadTail:output_type -> tombolo.host.v1.ReadTailResponse
-	53, // 84: tombolo.host.v1.HostService.RestartCount:output_type -> tombolo.host.v1.RestartCountResponse
-	55, // 85: tombolo.host.v1.HostService.RemoveLogs:output_type -> tombolo.host.v1.RemoveLogsResponse
-	59, // 86: tombolo.host.v1.HostService.RunHook:output_type -> tombolo.host.v1.RunHookResponse
-	63, // 87: tombolo.host.v1.HostService.Probe:output_type -> tombolo.host.v1.ProbeResponse
-	65, // 88: tombolo.host.v1.HostService.WatchPods:output_type -> tombolo.host.v1.WatchPodsResponse
-	67, // 89: tombolo.host.v1.HostService.Dial:output_type -> tombolo.host.v1.DialResponse
-	65, // [65:90] is the sub-list for method output_type
-	40, // [40:65] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	74, // 29: tombolo.host.v1.RunHookResponse.duration:type_name -> google.protobuf.Duration
+	57, // 30: tombolo.host.v1.ProbeRequest.http_get:type_name -> tombolo.host.v1.HTTPRequest
+	61, // 31: tombolo.host.v1.ProbeRequest.tcp:type_name -> tombolo.host.v1.TCPRequest
+	62, // 32: tombolo.host.v1.ProbeRequest.grpc:type_name -> tombolo.host.v1.GRPCRequest
+	62, // 33: tombolo.host.v1.ProbeRequest.grpc_tls:type_name -> tombolo.host.v1.GRPCRequest
+	74, // 34: tombolo.host.v1.ProbeRequest.timeout:type_name -> google.protobuf.Duration
+	2,  // 35: tombolo.host.v1.ProbeResponse.outcome:type_name -> tombolo.host.v1.ProbeOutcome
+	72, // 36: tombolo.host.v1.WatchPodsRequest.labels:type_name -> tombolo.host.v1.WatchPodsRequest.LabelsEntry
+	74, // 37: tombolo.host.v1.WatchPodsRequest.digest_period:type_name -> google.protobuf.Duration
+	68, // 38: tombolo.host.v1.DialResponse.connected:type_name -> tombolo.host.v1.Connected
+	69, // 39: tombolo.host.v1.DialResponse.eof:type_name -> tombolo.host.v1.EndOfStream
+	40, // 40: tombolo.host.v1.MeasurePodResponse.ContainersEntry.value:type_name -> tombolo.host.v1.ContainerUsage
+	3,  // 41: tombolo.host.v1.HostService.Hello:input_type -> tombolo.host.v1.HelloRequest
+	5,  // 42: tombolo.host.v1.HostService.Facts:input_type -> tombolo.host.v1.FactsRequest
+	11, // 43: tombolo.host.v1.HostService.EnsurePod:input_type -> tombolo.host.v1.EnsurePodRequest
+	13, // 44: tombolo.host.v1.HostService.EnsureVolume:input_type -> tombolo.host.v1.EnsureVolumeRequest
+	18, // 45: tombolo.host.v1.HostService.WriteFiles:input_type -> tombolo.host.v1.WriteFilesRequest
+	21, // 46: tombolo.host.v1.HostService.EnsureSubPath:input_type -> tombolo.host.v1.EnsureSubPathRequest
+	23, // 47: tombolo.host.v1.HostService.ReadVolumeFile:input_type -> tombolo.host.v1.ReadVolumeFileRequest
+	25, // 48: tombolo.host.v1.HostService.EnsureTerminationLog:input_type -> tombolo.host.v1.EnsureTerminationLogRequest
+	34, // 49: tombolo.host.v1.HostService.EnsureHostsFile:input_type -> tombolo.host.v1.EnsureHostsFileRequest
+	32, // 50: tombolo.host.v1.HostService.EnsureIDRange:input_type -> tombolo.host.v1.EnsureIDRangeRequest
+	27, // 51: tombolo.host.v1.HostService.EnsurePodCgroup:input_type -> tombolo.host.v1.EnsurePodCgroupRequest
+	30, // 52: tombolo.host.v1.HostService.SetCgroupTiers:input_type -> tombolo.host.v1.SetCgroupTiersRequest
+	36, // 53: tombolo.host.v1.HostService.RemovePod:input_type -> tombolo.host.v1.RemovePodRequest
+	38, // 54: tombolo.host.v1.HostService.MeasurePod:input_type -> tombolo.host.v1.MeasurePodRequest
+	41, // 55: tombolo.host.v1.HostService.ListPods:input_type -> tombolo.host.v1.ListPodsRequest
+	44, // 56: tombolo.host.v1.HostService.ListImageRecords:input_type -> tombolo.host.v1.ListImageRecordsRequest
+	46, // 57: tombolo.host.v1.HostService.PutImageRecord:input_type -> tombolo.host.v1.PutImageRecordRequest
+	48, // 58: tombolo.host.v1.HostService.ReadLog:input_type -> tombolo.host.v1.ReadLogRequest
+	50, // 59: tombolo.host.v1.HostService.ReadTail:input_type -> tombolo.host.v1.ReadTailRequest
+	52, // 60: tombolo.host.v1.HostService.RestartCount:input_type -> tombolo.host.v1.RestartCountRequest
+	54, // 61: tombolo.host.v1.HostService.RemoveLogs:input_type -> tombolo.host.v1.RemoveLogsRequest
+	56, // 62: tombolo.host.v1.HostService.RunHook:input_type -> tombolo.host.v1.RunHookRequest
+	60, // 63: tombolo.host.v1.HostService.Probe:input_type -> tombolo.host.v1.ProbeRequest
+	64, // 64: tombolo.host.v1.HostService.WatchPods:input_type -> tombolo.host.v1.WatchPodsRequest
+	66, // 65: tombolo.host.v1.HostService.Dial:input_type -> tombolo.host.v1.DialRequest
+	4,  // 66: tombolo.host.v1.HostService.Hello:output_type -> tombolo.host.v1.HelloResponse
+	6,  // 67: tombolo.host.v1.HostService.Facts:output_type -> tombolo.host.v1.FactsResponse
+	12, // 68: tombolo.host.v1.HostService.EnsurePod:output_type -> tombolo.host.v1.EnsurePodResponse
+	17, // 69: tombolo.host.v1.HostService.EnsureVolume:output_type -> tombolo.host.v1.EnsureVolumeResponse
+	20, // 70: tombolo.host.v1.HostService.WriteFiles:output_type -> tombolo.host.v1.WriteFilesResponse
+	22, // 71: tombolo.host.v1.HostService.EnsureSubPath:output_type -> tombolo.host.v1.EnsureSubPathResponse
+	24, // 72: tombolo.host.v1.HostService.ReadVolumeFile:output_type -> tombolo.host.v1.ReadVolumeFileResponse
+	26, // 73: tombolo.host.v1.HostService.EnsureTerminationLog:output_type -> tombolo.host.v1.EnsureTerminationLogResponse
+	35, // 74: tombolo.host.v1.HostService.EnsureHostsFile:output_type -> tombolo.host.v1.EnsureHostsFileResponse
+	33, // 75: tombolo.host.v1.HostService.EnsureIDRange:output_type -> tombolo.host.v1.EnsureIDRangeResponse
+	29, // 76: tombolo.host.v1.HostService.EnsurePodCgroup:output_type -> tombolo.host.v1.EnsurePodCgroupResponse
+	31, // 77: tombolo.host.v1.HostService.SetCgroupTiers:output_type -> tombolo.host.v1.SetCgroupTiersResponse
+	37, // 78: tombolo.host.v1.HostService.RemovePod:output_type -> tombolo.host.v1.RemovePodResponse
+	39, // 79: tombolo.host.v1.HostService.MeasurePod:output_type -> tombolo.host.v1.MeasurePodResponse
+	42, // 80: tombolo.host.v1.HostService.ListPods:output_type -> tombolo.host.v1.ListPodsResponse
+	45, // 81: tombolo.host.v1.HostService.ListImageRecords:output_type -> tombolo.host.v1.ListImageRecordsResponse
+	47, // 82: tombolo.host.v1.HostService.PutImageRecord:output_type -> tombolo.host.v1.PutImageRecordResponse
+	49, // 83: tombolo.host.v1.HostService.ReadLog:output_type -> tombolo.host.v1.ReadLogResponse
+	51, // 84: tombolo.host.v1.HostService.ReadTail:output_type -> tombolo.host.v1.ReadTailResponse
+	53, // 85: tombolo.host.v1.HostService.RestartCount:output_type -> tombolo.host.v1.RestartCountResponse
+	55, // 86: tombolo.host.v1.HostService.RemoveLogs:output_type -> tombolo.host.v1.RemoveLogsResponse
+	59, // 87: tombolo.host.v1.HostService.RunHook:output_type -> tombolo.host.v1.RunHookResponse
+	63, // 88: tombolo.host.v1.HostService.Probe:output_type -> tombolo.host.v1.ProbeResponse
+	65, // 89: tombolo.host.v1.HostService.WatchPods:output_type -> tombolo.host.v1.WatchPodsResponse
+	67, // 90: tombolo.host.v1.HostService.Dial:output_type -> tombolo.host.v1.DialResponse
+	66, // [66:91] is the sub-list for method output_type
+	41, // [41:66] is the sub-list for method input_type
+	41, // [41:41] is the sub-list for extension type_name
+	41, // [41:41] is the sub-list for extension extendee
+	0,  // [0:41] is the sub-list for field type_name
 }
 
 func init() { file_host_proto_init() }

@@ -20,10 +20,13 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/host"
 )
+
+var anyDuration = cmpopts.IgnoreFields(host.HookResult{}, "Duration")
 
 // pause is a hook that sleeps.
 func pause(d, timeout time.Duration) host.HookRequest {
@@ -59,7 +62,7 @@ func TestSleepHookRunsOnceAndIsJoined(t *testing.T) {
 		}
 		for range 2 { // joined, then read from the record
 			got, err := h.RunHook(t.Context(), pause(10*time.Second, time.Minute))
-			if diff := cmp.Diff(&host.HookResult{}, got); diff != "" || err != nil {
+			if diff := cmp.Diff(&host.HookResult{}, got, anyDuration); diff != "" || err != nil {
 				t.Errorf("%v %s", err, diff)
 			}
 			if took := time.Since(begin); took != 10*time.Second {
@@ -134,6 +137,7 @@ func TestHookIsCancelledWhenItsContainerExits(t *testing.T) {
 					begin := time.Now()
 					time.AfterFunc(5500*time.Millisecond, func() { rt.set(end) })
 					want := &host.HookResult{ExitCode: -1, Output: "the container exited before the hook finished", ContainerEnded: true}
+					want.Duration = 6 * time.Second
 					got, err := h.RunHook(t.Context(), req)
 					if diff := cmp.Diff(want, got); diff != "" || err != nil {
 						t.Errorf("%v %s", err, diff)
@@ -177,7 +181,7 @@ func TestHTTPHookRunsOnceAndIsRecordedWithoutHeaders(t *testing.T) {
 	req := get(t, server)
 	for range 2 {
 		got, err := h.RunHook(t.Context(), req)
-		if diff := cmp.Diff(&host.HookResult{}, got); diff != "" || err != nil {
+		if diff := cmp.Diff(&host.HookResult{}, got, anyDuration); diff != "" || err != nil {
 			t.Errorf("%v %s", err, diff)
 		}
 	}
@@ -198,14 +202,14 @@ func TestHTTPHookFallbackIsReportedAndRecorded(t *testing.T) {
 	req.HTTPGet.Scheme = "https"
 	want := &host.HookResult{HTTPFallback: true}
 	got, err := h.RunHook(t.Context(), req)
-	if diff := cmp.Diff(want, got); diff != "" || err != nil {
+	if diff := cmp.Diff(want, got, anyDuration); diff != "" || err != nil {
 		t.Errorf("%v %s", err, diff)
 	}
 	closeHost(t, h)
 	next := reopen(t, h, rt)
 	t.Cleanup(func() { closeHost(t, next) })
 	got, err = next.RunHook(t.Context(), req)
-	if diff := cmp.Diff(want, got); diff != "" || err != nil {
+	if diff := cmp.Diff(want, got, anyDuration); diff != "" || err != nil {
 		t.Errorf("after the restart: %v %s", err, diff)
 	}
 }
@@ -219,7 +223,7 @@ func TestHTTPHookTimesOutWithoutAResponse(t *testing.T) {
 	req := get(t, server)
 	req.Timeout = 50 * time.Millisecond
 	got, err := h.RunHook(t.Context(), req)
-	if diff := cmp.Diff(&host.HookResult{ExitCode: -1, TimedOut: true}, got); diff != "" || err != nil {
+	if diff := cmp.Diff(&host.HookResult{ExitCode: -1, TimedOut: true}, got, anyDuration); diff != "" || err != nil {
 		t.Errorf("%v %s", err, diff)
 	}
 }

@@ -55,7 +55,7 @@ func hookTest(t *testing.T, test func(t *testing.T, h *Host, rt *fakeRuntime)) {
 func TestHookRunsOnceAndItsResultIsCached(t *testing.T) {
 	hookTest(t, func(t *testing.T, h *Host, rt *fakeRuntime) {
 		rt.exec = exits(3*time.Second, 7, "out", "err")
-		want := &host.HookResult{ExitCode: 7, Output: "outerr"}
+		want := &host.HookResult{ExitCode: 7, Output: "outerr", Duration: 3 * time.Second}
 		for range 3 {
 			got, err := h.RunHook(t.Context(), hook(10*time.Second))
 			if diff := cmp.Diff(want, got); diff != "" || err != nil {
@@ -250,7 +250,7 @@ func TestHookTimeout(t *testing.T) {
 		rt.exec = exits(time.Hour, 0, "", "")
 		begin := time.Now()
 		got, err := h.RunHook(t.Context(), hook(3*time.Second))
-		if diff := cmp.Diff(&host.HookResult{ExitCode: -1, TimedOut: true}, got); diff != "" || err != nil {
+		if diff := cmp.Diff(&host.HookResult{ExitCode: -1, TimedOut: true, Duration: 3 * time.Second}, got); diff != "" || err != nil {
 			t.Errorf("%v %s", err, diff)
 		}
 		if took := time.Since(begin); took != 3*time.Second {
@@ -498,7 +498,7 @@ func TestHookOfAnExitedContainerRunsOnceWithoutInspection(t *testing.T) {
 		begin := time.Now()
 		for range 2 {
 			got, err := h.RunHook(t.Context(), req)
-			if diff := cmp.Diff(&host.HookResult{}, got); diff != "" || err != nil {
+			if diff := cmp.Diff(&host.HookResult{Duration: 3 * time.Second}, got); diff != "" || err != nil {
 				t.Errorf("%v %s", err, diff)
 			}
 		}

@@ -28,6 +28,7 @@ func (c *client) RunHook(ctx context.Context, req host.HookRequest) (*host.HookR
 		Interrupted:    resp.GetInterrupted(),
 		HTTPFallback:   resp.GetHttpFallback(),
 		ContainerEnded: resp.GetContainerEnded(),
+		Duration:       resp.GetDuration().AsDuration(),
 	}, nil
 }
 
@@ -44,14 +45,18 @@ func (s *service) RunHook(ctx context.Context, r *hostpb.RunHookRequest) (*hostp
 	if err != nil {
 		return nil, grpcutil.ToStatus(err)
 	}
-	return &hostpb.RunHookResponse{
+	resp := &hostpb.RunHookResponse{
 		ExitCode:       result.ExitCode,
 		Output:         result.Output,
 		TimedOut:       result.TimedOut,
 		Interrupted:    result.Interrupted,
 		HttpFallback:   result.HTTPFallback,
 		ContainerEnded: result.ContainerEnded,
-	}, nil
+	}
+	if result.Duration > 0 {
+		resp.Duration = durationpb.New(result.Duration)
+	}
+	return resp, nil
 }
 
 func hookToWire(req host.HookRequest) *hostpb.RunHookRequest {

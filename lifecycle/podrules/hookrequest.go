@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// MinHook is the minimum timeout of a preStop hook, so that a hook delayed past the grace period by a link outage still
-	// runs. It equals the kubelet's minimum pod grace period.
+	// MinHook is the minimum timeout of a preStop hook, so that it still runs if no time is left.
+	// It equals the kubelet's minimum pod grace period.
 	MinHook = time.Second
 	// HookResponseTimeout is how long the host may take after a hook's timeout to kill the hook and respond.
 	HookResponseTimeout = 5 * time.Second

@@ -96,7 +96,7 @@ func (s *Syncer) input(pod *v1.Pod, status *cri.PodStatus) Input {
 	return in
 }
 
-// kill stops containers in parallel, because one that was signaled before a link outage has no grace time left to wait for others.
+// kill stops containers in parallel, so that a slow one does not delay the restart of the others.
 func (p *pass) kill(ctx context.Context) error {
 	if p.actions.KillPod {
 		return p.killPod(ctx)

@@ -13,19 +13,17 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // job is a snapshot of a worker's state for one step, taken under the lock.
 type job struct {
-	phase    Phase
-	update   UpdateType
-	pod      *v1.Pod
-	runtime  *RuntimePod
-	deadline time.Time
-	begun    time.Time
-	ctx      context.Context // scoped to this step and passed on explicitly.
-	cancel   context.CancelFunc
+	phase   Phase
+	update  UpdateType
+	pod     *v1.Pod
+	runtime *RuntimePod
+	grace   Grace
+	ctx     context.Context // scoped to this step and passed on explicitly.
+	cancel  context.CancelFunc
 }
 
 func (w *Workers) run(wk *worker) {
@@ -74,12 +72,11 @@ func (w *Workers) take(wk *worker) job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	j := job{
-		phase:    wk.state.phase(),
-		update:   Sync,
-		pod:      wk.pod,
-		runtime:  wk.runtime,
-		deadline: wk.state.deadline,
-		begun:    w.opts.Clock.Now(),
+		phase:   wk.state.phase(),
+		update:  Sync,
+		pod:     wk.pod,
+		runtime: wk.runtime,
+		grace:   wk.state.grace,
 	}
 	if wk.pending != nil {
 		j.update = wk.pending.Type
@@ -96,7 +93,7 @@ func (w *Workers) step(wk *worker, j job, lastAct time.Time) (acted time.Time, e
 	begin := w.opts.Clock.Now()
 	defer func() { w.metrics.observe(j, w.opts.Clock.Since(begin)) }()
 	if j.pod == nil {
-		return time.Time{}, w.opts.Steps.SyncTerminatingRuntimePod(j.ctx, j.runtime, j.deadline)
+		return time.Time{}, w.opts.Steps.SyncTerminatingRuntimePod(j.ctx, j.runtime, j.grace)
 	}
 	status, err := w.opts.Cache.GetNewerThan(j.ctx, wk.uid, lastAct)
 	if err != nil {
@@ -106,9 +103,6 @@ func (w *Workers) step(wk *worker, j job, lastAct time.Time) (acted time.Time, e
 		return time.Time{}, err
 	}
 	j.pod = w.begin(wk, j) // the pod may have been updated during the wait
-	if j.phase == PhaseTerminating {
-		j.deadline = w.hostReached(wk, begin)
-	}
 	return w.dispatch(wk, j, status)
 }
 
@@ -118,11 +112,11 @@ func (w *Workers) dispatch(wk *worker, j job, status *cri.PodStatus) (acted time
 		out, err := w.opts.Steps.SyncPod(j.ctx, j.update, j.pod, status)
 		w.wakeAt(wk, out.WakeAt)
 		if out.Terminal && err == nil {
-			w.completed(wk, out.Begun)
+			w.completed(wk)
 		}
 		return out.Acted, err
 	case PhaseTerminating:
-		return time.Time{}, w.opts.Steps.SyncTerminatingPod(j.ctx, j.pod, status, j.deadline)
+		return time.Time{}, w.opts.Steps.SyncTerminatingPod(j.ctx, j.pod, status, j.grace)
 	default:
 		return time.Time{}, w.opts.Steps.SyncTerminatedPod(j.ctx, j.pod, status)
 	}
@@ -152,18 +146,6 @@ func (w *Workers) begin(wk *worker, j job) *v1.Pod {
 	return wk.pod
 }
 
-// hostReached records that the host responded to a step that has waited since the given time, and returns the current deadline.
-func (w *Workers) hostReached(wk *worker, since time.Time) time.Time {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	now := w.opts.Clock.Now()
-	if now.Sub(since) >= longWait {
-		wk.state.hostLost(since)
-	}
-	wk.state.hostReached(now)
-	return wk.state.deadline
-}
-
 func (w *Workers) wakeAt(wk *worker, at time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -171,20 +153,12 @@ func (w *Workers) wakeAt(wk *worker, at time.Time) {
 }
 
 // completed starts the termination of a pod that completed on its own.
-func (w *Workers) completed(wk *worker, begun time.Time) {
+func (w *Workers) completed(wk *worker) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if wk.state.complete(wk.pod, begun, w.opts.Clock.Now()) {
+	if wk.state.complete(wk.pod, w.opts.Clock.Now()) {
 		w.opts.Logger.Info("Pod completed; starting termination", "uid", wk.uid)
 	}
-}
-
-// lostSince returns the start of the outage that made a step fail.
-func (w *Workers) lostSince(j job, err error, now time.Time) time.Time {
-	if loss, ok := errors.AsType[*podrules.LossError](err); ok {
-		return loss.Since
-	}
-	return podrules.LostSince(j.begun, now, w.opts.LastSeen)
 }
 
 // advance updates the state after a step. It returns the delay until the next step, and whether the worker is done.
@@ -195,9 +169,6 @@ func (w *Workers) advance(wk *worker, j job, err error) (time.Duration, bool) {
 	now := w.opts.Clock.Now()
 	if err != nil {
 		w.logFailure(wk, j, err)
-		if j.phase == PhaseTerminating && errdefs.IsUnavailable(err) {
-			wk.state.hostLost(w.lostSince(j, err, now))
-		}
 		return wk.state.untilDue(w.retryDelay(j.phase, err, now), now), false
 	}
 	wk.lastError = ""

@@ -28,15 +28,8 @@ func (p Phase) String() string {
 	return [...]string{"sync", "terminating", "terminated", "finished"}[p]
 }
 
-const (
-	// minGrace is the minimum grace period, as in the kubelet's pod workers.
-	minGrace = time.Second
-	// lateGrace is the grace period left to a pod whose deletion deadline passed while no node process was running. It allows for a
-	// short preStop hook and is capped at the pod's own grace period.
-	lateGrace = podrules.LateGrace
-	// longWait is how long a step may wait for a runtime status before the host counts as unreachable.
-	longWait = 2 * time.Second
-)
+// minGrace is the minimum grace period, as in the kubelet's pod workers.
+const minGrace = time.Second
 
 // state tracks one pod's progress. firstSeen, terminatingAt and terminatedAt are never cleared.
 type state struct {
@@ -45,15 +38,8 @@ type state struct {
 	terminatedAt  time.Time // every container has stopped
 	finished      bool
 	deleted       bool
-	// deadline is when the last container must be killed; it is zero until termination is requested. It only moves earlier, except
-	// for one extension by hostReached. first is its initial value.
-	deadline, first time.Time
-	// grace is the shortest grace period requested so far, or zero until termination is requested.
-	grace time.Duration
-	// lostAt is when the host became unreachable, or zero if the last step reached it. extended is set once hostReached has
-	// extended the deadline.
-	lostAt   time.Time
-	extended bool
+	// grace holds the shortest period and the earliest deadline so far. It is zero until termination is requested.
+	grace Grace
 	// wakeAt is the latest time for the next sync, or zero if there is none.
 	wakeAt time.Time
 }
@@ -89,7 +75,7 @@ type applyResult struct {
 	shortened         bool
 }
 
-// apply updates the state from an update. It decides whether the pod terminates, and by which deadline.
+// apply updates the state from an update. It decides whether the pod terminates, and with which grace period.
 func (s *state) apply(u *Update, known *v1.Pod, now time.Time) applyResult {
 	var out applyResult
 	if s.firstSeen.IsZero() {
@@ -105,8 +91,16 @@ func (s *state) apply(u *Update, known *v1.Pod, now time.Time) applyResult {
 	if s.phase() != PhaseTerminating {
 		return out
 	}
-	s.limitGrace(graceOf(u, known))
-	out.shortened = s.shorten(nextDeadline(s, u, known, now)) && !out.becameTerminating
+	before := s.grace
+	if out.becameTerminating {
+		s.grace.Period = graceOf(u, known)
+	} else if setsGrace(u) {
+		s.grace.Period = min(s.grace.Period, graceOf(u, known))
+	}
+	if !u.Deadline.IsZero() && (s.grace.Deadline.IsZero() || u.Deadline.Before(s.grace.Deadline)) {
+		s.grace.Deadline = u.Deadline
+	}
+	out.shortened = s.grace != before && !out.becameTerminating
 	return out
 }
 
@@ -117,10 +111,9 @@ func requestsTermination(u *Update) bool {
 	return u.Pod.DeletionTimestamp != nil || podrules.Terminal(u.Pod.Status.Phase)
 }
 
-func (s *state) limitGrace(grace time.Duration) {
-	if s.grace == 0 || grace < s.grace {
-		s.grace = grace
-	}
+// setsGrace reports whether an update has a grace period of its own, as opposed to that of the pod's spec.
+func setsGrace(u *Update) bool {
+	return u.Grace != nil || u.Pod != nil && u.Pod.DeletionGracePeriodSeconds != nil
 }
 
 // graceOf returns the grace period that an update requests, at least minGrace.
@@ -135,108 +128,14 @@ func graceOf(u *Update, known *v1.Pod) time.Duration {
 	}
 }
 
-func (s *state) hostLost(now time.Time) {
-	if s.lostAt.IsZero() {
-		s.lostAt = now
-	}
-}
-
-// hostReached records that the host is reachable. If an outage spanned the deadline, the pod gets the lost part of its grace period
-// back, once and up to lateGrace. A force deletion gets no extension, and a shortened deadline is never extended beyond the
-// original one while that is still in the future.
-func (s *state) hostReached(now time.Time) {
-	left, lost := podrules.LostTime(s.deadline, s.lostAt, now)
-	s.lostAt = time.Time{}
-	if !lost || s.extended || s.grace <= minGrace {
-		return
-	}
-	s.extended = true
-	s.deadline = now.Add(min(left, s.grace))
-	if now.Before(s.first) && s.first.Before(s.deadline) {
-		s.deadline = s.first
-	}
-}
-
-// shorten moves the deadline earlier and reports whether it did. Setting the first deadline does not count.
-func (s *state) shorten(d time.Time) bool {
-	if s.deadline.IsZero() {
-		s.deadline, s.first = d, d
-		return false
-	}
-	if d.Before(s.deadline) {
-		s.deadline = d
-		return true
-	}
-	return false
-}
-
-// nextDeadline returns the deadline that the update alone implies.
-func nextDeadline(s *state, u *Update, known *v1.Pod, now time.Time) time.Time {
-	pod := cmp.Or(u.Pod, known)
-	if u.Grace != nil {
-		return now.Add(max(*u.Grace, minGrace))
-	}
-	if pod == nil {
-		return now.Add(minGrace)
-	}
-	if s.deadline.IsZero() {
-		return firstDeadline(s, pod, now)
-	}
-	if pod.DeletionGracePeriodSeconds != nil {
-		return repeatedDeletion(s, pod, now)
-	}
-	return s.deadline
-}
-
-// firstDeadline grants the full grace period, unless the pod was already being deleted when this process first saw it. In that case
-// the grace period started with the deletion.
-func firstDeadline(s *state, pod *v1.Pod, now time.Time) time.Time {
-	grace := max(gracePeriod(pod), minGrace)
-	if pod.DeletionTimestamp == nil || s.firstSeen.Before(now) {
-		return now.Add(grace)
-	}
-	return clampDeadline(pod.DeletionTimestamp.Time, grace, now)
-}
-
-// complete starts the termination of a pod that completed on its own, and returns false if it was already terminating. The grace
-// period starts now, or at begun if an earlier node process started the termination.
-func (s *state) complete(pod *v1.Pod, begun, now time.Time) bool {
+// complete starts the termination of a pod that completed on its own, and returns false if it was already terminating.
+func (s *state) complete(pod *v1.Pod, now time.Time) bool {
 	if !s.terminatingAt.IsZero() {
 		return false
 	}
-	grace := max(gracePeriod(pod), minGrace)
 	s.terminatingAt = now
-	s.limitGrace(grace)
-	if begun.IsZero() {
-		s.shorten(now.Add(grace))
-	} else {
-		s.shorten(clampDeadline(begun.Add(grace), grace, now))
-	}
+	s.grace.Period = max(gracePeriod(pod), minGrace)
 	return true
-}
-
-// clampDeadline limits the deadline of a termination that started before this process saw the pod to between lateGrace and one
-// full grace period from now.
-func clampDeadline(end time.Time, grace time.Duration, now time.Time) time.Time {
-	floor, whole := now.Add(min(grace, lateGrace)), now.Add(grace)
-	switch {
-	case end.Before(floor):
-		return floor
-	case end.After(whole):
-		return whole
-	default:
-		return end
-	}
-}
-
-// repeatedDeletion returns the deadline after another update of a pod that is being deleted. Unrelated updates, such as label
-// changes, repeat the grace period, so the deadline only moves if the requested period is shorter than the time left.
-func repeatedDeletion(s *state, pod *v1.Pod, now time.Time) time.Time {
-	requested := max(podrules.Seconds(*pod.DeletionGracePeriodSeconds), minGrace)
-	if left := s.deadline.Sub(now); requested < left {
-		return now.Add(requested)
-	}
-	return s.deadline
 }
 
 // gracePeriod returns the pod's deletion grace period, or else that of its spec, without applying minGrace.

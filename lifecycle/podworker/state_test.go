@@ -38,7 +38,7 @@ func failed() *v1.Pod {
 	return p
 }
 
-func TestDeadlineOfATerminatingPod(t *testing.T) {
+func TestGracePeriodOfATerminatingPod(t *testing.T) {
 	type step struct {
 		at     time.Duration
 		update Update
@@ -47,29 +47,29 @@ func TestDeadlineOfATerminatingPod(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
 		steps []step
-		want  time.Duration // after t0
+		want  time.Duration
 	}{
 		{"deletion gives the deletion's grace", []step{
 			at(0, Update{Type: Create, Pod: pod(30)}),
 			at(10*time.Second, Update{Type: Change, Pod: deleted(30, 20, t0.Add(10*time.Second))}),
-		}, 30 * time.Second},
+		}, 20 * time.Second},
 		{"a kill gives the spec's grace", []step{
 			at(0, Update{Type: Create, Pod: pod(30)}),
 			at(10*time.Second, Update{Type: Kill, Pod: pod(30)}),
-		}, 40 * time.Second},
+		}, 30 * time.Second},
 		{"a terminal phase set by another writer gives the spec's grace", []step{
 			at(0, Update{Type: Create, Pod: pod(30)}),
 			at(5*time.Second, Update{Type: Change, Pod: failed()}),
-		}, 35 * time.Second},
+		}, 30 * time.Second},
 		{"grace zero is one second", []step{
 			at(0, Update{Type: Create, Pod: pod(30)}),
 			at(0, Update{Type: Kill, Pod: pod(0)}),
 		}, time.Second},
-		{"a shorter second deletion moves the deadline earlier", []step{
+		{"a shorter second deletion replaces the period", []step{
 			at(0, Update{Type: Create, Pod: pod(600)}),
 			at(0, Update{Type: Change, Pod: deleted(600, 600, t0)}),
 			at(5*time.Second, Update{Type: Change, Pod: deleted(600, 2, t0.Add(5*time.Second))}),
-		}, 7 * time.Second},
+		}, 2 * time.Second},
 		{"a longer second deletion changes nothing", []step{
 			at(0, Update{Type: Create, Pod: pod(10)}),
 			at(0, Update{Type: Change, Pod: deleted(10, 10, t0)}),
@@ -84,19 +84,17 @@ func TestDeadlineOfATerminatingPod(t *testing.T) {
 			at(0, Update{Type: Create, Pod: pod(600)}),
 			at(0, Update{Type: Change, Pod: deleted(600, 600, t0)}),
 			at(5*time.Second, Update{Type: Kill, Pod: pod(600), Grace: ptr.To(time.Second)}),
-		}, 6 * time.Second},
+		}, time.Second},
 		{"an orphan gets its override", []step{
 			at(0, Update{Type: Kill, Runtime: &RuntimePod{UID: "u1"}, Grace: ptr.To(time.Second)}),
 		}, time.Second},
-		{"a pod found deleted at start has what is left", []step{
-			at(0, Update{Type: Create, Pod: deleted(60, 60, t0.Add(-20*time.Second))}),
-		}, 40 * time.Second},
-		{"a pod found deleted long ago still has time for a short hook", []step{
+		{"a pod found deleted long ago has its whole period", []step{
 			at(0, Update{Type: Create, Pod: deleted(60, 60, t0.Add(-time.Hour))}),
-		}, lateGrace},
-		{"but never more than its own grace", []step{
-			at(0, Update{Type: Create, Pod: deleted(4, 4, t0.Add(-time.Hour))}),
-		}, 4 * time.Second},
+		}, time.Minute},
+		{"an update does not cut an override to the spec's period", []step{
+			at(0, Update{Type: Kill, Pod: pod(10), Grace: ptr.To(time.Minute)}),
+			at(time.Second, Update{Type: Sync, Pod: pod(10)}),
+		}, time.Minute},
 		{"an API clock ahead of ours gives no more than the grace", []step{
 			at(0, Update{Type: Create, Pod: deleted(30, 30, t0.Add(time.Hour))}),
 		}, 30 * time.Second},
@@ -113,14 +111,14 @@ func TestDeadlineOfATerminatingPod(t *testing.T) {
 			if s.phase() != PhaseTerminating {
 				t.Fatalf("phase = %s, want terminating", s.phase())
 			}
-			if got := s.deadline.Sub(t0); got != tc.want {
-				t.Errorf("deadline is %s after the start, want %s", got, tc.want)
+			if got := s.grace.Period; got != tc.want {
+				t.Errorf("the grace period is %s, want %s", got, tc.want)
 			}
 		})
 	}
 }
 
-// TestProgressIsMonotonic drives a state with random updates: the phase never regresses and the deadline never moves later.
+// TestProgressIsMonotonic drives a state with random updates: the phase never regresses and the grace period never grows.
 func TestProgressIsMonotonic(t *testing.T) {
 	seed := uint64(time.Now().UnixNano())
 	t.Logf("seed %d", seed)
@@ -129,7 +127,7 @@ func TestProgressIsMonotonic(t *testing.T) {
 		var s state
 		now := t0
 		var phase Phase
-		var deadline time.Time
+		var period time.Duration
 		for range 30 {
 			now = now.Add(time.Duration(rng.IntN(5000)) * time.Millisecond)
 			u := randomUpdate(rng, now)
@@ -140,10 +138,10 @@ func TestProgressIsMonotonic(t *testing.T) {
 			if s.phase() < phase {
 				t.Fatalf("phase went from %s to %s on %+v", phase, s.phase(), u)
 			}
-			if !deadline.IsZero() && s.deadline.After(deadline) {
-				t.Fatalf("deadline receded from %s to %s on %+v", deadline, s.deadline, u)
+			if period > 0 && s.grace.Period > period {
+				t.Fatalf("the grace period grew from %s to %s on %+v", period, s.grace.Period, u)
 			}
-			phase, deadline = s.phase(), s.deadline
+			phase, period = s.phase(), s.grace.Period
 		}
 	}
 }

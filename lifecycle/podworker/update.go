@@ -44,8 +44,16 @@ type Update struct {
 	Pod *v1.Pod
 	// Runtime identifies an orphan and is only valid with Kill. If the worker knows the pod's spec, the spec is used instead.
 	Runtime *RuntimePod
-	// Grace overrides the grace period of a Kill. It can only shorten an existing deadline.
+	// Grace overrides the grace period of a Kill. It can only shorten that of an earlier update.
 	Grace *time.Duration
+	// Deadline, unless it is zero, ends the grace period of a Kill even if an outage has taken part of it.
+	Deadline time.Time
+}
+
+// Grace is the time that a pod gets to terminate. The fields are those of termination.Request.
+type Grace struct {
+	Period   time.Duration
+	Deadline time.Time
 }
 
 func (u *Update) terminal() bool { return u.Pod != nil && podrules.Terminal(u.Pod.Status.Phase) }
@@ -64,21 +72,19 @@ func (u *Update) uid() types.UID {
 type Steps interface {
 	// SyncPod reconciles the pod with its spec.
 	SyncPod(ctx context.Context, u UpdateType, pod *v1.Pod, status *cri.PodStatus) (Outcome, error)
-	// SyncTerminatingPod stops all containers by the deadline. It only succeeds if a status newer than its own calls shows that no
-	// container is running.
-	SyncTerminatingPod(ctx context.Context, pod *v1.Pod, status *cri.PodStatus, deadline time.Time) error
+	// SyncTerminatingPod stops all containers within the grace period. It only succeeds if a status newer than its own calls shows that
+	// no container is running.
+	SyncTerminatingPod(ctx context.Context, pod *v1.Pod, status *cri.PodStatus, grace Grace) error
 	// SyncTerminatingRuntimePod is SyncTerminatingPod for an orphan.
-	SyncTerminatingRuntimePod(ctx context.Context, pod *RuntimePod, deadline time.Time) error
+	SyncTerminatingRuntimePod(ctx context.Context, pod *RuntimePod, grace Grace) error
 	// SyncTerminatedPod releases the pod's resources and finalizes its status.
 	SyncTerminatedPod(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) error
 }
 
 // Outcome is the result of SyncPod.
 type Outcome struct {
-	// Terminal is true if the pod completed on its own and must be terminated. Begun is when an earlier node process started that
-	// termination, and with it the grace period, or zero if none did.
+	// Terminal is true if the pod completed on its own and must be terminated.
 	Terminal bool
-	Begun    time.Time
 	// Acted is when the sync last changed the runtime, or zero if it did not. The next step waits for a newer runtime status.
 	Acted time.Time
 	// WakeAt, if not zero, is the latest time for the next sync, even if no update arrives.

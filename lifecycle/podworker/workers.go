@@ -23,12 +23,6 @@ type Options struct {
 	Steps Steps
 	Cache Cache
 	Clock clock.WithTicker
-	// LastSeen returns when data last arrived from the host. If it is nil, a link outage is dated from the first failed call.
-	LastSeen func() time.Time
-	// Heard is used if LastSeen is nil.
-	//
-	// Deprecated: Use LastSeen.
-	Heard func() time.Time
 	// Warn records the kubelet's FailedSync event when a pod's runtime status cannot be determined. It may be nil.
 	Warn func(pod *v1.Pod, reason, message string)
 	// Logger and Registerer may be nil.
@@ -76,9 +70,6 @@ func New(ctx context.Context, o Options) *Workers {
 // must precede the first Update.
 func NewUnstarted(o Options) *Workers {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if o.LastSeen == nil {
-		o.LastSeen = o.Heard
-	}
 	if o.Jitter == nil {
 		o.Jitter = rand.Float64
 	}
@@ -122,7 +113,7 @@ func (w *Workers) Update(u Update) {
 	change := wk.state.apply(&u, wk.pod, now)
 	wk.pending = &u
 	if change.becameTerminating {
-		w.opts.Logger.Info("Pod termination requested", "uid", wk.uid, "by", u.Type.String(), "deadline", wk.state.deadline)
+		w.opts.Logger.Info("Pod termination requested", "uid", wk.uid, "by", u.Type.String(), "grace", wk.state.grace.Period)
 	}
 	if (change.becameTerminating || change.shortened) && wk.cancelStep != nil {
 		wk.cancelStep()

@@ -27,10 +27,10 @@ import (
 type fakeSteps struct {
 	mu          sync.Mutex
 	trace       []string
-	deadlines   []time.Duration
+	periods     []time.Duration
 	start       time.Time
 	sync        func(ctx context.Context) (Outcome, error)
-	terminating func(ctx context.Context, deadline time.Time) error
+	terminating func(ctx context.Context, grace Grace) error
 	terminated  func() error
 	// terminatingRuntime returns the result of an orphan's step.
 	terminatingRuntime func() error
@@ -56,18 +56,18 @@ func (f *fakeSteps) SyncPod(ctx context.Context, u UpdateType, _ *v1.Pod, _ *cri
 	return Outcome{}, nil
 }
 
-func (f *fakeSteps) SyncTerminatingPod(ctx context.Context, _ *v1.Pod, _ *cri.PodStatus, deadline time.Time) error {
+func (f *fakeSteps) SyncTerminatingPod(ctx context.Context, _ *v1.Pod, _ *cri.PodStatus, grace Grace) error {
 	f.note("terminating")
 	f.mu.Lock()
-	f.deadlines = append(f.deadlines, deadline.Sub(f.start))
+	f.periods = append(f.periods, grace.Period)
 	f.mu.Unlock()
 	if f.terminating != nil {
-		return f.terminating(ctx, deadline)
+		return f.terminating(ctx, grace)
 	}
 	return nil
 }
 
-func (f *fakeSteps) SyncTerminatingRuntimePod(context.Context, *RuntimePod, time.Time) error {
+func (f *fakeSteps) SyncTerminatingRuntimePod(context.Context, *RuntimePod, Grace) error {
 	f.note("terminating-runtime")
 	if f.terminatingRuntime != nil {
 		return f.terminatingRuntime()
@@ -191,11 +191,11 @@ func TestDeletionCancelsARunningSync(t *testing.T) {
 
 func TestShorterGraceInterruptsTheTerminatingStep(t *testing.T) {
 	steps := &fakeSteps{}
-	steps.terminating = func(ctx context.Context, deadline time.Time) error {
+	steps.terminating = func(ctx context.Context, grace Grace) error {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(time.Until(deadline)):
+		case <-time.After(grace.Period):
 			return nil
 		}
 	}
@@ -207,41 +207,15 @@ func TestShorterGraceInterruptsTheTerminatingStep(t *testing.T) {
 		w.Update(Update{Type: Kill, Pod: pod(600), Grace: ptr.To(time.Second)})
 		time.Sleep(1100 * time.Millisecond)
 		expect(t, steps, "create", "terminating", "terminating", "terminated")
-		if want := []time.Duration{600 * time.Second, 6 * time.Second}; !slices.Equal(steps.deadlines, want) {
-			t.Errorf("deadlines %v, want %v", steps.deadlines, want)
-		}
-	})
-}
-
-func TestDeadlineExpiredWhileUnobservableIsExtendedOnce(t *testing.T) {
-	steps := &fakeSteps{}
-	steps.terminating = func(context.Context, time.Time) error { return errors.New("runtime says no") }
-	harness(t, steps, func(w *Workers, cache *fakeCache) {
-		w.Update(Update{Type: Create, Pod: pod(30)})
-		synctest.Wait()
-		cache.take(5 * time.Minute) // the link was cut before the pod's start could be seen
-		w.Update(Update{Type: Change, Pod: deleted(30, 30, time.Now())})
-		time.Sleep(time.Minute)
-		w.Update(Update{Type: Change, Pod: deleted(30, 30, time.Now())})
-		time.Sleep(4*time.Minute - time.Second)
-		cache.take(0) // for the next step
-		time.Sleep(time.Minute)
-		synctest.Wait()
-		if len(steps.deadlines) < 2 {
-			t.Errorf("%d steps", len(steps.deadlines))
-		}
-		for _, d := range steps.deadlines {
-			if d != 310*time.Second {
-				t.Errorf("deadlines %v, want ten seconds after the first observation", steps.deadlines)
-				break
-			}
+		if want := []time.Duration{600 * time.Second, time.Second}; !slices.Equal(steps.periods, want) {
+			t.Errorf("grace periods %v, want %v", steps.periods, want)
 		}
 	})
 }
 
 func TestFailedTerminationIsRetriedUntilItSucceeds(t *testing.T) {
 	tries := 0
-	steps := &fakeSteps{terminating: func(context.Context, time.Time) error {
+	steps := &fakeSteps{terminating: func(context.Context, Grace) error {
 		if tries++; tries < 4 {
 			return errors.New("runtime says no")
 		}
@@ -354,7 +328,7 @@ func TestPodDesiredDuringOrphanStopStartsAfterwards(t *testing.T) {
 }
 
 func TestSameNameWithNewUIDRunsConcurrently(t *testing.T) {
-	steps := &fakeSteps{terminating: func(ctx context.Context, _ time.Time) error {
+	steps := &fakeSteps{terminating: func(ctx context.Context, _ Grace) error {
 		<-ctx.Done()
 		return ctx.Err()
 	}}
@@ -426,7 +400,7 @@ func TestPodTerminatedBeforeStartupIsOnlyCleanedUp(t *testing.T) {
 
 func TestPodReaddedWithSameUIDStartsAfterFinishing(t *testing.T) {
 	steps := &fakeSteps{}
-	steps.terminating = func(context.Context, time.Time) error { time.Sleep(5 * time.Second); return nil }
+	steps.terminating = func(context.Context, Grace) error { time.Sleep(5 * time.Second); return nil }
 	harness(t, steps, func(w *Workers, _ *fakeCache) {
 		desired := map[types.UID]struct{}{"u1": {}}
 		w.Update(Update{Type: Create, Pod: pod(30)})
@@ -450,7 +424,7 @@ func TestPodReaddedWithSameUIDStartsAfterFinishing(t *testing.T) {
 
 func TestTerminationObservationIsReused(t *testing.T) {
 	failures := 1
-	steps := &fakeSteps{terminating: func(context.Context, time.Time) error {
+	steps := &fakeSteps{terminating: func(context.Context, Grace) error {
 		time.Sleep(3 * time.Second)
 		if failures--; failures >= 0 {
 			return errors.New("runtime says no")

@@ -147,6 +147,7 @@ type hookPlan struct {
 	interrupted bool
 	ended       bool // the container exited first
 	silent      bool // the host never responds
+	unmeasured  bool // the host does not report the duration
 	fallback    bool // of an httpGet hook to plain HTTP
 }
 
@@ -193,10 +194,14 @@ func (h *fakeHooks) RunHook(ctx context.Context, req host.HookRequest) (*host.Ho
 			end, timedOut = run.killAt, true
 		}
 		if !end.After(time.Now()) && !plan.silent {
-			if timedOut {
-				return &host.HookResult{ExitCode: 137, TimedOut: true}, nil
+			duration := end.Sub(run.startedAt)
+			if plan.unmeasured {
+				duration = 0
 			}
-			return &host.HookResult{ExitCode: run.code, HTTPFallback: plan.fallback}, nil
+			if timedOut {
+				return &host.HookResult{ExitCode: 137, TimedOut: true, Duration: duration}, nil
+			}
+			return &host.HookResult{ExitCode: run.code, HTTPFallback: plan.fallback, Duration: duration}, nil
 		}
 		if plan.silent {
 			end = time.Now().Add(time.Hour)

@@ -29,6 +29,7 @@ type target struct {
 	message string
 	preStop *v1.LifecycleHandler
 	notice  Notice
+	budget  *budget
 	// after lists the containers that must exit before this one gets its stop signal.
 	after []*stopResult
 	// round is shared by all containers that one KillPod attempt stops.
@@ -81,7 +82,8 @@ func (t *Terminator) KillContainer(ctx context.Context, k ContainerKill) error {
 	}
 	t.log.Info("Killing container", "pod", k.Pod.Namespace+"/"+k.Pod.Name, "uid", k.Pod.UID, "container", k.Container.Name,
 		"id", k.Container.ID, "reason", string(k.Why))
-	if err := t.kill(ctx, v, deadlines{container: t.clock.Now().Add(grace)}); err != nil {
+	v.budget = t.tracker.begin(v.uid, k.Container.ID, grace, time.Time{}, t.clock.Now())
+	if err := t.stopInRound(ctx, v); err != nil {
 		t.tracker.setWhy(v.uid, k.Container.ID, k.Why)
 		return err
 	}
@@ -95,33 +97,28 @@ func (t *Terminator) Killing(uid types.UID, containerID string) KillReason {
 	return t.tracker.why(uid, containerID)
 }
 
-func (t *Terminator) kill(ctx context.Context, v target, b deadlines) error {
-	deadline := t.tracker.begin(v.uid, v.container.ID, b, t.clock.Now())
-	return t.stopInRound(ctx, v, deadline)
-}
-
 // attempt makes one attempt to stop a container. The order of its steps is this package's contract: a sidecar waits for other
 // containers after its preStop hook and before its stop signal.
-func (t *Terminator) attempt(ctx context.Context, v target, deadline time.Time) (err error) {
+func (t *Terminator) attempt(ctx context.Context, v target) (err error) {
 	if v.container.State == cri.ContainerCreated {
-		if v.container, err = t.awaitStart(ctx, v, deadline); err != nil || !v.container.MayRun() {
+		if v.container, err = t.awaitStart(ctx, v, t.deadline(v)); err != nil || !v.container.MayRun() {
 			return err
 		}
 	}
 	if t.tracker.announce(v.uid, v.container.ID) {
 		t.recorder.Event(v.object, v1.EventTypeNormal, "Killing", v.message)
 	}
-	if err := t.runPreStop(ctx, v, deadline); err != nil {
+	if err := t.runPreStop(ctx, v); err != nil {
 		return err
 	}
-	if err := t.awaitPredecessors(ctx, v, deadline); err != nil {
+	if err := t.awaitPredecessors(ctx, v); err != nil {
 		return err
 	}
 	if v.notice != nil {
 		stopped := v.notice(ctx, v.container)
 		defer func() { stopped(err) }()
 	}
-	return t.stop(ctx, v, deadline)
+	return t.stop(ctx, v, t.deadline(v))
 }
 
 // stop sends the stop signal and waits for the container to exit.

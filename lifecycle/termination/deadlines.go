@@ -21,9 +21,8 @@ const (
 	maxStopMargin     = time.Minute
 )
 
-// deadlines holds a container's termination deadlines; zero means none. container is computed from a grace period on every
-// attempt, and the earliest value wins. pod is the pod's deadline, which the caller maintains.
-type deadlines struct{ container, pod time.Time }
+// unlimited is a duration that never expires, and to which others can be added.
+const unlimited = 100 * 365 * 24 * time.Hour
 
 // hookTime returns the timeout of a preStop hook that starts now.
 func hookTime(deadline, now time.Time) time.Duration {
@@ -65,8 +64,16 @@ func (k ContainerKill) probeGrace() *int64 {
 	return probe.TerminationGracePeriodSeconds
 }
 
-// podGrace returns the grace period for killing a single container, or a pod whose Request has no deadline.
+// podGrace returns the grace period for killing a single container, or a pod whose Request sets no time.
 func podGrace(pod *v1.Pod) time.Duration { return podrules.GracePeriod(pod, minStop) }
+
+// later returns the later of two times.
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
 
 // earlier returns the earlier of two deadlines, where zero means none.
 func earlier(a, b time.Time) time.Time {

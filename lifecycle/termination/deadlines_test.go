@@ -61,30 +61,6 @@ func TestPodGrace(t *testing.T) {
 	}
 }
 
-func TestDeadlineOnlyMovesEarlier(t *testing.T) {
-	m := newTracker()
-	for i, step := range []struct {
-		requested, want time.Duration
-		first           bool
-	}{
-		{30 * time.Second, 30 * time.Second, true},
-		{60 * time.Second, 30 * time.Second, false},
-		{10 * time.Second, 10 * time.Second, false},
-		{20 * time.Second, 10 * time.Second, false},
-	} {
-		got, first := m.begin("u", "c", deadlines{container: noon.Add(step.requested)}, noon), m.announce("u", "c")
-		if !got.Equal(noon.Add(step.want)) || first != step.first {
-			t.Errorf("step %d: begin = %s first %t, want %s first %t", i, got.Sub(noon), first, step.want, step.first)
-		}
-	}
-	if got := m.begin("u", "c", deadlines{pod: noon.Add(time.Hour)}, noon); !got.Equal(noon.Add(10 * time.Second)) {
-		t.Errorf("the pod's deadline moved the container's own to %s", got.Sub(noon))
-	}
-	if got, first := m.begin("u", "other", deadlines{pod: noon.Add(time.Minute)}, noon), m.announce("u", "other"); !got.Equal(noon.Add(time.Minute)) || !first {
-		t.Error("another container must have its own deadline")
-	}
-}
-
 func TestGraceOfASingleContainer(t *testing.T) {
 	probe := &v1.Probe{TerminationGracePeriodSeconds: new(int64(40))}
 	for _, tt := range []struct {

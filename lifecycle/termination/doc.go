@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package termination stops containers gracefully: it runs the preStop hook once, sends the stop signal, and then kills the
-// container, all before an absolute deadline that retries do not extend. A pod's sandboxes are stopped after all its containers.
+// container, all within one grace period. A pod's sandboxes are stopped after all its containers.
 //
 //	Killing event ─► preStop hook ─► stop signal … kill ─┐
 //	Killing event ─► preStop hook ─► stop signal … kill ─┼─► StopSandbox, sequentially
@@ -15,6 +15,10 @@
 // A container start can outlive the link and the node process, and CRI shows it only on completion. Termination therefore waits for a
 // created container that may be starting, for at most startTimeout and not past the deadline, and the container keeps its place in the
 // order. A slower start fails when its sandbox stops, or is stopped as soon as the container is seen running.
+//
+// The grace period begins with the first call, and time in which the next step could not be sent does not count: see budget. A hook or
+// stop that has reached the host runs on with the time that it was given, because a repeated request can only shorten it. The host
+// reports how long a hook ran, but not a stop, so a sidecar is not charged for what the other containers took during an outage.
 //
 // Every step is idempotent: after an error or a cancellation the caller retries with a fresh runtime status, and completed steps
 // are not repeated. host.HookRunner runs a hook once per container and lets later calls join it. While other containers of the pod

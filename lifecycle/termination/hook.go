@@ -44,13 +44,22 @@ func preStopOf(pod *v1.Pod, container string) *v1.LifecycleHandler {
 
 // runPreStop runs or joins the container's preStop hook. It returns nil when the container may be stopped, even if the hook
 // failed. An error means that the hook's result is unknown because ctx was canceled or the link was lost.
-func (t *Terminator) runPreStop(ctx context.Context, v target, deadline time.Time) error {
+func (t *Terminator) runPreStop(ctx context.Context, v target) error {
 	id := v.container.ID
 	// Only a container that is known to be running gets its preStop hook.
 	if v.preStop == nil || v.container.State != cri.ContainerRunning || t.tracker.hookDone(v.uid, id) {
 		return nil
 	}
-	result, err := t.runHook(ctx, v, deadline)
+	begun := t.clock.Now()
+	result, err := t.runHook(ctx, v)
+	if errors.Is(err, errNoHookResult) {
+		if err := t.checkLink(ctx, v, begun); err != nil {
+			return err
+		}
+		if t.clock.Now().Before(t.deadline(v)) { // the call timed out because the link stalled or this process was frozen
+			result, err = t.runHook(ctx, v)
+		}
+	}
 	if errors.Is(err, errNoHookResult) {
 		// The grace period is over, so stop the container. Do not mark the hook as done: if the stop fails, the retry requests it again.
 		t.warnHook(v, hookResult{hookTimedOut, err})
@@ -88,13 +97,15 @@ type hookResult struct {
 
 var errNoHookResult = errors.New("timed out waiting for the hook result from the host")
 
-func (t *Terminator) runHook(ctx context.Context, v target, deadline time.Time) (hookResult, error) {
+func (t *Terminator) runHook(ctx context.Context, v target) (hookResult, error) {
 	c, _ := podrules.Find(v.pod, v.container.Name)
 	req, err := podrules.HookRequest(v.pod, c, host.HookPreStop, v.container.ID, v.podIP)
 	if err != nil {
 		return hookResult{hookUnsupported, err}, nil
 	}
-	req.Timeout = hookTime(deadline, t.clock.Now())
+	now := t.clock.Now()
+	v.budget.hookSent(now)
+	req.Timeout = hookTime(v.budget.deadline(now), now)
 	callCtx, cancel := context.WithTimeout(ctx, req.Timeout+podrules.HookResponseTimeout)
 	defer cancel()
 	got, err := t.hooks.RunHook(callCtx, req)
@@ -103,6 +114,9 @@ func (t *Terminator) runHook(ctx context.Context, v target, deadline time.Time) 
 		if got.HTTPFallback {
 			reason, message := podrules.HTTPFallback(req.HTTPGet)
 			t.recorder.Event(v.object, v1.EventTypeWarning, reason, message)
+		}
+		if duration, known := hookDuration(got); known {
+			v.budget.hookRan(duration, t.clock.Now())
 		}
 		return classify(req, got), nil
 	case ctx.Err() != nil:
@@ -118,6 +132,14 @@ func (t *Terminator) runHook(ctx context.Context, v target, deadline time.Time) 
 	default:
 		return hookResult{hookFailed, err}, nil
 	}
+}
+
+// hookDuration returns how long a hook ran. Without the host's measurement, only a hook that timed out is known to have used all its time.
+func hookDuration(r *host.HookResult) (duration time.Duration, known bool) {
+	if r.Duration > 0 {
+		return r.Duration, true
+	}
+	return unlimited, r.TimedOut
 }
 
 func classify(req host.HookRequest, r *host.HookResult) hookResult {

@@ -16,15 +16,17 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Request specifies a pod to stop and its deadline.
+// Request specifies a pod to stop and its grace period.
 type Request struct {
 	// Pod is nil for an orphaned pod, which only the runtime knows. Its hooks and grace period come from container annotations.
 	Pod *v1.Pod
 	// Status is a fresh runtime status of the pod. Containers that it shows as exited get no hook and no signal.
 	Status *cri.PodStatus
-	// Deadline, on the Terminator's clock, bounds all hooks, stop signals and kills, except that a container always gets two
-	// seconds between signal and kill. Zero means the pod's grace period, counted from the first such call. The caller must
-	// never move Deadline later. It does not extend a deadline that KillContainer already set for a container.
+	// Grace is the time for a container's hook and stop signal together, from the first call that reaches the host. An outage does not
+	// shorten it. If a later call passes a shorter period, that counts from then. A container always gets two seconds between signal and
+	// kill. If Grace and Deadline are zero, the pod's own grace period applies.
+	Grace time.Duration
+	// Deadline, unless it is zero, ends the grace period even if an outage has taken part of it. It is on the Terminator's clock.
 	Deadline time.Time
 	// Unstarted is the ID of a created container that is known never to have been started, or "". KillPod waits for any other
 	// container in the created state, because its start may be in flight.
@@ -33,9 +35,33 @@ type Request struct {
 	Notice Notice
 }
 
+// period returns the grace period of the request, whose Pod must be set.
+func (r *Request) period() time.Duration {
+	switch {
+	case r.Grace > 0:
+		return r.Grace
+	case r.Deadline.IsZero():
+		return podGrace(r.Pod)
+	}
+	return unlimited
+}
+
+// prepareID is the tracker's key for the budget of Prepare. No container has this ID.
+const prepareID = ""
+
+// Prepare runs a step that precedes KillPod and shares its grace period, and returns req with the part that is left. Like KillPod, it is
+// retried after an error. req.Pod must be set.
+func (t *Terminator) Prepare(ctx context.Context, req Request, step func(deadline time.Time) error) (Request, error) {
+	b := t.tracker.begin(req.Pod.UID, prepareID, req.period(), req.Deadline, t.clock.Now())
+	err := t.spend(ctx, b, func() error { return step(b.deadline(t.clock.Now())) })
+	now := t.clock.Now()
+	req.Grace = max(b.deadline(now).Sub(now), podrules.MinHook)
+	return req, err
+}
+
 // KillPod stops all containers of the pod, sidecars last, and then its sandboxes. It returns nil once nothing of the pod runs.
 // After an error the caller retries with a fresh runtime status; completed steps are not repeated. If ctx is canceled, as the pod
-// worker does when the deadline is shortened, KillPod returns early and the next call continues with the new deadline.
+// worker does when the grace period is shortened, KillPod returns early and the next call continues with the new one.
 func (t *Terminator) KillPod(ctx context.Context, req Request) error {
 	if err := t.StopContainers(ctx, req); err != nil {
 		return err
@@ -81,48 +107,28 @@ func (t *Terminator) stopInParallel(ctx context.Context, req Request) error {
 	alive := append(aliveContainers(req.Status), startingContainers(req)...)
 	results := make([]*stopResult, len(alive))
 	for i, cs := range alive {
-		results[i] = newStopResult(cs.Name)
+		results[i] = newStopResult(cs.Name, t.tracker.begin(req.Pod.UID, cs.ID, req.period(), req.Deadline, t.clock.Now()))
 	}
 	before := predecessors(req.Pod, alive)
 	r := newRound(len(alive))
 	var wg sync.WaitGroup
 	for i, cs := range alive {
 		v := newTarget(req.Pod, cs, "Stopping container "+cs.Name, t.podIP(req.Pod, req.Status))
-		v.notice, v.round = req.Notice, r
-		if req.Deadline.IsZero() && podGrace(req.Pod) == 0 {
+		v.notice, v.round, v.budget = req.Notice, r, results[i].budget
+		if req.period() == 0 {
 			v.preStop = nil
 		}
 		for _, j := range before[i] {
 			v.after = append(v.after, results[j])
 		}
-		wg.Go(func() { results[i].set(t.kill(ctx, v, t.deadlines(v, req.Deadline))) })
+		wg.Go(func() { results[i].set(t.stopInRound(ctx, v)) })
 	}
 	wg.Wait()
-	return joinErrors(results)
-}
-
-// joinErrors joins the errors of all stops. If any saw a host outage, the result is a LossError with the earliest outage start.
-func joinErrors(results []*stopResult) error {
 	errs := make([]error, len(results))
-	var lost time.Time
-	for i, e := range results {
-		errs[i] = e.err
-		if loss, ok := errors.AsType[*podrules.LossError](e.err); ok {
-			lost = earlier(lost, loss.Since)
-		}
+	for i, result := range results {
+		errs[i] = result.err
 	}
-	if lost.IsZero() {
-		return errors.Join(errs...)
-	}
-	return &podrules.LossError{Since: lost, Err: errors.Join(errs...)}
-}
-
-// deadlines converts a Request's deadline to the deadlines of one container.
-func (t *Terminator) deadlines(v target, deadline time.Time) deadlines {
-	if deadline.IsZero() {
-		return deadlines{container: t.clock.Now().Add(podGrace(v.pod))}
-	}
-	return deadlines{pod: deadline}
+	return errors.Join(errs...)
 }
 
 // aliveContainers returns the containers that are running or in the unknown state, including exit hook containers.

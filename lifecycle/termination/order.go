@@ -18,19 +18,23 @@ import (
 // stopResult publishes the result of stopping a container to the containers that wait for it.
 type stopResult struct {
 	container string
+	budget    *budget
 	// done is closed when the stop has returned, after err is set.
 	done chan struct{}
 	err  error
 }
 
-func newStopResult(container string) *stopResult {
-	return &stopResult{container: container, done: make(chan struct{})}
+func newStopResult(container string, b *budget) *stopResult {
+	return &stopResult{container: container, budget: b, done: make(chan struct{})}
 }
 
 func (e *stopResult) set(err error) {
 	e.err = err
 	close(e.done)
 }
+
+// minWait keeps a wait from spinning while a suspended budget moves its deadline.
+const minWait = 10 * time.Millisecond
 
 // unordered is the rank of containers that are outside the sidecar termination order.
 const unordered = -1
@@ -69,26 +73,45 @@ func predecessors(pod *v1.Pod, targets []*cri.ContainerStatus) [][]int {
 
 // awaitPredecessors returns nil once the target's predecessors have exited or the deadline has passed. If stopping a predecessor
 // failed, it returns that error, so that the target is not signaled before the retry.
-func (t *Terminator) awaitPredecessors(ctx context.Context, v target, deadline time.Time) error {
-	left := deadline.Sub(t.clock.Now())
-	if len(v.after) == 0 || left <= 0 {
+func (t *Terminator) awaitPredecessors(ctx context.Context, v target) error {
+	if len(v.after) == 0 {
 		return nil
 	}
+	begun := t.clock.Now()
 	v.round.end()
 	defer v.round.begin()
-	timer := t.clock.NewTimer(left)
-	defer timer.Stop()
 	for _, other := range v.after {
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("waiting to stop container %q after %q: %w", v.container.Name, other.container, ctx.Err())
-		case <-timer.C():
-			return nil
-		case <-other.done:
+		exited, err := t.awaitExit(ctx, v, other)
+		if err == nil && !exited {
+			err = t.checkLink(ctx, v, begun)
 		}
-		if other.err != nil && t.clock.Now().Before(deadline) {
-			return fmt.Errorf("waiting to stop container %q after %q: %w", v.container.Name, other.container, other.err)
+		if err == nil && !exited {
+			_, err = t.awaitExit(ctx, v, other) // for the time that checkLink has refunded
+		}
+		if err != nil {
+			return fmt.Errorf("waiting to stop container %q after %q: %w", v.container.Name, other.container, err)
 		}
 	}
 	return nil
+}
+
+// awaitExit waits for a predecessor until its deadline and the target's have passed. They differ if their steps were delayed differently.
+func (t *Terminator) awaitExit(ctx context.Context, v target, other *stopResult) (exited bool, err error) {
+	left := func() time.Duration {
+		now := t.clock.Now()
+		return later(v.budget.deadline(now), other.budget.deadline(now)).Sub(now)
+	}
+	for left() > 0 {
+		timer := t.clock.NewTimer(max(left(), minWait))
+		select {
+		case <-timer.C():
+		case <-ctx.Done():
+			timer.Stop()
+			return false, ctx.Err()
+		case <-other.done:
+			timer.Stop()
+			return other.err == nil, other.err
+		}
+	}
+	return false, nil
 }

@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
-
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // retryInterval is the delay before a call that got no response is retried within the same round.
@@ -56,34 +54,20 @@ func (r *round) ended() <-chan struct{} {
 	return r.idle
 }
 
-// stopInRound calls attempt, and retries after Unavailable until the round ends or the deadline passes. It then returns a
-// podrules.LossError with the start of the outage, so that the caller can decide how much grace time remains.
-func (t *Terminator) stopInRound(ctx context.Context, v target, deadline time.Time) error {
-	var lost time.Time
+// stopInRound calls attempt, and retries after Unavailable until the round ends.
+func (t *Terminator) stopInRound(ctx context.Context, v target) error {
 	for {
-		begun := t.clock.Now()
-		err := t.attempt(ctx, v, deadline)
+		err := t.spend(ctx, v.budget, func() error { return t.attempt(ctx, v) })
 		v.round.end()
-		if !errdefs.IsUnavailable(err) {
+		if !errdefs.IsUnavailable(err) || !t.awaitRetry(ctx, v.round) {
 			return err
-		}
-		// Traffic from the host during this attempt means that a new outage began.
-		if since := podrules.LostSince(begun, t.clock.Now(), t.lastSeen); lost.IsZero() || since.Sub(begun) >= retryInterval {
-			lost = since
-		}
-		if !t.awaitRetry(ctx, v.round, deadline) {
-			t.tracker.lost(v.uid, v.container.ID, lost)
-			return &podrules.LossError{Since: lost, Err: err}
 		}
 		v.round.begin()
 	}
 }
 
-// awaitRetry waits for retryInterval. It returns false if the round ends, ctx is done or the deadline would pass first.
-func (t *Terminator) awaitRetry(ctx context.Context, r *round, deadline time.Time) bool {
-	if t.clock.Now().Add(retryInterval).After(deadline) {
-		return false
-	}
+// awaitRetry waits for retryInterval. It returns false if the round ends or ctx is done first.
+func (t *Terminator) awaitRetry(ctx context.Context, r *round) bool {
 	timer := t.clock.NewTimer(retryInterval)
 	defer timer.Stop()
 	select {

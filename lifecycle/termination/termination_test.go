@@ -19,7 +19,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -407,20 +406,6 @@ func TestStopIsRetriedWhileAnotherRetryIsInFlight(t *testing.T) {
 	})
 }
 
-func TestKillPodReportsEarliestLinkLoss(t *testing.T) {
-	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
-		b := newBench(rt, 10, map[string]bool{"main": true}, "main", "other")
-		b.hooks.plan[b.seeded.Containers["main"]] = hookPlan{takes: 8 * time.Second}
-		start := time.Now()
-		rt.Cut()
-		err := b.killPod(t.Context(), start.Add(10*time.Second))
-		var loss *podrules.LossError
-		if !errors.As(err, &loss) || !loss.Since.Equal(start) || time.Since(start) != 8*time.Second {
-			t.Errorf("after %s: %v, lost %+v; want the loss of the first call", time.Since(start), err, loss)
-		}
-	})
-}
-
 func TestContainerWithoutAGracePeriodHasNoHook(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 0, map[string]bool{"main": true}, "main")
@@ -499,7 +484,53 @@ func TestLostConnectionNeverRepeatsAHook(t *testing.T) {
 	}
 }
 
-func TestHookStillRunsAfterLateReconnect(t *testing.T) {
+func TestHookThatRanInAnOutageIsCharged(t *testing.T) {
+	for name, tc := range map[string]struct {
+		plan hookPlan
+		want time.Duration
+	}{
+		"with the time that it took":             {hookPlan{takes: 15 * time.Second}, 10 * time.Second},
+		"not if the host does not measure it":    {hookPlan{takes: 15 * time.Second, unmeasured: true}, 25 * time.Second},
+		"with everything if it timed out on one": {hookPlan{takes: time.Hour, unmeasured: true}, minStop},
+	} {
+		t.Run(name, func(t *testing.T) {
+			scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
+				b := newBench(rt, 25, map[string]bool{"main": true}, "main")
+				b.hooks.plan[b.seeded.Containers["main"]] = tc.plan
+				time.AfterFunc(time.Millisecond, func() { b.hooks.setDown(errLink) })
+				if err := b.killPod(t.Context(), time.Time{}); !errdefs.IsUnavailable(err) {
+					t.Fatalf("KillPod over a broken link = %v, want Unavailable", err)
+				}
+				time.Sleep(10 * time.Minute)
+				b.hooks.setDown(nil)
+				mustStop(t, b, time.Time{})
+				if got := rt.Calls("StopContainer")[0].Grace; got != tc.want {
+					t.Errorf("the stop got %s, want %s", got, tc.want)
+				}
+			})
+		})
+	}
+}
+
+func TestSidecarWaitsForAStopThatAStalledLinkDelayed(t *testing.T) {
+	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
+		rt.Behave(fakecri.Selector{Container: "main"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 3 * time.Second}})
+		b := newBench(rt, 4, nil, "side", "main")
+		b.pod.Spec.InitContainers = []v1.Container{{Name: "side", RestartPolicy: new(v1.ContainerRestartPolicyAlways)}}
+		b.pod.Spec.Containers = b.pod.Spec.Containers[1:]
+		start := time.Now()
+		b.term.lastSeen = func() time.Time { return start }
+		// The link delivers nothing for 8 s.
+		rt.Inject(fakecri.Fault{Method: "StopContainer", Delay: 8 * time.Second, Times: 1})
+		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Delay: 4 * time.Second, Times: 1})
+		mustStop(t, b, time.Time{})
+		if got := append(b.signals("main", start), b.signals("side", start)...); !slices.Equal(got, []string{"TERM@8s", "TERM@11s"}) {
+			t.Errorf("signals %v, want the sidecar's after the exit of the main container", got)
+		}
+	})
+}
+
+func TestOutageDoesNotPostponeADeadline(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 10, map[string]bool{"main": true}, "main")
 		id := b.seeded.Containers["main"]
@@ -527,11 +558,10 @@ func TestUnconfirmedHookIsResentWhenStopFails(t *testing.T) {
 				id := b.seeded.Containers["main"]
 				b.hooks.plan[id] = plan
 				deadline := time.Now().Add(5 * time.Second)
-				rt.Cut()
+				rt.Inject(fakecri.Fault{Method: "StopContainer", Err: errLink, Times: 1})
 				if err := b.killPod(t.Context(), deadline); !errdefs.IsUnavailable(err) {
 					t.Fatalf("KillPod = %v, want Unavailable", err)
 				}
-				rt.Mend()
 				b.hooks.reset() // the request had never arrived
 				mustStop(t, b, deadline)
 				if b.hooks.run(id) == nil {

@@ -8,8 +8,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // tracker holds the progress of each container kill, so that a retry does not repeat steps. The host and the runtime keep the
@@ -24,11 +22,7 @@ type killState struct {
 	// startedAt is the time of the first attempt. announced is set once the Killing event is recorded.
 	startedAt time.Time
 	announced bool
-	// own is the earliest deadline computed from the container's own grace period, or zero.
-	own time.Time
-	// lostAt is the start of a host outage, or zero if the last call reached the host. extended is set once an outage extended own.
-	lostAt   time.Time
-	extended bool
+	budget    *budget
 	// rejectedAt is when the runtime first rejected StopContainer, or zero.
 	rejectedAt time.Time
 	// hookDone is set once the preStop hook finished, with any outcome. hookWarned is set once its failure was reported.
@@ -40,8 +34,8 @@ type killState struct {
 
 func newTracker() *tracker { return &tracker{pods: map[types.UID]map[string]*killState{}} }
 
-// begin registers a kill attempt and returns the container's effective deadline.
-func (m *tracker) begin(uid types.UID, id string, b deadlines, now time.Time) time.Time {
+// begin registers a kill attempt, and returns the container's budget. limit may be zero.
+func (m *tracker) begin(uid types.UID, id string, grace time.Duration, limit, now time.Time) *budget {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.pods[uid] == nil {
@@ -49,15 +43,11 @@ func (m *tracker) begin(uid types.UID, id string, b deadlines, now time.Time) ti
 	}
 	k, known := m.pods[uid][id]
 	if !known {
-		k = &killState{startedAt: now}
+		k = &killState{startedAt: now, budget: newBudget(grace, now)}
 		m.pods[uid][id] = k
 	}
-	k.own = earlier(k.own, b.container)
-	if left, lost := podrules.LostTime(k.own, k.lostAt, now); lost && !k.extended {
-		k.own, k.extended = now.Add(left), true
-	}
-	k.lostAt = time.Time{}
-	return earlier(k.own, b.pod)
+	k.budget.restrict(grace, limit, now)
+	return k.budget
 }
 
 // with calls do under the lock with the container's state. It does nothing if the container is not being killed.
@@ -78,15 +68,6 @@ func (m *tracker) startedAt(uid types.UID, id string) (at time.Time) {
 func (m *tracker) announce(uid types.UID, id string) (due bool) {
 	m.with(uid, id, func(k *killState) { due, k.announced = !k.announced, true })
 	return due
-}
-
-// lost records the start of a host outage, unless one is already recorded.
-func (m *tracker) lost(uid types.UID, id string, at time.Time) {
-	m.with(uid, id, func(k *killState) {
-		if k.lostAt.IsZero() {
-			k.lostAt = at
-		}
-	})
 }
 
 // rejected records that the runtime rejected a graceful stop, and reports whether to kill the container without one: the deadline

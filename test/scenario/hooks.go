@@ -187,6 +187,9 @@ func (h *Host) settle(key hookKey, run *hookRun) {
 }
 
 func (h *Host) finish(key hookKey, run *hookRun, at time.Time, r host.HookResult, how string) {
+	if !r.Interrupted {
+		r.Duration = at.Sub(run.began)
+	}
 	run.result = &r
 	close(run.moved)
 	run.moved = make(chan struct{})

@@ -37,6 +37,8 @@ type Guard struct {
 	hidden     bool
 	outages    map[string]*outageLog
 	violations []Violation
+	// disconnections has the outages of the link and of the node process, and faults all others of the host.
+	disconnections, faults outageLog
 }
 
 // podFacts is the recorded history of one pod.
@@ -46,12 +48,8 @@ type podFacts struct {
 	ending bool
 	// deletions are the deletion requests, oldest first.
 	deletions []deletion
-	// lateIn is the node process that extended the deadline to lateBy because the host was unreachable when it passed.
-	lateIn int
-	lateBy time.Duration
-	// lateAt is the time of that extension. In the same instant, each container may get a different share of it, depending on the
-	// grace period that it got when it was stopped individually.
-	lateAt time.Duration
+	// removed reports that the API no longer has the pod.
+	removed bool
 	// createdAt is when the pod was created.
 	createdAt time.Duration
 	// ended reports that a container of the pod exited for a reason other than the pod's termination.
@@ -81,10 +79,12 @@ type containerFacts struct {
 	failedStart bool
 	// stoppedAt is the time of the last StopContainer call, and killBy its kill deadline.
 	stoppedAt, killBy time.Duration
-	// lateIn is the node process that extended killBy after an outage, when the container was stopped individually.
-	lateIn int
-	code   int32
-	done   bool
+	// hookBegan is when the preStop hook began, and hookTook how long it ran.
+	hookBegan, hookTook time.Duration
+	// stoppableBeforeDeletion reports that the node had a reason to stop the container when its pod was deleted.
+	stoppableBeforeDeletion bool
+	code                    int32
+	done                    bool
 	// reported is set once the API has had the container's id, and vanished if its record was removed externally. A container that
 	// vanished before it was reported leaves no evidence.
 	reported, vanished bool
@@ -149,6 +149,7 @@ func (g *Guard) handle(e Event) {
 		g.deleted(e)
 	case "gone":
 		g.pod(e.UID).ending = true
+		g.pod(e.UID).removed = true
 	case "started":
 		g.started(e)
 	case "signal":
@@ -183,6 +184,11 @@ func (g *Guard) deleted(e Event) {
 	}
 	d, err := time.ParseDuration(grace)
 	p := g.pod(e.UID)
+	for id, c := range g.containers {
+		if c.uid == e.UID && len(p.deletions) == 0 {
+			c.stoppableBeforeDeletion = g.mayStop(Event{At: e.At, UID: e.UID, Container: c.name, ID: id})
+		}
+	}
 	p.ending = true
 	if err == nil {
 		p.deletions = append(p.deletions, deletion{e.At, d})
@@ -192,12 +198,21 @@ func (g *Guard) deleted(e Event) {
 // trackOutage records which sides the node can reach.
 func (g *Guard) trackOutage(e Event) {
 	g.hidden = g.hidden || e.Detail == "hidden"
-	switch {
-	case e.Side == "":
-	case e.Unreachable:
-		g.outages[e.Side].lose(e.Cause, e.At)
-	default:
-		g.outages[e.Side].regain(e.Cause, e.At)
+	if e.Side == "" {
+		return
+	}
+	logs := []*outageLog{g.outages[e.Side]}
+	if e.Cause == "link" || e.Side == sideNode {
+		logs = append(logs, &g.disconnections)
+	} else if e.Side == sideHost {
+		logs = append(logs, &g.faults)
+	}
+	for _, log := range logs {
+		if e.Unreachable {
+			log.lose(e.Cause, e.At)
+		} else {
+			log.regain(e.Cause, e.At)
+		}
 	}
 }
 
@@ -317,10 +332,15 @@ func (g *Guard) hook(e Event) {
 	if e.Detail == "postStart" && strings.HasSuffix(e.Text, " interrupted") {
 		g.container(e).failedStart = true // the container is terminated next
 	}
-	if e.Detail != "preStop" || !strings.HasSuffix(e.Text, " begins") {
+	if e.Detail != "preStop" {
 		return
 	}
 	c := g.container(e)
+	if !strings.HasSuffix(e.Text, " begins") {
+		c.hookTook = e.At - c.hookBegan
+		return
+	}
+	c.hookBegan = e.At
 	c.hooks++
 	if c.hooks > 1 {
 		g.broken(e.At, "I4", "the preStop hook of %s/%s is started twice", e.UID, e.Container)

@@ -36,6 +36,7 @@ func TestBrokenEnginesAreCaught(t *testing.T) {
 		{"I3", "a new process stops what it finds", func(o *lifecycle.Options) { o.Runtime = &stopAllRuntime{Runtime: o.Runtime} }, randomRun},
 		{"I4", "hooks are left out", func(o *lifecycle.Options) { o.Host = skipHookHost{o.Host} }, randomRun},
 		{"I4", "a stop gets more time than there is", func(o *lifecycle.Options) { o.Runtime = slowRuntime{o.Runtime} }, randomRun},
+		{"I4", "a stop gets less time than there is", func(o *lifecycle.Options) { o.Runtime = hastyRuntime{o.Runtime} }, randomRun},
 		{"I5", "restart counts are reset", func(o *lifecycle.Options) { o.Sink = &zeroRestartsSink{Sink: o.Sink} }, randomRun},
 		{"I6", "one call at a time", func(o *lifecycle.Options) { o.Runtime = &serialRuntime{Runtime: o.Runtime} }, checkIsolation},
 		{"I7", "what a list lacks is gone", func(o *lifecycle.Options) { o.Source.(*source).trusts = true }, randomRun},
@@ -131,6 +132,13 @@ type slowRuntime struct{ lifecycle.Runtime }
 
 func (r slowRuntime) StopContainer(ctx context.Context, id string, grace time.Duration) error {
 	return r.Runtime.StopContainer(ctx, id, grace+10*time.Second)
+}
+
+// hastyRuntime gives each container at most ten seconds.
+type hastyRuntime struct{ lifecycle.Runtime }
+
+func (r hastyRuntime) StopContainer(ctx context.Context, id string, grace time.Duration) error {
+	return r.Runtime.StopContainer(ctx, id, min(grace, 10*time.Second))
 }
 
 // zeroRestartsSink always writes a restart count of zero.

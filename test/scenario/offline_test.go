@@ -414,6 +414,27 @@ var offlineCases = map[string]func(*edge){
 		e.expectNodeInCharge()
 		e.expect("restarts probed/main 1")
 	},
+	"a pod that is deleted during offline operation gets its whole grace period afterwards": func(e *edge) {
+		e.addPod("database", withSlowHook(e))
+		e.pass(15 * time.Second)
+		e.cut()
+		e.deleteDatabase()
+		e.pass(takeover + 5*time.Minute)
+		e.expectOfflineEngine(true)
+		e.mend()
+		e.expectDatabaseSaved()
+	},
+	"a hook that began before offline operation is not repeated": func(e *edge) {
+		e.addPod("database", withSlowHook(e))
+		e.pass(15 * time.Second)
+		e.deleteDatabase()
+		e.pass(2 * time.Second)
+		e.cut()
+		e.pass(takeover + 5*time.Minute)
+		e.expectOfflineEngine(true)
+		e.mend()
+		e.expectDatabaseSaved()
+	},
 	"a full disk loses no status": func(e *edge) {
 		restore := e.failWrites()
 		e.addPod("new")
@@ -532,6 +553,27 @@ var offlineCases = map[string]func(*edge){
 		e.expectHandedBack()
 		e.expectCount("step before Resume", 1)
 	},
+}
+
+// withSlowHook gives the pod "database" a hook of 15 s, and a container that needs 8 s after it, in a grace period of 25 s.
+func withSlowHook(e *edge) func(*v1.Pod) {
+	e.Host.OnHook("database", "main", 15*time.Second, 0)
+	e.Runtime.Behave(fakecri.Selector{UID: "database"}, fakecri.Behaviour{OnTERM: fakecri.TERM{After: 8 * time.Second}})
+	return func(p *v1.Pod) {
+		p.Spec.TerminationGracePeriodSeconds = new(int64(25))
+		p.Spec.Containers[0].Lifecycle = &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{"save"}}}}
+	}
+}
+
+func (e *edge) deleteDatabase() { e.API.Delete(podName("database"), 25*time.Second) }
+
+func (e *edge) expectDatabaseSaved() {
+	e.expectNodeInCharge()
+	e.pass(time.Minute)
+	e.expect("gone database")
+	e.expectCount("hook preStop database/main begins", 1)
+	e.expectCount("hook preStop database/main ends code=0", 1)
+	e.expectCount("signal database/main KILL", 0)
 }
 
 func failOnce(n int) host.ProbeResult {

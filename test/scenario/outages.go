@@ -65,14 +65,16 @@ func (s *outageLog) interrupted(from, to time.Duration) time.Duration {
 	return from
 }
 
-// losses counts the outages that have started by the given time.
-func (s *outageLog) losses(by time.Duration) (n int) {
+// during returns how much of the time between from and to lies in an outage, or within margin of one.
+func (s *outageLog) during(from, to, margin time.Duration) (total time.Duration) {
 	for _, one := range s.spans {
-		if one.from <= by {
-			n++
+		begin, end := max(one.from-margin, from), min(min(one.to, to)+margin, to)
+		if begin < end {
+			total += end - begin
+			from = end
 		}
 	}
-	return n
+	return total
 }
 
 // lost reports whether there was an outage at any moment between from and to.

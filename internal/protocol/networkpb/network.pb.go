@@ -394,8 +394,10 @@ type InspectResponse struct {
 	TunnelInstance uint64 `protobuf:"fixed64,16,opt,name=tunnel_instance,json=tunnelInstance,proto3" json:"tunnel_instance,omitempty"`
 	// Whether the routes of Cluster.host_routes include IPv6. Those of an older host do not.
 	Ipv6HostRoutes bool `protobuf:"varint,17,opt,name=ipv6_host_routes,json=ipv6HostRoutes,proto3" json:"ipv6_host_routes,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Whether a meta plugin, such as Multus, calls the built-in pod network. It is absent before release 0.11.
+	MetaPlugin    *bool `protobuf:"varint,18,opt,name=meta_plugin,json=metaPlugin,proto3,oneof" json:"meta_plugin,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *InspectResponse) Reset() {
@@ -543,6 +545,13 @@ func (x *InspectResponse) GetTunnelInstance() uint64 {
 func (x *InspectResponse) GetIpv6HostRoutes() bool {
 	if x != nil {
 		return x.Ipv6HostRoutes
+	}
+	return false
+}
+
+func (x *InspectResponse) GetMetaPlugin() bool {
+	if x != nil && x.MetaPlugin != nil {
+		return *x.MetaPlugin
 	}
 	return false
 }
@@ -2404,7 +2413,7 @@ const file_network_proto_rawDesc = "" +
 	"\bpod_uids\x18\x02 \x03(\v24.tombolo.network.v1.InspectPodsResponse.PodUidsEntryR\apodUids\x1a:\n" +
 	"\fPodUidsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xb1\x05\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xe7\x05\n" +
 	"\x0fInspectResponse\x12?\n" +
 	"\vpod_network\x18\x01 \x01(\x0e2\x1e.tombolo.network.v1.PodNetworkR\n" +
 	"podNetwork\x12\x1b\n" +
@@ -2424,7 +2433,10 @@ const file_network_proto_rawDesc = "" +
 	"\fsite_address\x18\x0e \x01(\tR\vsiteAddress\x12!\n" +
 	"\fsite_problem\x18\x0f \x01(\tR\vsiteProblem\x12'\n" +
 	"\x0ftunnel_instance\x18\x10 \x01(\x06R\x0etunnelInstance\x12(\n" +
-	"\x10ipv6_host_routes\x18\x11 \x01(\bR\x0eipv6HostRoutes\"<\n" +
+	"\x10ipv6_host_routes\x18\x11 \x01(\bR\x0eipv6HostRoutes\x12$\n" +
+	"\vmeta_plugin\x18\x12 \x01(\bH\x00R\n" +
+	"metaPlugin\x88\x01\x01B\x0e\n" +
+	"\f_meta_plugin\"<\n" +
 	"\fForwardChain\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\amanaged\x18\x02 \x01(\bR\amanaged\"\xe5\x01\n" +
@@ -2715,6 +2727,7 @@ func file_network_proto_init() {
 	if File_network_proto != nil {
 		return
 	}
+	file_network_proto_msgTypes[3].OneofWrappers = []any{}
 	file_network_proto_msgTypes[23].OneofWrappers = []any{
 		(*Frame_Open)(nil),
 		(*Frame_Opened)(nil),

@@ -40,12 +40,13 @@ type hookRecord struct {
 
 // storedResult is host.HookResult with the JSON names of the stored format.
 type storedResult struct {
-	ExitCode       int32  `json:"exitCode"`
-	Output         string `json:"output,omitempty"`
-	TimedOut       bool   `json:"timedOut,omitempty"`
-	Interrupted    bool   `json:"interrupted,omitempty"`
-	ContainerEnded bool   `json:"containerEnded,omitempty"`
-	HTTPFallback   bool   `json:"httpFallback,omitempty"`
+	ExitCode       int32         `json:"exitCode"`
+	Output         string        `json:"output,omitempty"`
+	TimedOut       bool          `json:"timedOut,omitempty"`
+	Interrupted    bool          `json:"interrupted,omitempty"`
+	ContainerEnded bool          `json:"containerEnded,omitempty"`
+	HTTPFallback   bool          `json:"httpFallback,omitempty"`
+	Duration       time.Duration `json:"duration,omitempty"`
 }
 
 func newHookRecord(req host.HookRequest, begunAt time.Time) *hookRecord {

@@ -230,7 +230,11 @@ func (r *Runner) perform(key hookKey, req host.HookRequest, run *hookRun) (resul
 	}
 	r.pruneRecords(r.ctx, key.uid)
 	logger.Info("Starting hook")
+	begunAt := r.Clock.Now()
 	result = r.runWithRetry(req, run, logger)
+	if !result.Interrupted {
+		result.Duration = r.Clock.Since(begunAt)
+	}
 	return result, r.finish(key, record, result, logger), nil
 }
 

@@ -11,7 +11,7 @@
 //
 //  1. The pod's condition becomes False, so that no later node process hides the deletion again. While that write fails, the pod runs.
 //  2. The offline checkpoint gets the deletion, so that the offline engine does not restart the pod.
-//  3. The engine gets the deletion, with a deletionTimestamp of one grace period after step 1.
+//  3. The engine gets the deletion, with a deletionTimestamp as if it had been requested at step 1.
 //
 // A pod that turns out not to wait takes the same steps, unless its own fields rule out a wait for good. From step 2 until the checkpoint
 // has the replacement, a host that loses its link runs neither pod.

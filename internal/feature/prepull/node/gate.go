@@ -163,7 +163,8 @@ func withoutDeletion(pod *v1.Pod) *v1.Pod {
 	return &running
 }
 
-// deletedAt returns a pod whose grace period begins at the end of its wait. It returns the pod itself if end is zero.
+// deletedAt returns a pod whose deletion was requested at the end of its wait, so that a container that exited before gets its exit hook.
+// It returns the pod itself if end is zero.
 func deletedAt(pod *v1.Pod, end time.Time) *v1.Pod {
 	if end.IsZero() {
 		return pod
