@@ -43,8 +43,9 @@ var sections = []section{
 	{
 		title: "Node",
 		text: "The node process (`tombolo node`) does the kubelet's work for one host, which it controls over a connection called the " +
-			"[link](concepts.md#terms). The process serves the metrics in this table on its `--metrics-address`. It also serves them on its " +
-			"kubelet API: `prober_*` at `/metrics/probes`, and the others at `/metrics`. In the table, a *worker* is the pod worker that " +
+			"[link](concepts.md#terms). The process serves the metrics in this table on its `--metrics-address`, and at " +
+			"`/metrics` of its kubelet API. `prober_*` name pods, so they are only at `/metrics/probes` of the kubelet API. " +
+			"In the table, a *worker* is the pod worker that " +
 			"syncs one pod, and a *digest* is the host's checksum of the state of its containers.",
 		from: []string{
 			"lifecycle/", "provider/", "link/", "internal/engine/", "internal/feature/imagemirror/node/", "internal/feature/network/node/",

@@ -10,12 +10,14 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	dto "github.com/prometheus/client_model/go"
 )
 
 const (
@@ -48,7 +50,7 @@ func ListenMetrics(ctx context.Context, address string, registry prometheus.Gath
 		return nil, fmt.Errorf("listening on --metrics-address %s: %w", address, err)
 	}
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
+	mux.Handle("GET /metrics", promhttp.HandlerFor(withoutPodSeries(registry), promhttp.HandlerOpts{}))
 	return &MetricsServer{listener: listener, mux: mux, server: &http.Server{
 		Handler:           mux,
 		ReadHeaderTimeout: metricsHeaderTimeout,
@@ -56,6 +58,19 @@ func ListenMetrics(ctx context.Context, address string, registry prometheus.Gath
 		WriteTimeout:      metricsTimeout,
 		IdleTimeout:       metricsIdleTimeout,
 	}}, nil
+}
+
+// withoutPodSeries omits the metrics that name a pod or a namespace, because any pod may scrape this endpoint. The kubelet API, which
+// authorizes its clients, serves them.
+func withoutPodSeries(registry prometheus.Gatherer) prometheus.Gatherer {
+	isPodLabel := func(label *dto.LabelPair) bool {
+		return slices.Contains([]string{"namespace", "pod", "pod_uid"}, label.GetName())
+	}
+	namesPod := func(metric *dto.Metric) bool { return slices.ContainsFunc(metric.GetLabel(), isPodLabel) }
+	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
+		families, err := registry.Gather()
+		return slices.DeleteFunc(families, func(family *dto.MetricFamily) bool { return slices.ContainsFunc(family.GetMetric(), namesPod) }), err
+	})
 }
 
 // Handle registers a health check that responds with 200, or with 503 and the error. It must be called before Serve.

@@ -9,12 +9,32 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
+
+func TestMetricsPortOmitsSeriesThatNameAPod(t *testing.T) {
+	registry := prometheus.NewRegistry()
+	for name, label := range map[string]string{"by_pod": "pod", "by_namespace": "namespace", "by_uid": "pod_uid", "by_result": "result"} {
+		counter := prometheus.NewCounterVec(prometheus.CounterOpts{Name: name}, []string{label})
+		counter.WithLabelValues("value").Inc()
+		registry.MustRegister(counter)
+	}
+	server, err := ListenMetrics(t.Context(), "127.0.0.1:0", registry)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.listener.Close()
+	response := httptest.NewRecorder()
+	server.mux.ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	if body := response.Body.String(); strings.Count(body, `"value"`) != 1 || !strings.Contains(body, "by_result{") {
+		t.Errorf("want only the series by_result, got:\n%s", body)
+	}
+}
 
 func TestHealthCheckResponses(t *testing.T) {
 	server, err := ListenMetrics(t.Context(), "127.0.0.1:0", prometheus.NewRegistry())

@@ -156,6 +156,36 @@ func TestRepeatedProbeIsCountedOncePerAttempt(t *testing.T) {
 	}
 }
 
+// TestMetricsPortsNameNoPod scrapes the ports that need no credentials while a pod is probed.
+func TestMetricsPortsNameNoPod(t *testing.T) {
+	t.Parallel()
+	node := framework.SharedEnvironment(t).NewNode(t)
+	node.Bootstrap = true
+	node.Start(t)
+	f := framework.NewFixture(t, node)
+	probe := framework.WithReadinessProbe(framework.TolerantProbe(framework.ExecHandler("true")))
+	pod := f.AwaitPodReady(f.CreatePod(f.NewPod("tenants-secret", "exec sleep 1d", probe)))
+	poll.Eventually(t, framework.Timeout, "the kubelet API has the pod's probes", func() error {
+		framework.ApproveServing(t, node)
+		metrics, err := f.TryKubectl(nil, "get", "--raw", "/api/v1/nodes/"+f.NodeName+"/proxy/metrics/probes")
+		if err == nil && !strings.Contains(metrics, pod.Name) {
+			return poll.ErrNotYet
+		}
+		return err
+	})
+	ports := map[string]string{"node": framework.ScrapeNode(f)}
+	if f.HostHasMetrics() {
+		ports["host"] = f.HostMetrics()
+	}
+	for process, metrics := range ports {
+		for _, name := range []string{pod.Name, pod.Namespace, string(pod.UID)} {
+			if !strings.Contains(metrics, "tombolo_") || strings.Contains(metrics, name) {
+				t.Errorf("the metrics of the %s lack Tombolo's, or contain %q:\n%s", process, name, metrics)
+			}
+		}
+	}
+}
+
 // TestStartupProbeGatesOtherProbes checks that a container gets no liveness probe and is not ready until its startup probe has succeeded.
 func TestStartupProbeGatesOtherProbes(t *testing.T) {
 	t.Parallel()
