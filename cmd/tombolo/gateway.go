@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,7 +91,7 @@ func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefi
 	if o.metricsAddress != "" {
 		server, err := serving.ListenMetrics(ctx, o.metricsAddress, registry)
 		if err != nil {
-			return err
+			return cmp.Or(gateway.CheckAlone(account), err) // another gateway has the same port
 		}
 		server.Handle("GET /healthz", func() error { return nil })
 		server.Handle("GET /readyz", func() error { return errors.Join(errorIf(!ready.Load(), "the gateway is starting")...) })

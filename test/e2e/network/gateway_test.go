@@ -6,6 +6,7 @@ package network
 import (
 	"fmt"
 	"net/netip"
+	"strings"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -34,11 +35,37 @@ func testGateway(t *testing.T, cluster *framework.Fixture) {
 	m.RestartNodes(m.GatewayFlag(), "--network-policy",
 		fmt.Sprintf("--expose=%d=%s/both-hosts:%d,%d=%[2]s/both-hosts:tcp", exposedByNumber, m.Namespace, testnet.ServicePort, exposedByName))
 	m.Step("cluster to host", testClusterToHost)
+	m.Step("second gateway", testSecondGateway)
 	m.Step("expose", testExpose)
 	m.Step("peer authentication", testPeerAuthentication)
 	m.Step("peer addresses", testPeerAddresses)
 	m.Step("NetworkPolicy", testNetworkPolicy)
 	m.Step("source IP", testSourceIP)
+}
+
+// testSecondGateway starts the gateway of another release, while the first one runs and while it is down.
+func testSecondGateway(m *testnet.Mesh) {
+	kubeconfig, err := m.Env.Cluster.UserKubeconfig("system:serviceaccount:second:gateway")
+	framework.Must(m.T, err)
+	requireRejection := func() {
+		m.Helper()
+		const listRules = "nft --stateless list table inet tombolo-gw"
+		before := testnet.InNetwork(m.Fixture, listRules)
+		second := m.Host.Command(m.Context(), m.Env.Binary, "gateway", "--kubeconfig", kubeconfig, "--service-account=second/gateway")
+		out, err := second.CombinedOutput()
+		if want := "gateway.external=" + m.Namespace + "/" + testnet.GatewayAccount; err == nil || !strings.Contains(string(out), want) {
+			m.Errorf("the second gateway returned %v, and printed %s; want a failure with %q", err, out, want)
+		}
+		if after := testnet.InNetwork(m.Fixture, listRules); after != before {
+			m.Errorf("the rules have changed from\n%s\nto\n%s", before, after)
+		}
+	}
+	m.AwaitPath(m.Remote, m.NATPod)
+	requireRejection()
+	framework.Must(m.T, (*m.Gateway).Kill())
+	requireRejection()
+	m.StartGateway()
+	m.AwaitPath(m.Remote, m.NATPod)
 }
 
 func testHostToHost(m *testnet.Mesh) {

@@ -16,6 +16,8 @@
 //     only this table stays, and it has no effect without the veth. If other software removes the table or a route, the gateway restores it
 //     within 15 s. Until then, clients on that node are masqueraded, or cannot reach pods on the hosts. The deletion of a route in
 //     the local table starts that repair at once.
+//   - A set in that table names the gateway's service account, until five minutes after its exit. A gateway with another service account
+//     then exits without a change to the node, so a second release cannot take it over while the first one's gateway restarts.
 //   - A listener on 127.0.0.1:8474 (chart: gateway.metricsPort) serves probes and metrics.
 //   - With --node-name, a listener on TCP port 8475 accepts the Tombolo nodes. If the port is taken, the gateway runs without it.
 //

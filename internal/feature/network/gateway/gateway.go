@@ -72,6 +72,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	if g.identity, err = peer.NewIdentity(); err != nil {
 		return err
 	}
+	if err := CheckAlone(o.Account); err != nil {
+		return err
+	}
 	r, err := router.NewGateway(router.UsableCIDRs(o.Pool))
 	if errors.Is(err, unix.EPERM) {
 		return fmt.Errorf("%w; run the gateway on the host network with the capabilities NET_ADMIN, NET_BIND_SERVICE, NET_RAW and SYS_ADMIN", err)
@@ -128,6 +131,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := g.attach(ctx, &running, r, drainer); err != nil {
 		return err
 	}
+	g.claim(r)
 	o.Logger.Info("Gateway is ready", "pool", networkpb.Strings(o.Pool))
 	o.Ready()
 	ticker := o.Clock.NewTicker(repairPeriod)
@@ -146,7 +150,20 @@ func Run(ctx context.Context, o Options) (err error) {
 			if err := errors.Join(r.Attach(), g.renewToken(ctx)); err != nil && ctx.Err() == nil {
 				o.Logger.Warn("Failed to maintain the gateway", "error", err)
 			}
+			g.claim(r)
 		}
+	}
+}
+
+// CheckAlone returns an error if the node has another gateway, or has one of another service account that is restarting.
+func CheckAlone(account types.NamespacedName) error {
+	return router.CheckGatewayOwner(account.String())
+}
+
+// claim keeps the gateway of another release off the node, also while this one restarts.
+func (g *gateway) claim(r *router.Gateway) {
+	if err := r.Claim(g.Account.String()); err != nil {
+		g.Logger.Warn("Failed to claim the node; another release's gateway could take it over during a restart", "error", err)
 	}
 }
 

@@ -57,9 +57,9 @@ func NewGateway(pool []netip.Prefix) (*Gateway, error) {
 	if err := CheckKernel(gatewayNetwork | config.ipv6Feature()); err != nil {
 		return nil, err
 	}
-	lock, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "@" + gatewayLink})
+	lock, err := net.ListenUnixgram("unixgram", gatewayLock)
 	if errors.Is(err, unix.EADDRINUSE) {
-		return nil, fmt.Errorf("another gateway runs on this node: enable the gateway in only one release: %w", errdefs.ErrAlreadyExists)
+		return nil, errAnotherGateway
 	} else if err != nil {
 		return nil, err
 	}
