@@ -62,6 +62,8 @@ func (a *admitter) admit(pod *v1.Pod, final bool) bool {
 		return true
 	case rejection.Substituted: // the check has decided since substitute called it
 		a.pods.MarkDeferred(pod.UID)
+	case rejection.Waits:
+		a.wait(pod, rejection)
 	case rejection.Undecided, rejection.Reason == admission.ReasonNodeAffinity && !final:
 		a.pods.MarkDeferred(pod.UID)
 	default:
@@ -126,6 +128,15 @@ func (a *admitter) reject(pod *v1.Pod, r *admission.Rejection) {
 		a.status.RejectAsDisrupted(pod, r.Reason, r.Message, r.Disruption)
 	default:
 		a.status.Reject(pod, r.Reason, r.Message)
+	}
+}
+
+// wait defers a pod, and reports the reason unless its status has it already.
+func (a *admitter) wait(pod *v1.Pod, r *admission.Rejection) {
+	a.pods.MarkDeferred(pod.UID)
+	if current, _ := a.status.Get(pod.UID); current.Reason != r.Reason {
+		a.recorder.warn(pod, r.Reason, r.Message)
+		a.status.Hold(pod, r.Reason, r.Message)
 	}
 }
 

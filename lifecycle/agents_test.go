@@ -48,6 +48,37 @@ func (w *world) overrideAgentCheck(uid types.UID) {
 	w.api.publish(PodUpdated, w.api.get(uid))
 }
 
+func TestNewPodThatRequestsNetworksWaitsForMultus(t *testing.T) {
+	networks := func(p *v1.Pod) { p.Annotations = map[string]string{"k8s.v1.cni.cncf.io/networks": "cameras"} }
+	inWorld(t, func(w *world) {
+		w.api.create(testPod("old", networks))
+		w.eventually("the old pod runs", 10*time.Second, w.running("old"))
+		var multus atomic.Bool
+		w.admit = agents.MultusHandler(func() (bool, bool) { return true, true }, func() (bool, bool) { return multus.Load(), true })
+		w.restart()
+		w.api.create(testPod("new", networks))
+		w.api.create(testPod("deleted", networks))
+		for range 2 {
+			time.Sleep(time.Minute)
+			status := w.api.get("new").Status
+			if status.Phase != v1.PodPending || status.Reason != agents.ReasonNetworksMissing || len(w.cri.Sandboxes("new")) > 0 {
+				t.Fatalf("the new pod has the status %+v, and %d sandboxes", status, len(w.cri.Sandboxes("new")))
+			}
+			w.restart()
+		}
+		w.api.delete("deleted", 30)
+		w.eventually("the waiting pod can be deleted", 10*time.Second, w.gone("deleted"))
+		multus.Store(true)
+		w.eventually("the new pod runs", 10*time.Second, w.running("new"))
+		if status := w.api.get("new").Status; status.Reason != "" || status.Message != "" {
+			t.Errorf("the running pod has the reason %q and the message %q", status.Reason, status.Message)
+		}
+		if !w.running("old")() || len(w.cri.Containers("old")) != 1 {
+			t.Error("the old pod was disturbed")
+		}
+	})
+}
+
 func TestNetworkAgentOfADeploymentStaysPendingUnlessItAlreadyRuns(t *testing.T) {
 	agent := agentOf("ReplicaSet")
 	inWorld(t, func(w *world) {

@@ -29,6 +29,8 @@ type Rejection struct {
 	Message string
 	// Undecided means that the check lacks a fact. The pod then waits, and is checked again.
 	Undecided bool
+	// Waits means that the node lacks something that may still come. The pod stays Pending with Reason and Message, and is checked again.
+	Waits bool
 	// Substituted means that the node does the pod's job in another way. The pod is not started, but is reported as Running and Ready
 	// with Reason and Message. The engine repeats the check, and accepts this result only from its option Admit.
 	Substituted bool

@@ -16,5 +16,7 @@
 // An agent's DaemonSet completes its rollouts even while the host is offline, and an agent's pod without a controller fails. The node
 // leaves alone static pods, the pods that it has already started, and all pods on a host with its own CNI configuration.
 //
+// A new pod that requests networks from Multus stays Pending until the host has Multus.
+//
 // The package also recognizes Konnectivity's agent and OpenShift's DaemonSets, to which the features of those names apply other rules.
 package agents

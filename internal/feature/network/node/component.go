@@ -15,6 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/clusterdomain"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 )
 
 // Component returns the pod network and the cluster network, or nil if s has no Mode. snapshots enables component.Network.Snapshot.
@@ -41,7 +42,8 @@ func Component(s Settings, snapshots bool) component.Component {
 		e := env.EngineOptions
 		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.dns.ClusterDNS, c.dns.HostDNS, c.AwaitNetwork, c.scope.CheckPodIP
 		e.Machine = engine.WithHostIPs(env.Monitor, c.hostIPs.HostIPs)
-		e.Unreachable, e.Admit = c.status.Unreachable, agents.Handler(c.status.BuiltIn)
+		e.Unreachable = c.status.Unreachable
+		e.Admit = admission.Handlers{agents.Handler(c.status.BuiltIn), agents.MultusHandler(c.status.BuiltIn, c.status.MetaPlugin)}.Admit
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.hostIPs.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		env.Network.Report = c.status.report.Load
 		env.Faults = append(env.Faults, c.Faults)

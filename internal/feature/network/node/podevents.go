@@ -28,18 +28,16 @@ const (
 	ReasonUnreachable = "UnreachableFromCluster"
 	// ReasonNoHostRoutes is the reason of the event on a hostNetwork pod that asks for the cluster DNS but cannot reach the cluster.
 	ReasonNoHostRoutes = "ClusterUnreachable"
-	// ReasonNetworksMissing is the reason of the event on a pod that has started without its additional networks.
-	ReasonNetworksMissing = "AdditionalNetworksMissing"
 
 	hostInboundRemedy = "the host needs the built-in pod network, a current tombolo host, and allow.network.inbound and " +
 		"allow.network.hostInbound if it has a policy"
 )
 
 var eventPrefixes = map[string]string{
-	ReasonUnreachable:           "unreachable-",
-	ReasonNoHostRoutes:          "no-host-routes-",
-	ReasonNetworksMissing:       "networks-",
-	ReasonNameserverUnreachable: "nameserver-",
+	ReasonUnreachable:            "unreachable-",
+	ReasonNoHostRoutes:           "no-host-routes-",
+	agents.ReasonNetworksMissing: "networks-",
+	ReasonNameserverUnreachable:  "nameserver-",
 }
 
 // podWarner records events on the pods that the cluster cannot reach, that cannot reach the cluster, or that lack a network.
@@ -95,7 +93,7 @@ func (p *podWarner) podWarnings(network hostNetwork, table *services.Table) map[
 	for _, pod := range p.pods() {
 		ref := referenceTo(pod)
 		if agents.LacksNetworks(pod) && !network.externalCNI {
-			found[podWarning{ref, ReasonNetworksMissing}] = agents.MissingNetworksMessage
+			found[podWarning{ref, agents.ReasonNetworksMissing}] = agents.MissingNetworksMessage
 		}
 		needsHostRoutes := pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet && pod.Status.Reason != agents.Reason
 		if needsHostRoutes && !p.settings.HostRoutes {

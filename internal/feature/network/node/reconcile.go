@@ -96,6 +96,7 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 		return "", err
 	}
 	decision := c.opts.Decide(host)
+	c.status.metaPlugin.Store(host.MetaPlugin)
 	c.status.builtIn.Store(new(decision.BuiltIn))
 	c.policies.setEnforced(decision.NetworkPolicy)
 	c.network.site = c.opts.siteOf(host)

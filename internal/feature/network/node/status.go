@@ -32,6 +32,8 @@ type networkStatus struct {
 
 	// builtIn is whether the host uses the built-in pod network, and enabled whether the cluster network is on. Both are nil until known.
 	builtIn, enabled atomic.Pointer[bool]
+	// metaPlugin is InspectResponse.MetaPlugin.
+	metaPlugin atomic.Pointer[bool]
 	// offReason is why the cluster network is off, as last logged. It is "" if the network is on, and nil before the first reconciliation.
 	// Only the goroutine of Controller.Run uses it.
 	offReason *string
@@ -56,6 +58,12 @@ func (s *networkStatus) logState(offReason string, dnsServers []string) {
 func (s *networkStatus) BuiltIn() (yes, known bool) {
 	builtIn := s.builtIn.Load()
 	return builtIn != nil && *builtIn, builtIn != nil
+}
+
+// MetaPlugin reports whether a plugin such as Multus calls the built-in pod network. known is false if the host has not reported that.
+func (s *networkStatus) MetaPlugin() (yes, known bool) {
+	metaPlugin := s.metaPlugin.Load()
+	return metaPlugin != nil && *metaPlugin, metaPlugin != nil
 }
 
 // Unreachable reports whether the cluster has lost its only path to the pods. It is safe for concurrent use.
