@@ -32,7 +32,8 @@ func ownerSet(owner string) *nftables.Set {
 	}
 }
 
-// Claim reserves the node for the gateways of an owner, which is a ServiceAccount's namespace/name, for handOverTimeout. It must follow Attach.
+// Claim reserves the node for the gateways of an owner, which is a ServiceAccount's namespace/name, for handOverTimeout.
+// It must follow Attach.
 func (*Gateway) Claim(owner string) error {
 	var setErr error
 	err := applyRules(func(conn *nftables.Conn) {
