@@ -100,7 +100,9 @@ func (c *Certificates) explainHost(err error) string {
 	case isUnverified(err):
 		why += fmt.Sprintf(" (the host needs a certificate from the CA in %s, issued with tombolo pki host)", cmp.Or(c.files.Names.CA, c.files.CAFile))
 	case isAlert(err):
-		why += fmt.Sprintf(" (the host rejected this node; check that its --client-ca-file contains the CA of %s, that its clock is correct, and that its --node-name, by default the name in its own certificate, lists that certificate's name)", cmp.Or(c.files.Names.Cert, c.files.CertFile))
+		why += fmt.Sprintf(" (the host rejected this node; check that its --client-ca-file contains the CA of %s, "+
+			"that its clock is correct, and that its --node-name, by default the name in its own certificate, "+
+			"lists that certificate's name)", cmp.Or(c.files.Names.Cert, c.files.CertFile))
 	}
 	return why
 }

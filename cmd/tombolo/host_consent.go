@@ -51,7 +51,8 @@ func (o *hostJoinOptions) limitProfileConsent(flags *pflag.FlagSet, p *process) 
 	o.allowUpgrades = false
 	delete(o.optIns, consentVariable)
 	delete(o.optIns, settings.EnvName(allowUpgradesFlag))
-	_, err = fmt.Fprintf(p.stdout, "Ignoring --%s of the pool's profile, because this machine has a host policy (%s)\n", allowUpgradesFlag, file)
+	_, err = fmt.Fprintf(p.stdout, "Ignoring --%s of the pool's profile, because this machine has a host policy (%s)\n",
+		allowUpgradesFlag, file)
 	return err
 }
 

@@ -25,7 +25,8 @@ type metadataOptions struct {
 
 func (o *metadataOptions) addFlags(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.block, blockMetadataFlag, false, blockMetadataUsage)
-	fs.StringSliceVar(&o.addresses, "metadata-addresses", nil, "IP addresses that replace those of the clouds for --block-metadata. Used by tests")
+	fs.StringSliceVar(&o.addresses, "metadata-addresses", nil,
+		"IP addresses that replace those of the clouds for --block-metadata. Used by tests")
 	hideInternalFlags(fs, "metadata-addresses")
 }
 
