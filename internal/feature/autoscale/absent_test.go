@@ -86,6 +86,19 @@ func TestAbsentMachineIsDeletedBeforeItsSlotIsReleased(t *testing.T) {
 	r.expectAfterSteps("after delete", maxDeleteBackoff, false, true)
 }
 
+func TestMachineWhoseNodeIsReadyBeforeItsLeaseIsUpdatedIsKept(t *testing.T) {
+	r := absentMachineRig(t)
+	r.annotateFirstSlot("tombolo.dev/pool-overdue", r.firstSlot().Address)
+	r.stepAfter(period)
+	r.awaitEvent("MachineAbsent", "releaseAfter")
+	node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{})
+	r.must(err)
+	node.Status.Conditions = r.readyNow()
+	_, err = r.api.CoreV1().Nodes().Update(t.Context(), node, metav1.UpdateOptions{})
+	r.must(err)
+	r.expectAfterSteps("after the host's return", shortPeriod, true, false)
+}
+
 // overdueWorld returns a pool whose first machine has been absent for releaseAfter, with a pod that tolerates that.
 func overdueWorld(t *testing.T) (w *world, name string) {
 	w, machines := fleetWorld(t, 3)

@@ -66,9 +66,7 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	}
 	// A failed delete is retried only after its backoff.
 	if t.in.now.Before(m.Delete.Until) {
-		if m.vanished && len(m.view.claims) > 0 {
-			t.plan.release = append(t.plan.release, m.name)
-		}
+		t.releaseVanished(m)
 		return
 	}
 	// The record is dropped only after a successful delete that began when no delayed creation could still produce the machine.
@@ -89,16 +87,36 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	if waitingForPods {
 		return
 	}
-	// A failed machine cannot confirm that its pods have stopped. A release would let them run twice, so it waits until the machine is gone.
-	gone := m.vanished || m.Deleted && !t.in.listed[m.name]
-	if len(m.view.claims) > 0 && !m.view.connected() && !gone {
-		t.plan.fence = append(t.plan.fence, m.name)
+	if t.mayRunPods(m) {
+		t.fence(m)
 		return
 	}
 	// If the machine is already deleted but a delayed creation may still produce it, the final delete waits until that is impossible.
 	mayAppear := !m.Appears.IsZero()
 	if remains || !mayAppear || !m.Deleted {
 		t.plan.remove = append(t.plan.remove, m.name)
+	}
+}
+
+// mayRunPods reports whether a machine with a slot has failed, but is not gone. It cannot confirm that its pods have stopped, so a release
+// would let them run twice.
+func (t *terminator) mayRunPods(m *poolMachine) bool {
+	gone := m.vanished || m.Deleted && !t.in.listed[m.name]
+	return len(m.view.claims) > 0 && !m.view.connected() && !gone
+}
+
+// fence plans the deletion of a machine that keeps its slot. It waits while the Node is Ready, because the slot's Lease shows the return of
+// a host only later.
+func (t *terminator) fence(m *poolMachine) {
+	if !m.view.ready() {
+		t.plan.fence = append(t.plan.fence, m.name)
+	}
+}
+
+// releaseVanished frees the slot of a machine that is gone, without a call of delete.
+func (t *terminator) releaseVanished(m *poolMachine) {
+	if m.vanished && len(m.view.claims) > 0 {
+		t.plan.release = append(t.plan.release, m.name)
 	}
 }
 
