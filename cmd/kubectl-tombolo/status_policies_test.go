@@ -68,7 +68,8 @@ func TestStatusPrintsNoPatchWhereThePolicyKeepsSystemPodsAway(t *testing.T) {
 	a := newEdgeAPI()
 	a["/apis/apps/v1/daemonsets"], a["/apis/apps/v1/deployments"] = struct{}{}, struct{}{}
 	a["/namespaces/kube-system/pods"] = fromYAML[v1.PodList](t, `items: [{spec: {nodeName: edge, tolerations: [{operator: Exists}]},
-  metadata: {namespace: kube-system, labels: {pod-template-hash: a}, ownerReferences: [{kind: ReplicaSet, name: dns-a, controller: true}]}}]`)
+  metadata: {namespace: kube-system, labels: {pod-template-hash: a},
+    ownerReferences: [{kind: ReplicaSet, name: dns-a, controller: true}]}}]`)
 	a[policies] = `{"items": [{"metadata": {"name": "tombolo-tombolo-burst"}}]}`
 	a.run(t).expect(0, "kubectl -n kube-system patch deployment dns")
 	a[policies] = `{"items": [{"metadata": {"name": "tombolo-tombolo-system-pods"}}]}`

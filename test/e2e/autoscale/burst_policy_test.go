@@ -48,10 +48,14 @@ func TestBurstPolicyMutatesOnlyPodsThatMayBurst(t *testing.T) {
 		"plain pod":      {want: mutated},
 		"mutated before": {spec: mutated, want: mutated},
 		"own settings": {
-			spec: `{tolerations: [{key: a, value: other}], affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [` + zone + `]}}}`,
+			spec: `{tolerations: [{key: a, value: other}], ` +
+				`affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [` + zone + `]}}}`,
 			want: strings.NewReplacer(both, `{key: a, value: other}, `+both, ordinary, zone+`, `+ordinary).Replace(mutated),
 		},
-		"only pod anti-affinity": {spec: `{affinity: {` + apart + `}}`, want: strings.Replace(mutated, `affinity: {`, `affinity: {`+apart+`, `, 1)},
+		"only pod anti-affinity": {
+			spec: `{affinity: {` + apart + `}}`,
+			want: strings.Replace(mutated, `affinity: {`, `affinity: {`+apart+`, `, 1),
+		},
 		"several terms": {
 			spec: requiring(`{matchExpressions: [` + otherPool + `]}, {` + otherHost + `}, {}, {matchExpressions: [` + noEdge + `]}`),
 			want: within(`{matchExpressions: [` + otherPool + `, ` + noSite + `]}, {` + otherHost + `, matchExpressions: [` + noSite + `]}, {}, ` +

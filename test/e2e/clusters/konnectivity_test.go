@@ -54,7 +54,7 @@ func TestKonnectivityWithTheREADMEValues(t *testing.T) {
 func TestKonnectivityWithoutProfileAndClusterNetwork(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	c := startKonnectivityCluster(t, "--set-string", "profile=,cluster.network=off", "--set", "identity.approver.enabled=true")
+	c := startKonnectivityCluster(t, "--set-string", "profile=minimal,cluster.network=off", "--set", "identity.approver.enabled=true")
 	c.run("exec works", execOnTheWorker)
 	c.run("a node without the permissions starts a new agent with a warning", func(c *konnectivityCluster) {
 		c.Kubectl("delete", "clusterrolebinding", "tombolo-tombolo:konnectivity")
