@@ -219,7 +219,7 @@ func TestRBACPermissions(t *testing.T) {
 	}{
 		{"rights", "one", []string{"profile=full"}},
 		{"rights-minimal", "one", nil},
-		{"rights-certificates", "one", []string{"identity.impersonate=false"}},
+		{"rights-certificates", "one", []string{"identity.impersonate=false", "identity.autoApprove=true"}},
 		{"rights-approver", "one", []string{"platform=eks", "identity.approver.enabled=true"}},
 		{"rights-network-off", "one", []string{"cluster.network=off"}},
 		{"rights-gateway", "one", []string{"platform=openshift", "gateway.enabled=true", "cluster.peerPort=9471"}},
