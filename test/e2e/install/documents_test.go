@@ -105,6 +105,8 @@ func checkedUnderPolicy(g *guide) {
 	} {
 		g.fine(out)
 	}
+	_, err := g.edge.host.Exec(g.Context(), "rm", "/etc/tombolo/policy.yaml") // the hosts of the later guides would load it
+	framework.Must(g.T, err)
 }
 
 // fine fails the test unless all machine-independent checks of tombolo check passed.
