@@ -28,7 +28,6 @@ type fakeSteps struct {
 	mu          sync.Mutex
 	trace       []string
 	periods     []time.Duration
-	start       time.Time
 	sync        func(ctx context.Context) (Outcome, error)
 	terminating func(ctx context.Context, grace Grace) error
 	terminated  func() error
@@ -83,37 +82,22 @@ func (f *fakeSteps) SyncTerminatedPod(context.Context, *v1.Pod, *cri.PodStatus) 
 	return nil
 }
 
-// fakeCache responds after a delay and records the minimum observation time of each request.
+// fakeCache records the minimum observation time of each request.
 type fakeCache struct {
 	mu        sync.Mutex
 	requested []time.Time
-	takes     time.Duration
 	err       error
 	runs      bool
 }
 
 func (f *fakeCache) MayRun(types.UID) bool { return f.runs }
 
-func (f *fakeCache) GetNewerThan(ctx context.Context, uid types.UID, t time.Time) (*cri.PodStatus, error) {
+func (f *fakeCache) GetNewerThan(_ context.Context, uid types.UID, t time.Time) (*cri.PodStatus, error) {
 	f.mu.Lock()
 	f.requested = append(f.requested, t)
-	takes, err := f.takes, f.err
+	err := f.err
 	f.mu.Unlock()
-	if takes > 0 {
-		select {
-		case <-time.After(takes):
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
 	return &cri.PodStatus{UID: uid}, err
-}
-
-// takes is the latency of subsequent responses.
-func (f *fakeCache) take(d time.Duration) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.takes = d
 }
 
 // harness runs body in a synctest bubble and checks that every goroutine exited.
@@ -122,7 +106,6 @@ func harness(t *testing.T, steps *fakeSteps, body func(w *Workers, cache *fakeCa
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{}
-		steps.start = time.Now()
 		w := New(ctx, Options{Steps: steps, Cache: cache, Clock: clock.RealClock{}, Jitter: func() float64 { return 0 }})
 		body(w, cache)
 		cancel()
