@@ -63,6 +63,7 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.networkPolicy, "network-policy", true, "enforce NetworkPolicy for the pods on the built-in pod network; the node process "+
 		"then watches all pods, namespaces and policies. An explicit true also filters the traffic that it relays for a host with its own CNI")
 	o.policyFlag = fs.Lookup("network-policy")
+	o.policyFlag.Annotations = map[string][]string{settings.DiffersIfSet: nil}
 	fs.BoolVar(&o.hostRoutes, "host-network-routes", false, "let hostNetwork pods, and therefore every process on the host, reach "+
 		"Services, pod IPs and cluster DNS. If the host has a HostPolicy, the policy must set allow.network.hostRoutes")
 	fs.BoolVar(&o.hostInbound, "host-network-inbound", false, "let the cluster reach the ports that hostNetwork pods declare; "+

@@ -191,7 +191,11 @@ func TestSettingsHaveFlagEnvAndConfigKey(t *testing.T) {
 			if f.Value.String() != f.DefValue {
 				t.Errorf("%s: the default of --%s is %s, and %s in the file", c.kind, f.Name, f.DefValue, f.Value)
 			}
-			if !f.Changed && !f.Hidden && settings.Key(f.Name) != "" && f.Value.Type() != "stringToString" {
+			if _, differs := f.Annotations[settings.DiffersIfSet]; differs {
+				if f.Changed || !strings.Contains(text, "\n# "+settings.Key(f.Name)+": "+f.DefValue+"\n") {
+					t.Errorf("%s: --%s is not a comment in the file with all defaults", c.kind, f.Name)
+				}
+			} else if !f.Changed && !f.Hidden && settings.Key(f.Name) != "" && f.Value.Type() != "stringToString" {
 				t.Errorf("%s: --%s is not in the file with all defaults", c.kind, f.Name)
 			}
 		})

@@ -15,6 +15,9 @@ import (
 // commentWidth is the column at which comments in a generated config file wrap.
 const commentWidth = 110
 
+// DiffersIfSet is a flag annotation. Setting such a flag to its default changes the behavior, so Defaults writes its key as a comment.
+const DiffersIfSet = "tombolo.dev/differs-if-set"
+
 // Defaults returns a config file of the given kind with the help text and default of every flag that is not hidden.
 func Defaults(kind string, flags *pflag.FlagSet) (string, error) {
 	var out bytes.Buffer
@@ -34,6 +37,9 @@ func Defaults(kind string, flags *pflag.FlagSet) (string, error) {
 		if err != nil {
 			failed = err
 			return
+		}
+		if _, differs := f.Annotations[DiffersIfSet]; differs {
+			line = append([]byte("# "), line...)
 		}
 		fmt.Fprintf(&out, "\n%s%s", comment(f.Usage), line)
 	})
