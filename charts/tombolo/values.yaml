@@ -19,8 +19,7 @@ global:
 image:
   # -- Registry of the Tombolo image.
   registry: ghcr.io
-  # -- Repository of the Tombolo image. `make publish` sets it. In the source tree, it is required, unless another registry has the image
-  # as `tombolo-dev/tombolo`.
+  # -- Repository of the Tombolo image. `make publish` sets it. In the source tree, it is required.
   repository: ""
   # -- Image tag. Defaults to the chart's `appVersion`; ignored if `image.digest` is set.
   tag: ""

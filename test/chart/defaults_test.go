@@ -37,8 +37,8 @@ func TestSourceTreeNamesNoImage(t *testing.T) {
 	for values, want := range map[string]string{
 		"image.tag=v1":                               "run make publish",
 		"image.registry=":                            "run make publish",
-		"image.registry=registry.example.com":        `image: "registry.example.com/tombolo-dev/tombolo:`,
-		"global.imageRegistry=mirror.example.com":    `image: "mirror.example.com/tombolo-dev/tombolo:`,
+		"image.registry=registry.example.com":        "run make publish",
+		"global.imageRegistry=mirror.example.com":    "run make publish",
 		"image.repository=team/tombolo":              `image: "ghcr.io/team/tombolo:`,
 		"image.repository=tombolo,image.registry=lo": `image: "lo/tombolo:`,
 	} {

@@ -72,3 +72,21 @@ func TestNotesOfAnEdgePoolHaveItsFlagsAndTolerations(t *testing.T) {
 		}
 	}
 }
+
+func TestNotesNameAPortThatTwoPoolsShareOnK3s(t *testing.T) {
+	needHelm(t)
+	const pools = "pools[0].name=a,pools[0].size=1,pools[0].service.port=9000,pools[1].name=b,pools[1].size=1"
+	for values, want := range map[string]bool{
+		"platform=k3s,pools[1].service.port=9000": true,
+		"platform=k3s,pools[1].service.port=9001": false,
+		"pools[1].service.port=9000":              false,
+	} {
+		out, err := Helm(t.Context(), append([]string{"install", "--dry-run=client"}, release("", pools, values).Args()...)...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Contains(out, "change service.port"); got != want {
+			t.Errorf("%s: the notes name service.port: %t, want %t", values, got, want)
+		}
+	}
+}

@@ -1,12 +1,11 @@
 {{/* This file defines the parts of a pod spec that several workloads share. */}}
 
-{{/* The Tombolo image. The project publishes none, so the default repository applies only in a registry that the user has chosen. */}}
 {{- define "tombolo.image" -}}
 {{- $registry := default .Values.image.registry .Values.global.imageRegistry -}}
-{{- if and (not .Values.image.repository) (has $registry (list "" "ghcr.io")) -}}
+{{- $repository := .Values.image.repository -}}
+{{- if not $repository -}}
 {{- fail "image.repository: the chart's source names no image, because Tombolo has no public one; run make publish REGISTRY=registry.example.com/team and install the chart that it pushes, or set image.registry and image.repository" -}}
 {{- end -}}
-{{- $repository := default "tombolo-dev/tombolo" .Values.image.repository -}}
 {{- if $registry }}{{ $repository = printf "%s/%s" $registry $repository }}{{ end -}}
 {{- if .Values.image.digest -}}
 {{- printf "%s@%s" $repository .Values.image.digest -}}
