@@ -92,7 +92,7 @@ func installGPUPool(t *testing.T) *scaledPool {
 	driver := fmt.Sprintf(`{"image": %q, "env": [{"name": "CLOUD", "value": %q}]}`, images.Busybox, cloud.URL)
 	p := &scaledPool{Fixture: f, release: r, cloud: cloud, args: r.Args()}
 	p.helmAndWait("install",
-		"--set", "gateway.namespace="+f.Namespace,
+		"--set", "profile=full,gateway.namespace="+f.Namespace,
 		"--set", "pools[0].service.type=ClusterIP,pools[0].endpoint="+endpoint.ListenAddress(),
 		"--set", "pools[0].autoscale.idleTime=20s",
 		"--set-json", "pools[0].autoscale.driver="+driver,

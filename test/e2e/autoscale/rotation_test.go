@@ -61,7 +61,8 @@ func TestRecoveryFromACompromise(t *testing.T) {
 
 	p.requireHostsReject(old, 4)
 
-	p.Kubectl("delete", "deployment", "web") // the autoscaler would replace its machines
+	// The autoscaler would replace its machines, and deletes a revoked one without waiting for its pods.
+	p.Kubectl("delete", "deployment", "web", "--cascade=foreground", "--timeout", framework.HelmTimeout)
 	p.mustFollow("kubectl tombolo token revoke --all", "kubectl", "echo y | kubectl")
 	p.awaitReadyNodes(0)
 	for key := range p.left {
