@@ -27,6 +27,7 @@ func TestHostBlocksTheMetadataService(t *testing.T) {
 			address := startMetadataMock(t, node)
 			if builtIn {
 				node.Bare, node.NodeArgs = true, []string{"--pod-cidr", framework.UniquePodCIDR(t)}
+				node.Env.AllowClusterNetwork(t, node.NodeName)
 			}
 			node.HostArgs, node.HostWrapper = []string{"--block-metadata", "--metadata-addresses", address}, framework.UnitCapabilities(t)
 			node.Start(t)
