@@ -61,8 +61,11 @@ func TestRecoveryFromACompromise(t *testing.T) {
 
 	p.requireHostsReject(old, 4)
 
-	// The autoscaler would replace its machines, and deletes a revoked one without waiting for its pods.
-	p.Kubectl("delete", "deployment", "web", "--cascade=foreground", "--timeout", framework.HelmTimeout)
+	p.Kubectl("delete", "deployment", "web") // the autoscaler would replace its machines
+	// The hosts have no link any more, so their containers still run when the autoscaler deletes the revoked machines.
+	for _, name := range p.cloud.Names() {
+		p.cloud.SettledMachine(name).MayBeBusy.Store(true)
+	}
 	p.mustFollow("kubectl tombolo token revoke --all", "kubectl", "echo y | kubectl")
 	p.awaitReadyNodes(0)
 	for key := range p.left {
