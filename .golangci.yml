@@ -59,47 +59,42 @@ linters:
             - pkg: github.com/tombolo-dev/tombolo/provider
               desc: the provider drives the engine, not the other way round
             - pkg: github.com/tombolo-dev/tombolo/link
-              desc: the engine must not depend on whether the host is remote
-            - pkg: github.com/tombolo-dev/tombolo/host/local
+              desc: &remote the engine must not depend on whether the host is remote
+            - pkg: github.com/tombolo-dev/tombolo/internal/link
+              desc: *remote
+            - pkg: github.com/tombolo-dev/tombolo/internal/host/local
               desc: only the interfaces of package host; cmd/tombolo chooses the implementation
-            - pkg: github.com/tombolo-dev/tombolo/host/remote
+            - pkg: github.com/tombolo-dev/tombolo/internal/host/remote
               desc: only the interfaces of package host; cmd/tombolo chooses the implementation
-            - pkg: github.com/tombolo-dev/tombolo/host/hostpb
+            - pkg: github.com/tombolo-dev/tombolo/internal/host/hostpb
               desc: wire types end in host/remote
           allow:
             - k8s.io/client-go/tools/record
             - k8s.io/client-go/util/flowcontrol
         cri:
           list-mode: lax
-          files: ["**/cri/**", "!**/lifecycle/**", "!**/host/**", "!$test"]
+          files: ["**/internal/cri/**", "!$test"]
           deny:
             - pkg: github.com/tombolo-dev/tombolo
               desc: cri is the lowest layer and depends on nothing else of ours
           allow:
-            - github.com/tombolo-dev/tombolo/cri
+            - github.com/tombolo-dev/tombolo/internal/cri
         host:
           list-mode: lax
-          files: ["**/host/**", "!**/internal/feature/**", "!**/link/**", "!**/cmd/**", "!**/lifecycle/**", "!**/provider/**", "!**/test/**"]
+          files: ["**/internal/host/**"]
           deny:
-            - pkg: github.com/tombolo-dev/tombolo
-              desc: host may import only cri and internal, so that tombolo host stays small
-          allow:
-            - github.com/tombolo-dev/tombolo/cri
-            - github.com/tombolo-dev/tombolo/host
-            - github.com/tombolo-dev/tombolo/internal
-            - github.com/tombolo-dev/tombolo/link/safetext # has no dependency on links
-            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" denies it elsewhere
-            - github.com/tombolo-dev/tombolo/test/poll # the same
+            - {pkg: github.com/tombolo-dev/tombolo/lifecycle, desc: &below "host lies below the engine, the links and the node"}
+            - {pkg: github.com/tombolo-dev/tombolo/link, desc: *below}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/link, desc: *below}
+            - {pkg: github.com/tombolo-dev/tombolo/provider, desc: *below}
         link:
           list-mode: lax
           files: ["**/link/**"]
           deny:
-            - pkg: github.com/tombolo-dev/tombolo
-              desc: a link provides connections and must not depend on what they carry
-          allow:
-            - github.com/tombolo-dev/tombolo/internal
-            - github.com/tombolo-dev/tombolo/link
-            - github.com/tombolo-dev/tombolo/test/bubble # for tests: the rule "product" denies it elsewhere
+            - {pkg: github.com/tombolo-dev/tombolo/internal/cri, desc: &carry "a link provides connections and must not depend on what they carry"}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/host, desc: *carry}
+            - {pkg: github.com/tombolo-dev/tombolo/lifecycle, desc: *carry}
+            - {pkg: github.com/tombolo-dev/tombolo/provider, desc: *carry}
         provider:
           list-mode: lax
           files: ["**/provider/**"]
@@ -138,9 +133,10 @@ linters:
         # depguard matches prefixes only, so the next two rules list the sides of every feature.
         node-side:
           list-mode: lax
-          files: ["!**/internal/feature/*/node/**", "!**/provider/**", "!**/cmd/**", "!**/test/**", "!$test"]
+          files: ["!**/internal/feature/*/node/**", "!**/internal/node/**", "!**/provider/**", "!**/cmd/**", "!**/test/**", "!$test"]
           deny:
-            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/network/node, desc: &node "this package runs only in the node"}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/node, desc: &node "this package runs only in the node"}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/network/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/imagemirror/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/konnectivity/node, desc: *node}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/offline/node, desc: *node}

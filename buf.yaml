@@ -2,7 +2,7 @@
 # `make compat` runs `buf breaking` against the last release.
 version: v2
 modules:
-  - path: host/hostpb
+  - path: internal/host/hostpb
   - path: internal/protocol/batch/batchpb
   - path: internal/protocol/proberepeat/proberepeatpb
   - path: internal/protocol/poll/pollpb
@@ -36,15 +36,5 @@ lint:
 breaking:
   use:
     - FILE
-  ignore_only:
-    FILE_SAME_GO_PACKAGE: # internal Go packages may move
-      - internal/protocol/batch/batchpb/batch.proto
-      - internal/feature/eviction/pb/imagereclaim.proto
-      - internal/feature/imagecreds/pb/credentials.proto
-      - internal/protocol/networkpb/network.proto
-      - internal/feature/nodelogs/pb/nodelogs.proto
-      - internal/feature/offline/pb/offline.proto
-      - internal/feature/plugins/pb/plugin.proto
-      - internal/feature/resolvconf/pb/resolvconf.proto
-      - internal/feature/shutdown/pb/shutdown.proto
-      - internal/protocol/statspb/stats.proto
+  except:
+    - FILE_SAME_GO_PACKAGE # the Go packages are internal, and may move

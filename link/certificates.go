@@ -17,9 +17,9 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // protocolHTTP2 is the ALPN protocol of the main connection of a tls:// link.

@@ -9,8 +9,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/hostid"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 func TestSingleNodeKeepsItsHostAndReportsAClone(t *testing.T) {

@@ -22,12 +22,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/hostid"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
-	"github.com/tombolo-dev/tombolo/link/reverse"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // attemptTimeout bounds one connection attempt, from dialing to the node's greeting.

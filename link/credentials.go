@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // maxHandshakes limits a host's unauthenticated connections. A real node authenticates quickly, so old ones are evicted first.

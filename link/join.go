@@ -9,11 +9,11 @@ import (
 	"net"
 	"net/url"
 
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 	"github.com/tombolo-dev/tombolo/internal/util/truststore"
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 // Join requests a certificate from the node at address with a join token. proxy may be nil.

@@ -13,8 +13,8 @@ import (
 
 	"google.golang.org/grpc/credentials"
 
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // fakeTunnel records what a Hub passes to it.

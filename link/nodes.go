@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // Nodes lists the certificate common names of the nodes that may control a host. If it is empty, any node with a certificate from

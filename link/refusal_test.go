@@ -19,7 +19,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
 func TestRejectedCertificatesAreReportedOnBothEnds(t *testing.T) {

@@ -21,8 +21,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/link/reverse"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 )
 
 // reverseNode is the node's end of a reverse link to edge-1.

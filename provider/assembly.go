@@ -17,21 +17,21 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine"
 	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
 	streamingnode "github.com/tombolo-dev/tombolo/internal/feature/streaming/node"
+	"github.com/tombolo-dev/tombolo/internal/node/events"
+	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
+	"github.com/tombolo-dev/tombolo/internal/node/objects"
+	"github.com/tombolo-dev/tombolo/internal/node/staticpods"
 	"github.com/tombolo-dev/tombolo/internal/protocol/hostid"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/provider/events"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
-	"github.com/tombolo-dev/tombolo/provider/nodestatus"
-	"github.com/tombolo-dev/tombolo/provider/objects"
-	"github.com/tombolo-dev/tombolo/provider/staticpods"
 )
 
 // assembly holds the inputs of one run of the node's engine and components. A component.Restart leads to another one.

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
 
-	"github.com/tombolo-dev/tombolo/provider/identity"
+	"github.com/tombolo-dev/tombolo/internal/node/identity"
 )
 
 // The ConfigMap and key in which the API server publishes its client CA bundle.

@@ -20,10 +20,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	kubeletconfig "k8s.io/kubelet/config/v1beta1"
 
-	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host/local/imagegc"
-	"github.com/tombolo-dev/tombolo/host/local/podlogs"
 	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
+	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
 	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"

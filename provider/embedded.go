@@ -18,10 +18,10 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
 
-	"github.com/tombolo-dev/tombolo/provider/internal/kubeletclient"
-	"github.com/tombolo-dev/tombolo/provider/nodestatus"
-	"github.com/tombolo-dev/tombolo/provider/podsource"
-	"github.com/tombolo-dev/tombolo/provider/statussink"
+	"github.com/tombolo-dev/tombolo/internal/node/kubeletclient"
+	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
+	"github.com/tombolo-dev/tombolo/internal/node/podsource"
+	"github.com/tombolo-dev/tombolo/internal/node/statussink"
 )
 
 // Embedded is a node that runs under virtual-kubelet's PodController, NodeController and HTTP routes. It implements

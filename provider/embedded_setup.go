@@ -22,14 +22,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
+	"github.com/tombolo-dev/tombolo/internal/node/podsource"
+	"github.com/tombolo-dev/tombolo/internal/node/statussink"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
-	"github.com/tombolo-dev/tombolo/provider/nodestatus"
-	"github.com/tombolo-dev/tombolo/provider/podsource"
-	"github.com/tombolo-dev/tombolo/provider/statussink"
 )
 
 const (

@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
+	"github.com/tombolo-dev/tombolo/internal/node/podsource"
+	"github.com/tombolo-dev/tombolo/internal/node/statussink"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
-	"github.com/tombolo-dev/tombolo/provider/nodestatus"
-	"github.com/tombolo-dev/tombolo/provider/podsource"
-	"github.com/tombolo-dev/tombolo/provider/statussink"
 )
 
 // frontend is what differs between a standalone node and one that runs under virtual-kubelet's controllers. Both share the rest

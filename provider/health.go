@@ -10,7 +10,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/provider/nodestatus"
+	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
 )
 
 // Health reports a node's liveness and readiness. The zero value describes a node that is starting. It is safe for concurrent use.

@@ -14,11 +14,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/component"
 	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/node/podsource"
+	"github.com/tombolo-dev/tombolo/internal/node/statussink"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
-	"github.com/tombolo-dev/tombolo/provider/podsource"
-	"github.com/tombolo-dev/tombolo/provider/statussink"
 )
 
 // Offline configures offline operation, in which the host runs the pods while the node is unreachable.

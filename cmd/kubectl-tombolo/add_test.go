@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 )
 
 // fakePrograms imitate the machines. ssh runs the remote command locally, and curl returns an installer that only records its input,

@@ -27,8 +27,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 )
 
 // outputToken prints only the token, which needs no address.

@@ -20,8 +20,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/node/identity"
 	"github.com/tombolo-dev/tombolo/provider/check"
-	"github.com/tombolo-dev/tombolo/provider/identity"
 )
 
 // defaultCheckTimeout leaves time to upload the binary to a host over a slow link.

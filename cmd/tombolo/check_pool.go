@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
 

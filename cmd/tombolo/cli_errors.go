@@ -12,8 +12,8 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
 // Values of --output.

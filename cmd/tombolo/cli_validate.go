@@ -16,9 +16,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/tombolo-dev/tombolo/internal/node/identity"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
-	"github.com/tombolo-dev/tombolo/provider/identity"
 )
 
 // usage joins problems into a usageError, or returns nil if there are none.

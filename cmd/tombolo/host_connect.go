@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/pflag"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 // connectOptions are the flags for a reverse link, in which the host dials the node.

@@ -12,7 +12,7 @@ import (
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
-	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 )
 
 func newHostInstallCommand(p *process) *cobra.Command {

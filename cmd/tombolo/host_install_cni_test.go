@@ -6,7 +6,7 @@ package main
 import (
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 )
 

@@ -6,7 +6,7 @@ package main
 import (
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 func TestInstallAcceptsANearlyFullDiskOnlyWithoutImageGC(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"

@@ -23,9 +23,9 @@ import (
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 // maxInvitation is the maximum number of bytes of stdin that are searched for TOKEN@HOST:PORT.

@@ -16,9 +16,9 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 const proxySyntax = "SCHEME://[user:password@]host:port with the scheme http, https or socks5"

@@ -16,9 +16,9 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/tombolo-dev/tombolo/host/local"
-	"github.com/tombolo-dev/tombolo/host/local/imagegc"
-	"github.com/tombolo-dev/tombolo/host/local/podlogs"
+	"github.com/tombolo-dev/tombolo/internal/host/local"
+	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
+	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
 )
 
 // This file holds the flags of the host stack, which "tombolo node" also has for unix:// and ssh://.

@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/host"
-	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 

@@ -16,8 +16,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/tombolo-dev/tombolo/internal/node/identity"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
-	"github.com/tombolo-dev/tombolo/provider/identity"
 )
 
 // identityOptions are the flags for the node's API credentials and certificates. They use the kubelet's flag names where an

@@ -14,8 +14,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/host/local/imagegc"
-	"github.com/tombolo-dev/tombolo/host/local/podlogs"
+	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
+	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider"

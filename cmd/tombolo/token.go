@@ -20,9 +20,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tombolo-dev/tombolo/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	treeversion "github.com/tombolo-dev/tombolo/internal/version"
 )
 

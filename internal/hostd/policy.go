@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/tombolo-dev/tombolo/host/local"
-	"github.com/tombolo-dev/tombolo/host/policy"
+	"github.com/tombolo-dev/tombolo/internal/host/local"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
 )
 
 // DefaultPolicyFile is the host policy of a machine that names no other file.

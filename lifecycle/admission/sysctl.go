@@ -13,7 +13,7 @@ import (
 	sysctlhelper "k8s.io/component-helpers/node/util/sysctl"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
 // reasonSysctl is the kubelet's rejection reason for a forbidden sysctl.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 func TestSysctlsAreSafeOrAllowed(t *testing.T) {

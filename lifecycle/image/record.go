@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
 )
 

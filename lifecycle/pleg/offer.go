@@ -6,7 +6,7 @@ package pleg
 import (
 	"context"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 )
 

@@ -6,7 +6,7 @@ package podrules
 import (
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
 // Reasons for a new sandbox, worded as the kubelet's messages for the PodReadyToStartContainers condition.

@@ -6,7 +6,7 @@ package podrules
 import (
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
 // AnnotationSource is the kubelet's annotation for a pod's source: api, file or http.

@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/util/flowcontrol"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
 // The kubelet's CrashLoopBackOff: the delay doubles with each restart, and resets after a container ran for twice maxBackoff.

@@ -8,8 +8,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // resize actuates the allocated resources of containers that keep running. A failure does not block container starts.

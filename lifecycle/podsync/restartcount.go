@@ -6,7 +6,7 @@ package podsync
 import (
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
 // The test sets the statuses of a plain pod as the engine does. Each is accepted before the next, which yields the maximum number of

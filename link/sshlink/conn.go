@@ -18,7 +18,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // exitStatusTimeout is how long to wait for the exit status after the remote process's output ends.

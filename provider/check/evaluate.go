@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
 	"github.com/tombolo-dev/tombolo/link"
 )

@@ -13,10 +13,10 @@ import (
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 

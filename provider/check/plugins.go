@@ -12,7 +12,7 @@ import (
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 

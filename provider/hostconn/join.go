@@ -9,8 +9,8 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 // Join configures how a host obtains its certificate from the node with a join token.

@@ -7,10 +7,10 @@ import (
 	"context"
 	"errors"
 
-	"github.com/tombolo-dev/tombolo/host/policy"
-	"github.com/tombolo-dev/tombolo/host/remote"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/link"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/containerd/errdefs"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 

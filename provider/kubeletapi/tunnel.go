@@ -14,7 +14,7 @@ import (
 	"github.com/containerd/errdefs"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // streamProxy connects clients to the runtime's streaming server.

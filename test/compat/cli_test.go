@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/host/policy"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/test/released"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )

@@ -171,7 +171,7 @@ func assembleKonnectivityImage(ctx context.Context, path string) error {
 var protocolRangeLines = regexp.MustCompile(`(?m)^(\t(?:oldest|newest)Protocol = )\d+$`)
 
 func buildSkewed(ctx context.Context, path string) error {
-	source := repo.Path("host/remote/protocol.go")
+	source := repo.Path("internal/host/remote/protocol.go")
 	text, err := os.ReadFile(source)
 	if err != nil {
 		return err

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
 // ClientCertificates are certificates that callers of a host may show.

@@ -48,15 +48,15 @@ var sections = []section{
 			"In the table, a *worker* is the pod worker that " +
 			"syncs one pod, and a *digest* is the host's checksum of the state of its containers.",
 		from: []string{
-			"lifecycle/", "provider/", "link/", "internal/engine/", "internal/feature/imagemirror/node/", "internal/feature/network/node/",
-			"internal/feature/plugins/engine/", "internal/feature/upgrade/node/",
+			"lifecycle/", "provider/", "link/", "internal/engine/", "internal/link/", "internal/node/", "internal/feature/imagemirror/node/",
+			"internal/feature/network/node/", "internal/feature/plugins/engine/", "internal/feature/upgrade/node/",
 		},
 	},
 	{
 		title: "Node and host",
 		text: "The node process (`tombolo node`) and the host process (`tombolo host`) both export the metrics in this table. Each of the two " +
 			"counts its own CRI calls.",
-		from: []string{"cri/"},
+		from: []string{"internal/cri/"},
 	},
 	{
 		title: "Node, host and gateway",
@@ -71,7 +71,7 @@ var sections = []section{
 		title: hostSection,
 		text: "The host process (`tombolo host`) exports the metrics in this table. In the table, *the node* is the node process (`tombolo " +
 			"node`) that controls the host.",
-		from: []string{"host/", "internal/feature/imagecreds/host/"},
+		from: []string{"internal/host/", "internal/feature/imagecreds/host/"},
 	},
 	{
 		title: "Pool",

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"syscall"
 
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // requireDiskSpace rejects a disk so full that its nodes would be under DiskPressure, which would leave pods pending for no visible reason.

@@ -6,7 +6,7 @@ package settings
 import (
 	"fmt"
 
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // maxProblems is the number of unknown or malformed keys that are reported for one file.

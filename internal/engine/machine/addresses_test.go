@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 func TestHostIPsAreRoutable(t *testing.T) {

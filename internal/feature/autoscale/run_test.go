@@ -36,7 +36,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
 // fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb fail, and print the

@@ -18,8 +18,8 @@ import (
 
 	"github.com/moby/sys/mountinfo"
 
-	"github.com/tombolo-dev/tombolo/cri"
 	"github.com/tombolo-dev/tombolo/deploy/systemd"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"

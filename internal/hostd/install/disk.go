@@ -3,7 +3,7 @@
 
 package install
 
-import "github.com/tombolo-dev/tombolo/host"
+import "github.com/tombolo-dev/tombolo/internal/host"
 
 // checkDisks checks the filesystems of the root directory and of imageDir, which may be unknown.
 func (i *Installer) checkDisks(imageDir string) error {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
-	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
 const (

@@ -13,10 +13,10 @@ import (
 	"github.com/containerd/errdefs"
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"

@@ -22,7 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // packageTimeout bounds a command of the package manager, and the wait for its lock, which automatic updates hold at the first boot.

@@ -12,9 +12,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/host/local"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/cri"
-	"github.com/tombolo-dev/tombolo/host/local"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/kubeletlinks"
+	"github.com/tombolo-dev/tombolo/internal/host/local"
 )
 
 // Cgroups removes Tombolo's cgroups. podcgroup.Manager implements it.

@@ -14,12 +14,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // Status is the output of "tombolo host status -o json". Its strings have no control characters.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"io"
 	"sync/atomic"
 
-	"github.com/tombolo-dev/tombolo/host"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // load is the background traffic on the link. It counts its bytes, and runs until ctx is done or it has transferred limit bytes.

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"

@@ -17,8 +17,8 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/tombolo-dev/tombolo/internal/link/stdio"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
-	"github.com/tombolo-dev/tombolo/link/stdio"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 

@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/provider/identity"
+	"github.com/tombolo-dev/tombolo/internal/node/identity"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
 	"github.com/tombolo-dev/tombolo/test/poll"

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 )
 
 // Protocol is the version of the driver protocol, which a driver receives in TOMBOLO_DRIVER_PROTOCOL.

@@ -8,8 +8,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
 func TestStatusWarnsOfAnExpiringCAAndAnUnfinishedRotation(t *testing.T) {

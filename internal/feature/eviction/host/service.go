@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/grpc"
 
-	"github.com/tombolo-dev/tombolo/host/policy"
 	evictionpb "github.com/tombolo-dev/tombolo/internal/feature/eviction/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 

@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
-	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 const (

@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // link opens the mirror's tunnel when a call needs it, and resumes it until it ends.

@@ -23,8 +23,8 @@ import (
 	"oras.land/oras-go/v2/registry/remote/errcode"
 
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
-	"github.com/tombolo-dev/tombolo/link/safetext"
 )
 
 const maxErrorBytes = 8 << 10

@@ -14,7 +14,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"

@@ -15,7 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // apiTimeout bounds a request to the API server. It is short, because pod traffic waits for a reconciliation after each reconnection.

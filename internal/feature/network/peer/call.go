@@ -15,7 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 var errRefused = errors.New("the peer refused")

@@ -12,8 +12,8 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/host/policy"
 	nfspb "github.com/tombolo-dev/tombolo/internal/feature/nfs/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/util/dnsname"
 )
 

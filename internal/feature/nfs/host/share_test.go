@@ -10,8 +10,8 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/tombolo-dev/tombolo/host/policy"
 	nfspb "github.com/tombolo-dev/tombolo/internal/feature/nfs/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
 )
 
 func parse(server, path string, options ...string) (share, error) {

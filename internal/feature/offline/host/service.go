@@ -15,9 +15,9 @@ import (
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
-	"github.com/tombolo-dev/tombolo/host/remote"
 	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll/pollpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"

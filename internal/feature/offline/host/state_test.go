@@ -14,9 +14,9 @@ import (
 
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/tombolo-dev/tombolo/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
 )
 
 const heartbeat = 10 * time.Second

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/host/remote"
 	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 

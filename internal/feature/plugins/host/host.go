@@ -18,7 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
-	hostpolicy "github.com/tombolo-dev/tombolo/host/policy"
+	hostpolicy "github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/plugins"
 )
 

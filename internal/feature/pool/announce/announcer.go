@@ -21,7 +21,7 @@ import (
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // AnnotationEndpoint is the pool's endpoint, on the Node of each host that has stored it and has reached the pool there.

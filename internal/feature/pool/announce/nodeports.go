@@ -15,7 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // nodePorts is the announcer's state for a pool without a load balancer.

@@ -13,7 +13,7 @@ import (
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 const reasonProtectionNotStored = "ProtectionNotStored"

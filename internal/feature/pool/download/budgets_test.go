@@ -18,7 +18,7 @@ import (
 	testingclock "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
-	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 )
 
 // useUp leaves an account no byte, and stops the refill.

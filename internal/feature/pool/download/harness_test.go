@@ -20,9 +20,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 func must(t *testing.T, err error) {

@@ -15,7 +15,7 @@ import (
 	"fmt"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
-	"github.com/tombolo-dev/tombolo/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
 // keyLabel is the HKDF context of the key. Changing the derivation invalidates every printed join line.

@@ -19,10 +19,10 @@ import (
 	"google.golang.org/grpc"
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 // testTimeout limits the test of an address.

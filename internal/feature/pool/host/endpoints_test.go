@@ -23,8 +23,8 @@ import (
 	"k8s.io/utils/clock"
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 // movingPool responds at the addresses in open, to a host that was started with --connect.

@@ -17,9 +17,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // Joiner gets the host a certificate with one token. A token does not show whether a node or a pool issued it;

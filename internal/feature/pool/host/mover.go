@@ -8,9 +8,9 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 	"path/filepath"
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tombolo-dev/tombolo/link/reverse"
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 )
 
 // CurlProxy returns a proxy's URL for curl and package managers, which let a SOCKS proxy resolve names only with the scheme socks5h.

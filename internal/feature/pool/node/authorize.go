@@ -14,8 +14,8 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // errRevoked rejects the certificate of a claim that has ended.

@@ -8,9 +8,9 @@ import (
 	"crypto/tls"
 	"net"
 
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/link/reverse"
 )
 
 // claimConns is the link.Acceptor of the node that runs for one claim.

@@ -30,9 +30,9 @@ import (
 	testingclock "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // testReleaseAfter is short, so that the fake clock stays within the backdating of certificates. It spans four polls.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/download"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 var errOtherCA = errors.New("the pool's Secret has another CA than this pod: restart the pool's pods, after restoring the Secret if the change was an accident")

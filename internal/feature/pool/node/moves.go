@@ -17,9 +17,9 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // reasonKeyConflict is the reason of the event on a Node for which two keys have requested a certificate of the next CA.

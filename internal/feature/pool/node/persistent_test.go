@@ -12,9 +12,9 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // persist restarts the pods with ReleaseAfter set to Never.

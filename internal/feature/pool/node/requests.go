@@ -11,10 +11,10 @@ import (
 	"fmt"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
-	"github.com/tombolo-dev/tombolo/link/join"
-	"github.com/tombolo-dev/tombolo/link/pki"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // requests serves the join protocol. It renews certificates, and passes joins and leaves on.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 )
 
 func TestHostThatHasLeftForAShutdownBlocksTheFinish(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/link/reverse"
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 )
 
 // How often a Member reads its Lease. A host's connection and the watch trigger a read too, so a free slot rarely polls.

@@ -16,9 +16,9 @@ import (
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 func TestPoolServesJoinsAndDownloadsThroughAnIngress(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // An obstacle is a host that would lose its pool if the old CA were removed, or that may be an impostor.

@@ -15,7 +15,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // Confirm lists the hosts that r.Absent or r.All selects, and reads the user's consent from in, unless r.Yes is set. It changes nothing.

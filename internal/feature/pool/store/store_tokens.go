@@ -23,9 +23,9 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/download"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
-	"github.com/tombolo-dev/tombolo/link/join"
 )
 
 const (

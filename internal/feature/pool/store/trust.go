@@ -14,8 +14,8 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
-	"github.com/tombolo-dev/tombolo/link/pki"
 )
 
 // The Secret has these keys only during a rotation.

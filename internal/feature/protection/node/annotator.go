@@ -21,7 +21,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
-	"github.com/tombolo-dev/tombolo/host"
 	resolvconfpb "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/pb"
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 

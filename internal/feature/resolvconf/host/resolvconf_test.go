@@ -16,8 +16,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/test/bufconn"
 
-	"github.com/tombolo-dev/tombolo/host"
 	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // connect returns a connection to a host with or without the service.

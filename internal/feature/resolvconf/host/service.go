@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 	"google.golang.org/grpc"
 
-	"github.com/tombolo-dev/tombolo/host/lookup"
 	resolvconfpb "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/pb"
+	"github.com/tombolo-dev/tombolo/internal/host/lookup"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 

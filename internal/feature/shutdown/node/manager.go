@@ -20,7 +20,7 @@ import (
 	shutdownpb "github.com/tombolo-dev/tombolo/internal/feature/shutdown/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // Event reasons. ReasonShutdown is the kubelet's.

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/tombolo-dev/tombolo/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/streaming"
 	streamingpb "github.com/tombolo-dev/tombolo/internal/feature/streaming/pb"
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 

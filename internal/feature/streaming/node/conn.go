@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/streaming"
 	streamingpb "github.com/tombolo-dev/tombolo/internal/feature/streaming/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // conn adapts a flow to net.Conn. It has no deadlines, because the kubelet API ends a stream by closing it.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // A crashCounter detects the crashes of a newly installed binary by recording each start and clean shutdown. The binary counts its own

@@ -23,7 +23,7 @@ import (
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // Limits on the binary's size and on the length of the attempt ID in an upload's header.

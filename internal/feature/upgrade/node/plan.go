@@ -9,7 +9,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // status is the upgrade state and message that the Node's annotations show.

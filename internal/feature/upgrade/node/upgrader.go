@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/link/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 const (

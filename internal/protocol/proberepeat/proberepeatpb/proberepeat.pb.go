@@ -7,7 +7,7 @@
 package proberepeatpb
 
 import (
-	hostpb "github.com/tombolo-dev/tombolo/host/hostpb"
+	hostpb "github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	durationpb "google.golang.org/protobuf/types/known/durationpb"

@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/tombolo-dev/tombolo/cri"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
 var standardPlugins = []string{pluginType, loopbackType, "bridge", "ptp", "host-local", "portmap", "bandwidth", "firewall", "tuning"}

@@ -1,0 +1,97 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/validate"
+	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
+)
+
+// Disk configures container log rotation and image garbage collection. A zero field selects the kubelet's default.
+type Disk struct {
+	// LogMaxSize is the size in bytes at which a log file is rotated. LogMaxFiles is the maximum number of files per container.
+	LogMaxSize  int64
+	LogMaxFiles int
+	// ImageHigh is the disk usage in percent at which unused images are removed, and ImageLow the usage at which removal stops.
+	// An ImageHigh of 100 disables image garbage collection. A negative ImageLow means 0 percent.
+	ImageHigh, ImageLow int
+}
+
+// StartDiskMaintenance starts container log rotation and image garbage collection, which run until Close. If the pod logs directory is named
+// "pods", it also maintains the symlinks for log collectors: /var/log/containers for /var/log/pods. Call it at most once.
+func (h *Host) StartDiskMaintenance() {
+	o := h.opts
+	owned := func(uid types.UID) bool { return validate.UID(uid) == nil && h.dirs.Exists(uid) }
+	logs := podlogs.New(podlogs.Options{
+		Runtime: o.Runtime, Manages: owned, Logs: h.dirs.Logs, Dir: o.PodLogsDir, LinksDir: h.linksDir(),
+		MaxSize: cmp.Or(o.Disk.LogMaxSize, podlogs.DefaultMaxSize), MaxFiles: cmp.Or(o.Disk.LogMaxFiles, podlogs.DefaultMaxFiles),
+		Clock: o.Clock, Logger: o.Logger,
+	})
+	images := imagegc.New(imagegc.Options{
+		Runtime: o.Runtime, Disk: h.machine.ImageFS, DiscardDownloads: o.DiscardDownloads,
+		High: cmp.Or(o.Disk.ImageHigh, imagegc.DefaultHigh), Low: max(cmp.Or(o.Disk.ImageLow, imagegc.DefaultLow), 0),
+		Clock: o.Clock, Logger: o.Logger,
+	})
+	ctx, cancel := context.WithCancel(context.Background())
+	h.stopMaintenance = cancel
+	h.maintenance.Go(func() { logs.Run(ctx) })
+	if o.Disk.ImageHigh < 100 {
+		h.imageGC = images
+		h.maintenance.Go(func() { images.Run(ctx) })
+	}
+}
+
+// ReclaimImages garbage-collects images now, unless that is disabled. If all is set, it ignores the thresholds of Disk.
+func (h *Host) ReclaimImages(ctx context.Context, all bool) error {
+	if h.imageGC == nil {
+		return nil
+	}
+	return h.imageGC.Collect(ctx, all)
+}
+
+// SpareImages keeps the images with these IDs from garbage collection for a day, unless the disk is under pressure.
+func (h *Host) SpareImages(ctx context.Context, ids []string) error {
+	if h.imageGC == nil {
+		return nil
+	}
+	return h.imageGC.Spare(ctx, ids)
+}
+
+// linksDir returns the directory of the symlinks for log collectors, or "" if there is none.
+func (h *Host) linksDir() string {
+	if filepath.Base(h.opts.PodLogsDir) != "pods" {
+		return ""
+	}
+	return filepath.Join(filepath.Dir(h.opts.PodLogsDir), "containers")
+}
+
+// RemoveLogLinks removes the symlinks to the logs of removed pods. It is for a Host that does not run StartDiskMaintenance, which does this itself.
+func (h *Host) RemoveLogLinks() error {
+	return podlogs.New(podlogs.Options{Dir: h.opts.PodLogsDir, LinksDir: h.linksDir()}).RemoveDangling()
+}
+
+// stopDiskMaintenance stops the goroutines of StartDiskMaintenance. It waits only until ctx is done, so a hung disk cannot block shutdown.
+func (h *Host) stopDiskMaintenance(ctx context.Context) {
+	if h.stopMaintenance == nil {
+		return
+	}
+	h.stopMaintenance()
+	stopped := make(chan struct{})
+	go func() {
+		defer close(stopped)
+		h.maintenance.Wait()
+	}()
+	select {
+	case <-stopped:
+	case <-ctx.Done():
+		h.opts.Logger.Warn("Timed out waiting for disk maintenance to stop; the filesystem may be hung")
+	}
+}

@@ -1,0 +1,234 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package local
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/types"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/local/fileset"
+	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/containerlogs"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/hooks"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/imagerecords"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/machine"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/oomlog"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/poddir"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/streaming"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/usage"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/userns"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/volumes"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/watch"
+	"github.com/tombolo-dev/tombolo/internal/host/local/podcgroup"
+	"github.com/tombolo-dev/tombolo/internal/rootmount"
+)
+
+// PodsDir is the directory that holds the pod directories, relative to the root directory.
+const PodsDir = poddir.PodsDir
+
+// Runtime is the part of the CRI that a Host uses. cri.Client implements it. Errors carry errdefs classes.
+type Runtime interface {
+	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
+	// ExecSync kills the process when ctx is done. A zero timeout means no timeout.
+	ExecSync(ctx context.Context, id string, command []string, timeout time.Duration) (*runtimeapi.ExecSyncResponse, error)
+	RuntimeConfig(ctx context.Context) (*runtimeapi.RuntimeConfigResponse, error)
+	ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoResponse, error)
+	// ReopenContainerLog starts a new log file after the current one was renamed.
+	ReopenContainerLog(ctx context.Context, id string) error
+	ListImages(ctx context.Context) ([]*runtimeapi.Image, error)
+	RemoveImage(ctx context.Context, id string) error
+	Lister
+}
+
+// Lister lists and watches the objects in the container runtime.
+type Lister interface {
+	// SelectSandboxes and SelectContainers list the objects that match labels, in any state.
+	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
+	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
+	// SelectStats returns the stats of the containers that match labels.
+	SelectStats(ctx context.Context, labels map[string]string) ([]*runtimeapi.ContainerStats, error)
+	// ContainerEvents calls event for each CRI event until ctx is done or the stream breaks. The callback must not block.
+	ContainerEvents(ctx context.Context, event func(*runtimeapi.ContainerEventResponse)) error
+}
+
+// Commands runs commands in containers so that they survive the exit of this process. The connection holder implements it.
+type Commands interface {
+	// ExecSync is Runtime.ExecSync without a timeout. If this process exits before the command does, the response is written
+	// to the response file, and is complete once no process has that file open.
+	ExecSync(ctx context.Context, id string, command []string, response *os.File) (*runtimeapi.ExecSyncResponse, error)
+}
+
+// Options configures a Host.
+type Options struct {
+	// RootDir holds the state of the Host. New creates it if necessary and locks it.
+	RootDir string
+	// PodLogsDir holds the pod log directories. New creates it if necessary.
+	PodLogsDir string
+	// SharedRoot, if set, is the mount of RootDir. New makes it shared, which plugins need. It implies MapKubeletDir.
+	SharedRoot *rootmount.Mount
+	// MapKubeletDir makes a volume's host path at or below /var/lib/kubelet refer to the same place below RootDir.
+	MapKubeletDir bool
+	// Disk configures StartDiskMaintenance.
+	Disk    Disk
+	Runtime Runtime
+	// DiscardDownloads, if set, removes the data of failed pulls when image garbage collection needs the space.
+	DiscardDownloads func(context.Context) error
+	// Commands runs exec hooks. If nil, Runtime runs them, and they are killed when this process exits.
+	Commands Commands
+	// Version is reported as host.Facts.Version.
+	Version string
+	// SystemRoot is the directory that contains /proc, /sys and /etc. Default: "/".
+	SystemRoot string
+	// Interfaces lists the network interfaces whose names pass the filter. Default: those of the process's network namespace.
+	Interfaces func(counts func(name string) bool) ([]Interface, error)
+	// Cgroups returns the manager for a cgroup driver. Default: podcgroup.New.
+	Cgroups func(driver string) CgroupManager
+	Clock   clock.WithTicker
+	// Logger receives the log messages of the Host. Default: discard them.
+	Logger *slog.Logger
+}
+
+// Interface is a network interface that is up.
+type Interface struct {
+	Name      string
+	Addresses []netip.Addr
+}
+
+// Host is the machine that the process runs on.
+type Host struct {
+	opts Options
+
+	dirs      *poddir.Manager
+	machine   *machine.Reader
+	oomKills  *oomlog.Reader
+	cgroups   *podCgroups
+	volumes   *volumes.Manager
+	hooks     *hooks.Runner
+	logs      *containerlogs.Store
+	usage     *usage.Meter
+	watcher   *watch.Watcher
+	userns    *userns.Allocator
+	images    *imagerecords.Store
+	streaming *streaming.Dialer
+
+	maintenance     sync.WaitGroup // the goroutines of StartDiskMaintenance
+	stopMaintenance context.CancelFunc
+	imageGC         *imagegc.Collector // nil unless StartDiskMaintenance started it
+}
+
+var _ host.Host = (*Host)(nil)
+
+// umask preserves the modes that the kubelet gives to the files it creates.
+const umask = 0o022
+
+// New locks the root directory until Close. It returns FailedPrecondition if another process holds the lock. New also sets the
+// umask of the process, because the one inherited from a shell may be too restrictive.
+func New(o Options) (*Host, error) {
+	unix.Umask(umask)
+	if err := o.complete(); err != nil {
+		return nil, err
+	}
+	dirs, err := poddir.Open(o.RootDir, o.PodLogsDir, o.SystemRoot)
+	if err != nil {
+		return nil, err
+	}
+	if o.SharedRoot != nil {
+		if err := dirs.Share(o.SharedRoot); err != nil {
+			return nil, errors.Join(err, dirs.Close())
+		}
+	}
+	info, cgroups := newMachine(o)
+	return &Host{
+		opts:     o,
+		dirs:     dirs,
+		machine:  info,
+		oomKills: &oomlog.Reader{Path: filepath.Join(o.SystemRoot, "dev/kmsg"), Logger: o.Logger},
+		cgroups:  cgroups,
+		volumes:  &volumes.Manager{Dirs: dirs, Files: fileset.New(o.Clock), SystemRoot: o.SystemRoot, Logger: o.Logger},
+		hooks: hooks.New(hooks.Options{
+			Root: dirs.Root, Runtime: o.Runtime, Commands: o.Commands, SystemRoot: o.SystemRoot, Clock: o.Clock, Logger: o.Logger,
+		}),
+		logs:      &containerlogs.Store{Dirs: dirs, Runtime: o.Runtime, Clock: o.Clock},
+		usage:     &usage.Meter{Dirs: dirs, Runtime: o.Runtime, Timeout: usage.DefaultTimeout},
+		watcher:   &watch.Watcher{Runtime: o.Runtime, Clock: o.Clock, Logger: o.Logger},
+		userns:    &userns.Allocator{Dirs: dirs, ReadSystemFile: info.ReadFile},
+		images:    &imagerecords.Store{Root: dirs.Root, Logger: o.Logger},
+		streaming: &streaming.Dialer{IsLocal: info.HasAddress, Logger: o.Logger},
+	}, nil
+}
+
+// NewReader returns a reader of machine info only. It neither creates nor locks the directories, so it works while another
+// process uses them.
+func NewReader(o Options) (host.FactsReader, error) {
+	if err := o.complete(); err != nil {
+		return nil, err
+	}
+	info, _ := newMachine(o)
+	return info, nil
+}
+
+// newMachine returns the machine info reader and the pod cgroups, which follow the cgroup driver that the reader detects.
+func newMachine(o Options) (*machine.Reader, *podCgroups) {
+	info := &machine.Reader{
+		Runtime: o.Runtime, SystemRoot: o.SystemRoot, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Version: o.Version,
+		Interfaces: machine.SystemInterfaces, Clock: o.Clock, Logger: o.Logger,
+	}
+	if o.Interfaces != nil {
+		info.Interfaces = func(include func(string) bool) (out []machine.Interface, err error) {
+			interfaces, err := o.Interfaces(include)
+			for _, each := range interfaces {
+				out = append(out, machine.Interface(each))
+			}
+			return out, err
+		}
+	}
+	cgroups := &podCgroups{open: o.Cgroups, detectDriver: info.CgroupDriver, removed: map[types.UID]int{}}
+	info.OnCgroupDriver = func(driver string) { cgroups.setDriver(driver) }
+	return info, cgroups
+}
+
+func (o *Options) complete() error {
+	for _, dir := range []struct{ name, path string }{{"root directory", o.RootDir}, {"pod logs directory", o.PodLogsDir}} {
+		if !filepath.IsAbs(dir.path) {
+			return fmt.Errorf("%s %q must be an absolute path: %w", dir.name, dir.path, errdefs.ErrInvalidArgument)
+		}
+	}
+	o.RootDir, o.PodLogsDir, o.SystemRoot = filepath.Clean(o.RootDir), filepath.Clean(o.PodLogsDir), cmp.Or(o.SystemRoot, "/")
+	o.MapKubeletDir = o.MapKubeletDir || o.SharedRoot != nil
+	if o.Cgroups == nil {
+		o.Cgroups = func(driver string) CgroupManager { return podcgroup.New(driver) }
+	}
+	if o.Clock == nil {
+		o.Clock = clock.RealClock{}
+	}
+	if o.Logger == nil {
+		o.Logger = slog.New(slog.DiscardHandler)
+	}
+	return nil
+}
+
+// Close waits for running hooks until ctx is done, cancels the remaining ones and unlocks the root directory. Pods keep running.
+// No other method may be called afterwards.
+func (h *Host) Close(ctx context.Context) error {
+	h.stopDiskMaintenance(ctx)
+	h.oomKills.Close()
+	h.volumes.Close(ctx)
+	h.hooks.Close(ctx)
+	return h.dirs.Close()
+}

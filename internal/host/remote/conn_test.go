@@ -1,0 +1,68 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package remote
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"net"
+	"sync"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc/test/bufconn"
+
+	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/test/bubble"
+)
+
+// slow is a connection that delivers one byte per microsecond.
+type slow struct{ net.Conn }
+
+func (c slow) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p[:min(len(p), 4<<10)])
+	time.Sleep(time.Duration(n) * time.Microsecond)
+	return n, err
+}
+
+// The transport buffers two megabytes before it blocks a writer, as an SSH server does.
+func TestResponseLatencyIsBoundedByTheStreamWindow(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		listener := bufconn.Listen(2 << 20)
+		endless := &fakeHost{readLog: func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
+			for block := bytes.Repeat([]byte("x"), 64<<10); ; {
+				if _, err := stdout.Write(block); err != nil {
+					return err
+				}
+			}
+		}}
+		ctx, cancel := context.WithCancel(t.Context())
+		var wg sync.WaitGroup
+		defer wg.Wait()
+		defer cancel()
+		wg.Go(func() { _ = NewServer(ServerOptions{Host: endless}).Serve(ctx, listener) })
+		const window = 128 << 10
+		conn, err := NewConn(ConnOptions{Name: "x", Window: window, Dial: func(ctx context.Context) (net.Conn, error) {
+			conn, err := listener.DialContext(ctx)
+			return slow{conn}, err
+		}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer conn.Close()
+		client := NewClient(conn, ClientOptions{})
+		wg.Go(func() { _ = client.ReadLog(ctx, host.LogRequest{Path: "/log"}, io.Discard, io.Discard) })
+		time.Sleep(5 * time.Second)
+		for range 10 {
+			began := time.Now()
+			if _, err := client.ListPods(ctx); err != nil {
+				t.Fatal(err)
+			}
+			if took := time.Since(began); took > 2*window*time.Microsecond {
+				t.Errorf("a response took %s", took)
+			}
+		}
+	})
+}

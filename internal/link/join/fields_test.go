@@ -1,0 +1,81 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package join
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
+)
+
+// askStub joins a peer whose CA has this name, and which sends response. It returns the fields that the peer received.
+func askStub(t *testing.T, caName string, request Request, response string) ([]string, error) {
+	t.Helper()
+	life := pki.Lifetime{From: time.Now(), Validity: time.Hour}
+	ca, err := pki.NewCA(caName, life)
+	if err != nil {
+		t.Fatal(err)
+	}
+	life.Validity /= 2
+	pair, err := ca.IssueNode("pool", life)
+	if err != nil {
+		t.Fatal(err)
+	}
+	own, err := tls.X509KeyPair(slices.Concat(pair.CertificatePEM, ca.Pair().CertificatePEM), pair.KeyPEM)
+	if err != nil {
+		t.Fatal(err)
+	}
+	token, err := NewToken(ca.Certificate())
+	if err != nil {
+		t.Fatal(err)
+	}
+	host, node := net.Pipe()
+	received := make(chan []string, 1)
+	go func() {
+		defer node.Close()
+		var fields map[string]json.RawMessage
+		config := &tls.Config{Certificates: []tls.Certificate{own}, NextProtos: []string{Protocol}, SessionTicketsDisabled: true}
+		conn := tls.Server(node, config)
+		if json.NewDecoder(conn).Decode(&fields) == nil {
+			_, _ = conn.Write([]byte(response))
+		}
+		received <- slices.Sorted(maps.Keys(fields))
+	}()
+	request.Key = pair.KeyPEM
+	_, err = Ask(t.Context(), func(context.Context) (net.Conn, error) { return host, nil }, "node", token, request)
+	return <-received, err
+}
+
+// A node of release 0.1 rejects a request with any other field.
+func TestSingleNodeReceivesNoPoolFields(t *testing.T) {
+	got, err := askStub(t, "tombolo pool", Request{Hostname: "vm"}, "") // the CA of a host that is named pool
+	if want := []string{"request", "secret", "tokenID"}; !slices.Equal(got, want) {
+		t.Errorf("fields = %v, want %v (join: %v)", got, want, err)
+	}
+	if err == nil || !strings.Contains(err.Error(), "closed the connection without a response") {
+		t.Errorf("error without a response = %v", err)
+	}
+}
+
+func TestProviderIDIsNeverDroppedSilently(t *testing.T) {
+	request := Request{ProviderID: "aws:///a/i-1"}
+	if got, err := askStub(t, "tombolo edge-1", request, ""); len(got) > 0 || !errors.Is(err, ErrRefused) {
+		t.Errorf("a single node received %v: %v", got, err)
+	}
+	// A pool of release 0.2 sends this response to a request without the field pools.
+	got, err := askStub(t, "tombolo pool burst", request,
+		`{"refusal":"invalid request: this token is for a pool, which the host's release does not support: upgrade tombolo on the host"}`)
+	if slices.Contains(got, "pools") || !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "upgrade the pool") {
+		t.Errorf("an older pool received %v: %v", got, err)
+	}
+}

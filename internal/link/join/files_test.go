@@ -1,0 +1,230 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package join
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
+	clocktesting "k8s.io/utils/clock/testing"
+
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+)
+
+func testFiles(t *testing.T) (Files, *pki.CA) {
+	t.Helper()
+	ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Files{Dir: filepath.Join(t.TempDir(), "link"), Clock: clock.RealClock{}}, ca
+}
+
+func TestKeyIsReusedUntilItsCertificateIsStored(t *testing.T) {
+	files, ca := testFiles(t)
+	wish := func() []byte {
+		t.Helper()
+		key, err := files.RequestKey(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return key
+	}
+	first := wish()
+	if again := wish(); !bytes.Equal(first, again) {
+		t.Error("an interrupted join retries with another key")
+	}
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	second := wish()
+	if bytes.Equal(first, second) {
+		t.Error("a key is reused for two certificates")
+	}
+	if err := os.WriteFile(files.requestKeyFile(), second[:20], 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if third := wish(); len(third) < 100 {
+		t.Errorf("a truncated key is used: %q", third)
+	}
+	for path, mode := range map[string]os.FileMode{files.Dir: 0o700, files.Pair(): 0o600, files.requestKeyFile(): 0o600, files.Authority(): 0o600} {
+		if info, err := os.Stat(path); err != nil || info.Mode().Perm() != mode {
+			t.Errorf("%s: %v, %v", path, info, err)
+		}
+	}
+}
+
+func TestCertificateAndKeyAreReplacedAtomically(t *testing.T) {
+	files, ca := testFiles(t)
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for range 100 {
+			if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
+				t.Error(err)
+			}
+		}
+	}()
+	for {
+		data, err := os.ReadFile(files.Pair()) // as after a kill at this moment
+		if err == nil {
+			_, err = tls.X509KeyPair(data, data)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		select {
+		case <-done:
+			return
+		default:
+		}
+	}
+}
+
+func TestRenewalDoesNotOverwriteAConcurrentJoin(t *testing.T) {
+	files, ca := testFiles(t)
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	previous, err := files.Leaf()
+	if err != nil {
+		t.Fatal(err)
+	}
+	renewed := issued(t, ca, time.Hour)
+	if err := files.Write(t.Context(), issued(t, ca, time.Hour)); err != nil {
+		t.Fatal(err)
+	}
+	joined, err := files.Leaf()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := files.Renew(t.Context(), renewed, previous); err != nil {
+		t.Fatal(err)
+	}
+	if now, err := files.Leaf(); err != nil || !now.Equal(joined) {
+		t.Errorf("it was replaced: %v", err)
+	}
+}
+
+func TestHeldLockIsNamedInTheError(t *testing.T) {
+	l, _ := testStore(t)
+	l.clock = clock.RealClock{}
+	path := filepath.Join(l.dir, lockFile)
+	held, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer held.Close()
+	if err := syscall.Flock(int(held.Fd()), syscall.LOCK_EX); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	defer cancel()
+	if _, err := l.CreateToken(ctx, time.Hour); err == nil || !strings.Contains(err.Error(), path) {
+		t.Errorf("got %v", err)
+	}
+	if err := syscall.Flock(int(held.Fd()), syscall.LOCK_UN); err != nil {
+		t.Fatal(err)
+	}
+	create(t, l)
+}
+
+func TestJoinResponseIsAcceptedWithASlowHostClock(t *testing.T) {
+	_, ca := testFiles(t)
+	key := newKey(t)
+	asked, err := pki.ParseRequest(requestFor(t, key, ""))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cert, err := ca.SignHost("edge-1", asked, pki.Lifetime{From: time.Now().Add(48 * time.Hour), Validity: time.Hour})
+	if err != nil {
+		t.Fatal(err)
+	}
+	said := joinproto.Response{Certificate: pki.EncodeCertificate(cert), Authority: ca.Pair().CertificatePEM}
+	if id, err := newIdentity(said, Request{Name: "edge-1", Key: key}); err != nil || id.Name != "edge-1" {
+		t.Errorf("%v, %v", id, err)
+	}
+	if _, err := newIdentity(said, Request{Name: "edge-2", Key: key}); err == nil {
+		t.Error("another name")
+	}
+	if _, err := newIdentity(said, Request{Key: newKey(t)}); err == nil {
+		t.Error("another key")
+	}
+	_, other := testFiles(t)
+	said.Authority = other.Pair().CertificatePEM
+	if _, err := newIdentity(said, Request{Key: key}); err == nil {
+		t.Error("a certificate of another CA was accepted")
+	}
+}
+
+func TestUsedTokenCannotBeDeleted(t *testing.T) {
+	l, _ := testStore(t)
+	token := create(t, l)
+	if _, err := l.join(t, token, ""); err != nil {
+		t.Fatal(err)
+	}
+	if err := l.DeleteToken(t.Context(), token.ID); !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "tombolo token revoke") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestHostRecordsWhichTokenItJoinedWith(t *testing.T) {
+	files, ca := testFiles(t)
+	token, err := NewToken(ca.Certificate())
+	if err != nil {
+		t.Fatal(err)
+	}
+	another, err := NewToken(ca.Certificate())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, stranger := testFiles(t)
+	elsewhere, err := NewToken(stranger.Certificate())
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect := func(what string, token Token, joined, byToken bool) {
+		t.Helper()
+		if cert, by := files.Joined(token); (cert != nil) != joined || by != byToken {
+			t.Errorf("%s: certificate %v, by this token %v", what, cert != nil, by)
+		}
+	}
+	expect("before", token, false, false)
+	id := issued(t, ca, time.Hour)
+	id.TokenID = token.ID
+	if err := files.Write(t.Context(), id); err != nil {
+		t.Fatal(err)
+	}
+	expect("the same token", token, true, true)
+	expect("another token of the node", another, true, false)
+	expect("a token of another node", elsewhere, false, false)
+	previous, err := files.Leaf()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := files.Renew(t.Context(), issued(t, ca, time.Hour), previous); err != nil {
+		t.Fatal(err)
+	}
+	expect("after a renewal", token, true, true)
+	files.Clock = clocktesting.NewFakeClock(time.Now().Add(2 * time.Hour))
+	expect("after the certificate expired", token, false, false)
+	files.Clock = clock.RealClock{}
+	if err := os.WriteFile(files.Pair(), id.Certificate, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	expect("without its key", token, false, false)
+}

@@ -1,0 +1,203 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package join
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"log/slog"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/link/pki"
+	"github.com/tombolo-dev/tombolo/test/bubble"
+)
+
+// issued returns the credentials that a host is issued at a given time.
+func issued(t *testing.T, ca *pki.CA, validity time.Duration) *Identity {
+	t.Helper()
+	return issuedAt(t, ca, time.Now(), validity)
+}
+
+func issuedAt(t *testing.T, ca *pki.CA, from time.Time, validity time.Duration) *Identity {
+	t.Helper()
+	key := newKey(t)
+	asked, err := pki.ParseRequest(requestFor(t, key, "edge-1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cert, err := ca.SignHost("edge-1", asked, pki.Lifetime{From: from, Validity: validity})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &Identity{Authority: ca.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key, Name: "edge-1", NotAfter: cert.NotAfter}
+}
+
+func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
+		if err != nil {
+			t.Fatal(err)
+		}
+		files := Files{Dir: dir, Clock: clock.RealClock{}}
+		const validity = 30 * time.Hour
+		if err := files.Write(t.Context(), issued(t, ca, validity)); err != nil {
+			t.Fatal(err)
+		}
+		var fail atomic.Bool
+		var mu sync.Mutex
+		var asked []time.Duration
+		times := func() []time.Duration { mu.Lock(); defer mu.Unlock(); return slices.Clone(asked) }
+		var log strings.Builder
+		begin := time.Now()
+		k := NewRenewer(RenewerOptions{Files: files, Logger: slog.New(slog.NewTextHandler(&log, nil)),
+			Renew: func(_ context.Context, name string) (*Identity, error) {
+				mu.Lock()
+				asked = append(asked, time.Since(begin))
+				mu.Unlock()
+				if name != "edge-1" {
+					t.Errorf("for %q", name)
+				}
+				if fail.Load() {
+					return nil, errors.New("away")
+				}
+				return issued(t, ca, validity), nil
+			}})
+		ctx, cancel := context.WithCancel(t.Context())
+		done := make(chan struct{})
+		go func() { k.Run(ctx); close(done) }()
+		time.Sleep(25 * time.Hour)
+		synctest.Wait()
+		if got := times(); len(got) != 1 || got[0] < 19*time.Hour || got[0] > 22*time.Hour {
+			t.Fatalf("requested at %v", got)
+		}
+		leaf, err := files.Leaf()
+		if err != nil || leaf.NotAfter.Sub(begin) < 48*time.Hour {
+			t.Errorf("%v, %v", leaf.NotAfter, err)
+		}
+		fail.Store(true)
+		time.Sleep(24 * time.Hour)
+		synctest.Wait()
+		if n := len(times()); n < 50 || n > 250 {
+			t.Errorf("%d requests in the remaining hours", n)
+		}
+		cancel()
+		<-done
+		if !strings.Contains(log.String(), "Failed to renew") || !strings.Contains(log.String(), "tombolo host join with a new token") {
+			t.Error(log.String())
+		}
+	})
+}
+
+func TestRenewerKeepsACertificateUntilItCanBeStored(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
+		if err != nil {
+			t.Fatal(err)
+		}
+		files := Files{Dir: dir, Clock: clock.RealClock{}}
+		// A directory in the place of the CA's file makes each write fail, even for root.
+		if err := errors.Join(files.Write(t.Context(), issued(t, ca, time.Hour)), os.Remove(files.Authority()), os.Mkdir(files.Authority(), 0o700)); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * time.Hour)
+		var requests atomic.Int32
+		var inUse atomic.Pointer[x509.Certificate]
+		renewer := NewRenewer(RenewerOptions{
+			Files: files,
+			Renew: func(context.Context, string) (*Identity, error) {
+				requests.Add(1)
+				return issued(t, ca, time.Hour), nil
+			},
+			Unstored: func(renewal tls.Certificate, _ *x509.Certificate) { inUse.Store(renewal.Leaf) },
+		})
+		renewer.RenewNow(t.Context())
+		go renewer.Run(t.Context())
+		time.Sleep(time.Hour + time.Minute)
+		if leaf := inUse.Load(); requests.Load() != 2 || leaf == nil || time.Now().After(leaf.NotAfter) {
+			t.Fatalf("%d requests were made, want two that leave a valid certificate in use", requests.Load())
+		}
+		if err := os.Remove(files.Authority()); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * minRenewInterval)
+		if leaf, err := files.Leaf(); err != nil || !leaf.Equal(inUse.Load()) {
+			t.Errorf("the certificate in use was not stored: %v", err)
+		}
+	})
+}
+
+// jumping is a clock that jumps forward without firing its timers, like that of a suspended machine.
+type jumping struct {
+	clock.RealClock
+	by *atomic.Int64
+}
+
+func (j jumping) Now() time.Time { return j.RealClock.Now().Add(time.Duration(j.by.Load())) }
+
+func TestRenewerDetectsAForwardClockJump(t *testing.T) {
+	dir := t.TempDir()
+	bubble.Test(t, func(t *testing.T) {
+		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 10_000 * time.Hour})
+		if err != nil {
+			t.Fatal(err)
+		}
+		clk := jumping{by: &atomic.Int64{}}
+		files := Files{Dir: dir, Clock: clk}
+		const validity = 30 * 24 * time.Hour
+		if err := files.Write(t.Context(), issued(t, ca, validity)); err != nil {
+			t.Fatal(err)
+		}
+		var asked atomic.Int64
+		k := NewRenewer(RenewerOptions{Files: files, Renew: func(context.Context, string) (*Identity, error) {
+			asked.Add(1)
+			return issuedAt(t, ca, clk.Now(), validity), nil
+		}})
+		ctx, cancel := context.WithCancel(t.Context())
+		done := make(chan struct{})
+		go func() { k.Run(ctx); close(done) }()
+		time.Sleep(5 * time.Hour)
+		synctest.Wait()
+		if n := asked.Load(); n != 0 {
+			t.Errorf("%d requests before the renewal was due", n)
+		}
+		clk.by.Store(int64(21 * 24 * time.Hour)) // nine days are left
+		time.Sleep(2 * time.Hour)
+		synctest.Wait()
+		if n := asked.Load(); n != 1 {
+			t.Errorf("%d requests within two hours after a suspend", n)
+		}
+		time.Sleep(19 * 24 * time.Hour)
+		synctest.Wait()
+		if n := asked.Load(); n != 1 {
+			t.Errorf("%d requests while the new certificate is valid", n)
+		}
+		time.Sleep(2 * 24 * time.Hour)
+		synctest.Wait()
+		if n := asked.Load(); n != 2 {
+			t.Errorf("%d requests after two thirds of the lifetime", n)
+		}
+		cancel()
+		<-done
+	})
+}
+
+func TestUnjoinedHostGetsANotJoinedError(t *testing.T) {
+	if _, err := (Files{Dir: t.TempDir()}).Leaf(); !errdefs.IsNotFound(err) || !strings.Contains(err.Error(), "has not joined a node") {
+		t.Errorf("got %v", err)
+	}
+}

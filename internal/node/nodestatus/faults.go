@@ -1,0 +1,130 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package nodestatus
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
+)
+
+// faultKinds are the conditions that a Node has only after they were first true.
+var faultKinds = []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ClusterNetworkUnavailable}
+
+const (
+	// firstTestTimeout is how long a new Node waits for its host's test sandbox. It covers two pulls whose packets a firewall drops.
+	firstTestTimeout = 2 * time.Minute
+	// blockingSkew is the least error of a clock that explains a rejected certificate. CAs backdate their certificates by about an hour.
+	blockingSkew = time.Hour
+)
+
+// firstTest keeps a new Node NotReady during its host's test, because pending pods would be bound to it at once.
+type firstTest struct {
+	since time.Time
+	over  bool
+}
+
+// check returns an error while the Node must wait. A Node that this process has not registered may have pods, so it never waits.
+func (t *firstTest) check(s *machine.State, preexisting bool, now time.Time) error {
+	hasNetwork := s.Known() && s.NetworkError() == nil
+	if t.over || preexisting || !hasNetwork {
+		return nil
+	}
+	if t.since.IsZero() {
+		t.since = now
+	}
+	if t.over = !s.Testing() || now.Sub(t.since) >= firstTestTimeout; t.over {
+		return nil
+	}
+	return errors.New("the host is testing whether it can start pods")
+}
+
+// faults returns all faults in the form of Options.Faults. A Node without a pod network is NotReady, and is not blocked as well, because
+// the pod of a CNI agent may have to provide that network.
+func (c *Controller) faults(s *machine.State) []v1.NodeCondition {
+	faults := c.opts.Config.hostFaults(s)
+	if c.opts.Faults != nil {
+		faults = append(faults, c.opts.Faults()...)
+	}
+	if s.Known() && s.NetworkError() != nil {
+		return slices.DeleteFunc(faults, func(fault v1.NodeCondition) bool { return fault.Type == diagnostics.PodStartBlocked })
+	}
+	return faults
+}
+
+// hostFaults returns what keeps pods from starting according to the host, in the form of Options.Faults.
+func (c *Config) hostFaults(s *machine.State) []v1.NodeCondition {
+	blocked := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue}
+	test, failure := diagnostics.SandboxTestOf(s.Runtime)
+	switch {
+	case c.lacksRequiredControllers(s):
+		blocked.Reason = reasonControllersMissing
+		blocked.Message = missingControllersMessage(s)
+	case !s.Known() || test == diagnostics.SandboxPending:
+		blocked.Status = v1.ConditionUnknown
+	case test == diagnostics.SandboxFailed:
+		blocked.Reason = "HostFault" // the host is not trusted to choose a reason, because alerts match on it
+		blocked.Message = failure
+	case s.ClockOffset.Abs() > blockingSkew && diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeAcceptsCertificates) != nil:
+		blocked.Reason = "HostClockWrong"
+		blocked.Message = fmt.Sprintf("the host's clock is off by %s, so it cannot pull images: synchronize the clock (timedatectl set-ntp true)",
+			hostclock.Amount(s.ClockOffset.Round(blockingSkew)))
+	default:
+		return nil
+	}
+	return []v1.NodeCondition{blocked}
+}
+
+// faultConditions merges the reported faults into one condition of each kind, without timestamps. A fault that is still unknown keeps the
+// prior condition, so that a restart of either process does not let the scheduler in.
+func faultConditions(reported, prior []v1.NodeCondition) (out []v1.NodeCondition) {
+	for _, kind := range faultKinds {
+		find := func(status v1.ConditionStatus) int {
+			return slices.IndexFunc(reported, func(c v1.NodeCondition) bool { return c.Type == kind && c.Status == status })
+		}
+		old := condition(prior, kind)
+		switch first := find(v1.ConditionTrue); {
+		case first >= 0:
+			fault := reported[first]
+			fault.Message = safetext.Excerpt(fault.Message)
+			out = append(out, fault)
+		case old == nil:
+		case find(v1.ConditionUnknown) >= 0:
+			out = append(out, *old)
+		default:
+			out = append(out, v1.NodeCondition{Type: kind, Status: v1.ConditionFalse, Reason: "Resolved", Message: "the fault has been resolved"})
+		}
+	}
+	return out
+}
+
+// reportFaults records an event for each fault that has appeared.
+func (c *Controller) reportFaults(before, node *v1.Node) {
+	for _, kind := range faultKinds {
+		if message := diagnostics.Fault(node, kind); message != "" && diagnostics.Fault(before, kind) == "" {
+			c.logger.Warn("Found a fault of the host", "node", node.Name, "condition", kind, "message", message)
+			c.Event(v1.EventTypeWarning, string(kind), message)
+		}
+	}
+}
+
+// reportOutdatedRuntime records an event when containerd comes to need a restart by its owner.
+func (c *Controller) reportOutdatedRuntime(s *machine.State) {
+	if c.sent == nil {
+		return // the node is not registered yet
+	}
+	outdated := diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeCurrent)
+	if outdated != nil && !c.runtimeOutdated {
+		c.Event(v1.EventTypeWarning, "ContainerdOutdated", safetext.Excerpt(outdated.GetMessage()))
+	}
+	c.runtimeOutdated = outdated != nil
+}
