@@ -59,10 +59,6 @@ type Options struct {
 	Polls poll.Schedule
 	// LastSeen, if set, returns when data last arrived from the host. It dates a link outage from its start instead of its detection.
 	LastSeen func() time.Time
-	// Heard is used if LastSeen is nil.
-	//
-	// Deprecated: Use LastSeen.
-	Heard    func() time.Time
 	Objects  Objects
 	Sink     status.Sink
 	Recorder record.EventRecorder
@@ -187,9 +183,6 @@ func New(o Options) (*Engine, error) {
 		return nil, err
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if o.LastSeen == nil {
-		o.LastSeen = o.Heard
-	}
 	return assemble(o), nil
 }
 

@@ -42,8 +42,6 @@ type Options struct {
 	Listen string
 	// JoinServer serves join requests on the listen port of a SchemeReverse link. If it is nil, hosts cannot join.
 	JoinServer *join.Server
-	// Deprecated: Use JoinServer, which takes precedence.
-	Desk *join.Server
 	// Acceptor, if set, provides the connections of a SchemeReverse link, and replaces Certificates, Listen and JoinServer.
 	Acceptor Acceptor
 	// Cloned is reverse.Options.Cloned, for a link that listens itself. Optional.
@@ -75,7 +73,6 @@ type Link struct {
 // New returns a Link. It does not connect until Dial is called. For SchemeReverse, it listens until Close.
 func New(o Options) (*Link, error) {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	o.JoinServer = cmp.Or(o.JoinServer, o.Desk)
 	if (o.Target.Scheme == SchemeTLS || o.Target.Scheme == SchemeReverse && o.Acceptor == nil) && o.Certificates == nil {
 		return nil, fmt.Errorf("target %s requires certificates: %w", o.Target, errdefs.ErrInvalidArgument)
 	}

@@ -76,10 +76,6 @@ type Options struct {
 	Pods    PodState
 	// Reclaimable, if set, reports whether all dead containers of an existing pod may be removed to reclaim disk space.
 	Reclaimable func(uid types.UID) bool
-	// Spent is used if Reclaimable is nil.
-	//
-	// Deprecated: Use Reclaimable.
-	Spent func(uid types.UID) bool
 	// Polls, if set, aligns the periodic passes with other calls to the host, and skips those that would remove nothing.
 	Polls  poll.Schedule
 	Clock  clock.WithTicker
@@ -100,9 +96,6 @@ type Collector struct {
 // New returns a Collector.
 func New(o Options) *Collector {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if o.Reclaimable == nil {
-		o.Reclaimable = o.Spent
-	}
 	return &Collector{opts: o, trigger: make(chan struct{}, 1)}
 }
 

@@ -465,7 +465,7 @@ func TestRunSweepsEveryMinuteAndReportsFailures(t *testing.T) {
 
 func TestAllDeadContainersOfFinishedPodAreRemoved(t *testing.T) {
 	m := newMachine("", "k/0/notready", "k/web/0/exited", "k/web/1/exited", "k/log/0/running")
-	if err := m.collector(Options{Spent: func(uid types.UID) bool { return uid == "k" }}).Collect(t.Context(), "k"); err != nil {
+	if err := m.collector(Options{Reclaimable: func(uid types.UID) bool { return uid == "k" }}).Collect(t.Context(), "k"); err != nil {
 		t.Fatal(err)
 	}
 	want := []string{"logs /logs/k-web-0", "remove k-web-0", "logs /logs/k-web-1", "remove k-web-1"}

@@ -23,16 +23,8 @@ type Input struct {
 	Runtime *cri.PodStatus
 	// SandboxCreated is set if a sandbox was created after Runtime was taken.
 	SandboxCreated bool
-	// SandboxMade has the same effect as SandboxCreated.
-	//
-	// Deprecated: Use SandboxCreated.
-	SandboxMade bool
 	// Exited reports whether a container that Runtime shows as running has exited since. The next relist provides the details. Optional.
 	Exited func(*cri.ContainerStatus) bool
-	// Ended is used if Exited is nil.
-	//
-	// Deprecated: Use Exited.
-	Ended func(*cri.ContainerStatus) bool
 	// Cached is the last generated status, or nil after a restart of the node process. It takes precedence over Pod.Status.
 	Cached *v1.PodStatus
 	// WaitingReason returns why a container's last start attempt failed or is in backoff. Optional.
@@ -57,10 +49,6 @@ type Input struct {
 	Failure *Failure
 	// ActuatedPodResources holds the actuated pod-level resources, or nil if they are unknown.
 	ActuatedPodResources *v1.ResourceRequirements
-	// Whole is used if ActuatedPodResources is nil.
-	//
-	// Deprecated: Use ActuatedPodResources.
-	Whole *v1.ResourceRequirements
 	// Terminal is set once the pod has been terminated: none of its containers runs or will run.
 	Terminal bool
 	// HostIPs are the node's IPs, primary first, at most one per family.
@@ -85,7 +73,6 @@ type Failure struct {
 // Generate builds a pod's status. It truncates times and termination messages as they will be stored, so that equal states give
 // equal statuses. Other writers' conditions are copied from Pod.Status.
 func Generate(in Input) v1.PodStatus {
-	in = in.withDeprecatedFields()
 	g := generator{in: in, old: cmp.Or(in.Cached, &in.Pod.Status)}
 	status := v1.PodStatus{
 		ObservedGeneration:         max(in.Pod.Generation, g.old.ObservedGeneration),

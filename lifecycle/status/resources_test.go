@@ -138,13 +138,13 @@ func TestPodLevelResourcesAreReportedIfSpecified(t *testing.T) {
 		{"nothing known", nil, v1.ResourceRequirements{Requests: list("2", "1Gi"), Limits: list("4", "4Gi")}},
 		{"less in effect", inEffect, v1.ResourceRequirements{Requests: list("1500m", "1Gi"), Limits: list("3", "2Gi")}},
 	} {
-		got := Generate(Input{Pod: pod, Whole: tt.whole})
+		got := Generate(Input{Pod: pod, ActuatedPodResources: tt.whole})
 		if got.Resources == nil || !equality.Semantic.DeepEqual(*got.Resources, tt.want) || !equality.Semantic.DeepEqual(got.AllocatedResources, list("2", "1Gi")) {
 			t.Errorf("%s: resources %v, allocated %v", tt.desc, got.Resources, got.AllocatedResources)
 		}
 	}
 	pod.Spec.Resources = nil
-	got := Generate(Input{Pod: pod, Whole: &v1.ResourceRequirements{}})
+	got := Generate(Input{Pod: pod, ActuatedPodResources: &v1.ResourceRequirements{}})
 	if got.Resources != nil || !equality.Semantic.DeepEqual(got.AllocatedResources, list("1", "1Gi")) {
 		t.Errorf("pod with only container-level resources: %v, %v", got.Resources, got.AllocatedResources)
 	}

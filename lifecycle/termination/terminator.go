@@ -40,10 +40,6 @@ type Options struct {
 	PodIP func(*v1.Pod, *cri.PodStatus) string
 	// LastSeen returns the time of the last traffic from the host. If nil, an outage is dated from the call failure that reveals it.
 	LastSeen func() time.Time
-	// Heard is used if LastSeen is nil.
-	//
-	// Deprecated: Use LastSeen.
-	Heard func() time.Time
 	// Clock measures deadlines.
 	Clock    clock.Clock
 	Recorder record.EventRecorder
@@ -68,9 +64,6 @@ type Terminator struct {
 
 // New returns a Terminator.
 func New(o Options) *Terminator {
-	if o.LastSeen == nil {
-		o.LastSeen = o.Heard
-	}
 	return &Terminator{
 		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, lastSeen: o.LastSeen, recorder: o.Recorder,
 		log: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)), metrics: newMetrics(o.Registerer), tracker: newTracker(),

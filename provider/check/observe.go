@@ -60,16 +60,11 @@ type Options struct {
 	ImagesViaCluster []string
 	// Timeout bounds all checks together.
 	Timeout time.Duration
-	// Patience is used if Timeout is zero.
-	//
-	// Deprecated: Use Timeout.
-	Patience time.Duration
-	Clock    clock.Clock
+	Clock   clock.Clock
 }
 
 // Observe collects the data for all checks. Errors are recorded in the result.
 func Observe(ctx context.Context, o Options) *Observed {
-	o.Timeout = cmp.Or(o.Timeout, o.Patience)
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	out := &Observed{Node: o.Node, Version: o.Host.Version, live: o.Live != nil}

@@ -60,13 +60,9 @@ type Options struct {
 	// LastSeen, if set, returns when data was last received from the host. On a slow link, responses can queue behind a log or
 	// file transfer; the link is not reported down while any data arrives.
 	LastSeen func() time.Time
-	// Heard is used if LastSeen is nil.
-	//
-	// Deprecated: Use LastSeen.
-	Heard   func() time.Time
-	Facts   host.FactsReader
-	Runtime Runtime
-	Clock   clock.WithTicker
+	Facts    host.FactsReader
+	Runtime  Runtime
+	Clock    clock.WithTicker
 	// Logger may be nil.
 	Logger *slog.Logger
 	// Registerer, if set, receives the metrics.
@@ -101,9 +97,6 @@ var _ lifecycle.Machine = (*Monitor)(nil)
 func New(o Options) *Monitor {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
-	}
-	if o.LastSeen == nil {
-		o.LastSeen = o.Heard
 	}
 	return &Monitor{
 		opts:        o,

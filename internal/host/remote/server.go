@@ -85,10 +85,6 @@ type ServerOptions struct {
 	Pins Pins
 	// OwnerFile persists which node owns the host, so that no other node can take over during a server restart. Optional.
 	OwnerFile string
-	// LeaderFile is used if OwnerFile is empty.
-	//
-	// Deprecated: Use OwnerFile.
-	LeaderFile string
 	// While Successor waits, a silent connection is closed without waiting for the node's ConnOptions.Timeout. Optional.
 	Successor Successor
 	// Window is the connection's receive window in bytes, like ConnOptions.Window. Optional.
@@ -132,7 +128,7 @@ func NewServer(o ServerOptions) *Server {
 	common := &interceptor{
 		logger: o.Logger, clock: o.Clock, metrics: newMetrics(o.Registerer), ownerGate: o.Gate,
 		gate:  &versionGate{own: o.protocols, log: ratelog.New(o.Logger, o.Clock)},
-		fence: fencing.New(cmp.Or(o.OwnerFile, o.LeaderFile), o.Clock, o.Logger),
+		fence: fencing.New(o.OwnerFile, o.Clock, o.Logger),
 	}
 	common.stopping, common.cancelWatches = context.WithCancel(context.Background())
 	guard := enforce.Guard{

@@ -28,8 +28,6 @@ var errNoCredential = errors.New("the host presented neither a token nor a certi
 type ServerOptions struct {
 	// Store holds the CA, the tokens and the issued certificates.
 	Store *Store
-	// Deprecated: Use Store, which takes precedence.
-	Ledger *Store
 	// Validity is the lifetime of issued certificates.
 	Validity time.Duration
 	// Logger logs each issued certificate and, rate-limited, each rejected request. Optional.
@@ -48,7 +46,6 @@ type Server struct {
 // NewServer returns a Server.
 func NewServer(o ServerOptions) *Server {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	o.Store = cmp.Or(o.Store, o.Ledger)
 	return &Server{o: o, requests: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Store.clock)}
 }
 

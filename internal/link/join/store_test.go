@@ -60,7 +60,7 @@ func newKey(t *testing.T) []byte {
 // join uses a token as a host would.
 func (l *Store) join(t *testing.T, token Token, name string) (*x509.Certificate, error) {
 	t.Helper()
-	d := NewServer(ServerOptions{Ledger: l, Validity: time.Hour}) // the deprecated field must still take effect
+	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
 	cert, _, err := d.handle(t.Context(), joinproto.Request{TokenID: token.ID, Secret: token.secret[:], Request: request(t, name)}, nil, "192.0.2.1:1")
 	return cert, err
 }

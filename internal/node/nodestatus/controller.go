@@ -58,10 +58,6 @@ type Options struct {
 	AddressType func(ctx context.Context, current v1.NodeAddressType) v1.NodeAddressType
 	// SetPodCIDRs, if set, passes the node's pod CIDRs to the container runtime.
 	SetPodCIDRs func(ctx context.Context, cidrs []string) error
-	// TellPodRanges is used if SetPodCIDRs is nil.
-	//
-	// Deprecated: Use SetPodCIDRs.
-	TellPodRanges func(ctx context.Context, ranges []string) error
 	// External, if set, replaces the Controller's own NodeController.
 	External *External
 	// Client reads and writes the Node and its Lease. Its request timeout should be well below the 40 s lease duration.
@@ -125,9 +121,6 @@ type Controller struct {
 // New returns a Controller that starts when Run is called.
 func New(o Options) *Controller {
 	logger := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if o.SetPodCIDRs == nil {
-		o.SetPodCIDRs = o.TellPodRanges
-	}
 	return &Controller{
 		opts: o, logger: logger, view: newView(o.Watches, o.Config.Name, o.Clock),
 		pressures: pressures{source: o.Pressure},

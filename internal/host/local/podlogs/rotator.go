@@ -41,10 +41,6 @@ type Options struct {
 	Runtime Runtime
 	// Manages reports whether this process manages a pod. The logs of other pods are not touched.
 	Manages func(uid types.UID) bool
-	// Ours is used if Manages is nil.
-	//
-	// Deprecated: Use Manages.
-	Ours func(uid types.UID) bool
 	// Logs returns the pod logs directory, which changes if it is deleted and recreated. Dir is its path as the runtime reports it.
 	Logs func() *os.Root
 	Dir  string
@@ -67,9 +63,6 @@ type Rotator struct {
 
 // New returns a Rotator.
 func New(o Options) *Rotator {
-	if o.Manages == nil {
-		o.Manages = o.Ours
-	}
 	return &Rotator{o: o, logs: map[string]string{}, linked: map[string]string{}}
 }
 
