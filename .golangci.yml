@@ -123,7 +123,7 @@ linters:
             - "**/lifecycle/**"
             - "**/host/**"
             - "**/link/**"
-            - "**/internal/{plugins,pressure,protocol,rootdir,rootmount}/**"
+            - "**/internal/{pluginapi,protocol,rootdir,rootmount}/**"
             - "**/internal/hostd/connholder/**"
             - "!**/internal/feature/**" # "**/host/**" also matches the host sides of the features
             - "!$test"
@@ -171,7 +171,7 @@ linters:
           # provider/hostconn runs the host in the node's process for unix://.
           files: ["!**/host/**", "!**/internal/hostd/**", "!**/provider/hostconn/**", "!**/cmd/**", "!**/test/**", "!$test"]
           deny:
-            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/eviction/host, desc: &host "this package runs only on the host"}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/host, desc: &host "this package runs only on the host"}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/network/host, desc: *host}

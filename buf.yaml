@@ -9,7 +9,7 @@ modules:
   - path: internal/protocol/statspb
   - path: internal/feature/imagecreds/pb
   - path: internal/feature/imagemirror/pb
-  - path: internal/feature/eviction/pb
+  - path: internal/feature/imagereclaim/pb
   - path: internal/feature/failover/pb
   - path: internal/protocol/networkpb
   - path: internal/feature/offline/pb

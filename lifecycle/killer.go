@@ -11,7 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
@@ -48,7 +48,7 @@ func (k *podKiller) killBy(pod *v1.Pod, why *status.Failure, grace time.Duration
 
 // failOnPluginError fails the pod if its sync ended with a fatal plugin error, and reports whether it did.
 func (k *podKiller) failOnPluginError(pod *v1.Pod, err error) bool {
-	failure, ok := errors.AsType[*plugins.PodError](err)
+	failure, ok := errors.AsType[*pluginapi.PodError](err)
 	if !ok || !failure.Fatal {
 		return false
 	}

@@ -12,7 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 )
 
@@ -23,9 +23,9 @@ type Plugins struct {
 	// PodsChanged, if set, reports that the result of UnfinishedPods may have changed. It must not block.
 	PodsChanged func()
 	// Devices are called in order.
-	Devices []plugins.DeviceManager
+	Devices []pluginapi.DeviceManager
 	// Volumes provides CSI volumes. It may be nil.
-	Volumes plugins.VolumeManager
+	Volumes pluginapi.VolumeManager
 }
 
 func (p *Plugins) supported() bool { return p.Supported != nil && p.Supported() }

@@ -18,7 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -34,7 +34,7 @@ type fakeDevices struct {
 
 func (w *world) withDevices() *fakeDevices {
 	d := &fakeDevices{w: w, held: map[types.UID]bool{}}
-	w.plugins = Plugins{Supported: func() bool { return true }, Devices: []plugins.DeviceManager{d}}
+	w.plugins = Plugins{Supported: func() bool { return true }, Devices: []pluginapi.DeviceManager{d}}
 	w.restart()
 	return d
 }
@@ -94,7 +94,7 @@ func (w *world) recorded(text string) func() bool {
 func TestDevicesAreAwaitedAndReleasedBeforeTerminalPhase(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.withDevices()
-		d.fail(&plugins.PodError{Reason: "NotYet", Message: "no driver"}, errors.New("driver is busy"))
+		d.fail(&pluginapi.PodError{Reason: "NotYet", Message: "no driver"}, errors.New("driver is busy"))
 		w.api.create(testPod("a"))
 		w.eventually("the event", time.Minute, w.recorded("Warning NotYet no driver"))
 		if len(w.cri.Sandboxes("a")) > 0 {
@@ -124,7 +124,7 @@ func TestDevicesAreAwaitedAndReleasedBeforeTerminalPhase(t *testing.T) {
 func TestFatalDeviceErrorFailsThePod(t *testing.T) {
 	inWorld(t, func(w *world) {
 		d := w.withDevices()
-		d.fail(&plugins.PodError{Reason: "UnexpectedAdmissionError", Message: "no devices", Fatal: true}, nil)
+		d.fail(&pluginapi.PodError{Reason: "UnexpectedAdmissionError", Message: "no devices", Fatal: true}, nil)
 		w.api.create(testPod("a"))
 		w.eventually("failed", time.Minute, func() bool { return w.api.get("a").Status.Phase == v1.PodFailed })
 		if status := w.api.get("a").Status; status.Reason != "UnexpectedAdmissionError" || status.Message != "no devices" || !d.allReleased() {
@@ -167,7 +167,7 @@ func TestPartialSourceReleasesOnlyTheDevicesOfConfirmedDeletions(t *testing.T) {
 
 // slowVolumes has a volume of the pod "app", which takes two seconds to unpublish and three more to unstage.
 type slowVolumes struct {
-	plugins.VolumeManager
+	pluginapi.VolumeManager
 	unpublished atomic.Pointer[time.Time]
 }
 

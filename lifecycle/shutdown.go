@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -52,7 +52,7 @@ type shutdownManager struct {
 	status    *status.Manager
 	killer    *podKiller
 	heartbeat *heartbeat
-	volumes   plugins.VolumeManager // may be nil
+	volumes   pluginapi.VolumeManager // may be nil
 	clock     clock.WithTicker
 	log       *slog.Logger
 

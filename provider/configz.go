@@ -24,8 +24,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
 	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 	"github.com/tombolo-dev/tombolo/link"
 )
 

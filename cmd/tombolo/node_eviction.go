@@ -16,8 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 

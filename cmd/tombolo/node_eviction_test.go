@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/internal/pressure"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 func TestEvictionFlags(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/engine/settings"
-	evictionengine "github.com/tombolo-dev/tombolo/internal/feature/eviction/engine"
 	imagecredsengine "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/engine"
+	imagereclaimengine "github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/engine"
 	nfsengine "github.com/tombolo-dev/tombolo/internal/feature/nfs/engine"
 	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
@@ -94,7 +94,7 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	if o.Settings.Eviction != nil {
 		e.NodePressure = &lifecycle.NodePressure{
 			Policy: o.Settings.Eviction, Stats: a.Runtime, Warn: c.Warn,
-			ReclaimImages: func(ctx context.Context) error { return evictionengine.ReclaimImages(ctx, o.Extensions) },
+			ReclaimImages: func(ctx context.Context) error { return imagereclaimengine.ReclaimImages(ctx, o.Extensions) },
 		}
 	}
 	return plugins, func(ctx context.Context) {

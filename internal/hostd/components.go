@@ -12,10 +12,10 @@ import (
 	"golang.org/x/sys/unix"
 	"google.golang.org/grpc"
 
-	evictionhost "github.com/tombolo-dev/tombolo/internal/feature/eviction/host"
 	failoverhost "github.com/tombolo-dev/tombolo/internal/feature/failover/host"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
+	imagereclaimhost "github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/host"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	nfshost "github.com/tombolo-dev/tombolo/internal/feature/nfs/host"
 	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
@@ -30,7 +30,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	"github.com/tombolo-dev/tombolo/internal/hostd/poweroff"
 	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
@@ -168,7 +168,7 @@ func openPlugins(_ context.Context, s *Stack) (_ component, err error) {
 			"root", o.RootDir, "error", err)
 	}
 	service.Host, err = pluginshost.Open(pluginshost.Options{
-		RootDir: o.RootDir, KubeletDir: plugins.KubeletDir, Volumes: s.machine.PodVolumes(),
+		RootDir: o.RootDir, KubeletDir: pluginapi.KubeletDir, Volumes: s.machine.PodVolumes(),
 		Clock: o.Clock, Logger: o.Logger.With("part", "plugins"),
 	})
 	return component{
@@ -200,7 +200,7 @@ func openStreaming(_ context.Context, s *Stack) (component, error) {
 }
 
 func openEviction(_ context.Context, s *Stack) (component, error) {
-	return component{service: func(p *policy.Policy) remote.Extensions { return evictionhost.NewService(s.machine, p) }}, nil
+	return component{service: func(p *policy.Policy) remote.Extensions { return imagereclaimhost.NewService(s.machine, p) }}, nil
 }
 
 func openPrepull(_ context.Context, s *Stack) (component, error) {

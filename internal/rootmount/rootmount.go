@@ -16,7 +16,7 @@ import (
 	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // Mount is the mount that contains a directory.
@@ -68,7 +68,7 @@ func (m *Mount) Undo() {
 	if !m.bound {
 		return
 	}
-	for _, dir := range []string{plugins.RegistryDir, plugins.PluginsDir} {
+	for _, dir := range []string{pluginapi.RegistryDir, pluginapi.PluginsDir} {
 		if entries, _ := os.ReadDir(filepath.Join(m.Dir, dir)); len(entries) > 0 {
 			return
 		}
@@ -112,7 +112,7 @@ func bindOntoItself(dir string) error {
 		return err
 	}
 	for _, mount := range originals {
-		rel, _ := plugins.Within(dir, mount.Mountpoint)
+		rel, _ := pluginapi.Within(dir, mount.Mountpoint)
 		point := filepath.Join("/proc/self/fd", strconv.Itoa(int(hidden.Fd())), rel)
 		// The unmount of a slave's submounts propagates nowhere. The calls fail for a submount that has left with its parent.
 		if unix.Mount("", point, "", unix.MS_SLAVE|unix.MS_REC, "") == nil {
@@ -131,7 +131,7 @@ func containingMount(dir string) (string, *mountinfo.Info, error) {
 		return "", nil, err
 	}
 	mounts, err := mountinfo.GetMounts(func(mount *mountinfo.Info) (skip, stop bool) {
-		_, inside := plugins.Within(mount.Mountpoint, resolved)
+		_, inside := pluginapi.Within(mount.Mountpoint, resolved)
 		return !inside && mount.Mountpoint != "/", false
 	})
 	if err != nil {

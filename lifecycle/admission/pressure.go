@@ -12,7 +12,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 

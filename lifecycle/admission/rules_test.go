@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // TestEveryFieldOfAPodHasARule walks the types of the Kubernetes API. It fails when an upgrade of k8s.io/api adds a field: decide how to
@@ -93,7 +93,7 @@ func TestEveryRuleIsEnforced(t *testing.T) {
 		pod := &v1.Pod{}
 		path := strings.NewReplacer("[]", "[0]", "[*]", "[example.com/thing]", "[hugepages-*]", "[hugepages-2Mi]").Replace(r.path)
 		setField(reflect.ValueOf(&pod.Spec).Elem(), strings.Split(strings.ReplaceAll(strings.TrimPrefix(path, "spec."), "example.com", "example@com"), "."), !slices.Contains(r.values, "true"))
-		if found := violations(pod, false); r.verdict == needsPlugins && (len(found) != 1 || found[0].note != plugins.Unsupported) {
+		if found := violations(pod, false); r.verdict == needsPlugins && (len(found) != 1 || found[0].note != pluginapi.Unsupported) {
 			t.Errorf("%s: found %v without plugins, want one violation that names them", path, found)
 		}
 		found := violations(pod, true)

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // unknownNote is the rejection note for a field that has no rule.
@@ -59,7 +59,7 @@ func (w *walker) field(v reflect.Value, path, pattern string) {
 	case r.verdict == limited && slices.Contains(r.values, fmt.Sprint(reflect.Indirect(v))):
 	case r.verdict == needsPlugins && w.withPlugins:
 	case r.verdict == needsPlugins:
-		w.report(path, plugins.Unsupported, v)
+		w.report(path, pluginapi.Unsupported, v)
 	case r.verdict == nested:
 		w.descend(v, path, pattern)
 	default:

@@ -5,7 +5,7 @@
 // their containers. The host measures the usage, and the checks use the kubelet's order and messages. A pod that cannot be measured,
 // for example during a link outage, is never evicted. Terminating the pod and updating its status are left to Options.Evict.
 //
-// The package also defines Policy, the configuration of node-pressure eviction, which package internal/pressure implements.
+// The package also defines Policy, the configuration of node-pressure eviction, which the subpackage pressure implements.
 //
 // # Node-pressure eviction
 //

@@ -11,7 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
@@ -26,7 +26,7 @@ func (p *pass) prepareDevices(ctx context.Context) error {
 		if err == nil {
 			continue
 		}
-		if failure, ok := errors.AsType[*plugins.PodError](err); ok && ctx.Err() == nil {
+		if failure, ok := errors.AsType[*pluginapi.PodError](err); ok && ctx.Err() == nil {
 			p.event(v1.EventTypeWarning, failure.Reason, failure.Message)
 		}
 		return fmt.Errorf("preparing devices: %w", err)

@@ -11,10 +11,10 @@ import (
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
-type devicesWithVariable struct{ plugins.DeviceManager }
+type devicesWithVariable struct{ pluginapi.DeviceManager }
 
 func (devicesWithVariable) Configure(_ context.Context, _ *v1.Pod, _ *v1.Container, config *runtimeapi.ContainerConfig) error {
 	config.Envs = append(config.Envs, &runtimeapi.KeyValue{Key: "GPU", Value: []byte("3")})
@@ -22,7 +22,7 @@ func (devicesWithVariable) Configure(_ context.Context, _ *v1.Pod, _ *v1.Contain
 }
 
 func TestArgumentsMayReferToTheVariablesOfDevicePlugins(t *testing.T) {
-	p := newConfigBuilder(&scope{opts: &Options{Devices: []plugins.DeviceManager{devicesWithVariable{}}}})
+	p := newConfigBuilder(&scope{opts: &Options{Devices: []pluginapi.DeviceManager{devicesWithVariable{}}}})
 	config := &runtimeapi.ContainerConfig{Envs: []*runtimeapi.KeyValue{{Key: "OWN", Value: []byte("a")}}}
 	err := p.addDevices(t.Context(), &v1.Container{Args: []string{"$(OWN)$(GPU)", "$$(GPU)"}}, config)
 	if want := []string{"a3", "$(GPU)"}; err != nil || config.GetCommand() != nil || !slices.Equal(config.GetArgs(), want) {

@@ -19,7 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
@@ -209,7 +209,7 @@ type Options struct {
 	// AwaitNetwork is called before a container outside the host network is created, and returns when its pod's IPs may be used.
 	AwaitNetwork func(ctx context.Context, uid types.UID, ips []string) error
 	// Devices give containers the devices of plugins.
-	Devices []plugins.DeviceManager
+	Devices []pluginapi.DeviceManager
 	// ResolvConf replaces the host's default resolver configuration.
 	ResolvConf ResolvConf
 	Clock      clock.Clock

@@ -12,17 +12,17 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 type fakeCSI struct {
-	plugins.VolumeManager
+	pluginapi.VolumeManager
 	publish    func(name string) error
 	releaseErr error
 }
 
-func (f *fakeCSI) Publish(_ context.Context, _ *v1.Pod, v *v1.Volume, _ *v1.PersistentVolume) (plugins.PublishedVolume, error) {
-	return plugins.PublishedVolume{Path: "/csi/" + v.Name, Relabel: v.CSI == nil}, f.publish(v.Name)
+func (f *fakeCSI) Publish(_ context.Context, _ *v1.Pod, v *v1.Volume, _ *v1.PersistentVolume) (pluginapi.PublishedVolume, error) {
+	return pluginapi.PublishedVolume{Path: "/csi/" + v.Name, Relabel: v.CSI == nil}, f.publish(v.Name)
 }
 
 func (f *fakeCSI) Release(context.Context, types.UID) error { return f.releaseErr }
@@ -55,7 +55,7 @@ func TestCSIVolumesOfAPodArePublishedConcurrently(t *testing.T) {
 
 func TestCSIFailuresKeepTheirEventsAndBlockCleanup(t *testing.T) {
 	pod, objects := claimed(withCSI)
-	failure := &plugins.VolumeError{Operation: "MapVolume.SetUpDevice", Volume: "disk-1", Block: true, Err: errors.New("no disk")}
+	failure := &pluginapi.VolumeError{Operation: "MapVolume.SetUpDevice", Volume: "disk-1", Block: true, Err: errors.New("no disk")}
 	m := newManager(&fakeDirs{}, objects)
 	m.opts.CSI = &fakeCSI{publish: func(string) error { return failure }, releaseErr: errdefs.ErrAborted}
 	err := m.Prepare(t.Context(), pod, true)
@@ -76,5 +76,5 @@ type removalCounter struct {
 
 func (d *removalCounter) RemovePod(context.Context, types.UID, bool) error {
 	d.removals++
-	return plugins.ErrPublished
+	return pluginapi.ErrPublished
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // Reasons of volume events. ReasonMount and ReasonMap are the kubelet's.
@@ -32,7 +32,7 @@ type SetUpError struct {
 func (e *SetUpError) Error() string {
 	var operation *operationError
 	var unprocessed *unprocessedError
-	var csi *plugins.VolumeError
+	var csi *pluginapi.VolumeError
 	switch {
 	case errors.As(e.Err, &unprocessed):
 		return fmt.Sprintf("Unable to attach or mount volumes: unmounted volumes=[%s], unattached volumes=[], failed to process volumes=[%s]: %v",
@@ -46,7 +46,7 @@ func (e *SetUpError) Error() string {
 
 // Reason returns the kubelet's reason for the event.
 func (e *SetUpError) Reason() string {
-	if csi, ok := errors.AsType[*plugins.VolumeError](e.Err); ok {
+	if csi, ok := errors.AsType[*pluginapi.VolumeError](e.Err); ok {
 		return csi.Reason()
 	}
 	if operation, ok := errors.AsType[*operationError](e.Err); ok && operation.block {

@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -50,7 +50,7 @@ type Options struct {
 	// Plugins add PersistentVolume types beyond the built-in hostPath and local.
 	Plugins []Plugin
 	// CSI sets up inline CSI volumes, and the CSI PersistentVolumes that no Plugin supports.
-	CSI plugins.VolumeManager
+	CSI pluginapi.VolumeManager
 	// NFS mounts nfs volumes and PersistentVolumes.
 	NFS NFSMounter
 	// Services and ClusterDomain resolve an NFS server that is named as a Service.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
@@ -120,7 +120,7 @@ func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 	case v.NFS != nil:
 		at, err = s.mountNFS(ctx, v.Name, v.NFS, nil, false)
 	case v.CSI != nil && s.opts.CSI != nil:
-		var published plugins.PublishedVolume
+		var published pluginapi.PublishedVolume
 		published, err = s.publish(ctx, v, nil)
 		at = location{path: published.Path, readOnly: ptr.Deref(v.CSI.ReadOnly, false), label: published.Relabel}
 	default:
@@ -139,7 +139,7 @@ func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 }
 
 // publish sets up a CSI volume. No other volume lies inside it, so none waits for its driver.
-func (s *setUp) publish(ctx context.Context, v *v1.Volume, pv *v1.PersistentVolume) (plugins.PublishedVolume, error) {
+func (s *setUp) publish(ctx context.Context, v *v1.Volume, pv *v1.PersistentVolume) (pluginapi.PublishedVolume, error) {
 	if s.yield != nil {
 		s.yield()
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -39,7 +39,7 @@ func evaluatePlugins(support *pluginSupport) []Finding {
 	case support.err != nil:
 		return []Finding{warning(checkPlugins, "cannot read the host's plugin support: "+support.err.Error(), "run the check again")}
 	case support.host.GetShared():
-		return []Finding{ok(checkPlugins, fmt.Sprintf("%s maps to %s, which is on a shared mount", plugins.KubeletDir, root))}
+		return []Finding{ok(checkPlugins, fmt.Sprintf("%s maps to %s, which is on a shared mount", pluginapi.KubeletDir, root))}
 	}
 	problem := root + " is not on a shared mount, which CSI drivers need for Bidirectional mount propagation"
 	if reason := support.host.GetError(); reason != "" {

@@ -29,7 +29,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
 
@@ -39,7 +39,7 @@ type Rig struct {
 	// BootID, Policy and Volumes apply to the next StartHost.
 	BootID  string
 	Policy  pluginshost.Policy
-	Volumes plugins.PodVolumes
+	Volumes pluginapi.PodVolumes
 	// Clock is used by both ends.
 	Clock clock.Clock
 	// Conn is the node's end of the link.

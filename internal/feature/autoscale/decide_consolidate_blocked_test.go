@@ -10,8 +10,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // withholdPods adds the condition, the label and the taint of a Node on which pods cannot start.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // maxPlacements limits the pod placements that consolidation simulates per decision. Machines with fewer pods are simulated first, so the

@@ -5,7 +5,7 @@
 //
 // The host (plugins/host) owns sockets, files and mounts. The node (plugins/engine, with one package for each plugin type) makes the
 // decisions and accesses the API, and the offline engine uses the same assembly. Their contract with lifecycle and host is in
-// internal/plugins.
+// internal/pluginapi.
 //
 // # Design
 //

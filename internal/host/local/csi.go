@@ -8,11 +8,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // PodVolumes returns what the calls to CSI drivers need from the pod directories.
-func (h *Host) PodVolumes() plugins.PodVolumes { return podVolumes{h} }
+func (h *Host) PodVolumes() pluginapi.PodVolumes { return podVolumes{h} }
 
 type podVolumes struct{ host *Host }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/poddir"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
@@ -28,7 +28,7 @@ func TestRemovePodFailsWhileACSIVolumeMayBePublished(t *testing.T) {
 		put(t, data, "precious")
 		scratch := h.dirs.Abs(poddir.VolumePath(testUID, host.EmptyDirVolume, "scratch"))
 		put(t, filepath.Join(scratch, "large"), "")
-		if err := h.RemovePod(t.Context(), testUID, true); !errors.Is(err, plugins.ErrPublished) || !errdefs.IsFailedPrecondition(err) {
+		if err := h.RemovePod(t.Context(), testUID, true); !errors.Is(err, pluginapi.ErrPublished) || !errdefs.IsFailedPrecondition(err) {
 			t.Errorf("block %t: %v", block, err)
 		}
 		if _, err := os.Stat(data); err != nil {
@@ -75,7 +75,7 @@ func TestCSIVolumeGetsFSGroupAndIsVacatedAfterThePodStops(t *testing.T) {
 		t.Errorf("while the pod runs: %v", err)
 	}
 	runtime.set(func(r *fakeRuntime) { r.sandboxes = nil })
-	if err := errors.Join(volumes.Vacate(t.Context(), testUID), h.RemovePod(t.Context(), testUID, true)); !errors.Is(err, plugins.ErrPublished) {
+	if err := errors.Join(volumes.Vacate(t.Context(), testUID), h.RemovePod(t.Context(), testUID, true)); !errors.Is(err, pluginapi.ErrPublished) {
 		t.Errorf("removing the pod: %v", err)
 	}
 	if mounts, err := h.dirs.MountsBelow("pods"); err != nil || len(mounts) != 1 || mounts[0].Mountpoint != mount {

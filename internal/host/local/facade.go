@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/usage"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/validate"
 	"github.com/tombolo-dev/tombolo/internal/host/local/probe"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // Facts implements host.FactsReader.
@@ -57,7 +57,7 @@ func (h *Host) EnsureIDRange(_ context.Context, uid types.UID) (host.IDRange, er
 // EnsureVolume sets up a volume and returns its path.
 func (h *Host) EnsureVolume(ctx context.Context, uid types.UID, volume host.Volume) (host.ReadyVolume, error) {
 	if h.opts.MapKubeletDir {
-		volume = plugins.Root(h.opts.RootDir).MapVolume(volume)
+		volume = pluginapi.Root(h.opts.RootDir).MapVolume(volume)
 	}
 	return h.volumes.EnsureVolume(ctx, uid, volume)
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/lookup"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // containerdLabelPrefix marks labels that control containerd. With the log URI label, containerd's restart monitor runs an
@@ -78,7 +78,7 @@ func (p *Policy) Container(ctx context.Context, cfg *runtimeapi.ContainerConfig,
 
 // Volume checks a volume and returns it with /var/lib/kubelet mapped and symlinks resolved in its host path.
 func (p *Policy) Volume(ctx context.Context, v host.Volume) (host.Volume, error) {
-	v = plugins.Root(p.dirs.Kubelet).MapVolume(v)
+	v = pluginapi.Root(p.dirs.Kubelet).MapVolume(v)
 	path := v.HostPath
 	if v.Local != nil {
 		path = v.Local.Path

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
@@ -34,11 +34,11 @@ func (p *Policy) Plugin(pluginType, name string) error {
 	var allowed []string
 	var what, key string
 	switch pluginType {
-	case plugins.TypeCSI:
+	case pluginapi.TypeCSI:
 		allowed, what, key = p.allow.Plugins.CSI, "CSI driver", "csi"
-	case plugins.TypeDRA:
+	case pluginapi.TypeDRA:
 		allowed, what, key = p.allow.Plugins.DRA, "DRA driver", "dra"
-	case plugins.TypeDevice:
+	case pluginapi.TypeDevice:
 		allowed, what, key = p.allow.Plugins.DevicePlugins, "device plugin", "devicePlugins"
 	}
 	if slices.Contains(allowed, name) {
@@ -59,7 +59,7 @@ func (p *Policy) pluginPath(ctx context.Context, target string) (keys string, al
 	switch {
 	case root == "":
 		return "", false
-	case slices.ContainsFunc(plugins.Dirs(), func(dir string) bool { return within(filepath.Join(root, dir), target) }):
+	case slices.ContainsFunc(pluginapi.Dirs(), func(dir string) bool { return within(filepath.Join(root, dir), target) }):
 		return "allow.plugins", anyPlugin
 	case target == root || target == resolved(ctx, p.dirs.Pods):
 		return "allow.plugins and allow.privileged", anyPlugin && p.allow.Privileged

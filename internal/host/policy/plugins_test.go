@@ -12,17 +12,17 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
 func TestPluginsAreAllowedByTypeAndName(t *testing.T) {
 	p := newMachine(t).policy(t, "allow: {plugins: {csi: [a], dra: [b], devicePlugins: [example.com/c]}}")
-	for pluginType, name := range map[string]string{plugins.TypeCSI: "a", plugins.TypeDRA: "b", plugins.TypeDevice: "example.com/c"} {
+	for pluginType, name := range map[string]string{pluginapi.TypeCSI: "a", pluginapi.TypeDRA: "b", pluginapi.TypeDevice: "example.com/c"} {
 		requireAllowed(t, p.Plugin(pluginType, name))
 		requireRefused(t, (&Policy{}).Plugin(pluginType, name), name, "allow.plugins.")
 	}
-	requireRefused(t, p.Plugin(plugins.TypeCSI, "b"), "allow.plugins.csi")
+	requireRefused(t, p.Plugin(pluginapi.TypeCSI, "b"), "allow.plugins.csi")
 }
 
 func TestKubeletPathsAreCheckedAfterMapping(t *testing.T) {
@@ -43,7 +43,7 @@ func TestKubeletPathsAreCheckedAfterMapping(t *testing.T) {
 	} {
 		p, err := Parse([]byte(header+"allow: {"+c.allow+"}"), Dirs{Pods: m.pods, Logs: m.logs, Kubelet: m.root})
 		requireAllowed(t, err)
-		got, err := p.Volume(t.Context(), host.Volume{HostPath: filepath.Join(plugins.KubeletDir, c.path), HostPathType: "DirectoryOrCreate"})
+		got, err := p.Volume(t.Context(), host.Volume{HostPath: filepath.Join(pluginapi.KubeletDir, c.path), HostPathType: "DirectoryOrCreate"})
 		if c.denial != "" {
 			requireRefused(t, err, c.denial)
 			continue

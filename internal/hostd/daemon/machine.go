@@ -19,7 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
 )
 
@@ -69,7 +69,7 @@ func (m Machine) Reset(ctx context.Context, cacheDirs []string, force bool) (rep
 	}
 	defer conn.Close()
 	options := m.resetOptions(conn, true)
-	options.CacheDirs, options.Force, options.KubeletDir = cacheDirs, force, plugins.KubeletDir
+	options.CacheDirs, options.Force, options.KubeletDir = cacheDirs, force, pluginapi.KubeletDir
 	return hostreset.Run(ctx, options)
 }
 

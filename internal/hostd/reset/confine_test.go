@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
@@ -25,7 +25,7 @@ func TestPublishedVolumeStopsAResetBeforeAnyChange(t *testing.T) {
 		volume := filepath.Join("root", csipath.PublishedDir("user-uid", block), "pv")
 		f.write(volume + "/data")
 		before := f.files()
-		if _, err := Run(t.Context(), f.Options); !errors.Is(err, plugins.ErrPublished) || !strings.Contains(err.Error(), f.path(volume)) {
+		if _, err := Run(t.Context(), f.Options); !errors.Is(err, pluginapi.ErrPublished) || !strings.Contains(err.Error(), f.path(volume)) {
 			t.Errorf("error = %v, want ErrPublished with the volume's path", err)
 		}
 		f.wantFiles(before...)
@@ -37,8 +37,8 @@ func TestPublishedVolumeStopsAResetBeforeAnyChange(t *testing.T) {
 
 func TestResetFollowsNoSymlinkOutOfTheRoot(t *testing.T) {
 	for _, link := range []string{
-		"plugins", "plugins/driver", "plugins_registry/driver", "device-plugins", "pod-resources/x", "plugins/kubernetes.io", plugins.CSIDir,
-		plugins.CSIDir + "/volumeDevices", "plugin-records", "plugin-records/claims", "images", "link", "offline", "offline/memory", "log", "pods/uid",
+		"plugins", "plugins/driver", "plugins_registry/driver", "device-plugins", "pod-resources/x", "plugins/kubernetes.io", pluginapi.CSIDir,
+		pluginapi.CSIDir + "/volumeDevices", "plugin-records", "plugin-records/claims", "images", "link", "offline", "offline/memory", "log", "pods/uid",
 	} {
 		t.Run(link, func(t *testing.T) {
 			f := newFixture(t)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -66,7 +66,7 @@ func TestPublishedCSIVolumeSurvivesLeavingAPoolAndAReset(t *testing.T) {
 		t.Error("the volume keeps the host from leaving")
 	}
 	f.Force = true
-	if _, err := Run(t.Context(), f.Options); !errors.Is(err, plugins.ErrPublished) {
+	if _, err := Run(t.Context(), f.Options); !errors.Is(err, pluginapi.ErrPublished) {
 		t.Errorf("reset: %v", err)
 	}
 	if !exists(f.path(data)) || !exists(f.path("root/plugin-records/volumes/record.json")) {

@@ -9,20 +9,20 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // removePluginFiles removes the sockets, the empty directories and the records of plugins. Any other file belongs to a driver, and
 // may be the data of a volume. While a volume is staged, the records stay, so that a later node can have it unstaged.
 func removePluginFiles(root *os.Root) error {
-	errs := []error{prune(root, plugins.CSIBlockDir, 1), prune(root, plugins.CSIDir, 1)}
-	for _, dir := range plugins.Dirs() {
+	errs := []error{prune(root, pluginapi.CSIBlockDir, 1), prune(root, pluginapi.CSIDir, 1)}
+	for _, dir := range pluginapi.Dirs() {
 		errs = append(errs, prune(root, dir, 2)) // drivers put their sockets at most one level down, and volumes are mounted deeper
 	}
-	if err := errors.Join(errs...); err != nil || exists(filepath.Join(root.Name(), plugins.CSIDir)) {
+	if err := errors.Join(errs...); err != nil || exists(filepath.Join(root.Name(), pluginapi.CSIDir)) {
 		return err
 	}
-	_, err := removeMatches(root.Name(), plugins.RecordsDir+"/*/*.json*", plugins.RecordsDir+"/*", plugins.RecordsDir)
+	_, err := removeMatches(root.Name(), pluginapi.RecordsDir+"/*/*.json*", pluginapi.RecordsDir+"/*", pluginapi.RecordsDir)
 	return err
 }
 

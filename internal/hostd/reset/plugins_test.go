@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 func TestPluginSocketsAndRecordsAreRemovedButNotTheFilesOfDrivers(t *testing.T) {
@@ -18,7 +18,7 @@ func TestPluginSocketsAndRecordsAreRemovedButNotTheFilesOfDrivers(t *testing.T) 
 	f.Force = true
 	f.write("root/plugin-records/claims/a.json", "root/plugin-records/.reserve", "root/plugins/driver/data")
 	for _, dir := range []string{"driver", "volumeDevices/staging"} {
-		f.must(os.MkdirAll(f.path("root/"+plugins.CSIDir+"/"+dir), 0o750))
+		f.must(os.MkdirAll(f.path("root/"+pluginapi.CSIDir+"/"+dir), 0o750))
 	}
 	for _, socket := range []string{"plugins_registry/a.sock", "device-plugins/kubelet.sock", "plugins/driver/csi.sock", "plugins/other/dra.sock"} {
 		f.write("root/" + socket)
@@ -37,7 +37,7 @@ func TestPluginSocketsAndRecordsAreRemovedButNotTheFilesOfDrivers(t *testing.T) 
 func TestRecordsStayWhileAVolumeIsStaged(t *testing.T) {
 	f := newFixture(t)
 	f.Force = true
-	kept := []string{"root/plugin-records/volumes/a.json", "root/" + plugins.CSIDir + "/driver/hash/vol_data.json"}
+	kept := []string{"root/plugin-records/volumes/a.json", "root/" + pluginapi.CSIDir + "/driver/hash/vol_data.json"}
 	f.write(kept...)
 	f.reset()
 	for _, name := range kept {

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
 	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // podObjects are the CRI objects to remove.
@@ -146,7 +146,7 @@ func (r *reset) removePods(ctx context.Context, machine *local.Host, pods podObj
 	uids := sets.List(pods.uids.Insert(withDir...))
 	for _, uid := range uids {
 		// The next node of this root directory has the drivers unpublish such volumes, and then removes the directory.
-		if err := machine.RemovePod(ctx, uid, true); !r.onlyRoot || !errors.Is(err, plugins.ErrPublished) {
+		if err := machine.RemovePod(ctx, uid, true); !r.onlyRoot || !errors.Is(err, pluginapi.ErrPublished) {
 			errs = append(errs, err)
 		}
 	}

@@ -14,11 +14,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/host/local"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
-// requireUnpublished fails with plugins.ErrPublished if a CSI volume may be published in any pod's directory. Only the driver can
+// requireUnpublished fails with pluginapi.ErrPublished if a CSI volume may be published in any pod's directory. Only the driver can
 // unpublish it, and the driver is one of the pods that a reset removes.
 func (r *reset) requireUnpublished() error {
 	root, err := os.OpenRoot(r.RootDir)
@@ -50,5 +50,5 @@ func (r *reset) requireUnpublished() error {
 		return nil
 	}
 	return fmt.Errorf("nothing was removed; run the node and drain it (kubectl drain), so that the driver unpublishes %s, or unmount each "+
-		"volume and move its path out of the pod's directory: %w", strings.Join(published, ", "), plugins.ErrPublished)
+		"volume and move its path out of the pod's directory: %w", strings.Join(published, ", "), pluginapi.ErrPublished)
 }

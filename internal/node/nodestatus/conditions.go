@@ -15,8 +15,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // ReasonHostLinkDown is the Ready condition's reason while the host is unreachable. All other reasons are the kubelet's.

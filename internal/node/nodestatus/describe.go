@@ -18,10 +18,10 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // Config holds the parts of the Node object that come from configuration.

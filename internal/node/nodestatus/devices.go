@@ -12,7 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -34,7 +34,7 @@ func (c *Controller) devices() (d devices) {
 // devices for a device plugin's resource, and the whole capacity for an administrator's.
 func (d devices) extendedAllocatable(api *v1.Node) v1.ResourceList {
 	list := podrules.ExtendedResources(api.Status.Capacity)
-	for _, name := range plugins.DeviceResources(api) {
+	for _, name := range pluginapi.DeviceResources(api) {
 		if _, declared := list[name]; declared {
 			if list[name] = api.Status.Allocatable[name]; d.known {
 				list[name] = d.allocatable[name]
@@ -58,7 +58,7 @@ type devicePatch struct {
 // patch returns the change that the Node's capacity needs, or nil. A resource whose plugin is gone is set to zero once, as by a
 // kubelet, and then belongs to the administrator.
 func (d devices) patch(api *v1.Node) *devicePatch {
-	names, before := slices.Sorted(maps.Keys(d.capacity)), plugins.DeviceResources(api)
+	names, before := slices.Sorted(maps.Keys(d.capacity)), pluginapi.DeviceResources(api)
 	if !d.known || slices.Equal(names, before) && containsQuantities(api.Status.Capacity, d.capacity) {
 		return nil
 	}
@@ -74,9 +74,9 @@ func (d devices) patch(api *v1.Node) *devicePatch {
 	for _, name := range names {
 		p.Status.Capacity[name], p.Status.Allocatable[name], list = d.capacity[name], d.allocatable[name], append(list, string(name))
 	}
-	p.Metadata.Annotations = map[string]*string{plugins.AnnotationDeviceResources: nil}
+	p.Metadata.Annotations = map[string]*string{pluginapi.AnnotationDeviceResources: nil}
 	if len(list) > 0 {
-		p.Metadata.Annotations[plugins.AnnotationDeviceResources] = new(strings.Join(list, ","))
+		p.Metadata.Annotations[pluginapi.AnnotationDeviceResources] = new(strings.Join(list, ","))
 	}
 	return p
 }

@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -53,7 +53,7 @@ func TestExtendedResourcesFromPluginsAndAdminsCoexist(t *testing.T) {
 					got += allocatable.String() + "/" + capacity.String() + " "
 				}
 			}
-			if got += fmt.Sprint(plugins.DeviceResources(node)); got != want {
+			if got += fmt.Sprint(pluginapi.DeviceResources(node)); got != want {
 				t.Errorf("%s: got %q, want %q", what, got, want)
 			}
 		}

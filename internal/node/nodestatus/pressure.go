@@ -11,8 +11,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // reportReservations records one event if the host is too small for the reserved resources. A kubelet would refuse to start, but this

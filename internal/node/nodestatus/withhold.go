@@ -7,8 +7,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	"github.com/tombolo-dev/tombolo/internal/pressure"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // withholdPods sets DiskPressure among a Node's conditions while pods cannot start, unless the disk is really short of space.

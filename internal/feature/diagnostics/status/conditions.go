@@ -9,7 +9,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/pressure"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 const (

@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/dra"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/podresources"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
@@ -102,7 +102,7 @@ func (s *Set) ForEngine() lifecycle.Plugins {
 		PodsChanged: s.podResources.PodsChanged,
 		Supported:   s.client.Supported,
 		Volumes:     s.csi,
-		Devices:     []plugins.DeviceManager{s.devices, s.dra},
+		Devices:     []pluginapi.DeviceManager{s.devices, s.dra},
 	}
 }
 
@@ -127,7 +127,7 @@ func (s *Set) Run(ctx context.Context) {
 	wg.Go(func() { s.csi.Run(ctx) })
 	wg.Go(func() { s.dra.Run(ctx) })
 	s.client.Run(ctx, map[string]pluginclient.Registrar{
-		plugins.TypeCSI: s.csi.Register,
-		plugins.TypeDRA: dra.Register,
+		pluginapi.TypeCSI: s.csi.Register,
+		pluginapi.TypeDRA: dra.Register,
 	})
 }

@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
@@ -72,9 +72,9 @@ func (f volumeFiles) spelled(path string) string { return filepath.Join(f.spelli
 
 func (f volumeFiles) stagingPath() string {
 	if f.volume.GetBlock() {
-		return filepath.Join(plugins.CSIBlockDir, "staging", f.volume.GetStagingName())
+		return filepath.Join(pluginapi.CSIBlockDir, "staging", f.volume.GetStagingName())
 	}
-	return filepath.Join(plugins.CSIDir, f.driver, fmt.Sprintf("%x", sha256.Sum256([]byte(f.volume.GetHandle()))), "globalmount")
+	return filepath.Join(pluginapi.CSIDir, f.driver, fmt.Sprintf("%x", sha256.Sum256([]byte(f.volume.GetHandle()))), "globalmount")
 }
 
 // stagedAt returns the staging path as the driver knows it, or "" if the volume is not staged.
@@ -87,13 +87,13 @@ func (f volumeFiles) stagedAt() string {
 
 func (f volumeFiles) targetPath() string {
 	if f.volume.GetBlock() {
-		return filepath.Join(plugins.CSIBlockDir, "publish", f.volume.GetName(), f.volume.GetPodUid())
+		return filepath.Join(pluginapi.CSIBlockDir, "publish", f.volume.GetName(), f.volume.GetPodUid())
 	}
 	return csipath.PublishedPath(f.pod(), f.volume.GetName(), false)
 }
 
 func (f volumeFiles) blockDataDir() string {
-	return filepath.Join(plugins.CSIBlockDir, f.volume.GetName(), "data")
+	return filepath.Join(pluginapi.CSIBlockDir, f.volume.GetName(), "data")
 }
 
 func (f volumeFiles) createStaging() error {
@@ -131,7 +131,7 @@ func (f volumeFiles) createTarget() error {
 		Handle:         v.GetHandle(),
 		Driver:         f.driver,
 		Node:           v.GetNodeName(),
-		AttachmentID:   plugins.AttachmentName(f.driver, v.GetHandle(), v.GetNodeName()),
+		AttachmentID:   pluginapi.AttachmentName(f.driver, v.GetHandle(), v.GetNodeName()),
 		Mode:           string(storagev1.VolumeLifecyclePersistent),
 		SELinuxContext: v.GetSelinuxContext(),
 	}

@@ -16,7 +16,7 @@ import (
 	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -44,17 +44,17 @@ func (h *Host) serveDevicePlugins(ctx context.Context) {
 	r := &deviceRegistrar{
 		host: h, log: ratelog.New(h.opts.Logger, h.opts.Clock), streams: map[deviceEndpoint]context.CancelFunc{}, denied: map[string]bool{},
 	}
-	h.serve(ctx, plugins.DevicePluginsDir, func(server grpc.ServiceRegistrar) { deviceapi.RegisterRegistrationServer(server, r) })
+	h.serve(ctx, pluginapi.DevicePluginsDir, func(server grpc.ServiceRegistrar) { deviceapi.RegisterRegistrationServer(server, r) })
 }
 
 func (r *deviceRegistrar) Register(ctx context.Context, request *deviceapi.RegisterRequest) (*deviceapi.Empty, error) {
 	info := &pluginspb.Plugin{
-		Type:     plugins.TypeDevice,
+		Type:     pluginapi.TypeDevice,
 		Name:     request.GetResourceName(),
 		Endpoint: request.GetEndpoint(),
 		Versions: []string{request.GetVersion()},
 	}
-	path := r.host.path(plugins.DevicePluginsDir, request.GetEndpoint())
+	path := r.host.path(pluginapi.DevicePluginsDir, request.GetEndpoint())
 	err := r.check(info, path)
 	if errdefs.IsPermissionDenied(err) {
 		r.deny(info, err)
@@ -65,7 +65,7 @@ func (r *deviceRegistrar) Register(ctx context.Context, request *deviceapi.Regis
 		conn, err = r.host.dialDevicePlugin(ctx, info, path)
 	}
 	if err != nil {
-		r.log.Warn("Failed to register plugin", "type", plugins.TypeDevice, "name", request.GetResourceName(), "error", err)
+		r.log.Warn("Failed to register plugin", "type", pluginapi.TypeDevice, "name", request.GetResourceName(), "error", err)
 		return nil, err
 	}
 	r.follow(deviceEndpoint{info.GetName(), path}, info, conn)

@@ -19,7 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	hostpolicy "github.com/tombolo-dev/tombolo/internal/host/policy"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 const (
@@ -53,7 +53,7 @@ type Options struct {
 	// BootID defaults to the kernel's.
 	BootID string
 	// Volumes is used only by the calls to CSI drivers.
-	Volumes plugins.PodVolumes
+	Volumes pluginapi.PodVolumes
 	Clock   clock.Clock
 	Logger  *slog.Logger
 }
@@ -61,7 +61,7 @@ type Options struct {
 // Host runs the plugins of one root directory.
 type Host struct {
 	opts Options
-	root plugins.Root
+	root pluginapi.Root
 	// dir is the open root directory. realRoot is its path with symlinks resolved.
 	dir      *os.Root
 	realRoot string
@@ -106,7 +106,7 @@ func Open(o Options) (*Host, error) {
 		return nil, fmt.Errorf("opening the root directory: %w", err)
 	}
 	h := &Host{
-		opts: o, root: plugins.Root(o.RootDir), dir: dir, realRoot: realRoot, records: recordStore{dir},
+		opts: o, root: pluginapi.Root(o.RootDir), dir: dir, realRoot: realRoot, records: recordStore{dir},
 		calls: map[string]*call{}, changed: make(chan struct{}),
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
@@ -117,7 +117,7 @@ func Open(o Options) (*Host, error) {
 }
 
 func (h *Host) createDirs() error {
-	for _, name := range plugins.Dirs() {
+	for _, name := range pluginapi.Dirs() {
 		switch err := h.dir.Mkdir(name, dirMode); {
 		case errors.Is(err, fs.ErrExist):
 		case err != nil:

@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // handler performs a call and returns the serialized response. Its error is reported as the plugin's status.
@@ -20,23 +20,23 @@ type method struct{ pluginType, name string }
 
 // methods are the calls that a node may make.
 var methods = map[method]handler{
-	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1.DRAPlugin/NodePrepareResources"}:        (*Host).relay,
-	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1.DRAPlugin/NodeUnprepareResources"}:      (*Host).relay,
-	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1beta1.DRAPlugin/NodePrepareResources"}:   (*Host).relay,
-	{plugins.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1beta1.DRAPlugin/NodeUnprepareResources"}: (*Host).relay,
+	{pluginapi.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1.DRAPlugin/NodePrepareResources"}:        (*Host).relay,
+	{pluginapi.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1.DRAPlugin/NodeUnprepareResources"}:      (*Host).relay,
+	{pluginapi.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1beta1.DRAPlugin/NodePrepareResources"}:   (*Host).relay,
+	{pluginapi.TypeDRA, "/k8s.io.kubelet.pkg.apis.dra.v1beta1.DRAPlugin/NodeUnprepareResources"}: (*Host).relay,
 
-	{plugins.TypeDevice, "/v1beta1.DevicePlugin/GetPreferredAllocation"}: (*Host).relay,
-	{plugins.TypeDevice, "/v1beta1.DevicePlugin/Allocate"}:               (*Host).relay,
-	{plugins.TypeDevice, "/v1beta1.DevicePlugin/PreStartContainer"}:      (*Host).relay,
+	{pluginapi.TypeDevice, "/v1beta1.DevicePlugin/GetPreferredAllocation"}: (*Host).relay,
+	{pluginapi.TypeDevice, "/v1beta1.DevicePlugin/Allocate"}:               (*Host).relay,
+	{pluginapi.TypeDevice, "/v1beta1.DevicePlugin/PreStartContainer"}:      (*Host).relay,
 
-	{plugins.TypeCSI, "/csi.v1.Node/NodeGetInfo"}:         (*Host).relay,
-	{plugins.TypeCSI, "/csi.v1.Node/NodeGetCapabilities"}: (*Host).relay,
-	{plugins.TypeCSI, "/csi.v1.Node/NodeStageVolume"}:     (*Host).stageVolume,
-	{plugins.TypeCSI, "/csi.v1.Node/NodeUnstageVolume"}:   (*Host).unstageVolume,
-	{plugins.TypeCSI, "/csi.v1.Node/NodePublishVolume"}:   (*Host).publishVolume,
-	{plugins.TypeCSI, "/csi.v1.Node/NodeUnpublishVolume"}: (*Host).unpublishVolume,
-	{plugins.TypeCSI, "/csi.v1.Node/NodeExpandVolume"}:    (*Host).expandVolume,
-	{plugins.TypeCSI, "/csi.v1.Node/NodeGetVolumeStats"}:  (*Host).getVolumeStats,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodeGetInfo"}:         (*Host).relay,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodeGetCapabilities"}: (*Host).relay,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodeStageVolume"}:     (*Host).stageVolume,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodeUnstageVolume"}:   (*Host).unstageVolume,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodePublishVolume"}:   (*Host).publishVolume,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodeUnpublishVolume"}: (*Host).unpublishVolume,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodeExpandVolume"}:    (*Host).expandVolume,
+	{pluginapi.TypeCSI, "/csi.v1.Node/NodeGetVolumeStats"}:  (*Host).getVolumeStats,
 }
 
 // relay passes the request and the response on unchanged, as the unknown fields of an empty message.

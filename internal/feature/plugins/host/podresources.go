@@ -19,7 +19,7 @@ import (
 	podresourcesapi "k8s.io/kubelet/pkg/apis/podresources/v1"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -42,7 +42,7 @@ type podResourcesServer struct {
 // servePodResources serves the pod-resources API until ctx is done.
 func (h *Host) servePodResources(ctx context.Context) {
 	s := &podResourcesServer{host: h, limiter: rate.NewLimiter(podResourcesPerSecond, podResourcesBurst)}
-	h.serve(ctx, plugins.PodResourcesDir, func(server grpc.ServiceRegistrar) { podresourcesapi.RegisterPodResourcesListerServer(server, s) })
+	h.serve(ctx, pluginapi.PodResourcesDir, func(server grpc.ServiceRegistrar) { podresourcesapi.RegisterPodResourcesListerServer(server, s) })
 }
 
 func (s *podResourcesServer) limit() error {
@@ -91,7 +91,7 @@ func (s *podResourcesServer) GetAllocatableResources(
 	newest := map[string]*pluginspb.Plugin{}
 	all, _, _ := s.host.snapshot()
 	for _, plugin := range all {
-		if plugin.GetType() == plugins.TypeDevice && plugin.GetState() == pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED {
+		if plugin.GetType() == pluginapi.TypeDevice && plugin.GetState() == pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED {
 			newest[plugin.GetName()] = plugin
 		}
 	}
@@ -110,11 +110,11 @@ func (s *podResourcesServer) GetAllocatableResources(
 }
 
 func (h *Host) readPodResources() (*podresourcesapi.ListPodResourcesResponse, error) {
-	record, err := h.records.read(plugins.PodResourcesKind, recordPath(plugins.PodResourcesKind, plugins.PodResourcesName))
+	record, err := h.records.read(pluginapi.PodResourcesKind, recordPath(pluginapi.PodResourcesKind, pluginapi.PodResourcesName))
 	if err != nil {
 		return nil, err
 	}
-	var table plugins.PodResources
+	var table pluginapi.PodResources
 	if err := json.Unmarshal(record.GetData(), &table); err != nil {
 		return nil, err
 	}

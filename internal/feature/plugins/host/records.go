@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
@@ -28,7 +28,7 @@ const (
 	recordSuffix  = ".json"
 
 	// reserveFile holds disk space for the records.
-	reserveFile  = plugins.RecordsDir + "/.reserve"
+	reserveFile  = pluginapi.RecordsDir + "/.reserve"
 	reserveBytes = 1 << 20
 )
 
@@ -47,7 +47,7 @@ type recordFile struct {
 type recordStore struct{ root *os.Root }
 
 func recordPath(kind, name string) string {
-	return filepath.Join(plugins.RecordsDir, kind, fmt.Sprintf("%x%s", sha256.Sum256([]byte(name)), recordSuffix))
+	return filepath.Join(pluginapi.RecordsDir, kind, fmt.Sprintf("%x%s", sha256.Sum256([]byte(name)), recordSuffix))
 }
 
 // put replaces a record, or removes it if its data is empty. The caller serializes the writes of one record.
@@ -69,7 +69,7 @@ func (s recordStore) put(record *pluginspb.Record) error {
 	if err != nil {
 		return err
 	}
-	for _, dir := range []string{plugins.RecordsDir, filepath.Dir(path)} {
+	for _, dir := range []string{pluginapi.RecordsDir, filepath.Dir(path)} {
 		if err := s.root.Mkdir(dir, 0o700); errors.Is(err, fs.ErrExist) {
 			continue
 		} else if err != nil {
@@ -127,7 +127,7 @@ func checksum(data []byte) (string, error) {
 
 // load returns all records. It removes the files of interrupted writes, so no write may be in flight.
 func (s recordStore) load() (records []*pluginspb.Record, damaged []*pluginspb.DamagedRecord, err error) {
-	kinds, err := fs.ReadDir(s.root.FS(), plugins.RecordsDir)
+	kinds, err := fs.ReadDir(s.root.FS(), pluginapi.RecordsDir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, nil
 	} else if err != nil {
@@ -144,7 +144,7 @@ func (s recordStore) load() (records []*pluginspb.Record, damaged []*pluginspb.D
 		if !kindPattern.MatchString(kind.Name()) {
 			continue
 		}
-		dir := filepath.Join(plugins.RecordsDir, kind.Name())
+		dir := filepath.Join(pluginapi.RecordsDir, kind.Name())
 		files, err := fs.ReadDir(s.root.FS(), dir)
 		if err != nil {
 			report(kind.Name(), dir, err)

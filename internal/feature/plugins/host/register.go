@@ -19,7 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/host/kubeletlinks"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -72,7 +72,7 @@ func (h *Host) register(ctx context.Context, socket socketFile) error {
 		return r.deny(ctx, err)
 	case err != nil:
 		return errors.Join(err, r.notifyPlugin(ctx, err.Error()))
-	case r.info.GetType() == plugins.TypeDevice:
+	case r.info.GetType() == pluginapi.TypeDevice:
 		return r.registerDevicePlugin(ctx)
 	}
 	return r.registerDriver(ctx)
@@ -85,8 +85,8 @@ func (r *registration) getInfo(ctx context.Context, socket string) error {
 	if err != nil {
 		return fmt.Errorf("calling GetInfo: %w", err)
 	}
-	rel, _ := plugins.Within(r.opts.RootDir, socket)
-	endpoint := cmp.Or(info.GetEndpoint(), filepath.Join(plugins.KubeletDir, rel))
+	rel, _ := pluginapi.Within(r.opts.RootDir, socket)
+	endpoint := cmp.Or(info.GetEndpoint(), filepath.Join(pluginapi.KubeletDir, rel))
 	r.info = &pluginspb.Plugin{Type: info.GetType(), Name: info.GetName(), Endpoint: endpoint, Versions: info.GetSupportedVersions()}
 	if r.endpointPath = r.root.Map(endpoint); info.GetEndpoint() == "" {
 		r.endpointPath = socket
@@ -97,13 +97,13 @@ func (r *registration) getInfo(ctx context.Context, socket string) error {
 // check applies the rules that do not need the node.
 func (r *registration) check() error {
 	switch pluginType := r.info.GetType(); {
-	case pluginType != plugins.TypeCSI && pluginType != plugins.TypeDRA && pluginType != plugins.TypeDevice:
-		return fmt.Errorf("unknown plugin type %q; must be %s, %s or %s", pluginType, plugins.TypeCSI, plugins.TypeDRA, plugins.TypeDevice)
+	case pluginType != pluginapi.TypeCSI && pluginType != pluginapi.TypeDRA && pluginType != pluginapi.TypeDevice:
+		return fmt.Errorf("unknown plugin type %q; must be %s, %s or %s", pluginType, pluginapi.TypeCSI, pluginapi.TypeDRA, pluginapi.TypeDevice)
 	case r.info.GetName() == "":
 		return errors.New("the plugin's name is empty")
 	case !filepath.IsAbs(r.endpointPath):
 		return fmt.Errorf("the endpoint %q must be the absolute path of a socket, such as %s/%s/NAME/plugin.sock",
-			r.endpointPath, plugins.KubeletDir, plugins.PluginsDir)
+			r.endpointPath, pluginapi.KubeletDir, pluginapi.PluginsDir)
 	}
 	return r.allowEndpoint(r.info, r.endpointPath)
 }
@@ -155,13 +155,13 @@ func (r *registration) registerDriver(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	if r.info.GetType() == plugins.TypeDRA {
+	if r.info.GetType() == pluginapi.TypeDRA {
 		r.linkDirs()
 	}
 	r.update(in, func(p *pluginspb.Plugin) { p.State = pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED })
 	log := r.opts.Logger.With("type", r.info.GetType(), "name", r.info.GetName(), "endpoint", r.info.GetEndpoint())
 	log.Info("Registered plugin")
-	if r.info.GetType() == plugins.TypeDRA {
+	if r.info.GetType() == pluginapi.TypeDRA {
 		r.watchHealth(ctx, in, r.info.GetVersions())
 	}
 	if <-ctx.Done(); r.ctx.Err() == nil {
@@ -174,13 +174,13 @@ func (r *registration) registerDriver(ctx context.Context) error {
 // restart without their driver.
 func (r *registration) linkDirs() {
 	names := []string{r.info.GetName()}
-	if rel, ok := plugins.Within(r.path(plugins.PluginsDir), r.endpointPath); ok {
+	if rel, ok := pluginapi.Within(r.path(pluginapi.PluginsDir), r.endpointPath); ok {
 		dir, _, _ := strings.Cut(rel, "/")
 		names = append(names, dir)
 	}
 	links := kubeletlinks.Links{KubeletDir: r.opts.KubeletDir, RootDir: r.opts.RootDir}
 	for _, name := range slices.Compact(names) {
-		if err := links.Add(name); err != nil && r.root.Spelling(r.info.GetEndpoint()) == plugins.KubeletDir {
+		if err := links.Add(name); err != nil && r.root.Spelling(r.info.GetEndpoint()) == pluginapi.KubeletDir {
 			r.opts.Logger.Warn("Failed to link the DRA driver's directory; CDI hooks and mounts in it will not resolve", "name", r.info.GetName(), "error", err)
 		}
 	}

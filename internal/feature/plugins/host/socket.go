@@ -21,7 +21,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // reconnect is fast, because a call fails immediately between two connection attempts.
@@ -59,8 +59,8 @@ func (h *Host) openSocket(path string) (*os.File, error) {
 		return socket, err
 	}
 	target, err := os.Readlink(fdPath(socket))
-	if err == nil && !slices.ContainsFunc(plugins.Dirs(), func(dir string) bool {
-		_, inside := plugins.Within(filepath.Join(h.realRoot, dir), target)
+	if err == nil && !slices.ContainsFunc(pluginapi.Dirs(), func(dir string) bool {
+		_, inside := pluginapi.Within(filepath.Join(h.realRoot, dir), target)
 		return inside
 	}) {
 		err = fmt.Errorf("host policy does not allow the socket %s, which is outside the plugin directories: %w", path, errdefs.ErrPermissionDenied)

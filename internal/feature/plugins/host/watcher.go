@@ -14,7 +14,7 @@ import (
 
 	"github.com/fsnotify/fsnotify"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -42,7 +42,7 @@ func (h *Host) watchRegistry(ctx context.Context) {
 	log := ratelog.New(h.opts.Logger, h.opts.Clock)
 	for {
 		if err := r.watch(ctx); err != nil {
-			log.Warn("Failed to watch the plugin registry, polling it instead", "path", h.path(plugins.RegistryDir), "error", err)
+			log.Warn("Failed to watch the plugin registry, polling it instead", "path", h.path(pluginapi.RegistryDir), "error", err)
 			_ = r.scan(ctx, func(string) error { return nil }) // the cause was just logged
 		}
 		if !backoff.Sleep(ctx, h.opts.Clock, pollPeriod) {
@@ -78,7 +78,7 @@ func (r *registry) watch(ctx context.Context) error {
 // scan deregisters the plugins whose sockets are gone or replaced, and then registers the new ones. It calls watch for each directory
 // before it reads that directory.
 func (r *registry) scan(ctx context.Context, watch func(dir string) error) error {
-	found, err := findSockets(r.path(plugins.RegistryDir), watch)
+	found, err := findSockets(r.path(pluginapi.RegistryDir), watch)
 	if err != nil {
 		return err
 	}

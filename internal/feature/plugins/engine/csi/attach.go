@@ -17,7 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -89,7 +89,8 @@ func (o *operation) readPublishContext(ctx context.Context) error {
 func (o *operation) attachment(ctx context.Context) (*storagev1.VolumeAttachment, error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	return o.opts.API.StorageV1().VolumeAttachments().Get(ctx, plugins.AttachmentName(o.driverName, o.handle, o.opts.NodeName), metav1.GetOptions{})
+	name := pluginapi.AttachmentName(o.driverName, o.handle, o.opts.NodeName)
+	return o.opts.API.StorageV1().VolumeAttachments().Get(ctx, name, metav1.GetOptions{})
 }
 
 // explainAttachment returns why the volume is not attached. If the node's limit was outdated, it updates the limit and fails the
@@ -107,6 +108,6 @@ func (o *operation) explainAttachment(ctx context.Context) error {
 		return fmt.Errorf("%w: %s", errNotAttached, failure.Message)
 	}
 	o.updateLimit(ctx, o.driver)
-	return &plugins.PodError{Reason: ReasonAttachmentLimit, Fatal: true, Message: fmt.Sprintf(
+	return &pluginapi.PodError{Reason: ReasonAttachmentLimit, Fatal: true, Message: fmt.Sprintf(
 		"Node has reached its volume attachment limit, rejecting pod. Volume %s is not attached: %s", o.name, failure.Message)}
 }

@@ -23,7 +23,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // annotationNodeID holds a JSON object from driver names to node IDs.
@@ -93,7 +93,7 @@ func (a *advertiser) registered(state *pluginclient.State) (infos nodeInfos, pre
 	defer a.mu.Unlock()
 	infos, present = nodeInfos{}, map[string]bool{}
 	for _, plugin := range state.Plugins {
-		if plugin.GetType() != plugins.TypeCSI || a.opts.Policy.checkDriver(plugin.GetName()) != nil {
+		if plugin.GetType() != pluginapi.TypeCSI || a.opts.Policy.checkDriver(plugin.GetName()) != nil {
 			continue
 		}
 		info := a.infos[plugin.GetInstance()]

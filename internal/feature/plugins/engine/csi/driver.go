@@ -17,7 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 const (
@@ -38,7 +38,7 @@ type driver struct {
 // not depend on the API server.
 func (m *Manager) findDriver(state *pluginclient.State, name string) (driver, bool) {
 	for _, p := range slices.Backward(state.Plugins) {
-		if p.GetType() == plugins.TypeCSI && p.GetName() == name && p.GetState() == pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED {
+		if p.GetType() == pluginapi.TypeCSI && p.GetName() == name && p.GetState() == pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED {
 			return driver{m.opts.Client, p}, true
 		}
 	}
@@ -55,7 +55,7 @@ func (m *Manager) awaitDriver(ctx context.Context, name string) (driver, error) 
 		if d, ok := m.findDriver(state, name); ok {
 			return d, nil
 		}
-		if denial := state.Denial(plugins.TypeCSI, name); denial != "" {
+		if denial := state.Denial(pluginapi.TypeCSI, name); denial != "" {
 			return driver{}, errors.New(denial)
 		}
 		left := begin + registrationWait - m.opts.Client.ConnectedTime()

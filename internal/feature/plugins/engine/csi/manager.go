@@ -21,7 +21,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
@@ -57,7 +57,7 @@ type Options struct {
 	Logger   *slog.Logger
 }
 
-// Manager implements plugins.VolumeManager.
+// Manager implements pluginapi.VolumeManager.
 type Manager struct {
 	opts    Options
 	records pluginclient.Records[Volume]
@@ -97,7 +97,7 @@ type volumeMemory struct {
 	offlineExpansion bool
 }
 
-var _ plugins.VolumeManager = (*Manager)(nil)
+var _ pluginapi.VolumeManager = (*Manager)(nil)
 
 // New returns a Manager. Call Run, which ends its background work.
 func New(o Options) *Manager {
@@ -155,7 +155,7 @@ func (m *Manager) wakeForNewDrivers(state *pluginclient.State, known map[string]
 		return nil
 	}
 	current, wake := map[string]bool{}, false
-	for _, plugin := range state.Registered(plugins.TypeCSI, "") {
+	for _, plugin := range state.Registered(pluginapi.TypeCSI, "") {
 		current[plugin.GetInstance()], wake = true, wake || !known[plugin.GetInstance()]
 	}
 	if wake {
@@ -167,7 +167,7 @@ func (m *Manager) wakeForNewDrivers(state *pluginclient.State, known map[string]
 	return current
 }
 
-// Pods implements plugins.VolumeManager.
+// Pods implements pluginapi.VolumeManager.
 func (m *Manager) Pods() (pods []types.UID) {
 	for _, volume := range m.records.Cached() {
 		for _, user := range volume.Users {

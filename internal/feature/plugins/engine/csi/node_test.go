@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
 
@@ -117,7 +117,7 @@ func TestEntryWithAnotherNodeIDIsRemovedFirst(t *testing.T) {
 func requireAttachment(w *world) { w.spec.AttachRequired = nil }
 
 func (w *world) putAttachment(status storagev1.VolumeAttachmentStatus) {
-	w.Must(w.api.Tracker().Add(&storagev1.VolumeAttachment{ObjectMeta: metav1.ObjectMeta{Name: plugins.AttachmentName(driverName, "h-pv", "n")}, Status: status}))
+	w.Must(w.api.Tracker().Add(&storagev1.VolumeAttachment{ObjectMeta: metav1.ObjectMeta{Name: pluginapi.AttachmentName(driverName, "h-pv", "n")}, Status: status}))
 }
 
 func (w *world) inUse() bool {
@@ -188,7 +188,7 @@ func TestVolumeLimitIsUpdatedAndFailsAPodThatExceedsIt(t *testing.T) {
 	w.putAttachment(storagev1.VolumeAttachmentStatus{AttachError: &storagev1.VolumeError{Message: "full", ErrorCode: new(int32(codes.ResourceExhausted))}})
 	pv := w.putVolume("pv")
 	err := w.whileElapsing(func() error { return w.publish("a", pv) })
-	if failure, ok := errors.AsType[*plugins.PodError](err); !ok || !failure.Fatal || failure.Reason != ReasonAttachmentLimit {
+	if failure, ok := errors.AsType[*pluginapi.PodError](err); !ok || !failure.Fatal || failure.Reason != ReasonAttachmentLimit {
 		t.Errorf("got %v", err)
 	}
 	w.Must(w.release("a"))

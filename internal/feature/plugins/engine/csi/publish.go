@@ -19,7 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
@@ -39,8 +39,10 @@ type operation struct {
 	publishContext map[string]string
 }
 
-// Publish implements plugins.VolumeManager. A volume that was published in this boot needs neither its driver nor the API server.
-func (m *Manager) Publish(ctx context.Context, pod *v1.Pod, volume *v1.Volume, pv *v1.PersistentVolume) (published plugins.PublishedVolume, err error) {
+// Publish implements pluginapi.VolumeManager. A volume that was published in this boot needs neither its driver nor the API server.
+func (m *Manager) Publish(
+	ctx context.Context, pod *v1.Pod, volume *v1.Volume, pv *v1.PersistentVolume,
+) (published pluginapi.PublishedVolume, err error) {
 	o := &operation{Manager: m, source: newSource(pod, volume, pv)}
 	if o.state, err = m.opts.Client.Connected(ctx); err != nil {
 		return published, o.failed(stepPublish, err)
@@ -53,7 +55,7 @@ func (m *Manager) Publish(ctx context.Context, pod *v1.Pod, volume *v1.Volume, p
 	if err != nil {
 		return published, o.failed(stepPublish, err)
 	}
-	return plugins.PublishedVolume{
+	return pluginapi.PublishedVolume{
 		Path:    filepath.Join(string(o.state.Root), csipath.PublishedPath(pod.UID, o.name, o.block)),
 		Relabel: !o.block && !o.readOnly && record.SELinuxContext == "",
 	}, nil

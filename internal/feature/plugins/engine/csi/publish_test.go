@@ -27,7 +27,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
 
@@ -42,7 +42,7 @@ func TestSharedVolumeIsStagedOnceWithTheKubeletsPaths(t *testing.T) {
 	})
 	pod := podWith("a", pv)
 	published, err := w.manager.Publish(t.Context(), pod, &pod.Spec.Volumes[0], pv)
-	if err != nil || published != (plugins.PublishedVolume{Path: filepath.Join(w.RootDir, mountOfA), Relabel: true}) {
+	if err != nil || published != (pluginapi.PublishedVolume{Path: filepath.Join(w.RootDir, mountOfA), Relabel: true}) {
 		t.Fatalf("got %+v, %v", published, err)
 	}
 	staging := fmt.Sprintf("plugins/kubernetes.io/csi/%s/%x/globalmount", driverName, sha256.Sum256([]byte("h-pv")))

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
@@ -48,7 +48,7 @@ func (m *Manager) readyVolumes(pod *v1.Pod, bootID string) (ready []readyVolume)
 
 func refreshTask(uid types.UID) string { return "refresh " + string(uid) }
 
-// Refresh implements plugins.VolumeManager. A failure is an event, and leaves the mount and the pod alone.
+// Refresh implements pluginapi.VolumeManager. A failure is an event, and leaves the mount and the pod alone.
 func (m *Manager) Refresh(pod *v1.Pod) {
 	ready := m.readyVolumes(pod, m.opts.Client.State().BootID)
 	if len(ready) == 0 || m.opts.API == nil {
@@ -69,7 +69,7 @@ func (m *Manager) reportRefresh(ctx context.Context, pod *v1.Pod, err error) {
 		return
 	}
 	m.opts.Logger.Warn("Failed to refresh a CSI volume", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
-	switch failure, ok := errors.AsType[*plugins.VolumeError](err); {
+	switch failure, ok := errors.AsType[*pluginapi.VolumeError](err); {
 	case !ok:
 	case failure.Operation == stepExpand.filesystem, failure.Operation == stepExpand.block:
 		m.opts.Recorder.Event(pod, v1.EventTypeWarning, reasonResizeFailed, failure.Error())

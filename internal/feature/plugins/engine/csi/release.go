@@ -21,7 +21,7 @@ import (
 // ReasonFailedUnstage is the reason of the Node event for a volume that its driver does not unstage.
 const ReasonFailedUnstage = "FailedUnstageVolume"
 
-// Release implements plugins.VolumeManager. It does not wait for unstaging, which must not keep the pod from being deleted.
+// Release implements pluginapi.VolumeManager. It does not wait for unstaging, which must not keep the pod from being deleted.
 func (m *Manager) Release(ctx context.Context, uid types.UID) error {
 	m.tasks.stop(refreshTask(uid))
 	m.mu.Lock()
@@ -87,7 +87,7 @@ func (m *Manager) unpublish(ctx context.Context, v *Volume, user *User) error {
 	return err
 }
 
-// Unstaging implements plugins.VolumeManager.
+// Unstaging implements pluginapi.VolumeManager.
 func (m *Manager) Unstaging() bool {
 	for _, volume := range m.records.Cached() {
 		if len(volume.Users) == 0 {

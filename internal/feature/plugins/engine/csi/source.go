@@ -17,7 +17,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -88,13 +88,13 @@ var (
 
 // failed attributes an error to a step, unless it is nil or is already attributed.
 func (s *source) failed(at step, err error) error {
-	if _, done := errors.AsType[*plugins.VolumeError](err); done || err == nil {
+	if _, done := errors.AsType[*pluginapi.VolumeError](err); done || err == nil {
 		return err
 	}
 	if s.block {
-		return &plugins.VolumeError{Operation: at.block, Volume: s.name, Block: true, Err: err}
+		return &pluginapi.VolumeError{Operation: at.block, Volume: s.name, Block: true, Err: err}
 	}
-	return &plugins.VolumeError{Operation: at.filesystem, Volume: s.name, Err: err}
+	return &pluginapi.VolumeError{Operation: at.filesystem, Volume: s.name, Err: err}
 }
 
 // checkMode checks the CSIDriver's volumeLifecycleModes, which are empty only if there is no such object. The texts are the kubelet's.

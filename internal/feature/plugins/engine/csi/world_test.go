@@ -29,7 +29,7 @@ import (
 	testingclock "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
 
@@ -80,7 +80,7 @@ func newWorld(t *testing.T, configure ...func(*world)) *world {
 }
 
 func (w *world) offer(name, version string) *pluginrig.Registration {
-	return w.Offer(name+".sock", &registerapi.PluginInfo{Type: plugins.TypeCSI, Name: name, SupportedVersions: []string{version}},
+	return w.Offer(name+".sock", &registerapi.PluginInfo{Type: pluginapi.TypeCSI, Name: name, SupportedVersions: []string{version}},
 		func(server *grpc.Server) { csipb.RegisterNodeServer(server, w) })
 }
 
@@ -96,7 +96,7 @@ func (w *world) startNode(online bool) {
 	}
 	w.manager = New(o)
 	w.stopNode = w.Go(w.manager.Run, func(ctx context.Context) {
-		client.Run(ctx, map[string]pluginclient.Registrar{plugins.TypeCSI: w.manager.Register})
+		client.Run(ctx, map[string]pluginclient.Registrar{pluginapi.TypeCSI: w.manager.Register})
 	})
 	w.awaitDriver()
 }
@@ -107,7 +107,7 @@ func (w *world) awaitDriver() {
 		ctx, cancel := context.WithTimeout(w.t.Context(), 10*time.Millisecond)
 		defer cancel()
 		state, err := client.Connected(ctx) // retries at once, also with a fake clock
-		return err == nil && (w.registration == nil || len(state.Registered(plugins.TypeCSI, driverName)) > 0)
+		return err == nil && (w.registration == nil || len(state.Registered(pluginapi.TypeCSI, driverName)) > 0)
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -22,7 +22,7 @@ func requestsDevices(container *v1.Container) bool {
 	return len(podrules.ExtendedResources(container.Resources.Limits)) > 0
 }
 
-// Configure implements plugins.DeviceManager. It needs the plugin only if that requires PreStartContainer.
+// Configure implements pluginapi.DeviceManager. It needs the plugin only if that requires PreStartContainer.
 func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Container, config *runtimeapi.ContainerConfig) error {
 	if !requestsDevices(container) {
 		return nil
@@ -53,7 +53,7 @@ func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Cont
 }
 
 // apply adds a plugin's response to a container. What the container has, from its pod or from another plugin, takes precedence.
-func apply(config *runtimeapi.ContainerConfig, response *deviceapi.ContainerAllocateResponse, root plugins.Root) {
+func apply(config *runtimeapi.ContainerConfig, response *deviceapi.ContainerAllocateResponse, root pluginapi.Root) {
 	for _, name := range slices.Sorted(maps.Keys(response.GetEnvs())) {
 		if !slices.ContainsFunc(config.GetEnvs(), func(e *runtimeapi.KeyValue) bool { return e.GetKey() == name }) {
 			config.Envs = append(config.Envs, &runtimeapi.KeyValue{Key: name, Value: []byte(response.GetEnvs()[name])})
@@ -83,6 +83,6 @@ func apply(config *runtimeapi.ContainerConfig, response *deviceapi.ContainerAllo
 		config.Annotations = annotations
 	}
 	for _, device := range response.GetCdiDevices() {
-		plugins.AddCDIDevices(config, device.GetName())
+		pluginapi.AddCDIDevices(config, device.GetName())
 	}
 }

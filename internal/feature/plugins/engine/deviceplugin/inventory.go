@@ -16,7 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 const (
@@ -57,7 +57,7 @@ func (v inventory) next(state *pluginclient.State, recorded map[string]deviceLis
 		next[name] = s
 	}
 	for _, plugin := range state.Plugins {
-		if plugin.GetType() != plugins.TypeDevice || plugin.GetState() != pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED {
+		if plugin.GetType() != pluginapi.TypeDevice || plugin.GetState() != pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED {
 			continue
 		}
 		s := supply{plugin: plugin}

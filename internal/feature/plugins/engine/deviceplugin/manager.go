@@ -17,7 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 )
 
@@ -38,7 +38,7 @@ type Options struct {
 	Logger           *slog.Logger
 }
 
-// Manager implements plugins.DeviceManager for the extended resources of device plugins.
+// Manager implements pluginapi.DeviceManager for the extended resources of device plugins.
 type Manager struct {
 	opts        Options
 	allocations pluginclient.Records[Allocation]
@@ -51,7 +51,7 @@ type Manager struct {
 	waiting map[types.UID]bool
 }
 
-var _ plugins.DeviceManager = (*Manager)(nil)
+var _ pluginapi.DeviceManager = (*Manager)(nil)
 
 // view is what the Manager derives from one state of the host. It is never modified.
 type view struct {
@@ -100,7 +100,7 @@ func (m *Manager) Resources() (capacity, allocatable v1.ResourceList, known bool
 	return capacity, allocatable, v.Known
 }
 
-// Health implements plugins.DeviceManager.
+// Health implements pluginapi.DeviceManager.
 func (m *Manager) Health(pod *v1.Pod, container *v1.Container) (statuses []v1.ResourceStatus, ok bool) {
 	if !requestsDevices(container) {
 		return nil, true
@@ -120,7 +120,7 @@ func (m *Manager) Health(pod *v1.Pod, container *v1.Container) (statuses []v1.Re
 	return statuses, v.Known
 }
 
-// Release implements plugins.DeviceManager. The API has no call that undoes Allocate.
+// Release implements pluginapi.DeviceManager. The API has no call that undoes Allocate.
 func (m *Manager) Release(ctx context.Context, uid types.UID) error {
 	m.setWaiting(uid, false)
 	all, err := m.allocations.List(ctx)
@@ -130,7 +130,7 @@ func (m *Manager) Release(ctx context.Context, uid types.UID) error {
 	return m.allocations.Delete(ctx, string(uid))
 }
 
-// Pods implements plugins.DeviceManager.
+// Pods implements pluginapi.DeviceManager.
 func (m *Manager) Pods() (pods []types.UID) {
 	for _, uid := range slices.Sorted(maps.Keys(m.view().allocations)) {
 		pods = append(pods, types.UID(uid))

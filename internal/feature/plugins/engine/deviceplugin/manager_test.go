@@ -27,7 +27,7 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
 
@@ -190,7 +190,7 @@ func (w *world) start(pod *v1.Pod, want string) {
 // wantFailure requires Prepare to fail with a reason and a text.
 func (w *world) wantFailure(pod *v1.Pod, reason, text string) {
 	w.Helper()
-	var failure *plugins.PodError
+	var failure *pluginapi.PodError
 	err := w.manager.Prepare(w.Context(), pod)
 	if !errors.As(err, &failure) || failure.Reason != reason || failure.Fatal != (reason == ReasonUnexpected) || !strings.Contains(failure.Message, text) {
 		w.Errorf("pod %s: got %#v, want %s with %q", pod.Name, err, reason, text)
@@ -394,7 +394,7 @@ func TestInterruptedAllocateKeepsItsDevices(t *testing.T) {
 			go func() { result <- manager.Prepare(t.Context(), pod) }()
 			pluginrig.Receive(w.Rig, arrived)
 			c.begin(w)
-			var failure *plugins.PodError
+			var failure *pluginapi.PodError
 			if err := pluginrig.Receive(w.Rig, result); !errdefs.IsUnavailable(err) && (!errors.As(err, &failure) || failure.Fatal) {
 				t.Errorf("got %v, want the pod to wait", err)
 			}
@@ -409,7 +409,7 @@ func TestInterruptedAllocateKeepsItsDevices(t *testing.T) {
 func TestDamagedRecordStopsNewAllocations(t *testing.T) {
 	w := newWorld(t)
 	w.start(w.pod("damaged", 1), "a")
-	files, _ := filepath.Glob(filepath.Join(w.RootDir, plugins.RecordsDir, RecordKind, "*"))
+	files, _ := filepath.Glob(filepath.Join(w.RootDir, pluginapi.RecordsDir, RecordKind, "*"))
 	intact := w.pod("intact", 1)
 	w.start(intact, "b")
 	w.Must(os.WriteFile(files[0], nil, 0o600))
@@ -420,7 +420,7 @@ func TestDamagedRecordStopsNewAllocations(t *testing.T) {
 
 func TestNewestEndpointServesTheResource(t *testing.T) {
 	w := newWorld(t)
-	registration := w.Offer("gpu.sock", &registerapi.PluginInfo{Type: plugins.TypeDevice, Name: gpu, SupportedVersions: []string{deviceapi.Version}},
+	registration := w.Offer("gpu.sock", &registerapi.PluginInfo{Type: pluginapi.TypeDevice, Name: gpu, SupportedVersions: []string{deviceapi.Version}},
 		pluginrig.NewDevicePlugin("x").Register)
 	if status := pluginrig.Receive(w.Rig, registration.Statuses); !status.GetPluginRegistered() {
 		t.Fatalf("status = %v", status)

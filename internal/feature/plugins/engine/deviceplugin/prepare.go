@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -42,7 +42,7 @@ type preparation struct {
 	started, rebooted bool
 }
 
-// Prepare implements plugins.DeviceManager. A failure is fatal only if none of the pod's containers can be running.
+// Prepare implements pluginapi.DeviceManager. A failure is fatal only if none of the pod's containers can be running.
 func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod) error {
 	requests := requestsOf(pod)
 	if len(requests) == 0 {
@@ -59,9 +59,9 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod) error {
 	case errdefs.IsUnavailable(err) || ctx.Err() != nil:
 		return err
 	case errors.As(err, &wait) || m.opts.Offline || p.started && !p.rebooted:
-		return &plugins.PodError{Reason: ReasonWaiting, Message: "Waiting for devices: " + err.Error()}
+		return &pluginapi.PodError{Reason: ReasonWaiting, Message: "Waiting for devices: " + err.Error()}
 	default:
-		return &plugins.PodError{
+		return &pluginapi.PodError{
 			Reason:  ReasonUnexpected,
 			Message: fmt.Sprintf("Pod was rejected: Allocate failed due to %v, which is unexpected", err),
 			Fatal:   true,
@@ -117,10 +117,10 @@ func (p *preparation) needsPlugin(v view, r request) bool {
 	}
 	if node := p.opts.Node(); node != nil {
 		if capacity, declared := node.Status.Capacity[r.resource]; declared {
-			return capacity.IsZero() || slices.Contains(plugins.DeviceResources(node), r.resource)
+			return capacity.IsZero() || slices.Contains(pluginapi.DeviceResources(node), r.resource)
 		}
 	}
-	return v.Denial(plugins.TypeDevice, string(r.resource)) != ""
+	return v.Denial(pluginapi.TypeDevice, string(r.resource)) != ""
 }
 
 // recheck requires the pod's devices to be healthy once after a reboot. Until their plugins run, their drivers may not be loaded.
@@ -203,7 +203,7 @@ func (p *preparation) store(ctx context.Context) error {
 
 // available returns the supply of a resource that has a plugin.
 func (v view) available(name v1.ResourceName) (supply, error) {
-	switch denial := v.Denial(plugins.TypeDevice, string(name)); {
+	switch denial := v.Denial(pluginapi.TypeDevice, string(name)); {
 	case v.inventory[name].plugin != nil:
 		return v.inventory[name], nil
 	case v.Unsupported:

@@ -15,7 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // callTimeout is the kubelet's.
@@ -43,11 +43,11 @@ func serviceOf(plugin *pluginspb.Plugin) string {
 
 // endpointOf returns the newest connected endpoint of a driver, or else the newest one. A driver has several during a rolling update.
 func endpointOf(state *pluginclient.State, driver string) (*pluginspb.Plugin, error) {
-	all := state.Registered(plugins.TypeDRA, driver)
+	all := state.Registered(pluginapi.TypeDRA, driver)
 	if len(all) > 0 {
 		return all[max(slices.IndexFunc(all, (*pluginspb.Plugin).GetConnected), 0)], nil
 	}
-	if denial := state.Denial(plugins.TypeDRA, driver); denial != "" {
+	if denial := state.Denial(pluginapi.TypeDRA, driver); denial != "" {
 		return nil, errors.New(denial)
 	}
 	return nil, fmt.Errorf("DRA driver %s is not registered", driver)

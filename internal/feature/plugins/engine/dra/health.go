@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // deviceKey identifies a device. id is pluginpb.Device.Id.
@@ -40,7 +40,7 @@ func boundedHealth(text, message string) deviceHealth {
 func healthOf(state *pluginclient.State) map[deviceKey]deviceHealth {
 	health := map[deviceKey]deviceHealth{}
 	for _, plugin := range state.Plugins {
-		if plugin.GetType() != plugins.TypeDRA {
+		if plugin.GetType() != pluginapi.TypeDRA {
 			continue
 		}
 		for _, device := range plugin.GetDevices() {
@@ -50,7 +50,7 @@ func healthOf(state *pluginclient.State) map[deviceKey]deviceHealth {
 	return health
 }
 
-// Health implements plugins.DeviceManager.
+// Health implements pluginapi.DeviceManager.
 func (m *Manager) Health(pod *v1.Pod, container *v1.Container) ([]v1.ResourceStatus, bool) {
 	if len(container.Resources.Claims) == 0 {
 		return nil, true

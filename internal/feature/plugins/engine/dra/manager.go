@@ -16,7 +16,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 )
 
@@ -31,14 +31,14 @@ type Options struct {
 	Logger  *slog.Logger
 }
 
-// Manager implements plugins.DeviceManager for ResourceClaims.
+// Manager implements pluginapi.DeviceManager for ResourceClaims.
 type Manager struct {
 	opts    Options
 	records pluginclient.Records[Claim]
 	locks   keylock.Locks[string] // by record name
 }
 
-var _ plugins.DeviceManager = (*Manager)(nil)
+var _ pluginapi.DeviceManager = (*Manager)(nil)
 
 // New returns a Manager.
 func New(o Options) *Manager {
@@ -55,7 +55,7 @@ func (m *Manager) Run(ctx context.Context) {
 	m.followHealth(ctx)
 }
 
-// Configure implements plugins.DeviceManager.
+// Configure implements pluginapi.DeviceManager.
 func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Container, config *runtimeapi.ContainerConfig) error {
 	uses := Uses(pod, container)
 	if len(uses) == 0 {
@@ -71,13 +71,13 @@ func (m *Manager) Configure(ctx context.Context, pod *v1.Pod, container *v1.Cont
 			return fmt.Errorf("ResourceClaim %s is not prepared", use.Record)
 		}
 		for _, device := range claim.DevicesFor(use.Request) {
-			plugins.AddCDIDevices(config, device.CDIIDs...)
+			pluginapi.AddCDIDevices(config, device.CDIIDs...)
 		}
 	}
 	return nil
 }
 
-// Pods implements plugins.DeviceManager.
+// Pods implements pluginapi.DeviceManager.
 func (m *Manager) Pods() (pods []types.UID) {
 	for _, claim := range m.records.Cached() {
 		pods = append(pods, claim.Pods...)

@@ -29,7 +29,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
 
@@ -58,7 +58,7 @@ func newWorld(t *testing.T, configure ...func(*world)) *world {
 		change(w)
 	}
 	w.StartHost()
-	w.registration = w.Offer("dra.sock", &registerapi.PluginInfo{Type: plugins.TypeDRA, Name: driverName, SupportedVersions: []string{drav1.DRAPluginService}},
+	w.registration = w.Offer("dra.sock", &registerapi.PluginInfo{Type: pluginapi.TypeDRA, Name: driverName, SupportedVersions: []string{drav1.DRAPluginService}},
 		func(server *grpc.Server) { drav1.RegisterDRAPluginServer(server, w) })
 	w.startNode(true)
 	return w
@@ -73,7 +73,7 @@ func (w *world) startNode(online bool) {
 	}
 	w.manager = New(o)
 	w.stopNode = w.Go(w.manager.Run, func(ctx context.Context) {
-		client.Run(ctx, map[string]pluginclient.Registrar{plugins.TypeDRA: Register})
+		client.Run(ctx, map[string]pluginclient.Registrar{pluginapi.TypeDRA: Register})
 	})
 	w.Eventually("the driver", func() bool {
 		_, _ = client.Connected(w.t.Context()) // retries at once, also with a fake clock
@@ -156,7 +156,7 @@ func (w *world) release(uid types.UID) error { return w.manager.Release(w.t.Cont
 
 func (w *world) wantWaiting(pod *v1.Pod, text string) {
 	w.t.Helper()
-	var failure *plugins.PodError
+	var failure *pluginapi.PodError
 	if err := w.prepare(pod); !errors.As(err, &failure) || failure.Fatal || failure.Reason != ReasonFailedPrepare || !strings.Contains(failure.Message, text) {
 		w.t.Errorf("got %v, want a pod that waits with %q", err, text)
 	}

@@ -20,7 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // ReasonFailedPrepare is the kubelet's event reason.
@@ -28,7 +28,7 @@ const ReasonFailedPrepare = "FailedPrepareDynamicResources"
 
 const apiTimeout = 30 * time.Second
 
-// Prepare implements plugins.DeviceManager. No failure is fatal.
+// Prepare implements pluginapi.DeviceManager. No failure is fatal.
 func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod) error {
 	if !usesClaims(pod) {
 		return nil
@@ -37,7 +37,7 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod) error {
 	if err == nil || errdefs.IsUnavailable(err) {
 		return err
 	}
-	return &plugins.PodError{Reason: ReasonFailedPrepare, Message: "Failed to prepare dynamic resources: " + err.Error()}
+	return &pluginapi.PodError{Reason: ReasonFailedPrepare, Message: "Failed to prepare dynamic resources: " + err.Error()}
 }
 
 func (m *Manager) prepare(ctx context.Context, pod *v1.Pod) error {

@@ -12,7 +12,7 @@ import (
 	drav1 "k8s.io/kubelet/pkg/apis/dra/v1"
 )
 
-// Release implements plugins.DeviceManager. It unprepares the claims of which the pod is the last user, also if preparing them failed.
+// Release implements pluginapi.DeviceManager. It unprepares the claims of which the pod is the last user, also if preparing them failed.
 func (m *Manager) Release(ctx context.Context, uid types.UID) error {
 	used, err := m.claimsOf(ctx, uid)
 	if err != nil || len(used) == 0 {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 const (
@@ -54,7 +54,7 @@ func (a *absences) observe(present map[string]bool, now time.Duration) time.Dura
 
 func connectedDrivers(state *pluginclient.State) map[string]bool {
 	present := map[string]bool{}
-	for _, plugin := range state.Registered(plugins.TypeDRA, "") {
+	for _, plugin := range state.Registered(pluginapi.TypeDRA, "") {
 		if plugin.GetConnected() {
 			present[plugin.GetName()] = true
 		}

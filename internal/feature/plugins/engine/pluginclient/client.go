@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -132,7 +132,7 @@ func (c *Client) apply(response *pluginspb.WatchPluginsResponse, end context.Can
 	c.change(func(s *State) {
 		s.PodResourcesRequested = response.GetPodResourcesRequested()
 		if s.Plugins = response.GetPlugins(); session != nil {
-			s.Known, s.Unsupported, s.Connected, s.BootID, s.Root = true, false, true, session.GetBootId(), plugins.Root(session.GetRootDir())
+			s.Known, s.Unsupported, s.Connected, s.BootID, s.Root = true, false, true, session.GetBootId(), pluginapi.Root(session.GetRootDir())
 			s.SELinux = session.GetSelinux()
 		}
 	})

@@ -24,7 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
 
@@ -51,12 +51,12 @@ func newWorld(t *testing.T, configure ...func(*world)) *world {
 
 func (w *world) startNode() {
 	w.stopNode()
-	client, registrars := w.NewClient(), map[string]pluginclient.Registrar{plugins.TypeDRA: w.registrar}
+	client, registrars := w.NewClient(), map[string]pluginclient.Registrar{pluginapi.TypeDRA: w.registrar}
 	w.client, w.stopNode = client, w.Go(func(ctx context.Context) { client.Run(ctx, registrars) })
 }
 
 func info(name, endpoint string) *registerapi.PluginInfo {
-	return &registerapi.PluginInfo{Type: plugins.TypeDRA, Name: name, Endpoint: endpoint}
+	return &registerapi.PluginInfo{Type: pluginapi.TypeDRA, Name: name, Endpoint: endpoint}
 }
 
 func (w *world) awaitRegistered(name string, count int) []*pluginspb.Plugin {
@@ -64,7 +64,7 @@ func (w *world) awaitRegistered(name string, count int) []*pluginspb.Plugin {
 	var found []*pluginspb.Plugin
 	w.Eventually(fmt.Sprintf("%d connected plugins named %s", count, name), func() bool {
 		state := w.client.State()
-		found = state.Registered(plugins.TypeDRA, name)
+		found = state.Registered(pluginapi.TypeDRA, name)
 		return state.Connected && len(found) == count && !slices.ContainsFunc(found, func(p *pluginspb.Plugin) bool { return !p.GetConnected() })
 	})
 	return found
@@ -197,7 +197,7 @@ func TestPolicyLimitsNamesAndEndpoints(t *testing.T) {
 	}
 	w.Offer("allowed", info("a", ""))
 	plugin := w.awaitRegistered("a", 1)[0]
-	if denial := w.client.State().Denial(plugins.TypeDRA, "b"); !strings.Contains(denial, "b is not listed") {
+	if denial := w.client.State().Denial(pluginapi.TypeDRA, "b"); !strings.Contains(denial, "b is not listed") {
 		t.Errorf("denial = %q", denial)
 	}
 	call := pluginclient.Call{Plugin: plugin, Method: registerapi.Registration_GetInfo_FullMethodName, Timeout: time.Minute}
@@ -212,7 +212,7 @@ func TestPluginsAreUnaffectedByLinkLossOrNodeRestart(t *testing.T) {
 	before := w.awaitRegistered("a", 1)[0]
 	w.CutLink()
 	w.Eventually("the end of the session", func() bool { return !w.client.State().Connected })
-	if connected := w.client.ConnectedTime(); len(w.client.State().Registered(plugins.TypeDRA, "a")) != 1 || connected != w.client.ConnectedTime() {
+	if connected := w.client.ConnectedTime(); len(w.client.State().Registered(pluginapi.TypeDRA, "a")) != 1 || connected != w.client.ConnectedTime() {
 		t.Error("without the link, the plugin is gone or the connected time advances")
 	}
 	w.RestoreLink()
@@ -304,7 +304,7 @@ func TestRecordsSurviveRestartsAndDamageIsReported(t *testing.T) {
 	}
 	w.Must(records().Delete(t.Context(), "../removed"))
 	w.Must(records().Delete(t.Context(), "missing"))
-	files, _ := filepath.Glob(filepath.Join(w.RootDir, plugins.RecordsDir, "things", "*"))
+	files, _ := filepath.Glob(filepath.Join(w.RootDir, pluginapi.RecordsDir, "things", "*"))
 	for _, file := range files {
 		content, err := os.ReadFile(file)
 		w.Must(err)
@@ -329,8 +329,8 @@ func TestFailedWriteReloadsTheRecords(t *testing.T) {
 	w := newWorld(t)
 	records := pluginclient.Records[int]{Client: w.client, Kind: "things"}
 	w.Must(records.Put(t.Context(), "a", 1))
-	w.Must(os.RemoveAll(filepath.Join(w.RootDir, plugins.RecordsDir, "things")))
-	w.Must(os.WriteFile(filepath.Join(w.RootDir, plugins.RecordsDir, "things"), nil, 0o600))
+	w.Must(os.RemoveAll(filepath.Join(w.RootDir, pluginapi.RecordsDir, "things")))
+	w.Must(os.WriteFile(filepath.Join(w.RootDir, pluginapi.RecordsDir, "things"), nil, 0o600))
 	if err := records.Put(t.Context(), "b", 2); err == nil {
 		t.Fatal("the write into a file succeeded")
 	}

@@ -12,11 +12,11 @@ import (
 	"github.com/containerd/errdefs"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // ErrUnsupported reports that the host does not serve PluginService.
-var ErrUnsupported = fmt.Errorf("the pod %s: %w", plugins.Unsupported, errdefs.ErrNotImplemented)
+var ErrUnsupported = fmt.Errorf("the pod %s: %w", pluginapi.Unsupported, errdefs.ErrNotImplemented)
 
 var errDisconnected = fmt.Errorf("the host has not reported its plugins: %w", errdefs.ErrUnavailable)
 
@@ -30,7 +30,7 @@ type State struct {
 	// Connected is set while a session lasts. The other fields are otherwise those of the last session.
 	Connected bool
 	BootID    string
-	Root      plugins.Root
+	Root      pluginapi.Root
 	SELinux   bool
 	// Plugins are all plugins that the host reports, in any state, oldest first.
 	Plugins []*pluginspb.Plugin

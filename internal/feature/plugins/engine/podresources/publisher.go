@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/deviceplugin"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/dra"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -40,7 +40,7 @@ type Options struct {
 // Publisher keeps the host's table up to date.
 type Publisher struct {
 	opts        Options
-	tables      pluginclient.Records[plugins.PodResources]
+	tables      pluginclient.Records[pluginapi.PodResources]
 	podsChanged chan struct{}
 }
 
@@ -48,7 +48,7 @@ type Publisher struct {
 func New(o Options) *Publisher {
 	return &Publisher{
 		opts:        o,
-		tables:      pluginclient.Records[plugins.PodResources]{Client: o.Client, Kind: plugins.PodResourcesKind},
+		tables:      pluginclient.Records[pluginapi.PodResources]{Client: o.Client, Kind: pluginapi.PodResourcesKind},
 		podsChanged: make(chan struct{}, 1),
 	}
 }
@@ -66,7 +66,7 @@ func (p *Publisher) Run(ctx context.Context) {
 	for ctx.Err() == nil {
 		state := p.opts.Client.State()
 		var podsChanged <-chan struct{}
-		if stored, exists := p.tables.Cached()[plugins.PodResourcesName]; state.Connected && (exists || state.PodResourcesRequested) {
+		if stored, exists := p.tables.Cached()[pluginapi.PodResourcesName]; state.Connected && (exists || state.PodResourcesRequested) {
 			if err := p.publish(ctx, stored, exists); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
 				p.opts.Logger.Warn("Failed to update the pod-resources API on the host, will retry", "error", err)
 				backoff.Sleep(ctx, p.opts.Clock, retryPeriod)
@@ -84,7 +84,7 @@ func (p *Publisher) Run(ctx context.Context) {
 }
 
 // publish writes the table unless it equals the stored one. Cached records suffice, because a new session causes another call.
-func (p *Publisher) publish(ctx context.Context, stored plugins.PodResources, exists bool) error {
+func (p *Publisher) publish(ctx context.Context, stored pluginapi.PodResources, exists bool) error {
 	pods, synced := p.opts.Pods()
 	if !synced {
 		return nil
@@ -95,5 +95,5 @@ func (p *Publisher) publish(ctx context.Context, stored plugins.PodResources, ex
 	if err != nil || exists && bytes.Equal(list, stored.List) {
 		return err
 	}
-	return p.tables.Put(ctx, plugins.PodResourcesName, plugins.PodResources{List: list})
+	return p.tables.Put(ctx, pluginapi.PodResourcesName, pluginapi.PodResources{List: list})
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/deviceplugin"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/dra"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
 
@@ -43,7 +43,7 @@ func is(t *testing.T, got proto.Message, text string) bool {
 }
 
 func dial(r *pluginrig.Rig, t *testing.T) podresourcesapi.PodResourcesListerClient {
-	conn, err := pluginrig.DialKubelet(filepath.Join(r.RootDir, plugins.PodResourcesDir))
+	conn, err := pluginrig.DialKubelet(filepath.Join(r.RootDir, pluginapi.PodResourcesDir))
 	r.Must(err)
 	t.Cleanup(func() { conn.Close() })
 	return podresourcesapi.NewPodResourcesListerClient(conn)

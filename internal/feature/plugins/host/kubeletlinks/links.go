@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // marker is the empty file in each directory that Add created.
@@ -75,9 +75,13 @@ func (l Links) Remove() (removed bool, err error) {
 	return removed, removeDir(l.KubeletDir)
 }
 
-func (l Links) path(name string) string { return filepath.Join(l.KubeletDir, plugins.PluginsDir, name) }
+func (l Links) path(name string) string {
+	return filepath.Join(l.KubeletDir, pluginapi.PluginsDir, name)
+}
 
-func (l Links) target(name string) string { return filepath.Join(l.RootDir, plugins.PluginsDir, name) }
+func (l Links) target(name string) string {
+	return filepath.Join(l.RootDir, pluginapi.PluginsDir, name)
+}
 
 func (l Links) owns(name string) bool {
 	target, err := os.Readlink(l.path(name))
@@ -86,7 +90,7 @@ func (l Links) owns(name string) bool {
 
 // kubeletSign returns a path that a kubelet has created, or "". The socket's path does not depend on the kubelet's root directory.
 func (l Links) kubeletSign() string {
-	for _, name := range []string{"pods", plugins.DevicePluginsDir + "/kubelet.sock"} {
+	for _, name := range []string{"pods", pluginapi.DevicePluginsDir + "/kubelet.sock"} {
 		path := filepath.Join(l.KubeletDir, name)
 		if _, err := os.Lstat(path); err == nil {
 			return path

@@ -13,11 +13,11 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/fsutil"
-	"github.com/tombolo-dev/tombolo/internal/plugins"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/csipath"
 )
 
-// RequireUnpublished fails with plugins.ErrPublished while a CSI volume may be published in a pod's directory. A driver can keep data
+// RequireUnpublished fails with pluginapi.ErrPublished while a CSI volume may be published in a pod's directory. A driver can keep data
 // there without a mount, or mount it at any moment, so only NodeUnpublishVolume makes a removal safe. The check reads only the pod's
 // directory, and therefore also works with a damaged record or with plugins turned off. The caller holds the pod's lock.
 func (m *Manager) RequireUnpublished(uid types.UID) error {
@@ -32,7 +32,7 @@ func (m *Manager) RequireUnpublished(uid types.UID) error {
 		}
 		if len(entries) > 0 {
 			return fmt.Errorf("keeping %s; run the node, with --plugins on the host, until the driver has removed it, or unmount the volume and move that path "+
-				"out of the pod's directory: %w", m.Abs(filepath.Join(dir, entries[0].Name())), plugins.ErrPublished)
+				"out of the pod's directory: %w", m.Abs(filepath.Join(dir, entries[0].Name())), pluginapi.ErrPublished)
 		}
 	}
 	return nil

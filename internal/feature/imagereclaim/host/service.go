@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	evictionpb "github.com/tombolo-dev/tombolo/internal/feature/eviction/pb"
+	imagereclaimpb "github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/pb"
 	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
@@ -20,7 +20,7 @@ type Images interface {
 
 // Service serves ImageReclaimService.
 type Service struct {
-	evictionpb.UnimplementedImageReclaimServiceServer
+	imagereclaimpb.UnimplementedImageReclaimServiceServer
 	images Images
 	all    bool
 }
@@ -32,10 +32,12 @@ func NewService(images Images, p *policy.Policy) *Service {
 
 // Register adds the service to a gRPC server.
 func (s *Service) Register(server grpc.ServiceRegistrar) {
-	evictionpb.RegisterImageReclaimServiceServer(server, s)
+	imagereclaimpb.RegisterImageReclaimServiceServer(server, s)
 }
 
 // ReclaimImages implements ImageReclaimServiceServer.
-func (s *Service) ReclaimImages(ctx context.Context, _ *evictionpb.ReclaimImagesRequest) (*evictionpb.ReclaimImagesResponse, error) {
-	return &evictionpb.ReclaimImagesResponse{}, grpcutil.ToStatus(s.images.ReclaimImages(ctx, s.all))
+func (s *Service) ReclaimImages(
+	ctx context.Context, _ *imagereclaimpb.ReclaimImagesRequest,
+) (*imagereclaimpb.ReclaimImagesResponse, error) {
+	return &imagereclaimpb.ReclaimImagesResponse{}, grpcutil.ToStatus(s.images.ReclaimImages(ctx, s.all))
 }

@@ -9,13 +9,13 @@ import (
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
-	evictionpb "github.com/tombolo-dev/tombolo/internal/feature/eviction/pb"
+	imagereclaimpb "github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // ReclaimImages makes the host remove unused images, and waits for it. An older host does that only periodically, which is no error.
 func ReclaimImages(ctx context.Context, conn grpc.ClientConnInterface) error {
-	_, err := evictionpb.NewImageReclaimServiceClient(conn).ReclaimImages(ctx, &evictionpb.ReclaimImagesRequest{})
+	_, err := imagereclaimpb.NewImageReclaimServiceClient(conn).ReclaimImages(ctx, &imagereclaimpb.ReclaimImagesRequest{})
 	if err = grpcutil.ToNative(ctx, err); errdefs.IsNotImplemented(err) {
 		return nil
 	}

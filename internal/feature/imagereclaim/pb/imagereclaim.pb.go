@@ -106,7 +106,7 @@ const file_imagereclaim_proto_rawDesc = "" +
 	"\x14ReclaimImagesRequest\"\x17\n" +
 	"\x15ReclaimImagesResponse2\x85\x01\n" +
 	"\x13ImageReclaimService\x12n\n" +
-	"\rReclaimImages\x12-.tombolo.imagereclaim.v1.ReclaimImagesRequest\x1a..tombolo.imagereclaim.v1.ReclaimImagesResponseB=Z;github.com/tombolo-dev/tombolo/internal/feature/eviction/pbb\x06proto3"
+	"\rReclaimImages\x12-.tombolo.imagereclaim.v1.ReclaimImagesRequest\x1a..tombolo.imagereclaim.v1.ReclaimImagesResponseBAZ?github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/pbb\x06proto3"
 
 var (
 	file_imagereclaim_proto_rawDescOnce sync.Once

@@ -29,7 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ImageReclaimService frees disk space on the host. It is optional: an older host returns UNIMPLEMENTED.
+// ImageReclaimService frees disk space on the host.
 type ImageReclaimServiceClient interface {
 	// ReclaimImages removes unused images and returns when it is done. The host decides which ones.
 	ReclaimImages(ctx context.Context, in *ReclaimImagesRequest, opts ...grpc.CallOption) (*ReclaimImagesResponse, error)
@@ -57,7 +57,7 @@ func (c *imageReclaimServiceClient) ReclaimImages(ctx context.Context, in *Recla
 // All implementations must embed UnimplementedImageReclaimServiceServer
 // for forward compatibility.
 //
-// ImageReclaimService frees disk space on the host. It is optional: an older host returns UNIMPLEMENTED.
+// ImageReclaimService frees disk space on the host.
 type ImageReclaimServiceServer interface {
 	// ReclaimImages removes unused images and returns when it is done. The host decides which ones.
 	ReclaimImages(context.Context, *ReclaimImagesRequest) (*ReclaimImagesResponse, error)
