@@ -19,6 +19,9 @@ const (
 	PodStartBlocked v1.NodeConditionType = "PodStartBlocked"
 	// ClusterNetworkUnavailable means that the settings request the cluster network, but the host cannot have it.
 	ClusterNetworkUnavailable v1.NodeConditionType = "ClusterNetworkUnavailable"
+	// ConditionHostOutdated means that the host's release is too old for its node, which only upgrades it. The Node also reports
+	// DiskPressure meanwhile. It is no case of PodStartBlocked, because an autoscaler replaces such a machine.
+	ConditionHostOutdated v1.NodeConditionType = "HostOutdated"
 )
 
 // The conditions that a host adds to the container runtime's status while they are false. An older host adds none.
