@@ -109,6 +109,9 @@ linters:
               desc: provider assembles the internal packages, not the other way round
             - pkg: github.com/tombolo-dev/tombolo/cmd
               desc: flags become options in cmd and nothing reads them below it
+          allow: # these only define the types of public options
+            - github.com/tombolo-dev/tombolo/provider/check
+            - github.com/tombolo-dev/tombolo/provider/kubeletapi
         util:
           list-mode: lax
           files: ["**/internal/util/**", "!$test"]
@@ -299,6 +302,11 @@ linters:
         linters: [gosec]
         text: G(110|204|301|302|306|702|703)
         # Starting commands with computed arguments and writing public files is what the testbed and the builder are for.
+
+      - path: ^internal/node/preflight/
+        linters: [depguard]
+        text: provider/hostconn' is not allowed from list 'internal'
+        # The checks connect to the host as the node does.
 
       - path: ^test/e2e/link/
         linters: [depguard]

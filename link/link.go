@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
@@ -37,7 +38,7 @@ type Options struct {
 	// ServerName is the name that the host's certificate must be valid for. It defaults to the host part of the target.
 	ServerName string
 	// SSH configures the login and the remote command. Required for SchemeSSH. New sets its Address and Note.
-	SSH *sshlink.Options
+	SSH *sshdial.Options
 	// Listen is the address:port to which the host connects. Required for SchemeReverse.
 	Listen string
 	// JoinServer serves join requests on the listen port of a SchemeReverse link. If it is nil, hosts cannot join.
@@ -61,7 +62,7 @@ type Link struct {
 	target     Target
 	certs      *Certificates
 	serverName string
-	ssh        *sshlink.Dialer
+	ssh        *sshdial.Dialer
 	reverse    Acceptor
 	lanes      *lanes.Hub
 	tracker    *tracker
@@ -117,7 +118,7 @@ func New(o Options) (*Link, error) {
 	return l, nil
 }
 
-func newSSH(o Options, t *tracker) (*sshlink.Dialer, error) {
+func newSSH(o Options, t *tracker) (*sshdial.Dialer, error) {
 	if o.SSH == nil {
 		return nil, fmt.Errorf("target %s requires SSH credentials: %w", o.Target, errdefs.ErrInvalidArgument)
 	}
@@ -127,7 +128,7 @@ func newSSH(o Options, t *tracker) (*sshlink.Dialer, error) {
 	}
 	options := *o.SSH
 	options.Address, options.Note = address, t.setWaiting
-	return sshlink.New(options, dialTCP)
+	return sshdial.New(options, dialTCP)
 }
 
 // Target returns the link's target.
@@ -337,7 +338,7 @@ func (c *conn) end(err error) {
 func (c *conn) explain(err error) error {
 	switch {
 	case isAlert(err):
-		return fmt.Errorf("%s refused our certificate: %w", c.tracker.getTarget(), err) // package provider/check matches this text
+		return fmt.Errorf("%s refused our certificate: %w", c.tracker.getTarget(), err) // package preflight matches this text
 	case errors.Is(err, errClosed):
 		return fmt.Errorf("%s %w%s", c.tracker.getTarget(), errNoResponse, c.tracker.hint)
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET), errors.Is(err, syscall.EPIPE): // timing decides which one occurs

@@ -12,6 +12,7 @@ import (
 	"github.com/containerd/errdefs"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
@@ -50,10 +51,10 @@ func ParseTarget(text string) (Target, error) {
 		}
 	case SchemeTLS:
 		host, port, err := net.SplitHostPort(address)
-		if err != nil || !sshlink.IsHost(host) {
+		if err != nil || !endpoint.IsHost(host) {
 			return Target{}, fmt.Errorf("target %q: use tls://host:port: %w", text, errdefs.ErrInvalidArgument)
 		}
-		if !sshlink.IsPort(port) {
+		if !endpoint.IsPort(port) {
 			return Target{}, fmt.Errorf("target %q: use a port from 1 to 65535, as in tls://%s: %w", text, net.JoinHostPort(host, "8470"), errdefs.ErrInvalidArgument)
 		}
 	case SchemeSSH:

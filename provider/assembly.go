@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
 	streamingnode "github.com/tombolo-dev/tombolo/internal/feature/streaming/node"
 	"github.com/tombolo-dev/tombolo/internal/node/events"
+	"github.com/tombolo-dev/tombolo/internal/node/kubeletserver"
 	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
 	"github.com/tombolo-dev/tombolo/internal/node/objects"
 	"github.com/tombolo-dev/tombolo/internal/node/staticpods"
@@ -31,7 +32,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
-	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
 // assembly holds the inputs of one run of the node's engine and components. A component.Restart leads to another one.
@@ -175,7 +175,7 @@ func (a *assembly) podSources(runtime *cri.Client, e *engine.Handle, node func()
 	})
 }
 
-func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *cri.Client, plugins *pluginsengine.Set) (*kubeletapi.Server, error) {
+func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *cri.Client, plugins *pluginsengine.Set) (*kubeletserver.Server, error) {
 	o, monitor := a.opts, env.Monitor
 	tls := o.TLS
 	tls.Addresses = append([]string{o.address.get().String()}, tls.Addresses...)
@@ -183,7 +183,7 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 		tls.Addresses = append(tls.Addresses, o.SecondaryNodeIP.String())
 	}
 	status := &statusHandler{opts: o, conn: a.conn, monitor: monitor, pods: e, node: env.Status.Node, network: env.Network.Report}
-	return kubeletapi.New(kubeletapi.Options{
+	return kubeletserver.New(kubeletserver.Options{
 		NodeName: o.Name, Listener: a.listener, TLS: tls, Reviews: a.clients,
 		Pods: e, PodsKnown: e.Synced, Observed: e.Observed, SyncLoop: func(*http.Request) error { return e.Healthy() },
 		Runtime: runtime, Stats: runtime.ListStats, SandboxStats: runtime.ListSandboxStats, VolumeStats: plugins.VolumeStats,

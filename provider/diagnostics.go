@@ -20,11 +20,11 @@ import (
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/provider/check"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
@@ -171,7 +171,7 @@ func (o *Options) checksHandler(conn *hostconn.Connection) http.HandlerFunc {
 		}
 		options := o.Checks()
 		options.Host, options.Live, options.Timeout, options.Clock = o.Host, conn, checksTimeout, o.Clock
-		writeJSON(w, check.NewReport(check.Observe(r.Context(), options)))
+		writeJSON(w, preflight.NewReport(preflight.Observe(r.Context(), options)))
 	}
 }
 

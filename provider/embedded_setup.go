@@ -22,6 +22,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/node/kubeletserver"
 	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
 	"github.com/tombolo-dev/tombolo/internal/node/podsource"
 	"github.com/tombolo-dev/tombolo/internal/node/statussink"
@@ -29,7 +30,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
-	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
 const (
@@ -130,7 +130,7 @@ func (e *Embedded) statusSink(o *Options, clients *clients) status.Sink {
 
 func (e *Embedded) nodeController() *nodestatus.External { return e.nodes }
 
-func (e *Embedded) run(ctx context.Context, pods PodView, api *kubeletapi.Server) error {
+func (e *Embedded) run(ctx context.Context, pods PodView, api *kubeletserver.Server) error {
 	e.view = pods
 	close(e.assembled)
 	return e.api.Serve(ctx, api.InProcess())

@@ -8,12 +8,12 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/tombolo-dev/tombolo/internal/node/kubeletserver"
 	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
 	"github.com/tombolo-dev/tombolo/internal/node/podsource"
 	"github.com/tombolo-dev/tombolo/internal/node/statussink"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
-	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
 // frontend is what differs between a standalone node and one that runs under virtual-kubelet's controllers. Both share the rest
@@ -27,7 +27,7 @@ type frontend interface {
 	// nodeController returns nil if the node runs its own NodeController.
 	nodeController() *nodestatus.External
 	// run runs alongside the node's components, at most until ctx is canceled.
-	run(ctx context.Context, pods PodView, api *kubeletapi.Server) error
+	run(ctx context.Context, pods PodView, api *kubeletserver.Server) error
 }
 
 // standalone is the frontend of Run.
@@ -51,7 +51,7 @@ func (standalone) statusSink(o *Options, clients *clients) status.Sink {
 
 func (standalone) nodeController() *nodestatus.External { return nil }
 
-func (standalone) run(context.Context, PodView, *kubeletapi.Server) error { return nil }
+func (standalone) run(context.Context, PodView, *kubeletserver.Server) error { return nil }
 
 func (o *Options) podSourceOptions(clients *clients) podsource.Options {
 	return podsource.Options{Client: clients.general, Node: o.Name, Clock: o.Clock, Logger: o.Logger.With("part", "pods")}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/node/identity"
+	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
@@ -128,11 +129,11 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 	_, ssh, _ := o.node.checkHost() // validate has already reported the errors
 	options := o.options()
 	options.Host, options.Timeout, options.Clock = o.node.hostOptions(p, ssh, logger), o.timeout, p.clock
-	observed := check.Observe(ctx, options)
+	observed := preflight.Observe(ctx, options)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	report := check.NewReport(observed)
+	report := preflight.NewReport(observed)
 	if o.node.pool.name != "" {
 		report = o.poolReport(ctx, p, report)
 	}
@@ -237,7 +238,7 @@ func (o *checkOptions) configuredSources() []check.Source {
 }
 
 // printReport writes the report as text. The summary precedes the warnings and failures, so that these stay on the screen.
-func printReport(w io.Writer, r *check.Report) error {
+func printReport(w io.Writer, r *preflight.Report) error {
 	findings := make([]diagnostics.Finding, len(r.Findings))
 	for i, f := range r.Findings {
 		findings[i] = diagnostics.Finding{Check: f.Check, Status: string(f.Status), Message: f.Message, Remedy: f.Remedy}

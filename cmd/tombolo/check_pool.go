@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
-	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
 // checkPoolName is the name of the findings about a pool's state.
@@ -26,31 +26,31 @@ func (o *checkOptions) validatePool() []error {
 }
 
 // poolReport replaces the findings about the host, which only the slot's running process can reach, with the pool's state.
-func (o *checkOptions) poolReport(ctx context.Context, p *process, report *check.Report) *check.Report {
+func (o *checkOptions) poolReport(ctx context.Context, p *process, report *preflight.Report) *preflight.Report {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	findings := append(o.observePool(ctx, p), check.Finding{
-		Check: "link", Status: check.Skipped, Message: "a pool pod cannot check its host",
+	findings := append(o.observePool(ctx, p), preflight.Finding{
+		Check: "link", Status: preflight.Skipped, Message: "a pool pod cannot check its host",
 		Remedy: "on the host, run: tombolo check unix://" + defaultContainerdSocket,
 	})
-	report.Findings = append(findings, slices.DeleteFunc(report.Findings, func(f check.Finding) bool {
-		return f.Check == "link" || f.Status == check.Skipped
+	report.Findings = append(findings, slices.DeleteFunc(report.Findings, func(f preflight.Finding) bool {
+		return f.Check == "link" || f.Status == preflight.Skipped
 	})...)
-	counts := map[check.Status]int{}
+	counts := map[preflight.Status]int{}
 	for _, f := range report.Findings {
 		counts[f.Status]++
 	}
 	report.Target = "pool " + o.node.pool.name
-	report.Summary = check.Summary{
-		OK:      counts[check.OK],
-		Warning: counts[check.Warning],
-		Failed:  counts[check.Failed],
-		Skipped: counts[check.Skipped],
+	report.Summary = preflight.Summary{
+		OK:      counts[preflight.OK],
+		Warning: counts[preflight.Warning],
+		Failed:  counts[preflight.Failed],
+		Skipped: counts[preflight.Skipped],
 	}
 	return report
 }
 
-func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Finding {
+func (o *checkOptions) observePool(ctx context.Context, p *process) []preflight.Finding {
 	var tokens []poolstore.Token
 	var slots []poolstore.Slot
 	store, err := (&tokenOptions{poolSecret: o.node.pool.secret, kubeconfig: o.node.kubeconfig}).openPool(p)
@@ -58,8 +58,8 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Find
 		tokens, slots, err = store.Read(ctx)
 	}
 	if err != nil {
-		return []check.Finding{{
-			Check: checkPoolName, Status: check.Failed, Message: err.Error(),
+		return []preflight.Finding{{
+			Check: checkPoolName, Status: preflight.Failed, Message: err.Error(),
 			Remedy: "check --pool-secret, and that the credentials may get that Secret and list the Leases in its namespace",
 		}}
 	}
@@ -69,28 +69,28 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []check.Find
 }
 
 // evaluatePool reports whether another host can join, and the state of the slot own.
-func evaluatePool(validTokens int, slots []poolstore.Slot, own int) []check.Finding {
+func evaluatePool(validTokens int, slots []poolstore.Slot, own int) []preflight.Finding {
 	claimed := len(poolstore.ClaimedSlots(slots))
-	capacity := check.Finding{
+	capacity := preflight.Finding{
 		Check:   checkPoolName,
-		Status:  check.OK,
+		Status:  preflight.OK,
 		Message: fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots)),
 	}
 	if claimed == len(slots) {
-		capacity.Status, capacity.Remedy = check.Warning, "raise the pool's size to let more hosts join"
+		capacity.Status, capacity.Remedy = preflight.Warning, "raise the pool's size to let more hosts join"
 	}
-	tokens := check.Finding{Check: checkPoolName, Status: check.OK, Message: fmt.Sprintf("valid join tokens: %d", validTokens)}
+	tokens := preflight.Finding{Check: checkPoolName, Status: preflight.OK, Message: fmt.Sprintf("valid join tokens: %d", validTokens)}
 	if validTokens == 0 {
-		tokens.Status, tokens.Remedy = check.Warning, "run tombolo token create to let hosts join"
+		tokens.Status, tokens.Remedy = preflight.Warning, "run tombolo token create to let hosts join"
 	}
-	slot := check.Finding{Check: checkPoolName, Status: check.OK, Message: fmt.Sprintf("slot %d is free", own)}
+	slot := preflight.Finding{Check: checkPoolName, Status: preflight.OK, Message: fmt.Sprintf("slot %d is free", own)}
 	switch i := slices.IndexFunc(slots, func(s poolstore.Slot) bool { return s.Index == own }); {
 	case i < 0:
-		slot.Status, slot.Message, slot.Remedy = check.Failed, fmt.Sprintf("slot %d has no Lease", own), "check the pool's size and the log of the slot's pod, which creates the Lease"
+		slot.Status, slot.Message, slot.Remedy = preflight.Failed, fmt.Sprintf("slot %d has no Lease", own), "check the pool's size and the log of the slot's pod, which creates the Lease"
 	case slots[i].Claim != nil:
 		slot.Message = fmt.Sprintf("slot %d is %s, hostname %q", own, slots[i].State(), safetext.Short(slots[i].Claim.Hostname))
 	case slots[i].Address == "":
-		slot.Status, slot.Message, slot.Remedy = check.Warning, fmt.Sprintf("slot %d cannot be claimed, because its pod has not started", own), "see the log of the slot's pod"
+		slot.Status, slot.Message, slot.Remedy = preflight.Warning, fmt.Sprintf("slot %d cannot be claimed, because its pod has not started", own), "see the log of the slot's pod"
 	}
-	return []check.Finding{capacity, tokens, slot}
+	return []preflight.Finding{capacity, tokens, slot}
 }

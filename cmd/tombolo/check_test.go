@@ -15,20 +15,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/provider/check"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 func TestCheckTextReport(t *testing.T) {
-	var answers []check.Answer
-	for _, permission := range check.BootstrapPermissions() {
-		answers = append(answers, check.Answer{Right: permission, Allowed: permission.Without == ""})
+	var answers []preflight.Answer
+	for _, permission := range preflight.BootstrapPermissions() {
+		answers = append(answers, preflight.Answer{Right: permission, Allowed: permission.Without == ""})
 	}
 	var out bytes.Buffer
-	err := printReport(&out, check.NewReport(&check.Observed{
+	err := printReport(&out, preflight.NewReport(&preflight.Observed{
 		Target: link.Target{Scheme: link.SchemeUnix, Address: "/c.sock"}, Version: "v1", LinkErr: os.ErrNotExist, Now: time.Unix(0, 0),
-		Identities: []check.Identity{{Source: "--kubeconfig k", User: "u", Server: "https://x", ServerVersion: "v1.37.0", Answers: answers}},
+		Identities: []preflight.Identity{{Source: "--kubeconfig k", User: "u", Server: "https://x", ServerVersion: "v1.37.0", Answers: answers}},
 	}))
 	if err != nil {
 		t.Fatal(err)
@@ -55,13 +55,13 @@ func TestCheckFindingsAndExitCode(t *testing.T) {
 	defer wg.Wait()
 	defer server.Stop()
 	_, out, errs = execute(append(args, "-o", "json")...)
-	var report check.Report
+	var report preflight.Report
 	if err := json.Unmarshal([]byte(out), &report); err != nil || report.Kind != "CheckReport" || errs != "" {
 		t.Fatalf("%v, %s%s", err, out, errs)
 	}
 	for _, name := range []string{"link", "runtime"} {
-		findings := slices.DeleteFunc(slices.Clone(report.Findings), func(f check.Finding) bool { return f.Check != name })
-		if len(findings) == 0 || slices.ContainsFunc(findings, func(f check.Finding) bool { return f.Status == check.Failed }) {
+		findings := slices.DeleteFunc(slices.Clone(report.Findings), func(f preflight.Finding) bool { return f.Check != name })
+		if len(findings) == 0 || slices.ContainsFunc(findings, func(f preflight.Finding) bool { return f.Status == preflight.Failed }) {
 			t.Errorf("the check %q is missing or failed: %+v", name, report.Findings)
 		}
 	}

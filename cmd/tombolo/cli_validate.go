@@ -17,8 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/tombolo-dev/tombolo/internal/node/identity"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
 
 // usage joins problems into a usageError, or returns nil if there are none.
@@ -49,7 +49,7 @@ func checkAtLeast(flag string, value, minimum int) []error {
 func checkListenAddress(flag, address string) []error {
 	host, port, err := net.SplitHostPort(address)
 	_, portErr := strconv.ParseUint(port, 10, 16)
-	return errorIf(err != nil || portErr != nil || host != "" && !sshlink.IsHost(host),
+	return errorIf(err != nil || portErr != nil || host != "" && !endpoint.IsHost(host),
 		"--%s %q: must be address:port or :port, with a port up to 65535", flag, address)
 }
 
@@ -61,7 +61,7 @@ func checkFormat(flag, value string, messages []string) []error {
 // isWebAddress reports whether text is an http or https URL with a host and a valid port.
 func isWebAddress(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && u.Hostname() != "" && (u.Scheme == "http" || u.Scheme == "https") && sshlink.IsPort(cmp.Or(u.Port(), "80"))
+	return err == nil && u.Hostname() != "" && (u.Scheme == "http" || u.Scheme == "https") && endpoint.IsPort(cmp.Or(u.Port(), "80"))
 }
 
 // parseNamespacedName parses the namespace/name of object.

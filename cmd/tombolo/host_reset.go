@@ -18,7 +18,7 @@ import (
 	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostreset "github.com/tombolo-dev/tombolo/internal/hostd/reset"
-	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 )
 
 // hostResetOptions are the flags of "tombolo host reset".
@@ -120,7 +120,7 @@ func sshCacheDirs(p *process) (dirs []string) {
 	}
 	for _, home := range homes {
 		if filepath.IsAbs(home) {
-			dirs = append(dirs, filepath.Join(home, strings.TrimPrefix(sshlink.DefaultCacheDir, "~/")))
+			dirs = append(dirs, filepath.Join(home, strings.TrimPrefix(sshdial.DefaultCacheDir, "~/")))
 		}
 	}
 	if self, err := os.Executable(); err == nil && hostreset.CacheDirOf(self) != "" {

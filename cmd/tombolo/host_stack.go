@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/tombolo-dev/tombolo/internal/host/local"
+	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
 	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
 )

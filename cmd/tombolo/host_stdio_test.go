@@ -17,7 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
-	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 )
 
 // stdioHost is a host process on pipes.
@@ -78,8 +78,8 @@ func (p *pipes) SetWriteDeadline(time.Time) error  { return nil }
 func (h *stdioHost) connect(t *testing.T) (host.Host, func()) {
 	t.Helper()
 	reader := bufio.NewReader(h.fromHost)
-	greeting := make([]byte, len(sshlink.Greeting(buildVersion())))
-	if _, err := io.ReadFull(reader, greeting); err != nil || string(greeting) != sshlink.Greeting(buildVersion()) {
+	greeting := make([]byte, len(sshdial.Greeting(buildVersion())))
+	if _, err := io.ReadFull(reader, greeting); err != nil || string(greeting) != sshdial.Greeting(buildVersion()) {
 		t.Fatalf("greeted with %q, %v; log:\n%s", greeting, err, h.log)
 	}
 	once := make(chan net.Conn, 1)

@@ -17,7 +17,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/tombolo-dev/tombolo/internal/node/identity"
-	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
 
 // identityOptions are the flags for the node's API credentials and certificates. They use the kubelet's flag names where an
@@ -91,7 +91,7 @@ func (o *nodeOptions) loadConfig() (config *rest.Config, bootstrap bool, err err
 	if err != nil {
 		return nil, false, fmt.Errorf("--%s %q: %w", flag, path, err)
 	}
-	if server, _, err := rest.DefaultServerUrlFor(config); err != nil || !sshlink.IsPort(cmp.Or(server.Port(), "443")) {
+	if server, _, err := rest.DefaultServerUrlFor(config); err != nil || !endpoint.IsPort(cmp.Or(server.Port(), "443")) {
 		return nil, false, fmt.Errorf("--%s %q: invalid server %q: must be https://host:port, with a port from 1 to 65535", flag, path, config.Host)
 	}
 	return config, flag == "bootstrap-kubeconfig", nil

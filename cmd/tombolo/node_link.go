@@ -16,8 +16,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
 	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
+	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -68,7 +68,7 @@ func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 		{"host-ssh-known-hosts", ssh, len(o.ssh.knownHosts) > 0}, {"host-ssh-host-key", ssh, len(o.ssh.hostKeys) > 0},
 		{"host-ssh-key-file", ssh, o.ssh.keyFile != ""}, {"host-ssh-cert-file", ssh, o.ssh.certFile != ""},
 		{"host-ssh-agent", ssh, o.ssh.agent != ""}, {"host-ssh-jump", ssh, len(o.ssh.jumps) > 0},
-		{"host-ssh-binary-dir", ssh, o.ssh.binaryDir != ""}, {"host-ssh-cache-dir", ssh, o.ssh.cacheDir != sshlink.DefaultCacheDir},
+		{"host-ssh-binary-dir", ssh, o.ssh.binaryDir != ""}, {"host-ssh-cache-dir", ssh, o.ssh.cacheDir != sshdial.DefaultCacheDir},
 		{"host-ssh-sudo", ssh, o.ssh.sudo}, {"host-containerd", ssh, o.ssh.containerd != defaultContainerdSocket},
 		{"host-policy", ssh, o.ssh.policy != ""},
 	} {

@@ -20,12 +20,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
-	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -310,7 +310,7 @@ func (o *nodeOptions) checkAddressType() (v1.NodeAddressType, []error) {
 func (o *nodeOptions) checkServing() []error {
 	_, err := netip.ParseAddr(o.address)
 	return slices.Concat(
-		errorIf(err != nil || !sshlink.IsHost(o.address), "--address %q: must be a single IP address, e.g. :: or 0.0.0.0", o.address),
+		errorIf(err != nil || !endpoint.IsHost(o.address), "--address %q: must be a single IP address, e.g. :: or 0.0.0.0", o.address),
 		errorIf(o.port < 1 || o.port > 65535, "--port %d: must be a port from 1 to 65535", o.port),
 		errorIf((o.certFile == "") != (o.keyFile == ""), "--tls-cert-file and --tls-private-key-file must be used together: set both or neither"),
 	)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
@@ -41,7 +42,7 @@ func (o *sshOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&o.jumps, "host-ssh-jump", nil, "comma-separated jump hosts, as user@host[:port], in the order of connection"+onlySSH)
 	fs.StringVar(&o.binaryDir, "host-ssh-binary-dir", "", "directory with binaries named tombolo-linux-ARCH, one of which the node "+
 		"process uploads if the host has a different CPU architecture"+onlySSH)
-	fs.StringVar(&o.cacheDir, "host-ssh-cache-dir", sshlink.DefaultCacheDir, "directory on the host to which the tombolo binary is "+
+	fs.StringVar(&o.cacheDir, "host-ssh-cache-dir", sshdial.DefaultCacheDir, "directory on the host to which the tombolo binary is "+
 		"uploaded"+onlySSH)
 	fs.BoolVar(&o.sudo, "host-ssh-sudo", false, "use sudo, which must be passwordless, to run Tombolo as root on the host"+onlySSH)
 	fs.StringVar(&o.containerd, "host-containerd", defaultContainerdSocket, "containerd socket on the host"+onlySSH)
@@ -61,7 +62,7 @@ func (o *sshOptions) validate(verbosity int) (hostconn.SSH, []error) {
 		add(errors.New("--host-ssh-known-hosts or --host-ssh-host-key is required: set a file with the host key (create one with ssh-keyscan and verify it against the host), or the key's fingerprint"))
 	}
 	for _, text := range o.hostKeys {
-		if _, err := sshlink.ParsePinnedKey(text); err != nil {
+		if _, err := sshdial.ParsePinnedKey(text); err != nil {
 			add(fmt.Errorf("--host-ssh-host-key: %w", err))
 		}
 	}
@@ -83,7 +84,7 @@ func (o *sshOptions) validate(verbosity int) (hostconn.SSH, []error) {
 	if len(o.jumps) > 0 && len(o.knownHosts) == 0 && len(o.hostKeys) > 0 {
 		add(errors.New("--host-ssh-known-hosts is required with --host-ssh-jump and must contain the key of every jump host"))
 	}
-	if err := sshlink.CheckCacheDir(o.cacheDir); err != nil {
+	if err := sshdial.CheckCacheDir(o.cacheDir); err != nil {
 		add(fmt.Errorf("--host-ssh-cache-dir: %w", err))
 	}
 	return s, slices.Concat(problems, checkAbsolute("host-containerd", o.containerd),

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
-	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
 
 const (
@@ -139,7 +139,7 @@ func (o *pkiOptions) check(remedy string) error {
 		errorIf(o.dir == "", "--dir is empty: set a directory, or omit the flag to use %s", defaultPKIDir),
 	)
 	for _, address := range o.addresses {
-		problems = append(problems, errorIf(!sshlink.IsHost(address), "--address %q: must be an IP address or a DNS name, without a port", address)...)
+		problems = append(problems, errorIf(!endpoint.IsHost(address), "--address %q: must be an IP address or a DNS name, without a port", address)...)
 	}
 	return usage(append(problems, errorIf(o.validity <= 0, "--validity %s: must be positive", o.validity)...))
 }

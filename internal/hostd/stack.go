@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
+	publiclocal "github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
@@ -34,7 +35,7 @@ type Options struct {
 	Socket     string // path of containerd's socket
 	RootDir    string
 	PodLogsDir string
-	Disk       local.Disk
+	Disk       publiclocal.Disk
 	Version    string
 	// ImageCredentials configures the image credential providers.
 	ImageCredentials imagecredshost.Options

@@ -55,7 +55,7 @@ func ParseAddress(text string) (Address, error) {
 		}
 		a.Host, a.Port = host, strconv.FormatUint(n, 10)
 	}
-	if !IsHost(a.Host) {
+	if !endpoint.IsHost(a.Host) {
 		return invalid("the host is neither a DNS name nor an IP address: use user@host or user@host:port")
 	}
 	return a, nil
@@ -71,15 +71,8 @@ func isUser(text string) bool {
 	return text != "" && text[0] != '-'
 }
 
-// IsHost reports whether text is an IP address or a DNS name. An IPv6 address may have a zone, as in fe80::1%eth0. A name is
-// case-insensitive and may end with a dot.
-func IsHost(text string) bool { return endpoint.IsHost(text) }
-
 // HostPort returns the address to dial.
 func (a Address) HostPort() string { return net.JoinHostPort(a.Host, a.Port) }
 
 // String returns user@host:port.
 func (a Address) String() string { return a.User + "@" + a.HostPort() }
-
-// IsPort reports whether text is a port number from 1 to 65535.
-func IsPort(text string) bool { return endpoint.IsPort(text) }

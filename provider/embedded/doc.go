@@ -30,8 +30,9 @@
 //   - provider/hostconn has the options of the host connection.
 //   - link has the certificate files and host URLs in those options.
 //
-// Some options have types from other packages, such as lifecycle/evict. The names above and the options stay compatible
-// (docs/compatibility.md). All other exported names implement Tombolo itself, and can change in any release.
+// Some options have types from lifecycle/evict, provider/kubeletapi, provider/check, link/sshlink and host/local. The names above, the
+// options and these types stay compatible (docs/compatibility.md). All other exported names implement Tombolo itself, and can change in
+// any release.
 //
 // No other Tombolo package may import this one or nodeutil. nodeutil links most of an API server, whose packages replace gRPC's global
 // logger and publish pprof on http.DefaultServeMux, so do not serve that mux.

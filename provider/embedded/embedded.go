@@ -11,8 +11,8 @@ import (
 	"github.com/virtual-kubelet/virtual-kubelet/node"
 	"github.com/virtual-kubelet/virtual-kubelet/node/nodeutil"
 
+	"github.com/tombolo-dev/tombolo/internal/node/kubeletserver"
 	"github.com/tombolo-dev/tombolo/provider"
-	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
 // roleLabel is one of nodeutil's default labels. The NodeRestriction admission plugin rejects a node that sets it.
@@ -44,8 +44,8 @@ func (n *Node) Configure(c *nodeutil.NodeConfig) error {
 	// The engine resolves environment variables. The PodController would never pass a pod that reads status.podIP.
 	c.SkipDownwardAPIResolution = true
 	// virtual-kubelet swaps these two timeouts for port forwarding, so both need the value of the idle timeout.
-	c.StreamIdleTimeout = cmp.Or(c.StreamIdleTimeout, kubeletapi.DefaultStreamIdleTimeout)
-	c.StreamCreationTimeout = cmp.Or(c.StreamCreationTimeout, kubeletapi.DefaultStreamIdleTimeout)
+	c.StreamIdleTimeout = cmp.Or(c.StreamIdleTimeout, kubeletserver.DefaultStreamIdleTimeout)
+	c.StreamCreationTimeout = cmp.Or(c.StreamCreationTimeout, kubeletserver.DefaultStreamIdleTimeout)
 	if c.NodeStatusUpdateErrorHandler == nil {
 		c.NodeStatusUpdateErrorHandler = func(ctx context.Context, err error) error { return n.started.RecreateNode(ctx, err) }
 	}

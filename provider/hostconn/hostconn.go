@@ -19,8 +19,8 @@ import (
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
@@ -47,11 +48,11 @@ func connectSSH(o Options, target link.Target) (*Connection, error) {
 		Clock:      o.Clock,
 		Logger:     o.Logger,
 		Registerer: o.Registerer,
-		SSH: &sshlink.Options{
+		SSH: &sshdial.Options{
 			Jumps:    o.SSH.Jumps,
 			HostKeys: o.SSH.HostKeys,
 			Identity: o.SSH.Identity,
-			Binaries: &sshlink.Binaries{Dir: o.SSH.BinaryDir},
+			Binaries: &sshdial.Binaries{Dir: o.SSH.BinaryDir},
 			CacheDir: o.SSH.CacheDir,
 			Sudo:     o.SSH.Sudo,
 			Args:     o.hostArgs(),
@@ -64,7 +65,7 @@ func connectSSH(o Options, target link.Target) (*Connection, error) {
 		return nil, err
 	}
 	return connectRemote(o, to, remote.ConnOptions{
-		ConnectTimeout: sshlink.ConnectTimeout,
+		ConnectTimeout: sshdial.ConnectTimeout,
 		Down:           func() error { return to.State().Err },
 		MaxBackoff:     sshMaxBackoff,
 		Window:         sshWindow,

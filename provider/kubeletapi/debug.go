@@ -3,26 +3,13 @@
 
 package kubeletapi
 
-import (
-	"context"
-	"encoding/json"
-	"log/slog"
-	"maps"
-	"net/http"
-	"time"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	kubeletconfig "k8s.io/kubelet/config/v1beta1"
-)
-
-// component is the name in /statusz and /flagz, by which clients recognize a node agent.
-const component = "kubelet"
+import "net/http"
 
 // DebugOptions correspond to the kubelet's settings for its debugging routes. A disabled route responds with 405.
 type DebugOptions struct {
 	// Disabled turns off container logs, exec, attach, port-forward, /runningpods, /logs, the host's log, checks and profiling.
 	Disabled bool
-	// SystemLogs enables /logs/, which also needs Options.HostServices.
+	// SystemLogs enables /logs/.
 	SystemLogs bool
 	// Profiling, if set, serves /debug/pprof/. The caller supplies it, because importing net/http/pprof also publishes the
 	// profiles on http.DefaultServeMux.
@@ -31,56 +18,4 @@ type DebugOptions struct {
 	ContentionProfiling bool
 	// Flags, if set, are served at /flagz. They must not contain secrets.
 	Flags map[string]string
-}
-
-type flagValues map[string]string
-
-// GetFlagz implements flagz.Reader.
-func (f flagValues) GetFlagz() map[string]string { return maps.Clone(f) }
-
-// configHandler serves /configz.
-type configHandler struct {
-	config            func(context.Context) *kubeletconfig.KubeletConfiguration
-	debug             DebugOptions
-	tls               TLSOptions
-	streamIdleTimeout time.Duration
-	timeout           time.Duration
-	log               *slog.Logger
-}
-
-// serveConfig serves the node's settings in the kubelet's format. component-base's handler is not used, because it allows only
-// one node per process.
-func (h *configHandler) serveConfig(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), h.timeout)
-	defer cancel()
-	config := h.config(ctx)
-	h.describeServer(config)
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	if err := json.NewEncoder(w).Encode(map[string]*kubeletconfig.KubeletConfiguration{"kubeletconfig": config}); err != nil {
-		h.log.Debug("Failed to write the configuration", "error", err)
-	}
-}
-
-// describeServer sets the fields that describe the kubelet API itself.
-func (h *configHandler) describeServer(c *kubeletconfig.KubeletConfiguration) {
-	debug := h.debug
-	c.TypeMeta = metav1.TypeMeta{APIVersion: kubeletconfig.SchemeGroupVersion.String(), Kind: "KubeletConfiguration"}
-	c.EnableServer = new(true)
-	c.TLSCertFile, c.TLSPrivateKeyFile, c.TLSMinVersion = h.tls.CertFile, h.tls.KeyFile, "VersionTLS12"
-	c.Authentication = kubeletconfig.KubeletAuthentication{
-		X509:      kubeletconfig.KubeletX509Authentication{ClientCAFile: h.tls.ClientCAFile},
-		Webhook:   kubeletconfig.KubeletWebhookAuthentication{Enabled: new(true), CacheTTL: metav1.Duration{Duration: tokenCacheTTL}},
-		Anonymous: kubeletconfig.KubeletAnonymousAuthentication{Enabled: new(false)},
-	}
-	c.Authorization = kubeletconfig.KubeletAuthorization{
-		Mode: kubeletconfig.KubeletAuthorizationModeWebhook,
-		Webhook: kubeletconfig.KubeletWebhookAuthorization{
-			CacheAuthorizedTTL: metav1.Duration{Duration: allowCacheTTL}, CacheUnauthorizedTTL: metav1.Duration{Duration: denyCacheTTL},
-		},
-	}
-	c.StreamingConnectionIdleTimeout.Duration, c.VolumeStatsAggPeriod.Duration = h.streamIdleTimeout, storagePeriod
-	c.EnableDebuggingHandlers, c.EnableProfilingHandler = new(!debug.Disabled), new(debug.Profiling != nil)
-	c.EnableContentionProfiling = debug.ContentionProfiling
-	c.EnableSystemLogHandler, c.EnableSystemLogQuery, c.EnableDebugFlagsHandler = new(debug.SystemLogs), new(false), new(false)
 }

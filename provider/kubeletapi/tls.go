@@ -5,49 +5,36 @@ package kubeletapi
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
-	"fmt"
-	"net"
-	"sync"
-	"time"
 
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
-	"k8s.io/client-go/util/cert"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 )
 
-// reloader is a certificate or CA bundle that is reloaded when its source changes.
-type reloader interface {
+// TLSOptions configure the serving certificate and the client CA.
+type TLSOptions struct {
+	// CertFile and KeyFile are the PEM serving certificate and key, which are reloaded when they change. If both are empty, a
+	// self-signed certificate valid for one year is generated in memory.
+	CertFile string
+	KeyFile  string
+	// ClientCAFile is the PEM CA bundle that verifies client certificates. It is reloaded when it changes. If neither it nor
+	// ClientCA is set, only bearer tokens are accepted.
+	ClientCAFile string
+	// Issued, if set, provides a cluster-issued serving certificate instead of files. A self-signed certificate is served until
+	// Issued has content and notifies its listeners.
+	Issued dynamiccertificates.CertKeyContentProvider
+	// ClientCA, if set, provides the client CA bundle instead of ClientCAFile. The server calls its Run method.
+	ClientCA ClientCAProvider
+	// Addresses are the DNS names and IPs that a self-signed certificate covers in addition to the node name.
+	Addresses []string
+}
+
+// ClientCAProvider provides the CA bundle that verifies client certificates. Run keeps the bundle up to date until ctx is
+// canceled, and ignores workers.
+type ClientCAProvider interface {
+	dynamiccertificates.CAContentProvider
 	Run(ctx context.Context, workers int)
-	AddListener(dynamiccertificates.Listener)
-}
-
-// clientCATimeout is how long the server delays accepting connections while the client CA is first loaded.
-const clientCATimeout = 5 * time.Second
-
-// changeSignal is a dynamiccertificates.Listener that coalesces notifications into a channel.
-type changeSignal chan struct{}
-
-func (n changeSignal) Enqueue() {
-	select {
-	case n <- struct{}{}:
-	default:
-	}
-}
-
-// tlsState holds the serving certificate and the client CA, which run keeps up to date.
-type tlsState struct {
-	config *tls.Config
-	// clientCA is nil if client certificate authentication is disabled.
-	clientCA dynamiccertificates.CAContentProvider
-	// clientCAChanged is signaled when the client CA changes. It is nil for a CA file, which is loaded before serving starts.
-	clientCAChanged changeSignal
-
-	controller *dynamiccertificates.DynamicServingCertificateController
-	sources    []reloader
 }
 
 // Check validates the certificate, key and client CA files. The error has one line per problem.
@@ -66,150 +53,4 @@ func (o TLSOptions) Check() error {
 		problems = append(problems, err)
 	}
 	return errors.Join(problems...)
-}
-
-func newTLS(o TLSOptions, nodeName string) (*tlsState, error) {
-	t := &tlsState{}
-	if err := t.load(o, nodeName); err != nil {
-		t.release()
-		return nil, err
-	}
-	return t, nil
-}
-
-func (t *tlsState) load(o TLSOptions, nodeName string) error {
-	// Validate first, because the dynamic file loaders leak a goroutine if their initial read fails.
-	if err := o.Check(); err != nil {
-		return err
-	}
-	if err := t.loadClientCA(o); err != nil {
-		return err
-	}
-	serving, err := t.serving(o, nodeName)
-	if err != nil {
-		return err
-	}
-	base := &tls.Config{
-		MinVersion: tls.VersionTLS12,
-		// Client certificates are optional, since token callers have none. The authenticator verifies them.
-		ClientAuth: tls.RequestClientCert,
-		NextProtos: []string{"h2", "http/1.1"},
-	}
-	t.controller = dynamiccertificates.NewDynamicServingCertificateController(base, t.clientCA, serving, nil, nil)
-	if err := t.controller.RunOnce(); err != nil {
-		return fmt.Errorf("loading the serving certificate: %w", err)
-	}
-	for _, source := range t.sources {
-		source.AddListener(t.controller)
-	}
-	if o.Issued != nil {
-		o.Issued.AddListener(t.controller)
-	}
-	t.config = base.Clone()
-	t.config.GetConfigForClient = t.controller.GetConfigForClient
-	return nil
-}
-
-// loadClientCA sets up the client CA from o.ClientCA or o.ClientCAFile, if either is set.
-func (t *tlsState) loadClientCA(o TLSOptions) error {
-	if o.ClientCA != nil {
-		t.clientCA, t.clientCAChanged = o.ClientCA, make(changeSignal, 1)
-		o.ClientCA.AddListener(t.clientCAChanged)
-		t.sources = append(t.sources, o.ClientCA)
-		return nil
-	}
-	if o.ClientCAFile == "" {
-		return nil
-	}
-	ca, err := dynamiccertificates.NewDynamicCAContentFromFile("client-ca-bundle", o.ClientCAFile)
-	if err != nil {
-		return fmt.Errorf("reading --client-ca-file %s: %w", o.ClientCAFile, err)
-	}
-	t.clientCA = ca
-	t.sources = append(t.sources, ca)
-	return nil
-}
-
-// issuedOrSelfSigned provides the cluster-issued serving certificate, and a self-signed one until that is available.
-type issuedOrSelfSigned struct {
-	dynamiccertificates.CertKeyContentProvider
-	selfSigned dynamiccertificates.CertKeyContentProvider
-}
-
-func (c issuedOrSelfSigned) CurrentCertKeyContent() (certPEM, keyPEM []byte) {
-	if certPEM, keyPEM = c.CertKeyContentProvider.CurrentCertKeyContent(); len(certPEM) > 0 && len(keyPEM) > 0 {
-		return certPEM, keyPEM
-	}
-	return c.selfSigned.CurrentCertKeyContent()
-}
-
-// serving returns the source of the serving certificate: the configured files, the cluster, or a new self-signed certificate.
-func (t *tlsState) serving(o TLSOptions, nodeName string) (dynamiccertificates.CertKeyContentProvider, error) {
-	if o.CertFile != "" {
-		files, err := dynamiccertificates.NewDynamicServingContentFromFiles("kubelet-serving", o.CertFile, o.KeyFile)
-		if err != nil {
-			return nil, fmt.Errorf("reading --tls-cert-file %s and --tls-private-key-file %s: %w", o.CertFile, o.KeyFile, err)
-		}
-		t.sources = append(t.sources, files)
-		return files, nil
-	}
-	var ips []net.IP
-	var names []string
-	for _, address := range o.Addresses {
-		if ip := net.ParseIP(address); ip != nil {
-			ips = append(ips, ip)
-		} else if address != "" && address != nodeName {
-			names = append(names, address)
-		}
-	}
-	certPEM, keyPEM, err := cert.GenerateSelfSignedCertKey(nodeName, ips, names)
-	if err != nil {
-		return nil, fmt.Errorf("generating a self-signed serving certificate: %w", err)
-	}
-	selfSigned, err := dynamiccertificates.NewStaticCertKeyContent("self-signed", certPEM, keyPEM)
-	if err != nil || o.Issued == nil {
-		return selfSigned, err
-	}
-	return issuedOrSelfSigned{CertKeyContentProvider: o.Issued, selfSigned: selfSigned}, nil
-}
-
-// release frees the loaders' resources when run will never be called.
-func (t *tlsState) release() {
-	ctx, cancel := context.WithCancel(context.Background())
-	cancel()
-	t.run(ctx)
-}
-
-// run reloads the serving certificate and the client CA on change until ctx is canceled.
-func (t *tlsState) run(ctx context.Context) {
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	for _, source := range t.sources {
-		wg.Go(func() { source.Run(ctx, 1) })
-	}
-	if t.controller != nil {
-		t.controller.Run(1, ctx.Done())
-	}
-}
-
-// awaitClientCA waits for run to load the client CA, and returns false if it is not loaded within clientCATimeout. The wait is
-// short because callers with a bearer token do not need the CA.
-func (t *tlsState) awaitClientCA(ctx context.Context, clk clock.Clock) bool {
-	if t.clientCA == nil {
-		return true
-	}
-	timer := clk.NewTimer(clientCATimeout)
-	defer timer.Stop()
-	for {
-		if _, known := t.clientCA.VerifyOptions(); known {
-			return true
-		}
-		select {
-		case <-t.clientCAChanged:
-		case <-timer.C():
-			return false
-		case <-ctx.Done():
-			return false
-		}
-	}
 }

@@ -6,9 +6,6 @@
 package compat
 
 import (
-	"cmp"
-	"go/ast"
-	"go/token"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -22,8 +19,6 @@ const module = "github.com/tombolo-dev/tombolo"
 var (
 	changedName    = regexp.MustCompile(`^- \./([\w/-]+)\.(?:\(\*)?(\w+)`)
 	removedPackage = regexp.MustCompile(`^- package ` + regexp.QuoteMeta(module) + `/([\w/-]+): removed`)
-	typeChange     = regexp.MustCompile(`: changed from (.*) to (.*)\n`)
-	qualifiedName  = regexp.MustCompile(regexp.QuoteMeta(module) + `/[\w/]+\.\w+`)
 )
 
 // documentedNames has, by package, the names that the released provider/embedded/doc.go shows, and the types of their options. A type
@@ -34,17 +29,22 @@ var documentedNames = map[string][]string{
 		"Run", "NewEmbedded", "Embedded", "Options", "CSIPolicy", "Health", "HostUpgrades", "Images", "Network", "Offline", "StaticPods",
 	},
 	"provider/hostconn":   {"Options", "Join", "SSH"},
-	"provider/kubeletapi": {"DebugOptions", "TLSOptions"},
-	"link":                {"Files"},
+	"provider/kubeletapi": {"DebugOptions", "TLSOptions", "ClientCAProvider"},
+	"provider/check":      {"Options", "CertificateFile", "Source", "Network", "Offline", "Registration"},
+	"host/local":          {"Disk"},
+	"link":                {"Files", "FileNames", "Acceptor"},
+	"link/sshlink":        {"Address", "HostKeys", "Identity"},
 	"lifecycle/evict":     {"DefaultPolicy", "Policy", "Threshold", "Amount", "Signal"},
 }
+
+// intendedBreaks has the lines of apidiff for which CHANGELOG.md has an upgrade step.
+var intendedBreaks = []string{"- ./provider/check.Options.Patience: removed"}
 
 func TestGoAPI(t *testing.T) {
 	old, exported := releasedTree(t), filepath.Join(t.TempDir(), "released.api")
 	mustRun(t, old, "apidiff", "-m", "-w", exported, module)
-	aliases := typeAliases(t)
 	for change := range strings.Lines(mustRun(t, currentTree, "apidiff", "-m", "-incompatible", exported, module)) {
-		if isDocumented(change) && !onlyRenamesTypes(change, aliases) {
+		if isDocumented(change) && !slices.Contains(intendedBreaks, strings.TrimSpace(change)) {
 			t.Errorf("incompatible change of a name that the last release documents: %s", change)
 		}
 	}
@@ -77,32 +77,6 @@ func TestOnlyDocumentedNamesAreCompared(t *testing.T) {
 			t.Errorf("isDocumented(%q) = %t, want %t", change, got, want)
 		}
 	}
-}
-
-// onlyRenamesTypes reports whether the old and the new type in a change are identical once aliases are resolved. apidiff resolves an
-// alias only in the package that declares it, and reports its uses in other packages as changes.
-func onlyRenamesTypes(change string, aliases map[string]string) bool {
-	m := typeChange.FindStringSubmatch(change)
-	return m != nil && m[1] != m[2] && m[2] == qualifiedName.ReplaceAllStringFunc(m[1], func(name string) string {
-		return cmp.Or(aliases[name], name)
-	})
-}
-
-// typeAliases maps the qualified name of each alias in the working tree to its target in the same package.
-func typeAliases(t *testing.T) map[string]string {
-	t.Helper()
-	aliases := map[string]string{}
-	for name, file := range productFiles(t, currentTree) {
-		prefix := path.Join(module, path.Dir(name)) + "."
-		for node := range ast.Preorder(file) {
-			if spec, ok := node.(*ast.TypeSpec); ok && spec.Assign != token.NoPos {
-				if target, ok := spec.Type.(*ast.Ident); ok {
-					aliases[prefix+spec.Name.Name] = prefix + target.Name
-				}
-			}
-		}
-	}
-	return aliases
 }
 
 func TestProtocol(t *testing.T) {

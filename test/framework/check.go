@@ -13,14 +13,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/provider/check"
+	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 )
 
 // CheckResult is the output of one run of tombolo check.
 type CheckResult struct {
 	*testing.T
 	exitCode int
-	Report   check.Report
+	Report   preflight.Report
 }
 
 // RunCheck runs tombolo check with the flags of a node.
@@ -51,19 +51,19 @@ func RunCheck(t *testing.T, command func(ctx context.Context, name string, args 
 func (c *CheckResult) RequireOK(checks ...string) {
 	c.Helper()
 	for _, name := range checks {
-		if !slices.ContainsFunc(c.Report.Findings, func(f check.Finding) bool { return f.Check == name }) {
+		if !slices.ContainsFunc(c.Report.Findings, func(f preflight.Finding) bool { return f.Check == name }) {
 			c.Errorf("%s was not looked at", name)
 		}
 	}
 	for _, f := range c.Report.Findings {
-		if slices.Contains(checks, f.Check) && f.Status != check.OK {
+		if slices.Contains(checks, f.Check) && f.Status != preflight.OK {
 			c.Errorf("%+v", f)
 		}
 	}
 }
 
 // RequireFinding fails the test unless a check reported the problem and its remedy.
-func (c *CheckResult) RequireFinding(name string, status check.Status, message, remedy string) {
+func (c *CheckResult) RequireFinding(name string, status preflight.Status, message, remedy string) {
 	c.Helper()
 	if !c.HasFinding(name, status, message, remedy) {
 		c.Errorf("no finding of %s is %s with %q and %q in:\n%+v", name, status, message, remedy, c.Report.Findings)
@@ -71,8 +71,8 @@ func (c *CheckResult) RequireFinding(name string, status check.Status, message, 
 }
 
 // HasFinding reports whether a check has found the problem and its remedy.
-func (c *CheckResult) HasFinding(name string, status check.Status, message, remedy string) bool {
-	return slices.ContainsFunc(c.Report.Findings, func(f check.Finding) bool {
+func (c *CheckResult) HasFinding(name string, status preflight.Status, message, remedy string) bool {
+	return slices.ContainsFunc(c.Report.Findings, func(f preflight.Finding) bool {
 		return f.Check == name && f.Status == status && strings.Contains(f.Message, message) && strings.Contains(f.Remedy, remedy)
 	})
 }
@@ -85,10 +85,10 @@ func (c *CheckResult) RequirePermissions() {
 	c.Helper()
 	rights := 0
 	for _, f := range c.Report.Findings {
-		if f.Check == "rights" && f.Status == check.OK {
+		if f.Check == "rights" && f.Status == preflight.OK {
 			rights++
 		}
-		if f.Check == "rights" && f.Status == check.Failed {
+		if f.Check == "rights" && f.Status == preflight.Failed {
 			c.Errorf("%+v", f)
 		}
 	}

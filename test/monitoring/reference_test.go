@@ -90,18 +90,18 @@ var sections = []section{
 		text: "The node process serves the metrics in this table only on its kubelet API, and not on `--metrics-address`. The same holds for " +
 			"client-go's `rest_client_*` metrics. The kubelet API also serves the results of its health checks at `/metrics/slis`, as " +
 			"`kubernetes_healthcheck` and `kubernetes_healthchecks_total`.",
-		from: []string{"provider/kubeletapi/storage.go"},
+		from: []string{"internal/node/kubeletserver/storage.go"},
 	},
 	{
 		title: "Kubelet API: /metrics/resource",
 		text:  "The kubelet API of the node process serves the metrics in this table at `/metrics/resource`, where metrics-server reads them.",
-		from:  []string{"provider/kubeletapi/resource.go"},
+		from:  []string{"internal/node/kubeletserver/resource.go"},
 	},
 	{
 		title: "Kubelet API: /metrics/cadvisor",
 		text: "The kubelet API of the node process serves the metrics in this table at `/metrics/cadvisor`, under the same names that " +
 			"cAdvisor uses.",
-		from: []string{"provider/kubeletapi/cadvisor.go", "provider/kubeletapi/counters.go"},
+		from: []string{"internal/node/kubeletserver/cadvisor.go", "internal/node/kubeletserver/counters.go"},
 	},
 }
 

@@ -15,16 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
 )
 
-// Disk configures container log rotation and image garbage collection. A zero field selects the kubelet's default.
-type Disk struct {
-	// LogMaxSize is the size in bytes at which a log file is rotated. LogMaxFiles is the maximum number of files per container.
-	LogMaxSize  int64
-	LogMaxFiles int
-	// ImageHigh is the disk usage in percent at which unused images are removed, and ImageLow the usage at which removal stops.
-	// An ImageHigh of 100 disables image garbage collection. A negative ImageLow means 0 percent.
-	ImageHigh, ImageLow int
-}
-
 // StartDiskMaintenance starts container log rotation and image garbage collection, which run until Close. If the pod logs directory is named
 // "pods", it also maintains the symlinks for log collectors: /var/log/containers for /var/log/pods. Call it at most once.
 func (h *Host) StartDiskMaintenance() {
@@ -49,7 +39,7 @@ func (h *Host) StartDiskMaintenance() {
 	}
 }
 
-// ReclaimImages garbage-collects images now, unless that is disabled. If all is set, it ignores the thresholds of Disk.
+// ReclaimImages garbage-collects images now, unless that is disabled. If all is set, it ignores the thresholds of Options.Disk.
 func (h *Host) ReclaimImages(ctx context.Context, all bool) error {
 	if h.imageGC == nil {
 		return nil

@@ -21,6 +21,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
+	publiclocal "github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/fileset"
 	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
@@ -85,7 +86,7 @@ type Options struct {
 	// MapKubeletDir makes a volume's host path at or below /var/lib/kubelet refer to the same place below RootDir.
 	MapKubeletDir bool
 	// Disk configures StartDiskMaintenance.
-	Disk    Disk
+	Disk    publiclocal.Disk
 	Runtime Runtime
 	// DiscardDownloads, if set, removes the data of failed pulls when image garbage collection needs the space.
 	DiscardDownloads func(context.Context) error

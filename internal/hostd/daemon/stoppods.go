@@ -12,6 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/record"
 
+	publiclocal "github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
@@ -30,7 +31,7 @@ func StopPods(ctx context.Context, o *Options) (err error) {
 		return err
 	}
 	o.Stack.NoPlugins = true
-	o.Stack.Disk = local.Disk{LogMaxSize: math.MaxInt64, ImageHigh: 100} // removes no logs and no images
+	o.Stack.Disk = publiclocal.Disk{LogMaxSize: math.MaxInt64, ImageHigh: 100} // removes no logs and no images
 	stack, err := hostd.Open(ctx, o.Stack)
 	if err != nil {
 		return err

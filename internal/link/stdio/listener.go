@@ -9,7 +9,7 @@ import (
 	"net"
 	"sync"
 
-	"github.com/tombolo-dev/tombolo/link/sshlink"
+	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 )
 
 // Options configures Listen.
@@ -33,7 +33,7 @@ func Listen(in io.Reader, out io.Writer, o Options) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := io.WriteString(raw, sshlink.Greeting(o.Version)); err != nil {
+	if _, err := io.WriteString(raw, sshdial.Greeting(o.Version)); err != nil {
 		return nil, fmt.Errorf("sending the greeting to the node: %w", err)
 	}
 	l := &listener{conn: make(chan net.Conn, 1), closed: make(chan struct{})}

@@ -1,0 +1,114 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Package kubeletserver serves the kubelet's HTTPS API (port 10250), which backs `kubectl logs`, `exec`, `attach`, `cp` and
+// `port-forward`, the API server's node proxy, and metrics scraping.
+//
+// Every request is authenticated by client certificate or TokenReview and authorized by SubjectAccessReview. Logs are read over
+// the host link. Interactive streams are proxied to the runtime's streaming server instead of being terminated here, so the
+// runtime handles protocol negotiation, terminal resizing, stdin EOF and exit codes.
+//
+// The package must not depend on how the host is reached (package link) or how pods are run (it has only a read-only view of
+// package lifecycle), and it never modifies cluster state.
+//
+// virtual-kubelet's handlers are not used: they terminate streams in their own copy of the streaming server, close idle streams
+// after 30 seconds, and cannot distinguish `--tail=0` from an unset tail.
+//
+// # Authentication and authorization
+//
+// A client certificate must be signed by a client CA; its common name is the user, and its organizations are the groups. A TokenReview is
+// cached for 2 minutes, an allowed SubjectAccessReview for 5 minutes and a denied one for 30 seconds. A request without credentials gets
+// 401. An unknown route needs the HTTP method's verb on nodes/proxy, and gets 404. The certificate, key and CA files are reloaded when they
+// change. The minimum TLS version is 1.2.
+//
+// # Pods and configuration
+//
+// /pods returns the pods last received from the API, and static pods with their current status. /runningpods/ returns the names, UIDs and
+// images of pods with a running container, including deleted pods.
+//
+// /configz returns {"kubeletconfig": …} in version kubelet.config.k8s.io/v1beta1, including discovered values such as the cgroup driver and
+// the cluster DNS address. A field without a counterpart in Tombolo is absent or zero. Over tls:// and reverse://, the settings for log
+// rotation and image garbage collection are absent too, because they are flags of "tombolo host".
+//
+// The credentials for static pod manifests are never served. /configz omits the headers and the URL's user and query, /flagz shows
+// CLASSIFIED for both flags, and /debug/pprof/cmdline omits all arguments.
+//
+// # Stats
+//
+// Container CPU and memory usage comes from containerd. /stats/summary supports ?only_cpu_and_memory=true. The host adds what containerd
+// lacks:
+//
+//   - It measures volumes, container logs and ephemeral storage, for /stats/summary and for kubelet_volume_stats_* and
+//     kubelet_container_log_filesystem_used_bytes in /metrics.
+//   - It reads throttling (with a CPU limit), user and system time, the peak and the kinds of memory, swap, OOM kills, processes, threads
+//     and disk I/O from the container's cgroup, v1 or v2, for /metrics/cadvisor.
+//   - It reads container_network_* from the sandbox's network namespace. These series have the sandbox's image, and its ID as the name.
+//   - It reads the node's network and memory usage from /proc, for /stats/summary.
+//
+// A host of release 0.7 or earlier does not provide container_processes, container_threads_max, or the container_memory_* metrics that end
+// in max_usage_bytes, failcnt, mapped_file, kernel_usage, total_active_file_bytes and total_inactive_file_bytes.
+//
+// A scrape returns the cached storage measurement, and starts a new one in the background if that is a minute old or the pod's running
+// containers have changed. Without scrapes, the host measures nothing. A scrape waits up to half a second for a pod without a recent
+// measurement. Ephemeral storage is the sum of the running containers' writable layers and logs, the hosts file, and the emptyDir and
+// ConfigMap volumes on disk. Unlike with a kubelet, a claim that is bound to a hostPath volume reports its usage too.
+//
+// A host that is too old provides none of this except network bytes and errors, with an empty image. The node logs one warning.
+//
+// # Logs
+//
+// A followed container log continues with the new file after a rotation. sinceSeconds uses the host's clock, which also timestamps the
+// lines. The log of a container that containerd has removed is available for as long as its file exists. A log record rarely reaches the
+// size limit, because containerd splits long lines into records of 16 KiB, unless its max_container_log_line_size is changed.
+//
+// /logs/{path} returns a file, with support for Range requests, or lists a directory. It follows symlinks within /var/log, and ignores the
+// log query parameters, like a kubelet without enableSystemLogQuery. Its errors are:
+//
+//   - 403 for a FIFO, socket or device, and for any path if the host policy lacks allow.nodeLogs.
+//   - 404 for a path or symlink that leads outside /var/log.
+//   - 500 for a directory with more than 50,000 entries, whose files remain readable by name.
+//   - 501 if the host is too old.
+//
+// # Substituted pods
+//
+// A pod that the node reports as Running without running it (podrules.Substituted) is listed like an idle pod, with a negligible usage.
+// Its log has one line, the status message. Streams fail with that message, because the pod has no process.
+//
+// The pod has the usual pod and log directories on the host, but they are empty, and are created only while the host is connected.
+//
+// # Streams
+//
+// Streams are proxied without the client's credentials. containerd speaks SPDY up to v4 and WebSocket v4, and the API server translates
+// kubectl's WebSocket v5 to SPDY. After the command exits, the client has 30 seconds to read the remaining output. The node holds back SPDY
+// pings until containerd has been idle for one second, because a ping that arrives while containerd closes the connection would discard
+// unread output.
+//
+// While the host is unreachable, a new request waits up to 30 seconds if Options.LinkExpected allows it. Its error starts with "error
+// dialing backend" and states the cause. Streams return 503. Logs return 500, because the API server passes the text of that status on to
+// the user. /pods, /healthz/ping and /metrics keep working, the last without its claim and log metrics.
+//
+// kubectl logs exits with 0 after an interruption, because the API server forwards only the text. If the node process is killed during a
+// stream, the connection closes and kubectl reports success, as with a kubelet.
+//
+// After a start of the node process, log and stream requests wait until it has loaded its pods.
+//
+// # Differences from the kubelet
+//
+//   - When a log is rotated while kubectl logs -f lags behind, the kubelet sends nothing more, or one file twice. Tombolo sends the rest of
+//     the old file, then each newer file that still exists. A slow link must not end the log.
+//
+// # Structure
+//
+// Server owns the listener and the requests in flight. It passes each request through accessControl to the router, whose routes
+// (routes.go) have one handler per concern. A handler gets only the options that it uses. The handlers share these types:
+//
+//   - podFinder resolves a request's pod, and hostCaller bounds its wait for the host.
+//   - usageReader reads the runtime's stats, hostStats the host's counters, and storageCache the usage of volumes and logs.
+//
+// # Concurrency
+//
+// A Server handles requests concurrently, and each request waits for the goroutines it starts. Canceling Run's context cancels
+// all requests, and Run returns after the last one finishes. Streams and followed logs belong to Options.RunStream instead, if it is
+// set. Storage measurements outlive the scrape that starts them, and Run cancels and waits for them too.
+// Objects from a PodView are shared and never modified.
+package kubeletserver

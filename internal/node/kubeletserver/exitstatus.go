@@ -1,0 +1,80 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package kubeletserver
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/cri-streaming/pkg/streaming/remotecommand"
+	"k8s.io/streaming/pkg/httpstream"
+)
+
+const (
+	// errorStream is the ID of the SPDY stream that carries a command's exit status. client-go's remotecommand, which the API
+	// server also uses, creates that stream first, and client stream IDs are odd.
+	errorStream = 1
+	// spdyFin is the SPDY flag that marks a stream's last frame.
+	spdyFin = 1
+)
+
+// exitStatusWriter forwards the runtime's output to a SPDY client in whole frames and tracks whether it included the exit status.
+// Clients treat a connection that closes without a status as success. It is not safe for concurrent use.
+type exitStatusWriter struct {
+	client io.Writer
+	// partial buffers an incomplete frame.
+	partial []byte
+	sent    bool
+}
+
+// expectsExitStatus reports whether the negotiated protocol always ends with a status. Exec protocols before v4 send nothing on
+// success, and port forwarding has no status.
+func expectsExitStatus(response *http.Response) bool {
+	return isSPDY(response) && response.Header.Get(httpstream.HeaderProtocolVersion) == remotecommand.StreamProtocolV4Name
+}
+
+// Write forwards complete frames and buffers the remainder.
+func (v *exitStatusWriter) Write(b []byte) (int, error) {
+	v.partial = append(v.partial, b...)
+	whole := 0
+	for rest := v.partial; len(rest) >= spdyHeaderBytes; rest = v.partial[whole:] {
+		length := spdyHeaderBytes + int(spdyBodyBytes(rest))
+		if len(rest) < length {
+			break
+		}
+		v.sent = v.sent || binary.BigEndian.Uint32(rest) == errorStream && length > spdyHeaderBytes
+		whole += length
+	}
+	if whole == 0 {
+		return len(b), nil
+	}
+	_, err := v.client.Write(v.partial[:whole])
+	v.partial = append(v.partial[:0], v.partial[whole:]...)
+	return len(b), err
+}
+
+// finish sends the client a failure status, with cause if it is non-nil, unless the runtime has already sent a status.
+func (v *exitStatusWriter) finish(cause error) error {
+	if v.sent {
+		return nil
+	}
+	message := "the connection to the container closed before the command's exit status was received; it may still be running"
+	if cause != nil {
+		message = fmt.Sprintf("%s: %v", message, cause)
+	}
+	body, err := json.Marshal(metav1.Status{
+		Status: metav1.StatusFailure, Reason: metav1.StatusReasonInternalError, Code: http.StatusInternalServerError, Message: message,
+	})
+	if err != nil {
+		return err
+	}
+	frame := binary.BigEndian.AppendUint32(nil, errorStream)
+	frame = binary.BigEndian.AppendUint32(frame, spdyFin<<24|uint32(len(body))) //nolint:gosec // the body is far below the 24-bit length limit
+	_, err = v.client.Write(append(frame, body...))
+	return err
+}

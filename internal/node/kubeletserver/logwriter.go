@@ -1,0 +1,106 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package kubeletserver
+
+import (
+	"bytes"
+	"net/http"
+	"slices"
+	"sync"
+)
+
+// maxHeldBytes bounds the memory for an incomplete line. A longer line is sent in parts.
+const maxHeldBytes = 1 << 20
+
+// logWriter flushes each log chunk to the client immediately. It is safe for concurrent use as both stdout and stderr.
+//
+// A client that requests timestamps may use them to resume an interrupted log, so it gets only whole lines of the container. After a
+// part of a line it would skip the rest. Alloy would give a notice the present time, and stern would count a stamped one as a line.
+type logWriter struct {
+	mu         sync.Mutex
+	w          http.ResponseWriter
+	flush      func() error
+	timestamps bool
+	started    bool
+	// held is the start of a line that waits for its end. It is empty without timestamps.
+	held []byte
+	// midLine is true if the output so far does not end with a newline.
+	midLine bool
+}
+
+func (l *logWriter) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	end := bytes.LastIndexByte(p, '\n') + 1
+	if !l.timestamps || end == 0 && len(l.held) > maxHeldBytes {
+		end = len(p)
+	}
+	if end > 0 {
+		if err := l.send(p[:end]); err != nil {
+			return 0, err
+		}
+	}
+	l.held = append(l.held, p[end:]...)
+	return len(p), nil
+}
+
+// send writes the held bytes and p to the client. It requires mu.
+func (l *logWriter) send(p []byte) error {
+	if len(l.held) > 0 {
+		p = slices.Concat(l.held, p)
+		l.held = nil
+	}
+	l.header()
+	if len(p) > 0 {
+		l.midLine = p[len(p)-1] != '\n'
+	}
+	if _, err := l.w.Write(p); err != nil {
+		return err
+	}
+	return l.flush()
+}
+
+// finish ends a complete log, whose last line may lack a newline. A write error means that the client has disconnected.
+func (l *logWriter) finish() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	_ = l.send(nil)
+}
+
+// writeNotice appends a message on a line of its own, unless the log has timestamps. A write error means that the client has disconnected.
+func (l *logWriter) writeNotice(line string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.timestamps {
+		return
+	}
+	if l.midLine {
+		line = "\n" + line
+	}
+	_ = l.send([]byte(line + "\n"))
+}
+
+// begin sends the response headers. The next Write detects a disconnected client.
+func (l *logWriter) begin() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.header()
+	_ = l.flush()
+}
+
+func (l *logWriter) begun() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.started
+}
+
+func (l *logWriter) header() {
+	if l.started {
+		return
+	}
+	l.started = true
+	l.w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	l.w.Header().Set("X-Content-Type-Options", "nosniff")
+	l.w.WriteHeader(http.StatusOK)
+}

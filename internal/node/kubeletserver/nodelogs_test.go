@@ -1,0 +1,137 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package kubeletserver
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/sys/unix"
+	"google.golang.org/grpc"
+	plaintext "google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/test/bufconn"
+
+	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
+	"github.com/tombolo-dev/tombolo/internal/util/logtail"
+)
+
+// hostServices returns a connection to an in-memory host with the services that register adds.
+func hostServices(t *testing.T, register func(grpc.ServiceRegistrar)) grpc.ClientConnInterface {
+	t.Helper()
+	listener, server := bufconn.Listen(1<<16), grpc.NewServer()
+	register(server)
+	go func() { _ = server.Serve(listener) }()
+	conn, err := grpc.NewClient("passthrough:///host", grpc.WithTransportCredentials(plaintext.NewCredentials()),
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return listener.DialContext(ctx) }))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		_ = conn.Close()
+		server.Stop()
+	})
+	return conn
+}
+
+func newNodeLogsBed(t *testing.T, register func(grpc.ServiceRegistrar)) *bed {
+	t.Helper()
+	return newBed(t, func(_ *bed, o *Options) { o.Debug.SystemLogs, o.HostServices = true, hostServices(t, register) })
+}
+
+func TestNodeLogsServeOnlyFilesBelowTheLogDirectory(t *testing.T) {
+	top := t.TempDir()
+	dir, large := filepath.Join(top, "log"), strings.Repeat("0123456789", 20_000)
+	in := func(name string) string { return filepath.Join(dir, name) }
+	if err := errors.Join(
+		os.MkdirAll(in("pods"), 0o755), os.WriteFile(in("pods/0.log"), []byte(large), 0o644), os.WriteFile(in("pods/<b>\xff"), nil, 0o644),
+		os.WriteFile(filepath.Join(top, "secret"), []byte("private"), 0o644), unix.Mkfifo(in("fifo"), 0o644),
+		os.Symlink(in("pods/0.log"), in("absolute")), os.Symlink("pods/0.log", in("relative")), os.Symlink("loop", in("loop")),
+		os.Symlink(filepath.Join(top, "secret"), in("out")), os.Symlink("..", in("up")), os.Symlink(dir, filepath.Join(top, "linked")),
+	); err != nil {
+		t.Fatal(err)
+	}
+	b := newNodeLogsBed(t, (&nodelogshost.Service{Dir: filepath.Join(top, "linked"), Allowed: true}).Register)
+	const outside = "does not exist or leads outside"
+	for _, test := range []struct {
+		path string
+		code int
+		want string
+	}{
+		{"/logs", 200, `<a href="pods/">pods/</a>`},
+		{"/logs/?query=kubelet", 200, `<a href="pods/">pods/</a>`},
+		{"/logs/pods", 200, "<a href=\"0.log\">0.log</a>\n<a href=\"%3Cb%3E%FF\">&lt;b&gt;\xff</a>\n"},
+		{"/logs/pods/%3Cb%3E%FF", 200, ""},
+		{"/logs/pods/0.log", 200, large},
+		{"/logs/absolute", 200, large},
+		{"/logs/relative", 200, large},
+		{"/logs/fifo", 403, "neither a regular file nor a directory"},
+		{"/logs/missing", 404, outside},
+		{"/logs/loop", 404, outside},
+		{"/logs/out", 404, outside},
+		{"/logs/up/", 404, outside},
+		{"/logs/up/secret", 404, outside},
+		{"/logs/%2e%2e/secret", 404, outside},
+		{"/logs/pods%2f..%2f..%2fsecret", 404, outside},
+		{"/logs/%2f" + top[1:] + "/secret", 404, outside},
+		{"/logs/a%00b", 404, outside},
+	} {
+		if code, body := b.get(t, test.path); code != test.code || !strings.Contains(body, test.want) {
+			t.Errorf("%s: got %d %.300q, want %d with %.100q", test.path, code, body, test.code, test.want)
+		}
+	}
+	for ranges, want := range map[string]string{"bytes=-3": "789", "bytes=100001-100002": "12", "bytes=1-2,100005-100007": "\r\n567\r\n"} {
+		code, body := b.do(t, b.client(t, "admin", nil), http.MethodGet, "/logs/pods/0.log", http.Header{"Range": {ranges}})
+		if code != http.StatusPartialContent || body != want && (!strings.Contains(ranges, ",") || !strings.Contains(body, want)) {
+			t.Errorf("%s: got %d %.300q, want %q", ranges, code, body, want)
+		}
+	}
+}
+
+func TestNodeLogsErrorNamesMissingHostSupport(t *testing.T) {
+	for want, test := range map[string]struct {
+		register func(grpc.ServiceRegistrar)
+		code     int
+	}{
+		"allow.nodeLogs":       {(&nodelogshost.Service{Dir: t.TempDir()}).Register, http.StatusForbidden},
+		"upgrade tombolo host": {func(grpc.ServiceRegistrar) {}, http.StatusNotImplemented},
+	} {
+		t.Run(want, func(t *testing.T) {
+			if code, body := newNodeLogsBed(t, test.register).get(t, "/logs/"); code != test.code || !strings.Contains(body, want) {
+				t.Errorf("got %d %q, want %d", code, body, test.code)
+			}
+		})
+	}
+}
+
+func TestHostLogIsSubjectToPolicyAndDebugFlag(t *testing.T) {
+	tail := &logtail.Buffer{}
+	_, _ = tail.Write([]byte("a line\n"))
+	allowed := (&nodelogshost.Service{Allowed: true, HostLog: tail}).Register
+	for want, test := range map[string]struct {
+		register func(grpc.ServiceRegistrar)
+		disabled bool
+		code     int
+	}{
+		"a line":               {allowed, false, http.StatusOK},
+		"Debug endpoints":      {allowed, true, http.StatusMethodNotAllowed},
+		"allow.nodeLogs":       {(&nodelogshost.Service{HostLog: tail}).Register, false, http.StatusForbidden},
+		"log of tombolo node":  {(&nodelogshost.Service{Allowed: true}).Register, false, http.StatusInternalServerError},
+		"upgrade tombolo host": {func(grpc.ServiceRegistrar) {}, false, http.StatusNotImplemented},
+	} {
+		t.Run(want, func(t *testing.T) {
+			b := newBed(t, func(_ *bed, o *Options) {
+				o.Debug.Disabled, o.HostServices = test.disabled, hostServices(t, test.register)
+			})
+			if code, body := b.get(t, "/tombolo/hostlog"); code != test.code || !strings.Contains(body, want) {
+				t.Errorf("got %d %q, want %d", code, body, test.code)
+			}
+		})
+	}
+}

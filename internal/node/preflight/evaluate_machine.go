@@ -1,0 +1,204 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/containerd/errdefs"
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
+)
+
+const (
+	runtimeRemedy = "check systemctl status containerd and journalctl -u containerd on the host"
+	networkRemedy = "install a CNI configuration in /etc/cni/net.d and its plugins in /opt/cni/bin on the host; until then only hostNetwork pods can run"
+)
+
+// testedRuntime is the container runtime that Tombolo is tested with.
+const testedRuntime = "containerd"
+
+func evaluateRuntime(o *Observed) []Finding {
+	if o.LinkErr != nil {
+		const why = "the container runtime is unreachable"
+		return []Finding{skipped(checkRuntime, why), skipped(checkImages, why), skipped(checkNetwork, why)}
+	}
+	if o.RuntimeErr != nil {
+		remedy := runtimeRemedy
+		if errdefs.IsNotImplemented(o.RuntimeErr) {
+			remedy = diagnostics.EnableCRI
+		}
+		const why = "the container runtime is not responding"
+		return []Finding{failed(checkRuntime, why+": "+o.RuntimeErr.Error(), remedy), skipped(checkImages, why), skipped(checkNetwork, why)}
+	}
+	findings := []Finding{evaluateRuntimeVersion(o.Runtime)}
+	if o.StatusErr != nil {
+		findings = append(findings, failed(checkRuntime, fmt.Sprintf("failed to get the container runtime status: %v", o.StatusErr), runtimeRemedy))
+	} else if problem := condition(o.Status, runtimeapi.RuntimeReady); problem != "" {
+		findings = append(findings, failed(checkRuntime, "the container runtime is not ready: "+problem, runtimeRemedy))
+	}
+	findings = append(findings, evaluateWatchdog(o.Status)...)
+	if o.ImagesErr != nil {
+		findings = append(findings, failed(checkImages, fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), runtimeRemedy))
+	} else {
+		findings = append(findings, ok(checkImages, "the image service is responding"))
+	}
+	findings = append(findings, o.mirror.evaluate()...)
+	if o.StatusErr != nil {
+		findings = append(findings, skipped(checkNetwork, "the container runtime status is unavailable"))
+	} else {
+		findings = append(findings, o.network.evaluate(condition(o.Status, runtimeapi.NetworkReady))...)
+	}
+	return append(findings, evaluateResolvConf(o.resolvConf, o.Machine)...)
+}
+
+// evaluateWatchdog reports the conditions that the host adds to the runtime's status. Their messages have the remedy.
+func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings []Finding) {
+	if test, message := diagnostics.SandboxTestOf(status); test == diagnostics.SandboxFailed {
+		const remedy = "the host repeats its test, and the Node takes pods again once the test passes"
+		findings = append(findings, failed(checkRuntime, safetext.Excerpt(message), remedy))
+	}
+	if c := diagnostics.FalseCondition(status, diagnostics.RuntimeCurrent); c != nil {
+		findings = append(findings, warning(checkRuntime, safetext.Excerpt(c.GetMessage()), "until then, new pods may fail to start"))
+	}
+	return findings
+}
+
+func evaluateRuntimeVersion(v *runtimeapi.VersionResponse) Finding {
+	message := fmt.Sprintf("%s %s, CRI %s", v.GetRuntimeName(), v.GetRuntimeVersion(), v.GetRuntimeApiVersion())
+	version, tested := strings.TrimPrefix(v.GetRuntimeVersion(), "v"), v.GetRuntimeName() == testedRuntime
+	switch {
+	case tested && strings.HasPrefix(version, "2."):
+		return ok(checkRuntime, message)
+	case tested && (strings.HasPrefix(version, "1.6.") || strings.HasPrefix(version, "1.7.")):
+		return warning(checkRuntime, message, "pods run, but user namespaces, image volumes, recursive read-only mounts and supplementalGroupsPolicy need containerd 2.x")
+	default:
+		return warning(checkRuntime, message, "use containerd 2.x: other runtimes, and versions before 1.6, may work but are untested")
+	}
+}
+
+// condition returns why the runtime condition of the given type is not true, or "" if it is.
+func condition(status *runtimeapi.StatusResponse, kind string) string {
+	for _, c := range status.GetStatus().GetConditions() {
+		if c.GetType() != kind {
+			continue
+		}
+		if c.GetStatus() {
+			return ""
+		}
+		return strings.TrimSpace(c.GetReason() + " " + c.GetMessage())
+	}
+	return "the runtime does not report " + kind
+}
+
+// The cgroup controllers that enforce pod resource limits, and those that only a few pods need.
+var (
+	neededControllers = []string{"cpu", "memory", "pids"}
+	usefulControllers = []string{"cpuset", "hugetlb", "io"}
+)
+
+const (
+	controllersRemedy      = "enable them at boot and check that systemd delegates them"
+	memoryControllerRemedy = controllersRemedy + "; " + diagnostics.RaspberryPiRemedy
+)
+
+// missingControllers returns those of names that the host lacks. A host without huge pages needs no hugetlb controller.
+func missingControllers(f *host.Facts, names []string) (missing []string) {
+	hasHugePages := slices.ContainsFunc(f.HugePages, func(pages host.HugePages) bool { return pages.Count > 0 })
+	for _, name := range names {
+		if name == "hugetlb" && !hasHugePages {
+			continue
+		}
+		if name == "io" && f.CgroupVersion != 2 {
+			name = "blkio"
+		}
+		if !slices.Contains(f.Controllers, name) {
+			missing = append(missing, name)
+		}
+	}
+	return missing
+}
+
+func evaluateCgroups(f *host.Facts) []Finding {
+	var findings []Finding
+	if f.CgroupVersion != 2 {
+		findings = append(findings, warning(checkCgroups, fmt.Sprintf("the host uses cgroup v%d", f.CgroupVersion),
+			"boot with systemd.unified_cgroup_hierarchy=1: cgroup v1 lacks memory protection and proper swap limits, and Kubernetes is phasing it out"))
+	}
+	if f.CgroupDriver == "" {
+		findings = append(findings, warning(checkCgroups, "the container runtime does not report its cgroup driver, so pod cgroups are not created",
+			"use containerd 1.6 or later with a runc runtime, upgrade tombolo on the host, or see the runtime check"))
+	}
+	needed := missingControllers(f, neededControllers)
+	remedy := controllersRemedy
+	if slices.Contains(needed, "memory") {
+		remedy = memoryControllerRemedy
+	}
+	switch useful := missingControllers(f, usefulControllers); {
+	case len(f.Controllers) == 0:
+		findings = append(findings, warning(checkCgroups, "the host does not report its cgroup controllers", "upgrade tombolo on the host"))
+	case len(needed) > 0:
+		findings = append(findings, failed(checkCgroups, "missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", remedy))
+	case len(useful) > 0:
+		findings = append(findings, warning(checkCgroups, "missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", remedy))
+	}
+	if len(findings) == 0 {
+		findings = append(findings, ok(checkCgroups, fmt.Sprintf("cgroup v2, driver %s, controllers %s", f.CgroupDriver, strings.Join(f.Controllers, " "))))
+	}
+	return findings
+}
+
+// filesystems lists the checked filesystems and the fraction of free space below which the kubelet reports DiskPressure.
+var filesystems = []struct {
+	purpose string
+	what    string
+	free    float64
+}{
+	{host.NodeFS, "nodefs (pods and volumes)", host.EvictNodeFS},
+	{host.ImageFS, "imagefs (images)", host.EvictImageFS},
+}
+
+// headroom is the margin above a DiskPressure threshold within which the disk check warns.
+const headroom = 0.05
+
+func evaluateDisk(f *host.Facts) []Finding {
+	var findings []Finding
+	for _, each := range filesystems {
+		findings = append(findings, evaluateFilesystem(f.Filesystem(each.purpose), each.what, each.free))
+	}
+	return findings
+}
+
+func evaluateFilesystem(fs *host.Filesystem, what string, need float64) Finding {
+	if fs == nil {
+		return warning(checkDisk, "no filesystem stats for "+what, "see the runtime check and the log of tombolo host")
+	}
+	space, inodes := fraction(fs.AvailableBytes, fs.CapacityBytes), fraction(fs.InodesAvailable, fs.Inodes)
+	message := fmt.Sprintf("%s at %s has %.1f GiB of %.1f GiB free (%.0f%%) and %.0f%% of its inodes free",
+		what, fs.Path, gib(fs.AvailableBytes), gib(fs.CapacityBytes), 100*space, 100*inodes)
+	remedy := fmt.Sprintf("free up space on the host: with less than %.0f%% of the space or %.0f%% of the inodes free, the node reports DiskPressure and accepts no new pods", 100*need, 100*host.EvictInodes)
+	switch {
+	case space < need || inodes < host.EvictInodes:
+		return failed(checkDisk, message, remedy)
+	case space < need+headroom || inodes < host.EvictInodes+headroom:
+		return warning(checkDisk, message, remedy)
+	default:
+		return ok(checkDisk, message)
+	}
+}
+
+// fraction returns part/total. A total of zero means unlimited and yields 1.
+func fraction(part, total uint64) float64 {
+	if total == 0 {
+		return 1
+	}
+	return float64(part) / float64(total)
+}
+
+func gib(bytes uint64) float64 { return float64(bytes) / (1 << 30) }

@@ -1,0 +1,148 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	certificatesv1 "k8s.io/api/certificates/v1"
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+	certutil "k8s.io/client-go/util/cert"
+
+	platforms "github.com/tombolo-dev/tombolo/internal/platform"
+	"github.com/tombolo-dev/tombolo/provider/check"
+)
+
+// TestPlatformIsDetected uses a simulated API server that, like GKE Autopilot, denies impersonation.
+func TestPlatformIsDetected(t *testing.T) {
+	for _, tc := range []struct{ version, group, name, want string }{
+		{"v1.34.1-eks-bc4871b", "apps", "kubernetes", platforms.EKS},
+		{"v1.35.7-gke.1027000", "apps", "kubernetes", platforms.GKE},
+		{"v1.34.1", "apps", "demo-abc.hcp.westeurope.azmk8s.io", platforms.AKS},
+		{"v1.34.1+k3s1", "apps", "kubernetes", platforms.K3s},
+		{"v1.34.1+rke2r1", "apps", "kubernetes", platforms.K3s},
+		{"v1.34.1", "apps", "kind-control-plane", platforms.Kind},
+		{"v1.34.1", "config.openshift.io", "kubernetes", platforms.OpenShift},
+		{"v1.34.1", "apps", "kubernetes", ""},
+	} {
+		t.Run(tc.want, func(t *testing.T) {
+			t.Parallel()
+			server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Content-Type", "application/json")
+				switch {
+				case r.Header.Get("Impersonate-User") != "":
+					w.WriteHeader(http.StatusForbidden)
+				case r.URL.Path == "/version":
+					fmt.Fprintf(w, `{"gitVersion":%q}`, tc.version)
+				case r.URL.Path == "/apis":
+					fmt.Fprintf(w, `{"groups":[{"name":%q}]}`, tc.group)
+				default:
+					w.WriteHeader(http.StatusNotFound)
+				}
+			}))
+			cert, key, err := certutil.GenerateSelfSignedCertKey("127.0.0.1", nil, []string{tc.name, "localhost"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			pair, err := tls.X509KeyPair(cert, key)
+			if err != nil {
+				t.Fatal(err)
+			}
+			server.TLS = &tls.Config{Certificates: []tls.Certificate{pair}}
+			server.StartTLS()
+			defer server.Close()
+			o := check.Options{Node: "edge-1", Sources: []check.Source{{Node: true, Config: &rest.Config{
+				Host: server.URL, TLSClientConfig: rest.TLSClientConfig{CAData: cert}, Impersonate: rest.ImpersonationConfig{UserName: "system:node:edge-1"},
+			}}}}
+			if c := observeCluster(t.Context(), &o); c == nil || c.platform() != tc.want {
+				t.Errorf("observed %+v, want the platform %q", c, tc.want)
+			}
+		})
+	}
+}
+
+func TestPlatformRequirements(t *testing.T) {
+	const eks, gke, builtIn = "v1.34.1-eks-1", "v1.34.1-gke.1", certificatesv1.KubeletServingSignerName
+	aks, kind := []string{"x.azmk8s.io"}, []string{"kind-control-plane", "localhost"}
+	pending := &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "csr-1"}}
+	approved := pending.DeepCopy()
+	approved.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved}}
+	for name, tc := range map[string]struct {
+		cluster observedCluster
+		err     error
+		want    string // the only problem's status and part of its remedy
+	}{
+		"plain":             {},
+		"eks":               {cluster: observedCluster{version: eks}, want: "failed platform=eks"},
+		"eks, wrong signer": {cluster: observedCluster{version: eks, Registration: check.Registration{ServingSigner: builtIn}}, want: "failed " + eksSigner},
+		"eks, preset":       {cluster: observedCluster{version: eks, Registration: check.Registration{ServingSigner: eksSigner}}},
+		"eks, own file":     {cluster: observedCluster{version: eks, Registration: check.Registration{ServingFile: true}}},
+		"openshift":         {cluster: observedCluster{groups: []string{"config.openshift.io"}}, want: "failed platform=openshift"},
+		"k3s":               {cluster: observedCluster{version: "v1.34.1+k3s1", Registration: check.Registration{ServingSigner: builtIn}}},
+		"k3s, InternalIP": {
+			cluster: observedCluster{version: "v1.34.1+k3s1", Registration: check.Registration{ServingSigner: builtIn, AddressType: v1.NodeInternalIP}},
+			want:    "warning omit --node-ip-type",
+		},
+		"gke":              {cluster: observedCluster{version: gke}},
+		"gke, serving CSR": {cluster: observedCluster{version: gke, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning omit --rotate-server-certificates"},
+		"gke, older Node":  {cluster: observedCluster{version: gke, node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1"}}}, want: "warning tombolo://edge-1"},
+		"gke, no ID":       {cluster: observedCluster{version: gke, Registration: check.Registration{ProviderID: "none"}}, want: "warning omit --provider-id"},
+		"autopilot":        {cluster: observedCluster{version: gke}, err: errors.New("[denied by user-impersonation-limitation]"), want: "failed GKE Standard"},
+		"aks":              {cluster: observedCluster{serverNames: aks}, want: "warning platform=aks"},
+		"aks, preset":      {cluster: observedCluster{serverNames: aks, Registration: check.Registration{Labels: map[string]string{labelAzureManaged: "false"}}}},
+		"kind":             {cluster: observedCluster{serverNames: kind}},
+		"kind, InternalIP": {
+			cluster: observedCluster{serverNames: kind, Registration: check.Registration{AddressType: v1.NodeInternalIP}},
+			want:    "failed omit --node-ip-type",
+		},
+		"kind, preset": {cluster: observedCluster{serverNames: kind, Registration: check.Registration{AddressType: v1.NodeExternalIP}}},
+		"pending CSR":  {cluster: observedCluster{servingCSR: pending, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning certificate approve csr-1"},
+		"unsigned CSR": {cluster: observedCluster{servingCSR: approved, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning describe csr csr-1"},
+	} {
+		problems := slices.DeleteFunc(evaluateCluster(&Observed{cluster: &tc.cluster, Identities: []Identity{{Err: tc.err}}}), func(f Finding) bool {
+			return f.Check != checkPlatform || f.Status == OK || isAboutScaleUps(f)
+		})
+		status, remedy, wanted := strings.Cut(tc.want, " ")
+		if !wanted && len(problems) > 0 || wanted && (len(problems) != 1 || problems[0].Status != Status(status) || !strings.Contains(problems[0].Remedy, remedy)) {
+			t.Errorf("%s: got %+v, want %q", name, problems, tc.want)
+		}
+	}
+}
+
+func isAboutScaleUps(f Finding) bool { return strings.Contains(f.Message, "cluster-autoscaler") }
+
+func TestOnlyGKEWarnsOfStoppedScaleUps(t *testing.T) {
+	for version, want := range map[string]bool{"v1.34.1-gke.1": true, "v1.34.1-eks-1": false, "v1.34.1": false} {
+		findings := evaluateCluster(&Observed{cluster: &observedCluster{version: version}})
+		if got := slices.ContainsFunc(findings, func(f Finding) bool { return isAboutScaleUps(f) && f.Status == Warning }); got != want {
+			t.Errorf("%s: got %+v", version, findings)
+		}
+	}
+}
+
+func TestMissingZoneIsAWarning(t *testing.T) {
+	zone := map[string]string{v1.LabelTopologyZone: "shore"}
+	for name, tc := range map[string]struct {
+		cluster observedCluster
+		want    Status
+	}{
+		"no zone":     {observedCluster{node: &v1.Node{}}, Warning},
+		"not needed":  {observedCluster{topologyUnused: true}, OK},
+		"flag":        {observedCluster{Registration: check.Registration{Labels: zone}}, OK},
+		"on the Node": {observedCluster{node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: zone}}}, OK},
+	} {
+		if got := tc.cluster.evaluateTopology(); got.Status != tc.want {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

@@ -1,0 +1,46 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"context"
+
+	"github.com/tombolo-dev/tombolo/internal/cri"
+	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
+	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/provider/hostconn"
+)
+
+// resolvConf is the result of reading a --resolv-conf other than the default.
+type resolvConf struct {
+	path, content string
+	err           error
+}
+
+// observeResolvConf reads the file on the host. It returns nil for the default file, which is part of the host's facts.
+func observeResolvConf(ctx context.Context, conn *hostconn.Connection, path *string) *resolvConf {
+	source := resolvconfengine.NewSource(conn.Extensions, path)
+	read := source.Reader()
+	if read == nil {
+		return nil
+	}
+	content, err := read(ctx)
+	return &resolvConf{path: source.Path, content: content, err: err}
+}
+
+func evaluateResolvConf(file *resolvConf, facts *host.Facts) []Finding {
+	if file == nil && facts != nil {
+		file = &resolvConf{path: resolvconfengine.DefaultPath, content: facts.ResolvConf}
+	}
+	switch {
+	case file == nil:
+		return nil
+	case file.err != nil:
+		return []Finding{failed(checkNetwork, "no pod can start: "+file.err.Error(), "set --resolv-conf to a readable file on the host")}
+	case cri.OnlyLoopback(file.content):
+		return []Finding{warning(checkNetwork, "the host's "+file.path+" lists only loopback nameservers, which pods cannot reach",
+			"set --resolv-conf to a file on the host that lists nameservers that pods can reach; for pods with dnsPolicy ClusterFirst, setting --cluster-dns is enough")}
+	}
+	return nil
+}
