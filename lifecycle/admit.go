@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
@@ -122,7 +123,7 @@ func (a *admitter) reject(pod *v1.Pod, r *admission.Rejection) {
 	a.metrics.rejections.WithLabelValues(r.Reason).Inc()
 	a.recorder.warn(pod, r.Reason, r.Message)
 	switch {
-	case r.Field != "" && metav1.GetControllerOfNoCopy(pod) != nil && !podrules.Static(pod):
+	case r.Field != "" && metav1.GetControllerOfNoCopy(pod) != nil && !cri.Static(pod):
 		a.status.Hold(pod, r.Reason, r.Message)
 	case r.Disruption != "":
 		a.status.RejectAsDisrupted(pod, r.Reason, r.Message, r.Disruption)

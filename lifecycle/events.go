@@ -8,6 +8,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
@@ -38,7 +39,7 @@ func (e *Engine) handlePod(ev PodEvent) {
 }
 
 func (e *Engine) handlePodAdded(pod *v1.Pod) {
-	if podrules.Static(pod) && !e.workers.Known(pod.UID) {
+	if cri.Static(pod) && !e.workers.Known(pod.UID) {
 		e.resetPod(pod.UID) // the same manifest may have been added and rejected before
 	}
 	e.pods.Put(pod)
@@ -80,7 +81,7 @@ func (e *Engine) handlePodUpdated(pod *v1.Pod) {
 // handlePodReconciled handles a status-only change, usually the node's own write. Two changes by other clients require a sync: a
 // terminal phase, which terminates the pod, and a readiness gate condition, which may change the pod's readiness.
 func (e *Engine) handlePodReconciled(pod *v1.Pod) {
-	if podrules.Static(pod) { // the event carries the mirror pod's status, which is not desired state
+	if cri.Static(pod) { // the event carries the mirror pod's status, which is not desired state
 		e.status.Observe(pod)
 		return
 	}
@@ -102,7 +103,7 @@ func (e *Engine) handlePodRemoved(pod *v1.Pod) {
 	e.admitter.forget(pod.UID)
 	if e.workers.Known(pod.UID) {
 		kill := podworker.Update{Type: podworker.Kill, Pod: e.resizes.Allocated(pod)}
-		if grace := removedGrace; !podrules.Static(pod) { // removal is how a static pod is deleted, so it keeps its grace period
+		if grace := removedGrace; !cri.Static(pod) { // removal is how a static pod is deleted, so it keeps its grace period
 			kill.Grace = &grace
 		}
 		e.workers.Update(kill)
@@ -114,6 +115,6 @@ func (e *Engine) handlePodRemoved(pod *v1.Pod) {
 // waitsToStart reports whether a static pod must wait for its predecessor of the same name to terminate, for the cleanup of its
 // own previous run, or for the end of a host shutdown. Housekeeping starts the pod afterwards.
 func (e *Engine) waitsToStart(pod *v1.Pod) bool {
-	return podrules.Static(pod) && (e.shutdown.inProgress.Load() && !e.inRuntime(pod.UID) ||
+	return cri.Static(pod) && (e.shutdown.inProgress.Load() && !e.inRuntime(pod.UID) ||
 		e.orphans.InFlight(pod.UID) || e.workers.NameInUse(pod) || len(e.orphans.ReplacedBy(pod)) > 0)
 }

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
@@ -24,7 +25,7 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	for _, uid := range e.workers.TakeRestartable(desired) {
 		e.resetPod(uid)
 		if pod, ok := e.pods.Get(uid); ok {
-			e.metrics.restarted.WithLabelValues(podrules.StaticLabel(podrules.Static(pod))).Inc()
+			e.metrics.restarted.WithLabelValues(podrules.StaticLabel(cri.Static(pod))).Inc()
 		}
 	}
 	e.killReplacedStaticPods(desired)
@@ -72,7 +73,7 @@ func (e *Engine) startMissingWorkers(desired map[types.UID]struct{}) {
 // obsolete, so the API server, which may itself be one of these pods, is not queried.
 func (e *Engine) killReplacedStaticPods(desired map[types.UID]struct{}) {
 	for uid := range desired {
-		if pod, ok := e.pods.Get(uid); ok && podrules.Static(pod) && !e.workers.Known(uid) {
+		if pod, ok := e.pods.Get(uid); ok && cri.Static(pod) && !e.workers.Known(uid) {
 			for _, p := range e.orphans.ReplacedBy(pod) {
 				e.orphans.Kill(p)
 			}

@@ -16,8 +16,8 @@ import (
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/probe"
 )
@@ -89,7 +89,7 @@ func (e *Engine) awaitFirstRelist(ctx context.Context) {
 				added = append(added, ev.Pod.UID)
 				e.pods.Put(ev.Pod)
 			case PodUpdated, PodReconciled:
-				if !podrules.Static(ev.Pod) {
+				if !cri.Static(ev.Pod) {
 					e.pods.Put(ev.Pod)
 				}
 			default:

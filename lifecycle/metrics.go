@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -71,7 +72,7 @@ func (m *metrics) setPods(desired, active []*v1.Pod) {
 
 func countPods(to *prometheus.GaugeVec, pods []*v1.Pod) (static int) {
 	for _, pod := range pods {
-		if podrules.Static(pod) {
+		if cri.Static(pod) {
 			static++
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
@@ -191,7 +192,7 @@ func (s *shutdown) poll(ctx context.Context, end time.Time, check func() bool) b
 
 // check rejects new pods during a shutdown. Nothing would replace a rejected static pod, so waitsToStart defers it instead.
 func (m *shutdownManager) check(pod *v1.Pod, _ admission.Facts) *admission.Rejection {
-	if !m.inProgress.Load() || podrules.Static(pod) {
+	if !m.inProgress.Load() || cri.Static(pod) {
 		return nil
 	}
 	return &admission.Rejection{Reason: shutdownRejectedReason, Message: shutdownRejectedMessage, Disruption: shutdownRejectedMessage}
@@ -202,7 +203,7 @@ func (m *shutdownManager) restartStaticPods() {
 	if m.inProgress.Load() {
 		return
 	}
-	for _, pod := range m.pods.List(podrules.Static) {
+	for _, pod := range m.pods.List(cri.Static) {
 		if why := m.killer.failure(pod.UID); why != nil && why.Reason == shutdownReason && m.workers.Finished(pod.UID) {
 			m.workers.Update(podworker.Update{Type: podworker.Create, Pod: pod})
 		}

@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -19,7 +18,7 @@ import (
 func static(uid string) *v1.Pod {
 	return testPod(uid, func(p *v1.Pod) {
 		p.Name = "web-n"
-		p.Annotations = map[string]string{podrules.AnnotationSource: "file"}
+		p.Annotations = map[string]string{cri.AnnotationSource: "file"}
 	})
 }
 

@@ -9,8 +9,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // quantity is a limit; "" is none.
@@ -99,7 +99,7 @@ func TestOnlyEvictablePodsWithLimitsAreMeasured(t *testing.T) {
 		"a container":     {podWith("", "", "1Mi"), Limits{Storage: true}},
 		"a high priority": {with(func(p *v1.Pod) { p.Spec.Priority = &high }), Limits{EmptyDirs: true, Storage: true}},
 		"a critical pod":  {with(func(p *v1.Pod) { p.Spec.Priority = &critical }), Limits{}},
-		"a static pod":    {with(func(p *v1.Pod) { p.Annotations = map[string]string{podrules.AnnotationSource: "file"} }), Limits{}},
+		"a static pod":    {with(func(p *v1.Pod) { p.Annotations = map[string]string{cri.AnnotationSource: "file"} }), Limits{}},
 		"only in memory":  {with(func(p *v1.Pod) { p.Spec.Volumes[0].EmptyDir.Medium = "Memory"; p.Spec.Containers = nil }), Limits{}},
 		"an init container": {with(func(p *v1.Pod) {
 			p.Spec.InitContainers, p.Spec.Containers, p.Spec.Volumes = p.Spec.Containers, nil, nil

@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
 // masterService is the API server's Service, whose variables every pod receives.
@@ -22,7 +22,7 @@ const masterService = "kubernetes"
 // serviceVariables returns the environment variables for the API server's Service and, with enableServiceLinks, for those in
 // the pod's namespace. A static pod does not wait for Services to sync; it gets whatever is already cached.
 func serviceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
-	if !podrules.Static(pod) {
+	if !cri.Static(pod) {
 		return listServiceVariables(ctx, pod, objects)
 	}
 	noWait, cancel := context.WithCancel(ctx)

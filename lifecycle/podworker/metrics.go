@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -78,7 +79,7 @@ func (m *metrics) setWorking(byUID map[types.UID]*worker, desired map[types.UID]
 		phase := min(wk.state.phase(), PhaseTerminated) // finished pods count as terminated
 		labels := working{lifecycle: phase.String(), config: "runtime_only", static: "unknown"}
 		if wk.pod != nil {
-			labels.config, labels.static = "orphan", podrules.StaticLabel(podrules.Static(wk.pod))
+			labels.config, labels.static = "orphan", podrules.StaticLabel(cri.Static(wk.pod))
 			if _, ok := desired[uid]; ok {
 				labels.config = "desired"
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/go-logr/logr"
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -32,7 +33,7 @@ type tolerance struct{ notReady, unreachable int64 }
 func tolerances(pods []*v1.Pod) []tolerance {
 	var out []tolerance
 	for _, pod := range pods {
-		if pod.DeletionTimestamp == nil && !podrules.Terminal(pod.Status.Phase) && !podrules.Static(pod) {
+		if pod.DeletionTimestamp == nil && !podrules.Terminal(pod.Status.Phase) && !cri.Static(pod) {
 			out = append(out, tolerance{toleratedSeconds(pod, v1.TaintNodeNotReady), toleratedSeconds(pod, v1.TaintNodeUnreachable)})
 		}
 	}

@@ -20,6 +20,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -76,7 +77,7 @@ func listAgentPods(ctx context.Context, c credential, node string) (found []netw
 			continue
 		}
 		listed := slices.ContainsFunc(found, func(a networkAgent) bool { return a.workload == workload })
-		if !listed && agents.Blocked(&pod.ObjectMeta, &pod.Spec) != "" && !podrules.Static(pod) && !podrules.Terminal(pod.Status.Phase) {
+		if !listed && agents.Blocked(&pod.ObjectMeta, &pod.Spec) != "" && !cri.Static(pod) && !podrules.Terminal(pod.Status.Phase) {
 			found = append(found, networkAgent{workload, pod.Spec})
 		}
 	}

@@ -19,12 +19,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // The kubelet's annotations on static pods and mirror pods.
 const (
-	AnnotationSource = podrules.AnnotationSource
 	AnnotationSeen   = "kubernetes.io/config.seen"
 	AnnotationHash   = "kubernetes.io/config.hash"
 	AnnotationMirror = v1.MirrorPodAnnotationKey
@@ -135,7 +135,7 @@ func (d document) complete(pod *v1.Pod, node string, uid types.UID) {
 	if pod.Annotations == nil {
 		pod.Annotations = map[string]string{}
 	}
-	pod.Annotations[AnnotationSource] = d.kind
+	pod.Annotations[cri.AnnotationSource] = d.kind
 	if d.kind == "file" {
 		pod.Annotations[annotationFile] = fileAnnotation(d.origin)
 	}

@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -219,11 +220,11 @@ func (m *Mux) send(ctx context.Context, event lifecycle.PodEvent) error {
 
 // sanitizeSource resets the config.source annotation of an API pod that claims to be a static pod.
 func sanitizeSource(pod *v1.Pod) *v1.Pod {
-	if pod == nil || !podrules.Static(pod) {
+	if pod == nil || !cri.Static(pod) {
 		return pod
 	}
 	pod = pod.DeepCopy()
-	pod.Annotations[AnnotationSource] = "api"
+	pod.Annotations[cri.AnnotationSource] = "api"
 	return pod
 }
 

@@ -28,6 +28,7 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/node/statussink"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -69,7 +70,7 @@ func TestManifestBecomesNodePodWithAPIDefaults(t *testing.T) {
 	if pod.Name != "web-edge-1" || pod.Namespace != "default" || pod.Spec.NodeName != "Edge-1" || pod.UID == "" {
 		t.Errorf("pod %s/%s on %q with UID %q", pod.Namespace, pod.Name, pod.Spec.NodeName, pod.UID)
 	}
-	if pod.Annotations[AnnotationHash] != string(pod.UID) || pod.Annotations[AnnotationSource] != "file" {
+	if pod.Annotations[AnnotationHash] != string(pod.UID) || pod.Annotations[cri.AnnotationSource] != "file" {
 		t.Errorf("annotations %v", pod.Annotations)
 	}
 	c := pod.Spec.Containers[0]
@@ -608,9 +609,9 @@ func TestForeignMirrorPodIsDeletedAndAPIPodIsNeverStatic(t *testing.T) {
 		if _, err := w.client.CoreV1().Pods("default").Get(context.Background(), "left-n", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 			t.Errorf("it is still there: %v", err)
 		}
-		claims := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "u", Annotations: map[string]string{AnnotationSource: "file"}}}
-		if got := sanitizeSource(claims); got.Annotations[AnnotationSource] != "api" || claims.Annotations[AnnotationSource] != "file" {
-			t.Errorf("source %q, want api in a copy", got.Annotations[AnnotationSource])
+		claims := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "x", UID: "u", Annotations: map[string]string{cri.AnnotationSource: "file"}}}
+		if got := sanitizeSource(claims); got.Annotations[cri.AnnotationSource] != "api" || claims.Annotations[cri.AnnotationSource] != "file" {
+			t.Errorf("source %q, want api in a copy", got.Annotations[cri.AnnotationSource])
 		}
 	})
 }

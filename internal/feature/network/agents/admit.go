@@ -9,8 +9,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // Reason is the reason in the status and the event of an agent's pod.
@@ -23,7 +23,7 @@ func Handler(builtIn func() (yes, known bool)) admission.Handler {
 	var wasBuiltIn atomic.Bool
 	return func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
 		agent := Blocked(&pod.ObjectMeta, &pod.Spec)
-		if agent == "" || podrules.Static(pod) {
+		if agent == "" || cri.Static(pod) {
 			return nil
 		}
 		if pod.Status.Reason == Reason {

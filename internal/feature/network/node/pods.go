@@ -11,9 +11,9 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // podState holds the properties of a local pod that affect the Service table or the pod's warnings, and that EndpointSlices do not provide.
@@ -64,7 +64,7 @@ func (p *podTracker) changed(stale bool) bool {
 // they request. While an EndpointSlice lags (stale), it returns those of all pods.
 func (p *podTracker) describePods(stale bool) map[types.UID]podState {
 	pods := p.pods()
-	p.static = slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return pod.Spec.HostNetwork && podrules.Static(pod) })
+	p.static = slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return pod.Spec.HostNetwork && cri.Static(pod) })
 	if stale || p.static {
 		pods, _ = p.statuses()
 	}

@@ -18,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/engine/settings"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 )
 
 // Annotation is the pod annotation that overrides whether the offline engine runs a pod. Its values are Always and Never.
@@ -197,6 +196,3 @@ func (e Entries) Pods() (pods []*v1.Pod, skipped []error) {
 	}
 	return pods, skipped
 }
-
-// Network is the entry from which the offline engine restores the pod network.
-type Network = snapshot.Network

@@ -25,7 +25,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 const (
@@ -45,7 +44,7 @@ type sandboxes interface {
 // network configures the host's network in place of the node.
 type network struct {
 	session *Session
-	stored  *checkpoint.Network // nil if the checkpoint has no usable entry
+	stored  *snapshot.Network // nil if the checkpoint has no usable entry
 	host    networkpb.NetworkServiceClient
 	runtime sandboxes
 	// attended is lifecycle.Engine.UnfinishedPods.
@@ -63,7 +62,7 @@ func newNetwork(s *Session, o *lifecycle.Options, host networkpb.NetworkServiceC
 	n := &network{session: s, host: host, runtime: runtime, attended: s.Engine.UnfinishedPods}
 	o.AwaitNetwork = n.await
 	if data, ok := s.Entries[checkpoint.NetworkKey]; ok {
-		stored, err := checkpoint.Decode[checkpoint.Network](data)
+		stored, err := checkpoint.Decode[snapshot.Network](data)
 		if err != nil {
 			s.Logger.Warn("Skipped an entry of the offline checkpoint", "error", fmt.Errorf("%s: %w", checkpoint.NetworkKey, err))
 			return n
@@ -184,7 +183,7 @@ func withStatus(pod snapshot.Pod, attended *v1.Pod) snapshot.Pod {
 	pod.Ready = new(attended.DeletionTimestamp == nil && slices.ContainsFunc(attended.Status.Conditions, func(c v1.PodCondition) bool {
 		return c.Type == v1.PodReady && c.Status == v1.ConditionTrue
 	}))
-	if podrules.Static(attended) {
+	if cri.Static(attended) {
 		pod.MirrorName = attended.Namespace + "/" + attended.Name
 	}
 	if pod.HostNetwork {

@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
@@ -52,7 +53,7 @@ func TestContainersWaitForTheirNetworkPolicies(t *testing.T) {
 		t.Fatal(err)
 	}
 	entry := func(owner types.UID, externalCNI bool) checkpoint.Entries {
-		data, err := checkpoint.Encode(checkpoint.Network{
+		data, err := checkpoint.Encode(snapshot.Network{
 			Request: request, Owners: map[netip.Addr]types.UID{netip.MustParseAddr("10.0.0.2"): owner}, ExternalCNI: externalCNI,
 		}, nil)
 		if err != nil {

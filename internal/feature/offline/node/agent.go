@@ -23,6 +23,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
@@ -75,7 +76,7 @@ type Sources struct {
 	Pods func() (pods []*v1.Pod, synced bool)
 	// Node and Network return their entries, or nil while those are unknown.
 	Node           func() *checkpoint.Node
-	Network        func() *checkpoint.Network
+	Network        func() *snapshot.Network
 	Objects        lifecycle.Objects
 	Profiles       podsync.Profiles
 	RuntimeClasses podsync.RuntimeClasses

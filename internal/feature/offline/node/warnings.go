@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/klog/v2"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // Reasons of pod events.
@@ -27,7 +27,7 @@ func (a *Agent) checkPods(from *Sources, pods []*v1.Pod) {
 	checked := make(map[types.UID]bool, len(pods))
 	for _, pod := range included(pods) {
 		checked[pod.UID] = true
-		if _, stored := a.index[checkpoint.PodKey(pod.UID)]; stored || a.checked[pod.UID] || podrules.Static(pod) {
+		if _, stored := a.index[checkpoint.PodKey(pod.UID)]; stored || a.checked[pod.UID] || cri.Static(pod) {
 			continue
 		}
 		if message := evictionWarning(pod); message != "" {

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -85,7 +86,7 @@ func (g *gate) send(ctx context.Context, event lifecycle.PodEvent) {
 func (g *gate) observe(ctx context.Context, event lifecycle.PodEvent) *v1.Pod {
 	pod := event.Pod
 	switch {
-	case pod == nil || podrules.Static(pod):
+	case pod == nil || cri.Static(pod):
 		return pod
 	case event.Type == lifecycle.PodRemoved:
 		g.forget(pod.UID)
