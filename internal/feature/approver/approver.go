@@ -15,12 +15,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 const (
@@ -80,16 +80,7 @@ func Run(ctx context.Context, o Options) {
 func (o *Options) listWatch() cache.ListerWatcher {
 	csrs := o.Client.CertificatesV1().CertificateSigningRequests()
 	selector := fields.OneTermEqualSelector("spec.signerName", o.Policy.Signer).String()
-	return cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			opts.FieldSelector = selector
-			return csrs.List(ctx, opts)
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			opts.FieldSelector = selector
-			return csrs.Watch(ctx, opts)
-		},
-	}, o.Client)
+	return typedwatch.ListWatch(o.Client, typedwatch.WithFields(csrs, selector))
 }
 
 // sync reviews the pending CSRs of the listed nodes. It reads the pods live, because a cached address may belong to another pod

@@ -33,7 +33,7 @@ type view struct {
 func newView(client kubernetes.Interface, name string, clk clock.Clock) *view {
 	v := &view{name: name, changed: make(chan struct{}, 1)}
 	only := fields.OneTermEqualSelector(metav1.ObjectNameField, name).String()
-	lw := typedwatch.ListWatch(client, client.CoreV1().Nodes(), only, func(error) {})
+	lw := typedwatch.ListWatch(client, typedwatch.WithFields(client.CoreV1().Nodes(), only))
 	store := typedwatch.Store[*v1.Node]{What: "node " + name, OnPut: v.put, OnDelete: v.remove, OnList: v.replace}
 	v.reflector = cache.NewReflectorWithOptions(lw, &v1.Node{}, store, cache.ReflectorOptions{Name: "node", Clock: clk})
 	return v

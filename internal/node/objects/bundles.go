@@ -44,7 +44,7 @@ func newBundles(o Options) *bundles {
 		changed: o.Changed, clock: o.Clock, wanted: make(chan struct{}), synced: make(chan struct{}),
 		all: map[string]*certificatesv1.ClusterTrustBundle{}, readers: map[types.UID]struct{}{},
 	}
-	lw := typedwatch.ListWatch(o.Client, o.Client.CertificatesV1().ClusterTrustBundles(), "", func(error) {})
+	lw := typedwatch.ListWatch(o.Client, o.Client.CertificatesV1().ClusterTrustBundles())
 	store := typedwatch.Store[*certificatesv1.ClusterTrustBundle]{
 		What:     "trust bundles",
 		OnPut:    b.put,

@@ -41,7 +41,7 @@ func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 		},
 		listWatch: func(namespace, selector, minVersion string, observe func(error)) cache.ListerWatcher {
 			resource := notOlderThan[*v1.ConfigMapList]{Client: client.CoreV1().ConfigMaps(namespace), version: minVersion}
-			return typedwatch.ListWatch(client, resource, selector, observe)
+			return typedwatch.ListWatch(client, typedwatch.Observed(typedwatch.WithFields(resource, selector), observe))
 		},
 		immutable: func(m *v1.ConfigMap) bool { return ptr.Deref(m.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
@@ -58,7 +58,7 @@ func secretsOf(client kubernetes.Interface) kind[*v1.Secret] {
 		},
 		listWatch: func(namespace, selector, minVersion string, observe func(error)) cache.ListerWatcher {
 			resource := notOlderThan[*v1.SecretList]{Client: client.CoreV1().Secrets(namespace), version: minVersion}
-			return typedwatch.ListWatch(client, resource, selector, observe)
+			return typedwatch.ListWatch(client, typedwatch.Observed(typedwatch.WithFields(resource, selector), observe))
 		},
 		immutable: func(s *v1.Secret) bool { return ptr.Deref(s.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {

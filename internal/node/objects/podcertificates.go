@@ -61,7 +61,7 @@ func newPodCertificates(o Options) *podCertificates {
 		wanted: make(chan struct{}), wakeup: make(chan struct{}, 1), entries: map[certificateKey]*certificate{},
 	}
 	ours := fields.OneTermEqualSelector("spec.nodeName", o.Node).String()
-	lw := typedwatch.ListWatch(o.Client, o.Client.CertificatesV1().PodCertificateRequests(""), ours, func(error) {})
+	lw := typedwatch.ListWatch(o.Client, typedwatch.WithFields(o.Client.CertificatesV1().PodCertificateRequests(""), ours))
 	c.requests, c.controller = cache.NewInformerWithOptions(cache.InformerOptions{
 		ListerWatcher: lw, ObjectType: &certificatesv1.PodCertificateRequest{},
 		Handler: cache.ResourceEventHandlerFuncs{

@@ -37,7 +37,7 @@ type services struct {
 
 func newServices(o Options) *services {
 	s := &services{clock: o.Clock, synced: make(chan struct{}), all: map[string]map[string]*v1.Service{}}
-	lw := typedwatch.ListWatch(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll), "", func(error) {})
+	lw := typedwatch.ListWatch(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll))
 	store := typedwatch.Store[*v1.Service]{What: "services", Prepare: trimService, OnPut: s.put, OnDelete: s.remove, OnList: s.replace}
 	s.reflector = cache.NewReflectorWithOptions(lw, &v1.Service{}, store, cache.ReflectorOptions{Name: "services", Clock: o.Clock})
 	return s

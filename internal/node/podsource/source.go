@@ -14,14 +14,13 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
@@ -52,19 +51,8 @@ var _ lifecycle.PodSource = (*Source)(nil)
 
 // New returns a Source, which is idle until Run is called.
 func New(o Options) *Source {
-	lw := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			opts.FieldSelector = ofNode(o.Node).String()
-			if opts.ResourceVersion == "0" { // a stale list could lack the terminal phase that was written just before this start
-				opts.ResourceVersion = ""
-			}
-			return o.Client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, opts)
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			opts.FieldSelector = ofNode(o.Node).String()
-			return o.Client.CoreV1().Pods(metav1.NamespaceAll).Watch(ctx, opts)
-		},
-	}, o.Client)
+	pods := typedwatch.WithFields(o.Client.CoreV1().Pods(metav1.NamespaceAll), ofNode(o.Node).String())
+	lw := typedwatch.ListWatch(o.Client, freshLists{pods})
 	s := newStore()
 	return &Source{
 		client: o.Client.CoreV1(),
@@ -78,6 +66,16 @@ func New(o Options) *Source {
 		clock:  o.Clock,
 		logger: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
 	}
+}
+
+// freshLists never accepts a stale list, which could lack the terminal phase that was written just before this start.
+type freshLists struct{ typedwatch.Client[*v1.PodList] }
+
+func (c freshLists) List(ctx context.Context, opts metav1.ListOptions) (*v1.PodList, error) {
+	if opts.ResourceVersion == "0" {
+		opts.ResourceVersion = ""
+	}
+	return c.Client.List(ctx, opts)
 }
 
 // ofNode selects the pods that are bound to the node.

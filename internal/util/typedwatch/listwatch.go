@@ -8,34 +8,41 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 )
 
-// Client is the list and watch subset of a typed client-go client whose list type is L.
-type Client[L runtime.Object] interface {
-	List(ctx context.Context, opts metav1.ListOptions) (L, error)
-	Watch(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error)
+// ListWatch returns the source of a reflector or an informer. client is only used to detect WatchList support.
+func ListWatch[L runtime.Object](client kubernetes.Interface, resource Client[L]) cache.ListerWatcher {
+	return cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
+		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
+			return resource.List(ctx, options)
+		},
+		WatchFuncWithContext: resource.Watch,
+	}, client)
 }
 
-// ListWatch returns a ListerWatcher for the objects of resource that match the field selector, which may be empty. It passes
-// the error of every request, nil included, to observe. client is only used to detect WatchList support.
-func ListWatch[L runtime.Object](
-	client kubernetes.Interface, resource Client[L], selector string, observe func(error),
-) cache.ListerWatcher {
-	return cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, opts metav1.ListOptions) (runtime.Object, error) {
-			opts.FieldSelector = selector
-			list, err := resource.List(ctx, opts)
-			observe(err)
-			return list, err
-		},
-		WatchFuncWithContext: func(ctx context.Context, opts metav1.ListOptions) (watch.Interface, error) {
-			opts.FieldSelector = selector
-			w, err := resource.Watch(ctx, opts)
-			observe(err)
-			return w, err
-		},
-	}, client)
+// Unstreamed keeps a reflector from streaming its lists. A streamed list bypasses the list function, and the reflector collects it in a
+// store of its own.
+type Unstreamed struct{ *cache.ListWatch }
+
+// IsWatchListSemanticsUnSupported is the method through which a reflector detects this.
+func (Unstreamed) IsWatchListSemanticsUnSupported() bool { return true }
+
+// NewInformer returns an informer without indexes or resyncs. example is an empty object of the resource.
+func NewInformer[L runtime.Object](client kubernetes.Interface, resource Client[L], example runtime.Object) cache.SharedIndexInformer {
+	return cache.NewSharedIndexInformer(ListWatch(client, resource), example, 0, cache.Indexers{})
+}
+
+// Cached returns an informer's objects, or none for a nil informer. They must not be modified.
+func Cached[T metav1.Object](informer cache.SharedIndexInformer) (objects []T) {
+	if informer == nil {
+		return nil
+	}
+	for _, item := range informer.GetStore().List() {
+		if object, ok := item.(T); ok {
+			objects = append(objects, object)
+		}
+	}
+	return objects
 }

@@ -9,16 +9,15 @@ import (
 	"net/netip"
 	"time"
 
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // A pod can get connections before its status has reached the gateway.
@@ -33,7 +32,7 @@ type localPods struct {
 
 // newLocalPods does not start the cache. It fails if client may not list pods.
 func newLocalPods(ctx context.Context, client kubernetes.Interface, node string, clk clock.Clock) (*localPods, error) {
-	resource := podsOfNode{client: client, selector: fields.OneTermEqualSelector("spec.nodeName", node).String()}
+	resource := typedwatch.WithFields(client.CoreV1().Pods(metav1.NamespaceAll), fields.OneTermEqualSelector("spec.nodeName", node).String())
 	if _, err := resource.List(ctx, metav1.ListOptions{ResourceVersion: "0"}); err != nil {
 		return nil, fmt.Errorf("listing the pods of node %s: %w", node, apierr.Classify(err))
 	}
@@ -50,20 +49,4 @@ func (p *localPods) await(ctx context.Context, addr netip.Addr) bool {
 			return false
 		}
 	}
-}
-
-// podsOfNode is an objectcache.Resource.
-type podsOfNode struct {
-	client   kubernetes.Interface
-	selector string
-}
-
-func (p podsOfNode) List(ctx context.Context, o metav1.ListOptions) (*v1.PodList, error) {
-	o.FieldSelector = p.selector
-	return p.client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, o)
-}
-
-func (p podsOfNode) Watch(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-	o.FieldSelector = p.selector
-	return p.client.CoreV1().Pods(metav1.NamespaceAll).Watch(ctx, o)
 }

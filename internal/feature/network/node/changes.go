@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/cache"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // byService is the index of the EndpointSlices by the namespace/name of their Service.
@@ -70,7 +70,7 @@ func (s *serviceChanges) take(in *services.Input) (deleted []types.NamespacedNam
 	s.names = map[types.NamespacedName]bool{}
 	s.mu.Unlock()
 	if names == nil {
-		in.Services, in.Slices = objectcache.List[*v1.Service](s.services), objectcache.List[*discoveryv1.EndpointSlice](s.slices)
+		in.Services, in.Slices = typedwatch.Cached[*v1.Service](s.services), typedwatch.Cached[*discoveryv1.EndpointSlice](s.slices)
 	}
 	for name := range names {
 		object, _, _ := s.services.GetStore().GetByKey(name.String()) // an informer's store has no errors

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // clusterWatch owns the informers, and derives from them the directory of the other Tombolo nodes.
@@ -169,7 +170,7 @@ type topology struct {
 func (c *clusterWatch) readTopology(network hostNetwork) topology {
 	t := topology{serviceCIDRs: c.watcher.serviceCIDRs()}
 	if c.peers != nil {
-		t.ordinaryNodes = objectcache.List[*v1.Node](c.peers.Nodes)
+		t.ordinaryNodes = typedwatch.Cached[*v1.Node](c.peers.Nodes)
 		directory := c.peers.Directory(WholePool(c.settings.Pool))
 		c.scope.setOtherNodes(directory.Others(c.nodeName), t.ordinaryNodes)
 		t.hostCIDRs = c.hostCIDRsOf(t.ordinaryNodes, directory)

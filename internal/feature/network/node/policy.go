@@ -19,10 +19,10 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // gateTimeout bounds a container's wait for the policies of its pod.
@@ -149,8 +149,8 @@ func (b *policyBuilder) rebuildPolicies(cluster *clusterWatch, table *services.T
 // evaluator returns the current policies, and the UIDs of the pods on this node that they cover.
 func (b *policyBuilder) evaluator(cluster *clusterWatch, ownCIDRs []netip.Prefix) (*netpolicy.Evaluator, map[netip.Addr]types.UID) {
 	pods, local := indexPods(cluster.pods(), b.runningPods(), b.nodeName, ownCIDRs)
-	policies := objectcache.List[*networkingv1.NetworkPolicy](cluster.policies.policies)
-	return netpolicy.New(policies, objectcache.List[*v1.Namespace](cluster.policies.namespaces), pods), local
+	policies := typedwatch.Cached[*networkingv1.NetworkPolicy](cluster.policies.policies)
+	return netpolicy.New(policies, typedwatch.Cached[*v1.Namespace](cluster.policies.namespaces), pods), local
 }
 
 // indexPods returns the pod index for NetworkPolicy evaluation, and the UIDs of this node's pods by IP. running holds this node's

@@ -10,12 +10,13 @@ import (
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // policyRemedy follows the error of a node that may not create a policyWatcher.
@@ -51,13 +52,13 @@ func (w *policyWatcher) informers() objectcache.Group {
 	return objectcache.Group{w.policies, w.namespaces}
 }
 
-type listWatcher[L metav1.ListInterface] interface {
-	List(context.Context, metav1.ListOptions) (L, error)
-	Watch(context.Context, metav1.ListOptions) (watch.Interface, error)
+type listObject interface {
+	runtime.Object
+	metav1.ListInterface
 }
 
 // checkWatch tries both requests of an informer, which would itself retry a denied one forever and serve stale objects meanwhile.
-func checkWatch[L metav1.ListInterface](ctx context.Context, kind string, client listWatcher[L]) error {
+func checkWatch[L listObject](ctx context.Context, kind string, client typedwatch.Client[L]) error {
 	list, err := client.List(ctx, metav1.ListOptions{Limit: 1})
 	if err != nil {
 		return fmt.Errorf("listing %s: %w", kind, apierr.Classify(err))

@@ -19,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // watcher holds the informer caches from which the Service table is built.
@@ -89,7 +90,7 @@ func (w *watcher) others() objectcache.Group {
 
 // serviceCIDRs returns the cached Service CIDRs in order.
 func (w *watcher) serviceCIDRs() (cidrs []netip.Prefix) {
-	for _, object := range objectcache.List[*networkingv1.ServiceCIDR](w.cidrs) {
+	for _, object := range typedwatch.Cached[*networkingv1.ServiceCIDR](w.cidrs) {
 		cidrs = appendCIDRs(cidrs, object)
 	}
 	slices.SortFunc(cidrs, netip.Prefix.Compare)

@@ -53,19 +53,6 @@ func (g Group) AwaitSync(ctx context.Context) error {
 	return nil
 }
 
-// List returns an informer's objects, or none for a nil informer. They must not be modified.
-func List[T metav1.Object](informer cache.SharedIndexInformer) (objects []T) {
-	if informer == nil {
-		return nil
-	}
-	for _, item := range informer.GetStore().List() {
-		if object, ok := item.(T); ok {
-			objects = append(objects, object)
-		}
-	}
-	return objects
-}
-
 // strip removes the fields that the network does not need. It works in place, so that stripping an object again costs little memory.
 func strip(object any) {
 	switch o := object.(type) {

@@ -10,10 +10,11 @@ import (
 	metainternalversion "k8s.io/apimachinery/pkg/apis/meta/internalversion"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 const (
@@ -23,26 +24,20 @@ const (
 	maxPages = 400
 )
 
-// Resource is the typed client of one resource, with the list type L.
-type Resource[L runtime.Object] interface {
-	List(context.Context, metav1.ListOptions) (L, error)
-	Watch(context.Context, metav1.ListOptions) (watch.Interface, error)
-}
-
 // NewInformer returns an informer for a Group, on a resource of client. If the API server cannot stream lists, it lists in pages and
 // strips each one. The informers of client-go would decode the whole list first.
-func NewInformer[L runtime.Object](client kubernetes.Interface, resource Resource[L], example runtime.Object) cache.SharedIndexInformer {
-	return cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
-			return listStripped(ctx, resource)
-		},
-		WatchFuncWithContext: resource.Watch,
-	}, client), example, 0, cache.Indexers{})
+func NewInformer[L runtime.Object](
+	client kubernetes.Interface, resource typedwatch.Client[L], example runtime.Object,
+) cache.SharedIndexInformer {
+	return typedwatch.NewInformer(client, stripped[L]{resource}, example)
 }
 
-func listStripped[L runtime.Object](ctx context.Context, resource Resource[L]) (runtime.Object, error) {
+// stripped is a client whose lists hold only stripped objects.
+type stripped[L runtime.Object] struct{ typedwatch.Client[L] }
+
+func (s stripped[L]) List(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
 	all := &metainternalversion.List{}
-	version, err := listPages(ctx, resource, pageSize, func(page L) error {
+	version, err := listPages(ctx, s.Client, pageSize, func(page L) error {
 		// Each item is a copy, so that it does not keep its page in memory.
 		return meta.EachListItemWithAlloc(page, func(item runtime.Object) error {
 			strip(item)
@@ -59,7 +54,9 @@ func listStripped[L runtime.Object](ctx context.Context, resource Resource[L]) (
 
 // listPages lists the newest state, which satisfies any resource version that a Reflector requests, and returns its version. With the
 // version "0", the API server would ignore the limit. If the list expires between two pages, the Reflector starts again.
-func listPages[L runtime.Object](ctx context.Context, resource Resource[L], limit int64, use func(page L) error) (string, error) {
+func listPages[L runtime.Object](
+	ctx context.Context, resource typedwatch.Client[L], limit int64, use func(page L) error,
+) (string, error) {
 	for options := (metav1.ListOptions{Limit: limit}); ; {
 		page, err := resource.List(ctx, options)
 		if err != nil {

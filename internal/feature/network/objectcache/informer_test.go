@@ -21,6 +21,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
+
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // podCount is the number of pods that podServer has.
@@ -112,7 +114,7 @@ func TestInformerStripsAListInPages(t *testing.T) {
 	if err := (Group{informer}).AwaitSync(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	objects := List[*v1.Pod](informer)
+	objects := typedwatch.Cached[*v1.Pod](informer)
 	if len(objects) != podCount {
 		t.Fatalf("the cache has %d objects, want %d", len(objects), podCount)
 	}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // podPageSize keeps a decoded page well below the size of the cache of a large cluster.
@@ -28,7 +29,7 @@ const podPageSize = 50
 
 // Pods caches the pods that hold an address, and all pods of one node. It is safe for concurrent use.
 type Pods struct {
-	resource Resource[*v1.PodList]
+	resource typedwatch.Client[*v1.PodList]
 	node     string
 	changed  func()
 	// interner belongs to the Reflector.
@@ -44,16 +45,26 @@ type Pods struct {
 }
 
 // NewPods returns an empty cache for a node.
-func NewPods(resource Resource[*v1.PodList], node string) *Pods {
+func NewPods(resource typedwatch.Client[*v1.PodList], node string) *Pods {
 	return &Pods{resource: resource, node: node, synced: make(chan struct{}), index: podindex.New()}
 }
 
 // Start updates the cache in running until ctx is canceled. It calls changed, which must not block, whenever there is a new Snapshot.
 func (p *Pods) Start(ctx context.Context, running *sync.WaitGroup, changed func()) {
 	p.changed = changed
-	source := unstreamed{&cache.ListWatch{ListWithContextFunc: p.relist, WatchFuncWithContext: p.resource.Watch}}
-	reflector := cache.NewReflector(source, &v1.Pod{}, podStore{p}, 0)
+	source := typedwatch.Unstreamed{ListWatch: &cache.ListWatch{ListWithContextFunc: p.relist, WatchFuncWithContext: p.resource.Watch}}
+	reflector := cache.NewReflector(source, &v1.Pod{}, p.store(), 0)
 	running.Go(func() { reflector.RunWithContext(ctx) })
+}
+
+// store applies a Reflector's watch events to the cache.
+func (p *Pods) store() typedwatch.Store[*v1.Pod] {
+	return typedwatch.Store[*v1.Pod]{
+		What:     "pods",
+		OnPut:    func(pod *v1.Pod) { p.set(pod, p.recordsOf(pod)) },
+		OnDelete: func(pod *v1.Pod) { p.set(pod, nil) },
+		OnList:   func([]*v1.Pod) {}, // relist has replaced the cache
+	}
 }
 
 // AwaitSync waits for the first list. The error is Unavailable.
@@ -141,8 +152,8 @@ func (p *Pods) publish() {
 	p.changed()
 }
 
-// AllPods returns the Resource of the pods in all namespaces.
-func AllPods(client kubernetes.Interface) Resource[*v1.PodList] { return allPods{client} }
+// AllPods returns a client of the pods in all namespaces.
+func AllPods(client kubernetes.Interface) typedwatch.Client[*v1.PodList] { return allPods{client} }
 
 type allPods struct{ client kubernetes.Interface }
 
@@ -156,32 +167,3 @@ func (a allPods) List(ctx context.Context, options metav1.ListOptions) (*v1.PodL
 func (a allPods) Watch(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 	return a.client.CoreV1().Pods(metav1.NamespaceAll).Watch(ctx, options)
 }
-
-// unstreamed keeps a Reflector from streaming its lists, which it would collect in a store of its own.
-type unstreamed struct{ *cache.ListWatch }
-
-func (unstreamed) IsWatchListSemanticsUnSupported() bool { return true }
-
-// podStore applies a Reflector's watch events to the cache.
-type podStore struct{ pods *Pods }
-
-func (s podStore) Add(object any) error { return s.Update(object) }
-
-func (s podStore) Update(object any) error {
-	if pod, ok := object.(*v1.Pod); ok {
-		s.pods.set(pod, s.pods.recordsOf(pod))
-	}
-	return nil
-}
-
-func (s podStore) Delete(object any) error {
-	if pod, ok := object.(*v1.Pod); ok {
-		s.pods.set(pod, nil)
-	}
-	return nil
-}
-
-// Replace does nothing, because relist has replaced the cache.
-func (podStore) Replace([]any, string) error { return nil }
-
-func (podStore) Resync() error { return nil }

@@ -62,7 +62,7 @@ func TestPodsRelistDropsDeletedPodsAndSharesTheOthers(t *testing.T) {
 func TestPodsFollowEvents(t *testing.T) {
 	pods, changed := NewPods(nil, "edge"), false
 	pods.changed = func() { changed = true }
-	store, old, next, own := podStore{pods}, deploymentPod(1), deploymentPod(2), deploymentPod(3)
+	store, old, next, own := pods.store(), deploymentPod(1), deploymentPod(2), deploymentPod(3)
 	addr := netip.MustParseAddr(old.Status.PodIPs[0].IP)
 	old.Labels["role"] = "old"
 	next.Labels["role"] = "next"

@@ -19,20 +19,21 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // minRetryDelay gets jitter of up to the same length, so that the clients do not all reach a returning API server at once.
 const minRetryDelay = 500 * time.Millisecond
 
-// Retrying returns a Resource of client that repeats each request until an API server serves it. An informer would instead raise its
+// Retrying returns a client that repeats each request of resource until an API server serves it. An informer would instead raise its
 // backoff to a minute, and stay outdated for twice as long after the outage. It still backs off from a server that rejects it.
-func Retrying[L runtime.Object](client kubernetes.Interface, resource Resource[L], clk clock.Clock) Resource[L] {
+func Retrying[L runtime.Object](client kubernetes.Interface, resource typedwatch.Client[L], clk clock.Clock) typedwatch.Client[L] {
 	return retrying[L]{client: client, resource: resource, clock: clk}
 }
 
 type retrying[L runtime.Object] struct {
 	client   kubernetes.Interface
-	resource Resource[L]
+	resource typedwatch.Client[L]
 	clock    clock.Clock
 }
 

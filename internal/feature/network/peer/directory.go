@@ -14,7 +14,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	coordinationinformers "k8s.io/client-go/informers/coordination/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
@@ -24,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // RecordVersion is the format version of Record. A record with another version is ignored.
@@ -171,16 +171,16 @@ func NewWatch(ctx context.Context, client kubernetes.Interface, clk clock.Clock)
 	if _, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 1}); err != nil {
 		return nil, fmt.Errorf("listing Nodes: %w", apierr.Classify(err))
 	}
-	probe, err := client.CoordinationV1().Leases(v1.NamespaceNodeLease).Watch(ctx, metav1.ListOptions{LabelSelector: networkpb.LabelPodCIDR})
+	leases := typedwatch.WithLabels(client.CoordinationV1().Leases(v1.NamespaceNodeLease), networkpb.LabelPodCIDR)
+	probe, err := leases.Watch(ctx, metav1.ListOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("watching the Leases of pod CIDRs: %w", apierr.Classify(err))
 	}
 	probe.Stop()
 	return &Watch{
 		// A node that starts when the API server returns has no traffic until its peers have read its key.
-		Nodes: objectcache.NewInformer(client, objectcache.Retrying(client, client.CoreV1().Nodes(), clk), &v1.Node{}),
-		Leases: coordinationinformers.NewFilteredLeaseInformer(client, v1.NamespaceNodeLease, 0, nil,
-			func(o *metav1.ListOptions) { o.LabelSelector = networkpb.LabelPodCIDR }),
+		Nodes:  objectcache.NewInformer(client, objectcache.Retrying(client, client.CoreV1().Nodes(), clk), &v1.Node{}),
+		Leases: typedwatch.NewInformer(client, leases, &coordinationv1.Lease{}),
 	}, nil
 }
 
@@ -189,7 +189,7 @@ func (w *Watch) Informers() objectcache.Group { return objectcache.Group{w.Nodes
 
 // Directory builds a Directory from the cached objects.
 func (w *Watch) Directory(pool []netip.Prefix) *Directory {
-	return NewDirectory(objectcache.List[*v1.Node](w.Nodes), objectcache.List[*coordinationv1.Lease](w.Leases), pool)
+	return NewDirectory(typedwatch.Cached[*v1.Node](w.Nodes), typedwatch.Cached[*coordinationv1.Lease](w.Leases), pool)
 }
 
 // Others returns the pod CIDRs of all nodes but the named one, sorted by address.

@@ -12,12 +12,11 @@ import (
 	"time"
 
 	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // syncTimeout bounds the wait for the first list of CSIDrivers.
@@ -37,20 +36,10 @@ type csiDrivers struct {
 func newCSIDrivers(api kubernetes.Interface, clk clock.Clock) *csiDrivers {
 	d := &csiDrivers{clock: clk, wanted: make(chan struct{})}
 	d.want = sync.OnceFunc(func() { close(d.wanted) })
+	drivers := typedwatch.Observed(api.StorageV1().CSIDrivers(), func(err error) { d.failure.Store(&err) })
 	d.store, d.informer = cache.NewInformerWithOptions(cache.InformerOptions{
 		ObjectType: &storagev1.CSIDriver{}, Handler: cache.ResourceEventHandlerFuncs{},
-		ListerWatcher: cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-			ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-				list, err := api.StorageV1().CSIDrivers().List(ctx, o)
-				d.failure.Store(&err)
-				return list, err
-			},
-			WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-				w, err := api.StorageV1().CSIDrivers().Watch(ctx, o)
-				d.failure.Store(&err)
-				return w, err
-			},
-		}, api),
+		ListerWatcher: typedwatch.ListWatch(api, drivers),
 	})
 	return d
 }
