@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 )
 
@@ -40,10 +41,7 @@ func (e *Engine) Refresh(pods []types.UID) {
 		e.refresh.pods[uid] = struct{}{}
 	}
 	e.refresh.mu.Unlock()
-	select {
-	case e.refresh.wanted <- struct{}{}:
-	default:
-	}
+	wakeup.Send(e.refresh.wanted)
 }
 
 func (e *Engine) handleRefreshes() {

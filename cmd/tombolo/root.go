@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // Exit codes of the process.
@@ -230,8 +231,5 @@ func (p *process) execute(ctx context.Context, root *cobra.Command) (*cobra.Comm
 
 // requireGracefulStop makes execute wait for the command to return after a signal.
 func (p *process) requireGracefulStop() {
-	select {
-	case p.graceful <- struct{}{}:
-	default:
-	}
+	wakeup.Send(p.graceful)
 }

@@ -21,6 +21,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 )
 
@@ -119,10 +120,7 @@ func (c *Collector) Run(ctx context.Context) {
 
 // Trigger requests an immediate pass from Run. It never blocks.
 func (c *Collector) Trigger() {
-	select {
-	case c.trigger <- struct{}{}:
-	default: // a pass is already requested
-	}
+	wakeup.Send(c.trigger)
 }
 
 // report logs a failed pass and, unless the host was unreachable, records an event.

@@ -22,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // These values match the kubelet's generic PLEG.
@@ -191,10 +192,7 @@ func (p *PLEG) request(uid types.UID, t time.Time) {
 }
 
 func (p *PLEG) wakeLoop() {
-	select {
-	case p.wake <- struct{}{}:
-	default:
-	}
+	wakeup.Send(p.wake)
 }
 
 // takeInspection reports whether RequestInspection was called for the pod, and clears that request.

@@ -16,6 +16,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // Options configure New. Steps, Cache and Clock are required.
@@ -137,10 +139,7 @@ func (wk *worker) mergeSpec(u *Update) {
 }
 
 func (wk *worker) signal() {
-	select {
-	case wk.wake <- struct{}{}:
-	default:
-	}
+	wakeup.Send(wk.wake)
 }
 
 // Forget drops the finished pods that are not in desired. It must only be called with a complete desired set.

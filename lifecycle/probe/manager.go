@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -162,7 +163,7 @@ func (m *Manager) ensure(
 		if kind != podrules.ReadinessProbe || m.results.get(kind, w.containerID()) != podrules.ProbeSucceeded {
 			w.wakeUp()
 		}
-		signal(w.check)
+		wakeup.Send(w.check)
 		return
 	}
 	w := newWorker(m, pod, c, kind, spec)

@@ -27,6 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/execprobe"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -111,7 +112,7 @@ func requireSameHistory(t *testing.T, script func(*player)) int32 {
 			w.mu.Unlock()
 			w.m.mu.Lock()
 			for _, worker := range w.m.pods["a"].workers {
-				signal(worker.check)
+				wakeup.Send(worker.check)
 			}
 			w.m.mu.Unlock()
 			p.until(10*time.Minute - 4*time.Millisecond)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -72,14 +73,7 @@ func newWorker(m *Manager, pod *v1.Pod, c *v1.Container, kind podrules.ProbeKind
 }
 
 // wakeUp triggers an immediate tick without blocking.
-func (w *worker) wakeUp() { signal(w.wake) }
-
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
+func (w *worker) wakeUp() { wakeup.Send(w.wake) }
 
 // stopsOnTermination reports whether the probe stops when its pod starts terminating.
 func (w *worker) stopsOnTermination() bool {

@@ -7,6 +7,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // Run writes statuses until ctx is done, and then waits for in-flight Sink calls.
@@ -124,8 +126,5 @@ func (m *Manager) enqueueDiffering() {
 }
 
 func (m *Manager) wakeUp() {
-	select {
-	case m.wake <- struct{}{}:
-	default:
-	}
+	wakeup.Send(m.wake)
 }

@@ -13,6 +13,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 type pollResult struct {
@@ -72,10 +73,7 @@ func (m *Monitor) poll(ctx context.Context) {
 	m.updateHealth(&a)
 	before, after := m.updateState(&a)
 	m.report(before, after)
-	select {
-	case m.changes <- struct{}{}:
-	default:
-	}
+	wakeup.Send(m.changes)
 }
 
 // updateHealth records a poll's successes and failures. A link failure cancels the in-flight requests and is not counted

@@ -21,6 +21,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -51,10 +52,7 @@ func Run(ctx context.Context, o Options) {
 	store, informer := cache.NewInformerWithOptions(cache.InformerOptions{
 		ListerWatcher: o.listWatch(), ObjectType: &certificatesv1.CertificateSigningRequest{},
 		Handler: cache.ResourceEventHandlerFuncs{AddFunc: func(any) {
-			select {
-			case changed <- struct{}{}:
-			default:
-			}
+			wakeup.Send(changed)
 		}},
 	})
 	var wg sync.WaitGroup

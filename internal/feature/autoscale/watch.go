@@ -25,6 +25,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const unfinishedPods = "status.phase!=Succeeded,status.phase!=Failed"
@@ -121,10 +122,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*wat
 	changed := func(before, after any) {
 		old, _ := before.(*v1.Pod)
 		if pod, _ := after.(*v1.Pod); pod != nil && isPending(pod) && (old == nil || !isPending(old)) {
-			select {
-			case w.wake <- struct{}{}:
-			default:
-			}
+			wakeup.Send(w.wake)
 		}
 		if old == nil || !strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") {
 			return

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -75,10 +76,7 @@ func (t *tester) poll(status *runtimeapi.StatusResponse) {
 			return
 		}
 	}
-	select {
-	case t.polled <- struct{}{}:
-	default:
-	}
+	wakeup.Send(t.polled)
 }
 
 func (t *tester) run(ctx context.Context) {

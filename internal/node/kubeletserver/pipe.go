@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -176,10 +177,7 @@ func (p *pipe) copyIn(held chan<- struct{}) error {
 	for {
 		n, err := p.fromClient.Read(chunk)
 		if n > 0 && p.forwardInput(chunk[:n]) {
-			select {
-			case held <- struct{}{}:
-			default:
-			}
+			wakeup.Send(held)
 		}
 		switch {
 		case errors.Is(err, io.EOF):

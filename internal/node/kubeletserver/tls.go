@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
@@ -31,10 +32,7 @@ const clientCATimeout = 5 * time.Second
 type changeSignal chan struct{}
 
 func (n changeSignal) Enqueue() {
-	select {
-	case n <- struct{}{}:
-	default:
-	}
+	wakeup.Send(n)
 }
 
 // tlsState holds the serving certificate and the client CA, which run keeps up to date.

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // view caches this node's Node object. It watches by name, because the Node authorizer lets a node read only its own Node.
@@ -85,8 +86,5 @@ func (v *view) change(f func()) {
 		v.last = v.node
 	}
 	v.mu.Unlock()
-	select {
-	case v.changed <- struct{}{}:
-	default:
-	}
+	wakeup.Send(v.changed)
 }

@@ -204,11 +204,3 @@ func ensureClosed(ch chan struct{}) {
 		close(ch)
 	}
 }
-
-// signal sends on a one-slot channel without blocking, so that signals are coalesced.
-func signal(ch chan<- struct{}) {
-	select {
-	case ch <- struct{}{}:
-	default:
-	}
-}

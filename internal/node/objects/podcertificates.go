@@ -24,6 +24,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -147,7 +148,7 @@ func (c *podCertificates) ensureRequest(ctx context.Context, k *certificate) {
 		k.retryAt = c.clock.Now().Add(k.retryBackoff.Step())
 	}
 	c.mu.Unlock()
-	signal(c.wakeup)
+	wakeup.Send(c.wakeup)
 	if err != nil {
 		c.log.Warn("Failed to request a pod certificate", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "signer", want.SignerName, "error", err)
 		return
@@ -213,7 +214,7 @@ func (c *podCertificates) onUpdate(obj any) {
 		c.event(pod, denialReason(pcr), denial.Error())
 	}
 	c.changed([]types.UID{pod.UID})
-	signal(c.wakeup)
+	wakeup.Send(c.wakeup)
 }
 
 // findPending returns the certificate that is waiting for the named request, or nil. The caller must hold c.mu.
@@ -245,7 +246,7 @@ func (c *podCertificates) abandon(name types.NamespacedName) {
 	}
 	c.mu.Unlock()
 	if k != nil {
-		signal(c.wakeup)
+		wakeup.Send(c.wakeup)
 	}
 }
 

@@ -25,6 +25,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -119,7 +120,7 @@ func (t *tokens) get(ctx context.Context, pod *v1.Pod, audience string, seconds 
 	if err := t.requestWithRetry(ctx, k); err != nil {
 		return "", fmt.Errorf("failed to fetch token: %w", err)
 	}
-	signal(t.wakeup)
+	wakeup.Send(t.wakeup)
 	value, _, err := t.cached(k)
 	return value, err
 }

@@ -19,6 +19,7 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
@@ -61,7 +62,7 @@ func (c *Controlled) Live(ctx context.Context, namespace, name string) (*v1.Pod,
 
 // Accept makes the cached version of pod a desired pod. It returns NotFound if the cache has no such pod bound to the node.
 func (c *Controlled) Accept(pod *v1.Pod) error {
-	defer signal(c.wake)
+	defer wakeup.Send(c.wake)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.cached(pod) == nil {
@@ -73,7 +74,7 @@ func (c *Controlled) Accept(pod *v1.Pod) error {
 
 // Delete terminates a pod: gracefully if its deletion was requested in the API, and otherwise like a pod that was force-deleted.
 func (c *Controlled) Delete(pod *v1.Pod) {
-	defer signal(c.wake)
+	defer wakeup.Send(c.wake)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if cached := c.cached(pod); cached != nil {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // store is the reflector's store. It holds the latest version of every pod by UID.
@@ -114,7 +115,7 @@ func (s *store) replace(list []*v1.Pod) {
 		}
 		if missing {
 			s.hold(pods)
-			signal(s.recheck)
+			wakeup.Send(s.recheck)
 		}
 		s.pods, s.synced = pods, true
 	})
@@ -134,14 +135,7 @@ func (s *store) change(f func()) {
 	s.mu.Lock()
 	f()
 	s.mu.Unlock()
-	signal(s.changed)
-}
-
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
+	wakeup.Send(s.changed)
 }
 
 // preparePod validates a pod from the reflector and drops its managedFields, which are unused and often double the pod's size.

@@ -25,6 +25,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
@@ -83,7 +84,7 @@ func (f *feed) run(ctx context.Context, send func(context.Context, lifecycle.Pod
 	hints := make(chan struct{}, 1)
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { f.origin.hint(ctx, func() { signal(hints) }) })
+	wg.Go(func() { f.origin.hint(ctx, func() { wakeup.Send(hints) }) })
 	timer := f.clock.NewTimer(readPeriod)
 	defer timer.Stop()
 	for {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -97,14 +98,14 @@ func (m *mirrors) updateStatic(pod *v1.Pod, wanted bool) {
 		}
 	}
 	m.mu.Unlock()
-	signal(m.wake)
+	wakeup.Send(m.wake)
 }
 
 // updateMirror records whether a mirror pod exists in the API. If it does, updateMirror returns its static pod, if any.
 func (m *mirrors) updateMirror(pod *v1.Pod, exists bool) *v1.Pod {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	defer signal(m.wake)
+	defer wakeup.Send(m.wake)
 	name := nameOf(pod)
 	if exists {
 		m.present[name] = pod
@@ -124,14 +125,6 @@ func (m *mirrors) isStatic(name types.NamespacedName, uid types.UID) bool {
 	defer m.mu.Unlock()
 	static, mirror := m.static[name], m.present[name]
 	return static != nil && static.UID == uid || mirror != nil && staticUID(mirror) == uid
-}
-
-// signal wakes the receiver of c without blocking.
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }
 
 // run reconciles mirror pods until ctx is canceled.

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -82,7 +83,7 @@ type sentSegment struct {
 
 func (c *carrier) signal() {
 	if c != nil {
-		notify(c.wake)
+		wakeup.Send(c.wake)
 	}
 }
 

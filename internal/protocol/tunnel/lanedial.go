@@ -13,6 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -120,5 +121,5 @@ func (r *Resumable) dialLane(credentials lanes.Credentials, failover bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.dialer.finished(err == nil, failover, r.opts.Clock.Now())
-	notify(r.changed)
+	wakeup.Send(r.changed)
 }

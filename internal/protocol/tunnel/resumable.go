@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // shutdownTimeout is how long a closing tunnel waits for the peer to confirm the shutdown.
@@ -267,7 +268,7 @@ func (r *Resumable) remove(c *carrier, cause error) {
 func (r *Resumable) carriersChanged() {
 	r.detached = r.main == nil && len(r.lanes) == 0
 	r.wakeWriters()
-	notify(r.changed)
+	wakeup.Send(r.changed)
 }
 
 // carriers returns all of the tunnel's connections in a new slice.

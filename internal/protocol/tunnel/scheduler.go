@@ -64,14 +64,6 @@ func (s *scheduler) enqueue(f *Flow, frame *networkpb.Frame) {
 	s.signal()
 }
 
-// notify wakes the goroutine that waits on a channel with a capacity of one.
-func notify(wake chan<- struct{}) {
-	select {
-	case wake <- struct{}{}:
-	default:
-	}
-}
-
 // next dequeues the frames of one batch: first priority frames, if urgent is true, and then bulk data until the batch reaches bulkBytes.
 // Priority frames get at most half of batchBytes, so they cannot starve bulk data.
 func (s *scheduler) next(urgent bool, bulkBytes int) (frames []*networkpb.Frame) {

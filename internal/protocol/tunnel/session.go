@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -99,7 +100,7 @@ func NewSession(stream Stream, o Options) *Session {
 		wake: make(chan struct{}, 1),
 	}
 	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
-	s.out.signal = func() { notify(s.wake) }
+	s.out.signal = func() { wakeup.Send(s.wake) }
 	if o.EvenIDs {
 		s.nextID = 2
 	}

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -57,7 +59,7 @@ func (r *Resumable) supervise() {
 func (r *Resumable) resumeBusyChecks() {
 	if r.checksIdle {
 		r.checksIdle = false
-		notify(r.changed)
+		wakeup.Send(r.changed)
 	}
 }
 

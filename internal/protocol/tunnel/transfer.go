@@ -8,6 +8,7 @@ import (
 	"runtime"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -194,7 +195,7 @@ func (r *Resumable) receive(c *carrier, segment *networkpb.Segment) error {
 		return err
 	}
 	if r.dialer.setPeerDemand(int(min(segment.GetLanes(), maxLanes)), now) {
-		notify(r.changed)
+		wakeup.Send(r.changed)
 	}
 	if len(segment.GetFrames()) > 0 {
 		c.usedAt = now

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // link opens the mirror's tunnel when a call needs it, and resumes it until it ends.
@@ -61,10 +62,7 @@ func (l *link) await(ctx context.Context) error {
 	if connected {
 		return nil
 	}
-	select {
-	case l.demand <- struct{}{}:
-	default:
-	}
+	wakeup.Send(l.demand)
 	select {
 	case <-next.done:
 		return next.err

@@ -30,6 +30,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -190,10 +191,7 @@ func (g *gateway) watch(ctx context.Context, running *sync.WaitGroup, changed ch
 		switch {
 		case err == nil:
 			watch.Informers().Start(ctx, running, func() {
-				select {
-				case changed <- struct{}{}:
-				default:
-				}
+				wakeup.Send(changed)
 			})
 			if g.pods != nil {
 				g.pods.Start(ctx, running, func() {})

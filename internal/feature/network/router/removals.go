@@ -15,6 +15,8 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // removalInterval is the shortest time between two reports. It bounds the cost of a fight with software that deletes each rule at once.
@@ -51,10 +53,7 @@ func receiveRemovals(conn *mdnetlink.Conn, pending chan<- struct{}) {
 			return
 		}
 		if lost || slices.ContainsFunc(messages, isRemoval) {
-			select {
-			case pending <- struct{}{}:
-			default:
-			}
+			wakeup.Send(pending)
 		}
 	}
 }

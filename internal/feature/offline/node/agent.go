@@ -29,6 +29,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
@@ -113,15 +114,8 @@ func New(o Options) *Agent {
 
 // Changed reports that a pod or a referenced object has changed. It never blocks.
 func (a *Agent) Changed() {
-	signal(a.wakeSender)
-	signal(a.wakeResolver)
-}
-
-func signal(wake chan<- struct{}) {
-	select {
-	case wake <- struct{}{}:
-	default:
-	}
+	wakeup.Send(a.wakeSender)
+	wakeup.Send(a.wakeResolver)
 }
 
 // Run updates the checkpoint until ctx is canceled, and then returns nil. It returns ErrTakeover when the node has to resume.
@@ -135,7 +129,7 @@ func (a *Agent) Run(ctx context.Context, from Sources) error {
 	running.Go(func() {
 		for ok := true; ok; ok = a.sleep(ctx, heartbeatPeriod, a.wakeResolver) {
 			if objects.resolve(ctx) {
-				signal(a.wakeSender)
+				wakeup.Send(a.wakeSender)
 			}
 		}
 	})

@@ -10,6 +10,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // deletions holds the deletions that the checkpoint must have before the engine learns of them. It is safe for concurrent use.
@@ -28,7 +30,7 @@ type deletion struct {
 // termination has begun. It waits while the host is unreachable, but not for a host that keeps no checkpoint or fails to write it.
 func (a *Agent) CheckpointDeletion(ctx context.Context, pod *v1.Pod) error {
 	stored := a.deletions.add(pod)
-	signal(a.wakeSender)
+	wakeup.Send(a.wakeSender)
 	select {
 	case <-stored:
 		return nil

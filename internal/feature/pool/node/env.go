@@ -76,10 +76,3 @@ func (e *env) retry(ctx context.Context, action string, do func(context.Context)
 		e.o.Logger.Warn("Pool operation failed; retrying", "action", action, "error", err)
 	}
 }
-
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}

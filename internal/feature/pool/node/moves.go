@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // reasonKeyConflict is the reason of the event on a Node for which two keys have requested a certificate of the next CA.
@@ -96,7 +97,7 @@ func (m *moves) accepted(cert *x509.Certificate, protocols []string) string {
 	m.link = hostLink{cert: cert, hello: poolca.ParseHello(protocols)}
 	m.link.notice = m.link.noticeFor(c)
 	if c.Next != nil {
-		signal(m.changed)
+		wakeup.Send(m.changed)
 	}
 	m.closeOutdatedLink(c) // the rotation may have finished during the handshake
 	return m.link.notice.String()
@@ -106,7 +107,7 @@ func (m *moves) accepted(cert *x509.Certificate, protocols []string) string {
 func (m *moves) followCAs() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	signal(m.changed)
+	wakeup.Send(m.changed)
 	m.closeOutdatedLink(m.issuer.current.Load())
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // repairer restores what the Secret and the slot's Lease lose.
@@ -64,7 +65,7 @@ func (r *repairer) leaseSource() *source {
 	observe := func(all bool, slots []store.Slot) {
 		r.view.setSlots(all, slots...)
 		if slices.ContainsFunc(slots, func(slot store.Slot) bool { return slot.Index == r.o.Slot && r.slot.isOutdated(slot) }) {
-			signal(r.leaseChanged)
+			wakeup.Send(r.leaseChanged)
 		}
 	}
 	return &source{
@@ -97,7 +98,7 @@ func (r *repairer) leaseSource() *source {
 					r.view.deleteSlot(index)
 				}
 				if lease.Name == store.NodeName(name.Name, r.o.Slot) {
-					signal(r.leaseChanged)
+					wakeup.Send(r.leaseChanged)
 				}
 			},
 		},
@@ -178,7 +179,7 @@ func (r *repairer) observe(secret *v1.Secret) error {
 	r.view.remember(stored)
 	r.view.rememberWithdrawals(secret, r.o.Clock.Now())
 	if changed, _ := r.repairSecret(secret.DeepCopy()); changed { // it fails only where ReleasesOf does
-		signal(r.view.secretDamaged)
+		wakeup.Send(r.view.secretDamaged)
 	}
 	return err
 }

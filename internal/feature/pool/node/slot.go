@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // How often a Member reads its Lease. A host's connection and the watch trigger a read too, so a free slot rarely polls.
@@ -121,7 +122,7 @@ func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bo
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now.Volume != s.last.Volume {
-		signal(s.changed)
+		wakeup.Send(s.changed)
 	}
 	s.last = now
 	claim := now.Claim
@@ -129,7 +130,7 @@ func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bo
 		return nil
 	}
 	s.current, s.notAfter = claim, time.Time{}
-	signal(s.changed)
+	wakeup.Send(s.changed)
 	return nil
 }
 
@@ -152,7 +153,7 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 		if other := slot.Claim; other != nil && other.Joined.After(held.Joined) {
 			// That host joined in the gap, and has never had a pod. The release lets it join again.
 			s.view.remember(store.ReleaseOf(s.o.Slot, &store.Claim{ID: other.ID, Joined: held.Joined}, store.ReasonRevoked))
-			signal(s.view.secretDamaged)
+			wakeup.Send(s.view.secretDamaged)
 		}
 		slot.Claim, slot.Awaited = held, s.lastRead().Awaited
 	}

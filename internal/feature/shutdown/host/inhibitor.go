@@ -12,6 +12,8 @@ import (
 
 	"github.com/godbus/dbus/v5"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -97,10 +99,7 @@ func (i *Inhibitor) change(edit func()) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	edit()
-	select {
-	case i.wake <- struct{}{}:
-	default:
-	}
+	wakeup.Send(i.wake)
 }
 
 func (i *Inhibitor) run(ctx context.Context) {

@@ -14,6 +14,8 @@ import (
 
 	"github.com/miekg/dns"
 	"k8s.io/utils/lru"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -102,10 +104,7 @@ func (c *cache) put(k key, answer *dns.Msg, now time.Time) {
 	if old := c.entries[k]; old != nil && old.digest == e.digest && now.Sub(old.changedAt) < refreshPeriod {
 		e.changedAt = old.changedAt
 	} else {
-		select {
-		case c.changed <- struct{}{}:
-		default:
-		}
+		wakeup.Send(c.changed)
 	}
 	c.entries[k] = e
 	c.recent.Add(k, nil)

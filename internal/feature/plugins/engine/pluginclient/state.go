@@ -13,6 +13,7 @@ import (
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // ErrUnsupported reports that the host does not serve PluginService.
@@ -99,10 +100,7 @@ func (c *Client) await(ctx context.Context, met func() bool) (*State, error) {
 			defer timer.Stop()
 			timeout = timer.C()
 		}
-		select {
-		case c.retryNow <- struct{}{}:
-		default:
-		}
+		wakeup.Send(c.retryNow)
 		select {
 		case <-state.Changed:
 		case <-timeout:

@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -55,10 +56,7 @@ func New(o Options) *Publisher {
 
 // PodsChanged reports that the result of Options.Pods may have changed. It does not block.
 func (p *Publisher) PodsChanged() {
-	select {
-	case p.podsChanged <- struct{}{}:
-	default:
-	}
+	wakeup.Send(p.podsChanged)
 }
 
 // Run publishes the table after each change of the pods or the records, until ctx is canceled.

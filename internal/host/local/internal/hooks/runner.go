@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/validate"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // runtimeTimeout bounds the runtime queries that precede a hook.
@@ -174,10 +175,7 @@ func (r *hookRun) shorten(deadline time.Time) {
 		return
 	}
 	r.deadline = deadline
-	select {
-	case r.moved <- struct{}{}:
-	default: // a signal is already pending
-	}
+	wakeup.Send(r.moved)
 }
 
 // left returns the time until the run's deadline, and whether it has one.

@@ -22,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -256,8 +257,5 @@ func (w *podWatch) followEvents(ctx context.Context) {
 
 // requestRelist wakes the watch. Pending requests are coalesced.
 func (w *podWatch) requestRelist() {
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
+	wakeup.Send(w.wake)
 }
