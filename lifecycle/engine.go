@@ -32,6 +32,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/probe"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
@@ -63,9 +64,7 @@ type Options struct {
 	Sink     status.Sink
 	Recorder record.EventRecorder
 	Identity cri.Identity
-	// ClusterDNS and ClusterDomain are the kubelet settings of the same names.
-	ClusterDNS    []string
-	ClusterDomain string
+	Settings settings.Pods
 	// DiscoverDNS is podsync.Options.DiscoverDNS. It may be nil.
 	DiscoverDNS func(ctx context.Context) (servers []string, domain string, err error)
 	// ResolvConf is podsync.Options.ResolvConf.
@@ -79,10 +78,6 @@ type Options struct {
 	// Unreachable, if set, reports whether the cluster has no path to the pods. Their Ready condition is then false in the API, so that
 	// they leave their Services. It must not block.
 	Unreachable func() bool
-	// MaxPods is the maximum number of active pods. Zero means the Node's allocatable pod count, and a negative value none.
-	MaxPods int
-	// MaxParallelStarts limits how many new pods start concurrently. Zero derives the limit from the host's CPUs and distance.
-	MaxParallelStarts int
 	// MaxParallelPulls limits concurrent image pulls. Zero means no limit.
 	MaxParallelPulls int
 	// ReuseImages restarts containers without the registry and without pull secrets. It sets podsync.Options.ReuseImages and
@@ -100,16 +95,6 @@ type Options struct {
 	NFS volume.NFSMounter
 	// Profiles provides the Localhost seccomp profiles that are stored with the node process. It may be nil.
 	Profiles podsync.Profiles
-	// NoPodCgroups disables pod and QoS cgroups and leaves cgroup placement to the runtime.
-	NoPodCgroups bool
-	// MaxPIDs is the per-pod PID limit. Zero means no limit.
-	MaxPIDs int64
-	// LimitedSwap gives the containers of Burstable pods a share of the host's swap. See cri.Swap.
-	LimitedSwap bool
-	// PrimaryFamily is the IP family that comes first in a new pod's addresses. If it is empty, the order of Machine.HostIPs decides.
-	PrimaryFamily v1.IPFamily
-	// UnsafeSysctls lists the sysctls that pods may set in addition to the safe ones. See admission.ValidateSysctlPattern.
-	UnsafeSysctls []string
 	// NodePressure, if set, enables node-pressure eviction.
 	NodePressure *NodePressure
 	// Plugins provides devices and volumes from plugins. With the zero value, pods that need plugins are rejected.

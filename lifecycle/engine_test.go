@@ -23,6 +23,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -75,7 +76,8 @@ func (w *world) start() {
 	e, err := New(Options{
 		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable, Admit: w.admit, CheckPodIP: w.checkPodIP,
 		Source: w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
-		Recorder: w.recorder, Identity: testIdentity, ClusterDomain: "cluster.local", MaxPods: w.maxPods, PartialSource: w.partialSource,
+		Recorder: w.recorder, Identity: testIdentity,
+		Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: w.maxPods}, PartialSource: w.partialSource,
 		Node: w.node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 	if err != nil {

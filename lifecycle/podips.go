@@ -123,5 +123,5 @@ func readySandboxIPs(rs *cri.PodStatus) []string {
 
 // families returns the IP families that come first in a new pod's addresses.
 func (o *Options) families() podrules.Families {
-	return podrules.FamiliesFor(o.PrimaryFamily, o.Machine.Facts(), o.Machine.HostIPs())
+	return podrules.FamiliesFor(o.Settings.PrimaryFamily, o.Machine.Facts(), o.Machine.HostIPs())
 }

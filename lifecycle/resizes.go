@@ -15,6 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 // The kubelet's initial delay and period for retrying pending resizes. Events that may free resources also trigger a retry.
@@ -26,10 +27,9 @@ const (
 // resizeAdmitter checks in-place resizes against the node, and retries the pending ones.
 type resizeAdmitter struct {
 	*podView
-	facts        func() admission.Facts
-	machine      Machine
-	limitedSwap  bool
-	noPodCgroups bool
+	facts    func() admission.Facts
+	machine  Machine
+	settings settings.Pods
 }
 
 // fits returns the admission check for a resize against the current node state. It returns nil until the pod source has synced,
@@ -49,7 +49,7 @@ func (r *resizeAdmitter) fits() resize.Fits {
 		if swapChanges(r.swap(), pod, before) {
 			return v1.PodReasonInfeasible, "In-place resize of containers with swap is not supported."
 		}
-		if r.noPodCgroups && podLevelChanges(pod, before) {
+		if r.settings.NoPodCgroups && podLevelChanges(pod, before) {
 			return v1.PodReasonInfeasible, "In-place resize of pod-level resources is not supported on a node without pod cgroups (--cgroups-per-qos=false)."
 		}
 		return admission.CheckResize(pod, before, now)
@@ -62,7 +62,7 @@ func (r *resizeAdmitter) swap() cri.Swap {
 	if facts == nil || facts.CgroupVersion != 2 {
 		return cri.Swap{}
 	}
-	return cri.Swap{Bytes: facts.SwapBytes, Control: facts.SwapControl, Limited: r.limitedSwap}
+	return r.settings.Swap(facts)
 }
 
 // swapChanges reports whether a memory resize would change the swap limit of a container without restarting it. The kubelet does not

@@ -18,11 +18,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
-	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 // Component creates a feature's node side, before each engine of the node is built. A feature that is off has a nil Component.

@@ -16,7 +16,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
-	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	imagecredsengine "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/engine"
 	imagereclaimengine "github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/engine"
 	nfsengine "github.com/tombolo-dev/tombolo/internal/feature/nfs/engine"
@@ -26,6 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 // Options configure an Assembly. Only HostIPs, Link, LastSeen, Observer and Registerer are optional.

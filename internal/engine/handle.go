@@ -13,9 +13,9 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 // Handle refers to an engine that may not exist yet. Its methods are those of lifecycle.Engine. The zero value is ready to use.
@@ -26,9 +26,7 @@ type Handle struct {
 
 // Build creates the engine from the options and the pod settings, and binds the Handle to it.
 func (h *Handle) Build(s settings.Pods, o lifecycle.Options) (*lifecycle.Engine, error) {
-	o.ClusterDNS, o.ClusterDomain, o.MaxPods, o.MaxParallelStarts = s.ClusterDNS, s.ClusterDomain, s.MaxPods, s.MaxParallelStarts
-	o.MaxPIDs, o.NoPodCgroups, o.LimitedSwap, o.UnsafeSysctls = s.MaxPIDs, s.NoPodCgroups, s.LimitedSwap, s.UnsafeSysctls
-	o.PrimaryFamily = s.PrimaryFamily
+	o.Settings = s
 	e, err := lifecycle.New(o)
 	h.engine.Store(e)
 	return e, err

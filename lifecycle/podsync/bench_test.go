@@ -26,6 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -74,8 +75,9 @@ func (b *bench) restart() {
 		}),
 		Identity: fakecri.DefaultIdentity, Facts: func() *host.Facts { return b.facts },
 		Users: b.users, Node: func() *v1.Node { return b.node },
-		HostIPs:    func() []string { return []string{"192.0.2.1"} },
-		ClusterDNS: []string{"10.96.0.10"}, ClusterDomain: "cluster.local", Clock: clock.RealClock{}, Recorder: b.events,
+		HostIPs:  func() []string { return []string{"192.0.2.1"} },
+		Settings: settings.Pods{ClusterDNS: []string{"10.96.0.10"}, ClusterDomain: "cluster.local"},
+		Clock:    clock.RealClock{}, Recorder: b.events,
 	})
 }
 

@@ -122,7 +122,7 @@ func (g *cgroupSync) widen(ctx context.Context) error {
 	case known:
 		want.Resources = widest(applied.resources, want.Resources)
 	default: // a previous node process created the cgroup
-		want.Resources = widest(cgroupFor(inEffect(g.pod), g.opts.MaxPIDs).Resources, want.Resources)
+		want.Resources = widest(cgroupFor(inEffect(g.pod), g.opts.Settings.MaxPIDs).Resources, want.Resources)
 	}
 	return g.set(ctx, want)
 }

@@ -39,7 +39,7 @@ func (b *configBuilder) sandboxConfig(ctx context.Context, podCgroup string) (*r
 	if err := b.ensureIDs(ctx); err != nil {
 		return nil, err
 	}
-	hostname, err := cri.SandboxHostname(b.pod, b.opts.ClusterDomain)
+	hostname, err := cri.SandboxHostname(b.pod, b.opts.Settings.ClusterDomain)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +72,9 @@ func (b *configBuilder) sandboxConfig(ctx context.Context, podCgroup string) (*r
 // dnsInput reads the configured resolv.conf and adds the discovered cluster DNS only for a new sandbox, because the runtime writes
 // the pod's resolv.conf once.
 func (b *configBuilder) dnsInput(ctx context.Context) (cri.DNSInput, error) {
-	in := cri.DNSInput{Pod: b.pod, ClusterDNS: b.opts.ClusterDNS, ClusterDomain: b.opts.ClusterDomain, ResolvConf: b.facts.ResolvConf}
+	in := cri.DNSInput{
+		Pod: b.pod, ClusterDNS: b.opts.Settings.ClusterDNS, ClusterDomain: b.opts.Settings.ClusterDomain, ResolvConf: b.facts.ResolvConf,
+	}
 	in.NoResolvConf, in.HostIPs = b.opts.ResolvConf.None, b.hostIPs()
 	if read := b.opts.ResolvConf.Read; read != nil && b.actions.CreateSandbox {
 		var err error
@@ -166,7 +168,7 @@ func (b *configBuilder) containerInput(ctx context.Context, c *v1.Container, num
 		Env: env.Env, Command: env.Command, Args: env.Args, Mounts: mounts, Devices: devices, Identity: b.opts.Identity, TargetID: target,
 		NodeMemoryBytes: b.facts.MemoryBytes, NodeCPUIDs: max(b.facts.CPUs, b.facts.CPUIDs), CgroupVersion: b.facts.CgroupVersion,
 		HugePageSizes: hugePageSizes(b.facts), IDs: b.ids, SeccompDir: profiles, VolumeGroups: b.volumeGroups(),
-		Swap: cri.Swap{Bytes: b.facts.SwapBytes, Control: b.facts.SwapControl, Limited: b.opts.LimitedSwap},
+		Swap: b.opts.Settings.Swap(b.facts),
 	}, nil
 }
 

@@ -118,7 +118,7 @@ func TestNewSandboxRunsInitContainersAgainWithoutDelay(t *testing.T) {
 func TestDNSProblemsAreReportedOncePerSandbox(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
-		b.syncer.opts.ClusterDNS = nil
+		b.syncer.opts.Settings.ClusterDNS = nil
 		b.mustSync(t)
 		b.exit(t, "web", 1)
 		b.mustSync(t)

@@ -78,7 +78,7 @@ func (sc *scope) publishedRestarts(c *v1.Container) int32 {
 }
 
 func (sc *scope) hostsFile(ips []string) string {
-	return cri.HostsFile(cri.HostsInput{Pod: sc.pod, ClusterDomain: sc.opts.ClusterDomain, IPs: ips, HostFile: sc.facts.Hosts})
+	return cri.HostsFile(cri.HostsInput{Pod: sc.pod, ClusterDomain: sc.opts.Settings.ClusterDomain, IPs: ips, HostFile: sc.facts.Hosts})
 }
 
 // runtimeHandler returns the handler of the pod's RuntimeClass, or "" for the runtime's default.

@@ -58,8 +58,8 @@ func defaultStarts(cpus int, roundTrip time.Duration) int {
 
 // parallelStarts returns the current size of the start limiter.
 func (o *Options) parallelStarts() int {
-	if o.MaxParallelStarts > 0 {
-		return o.MaxParallelStarts
+	if o.Settings.MaxParallelStarts > 0 {
+		return o.Settings.MaxParallelStarts
 	}
 	var cpus int
 	if facts := o.Facts(); facts != nil {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -141,9 +142,9 @@ func TestDefaultParallelStartsGrowWithTheHostAndItsDistance(t *testing.T) {
 		{explicit: 8, cpus: 64, roundTrip: time.Second, want: 8},
 	} {
 		o := Options{
-			MaxParallelStarts: c.explicit,
-			Facts:             func() *host.Facts { return &host.Facts{CPUs: c.cpus} },
-			RoundTrip:         func() time.Duration { return c.roundTrip },
+			Settings:  settings.Pods{MaxParallelStarts: c.explicit},
+			Facts:     func() *host.Facts { return &host.Facts{CPUs: c.cpus} },
+			RoundTrip: func() time.Duration { return c.roundTrip },
 		}
 		if got := o.parallelStarts(); got != c.want {
 			t.Errorf("%+v: got %d", c, got)

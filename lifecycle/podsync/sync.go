@@ -38,7 +38,7 @@ type pass struct {
 func (s *Syncer) newPass(sc *scope, t *ticket) *pass {
 	cgroup := &cgroupSync{scope: sc, cache: s.cgroups}
 	if s.opts.Cgroups != nil {
-		cgroup.desired = cgroupFor(sc.pod, s.opts.MaxPIDs)
+		cgroup.desired = cgroupFor(sc.pod, s.opts.Settings.MaxPIDs)
 	}
 	config, prefetch, result := newConfigBuilder(sc), s.newPrefetcher(sc), &Result{}
 	starter := &starter{scope: sc, syncer: s, config: config, images: config.images, prefetch: prefetch, ticket: t, result: result}

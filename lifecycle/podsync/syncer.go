@@ -26,6 +26,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
@@ -144,9 +145,8 @@ var (
 	_ volumeGroups = (*volume.Manager)(nil)
 )
 
-// Options configure New. All fields are required except Profiles, MaxPIDs, LimitedSwap, Probes, Cgroups, Resizer, RuntimeClasses, Status,
-// SandboxReady, SandboxIPs, ClockOffset, RoundTrip, MaxParallelStarts, HostIPs, Node, ClusterDNS, ClusterDomain, DiscoverDNS, ResolvConf,
-// DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
+// Options configure New. All fields are required except Settings, Profiles, Probes, Cgroups, Resizer, RuntimeClasses, Status, SandboxReady,
+// SandboxIPs, ClockOffset, RoundTrip, HostIPs, Node, DiscoverDNS, ResolvConf, DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
 type Options struct {
 	Runtime Runtime
 	Images  Images
@@ -162,14 +162,11 @@ type Options struct {
 	// Objects provides the API objects that container environment variables refer to.
 	Objects  podenv.Objects
 	Identity cri.Identity
+	Settings settings.Pods
 	// Probes provides probe results. If nil, every result is unknown.
 	Probes podrules.ProbeResults
 	// Cgroups creates pod cgroups. If nil, the runtime creates them.
 	Cgroups Cgroups
-	// MaxPIDs is the PID limit per pod. Zero means unlimited.
-	MaxPIDs int64
-	// LimitedSwap gives Burstable containers a share of the host's swap; see cri.Swap.
-	LimitedSwap bool
 	// Resizer resizes running containers. If nil, containers keep the resources they were created with.
 	Resizer Resizer
 	// Status returns the status manager's latest status of a pod. If nil, only the status in the pod object is used.
@@ -185,9 +182,6 @@ type Options struct {
 	ClockOffset func() time.Duration
 	// RoundTrip returns the round-trip time to the host. If nil, that time is zero.
 	RoundTrip func() time.Duration
-	// MaxParallelStarts limits how many new pods start concurrently. Zero means at least DefaultParallelStarts,
-	// and more for a host with many CPUs or a long round trip.
-	MaxParallelStarts int
 	// RuntimeClasses resolves runtime handlers. If nil, a pod that sets runtimeClassName cannot start.
 	RuntimeClasses RuntimeClasses
 	// Families returns the IP families that come first in a new pod's addresses. Optional.
@@ -198,11 +192,8 @@ type Options struct {
 	Node    func() *v1.Node
 	// Facts returns the latest machine information, or nil until the host has reported it.
 	Facts func() *host.Facts
-	// ClusterDNS and ClusterDomain correspond to the kubelet settings of the same names.
-	ClusterDNS    []string
-	ClusterDomain string
-	// DiscoverDNS returns the defaults for ClusterDNS and ClusterDomain that apply to pods outside the host network. It is called
-	// before a sandbox is created, and may block until the cluster network is set up.
+	// DiscoverDNS returns the defaults for the ClusterDNS and ClusterDomain of Settings that apply to pods outside the host network. It is
+	// called before a sandbox is created, and may block until the cluster network is set up.
 	DiscoverDNS func(ctx context.Context) (servers []string, domain string, err error)
 	// DiscoverHostDNS is DiscoverDNS for pods on the host network with the DNS policy ClusterFirstWithHostNet.
 	DiscoverHostDNS func(ctx context.Context) (servers []string, domain string, err error)

@@ -44,7 +44,7 @@ func exitReportDelays(t *testing.T, pods int, hanging bool) (reported []time.Dur
 	bubble.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.Host.watches = true
-		w.mutate = func(o *lifecycle.Options) { o.MaxPods = pods + 1 }
+		w.mutate = func(o *lifecycle.Options) { o.Settings.MaxPods = pods + 1 }
 		w.Runtime.Inject(fakecri.Fault{Method: "StopPodSandbox", Delay: stopping})
 		w.Runtime.Inject(fakecri.Fault{Method: "ExecSync", Hang: true})
 		w.StartNode()

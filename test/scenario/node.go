@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 // node is one node process: an engine and its connections. Once it is dead, its calls have no effect.
@@ -223,8 +224,8 @@ func (w *World) StartNode() {
 	client := cri.NewClient(nodeConn{w.runtimeConn(), w, n}, cri.ClientOptions{Identity: identity})
 	o := lifecycle.Options{
 		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, LastSeen: w.LastSeen, Objects: Objects{},
-		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity, ClusterDomain: "cluster.local",
-		MaxPods: 110, Clock: clock.RealClock{}, Logger: w.logger,
+		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity,
+		Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110}, Clock: clock.RealClock{}, Logger: w.logger,
 	}
 	if w.mutate != nil {
 		w.mutate(&o)

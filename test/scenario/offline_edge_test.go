@@ -30,7 +30,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
@@ -39,6 +38,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
@@ -555,7 +555,8 @@ func (e *edge) runAssembly(ctx context.Context, agent *offlinenode.Agent) error 
 	events, objects := recorder{e.World, &node{}}, apiObjects{api: e.API}
 	engine, err := lifecycle.New(e.engineOptions(engineCtx, lifecycle.Options{
 		Source: notifyingSource{e.API.source(), make(chan lifecycle.PodEvent), agent}, Sink: e.API, Objects: objects, Recorder: events,
-		LastSeen: e.LastSeen, Identity: identity, ClusterDomain: "cluster.local", MaxPods: 110, Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
+		LastSeen: e.LastSeen, Identity: identity, Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110},
+		Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
 	}))
 	if err != nil {
 		e.t.Error(err)

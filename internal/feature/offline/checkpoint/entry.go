@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/engine/settings"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 // Annotation is the pod annotation that overrides whether the offline engine runs a pod. Its values are Always and Never.

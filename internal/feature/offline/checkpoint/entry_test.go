@@ -16,8 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/tombolo-dev/tombolo/internal/engine/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
 func TestOnlyARecordedAbsenceIsNotFound(t *testing.T) {
