@@ -159,11 +159,10 @@ gateway:
   metricsPort: 8474
   # -- PriorityClass of the gateway pods. The default lets them start on full nodes.
   priorityClassName: system-node-critical
-  # -- SELinux type of the gateway pods, or "" for the runtime's default. `auto` is `spc_t`, but leaves a working DaemonSet without a type
-  # unchanged. See [Privileges](../../docs/network-inbound.md#privileges).
+  # -- SELinux type of the gateway pods, or "" for the runtime's default. `auto` is `spc_t`.
+  # See [Privileges](../../docs/network-inbound.md#privileges).
   seLinuxType: auto
-  # -- Whether the gateway pods get the capability `NET_RAW`, with which they relay ping. `auto` is `true`, but leaves a DaemonSet without
-  # the capability unchanged.
+  # -- Whether the gateway pods get the capability `NET_RAW`, with which they relay ping. `auto` is `true`.
   netRaw: auto
   updateStrategy:
     # -- Update strategy of the DaemonSet: `RollingUpdate` or `OnDelete`.
@@ -311,7 +310,7 @@ networkPolicy:
 
 failover:
   # -- Replace the node pods of [a lost cluster machine](../../docs/failure-modes.md#a-cluster-machine-is-lost). Defaults to true, unless
-  # `rbac.create` or `serviceAccount.create` is false, or `image.tag` is older than 0.5.
+  # `rbac.create` or `serviceAccount.create` is false.
   enabled: null
   # -- Resources of each of the controller's two pods. `auto` requests 25m and 64Mi.
   resources:

@@ -32,6 +32,20 @@ func TestProfileMustBeClear(t *testing.T) {
 	}
 }
 
+// A null removes a default, as --reuse-values does with the defaults that the installed chart lacks.
+func TestMissingDefaultNamesTheRemedy(t *testing.T) {
+	needHelm(t)
+	for _, key := range []string{
+		"cluster.ignoreOtherNetworkPolicies", "cluster.podPool", "gateway", "gateway.tolerations", "failover", "identity.approver",
+		"poolDefaults", "hostUpgrades", "uninstall", "burst", "offline", "images", "metrics.dashboard",
+	} {
+		_, err := Template(t.Context(), release("autoscale", key+"=null"))
+		if err == nil || !strings.Contains(err.Error(), ": has no value; use --reset-then-reuse-values") {
+			t.Errorf("without %s, got the error %v", key, err)
+		}
+	}
+}
+
 func TestSourceTreeNamesNoImage(t *testing.T) {
 	needHelm(t)
 	for values, want := range map[string]string{

@@ -27,9 +27,9 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if the policy of offline.yaml covers the entry .entry. Values reused from an older chart may lack the key. */}}
+{{/* "true" if the policy of offline.yaml covers the entry .entry. */}}
 {{- define "tombolo.toleratesOutages" -}}
-{{- $explicit := dig "admissionPolicy" nil (default dict .root.Values.offline) -}}
+{{- $explicit := .root.Values.offline.admissionPolicy -}}
 {{- if not (include "tombolo.offline" .entry) -}}
 {{- else if kindIs "bool" $explicit -}}
 {{- if $explicit }}true{{ end -}}

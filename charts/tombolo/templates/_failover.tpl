@@ -1,11 +1,10 @@
 {{/* This file decides whether the failover controller runs, and defines the role that it shares with the pools. */}}
 
-{{/* "true" if the release has the failover controller. By default, it is off where existing values could not run it. Values reused from
-an older chart lack the key. */}}
+{{/* "true" if the failover controller runs. By default, it runs only if the chart creates its account and roles. */}}
 {{- define "tombolo.failover" -}}
-{{- $enabled := get (default dict .Values.failover) "enabled" -}}
+{{- $enabled := .Values.failover.enabled -}}
 {{- if not (kindIs "bool" $enabled) -}}
-{{- $enabled = and .Values.rbac.create .Values.serviceAccount.create (not (include "tombolo.imageBefore05" .)) -}}
+{{- $enabled = and .Values.rbac.create .Values.serviceAccount.create -}}
 {{- end -}}
 {{- if and $enabled (or .Values.nodes .Values.pools) }}true{{ end -}}
 {{- end -}}
@@ -41,9 +40,3 @@ subjects:
     name: {{ quote .account }}
     namespace: {{ quote .root.Release.Namespace }}
 {{- end }}
-
-{{/* "true" if image.tag names a release before 0.5, or if --reuse-values may have kept the digest that such a chart was published with. */}}
-{{- define "tombolo.imageBefore05" -}}
-{{- $reusedDigest := and .Values.image.digest (not (hasKey .Values "failover")) -}}
-{{- if or $reusedDigest (regexMatch `^v?0\.[1-4]([.-]|$)` (toString .Values.image.tag)) }}true{{ end -}}
-{{- end -}}

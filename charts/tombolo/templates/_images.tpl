@@ -2,7 +2,7 @@
 
 {{/* Rejects the registries and repositories with which a node would exit at startup. The patterns follow internal/feature/imagemirror. */}}
 {{- define "tombolo.checkImages" -}}
-{{- $images := default dict .Values.images -}}
+{{- $images := .Values.images -}}
 {{- range $key := list "existingSecret" "ca" "pauseRepositories" -}}
 {{- if and (get $images $key) (not $images.viaCluster) -}}
 {{- fail (printf "images.%s is set, but images.viaCluster is empty; list the registries there" $key) -}}

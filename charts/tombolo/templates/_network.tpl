@@ -1,42 +1,12 @@
 {{/* This file maps the values in cluster, gateway and nodes[].expose to network settings. */}}
 
-{{/* The gateway's values, with its name and namespace. The defaults repeat values.yaml, because values reused from an older chart lack them. */}}
+{{/* The gateway's values, with its name and namespace. */}}
 {{- define "tombolo.gateway" -}}
-{{- $resources := dict "requests" (dict "cpu" "auto" "memory" "auto") "limits" (dict "memory" "512Mi") -}}
-{{- $defaults := dict "metricsPort" 8474 "priorityClassName" "system-node-critical" "tolerations" (list (dict "operator" "Exists")) "resources" $resources -}}
-{{- $values := default dict .Values.gateway -}}
+{{- $values := .Values.gateway -}}
 {{- /* The second hyphen keeps this name distinct from that of a node named "gateway". */ -}}
 {{- $own := dict "name" (printf "%s--gateway" (include "tombolo.fullname" .)) "namespace" (default .Release.Namespace $values.namespace) -}}
 {{- $_ := set $own "enabled" (include "tombolo.switches" . | fromYaml).gateway -}}
-{{- include "tombolo.merge" (list $defaults $values $own) -}}
-{{- end -}}
-
-{{/* The SELinux type for the result of tombolo.gateway, or nothing. The runtime's default type may not make the kernel load modules.
-A DaemonSet without a type gets none unless all its pods fail, because an admission policy may allow only its present security context. */}}
-{{- define "tombolo.gatewaySELinuxType" -}}
-{{- $type := dig "seLinuxType" "auto" . -}}
-{{- if eq $type "auto" -}}
-{{- $type = "spc_t" -}}
-{{- with lookup "apps/v1" "DaemonSet" .namespace .name -}}
-{{- $hasType := dig "securityContext" "seLinuxOptions" "type" "" .spec.template.spec -}}
-{{- $fails := and (dig "status" "desiredNumberScheduled" 0 .) (not (dig "status" "numberReady" 0 .)) -}}
-{{- if not (or $hasType $fails) }}{{ $type = "" }}{{ end -}}
-{{- end -}}
-{{- end -}}
-{{- $type -}}
-{{- end -}}
-
-{{/* Whether the result of tombolo.gateway gets NET_RAW: "true" or nothing. A DaemonSet without the capability does not get it, because an
-admission policy may allow only its present capabilities. */}}
-{{- define "tombolo.gatewayNetRaw" -}}
-{{- $wanted := dig "netRaw" "auto" . | toString -}}
-{{- if eq $wanted "auto" -}}
-{{- $wanted = "true" -}}
-{{- range dig "spec" "template" "spec" "containers" list (lookup "apps/v1" "DaemonSet" .namespace .name) -}}
-{{- if eq .name "gateway" }}{{ $wanted = dig "securityContext" "capabilities" "add" list . | has "NET_RAW" | toString }}{{ end -}}
-{{- end -}}
-{{- end -}}
-{{- if eq $wanted "true" }}true{{ end -}}
+{{- include "tombolo.merge" (list $values $own) -}}
 {{- end -}}
 
 {{/* namespace/name of the service account that the nodes accept as a gateway, or nothing. */}}
@@ -60,7 +30,7 @@ admission policy may allow only its present capabilities. */}}
 {{- $relays := or (eq $mode "on") (and $hasPool (eq $mode "auto")) -}}
 {{- $peerPort := include "tombolo.peerPort" .root -}}
 {{- $peers := and $relays $hasPool (ne $peerPort "-1") -}}
-{{- $nodePorts := and $relays (dig "nodePorts" true $cluster) -}}
+{{- $nodePorts := and $relays $cluster.nodePorts -}}
 {{- $env := dict -}}
 {{- if $relays -}}
 {{- /* hostNetworkInbound replaces the host's IP, so the profile yields to an explicit one. */ -}}
@@ -99,7 +69,7 @@ admission policy may allow only its present capabilities. */}}
 
 {{/* The NodePort range as NetworkPolicy ports. The TCP ranges leave out the ports that other rules restrict. */}}
 {{- define "tombolo.nodePortRanges" -}}
-{{- $range := splitList "-" (dig "nodePortRange" "30000-32767" .Values.networkPolicy) -}}
+{{- $range := splitList "-" .Values.networkPolicy.nodePortRange -}}
 {{- $next := int (first $range) -}}
 {{- $last := int (last $range) -}}
 {{- if or (gt $next $last) (gt $last 65535) -}}
@@ -136,7 +106,7 @@ admission policy may allow only its present capabilities. */}}
 
 {{/* A node's cluster network mode: auto, on or off. YAML parses an unquoted on or off as a boolean. */}}
 {{- define "tombolo.clusterNetwork" -}}
-{{- $mode := dig "clusterNetwork" (dig "network" "auto" .root.Values.cluster) .node | toString -}}
+{{- $mode := dig "clusterNetwork" .root.Values.cluster.network .node | toString -}}
 {{- get (dict "true" "on" "false" "off") $mode | default $mode -}}
 {{- end -}}
 
@@ -145,7 +115,7 @@ admission policy may allow only its present capabilities. */}}
 10.251.0.0/16
 {{- end -}}
 
-{{/* The pod pool as comma-separated CIDRs, or nothing if it is disabled. Values reused from an older chart lack the key. */}}
+{{/* The pod pool as comma-separated CIDRs, or nothing if it is disabled. */}}
 {{- define "tombolo.podPool" -}}
-{{- dig "podPool" (list (include "tombolo.defaultPodPool" .)) .Values.cluster | compact | join "," -}}
+{{- compact .Values.cluster.podPool | join "," -}}
 {{- end -}}

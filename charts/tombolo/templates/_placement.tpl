@@ -66,9 +66,9 @@ affinity:
   {{- pick (include "tombolo.affinity" . | fromYaml) "nodeAffinity" | toYaml | nindent 2 }}
 {{- end -}}
 
-{{/* "true" if the values ask for the policy of burst.yaml. Values reused from an older chart lack the key. */}}
+{{/* "true" if the values ask for the policy of burst.yaml. */}}
 {{- define "tombolo.burstPolicy" -}}
-{{- if and (or .Values.nodes .Values.pools) (dig "admissionPolicy" true (default dict .Values.burst)) }}true{{ end -}}
+{{- if and (or .Values.nodes .Values.pools) .Values.burst.admissionPolicy }}true{{ end -}}
 {{- end -}}
 
 {{/* The tolerations from the values. Unless they cover a lost machine, a pod leaves it after .seconds instead of five minutes. */}}

@@ -4,7 +4,7 @@
 a variable that is empty or false, or that extraEnv sets. */}}
 {{- define "tombolo.nodeEnv" -}}
 {{- $defaults := .root.Values.nodeDefaults -}}
-{{- $images := default dict .root.Values.images -}}
+{{- $images := .root.Values.images -}}
 TOMBOLO_ALLOWED_HOST_CIDRS: {{ join "," $defaults.allowedHostCIDRs | quote }}
 TOMBOLO_ALLOWED_CSI_DRIVERS: {{ join "," $defaults.allowedCSIDrivers | quote }}
 TOMBOLO_ALLOWED_TOPOLOGY_KEYS: {{ join "," $defaults.allowedTopologyKeys | quote }}
@@ -29,7 +29,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- /* Settings that depend on the platform are variables, which both extraArgs and extraEnv override. */}}
 {{- $platformEnv := dict }}
 {{- with $root }}
-{{- /* The node chooses the type by itself, but not up to release 0.5. With Calico, ExternalIP may be the wrong choice. */}}
+{{- /* The node detects kindnet only if it may list Nodes. With Calico, ExternalIP may be the wrong choice. */}}
 {{- $calico := .Capabilities.APIVersions.Has "crd.projectcalico.org/v1" }}
 {{- if and (eq $.platform "kind") (not $calico) }}{{ $_ := set $platformEnv "TOMBOLO_NODE_IP_TYPE" "ExternalIP" }}{{ end }}
 {{- if include "tombolo.servingCertificate" . }}{{ $_ := set $platformEnv "TOMBOLO_ROTATE_SERVER_CERTIFICATES" "true" }}{{ end }}
@@ -47,7 +47,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- if hasKey . "taints" }}{{ $taints = .taints }}{{ end }}
 {{- $labels := include "tombolo.nodeLabels" (dict "root" $root "entry" . "platform" $.platform) | fromYaml }}
 {{- if include "tombolo.offline" . }}{{ $_ := set $labels "tombolo.dev/offline-node" "true" }}{{ end }}
-{{- $images := default dict $root.Values.images }}
+{{- $images := $root.Values.images }}
     metadata:
       labels:
         {{- include "tombolo.selectedLabels" (dict "root" $root "labels" $podLabels) | nindent 8 }}
@@ -277,10 +277,8 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- $resources := $defaults.resources }}
-            {{- if $pool }}{{ $resources = dig "resources" $resources (default dict $root.Values.poolDefaults) }}{{ end }}
-            {{- include "tombolo.resources" (dict "root" $root "role" (ternary "slot" "node" $pool) "kind" (ternary "StatefulSet" "Deployment" $pool)
-              "name" $name "resources" (dig "resources" $resources .)) | nindent 12 }}
+            {{- $resources := ternary $root.Values.poolDefaults.resources $defaults.resources $pool }}
+            {{- include "tombolo.resources" (dict "role" "node" "resources" (dig "resources" $resources .)) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

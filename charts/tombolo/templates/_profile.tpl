@@ -1,6 +1,6 @@
 {{/* This file resolves the value profile. */}}
 
-{{/* The profile: full or minimal. The schema does not check the value, because its error could not name the remedy. */}}
+{{/* The profile: full or minimal. The schema does not check the value, because its error would hide that of values-required.yaml. */}}
 {{- define "tombolo.profile" -}}
 {{- $profile := .Values.profile -}}
 {{- if kindIs "invalid" $profile -}}
@@ -10,13 +10,13 @@
 {{- $profile = "full" -}}
 {{- end -}}
 {{- if not (has $profile (list "full" "minimal")) -}}
-{{- fail (printf "profile: is %q; omit it, or set it to full or minimal. If --reuse-values has kept an older chart's default, use --reset-then-reuse-values" $profile) -}}
+{{- fail (printf "profile: is %q; omit it, or set it to full or minimal" $profile) -}}
 {{- end -}}
 {{- $profile -}}
 {{- end -}}
 
 {{/* The switches that profile sets, as a YAML map of booleans. An explicit value wins. The profile leaves out what other values rule
-out, so that it never makes them invalid. Values reused from an older chart lack some of the keys. */}}
+out, so that it never makes them invalid. */}}
 {{- define "tombolo.switches" -}}
 {{- $full := eq (include "tombolo.profile" .) "full" -}}
 {{- $switches := dict -}}
@@ -28,13 +28,13 @@ out, so that it never makes them invalid. Values reused from an older chart lack
 {{- /* Through a gateway, a node pod reaches pods that its egress rules exclude. */ -}}
 {{- $restricted := and .Values.networkPolicy.enabled .Values.networkPolicy.egress -}}
 {{- $_ := set $switches "preserveSourceIP" (list .Values.cluster.preserveSourceIP (and $full (not $cilium) (not $restricted))) -}}
-{{- $gateway := default dict .Values.gateway -}}
+{{- $gateway := .Values.gateway -}}
 {{- $hasPeers := and (include "tombolo.podPool" .) (ne (include "tombolo.peerPort" .) "-1") -}}
 {{- $_ := set $switches "gateway" (list $gateway.enabled (and $full $hasPeers (not $gateway.external))) -}}
 {{- $identity := .Values.identity -}}
 {{- $unsigned := or (eq (toString $identity.servingCertificate) "false") (eq (include "tombolo.serverPlatform" .) "gke") -}}
 {{- $unconfined := and $identity.autoApprove (not $identity.impersonate) .Values.nodes -}}
-{{- $_ := set $switches "approver" (list (dig "approver" "enabled" nil $identity) (and $full (not $unsigned) (not $unconfined))) -}}
+{{- $_ := set $switches "approver" (list $identity.approver.enabled (and $full (not $unsigned) (not $unconfined))) -}}
 {{- range $name, $pair := $switches }}
 {{ $name }}: {{ ternary (first $pair) (not (empty (last $pair))) (kindIs "bool" (first $pair)) }}
 {{- end -}}

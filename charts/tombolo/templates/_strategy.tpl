@@ -5,7 +5,7 @@
 The API server rejects OnDelete while the object has its defaulted rollingUpdate (kubernetes#100151). A client-side patch removes that field
 with null. Server-side apply removes only a field that it has set, so Helm 4 first applies a partition, which replaces no pod. */}}
 {{- define "tombolo.poolUpdateStrategies" -}}
-{{- $strategy := or .entry.updateStrategy (default dict .root.Values.poolDefaults).updateStrategy dict -}}
+{{- $strategy := or .entry.updateStrategy .root.Values.poolDefaults.updateStrategy dict -}}
 {{- $rollingUpdate := default dict $strategy.rollingUpdate -}}
 {{- range $key, $value := $rollingUpdate -}}
 {{- if kindIs "invalid" $value }}{{ $rollingUpdate = omit $rollingUpdate $key }}{{ end -}}

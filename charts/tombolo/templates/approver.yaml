@@ -141,7 +141,7 @@ spec:
             {{- . | nindent 12 }}
           {{- end }}
           resources:
-            {{- include "tombolo.controllerResources" (dict "root" . "role" "approver" "name" $name "values" .Values.identity.approver) | nindent 12 }}
+            {{- include "tombolo.resources" (dict "role" "approver" "resources" .Values.identity.approver.resources) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

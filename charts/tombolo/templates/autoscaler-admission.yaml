@@ -1,7 +1,6 @@
 {{- /* RBAC cannot limit evictions to the pods of certain nodes, and an Eviction does not name the node. So the second policy gets the
 pods of the request's namespace as its parameters. The API server evaluates it once for each of them, even if a match condition is false.
 A label on the Eviction spares other clients that cost, and the first policy makes the autoscaler set it. */}}
-{{- $labeled := not (include "tombolo.imageBefore05" .) }}
 {{- $prefix := printf "%s-%s" (include "tombolo.fullname" .) .Release.Namespace }}
 {{- range include "tombolo.autoscaledPools" . | fromJsonArray }}
 {{- $labels := include "tombolo.poolObjectLabels" (dict "root" $ "name" .name) }}
@@ -87,7 +86,6 @@ spec:
   policyName: {{ quote $scalePolicy }}
   validationActions: [Deny]
 {{- end }}
-{{- if $labeled }}
 ---
 # Subjects each of the autoscaler's evictions to the policy {{ $nodePolicy }}.
 apiVersion: admissionregistration.k8s.io/v1
@@ -124,7 +122,6 @@ metadata:
 spec:
   policyName: {{ quote $labelPolicy }}
   validationActions: [Deny]
-{{- end }}
 ---
 # The autoscaler may evict only the pods on its pool's nodes.
 apiVersion: admissionregistration.k8s.io/v1
@@ -139,11 +136,9 @@ spec:
     apiVersion: v1
     kind: Pod
   matchConstraints:
-    {{- if $labeled }}
     objectSelector:
       matchLabels:
         tombolo.dev/pool: {{ quote .name }}
-    {{- end }}
     resourceRules:
       - apiGroups: [""]
         apiVersions: [v1]

@@ -9,7 +9,7 @@ metadata:
 data:
   ca.crt: {{ quote .Values.kubeletAPI.clientCA }}
 {{- end }}
-{{- with dig "ca" "" (default dict .Values.images) }}
+{{- with .Values.images.ca }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -90,7 +90,7 @@ spec:
             {{- . | nindent 12 }}
             {{- end }}
           resources:
-            {{- include "tombolo.controllerResources" (dict "root" . "role" "failover" "name" $name "values" .Values.failover) | nindent 12 }}
+            {{- include "tombolo.resources" (dict "role" "failover" "resources" .Values.failover.resources) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -179,7 +179,8 @@ spec:
         runAsGroup: 0
         seccompProfile:
           type: RuntimeDefault
-        {{- with include "tombolo.gatewaySELinuxType" $gateway }}
+        {{- /* The runtime's default type may not make the kernel load modules. */}}
+        {{- with ternary "spc_t" $gateway.seLinuxType (eq $gateway.seLinuxType "auto") }}
         seLinuxOptions:
           type: {{ quote . }}
         {{- end }}
@@ -222,14 +223,13 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
-            {{- include "tombolo.resources" (dict "root" . "role" "gateway" "kind" "DaemonSet" "namespace" $namespace "name" $name
-              "resources" $gateway.resources) | nindent 12 }}
+            {{- include "tombolo.resources" (dict "role" "gateway" "resources" $gateway.resources) | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              {{- if include "tombolo.gatewayNetRaw" $gateway }}
+              {{- if $gateway.netRaw }}
               add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN] # the gateway drops the last two once its network namespace exists
               {{- else }}
               add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN] # the gateway drops SYS_ADMIN once its network namespace exists

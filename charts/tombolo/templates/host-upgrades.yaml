@@ -4,10 +4,9 @@
 {{- if $accounts }}
 {{- $prefix := include "tombolo.fullname" . }}
 {{- $name := print $prefix "-host-upgrades" }}
-{{- /* Values reused from an older chart lack hostUpgrades. */}}
 {{- $settings := dict
-  "tombolo.dev/max-parallel-host-upgrades" (dig "maxParallel" 1 (default dict .Values.hostUpgrades) | int | toString)
-  "tombolo.dev/host-upgrade-soak-time" (dig "soakTime" "5m" (default dict .Values.hostUpgrades) | toString) }}
+  "tombolo.dev/max-parallel-host-upgrades" (.Values.hostUpgrades.maxParallel | int | toString)
+  "tombolo.dev/host-upgrade-soak-time" .Values.hostUpgrades.soakTime }}
 # The nodes record their turns in another annotation, which the template does not set, so that an upgrade or a rollback keeps it.
 apiVersion: coordination.k8s.io/v1
 kind: Lease

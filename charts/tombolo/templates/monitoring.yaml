@@ -1,6 +1,5 @@
-{{- /* Values reused from an older chart lack both keys. */}}
-{{- $rule := default dict .Values.metrics.prometheusRule }}
-{{- $dashboard := default dict .Values.metrics.dashboard }}
+{{- $rule := .Values.metrics.prometheusRule }}
+{{- $dashboard := .Values.metrics.dashboard }}
 {{- if $rule.enabled }}
 {{- $exclude := default list $rule.exclude }}
 {{- $groups := list }}

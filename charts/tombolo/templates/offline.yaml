@@ -12,7 +12,7 @@
 {{- end }}
 {{- if $names }}
 {{- $version := include "tombolo.mutatingPolicyVersion" . }}
-{{- if dig "admissionPolicy" false (default dict .Values.offline) }}
+{{- if .Values.offline.admissionPolicy }}
 {{- $version = "admissionregistration.k8s.io/v1" }}
 {{- if semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version }}
 {{- fail (printf "offline.admissionPolicy: Kubernetes %s lacks the MutatingAdmissionPolicy API v1, which needs 1.36 or later; omit the value and set the tolerations in the workloads (docs/offline.md), or run helm template with --kube-version" .Capabilities.KubeVersion.Version) }}

@@ -3,8 +3,6 @@
 {{- $name := print (include "tombolo.fullname" $) "--uninstall" }}
 {{- $labels := include "tombolo.selectedLabels" (dict "root" $ "labels" (dict "app.kubernetes.io/name" (print $.Chart.Name "-uninstall"))) }}
 {{- $hook := dict "helm.sh/hook" "pre-delete" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
-{{- /* Values reused from an older chart lack the key. */}}
-{{- $resources := dig "resources" (dict "requests" (dict "cpu" "10m" "memory" "32Mi") "limits" (dict "memory" "256Mi")) (default dict $.Values.uninstall) }}
 {{- /* Only Argo CD runs a hook that was rendered without a cluster. It recreates a failed Job, and can then skip it (argo-cd#29100). */}}
 {{- $mayFail := include "tombolo.readsCluster" $ }}
 {{- /* An autoscaler's account has the permissions for its own pool. */}}
@@ -123,7 +121,7 @@ spec:
           {{- end }}
           terminationMessagePolicy: FallbackToLogsOnError
           resources:
-            {{- toYaml $resources | nindent 12 }}
+            {{- toYaml $.Values.uninstall.resources | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -7,10 +7,9 @@ tests:
     asserts:
       - hasDocuments: {count: 0}
 
-  - it: prefers the stable API, also if reused values lack the key
+  - it: prefers the stable API
     capabilities: &both
       apiVersions: [admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy, admissionregistration.k8s.io/v1/MutatingAdmissionPolicy]
-    set: {burst: null}
     asserts:
       - hasDocuments: {count: 2}
       - isAPIVersion: {of: admissionregistration.k8s.io/v1}

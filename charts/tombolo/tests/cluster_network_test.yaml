@@ -14,12 +14,6 @@ tests:
     asserts:
       - notContains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_CLUSTER_NETWORK}, any: true}
       - notContains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_POD_NETWORK_POOL}, any: true}
-  - it: passes no setting if reused values lack the keys
-    template: templates/deployment.yaml
-    set: {cluster: {network: null, podPool: null}}
-    asserts:
-      - notContains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_CLUSTER_NETWORK}, any: true}
-      - notContains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_POD_NETWORK_POOL}, any: true}
   - it: accepts the boolean that an unquoted on becomes
     template: templates/deployment.yaml
     set: {cluster: {network: true}}
@@ -57,9 +51,8 @@ tests:
     set: {cluster: {podPool: ['']}}
     asserts:
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_POD_NETWORK_POOL, value: ''}}
-  - it: grants the default permissions if reused values lack the keys
+  - it: grants the default permissions
     template: templates/rbac-network.yaml
-    set: {cluster: {network: null, podPool: null}}
     asserts:
       - hasDocuments: {count: 4}
       - equal: {path: metadata.name, value: 'shore-tombolo-coast:cluster-network'}

@@ -6,8 +6,7 @@ release: {name: shore, namespace: coast}
 set:
   pools: [{name: burst, size: 1}]
 tests:
-  - it: runs with values that are reused from an older chart
-    set: {failover: null}
+  - it: runs by default
     documentSelector: &deployment {path: kind, value: Deployment}
     asserts:
       - equal: {path: spec.replicas, value: 2}
@@ -32,14 +31,6 @@ tests:
   - it: is off without the chart's accounts
     set: {serviceAccount: {create: false}}
     asserts: *absent
-  - it: is off with an image that lacks the command
-    set: {image: {tag: v0.4.2}}
-    asserts: *absent
-  - it: is on with an image whose minor version has two digits
-    set: {image: {tag: 0.10.0}}
-    documentSelector: *deployment
-    asserts:
-      - isKind: {of: Deployment}
   - it: can be turned on with the user's own roles
     set: {rbac: {create: false}, failover: {enabled: true}}
     documentSelector: *deployment

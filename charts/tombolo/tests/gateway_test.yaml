@@ -20,9 +20,9 @@ tests:
           value: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL], add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}}
       - lengthEqual: {path: spec.template.spec.volumes, count: 1}
       - exists: {path: 'spec.template.spec.volumes[0].projected'}
-  - it: has the SELinux type spc_t, whatever the node pods have and if reused values lack the key
+  - it: has the SELinux type spc_t, whatever the node pods have
     documentSelector: {path: kind, value: DaemonSet}
-    set: {gateway: {seLinuxType: null}, podSecurityContext: {seLinuxOptions: {type: own_t}}}
+    set: {podSecurityContext: {seLinuxOptions: {type: own_t}}}
     asserts:
       - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: spc_t}}
   - it: has the SELinux type of the values
@@ -35,104 +35,11 @@ tests:
     set: {gateway: {seLinuxType: ""}}
     asserts:
       - notExists: {path: spec.template.spec.securityContext.seLinuxOptions}
-  - it: gets no SELinux type if it works without one
-    set: {priorityClassName: high}
-    documentSelector: {path: kind, value: DaemonSet}
-    kubernetesProvider:
-      scheme:
-        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
-        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
-        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
-      objects:
-        - apiVersion: apps/v1
-          kind: DaemonSet
-          metadata: {name: shore-tombolo--gateway, namespace: coast}
-          spec: {template: {spec: {securityContext: {}, containers: [{name: gateway}]}}}
-          status: {desiredNumberScheduled: 3.0, numberReady: 2.0} # the fake client cannot copy integers
-    asserts:
-      - notExists: {path: spec.template.spec.securityContext.seLinuxOptions}
-  - it: gets the SELinux type if all its pods fail
-    set: {priorityClassName: high}
-    documentSelector: {path: kind, value: DaemonSet}
-    kubernetesProvider:
-      scheme:
-        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
-        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
-        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
-      objects:
-        - apiVersion: apps/v1
-          kind: DaemonSet
-          metadata: {name: shore-tombolo--gateway, namespace: coast}
-          spec: {template: {spec: {securityContext: {}, containers: [{name: gateway}]}}}
-          status: {desiredNumberScheduled: 3.0, numberReady: 0.0}
-    asserts:
-      - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: spc_t}}
-  - it: keeps the SELinux type once it works
-    set: {priorityClassName: high}
-    documentSelector: {path: kind, value: DaemonSet}
-    kubernetesProvider:
-      scheme:
-        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
-        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
-        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
-      objects:
-        - apiVersion: apps/v1
-          kind: DaemonSet
-          metadata: {name: shore-tombolo--gateway, namespace: coast}
-          spec: {template: {spec: {securityContext: {seLinuxOptions: {type: spc_t}}, containers: [{name: gateway}]}}}
-          status: {desiredNumberScheduled: 3.0, numberReady: 3.0}
-    asserts:
-      - equal: {path: spec.template.spec.securityContext.seLinuxOptions, value: {type: spc_t}}
   - it: has no NET_RAW if the value declines it
-    set: {priorityClassName: high, gateway: {netRaw: false}}
+    set: {gateway: {netRaw: false}}
     documentSelector: {path: kind, value: DaemonSet}
     asserts:
       - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}
-  - it: does not get NET_RAW in an upgrade, also if reused values lack the key
-    set: {priorityClassName: high, gateway: {netRaw: null}}
-    documentSelector: {path: kind, value: DaemonSet}
-    kubernetesProvider:
-      scheme:
-        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
-        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
-        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
-      objects:
-        - apiVersion: apps/v1
-          kind: DaemonSet
-          metadata: {name: shore-tombolo--gateway, namespace: coast}
-          spec: {template: {spec: {containers: [{name: gateway, securityContext: {capabilities: {add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}}}, {name: sidecar}]}}}
-    asserts:
-      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}
-  - it: gets NET_RAW in an upgrade if the value is set
-    set: {priorityClassName: high, gateway: {netRaw: true}}
-    documentSelector: {path: kind, value: DaemonSet}
-    kubernetesProvider:
-      scheme:
-        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
-        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
-        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
-      objects:
-        - apiVersion: apps/v1
-          kind: DaemonSet
-          metadata: {name: shore-tombolo--gateway, namespace: coast}
-          spec: {template: {spec: {containers: [{name: gateway, securityContext: {capabilities: {add: [NET_ADMIN, NET_BIND_SERVICE, SYS_ADMIN]}}}, {name: sidecar}]}}}
-    asserts:
-      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}
-  - it: keeps NET_RAW in an upgrade
-    set: {priorityClassName: high, gateway: {netRaw: auto}}
-    documentSelector: {path: kind, value: DaemonSet}
-    kubernetesProvider:
-      scheme:
-        apps/v1/DaemonSet: {gvr: {group: apps, version: v1, resource: daemonsets}, namespaced: true}
-        v1/Namespace: {gvr: {version: v1, resource: namespaces}, namespaced: false}
-        v1/ConfigMap: {gvr: {version: v1, resource: configmaps}, namespaced: true}
-      objects:
-        - apiVersion: apps/v1
-          kind: DaemonSet
-          metadata: {name: shore-tombolo--gateway, namespace: coast}
-          spec: {template: {spec: {containers: [{name: gateway, securityContext: {capabilities: {add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}}}, {name: sidecar}]}}}
-    asserts:
-      - equal: {path: 'spec.template.spec.containers[0].securityContext.capabilities.add', value: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW, SYS_ADMIN]}
   - it: runs only on ordinary Linux nodes
     documentSelector: {path: kind, value: DaemonSet}
     set: {platform: eks}
@@ -147,14 +54,6 @@ tests:
                 - {key: tombolo.dev/virtual-node, operator: DoesNotExist}
               matchFields:
                 - {key: metadata.name, operator: NotIn, values: [edge-1]}
-  - it: uses the defaults if reused values lack the keys
-    documentSelector: {path: kind, value: DaemonSet}
-    set: {gateway: {metricsPort: null, priorityClassName: null, tolerations: null, resources: null}}
-    asserts:
-      - equal: {path: spec.template.spec.tolerations, value: [{operator: Exists}]}
-      - equal: {path: spec.template.spec.priorityClassName, value: system-node-critical}
-      - equal: {path: 'spec.template.spec.containers[0].readinessProbe.httpGet', value: {host: 127.0.0.1, path: /readyz, port: 8474}}
-      - equal: {path: 'spec.template.spec.containers[0].resources.limits.memory', value: 512Mi}
   - it: takes its settings from the values
     documentSelector: {path: kind, value: DaemonSet}
     set:

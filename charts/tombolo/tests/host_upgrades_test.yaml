@@ -23,8 +23,7 @@ tests:
       - equal:
           path: metadata.annotations
           value: {tombolo.dev/max-parallel-host-upgrades: "0", tombolo.dev/host-upgrade-soak-time: 1h, tombolo.dev/release: edge}
-  - it: has a limit with the reused values of an older chart
-    set: {hostUpgrades: null}
+  - it: has a limit by default
     documentIndex: 0
     asserts:
       - equal: {path: metadata.annotations, value: {tombolo.dev/max-parallel-host-upgrades: "1", tombolo.dev/host-upgrade-soak-time: 5m}}

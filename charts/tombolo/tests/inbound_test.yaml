@@ -52,9 +52,9 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_PEER_PORT, value: '-1'}}
       - contains: {path: 'spec.template.spec.containers[0].env', content: {name: TOMBOLO_NODE_PORTS, value: 'false'}}
       - lengthEqual: {path: 'spec.template.spec.containers[0].ports', count: 2}
-  - it: uses the defaults if reused values lack the keys
+  - it: opens the default NodePort range without a gateway
     template: templates/networkpolicy.yaml
-    set: {gateway: null, cluster: {nodePorts: null}, networkPolicy: {nodePortRange: null, peerCIDRs: null}}
+    set: {gateway: {enabled: false}}
     asserts:
       - equal: {path: 'spec.ingress[3].ports[0]', value: {protocol: UDP, port: 30000, endPort: 32767}}
   - it: passes the features only to nodes with the cluster network

@@ -7,10 +7,6 @@ tests:
   - it: creates neither by default
     asserts:
       - hasDocuments: {count: 0}
-  - it: creates neither with the values of an older chart
-    set: {metrics: {prometheusRule: null, dashboard: null}}
-    asserts:
-      - hasDocuments: {count: 0}
   - it: labels the PrometheusRule
     set: {metrics: {prometheusRule: {enabled: true, labels: {release: prometheus}}}}
     asserts:

@@ -23,8 +23,7 @@ tests:
     documentIndex: 0
     asserts:
       - equal: {path: *requests, value: {memory: 128Mi}}
-  - it: has the documented requests if it knows neither a priority nor the cluster
-    set: {profile: full, rbac: {create: false}}
+  - it: has the documented requests
     template: templates/pool.yaml
     documentIndex: 0
     asserts:

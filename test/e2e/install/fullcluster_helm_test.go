@@ -5,7 +5,6 @@ package install
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -19,16 +18,15 @@ import (
 	"github.com/tombolo-dev/tombolo/test/framework/testpool"
 	"github.com/tombolo-dev/tombolo/test/nodes"
 	"github.com/tombolo-dev/tombolo/test/poll"
-	"github.com/tombolo-dev/tombolo/test/released"
-	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 const (
 	// fullWorkerPods is the pod limit of each worker.
 	fullWorkerPods = 9
-	// smallRequestsRelease is the last release whose pods have no PriorityClass, and whose slots request 5m.
-	smallRequestsRelease = "0.5"
+	// smallRequests are chart values below the default requests.
+	smallRequests = "poolDefaults.resources.requests.cpu=5m,poolDefaults.resources.requests.memory=48Mi," +
+		"gateway.resources.requests.cpu=20m,failover.resources.requests.cpu=5m,identity.approver.resources.requests.cpu=10m"
 )
 
 // A fullCluster has the chart with the README's values, and a host whose workload must outlast each replacement of its slot's pod.
@@ -50,25 +48,16 @@ func TestFullClusterWithHelm(t *testing.T) {
 			t.FailNow()
 		}
 	}
-	step("an upgrade keeps the requests of release 0.5, and so fits a tight quota", func(c fullCluster) {
-		c.Kubectl("create", "quota", "tight", "--hard=requests.cpu=100m")
-		c.Kubectl("wait", "quota/tight", "--for=jsonpath={.status.used}", "--timeout", framework.HelmTimeout)
-		c.helm("upgrade")
+	step("the status warns about small requests", func(c fullCluster) {
 		status := statusTest{c.workloads, framework.KubectlPluginDir(c.T)}
 		status.awaitStatus(0, nil, `/tombolo-pool \(5m, 48Mi\) are below the defaults`)
 		c.requireSlot(second, "5m")
-		c.Kubectl("delete", "quota", "tight")
 	})
 	step("an upgrade finds room on a worker without CPU", func(c fullCluster) {
 		filler := c.fillCPU(second)
-		c.helm("upgrade", "--set", "poolDefaults.resources.requests.cpu=100m,gateway.resources.requests.cpu=100m",
-			"--set", "failover.resources.requests.cpu=25m,identity.approver.resources.requests.cpu=25m")
-		c.requireSlot(second, "100m")
-		c.workloads.AwaitEvent(filler, "Preempted", "")
-	})
-	step("a raised request stays when the value returns to auto", func(c fullCluster) {
 		c.helm("upgrade")
 		c.requireSlot(second, "100m")
+		c.workloads.AwaitEvent(filler, "Preempted", "")
 	})
 	step("a workload with the highest priority does not preempt the slot", func(c fullCluster) {
 		c.Kubectl("create", "priorityclass", "highest", "--value=1000000000")
@@ -105,25 +94,18 @@ func TestFullClusterWithHelm(t *testing.T) {
 	})
 }
 
-// startFullCluster installs the chart of smallRequestsRelease on the victim, and leaves the survivor cordoned.
+// startFullCluster installs the chart with smallRequests on the victim, and leaves the survivor cordoned.
 func startFullCluster(t *testing.T) fullCluster {
 	t.Helper()
 	c := fullCluster{TwoWorkers: testpool.StartTwoWorkers(t, fmt.Sprint("--max-pods=", fullWorkerPods))}
 	c.workloads = framework.NewFixture(t, c.Node)
-	tree := t.TempDir()
-	for _, r := range released.All() {
-		if r.Version == smallRequestsRelease {
-			framework.Must(t, released.Extract(t.Context(), repo.Path(), r.Commit, tree))
-		}
-	}
-	c.Release = chart.Release{Chart: filepath.Join(tree, "charts/tombolo"), Name: "tombolo", Namespace: c.Namespace, Set: []string{
+	c.Release = chart.Release{Chart: framework.ChartPath(), Name: "tombolo", Namespace: c.Namespace, Set: []string{
 		"pools[0].name=pool,pools[0].size=1,profile=full",
 		fmt.Sprintf("pools[0].service.type=NodePort,pools[0].service.nodePort=%d", testpool.PoolNodePort),
 		"image.tag=" + framework.ImageVersion,
 	}}
 	c.Kubectl("cordon", c.Survivor.Name())
-	c.helm("install")
-	c.Release.Chart = framework.ChartPath()
+	c.helm("install", "--set", smallRequests)
 
 	host := c.JoinPool()
 	host.Namespace = c.workloads.Namespace
