@@ -43,7 +43,7 @@ const (
 // Options configure Run. All fields are required.
 type Options struct {
 	Namespace string
-	// NodePods selects the release's node pods, and Replicas the controller's own pods, of which PodName runs this process.
+	// NodePods selects the Helm release's node pods, and Replicas the controller's own pods, of which PodName runs this process.
 	NodePods, Replicas labels.Selector
 	PodName            string
 	// Client must not have a request timeout, because it watches.

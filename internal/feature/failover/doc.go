@@ -1,8 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package failover deletes the node pods of a release whose ordinary Node is lost, so that their controllers replace them. Kubernetes
-// leaves such a pod Terminating, because it cannot know that the old process is harmless. Package node makes it harmless.
+// Package failover deletes the node pods of a Helm release whose ordinary Node is lost, so that their controllers replace them.
+// Kubernetes leaves such a pod Terminating, because it cannot know that the old process is harmless. Package node makes it harmless.
 //
 // Each deletion is reported as the event FailedOver. It detaches no volume, so the replacement of a pod with a ReadWriteOnce volume still
 // waits until Kubernetes has detached that volume.

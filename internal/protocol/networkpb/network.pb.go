@@ -84,7 +84,7 @@ const (
 	// Invalid.
 	Protocol_PROTOCOL_UNSPECIFIED Protocol = 0
 	// One ICMP or ICMPv6 echo, only in Open. The source port is the identifier, and the destination port is zero. The request and the
-	// reply are each one datagram, with the sequence number and the data. An older peer aborts with REASON_UNKNOWN_DESTINATION.
+	// reply are each one datagram, with the sequence number and the data.
 	Protocol_PROTOCOL_ICMP Protocol = 1
 	// TCP.
 	Protocol_PROTOCOL_TCP Protocol = 6
@@ -384,7 +384,7 @@ type InspectResponse struct {
 	AcceptsInbound bool `protobuf:"varint,11,opt,name=accepts_inbound,json=acceptsInbound,proto3" json:"accepts_inbound,omitempty"`
 	// Whether the host accepts flows to its own address in the pod CIDR, which pods on the host network then have.
 	AcceptsHostInbound bool `protobuf:"varint,12,opt,name=accepts_host_inbound,json=acceptsHostInbound,proto3" json:"accepts_host_inbound,omitempty"`
-	// Whether the host supports Cluster.ports and NodePorts. An older host ignores them.
+	// Always true. Only a node of release 0.10 reads it, and otherwise warns that the host ignores Cluster.ports and NodePorts.
 	CapturesPorts bool `protobuf:"varint,13,opt,name=captures_ports,json=capturesPorts,proto3" json:"captures_ports,omitempty"`
 	// The host's address in the LAN on which its owner allows direct traffic. If it is empty, the host ignores Cluster.site_peers.
 	SiteAddress string `protobuf:"bytes,14,opt,name=site_address,json=siteAddress,proto3" json:"site_address,omitempty"`
@@ -392,7 +392,7 @@ type InspectResponse struct {
 	SiteProblem string `protobuf:"bytes,15,opt,name=site_problem,json=siteProblem,proto3" json:"site_problem,omitempty"`
 	// A random number that identifies the host process, whose tunnels end with it. It is zero if the host does not serve ResumableTunnel.
 	TunnelInstance uint64 `protobuf:"fixed64,16,opt,name=tunnel_instance,json=tunnelInstance,proto3" json:"tunnel_instance,omitempty"`
-	// Whether the routes of Cluster.host_routes include IPv6. Those of an older host do not.
+	// Whether the routes of Cluster.host_routes include IPv6. It equals ipv6, and only a node of release 0.10 reads it.
 	Ipv6HostRoutes bool `protobuf:"varint,17,opt,name=ipv6_host_routes,json=ipv6HostRoutes,proto3" json:"ipv6_host_routes,omitempty"`
 	// Whether a meta plugin, such as Multus, calls the built-in pod network. It is absent before release 0.11.
 	MetaPlugin    *bool `protobuf:"varint,18,opt,name=meta_plugin,json=metaPlugin,proto3,oneof" json:"meta_plugin,omitempty"`
@@ -1052,10 +1052,10 @@ type Cluster struct {
 	ServiceNames []string `protobuf:"bytes,12,rep,name=service_names,json=serviceNames,proto3" json:"service_names,omitempty"`
 	// The other hosts of the site, whose pods the host reaches without the link. The fallback needs their CIDRs in pod_cidrs.
 	SitePeers []*SitePeer `protobuf:"bytes,13,rep,name=site_peers,json=sitePeers,proto3" json:"site_peers,omitempty"`
-	// The addresses that only Tombolo nodes have. host_routes covers those that are in endpoint_addresses. An older host ignores them.
+	// The addresses that only Tombolo nodes have. host_routes covers those that are in endpoint_addresses.
 	NodeAddresses []string `protobuf:"bytes,14,rep,name=node_addresses,json=nodeAddresses,proto3" json:"node_addresses,omitempty"`
 	// The addresses outside service_cidrs at which pods also query the cluster DNS, such as that of NodeLocal DNSCache. The host adds those
-	// that it accepts to ConfigureResponse.dns_servers. An older host ignores them.
+	// that it accepts to ConfigureResponse.dns_servers.
 	DnsAliases    []string `protobuf:"bytes,15,rep,name=dns_aliases,json=dnsAliases,proto3" json:"dns_aliases,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1551,11 +1551,11 @@ type ConfigureResponse struct {
 	DnsServers []string `protobuf:"bytes,1,rep,name=dns_servers,json=dnsServers,proto3" json:"dns_servers,omitempty"`
 	// The problems that did not fail the call.
 	Warnings []*Warning `protobuf:"bytes,2,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	// Whether the request's filter is in effect. An older host leaves it unset.
+	// Whether the request's filter is in effect.
 	Filtered bool `protobuf:"varint,3,opt,name=filtered,proto3" json:"filtered,omitempty"`
 	// Whether the host's network namespace has the routes of Cluster.host_routes.
 	HostRoutes bool `protobuf:"varint,4,opt,name=host_routes,json=hostRoutes,proto3" json:"host_routes,omitempty"`
-	// Identifies the host's state for Update. It is zero without a cluster, and from an older host.
+	// Identifies the host's state for Update. It is zero without a cluster.
 	Version       uint64 `protobuf:"fixed64,5,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

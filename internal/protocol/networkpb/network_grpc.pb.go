@@ -36,8 +36,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// NetworkService manages the host's pod network and carries pod traffic. It is optional: an older host returns UNIMPLEMENTED.
-// Addresses and CIDRs are in text form.
+// NetworkService manages the host's pod network and carries pod traffic. Addresses and CIDRs are in text form.
 type NetworkServiceClient interface {
 	// Inspect reports the host's network setup without changing it.
 	Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error)
@@ -166,8 +165,7 @@ type NetworkService_SelfTestClient = grpc.BidiStreamingClient[Batch, Batch]
 // All implementations must embed UnimplementedNetworkServiceServer
 // for forward compatibility.
 //
-// NetworkService manages the host's pod network and carries pod traffic. It is optional: an older host returns UNIMPLEMENTED.
-// Addresses and CIDRs are in text form.
+// NetworkService manages the host's pod network and carries pod traffic. Addresses and CIDRs are in text form.
 type NetworkServiceServer interface {
 	// Inspect reports the host's network setup without changing it.
 	Inspect(context.Context, *InspectRequest) (*InspectResponse, error)

@@ -14,9 +14,8 @@ import (
 )
 
 // The tunnel terminates TCP at each end, so the local kernel answers an application's keepalive probes, and they do not test the remote
-// application. A relay that detects probes therefore signals them with a Credit frame of zero, which older releases ignore, and the remote
-// relay then probes its own socket. A connection without keepalive survives longer outages of either machine, as it does through
-// kube-proxy.
+// application. A relay that detects probes therefore signals them with a Credit frame of zero, and the remote relay then probes its own
+// socket. A connection without keepalive survives longer outages of either machine, as it does through kube-proxy.
 const (
 	probePeriod = 5 * time.Second
 	// deadSweeps is how many sweeps (one per second) a socket's peer may leave probes or data unacknowledged, if the application across the

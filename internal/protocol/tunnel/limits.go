@@ -31,8 +31,7 @@ type Limits struct {
 // The resource limits of each kind of tunnel. Keep docs/network.md and doc.go in sync with them.
 var (
 	StreamLimits = Limits{Flows: 8192, PodFlows: 6272, Stalled: 1500, Budget: 32 << 20, Replay: 8 << 20}
-	// DatagramLimits apply to the UDP tunnel between a node and its host. They leave room for DNS if the peer runs an older release, which
-	// rejects any flow beyond 2,048 in total or 1,536 per source.
+	// DatagramLimits apply to the UDP tunnel between a node and its host.
 	DatagramLimits = Limits{Flows: 2048, PodFlows: 1400, DNSFlows: 1024, Stalled: 256, Budget: 4 << 20, Replay: 2 << 20}
 	// PeerLimits apply to each connection that a node accepts from a gateway or another node. They allow less memory than StreamLimits,
 	// because a node has many such connections.

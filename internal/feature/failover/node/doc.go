@@ -12,9 +12,8 @@
 //     take that process for the newest.
 //   - A process with a tls:// host first lets a deleted predecessor drain its connections. Any other host waits for the old process itself.
 //
-// An older reverse:// host cannot look for a successor. If such a host can resume its tunnels, the process closes the main connection to it
-// periodically, and the host then finds the successor or resumes them. Any other such host keeps its connection, because its flows would
-// not survive.
+// While the searches of a reverse:// host fail, the process closes the main connection to it periodically. The host then finds the
+// successor, or resumes its tunnels.
 //
 // A Guard is safe for concurrent use.
 package node

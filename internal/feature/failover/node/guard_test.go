@@ -129,10 +129,9 @@ func TestGuardReturnsWhenItsPodIsDeleted(t *testing.T) {
 }
 
 func TestGuardGivesWayOnlyToASuccessor(t *testing.T) {
-	own, resumable := lanes.NewHub(nil), lanes.NewHub(nil)
-	resumable.Register(lanes.Credentials{}, probeTarget{})
+	own := lanes.NewHub(nil)
 	fenced := directConn{err: status.Error(codes.Unavailable, caller.ReplacedMessage+" of node edge-1")}
-	old := directConn{err: status.Error(codes.Unimplemented, "unknown service")}
+	failing := directConn{err: status.Error(codes.DeadlineExceeded, "no response")}
 	for name, c := range map[string]struct {
 		apiErr            error
 		host              Host
@@ -147,8 +146,7 @@ func TestGuardGivesWayOnlyToASuccessor(t *testing.T) {
 		"fencing rejects the process":    {apiErr: errDown, host: Host{Conn: fenced}, replaced: true},
 		"the API shows the pod":          {host: Host{Conn: fenced}},
 		"the API accepts the token":      {apiErr: errForbidden, host: Host{Conn: fenced}},
-		"the host runs release 0.4":      {apiErr: errDown, host: Host{Lanes: resumable, Conn: old}, redials: true},
-		"the host runs release 0.3":      {apiErr: errDown, host: Host{Lanes: own, Conn: old}},
+		"the searches fail":              {apiErr: errDown, host: Host{Lanes: own, Conn: failing}, redials: true},
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			var redialed atomic.Bool

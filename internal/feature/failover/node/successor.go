@@ -9,7 +9,6 @@ import (
 	"net"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"google.golang.org/grpc"
 
@@ -25,7 +24,7 @@ const (
 	slowSearchAfter  = 2 * time.Minute
 	slowSearchPeriod = 15 * time.Second
 	searchTimeout    = 10 * time.Second
-	// redialPeriod is how long a host that does not search keeps its connection. It exceeds the time after which the host considers a
+	// redialPeriod is how long a host whose searches fail keeps its connection. It exceeds the time after which the host considers a
 	// connection stable, so that the host's backoff does not grow.
 	redialPeriod     = 12 * time.Second
 	slowRedialPeriod = 2 * time.Minute
@@ -64,24 +63,15 @@ func (g *Guard) searchWhileIsolated(ctx context.Context, host Host) (found bool)
 			period, redialDelay = slowSearchPeriod, slowRedialPeriod
 		}
 		switch {
-		case !host.needsRedial(err):
+		case err == nil:
 			redialAt = now.Add(redialDelay)
-		case !now.Before(redialAt):
+		case !now.Before(redialAt): // a host that cannot search finds a successor only without its connection
 			host.Redial()
 			redialAt = now.Add(redialDelay)
 		}
 		backoff.Sleep(ctx, g.clock, period)
 	}
 	return false
-}
-
-// needsRedial reports whether the host can find a successor only without its connection, given the error of a search. An older host
-// also rejects the call while its offline engine runs.
-func (h Host) needsRedial(err error) bool {
-	if errdefs.IsNotImplemented(err) {
-		return h.Lanes != nil && h.Lanes.InUse() // only such tunnels outlive the connection
-	}
-	return err != nil
 }
 
 func (h Host) findSuccessor(ctx context.Context) (bool, error) {

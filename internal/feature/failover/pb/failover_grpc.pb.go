@@ -29,8 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// FailoverService lets a node process without API access find out whether it has been replaced. It is optional: an older host returns
-// UNIMPLEMENTED.
+// FailoverService lets a node process without API access find out whether it has been replaced.
 type FailoverServiceClient interface {
 	// FindSuccessor reports whether another node process waits for the host's only connection. It leaves that connection alone.
 	FindSuccessor(ctx context.Context, in *FindSuccessorRequest, opts ...grpc.CallOption) (*FindSuccessorResponse, error)
@@ -58,8 +57,7 @@ func (c *failoverServiceClient) FindSuccessor(ctx context.Context, in *FindSucce
 // All implementations must embed UnimplementedFailoverServiceServer
 // for forward compatibility.
 //
-// FailoverService lets a node process without API access find out whether it has been replaced. It is optional: an older host returns
-// UNIMPLEMENTED.
+// FailoverService lets a node process without API access find out whether it has been replaced.
 type FailoverServiceServer interface {
 	// FindSuccessor reports whether another node process waits for the host's only connection. It leaves that connection alone.
 	FindSuccessor(context.Context, *FindSuccessorRequest) (*FindSuccessorResponse, error)

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
@@ -116,12 +115,10 @@ func (l *link) run(ctx context.Context) {
 
 func (l *link) configure(ctx context.Context) error {
 	response, err := l.host.Configure(ctx, l.configuration)
-	problem := safetext.Excerpt(response.GetProblem())
-	if err = grpcutil.ToNative(ctx, err); errdefs.IsNotImplemented(err) {
-		problem = "the host's version has no registry mirror: upgrade the host"
-	} else if err != nil {
-		return safetext.ExcerptError(err)
+	if err != nil {
+		return safetext.ExcerptError(grpcutil.ToNative(ctx, err))
 	}
+	problem := safetext.Excerpt(response.GetProblem())
 	changed := problem != l.problem
 	if l.problem = problem; problem == "" {
 		return nil

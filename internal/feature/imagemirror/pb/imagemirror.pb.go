@@ -28,7 +28,7 @@ const (
 // InspectRequest selects what Inspect reports.
 type InspectRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// If set, the response has only the fields about this registry. Version 0.4 ignores it, and never sets those fields.
+	// If set, the response has only the fields about this registry.
 	Registry      string `protobuf:"bytes,1,opt,name=registry,proto3" json:"registry,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -32,7 +32,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ImageMirrorService lets the host's containerd pull images through the node. It is optional: an older host returns UNIMPLEMENTED.
+// ImageMirrorService lets the host's containerd pull images through the node.
 //
 // A CRI PullImage request uses the mirror if its username is "tombolo-mirror". Its password is then a token, which the host repeats in
 // each FetchRequest of that pull. If the owner has mirrors, the request's "auth" field holds the pod's own "username:password" in base64,
@@ -92,7 +92,7 @@ type ImageMirrorService_TunnelClient = grpc.BidiStreamingClient[networkpb.Segmen
 // All implementations must embed UnimplementedImageMirrorServiceServer
 // for forward compatibility.
 //
-// ImageMirrorService lets the host's containerd pull images through the node. It is optional: an older host returns UNIMPLEMENTED.
+// ImageMirrorService lets the host's containerd pull images through the node.
 //
 // A CRI PullImage request uses the mirror if its username is "tombolo-mirror". Its password is then a token, which the host repeats in
 // each FetchRequest of that pull. If the owner has mirrors, the request's "auth" field holds the pod's own "username:password" in base64,

@@ -17,7 +17,7 @@
 //     within 15 s. Until then, clients on that node are masqueraded, or cannot reach pods on the hosts. The deletion of a route in
 //     the local table starts that repair at once.
 //   - A set in that table names the gateway's service account, until five minutes after its exit. A gateway with another service account
-//     then exits without a change to the node, so a second release cannot take it over while the first one's gateway restarts.
+//     then exits without a change to the node, so a second Helm release cannot take it over while the first one's gateway restarts.
 //   - A listener on 127.0.0.1:8474 (chart: gateway.metricsPort) serves probes and metrics.
 //   - With --node-name, a listener on TCP port 8475 accepts the Tombolo nodes. If the port is taken, the gateway runs without it.
 //
@@ -50,7 +50,7 @@
 //     reviewed again, but the gateway can open no flow on it.
 //   - A token that a Tombolo node receives is useless without the gateway's key, and the DaemonSet avoids Tombolo nodes. A node that no
 //     chart installed can still remove its own labels, and then gets a gateway pod and its ServiceAccount.
-//   - The DaemonSet lists the release's nodes by name, because a node can change its own labels.
+//   - The DaemonSet lists the Helm release's nodes by name, because a node can change its own labels.
 //
 // # Concurrency
 //

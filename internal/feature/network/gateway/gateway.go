@@ -161,7 +161,7 @@ func CheckAlone(account types.NamespacedName) error {
 	return router.CheckGatewayOwner(account.String())
 }
 
-// claim keeps the gateway of another release off the node, also while this one restarts.
+// claim keeps the gateway of another Helm release off the node, also while this one restarts.
 func (g *gateway) claim(r *router.Gateway) {
 	if err := r.Claim(g.Account.String()); err != nil {
 		g.Logger.Warn("Failed to claim the node; another release's gateway could take it over during a restart", "error", err)

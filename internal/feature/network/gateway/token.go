@@ -11,6 +11,8 @@ import (
 	"github.com/containerd/errdefs"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -55,8 +57,12 @@ func (g *gateway) ownPod(ctx context.Context) (*authenticationv1.BoundObjectRefe
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("identifying the gateway's pod: %w", err)
-	case self.Status.UserInfo.Username != "system:serviceaccount:"+g.Account.Namespace+":"+g.Account.Name:
+	case self.Status.UserInfo.Username != serviceaccount.MakeUsername(g.Account.Namespace, g.Account.Name):
 		return nil, nil
 	}
-	return peer.BoundPod(self.Status.UserInfo), nil
+	name, uid := self.Status.UserInfo.Extra[serviceaccount.PodNameKey], self.Status.UserInfo.Extra[serviceaccount.PodUIDKey]
+	if len(name) != 1 || len(uid) != 1 {
+		return nil, nil
+	}
+	return &authenticationv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: name[0], UID: types.UID(uid[0])}, nil
 }

@@ -19,7 +19,7 @@ import (
 // lists holds Cluster.endpoint_addresses and Cluster.service_names. They grow with the cluster, so a plan does not copy them.
 type lists struct {
 	endpoints sets.Set[netip.Addr]
-	// services is nil with an older node. DNS zones share it, so it is replaced, never modified.
+	// services is nil while it is unknown. DNS zones share it, so it is replaced, never modified.
 	services map[string]bool
 	// obstacles counts the endpoints by what keeps host from capturing them. It is nil until setHost has counted them.
 	host      surroundings

@@ -27,7 +27,7 @@ func TestDeletedRulesAndRoutesReturnWithinASecond(t *testing.T) {
 	m.connect(podCIDRs...)
 	m.awaitTunnels(nil, "10.96.0.20:80")
 
-	// Release 0.7 finds its rules and routes by this protocol.
+	// The previous release finds its rules and routes by this protocol.
 	const protocol = 84
 	marked := func() (rules []netlink.Rule, routes []netlink.Route) {
 		rules, _ = netlink.RuleList(netlink.FAMILY_ALL) // a dump that a repair interrupts is incomplete

@@ -45,7 +45,7 @@ func receiveRequest(flow *tunnel.Flow) []byte {
 func (r *Relay) Serve(flow *tunnel.Flow, source netip.Addr) {
 	destination := flow.Destination.Addr()
 	if r.sockets[versionOf(destination)] == nil {
-		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION) // as an older release does
+		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
 		return
 	}
 	defer abortAfter(r.clock, replyTimeout, flow).Stop()

@@ -17,9 +17,9 @@
 //
 // # The host's state
 //
-// The node sends differences against a version that the host has confirmed. Update is a method of its own, because an older host would take
-// a partial Configure for the whole state. Two lists grow with the cluster: the headless endpoints and the Service names. Both ends keep
-// them apart from the rest of the state, and the host stores them itself, so that they are not in the offline checkpoint.
+// The node sends differences against a version that the host has confirmed. Two lists grow with the cluster: the headless endpoints and the
+// Service names. Both ends keep them apart from the rest of the state, and the host stores them itself, so that they are not in the offline
+// checkpoint.
 //
 // The pods of an unreachable host are not ready only in the API. The engine's statuses keep what it last observed, and the node builds the
 // host's Service state from those, because the EndpointSlices are stale until after the reconnection.
@@ -52,8 +52,8 @@
 //   - For a Node's addresses or pod CIDRs, a ServiceCIDR or the address of the DNS Service, it recomputes all Services and sends the
 //     difference. The host rewrites all captured addresses if a CIDR changed.
 //
-// The node sends the full state after a reconnection, a restart of either process or a failed call, and always to an older host. The state
-// takes about 15 bytes per IPv4 address of a headless endpoint, and 45 per Service. A message may have 16 MiB.
+// The node sends the full state after a reconnection, a restart of either process or a failed call. The state takes about 15 bytes per IPv4
+// address of a headless endpoint, and 45 per Service. A message may have 16 MiB.
 //
 // With its own CNI, the host checks one route per captured address every 15 s. The host delays two files by 1 ms per entry, and writes them
 // when it exits: the records for tombolo-dns, and the addresses and names for offline operation. If it is killed, they lack those last

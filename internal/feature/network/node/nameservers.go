@@ -83,7 +83,7 @@ func (p *nameserverPaths) problem(addr netip.Addr, hostNetwork bool) string {
 		return ""
 	case p.table.IsDNSAlias(destination) && !slices.Contains(p.served, addr.String()):
 		return "the host does not answer in place of NodeLocal DNSCache there: add the address to allow.network.capturedCIDRs if the host " +
-			"has a policy, or upgrade tombolo host"
+			"has a policy"
 	case inCluster && hostNetwork && !p.hostRoutes:
 		return "pods with hostNetwork need --host-network-routes (chart: cluster.hostNetworkRoutes)"
 	case !inCluster && (addr.IsLinkLocalUnicast() || addr.IsPrivate() || networkpb.Contains(serviceCIDRs, addr)):

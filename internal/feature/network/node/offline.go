@@ -44,7 +44,7 @@ func (r *runningPods) byIP() map[netip.Addr]*v1.Pod {
 }
 
 // followOfflineEngine carries the pods' traffic while the host rejects a reconciliation, because its offline engine runs the pods and
-// configures its network. It has no effect if the host is unreachable, or too old.
+// configures its network. It has no effect if the host is unreachable.
 func (c *Controller) followOfflineEngine(ctx context.Context) {
 	if !c.tunnels.on() {
 		return

@@ -17,6 +17,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
@@ -38,7 +39,7 @@ func (s *Settings) gatewayUser() string {
 	if s.Gateway.Name == "" {
 		return ""
 	}
-	return "system:serviceaccount:" + s.Gateway.Namespace + ":" + s.Gateway.Name
+	return serviceaccount.MakeUsername(s.Gateway.Namespace, s.Gateway.Name)
 }
 
 // peerPort accepts the flows of gateways and other nodes, and publishes its address on the Node.

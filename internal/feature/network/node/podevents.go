@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
+	utilnet "k8s.io/utils/net"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -29,8 +30,8 @@ const (
 	// ReasonNoHostRoutes is the reason of the event on a hostNetwork pod that asks for the cluster DNS but cannot reach the cluster.
 	ReasonNoHostRoutes = "ClusterUnreachable"
 
-	hostInboundRemedy = "the host needs the built-in pod network, a current tombolo host, and allow.network.inbound and " +
-		"allow.network.hostInbound if it has a policy"
+	hostInboundRemedy = "the host needs the built-in pod network, and allow.network.inbound and allow.network.hostInbound if it has a policy"
+	noIPv6            = "the host's kernel has no IPv6: remove ipv6.disable=1 from its command line, or load the module ipv6"
 )
 
 var eventPrefixes = map[string]string{
@@ -58,7 +59,7 @@ type podWarner struct {
 func (p *podWarner) unreachableRemedy(network hostNetwork) string {
 	switch {
 	case !network.hostAccepts:
-		return "the host accepts no inbound connections: set allow.network.inbound in its policy, or upgrade tombolo host"
+		return "the host accepts no inbound connections: set allow.network.inbound in its policy"
 	case p.settings.Gateway.Name == "":
 		return "the node has no gateway: set gateway.enabled in the Helm chart, or expose the Service through the node"
 	case slices.ContainsFunc(network.ownCIDRs, func(cidr netip.Prefix) bool { return !networkpb.Contains(WholePool(p.settings.Pool), cidr.Addr()) }):
@@ -99,11 +100,17 @@ func (p *podWarner) podWarnings(network hostNetwork, table *services.Table) map[
 		if needsHostRoutes && !p.settings.HostRoutes {
 			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod has hostNetwork, so it reaches neither the cluster DNS nor Services: " +
 				"set --host-network-routes (chart: cluster.hostNetworkRoutes), and recreate the pod"
-		} else if needsHostRoutes && network.noIPv6 != "" && hasOnlyIPv6DNS(table.Cluster) {
-			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod cannot reach the cluster DNS, because " + network.noIPv6 + ". Then recreate the pod"
+		} else if needsHostRoutes && !network.ipv6 && hasOnlyIPv6DNS(table.Cluster) {
+			found[podWarning{ref, ReasonNoHostRoutes}] = "This pod cannot reach the cluster DNS, because " + noIPv6 + ". Then recreate the pod"
 		}
 	}
 	return found
+}
+
+// hasOnlyIPv6DNS reports whether the cluster has a DNS Service without an IPv4 address.
+func hasOnlyIPv6DNS(cluster *networkpb.Cluster) bool {
+	servers := cluster.GetDnsServers()
+	return len(servers) > 0 && !slices.ContainsFunc(servers, utilnet.IsIPv4String)
 }
 
 func referenceTo(pod *v1.Pod) v1.ObjectReference {

@@ -70,7 +70,7 @@ func (p *policyGate) openGate(rules *policyBuilder) {
 	case !rules.enforced:
 		p.setGate(gate{open: true})
 	case p.unfiltered:
-		p.setGate(gate{failure: "the host cannot enforce NetworkPolicy: upgrade tombolo host"})
+		p.setGate(gate{failure: "the host cannot enforce NetworkPolicy, because it lacks the built-in pod network"})
 	default:
 		p.setGate(gate{covered: rules.localPods})
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	utilnet "k8s.io/utils/net"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -38,8 +39,8 @@ type hostNetwork struct {
 	// filterOnly is set if the host enforces NetworkPolicies but has no cluster network, as with --cluster-network=off.
 	filterOnly bool
 	site       site
-	// noIPv6 is why the host's own network cannot reach the cluster's IPv6 addresses, with the remedy, or "".
-	noIPv6 string
+	// ipv6 is whether the host's kernel supports IPv6.
+	ipv6 bool
 }
 
 // reconcile brings the host's network in line with the settings. After a transient error, the host keeps its previous state.
@@ -81,28 +82,19 @@ func (c *Controller) configure(ctx context.Context, found warnings) (offReason s
 	host, err := callHost(ctx, c.host, c.host.Inspect, &networkpb.InspectRequest{})
 	if errdefs.IsUnavailable(err) {
 		c.followOfflineEngine(ctx)
-	} else if err == nil {
-		c.runningPods.offline.Store(nil)
 	}
-	if errdefs.IsNotImplemented(err) {
-		c.turnOff(ctx)
-		c.network.filterOnly = false
-		c.hostIPs.setHostAddresses(c.network.ownCIDRs, false)
-		c.status.builtIn.Store(new(false))
-		c.policies.setEnforced(c.opts.NetworkPolicy && !c.opts.BuiltInPolicyOnly)
-		c.scope.setUnmanaged()
-		return "the host runs a version without the cluster network: upgrade tombolo host", nil
-	} else if err != nil {
+	if err != nil {
 		return "", err
 	}
+	c.runningPods.offline.Store(nil)
 	decision := c.opts.Decide(host)
 	c.status.metaPlugin.Store(host.MetaPlugin)
 	c.status.builtIn.Store(new(decision.BuiltIn))
 	c.policies.setEnforced(decision.NetworkPolicy)
 	c.network.site = c.opts.siteOf(host)
 	c.network.subnets, _ = networkpb.Parse(host.GetSubnets()[:min(len(host.GetSubnets()), maxHostSubnets)], netip.ParsePrefix)
-	c.network.noIPv6 = whyNoIPv6(host)
-	c.dns.ipv6HostRoutes.Store(c.network.noIPv6 == "")
+	c.network.ipv6 = host.GetIpv6()
+	c.dns.ipv6HostRoutes.Store(host.GetIpv6())
 	c.network.routes, _ = networkpb.Parse(host.GetRoutes()[:min(len(host.GetRoutes()), maxHostSubnets)], netip.ParsePrefix)
 	addProblems(found, host, decision)
 	c.network.externalCNI, c.network.hostAccepts = host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL, host.GetAcceptsInbound()
@@ -198,7 +190,6 @@ func (c *Controller) configureCluster(
 		state := c.rebuild(ctx)
 		req.Cluster, req.Filter = state.Cluster, state.Filter
 		c.opts.addUnmetSettings(found, host, state.GetCluster(), c.network.externalCNI)
-		c.opts.addMissingIPv6(found, host, state.GetCluster())
 		c.tunnels.ensureTunnels(ctx, host.GetTunnelInstance())
 		if err := c.peerPort.listenForPeers(ctx, c.network); err != nil {
 			found.add(networkpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
@@ -240,17 +231,17 @@ func addProblems(found warnings, host *networkpb.InspectResponse, d Decision) {
 	}
 }
 
-// addUnmetSettings adds a warning for a missing cluster DNS Service, and for each enabled setting that the host does not support.
+// addUnmetSettings adds a warning for a missing cluster DNS Service, and for each setting or IP family that the host does not support.
 func (s *Settings) addUnmetSettings(found warnings, host *networkpb.InspectResponse, cluster *networkpb.Cluster, externalCNI bool) {
 	if len(cluster.GetDnsServers()) == 0 {
 		found.add(networkpb.ReasonNoClusterDNS, "The cluster has no DNS Service, so pods use the host's nameservers and cannot resolve Services: %s", services.NoDNSRemedy)
 	}
-	if (len(s.Egress) > 0 || s.HostNodePorts) && !host.GetCapturesPorts() {
-		found.add(networkpb.ReasonClusterNetworkFailed, "The host ignores --egress-cidrs and --host-node-ports: upgrade tombolo host")
+	if !host.GetIpv6() && slices.ContainsFunc(cluster.GetServiceCidrs(), utilnet.IsIPv6CIDRString) {
+		found.add(networkpb.ReasonClusterNetworkFailed, "Pods cannot reach IPv6 Services, because %s", noIPv6)
 	}
-	if s.DirectEndpoints && (externalCNI || !host.GetCapturesPorts()) {
+	if s.DirectEndpoints && externalCNI {
 		found.add(networkpb.ReasonClusterNetworkFailed,
-			"Pods reach some endpoints only through their Service: --direct-endpoints needs the built-in pod network and a current tombolo host")
+			"Pods reach some endpoints only through their Service: --direct-endpoints needs the built-in pod network")
 	}
 	if s.HostNodePorts && externalCNI {
 		found.add(networkpb.ReasonClusterNetworkFailed, "The host serves no NodePorts: --host-node-ports needs the built-in pod network")

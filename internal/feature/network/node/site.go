@@ -25,7 +25,7 @@ type site struct {
 func (s *Settings) siteOf(host *networkpb.InspectResponse) site {
 	switch addr, err := netip.ParseAddr(host.GetSiteAddress()); {
 	case host.GetSiteAddress() == "":
-		return site{problem: cmp.Or(host.GetSiteProblem(), "its owner has not allowed it: set --site-cidr on the host, and upgrade tombolo host if it lacks that flag")}
+		return site{problem: cmp.Or(host.GetSiteProblem(), "its owner has not allowed it: set --site-cidr on the host")}
 	case err != nil || !services.Dialable(addr) || networkpb.Contains(slices.Concat(WholePool(s.Pool), s.PodCIDRs), addr):
 		return site{problem: fmt.Sprintf("its address %q is not a unicast address outside the pod network: correct --site-cidr on the host", host.GetSiteAddress())}
 	case !s.allows(addr):

@@ -50,14 +50,10 @@ func (s *snapshotter) takeSnapshot(table *services.Table, localPods map[netip.Ad
 	req := &networkpb.ConfigureRequest{PodCidrs: s.sender.sentCIDRs, Filter: s.sender.sent.GetFilter()}
 	next := &snapshot.Network{ExternalCNI: externalCNI}
 	if cluster := s.sender.sent.GetCluster(); cluster != nil {
-		// A host that supports incremental updates stores the headless endpoints and Service names itself. The checkpoint then omits these
-		// large lists, so that it is not resent whenever they change.
-		req.UseStoredLists = s.sender.version != 0
-		if req.UseStoredLists {
-			req.Cluster = proto.CloneOf(cluster)
-		} else {
-			req.Cluster = s.sender.index.Complete(cluster)
-		}
+		// The host stores the headless endpoints and Service names itself. The checkpoint omits these large lists, so that it is not resent
+		// whenever they change.
+		req.UseStoredLists = true
+		req.Cluster = proto.CloneOf(cluster)
 		req.Cluster.LocalServices, req.Cluster.Names = nil, nil
 		req.Cluster.NodeAddresses = nil // they change with each node pod, and are unreachable without the link
 		next.Local = table.Local

@@ -16,7 +16,7 @@ import (
 
 func TestCheckpointGetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		h := newVersionedHost(t, 7)
+		h := newVersionedHost(t)
 		h.tunnels.closeTunnels()
 		changes := 0
 		h.snapshots.changed = func() { changes++ }

@@ -27,7 +27,7 @@ func (r *reporter) expectIdle() {
 
 func TestTickRequestsARebuildOnlyForChangedPods(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		h := newVersionedHost(t, 7)
+		h := newVersionedHost(t)
 		expectRequest := func(when string, want bool) {
 			t.Helper()
 			h.tick()

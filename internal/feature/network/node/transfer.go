@@ -22,7 +22,7 @@ type stateSender struct {
 	logger     *slog.Logger
 
 	// sent is the configuration that the host last accepted, or nil after a failure or a reconnection. version is the host's number for it,
-	// or zero if the host is too old for incremental updates.
+	// or zero if the host has not applied a cluster network.
 	sent      *networkpb.ConfigureRequest
 	version   uint64
 	sentCIDRs []string // the pod CIDRs of the last accepted request that had any

@@ -9,14 +9,12 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 
 	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -26,7 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// versionedHost records the calls that configure it. With version zero, it is an older host.
+// versionedHost records the calls that configure it.
 type versionedHost struct {
 	*reporter
 	version uint64
@@ -61,8 +59,8 @@ func (*versionedHost) DatagramTunnel(context.Context, ...grpc.CallOption) (netwo
 
 // newVersionedHost must run in a bubble. Its cluster has the headless Service db, with the endpoint 198.51.100.1.
 // The node omits the addresses of its own machine, so the endpoints are documentation addresses, which no pod bridge has.
-func newVersionedHost(t *testing.T, version uint64) *versionedHost {
-	h := &versionedHost{version: version}
+func newVersionedHost(t *testing.T) *versionedHost {
+	h := &versionedHost{version: 7}
 	settings := Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1}
 	h.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *Options) {
 		o.Mode, o.Host, o.NodeIP, o.SnapshotChanged = On, h, func() (none netip.Addr) { return none }, func() {}
@@ -114,7 +112,7 @@ func (h *versionedHost) wantCalls(want ...string) {
 
 func TestNodeSendsOnlyTheDifference(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		h := newVersionedHost(t, 7)
+		h := newVersionedHost(t)
 		h.snapshots.changed = func() { t.Error("a remote endpoint changed the checkpoint") }
 		h.expectPatch(endpointAt("198.51.100.2"), "update [198.51.100.2] [198.51.100.1] 0")
 		h.expectPatch(`{"endpoints": [{"addresses": ["198.51.100.2"], "conditions": {"ready": false}}]}`)
@@ -129,10 +127,10 @@ func TestNodeSendsOnlyTheDifference(t *testing.T) {
 
 func TestNodeSendsTheFullStateAfterAFailedUpdate(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		h := newVersionedHost(t, 7)
+		h := newVersionedHost(t)
 		h.version = 100 // the host has restarted
 		h.expectPatch(endpointAt("198.51.100.2"), "full [198.51.100.2]")
-		h.failure = errdefs.ErrNotImplemented // it has been downgraded
+		h.failure = errdefs.ErrInternal
 		h.expectPatch(endpointAt("198.51.100.3"), "full [198.51.100.3]")
 		h.failure = errdefs.ErrUnavailable
 		if err := h.patch(endpointAt("198.51.100.4")); !isTransient(err) {
@@ -140,17 +138,5 @@ func TestNodeSendsTheFullStateAfterAFailedUpdate(t *testing.T) {
 		}
 		h.sync()
 		h.wantCalls("full [198.51.100.4]")
-	})
-}
-
-func TestOlderHostGetsTheFullStateAndCheckpoint(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		h := newVersionedHost(t, 0)
-		h.expectPatch(endpointAt("198.51.100.2"), "full [198.51.100.2]")
-		h.expectPatch(`{"metadata": {"labels": {"other": "label"}}}`)
-		stored := &networkpb.ConfigureRequest{}
-		if err := proto.Unmarshal(h.snapshots.Snapshot().Request, stored); err != nil || strings.Join(stored.GetCluster().GetEndpointAddresses(), " ") != "198.51.100.2" {
-			t.Errorf("the checkpoint has %v, %v, want the endpoint", stored, err)
-		}
 	})
 }

@@ -145,8 +145,7 @@ func (c *Client) cancelStaleDial(id connKey, node string, stream *pendingStream,
 }
 
 // presentTokens sends each renewed token of a gateway to a node, so that their connection outlives the first token's expiry. A node reviews
-// the latest token that it got for a TLS key, so a short extra connection per token is enough, and nodes of older releases need no new
-// message.
+// the latest token that it got for a TLS key, so a short extra connection per token is enough.
 func (c *Client) presentTokens(ctx context.Context, id connKey, presented string) {
 	ticker := c.opts.Clock.NewTicker(presentPeriod)
 	defer ticker.Stop()

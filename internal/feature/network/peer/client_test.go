@@ -23,7 +23,7 @@ import (
 func TestFlowsToAllNodesShareOneLimit(t *testing.T) {
 	const nodes = 3
 	a, id := &authority{}, newIdentity(t)
-	hello := &networkpb.PeerHello{Token: a.issue(id, time.Hour, true)}
+	hello := &networkpb.PeerHello{Token: a.issue(id, time.Hour)}
 	client := NewClient(ClientOptions{
 		Identity: id, Directory: startNodes(t, nodes, a), Hello: func() *networkpb.PeerHello { return hello }, Metrics: tunnel.NewMetrics(nil),
 		Clock: clocktesting.NewFakeClock(time.Now()), Logger: slog.New(slog.DiscardHandler), // no node seems silent on a slow machine
@@ -68,7 +68,7 @@ func (c patientClock) AfterFunc(_ time.Duration, f func()) clock.Timer {
 
 func TestNewRecordEndsOnlyTheFlowsThatWaitForAConnection(t *testing.T) {
 	a, id := &authority{}, newIdentity(t)
-	hello := &networkpb.PeerHello{Token: a.issue(id, time.Hour, true)}
+	hello := &networkpb.PeerHello{Token: a.issue(id, time.Hour)}
 	var directory atomic.Pointer[Directory]
 	client := NewClient(ClientOptions{
 		Identity: id, Directory: directory.Load, Hello: func() *networkpb.PeerHello { return hello }, Metrics: tunnel.NewMetrics(nil),

@@ -25,8 +25,6 @@
 //   - If the gateway's pod or ServiceAccount is deleted, the node closes its connections after two rejections that are 30 s apart. The API
 //     server's token cache adds up to 10 s.
 //   - While the API server is unreachable, the node accepts the same key again for an hour after its last connection.
-//   - If a token that is bound to no pod expires, as that of an older gateway does, its connections stay open without further reviews. A
-//     new connection needs a valid token.
 //
 // TokenReviews are limited per source, so that invalid tokens cannot lock out a gateway: 0.2 per second with a burst of 10 for one address,
 // 5 with a burst of 128 for one IPv4 /24 or IPv6 /64, and 20 with a burst of 256 for all callers.
@@ -41,7 +39,7 @@
 // the gateway:
 //
 //   - For 30 s after the connection has ended, or after the gateway has rejected the node, whose new key it may not know yet.
-//   - For the first attempt to connect, which takes 5 s if a firewall drops it. A closed port, as with an older gateway, costs no wait.
+//   - For the first attempt to connect, which takes 5 s if a firewall drops it. A closed port costs no wait.
 //   - For at most 1 s of either period if they go to port 53. The host's DNS cache serves all pods, so a DNS server sees only the first
 //     pod that queries a name.
 //

@@ -5,19 +5,15 @@ package peer
 
 import (
 	"context"
-	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"maps"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
@@ -37,9 +33,6 @@ const (
 	// gatewayCacheTTL is how long after its last connection a gateway can reconnect during an API outage.
 	gatewayCacheTTL = time.Hour
 	maxGateways     = 5000
-
-	// The keys of a user's extra information that name the pod to which its token is bound.
-	extraPodName, extraPodUID = "authentication.kubernetes.io/pod-name", "authentication.kubernetes.io/pod-uid"
 )
 
 var (
@@ -47,15 +40,6 @@ var (
 	errUnreviewed = errors.New("the token could not be reviewed")
 	errThrottled  = errors.New("too many callers are authenticating")
 )
-
-// BoundPod returns the pod to which a user's token is bound, or nil.
-func BoundPod(user authenticationv1.UserInfo) *authenticationv1.BoundObjectReference {
-	name, uid := user.Extra[extraPodName], user.Extra[extraPodUID]
-	if len(name) != 1 || len(uid) != 1 {
-		return nil
-	}
-	return &authenticationv1.BoundObjectReference{APIVersion: "v1", Kind: "Pod", Name: name[0], UID: types.UID(uid[0])}
-}
 
 // gateways authenticates gateways, and closes their connections once the API server rejects their tokens.
 type gateways struct {
@@ -74,11 +58,8 @@ type gateway struct {
 	// due is when the next TokenReview is scheduled. rejectedAt is the time of the first rejection since the last successful review, or
 	// zero.
 	due, rejectedAt time.Time
-	// recheckUntil, if set, is when the periodic TokenReviews stop: at the expiry of an accepted token that is bound to no pod. A gateway
-	// of an older release has such a token and never presents a renewed one, so the expiry must not close its connections.
-	recheckUntil time.Time
-	conns        map[*conn]struct{}
-	lastSeen     time.Time
+	conns           map[*conn]struct{}
+	lastSeen        time.Time
 }
 
 func newGateways(o *ServerOptions, log *ratelog.Logger) *gateways {
@@ -111,7 +92,7 @@ func (gs *gateways) admit(ctx context.Context, c *conn, token string) error {
 		return errUnreviewed
 	}
 	if g.token != token {
-		g.token, g.recheckUntil = token, time.Time{}
+		g.token = token
 		if now := gs.Clock.Now(); g.due.After(now) {
 			g.due = now
 		}
@@ -154,11 +135,11 @@ func (gs *gateways) review(ctx context.Context, key, token string, timeout time.
 		gs.reject(key)
 		return errRejected
 	}
-	gs.accept(key, token, BoundPod(status.User) != nil)
+	gs.accept(key, token)
 	return nil
 }
 
-func (gs *gateways) accept(key, token string, bound bool) {
+func (gs *gateways) accept(key, token string) {
 	gs.mu.Lock()
 	defer gs.mu.Unlock()
 	g, now := gs.byKey[key], gs.Clock.Now()
@@ -170,9 +151,6 @@ func (gs *gateways) accept(key, token string, bound bool) {
 		gs.byKey[key] = g
 	}
 	*g = gateway{token: token, due: now.Add(recheckPeriod), conns: g.conns, lastSeen: now}
-	if !bound {
-		g.recheckUntil = expiry(token)
-	}
 }
 
 func (gs *gateways) reject(key string) {
@@ -228,8 +206,7 @@ func (gs *gateways) next() (key, token string) {
 	gs.forget(now.Add(-gatewayCacheTTL))
 	var first *gateway
 	for k, g := range gs.byKey {
-		exempt := !g.recheckUntil.IsZero() && now.After(g.recheckUntil) && g.rejectedAt.IsZero()
-		if len(g.conns) > 0 && !exempt && !now.Before(g.due) && (first == nil || g.due.Before(first.due)) {
+		if len(g.conns) > 0 && !now.Before(g.due) && (first == nil || g.due.Before(first.due)) {
 			key, token, first = k, g.token, g
 		}
 	}
@@ -237,19 +214,4 @@ func (gs *gateways) next() (key, token string) {
 		first.due = now.Add(recheckPeriod)
 	}
 	return key, token
-}
-
-// expiry returns the expiry of a JWT that the API server has verified, or the zero time.
-func expiry(token string) time.Time {
-	var claims struct {
-		Expiry int64 `json:"exp"`
-	}
-	parts := strings.Split(token, ".")
-	if len(parts) != 3 {
-		return time.Time{}
-	}
-	if payload, err := base64.RawURLEncoding.DecodeString(parts[1]); err != nil || json.Unmarshal(payload, &claims) != nil || claims.Expiry == 0 {
-		return time.Time{}
-	}
-	return time.Unix(claims.Expiry, 0)
 }

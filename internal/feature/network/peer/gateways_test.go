@@ -6,7 +6,6 @@ package peer
 import (
 	"context"
 	"crypto/tls"
-	"encoding/base64"
 	"fmt"
 	"io"
 	"log/slog"
@@ -43,12 +42,11 @@ type authority struct {
 type grant struct {
 	audience string
 	expiry   time.Time
-	bound    bool
 }
 
-func (a *authority) issue(id *Identity, lifetime time.Duration, bound bool) string {
-	g := grant{Audience(id.Key), time.Now().Add(lifetime), bound}
-	token := fmt.Sprintf("e30.%s.%d", base64.RawURLEncoding.EncodeToString(fmt.Appendf(nil, `{"exp":%d}`, g.expiry.Unix())), a.issued.Add(1))
+func (a *authority) issue(id *Identity, lifetime time.Duration) string {
+	g := grant{Audience(id.Key), time.Now().Add(lifetime)}
+	token := fmt.Sprint("token-", a.issued.Add(1))
 	a.tokens.Store(token, g)
 	return token
 }
@@ -62,9 +60,6 @@ func (a *authority) Create(ctx context.Context, r *authenticationv1.TokenReview,
 	value, _ := a.tokens.Load(r.Spec.Token)
 	if g, ok := value.(grant); ok && g.audience == r.Spec.Audiences[0] && time.Now().Before(g.expiry.Add(time.Minute)) {
 		r.Status = authenticationv1.TokenReviewStatus{Authenticated: true, User: authenticationv1.UserInfo{Username: gatewayUser}, Audiences: r.Spec.Audiences}
-		if g.bound {
-			r.Status.User.Extra = map[string]authenticationv1.ExtraValue{"authentication.kubernetes.io/pod-name": {"a"}, "authentication.kubernetes.io/pod-uid": {"1"}}
-		}
 	}
 	return r, nil
 }
@@ -154,15 +149,12 @@ func TestGatewayConnectionsFollowTheirToken(t *testing.T) {
 		time.Sleep(closeTime)
 	}
 	for name, tc := range map[string]struct {
-		unbound         bool
 		events          func(caller)
 		open, reconnect bool
 	}{
-		"valid":                       {events: func(caller) { time.Sleep(lifetime / 2) }, open: true, reconnect: true},
-		"pod deleted":                 {events: deleted},
-		"account deleted":             {events: deleted, unbound: true},
-		"expired":                     {events: func(caller) { time.Sleep(lifetime + time.Minute + closeTime) }},
-		"expired at an older gateway": {events: func(caller) { time.Sleep(2 * lifetime) }, unbound: true, open: true},
+		"valid":       {events: func(caller) { time.Sleep(lifetime / 2) }, open: true, reconnect: true},
+		"pod deleted": {events: deleted},
+		"expired":     {events: func(caller) { time.Sleep(lifetime + time.Minute + closeTime) }},
 		"API outage": {open: true, reconnect: true, events: func(c caller) {
 			c.down.Store(true)
 			time.Sleep(gatewayCacheTTL + lifetime)
@@ -180,12 +172,12 @@ func TestGatewayConnectionsFollowTheirToken(t *testing.T) {
 			time.Sleep(closeTime)
 		}},
 		"renewed": {open: true, events: func(c caller) {
-			c.call(from, c.id, c.issue(c.id, time.Hour, true))
+			c.call(from, c.id, c.issue(c.id, time.Hour))
 			time.Sleep(2 * lifetime)
 		}},
 		"renewed during an API outage": {open: true, events: func(c caller) {
 			c.down.Store(true)
-			c.call(from, c.id, c.issue(c.id, time.Hour, true))
+			c.call(from, c.id, c.issue(c.id, time.Hour))
 			time.Sleep(2 * lifetime)
 			c.down.Store(false)
 			time.Sleep(2 * closeTime)
@@ -194,7 +186,7 @@ func TestGatewayConnectionsFollowTheirToken(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				c := caller{memoryPort: newMemoryPort(t), id: newIdentity(t)}
-				c.token = c.issue(c.id, lifetime, !tc.unbound)
+				c.token = c.issue(c.id, lifetime)
 				isOpen := c.call(from, c.id, c.token)
 				if !isOpen() {
 					t.Fatal("the gateway was rejected")
@@ -233,7 +225,7 @@ func TestInvalidTokensDoNotLockOutGateways(t *testing.T) {
 				if got := p.calls.Load(); got != tc.reviews {
 					t.Errorf("the invalid tokens caused %d reviews, want %d", got, tc.reviews)
 				}
-				if !p.call(tc.gateway, id, p.issue(id, time.Hour, true))() {
+				if !p.call(tc.gateway, id, p.issue(id, time.Hour))() {
 					t.Error("the gateway was rejected")
 				}
 			})
@@ -286,7 +278,7 @@ func flowTo(node, source byte) tunnel.Target {
 func TestClientPresentsEachNewToken(t *testing.T) {
 	a, id, ticks := &authority{}, newIdentity(t), clocktesting.NewFakeClock(time.Now())
 	var hello atomic.Pointer[networkpb.PeerHello]
-	hello.Store(&networkpb.PeerHello{Token: a.issue(id, time.Hour, true)})
+	hello.Store(&networkpb.PeerHello{Token: a.issue(id, time.Hour)})
 	client := NewClient(ClientOptions{
 		Identity: id, Directory: startNodes(t, 1, a), Hello: hello.Load, Metrics: tunnel.NewMetrics(nil), Clock: tickingClock{fake: ticks}, Logger: slog.New(slog.DiscardHandler),
 	})
@@ -295,7 +287,7 @@ func TestClientPresentsEachNewToken(t *testing.T) {
 	must(t, err)
 	defer flow.Close()
 	must(t, flow.AwaitConfirmation())
-	hello.Store(&networkpb.PeerHello{Token: a.issue(id, time.Hour, true)})
+	hello.Store(&networkpb.PeerHello{Token: a.issue(id, time.Hour)})
 	must(t, wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, recheckPeriod/2, true, func(context.Context) (bool, error) {
 		ticks.Step(presentPeriod)
 		return a.calls.Load() > 1, nil

@@ -18,7 +18,7 @@ const (
 	// revisionChain is an empty chain that identifies the rules of addHostRules. Its number must increase whenever they change, or an
 	// upgraded host keeps its old table. TestChangedHostRulesHaveANewRevision enforces that.
 	revisionChain = "revision-1"
-	// After a rollback, release 0.6 replaces a table that lacks one of these chains.
+
 	clampChain     = "mss"
 	vxlanChain     = "pod-vxlan"
 	onlyLocalChain = "only-local"

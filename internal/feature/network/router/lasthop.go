@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// lastHopChain is in the gateway's table. It is a chain of its own, because the table may be that of an older gateway.
+// lastHopChain is in the gateway's table. It is a chain of its own, because the table may be that of a gateway without --node-name.
 const lastHopChain = "lasthop"
 
 // EnableLastHop prepares the gateway for LastHopDialer, and must precede Attach. The process accepts such flows at a port of the node,

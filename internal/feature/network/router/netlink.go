@@ -148,8 +148,7 @@ func dump[T any](list func() ([]T, error)) (items []T, err error) {
 // routeProtocol marks the routes that syncRoutes owns, and the ip rules on the host.
 const routeProtocol = 84
 
-// ipv6HostRouteProtocol marks the IPv6 routes of SetHostRoutes instead. After a rollback, release 0.9 would fail to delete them. It
-// deletes their rules, so they have no effect then.
+// ipv6HostRouteProtocol marks the IPv6 routes of SetHostRoutes instead. It is a stored format, because routes outlive a process.
 const ipv6HostRouteProtocol = 85
 
 func isMarked(protocol netlink.RouteProtocol) bool {

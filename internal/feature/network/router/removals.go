@@ -28,8 +28,8 @@ const removalGroups = 1<<(unix.RTNLGRP_IPV4_RULE-1) | 1<<(unix.RTNLGRP_IPV6_RULE
 // WatchRemovals reports that an ip rule or a marked route of Tombolo was deleted from the process's namespace, until ctx is canceled.
 // It coalesces the reports, and also sends one for a deletion by Tombolo itself.
 //
-// systemd-networkd deletes all foreign rules when it starts. It spares those with the protocol "kernel", but release 0.7 would not
-// recognize such rules after a rollback.
+// systemd-networkd deletes all foreign rules when it starts. It spares those with the protocol "kernel", but the previous release
+// would not recognize such rules after a rollback.
 func WatchRemovals(ctx context.Context, running *sync.WaitGroup, clock clock.Clock) (<-chan struct{}, error) {
 	conn, err := mdnetlink.Dial(unix.NETLINK_ROUTE, &mdnetlink.Config{Groups: removalGroups})
 	if err != nil {

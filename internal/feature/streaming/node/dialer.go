@@ -35,7 +35,6 @@ const retryPeriod = 100 * time.Millisecond
 
 var (
 	errLinkDown = tunnel.AbortError(networkpb.Reason_REASON_LINK_DOWN)
-	errNoTunnel = errors.New("the link or the host supports no streaming tunnel")
 	// placeholder fills the addresses of a flow, whose real target is in its DialRequest.
 	placeholder = netip.AddrPortFrom(netip.IPv4Unspecified(), 0)
 	flowTarget  = tunnel.Target{Protocol: networkpb.Protocol_PROTOCOL_TCP, Source: placeholder, Destination: placeholder}
@@ -44,7 +43,7 @@ var (
 // Options configure a Dialer.
 type Options struct {
 	Host grpc.ClientConnInterface
-	// Fallback is used for an older host, and if Lanes is nil because the host side does not outlive the link's connection.
+	// Fallback is used if Lanes is nil, because the host side does not outlive the link's connection.
 	Fallback host.Dialer
 	// FallbackLog takes the place of Fallback for logs.
 	FallbackLog func(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
@@ -87,21 +86,18 @@ func (d *Dialer) Close() {
 
 // DialStreaming implements host.Dialer. ctx bounds only the dial.
 func (d *Dialer) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := d.open(ctx, &streamingpb.DialRequest{Address: address})
-	switch {
-	case errors.Is(err, errNoTunnel):
+	if d.opts.Lanes == nil {
 		return d.opts.Fallback.DialStreaming(ctx, address)
-	case err != nil:
+	}
+	conn, err := d.open(ctx, &streamingpb.DialRequest{Address: address})
+	if err != nil {
 		return nil, err
 	}
 	return conn, nil
 }
 
-// open returns a flow to the request's target, or errNoTunnel.
+// open returns a flow to the request's target.
 func (d *Dialer) open(ctx context.Context, request *streamingpb.DialRequest) (*conn, error) {
-	if d.opts.Lanes == nil {
-		return nil, errNoTunnel
-	}
 	for {
 		t, isNew := d.ensureTunnel()
 		conn, err := d.dial(ctx, t, request)
@@ -112,8 +108,6 @@ func (d *Dialer) open(ctx context.Context, request *streamingpb.DialRequest) (*c
 			return nil, ctx.Err()
 		case t.Err() == nil:
 			return nil, err
-		case errdefs.IsNotImplemented(t.Err()):
-			return nil, errNoTunnel
 		case isNew:
 			return nil, t.Err()
 		}

@@ -99,9 +99,7 @@ func (r *rig) startHost() {
 // reconnect closes the link's connection, and accepts the next one.
 func (r *rig) reconnect() {
 	server, listener := grpc.NewServer(), bufconn.Listen(64<<10)
-	if r.service != nil {
-		r.service.Register(server)
-	}
+	r.service.Register(server)
 	r.listener.Store(listener)
 	if r.server != nil {
 		r.server.Stop()
@@ -190,13 +188,19 @@ func TestConnectionFailsAtTheLinkTimeout(t *testing.T) {
 	})
 }
 
-func TestDialerFollowsUpgradesAndRestartsOfTheHost(t *testing.T) {
+func TestDialerUsesTheFallbackWithoutLanes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t)
-		r.reconnect()
+		r.opts.Lanes = nil
 		if _, err := r.DialStreaming(t.Context(), runtimeAddress); !errors.Is(err, errFallback) {
-			t.Errorf("dialing an older host returned %v", err)
+			t.Errorf("got %v", err)
 		}
+	})
+}
+
+func TestDialerFollowsRestartsOfTheHost(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := newRig(t)
 		r.startHost()
 		before, _ := r.open()
 		r.startHost()

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"io"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	streamingpb "github.com/tombolo-dev/tombolo/internal/feature/streaming/pb"
@@ -21,6 +20,9 @@ var errLogUnreadable = errors.New("the host failed to read the log file; its own
 
 // FollowLog writes a container's stdout and stderr to out, until the container has exited or ctx is canceled. req.Follow must be set.
 func (d *Dialer) FollowLog(ctx context.Context, req host.LogRequest, out io.Writer) error {
+	if d.opts.Lanes == nil {
+		return d.opts.FallbackLog(ctx, req, out, out)
+	}
 	conn, err := d.open(ctx, &streamingpb.DialRequest{Log: &streamingpb.FollowedLog{
 		Path:        req.Path,
 		ContainerId: req.ContainerID,
@@ -29,10 +31,7 @@ func (d *Dialer) FollowLog(ctx context.Context, req host.LogRequest, out io.Writ
 		LimitBytes:  req.LimitBytes,
 		Since:       timestamppb.New(req.Since),
 	}})
-	switch {
-	case errors.Is(err, errNoTunnel), errdefs.IsPermissionDenied(err): // an older host denies a request without an address
-		return d.opts.FallbackLog(ctx, req, out, out)
-	case err != nil:
+	if err != nil {
 		return err
 	}
 	defer conn.Close()

@@ -113,11 +113,11 @@ func TestUnreadableLogReturnsItsLinesAndAnError(t *testing.T) {
 	})
 }
 
-func TestLogUsesTheFallbackWithoutATunnel(t *testing.T) {
+func TestLogUsesTheFallbackWithoutLanes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.opts.FallbackLog = func(context.Context, host.LogRequest, io.Writer, io.Writer) error { return errFallback }
-		r.reconnect()
+		r.opts.Lanes = nil
 		if err := r.FollowLog(t.Context(), host.LogRequest{Follow: true}, io.Discard); !errors.Is(err, errFallback) {
 			t.Errorf("got %v", err)
 		}

@@ -32,7 +32,7 @@ type DialRequest struct {
 	// The host:port of the runtime's streaming server. The host denies every other address.
 	Address string `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
 	// A log to follow, instead of an address. The flow's data is then the container's stdout and stderr. The host half-closes the flow at
-	// the end of the log, and aborts it after an error. An older host ignores this field, and denies the empty address.
+	// the end of the log, and aborts it after an error.
 	Log           *FollowedLog `protobuf:"bytes,2,opt,name=log,proto3" json:"log,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -76,7 +76,7 @@ func TestOnlySearchPathMissesGetNXDOMAINWithoutTheLink(t *testing.T) {
 	}
 	f.wantType("1.2.0.192.in-addr.arpa.", dns.TypePTR, "failed SERVFAIL")
 
-	f.zone.Services = nil // an older node
+	f.zone.Services = nil // the host has not stored them
 	f.want("example.com.svc.cluster.local.", "local NXDOMAIN")
 	f.want(localName, "local NOERROR 10.96.0.2 5")
 }

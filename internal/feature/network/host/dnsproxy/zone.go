@@ -19,7 +19,7 @@ type Zone struct {
 	Names  map[string][]netip.Addr `json:"names"`
 	// SRV holds the SRV records of the Services with local backends, by owner name.
 	SRV map[string][]SRV `json:"srv,omitempty"`
-	// Services holds the names of all Services of the cluster, as service.namespace.svc.domain. It is nil if the node does not report them.
+	// Services holds the names of all Services of the cluster, as service.namespace.svc.domain. It is nil while they are unknown.
 	Services map[string]bool `json:"services,omitempty"`
 	// ServiceCIDRs contain the ClusterIPs. The fallback does not need them.
 	ServiceCIDRs []netip.Prefix `json:"-"`
