@@ -106,7 +106,7 @@ func TestJoinFindsTheTokenInAFile(t *testing.T) {
 		"variable":           "export TOKEN=" + invitation + ";",
 		"repeated":           invitation + "\n" + invitation,
 		"UTF-16LE":           inUTF16(binary.LittleEndian, "\ufefftombolo host join "+invitation+"\r\n"),
-		"UTF-16BE":           inUTF16(binary.BigEndian, "“"+invitation+"”"),
+		"UTF-16BE":           inUTF16(binary.BigEndian, "\ufeff“"+invitation+"”\r\n"),
 	} {
 		if code, out := join(text); code != exitSuccess {
 			t.Errorf("%s: exit %d: %s", name, code, out)

@@ -25,6 +25,7 @@ import (
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/util/usertext"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -116,7 +117,7 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 		if err != nil {
 			return none, fmt.Errorf("reading the token: %w", err)
 		}
-		invitation = string(text)
+		invitation = string(usertext.Decode(text))
 	}
 	invitation, err := findInvitation(invitation)
 	if err != nil {
@@ -204,12 +205,11 @@ func (o *hostJoinOptions) connectCommand() string {
 // anything that is not printable ASCII.
 var invitationInText = regexp.MustCompile(`(tombolo1\.[\w.-]+)(?:["']?(@)["']?([^[:^graph:]"'\x60\\,;&|<>(){}]*))?`)
 
-// findInvitation returns the TOKEN@HOST:PORT or the token in text, which may be a whole command in UTF-8 or UTF-16. If text has no
-// token, it is returned without surrounding spaces, for the parser to reject.
+// findInvitation returns the TOKEN@HOST:PORT or the token in text, which may be a whole command. If text has no token, it is returned
+// without surrounding spaces, for the parser to reject.
 func findInvitation(text string) (string, error) {
 	var found []string
-	// An invitation is ASCII, which UTF-16 pads with zero bytes in either byte order.
-	for _, match := range invitationInText.FindAllStringSubmatch(strings.ReplaceAll(text, "\x00", ""), -1) {
+	for _, match := range invitationInText.FindAllStringSubmatch(text, -1) {
 		found = append(found, strings.Join(match[1:], ""))
 	}
 	switch found = slices.Compact(found); len(found) {

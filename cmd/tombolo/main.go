@@ -8,17 +8,20 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"syscall"
 
+	"github.com/KimMachineGun/automemlimit/memlimit"
 	// Fallback root CAs for the container image and for hosts without a CA bundle. System roots take precedence.
 	_ "golang.org/x/crypto/x509roots/fallback"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/cni"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
-	"github.com/tombolo-dev/tombolo/internal/util/memlimit"
 )
+
+// memoryShare is the Go runtime's share of the cgroup's memory limit. The rest is for socket buffers and the binary. Without a limit, the
+// heap grows to twice its live size before a collection, so the kernel can kill a process that needs only half of its memory.
+const memoryShare = 0.75
 
 func main() {
 	switch {
@@ -32,7 +35,7 @@ func main() {
 		cni.Main()
 		return
 	}
-	debug.SetMemoryLimit(memlimit.Default(os.DirFS("/"), os.Getenv))
+	_, _ = memlimit.Set(memlimit.WithRatio(memoryShare)) // a cgroup that cannot be read sets no limit
 	shortenHealthCheck()
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // restores default signal handling, so that a second signal kills the process

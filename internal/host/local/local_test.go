@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -199,6 +200,24 @@ func TestSecondHostOnTheSameRootFailsAndNamesTheLockHolder(t *testing.T) {
 		t.Fatalf("after the first one closed: %v", err)
 	}
 	closeHost(t, next)
+}
+
+// Every release locks the root directory with flock(2) on the same file.
+func TestLockOfAnEarlierReleaseExcludesTheHost(t *testing.T) {
+	dir := t.TempDir()
+	put(t, filepath.Join(dir, rootdir.LockFile), "42\n")
+	held, err := os.Open(filepath.Join(dir, rootdir.LockFile))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer held.Close()
+	if err := syscall.Flock(int(held.Fd()), syscall.LOCK_EX); err != nil {
+		t.Fatal(err)
+	}
+	_, err = New(Options{RootDir: dir, PodLogsDir: t.TempDir(), Runtime: newFakeRuntime()})
+	if !errdefs.IsFailedPrecondition(err) || !strings.Contains(err.Error(), "pid 42") {
+		t.Errorf("got %v", err)
+	}
 }
 
 func TestStaleLockOfADeadProcessIsIgnored(t *testing.T) {

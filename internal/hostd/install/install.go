@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/gofrs/flock"
 
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
@@ -127,13 +127,15 @@ func (i *Installer) begin(facts Facts) (unlock func(), err error) {
 	if err := facts.checkAccess(); err != nil {
 		return nil, err
 	}
-	dir, err := os.Open(i.path(hostservice.UnitPath("")))
+	dir := flock.New(i.path(hostservice.UnitPath("")), flock.SetFlag(os.O_RDONLY))
+	locked, err := dir.TryLock()
 	if err != nil {
 		return nil, err
 	}
-	if errors.Is(unix.Flock(int(dir.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) {
-		err = errors.New("another tombolo host install or uninstall is running: wait until it exits")
-	} else if i.record, err = ReadRecord(i.System); i.record != nil {
+	if !locked {
+		return nil, errors.New("another tombolo host install or uninstall is running: wait until it exits")
+	}
+	if i.record, err = ReadRecord(i.System); i.record != nil {
 		err = i.record.checkLocation(i.Machine)
 	} else if err == nil {
 		err = i.checkJoinedLocation()

@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/gofrs/flock"
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
@@ -22,17 +23,17 @@ import (
 
 var errNoServer = errors.New("no host process serves " + SocketName)
 
-// openLock opens the lock file without locking it. This verifies that rootDir is a root directory that the user may read.
-func openLock(rootDir string) (*os.File, error) {
-	file, err := os.Open(filepath.Join(rootDir, rootdir.LockFile))
+// checkRoot verifies that rootDir is a root directory that the user may read.
+func checkRoot(rootDir string) error {
+	_, err := os.ReadFile(filepath.Join(rootDir, rootdir.LockFile))
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return nil, fmt.Errorf("--root: %w: run the command as root", err)
+		return fmt.Errorf("--root: %w: run the command as root", err)
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENOTDIR):
-		return nil, fmt.Errorf("--root %s: no host process has used this directory: set --root or --config as for tombolo host, "+
+		return fmt.Errorf("--root %s: no host process has used this directory: set --root or --config as for tombolo host, "+
 			"or set --root to the node's --root-dir with ssh://", rootDir)
 	}
-	return file, err
+	return err
 }
 
 // call sends a command to the host process. It returns errNoServer if nothing listens.
@@ -75,11 +76,9 @@ func Connected(ctx context.Context, rootDir string) bool {
 // Clear stops the offline engine and erases the checkpoint, and reports whether there was one. The journal remains, and containers keep
 // running. Unless a host process holds it, Clear locks the root directory and erases the files itself.
 func Clear(ctx context.Context, rootDir string) (existed bool, err error) {
-	lock, err := openLock(rootDir)
-	if err != nil {
+	if err := checkRoot(rootDir); err != nil {
 		return false, err
 	}
-	defer lock.Close()
 	store, err := checkpoint.Open(rootDir, nil)
 	if err != nil {
 		return false, err
@@ -92,10 +91,15 @@ func Clear(ctx context.Context, rootDir string) (existed bool, err error) {
 	if !existed {
 		return false, nil
 	}
-	if err := unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB); errors.Is(err, unix.EWOULDBLOCK) {
-		return existed, fmt.Errorf("the root directory %s is in use by a tombolo process that does not serve %s: retry, or stop that process first", rootDir, SocketName)
-	} else if err != nil {
+	lock := flock.New(filepath.Join(rootDir, rootdir.LockFile))
+	locked, err := lock.TryLock()
+	if err != nil {
 		return existed, fmt.Errorf("locking %s: %w", rootDir, err)
 	}
+	if !locked {
+		return existed, fmt.Errorf("the root directory %s is in use by a tombolo process that does not serve %s: "+
+			"retry, or stop that process first", rootDir, SocketName)
+	}
+	defer lock.Close()
 	return existed, store.Erase()
 }

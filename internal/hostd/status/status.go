@@ -100,11 +100,9 @@ type Checkpoint struct {
 
 // Read returns the status of the host with this root directory. A host process or runtime that is unavailable causes a warning.
 func Read(ctx context.Context, rootDir string, runtime Runtime, now time.Time) (*Status, error) {
-	lock, err := openLock(rootDir)
-	if err != nil {
+	if err := checkRoot(rootDir); err != nil {
 		return nil, err
 	}
-	defer lock.Close()
 	s := &Status{Link: Link{State: Unknown}, OfflineEngine: OfflineEngine{State: Unknown}}
 	if reason := poolhost.Protection(filepath.Join(rootDir, rootdir.LinkDir)); reason != "" {
 		s.Protection = &Protection{Because: safetext.Printable(reason)}

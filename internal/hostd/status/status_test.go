@@ -261,7 +261,7 @@ func TestClearWithoutAHostProcessNeedsTheLockAndKeepsTheJournal(t *testing.T) {
 	journal := filepath.Join(root, checkpoint.Dir, "journal", "web")
 	must(t, os.MkdirAll(filepath.Dir(journal), 0o700))
 	must(t, os.WriteFile(journal, nil, 0o600))
-	lock, err := openLock(root)
+	lock, err := os.Open(filepath.Join(root, rootdir.LockFile))
 	must(t, err)
 	must(t, unix.Flock(int(lock.Fd()), unix.LOCK_EX))
 	if _, err := Clear(t.Context(), root); err == nil || !strings.Contains(err.Error(), "is in use") {

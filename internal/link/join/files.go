@@ -156,7 +156,7 @@ func (f Files) locked(ctx context.Context, do func() error) error {
 	if err := os.MkdirAll(f.Dir, 0o700); err != nil {
 		return fmt.Errorf("creating the host's certificate directory: %w", err)
 	}
-	return locked(ctx, f.Clock, filepath.Join(f.Dir, rootdir.LinkLockFile), do)
+	return locked(ctx, filepath.Join(f.Dir, rootdir.LinkLockFile), do)
 }
 
 // Leaf reads the host's certificate. It returns NotFound if the host has not joined.

@@ -122,7 +122,6 @@ func TestRenewalDoesNotOverwriteAConcurrentJoin(t *testing.T) {
 
 func TestHeldLockIsNamedInTheError(t *testing.T) {
 	l, _ := testStore(t)
-	l.clock = clock.RealClock{}
 	path := filepath.Join(l.dir, lockFile)
 	held, err := os.Open(path)
 	if err != nil {

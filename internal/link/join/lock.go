@@ -9,9 +9,7 @@ import (
 	"os"
 	"time"
 
-	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/gofrs/flock"
 )
 
 const (
@@ -21,24 +19,17 @@ const (
 )
 
 // locked calls do while holding an exclusive flock on path, which excludes other processes and other goroutines.
-func locked(ctx context.Context, clk clock.Clock, path string, do func() error) error {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		return fmt.Errorf("locking %s: %w", path, err)
-	}
-	defer file.Close() // releases the lock
+func locked(ctx context.Context, path string, do func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
-	for {
-		acquired, err := tryLock(file)
-		if err != nil {
-			return fmt.Errorf("locking %s: %w", path, err)
-		}
-		if acquired {
-			return do()
-		}
-		if !backoff.Sleep(ctx, clk, lockPollInterval) {
-			return fmt.Errorf("waiting for another process to release the lock %s: %w", path, ctx.Err())
-		}
+	lock := flock.New(path, flock.SetFlag(os.O_CREATE|os.O_RDWR))
+	acquired, err := lock.TryLock() // even if ctx has ended, so that a certificate that has just arrived is not lost
+	if !acquired {
+		_, err = lock.TryLockContext(ctx, lockPollInterval)
 	}
+	if err != nil {
+		return fmt.Errorf("waiting for the lock %s: %w", path, err)
+	}
+	defer lock.Close()
+	return do()
 }

@@ -215,5 +215,5 @@ func (s *Store) write(content *Content) error {
 }
 
 func (s *Store) locked(ctx context.Context, do func() error) error {
-	return locked(ctx, s.clock, filepath.Join(s.dir, lockFile), do)
+	return locked(ctx, filepath.Join(s.dir, lockFile), do)
 }

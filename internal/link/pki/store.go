@@ -10,9 +10,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/containerd/errdefs"
+	"github.com/gofrs/flock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
@@ -185,29 +185,20 @@ func withLockedDir(path string, do func(*os.Root) error) error {
 		return fmt.Errorf("locking directory %s: %w", path, err)
 	}
 	defer root.Close()
-	dir, err := root.Open(".")
-	if err != nil {
-		return fmt.Errorf("locking directory %s: %w", path, err)
-	}
-	defer dir.Close()
-	// Some network filesystems cannot lock directories. There, a temporary file may belong to an active writer and must be kept.
-	if flock(dir) {
-		if err := removeTemporary(root, dir); err != nil {
+	// Windows and some network filesystems cannot lock directories. There, a temporary file may belong to an active writer and must be kept.
+	if lock := flock.New(path, flock.SetFlag(os.O_RDONLY)); lock.Lock() == nil {
+		defer lock.Close()
+		if err := removeTemporary(root); err != nil {
 			return fmt.Errorf("removing stale temporary files in %s: %w", path, err)
 		}
 	}
 	return do(root)
 }
 
-func removeTemporary(root *os.Root, dir *os.File) error {
-	names, err := dir.Readdirnames(-1)
-	if err != nil {
-		return err
-	}
+func removeTemporary(root *os.Root) error {
+	names, err := fs.Glob(root.FS(), temporaryPrefix+"*")
 	for _, name := range names {
-		if strings.HasPrefix(name, temporaryPrefix) {
-			err = errors.Join(err, root.Remove(name))
-		}
+		err = errors.Join(err, root.Remove(name))
 	}
 	return err
 }

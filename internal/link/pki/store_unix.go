@@ -6,22 +6,10 @@
 package pki
 
 import (
-	"errors"
 	"io/fs"
 	"os"
 	"syscall"
-
-	"golang.org/x/sys/unix"
 )
-
-// flock waits for an exclusive lock on file and reports whether it was acquired. Closing the file releases the lock.
-func flock(file *os.File) bool {
-	for {
-		if err := unix.Flock(int(file.Fd()), unix.LOCK_EX); !errors.Is(err, unix.EINTR) {
-			return err == nil
-		}
-	}
-}
 
 // chownLike gives a file the owner in info.
 func chownLike(root *os.Root, name string, info fs.FileInfo) error {

@@ -8,8 +8,5 @@ import (
 	"os"
 )
 
-// flock reports no lock, because Windows cannot lock a directory.
-func flock(*os.File) bool { return false }
-
 // chownLike changes nothing, because a file on Windows inherits its access rules from its directory.
 func chownLike(*os.Root, string, fs.FileInfo) error { return nil }

@@ -12,7 +12,7 @@ import (
 // maxFences is how many candidates are checked, because each check parses the file twice.
 const maxFences = 4
 
-var fence = regexp.MustCompile("(?m)^\ufeff?[ \t]*```.*")
+var fence = regexp.MustCompile("(?m)^[ \t]*```.*")
 
 // diagnoseFence names the first Markdown fence at which the syntax of data becomes invalid. One in a block scalar is valid.
 func diagnoseFence(data []byte) string {

@@ -14,6 +14,8 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/tombolo-dev/tombolo/internal/util/usertext"
 )
 
 // maxBytes is the size of the largest file that is diagnosed, because a diagnosis parses it up to 33 times.
@@ -22,6 +24,7 @@ const maxBytes = 256 << 10
 // Diagnose returns a message with the position, the name and the remedy of a character or fence that causes a problem in data, or ""
 // if it finds none. countProblems returns the number of problems in a file with valid YAML syntax, and must have no side effects.
 func Diagnose(data []byte, countProblems func([]byte) int) string {
+	data = usertext.Decode(data)
 	if len(data) > maxBytes || !utf8.Valid(data) {
 		return ""
 	}

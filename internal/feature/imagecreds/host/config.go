@@ -24,6 +24,7 @@ import (
 	configv1 "k8s.io/kubelet/config/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/tombolo-dev/tombolo/internal/util/usertext"
 	"github.com/tombolo-dev/tombolo/internal/util/yamlspace"
 )
 
@@ -143,7 +144,7 @@ func decodeProviders(data []byte) ([]configv1.CredentialProvider, error) {
 
 // jsonDocuments converts each non-empty document of a YAML or JSON file to JSON.
 func jsonDocuments(data []byte) ([][]byte, error) {
-	data = bytes.TrimPrefix(data, []byte("\ufeff"))
+	data = usertext.Decode(data)
 	if json.Valid(data) {
 		return [][]byte{data}, nil
 	}

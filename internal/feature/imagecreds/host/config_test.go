@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/unicode"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host/policy"
@@ -68,16 +69,21 @@ func optionsIn(dir string) Options {
 }
 
 func TestLoadAcceptsCommonFileFormats(t *testing.T) {
-	utf16 := []byte{0xff, 0xfe}
-	for _, b := range []byte(validYAML) {
-		utf16 = append(utf16, b, 0)
+	inUTF16 := func(order unicode.Endianness, text string) string {
+		encoded, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(text, "\n", "\r\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return encoded
 	}
 	for name, content := range map[string]string{
 		"YAML":             validYAML,
 		"v1beta1":          strings.ReplaceAll(validYAML, "/v1", "/v1beta1"),
 		"v1alpha1":         strings.ReplaceAll(validYAML, "/v1", "/v1alpha1"),
 		"BOM and CRLF":     "\ufeff" + strings.ReplaceAll(validYAML, "\n", "\r\n"),
-		"UTF-16":           string(utf16),
+		"UTF-16LE":         inUTF16(unicode.LittleEndian, validYAML),
+		"UTF-16BE":         inUTF16(unicode.BigEndian, validYAML),
+		"JSON in UTF-16":   inUTF16(unicode.LittleEndian, validJSON),
 		"empty documents":  "# ECR\n---\n" + validYAML + "---\n# end\n",
 		"JSON with tabs":   validJSON,
 		"JSON with a BOM":  "\ufeff" + validJSON,

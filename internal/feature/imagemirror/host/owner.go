@@ -16,6 +16,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
+	"github.com/tombolo-dev/tombolo/internal/util/usertext"
 )
 
 // ownerEntry is the owner's configuration for one registry, to which the mirror may be added. The zero value configures nothing.
@@ -48,7 +49,7 @@ func readOwnerEntry(dir, registry string) (ownerEntry, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return ownerEntry{}, err
 	}
-	text := strings.TrimPrefix(string(data), "\ufeff")
+	text := string(usertext.Decode(data))
 	// containerd ignores all of a file that it cannot parse, so the text must be valid with the mirror's table.
 	var config hostsConfig
 	if err := toml.Unmarshal([]byte(renderHosts(text, nil, endpoint{})), &config); err != nil {

@@ -5,13 +5,12 @@ package router
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/containerd/errdefs"
-	"golang.org/x/sys/unix"
+	"github.com/gofrs/flock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
@@ -31,18 +30,11 @@ func lock() (unlock func(), err error) {
 	if err := os.MkdirAll(podsDir, 0o700); err != nil {
 		return nil, err
 	}
-	dir, err := os.Open(RunDir)
-	if err != nil {
-		return nil, err
-	}
-	for err = unix.EINTR; errors.Is(err, unix.EINTR); {
-		err = unix.Flock(int(dir.Fd()), unix.LOCK_EX)
-	}
-	if err != nil {
-		dir.Close()
+	dir := flock.New(RunDir, flock.SetFlag(os.O_RDONLY))
+	if err := dir.Lock(); err != nil {
 		return nil, fmt.Errorf("locking %s: %w", RunDir, err)
 	}
-	return func() { dir.Close() }, nil
+	return func() { _ = dir.Close() }, nil
 }
 
 // stateFile is the format of the JSON files in RunDir.

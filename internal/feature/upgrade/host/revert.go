@@ -14,7 +14,7 @@ import (
 	"runtime/debug"
 	"sync"
 
-	"golang.org/x/sys/unix"
+	"github.com/gofrs/flock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
@@ -31,7 +31,7 @@ type crashCounter struct {
 	fatal bool
 	// lock holds an flock on the upgrade directory. It keeps a second host process, which will exit because the root directory is in use,
 	// from counting a crash.
-	lock *os.File
+	lock *flock.Flock
 	once sync.Once
 }
 
@@ -46,13 +46,12 @@ func (s *Service) countStart() *crashCounter {
 	if !ok {
 		return nil
 	}
-	lock, err := os.Open(binary.path(""))
+	own, err := s.own.Find("", binaries.Own, runtime.GOARCH)
 	if err != nil {
 		return nil
 	}
-	own, err := s.own.Find("", binaries.Own, runtime.GOARCH)
-	if err != nil || unix.Flock(int(lock.Fd()), unix.LOCK_EX|unix.LOCK_NB) != nil {
-		_ = lock.Close()
+	lock := flock.New(binary.path(""), flock.SetFlag(os.O_RDONLY))
+	if locked, _ := lock.TryLock(); !locked {
 		return nil
 	}
 	if own.Sum != record.SHA256 || now.After(record.Until) {

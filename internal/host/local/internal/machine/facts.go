@@ -70,7 +70,7 @@ func (r *Reader) Facts(ctx context.Context) (*host.Facts, error) {
 		KernelVersion: r.readFirst("proc/sys/kernel/osrelease"),
 		OSImage:       r.osImage(),
 		CPUs:          r.CPUs(),
-		CPUIDs:        parseLastCPU(r.ReadFile("sys/devices/system/cpu/possible")) + 1,
+		CPUIDs:        r.cpuIDs(),
 		CPUTime:       cpuTime(stat.CPUTotal),
 		MemoryBytes:   memory["MemTotal"],
 		SwapBytes:     memory["SwapTotal"],
@@ -172,9 +172,18 @@ func (r *Reader) osImage() string {
 	return ""
 }
 
+// cpuIDs returns the highest possible CPU ID plus one, or 0 if it is unknown.
+func (r *Reader) cpuIDs() int {
+	ids := parseCPUList(r.ReadFile("sys/devices/system/cpu/possible"))
+	if len(ids) == 0 {
+		return 0
+	}
+	return slices.Max(ids) + 1
+}
+
 // CPUs returns the number of online CPUs.
 func (r *Reader) CPUs() int {
-	if n := parseCPUList(r.ReadFile("sys/devices/system/cpu/online")); n > 0 {
+	if n := len(parseCPUList(r.ReadFile("sys/devices/system/cpu/online"))); n > 0 {
 		return n
 	}
 	return runtime.NumCPU()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/prometheus/procfs"
+	"k8s.io/utils/cpuset"
 )
 
 // The name format of the huge page directories in /sys, and the largest page size that is accepted, in KiB.
@@ -21,9 +22,6 @@ const (
 	hugePagesSuffix = "kB"
 	maxHugePageKiB  = 1 << 40
 )
-
-// maxCPUs is the largest CPU count that is accepted in a CPU list.
-const maxCPUs = 1 << 16
 
 // parseMeminfo returns the sizes in /proc/meminfo in bytes, by name. It skips the blank and multi-column lines of some kernels,
 // on which procfs panics or rejects the whole file, leaving the node without memory capacity.
@@ -91,42 +89,10 @@ func ownCgroup(proc procfs.FS) (string, error) {
 	return "", err
 }
 
-// parseCPUList counts the CPUs in a list such as "0-3,8". It returns 0 for an invalid list.
-func parseCPUList(data []byte) int {
-	count := 0
-	for part := range strings.SplitSeq(string(bytes.TrimSpace(data)), ",") {
-		first, last, isRange := strings.Cut(part, "-")
-		low, err := strconv.Atoi(first)
-		if err != nil {
-			return 0
-		}
-		high := low
-		if isRange {
-			if high, err = strconv.Atoi(last); err != nil {
-				return 0
-			}
-		}
-		if low < 0 || high < low || high >= maxCPUs {
-			return 0
-		}
-		if count += high - low + 1; count > maxCPUs {
-			return 0
-		}
-	}
-	return count
-}
-
-// parseLastCPU returns the highest ID in a CPU list, which the kernel sorts in ascending order. It returns -1 for an invalid list.
-func parseLastCPU(data []byte) int {
-	if parseCPUList(data) == 0 {
-		return -1
-	}
-	list := string(bytes.TrimSpace(data))
-	id, err := strconv.Atoi(list[strings.LastIndexAny(list, ",-")+1:])
-	if err != nil {
-		return -1
-	}
-	return id
+// parseCPUList returns the IDs in a list such as "0-3,8", in ascending order. An invalid list has none.
+func parseCPUList(data []byte) []int {
+	cpus, _ := cpuset.Parse(string(bytes.TrimSpace(data)))
+	return cpus.List()
 }
 
 // parseOSRelease returns PRETTY_NAME from an os-release file, which uses shell assignment syntax.

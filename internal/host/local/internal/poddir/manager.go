@@ -13,9 +13,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 
 	"github.com/containerd/errdefs"
-	"golang.org/x/sys/unix"
+	"github.com/gofrs/flock"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/fsutil"
@@ -36,7 +37,7 @@ type Manager struct {
 
 	systemRoot string
 	mount      *rootmount.Mount // set by Share
-	lockFile   *os.File
+	lock       *flock.Flock
 	locks      keylock.Locks[types.UID]
 
 	realLogs string // LogsDir with symlinks resolved
@@ -78,7 +79,7 @@ func (m *Manager) open() (err error) {
 		return fmt.Errorf("%s is the root directory of a kubelet, whose pods would be removed: choose another (--root-dir on the node, --root on the host), or delete %s in it if the kubelet is no longer used: %w",
 			m.RootDir, kubeletFile, errdefs.ErrInvalidArgument)
 	}
-	if m.lockFile, err = lockRoot(m.Root, m.RootDir); err != nil {
+	if m.lock, err = m.lockRoot(); err != nil {
 		return err
 	}
 	return fsutil.EnsureDir(m.Root, PodsDir, fsutil.PrivateDirMode)
@@ -119,47 +120,36 @@ func (m *Manager) Close() error {
 	if m.mount != nil {
 		m.mount.Undo()
 	}
-	if m.lockFile != nil {
-		errs = append(errs, m.lockFile.Close())
+	if m.lock != nil {
+		errs = append(errs, m.lock.Close())
 	}
 	return errors.Join(errs...)
 }
 
-// lockRoot locks the root directory until the returned file is closed. The kernel releases the lock however the process exits.
-func lockRoot(root *os.Root, dir string) (*os.File, error) {
-	file, err := root.OpenFile(rootdir.LockFile, os.O_RDWR|os.O_CREATE, 0o600)
+// lockRoot locks the root directory until the result is closed. The kernel releases the lock however the process exits.
+func (m *Manager) lockRoot() (*flock.Flock, error) {
+	lock := flock.New(filepath.Join(m.RealRoot, rootdir.LockFile), flock.SetFlag(os.O_RDWR|os.O_CREATE|syscall.O_NOFOLLOW))
+	locked, err := lock.TryLock()
 	if err != nil {
-		return nil, fmt.Errorf("opening the lock file of %s: %w", dir, err)
+		return nil, fmt.Errorf("locking %s: %w", m.RootDir, err)
 	}
-	if err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
-		holder := readHolder(file)
-		closeErr := file.Close()
-		if errors.Is(err, unix.EWOULDBLOCK) {
-			return nil, fmt.Errorf("the root directory %s is in use by another tombolo process (pid %s); stop that one or choose another directory: %w",
-				dir, holder, errdefs.ErrFailedPrecondition)
-		}
-		return nil, fmt.Errorf("locking %s: %w", dir, errors.Join(err, closeErr))
+	if !locked {
+		return nil, fmt.Errorf("the root directory %s is in use by another tombolo process (pid %s); "+
+			"stop that one or choose another directory: %w", m.RootDir, m.lockHolder(), errdefs.ErrFailedPrecondition)
 	}
-	_ = writeHolder(file) // informational only: a full disk must not block the process that frees space on it
-	return file, nil
+	// The PID is only informational: a full disk must not block the process that frees space on it.
+	_ = m.Root.WriteFile(rootdir.LockFile, fmt.Appendln(nil, os.Getpid()), 0o600)
+	return lock, nil
 }
 
-func readHolder(file *os.File) string {
-	text := make([]byte, 32)
-	n, _ := file.ReadAt(text, 0)
-	pid, err := strconv.Atoi(strings.TrimSpace(string(text[:n])))
+// lockHolder returns the PID in the lock file.
+func (m *Manager) lockHolder() string {
+	text, _ := m.Root.ReadFile(rootdir.LockFile)
+	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
 	if err != nil {
 		return "unknown"
 	}
 	return strconv.Itoa(pid)
-}
-
-func writeHolder(file *os.File) error {
-	if err := file.Truncate(0); err != nil {
-		return err
-	}
-	_, err := file.WriteAt([]byte(strconv.Itoa(os.Getpid())+"\n"), 0)
-	return err
 }
 
 // Logs returns the directory that is currently at the pod logs path, because the runtime writes to that path. Like the runtime,
