@@ -23,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/selfshutdown"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/internal/util/bytesize"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 )
@@ -164,7 +165,7 @@ func parseMachineResources(values map[string]string) (capacity v1.ResourceList, 
 	capacity = v1.ResourceList{v1.ResourcePods: *resource.NewQuantity(defaultMaxPods, resource.DecimalSI)}
 	standard := []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage, v1.ResourcePods}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		name, parse := v1.ResourceName(key), parseSize
+		name, parse := v1.ResourceName(key), bytesize.Parse
 		if name == v1.ResourceCPU {
 			parse = resource.ParseQuantity
 		}

@@ -33,7 +33,7 @@ const defaultCheckTimeout = time.Minute
 var checkFlags = []string{
 	"bootstrap-kubeconfig", "cert-dir", "client-ca-", "cluster-dns", "cluster-network", "config", "expose", "gateway-service-account", "help", "host", "images-via-cluster", "impersonate-node", "join-",
 	"kubeconfig", "listen", "log-", "name", "network-policy", "node-ip-type", "node-labels", "offline", "output", "peer-port", "pod-cidr", "pod-logs-dir", "pod-network-pool",
-	"pod-to-pod", "pool", "provider-id", registryConfigFlag, "root-dir", "rotate-server-certificates", "serving-signer-name", "timeout", "tls-cert-file", "v",
+	"pod-to-pod", "pool", "provider-id", "registry-config-dir", "root-dir", "rotate-server-certificates", "serving-signer-name", "timeout", "tls-cert-file", "v",
 }
 
 // checkOptions are the flags of "tombolo check", which include those of "tombolo node".

@@ -13,12 +13,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
+	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 	"github.com/tombolo-dev/tombolo/link"
 )
@@ -38,11 +38,7 @@ type hostOptions struct {
 	containerd     string
 	rootDir        string
 	podLogsDir     string
-	disk           diskOptions
-	credentials    credentialOptions
-	mirror         mirrorOptions
-	plugins        pluginOptions
-	site           siteOptions
+	settings       hostsettings.Settings
 	metadata       metadataOptions
 	listen         string
 	connect        connectOptions
@@ -63,11 +59,7 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.rootDir, "root", defaultRootDir, "Tombolo's state directory on this machine, which holds data such as pod directories "+
 		"and volumes")
 	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs")
-	o.disk.addFlags(fs, "")
-	o.credentials.addFlags(fs, "")
-	o.mirror.addFlags(fs, "")
-	o.plugins.addFlags(fs, "")
-	o.site.addFlags(fs, "")
+	addHostSettings(fs, &o.settings, "")
 	o.metadata.addFlags(fs)
 	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; defaults to "+
 		hostd.DefaultPolicyFile+" if that exists. Without a policy, the cluster may run any pod here, including privileged ones")
@@ -91,14 +83,20 @@ func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
 	o.log.addFlags(fs)
 }
 
+// addHostSettings registers the flags of the host settings, which "tombolo node" also has for unix:// and ssh://.
+func addHostSettings(fs *pflag.FlagSet, s *hostsettings.Settings, suffix string) {
+	s.AddFlags(fs, suffix)
+	acceptKubeletKey(fs, "image-gc-high-threshold", "imageGCHighThresholdPercent")
+	acceptKubeletKey(fs, "image-gc-low-threshold", "imageGCLowThresholdPercent")
+}
+
 // validate reports all invalid flags together. It looks for the certificate of a joined host only if onHost is set, because
 // "tombolo config check" may run on another machine.
 func (o *hostOptions) validate(onHost bool) error {
 	o.containerd = socketPath(o.containerd)
 	problems := slices.Concat(
 		checkAbsolute("containerd", o.containerd), checkAbsolute("root", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir),
-		o.log.check(), o.disk.check(), o.credentials.check(), o.mirror.check(), o.site.check(), o.metadata.check(),
-		o.offline.check(o.stdio),
+		o.log.check(), o.settings.Check(), o.metadata.check(), o.offline.check(o.stdio),
 	)
 	if o.stdio {
 		return usage(append(problems, o.checkStdio()...))
@@ -171,11 +169,9 @@ removes its pods and waits for the next 'tombolo host join'.`,
 func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) *daemon.Options {
 	return &daemon.Options{
 		Stack: hostd.Options{
-			Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Disk: o.disk.disk(), Version: buildVersion(),
-			ImageCredentials: imagecredshost.Options{Config: o.credentials.config, BinDir: o.credentials.binDir},
-			Program:          connholder.Self, NoPlugins: !o.plugins.enabled, Inspect: o.inspect, Clock: p.clock, Logger: logger,
-			SiteCIDR: o.site.prefix(), RegistryConfig: hostinstall.RegistryConfig(o.containerd, o.mirror.dir),
-			BlockedMetadata: o.metadata.blocked(),
+			Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Settings: o.settings, Version: buildVersion(),
+			RegistryConfig: hostinstall.RegistryConfig(o.containerd, o.settings.RegistryConfigDir), BlockedMetadata: o.metadata.blocked(),
+			Program: connholder.Self, Inspect: o.inspect, Clock: p.clock, Logger: logger,
 		},
 		Stdio: o.stdio, Stdin: p.stdin, Stdout: p.stdout, Listen: o.listen, Connect: o.connect.address, Files: o.files, Nodes: o.nodes,
 		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,

@@ -8,9 +8,9 @@ var hostFlagGroups = []flagGroup{
 	{"General", []string{"containerd", "config", "help"}},
 	{"Link", []string{"listen", "connect", "proxy", "tls-cert-file", "tls-private-key-file", "client-ca-file"}},
 	{"Security", []string{"node-name", "policy", blockMetadataFlag, "metadata-addresses"}},
-	{"Network", []string{siteCIDRFlag}},
+	{"Network", []string{"site-cidr"}},
 	{"Image", []string{
-		registryConfigFlag, "image-credential-provider-config", "image-credential-provider-bin-dir", "image-gc-high-threshold",
+		"registry-config-dir", "image-credential-provider-config", "image-credential-provider-bin-dir", "image-gc-high-threshold",
 		"image-gc-low-threshold",
 	}},
 	{"Storage and plugin", []string{"root", "pod-logs-dir", "container-log-max-size", "container-log-max-files", "plugins"}},

@@ -23,6 +23,7 @@ import (
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/util/usertext"
@@ -42,14 +43,13 @@ type hostJoinOptions struct {
 	providerID string
 	timeout    time.Duration
 	service    serviceOptions
-	// allowUpgrades, blockMetadata, site and mirror are passed on to the service.
+	// allowUpgrades, blockMetadata and settings are passed on to the service.
 	allowUpgrades bool
 	blockMetadata bool
-	site          siteOptions
-	mirror        mirrorOptions
+	settings      hostsettings.Settings
 	// offline is set only by "tombolo host install".
 	offline hostOfflineOptions
-	// optIns are the service's variables for allowUpgrades, blockMetadata, site, mirror and offline.
+	// optIns are the service's variables for allowUpgrades, blockMetadata, settings and offline.
 	optIns map[string]string
 	// invitation is the TOKEN@HOST:PORT in the argument.
 	invitation string
@@ -104,8 +104,11 @@ func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.proxy, "proxy", "", "proxy through which this host connects to the cluster, as "+proxySyntax)
 	fs.BoolVar(&o.allowUpgrades, allowUpgradesFlag, false, "let the cluster upgrade the installed binary. The cluster can then run any program as root on this machine, regardless of the host policy")
 	fs.BoolVar(&o.blockMetadata, blockMetadataFlag, false, blockMetadataUsage)
-	o.site.addFlags(fs, "")
-	o.mirror.addFlags(fs, "")
+	all := pflag.NewFlagSet("", pflag.ContinueOnError)
+	o.settings.AddFlags(all, "")
+	for _, name := range optInSettings {
+		fs.AddFlag(all.Lookup(name))
+	}
 	fs.DurationVar(&o.timeout, "timeout", defaultJoinTimeout, "how long to retry while the join address is unreachable; 0 makes one "+
 		"attempt. A rejected join is never retried")
 }
@@ -124,7 +127,7 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 		return none, usageError{err}
 	}
 	problems := slices.Concat(o.complete(cmd, p), o.service.check(o.rootDir), errorIf(o.timeout < 0, "--timeout %s: must not be negative", o.timeout))
-	if problems = slices.Concat(problems, o.site.check(), o.mirror.check(), o.offline.check(false)); o.offline.keyFile != "" {
+	if problems = slices.Concat(problems, o.settings.Check(), o.offline.check(false)); o.offline.keyFile != "" {
 		problems = append(problems, checkAbsolute("offline-key-file", o.offline.keyFile)...)
 	}
 	if err := joinproto.CheckProviderID(o.providerID); err != nil && cmd.Flags().Changed("provider-id") {
@@ -192,11 +195,8 @@ func (o *hostJoinOptions) connectCommand() string {
 	if o.blockMetadata {
 		command += " --" + blockMetadataFlag
 	}
-	if o.site.cidr != "" {
-		command += " --" + siteCIDRFlag + " " + o.site.cidr
-	}
-	if o.mirror.dir != "" {
-		command += " --" + registryConfigFlag + " " + o.mirror.dir
+	for _, arg := range o.settings.Args() {
+		command += " " + arg
 	}
 	return command
 }

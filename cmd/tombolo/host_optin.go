@@ -9,10 +9,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 )
 
+// optInSettings are the host settings for which the installer has flags.
+var optInSettings = []string{hostsettings.SiteCIDRFlag, hostsettings.RegistryConfigFlag}
+
 // optInFlags are the installer's flags that the service gets, and that a repeated installation keeps.
-var optInFlags = []string{allowUpgradesFlag, blockMetadataFlag, siteCIDRFlag, registryConfigFlag, offlineMaxFlag, "offline-key-file"}
+var optInFlags = append([]string{allowUpgradesFlag, blockMetadataFlag, offlineMaxFlag, "offline-key-file"}, optInSettings...)
 
 // resolveOptIns sets o.optIns. A flag is stored even if it withdraws an opt-in, because it must override the config file and
 // /etc/tombolo/environment. Without the flag, the installed value is kept, unless the config file that is named now has the key.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/hostd"
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
+	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 )
 
 func newHostStopPodsCommand(p *process) *cobra.Command {
@@ -32,7 +33,8 @@ first. A machine that shuts itself down because of the chart value autoscale.shu
 			logger := slog.New(slog.NewTextHandler(p.stderr, nil))
 			return explainInterruption(cmd.Context(), daemon.StopPods(cmd.Context(), &daemon.Options{
 				Stack: hostd.Options{
-					Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Clock: p.clock, Logger: logger, LinkLogger: logger,
+					Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Settings: hostsettings.Default(),
+					Clock: p.clock, Logger: logger, LinkLogger: logger,
 				},
 				PolicyFile: policy, SystemRoot: p.system.Root,
 			}))

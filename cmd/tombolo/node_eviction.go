@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	"github.com/tombolo-dev/tombolo/internal/util/bytesize"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -124,7 +125,7 @@ func parseSoftGrace(text string) (time.Duration, error) {
 func parseReserved(flag string, values map[string]string) (reserved v1.ResourceList, problems []error) {
 	reserved = v1.ResourceList{}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		name, parse := v1.ResourceName(key), parseSize
+		name, parse := v1.ResourceName(key), bytesize.Parse
 		if name == v1.ResourceCPU {
 			parse = resource.ParseQuantity
 		}

@@ -41,7 +41,7 @@ var nodeFlagGroups = []flagGroup{
 	}},
 	{"Image", []string{
 		"max-parallel-pulls", "images-via-cluster", "images-credentials-file", "images-ca-file", "images-pause-repositories",
-		registryConfigFlag, "image-credential-provider-config", "image-credential-provider-bin-dir", "image-gc-high-threshold",
+		"registry-config-dir", "image-credential-provider-config", "image-credential-provider-bin-dir", "image-gc-high-threshold",
 		"image-gc-low-threshold",
 	}},
 	{"Resource", []string{

@@ -14,8 +14,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/internal/host/local/imagegc"
-	"github.com/tombolo-dev/tombolo/internal/host/local/podlogs"
 	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
@@ -34,8 +32,7 @@ func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problem
 	if target.Scheme == link.SchemeTLS || target.Scheme == link.SchemeReverse {
 		return target, ssh, append(problems, o.checkLinkFiles()...)
 	}
-	problems = slices.Concat(problems, checkAbsolute("root-dir", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir),
-		o.disk.check(), o.credentials.check(), o.hostMirror.check(), o.hostSite.check())
+	problems = slices.Concat(problems, checkAbsolute("root-dir", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir), o.hostSettings.Check())
 	if target.Scheme == link.SchemeSSH {
 		var found []error
 		ssh, found = o.ssh.validate(o.log.verbosity)
@@ -47,31 +44,28 @@ func (o *nodeOptions) checkHost() (target link.Target, ssh hostconn.SSH, problem
 // unusedHostFlags rejects flags that are set but apply only to other link types.
 func (o *nodeOptions) unusedHostFlags(scheme string) (problems []error) {
 	const withCertificates, withoutProcess, ssh = "tls:// or reverse://", "unix:// or ssh://", "ssh://"
-	for _, flag := range []struct {
+	type linkFlag struct {
 		name, links string
 		set         bool
-	}{
+	}
+	flags := []linkFlag{
 		{"host-ca-file", withCertificates, o.hostFiles.CAFile != ""}, {"host-cert-file", withCertificates, o.hostFiles.CertFile != ""},
 		{"host-key-file", withCertificates, o.hostFiles.KeyFile != ""}, {"host-server-name", "tls://", o.serverName != ""},
 		{"listen", "reverse://", o.hostListen != defaultHostListen}, {"join-dir", "reverse://", o.join.dir != ""},
 		{"join-validity", "reverse://", o.join.validity != defaultJoinValidity},
 		{"root-dir", withoutProcess, o.rootDir != "" && o.rootDir != defaultRootDir},
 		{"pod-logs-dir", withoutProcess, o.podLogsDir != "" && o.podLogsDir != defaultPodLogsDir},
-		{"container-log-max-size", withoutProcess, o.disk.logSize() != podlogs.DefaultMaxSize},
-		{"container-log-max-files", withoutProcess, o.disk.logMaxFiles != podlogs.DefaultMaxFiles},
-		{"image-gc-high-threshold", withoutProcess, o.disk.imageHigh != imagegc.DefaultHigh},
-		{"image-gc-low-threshold", withoutProcess, o.disk.imageLow != imagegc.DefaultLow},
-		{"image-credential-provider-config", withoutProcess, o.credentials.config != ""},
-		{"image-credential-provider-bin-dir", withoutProcess, o.credentials.binDir != ""},
-		{registryConfigFlag, withoutProcess, o.hostMirror.dir != ""},
-		{"plugins", withoutProcess, !o.plugins.enabled}, {siteCIDRFlag, withoutProcess, o.hostSite.cidr != ""},
 		{"host-ssh-known-hosts", ssh, len(o.ssh.knownHosts) > 0}, {"host-ssh-host-key", ssh, len(o.ssh.hostKeys) > 0},
 		{"host-ssh-key-file", ssh, o.ssh.keyFile != ""}, {"host-ssh-cert-file", ssh, o.ssh.certFile != ""},
 		{"host-ssh-agent", ssh, o.ssh.agent != ""}, {"host-ssh-jump", ssh, len(o.ssh.jumps) > 0},
 		{"host-ssh-binary-dir", ssh, o.ssh.binaryDir != ""}, {"host-ssh-cache-dir", ssh, o.ssh.cacheDir != sshdial.DefaultCacheDir},
 		{"host-ssh-sudo", ssh, o.ssh.sudo}, {"host-containerd", ssh, o.ssh.containerd != defaultContainerdSocket},
 		{"host-policy", ssh, o.ssh.policy != ""},
-	} {
+	}
+	for _, changed := range o.hostSettings.Changed() {
+		flags = append(flags, linkFlag{changed.Name, withoutProcess, true})
+	}
+	for _, flag := range flags {
 		if flag.set && !strings.Contains(flag.links, scheme+"://") {
 			problems = append(problems, fmt.Errorf("--%s applies only to %s, but --host is %s: omit it", flag.name, flag.links, cmp.Or(o.host, "reverse:// in a pool")))
 		}

@@ -20,8 +20,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
+	"github.com/tombolo-dev/tombolo/internal/util/bytesize"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
@@ -64,13 +66,8 @@ type nodeOptions struct {
 	ssh          sshOptions
 	rootDir      string
 	podLogsDir   string
-	disk         diskOptions
-
-	credentials credentialOptions
-	plugins     pluginOptions
-	hostSite    siteOptions
-	hostMirror  mirrorOptions
-	images      imageOptions
+	hostSettings hostsettings.Settings
+	images       imageOptions
 
 	nodeIP       string
 	nodeIPType   string
@@ -142,11 +139,7 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringVar(&o.rootDir, "root-dir", defaultRootDir, "Tombolo's state directory on the host, which holds data such as pod directories "+
 		"and volumes"+onlyUnixOrSSH)
 	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs on the host"+onlyUnixOrSSH)
-	o.disk.addFlags(fs, onlyUnixOrSSH)
-	o.credentials.addFlags(fs, onlyUnixOrSSH)
-	o.hostMirror.addFlags(fs, onlyUnixOrSSH)
-	o.plugins.addFlags(fs, onlyUnixOrSSH)
-	o.hostSite.addFlags(fs, onlyUnixOrSSH)
+	addHostSettings(fs, &o.hostSettings, onlyUnixOrSSH)
 	o.ssh.addFlags(fs)
 
 	fs.StringVar(&o.nodeIP, "node-ip", "", "IP address of the node process, at which the API server reaches the kubelet API, or a "+
@@ -349,7 +342,7 @@ func parseCapacity(values map[string]string) (capacity v1.ResourceList, problems
 	known := []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.ResourceEphemeralStorage}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		name := v1.ResourceName(key)
-		parse, example := parseSize, "4Gi (the suffix m means milli)"
+		parse, example := bytesize.Parse, "4Gi (the suffix m means milli)"
 		if name == v1.ResourceCPU {
 			parse, example = resource.ParseQuantity, "2 or 500m"
 		}

@@ -29,9 +29,9 @@ func TestNodeFlagsAcceptKubeletSyntax(t *testing.T) {
 		limits  getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.maxPods, o.maxPIDs) }
 		paths   getter = func(o *nodeOptions, s *nodeSettings) string { return s.static.Dir + " " + o.identity.certDir }
 		logs    getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.log.format, o.log.verbosity) }
-		logSize getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.disk.disk().LogMaxSize) }
+		logSize getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.hostSettings.Disk().LogMaxSize) }
 		images  getter = func(o *nodeOptions, _ *nodeSettings) string {
-			return fmt.Sprint(o.disk.disk().ImageHigh, o.disk.disk().ImageLow)
+			return fmt.Sprint(o.hostSettings.Disk().ImageHigh, o.hostSettings.Disk().ImageLow)
 		}
 	)
 	const url = "--manifest-url=http://h"

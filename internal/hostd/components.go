@@ -96,7 +96,7 @@ func openNetwork(ctx context.Context, s *Stack) (component, error) {
 	o := s.options
 	agent := networkhost.New(networkhost.Options{
 		RootDir: filepath.Clean(o.RootDir), Program: o.Program, ReadOnly: o.Inspect, Runtime: s.runtime,
-		Clock: o.Clock, Logger: o.Logger, Registerer: o.NetworkRegisterer, SiteCIDR: o.SiteCIDR, Lanes: o.Lanes,
+		Clock: o.Clock, Logger: o.Logger, Registerer: o.NetworkRegisterer, SiteCIDR: o.Settings.SiteNetwork(), Lanes: o.Lanes,
 	})
 	prestop.Register(ctx, agent.Drain)
 	return component{
@@ -113,7 +113,7 @@ func openNetwork(ctx context.Context, s *Stack) (component, error) {
 }
 
 func openImageCredentials(ctx context.Context, s *Stack) (component, error) {
-	providers, err := imagecredshost.Load(ctx, s.options.ImageCredentials, s.options.Clock, s.options.Logger)
+	providers, err := imagecredshost.Load(ctx, s.options.ImageCredentials(), s.options.Clock, s.options.Logger)
 	if err != nil {
 		return component{}, err
 	}
@@ -157,7 +157,7 @@ func checkSocketAccess(_ context.Context, s *Stack) (component, error) {
 
 func openPlugins(_ context.Context, s *Stack) (_ component, err error) {
 	o, service := s.options, pluginshost.Service{Mount: s.rootMount}
-	if o.NoPlugins {
+	if !o.Settings.Plugins {
 		return component{}, nil
 	}
 	if o.Inspect {

@@ -40,7 +40,7 @@ func isAbsent(path string) bool {
 // LoadPolicy loads a HostPolicy file for a stack with these options.
 func (o *Options) LoadPolicy(file string) (*policy.Policy, error) {
 	dirs := policy.Dirs{Pods: filepath.Join(o.RootDir, local.PodsDir), Logs: o.PodLogsDir}
-	if !o.NoPlugins {
+	if o.Settings.Plugins {
 		dirs.Kubelet = filepath.Clean(o.RootDir)
 	}
 	return policy.Load(file, dirs)

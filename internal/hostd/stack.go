@@ -15,31 +15,32 @@ import (
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
-	publiclocal "github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
 	upgradehost "github.com/tombolo-dev/tombolo/internal/feature/upgrade/host"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
+	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
 	"github.com/tombolo-dev/tombolo/internal/util/logtail"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
-// Options configure a Stack. Socket, RootDir, PodLogsDir, Clock, Logger and LinkLogger are required.
+// Options configure a Stack. Socket, RootDir, PodLogsDir, Settings, Clock, Logger and LinkLogger are required.
 type Options struct {
 	Socket     string // path of containerd's socket
 	RootDir    string
 	PodLogsDir string
-	Disk       publiclocal.Disk
+	Settings   hostsettings.Settings
 	Version    string
-	// ImageCredentials configures the image credential providers.
-	ImageCredentials imagecredshost.Options
-	// RegistryConfig is where the host may add its registry mirror.
+	// CredentialPolicy, if set, is the host policy, which must not let pods modify the image credential providers.
+	CredentialPolicy *policy.Policy
+	// RegistryConfig is where the host may add its registry mirror. It derives from Settings.RegistryConfigDir.
 	RegistryConfig imagemirrorhost.Config
 	// Program is the tombolo binary, which serves as the connection holder, the CNI plugin and the DNS fallback. Without it, in-flight
 	// calls are canceled at exit, and the host's network is left alone.
@@ -50,10 +51,6 @@ type Options struct {
 	Endpoints remote.Extensions
 	// Lanes is nil for ssh:// and unix://, where the host side does not outlive the link.
 	Lanes *lanes.Hub
-	// NoPlugins turns off CSI drivers, device plugins, DRA drivers and the mapping of /var/lib/kubelet.
-	NoPlugins bool
-	// SiteCIDR, if valid, is the LAN in which the host may exchange pod traffic directly with other hosts.
-	SiteCIDR netip.Prefix
 	// BlockedMetadata has the addresses of the metadata services to which pods must not connect.
 	BlockedMetadata []netip.Addr
 	// Inspect opens a read-only stack that neither creates nor locks RootDir.
@@ -72,8 +69,17 @@ type Options struct {
 	// LinkLogger and the optional LinkRegisterer receive the state changes and metrics of the connection to containerd.
 	LinkLogger     *slog.Logger
 	LinkRegisterer prometheus.Registerer
-	// NetworkRegisterer, if set, receives the metrics of the host's end of the cluster network.
-	NetworkRegisterer prometheus.Registerer
+	// NetworkRegisterer, if set, receives the metrics of the host's end of the cluster network, and CredentialRegisterer those of the image
+	// credential providers.
+	NetworkRegisterer, CredentialRegisterer prometheus.Registerer
+}
+
+// ImageCredentials returns the options of the image credential providers.
+func (o *Options) ImageCredentials() imagecredshost.Options {
+	return imagecredshost.Options{
+		Config: o.Settings.CredentialProviderConfig, BinDir: o.Settings.CredentialProviderBinDir,
+		Policy: o.CredentialPolicy, Registerer: o.CredentialRegisterer,
+	}
 }
 
 // Stack is the assembled host side.
@@ -91,7 +97,7 @@ type Stack struct {
 	conn      *grpc.ClientConn
 	runtime   *cri.Client
 	holder    *connholder.Holder
-	rootMount *rootmount.Mount // nil with Options.NoPlugins
+	rootMount *rootmount.Mount // nil without Settings.Plugins
 	machine   *local.Host      // nil with Options.Inspect
 
 	components []component
@@ -128,7 +134,7 @@ func Open(ctx context.Context, o Options) (*Stack, error) {
 	})
 	s := &Stack{CRI: conn, Link: containerd, options: o, conn: conn, holder: holder}
 	s.runtime = cri.NewClient(conn, cri.ClientOptions{Observer: o.CRIObserver, Clock: o.Clock})
-	if !o.NoPlugins {
+	if o.Settings.Plugins {
 		s.rootMount = &rootmount.Mount{Dir: filepath.Clean(o.RootDir)}
 	}
 	if err := s.start(ctx); err != nil {

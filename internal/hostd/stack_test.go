@@ -15,6 +15,8 @@ import (
 
 	"github.com/containerd/errdefs"
 	"k8s.io/utils/clock"
+
+	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 )
 
 // testOptions name a socket that does not exist: a stack must open while containerd is down.
@@ -22,7 +24,7 @@ func testOptions(t *testing.T) Options {
 	dir, logger := t.TempDir(), slog.New(slog.DiscardHandler)
 	return Options{
 		Socket: filepath.Join(dir, "c.sock"), RootDir: filepath.Join(dir, "root"), PodLogsDir: filepath.Join(dir, "logs"),
-		Clock: clock.RealClock{}, Logger: logger, LinkLogger: logger,
+		Settings: hostsettings.Default(), Clock: clock.RealClock{}, Logger: logger, LinkLogger: logger,
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 
-	imagecredshost "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/host"
 	imagemirrorhost "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/host"
 	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
@@ -19,21 +18,15 @@ import (
 // metrics. There is no CRIObserver, because the node registers the CRI metrics for its own calls.
 func connectLocal(o Options, target link.Target) (*Connection, error) {
 	options := hostd.Options{
-		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Disk: o.Disk, Version: o.Version,
-		Program: o.Program, NoPlugins: o.NoPlugins, SiteCIDR: o.SiteCIDR, Inspect: o.Inspect, Clock: o.Clock, Logger: o.Logger,
-		ImageCredentials: imagecredshost.Options{
-			Config:     o.ImageCredentialProviderConfig,
-			BinDir:     o.ImageCredentialProviderBinDir,
-			Registerer: o.Registerer,
-		},
-		RegistryConfig: imagemirrorhost.Config{Dir: o.RegistryConfigDir},
-		LinkLogger:     o.Logger, LinkRegisterer: o.Registerer,
+		Socket: target.Address, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Settings: o.hostSettings(), Version: o.Version,
+		RegistryConfig: imagemirrorhost.Config{Dir: o.RegistryConfigDir}, Program: o.Program, Inspect: o.Inspect,
+		Clock: o.Clock, Logger: o.Logger, LinkLogger: o.Logger, LinkRegisterer: o.Registerer, CredentialRegisterer: o.Registerer,
 	}
 	rules, err := loadLocalPolicy(&options)
 	if err != nil {
 		return nil, err
 	}
-	options.ImageCredentials.Policy = rules
+	options.CredentialPolicy = rules
 	stack, err := hostd.Open(context.Background(), options)
 	if err != nil {
 		return nil, err

@@ -4,7 +4,6 @@
 package hostconn
 
 import (
-	"fmt"
 	"strconv"
 	"time"
 
@@ -81,31 +80,9 @@ func (o Options) hostArgs() []string {
 	if o.Inspect {
 		args = append(args, "--inspect")
 	}
-	for _, flag := range []struct {
-		name  string
-		value int64
-	}{
-		{"container-log-max-size", o.Disk.LogMaxSize}, {"container-log-max-files", int64(o.Disk.LogMaxFiles)},
-		{"image-gc-high-threshold", int64(o.Disk.ImageHigh)}, {"image-gc-low-threshold", int64(o.Disk.ImageLow)},
-	} {
-		if flag.value != 0 {
-			args = append(args, fmt.Sprintf("--%s=%d", flag.name, max(flag.value, 0)))
-		}
-	}
-	if o.ImageCredentialProviderConfig != "" || o.ImageCredentialProviderBinDir != "" {
-		args = append(args, "--image-credential-provider-config="+o.ImageCredentialProviderConfig, "--image-credential-provider-bin-dir="+o.ImageCredentialProviderBinDir)
-	}
-	if o.RegistryConfigDir != "" {
-		args = append(args, "--registry-config-dir="+o.RegistryConfigDir)
-	}
-	if o.NoPlugins {
-		args = append(args, "--plugins=false")
-	}
-	if o.SiteCIDR.IsValid() {
-		args = append(args, "--site-cidr="+o.SiteCIDR.String())
-	}
 	if o.SSH.Policy != "" {
 		args = append(args, "--policy="+o.SSH.Policy)
 	}
-	return args
+	settings := o.hostSettings()
+	return append(args, settings.Args()...)
 }

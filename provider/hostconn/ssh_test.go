@@ -8,6 +8,7 @@ import (
 	"crypto/rand"
 	"encoding/pem"
 	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,6 +20,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"golang.org/x/crypto/ssh"
 
+	"github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
@@ -66,6 +68,23 @@ func TestHostProcessArguments(t *testing.T) {
 	o.Inspect = true
 	if d := cmp.Diff(append(want[:len(want)-1:len(want)-1], "--inspect"), o.hostArgs()); d != "" {
 		t.Errorf("for inspection only (-want +got):\n%s", d)
+	}
+}
+
+func TestHostProcessGetsTheHostSettings(t *testing.T) {
+	o := Options{
+		Disk: local.Disk{LogMaxSize: 1000, LogMaxFiles: 3, ImageHigh: 100, ImageLow: -1}, NoPlugins: true, RegistryConfigDir: "/certs.d",
+		ImageCredentialProviderConfig: "/config", ImageCredentialProviderBinDir: "/bin", SiteCIDR: netip.MustParsePrefix("10.1.0.0/16"),
+	}
+	want := append(Options{}.hostArgs(),
+		"--container-log-max-files=3", "--container-log-max-size=1000", "--image-credential-provider-bin-dir=/bin",
+		"--image-credential-provider-config=/config", "--image-gc-high-threshold=100", "--image-gc-low-threshold=0", "--plugins=false",
+		"--registry-config-dir=/certs.d", "--site-cidr=10.1.0.0/16")
+	if d := cmp.Diff(want, o.hostArgs()); d != "" {
+		t.Errorf("(-want +got):\n%s", d)
+	}
+	if settings := o.hostSettings(); settings.Disk() != o.Disk {
+		t.Errorf("a host in this process gets %+v, want %+v", settings.Disk(), o.Disk)
 	}
 }
 

@@ -85,7 +85,7 @@ func (o *Options) check(ctx context.Context) error {
 	_, accessErr := o.access(func() {}, quiet, serving.NewRegistry())
 	_, policyErr := o.loadPolicy(quiet)
 	_, keyErr := loadOfflineKey(o.OfflineKeyFile)
-	providers, err := imagecredshost.Load(ctx, o.Stack.ImageCredentials, o.Stack.Clock, quiet)
+	providers, err := imagecredshost.Load(ctx, o.Stack.ImageCredentials(), o.Stack.Clock, quiet)
 	if err == nil {
 		providers.Close()
 	}
@@ -123,7 +123,7 @@ func (o *Options) run(ctx context.Context, revoked func()) (err error) {
 	}
 	o.Loaded()
 	options.Lanes, options.Endpoints = nodes.lanes, nodes.endpoints
-	options.ImageCredentials.Policy, options.ImageCredentials.Registerer = rules, registry
+	options.CredentialPolicy, options.CredentialRegisterer = rules, registry
 	stack, err := hostd.Open(ctx, options)
 	if err != nil {
 		return err

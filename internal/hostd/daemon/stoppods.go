@@ -6,13 +6,11 @@ package daemon
 import (
 	"context"
 	"errors"
-	"math"
 	"path/filepath"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/record"
 
-	publiclocal "github.com/tombolo-dev/tombolo/host/local"
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
@@ -30,8 +28,9 @@ func StopPods(ctx context.Context, o *Options) (err error) {
 	if err != nil {
 		return err
 	}
-	o.Stack.NoPlugins = true
-	o.Stack.Disk = publiclocal.Disk{LogMaxSize: math.MaxInt64, ImageHigh: 100} // removes no logs and no images
+	o.Stack.Settings.Plugins = false
+	o.Stack.Settings.LogMaxSize = "-1" // removes no logs
+	o.Stack.Settings.ImageHigh = 100   // removes no images
 	stack, err := hostd.Open(ctx, o.Stack)
 	if err != nil {
 		return err
