@@ -45,6 +45,8 @@ type Options struct {
 	JoinServer *join.Server
 	// Acceptor, if set, provides the connections of a SchemeReverse link, and replaces Certificates, Listen and JoinServer.
 	Acceptor Acceptor
+	// Lanes holds the additional connections of the Acceptor's host. Optional.
+	Lanes *lanes.Hub
 	// Cloned is reverse.Options.Cloned, for a link that listens itself. Optional.
 	Cloned func(message string)
 	// Recognize receives the first bytes from the peer, at least MinRecognizeBytes, and returns an error if the peer is not the
@@ -100,13 +102,10 @@ func New(o Options) (*Link, error) {
 	case SchemeSSH:
 		l.ssh, err = newSSH(o, l.tracker)
 	case SchemeReverse:
-		l.reverse, err = newReverse(o, l.tracker)
+		l.reverse, l.lanes, err = newReverse(o, l.tracker)
 	}
 	if err != nil {
 		return nil, err
-	}
-	if acceptor, ok := l.reverse.(interface{ Lanes() *lanes.Hub }); ok {
-		l.lanes = acceptor.Lanes()
 	}
 	l.tracker.register(o.Registerer)
 	if o.Target.Scheme == SchemeTLS && o.Registerer != nil {

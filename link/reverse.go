@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
+	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
 	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
 )
@@ -35,15 +36,15 @@ type Acceptor interface {
 }
 
 // newReverse starts listening for the host, unless Options.Acceptor does so.
-func newReverse(o Options, t *tracker) (Acceptor, error) {
+func newReverse(o Options, t *tracker) (Acceptor, *lanes.Hub, error) {
 	t.trying = "waiting for " + t.target
 	if o.Acceptor != nil {
 		t.setWaiting(errors.New("the host has not connected yet (tombolo host --connect)"))
-		return o.Acceptor, nil
+		return o.Acceptor, o.Lanes, nil
 	}
 	listener, err := Listen(context.Background(), o.Listen)
 	if err != nil {
-		return nil, fmt.Errorf("listening for the host on %s (--listen): %w", o.Listen, err)
+		return nil, nil, fmt.Errorf("listening for the host on %s (--listen): %w", o.Listen, err)
 	}
 	t.setWaiting(fmt.Errorf("the host has not connected to %s yet (tombolo host --connect)", listener.Addr()))
 	options := reverse.Options{
@@ -54,7 +55,8 @@ func newReverse(o Options, t *tracker) (Acceptor, error) {
 		options.Check, options.Until = o.JoinServer.Check, o.JoinServer.Until
 		options.Others = map[string]func(context.Context, *tls.Conn){join.Protocol: o.JoinServer.Serve}
 	}
-	return reverse.Listen(options), nil
+	acceptor := reverse.Listen(options)
+	return acceptor, acceptor.Lanes(), nil
 }
 
 // acceptConfig returns the node's TLS server configuration for a reverse link. joinServer may be nil.

@@ -185,9 +185,10 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 				Metrics: registry,
 				Live:    health.Live,
 				Ready:   health.Ready,
-				Run: func(ctx context.Context, host link.Acceptor, claim *poolstore.Claim, machine func() poolstore.MachineRecord) error {
+				Run: func(ctx context.Context, host poolnode.ClaimConns, claim *poolstore.Claim, machine func() poolstore.MachineRecord) error {
 					options := slot.providerOptions(p, s, config, logger)
-					options.Host.Acceptor, options.Registry, options.Health = host, registry, health
+					options.Host.Acceptor, options.Host.Lanes, options.Host.WebSocket = host, host.Lanes(), claim.WebSocket
+					options.Registry, options.Health = registry, health
 					options.ProviderID, options.Labels = cmp.Or(claim.ProviderID, options.ProviderID), o.slotLabels(claim)
 					options.ProtectUntil = annotator.ProtectUntil
 					options.ProtectionDenial = annotator.Denial

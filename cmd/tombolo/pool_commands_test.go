@@ -29,7 +29,6 @@ import (
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	hoststatus "github.com/tombolo-dev/tombolo/internal/hostd/status"
-	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -83,7 +82,7 @@ func startCommandPool(t *testing.T, size int, releaseAfter, validity time.Durati
 }
 
 // holdConnections stands in for a node.
-func holdConnections(ctx context.Context, host link.Acceptor, _ *poolstore.Claim) error {
+func holdConnections(ctx context.Context, host poolnode.ClaimConns, _ *poolstore.Claim) error {
 	for ctx.Err() == nil {
 		if conn, err := host.Dial(ctx); err == nil {
 			context.AfterFunc(ctx, func() { _ = conn.Close() })

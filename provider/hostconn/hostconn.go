@@ -104,6 +104,7 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 		Listen:       o.Listen,
 		JoinServer:   joinServer,
 		Acceptor:     o.Acceptor,
+		Lanes:        o.Lanes,
 		Cloned:       clones.report,
 		Recognize:    remote.CheckServerPreface,
 		Clock:        o.Clock,
@@ -121,7 +122,7 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 		options.ConnectTimeout = reverseTimeout
 		options.Down = func() error { return to.State().Err }
 	}
-	if slot, ok := o.Acceptor.(interface{ WebSocket() bool }); ok && slot.WebSocket() {
+	if o.WebSocket {
 		options.Window = wss.Window
 	}
 	c, err := connectRemote(o, to, options)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/host/local"
 	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
+	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -33,6 +34,10 @@ type Options struct {
 	Join Join
 	// Acceptor, if set, provides the connections of a reverse:// host, and replaces Files, Listen and Join.
 	Acceptor link.Acceptor
+	// WebSocket declares that the Acceptor's host connects through an ingress, which limits the data in flight.
+	WebSocket bool
+	// Lanes holds the additional connections of the Acceptor's host. Only a pool sets it.
+	Lanes *lanes.Hub
 
 	// SSH configures an ssh:// link.
 	SSH SSH

@@ -18,12 +18,10 @@ import (
 
 // slot is the Acceptor of a pool's slot.
 type slot struct {
-	conns     chan net.Conn
-	webSocket bool
+	conns chan net.Conn
 }
 
-func (s slot) WebSocket() bool { return s.webSocket }
-func (slot) Close()            {}
+func (slot) Close() {}
 
 func (s slot) Dial(ctx context.Context) (net.Conn, error) {
 	select {
@@ -53,9 +51,9 @@ func announcedWindow(t *testing.T, conn net.Conn) uint32 {
 func TestNodeCapsTheWindowOfAWebSocketSlot(t *testing.T) {
 	for webSocket, want := range map[bool]uint32{true: wss.Window, false: 16 << 20} {
 		node, host := net.Pipe()
-		acceptor := slot{conns: make(chan net.Conn, 1), webSocket: webSocket}
+		acceptor := slot{conns: make(chan net.Conn, 1)}
 		acceptor.conns <- node
-		c, err := Connect(Options{Target: "reverse://burst-0", Acceptor: acceptor})
+		c, err := Connect(Options{Target: "reverse://burst-0", Acceptor: acceptor, WebSocket: webSocket})
 		if err != nil {
 			t.Fatal(err)
 		}

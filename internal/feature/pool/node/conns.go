@@ -13,21 +13,17 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 )
 
-// claimConns is the link.Acceptor of the node that runs for one claim.
-type claimConns struct {
-	acceptor  *reverse.Acceptor
-	claimID   string
-	webSocket bool
+// ClaimConns is the link.Acceptor of the node that runs for one claim.
+type ClaimConns struct {
+	acceptor *reverse.Acceptor
+	claimID  string
 }
 
-// WebSocket reports whether the host connects through an ingress. The node needs to know before the host connects.
-func (c claimConns) WebSocket() bool { return c.webSocket }
-
 // Lanes returns the host's additional connections.
-func (c claimConns) Lanes() *lanes.Hub { return c.acceptor.Lanes() }
+func (c ClaimConns) Lanes() *lanes.Hub { return c.acceptor.Lanes() }
 
 // Dial skips a connection of another claim, whose handshake overlapped a release.
-func (c claimConns) Dial(ctx context.Context) (net.Conn, error) {
+func (c ClaimConns) Dial(ctx context.Context) (net.Conn, error) {
 	for {
 		conn, err := c.acceptor.Dial(ctx)
 		if err != nil {
@@ -43,4 +39,4 @@ func (c claimConns) Dial(ctx context.Context) (net.Conn, error) {
 }
 
 // Close does nothing, because the acceptor outlives the node.
-func (claimConns) Close() {}
+func (ClaimConns) Close() {}

@@ -169,7 +169,7 @@ func (p *testPool) start(slot int) *testMember {
 			}
 			return nil
 		},
-		RunNode: func(ctx context.Context, host link.Acceptor, claim *store.Claim) error {
+		RunNode: func(ctx context.Context, host ClaimConns, claim *store.Claim) error {
 			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: store.NodeName("burst", slot), Labels: labels.Merge(claim.Labels, store.NodeLabels("burst", testSecret))}, Spec: v1.NodeSpec{ProviderID: claim.ProviderID}})
 			m.runs.Add(1)
 			for conn, err := host.Dial(ctx); err == nil; conn, err = host.Dial(ctx) {

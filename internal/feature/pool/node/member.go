@@ -24,7 +24,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
-	"github.com/tombolo-dev/tombolo/link"
 )
 
 const (
@@ -65,7 +64,7 @@ type Options struct {
 	MayBePartitioned func(context.Context) bool
 	// RunNode runs the slot's node until ctx is canceled, with NodeLabels and the claim's labels and provider ID. It is called once
 	// per claim, never concurrently, and must not modify the claim.
-	RunNode func(ctx context.Context, host link.Acceptor, claim *store.Claim) error
+	RunNode func(ctx context.Context, host ClaimConns, claim *store.Claim) error
 	// NodeReady returns an error unless the running node reports its Node as Ready. It must not block.
 	NodeReady func() error
 
@@ -255,7 +254,7 @@ func (m *Member) serveClaim(ctx context.Context, claim *store.Claim) error {
 			done <- nil
 			return
 		}
-		done <- m.o.RunNode(ctx, claimConns{acceptor: m.slot.acceptor.Load(), claimID: claim.ID, webSocket: claim.WebSocket}, claim)
+		done <- m.o.RunNode(ctx, ClaimConns{acceptor: m.slot.acceptor.Load(), claimID: claim.ID}, claim)
 	}()
 	m.leaves.sinceLeave.Store(0) // the previous pod may have received a request
 	m.absence.watchHost(ctx, claim)

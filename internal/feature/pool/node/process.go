@@ -31,7 +31,7 @@ type Instance struct {
 	// Ready has the contract of Options.NodeReady.
 	Ready func() error
 	// Run has the contract of Options.RunNode. machine is Member.Machine.
-	Run func(ctx context.Context, host link.Acceptor, claim *store.Claim, machine func() store.MachineRecord) error
+	Run func(ctx context.Context, host ClaimConns, claim *store.Claim, machine func() store.MachineRecord) error
 }
 
 // Process is "tombolo node --pool": a Member with its API clients, listeners and metrics endpoint.
@@ -63,7 +63,7 @@ func (p Process) Run(ctx context.Context) (err error) {
 	options, logger, registry := p.Options, p.Options.Logger, prometheus.NewRegistry()
 	options.Logger, options.Registerer = logger.With("part", "pool"), registry
 	var member *Member
-	options.RunNode = func(ctx context.Context, host link.Acceptor, claim *store.Claim) error {
+	options.RunNode = func(ctx context.Context, host ClaimConns, claim *store.Claim) error {
 		defer current.Store(p.NewNode())
 		return current.Load().Run(ctx, host, claim, member.Machine)
 	}
