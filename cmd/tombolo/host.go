@@ -148,7 +148,7 @@ removes its pods and waits for the next 'tombolo host join'.`,
 				return err
 			}
 			options := o.daemonOptions(p, logger)
-			if options.UpgradesByProfile, err = o.upgradesByProfile(p); err != nil {
+			if options.UpgradesByEdgeDefaults, err = o.upgradesByEdgeDefaults(p); err != nil {
 				return err
 			}
 			options.Stack.LogTail = tail

@@ -17,8 +17,8 @@ const consentVariable = "TOMBOLO_ALLOW_UPGRADES_SET_BY"
 
 // The values of consentVariable.
 const (
-	setByOwner   = "owner"
-	setByProfile = "profile"
+	setByOwner        = "owner"
+	setByEdgeDefaults = "profile"
 )
 
 // servicePolicy returns the policy file that the installed service would load with this --config, or "".
@@ -34,9 +34,9 @@ func (p *process) servicePolicy(config string) (string, error) {
 	return hostd.FindPolicy(p.system.Root, service.Lookup("policy").Value.String()), nil
 }
 
-// limitProfileConsent drops an --allow-upgrades that only the pool's profile has set, if the machine has a policy. Otherwise it records
+// limitEdgeConsent drops an --allow-upgrades that only the edge defaults have set, if the machine has a policy. Otherwise it records
 // the flag's origin, for a policy that is added later.
-func (o *hostJoinOptions) limitProfileConsent(flags *pflag.FlagSet, p *process) error {
+func (o *hostJoinOptions) limitEdgeConsent(flags *pflag.FlagSet, p *process) error {
 	if !flags.Changed(allowUpgradesFlag) || !p.setOnlyByPool(allowUpgradesFlag) {
 		return nil
 	}
@@ -45,19 +45,19 @@ func (o *hostJoinOptions) limitProfileConsent(flags *pflag.FlagSet, p *process) 
 		return err
 	}
 	if file == "" {
-		o.optIns[consentVariable] = setByProfile
+		o.optIns[consentVariable] = setByEdgeDefaults
 		return nil
 	}
 	o.allowUpgrades = false
 	delete(o.optIns, consentVariable)
 	delete(o.optIns, settings.EnvName(allowUpgradesFlag))
-	_, err = fmt.Fprintf(p.stdout, "Ignoring --%s of the pool's profile, because this machine has a host policy (%s)\n",
+	_, err = fmt.Fprintf(p.stdout, "Ignoring --%s of the pool's edge defaults, because this machine has a host policy (%s)\n",
 		allowUpgradesFlag, file)
 	return err
 }
 
-// upgradesByProfile reports whether the host's --allow-upgrades may be only the default of a pool's profile.
-func (o *hostOptions) upgradesByProfile(p *process) (bool, error) {
+// upgradesByEdgeDefaults reports whether the host's --allow-upgrades may come only from a pool's edge defaults.
+func (o *hostOptions) upgradesByEdgeDefaults(p *process) (bool, error) {
 	variable := settings.EnvName(allowUpgradesFlag)
 	if !o.allowUpgrades || p.origins[allowUpgradesFlag] != variable {
 		return false, nil

@@ -42,7 +42,7 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
 			if err := o.resolveOptIns(cmd.Flags(), p); err != nil { // before keepSettings restores an earlier --config
 				return err
 			}
-			if err := o.limitProfileConsent(cmd.Flags(), p); err != nil {
+			if err := o.limitEdgeConsent(cmd.Flags(), p); err != nil {
 				return err
 			}
 			chosenProxy := isSet(cmd.Flags().Lookup("proxy"))

@@ -144,22 +144,22 @@ func TestOnlyTheOwnerAllowsUpgradesUnderAPolicy(t *testing.T) {
 		return stored
 	}
 	flag := []string{"--allow-upgrades"}
-	byProfile := install(nil)
+	byDefaults := install(nil)
 	chosen := []string{"--policy", (&machine{dir: t.TempDir()}).write(t, "policy.yaml", strictPolicy)}
 	for name, c := range map[string]struct {
 		stored, environment string
 		flags               []string
 		allowed             bool
 	}{
-		"the profile":                      {stored: byProfile},
-		"the profile twice":                {stored: install(nil, nil)},
-		"the profile and --policy":         {stored: byProfile, flags: chosen},
-		"the installer's flag":             {stored: install(flag), allowed: true},
-		"the installer's flag later":       {stored: install(nil, flag, nil), allowed: true},
-		"the profile and the host's flag":  {stored: byProfile, flags: flag, allowed: true},
-		"the profile and the owner's file": {stored: byProfile, environment: allowsUpgrades, allowed: true},
-		"release 0.10":                     {stored: allowsUpgrades},
-		"release 0.10 and --policy":        {stored: allowsUpgrades, flags: chosen, allowed: true},
+		"edge defaults":                      {stored: byDefaults},
+		"edge defaults twice":                {stored: install(nil, nil)},
+		"edge defaults and --policy":         {stored: byDefaults, flags: chosen},
+		"the installer's flag":               {stored: install(flag), allowed: true},
+		"the installer's flag later":         {stored: install(nil, flag, nil), allowed: true},
+		"edge defaults and the host's flag":  {stored: byDefaults, flags: flag, allowed: true},
+		"edge defaults and the owner's file": {stored: byDefaults, environment: allowsUpgrades, allowed: true},
+		"release 0.10":                       {stored: allowsUpgrades},
+		"release 0.10 and --policy":          {stored: allowsUpgrades, flags: chosen, allowed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachine(t)
@@ -173,7 +173,7 @@ func TestOnlyTheOwnerAllowsUpgradesUnderAPolicy(t *testing.T) {
 	}
 
 	m := newMachine(t)
-	denial := m.upgradeDenial(t, byProfile)
+	denial := m.upgradeDenial(t, byDefaults)
 	if got := denial(); got != "" {
 		t.Errorf("without a policy, the denial is %q", got)
 	}
@@ -181,7 +181,7 @@ func TestOnlyTheOwnerAllowsUpgradesUnderAPolicy(t *testing.T) {
 	wantContains(t, denial(), true, defaultPolicy, "restart")
 }
 
-func TestProfileAllowsNoUpgradesOnAMachineWithAPolicy(t *testing.T) {
+func TestEdgeDefaultsAllowNoUpgradesOnAMachineWithAPolicy(t *testing.T) {
 	m := newBareMachine(t)
 	m.withDocker()
 	m.write(defaultPolicy, strictPolicy)

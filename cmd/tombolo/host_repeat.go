@@ -25,8 +25,8 @@ func (p *process) hasService() bool {
 	return p.system.Installed() || p.system.HasUnit(hostservice.HostUnit)
 }
 
-// dropPoolDefaults unsets the flags that only the pool's profile has set, if the machine has an earlier installation. The owner's
-// restrictions may be in several files, or in the omission of a flag, and the profile's flags would override all of them.
+// dropPoolDefaults unsets the flags that only the edge defaults have set, if the machine has an earlier installation. The owner's
+// restrictions may be in several files, or in the omission of a flag, and the edge defaults would override all of them.
 func (p *process) dropPoolDefaults(flags *pflag.FlagSet) error {
 	if !p.hasService() {
 		return nil
@@ -45,7 +45,7 @@ func (p *process) dropPoolDefaults(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// setOnlyByPool reports whether a flag is on the command line only because of the pool's profile.
+// setOnlyByPool reports whether a flag is on the command line only because of the pool's edge defaults.
 func (p *process) setOnlyByPool(name string) bool {
 	defaults, _ := p.lookupEnv(joinscript.DefaultsVariable)
 	return slices.Contains(joinscript.Defaulted(defaults, p.args), name)

@@ -16,12 +16,12 @@ const (
 	offlineForAMonth = `TOMBOLO_OFFLINE_MAX="720h0m0s"`
 )
 
-// runEdgeLine installs as the join line of a pool with the profile edge does, and returns the output and the stored settings.
+// runEdgeLine installs as the join line of a pool with the edge defaults does, and returns the output and the stored settings.
 func (m *bareMachine) runEdgeLine(appended ...string) (out, stored string) {
 	m.Helper()
-	const profile = "--offline-max=720h --allow-upgrades"
-	m.env = map[string]string{"TOMBOLO_POOL_JOIN_FLAGS": profile}
-	args := slices.Concat([]string{"install", m.invitation}, strings.Fields(profile), appended)
+	const defaults = "--offline-max=720h --allow-upgrades"
+	m.env = map[string]string{"TOMBOLO_POOL_JOIN_FLAGS": defaults}
+	args := slices.Concat([]string{"install", m.invitation}, strings.Fields(defaults), appended)
 	out = m.want(exitSuccess, "Joined as node burst-0.", m.command(args...)...)
 	return out, readText(m.T, m.path("etc/tombolo/joined.env"))
 }
@@ -43,7 +43,7 @@ func TestRepeatedJoinLineKeepsTheRestrictionsUntilAFlagLiftsThem(t *testing.T) {
 	wantContains(t, stored, true, allowsUpgrades, offlineForAMonth)
 }
 
-func TestFirstJoinLineAppliesTheProfileAndTheNextOneKeepsIt(t *testing.T) {
+func TestFirstJoinLineAppliesTheEdgeDefaultsAndTheNextOneKeepsThem(t *testing.T) {
 	m := newBareMachine(t)
 	m.withDocker()
 	out, stored := m.runEdgeLine()
@@ -53,7 +53,7 @@ func TestFirstJoinLineAppliesTheProfileAndTheNextOneKeepsIt(t *testing.T) {
 	wantContains(t, stored, true, allowsUpgrades, offlineForAMonth)
 }
 
-func TestProfileOverridesNoRestrictionOutsideTheStoredFlags(t *testing.T) {
+func TestEdgeDefaultsOverrideNoRestrictionOutsideTheStoredFlags(t *testing.T) {
 	for name, c := range map[string]struct {
 		install func(*bareMachine)
 		want    string
@@ -79,7 +79,7 @@ func TestProfileOverridesNoRestrictionOutsideTheStoredFlags(t *testing.T) {
 	}
 }
 
-func TestProfileOverridesNoRestrictionOfRelease03(t *testing.T) {
+func TestEdgeDefaultsOverrideNoRestrictionOfRelease03(t *testing.T) {
 	m, _ := installedByRelease03(t)
 	const path = "etc/tombolo/joined.env"
 	m.write(path, strings.Replace(readText(t, m.path(path)), allowsUpgrades+"\n", "", 1))
@@ -110,7 +110,7 @@ func TestRepeatedInstallationPrintsEachRestrictionThatItLifts(t *testing.T) {
 	out, _ := m.runEdgeLine()
 	wantContains(t, out, false, lifted)
 
-	m.env = nil // the line was saved before the profile was removed
+	m.env = nil // the line was saved before the edge defaults were removed
 	out = m.want(exitSuccess, "Joined", m.command("install", m.invitation, "--offline-max=720h", "--allow-upgrades")...)
 	wantContains(t, out, true,
 		lifted+"--allow-upgrades=false becomes --allow-upgrades=true\n", lifted+"--offline-max=24h0m0s becomes --offline-max=720h0m0s\n")
@@ -119,7 +119,7 @@ func TestRepeatedInstallationPrintsEachRestrictionThatItLifts(t *testing.T) {
 	wantContains(t, out, false, lifted)
 }
 
-func TestProfileIsNoRestriction(t *testing.T) {
+func TestEdgeDefaultsAreNoRestriction(t *testing.T) {
 	m := newBareMachine(t)
 	m.withDocker()
 	m.runEdgeLine()

@@ -52,8 +52,8 @@ type Options struct {
 	// AllowUpgrades lets the node replace the binary, and UpgradeTimeout limits the new binary's trial.
 	AllowUpgrades  bool
 	UpgradeTimeout time.Duration
-	// UpgradesByProfile is set if AllowUpgrades is only the default of a pool's profile, which does not apply under a policy.
-	UpgradesByProfile bool
+	// UpgradesByEdgeDefaults is set if AllowUpgrades comes only from a pool's edge defaults, which do not apply under a policy.
+	UpgradesByEdgeDefaults bool
 	// Loaded is called once the files have been read, and Opened once the process needs a graceful shutdown.
 	Loaded, Opened func()
 

@@ -23,7 +23,7 @@ func (s upgradeSettings) DefaultPolicy() string {
 
 func (s upgradeSettings) Objection() error {
 	loaded := s.o.loadedPolicy.Load() != nil
-	if loaded && s.o.UpgradesByProfile {
+	if loaded && s.o.UpgradesByEdgeDefaults {
 		return errors.New("the host has a policy, so only its owner can allow upgrades: repeat the installation with --allow-upgrades")
 	}
 	if file := s.DefaultPolicy(); file != "" && !loaded {
