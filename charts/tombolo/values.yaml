@@ -33,7 +33,7 @@ imagePullSecrets: []
 
 # -- Replaces the chart name in object names.
 nameOverride: ""
-# -- Replaces the release and chart names in object names.
+# -- Replaces the names of the Helm release and the chart in object names.
 fullnameOverride: ""
 # -- Labels added to every object. On pods and the metrics Service, they do not replace the labels that selectors match.
 commonLabels: {}
@@ -149,11 +149,11 @@ cluster:
 
 gateway:
   # -- Run [the gateway](../../docs/network-inbound.md#the-gateway) on every ordinary Linux node, so that the cluster reaches pods on
-  # the hosts. A cluster has one gateway, so further releases set `external`. Follows `profile`.
+  # the hosts. A cluster has one gateway, so further Helm releases set `external`. Follows `profile`.
   enabled: null
-  # -- Existing namespace for the gateway, instead of the release's. Pod Security must allow the `privileged` level there.
+  # -- Existing namespace for the gateway, instead of the Helm release's. Pod Security must allow the `privileged` level there.
   namespace: ""
-  # -- `namespace/name` of the ServiceAccount of another release's gateway, which this release's nodes then accept.
+  # -- `namespace/name` of the ServiceAccount of another Helm release's gateway, which the nodes then accept.
   external: ""
   # -- Port on each node's loopback address for the gateway's probes and metrics.
   metricsPort: 8474
@@ -201,8 +201,8 @@ images:
   # -- Registries that hosts [pull from through their node](../../docs/images.md#pull-through-the-cluster), such as `ghcr.io`,
   # `*.example.com` or `http://registry.ci.svc:5000`, or `*` for all. Other pulls are direct.
   viaCluster: []
-  # -- Secret of type `kubernetes.io/dockerconfigjson`, in the release's namespace, with credentials for `viaCluster`. Every pod on the
-  # nodes can use them, and no host receives them. A change restarts no pod.
+  # -- Secret of type `kubernetes.io/dockerconfigjson`, in the Helm release's namespace, with credentials for `viaCluster`. Every pod
+  # on the nodes can use them, and no host receives them. A change restarts no pod.
   existingSecret: ""
   # -- PEM bundle of the private CAs of the registries in `viaCluster`.
   ca: ""
@@ -210,7 +210,7 @@ images:
   pauseRepositories: []
 
 hostUpgrades:
-  # -- How many hosts of this release [upgrade their binary](../../docs/host-upgrades.md) at once. 0 pauses upgrades. A change restarts no pod.
+  # -- How many hosts [upgrade their binary](../../docs/host-upgrades.md) at once. 0 pauses upgrades. A change restarts no pod.
   maxParallel: 1
   # -- How long the first host with a new binary must stay healthy before other hosts follow. A change restarts no pod.
   soakTime: 5m
@@ -276,16 +276,16 @@ metrics:
     # -- Labels by which Prometheus selects the ServiceMonitor.
     labels: {}
   prometheusRule:
-    # -- Create a Prometheus Operator PrometheusRule with Tombolo's alerts. They cover all releases, so enable it in only one.
+    # -- Create a Prometheus Operator PrometheusRule with Tombolo's alerts. They cover all Helm releases, so enable it in only one.
     enabled: false
     # -- Labels by which Prometheus selects the PrometheusRule.
     labels: {}
     # -- Names of alerts to omit.
     exclude: []
   dashboard:
-    # -- Create a ConfigMap with the Grafana dashboard. It shows all releases, so enable it in only one.
+    # -- Create a ConfigMap with the Grafana dashboard. It shows all Helm releases, so enable it in only one.
     enabled: false
-    # -- Namespace of the ConfigMap. Empty means the release's namespace.
+    # -- Namespace of the ConfigMap. Defaults to the Helm release's.
     namespace: ""
     # -- Labels of the ConfigMap, merged over `grafana_dashboard: "1"`, which Grafana's sidecar selects.
     labels: {}

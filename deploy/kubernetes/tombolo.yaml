@@ -525,7 +525,7 @@ rules:
     verbs: [get]
 ---
 # Source: tombolo/templates/failover-rbac.yaml
-# An admission policy limits the deletions to the release's node pods and the controller's own.
+# An admission policy limits the deletions to the Helm release's node pods and the controller's own.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -1411,7 +1411,7 @@ spec:
         operations: [CREATE, UPDATE]
         resources: [nodes, nodes/status]
   matchConditions:
-    - name: is-a-node-of-the-release
+    - name: is-a-node-of-the-helm-release
       expression: >-
         request.userInfo.username in ["system:node:edge-1"]
   variables:
@@ -1464,7 +1464,7 @@ spec:
     - expression: >-
         oldObject.metadata.?labels[?'app.kubernetes.io/instance'].orValue('') == 'tombolo' &&
         oldObject.metadata.?labels[?'app.kubernetes.io/name'].orValue('') in ['tombolo', 'tombolo-failover']
-      message: the failover controller may delete only the node pods of its release, and its own replicas
+      message: the failover controller may delete only the node pods of its Helm release, and its own replicas
       reason: Forbidden
 ---
 # Source: tombolo/templates/admission.yaml

@@ -186,7 +186,7 @@ groups:
         annotations:
           summary: A host's upgrade failed.
           description: The host of {{ $labels.node }} rejected or reverted the node's binary, or did not return. The Node's annotation tombolo.dev/host-upgrade-message has the cause and the remedy.
-      # One failure stops every node of a release, so the alert counts them.
+      # One failure stops every node of a Helm release, so the alert counts them.
       - alert: TomboloHostUpgradesStopped
         expr: |
           count(max by (node) (tombolo_host_upgrade_state{state="Stopped"} * on (job, instance, pod) group_left (node) kubelet_node_name) == 1)
@@ -207,7 +207,7 @@ groups:
         annotations:
           summary: A pool is nearly full.
           description: '{{ $value | humanizePercentage }} of the slots of pool {{ $labels.pool }} are claimed. Raise its size before joins fail.'
-      # refused_certificate is routine: a host whose slot was released gets it.
+      # refused_certificate is routine: a host whose slot was freed gets it.
       - alert: TomboloPoolJoinsRejected
         expr: |
           sum by (pool, result) (increase(tombolo_pool_requests_total{result=~"refused_token|refused_full|refused_request|failed"}[15m])) > 0
@@ -228,7 +228,7 @@ groups:
           sum by (pool) (tombolo_pool_release_paused) > 0
         labels: {severity: critical}
         annotations:
-          summary: Most hosts of a pool are absent, so their slots are not released.
+          summary: Most hosts of a pool are absent, so their slots are not freed.
           description: Pool {{ $labels.pool }} keeps the slots of {{ $value }} absent hosts. Check its load balancer. If the machines are gone, run "tombolo token revoke --absent".
 
   - name: tombolo-autoscaling

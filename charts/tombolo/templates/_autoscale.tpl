@@ -25,7 +25,7 @@ argocd.argoproj.io/sync-options: Prune=false,Delete=false
 kustomize.toolkit.fluxcd.io/prune: disabled
 {{- end -}}
 
-{{/* Selects the release's autoscaler pods. It must not match the selectors of the node pods. */}}
+{{/* Selects the Helm release's autoscaler pods. It must not match the selectors of the node pods. */}}
 {{- define "tombolo.autoscalerSelector" -}}
 app.kubernetes.io/name: "{{ .Chart.Name }}-autoscaler"
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

@@ -1,6 +1,6 @@
 {{/* This file fails an installation that would seem to succeed, but would not work with what the cluster already has. */}}
 
-{{/* Checks that the release's gateway can run. */}}
+{{/* Checks that the Helm release's gateway can run. */}}
 {{- define "tombolo.checkGateway" -}}
 {{- $gateway := include "tombolo.gateway" . | fromYaml -}}
 {{- /* An installer that may not create roles rarely may read other namespaces. */ -}}
@@ -8,7 +8,7 @@
 {{- range (lookup "apps/v1" "DaemonSet" "" "").items -}}
 {{- $isGateway := eq (dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" .) (print $.Chart.Name "-gateway") -}}
 {{- if and $isGateway (not (include "tombolo.isOwn" (dict "root" $ "object" .))) -}}
-{{- fail (printf "gateway: a cluster has only one gateway, and another release already runs it; set gateway.external=%s/%s, and use that release's cluster.podPool" .metadata.namespace .metadata.name) -}}
+{{- fail (printf "gateway: a cluster has only one gateway, and another Helm release already runs it; set gateway.external=%s/%s, and use that Helm release's cluster.podPool" .metadata.namespace .metadata.name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -19,7 +19,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if the live .object belongs to this release. */}}
+{{/* "true" if the live .object belongs to this Helm release. */}}
 {{- define "tombolo.isOwn" -}}
 {{- $annotations := dig "metadata" "annotations" dict .object -}}
 {{- $sameName := eq (get $annotations "meta.helm.sh/release-name") .root.Release.Name -}}
@@ -35,7 +35,7 @@ policy.networking.k8s.io/v1alpha1: [AdminNetworkPolicy, BaselineAdminNetworkPoli
 policy.networking.k8s.io/v1alpha2: [ClusterNetworkPolicy]
 {{- end -}}
 
-{{/* Checks that the cluster has no such policy. An upgrade is exempt, so that a later policy cannot keep a fix from running sites. */}}
+{{/* Checks that the cluster has no such policy. An upgrade is exempt, so that a later policy cannot block a fix. */}}
 {{- define "tombolo.checkOtherPolicies" -}}
 {{- $enforces := and (include "tombolo.switches" . | fromYaml).enforceNetworkPolicy (include "tombolo.podPool" .) -}}
 {{- if and .Release.IsInstall $enforces (not .Values.cluster.ignoreOtherNetworkPolicies) -}}

@@ -1,11 +1,11 @@
-{{/* This file resolves profile: edge of a pool. An explicit value wins, and the profile leaves out what such a value rules out. */}}
+{{/* This file resolves the edge defaults of a pool. An explicit value wins, and the defaults leave out what such a value rules out. */}}
 
-{{/* The releaseAfter that the pool's values state, directly or through the profile, or nothing. */}}
+{{/* The releaseAfter that the pool's values state, directly or through the edge defaults, or nothing. */}}
 {{- define "tombolo.statedReleaseAfter" -}}
 {{- default (ternary "never" "" (eq (default "" .profile) "edge")) .releaseAfter -}}
 {{- end -}}
 
-{{/* The pool's releaseAfter. An absent host may still run its pods, so the default releases only machines that an autoscaler replaces. */}}
+{{/* The pool's releaseAfter. An absent host may still run its pods, so the default removes only machines that an autoscaler replaces. */}}
 {{- define "tombolo.releaseAfter" -}}
 {{- include "tombolo.statedReleaseAfter" . | default (ternary "never" "10m" (empty (or .autoscale .providerIDPrefix))) -}}
 {{- end -}}

@@ -1,6 +1,6 @@
-{{/* This file defines the names and labels of the release's objects. */}}
+{{/* This file defines the names and labels of the Helm release's objects. */}}
 
-{{/* Name prefix of the release's objects. */}}
+{{/* Name prefix of the Helm release's objects. */}}
 {{- define "tombolo.fullname" -}}
 {{- $name := default .Chart.Name .Values.nameOverride -}}
 {{- if .Values.fullnameOverride -}}

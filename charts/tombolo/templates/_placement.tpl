@@ -29,7 +29,7 @@ kubernetes.io/hostname. admission.yaml keeps the nodes from dropping their label
 {{- toYaml (set $affinity "nodeAffinity" $nodeAffinity) -}}
 {{- end -}}
 
-{{/* Node selector terms for a DaemonSet, whose pods need no new machine. Each of .terms also excludes this release's nodes by name. */}}
+{{/* Node selector terms for a DaemonSet, whose pods need no new machine. Each of .terms also excludes the named nodes by name. */}}
 {{- define "tombolo.ordinaryNodeTerms" -}}
 {{- $names := list -}}
 {{- range .root.Values.nodes }}{{ $names = append $names (dict "key" "metadata.name" "operator" "NotIn" "values" (list .name)) }}{{ end -}}

@@ -37,8 +37,8 @@ admissionregistration.k8s.io/v1
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if lookup reads a cluster, which it does not under helm template. The release's namespace may not exist yet, and an installer
-that may not create it may not read kube-system either. */}}
+{{/* "true" if lookup reads a cluster, which it does not under helm template. The Helm release's namespace may not exist yet, and an
+installer that may not create it may not read kube-system either. */}}
 {{- define "tombolo.readsCluster" -}}
 {{- if lookup "v1" "ConfigMap" .Release.Namespace "kube-root-ca.crt" }}true
 {{- else if lookup "v1" "Namespace" "" "kube-system" }}true

@@ -66,7 +66,7 @@ The result is a percentage if the number of pods varies. */}}
 {{- end -}}
 {{- end -}}
 
-{{/* The annotations of an object that outlives its release. Argo CD honors Helm's annotation only when it deletes an Application. */}}
+{{/* The annotations of an object that outlives its Helm release. Argo CD honors Helm's annotation only when it deletes an Application. */}}
 {{- define "tombolo.keep" -}}
 helm.sh/resource-policy: keep
 argocd.argoproj.io/sync-options: Prune=false

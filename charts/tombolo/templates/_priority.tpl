@@ -1,11 +1,11 @@
 {{/* This file chooses the PriorityClass of all pods but the gateways and the tests. */}}
 
-{{/* Name of the release's own PriorityClass. The value of a class is immutable, so another value needs another name. */}}
+{{/* Name of the chart's own PriorityClass. The value of a class is immutable, so another value needs another name. */}}
 {{- define "tombolo.ownPriorityClass" -}}
 {{- printf "%s-%s-critical" (include "tombolo.fullname" .) .Release.Namespace -}}
 {{- end -}}
 
-{{/* The name of a ResourceQuota that would begin to apply to the pods if they got the release's own class, or nothing. Such a quota
+{{/* The name of a ResourceQuota that would begin to apply to the pods if they got the chart's own class, or nothing. Such a quota
 usually forbids priorities. */}}
 {{- define "tombolo.priorityQuota" -}}
 {{- $class := include "tombolo.ownPriorityClass" . -}}

@@ -1,6 +1,6 @@
 {{/* This file rejects the invalid values that values.schema.json cannot detect. */}}
 
-{{/* Runs all checks. deployment.yaml includes it, also in a release without nodes. */}}
+{{/* Runs all checks. deployment.yaml includes it, also in a Helm release without nodes. */}}
 {{- define "tombolo.check" -}}
 {{- $seen := dict -}}
 {{- range .Values.nodes -}}
@@ -129,7 +129,7 @@
 {{- fail (printf "pools: %s cannot use autoscale with profile: edge, which is for machines that you add by hand; omit one of them" .name) -}}
 {{- end -}}
 {{- if and (not $persistent) (or (dig "offline" "enabled" false .) (has "--offline" $args) (has "--offline=true" $args)) -}}
-{{- fail (printf "pools: %s cannot use offline operation, because it releases a disconnected host; set releaseAfter: never and omit autoscale, or omit offline and --offline" .name) -}}
+{{- fail (printf "pools: %s cannot use offline operation, because it removes a disconnected host; set releaseAfter: never and omit autoscale, or omit offline and --offline" .name) -}}
 {{- end -}}
 {{- if and $persistent .autoscale -}}
 {{- fail (printf "pools: %s cannot use autoscale with releaseAfter: never, because the autoscaler deletes disconnected machines; omit autoscale, or omit releaseAfter" .name) -}}

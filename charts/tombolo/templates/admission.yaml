@@ -47,7 +47,7 @@ spec:
         operations: [CREATE, UPDATE]
         resources: [nodes, nodes/status]
   matchConditions:
-    - name: is-a-node-of-the-release
+    - name: is-a-node-of-the-helm-release
       expression: >-
         request.userInfo.username in {{ .users }}
   variables:

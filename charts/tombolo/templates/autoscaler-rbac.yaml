@@ -68,7 +68,7 @@ rules:
     resources: [events]
     verbs: [create, patch]
 ---
-# Lets the autoscaler create tokens, release slots and keep its own state.
+# Lets the autoscaler create tokens, free slots and keep its own state.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

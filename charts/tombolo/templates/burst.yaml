@@ -10,10 +10,10 @@
 {{- end }}
 {{- end }}
 {{- /* The owner of a site can read the Secrets of its pods, so a label on the namespace does not send a pod there. */}}
-{{- $sites := list "tombolo.dev/edge-node" "tombolo.dev/offline-node" }}
-{{- $exclusion := dict "labels" $sites "selects" (print
+{{- $siteLabels := list "tombolo.dev/edge-node" "tombolo.dev/offline-node" }}
+{{- $exclusion := dict "labels" $siteLabels "selects" (print
   "r.operator == 'In' && r.key in ['tombolo.dev/pool', 'kubernetes.io/hostname'] || "
-  "r.operator in ['In', 'Exists'] && r.key in " (toJson $sites)) }}
+  "r.operator in ['In', 'Exists'] && r.key in " (toJson $siteLabels)) }}
 apiVersion: {{ $version }}
 kind: MutatingAdmissionPolicy
 metadata:

@@ -52,7 +52,7 @@ rules:
     verbs: [get, list, watch]
 {{- include "tombolo.nodeLeaseReader" (dict "root" $ "role" $role "account" $name "labels" (include "tombolo.labels" $)) }}
 ---
-# An admission policy limits the deletions to the release's node pods and the controller's own.
+# An admission policy limits the deletions to the Helm release's node pods and the controller's own.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -111,7 +111,7 @@ spec:
     - expression: >-
         oldObject.metadata.?labels[?'app.kubernetes.io/instance'].orValue('') == '{{ .Release.Name }}' &&
         oldObject.metadata.?labels[?'app.kubernetes.io/name'].orValue('') in ['{{ .Chart.Name }}', '{{ .Chart.Name }}-failover']
-      message: the failover controller may delete only the node pods of its release, and its own replicas
+      message: the failover controller may delete only the node pods of its Helm release, and its own replicas
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -35,7 +35,7 @@ rules:
     resources: [nodes]
     verbs: [list, watch]
   {{- end }}
-{{- /* A pod releases no slot while the Lease of its own kubelet is stale. */}}
+{{- /* A pod frees no slot while the Lease of its own kubelet is stale. */}}
 {{- if include "tombolo.failover" $ }}
 {{- include "tombolo.nodeLeaseReader" (dict "root" $ "role" $role "account" $name "labels" $labels) }}
 {{- end }}

@@ -1,7 +1,7 @@
 {{- $version := include "tombolo.mutatingPolicyVersion" . }}
 {{- if and $version (or .Values.nodes .Values.pools) }}
 {{- $name := printf "%s-%s-system-pods" (include "tombolo.fullname" .) .Release.Namespace }}
-{{- /* The default taint always counts, because the policy also keeps pods off the hosts of other releases. */}}
+{{- /* The default taint always counts, because the policy also keeps pods off the hosts of other Helm releases. */}}
 {{- $taints := list (dict "key" "virtual-kubelet.io/provider" "value" "tombolo") }}
 {{- range concat .Values.nodes .Values.pools }}
 {{- range include "tombolo.requiredTaints" (dict "root" $ "entry" .) | splitList "," | compact }}

@@ -56,7 +56,7 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* Fails an upgrade that would shorten releaseAfter of a pool or drop its profile by omission, as --set on one of its fields does. */ -}}
+{{- /* Fails an upgrade that would shorten releaseAfter of a pool or drop its edge defaults by omission, as --set on one of its fields does. */ -}}
 {{- range .Values.pools -}}
 {{- $extra := toJson (list $.Values.extraEnv $.Values.nodeDefaults.extraArgs .extraArgs) -}}
 {{- $stated := or (include "tombolo.statedReleaseAfter" .) (regexMatch "TOMBOLO_POOL_RELEASE_AFTER|--pool-release-after" $extra) -}}
@@ -74,7 +74,7 @@
 {{- end -}}
 {{- $now := now -}}
 {{- if and (ne $after "never") (or (eq $before "never") ((dateModify $before $now).After (dateModify $after $now))) -}}
-{{- fail (printf "pools: the upgrade drops releaseAfter: %s from pool %s, which would then release a host that is absent for %s; %s" $before .name $after $remedy) -}}
+{{- fail (printf "pools: the upgrade drops releaseAfter: %s from pool %s, which would then remove a host that is absent for %s; %s" $before .name $after $remedy) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

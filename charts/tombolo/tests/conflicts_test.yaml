@@ -97,7 +97,7 @@ tests:
         - *b
         - {apiVersion: v1, kind: Service, metadata: {name: shore-tombolo-a-link, namespace: coast}, spec: *link}
     asserts: *accepted
-  - it: rejects the port of another release on k3s
+  - it: rejects the port of another Helm release on k3s
     template: templates/deployment.yaml
     set: {platform: k3s}
     kubernetesProvider:

@@ -72,7 +72,7 @@ tests:
     set: {platform: openshift, podSecurityContext: {runAsUser: 1000680000}}
     asserts:
       - equal: {path: spec.template.spec.securityContext, value: {runAsUser: 1000680000}}
-  - it: keeps the approver off the release's nodes under any affinity
+  - it: keeps the approver off the Helm release's nodes under any affinity
     template: templates/approver.yaml
     documentSelector: {path: kind, value: Deployment}
     set:

@@ -38,7 +38,7 @@ tests:
     asserts:
       - notContains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_INBOUND, value: 'true'}}
       - contains: {path: *env, content: {name: TOMBOLO_HOST_NETWORK_ROUTES, value: 'true'}}
-  - it: uses another release's gateway
+  - it: uses another Helm release's gateway
     template: templates/gateway.yaml
     set: {gateway: {external: other/gateway}}
     asserts: &absent

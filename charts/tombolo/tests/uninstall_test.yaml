@@ -14,7 +14,7 @@ kubernetesProvider:
     - {apiVersion: v1, kind: ResourceQuota, metadata: {name: unrelated, namespace: other}}
     - {apiVersion: v1, kind: Namespace, metadata: {name: kube-system}}
 tests:
-  - it: fails once, and before Helm's timeout, even if the release's namespace did not exist at the installation
+  - it: fails once, and before Helm's timeout, even if the Helm release's namespace did not exist at the installation
     documentSelector: {path: kind, value: Job}
     asserts:
       - equal: {path: spec.backoffLimit, value: 0}
