@@ -28,11 +28,6 @@ markdown_extensions:
           class: mermaid
           format: !!python/name:pymdownx.superfences.fence_code_format
 
-# These pages only forward the links of released charts.
-not_in_nav: |
-  /install-helm.md
-  /link-reverse.md
-
 strict: true # a warning fails the build
 validation:
   omitted_files: warn

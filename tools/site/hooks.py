@@ -30,10 +30,10 @@ def on_config(config: MkDocsConfig) -> None:
     """Creates one section of the navigation for each heading of the index."""
     index = Path(config.docs_dir, INDEX).read_text(encoding="utf-8")
     introduction, *sections = index.split("\n## ")
-    config.nav = [INDEX, *linked_pages(introduction, config)]
+    config.nav = [INDEX, *linked_pages(introduction)]
     for section in sections:
         title, _, body = section.partition("\n")
-        config.nav.append({title: linked_pages(body, config)})
+        config.nav.append({title: linked_pages(body)})
 
 
 def on_files(files: Files, config: MkDocsConfig) -> None:
@@ -59,10 +59,9 @@ def on_page_content(html: str, page: Page, config: MkDocsConfig, files: Files) -
     return f'{html}<script src="{url}"></script>'
 
 
-def linked_pages(text: str, config: MkDocsConfig) -> list[str]:
-    """Returns the pages that text links to and that belong in the navigation."""
-    pages = dict.fromkeys(PAGE_LINK.findall(text))
-    return [page for page in pages if not config.not_in_nav.match_file(page)]
+def linked_pages(text: str) -> list[str]:
+    """Returns the pages that text links to, each once."""
+    return list(dict.fromkeys(PAGE_LINK.findall(text)))
 
 
 def github_slugger() -> Callable[[str, str], str]:
