@@ -126,7 +126,7 @@ func (o *statusOptions) showNode(ctx context.Context, p *process, client kuberne
 		return err
 	case details.ChecksError != "":
 		return errors.New("the checks did not run: " + details.ChecksError)
-	case slices.ContainsFunc(details.Checks, func(f diagnostics.Finding) bool { return f.Status == diagnostics.FindingFailed }):
+	case slices.ContainsFunc(details.Checks, func(f diagnostics.Finding) bool { return f.Status == diagnostics.Failed }):
 		return errFindings
 	}
 	return nil

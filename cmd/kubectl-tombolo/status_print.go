@@ -42,7 +42,7 @@ func (p *process) printRows(rows []status.Row) error {
 // printWarnings prints the warnings among the findings on stderr.
 func (p *process) printWarnings(findings []diagnostics.Finding) {
 	for _, f := range findings {
-		if f.Status == diagnostics.FindingWarning {
+		if f.Status == diagnostics.Warning {
 			fmt.Fprintln(p.stderr, redact.Line("Warning: "+f.Message+"; "+f.Remedy))
 		}
 	}

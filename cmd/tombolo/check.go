@@ -239,11 +239,7 @@ func (o *checkOptions) configuredSources() []check.Source {
 
 // printReport writes the report as text. The summary precedes the warnings and failures, so that these stay on the screen.
 func printReport(w io.Writer, r *preflight.Report) error {
-	findings := make([]diagnostics.Finding, len(r.Findings))
-	for i, f := range r.Findings {
-		findings[i] = diagnostics.Finding{Check: f.Check, Status: string(f.Status), Message: f.Message, Remedy: f.Remedy}
-	}
-	overview, problems := diagnostics.FormatFindings(findings)
+	overview, problems := diagnostics.FormatFindings(r.Findings)
 	s := r.Summary
 	summary := fmt.Sprintf("%s: %d ok, %d warnings, %d failed, %d skipped", r.Target, s.OK, s.Warning, s.Failed, s.Skipped)
 	lines := slices.Concat(overview, []string{"", summary, ""}, problems)

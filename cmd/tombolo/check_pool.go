@@ -8,13 +8,14 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // checkPoolName is the name of the findings about a pool's state.
-const checkPoolName = "pool"
+const checkPoolName diagnostics.Check = "pool"
 
 // validatePool validates the pool flags that a check uses, and selects the slot's node.
 func (o *checkOptions) validatePool() []error {
@@ -29,28 +30,20 @@ func (o *checkOptions) validatePool() []error {
 func (o *checkOptions) poolReport(ctx context.Context, p *process, report *preflight.Report) *preflight.Report {
 	ctx, cancel := context.WithTimeout(ctx, o.timeout)
 	defer cancel()
-	findings := append(o.observePool(ctx, p), preflight.Finding{
-		Check: "link", Status: preflight.Skipped, Message: "a pool pod cannot check its host",
+	link := diagnostics.Finding{
+		Check: diagnostics.CheckLink, Status: diagnostics.Skipped, Message: "a pool pod cannot check its host",
 		Remedy: "on the host, run: tombolo check unix://" + defaultContainerdSocket,
+	}
+	others := slices.DeleteFunc(report.Findings, func(f diagnostics.Finding) bool {
+		return f.Check == diagnostics.CheckLink || f.Status == diagnostics.Skipped
 	})
-	report.Findings = append(findings, slices.DeleteFunc(report.Findings, func(f preflight.Finding) bool {
-		return f.Check == "link" || f.Status == preflight.Skipped
-	})...)
-	counts := map[preflight.Status]int{}
-	for _, f := range report.Findings {
-		counts[f.Status]++
-	}
+	report.Findings = slices.Concat(o.observePool(ctx, p), []diagnostics.Finding{link}, others)
+	report.Summary = preflight.Summarize(report.Findings)
 	report.Target = "pool " + o.node.pool.name
-	report.Summary = preflight.Summary{
-		OK:      counts[preflight.OK],
-		Warning: counts[preflight.Warning],
-		Failed:  counts[preflight.Failed],
-		Skipped: counts[preflight.Skipped],
-	}
 	return report
 }
 
-func (o *checkOptions) observePool(ctx context.Context, p *process) []preflight.Finding {
+func (o *checkOptions) observePool(ctx context.Context, p *process) []diagnostics.Finding {
 	var tokens []poolstore.Token
 	var slots []poolstore.Slot
 	store, err := (&tokenOptions{poolSecret: o.node.pool.secret, kubeconfig: o.node.kubeconfig}).openPool(p)
@@ -58,10 +51,8 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []preflight.
 		tokens, slots, err = store.Read(ctx)
 	}
 	if err != nil {
-		return []preflight.Finding{{
-			Check: checkPoolName, Status: preflight.Failed, Message: err.Error(),
-			Remedy: "check --pool-secret, and that the credentials may get that Secret and list the Leases in its namespace",
-		}}
+		return checkPoolName.Fail(err.Error(),
+			"check --pool-secret, and that the credentials may get that Secret and list the Leases in its namespace")
 	}
 	now := p.clock.Now()
 	valid := slices.DeleteFunc(tokens, func(t poolstore.Token) bool { return now.After(t.Expires) })
@@ -69,28 +60,36 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []preflight.
 }
 
 // evaluatePool reports whether another host can join, and the state of the slot own.
-func evaluatePool(validTokens int, slots []poolstore.Slot, own int) []preflight.Finding {
+func evaluatePool(validTokens int, slots []poolstore.Slot, own int) []diagnostics.Finding {
+	return slices.Concat(evaluateCapacity(slots), evaluateTokens(validTokens), evaluateSlot(slots, own))
+}
+
+func evaluateCapacity(slots []poolstore.Slot) []diagnostics.Finding {
 	claimed := len(poolstore.ClaimedSlots(slots))
-	capacity := preflight.Finding{
-		Check:   checkPoolName,
-		Status:  preflight.OK,
-		Message: fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots)),
-	}
+	message := fmt.Sprintf("%d of %d slots are claimed", claimed, len(slots))
 	if claimed == len(slots) {
-		capacity.Status, capacity.Remedy = preflight.Warning, "raise the pool's size to let more hosts join"
+		return checkPoolName.Warn(message, "raise the pool's size to let more hosts join")
 	}
-	tokens := preflight.Finding{Check: checkPoolName, Status: preflight.OK, Message: fmt.Sprintf("valid join tokens: %d", validTokens)}
-	if validTokens == 0 {
-		tokens.Status, tokens.Remedy = preflight.Warning, "run tombolo token create to let hosts join"
+	return checkPoolName.OK(message)
+}
+
+func evaluateTokens(valid int) []diagnostics.Finding {
+	message := fmt.Sprintf("valid join tokens: %d", valid)
+	if valid == 0 {
+		return checkPoolName.Warn(message, "run tombolo token create to let hosts join")
 	}
-	slot := preflight.Finding{Check: checkPoolName, Status: preflight.OK, Message: fmt.Sprintf("slot %d is free", own)}
+	return checkPoolName.OK(message)
+}
+
+func evaluateSlot(slots []poolstore.Slot, own int) []diagnostics.Finding {
+	name := fmt.Sprintf("slot %d", own)
 	switch i := slices.IndexFunc(slots, func(s poolstore.Slot) bool { return s.Index == own }); {
 	case i < 0:
-		slot.Status, slot.Message, slot.Remedy = preflight.Failed, fmt.Sprintf("slot %d has no Lease", own), "check the pool's size and the log of the slot's pod, which creates the Lease"
+		return checkPoolName.Fail(name+" has no Lease", "check the pool's size and the log of the slot's pod, which creates the Lease")
 	case slots[i].Claim != nil:
-		slot.Message = fmt.Sprintf("slot %d is %s, hostname %q", own, slots[i].State(), safetext.Short(slots[i].Claim.Hostname))
+		return checkPoolName.OK(fmt.Sprintf("%s is %s, hostname %q", name, slots[i].State(), safetext.Short(slots[i].Claim.Hostname)))
 	case slots[i].Address == "":
-		slot.Status, slot.Message, slot.Remedy = preflight.Warning, fmt.Sprintf("slot %d cannot be claimed, because its pod has not started", own), "see the log of the slot's pod"
+		return checkPoolName.Warn(name+" cannot be claimed, because its pod has not started", "see the log of the slot's pod")
 	}
-	return []preflight.Finding{capacity, tokens, slot}
+	return checkPoolName.OK(name + " is free")
 }

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
@@ -60,8 +61,8 @@ func TestCheckFindingsAndExitCode(t *testing.T) {
 		t.Fatalf("%v, %s%s", err, out, errs)
 	}
 	for _, name := range []string{"link", "runtime"} {
-		findings := slices.DeleteFunc(slices.Clone(report.Findings), func(f preflight.Finding) bool { return f.Check != name })
-		if len(findings) == 0 || slices.ContainsFunc(findings, func(f preflight.Finding) bool { return f.Status == preflight.Failed }) {
+		findings := slices.DeleteFunc(slices.Clone(report.Findings), func(f diagnostics.Finding) bool { return string(f.Check) != name })
+		if len(findings) == 0 || slices.ContainsFunc(findings, func(f diagnostics.Finding) bool { return f.Status == diagnostics.Failed }) {
 			t.Errorf("the check %q is missing or failed: %+v", name, report.Findings)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 )
 
@@ -51,19 +52,19 @@ func RunCheck(t *testing.T, command func(ctx context.Context, name string, args 
 func (c *CheckResult) RequireOK(checks ...string) {
 	c.Helper()
 	for _, name := range checks {
-		if !slices.ContainsFunc(c.Report.Findings, func(f preflight.Finding) bool { return f.Check == name }) {
+		if !slices.ContainsFunc(c.Report.Findings, func(f diagnostics.Finding) bool { return string(f.Check) == name }) {
 			c.Errorf("%s was not looked at", name)
 		}
 	}
 	for _, f := range c.Report.Findings {
-		if slices.Contains(checks, f.Check) && f.Status != preflight.OK {
+		if slices.Contains(checks, string(f.Check)) && f.Status != diagnostics.OK {
 			c.Errorf("%+v", f)
 		}
 	}
 }
 
 // RequireFinding fails the test unless a check reported the problem and its remedy.
-func (c *CheckResult) RequireFinding(name string, status preflight.Status, message, remedy string) {
+func (c *CheckResult) RequireFinding(name string, status diagnostics.Outcome, message, remedy string) {
 	c.Helper()
 	if !c.HasFinding(name, status, message, remedy) {
 		c.Errorf("no finding of %s is %s with %q and %q in:\n%+v", name, status, message, remedy, c.Report.Findings)
@@ -71,9 +72,9 @@ func (c *CheckResult) RequireFinding(name string, status preflight.Status, messa
 }
 
 // HasFinding reports whether a check has found the problem and its remedy.
-func (c *CheckResult) HasFinding(name string, status preflight.Status, message, remedy string) bool {
-	return slices.ContainsFunc(c.Report.Findings, func(f preflight.Finding) bool {
-		return f.Check == name && f.Status == status && strings.Contains(f.Message, message) && strings.Contains(f.Remedy, remedy)
+func (c *CheckResult) HasFinding(name string, status diagnostics.Outcome, message, remedy string) bool {
+	return slices.ContainsFunc(c.Report.Findings, func(f diagnostics.Finding) bool {
+		return string(f.Check) == name && f.Status == status && strings.Contains(f.Message, message) && strings.Contains(f.Remedy, remedy)
 	})
 }
 
@@ -85,10 +86,10 @@ func (c *CheckResult) RequirePermissions() {
 	c.Helper()
 	rights := 0
 	for _, f := range c.Report.Findings {
-		if f.Check == "rights" && f.Status == preflight.OK {
+		if f.Check == "rights" && f.Status == diagnostics.OK {
 			rights++
 		}
-		if f.Check == "rights" && f.Status == preflight.Failed {
+		if f.Check == "rights" && f.Status == diagnostics.Failed {
 			c.Errorf("%+v", f)
 		}
 	}

@@ -9,23 +9,55 @@ import (
 	"strings"
 )
 
-// CheckPermissions is the ID of the check that has a finding for each RBAC permission.
-const CheckPermissions = "rights"
+// Check is the ID of a check. The IDs are part of the stable JSON output.
+type Check string
 
-// Values of Finding.Status.
+// The checks that more than one package names.
 const (
-	FindingOK      = "ok"
-	FindingWarning = "warning"
-	FindingFailed  = "failed"
-	FindingSkipped = "skipped"
+	CheckLink Check = "link"
+	// CheckPermissions has a finding for each RBAC permission.
+	CheckPermissions Check = "rights"
 )
 
-// Finding is check.Finding, whose package builds only for Linux.
+// Outcome is the status of a Finding.
+type Outcome string
+
+// Outcomes of a check.
+const (
+	OK      Outcome = "ok"
+	Warning Outcome = "warning"
+	Failed  Outcome = "failed"
+	// Skipped means that the check did not run, because another check failed, or because credentials or permissions are missing.
+	Skipped Outcome = "skipped"
+)
+
+// Finding is one result of a check. Its JSON form is stable: fields and checks may be added but never change.
 type Finding struct {
-	Check   string `json:"check"`
-	Status  string `json:"status"`
-	Message string `json:"message"`
-	Remedy  string `json:"remedy,omitempty"`
+	Check   Check   `json:"check"`
+	Status  Outcome `json:"status"`
+	Message string  `json:"message"`
+	// Remedy is the suggested fix, if any.
+	Remedy string `json:"remedy,omitempty"`
+}
+
+// OK returns the result of a check that has passed.
+func (c Check) OK(message string) []Finding {
+	return []Finding{{Check: c, Status: OK, Message: message}}
+}
+
+// Warn returns the result of a check that has found a problem.
+func (c Check) Warn(message, remedy string) []Finding {
+	return []Finding{{Check: c, Status: Warning, Message: message, Remedy: remedy}}
+}
+
+// Fail returns the result of a check that has failed.
+func (c Check) Fail(message, remedy string) []Finding {
+	return []Finding{{Check: c, Status: Failed, Message: message, Remedy: remedy}}
+}
+
+// Skip returns the result of a check that did not run.
+func (c Check) Skip(reason string) []Finding {
+	return []Finding{{Check: c, Status: Skipped, Message: reason}}
 }
 
 // FormatFindings returns the lines of a text report in two parts. overview has the findings that passed, with one line for all granted
@@ -34,14 +66,14 @@ func FormatFindings(findings []Finding) (overview, problems []string) {
 	var passed, skipped, warnings, failures []string
 	for _, f := range foldPermissions(findings) {
 		switch f.Status {
-		case FindingOK:
-			passed = append(passed, f.lines(f.Status)...)
-		case FindingWarning:
+		case OK:
+			passed = append(passed, f.lines(string(f.Status))...)
+		case Warning:
 			warnings = append(warnings, f.lines("WARNING")...)
-		case FindingFailed:
+		case Failed:
 			failures = append(failures, f.lines("FAILED")...)
 		default:
-			skipped = append(skipped, f.lines(f.Status)...)
+			skipped = append(skipped, f.lines(string(f.Status))...)
 		}
 	}
 	return slices.Concat(passed, skipped), slices.Concat(warnings, failures)
@@ -49,17 +81,14 @@ func FormatFindings(findings []Finding) (overview, problems []string) {
 
 // foldPermissions returns findings with one finding in place of all granted permissions, if there are several.
 func foldPermissions(findings []Finding) []Finding {
-	isGranted := func(f Finding) bool { return f.Check == CheckPermissions && f.Status == FindingOK }
+	isGranted := func(f Finding) bool { return f.Check == CheckPermissions && f.Status == OK }
 	others := slices.DeleteFunc(slices.Clone(findings), isGranted)
 	granted := len(findings) - len(others)
 	if granted < 2 {
 		return findings
 	}
-	return slices.Insert(others, slices.IndexFunc(findings, isGranted), Finding{
-		Check:   CheckPermissions,
-		Status:  FindingOK,
-		Message: fmt.Sprintf("%d permission checks passed; -o json lists them", granted),
-	})
+	summary := CheckPermissions.OK(fmt.Sprintf("%d permission checks passed; -o json lists them", granted))
+	return slices.Insert(others, slices.IndexFunc(findings, isGranted), summary...)
 }
 
 func (f Finding) lines(label string) []string {

@@ -9,10 +9,12 @@ import (
 	"fmt"
 	"io/fs"
 	"net"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
 	"github.com/tombolo-dev/tombolo/link"
@@ -26,20 +28,20 @@ const (
 )
 
 // Evaluate turns the observed data into findings, in the order of the checks.
-func Evaluate(o *Observed) []Finding {
+func Evaluate(o *Observed) []diagnostics.Finding {
 	findings := evaluateLink(o)
 	if o.Machine == nil {
 		why := "the host is unreachable"
 		if o.LinkErr == nil {
-			findings = append(findings, failed(checkLink, fmt.Sprintf("failed to get machine info from the host: %v", o.MachineErr),
-				"check that tombolo on the host is not older than this binary"))
+			findings = append(findings, checkLink.Fail(fmt.Sprintf("failed to get machine info from the host: %v", o.MachineErr),
+				"check that tombolo on the host is not older than this binary")...)
 			why = "machine info is unavailable"
 		}
-		for _, check := range []string{checkVersions, checkClock, checkRuntime, checkImages, checkNetwork, checkCgroups, checkDisk} {
-			findings = append(findings, skipped(check, why))
+		for _, check := range []diagnostics.Check{checkVersions, checkClock, checkRuntime, checkImages, checkNetwork, checkCgroups, checkDisk} {
+			findings = append(findings, check.Skip(why)...)
 		}
 	} else {
-		findings = append(findings, evaluateVersions(o), evaluateClock(o))
+		findings = slices.Concat(findings, evaluateVersions(o), evaluateClock(o))
 		findings = append(findings, evaluateRuntime(o)...)
 		findings = append(findings, evaluateAgents(o)...)
 		findings = append(findings, evaluateCgroups(o.Machine)...)
@@ -48,32 +50,32 @@ func Evaluate(o *Observed) []Finding {
 		findings = append(findings, o.offline.evaluate()...)
 	}
 	for _, c := range o.Certificates {
-		findings = append(findings, evaluateCertificate(c, o.Now))
+		findings = append(findings, evaluateCertificate(c, o.Now)...)
 	}
 	for _, exposure := range o.Exposed {
-		findings = append(findings, warning(checkCertificates, exposure.What, exposure.Remedy))
+		findings = append(findings, checkCertificates.Warn(exposure.What, exposure.Remedy)...)
 	}
 	findings = append(findings, evaluateAPI(o)...)
 	for _, access := range o.network.access {
-		findings = append(findings, access.evaluate())
+		findings = append(findings, access.evaluate()...)
 	}
 	return append(findings, evaluateCluster(o)...)
 }
 
-func evaluateLink(o *Observed) []Finding {
+func evaluateLink(o *Observed) []diagnostics.Finding {
 	if o.Untried {
-		return []Finding{failed(checkLink, o.LinkErr.Error(), "fix this error first: no connection to the host was attempted")}
+		return checkLink.Fail(o.LinkErr.Error(), "fix this error first: no connection to the host was attempted")
 	}
 	if skew := (*remote.SkewError)(nil); errors.As(o.LinkErr, &skew) {
-		return []Finding{failed(checkLink, skew.Reason, skew.Remedy)}
+		return checkLink.Fail(skew.Reason, skew.Remedy)
 	}
 	if o.LinkErr != nil && o.live && o.Target.Scheme == link.SchemeReverse {
-		return []Finding{failed(checkLink, o.LinkErr.Error(), "check that the machine is up and can reach the node; there, run: tombolo host status")}
+		return checkLink.Fail(o.LinkErr.Error(), "check that the machine is up and can reach the node; there, run: tombolo host status")
 	}
 	if o.LinkErr != nil {
-		return []Finding{failed(checkLink, o.LinkErr.Error(), linkRemedy(o.Target, o.LinkErr))}
+		return checkLink.Fail(o.LinkErr.Error(), linkRemedy(o.Target, o.LinkErr))
 	}
-	return []Finding{ok(checkLink, fmt.Sprintf("%s is reachable, round trip %s", o.Target, o.RoundTrip.Round(time.Millisecond/10)))}
+	return checkLink.OK(fmt.Sprintf("%s is reachable, round trip %s", o.Target, o.RoundTrip.Round(time.Millisecond/10)))
 }
 
 // linkRemedy returns the suggested fix for an unreachable host.
@@ -118,15 +120,16 @@ func sshCommand(address string) string {
 	return "-p " + port + " " + host
 }
 
-func evaluateVersions(o *Observed) Finding {
+func evaluateVersions(o *Observed) []diagnostics.Finding {
 	if o.Machine.Version == o.Version {
-		return ok(checkVersions, fmt.Sprintf("node and host both run tombolo %s", o.Version))
+		return checkVersions.OK(fmt.Sprintf("node and host both run tombolo %s", o.Version))
 	}
-	return warning(checkVersions, fmt.Sprintf("version skew: tombolo is %s here and %s on the host; the versions are compatible", o.Version, o.Machine.Version),
+	return checkVersions.Warn(
+		fmt.Sprintf("version skew: tombolo is %s here and %s on the host; the versions are compatible", o.Version, o.Machine.Version),
 		"install the same version on both ends, in either order; pods keep running during the upgrade")
 }
 
-func evaluateClock(o *Observed) Finding {
+func evaluateClock(o *Observed) []diagnostics.Finding {
 	offset := o.Machine.Clock.Sub(o.MachineAt)
 	// The host may have read its clock at any time during the round trip.
 	certain := max(0, offset.Abs()-o.RoundTrip/2)
@@ -134,10 +137,10 @@ func evaluateClock(o *Observed) Finding {
 	const remedy = "enable NTP on both machines (timedatectl set-ntp true): clock skew breaks token and certificate validation and distorts timestamps in logs"
 	switch {
 	case certain > skewFailure:
-		return failed(checkClock, message, remedy)
+		return checkClock.Fail(message, remedy)
 	case certain > skewWarning:
-		return warning(checkClock, message, remedy)
+		return checkClock.Warn(message, remedy)
 	default:
-		return ok(checkClock, message)
+		return checkClock.OK(message)
 	}
 }

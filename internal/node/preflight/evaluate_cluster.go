@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
 const (
@@ -18,25 +20,25 @@ const (
 	lifetimeDivisor = 5
 )
 
-func evaluateCertificate(c Certificate, now time.Time) Finding {
+func evaluateCertificate(c Certificate, now time.Time) []diagnostics.Finding {
 	if c.Err != nil {
-		return failed(checkCertificates, fmt.Sprintf("%s: %v", c.What, c.Err), c.Remedy)
+		return checkCertificates.Fail(fmt.Sprintf("%s: %v", c.What, c.Err), c.Remedy)
 	}
 	leaf, format := c.Leaf, func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 	who := fmt.Sprintf("%s (%s)", c.What, leaf.Subject.CommonName)
 	switch left := leaf.NotAfter.Sub(now); {
 	case left <= 0:
-		return failed(checkCertificates, fmt.Sprintf("%s expired on %s", who, format(leaf.NotAfter)), c.Remedy)
+		return checkCertificates.Fail(fmt.Sprintf("%s expired on %s", who, format(leaf.NotAfter)), c.Remedy)
 	case now.Before(leaf.NotBefore):
-		return failed(checkCertificates, fmt.Sprintf("%s is not valid before %s", who, format(leaf.NotBefore)), "check the clocks of this machine and of the machine that issued the certificate")
+		return checkCertificates.Fail(fmt.Sprintf("%s is not valid before %s", who, format(leaf.NotBefore)), "check the clocks of this machine and of the machine that issued the certificate")
 	case c.Name != "" && leaf.VerifyHostname(c.Name) != nil:
-		return failed(checkCertificates, fmt.Sprintf("%s is not valid for %s: %v", who, c.Name, leaf.VerifyHostname(c.Name)), c.Remedy)
+		return checkCertificates.Fail(fmt.Sprintf("%s is not valid for %s: %v", who, c.Name, leaf.VerifyHostname(c.Name)), c.Remedy)
 	case verify(c, now) != nil:
-		return failed(checkCertificates, fmt.Sprintf("%s is not trusted: %v", who, verify(c, now)), c.Remedy)
+		return checkCertificates.Fail(fmt.Sprintf("%s is not trusted: %v", who, verify(c, now)), c.Remedy)
 	case left < min(expiryWarning, leaf.NotAfter.Sub(leaf.NotBefore)/lifetimeDivisor):
-		return warning(checkCertificates, fmt.Sprintf("%s expires on %s", who, format(leaf.NotAfter)), c.Remedy)
+		return checkCertificates.Warn(fmt.Sprintf("%s expires on %s", who, format(leaf.NotAfter)), c.Remedy)
 	default:
-		return ok(checkCertificates, fmt.Sprintf("%s is valid until %s", who, format(leaf.NotAfter)))
+		return checkCertificates.OK(fmt.Sprintf("%s is valid until %s", who, format(leaf.NotAfter)))
 	}
 }
 
@@ -58,17 +60,17 @@ func verify(c Certificate, now time.Time) error {
 	return err
 }
 
-func evaluateAPI(o *Observed) []Finding {
+func evaluateAPI(o *Observed) []diagnostics.Finding {
 	if len(o.Identities) == 0 {
 		const why = "no API server credentials: set --kubeconfig or --bootstrap-kubeconfig"
-		return []Finding{skipped(checkAPI, why), skipped(checkPermissions, why)}
+		return slices.Concat(checkAPI.Skip(why), checkPermissions.Skip(why))
 	}
-	var findings []Finding
+	var findings []diagnostics.Finding
 	haveNodeCredential := slices.ContainsFunc(o.Identities, func(id Identity) bool { return id.Node && id.Err == nil })
 	for _, id := range o.Identities {
 		if haveNodeCredential && !id.Node && errdefs.IsUnauthorized(id.Err) {
-			findings = append(findings, warning(checkAPI, fmt.Sprintf("%s: %v", id.Source, id.Err),
-				"no action is needed while the node keeps its client certificate; without it, the node needs a bootstrap token that has not expired"))
+			findings = append(findings, checkAPI.Warn(fmt.Sprintf("%s: %v", id.Source, id.Err),
+				"no action is needed while the node keeps its client certificate; without it, the node needs a bootstrap token that has not expired")...)
 			continue
 		}
 		findings = append(findings, evaluateIdentity(o.Node, id)...)
@@ -76,7 +78,7 @@ func evaluateAPI(o *Observed) []Finding {
 	return findings
 }
 
-func evaluateIdentity(node string, id Identity) []Finding {
+func evaluateIdentity(node string, id Identity) []diagnostics.Finding {
 	if id.Err != nil {
 		remedy := "check that the server address in the kubeconfig is correct and reachable from this machine, and that its CA is the cluster's"
 		switch {
@@ -85,31 +87,31 @@ func evaluateIdentity(node string, id Identity) []Finding {
 		case errdefs.IsUnauthorized(id.Err), errdefs.IsPermissionDenied(id.Err):
 			remedy = "the API server rejected these credentials: check that the token or certificate belongs to this cluster and has not expired"
 		}
-		return []Finding{
-			failed(checkAPI, fmt.Sprintf("%s: %v", id.Source, id.Err), remedy),
-			skipped(checkPermissions, fmt.Sprintf("%s: no access to the API server", id.Source)),
-		}
+		return slices.Concat(
+			checkAPI.Fail(fmt.Sprintf("%s: %v", id.Source, id.Err), remedy),
+			checkPermissions.Skip(fmt.Sprintf("%s: no access to the API server", id.Source)),
+		)
 	}
-	findings := []Finding{ok(checkAPI, fmt.Sprintf("%s authenticates as %s at %s (%s)", id.Source, id.User, id.Server, id.ServerVersion))}
+	findings := checkAPI.OK(fmt.Sprintf("%s authenticates as %s at %s (%s)", id.Source, id.User, id.Server, id.ServerVersion))
 	if want := nodeUser + node; id.Node && node != "" && id.User != want {
-		findings = append(findings, failed(checkAPI, fmt.Sprintf("%s authenticates as %s, but the node must be %s", id.Source, id.User, want),
-			"use credentials for that user in the group system:nodes, or use TLS bootstrapping (--bootstrap-kubeconfig)"))
+		findings = append(findings, checkAPI.Fail(fmt.Sprintf("%s authenticates as %s, but the node must be %s", id.Source, id.User, want),
+			"use credentials for that user in the group system:nodes, or use TLS bootstrapping (--bootstrap-kubeconfig)")...)
 	}
 	for _, a := range id.Answers {
-		findings = append(findings, evaluatePermission(id, a))
+		findings = append(findings, evaluatePermission(id, a)...)
 	}
 	return findings
 }
 
-func evaluatePermission(id Identity, a Answer) Finding {
+func evaluatePermission(id Identity, a Answer) []diagnostics.Finding {
 	switch {
 	case a.Err != nil:
-		return failed(checkPermissions, fmt.Sprintf("failed to check whether %s can %s: %v", id.User, a.Right, a.Err), "try again")
+		return checkPermissions.Fail(fmt.Sprintf("failed to check whether %s can %s: %v", id.User, a.Right, a.Err), "try again")
 	case a.Allowed:
-		return ok(checkPermissions, fmt.Sprintf("%s can %s", id.User, a.Right))
+		return checkPermissions.OK(fmt.Sprintf("%s can %s", id.User, a.Right))
 	case a.Right.Without != "":
-		return warning(checkPermissions, fmt.Sprintf("%s cannot %s: %s", id.User, a.Right, a.Right.Without), a.Right.remedy(id))
+		return checkPermissions.Warn(fmt.Sprintf("%s cannot %s: %s", id.User, a.Right, a.Right.Without), a.Right.remedy(id))
 	default:
-		return failed(checkPermissions, fmt.Sprintf("%s cannot %s, which is required %s", id.User, a.Right, a.Right.For), a.Right.remedy(id))
+		return checkPermissions.Fail(fmt.Sprintf("%s cannot %s, which is required %s", id.User, a.Right, a.Right.For), a.Right.remedy(id))
 	}
 }

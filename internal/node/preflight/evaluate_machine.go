@@ -24,10 +24,10 @@ const (
 // testedRuntime is the container runtime that Tombolo is tested with.
 const testedRuntime = "containerd"
 
-func evaluateRuntime(o *Observed) []Finding {
+func evaluateRuntime(o *Observed) []diagnostics.Finding {
 	if o.LinkErr != nil {
 		const why = "the container runtime is unreachable"
-		return []Finding{skipped(checkRuntime, why), skipped(checkImages, why), skipped(checkNetwork, why)}
+		return slices.Concat(checkRuntime.Skip(why), checkImages.Skip(why), checkNetwork.Skip(why))
 	}
 	if o.RuntimeErr != nil {
 		remedy := runtimeRemedy
@@ -35,23 +35,24 @@ func evaluateRuntime(o *Observed) []Finding {
 			remedy = diagnostics.EnableCRI
 		}
 		const why = "the container runtime is not responding"
-		return []Finding{failed(checkRuntime, why+": "+o.RuntimeErr.Error(), remedy), skipped(checkImages, why), skipped(checkNetwork, why)}
+		return slices.Concat(checkRuntime.Fail(why+": "+o.RuntimeErr.Error(), remedy), checkImages.Skip(why), checkNetwork.Skip(why))
 	}
-	findings := []Finding{evaluateRuntimeVersion(o.Runtime)}
+	findings := evaluateRuntimeVersion(o.Runtime)
 	if o.StatusErr != nil {
-		findings = append(findings, failed(checkRuntime, fmt.Sprintf("failed to get the container runtime status: %v", o.StatusErr), runtimeRemedy))
+		findings = append(findings, checkRuntime.Fail(
+			fmt.Sprintf("failed to get the container runtime status: %v", o.StatusErr), runtimeRemedy)...)
 	} else if problem := condition(o.Status, runtimeapi.RuntimeReady); problem != "" {
-		findings = append(findings, failed(checkRuntime, "the container runtime is not ready: "+problem, runtimeRemedy))
+		findings = append(findings, checkRuntime.Fail("the container runtime is not ready: "+problem, runtimeRemedy)...)
 	}
 	findings = append(findings, evaluateWatchdog(o.Status)...)
 	if o.ImagesErr != nil {
-		findings = append(findings, failed(checkImages, fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), runtimeRemedy))
+		findings = append(findings, checkImages.Fail(fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), runtimeRemedy)...)
 	} else {
-		findings = append(findings, ok(checkImages, "the image service is responding"))
+		findings = append(findings, checkImages.OK("the image service is responding")...)
 	}
 	findings = append(findings, o.mirror.evaluate()...)
 	if o.StatusErr != nil {
-		findings = append(findings, skipped(checkNetwork, "the container runtime status is unavailable"))
+		findings = append(findings, checkNetwork.Skip("the container runtime status is unavailable")...)
 	} else {
 		findings = append(findings, o.network.evaluate(condition(o.Status, runtimeapi.NetworkReady))...)
 	}
@@ -59,27 +60,28 @@ func evaluateRuntime(o *Observed) []Finding {
 }
 
 // evaluateWatchdog reports the conditions that the host adds to the runtime's status. Their messages have the remedy.
-func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings []Finding) {
+func evaluateWatchdog(status *runtimeapi.StatusResponse) (findings []diagnostics.Finding) {
 	if test, message := diagnostics.SandboxTestOf(status); test == diagnostics.SandboxFailed {
 		const remedy = "the host repeats its test, and the Node takes pods again once the test passes"
-		findings = append(findings, failed(checkRuntime, safetext.Excerpt(message), remedy))
+		findings = append(findings, checkRuntime.Fail(safetext.Excerpt(message), remedy)...)
 	}
 	if c := diagnostics.FalseCondition(status, diagnostics.RuntimeCurrent); c != nil {
-		findings = append(findings, warning(checkRuntime, safetext.Excerpt(c.GetMessage()), "until then, new pods may fail to start"))
+		findings = append(findings, checkRuntime.Warn(safetext.Excerpt(c.GetMessage()), "until then, new pods may fail to start")...)
 	}
 	return findings
 }
 
-func evaluateRuntimeVersion(v *runtimeapi.VersionResponse) Finding {
+func evaluateRuntimeVersion(v *runtimeapi.VersionResponse) []diagnostics.Finding {
 	message := fmt.Sprintf("%s %s, CRI %s", v.GetRuntimeName(), v.GetRuntimeVersion(), v.GetRuntimeApiVersion())
 	version, tested := strings.TrimPrefix(v.GetRuntimeVersion(), "v"), v.GetRuntimeName() == testedRuntime
 	switch {
 	case tested && strings.HasPrefix(version, "2."):
-		return ok(checkRuntime, message)
+		return checkRuntime.OK(message)
 	case tested && (strings.HasPrefix(version, "1.6.") || strings.HasPrefix(version, "1.7.")):
-		return warning(checkRuntime, message, "pods run, but user namespaces, image volumes, recursive read-only mounts and supplementalGroupsPolicy need containerd 2.x")
+		return checkRuntime.Warn(
+			message, "pods run, but user namespaces, image volumes, recursive read-only mounts and supplementalGroupsPolicy need containerd 2.x")
 	default:
-		return warning(checkRuntime, message, "use containerd 2.x: other runtimes, and versions before 1.6, may work but are untested")
+		return checkRuntime.Warn(message, "use containerd 2.x: other runtimes, and versions before 1.6, may work but are untested")
 	}
 }
 
@@ -125,15 +127,15 @@ func missingControllers(f *host.Facts, names []string) (missing []string) {
 	return missing
 }
 
-func evaluateCgroups(f *host.Facts) []Finding {
-	var findings []Finding
+func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
+	var findings []diagnostics.Finding
 	if f.CgroupVersion != 2 {
-		findings = append(findings, warning(checkCgroups, fmt.Sprintf("the host uses cgroup v%d", f.CgroupVersion),
-			"boot with systemd.unified_cgroup_hierarchy=1: cgroup v1 lacks memory protection and proper swap limits, and Kubernetes is phasing it out"))
+		findings = append(findings, checkCgroups.Warn(fmt.Sprintf("the host uses cgroup v%d", f.CgroupVersion),
+			"boot with systemd.unified_cgroup_hierarchy=1: cgroup v1 lacks memory protection and proper swap limits, and Kubernetes is phasing it out")...)
 	}
 	if f.CgroupDriver == "" {
-		findings = append(findings, warning(checkCgroups, "the container runtime does not report its cgroup driver, so pod cgroups are not created",
-			"use containerd 1.6 or later with a runc runtime, upgrade tombolo on the host, or see the runtime check"))
+		findings = append(findings, checkCgroups.Warn("the container runtime does not report its cgroup driver, so pod cgroups are not created",
+			"use containerd 1.6 or later with a runc runtime, upgrade tombolo on the host, or see the runtime check")...)
 	}
 	needed := missingControllers(f, neededControllers)
 	remedy := controllersRemedy
@@ -142,14 +144,17 @@ func evaluateCgroups(f *host.Facts) []Finding {
 	}
 	switch useful := missingControllers(f, usefulControllers); {
 	case len(f.Controllers) == 0:
-		findings = append(findings, warning(checkCgroups, "the host does not report its cgroup controllers", "upgrade tombolo on the host"))
+		findings = append(findings, checkCgroups.Warn("the host does not report its cgroup controllers", "upgrade tombolo on the host")...)
 	case len(needed) > 0:
-		findings = append(findings, failed(checkCgroups, "missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", remedy))
+		findings = append(findings, checkCgroups.Fail(
+			"missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", remedy)...)
 	case len(useful) > 0:
-		findings = append(findings, warning(checkCgroups, "missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", remedy))
+		findings = append(findings, checkCgroups.Warn(
+			"missing cgroup controllers "+strings.Join(useful, ", ")+": only a few pods need them", remedy)...)
 	}
 	if len(findings) == 0 {
-		findings = append(findings, ok(checkCgroups, fmt.Sprintf("cgroup v2, driver %s, controllers %s", f.CgroupDriver, strings.Join(f.Controllers, " "))))
+		findings = append(findings, checkCgroups.OK(
+			fmt.Sprintf("cgroup v2, driver %s, controllers %s", f.CgroupDriver, strings.Join(f.Controllers, " ")))...)
 	}
 	return findings
 }
@@ -167,17 +172,17 @@ var filesystems = []struct {
 // headroom is the margin above a DiskPressure threshold within which the disk check warns.
 const headroom = 0.05
 
-func evaluateDisk(f *host.Facts) []Finding {
-	var findings []Finding
+func evaluateDisk(f *host.Facts) []diagnostics.Finding {
+	var findings []diagnostics.Finding
 	for _, each := range filesystems {
-		findings = append(findings, evaluateFilesystem(f.Filesystem(each.purpose), each.what, each.free))
+		findings = append(findings, evaluateFilesystem(f.Filesystem(each.purpose), each.what, each.free)...)
 	}
 	return findings
 }
 
-func evaluateFilesystem(fs *host.Filesystem, what string, need float64) Finding {
+func evaluateFilesystem(fs *host.Filesystem, what string, need float64) []diagnostics.Finding {
 	if fs == nil {
-		return warning(checkDisk, "no filesystem stats for "+what, "see the runtime check and the log of tombolo host")
+		return checkDisk.Warn("no filesystem stats for "+what, "see the runtime check and the log of tombolo host")
 	}
 	space, inodes := fraction(fs.AvailableBytes, fs.CapacityBytes), fraction(fs.InodesAvailable, fs.Inodes)
 	message := fmt.Sprintf("%s at %s has %.1f GiB of %.1f GiB free (%.0f%%) and %.0f%% of its inodes free",
@@ -185,11 +190,11 @@ func evaluateFilesystem(fs *host.Filesystem, what string, need float64) Finding 
 	remedy := fmt.Sprintf("free up space on the host: with less than %.0f%% of the space or %.0f%% of the inodes free, the node reports DiskPressure and accepts no new pods", 100*need, 100*host.EvictInodes)
 	switch {
 	case space < need || inodes < host.EvictInodes:
-		return failed(checkDisk, message, remedy)
+		return checkDisk.Fail(message, remedy)
 	case space < need+headroom || inodes < host.EvictInodes+headroom:
-		return warning(checkDisk, message, remedy)
+		return checkDisk.Warn(message, remedy)
 	default:
-		return ok(checkDisk, message)
+		return checkDisk.OK(message)
 	}
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
@@ -69,9 +70,9 @@ func identity() Identity {
 }
 
 // problems are the findings that are neither fine nor skipped.
-func problems(o *Observed) (out []Finding) {
+func problems(o *Observed) (out []diagnostics.Finding) {
 	for _, f := range Evaluate(o) {
-		if f.Status == Warning || f.Status == Failed {
+		if f.Status == diagnostics.Warning || f.Status == diagnostics.Failed {
 			out = append(out, f)
 		}
 	}
@@ -81,10 +82,10 @@ func problems(o *Observed) (out []Finding) {
 func TestHealthyMachineHasNoFindings(t *testing.T) {
 	var got []string
 	for _, f := range Evaluate(fine()) {
-		if f.Status != OK || f.Remedy != "" {
+		if f.Status != diagnostics.OK || f.Remedy != "" {
 			t.Errorf("%+v", f)
 		}
-		got = append(got, f.Check)
+		got = append(got, string(f.Check))
 	}
 	want := []string{"link", "versions", "clock", "runtime", "images", "network", "cgroups", "disk", "disk", "certificates", "api", "rights"}
 	if d := cmp.Diff(want, got); d != "" {
@@ -96,63 +97,63 @@ func TestHealthyMachineHasNoFindings(t *testing.T) {
 func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 	for name, tc := range map[string]struct {
 		spoil    func(*Observed)
-		check    string
-		status   Status
+		check    diagnostics.Check
+		status   diagnostics.Outcome
 		contains string // in the message
 		remedy   string
 	}{
-		"link untried":    {func(o *Observed) { o.LinkErr, o.Untried = errors.New("no file"), true }, checkLink, Failed, "no file", "fix this error first"},
-		"other version":   {func(o *Observed) { o.Machine.Version = "v1.0.0" }, checkVersions, Warning, "v1.2.3 here and v1.0.0 on the host", "the same version"},
-		"clock behind":    {func(o *Observed) { o.Machine.Clock = now.Add(-time.Minute) }, checkClock, Failed, "1 minute behind this machine's", "timedatectl"},
-		"clock ahead":     {func(o *Observed) { o.Machine.Clock = now.Add(3 * time.Second) }, checkClock, Warning, "3s ahead of", "timedatectl"},
-		"runtime silent":  {func(o *Observed) { o.RuntimeErr = errors.New("oops") }, checkRuntime, Failed, "is not responding: oops", "systemctl status containerd"},
-		"CRI turned off":  {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, Failed, "is not responding", "disabled_plugins"},
-		"CRI not started": {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, Failed, "is not responding", "fs.inotify.max_user_instances"},
-		"other runtime":   {func(o *Observed) { o.Runtime.RuntimeName = "cri-o" }, checkRuntime, Warning, "cri-o v2.3.0", "containerd 2.x"},
-		"old runtime":     {func(o *Observed) { o.Runtime.RuntimeVersion = "1.7.2" }, checkRuntime, Warning, "containerd 1.7.2", "containerd 2.x"},
-		"runtime unready": {func(o *Observed) { o.Status.Status.Conditions[0] = unready(runtimeapi.RuntimeReady) }, checkRuntime, Failed, "not ready: Why because", "systemctl status containerd"},
-		"no conditions":   {func(o *Observed) { o.Status.Status.Conditions = o.Status.Status.Conditions[1:] }, checkRuntime, Failed, "does not report RuntimeReady", "systemctl"},
-		"state unknown":   {func(o *Observed) { o.StatusErr = errors.New("oops") }, checkRuntime, Failed, "runtime status: oops", "systemctl"},
-		"images":          {func(o *Observed) { o.ImagesErr = errors.New("oops") }, checkImages, Failed, "image service is not responding: oops", "systemctl"},
-		"no pod network":  {func(o *Observed) { o.Status.Status.Conditions[1] = unready(runtimeapi.NetworkReady) }, checkNetwork, Failed, "pod network is not ready: Why because", "/etc/cni/net.d"},
+		"link untried":    {func(o *Observed) { o.LinkErr, o.Untried = errors.New("no file"), true }, checkLink, diagnostics.Failed, "no file", "fix this error first"},
+		"other version":   {func(o *Observed) { o.Machine.Version = "v1.0.0" }, checkVersions, diagnostics.Warning, "v1.2.3 here and v1.0.0 on the host", "the same version"},
+		"clock behind":    {func(o *Observed) { o.Machine.Clock = now.Add(-time.Minute) }, checkClock, diagnostics.Failed, "1 minute behind this machine's", "timedatectl"},
+		"clock ahead":     {func(o *Observed) { o.Machine.Clock = now.Add(3 * time.Second) }, checkClock, diagnostics.Warning, "3s ahead of", "timedatectl"},
+		"runtime silent":  {func(o *Observed) { o.RuntimeErr = errors.New("oops") }, checkRuntime, diagnostics.Failed, "is not responding: oops", "systemctl status containerd"},
+		"CRI turned off":  {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, diagnostics.Failed, "is not responding", "disabled_plugins"},
+		"CRI not started": {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, diagnostics.Failed, "is not responding", "fs.inotify.max_user_instances"},
+		"other runtime":   {func(o *Observed) { o.Runtime.RuntimeName = "cri-o" }, checkRuntime, diagnostics.Warning, "cri-o v2.3.0", "containerd 2.x"},
+		"old runtime":     {func(o *Observed) { o.Runtime.RuntimeVersion = "1.7.2" }, checkRuntime, diagnostics.Warning, "containerd 1.7.2", "containerd 2.x"},
+		"runtime unready": {func(o *Observed) { o.Status.Status.Conditions[0] = unready(runtimeapi.RuntimeReady) }, checkRuntime, diagnostics.Failed, "not ready: Why because", "systemctl status containerd"},
+		"no conditions":   {func(o *Observed) { o.Status.Status.Conditions = o.Status.Status.Conditions[1:] }, checkRuntime, diagnostics.Failed, "does not report RuntimeReady", "systemctl"},
+		"state unknown":   {func(o *Observed) { o.StatusErr = errors.New("oops") }, checkRuntime, diagnostics.Failed, "runtime status: oops", "systemctl"},
+		"images":          {func(o *Observed) { o.ImagesErr = errors.New("oops") }, checkImages, diagnostics.Failed, "image service is not responding: oops", "systemctl"},
+		"no pod network":  {func(o *Observed) { o.Status.Status.Conditions[1] = unready(runtimeapi.NetworkReady) }, checkNetwork, diagnostics.Failed, "pod network is not ready: Why because", "/etc/cni/net.d"},
 		"cgroups v1": {func(o *Observed) {
 			o.Machine.CgroupVersion, o.Machine.Controllers[3] = 1, "blkio"
-		}, checkCgroups, Warning, "cgroup v1", "unified_cgroup_hierarchy"},
-		"no driver": {func(o *Observed) { o.Machine.CgroupDriver = "" }, checkCgroups, Warning, "cgroup driver", "containerd"},
+		}, checkCgroups, diagnostics.Warning, "cgroup v1", "unified_cgroup_hierarchy"},
+		"no driver": {func(o *Observed) { o.Machine.CgroupDriver = "" }, checkCgroups, diagnostics.Warning, "cgroup driver", "containerd"},
 		"no memory limits": {
-			func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, Failed, "missing cgroup controllers memory",
+			func(o *Observed) { o.Machine.Controllers[4] = "misc" }, checkCgroups, diagnostics.Failed, "missing cgroup controllers memory",
 			"append cgroup_enable=memory cgroup_memory=1 to the line in /boot/firmware/cmdline.txt, and reboot",
 		},
 		"no huge page limits": {func(o *Observed) {
 			o.Machine.Controllers[2] = "misc"
 			o.Machine.HugePages = []host.HugePages{{PageBytes: 2 << 20}, {PageBytes: 1 << 30, Count: 1}}
-		}, checkCgroups, Warning, "missing cgroup controllers hugetlb", "at boot"},
-		"controllers?":      {func(o *Observed) { o.Machine.Controllers = nil }, checkCgroups, Warning, "does not report its cgroup controllers", "upgrade tombolo"},
-		"disk full":         {func(o *Observed) { o.Machine.Filesystems[0].AvailableBytes = 9 << 30 }, checkDisk, Failed, "at /var/lib/tombolo has 9.0 GiB of 100.0 GiB free (9%)", "less than 10%"},
-		"disk nearly full":  {func(o *Observed) { o.Machine.Filesystems[1].AvailableBytes = 16 << 30 }, checkDisk, Warning, "(16%)", "less than 15%"},
-		"no inodes":         {func(o *Observed) { o.Machine.Filesystems[0].InodesAvailable = 10 }, checkDisk, Failed, "1% of its inodes", "5% of the inodes"},
-		"disk not measured": {func(o *Observed) { o.Machine.Filesystems = o.Machine.Filesystems[:1] }, checkDisk, Warning, "no filesystem stats for imagefs", "log"},
-		"expired":           {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now }, checkCertificates, Failed, "node.crt (edge-1) expired on 2026-05-01", "make another one"},
-		"expires soon":      {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now.AddDate(0, 0, 20) }, checkCertificates, Warning, "expires on 2026-05-21", "make another one"},
-		"not yet valid":     {func(o *Observed) { o.Certificates[0].Leaf.NotBefore = now.Add(time.Hour) }, checkCertificates, Failed, "not valid before 2026-05-01T13:00:00Z", "clock"},
-		"other name":        {func(o *Observed) { o.Certificates[0].Name = "192.0.2.7" }, checkCertificates, Failed, "is not valid for 192.0.2.7", "make another one"},
-		"other CA":          {func(o *Observed) { o.Certificates[0].Roots = x509.NewCertPool() }, checkCertificates, Failed, "is not trusted: ", "make another one"},
-		"unreadable":        {func(o *Observed) { o.Certificates[0].Err = fs.ErrNotExist }, checkCertificates, Failed, "does not exist", "make another one"},
+		}, checkCgroups, diagnostics.Warning, "missing cgroup controllers hugetlb", "at boot"},
+		"controllers?":      {func(o *Observed) { o.Machine.Controllers = nil }, checkCgroups, diagnostics.Warning, "does not report its cgroup controllers", "upgrade tombolo"},
+		"disk full":         {func(o *Observed) { o.Machine.Filesystems[0].AvailableBytes = 9 << 30 }, checkDisk, diagnostics.Failed, "at /var/lib/tombolo has 9.0 GiB of 100.0 GiB free (9%)", "less than 10%"},
+		"disk nearly full":  {func(o *Observed) { o.Machine.Filesystems[1].AvailableBytes = 16 << 30 }, checkDisk, diagnostics.Warning, "(16%)", "less than 15%"},
+		"no inodes":         {func(o *Observed) { o.Machine.Filesystems[0].InodesAvailable = 10 }, checkDisk, diagnostics.Failed, "1% of its inodes", "5% of the inodes"},
+		"disk not measured": {func(o *Observed) { o.Machine.Filesystems = o.Machine.Filesystems[:1] }, checkDisk, diagnostics.Warning, "no filesystem stats for imagefs", "log"},
+		"expired":           {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now }, checkCertificates, diagnostics.Failed, "node.crt (edge-1) expired on 2026-05-01", "make another one"},
+		"expires soon":      {func(o *Observed) { o.Certificates[0].Leaf.NotAfter = now.AddDate(0, 0, 20) }, checkCertificates, diagnostics.Warning, "expires on 2026-05-21", "make another one"},
+		"not yet valid":     {func(o *Observed) { o.Certificates[0].Leaf.NotBefore = now.Add(time.Hour) }, checkCertificates, diagnostics.Failed, "not valid before 2026-05-01T13:00:00Z", "clock"},
+		"other name":        {func(o *Observed) { o.Certificates[0].Name = "192.0.2.7" }, checkCertificates, diagnostics.Failed, "is not valid for 192.0.2.7", "make another one"},
+		"other CA":          {func(o *Observed) { o.Certificates[0].Roots = x509.NewCertPool() }, checkCertificates, diagnostics.Failed, "is not trusted: ", "make another one"},
+		"unreadable":        {func(o *Observed) { o.Certificates[0].Err = fs.ErrNotExist }, checkCertificates, diagnostics.Failed, "does not exist", "make another one"},
 		"world-readable key": {func(o *Observed) {
 			o.Exposed = []pki.Exposure{{What: "everybody may use node.key", Remedy: "chmod o-rwx node.key"}}
-		}, checkCertificates, Warning, "everybody may use node.key", "chmod"},
-		"API unreachable":   {func(o *Observed) { o.Identities[0].Err = errors.New("refused") }, checkAPI, Failed, "--kubeconfig k: refused", "server address"},
-		"API denies access": {func(o *Observed) { o.Identities[0].Err = errdefs.ErrUnauthenticated }, checkAPI, Failed, "--kubeconfig k: ", "rejected these credentials"},
+		}, checkCertificates, diagnostics.Warning, "everybody may use node.key", "chmod"},
+		"API unreachable":   {func(o *Observed) { o.Identities[0].Err = errors.New("refused") }, checkAPI, diagnostics.Failed, "--kubeconfig k: refused", "server address"},
+		"API denies access": {func(o *Observed) { o.Identities[0].Err = errdefs.ErrUnauthenticated }, checkAPI, diagnostics.Failed, "--kubeconfig k: ", "rejected these credentials"},
 		"token expired": {func(o *Observed) {
 			o.Identities[0].Node = true
 			o.Identities = append(o.Identities, Identity{Source: "--bootstrap-kubeconfig b", Err: errdefs.ErrUnauthenticated})
-		}, checkAPI, Warning, "--bootstrap-kubeconfig b: ", "a bootstrap token that has not expired"},
-		"other node":    {func(o *Observed) { o.Identities[0].User = "admin" }, checkAPI, Failed, "authenticates as admin, but the node must be system:node:edge-1", "--bootstrap-kubeconfig"},
-		"right missing": {func(o *Observed) { o.Identities[0].Answers[0].Allowed = false }, checkPermissions, Failed, "cannot create nodes, which is required to register the node", "Node,RBAC"},
-		"right unknown": {func(o *Observed) { o.Identities[0].Answers[0].Err = errors.New("oops") }, checkPermissions, Failed, "can create nodes: oops", "again"},
+		}, checkAPI, diagnostics.Warning, "--bootstrap-kubeconfig b: ", "a bootstrap token that has not expired"},
+		"other node":    {func(o *Observed) { o.Identities[0].User = "admin" }, checkAPI, diagnostics.Failed, "authenticates as admin, but the node must be system:node:edge-1", "--bootstrap-kubeconfig"},
+		"right missing": {func(o *Observed) { o.Identities[0].Answers[0].Allowed = false }, checkPermissions, diagnostics.Failed, "cannot create nodes, which is required to register the node", "Node,RBAC"},
+		"right unknown": {func(o *Observed) { o.Identities[0].Answers[0].Err = errors.New("oops") }, checkPermissions, diagnostics.Failed, "can create nodes: oops", "again"},
 		"approval by hand": {func(o *Observed) {
 			o.Identities[0] = Identity{User: "sa", Answers: []Answer{{Right: BootstrapPermissions()[4]}}}
-		}, checkPermissions, Warning, "each CSR of the node needs manual approval", "rbac.create"},
+		}, checkPermissions, diagnostics.Warning, "each CSR of the node needs manual approval", "rbac.create"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := fine()
@@ -234,13 +235,13 @@ func TestUnreachableHostFindingHasRemedy(t *testing.T) {
 			o := fine()
 			o.Target, o.LinkErr, o.Machine = tc.target, fmt.Errorf("dialing %s: %w", tc.target, tc.err), nil
 			got := problems(o)
-			if len(got) != 1 || got[0].Check != checkLink || got[0].Status != Failed || !strings.Contains(got[0].Remedy, tc.want) || strings.Contains(got[0].Message, tc.want) {
+			if len(got) != 1 || got[0].Check != checkLink || got[0].Status != diagnostics.Failed || !strings.Contains(got[0].Remedy, tc.want) || strings.Contains(got[0].Message, tc.want) {
 				t.Errorf("%+v, want a remedy with %q", got, tc.want)
 			}
 			var skipped []string
 			for _, f := range Evaluate(o) {
-				if f.Status == Skipped {
-					skipped = append(skipped, f.Check)
+				if f.Status == diagnostics.Skipped {
+					skipped = append(skipped, string(f.Check))
 				}
 			}
 			if d := cmp.Diff([]string{"versions", "clock", "runtime", "images", "network", "cgroups", "disk"}, skipped); d != "" {
@@ -264,7 +265,7 @@ func TestLocalSocketFailureIsOneFindingAndChecksContinue(t *testing.T) {
 	if len(got) != 1 || got[0].Check != checkLink {
 		t.Errorf("%+v", got)
 	}
-	if !slices.ContainsFunc(Evaluate(o), func(f Finding) bool { return f.Check == checkDisk && f.Status == OK }) {
+	if !slices.ContainsFunc(Evaluate(o), func(f diagnostics.Finding) bool { return f.Check == checkDisk && f.Status == diagnostics.OK }) {
 		t.Error("the disks were not checked")
 	}
 }
@@ -290,7 +291,7 @@ func TestJSONReportFormatIsStable(t *testing.T) {
 	o := fine()
 	o.LinkErr, o.Machine, o.Certificates, o.Identities = errors.New("oops"), nil, nil, nil
 	r := NewReport(o)
-	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Check != checkLink && f.Check != checkPermissions })
+	r.Findings = slices.DeleteFunc(r.Findings, func(f diagnostics.Finding) bool { return f.Check != checkLink && f.Check != checkPermissions })
 	got, err := json.MarshalIndent(r, "", " ")
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
@@ -40,15 +41,15 @@ func observeImageMirror(ctx context.Context, conn *hostconn.Connection, viaClust
 }
 
 // evaluate reports problems as warnings, because the host still pulls directly.
-func (m *imageMirror) evaluate() []Finding {
+func (m *imageMirror) evaluate() []diagnostics.Finding {
 	const direct = "the host cannot pull images through the cluster: "
 	switch {
 	case m == nil:
 		return nil
 	case errdefs.IsNotImplemented(m.err):
-		return []Finding{warning(checkImages, direct+"its version has no registry mirror", "upgrade the host")}
+		return checkImages.Warn(direct+"its version has no registry mirror", "upgrade the host")
 	case m.err != nil:
-		return []Finding{warning(checkImages, "failed to inspect the host's registry configuration: "+safetext.Excerpt(m.err.Error()), "repeat the check")}
+		return checkImages.Warn("failed to inspect the host's registry configuration: "+safetext.Excerpt(m.err.Error()), "repeat the check")
 	}
 	dir, path := safetext.Short(m.host.GetConfigDir()), safetext.Short(m.host.GetRuntimeConfigPath())
 	setPath := func(dir string) string {
@@ -59,20 +60,20 @@ func (m *imageMirror) evaluate() []Finding {
 		if path == "" || strings.Contains(path, ":") {
 			remedy = "set --registry-config-dir=" + usualConfigDir + " on the host; also " + setPath(usualConfigDir)
 		}
-		return []Finding{warning(checkImages, direct+"its owner has not allowed a registry mirror", remedy)}
+		return checkImages.Warn(direct+"its owner has not allowed a registry mirror", remedy)
 	}
 	if m.host.RuntimeConfigPath != nil && !m.host.GetRuntimeReadsDir() {
-		return []Finding{warning(checkImages, fmt.Sprintf("%scontainerd's config_path is %s, not %s", direct, cmp.Or(path, "unset"), dir), setPath(dir))}
+		return checkImages.Warn(fmt.Sprintf("%scontainerd's config_path is %s, not %s", direct, cmp.Or(path, "unset"), dir), setPath(dir))
 	}
 	kept := slices.DeleteFunc(slices.Clone(m.host.GetOwnerRegistries()), func(registry string) bool { return !m.registries.Contains(registry) })
 	if len(kept) > 0 {
-		return []Finding{warning(checkImages,
+		return checkImages.Warn(
 			fmt.Sprintf("the host pulls from %s as its owner's entries in %s say, not through the cluster", safetext.Excerpt(strings.Join(kept, ", ")), dir),
-			"remove those entries, unless they are intended")}
+			"remove those entries, unless they are intended")
 	}
 	message := "the host can pull images through the cluster"
 	if m.host.RuntimeConfigPath == nil {
 		message += " if containerd's config_path is " + dir + ", which this containerd does not report"
 	}
-	return []Finding{ok(checkImages, message)}
+	return checkImages.OK(message)
 }

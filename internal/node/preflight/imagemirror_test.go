@@ -9,6 +9,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
 )
@@ -22,18 +23,18 @@ func TestImageMirrorFindingNamesWhatIsMissing(t *testing.T) {
 	for name, c := range map[string]struct {
 		host   *response
 		err    error
-		status Status
+		status diagnostics.Outcome
 		text   string
 	}{
-		"old host":   {nil, errdefs.ErrNotImplemented, Warning, "upgrade the host"},
-		"no consent": {&response{RuntimeConfigPath: new("/certs")}, nil, Warning, "set --registry-config-dir=/certs on the host"},
+		"old host":   {nil, errdefs.ErrNotImplemented, diagnostics.Warning, "upgrade the host"},
+		"no consent": {&response{RuntimeConfigPath: new("/certs")}, nil, diagnostics.Warning, "set --registry-config-dir=/certs on the host"},
 		"no consent, and a list of paths": {
-			&response{RuntimeConfigPath: new("/a:/b")}, nil, Warning, `also set config_path = "/etc/containerd/certs.d"`,
+			&response{RuntimeConfigPath: new("/a:/b")}, nil, diagnostics.Warning, `also set config_path = "/etc/containerd/certs.d"`,
 		},
-		"no config_path":      {&response{ConfigDir: "/certs", RuntimeConfigPath: new("")}, nil, Warning, `set config_path = "/certs"`},
-		"owner's entry":       {&response{ConfigDir: "/certs", OwnerRegistries: []string{"ghcr.io", "quay.io"}}, nil, Warning, "from ghcr.io as"},
-		"unknown config_path": {&response{ConfigDir: "/certs", OwnerRegistries: []string{"quay.io"}}, nil, OK, "does not report"},
-		"ready":               {&response{ConfigDir: "/certs", RuntimeConfigPath: new("/certs"), RuntimeReadsDir: true}, nil, OK, "can pull"},
+		"no config_path":      {&response{ConfigDir: "/certs", RuntimeConfigPath: new("")}, nil, diagnostics.Warning, `set config_path = "/certs"`},
+		"owner's entry":       {&response{ConfigDir: "/certs", OwnerRegistries: []string{"ghcr.io", "quay.io"}}, nil, diagnostics.Warning, "from ghcr.io as"},
+		"unknown config_path": {&response{ConfigDir: "/certs", OwnerRegistries: []string{"quay.io"}}, nil, diagnostics.OK, "does not report"},
+		"ready":               {&response{ConfigDir: "/certs", RuntimeConfigPath: new("/certs"), RuntimeReadsDir: true}, nil, diagnostics.OK, "can pull"},
 	} {
 		findings := (&imageMirror{registries: registries, host: c.host, err: c.err}).evaluate()
 		if len(findings) != 1 || findings[0].Status != c.status || !strings.Contains(findings[0].Message+findings[0].Remedy, c.text) {

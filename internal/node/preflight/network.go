@@ -16,6 +16,7 @@ import (
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
@@ -94,20 +95,20 @@ func (n *observedNetwork) observeAPI(ctx context.Context, credentials []credenti
 }
 
 // evaluate returns the network findings. notReady is why the runtime's NetworkReady condition is not true, or "".
-func (n *observedNetwork) evaluate(notReady string) []Finding {
-	var findings []Finding
+func (n *observedNetwork) evaluate(notReady string) []diagnostics.Finding {
+	var findings []diagnostics.Finding
 	if n.host == nil {
-		findings = append(findings, evaluateNetworkReady(notReady))
+		findings = append(findings, evaluateNetworkReady(notReady)...)
 	} else {
 		d := n.settings.Decide(n.host)
-		findings = slices.Concat([]Finding{n.evaluatePodNetwork(d, notReady)}, n.evaluateDataPath(d), n.evaluateInbound(d), n.evaluateEnforcement(d), n.evaluateDNS())
+		findings = slices.Concat(n.evaluatePodNetwork(d, notReady), n.evaluateDataPath(d), n.evaluateInbound(d), n.evaluateEnforcement(d), n.evaluateDNS())
 		if d.BuiltIn || d.NoClusterNetwork == "" {
 			findings = slices.Concat(findings, n.evaluateOverlaps(d), n.evaluateForwarding())
 		}
 	}
 	if n.err != nil {
-		findings = append(findings, warning(checkNetwork, "failed to inspect the host's network: "+n.err.Error(),
-			"check the host's CNI configuration and the log of tombolo host"))
+		findings = append(findings, checkNetwork.Warn("failed to inspect the host's network: "+n.err.Error(),
+			"check the host's CNI configuration and the log of tombolo host")...)
 	}
 	for i, f := range findings { // parts of both texts come from the host
 		findings[i].Message, findings[i].Remedy = safetext.Excerpt(f.Message), safetext.Excerpt(f.Remedy)
@@ -115,14 +116,14 @@ func (n *observedNetwork) evaluate(notReady string) []Finding {
 	return findings
 }
 
-func evaluateNetworkReady(notReady string) Finding {
+func evaluateNetworkReady(notReady string) []diagnostics.Finding {
 	if notReady != "" {
-		return failed(checkNetwork, "the pod network is not ready: "+notReady, networkRemedy)
+		return checkNetwork.Fail("the pod network is not ready: "+notReady, networkRemedy)
 	}
-	return ok(checkNetwork, "the pod network (CNI) is ready")
+	return checkNetwork.OK("the pod network (CNI) is ready")
 }
 
-func (n *observedNetwork) evaluatePodNetwork(d networknode.Decision, notReady string) Finding {
+func (n *observedNetwork) evaluatePodNetwork(d networknode.Decision, notReady string) []diagnostics.Finding {
 	installed := n.host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_BUILT_IN
 	switch missing := n.host.GetMissingPlugins(); {
 	case len(missing) > 0:
@@ -131,86 +132,87 @@ func (n *observedNetwork) evaluatePodNetwork(d networknode.Decision, notReady st
 		if installed {
 			remedy = "restart tombolo host (with ssh:// or unix://, the node), which installs the plugins again"
 		}
-		return failed(checkNetwork, fmt.Sprintf("the CNI configuration needs plugins that are missing from %s: %s",
+		return checkNetwork.Fail(fmt.Sprintf("the CNI configuration needs plugins that are missing from %s: %s",
 			strings.Join(n.host.GetBinDirs(), ", "), strings.Join(missing, ", ")), remedy)
 	case d.NoPodNetwork != "":
-		return failed(checkNetwork, "the host has no CNI configuration, and the built-in pod network cannot be installed: "+d.NoPodNetwork, networkRemedy)
+		return checkNetwork.Fail(
+			"the host has no CNI configuration, and the built-in pod network cannot be installed: "+d.NoPodNetwork, networkRemedy)
 	case installed && n.host.GetInstallProblem() != "":
-		return failed(checkNetwork, "the built-in pod network cannot work: "+n.host.GetInstallProblem(), "fix this on the host")
+		return checkNetwork.Fail("the built-in pod network cannot work: "+n.host.GetInstallProblem(), "fix this on the host")
 	case d.BuiltIn && !installed:
-		return ok(checkNetwork, "the host has no CNI configuration, so the node will install the built-in pod network")
+		return checkNetwork.OK("the host has no CNI configuration, so the node will install the built-in pod network")
 	case installed && notReady == "":
-		return ok(checkNetwork, "the built-in pod network is ready, with pod CIDRs "+strings.Join(n.host.GetPodCidrs(), ", "))
+		return checkNetwork.OK("the built-in pod network is ready, with pod CIDRs " + strings.Join(n.host.GetPodCidrs(), ", "))
 	default:
 		return evaluateNetworkReady(notReady)
 	}
 }
 
-func (n *observedNetwork) evaluateDataPath(d networknode.Decision) []Finding {
+func (n *observedNetwork) evaluateDataPath(d networknode.Decision) []diagnostics.Finding {
 	switch {
 	case d.Unexpected && n.host.GetInstallProblem() != "":
 		return nil // the pod network has failed, and turning the cluster network off would not help
 	case d.Unexpected:
-		report := warning
+		report := checkNetwork.Warn
 		if n.settings.Mode == networknode.On {
-			report = failed
+			report = checkNetwork.Fail
 		}
-		return []Finding{report(checkNetwork, "pods cannot reach the cluster: "+d.NoClusterNetwork, "fix this on the host, or set --cluster-network=off")}
+		return report("pods cannot reach the cluster: "+d.NoClusterNetwork, "fix this on the host, or set --cluster-network=off")
 	case d.NoClusterNetwork != "":
 		return nil
 	case n.selfTestErr != nil:
-		return []Finding{failed(checkNetwork, "the data path test failed: "+n.selfTestErr.Error(),
-			"run tombolo on the host as root, on Linux 5.4 or later with the modules in docs/network-host.md, or set --cluster-network=off")}
+		return checkNetwork.Fail("the data path test failed: "+n.selfTestErr.Error(),
+			"run tombolo on the host as root, on Linux 5.4 or later with the modules in docs/network-host.md, or set --cluster-network=off")
 	default:
-		return []Finding{ok(checkNetwork, "the data path works: a test pod on the host exchanged TCP and UDP data with this process")}
+		return checkNetwork.OK("the data path works: a test pod on the host exchanged TCP and UDP data with this process")
 	}
 }
 
 // evaluateInbound reports what keeps the connections that the flags ask for from the host's pods.
-func (n *observedNetwork) evaluateInbound(d networknode.Decision) []Finding {
+func (n *observedNetwork) evaluateInbound(d networknode.Decision) []diagnostics.Finding {
 	const prefix = "the gateway and --expose cannot reach pods: "
 	s := &n.settings
 	outsidePool := func(cidr netip.Prefix) bool {
 		return !networkpb.Covers(networknode.WholePool(s.Pool), cidr)
 	}
-	report := warning // all nodes of a release accept the gateway, also those that do not need it
+	report := checkNetwork.Warn // all nodes of a release accept the gateway, also those that do not need it
 	if n.exposes {
-		report = failed
+		report = checkNetwork.Fail
 	}
 	switch {
 	case s.Gateway.Name == "" && !n.exposes, d.NoPodNetwork != "":
 		return nil
 	case !d.BuiltIn:
-		return []Finding{report(checkNetwork, prefix+"the host has its own CNI configuration", "remove it to get the built-in pod network, or route its pod CIDR")}
+		return report(prefix+"the host has its own CNI configuration", "remove it to get the built-in pod network, or route its pod CIDR")
 	case d.NoClusterNetwork != "":
-		return []Finding{report(checkNetwork, prefix+d.NoClusterNetwork, "turn the cluster network on")}
+		return report(prefix+d.NoClusterNetwork, "turn the cluster network on")
 	case !n.host.GetAcceptsInbound():
-		return []Finding{report(checkNetwork, prefix+"the host accepts no inbound connections", "set allow.network.inbound in the host policy, or upgrade tombolo host")}
+		return report(prefix+"the host accepts no inbound connections", "set allow.network.inbound in the host policy, or upgrade tombolo host")
 	case s.Gateway.Name != "" && slices.ContainsFunc(s.PodCIDRs, outsidePool):
-		return []Finding{warning(checkNetwork, "the gateway cannot reach pods: --pod-cidr is outside --pod-network-pool", podCIDRRemedy)}
+		return checkNetwork.Warn("the gateway cannot reach pods: --pod-cidr is outside --pod-network-pool", podCIDRRemedy)
 	default:
-		return []Finding{ok(checkNetwork, "the host accepts inbound connections to its pods")}
+		return checkNetwork.OK("the host accepts inbound connections to its pods")
 	}
 }
 
-func (n *observedNetwork) evaluateEnforcement(d networknode.Decision) []Finding {
+func (n *observedNetwork) evaluateEnforcement(d networknode.Decision) []diagnostics.Finding {
 	switch {
 	case !d.NetworkPolicy || d.BuiltIn:
 		return nil
 	case n.host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL:
-		return []Finding{warning(checkNetwork, "the host has its own CNI, so --network-policy covers only traffic that crosses the link",
-			"use a CNI that enforces NetworkPolicy, or the built-in pod network")}
+		return checkNetwork.Warn("the host has its own CNI, so --network-policy covers only traffic that crosses the link",
+			"use a CNI that enforces NetworkPolicy, or the built-in pod network")
 	default:
-		return []Finding{failed(checkNetwork, "containers do not start, because --network-policy needs a pod network: "+d.NoPodNetwork,
-			"fix this on the host, or omit --network-policy")}
+		return checkNetwork.Fail("containers do not start, because --network-policy needs a pod network: "+d.NoPodNetwork,
+			"fix this on the host, or omit --network-policy")
 	}
 }
 
-func (n *observedNetwork) evaluateOverlaps(d networknode.Decision) (findings []Finding) {
+func (n *observedNetwork) evaluateOverlaps(d networknode.Decision) (findings []diagnostics.Finding) {
 	subnets, subnetsErr := networkpb.Parse(n.host.GetSubnets(), netip.ParsePrefix)
 	podCIDRs, podErr := networkpb.Parse(n.host.GetPodCidrs(), netip.ParsePrefix)
 	if err := cmp.Or(subnetsErr, podErr); err != nil {
-		return []Finding{warning(checkNetwork, "the host reported an invalid CIDR: "+err.Error(), "install the same version on both ends")}
+		return checkNetwork.Warn("the host reported an invalid CIDR: "+err.Error(), "install the same version on both ends")
 	}
 	if d.BuiltIn {
 		pool := n.settings.Pool
@@ -221,28 +223,29 @@ func (n *observedNetwork) evaluateOverlaps(d networknode.Decision) (findings []F
 	}
 	if d.NoClusterNetwork == "" {
 		for cidr, subnet := range overlaps(n.serviceCIDRs, subnets) {
-			findings = append(findings, warning(checkNetwork,
+			findings = append(findings, checkNetwork.Warn(
 				fmt.Sprintf("Service CIDR %s overlaps the host's subnet %s: at these addresses, pods reach Services instead of the host's network", cidr, subnet),
-				"if pods need that subnet, renumber it or set --cluster-network=off"))
+				"if pods need that subnet, renumber it or set --cluster-network=off")...)
 		}
 	}
 	if len(n.serviceCIDRs) == 0 {
-		findings = append(findings, skipped(checkNetwork, "the Service CIDRs were not checked for overlaps: that needs API credentials that can list servicecidrs"))
+		findings = append(findings, checkNetwork.Skip(
+			"the Service CIDRs were not checked for overlaps: that needs API credentials that can list servicecidrs")...)
 	}
 	return findings
 }
 
 // podOverlaps compares the pod CIDRs and the pool with others, which what describes.
-func podOverlaps(podCIDRs, pool []netip.Prefix, what string, others []netip.Prefix) (findings []Finding) {
+func podOverlaps(podCIDRs, pool []netip.Prefix, what string, others []netip.Prefix) (findings []diagnostics.Finding) {
 	for cidr, other := range overlaps(podCIDRs, others) {
-		findings = append(findings, failed(checkNetwork, fmt.Sprintf("pod CIDR %s overlaps %s %s", cidr, what, other), podCIDRRemedy))
+		findings = append(findings, checkNetwork.Fail(fmt.Sprintf("pod CIDR %s overlaps %s %s", cidr, what, other), podCIDRRemedy)...)
 	}
 	for cidr, other := range overlaps(pool, others) {
 		message := fmt.Sprintf("--pod-network-pool %s overlaps %s %s", cidr, what, other)
 		if other.Bits() <= cidr.Bits() {
-			findings = append(findings, failed(checkNetwork, message+", which leaves no block to claim", podCIDRRemedy))
+			findings = append(findings, checkNetwork.Fail(message+", which leaves no block to claim", podCIDRRemedy)...)
 		} else {
-			findings = append(findings, warning(checkNetwork, message+", so the node skips those blocks", podCIDRRemedy))
+			findings = append(findings, checkNetwork.Warn(message+", so the node skips those blocks", podCIDRRemedy)...)
 		}
 	}
 	return findings
@@ -261,12 +264,13 @@ func overlaps(left, right []netip.Prefix) iter.Seq2[netip.Prefix, netip.Prefix] 
 	}
 }
 
-func (n *observedNetwork) evaluateForwarding() (findings []Finding) {
+func (n *observedNetwork) evaluateForwarding() (findings []diagnostics.Finding) {
 	for _, chain := range n.host.GetDroppingChains() {
 		if chain.GetManaged() {
-			findings = append(findings, ok(checkNetwork, fmt.Sprintf("the host's firewall chain %q drops or rejects forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName())))
+			findings = append(findings, checkNetwork.OK(fmt.Sprintf("the host's firewall chain %q drops or rejects forwarded packets, and Tombolo adds accept rules for its pods", chain.GetName()))...)
 		} else {
-			findings = append(findings, failed(checkNetwork, fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), networkpb.ForwardingRemedy(chain.GetName())))
+			findings = append(findings, checkNetwork.Fail(
+				fmt.Sprintf("forwarding is restricted by %q", chain.GetName()), networkpb.ForwardingRemedy(chain.GetName()))...)
 		}
 	}
 	return findings

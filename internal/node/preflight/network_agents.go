@@ -21,6 +21,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -85,7 +86,7 @@ func listAgentPods(ctx context.Context, c credential, node string) (found []netw
 }
 
 // evaluateAgents reports the networking agents whose pods can be scheduled to the node.
-func evaluateAgents(o *Observed) (findings []Finding) {
+func evaluateAgents(o *Observed) (findings []diagnostics.Finding) {
 	if o.cluster == nil {
 		return nil
 	}
@@ -102,9 +103,9 @@ func evaluateAgents(o *Observed) (findings []Finding) {
 	}
 	for _, agent := range o.network.agents {
 		if agent.reaches(node) {
-			findings = append(findings, warning(checkNetwork, fmt.Sprintf(
+			findings = append(findings, checkNetwork.Warn(fmt.Sprintf(
 				"%s is a networking agent that can be scheduled to this node, which does not start its pods on a host with the built-in pod network",
-				agent.workload), agent.workload.Remedy(node.Labels)))
+				agent.workload), agent.workload.Remedy(node.Labels))...)
 		}
 	}
 	return findings

@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
@@ -59,7 +60,7 @@ func TestNetworkAgentsThatReachTheNodeAreListed(t *testing.T) {
 		var got []string
 		for _, f := range evaluateAgents(o) {
 			workload, _, _ := strings.Cut(f.Message, " is a ")
-			if got = append(got, workload); f.Status != Warning || !strings.Contains(f.Remedy, "kubectl -n kube-system patch") {
+			if got = append(got, workload); f.Status != diagnostics.Warning || !strings.Contains(f.Remedy, "kubectl -n kube-system patch") {
 				t.Errorf("the finding is %+v", f)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
@@ -157,25 +158,25 @@ func (need networkNeed) review(ctx context.Context, credentials []credential) (f
 	return first
 }
 
-func (a networkAccess) evaluate() Finding {
+func (a networkAccess) evaluate() []diagnostics.Finding {
 	switch {
 	case a.err != nil:
-		return failed(checkPermissions, fmt.Sprintf("failed to check whether %s can %s: %v", a.user, describe(a.permissions), a.err), "try again")
+		return checkPermissions.Fail(fmt.Sprintf("failed to check whether %s can %s: %v", a.user, describe(a.permissions), a.err), "try again")
 	case len(a.missing) == 0:
-		return ok(checkPermissions, fmt.Sprintf("%s can %s", a.user, describe(a.permissions)))
+		return checkPermissions.OK(fmt.Sprintf("%s can %s", a.user, describe(a.permissions)))
 	}
 	message := fmt.Sprintf("%s cannot %s", a.user, describe(a.missing))
 	if a.nodeUnknown {
-		return skipped(checkPermissions, message+", and the node has no identity yet that could be checked instead")
+		return checkPermissions.Skip(message + ", and the node has no identity yet that could be checked instead")
 	}
 	remedy := "let the Helm chart create the RBAC roles (rbac.create), or grant the network permissions (docs/identity.md)"
 	if a.alternative != "" {
 		remedy += ", or " + a.alternative
 	}
 	if a.optional {
-		return warning(checkPermissions, message+": "+a.without, remedy)
+		return checkPermissions.Warn(message+": "+a.without, remedy)
 	}
-	return failed(checkPermissions, message+": "+a.without, remedy)
+	return checkPermissions.Fail(message+": "+a.without, remedy)
 }
 
 func describe(permissions []Permission) string {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -85,7 +86,7 @@ func TestNetworkPermissions(t *testing.T) {
 			}
 			var got []string
 			for _, need := range n.needs(n.settings.Decide(n.host)) {
-				if f := need.review(t.Context(), c.credentials).evaluate(); f.Status != OK {
+				if f := need.review(t.Context(), c.credentials).evaluate()[0]; f.Status != diagnostics.OK {
 					got = append(got, fmt.Sprintf("%s: %s -> %s", f.Status, f.Message, f.Remedy))
 				}
 			}

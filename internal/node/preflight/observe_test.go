@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
@@ -83,7 +84,7 @@ func observe(t *testing.T, o check.Options) *Observed {
 	return Observe(t.Context(), o)
 }
 
-func find(o *Observed, check string) (out []Finding) {
+func find(o *Observed, check diagnostics.Check) (out []diagnostics.Finding) {
 	for _, f := range Evaluate(o) {
 		if f.Check == check {
 			out = append(out, f)
@@ -97,8 +98,8 @@ func TestTLSHostIsInspected(t *testing.T) {
 	if got.LinkErr != nil || got.Machine == nil || got.Runtime == nil || got.Status == nil || got.ImagesErr != nil || got.RoundTrip <= 0 {
 		t.Fatalf("%+v", got)
 	}
-	for _, check := range []string{checkLink, checkVersions, checkClock, checkImages} {
-		if f := find(got, check); len(f) != 1 || f[0].Status != OK {
+	for _, check := range []diagnostics.Check{checkLink, checkVersions, checkClock, checkImages} {
+		if f := find(got, check); len(f) != 1 || f[0].Status != diagnostics.OK {
 			t.Errorf("%+v", f)
 		}
 	}
@@ -107,7 +108,7 @@ func TestTLSHostIsInspected(t *testing.T) {
 		t.Errorf("%+v", certificates)
 	}
 	for _, f := range certificates {
-		if f.Status != OK {
+		if f.Status != diagnostics.OK {
 			t.Errorf("%+v", f)
 		}
 	}
@@ -126,7 +127,7 @@ func TestLiveConnectionIsUsedAndLeftOpen(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := observe(t, check.Options{Host: options, Live: conn})
-		if got.LinkErr != nil || got.Runtime == nil || len(got.Certificates) != 3 || find(got, checkCertificates)[2].Status != OK {
+		if got.LinkErr != nil || got.Runtime == nil || len(got.Certificates) != 3 || find(got, checkCertificates)[2].Status != diagnostics.OK {
 			t.Fatalf("%+v", Evaluate(got))
 		}
 	}
@@ -141,7 +142,7 @@ func TestCertificateNameMismatchIsReported(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 	last := find(got, checkCertificates)
-	if f := last[len(last)-1]; f.Status != Failed || !strings.Contains(f.Message, "is not valid for 127.0.0.1") {
+	if f := last[len(last)-1]; f.Status != diagnostics.Failed || !strings.Contains(f.Message, "is not valid for 127.0.0.1") {
 		t.Errorf("%+v", f)
 	}
 }
@@ -167,7 +168,7 @@ func TestMissingFilesAreFindings(t *testing.T) {
 	got := observe(t, check.Options{Host: o, Files: []check.CertificateFile{{Flag: "--tls-cert-file", Path: o.Files.KeyFile}}})
 	var failures []string
 	for _, f := range find(got, checkCertificates) {
-		if f.Status == Failed {
+		if f.Status == diagnostics.Failed {
 			failures = append(failures, f.Message)
 		}
 	}
@@ -186,7 +187,7 @@ func TestLocalHostIsInspectedWhileDirectoriesAreLocked(t *testing.T) {
 	defer owner.Close(context.Background())
 	o := hostconn.Options{Target: "unix://" + filepath.Join(dir, "c.sock"), RootDir: filepath.Join(dir, "root"), PodLogsDir: filepath.Join(dir, "logs"), Version: "v9"}
 	got := observe(t, check.Options{Host: o})
-	if f := find(got, checkLink); f[0].Status != Failed || !strings.Contains(f[0].Remedy, "installed and running") {
+	if f := find(got, checkLink); f[0].Status != diagnostics.Failed || !strings.Contains(f[0].Remedy, "installed and running") {
 		t.Errorf("without a socket: %+v", f)
 	}
 	listener, err := net.Listen("unix", filepath.Join(dir, "c.sock"))
@@ -205,7 +206,7 @@ func TestLocalHostIsInspectedWhileDirectoriesAreLocked(t *testing.T) {
 }
 
 func TestInvalidTargetIsAFinding(t *testing.T) {
-	if f := find(observe(t, check.Options{Host: hostconn.Options{Target: "http://x"}}), checkLink); len(f) != 1 || f[0].Status != Failed {
+	if f := find(observe(t, check.Options{Host: hostconn.Options{Target: "http://x"}}), checkLink); len(f) != 1 || f[0].Status != diagnostics.Failed {
 		t.Errorf("%+v", f)
 	}
 }
@@ -248,7 +249,7 @@ func TestPermissionsAreReviewedPerVerb(t *testing.T) {
 	perms := find(got, checkPermissions)
 	var failures []string
 	for _, f := range perms {
-		if f.Status == Failed {
+		if f.Status == diagnostics.Failed {
 			failures = append(failures, f.Message)
 		}
 	}
@@ -256,7 +257,7 @@ func TestPermissionsAreReviewedPerVerb(t *testing.T) {
 		t.Errorf("%d findings, of them failed %q", len(perms), failures)
 	}
 	apis := find(got, checkAPI)
-	if len(apis) != 3 || apis[0].Status != OK || !strings.Contains(apis[1].Remedy, "rejected these credentials") || apis[2].Status != Failed {
+	if len(apis) != 3 || apis[0].Status != diagnostics.OK || !strings.Contains(apis[1].Remedy, "rejected these credentials") || apis[2].Status != diagnostics.Failed {
 		t.Errorf("%+v", apis)
 	}
 }
@@ -268,7 +269,7 @@ func TestOpenSSHCertificateExpiryIsReported(t *testing.T) {
 	if c.Err != nil || c.Leaf.Subject.CommonName != "edge" || c.Leaf.NotAfter.Year() != 2020 {
 		t.Fatalf("%+v", c)
 	}
-	if f := evaluateCertificate(c, now); f.Status != Failed || !strings.Contains(f.Message, "expired on") {
+	if f := evaluateCertificate(c, now)[0]; f.Status != diagnostics.Failed || !strings.Contains(f.Message, "expired on") {
 		t.Errorf("%+v", f)
 	}
 	key := filepath.Join(t.TempDir(), "k.pub")

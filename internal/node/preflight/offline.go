@@ -11,6 +11,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	offlinenode "github.com/tombolo-dev/tombolo/internal/feature/offline/node"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
@@ -47,30 +48,30 @@ func observeOffline(ctx context.Context, o *check.Options, target link.Target, c
 }
 
 // evaluate returns no finding if neither end asks for offline operation.
-func (o observedOffline) evaluate() (findings []Finding) {
+func (o observedOffline) evaluate() (findings []diagnostics.Finding) {
 	switch {
 	case !o.node.Enabled && o.host == nil:
 		return nil
 	case !o.node.Enabled:
-		return []Finding{warning(checkOffline, "offline operation is off, because the node does not enable it, although the host offers it",
-			"start tombolo node with --offline (chart: offline.enabled of the node or pool); without it, the node erases the host's checkpoint")}
+		return checkOffline.Warn("offline operation is off, because the node does not enable it, although the host offers it",
+			"start tombolo node with --offline (chart: offline.enabled of the node or pool); without it, the node erases the host's checkpoint")
 	case o.err != nil:
-		return []Finding{failed(checkOffline, fmt.Sprintf("failed to get the host's offline settings: %v", o.err),
-			"check the log of tombolo host (journalctl -u tombolo-host)")}
+		return checkOffline.Fail(fmt.Sprintf("failed to get the host's offline settings: %v", o.err),
+			"check the log of tombolo host (journalctl -u tombolo-host)")
 	case o.host == nil:
-		return []Finding{mismatchFinding(Failed, offlinenode.NotOffered())}
+		return mismatchFinding(checkOffline.Fail, offlinenode.NotOffered())
 	}
 	for _, mismatch := range offlinenode.Mismatches(o.host, o.node.PersistSecrets, o.validity) {
-		findings = append(findings, mismatchFinding(Warning, mismatch))
+		findings = append(findings, mismatchFinding(checkOffline.Warn, mismatch)...)
 	}
 	message := fmt.Sprintf("the host runs the pods for up to %s without the node", time.Duration(o.host.GetMaxSeconds())*time.Second)
 	if o.host.GetMustResume() {
 		message += "; its offline engine has taken over, and the node has not taken the pods back yet"
 	}
-	return append([]Finding{ok(checkOffline, message)}, findings...)
+	return append(checkOffline.OK(message), findings...)
 }
 
 // mismatchFinding starts the message in lower case, like the other findings.
-func mismatchFinding(status Status, m offlinenode.Mismatch) Finding {
-	return Finding{Check: checkOffline, Status: status, Message: strings.ToLower(m.Effect[:1]) + m.Effect[1:], Remedy: m.Remedy}
+func mismatchFinding(report func(message, remedy string) []diagnostics.Finding, m offlinenode.Mismatch) []diagnostics.Finding {
+	return report(strings.ToLower(m.Effect[:1])+m.Effect[1:], m.Remedy)
 }

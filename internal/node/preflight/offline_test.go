@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinehost "github.com/tombolo-dev/tombolo/internal/feature/offline/host"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
@@ -22,7 +23,7 @@ import (
 )
 
 // requireFindings compares each finding, as "status message -> remedy", with a part of that text.
-func requireFindings(t *testing.T, got []Finding, want ...string) {
+func requireFindings(t *testing.T, got []diagnostics.Finding, want ...string) {
 	t.Helper()
 	if len(got) != len(want) {
 		t.Fatalf("got %+v, want %q", got, want)

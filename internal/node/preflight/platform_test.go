@@ -19,6 +19,7 @@ import (
 	"k8s.io/client-go/rest"
 	certutil "k8s.io/client-go/util/cert"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	platforms "github.com/tombolo-dev/tombolo/internal/platform"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
@@ -109,22 +110,24 @@ func TestPlatformRequirements(t *testing.T) {
 		"pending CSR":  {cluster: observedCluster{servingCSR: pending, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning certificate approve csr-1"},
 		"unsigned CSR": {cluster: observedCluster{servingCSR: approved, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning describe csr csr-1"},
 	} {
-		problems := slices.DeleteFunc(evaluateCluster(&Observed{cluster: &tc.cluster, Identities: []Identity{{Err: tc.err}}}), func(f Finding) bool {
-			return f.Check != checkPlatform || f.Status == OK || isAboutScaleUps(f)
+		problems := slices.DeleteFunc(evaluateCluster(&Observed{cluster: &tc.cluster, Identities: []Identity{{Err: tc.err}}}), func(f diagnostics.Finding) bool {
+			return f.Check != checkPlatform || f.Status == diagnostics.OK || isAboutScaleUps(f)
 		})
 		status, remedy, wanted := strings.Cut(tc.want, " ")
-		if !wanted && len(problems) > 0 || wanted && (len(problems) != 1 || problems[0].Status != Status(status) || !strings.Contains(problems[0].Remedy, remedy)) {
+		if !wanted && len(problems) > 0 || wanted && (len(problems) != 1 || problems[0].Status != diagnostics.Outcome(status) || !strings.Contains(problems[0].Remedy, remedy)) {
 			t.Errorf("%s: got %+v, want %q", name, problems, tc.want)
 		}
 	}
 }
 
-func isAboutScaleUps(f Finding) bool { return strings.Contains(f.Message, "cluster-autoscaler") }
+func isAboutScaleUps(f diagnostics.Finding) bool {
+	return strings.Contains(f.Message, "cluster-autoscaler")
+}
 
 func TestOnlyGKEWarnsOfStoppedScaleUps(t *testing.T) {
 	for version, want := range map[string]bool{"v1.34.1-gke.1": true, "v1.34.1-eks-1": false, "v1.34.1": false} {
 		findings := evaluateCluster(&Observed{cluster: &observedCluster{version: version}})
-		if got := slices.ContainsFunc(findings, func(f Finding) bool { return isAboutScaleUps(f) && f.Status == Warning }); got != want {
+		if got := slices.ContainsFunc(findings, func(f diagnostics.Finding) bool { return isAboutScaleUps(f) && f.Status == diagnostics.Warning }); got != want {
 			t.Errorf("%s: got %+v", version, findings)
 		}
 	}
@@ -134,14 +137,14 @@ func TestMissingZoneIsAWarning(t *testing.T) {
 	zone := map[string]string{v1.LabelTopologyZone: "shore"}
 	for name, tc := range map[string]struct {
 		cluster observedCluster
-		want    Status
+		want    diagnostics.Outcome
 	}{
-		"no zone":     {observedCluster{node: &v1.Node{}}, Warning},
-		"not needed":  {observedCluster{topologyUnused: true}, OK},
-		"flag":        {observedCluster{Registration: check.Registration{Labels: zone}}, OK},
-		"on the Node": {observedCluster{node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: zone}}}, OK},
+		"no zone":     {observedCluster{node: &v1.Node{}}, diagnostics.Warning},
+		"not needed":  {observedCluster{topologyUnused: true}, diagnostics.OK},
+		"flag":        {observedCluster{Registration: check.Registration{Labels: zone}}, diagnostics.OK},
+		"on the Node": {observedCluster{node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Labels: zone}}}, diagnostics.OK},
 	} {
-		if got := tc.cluster.evaluateTopology(); got.Status != tc.want {
+		if got := tc.cluster.evaluateTopology()[0]; got.Status != tc.want {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

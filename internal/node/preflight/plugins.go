@@ -9,6 +9,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
@@ -28,25 +29,25 @@ func observePlugins(ctx context.Context, conn *hostconn.Connection) *pluginSuppo
 }
 
 // evaluatePlugins never fails the check, because a node without plugins runs all other pods.
-func evaluatePlugins(support *pluginSupport) []Finding {
+func evaluatePlugins(support *pluginSupport) []diagnostics.Finding {
 	if support == nil {
 		return nil
 	}
 	root := safetext.Short(support.host.GetRootDir())
 	switch {
 	case errdefs.IsNotImplemented(support.err):
-		return []Finding{skipped(checkPlugins, "the host runs no CSI drivers, device plugins or DRA drivers: it is an older release, or has --plugins=false")}
+		return checkPlugins.Skip("the host runs no CSI drivers, device plugins or DRA drivers: it is an older release, or has --plugins=false")
 	case support.err != nil:
-		return []Finding{warning(checkPlugins, "cannot read the host's plugin support: "+support.err.Error(), "run the check again")}
+		return checkPlugins.Warn("cannot read the host's plugin support: "+support.err.Error(), "run the check again")
 	case support.host.GetShared():
-		return []Finding{ok(checkPlugins, fmt.Sprintf("%s maps to %s, which is on a shared mount", pluginapi.KubeletDir, root))}
+		return checkPlugins.OK(fmt.Sprintf("%s maps to %s, which is on a shared mount", pluginapi.KubeletDir, root))
 	}
 	problem := root + " is not on a shared mount, which CSI drivers need for Bidirectional mount propagation"
 	if reason := support.host.GetError(); reason != "" {
 		problem += ": " + safetext.Short(reason)
 	} else if support.host.GetReadOnly() {
-		return []Finding{ok(checkPlugins, problem+"; the host process creates such a mount when it starts")}
+		return checkPlugins.OK(problem + "; the host process creates such a mount when it starts")
 	}
-	return []Finding{warning(checkPlugins, problem,
-		fmt.Sprintf("run the host process as root with CAP_SYS_ADMIN, or stop it and run: mount --rbind %[1]s %[1]s && mount --make-rshared %[1]s", root))}
+	return checkPlugins.Warn(problem,
+		fmt.Sprintf("run the host process as root with CAP_SYS_ADMIN, or stop it and run: mount --rbind %[1]s %[1]s && mount --make-rshared %[1]s", root))
 }

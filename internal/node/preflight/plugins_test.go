@@ -9,20 +9,21 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
 )
 
 func TestMountPropagationIsReported(t *testing.T) {
 	for _, c := range []struct {
 		support pluginSupport
-		status  Status
+		status  diagnostics.Outcome
 		text    string
 	}{
-		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", Shared: true}}, OK, "/r, which is on a shared mount"},
-		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", ReadOnly: true}}, OK, "creates such a mount when it starts"},
-		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", Error: "not permitted"}}, Warning, "mount --make-rshared /r"},
-		{pluginSupport{err: errdefs.ErrNotImplemented}, Skipped, "--plugins=false"},
-		{pluginSupport{err: errdefs.ErrUnavailable}, Warning, "unavailable"},
+		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", Shared: true}}, diagnostics.OK, "/r, which is on a shared mount"},
+		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", ReadOnly: true}}, diagnostics.OK, "creates such a mount when it starts"},
+		{pluginSupport{host: &pluginspb.DescribePluginsResponse{RootDir: "/r", Error: "not permitted"}}, diagnostics.Warning, "mount --make-rshared /r"},
+		{pluginSupport{err: errdefs.ErrNotImplemented}, diagnostics.Skipped, "--plugins=false"},
+		{pluginSupport{err: errdefs.ErrUnavailable}, diagnostics.Warning, "unavailable"},
 	} {
 		if got := evaluatePlugins(&c.support)[0]; got.Status != c.status || !strings.Contains(got.Message+got.Remedy, c.text) {
 			t.Errorf("got %+v, want %s with %q", got, c.status, c.text)

@@ -7,6 +7,7 @@ import (
 	"context"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -29,7 +30,7 @@ func observeResolvConf(ctx context.Context, conn *hostconn.Connection, path *str
 	return &resolvConf{path: source.Path, content: content, err: err}
 }
 
-func evaluateResolvConf(file *resolvConf, facts *host.Facts) []Finding {
+func evaluateResolvConf(file *resolvConf, facts *host.Facts) []diagnostics.Finding {
 	if file == nil && facts != nil {
 		file = &resolvConf{path: resolvconfengine.DefaultPath, content: facts.ResolvConf}
 	}
@@ -37,10 +38,10 @@ func evaluateResolvConf(file *resolvConf, facts *host.Facts) []Finding {
 	case file == nil:
 		return nil
 	case file.err != nil:
-		return []Finding{failed(checkNetwork, "no pod can start: "+file.err.Error(), "set --resolv-conf to a readable file on the host")}
+		return checkNetwork.Fail("no pod can start: "+file.err.Error(), "set --resolv-conf to a readable file on the host")
 	case cri.OnlyLoopback(file.content):
-		return []Finding{warning(checkNetwork, "the host's "+file.path+" lists only loopback nameservers, which pods cannot reach",
-			"set --resolv-conf to a file on the host that lists nameservers that pods can reach; for pods with dnsPolicy ClusterFirst, setting --cluster-dns is enough")}
+		return checkNetwork.Warn("the host's "+file.path+" lists only loopback nameservers, which pods cannot reach",
+			"set --resolv-conf to a file on the host that lists nameservers that pods can reach; for pods with dnsPolicy ClusterFirst, setting --cluster-dns is enough")
 	}
 	return nil
 }

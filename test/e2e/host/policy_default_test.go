@@ -13,8 +13,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
@@ -41,7 +41,7 @@ func TestEveryLinkEnforcesTheDefaultPolicy(t *testing.T) {
 			if link == "unix" {
 				writeDefaultPolicy(t, node, "{privileged: maybe}")
 				result := framework.RunCheck(t, node.Host.Command, node.Env.Binary, node.Target())
-				result.RequireFinding("link", preflight.Failed, defaultPolicyFile, "fix this error")
+				result.RequireFinding("link", diagnostics.Failed, defaultPolicyFile, "fix this error")
 			}
 			writeDefaultPolicy(t, node, fmt.Sprintf("{hostPaths: [{path: %q}]}", node.MarksRoot()))
 			if link == "tls" {

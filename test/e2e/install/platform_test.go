@@ -23,8 +23,8 @@ import (
 	"k8s.io/client-go/rest"
 	certutil "k8s.io/client-go/util/cert"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/node/identity"
-	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -49,7 +49,7 @@ func TestDeletedNodeReturnsWithItsMetadata(t *testing.T) {
 	f.Kubectl("annotate", "service", "zoned", v1.AnnotationTopologyMode+"=Auto")
 	c := framework.RunCheck(t, env.Cluster.Command, env.Binary, n.NodeCommand[1:]...)
 	c.RequireOK("platform")
-	c.RequireFinding("topology", preflight.Warning, "Topology Aware Routing", v1.LabelTopologyZone)
+	c.RequireFinding("topology", diagnostics.Warning, "Topology Aware Routing", v1.LabelTopologyZone)
 
 	f.Kubectl("label", "--overwrite", "node", n.NodeName, "example.com/duty=x", "example.com/kind=core", "node-role.kubernetes.io/edge=true")
 	f.Kubectl("annotate", "node", n.NodeName, "example.com/owner=coast")

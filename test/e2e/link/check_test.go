@@ -19,10 +19,10 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
-	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -53,34 +53,34 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 			return a.IssueNode(node.NodeName, pki.Lifetime{From: time.Now().Add(-48 * time.Hour), Validity: time.Hour})
 		})
 		c := look(t, "--host-cert-file", cert, "--host-key-file", key)
-		c.RequireFinding("link", preflight.Failed, "refused our certificate", "see the finding on the node certificate")
-		c.RequireFinding("certificates", preflight.Failed, "--host-cert-file "+cert+" ("+node.NodeName+") expired on", "tombolo pki node")
-		c.RequireFinding("runtime", preflight.Skipped, "the host is unreachable", "")
+		c.RequireFinding("link", diagnostics.Failed, "refused our certificate", "see the finding on the node certificate")
+		c.RequireFinding("certificates", diagnostics.Failed, "--host-cert-file "+cert+" ("+node.NodeName+") expired on", "tombolo pki node")
+		c.RequireFinding("runtime", diagnostics.Skipped, "the host is unreachable", "")
 		c.RequireOK("api")
 		c.RequirePermissions()
 	})
 	t.Run("a certificate of another name", func(t *testing.T) {
 		c := look(t, "--host-server-name", "elsewhere.example.com")
-		c.RequireFinding("link", preflight.Failed, "elsewhere.example.com", "see the finding on the host certificate")
-		c.RequireFinding("certificates", preflight.Failed, "the host certificate ("+node.NodeName+") is not valid for elsewhere.example.com", "tombolo pki host")
+		c.RequireFinding("link", diagnostics.Failed, "elsewhere.example.com", "see the finding on the host certificate")
+		c.RequireFinding("certificates", diagnostics.Failed, "the host certificate ("+node.NodeName+") is not valid for elsewhere.example.com", "tombolo pki host")
 	})
 	t.Run("no listener on the port", func(t *testing.T) {
-		look(t, "--host", "tls://"+net.JoinHostPort(node.Host.Address().String(), "8479")).RequireFinding("link", preflight.Failed, "connection refused", "start tombolo host")
+		look(t, "--host", "tls://"+net.JoinHostPort(node.Host.Address().String(), "8479")).RequireFinding("link", diagnostics.Failed, "connection refused", "start tombolo host")
 	})
 	t.Run("missing RBAC permissions", func(t *testing.T) {
 		nobody, err := node.Env.Cluster.UserKubeconfig("stranger")
 		framework.Must(t, err)
 		c := look(t, "--kubeconfig", nobody)
-		c.RequireFinding("rights", preflight.Failed, "stranger cannot create nodes", "Node,RBAC")
-		c.RequireFinding("api", preflight.Failed, "authenticates as stranger, but the node must be system:node:"+node.NodeName, "--bootstrap-kubeconfig")
+		c.RequireFinding("rights", diagnostics.Failed, "stranger cannot create nodes", "Node,RBAC")
+		c.RequireFinding("api", diagnostics.Failed, "authenticates as stranger, but the node must be system:node:"+node.NodeName, "--bootstrap-kubeconfig")
 		c.RequireOK("link", "runtime")
 	})
 	t.Run("missing permission to request certificates", func(t *testing.T) {
 		nobody, err := node.Env.Cluster.UserKubeconfig("asker")
 		framework.Must(t, err)
 		c := look(t, "--kubeconfig", "", "--bootstrap-kubeconfig", nobody)
-		c.RequireFinding("rights", preflight.Failed, "asker cannot create certificatesigningrequests.certificates.k8s.io", "system:node-bootstrapper")
-		c.RequireFinding("rights", preflight.Warning, "asker cannot create certificatesigningrequests/nodeclient", "rbac.create")
+		c.RequireFinding("rights", diagnostics.Failed, "asker cannot create certificatesigningrequests.certificates.k8s.io", "system:node-bootstrapper")
+		c.RequireFinding("rights", diagnostics.Warning, "asker cannot create certificatesigningrequests/nodeclient", "rbac.create")
 	})
 	t.Run("no pod network", func(t *testing.T) {
 		config := filepath.Join(node.Host.Dir(), "cni", "net.d", "10-testbed.conflist")
@@ -88,14 +88,14 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 		framework.Must(t, err)
 		framework.Must(t, os.Remove(config))
 		poll.Eventually(t, framework.Timeout, "the missing network configuration is found", func() error {
-			if c := look(t); !c.HasFinding("network", preflight.Failed, "cannot be installed: --pod-network-pool is empty", "/etc/cni/net.d") {
+			if c := look(t); !c.HasFinding("network", diagnostics.Failed, "cannot be installed: --pod-network-pool is empty", "/etc/cni/net.d") {
 				return fmt.Errorf("there is %+v", c.Report.Findings)
 			}
 			return nil
 		})
 		framework.Must(t, os.WriteFile(config, content, 0o644))
 		poll.Eventually(t, framework.Timeout, "the network is there again", func() error {
-			if c := look(t); !c.HasFinding("network", preflight.OK, "", "") {
+			if c := look(t); !c.HasFinding("network", diagnostics.OK, "", "") {
 				return fmt.Errorf("there is %+v", c.Report.Findings)
 			}
 			return nil
@@ -104,8 +104,8 @@ func TestCheckReportsFailuresWithRemedies(t *testing.T) {
 	t.Run("no containerd", func(t *testing.T) {
 		framework.Must(t, node.Host.StopContainerd(t.Context()))
 		c := look(t)
-		c.RequireFinding("runtime", preflight.Failed, "the container runtime is not responding", "systemctl status containerd")
-		c.RequireFinding("images", preflight.Skipped, "", "")
+		c.RequireFinding("runtime", diagnostics.Failed, "the container runtime is not responding", "systemctl status containerd")
+		c.RequireFinding("images", diagnostics.Skipped, "", "")
 		c.RequireOK("link", "versions", "clock")
 		framework.Must(t, node.Host.StartContainerd(t.Context()))
 	})
@@ -130,7 +130,7 @@ func TestCheckDoesNotDisturbRunningNode(t *testing.T) {
 	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, node.NodeCommand[1:]...).RequireOK(framework.MachineChecks...)
 	c := framework.RunCheck(t, node.Host.Command, node.Env.Binary, "unix://"+node.Host.ContainerdSocket(), "--root-dir", node.RootDir(), "--pod-logs-dir", node.LogsDir())
 	c.RequireOK(framework.MachineChecks...)
-	c.RequireFinding("rights", preflight.Skipped, "--kubeconfig", "")
+	c.RequireFinding("rights", diagnostics.Skipped, "--kubeconfig", "")
 	poll.Eventually(t, framework.Timeout, "only the node's own process is on the host", func() error {
 		if now := framework.HostProcesses(t, node); !slices.Equal(now, processes) {
 			return fmt.Errorf("there were %v and are %v", processes, now)
@@ -142,7 +142,7 @@ func TestCheckDoesNotDisturbRunningNode(t *testing.T) {
 	}
 	stranger := slices.Clone(node.NodeCommand[1:])
 	stranger[slices.Index(stranger, "--host-ssh-known-hosts")+1] = os.DevNull
-	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, stranger...).RequireFinding("link", preflight.Failed, "", "ssh -v")
+	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, stranger...).RequireFinding("link", diagnostics.Failed, "", "ssh -v")
 }
 
 // TestCheckNetwork checks a host without a CNI configuration before its node has ever run.
@@ -159,8 +159,8 @@ func TestCheckNetwork(t *testing.T) {
 	}
 	local := framework.RunCheck(t, node.Host.Command, node.Env.Binary, "unix://"+node.Host.ContainerdSocket(), "--root-dir", node.RootDir(), "--pod-logs-dir", node.LogsDir())
 	for _, c := range []*framework.CheckResult{look(), local} {
-		c.RequireFinding("network", preflight.OK, "the node will install the built-in pod network", "")
-		c.RequireFinding("network", preflight.OK, "the data path works", "")
+		c.RequireFinding("network", diagnostics.OK, "the node will install the built-in pod network", "")
+		c.RequireFinding("network", diagnostics.OK, "the data path works", "")
 	}
 	if files, err := os.ReadDir(node.Host.CNIConfDir()); err != nil || len(files) > 0 {
 		t.Errorf("after the check, the CNI configuration directory has %v (%v), want it empty", files, err)
@@ -169,8 +169,8 @@ func TestCheckNetwork(t *testing.T) {
 	admin, err := node.Env.Cluster.UserKubeconfig("surveyor", "system:masters")
 	framework.Must(t, err)
 	c := look("--kubeconfig", admin, "--pod-cidr", netip.PrefixFrom(node.Host.Address(), 24).Masked().String())
-	c.RequireFinding("network", preflight.Failed, "overlaps the host's subnet", "--pod-cidr")
-	if c.HasFinding("network", preflight.Skipped, "Service CIDRs", "") {
+	c.RequireFinding("network", diagnostics.Failed, "overlaps the host's subnet", "--pod-cidr")
+	if c.HasFinding("network", diagnostics.Skipped, "Service CIDRs", "") {
 		t.Error("the Service CIDRs were not listed")
 	}
 
@@ -179,12 +179,12 @@ func TestCheckNetwork(t *testing.T) {
 	_, err = node.Host.ExecInNetwork(t.Context(), "nft", "add table inet own; add chain inet own forward { type filter hook forward priority 0; policy drop; }")
 	framework.Must(t, err)
 	c = look()
-	c.RequireFinding("network", preflight.OK, "Tombolo adds accept rules", "")
-	c.RequireFinding("network", preflight.Failed, "inet own forward", `iifname "tombolo0" accept`)
+	c.RequireFinding("network", diagnostics.OK, "Tombolo adds accept rules", "")
+	c.RequireFinding("network", diagnostics.Failed, "inet own forward", `iifname "tombolo0" accept`)
 
 	config := `{"cniVersion": "1.0.0", "name": "own", "plugins": [{"type": "bridge"}]}`
 	framework.Must(t, os.WriteFile(filepath.Join(node.Host.CNIConfDir(), "10-own.conflist"), []byte(config), 0o644))
-	look().RequireFinding("network", preflight.Failed, "missing from "+node.Host.CNIBinDir()+": loopback, bridge", "install the plugins")
+	look().RequireFinding("network", diagnostics.Failed, "missing from "+node.Host.CNIBinDir()+": loopback, bridge", "install the plugins")
 }
 
 // ahead is a clock that is one hour ahead.
@@ -218,8 +218,8 @@ func TestCheckDetectsClockSkew(t *testing.T) {
 	defer wg.Wait()
 	defer cancel()
 	c := framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, append(node.NodeCommand[1:len(node.NodeCommand):len(node.NodeCommand)], "--host", "tls://"+listener.Addr().String())...)
-	c.RequireFinding("clock", preflight.Failed, "ahead of this machine's", "timedatectl")
-	c.RequireFinding("versions", preflight.Warning, "on the host", "the same version on both ends")
+	c.RequireFinding("clock", diagnostics.Failed, "ahead of this machine's", "timedatectl")
+	c.RequireFinding("versions", diagnostics.Warning, "on the host", "the same version on both ends")
 	c.RequireOK("link", "runtime")
 }
 

@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/tombolo-dev/tombolo/internal/node/preflight"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/poll"
 	"github.com/tombolo-dev/tombolo/test/testbed"
@@ -46,7 +46,7 @@ func TestUnsupportedVersionSkewIsRejected(t *testing.T) {
 				}
 				return nil
 			})
-			framework.RunCheck(t, env.Cluster.Command, cmp.Or(node.NodeBinary, env.Binary), node.NodeCommand[1:]...).RequireFinding("link", preflight.Failed, why, tc.remedy)
+			framework.RunCheck(t, env.Cluster.Command, cmp.Or(node.NodeBinary, env.Binary), node.NodeCommand[1:]...).RequireFinding("link", diagnostics.Failed, why, tc.remedy)
 
 			tc.replace(t, env.Binary)
 			framework.Must(t, node.AwaitNodeReady(t.Context()))

@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/node/preflight"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testnet"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -45,7 +45,7 @@ func TestNetworkAgentOfADeploymentIsNotRun(t *testing.T) {
 	framework.Must(t, err)
 	framework.AwaitLog(t, node.HostProcess, "Serving nodes")
 	framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, slices.Concat(node.NodeCommand[1:], []string{"--kubeconfig", admin})...).
-		RequireFinding("network", preflight.Warning, "Deployment "+f.Namespace+"/typha", "patch deployment typha")
+		RequireFinding("network", diagnostics.Warning, "Deployment "+f.Namespace+"/typha", "patch deployment typha")
 
 	testnet.RunNode(f)
 	framework.Must(t, node.AwaitNodeReady(t.Context()))

@@ -128,7 +128,7 @@ func requireNetworkChecks(fixture *framework.Fixture, namespace string) {
 	}
 	for _, want := range []string{"can create leases[^ ]* in kube-node-lease, list", "list nodes, watch nodes", "watch networkpolicies", "the host accepts inbound connections"} {
 		if !slices.ContainsFunc(report.Findings, func(f diagnostics.Finding) bool {
-			return f.Status == diagnostics.FindingOK && regexp.MustCompile(want).MatchString(f.Message)
+			return f.Status == diagnostics.OK && regexp.MustCompile(want).MatchString(f.Message)
 		}) {
 			fixture.Errorf("tombolo check has no ok finding with %q:\n%s%s", want, response.GetStdout(), response.GetStderr())
 		}

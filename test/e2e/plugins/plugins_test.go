@@ -13,7 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/internal/node/preflight"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testplugin"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -46,7 +46,7 @@ func TestKubeletDirectoryIsMappedOnlyWithPlugins(t *testing.T) {
 		if kubelet, mapped := write(name); !kubelet || mapped {
 			t.Errorf("%s: the file is in the kubelet's directory: %t, in the root directory: %t", name, kubelet, mapped)
 		}
-		runChecks().RequireFinding("plugins", preflight.Skipped, "--plugins=false", "")
+		runChecks().RequireFinding("plugins", diagnostics.Skipped, "--plugins=false", "")
 		pod := f.AwaitPhase(d.CreatePod(name+"-claim"), v1.PodFailed)
 		if !strings.Contains(pod.Status.Message, "spec.resourceClaims (needs plugins: upgrade the host") {
 			t.Errorf("%s: the pod failed with %q", name, pod.Status.Message)
@@ -63,7 +63,7 @@ func TestKubeletDirectoryIsMappedOnlyWithPlugins(t *testing.T) {
 	if kubelet, mapped := write("on"); kubelet || !mapped {
 		t.Errorf("the file is in the kubelet's directory: %t, in the root directory: %t", kubelet, mapped)
 	}
-	runChecks().RequireFinding("plugins", preflight.OK, "is on a shared mount", "")
+	runChecks().RequireFinding("plugins", diagnostics.OK, "is on a shared mount", "")
 	d.AwaitDevice(d.CreatePod("claim"), 1)
 }
 

@@ -28,33 +28,19 @@ const (
 	metricsTimeout = 10 * time.Second
 )
 
-// clusterCheck is the ID of one of the plugin's own checks. The IDs are part of the stable JSON output.
-type clusterCheck string
-
+// The plugin's own checks.
 const (
-	checkPolicies   clusterCheck = "networkpolicy"
-	checkPodIPs     clusterCheck = "pod-ips"
-	checkMetrics    clusterCheck = "metrics"
-	checkDaemonSets clusterCheck = "daemonsets"
-	checkWebhooks   clusterCheck = "webhooks"
-	checkPods       clusterCheck = "pods"
-	checkCloud      clusterCheck = "cloud"
-	checkCNI        clusterCheck = "cni"
-	checkNFS        clusterCheck = "nfs"
-	checkOutdated   clusterCheck = "outdated"
+	checkPolicies   diagnostics.Check = "networkpolicy"
+	checkPodIPs     diagnostics.Check = "pod-ips"
+	checkMetrics    diagnostics.Check = "metrics"
+	checkDaemonSets diagnostics.Check = "daemonsets"
+	checkWebhooks   diagnostics.Check = "webhooks"
+	checkPods       diagnostics.Check = "pods"
+	checkCloud      diagnostics.Check = "cloud"
+	checkCNI        diagnostics.Check = "cni"
+	checkNFS        diagnostics.Check = "nfs"
+	checkOutdated   diagnostics.Check = "outdated"
 )
-
-func (c clusterCheck) ok(message string) []diagnostics.Finding {
-	return []diagnostics.Finding{{Check: string(c), Status: diagnostics.FindingOK, Message: message}}
-}
-
-func (c clusterCheck) skip(reason string) []diagnostics.Finding {
-	return []diagnostics.Finding{{Check: string(c), Status: diagnostics.FindingSkipped, Message: reason}}
-}
-
-func (c clusterCheck) warn(message, remedy string) []diagnostics.Finding {
-	return []diagnostics.Finding{{Check: string(c), Status: diagnostics.FindingWarning, Message: message, Remedy: remedy}}
-}
 
 // clusterView is the input of the cluster checks. Its methods are pure.
 type clusterView struct {
@@ -132,18 +118,18 @@ func (v *clusterView) metricsFindings() []diagnostics.Finding {
 	const effect = ", so kubectl top and the HPA lack this node's pods"
 	switch {
 	case v.metricsErr == nil:
-		return checkMetrics.ok("the resource metrics API has this node")
+		return checkMetrics.OK("the resource metrics API has this node")
 	case apierrors.IsNotFound(v.metricsAPIErr):
-		return checkMetrics.warn("the cluster has no resource metrics API"+effect, "install metrics-server; see docs/add-ons.md")
+		return checkMetrics.Warn("the cluster has no resource metrics API"+effect, "install metrics-server; see docs/add-ons.md")
 	case apierrors.IsForbidden(v.metricsErr):
-		return checkMetrics.skip("you lack the permission to get nodes.metrics.k8s.io")
+		return checkMetrics.Skip("you lack the permission to get nodes.metrics.k8s.io")
 	case !apierrors.IsNotFound(v.metricsErr):
-		return checkMetrics.warn("the resource metrics API failed"+effect+": "+v.metricsErr.Error(),
+		return checkMetrics.Warn("the resource metrics API failed"+effect+": "+v.metricsErr.Error(),
 			"run: kubectl describe apiservice v1beta1.metrics.k8s.io")
 	case v.row.Ready != v1.ConditionTrue:
-		return checkMetrics.skip("the Node has no resource metrics, and is not Ready")
+		return checkMetrics.Skip("the Node has no resource metrics, and is not Ready")
 	}
-	return checkMetrics.warn("the Node has no resource metrics"+effect, "metrics-server needs a signed serving certificate: "+
+	return checkMetrics.Warn("the Node has no resource metrics"+effect, "metrics-server needs a signed serving certificate: "+
 		enable("identity.approver.enabled", "--rotate-server-certificates")+
 		". If the node has one and is older than two minutes, read the log of metrics-server; see docs/add-ons.md")
 }

@@ -27,7 +27,7 @@ const (
 
 func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 	if err := cmp.Or(v.daemonSetsErr, v.podsErr); err != nil {
-		return checkDaemonSets.skip(err.Error())
+		return checkDaemonSets.Skip(err.Error())
 	}
 	var ready, substituted, left, elsewhere []string
 	for i := range v.daemonSets {
@@ -61,9 +61,9 @@ func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 		summary += "; meant for other nodes: " + strings.Join(elsewhere, ", ")
 	}
 	if v.eventsErr != nil {
-		findings = append(findings, checkDaemonSets.skip("denials by the host policy may be missing: "+v.eventsErr.Error())...)
+		findings = append(findings, checkDaemonSets.Skip("denials by the host policy may be missing: "+v.eventsErr.Error())...)
 	}
-	return append(checkDaemonSets.ok(summary), findings...)
+	return append(checkDaemonSets.OK(summary), findings...)
 }
 
 // podOf returns the DaemonSet's newest pod on the node, or nil.
@@ -81,12 +81,12 @@ func (v *clusterView) absent(ds *appsv1.DaemonSet, place placement) []diagnostic
 	subject := "DaemonSet " + qualifiedName(ds) + " is absent"
 	switch {
 	case len(place.obstacles) > 0:
-		return checkDaemonSets.warn(subject+": "+strings.Join(place.obstacles, ", and "),
+		return checkDaemonSets.Warn(subject+": "+strings.Join(place.obstacles, ", and "),
 			"if it belongs on the hosts, which can then read its Secrets, "+patchRemedy(ds, place.patch))
 	case v.row.Ready != v1.ConditionTrue:
-		return checkDaemonSets.skip(subject + " while the Node is not Ready")
+		return checkDaemonSets.Skip(subject + " while the Node is not Ready")
 	}
-	return checkDaemonSets.warn(subject+", although it selects this node",
+	return checkDaemonSets.Warn(subject+", although it selects this node",
 		"its pod may be rejected or unschedulable; run: kubectl -n "+ds.Namespace+" events --types=Warning")
 }
 
@@ -100,17 +100,17 @@ func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) []diagnostics.F
 	keepAway := "to keep it off " + scope + ", " + patchRemedy(ds, keepAwayPatch(&ds.Spec.Template.Spec, v.node))
 	switch denial := v.denialOf(pod); {
 	case pod.Status.Reason == agents.Reason:
-		return checkDaemonSets.warn(subject+isNetworkAgent+", which the built-in pod network replaces ("+agents.Reason+")",
+		return checkDaemonSets.Warn(subject+isNetworkAgent+", which the built-in pod network replaces ("+agents.Reason+")",
 			"its Pending pod can stall a rollout: upgrade the node, which then reports that pod as available")
 	case denial != "":
-		return checkDaemonSets.warn(subject+" is blocked: "+denial, "ask the host's owner to allow this (docs/host-policy.md); or, "+keepAway)
+		return checkDaemonSets.Warn(subject+" is blocked: "+denial, "ask the host's owner to allow this (docs/host-policy.md); or, "+keepAway)
 	case pod.Status.Reason != "" && pod.Status.Phase != v1.PodRunning:
-		return checkDaemonSets.warn(fmt.Sprintf("%s is blocked (%s): %s", subject, pod.Status.Reason, pod.Status.Message),
+		return checkDaemonSets.Warn(fmt.Sprintf("%s is blocked (%s): %s", subject, pod.Status.Reason, pod.Status.Message),
 			"remove that cause; or, "+keepAway)
 	case v.row.Ready != v1.ConditionTrue:
-		return checkDaemonSets.skip(subject + " is not ready while the Node is not Ready")
+		return checkDaemonSets.Skip(subject + " is not ready while the Node is not Ready")
 	}
-	return checkDaemonSets.warn(subject+" is not ready on this node", "run: "+kubectlFor("describe pod", pod))
+	return checkDaemonSets.Warn(subject+" is not ready on this node", "run: "+kubectlFor("describe pod", pod))
 }
 
 // denialOf returns the host policy's latest denial, or "". The denial of a sandbox, a volume or a probe appears only in events.

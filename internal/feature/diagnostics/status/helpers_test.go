@@ -31,7 +31,7 @@ func requireProblem(t *testing.T, findings []diagnostics.Finding, want string) {
 	t.Helper()
 	var got []string
 	for _, f := range findings {
-		if f.Status != diagnostics.FindingOK {
+		if f.Status != diagnostics.OK {
 			got = append(got, fmt.Sprintf("%s: %s -> %s", f.Status, f.Message, f.Remedy))
 		}
 	}

@@ -35,7 +35,7 @@ func (v *clusterView) networkFindings() []diagnostics.Finding {
 	default:
 		return slices.Concat(v.policyFindings(n), v.podIPFindings(n))
 	}
-	return slices.Concat(checkPolicies.skip(unknown), checkPodIPs.skip(unknown))
+	return slices.Concat(checkPolicies.Skip(unknown), checkPodIPs.Skip(unknown))
 }
 
 func (v *clusterView) policyFindings(n *diagnostics.Network) []diagnostics.Finding {
@@ -48,9 +48,9 @@ func (v *clusterView) policyFindings(n *diagnostics.Network) []diagnostics.Findi
 	case n.OwnCNI:
 		remedy = "unless the host's own CNI enforces them, " + useBuiltInNetwork + ", and " + remedy
 	case len(n.PolicyProblems) > 0:
-		return checkPolicies.warn(strings.Join(n.PolicyProblems, "; "), "see docs/network-policy.md")
+		return checkPolicies.Warn(strings.Join(n.PolicyProblems, "; "), "see docs/network-policy.md")
 	case n.NetworkPolicy:
-		return checkPolicies.ok("this node enforces NetworkPolicies")
+		return checkPolicies.OK("this node enforces NetworkPolicies")
 	}
 	selecting, others := v.policyNames()
 	switch {
@@ -61,9 +61,9 @@ func (v *clusterView) policyFindings(n *diagnostics.Network) []diagnostics.Findi
 	case len(others) > 0:
 		message += "; the cluster has " + abbreviate(others)
 	default:
-		return checkPolicies.ok(message + ", and no workload has one")
+		return checkPolicies.OK(message + ", and no workload has one")
 	}
-	return checkPolicies.warn(message, remedy)
+	return checkPolicies.Warn(message, remedy)
 }
 
 // policyNames returns the policies that select a pod of the node, and the others. It omits the chart's, whose pods never run on a host.
@@ -93,28 +93,28 @@ func (v *clusterView) podIPFindings(n *diagnostics.Network) []diagnostics.Findin
 	var findings []diagnostics.Finding
 	switch {
 	case n.Off != "" && n.OwnCNI:
-		return checkPodIPs.warn(off+n.Off, route)
+		return checkPodIPs.Warn(off+n.Off, route)
 	case n.Off != "":
-		return checkPodIPs.warn(off+n.Off, "remove that cause to turn on the cluster network (chart value cluster.network); see docs/network.md")
+		return checkPodIPs.Warn(off+n.Off, "remove that cause to turn on the cluster network (chart value cluster.network); see docs/network.md")
 	case n.OwnCNI:
-		findings = checkPodIPs.warn("the gateway cannot reach the pod IPs of a host with its own CNI", route)
+		findings = checkPodIPs.Warn("the gateway cannot reach the pod IPs of a host with its own CNI", route)
 	case n.Gateway == "":
-		findings = checkPodIPs.warn(noInbound, enable("gateway.enabled", "--gateway-service-account"))
+		findings = checkPodIPs.Warn(noInbound, enable("gateway.enabled", "--gateway-service-account"))
 	case n.NoInbound != "":
-		findings = checkPodIPs.warn(noInbound, n.NoInbound)
+		findings = checkPodIPs.Warn(noInbound, n.NoInbound)
 	default:
 		findings = v.gatewayFindings(n.Gateway)
 	}
 	if !n.PodToPod {
-		findings = append(findings, checkPodIPs.warn("this node's pods cannot reach pod IPs on ordinary nodes, except those of headless Services",
+		findings = append(findings, checkPodIPs.Warn("this node's pods cannot reach pod IPs on ordinary nodes, except those of headless Services",
 			enable("cluster.podToPod", "--pod-to-pod"))...)
 	}
 	for _, problem := range n.TrafficProblems {
-		findings = append(findings, checkPodIPs.warn(problem, "see docs/network.md")...)
+		findings = append(findings, checkPodIPs.Warn(problem, "see docs/network.md")...)
 	}
 	findings = append(findings, v.hostNetworkFindings(n)...)
 	if len(findings) == 0 {
-		return checkPodIPs.ok("the node, its host and the gateways are set up for pod IPs in both directions")
+		return checkPodIPs.OK("the node, its host and the gateways are set up for pod IPs in both directions")
 	}
 	return findings
 }
@@ -122,18 +122,18 @@ func (v *clusterView) podIPFindings(n *diagnostics.Network) []diagnostics.Findin
 // gatewayFindings returns nothing if all gateways with the service account are ready.
 func (v *clusterView) gatewayFindings(account string) []diagnostics.Finding {
 	if v.daemonSetsErr != nil {
-		return checkPodIPs.skip("the gateways were not checked: " + v.daemonSetsErr.Error())
+		return checkPodIPs.Skip("the gateways were not checked: " + v.daemonSetsErr.Error())
 	}
 	index := slices.IndexFunc(v.daemonSets, func(ds appsv1.DaemonSet) bool {
 		return ds.Namespace+"/"+ds.Spec.Template.Spec.ServiceAccountName == account
 	})
 	if index < 0 {
-		return checkPodIPs.warn("no DaemonSet has the gateway's service account "+account+"; without a gateway, "+noInbound,
+		return checkPodIPs.Warn("no DaemonSet has the gateway's service account "+account+"; without a gateway, "+noInbound,
 			"run tombolo gateway on every ordinary node (chart value gateway.enabled)")
 	}
 	ds := &v.daemonSets[index]
 	if s := ds.Status; s.NumberReady < max(1, s.DesiredNumberScheduled) {
-		return checkPodIPs.warn(fmt.Sprintf("%d of %d gateways are ready; without one, %s", s.NumberReady, s.DesiredNumberScheduled, noInbound),
+		return checkPodIPs.Warn(fmt.Sprintf("%d of %d gateways are ready; without one, %s", s.NumberReady, s.DesiredNumberScheduled, noInbound),
 			"run: "+kubectlFor("describe daemonset", ds))
 	}
 	return nil
@@ -153,12 +153,12 @@ func (v *clusterView) hostNetworkFindings(n *diagnostics.Network) (findings []di
 		}
 	}
 	if len(clients) > 0 && !n.HostNetworkRoutes {
-		findings = checkPodIPs.warn("hostNetwork pods cannot reach the cluster's Services and pod IPs: "+abbreviate(clients),
+		findings = checkPodIPs.Warn("hostNetwork pods cannot reach the cluster's Services and pod IPs: "+abbreviate(clients),
 			enable("cluster.hostNetworkRoutes", "--host-network-routes"))
 	}
 	if len(servers) > 0 && !n.HostNetworkInbound {
 		message := "the cluster reaches hostNetwork pods only if it has a route to the host: " + abbreviate(servers)
-		findings = append(findings, checkPodIPs.warn(message, enable("cluster.hostNetworkInbound", "--host-network-inbound"))...)
+		findings = append(findings, checkPodIPs.Warn(message, enable("cluster.hostNetworkInbound", "--host-network-inbound"))...)
 	}
 	return findings
 }

@@ -45,12 +45,12 @@ func nfsFindings(ctx context.Context, client kubernetes.Interface, row Row) []di
 	}
 	list, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
 	if err != nil {
-		return checkNFS.skip(RequestError("list nodes", err).Error())
+		return checkNFS.Skip(RequestError("list nodes", err).Error())
 	}
 	nodes := slices.DeleteFunc(list.Items, func(node v1.Node) bool { return !IsTombolo(&node) })
 	others := row.sameNFSClient(queryNodes(ctx, client, nodes))
 	if len(others) == 0 {
-		return checkNFS.ok("no other host reports the NFSv4 client identity " + row.NFSClientID)
+		return checkNFS.OK("no other host reports the NFSv4 client identity " + row.NFSClientID)
 	}
-	return checkNFS.warn(row.Name+", "+abbreviate(others)+": "+fmt.Sprintf(nfsProblem, row.NFSClientID), nfsRemedy)
+	return checkNFS.Warn(row.Name+", "+abbreviate(others)+": "+fmt.Sprintf(nfsProblem, row.NFSClientID), nfsRemedy)
 }

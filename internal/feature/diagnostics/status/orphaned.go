@@ -17,18 +17,18 @@ import (
 )
 
 // checkMachines is the check for machines that have no autoscaler, and for pools that an uninstall keeps empty.
-const checkMachines clusterCheck = "machines"
+const checkMachines diagnostics.Check = "machines"
 
 // orphanFindings names the machines that have no autoscaler, in all namespaces.
 func orphanFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
 	pools, err := inventory.FindOrphaned(ctx, client, "")
 	if err != nil {
-		return checkMachines.skip(err.Error())
+		return checkMachines.Skip(err.Error())
 	}
 	for _, pool := range pools {
 		machines, err := inventory.Read(ctx, client, pool.Secret)
 		if err != nil {
-			findings = append(findings, checkMachines.warn("pool "+pool.Name+" has no autoscaler, and its machines are unknown", err.Error())...)
+			findings = append(findings, checkMachines.Warn("pool "+pool.Name+" has no autoscaler, and its machines are unknown", err.Error())...)
 		}
 		findings = append(findings, OrphanWarning(ctx, client, pool, machines)...)
 	}
@@ -47,7 +47,7 @@ func OrphanWarning(
 		names = append(names, m.Name)
 	}
 	message := fmt.Sprintf("pool %s has no autoscaler, and its machines %s may still be billed", pool.Name, strings.Join(names, ", "))
-	return checkMachines.warn(message, orphanRemedy(ctx, client, pool))
+	return checkMachines.Warn(message, orphanRemedy(ctx, client, pool))
 }
 
 // orphanRemedy follows docs/gitops.md. It advises deleting the Secret with the CA only if no pool of that name is left to use it.

@@ -48,7 +48,7 @@ func otherPolicyFindings(ctx context.Context, client kubernetes.Interface, disco
 		}
 		objects, err := listMetadata(ctx, client, k.group+"/"+k.version+"/"+k.resource, "limit", "1")
 		if err != nil {
-			findings = append(findings, checkPolicies.skip(RequestError("list "+k.resource+"."+k.group, err).Error())...)
+			findings = append(findings, checkPolicies.Skip(RequestError("list "+k.resource+"."+k.group, err).Error())...)
 		} else if len(objects) > 0 {
 			found = append(found, k.kind+"."+k.group)
 		}
@@ -56,7 +56,7 @@ func otherPolicyFindings(ctx context.Context, client kubernetes.Interface, disco
 	if len(found) == 0 {
 		return findings
 	}
-	return append(findings, checkPolicies.warn("the hosts ignore these kinds of the cluster's network policies: "+strings.Join(found, ", "),
+	return append(findings, checkPolicies.Warn("the hosts ignore these kinds of the cluster's network policies: "+strings.Join(found, ", "),
 		"write the rules for pods on hosts as NetworkPolicies of networking.k8s.io; see docs/network-policy.md")...)
 }
 

@@ -27,13 +27,13 @@ type onDeleteWorkload struct {
 func outdatedFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists) (findings []diagnostics.Finding) {
 	workloads, err := onDeleteWorkloads(ctx, client, lists)
 	if err != nil {
-		return checkOutdated.skip(err.Error())
+		return checkOutdated.Skip(err.Error())
 	}
 	for _, w := range workloads {
 		selector := w.selector + "," + appsv1.ControllerRevisionHashLabelKey + "!=" + w.revision
 		pods, err := client.CoreV1().Pods(w.GetNamespace()).List(ctx, metav1.ListOptions{LabelSelector: selector})
 		if err != nil {
-			return append(findings, checkOutdated.skip(RequestError("list pods in namespace "+w.GetNamespace(), err).Error())...)
+			return append(findings, checkOutdated.Skip(RequestError("list pods in namespace "+w.GetNamespace(), err).Error())...)
 		}
 		if w.revision == "" || len(pods.Items) == 0 {
 			continue
@@ -45,7 +45,7 @@ func outdatedFindings(ctx context.Context, client kubernetes.Interface, lists *w
 		message := qualifiedName(w) + " has outdated pods: " + abbreviate(names)
 		remedy := fmt.Sprintf("delete each pod when its connections may be reset; list them with: kubectl -n %s get pods -o wide -l '%s'",
 			w.GetNamespace(), selector)
-		findings = append(findings, checkOutdated.warn(message, remedy)...)
+		findings = append(findings, checkOutdated.Warn(message, remedy)...)
 	}
 	return findings
 }

@@ -45,15 +45,15 @@ func (v *clusterView) observePlatform(ctx context.Context, client kubernetes.Int
 func (v *clusterView) cloudFindings() (findings []diagnostics.Finding) {
 	const deletes = "'s cloud controller manager deletes this Node, and so its pods, while it is NotReady"
 	if v.row.NetworkUnavailable {
-		findings = checkCloud.warn(routeProblem, routeRemedy)
+		findings = checkCloud.Warn(routeProblem, routeRemedy)
 	}
 	switch {
 	case v.nodesErr != nil:
-		return append(findings, checkCloud.skip(v.nodesErr.Error())...)
+		return append(findings, checkCloud.Skip(v.nodesErr.Error())...)
 	case v.hasProvider("linode") && v.hasAvoidableIP():
-		return append(findings, checkCloud.warn("Linode"+deletes, useHostname)...)
+		return append(findings, checkCloud.Warn("Linode"+deletes, useHostname)...)
 	case v.hasProvider("vsphere") && !slices.ContainsFunc(v.daemonSets, skipsNodeDeletion):
-		return append(findings, checkCloud.warn("by default, vSphere"+deletes,
+		return append(findings, checkCloud.Warn("by default, vSphere"+deletes,
 			"set SKIP_NODE_DELETION=true in that controller's environment; it then also keeps the Nodes of deleted VMs")...)
 	}
 	return findings
@@ -81,10 +81,10 @@ func (v *clusterView) cniFindings() (findings []diagnostics.Finding) {
 		ds := &v.daemonSets[i]
 		switch pod := v.podOf(ds); {
 		case enablesCalicoBPF(ds) && v.hasAvoidableIP():
-			findings = append(findings, checkCNI.warn("DaemonSet "+qualifiedName(ds)+" enables Calico's eBPF data plane, "+
+			findings = append(findings, checkCNI.Warn("DaemonSet "+qualifiedName(ds)+" enables Calico's eBPF data plane, "+
 				"which treats the Node's IP as that of a machine, so other nodes may not reach the node pod", useHostname)...)
 		case pod != nil && pod.Labels["k8s-app"] == "cilium" && podrules.Substituted(&pod.Status):
-			findings = append(findings, checkCNI.warn("cilium status reports errors and its --wait never passes, because it cannot exec into pod "+
+			findings = append(findings, checkCNI.Warn("cilium status reports errors and its --wait never passes, because it cannot exec into pod "+
 				qualifiedName(pod)+", which this node does not run", ciliumRemedy(ds, v.node))...)
 		}
 	}

@@ -53,7 +53,7 @@ func describeWait(pod, message string) string {
 // leave many.
 func (v *clusterView) podFindings() (findings []diagnostics.Finding) {
 	if v.podsErr != nil {
-		return checkPods.skip(v.podsErr.Error())
+		return checkPods.Skip(v.podsErr.Error())
 	}
 	var failed []string
 	for i := range v.pods {
@@ -67,21 +67,21 @@ func (v *clusterView) podFindings() (findings []diagnostics.Finding) {
 			if warning := v.lastWarning(pod); warning != "" {
 				remedy = "its last warning is " + warning + "; " + remedy
 			}
-			findings = append(findings, checkPods.warn(describeWait(qualifiedName(pod), problem.Detail), remedy)...)
+			findings = append(findings, checkPods.Warn(describeWait(qualifiedName(pod), problem.Detail), remedy)...)
 		default:
 			message := "pod " + qualifiedName(pod) + ": " + problem.Explain(v.lastWarning(pod))
-			findings = append(findings, checkPods.warn(message, "run: "+kubectlFor("describe pod", pod))...)
+			findings = append(findings, checkPods.Warn(message, "run: "+kubectlFor("describe pod", pod))...)
 		}
 	}
 	if len(failed) > 0 {
-		findings = append(findings, checkPods.warn("these pods have failed: "+abbreviate(failed),
+		findings = append(findings, checkPods.Warn("these pods have failed: "+abbreviate(failed),
 			"run: kubectl get pods -A --field-selector status.phase=Failed,spec.nodeName="+v.node.Name)...)
 	}
 	if v.eventsErr != nil {
-		findings = append(findings, checkPods.skip("the pods' Warning events may be missing: "+v.eventsErr.Error())...)
+		findings = append(findings, checkPods.Skip("the pods' Warning events may be missing: "+v.eventsErr.Error())...)
 	}
 	if len(findings) == 0 {
-		return checkPods.ok("every pod on this node is ready or has succeeded")
+		return checkPods.OK("every pod on this node is ready or has succeeded")
 	}
 	return findings
 }

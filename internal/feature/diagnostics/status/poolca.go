@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	checkPoolCA clusterCheck = "pool-ca"
+	checkPoolCA diagnostics.Check = "pool-ca"
 	// caWarningTime is how long before its end a CA gets a warning. Its pool has failed to extend it for years by then.
 	caWarningTime = 365 * 24 * time.Hour
 )
@@ -43,12 +43,12 @@ func poolCAFindings(ctx context.Context, client kubernetes.Interface, matches fu
 
 func trustFindings(pool poolstore.Pool, trust poolstore.Trust, now time.Time) (findings []diagnostics.Finding) {
 	if end := trust.CA.Certificate().NotAfter; end.Sub(now) < caWarningTime {
-		findings = append(findings, checkPoolCA.warn(
+		findings = append(findings, checkPoolCA.Warn(
 			fmt.Sprintf("the CA of pool %s is valid only until %s, after which its hosts cannot renew their certificates", pool.Name, end.Format(time.DateOnly)),
 			"upgrade the node pods, which extend the CA since 0.10, or find the cause in their log")...)
 	}
 	if trust.Next != nil {
-		findings = append(findings, checkPoolCA.warn(
+		findings = append(findings, checkPoolCA.Warn(
 			fmt.Sprintf("the rotation of the CA of pool %s is not finished, so the old key is still valid", pool.Name),
 			fmt.Sprintf("run: kubectl tombolo rotate-ca --finish --namespace %s --pool %s", pool.Secret.Namespace, pool.Name))...)
 	}

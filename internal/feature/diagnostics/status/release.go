@@ -21,7 +21,7 @@ import (
 )
 
 // checkRelease is the check of the objects that the chart has rendered.
-const checkRelease clusterCheck = "release"
+const checkRelease diagnostics.Check = "release"
 
 // workloadRole is the job of a workload of the chart, as _resources.tpl names it.
 type workloadRole string
@@ -81,7 +81,7 @@ func releaseFindings(ctx context.Context, client kubernetes.Interface, lists *wo
 // succeeded reports whether err is nil, and otherwise records the request as skipped.
 func (v *releaseView) succeeded(request string, err error) bool {
 	if err != nil {
-		v.skipped = append(v.skipped, checkRelease.skip(RequestError(request, err).Error())...)
+		v.skipped = append(v.skipped, checkRelease.Skip(RequestError(request, err).Error())...)
 	}
 	return err == nil
 }
@@ -90,7 +90,7 @@ func (v *releaseView) succeeded(request string, err error) bool {
 func (v *releaseView) addWorkloads(lists *workloadLists) {
 	for _, err := range []error{lists.poolsErr, lists.deploymentsErr, lists.gatewaysErr} {
 		if err != nil {
-			v.skipped = append(v.skipped, checkRelease.skip(err.Error())...)
+			v.skipped = append(v.skipped, checkRelease.Skip(err.Error())...)
 		}
 	}
 	v.pools = lists.pools

@@ -39,10 +39,11 @@ func (v *releaseView) slotPodFindings() (findings []diagnostics.Finding) {
 		remedy := "correct the cause, and set the chart value priorityClassName if the cluster is full; until then, only slots that have a pod get new machines"
 		if pod := v.stuckPod(pool); pod != nil {
 			message := "the slot's pod " + qualifiedName(pod) + " has not started: " + diagnostics.ProblemOf(pod).Explain("")
-			findings = append(findings, checkRelease.warn(message, remedy)...)
+			findings = append(findings, checkRelease.Warn(message, remedy)...)
 		} else if wanted := ptr.Deref(pool.Spec.Replicas, 1); pool.Status.Replicas < wanted {
 			message := fmt.Sprintf("only %d of the %d pods of %s exist", pool.Status.Replicas, wanted, qualifiedName(pool))
-			findings = append(findings, checkRelease.warn(message, "if this persists, see the StatefulSet's events for a ResourceQuota or a policy")...)
+			findings = append(findings, checkRelease.Warn(
+				message, "if this persists, see the StatefulSet's events for a ResourceQuota or a policy")...)
 		}
 	}
 	return findings

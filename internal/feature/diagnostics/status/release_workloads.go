@@ -66,7 +66,7 @@ func (v *releaseView) requestFindings() (findings []diagnostics.Finding) {
 		if role == roleSlot || role == roleNode {
 			remedy += "; the resources of an entry in pools or nodes override that value"
 		}
-		findings = append(findings, checkRelease.warn(message, remedy)...)
+		findings = append(findings, checkRelease.Warn(message, remedy)...)
 	}
 	return findings
 }
@@ -81,7 +81,7 @@ func (v *releaseView) priorityFindings() []diagnostics.Finding {
 	if len(names) == 0 {
 		return nil
 	}
-	return checkRelease.warn(
+	return checkRelease.Warn(
 		"the pods of "+abbreviate(names)+" have no PriorityClass, so a drain or a failover leaves them Pending in a full cluster",
 		"set the chart value priorityClassName; the chart creates no class with rbac.create=false, or under a ResourceQuota on priorities")
 }
@@ -90,7 +90,7 @@ func (v *releaseView) priorityFindings() []diagnostics.Finding {
 func (v *releaseView) poolFindings() (findings []diagnostics.Finding) {
 	for _, w := range v.workloads {
 		if w.hosts > largePool && !w.onDemand {
-			findings = append(findings, checkRelease.ok(fmt.Sprintf("each of the %d slots of %s reserves %s of CPU, also while it is free",
+			findings = append(findings, checkRelease.OK(fmt.Sprintf("each of the %d slots of %s reserves %s of CPU, also while it is free",
 				w.hosts, qualifiedName(w), w.request(v1.ResourceCPU)))...)
 		}
 	}
@@ -100,13 +100,13 @@ func (v *releaseView) poolFindings() (findings []diagnostics.Finding) {
 			continue
 		}
 		if minutes := upgradeMinutes(pool); minutes > helmTimeoutMinutes {
-			findings = append(findings, checkRelease.ok(fmt.Sprintf("Helm needs --timeout %dm to wait for an upgrade or a rollback of %s",
+			findings = append(findings, checkRelease.OK(fmt.Sprintf("Helm needs --timeout %dm to wait for an upgrade or a rollback of %s",
 				minutes, qualifiedName(pool)))...)
 		}
 		unfinished := pool.Status.UpdatedReplicas < pool.Status.Replicas && pool.Status.ReadyReplicas < pool.Status.Replicas
 		if unfinished && stalledRolloutVersion.MatchString(v.server.Version) {
 			message := "Kubernetes 1.35.0 to 1.35.3 does not update " + qualifiedName(pool) + " while it has an unready pod"
-			findings = append(findings, checkRelease.warn(message, "after a rollback, delete the pool's unready pods")...)
+			findings = append(findings, checkRelease.Warn(message, "after a rollback, delete the pool's unready pods")...)
 		}
 	}
 	return findings

@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	checkRollouts clusterCheck = "rollouts"
+	checkRollouts diagnostics.Check = "rollouts"
 	// nodesPerRollout is the number of offline Nodes that the warning about a rollout names.
 	nodesPerRollout = 10
 )
@@ -41,7 +41,7 @@ type rollout struct {
 func rolloutFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
 	daemonSets, err := client.AppsV1().DaemonSets("").List(ctx, metav1.ListOptions{})
 	if err != nil {
-		return checkRollouts.skip(RequestError("list daemonsets in all namespaces", err).Error())
+		return checkRollouts.Skip(RequestError("list daemonsets in all namespaces", err).Error())
 	}
 	rolling := slices.DeleteFunc(daemonSets.Items, func(ds appsv1.DaemonSet) bool { return !isRolling(&ds) })
 	if len(rolling) == 0 {
@@ -49,7 +49,7 @@ func rolloutFindings(ctx context.Context, client kubernetes.Interface) (findings
 	}
 	offline, err := offlineNodes(ctx, client)
 	if err != nil {
-		return checkRollouts.skip(err.Error())
+		return checkRollouts.Skip(err.Error())
 	}
 	if len(offline) == 0 {
 		return nil
@@ -57,7 +57,7 @@ func rolloutFindings(ctx context.Context, client kubernetes.Interface) (findings
 	for i := range rolling {
 		r := &rollout{ds: &rolling[i], offline: offline}
 		if err := r.observe(ctx, client); err != nil {
-			findings = append(findings, checkRollouts.skip(err.Error())...)
+			findings = append(findings, checkRollouts.Skip(err.Error())...)
 			continue
 		}
 		findings = append(findings, r.findings()...)
@@ -225,6 +225,6 @@ func (r *rollout) findings() []diagnostics.Finding {
 	}
 	value := len(n.stalling) + n.queuedOffline + max(b.nodes, busy+1)
 	patch := fmt.Sprintf(`{"spec":{"updateStrategy":{"rollingUpdate":{%q:%d}}}}`, b.field, value)
-	return checkRollouts.warn(message, fmt.Sprintf("to update the other Nodes, raise %s to %d in its chart or run: %s --type=merge -p '%s'",
+	return checkRollouts.Warn(message, fmt.Sprintf("to update the other Nodes, raise %s to %d in its chart or run: %s --type=merge -p '%s'",
 		b.field, value, kubectlFor("patch daemonset", r.ds), patch))
 }

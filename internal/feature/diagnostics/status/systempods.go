@@ -21,7 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-const checkSystemPods clusterCheck = "system-pods"
+const checkSystemPods diagnostics.Check = "system-pods"
 
 // systemPods is the input of the check for pods on hosts that serve the whole cluster. Its methods are pure, except for observe.
 type systemPods struct {
@@ -37,7 +37,7 @@ type systemPods struct {
 func systemPodFindings(ctx context.Context, client kubernetes.Interface) []diagnostics.Finding {
 	var s systemPods
 	if err := s.observe(ctx, client); err != nil {
-		return checkSystemPods.skip(err.Error())
+		return checkSystemPods.Skip(err.Error())
 	}
 	return s.findings()
 }
@@ -118,7 +118,7 @@ func (s *systemPods) findings() (findings []diagnostics.Finding) {
 		if agents.IsKonnectivity(&pods[0].ObjectMeta) {
 			message = fmt.Sprintf("%s runs a Konnectivity agent on a host (%s), so %s", name, abbreviate(places), agents.KonnectivityRisk)
 		}
-		findings = append(findings, checkSystemPods.warn(message, s.remedy(pods))...)
+		findings = append(findings, checkSystemPods.Warn(message, s.remedy(pods))...)
 	}
 	return findings
 }

@@ -24,7 +24,7 @@ const uninstallHooks = "app.kubernetes.io/name=tombolo-uninstall"
 func uninstallFindings(ctx context.Context, client kubernetes.Interface) (findings []diagnostics.Finding) {
 	jobs, err := client.BatchV1().Jobs("").List(ctx, metav1.ListOptions{LabelSelector: uninstallHooks})
 	if err != nil {
-		return checkMachines.skip(RequestError("list jobs in all namespaces", err).Error())
+		return checkMachines.Skip(RequestError("list jobs in all namespaces", err).Error())
 	}
 	for _, job := range jobs.Items {
 		if slices.ContainsFunc(job.Status.Conditions, finishesJob) {
@@ -33,7 +33,7 @@ func uninstallFindings(ctx context.Context, client kubernetes.Interface) (findin
 		message := fmt.Sprintf("the Job %s/%s is uninstalling its release, whose pools start no machine while it runs", job.Namespace, job.Name)
 		remedy := fmt.Sprintf("see kubectl -n %s describe job,pod -l %s; %s",
 			job.Namespace, uninstallHooks, inventory.AbortAdvice(job.Namespace, job.Name))
-		findings = append(findings, checkMachines.warn(message, remedy)...)
+		findings = append(findings, checkMachines.Warn(message, remedy)...)
 	}
 	return findings
 }

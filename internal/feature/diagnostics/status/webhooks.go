@@ -32,19 +32,19 @@ type webhook struct {
 func webhookFindings(ctx context.Context, client kubernetes.Interface, node *v1.Node) []diagnostics.Finding {
 	hooks, err := webhooksOnHosts(ctx, client, node)
 	if err != nil {
-		return checkWebhooks.skip(err.Error())
+		return checkWebhooks.Skip(err.Error())
 	}
 	if len(hooks) == 0 {
 		return nil
 	}
 	pod, namespace, err := findNodePod(ctx, client, node)
 	if err != nil {
-		return checkWebhooks.skip(err.Error())
+		return checkWebhooks.Skip(err.Error())
 	}
 	var findings []diagnostics.Finding
 	for _, hook := range hooks {
 		if pod != nil && hook.selects(pod, namespace) {
-			findings = append(findings, checkWebhooks.warn(
+			findings = append(findings, checkWebhooks.Warn(
 				fmt.Sprintf("the webhook %s of %s must admit this node's pod, but runs only on hosts, so that pod could not be replaced",
 					hook.Name, hook.configuration),
 				fmt.Sprintf("add {key: %s, operator: NotIn, values: [%s]} to its namespaceSelector, or run a replica on an ordinary node",
