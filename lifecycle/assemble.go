@@ -119,8 +119,8 @@ func newPodView(o Options) *podView {
 		digestPeriod = quietDigestPeriod
 	}
 	cache := pleg.New(pleg.Options{
-		Runtime: o.Runtime, Watcher: o.Host, Labels: o.Identity.Labels(), Clock: o.Clock, Logger: part(o.Logger, "pleg"),
-		DigestPeriod: digestPeriod, Registerer: o.Registerer,
+		Runtime: o.Runtime, Batches: o.Batches, Watcher: o.Host, Labels: o.Identity.Labels(), DigestPeriod: digestPeriod,
+		Clock: o.Clock, Logger: part(o.Logger, "pleg"), Registerer: o.Registerer,
 	})
 	workers := podworker.NewUnstarted(podworker.Options{
 		Cache: cache, Clock: o.Clock, Warn: eventRecorder{o.Recorder}.warn,
@@ -187,6 +187,7 @@ func newPodSteps(
 	results := &lateProbeResults{}
 	syncer := podsync.New(podsync.Options{
 		Runtime:         o.Runtime,
+		Batches:         o.Batches,
 		Images:          images,
 		Volumes:         volumes,
 		Killer:          term,
@@ -238,7 +239,7 @@ func newPodSteps(
 			exits: exits, messages: messages, killer: killer, podIPs: ips, machine: o.Machine, plugins: o.Plugins,
 			families: o.families, clock: o.Clock, metrics: metrics, clockMayLag: o.ClockMayLag,
 		},
-		stopper: &podStopper{term: term, pleg: view.pleg, messages: messages, identity: o.Identity, recorder: recorder, clock: o.Clock},
+		stopper: &podStopper{term: term, pleg: view.pleg, messages: messages, batches: o.Batches, recorder: recorder, clock: o.Clock},
 		status:  statuses, killer: killer, podView: view, sync: syncer, probes: probes, exits: exits,
 		volumes: volumes, gc: collector, machine: o.Machine, objects: o.Objects, plugins: o.Plugins,
 		recorder: recorder, clock: o.Clock, log: o.Logger,

@@ -20,6 +20,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
@@ -50,10 +51,11 @@ type Runtime interface {
 	exithook.Runtime
 }
 
-// Options configure New. Source, Runtime, Host, Machine, Objects, Sink, Recorder, Identity and Clock are required.
+// Options configure New. Source, Runtime, Batches, Host, Machine, Objects, Sink, Recorder, Identity and Clock are required.
 type Options struct {
 	Source  PodSource
 	Runtime Runtime
+	Batches batch.Calls
 	Host    host.Host
 	Machine Machine
 	// Polls, if set, aligns the periodic calls to the host, so that they share packets.
@@ -114,8 +116,8 @@ func (o *Options) validate() error {
 	var errs []error
 	for name, missing := range map[string]bool{
 		"Source": o.Source == nil, "Runtime": o.Runtime == nil, "Host": o.Host == nil, "Machine": o.Machine == nil,
-		"Objects": o.Objects == nil,
-		"Sink":    o.Sink == nil, "Recorder": o.Recorder == nil, "Clock": o.Clock == nil,
+		"Batches": o.Batches == nil, "Objects": o.Objects == nil, "Sink": o.Sink == nil,
+		"Recorder": o.Recorder == nil, "Clock": o.Clock == nil,
 		"Identity": o.Identity.Cluster == "" || o.Identity.Node == "",
 	} {
 		if missing {

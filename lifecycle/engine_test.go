@@ -22,6 +22,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -75,7 +76,8 @@ func (w *world) start() {
 	w.metrics = prometheus.NewRegistry()
 	e, err := New(Options{
 		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable, Admit: w.admit, CheckPodIP: w.checkPodIP,
-		Source: w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
+		Runtime: w.cri.Client(), Batches: batch.Unbatched(w.cri.Client()),
+		Source: w.api.source(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 		Recorder: w.recorder, Identity: testIdentity,
 		Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: w.maxPods}, PartialSource: w.partialSource,
 		Node: w.node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),

@@ -26,7 +26,7 @@ type podStopper struct {
 	term     *termination.Terminator
 	pleg     *pleg.PLEG
 	messages *messages
-	identity cri.Identity
+	batches  batch.Calls
 	recorder eventRecorder
 	clock    clock.WithTicker
 }
@@ -58,17 +58,26 @@ func (s *podStopper) stop(ctx context.Context, req termination.Request) (*cri.Po
 	if req.Pod != nil {
 		reading.Go(func() { texts = s.messages.readStopped(ctx, req.Status) })
 	}
-	batched, inspection := batch.WithRequest(ctx, s.identity, req.Status.UID, s.clock.Now())
-	if err := s.term.StopSandboxes(batched, req.Status); err != nil {
+	inspection, err := s.stopSandboxes(ctx, req.Status)
+	if err != nil {
 		return nil, s.stopFailed(ctx, req, err)
 	}
-	after, err := s.observeStopped(ctx, inspection)
+	after, err := s.observeStopped(ctx, req.Status.UID, inspection)
 	if err != nil {
 		return nil, err
 	}
 	reading.Wait()
 	s.messages.putAll(req.Status.UID, texts)
 	return after, nil
+}
+
+// stopSandboxes returns the inspection that followed the last stop, or nil.
+func (s *podStopper) stopSandboxes(ctx context.Context, rs *cri.PodStatus) (inspection *batch.Inspection, err error) {
+	err = termination.StopSandboxes(rs, func(id string) (err error) {
+		inspection, err = s.batches.StopSandboxAndInspect(ctx, rs.UID, id)
+		return err
+	})
+	return inspection, err
 }
 
 func (s *podStopper) stopFailed(ctx context.Context, req termination.Request, err error) error {
@@ -87,16 +96,16 @@ func (s *podStopper) observe(ctx context.Context, uid types.UID) (*cri.PodStatus
 
 // observeStopped returns the pod's status from the inspection that followed its stop, or else from a relist. It returns an error
 // if any container may still be running.
-func (s *podStopper) observeStopped(ctx context.Context, inspection *batch.Request) (after *cri.PodStatus, err error) {
-	s.pleg.MarkStopped(inspection.UID)
+func (s *podStopper) observeStopped(ctx context.Context, uid types.UID, inspection *batch.Inspection) (after *cri.PodStatus, err error) {
+	s.pleg.MarkStopped(uid)
 	if after = s.pleg.Offer(ctx, inspection); after == nil {
-		if after, err = s.observe(ctx, inspection.UID); err != nil {
+		if after, err = s.observe(ctx, uid); err != nil {
 			return nil, err
 		}
 	}
 	for _, cs := range slices.Concat(after.Containers, after.ExitHooks) {
 		if cs.MayRun() {
-			return nil, fmt.Errorf("container %q of pod %s is %s after it was stopped", cs.Name, inspection.UID, cs.State)
+			return nil, fmt.Errorf("container %q of pod %s is %s after it was stopped", cs.Name, uid, cs.State)
 		}
 	}
 	return after, nil

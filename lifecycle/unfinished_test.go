@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -37,7 +38,8 @@ func TestUnfinishedPods(t *testing.T) {
 		}
 
 		idle, err := New(Options{
-			Source: w.api.source(), Runtime: w.cri.Client(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
+			Runtime: w.cri.Client(), Batches: batch.Unbatched(w.cri.Client()),
+			Source: w.api.source(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 			Recorder: w.recorder, Identity: testIdentity, Settings: settings.Pods{MaxPods: w.maxPods},
 			Clock: w.engine.opts.Clock, Logger: w.engine.opts.Logger,
 		})

@@ -59,7 +59,7 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 	handle, hooks, settings := &engine.Handle{}, &component.Hooks{}, o.podSettings()
 	host := engine.New(engine.Options{
 		Handle: handle, Settings: settings, Identity: cri.Identity{Cluster: o.ClusterID, Node: o.Name},
-		CRI: conn.CRI, Extensions: conn.Extensions, Host: conn.Host, Target: conn.Target, HostIPs: o.HostIPs,
+		CRI: conn.CRI, Extensions: conn.Extensions, Host: conn.Host, Remote: conn.Remote, Target: conn.Target, HostIPs: o.HostIPs,
 		Link: func() (time.Time, error) { state := conn.State(); return state.Since, state.Err }, LastSeen: conn.LastSeen,
 		Observer: cri.NewMetrics(a.metrics), Clock: o.Clock, Logger: o.Logger, Registerer: a.metrics,
 	})

@@ -25,6 +25,15 @@ const MaxMessageBytes = 16 << 20
 // apiVersion is the client version that the kubelet sends in a Version request. Runtimes ignore it.
 const apiVersion = "0.1.0"
 
+// The kubelet's names of the operations that can begin a batch.
+const (
+	OperationRunSandbox      = "run_podsandbox"
+	OperationStopSandbox     = "stop_podsandbox"
+	OperationListSandboxes   = "list_podsandbox"
+	OperationCreateContainer = "create_container"
+	OperationStartContainer  = "start_container"
+)
+
 // Client calls the runtime and image services of one container runtime.
 //
 // Errors carry the runtime's message without a prefix, because events show it to users and some runtimes start it with a
@@ -71,12 +80,12 @@ func NewClient(conn grpc.ClientConnInterface, o ClientOptions) *Client {
 
 // Version returns the runtime's name and version.
 func (c *Client) Version(ctx context.Context) (*runtimeapi.VersionResponse, error) {
-	return call(ctx, c, "version", c.timeout, c.runtime.Version, &runtimeapi.VersionRequest{Version: apiVersion})
+	return Call(ctx, c, "version", c.timeout, c.runtime.Version, &runtimeapi.VersionRequest{Version: apiVersion})
 }
 
 // Status returns the runtime's conditions and runtime handlers, without verbose info.
 func (c *Client) Status(ctx context.Context) (*runtimeapi.StatusResponse, error) {
-	return call(ctx, c, "status", c.timeout, c.runtime.Status, &runtimeapi.StatusRequest{})
+	return Call(ctx, c, "status", c.timeout, c.runtime.Status, &runtimeapi.StatusRequest{})
 }
 
 // noDeadline is the timeout of an RPC that only the caller's context bounds.
@@ -92,8 +101,17 @@ func (c *Client) awaitDeadline(ctx context.Context) {
 	}
 }
 
-// call issues one RPC with a timeout and the raised message size limit, classifies the error and notifies the observer.
-func call[Req, Resp any](
+// ObserveStart classifies the result of a StartContainer that the host made on this client's behalf, and notifies the Observer.
+func (c *Client) ObserveStart(ctx context.Context, err error) error {
+	err = classify(ctx, err, noDeadline)
+	if c.observe != nil {
+		c.observe.Observe(OperationStartContainer, 0, err)
+	}
+	return err
+}
+
+// Call issues one RPC with a timeout and the raised message size limit, classifies the error and notifies the observer.
+func Call[Req, Resp any](
 	ctx context.Context, c *Client, operation string, timeout time.Duration,
 	rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
 ) (Resp, error) {

@@ -15,13 +15,13 @@ import (
 
 // ListContainers returns this node's containers in any state. A non-empty uid restricts the list to that pod.
 func (c *Client) ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error) {
-	return c.SelectContainers(ctx, c.selector(uid))
+	return c.SelectContainers(ctx, c.Selector(uid))
 }
 
 // ContainerStatus returns the status of one container.
 func (c *Client) ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error) {
 	req := &runtimeapi.ContainerStatusRequest{ContainerId: id}
-	resp, err := call(ctx, c, "container_status", c.timeout, c.runtime.ContainerStatus, req)
+	resp, err := Call(ctx, c, "container_status", c.timeout, c.runtime.ContainerStatus, req)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func (c *Client) CreateContainer(
 	ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandboxCfg *runtimeapi.PodSandboxConfig,
 ) (string, error) {
 	req := &runtimeapi.CreateContainerRequest{PodSandboxId: sandboxID, Config: cfg, SandboxConfig: sandboxCfg}
-	resp, err := call(ctx, c, "create_container", c.timeout, c.runtime.CreateContainer, req)
+	resp, err := Call(ctx, c, OperationCreateContainer, c.timeout, c.runtime.CreateContainer, req)
 	if err != nil {
 		return "", err
 	}
@@ -50,7 +50,7 @@ func (c *Client) CreateContainer(
 // StartContainer starts a created container.
 func (c *Client) StartContainer(ctx context.Context, id string) error {
 	req := &runtimeapi.StartContainerRequest{ContainerId: id}
-	_, err := call(ctx, c, "start_container", c.timeout, c.runtime.StartContainer, req)
+	_, err := Call(ctx, c, OperationStartContainer, c.timeout, c.runtime.StartContainer, req)
 	return err
 }
 
@@ -63,14 +63,14 @@ func (c *Client) StartContainer(ctx context.Context, id string) error {
 func (c *Client) StopContainer(ctx context.Context, id string, grace time.Duration) error {
 	grace = max(grace, 0)
 	req := &runtimeapi.StopContainerRequest{ContainerId: id, Timeout: wholeSeconds(grace)}
-	_, err := call(ctx, c, "stop_container", grace+c.timeout, c.runtime.StopContainer, req)
+	_, err := Call(ctx, c, "stop_container", grace+c.timeout, c.runtime.StopContainer, req)
 	return ignoreNotFound(err)
 }
 
 // RemoveContainer removes a container, killing it if it is running. It is idempotent: removing a missing container succeeds.
 func (c *Client) RemoveContainer(ctx context.Context, id string) error {
 	req := &runtimeapi.RemoveContainerRequest{ContainerId: id}
-	_, err := call(ctx, c, "remove_container", c.timeout, c.runtime.RemoveContainer, req)
+	_, err := Call(ctx, c, "remove_container", c.timeout, c.runtime.RemoveContainer, req)
 	return ignoreNotFound(err)
 }
 
@@ -85,6 +85,7 @@ func wholeSeconds(d time.Duration) int64 {
 
 // ReopenContainerLog has the runtime reopen the container's log file after the file was rotated.
 func (c *Client) ReopenContainerLog(ctx context.Context, id string) error {
-	_, err := call(ctx, c, "reopen_container_log", c.timeout, c.runtime.ReopenContainerLog, &runtimeapi.ReopenContainerLogRequest{ContainerId: id})
+	req := &runtimeapi.ReopenContainerLogRequest{ContainerId: id}
+	_, err := Call(ctx, c, "reopen_container_log", c.timeout, c.runtime.ReopenContainerLog, req)
 	return err
 }

@@ -17,7 +17,7 @@ import (
 // PullImage pulls an image and returns the reference to create containers from. The call has no deadline; canceling ctx stops
 // the pull. If the runtime abandons a pull for lack of progress, the error is Aborted.
 func (c *Client) PullImage(ctx context.Context, req *runtimeapi.PullImageRequest) (string, error) {
-	resp, err := call(ctx, c, "pull_image", noDeadline, c.pullImage, req)
+	resp, err := Call(ctx, c, "pull_image", noDeadline, c.pullImage, req)
 	if err != nil {
 		return "", err
 	}
@@ -42,7 +42,7 @@ func (c *Client) pullImage(
 // ImageStatus returns the image with the given name or reference, or nil and no error if the image is not present.
 func (c *Client) ImageStatus(ctx context.Context, image string) (*runtimeapi.Image, error) {
 	req := &runtimeapi.ImageStatusRequest{Image: &runtimeapi.ImageSpec{Image: image}}
-	resp, err := call(ctx, c, "image_status", c.timeout, c.images.ImageStatus, req)
+	resp, err := Call(ctx, c, "image_status", c.timeout, c.images.ImageStatus, req)
 	if err != nil {
 		return nil, ignoreNotFound(err)
 	}
@@ -54,17 +54,18 @@ func (c *Client) ImageStatus(ctx context.Context, image string) (*runtimeapi.Ima
 
 // ListImages returns all of the runtime's images, including those pulled by other clients.
 func (c *Client) ListImages(ctx context.Context) ([]*runtimeapi.Image, error) {
-	resp, err := call(ctx, c, "list_images", c.timeout, c.images.ListImages, &runtimeapi.ListImagesRequest{})
+	resp, err := Call(ctx, c, "list_images", c.timeout, c.images.ListImages, &runtimeapi.ListImagesRequest{})
 	return resp.GetImages(), err
 }
 
 // ImageFsInfo returns the usage of the filesystems that hold images and writable layers.
 func (c *Client) ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoResponse, error) {
-	return call(ctx, c, "image_fs_info", c.timeout, c.images.ImageFsInfo, &runtimeapi.ImageFsInfoRequest{})
+	return Call(ctx, c, "image_fs_info", c.timeout, c.images.ImageFsInfo, &runtimeapi.ImageFsInfoRequest{})
 }
 
 // RemoveImage removes an image and all its tags. Removing a missing image succeeds.
 func (c *Client) RemoveImage(ctx context.Context, id string) error {
-	_, err := call(ctx, c, "remove_image", c.timeout, c.images.RemoveImage, &runtimeapi.RemoveImageRequest{Image: &runtimeapi.ImageSpec{Image: id}})
+	req := &runtimeapi.RemoveImageRequest{Image: &runtimeapi.ImageSpec{Image: id}}
+	_, err := Call(ctx, c, "remove_image", c.timeout, c.images.RemoveImage, req)
 	return ignoreNotFound(err)
 }

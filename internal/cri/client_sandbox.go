@@ -14,13 +14,13 @@ import (
 
 // ListSandboxes returns this node's sandboxes in any state. A non-empty uid restricts the list to that pod.
 func (c *Client) ListSandboxes(ctx context.Context, uid types.UID) ([]*runtimeapi.PodSandbox, error) {
-	return c.SelectSandboxes(ctx, c.selector(uid))
+	return c.SelectSandboxes(ctx, c.Selector(uid))
 }
 
 // SandboxStatus returns the status of one sandbox.
 func (c *Client) SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error) {
 	req := &runtimeapi.PodSandboxStatusRequest{PodSandboxId: id}
-	resp, err := call(ctx, c, "podsandbox_status", c.timeout, c.runtime.PodSandboxStatus, req)
+	resp, err := Call(ctx, c, "podsandbox_status", c.timeout, c.runtime.PodSandboxStatus, req)
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +34,7 @@ func (c *Client) SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodS
 // sandbox with the same name, namespace, UID and attempt. The timeout is doubled because the call includes network setup.
 func (c *Client) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig, handler string) (string, error) {
 	req := &runtimeapi.RunPodSandboxRequest{Config: cfg, RuntimeHandler: handler}
-	resp, err := call(ctx, c, "run_podsandbox", 2*c.timeout, c.runtime.RunPodSandbox, req)
+	resp, err := Call(ctx, c, OperationRunSandbox, 2*c.timeout, c.runtime.RunPodSandbox, req)
 	if err != nil {
 		return "", err
 	}
@@ -47,19 +47,19 @@ func (c *Client) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfi
 // StopSandbox stops a sandbox and immediately kills its running containers. It is idempotent; a missing sandbox is not an error.
 func (c *Client) StopSandbox(ctx context.Context, id string) error {
 	req := &runtimeapi.StopPodSandboxRequest{PodSandboxId: id}
-	_, err := call(ctx, c, "stop_podsandbox", c.timeout, c.runtime.StopPodSandbox, req)
+	_, err := Call(ctx, c, OperationStopSandbox, c.timeout, c.runtime.StopPodSandbox, req)
 	return ignoreNotFound(err)
 }
 
 // RemoveSandbox removes a sandbox and all its containers. It is idempotent; a missing sandbox is not an error.
 func (c *Client) RemoveSandbox(ctx context.Context, id string) error {
 	req := &runtimeapi.RemovePodSandboxRequest{PodSandboxId: id}
-	_, err := call(ctx, c, "remove_podsandbox", c.timeout, c.runtime.RemovePodSandbox, req)
+	_, err := Call(ctx, c, "remove_podsandbox", c.timeout, c.runtime.RemovePodSandbox, req)
 	return ignoreNotFound(err)
 }
 
-// selector returns the label selector for this node's CRI objects, restricted to one pod if uid is not empty.
-func (c *Client) selector(uid types.UID) map[string]string {
+// Selector returns the label selector for this node's CRI objects, restricted to one pod if uid is not empty.
+func (c *Client) Selector(uid types.UID) map[string]string {
 	labels := c.identity.Labels()
 	if uid != "" {
 		labels[LabelPodUID] = string(uid)
@@ -67,8 +67,8 @@ func (c *Client) selector(uid types.UID) map[string]string {
 	return labels
 }
 
-// owned reapplies the label selector in case the runtime ignored it, so that other owners' objects are never touched.
-func owned[T interface{ GetLabels() map[string]string }](items []T, selector map[string]string) []T {
+// Owned reapplies the label selector in case the runtime ignored it, so that other owners' objects are never touched.
+func Owned[T interface{ GetLabels() map[string]string }](items []T, selector map[string]string) []T {
 	out := make([]T, 0, len(items))
 	for _, item := range items {
 		if hasLabels(item.GetLabels(), selector) {

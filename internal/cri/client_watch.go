@@ -18,32 +18,32 @@ import (
 // SelectSandboxes returns the sandboxes that match labels, in any state and regardless of owner.
 func (c *Client) SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error) {
 	req := &runtimeapi.ListPodSandboxRequest{Filter: &runtimeapi.PodSandboxFilter{LabelSelector: labels}}
-	resp, err := call(ctx, c, "list_podsandbox", c.timeout, c.runtime.ListPodSandbox, req)
+	resp, err := Call(ctx, c, OperationListSandboxes, c.timeout, c.runtime.ListPodSandbox, req)
 	if err != nil {
 		return nil, err
 	}
-	return owned(resp.GetItems(), labels), nil
+	return Owned(resp.GetItems(), labels), nil
 }
 
 // SelectContainers returns the containers that match labels, in any state and regardless of owner.
 func (c *Client) SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error) {
 	req := &runtimeapi.ListContainersRequest{Filter: &runtimeapi.ContainerFilter{LabelSelector: labels}}
-	resp, err := call(ctx, c, "list_containers", c.timeout, c.runtime.ListContainers, req)
+	resp, err := Call(ctx, c, "list_containers", c.timeout, c.runtime.ListContainers, req)
 	if err != nil {
 		return nil, err
 	}
-	return owned(resp.GetContainers(), labels), nil
+	return Owned(resp.GetContainers(), labels), nil
 }
 
 // ListStats returns the resource usage of this node's containers.
 func (c *Client) ListStats(ctx context.Context) ([]*runtimeapi.ContainerStats, error) {
-	return c.SelectStats(ctx, c.selector(""))
+	return c.SelectStats(ctx, c.Selector(""))
 }
 
 // SelectStats returns the resource usage of the containers that match labels, regardless of owner.
 func (c *Client) SelectStats(ctx context.Context, labels map[string]string) ([]*runtimeapi.ContainerStats, error) {
 	req := &runtimeapi.ListContainerStatsRequest{Filter: &runtimeapi.ContainerStatsFilter{LabelSelector: labels}}
-	resp, err := call(ctx, c, "list_container_stats", c.timeout, c.runtime.ListContainerStats, req)
+	resp, err := Call(ctx, c, "list_container_stats", c.timeout, c.runtime.ListContainerStats, req)
 	if err != nil {
 		return nil, err
 	}
@@ -54,9 +54,9 @@ func (c *Client) SelectStats(ctx context.Context, labels map[string]string) ([]*
 
 // ListSandboxStats returns the resource usage of this node's pods, including network traffic.
 func (c *Client) ListSandboxStats(ctx context.Context) ([]*runtimeapi.PodSandboxStats, error) {
-	labels := c.selector("")
+	labels := c.Selector("")
 	req := &runtimeapi.ListPodSandboxStatsRequest{Filter: &runtimeapi.PodSandboxStatsFilter{LabelSelector: labels}}
-	resp, err := call(ctx, c, "list_podsandbox_stats", c.timeout, c.runtime.ListPodSandboxStats, req)
+	resp, err := Call(ctx, c, "list_podsandbox_stats", c.timeout, c.runtime.ListPodSandboxStats, req)
 	if err != nil {
 		return nil, err
 	}

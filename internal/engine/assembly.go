@@ -23,6 +23,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
 	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
@@ -36,6 +38,8 @@ type Options struct {
 	// CRI is the connection to the container runtime, and Extensions that to the host's optional services.
 	CRI, Extensions grpc.ClientConnInterface
 	Host            host.Host
+	// Remote is true if CRI leads to a host process over a link, where batches save round trips.
+	Remote bool
 	// Target, HostIPs, Link and LastSeen are those of machine.Options.
 	Target     string
 	HostIPs    []string
@@ -87,6 +91,10 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	o.Handle.plugins.Store(plugins)
 	e.Identity, e.Clock, e.Logger, e.Registerer = o.Identity, o.Clock, o.Logger, o.Registerer
 	e.Runtime, e.Host, e.Machine, e.LastSeen = a.Runtime, o.Host, a.Monitor, o.LastSeen
+	e.Batches = batch.Unbatched(a.Runtime)
+	if o.Remote {
+		e.Batches = remote.NewBatches(o.CRI, a.Runtime, o.Clock)
+	}
 	e.Polls = a.Monitor.Schedule()
 	e.Plugins, e.CredentialProviders = plugins.ForEngine(), imagecredsengine.NewClient(o.Extensions)
 	e.NFS = nfsengine.NewClient(o.Extensions)

@@ -8,7 +8,7 @@
 // A relist starts one inspection per changed pod, which fetches the status of the pod's sandboxes and containers. Inspections run
 // concurrently with each other and with later relists, at most one per pod, so a hung status call only makes its own pod stale.
 // After a failed inspection the cache keeps the last good status with the error, and the inspection is retried with backoff.
-// RequestRelist and GetNewerThan list and inspect a single pod on demand, in one round trip if the host can batch (package batch). A pod
+// RequestRelist and GetNewerThan list and inspect a single pod on demand, in one round trip to the host (package batch). A pod
 // with a killed container is inspected again one second later, when the runtime knows the exit reason. Offer replaces a relist with an
 // inspection that came with a response.
 //

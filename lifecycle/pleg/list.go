@@ -29,18 +29,17 @@ type snapshot struct {
 	containers []*runtimeapi.Container
 }
 
-// list lists the sandboxes and containers of one pod, or of all pods if uid is empty. It never returns a partial result. The request, which
-// may be nil, accompanies one of the calls.
-func (p *PLEG) list(ctx context.Context, uid types.UID, at time.Time, request *batch.Request) (map[types.UID]*snapshot, error) {
+// list lists the sandboxes and containers of all pods. It never returns a partial result.
+func (p *PLEG) list(ctx context.Context, at time.Time) (map[types.UID]*snapshot, error) {
 	var sandboxes []*runtimeapi.PodSandbox
 	var containers []*runtimeapi.Container
 	calls, ctx := errgroup.WithContext(ctx)
 	calls.Go(func() (err error) {
-		sandboxes, err = p.o.Runtime.ListSandboxes(batch.NewContext(ctx, request), uid)
+		sandboxes, err = p.o.Runtime.ListSandboxes(ctx, "")
 		return err
 	})
 	calls.Go(func() (err error) {
-		containers, err = p.o.Runtime.ListContainers(ctx, uid)
+		containers, err = p.o.Runtime.ListContainers(ctx, "")
 		return err
 	})
 	if err := calls.Wait(); err != nil {
@@ -50,17 +49,27 @@ func (p *PLEG) list(ctx context.Context, uid types.UID, at time.Time, request *b
 }
 
 // listPod lists one pod, and returns nil if it is absent. It also returns the pod's status if the host has inspected the pod in the same
-// round trip. The plain lists serve a host that cannot do that, or whose inspection fails.
+// round trip. Without that inspection, the two lists describe the pod.
 func (p *PLEG) listPod(ctx context.Context, uid types.UID, at time.Time) (*snapshot, *cri.PodStatus, error) {
-	request := batch.NewRequest(p.o.Labels, uid, at)
-	pods, err := p.list(ctx, uid, at, request)
-	if err != nil {
+	var sandboxes []*runtimeapi.PodSandbox
+	var containers []*runtimeapi.Container
+	var inspected *batch.Inspection
+	calls, ctx := errgroup.WithContext(ctx)
+	calls.Go(func() (err error) {
+		sandboxes, inspected, err = p.o.Batches.ListSandboxesAndInspect(ctx, uid)
+		return err
+	})
+	calls.Go(func() (err error) {
+		containers, err = p.o.Runtime.ListContainers(ctx, uid)
+		return err
+	})
+	if err := calls.Wait(); err != nil {
 		return nil, nil, err
 	}
-	if s, status := inspectionOf(request); s != nil {
+	if s, status := fromBatch(inspected); s != nil {
 		return s, status, nil
 	}
-	return pods[uid], nil, nil
+	return group(sandboxes, containers, at)[uid], nil, nil
 }
 
 // group groups sandboxes and containers by pod UID. Containers without a sandbox are included; objects without a UID are skipped.

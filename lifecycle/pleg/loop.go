@@ -141,7 +141,7 @@ func (l *loop) relist(ctx context.Context) {
 	}
 	l.task(ctx, func() func(context.Context) {
 		at := l.p.o.Clock.Now()
-		pods, err := l.p.list(listCtx, "", at, nil)
+		pods, err := l.p.list(listCtx, at)
 		return func(ctx context.Context) {
 			l.relisted(ctx, pods, at, err)
 			l.p.metrics.duration.Observe(l.p.o.Clock.Since(start).Seconds())

@@ -19,8 +19,8 @@ type offer struct {
 
 // Offer caches the inspection that the host made after a call, in place of a relist, and returns the pod's status. That status and
 // all later ones reflect the call. If Offer returns nil, the caller must request a relist. r may be nil.
-func (p *PLEG) Offer(ctx context.Context, r *batch.Request) *cri.PodStatus {
-	s, status := inspectionOf(r)
+func (p *PLEG) Offer(ctx context.Context, r *batch.Inspection) *cri.PodStatus {
+	s, status := fromBatch(r)
 	if s == nil {
 		return nil
 	}
@@ -36,25 +36,25 @@ func (p *PLEG) Offer(ctx context.Context, r *batch.Request) *cri.PodStatus {
 	return o.status
 }
 
-// inspectionOf converts the result of a request, which may be nil. It returns nil unless the result has objects, all of which are the pod's.
-func inspectionOf(r *batch.Request) (*snapshot, *cri.PodStatus) {
-	if r == nil || r.Pod == nil {
+// fromBatch converts an inspection, which may be nil. It returns nil unless the inspection has objects, all of which are the pod's.
+func fromBatch(r *batch.Inspection) (*snapshot, *cri.PodStatus) {
+	if r == nil {
 		return nil, nil
 	}
-	s := group(r.Pod.Sandboxes, r.Pod.Containers, r.Sent)[r.UID]
-	if s == nil || len(s.sandboxes) != len(r.Pod.Sandboxes) || len(s.containers) != len(r.Pod.Containers) {
+	s := group(r.Sandboxes, r.Containers, r.Sent)[r.UID]
+	if s == nil || len(s.sandboxes) != len(r.Sandboxes) || len(s.containers) != len(r.Containers) {
 		return nil, nil
 	}
 	sandboxes := make([]cri.SandboxStatus, len(s.sandboxes))
 	for i := range sandboxes {
-		sandboxes[i] = cri.SandboxFacts(r.Pod.SandboxStatuses[i])
+		sandboxes[i] = cri.SandboxFacts(r.SandboxStatuses[i])
 	}
 	containers := make([]cri.ContainerStatus, len(s.containers))
 	for i := range containers {
 		c := &containers[i]
-		*c = cri.ContainerFacts(r.Pod.ContainerStatuses[i])
+		*c = cri.ContainerFacts(r.ContainerStatuses[i])
 		c.SandboxID = s.containers[i].GetPodSandboxId()
-		if text, read := r.Pod.Messages[c.ID]; read && c.State == cri.ContainerExited {
+		if text, read := r.Messages[c.ID]; read && c.State == cri.ContainerExited {
 			c.TerminationMessageFile = new(string(text))
 		}
 	}

@@ -36,17 +36,17 @@ func TestOfferIsAcceptedUnlessObservationsOverlap(t *testing.T) {
 				w.report("a")
 				time.Sleep(time.Millisecond)
 				drain(p)
-				_, request := batch.WithRequest(t.Context(), fakecri.DefaultIdentity, "a", time.Now())
+				inspection := &batch.Inspection{UID: "a", Sent: time.Now()}
 				time.Sleep(time.Millisecond)
 				tc.meanwhile(p, rt)
 				synctest.Wait()
 				rt.Exit(id, 0)
 				var err error
-				if request.Pod, err = batch.Inspect(t.Context(), rt.Client(), request.Labels); err != nil {
+				if inspection.Pod, err = batch.Inspect(t.Context(), rt.Client(), rt.Client().Selector("a")); err != nil {
 					t.Fatal(err)
 				}
 				before := lists(rt)
-				if got := p.Offer(t.Context(), request); (got != nil) != tc.accepted {
+				if got := p.Offer(t.Context(), inspection); (got != nil) != tc.accepted {
 					t.Fatalf("Offer() = %+v, want accepted: %t", got, tc.accepted)
 				}
 				if cached, _ := p.Get("a"); (cached.Newest("main").State == cri.ContainerExited) != tc.accepted {

@@ -22,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
@@ -90,9 +91,10 @@ type PodRecord struct {
 	Static bool
 }
 
-// Options configure New. Runtime is required.
+// Options configure New. Runtime and Batches are required.
 type Options struct {
 	Runtime Runtime
+	Batches batch.Calls
 	// Watcher reports pod changes, so that an idle link carries no relists. If it is nil or failing, the PLEG polls. Labels must
 	// select the same sandboxes and containers that Runtime lists.
 	Watcher host.PodWatcher

@@ -18,6 +18,7 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -27,7 +28,7 @@ func observed(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime)) 
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
-		p := New(Options{Runtime: rt.Client()})
+		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client())})
 		run(t, p)
 		f(t, p, rt)
 	})

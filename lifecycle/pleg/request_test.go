@@ -282,14 +282,14 @@ func TestOlderListDoesNotUndoANewerObservation(t *testing.T) {
 		// The response to a full list is delayed while the pod is observed on demand after its sandbox stopped.
 		l := newLoop(p)
 		at := time.Now()
-		old, err := p.list(t.Context(), "", at, nil)
+		old, err := p.list(t.Context(), at)
 		if err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Millisecond)
 		rt.KillSandbox(pod.Sandbox)
 		newerAt := time.Now()
-		newer, err := p.list(t.Context(), "a", newerAt, nil)
+		newer, err := p.list(t.Context(), newerAt)
 		if err != nil {
 			t.Fatal(err)
 		}

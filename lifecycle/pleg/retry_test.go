@@ -7,13 +7,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 func TestOverdueRetryIsNotPostponed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		p := New(Options{Runtime: fakecri.Start(t, fakecri.Options{}).Client()})
+		runtime := fakecri.Start(t, fakecri.Options{}).Client()
+		p := New(Options{Runtime: runtime, Batches: batch.Unbatched(runtime)})
 		l := newLoop(p)
 		l.retryDue = p.o.Clock.NewTimer(maxRetryDelay)
 		l.retries["a"] = &retry{at: time.Now()}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -134,7 +135,7 @@ func watched(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w 
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
-		p := New(Options{Runtime: rt.Client(), Watcher: w})
+		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
 		run(t, p)
 		f(t, p, rt, w)
 	})
@@ -151,7 +152,7 @@ func TestIdlePodsCauseNoCallsWhileWatching(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		seed(rt, 100)
 		w := newFakeWatcher(rt)
-		p := New(Options{Runtime: rt.Client(), Watcher: w})
+		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
 		run(t, p)
 		drain(p)
 		settled := len(rt.Calls())
@@ -239,7 +240,7 @@ func TestUnsupportedWatchFallsBackToRelistAndIsRetried(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
 		w.watchErr = fmt.Errorf("watching: %w", errdefs.ErrNotImplemented)
-		p := New(Options{Runtime: rt.Client(), Watcher: w})
+		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
 		run(t, p)
 		before := len(rt.Calls("ListContainers"))
 		relists(10)

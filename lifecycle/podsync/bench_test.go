@@ -16,6 +16,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	gocmp "github.com/google/go-cmp/cmp"
+	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -25,6 +26,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
@@ -49,6 +51,9 @@ type bench struct {
 	users   *fakeUsers
 	node    *v1.Node
 	syncer  *Syncer
+	// sandboxRequests and containerRequests are those of RunPodSandbox and CreateContainer.
+	sandboxRequests   []*runtimeapi.RunPodSandboxRequest
+	containerRequests []*runtimeapi.CreateContainerRequest
 }
 
 func newBench(rt *fakecri.Runtime, policy v1.RestartPolicy, containers string) *bench {
@@ -67,9 +72,10 @@ func newBench(rt *fakecri.Runtime, policy v1.RestartPolicy, containers string) *
 
 // restart simulates a process crash, which loses all in-memory state.
 func (b *bench) restart() {
-	client := namingClient{Client: b.rt.Client(), hooks: b.hooks}
+	client := cri.NewClient(recordingConn{b.rt.Conn(), b}, cri.ClientOptions{Identity: fakecri.DefaultIdentity})
 	b.syncer = New(Options{
-		Runtime: client, Images: b.images, Volumes: b.volumes, Files: b.files, Logs: b.logs, Hooks: b.hooks, Probes: b.probes, Objects: b.objects,
+		Runtime: client, Batches: batch.Unbatched(client),
+		Images: b.images, Volumes: b.volumes, Files: b.files, Logs: b.logs, Hooks: b.hooks, Probes: b.probes, Objects: b.objects,
 		Killer: termination.New(termination.Options{
 			Runtime: client, Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events,
 		}),
@@ -81,20 +87,24 @@ func (b *bench) restart() {
 	})
 }
 
-// namingClient gives the fake hooks the name of each container.
-type namingClient struct {
-	*cri.Client
-	hooks *fakeHooks
+// recordingConn records the requests that create sandboxes and containers, and gives the fake hooks the name of each container.
+type recordingConn struct {
+	grpc.ClientConnInterface
+	b *bench
 }
 
-func (n namingClient) CreateContainer(
-	ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig,
-) (string, error) {
-	id, err := n.Client.CreateContainer(ctx, sandboxID, cfg, sandbox)
-	n.hooks.mu.Lock()
-	defer n.hooks.mu.Unlock()
-	n.hooks.names[id] = cfg.GetMetadata().GetName()
-	return id, err
+func (c recordingConn) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
+	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
+	c.b.hooks.mu.Lock()
+	defer c.b.hooks.mu.Unlock()
+	switch request := args.(type) {
+	case *runtimeapi.RunPodSandboxRequest:
+		c.b.sandboxRequests = append(c.b.sandboxRequests, request)
+	case *runtimeapi.CreateContainerRequest:
+		c.b.containerRequests = append(c.b.containerRequests, request)
+		c.b.hooks.names[reply.(*runtimeapi.CreateContainerResponse).GetContainerId()] = request.GetConfig().GetMetadata().GetName()
+	}
+	return err
 }
 
 // sync observes and syncs once, as a pod worker does.

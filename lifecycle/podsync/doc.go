@@ -15,6 +15,9 @@
 // A pass runs the steps of one sync. It delegates to configBuilder (CRI configs), cgroupSync (the pod cgroup and resizes), podImages
 // (pulls), prefetcher and starter (container starts and postStart hooks), which share the pod's state in a scope.
 //
+// starter.createAndStart starts one container. Its first instance goes to the host in one call, batch.Calls.CreateAndStart. If the result
+// shows that the host has omitted the start, and for a restart, starter.startCreated follows with a separate StartContainer.
+//
 // A limiter bounds how many new pods create their sandbox or first containers concurrently. Pods that ran before bypass it.
 //
 // This package must not know about pod phases and conditions (package status), when a pod is synced again (package podworker),

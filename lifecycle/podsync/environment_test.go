@@ -4,31 +4,22 @@
 package podsync
 
 import (
-	"context"
 	"testing"
 
 	gocmp "github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
-// watchedRuntime records the environment of the last created container.
-type watchedRuntime struct {
-	Runtime
-	env map[string]string
-}
-
-func (w *watchedRuntime) CreateContainer(
-	ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig,
-) (string, error) {
-	w.env = map[string]string{}
-	for _, kv := range cfg.GetEnvs() {
-		w.env[kv.GetKey()] = string(kv.GetValue())
+// lastEnv returns the environment of the last created container.
+func (b *bench) lastEnv() map[string]string {
+	env := map[string]string{}
+	for _, kv := range b.containerRequests[len(b.containerRequests)-1].GetConfig().GetEnvs() {
+		env[kv.GetKey()] = string(kv.GetValue())
 	}
-	return w.Runtime.CreateContainer(ctx, sandboxID, cfg, sandbox)
+	return env
 }
 
 func TestContainerEnvHasNewSandboxIPsAndHostIPs(t *testing.T) {
@@ -41,15 +32,13 @@ func TestContainerEnvHasNewSandboxIPsAndHostIPs(t *testing.T) {
 			field("IP", "status.podIP"), field("HOST", "status.hostIPs"),
 			{Name: "MEMORY", ValueFrom: &v1.EnvVarSource{ResourceFieldRef: &v1.ResourceFieldSelector{Resource: "limits.memory"}}},
 		}
-		runtime := &watchedRuntime{Runtime: b.syncer.opts.Runtime}
-		b.syncer.opts.Runtime = runtime
 		b.syncer.opts.HostIPs = func() []string { return []string{"192.0.2.1", "2001:db8::1"} }
 		b.syncer.opts.Node = func() *v1.Node {
 			return &v1.Node{Status: v1.NodeStatus{Allocatable: v1.ResourceList{v1.ResourceMemory: resource.MustParse("1000")}}}
 		}
 		b.mustSync(t)
 		want := map[string]string{"IP": b.observe(t).IPs[0], "HOST": "192.0.2.1,2001:db8::1", "MEMORY": "1000"}
-		if diff := gocmp.Diff(want, runtime.env); diff != "" {
+		if diff := gocmp.Diff(want, b.lastEnv()); diff != "" {
 			t.Errorf("environment (-want +got):\n%s", diff)
 		}
 	})

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
@@ -23,28 +22,11 @@ func (f fakeClasses) RuntimeHandler(_ context.Context, class string) (string, er
 	return "", errors.New("runtimeclass.node.k8s.io \"" + class + "\" not found")
 }
 
-// handlerRuntime records the runtime handlers of sandbox requests.
-type handlerRuntime struct {
-	Runtime
-	handlers []string
-}
-
-func (h *handlerRuntime) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig, handler string) (string, error) {
-	h.handlers = append(h.handlers, handler)
-	return h.Runtime.RunSandbox(ctx, cfg, handler)
-}
-
-func (b *bench) noteHandlers() *handlerRuntime {
-	h := &handlerRuntime{Runtime: b.syncer.opts.Runtime}
-	b.syncer.opts.Runtime = h
-	return h
-}
-
 func TestSandboxHasTheHandlerOfItsRuntimeClass(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.pod.Spec.RuntimeClassName = new("gvisor")
-		noted, classes := b.noteHandlers(), fakeClasses{}
+		classes := fakeClasses{}
 		b.syncer.opts.RuntimeClasses = classes
 		if r := b.sync(t); r.Err == nil {
 			t.Error("started without its class")
@@ -52,7 +34,7 @@ func TestSandboxHasTheHandlerOfItsRuntimeClass(t *testing.T) {
 		b.wantEvents(t, `FailedCreatePodSandBox: Failed to create pod sandbox: runtimeclass.node.k8s.io "gvisor" not found`)
 		classes["gvisor"] = "runsc"
 		b.mustSync(t)
-		if got := noted.handlers; len(got) != 1 || got[0] != "runsc" {
+		if got := b.sandboxRequests; len(got) != 1 || got[0].GetRuntimeHandler() != "runsc" {
 			t.Errorf("handlers %q, want one runsc", got)
 		}
 	})
@@ -63,9 +45,8 @@ func TestPodWithoutRuntimeClassUsesDefaultHandler(t *testing.T) {
 		scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 			b := newBench(rt, v1.RestartPolicyAlways, "web")
 			b.pod.Spec.RuntimeClassName = class
-			noted := b.noteHandlers()
 			b.mustSync(t)
-			if got := noted.handlers; len(got) != 1 || got[0] != "" {
+			if got := b.sandboxRequests; len(got) != 1 || got[0].GetRuntimeHandler() != "" {
 				t.Errorf("handlers %q, want one that is empty", got)
 			}
 		})

@@ -12,7 +12,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 )
 
 // classTimeout bounds a RuntimeClass lookup.
@@ -58,8 +57,7 @@ func (p *pass) createSandbox(ctx context.Context) error {
 	}
 	p.prefetch.begin(ctx, toStartInNewSandbox(p.pod, p.status, &p.actions), true)
 	begin := p.opts.Clock.Now()
-	batched, inspection := batch.WithRequest(ctx, p.opts.Identity, p.pod.UID, begin)
-	id, err := p.opts.Runtime.RunSandbox(batched, p.sandbox, handler)
+	sandbox, err := p.opts.Batches.RunSandboxAndInspect(ctx, p.pod.UID, p.sandbox, handler)
 	p.syncer.metrics.ranSandbox(handler, p.opts.Clock.Since(begin), err)
 	if err != nil {
 		if !unreportable(ctx, err) {
@@ -67,11 +65,10 @@ func (p *pass) createSandbox(ctx context.Context) error {
 		}
 		return fmt.Errorf("running the sandbox: %w", err)
 	}
+	id, status := sandbox.ID, sandbox.Status
 	p.result.Acted = true
 	p.sandboxID = id
 	p.cgroup.sandboxCreated(id)
-	p.starter.separateStarts = !inspection.CanStart
-	status := inspection.Sandbox
 	if status == nil {
 		status, err = p.opts.Runtime.SandboxStatus(ctx, id)
 	}

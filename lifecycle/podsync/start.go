@@ -25,10 +25,8 @@ type starter struct {
 
 	// sandboxStillReady records that sandboxStopped already timed out during this sync.
 	sandboxStillReady bool
-	// separateStarts is true if the host is known to be unable to start a container together with its creation.
-	separateStarts bool
-	// inspection was requested with the last action of this sync, or is nil.
-	inspection *batch.Request
+	// inspection followed the last action of this sync, or is nil.
+	inspection *batch.Inspection
 }
 
 // start starts the container and runs its postStart hook, or returns why the container is waiting.
@@ -90,19 +88,22 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 		return "", err
 	}
 	defer s.ticket.release()
-	// Restarts keep separate calls, because their backoff must count a start even if its response is lost.
-	if !s.separateStarts && newest == nil && !s.syncer.loops.everStarted(s.pod.UID, c.Name) {
-		ctx, _ = batch.WithRequest(ctx, s.opts.Identity, s.pod.UID, s.opts.Clock.Now())
-	}
-	id, err := s.create(ctx, c, newest, ref, containerType)
+	created, err := s.create(ctx, c, newest, ref, containerType)
 	if err != nil {
 		return "", err
 	}
-	if err := ctx.Err(); err != nil && !startedInBatch(ctx) {
+	id := created.ID
+	switch {
+	case created.StartCalled:
+		s.recordAttempt(c, id)
+		err = s.recordResult(c, created.Inspection, created.StartErr)
+	case ctx.Err() != nil:
 		s.syncer.unstarted.Set(s.pod.UID, id)
-		return "", err
+		return "", ctx.Err()
+	default:
+		err = s.startCreated(ctx, c, id)
 	}
-	if err := s.startCreated(ctx, c, id); err != nil {
+	if err != nil {
 		if s.sandboxStopped(ctx, c, err) {
 			s.removeUnstarted(ctx, id)
 			return "", s.failed(ctx, c, containerType, reasonRun, errSandboxStopped)
@@ -110,11 +111,6 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 		return id, s.failed(ctx, c, containerType, reasonRun, withoutID(err, id, c.Name))
 	}
 	return id, nil
-}
-
-func startedInBatch(ctx context.Context) bool {
-	request := batch.RequestOf(ctx)
-	return request != nil && request.Started
 }
 
 // adopt starts a container that was created but not started because the node process or the link failed in between. A failed
@@ -132,31 +128,42 @@ func (s *starter) adopt(ctx context.Context, c *v1.Container, id, containerType 
 }
 
 // startCreated starts a container. It ignores cancellation, so that a subsequent termination sees the container running.
-func (s *starter) startCreated(ctx context.Context, c *v1.Container, id string) error {
+func (s *starter) startCreated(ctx context.Context, c *v1.Container, id string) (err error) {
+	ctx = context.WithoutCancel(ctx)
+	s.recordAttempt(c, id)
+	var inspection *batch.Inspection
+	if s.isLastAction(c) {
+		inspection, err = s.opts.Batches.StartAndInspect(ctx, s.pod.UID, id)
+	} else {
+		err = s.opts.Runtime.StartContainer(ctx, id)
+	}
+	return s.recordResult(c, inspection, err)
+}
+
+// recordAttempt records that StartContainer is called, whatever its result.
+func (s *starter) recordAttempt(c *v1.Container, id string) {
 	s.result.Acted = true
 	s.syncer.unstarted.Forget(s.pod.UID)
 	s.syncer.loops.started(s.pod.UID, c.Name, id)
-	if c == lastToStart(s.pod, &s.actions) && postStartOf(c) == nil {
-		if !startedInBatch(ctx) {
-			ctx, _ = batch.WithRequest(ctx, s.opts.Identity, s.pod.UID, s.opts.Clock.Now())
-		}
-		s.inspection = batch.RequestOf(ctx)
-	}
-	if err := s.opts.Runtime.StartContainer(context.WithoutCancel(ctx), id); err != nil {
+}
+
+// recordResult records the result of StartContainer and the inspection after it, which may be nil. It returns err.
+func (s *starter) recordResult(c *v1.Container, inspection *batch.Inspection, err error) error {
+	if err != nil {
 		return err
+	}
+	if s.isLastAction(c) {
+		s.inspection = inspection
 	}
 	s.containerEvent(c, v1.EventTypeNormal, "Started", "Container started")
 	s.syncer.reasons.Clear(s.pod.UID, c.Name)
 	return nil
 }
 
-// lastToStart returns the init or regular container that this sync starts last, or nil. No step of the sync follows its start.
-func lastToStart(pod *v1.Pod, a *Actions) *v1.Container {
-	containers := toStart(pod, a)
-	if len(containers) == 0 {
-		return nil
-	}
-	return containers[len(containers)-1]
+// isLastAction reports whether no step of this sync follows the start of the container.
+func (s *starter) isLastAction(c *v1.Container) bool {
+	containers := toStart(s.pod, &s.actions)
+	return len(containers) > 0 && c == containers[len(containers)-1] && postStartOf(c) == nil
 }
 
 // adoptable reports whether the newest instance was created from the current spec in the current sandbox and only needs a start.

@@ -38,10 +38,8 @@ type Runtime interface {
 	Containers
 }
 
-// Sandboxes creates and updates pod sandboxes.
+// Sandboxes inspects and updates pod sandboxes.
 type Sandboxes interface {
-	// RunSandbox creates and starts a sandbox. It rejects a duplicate for the same pod and attempt.
-	RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig, handler string) (id string, err error)
 	SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error)
 	// UpdateSandboxResources passes the sum of the containers' resources and the pod overhead (nil for none) to the runtime.
 	// It is idempotent, and succeeds if the runtime does not implement the call.
@@ -149,6 +147,7 @@ var (
 // SandboxIPs, ClockOffset, RoundTrip, HostIPs, Node, DiscoverDNS, ResolvConf, DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
 type Options struct {
 	Runtime Runtime
+	Batches batch.Calls
 	Images  Images
 	Volumes Volumes
 	Files   Files
@@ -273,8 +272,8 @@ func (s *Syncer) Forget(uid types.UID) {
 type Result struct {
 	// Acted reports that the sync changed runtime state, so the caller should relist the pod immediately.
 	Acted bool
-	// Inspection, if not nil, was requested with the last action of the sync. Its result may replace that relist.
-	Inspection *batch.Request
+	// Inspection, if not nil, followed the last action of the sync. It may replace that relist.
+	Inspection *batch.Inspection
 	// Resized reports that running containers were resized. The runtime emits no event for a resize.
 	Resized bool
 	// Err is why the pod does not match its spec yet; the caller must sync again. It is the context's error after a

@@ -29,23 +29,16 @@ func (f *fakeUsers) EnsureIDRange(context.Context, types.UID) (host.IDRange, err
 	return host.IDRange{First: 3 << 16, Length: 1 << 16}, f.err
 }
 
-// configRuntime records the user namespaces of sandbox and container requests.
-type configRuntime struct {
-	Runtime
-	users []*runtimeapi.UserNamespace
-}
-
-func (c *configRuntime) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig, handler string) (string, error) {
-	c.users = append(c.users, cfg.GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions())
-	return c.Runtime.RunSandbox(ctx, cfg, handler)
-}
-
-func (c *configRuntime) CreateContainer(
-	ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig,
-) (string, error) {
-	c.users = append(c.users, sandbox.GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions(),
-		cfg.GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions())
-	return c.Runtime.CreateContainer(ctx, sandboxID, cfg, sandbox)
+// userNamespaces returns the user namespaces of all sandbox and container requests.
+func (b *bench) userNamespaces() (users []*runtimeapi.UserNamespace) {
+	for _, r := range b.sandboxRequests {
+		users = append(users, r.GetConfig().GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions())
+	}
+	for _, r := range b.containerRequests {
+		users = append(users, r.GetSandboxConfig().GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions(),
+			r.GetConfig().GetLinux().GetSecurityContext().GetNamespaceOptions().GetUsernsOptions())
+	}
+	return users
 }
 
 // nodeWith returns a node whose runtime has handlers; only "able" and the default handler support user namespaces.
@@ -66,18 +59,16 @@ func TestUserNamespacePodUsesOneIDMapping(t *testing.T) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
 		b.pod.Spec.HostUsers = new(false)
 		b.node = nodeWith("")
-		noted := &configRuntime{Runtime: b.syncer.opts.Runtime}
-		b.syncer.opts.Runtime = noted
 		b.mustSync(t)
 		b.exit(t, "web", 1)
 		b.node = nil // an existing sandbox no longer depends on the advertised support
 		b.mustSync(t)
 		mapping := []*runtimeapi.IDMapping{{HostId: 3 << 16, Length: 1 << 16}}
 		want := &runtimeapi.UserNamespace{Mode: runtimeapi.NamespaceMode_POD, Uids: mapping, Gids: mapping}
-		if len(noted.users) < 3 {
-			t.Fatalf("%d namespaces", len(noted.users))
+		if len(b.userNamespaces()) < 3 {
+			t.Fatalf("%d namespaces", len(b.userNamespaces()))
 		}
-		for i, got := range noted.users {
+		for i, got := range b.userNamespaces() {
 			if diff := cmp.Diff(want, got, protocmp.Transform()); diff != "" {
 				t.Errorf("%d (-want +got):\n%s", i, diff)
 			}
@@ -105,8 +96,7 @@ func TestUserNamespacePodWaitsForRuntimeSupport(t *testing.T) {
 			b := newBench(rt, v1.RestartPolicyAlways, "web")
 			b.pod.Spec.HostUsers, b.pod.Spec.RuntimeClassName = new(false), new(tt.class)
 			b.node, b.users.err, b.syncer.opts.RuntimeClasses = tt.node, tt.host, fakeClasses{"old": "old"}
-			noted := b.noteHandlers()
-			if r := b.sync(t); r.Err == nil || len(noted.handlers) > 0 {
+			if r := b.sync(t); r.Err == nil || len(b.sandboxRequests) > 0 {
 				t.Errorf("%s: started: %v", tt.desc, r.Err)
 			}
 			if tt.event == "" {

@@ -66,7 +66,7 @@ func (t *Terminator) KillPod(ctx context.Context, req Request) error {
 	if err := t.StopContainers(ctx, req); err != nil {
 		return err
 	}
-	return t.StopSandboxes(ctx, req.Status)
+	return StopSandboxes(req.Status, func(id string) error { return t.runtime.StopSandbox(ctx, id) })
 }
 
 // StopContainers is the first half of KillPod.
@@ -91,11 +91,11 @@ func (t *Terminator) StopContainers(ctx context.Context, req Request) error {
 }
 
 // StopSandboxes is the second half of KillPod. It comes last, because hooks and terminating containers still use the pod network.
-func (t *Terminator) StopSandboxes(ctx context.Context, status *cri.PodStatus) error {
+func StopSandboxes(status *cri.PodStatus, stop func(id string) error) error {
 	var errs []error
 	for i := range status.Sandboxes {
 		id := status.Sandboxes[i].ID
-		if err := t.runtime.StopSandbox(ctx, id); err != nil {
+		if err := stop(id); err != nil {
 			errs = append(errs, fmt.Errorf("stopping sandbox %q: %w", id, err))
 		}
 	}

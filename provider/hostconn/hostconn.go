@@ -38,6 +38,8 @@ type Connection struct {
 	Extensions grpc.ClientConnInterface
 	// Target is the link target in canonical form.
 	Target string
+	// Remote is false for unix://, where the host runs in this process.
+	Remote bool
 
 	link    *link.Link
 	timeout time.Duration
@@ -137,7 +139,7 @@ func connectMTLS(o Options, target link.Target) (*Connection, error) {
 func connectRemote(o Options, to *link.Link, options remote.ConnOptions) (*Connection, error) {
 	target := to.Target().String()
 	options.Name, options.Dial, options.Timeout = "host "+target, to.Dial, o.LinkTimeout
-	c := &Connection{Target: target, link: to, timeout: cmp.Or(o.LinkTimeout, liveness.DefaultTimeout)}
+	c := &Connection{Target: target, Remote: true, link: to, timeout: cmp.Or(o.LinkTimeout, liveness.DefaultTimeout)}
 	c.Introduce("")
 	options.Node = func() string { return *c.node.Load() }
 	options.Version, options.Negotiated, options.Offline = o.Version, c.negotiated(o), o.Offline

@@ -23,6 +23,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
@@ -221,11 +222,15 @@ func (w *World) StartNode() {
 		return
 	}
 	n := &node{done: make(chan struct{})}
-	client := cri.NewClient(nodeConn{w.runtimeConn(), w, n}, cri.ClientOptions{Identity: identity})
+	client := cri.NewClient(nodeConn{w.Runtime.Conn(), w, n}, cri.ClientOptions{Identity: identity})
 	o := lifecycle.Options{
 		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, LastSeen: w.LastSeen, Objects: Objects{},
 		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity,
 		Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110}, Clock: clock.RealClock{}, Logger: w.logger,
+	}
+	o.Batches = batch.Unbatched(client)
+	if w.Host.watches { // so that half of the histories cover the separate calls
+		o.Batches = nodeBatches{w, n}
 	}
 	if w.mutate != nil {
 		w.mutate(&o)

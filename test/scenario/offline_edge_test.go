@@ -36,6 +36,7 @@ import (
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
@@ -321,7 +322,8 @@ func (e *edge) serveOffline(ctx context.Context, method string, req, reply proto
 
 // engineOptions returns the options that connect an engine to the host. ctx carries the engine's process.
 func (e *edge) engineOptions(ctx context.Context, o lifecycle.Options) lifecycle.Options {
-	o.Runtime = cri.NewClient(hostConn{e.Runtime.Conn(), e}, cri.ClientOptions{Identity: identity})
+	runtime := cri.NewClient(hostConn{e.Runtime.Conn(), e}, cri.ClientOptions{Identity: identity})
+	o.Runtime, o.Batches = runtime, batch.Unbatched(runtime)
 	o.Host, o.Machine = diskHost{e.Host, e, ctx}, skewedMachine{skew: e.skew, clock: cmp.Or[clock.PassiveClock](o.Clock, clock.RealClock{})}
 	// To the guard, each engine is a new process, which may restart a grace period.
 	e.beginOutage(sideNode, "engine", "engine is created")

@@ -43,13 +43,14 @@ type lockstep struct {
 }
 
 func (l *lockstep) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
-	if request := batch.RequestOf(ctx); request != nil && request.Started { // the connection has the response already
-		return l.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
+	name := method
+	if batched, ok := args.(*batchpb.CallAndInspectRequest); ok { // a batch has the name of its first call
+		name = batched.GetMethod()
 	}
 	l.mu.Lock()
 	release := l.release
 	if release != nil {
-		l.waiting = append(l.waiting, path.Base(method))
+		l.waiting = append(l.waiting, path.Base(name))
 	}
 	l.mu.Unlock()
 	if release != nil {
@@ -88,16 +89,6 @@ func (l *lockstep) roundTrips(t *testing.T, act func(), done func() bool) (trips
 		}
 	}
 	t.Fatalf("not done after these round trips: %q", trips)
-	return nil
-}
-
-// withoutBatches makes a server respond like a host that lacks BatchService.
-type withoutBatches struct{}
-
-func (withoutBatches) Admit(_ context.Context, _ remote.Caller, method string) error {
-	if method == batchpb.BatchService_CallAndInspect_FullMethodName {
-		return errdefs.ErrNotImplemented
-	}
 	return nil
 }
 
@@ -146,13 +137,20 @@ type linked struct {
 	pod   *v1.Pod
 }
 
-func runLinked(t *testing.T, gate remote.Gate, test func(*testing.T, *linked)) {
+func runLinked(t *testing.T, test func(*testing.T, *linked)) {
+	t.Helper()
+	runLinkedWith(t, remote.NewBatches, test)
+}
+
+type newBatches func(grpc.ClientConnInterface, *cri.Client, clock.PassiveClock) batch.Calls
+
+func runLinkedWith(t *testing.T, batches newBatches, test func(*testing.T, *linked)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
 		w := &linked{World: newWorld(t), pod: plainPod("web")}
 		w.hosts = &hostsFiles{Host: w.Host}
 		listener := bufconn.Listen(1 << 16)
-		server := remote.NewServer(remote.ServerOptions{Host: w.hosts, Runtime: w.Runtime.Conn(), Gate: gate})
+		server := remote.NewServer(remote.ServerOptions{Host: w.hosts, Runtime: w.Runtime.Conn()})
 		ctx, cancel := context.WithCancel(t.Context())
 		var serving sync.WaitGroup
 		serving.Go(func() { _ = server.Serve(ctx, listener) })
@@ -168,8 +166,9 @@ func runLinked(t *testing.T, gate remote.Gate, test func(*testing.T, *linked)) {
 		defer conn.Close()
 		w.link = &lockstep{ClientConnInterface: conn}
 		w.mutate = func(o *lifecycle.Options) {
-			o.Runtime, o.Host = cri.NewClient(w.link, cri.ClientOptions{Identity: identity}), remote.NewClient(w.link, remote.ClientOptions{})
+			runtime := cri.NewClient(w.link, cri.ClientOptions{Identity: identity})
 			o.Objects, o.Clock = tokenObjects{}, &strictClock{}
+			o.Runtime, o.Batches, o.Host = runtime, batches(w.link, runtime, o.Clock), remote.NewClient(w.link, remote.ClientOptions{})
 		}
 		main := &w.pod.Spec.Containers[0]
 		main.Image, main.ImagePullPolicy, main.TerminationMessagePath = "example.com/web:1", v1.PullIfNotPresent, v1.TerminationMessagePathDefault
@@ -228,20 +227,19 @@ func wantTrips(t *testing.T, got []string, want ...string) {
 const (
 	prepareTrip = "EnsurePod EnsurePodCgroup WriteFiles"
 	sandboxTrip = "EnsureHostsFile EnsureTerminationLog ImageStatus ListImageRecords RestartCount RunPodSandbox"
-	createTrip  = "CreateContainer EnsureHostsFile"
 	listTrip    = "ListContainers ListPodSandbox"
 	statusTrip  = "ContainerStatus PodSandboxStatus"
 )
 
 func TestStartAndDeletionTakeThreeRoundTrips(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		wantTrips(t, w.start(t), prepareTrip, sandboxTrip, "CreateContainer")
 		wantTrips(t, w.remove(t), "StopContainer", "ReadTail StopPodSandbox", "RemovePod")
 	})
 }
 
 func TestPodThatIsDeletedDuringASlowCreationNeverStarts(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		slow := w.Runtime.Inject(fakecri.Fault{Method: "CreateContainer", Hang: true})
 		if err := w.API.Create(w.pod); err != nil {
 			t.Fatal(err)
@@ -258,7 +256,7 @@ func TestPodThatIsDeletedDuringASlowCreationNeverStarts(t *testing.T) {
 }
 
 func TestPodThatIsDeletedDuringABatchIsStoppedGracefully(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		slow := w.Runtime.Inject(fakecri.Fault{Method: "StartContainer", Hang: true})
 		if err := w.API.Create(w.pod); err != nil {
 			t.Fatal(err)
@@ -274,15 +272,19 @@ func TestPodThatIsDeletedDuringABatchIsStoppedGracefully(t *testing.T) {
 	})
 }
 
-func TestOlderHostIsInspectedWithSeparateCalls(t *testing.T) {
-	runLinked(t, withoutBatches{}, func(t *testing.T, w *linked) {
-		wantTrips(t, w.start(t), prepareTrip, sandboxTrip, "PodSandboxStatus", createTrip, "StartContainer", listTrip, statusTrip)
+func TestEngineWithoutBatchesMakesSeparateCalls(t *testing.T) {
+	unbatched := func(_ grpc.ClientConnInterface, runtime *cri.Client, _ clock.PassiveClock) batch.Calls {
+		return batch.Unbatched(runtime)
+	}
+	runLinkedWith(t, unbatched, func(t *testing.T, w *linked) {
+		wantTrips(t, w.start(t), prepareTrip, sandboxTrip, "PodSandboxStatus",
+			"CreateContainer", "EnsureHostsFile", "StartContainer", listTrip, statusTrip)
 		wantTrips(t, w.remove(t), "StopContainer", "ReadTail StopPodSandbox", listTrip, statusTrip, "RemovePod")
 	})
 }
 
 func TestInspectionThatFailsInABatchIsRepeatedWithoutTheCall(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		for _, method := range []string{"PodSandboxStatus", "ContainerStatus"} {
 			w.Runtime.Inject(fakecri.Fault{Method: method, Err: errdefs.ErrInternal, Times: 1})
 		}
@@ -295,7 +297,7 @@ func TestInspectionThatFailsInABatchIsRepeatedWithoutTheCall(t *testing.T) {
 
 func TestPrefetchThatFailsIsRepeatedInItsTurn(t *testing.T) {
 	for _, method := range []string{"RestartCount", "EnsureTerminationLog"} {
-		runLinked(t, nil, func(t *testing.T, w *linked) {
+		runLinked(t, func(t *testing.T, w *linked) {
 			w.Host.inject(Fault{Method: method, Err: errdefs.ErrInternal, Times: 1})
 			wantTrips(t, w.start(t), prepareTrip, sandboxTrip, method, "CreateContainer")
 		})
@@ -303,7 +305,7 @@ func TestPrefetchThatFailsIsRepeatedInItsTurn(t *testing.T) {
 }
 
 func TestContainerDoesNotStartUntilItsHostsFileHasThePodIP(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		slow := w.Runtime.Inject(fakecri.Fault{Method: "RunPodSandbox", Hang: true})
 		if err := w.API.Create(w.pod); err != nil {
 			t.Fatal(err)

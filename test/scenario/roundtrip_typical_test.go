@@ -56,7 +56,7 @@ func (w *linked) run(t *testing.T, exiting string, done func(*v1.Pod) bool) []st
 }
 
 func TestTypicalPodStartsInSevenRoundTrips(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		w.makeTypical()
 		thrice := func(method string) string { return strings.Repeat(method+" ", 3) }
 		sandbox := "EnsureHostsFile " + thrice("EnsureTerminationLog") + thrice("ImageStatus") + thrice("ListImageRecords") +
@@ -70,7 +70,7 @@ func TestTypicalPodStartsInSevenRoundTrips(t *testing.T) {
 }
 
 func TestPodOfAJobCompletesInFiveRoundTrips(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		w.pod.Spec.RestartPolicy = v1.RestartPolicyNever
 		trips := w.run(t, "main", func(pod *v1.Pod) bool { return pod.Status.Phase == v1.PodSucceeded })
 		wantTrips(t, trips, prepareTrip, sandboxTrip, "CreateContainer", listTrip, "StopPodSandbox")
@@ -81,7 +81,7 @@ func TestPodOfAJobCompletesInFiveRoundTrips(t *testing.T) {
 }
 
 func TestEachContainerGetsAFreshHostsFile(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		w.makeTypical()
 		w.run(t, "setup", ready)
 		w.hosts.mu.Lock()
@@ -93,7 +93,7 @@ func TestEachContainerGetsAFreshHostsFile(t *testing.T) {
 }
 
 func TestImageIsLookedUpAgainAfterASlowStartOfTheContainerBefore(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		w.makeTypical()
 		w.pod.Spec.InitContainers = nil
 		slow := w.Runtime.Inject(fakecri.Fault{Method: "StartContainer", Hang: true})
@@ -111,7 +111,7 @@ func TestImageIsLookedUpAgainAfterASlowStartOfTheContainerBefore(t *testing.T) {
 }
 
 func TestImageIsLookedUpAgainAfterAPullOfTheContainerBefore(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		w.makeTypical()
 		w.pod.Spec.InitContainers = nil
 		w.pod.Spec.Containers[0].ImagePullPolicy = v1.PullAlways
@@ -145,7 +145,7 @@ func TestImageIsLookedUpAgainAfterAnInitContainerIfTheResultMayBeOutdated(t *tes
 		}, 1},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			runLinked(t, nil, func(t *testing.T, w *linked) {
+			runLinked(t, func(t *testing.T, w *linked) {
 				w.makeTypical()
 				w.pod.Spec.InitContainers[0].ImagePullPolicy = tc.initPolicy
 				if err := w.API.Create(w.pod); err != nil {
@@ -169,7 +169,7 @@ func TestImageIsLookedUpAgainAfterAnInitContainerIfTheResultMayBeOutdated(t *tes
 }
 
 func TestStalledTerminationMessageDoesNotHoldBackAnInspection(t *testing.T) {
-	runLinked(t, nil, func(t *testing.T, w *linked) {
+	runLinked(t, func(t *testing.T, w *linked) {
 		w.start(t)
 		w.Runtime.Exit(w.Runtime.Containers(w.pod.UID)[0].ID, 1)
 		pod, err := batch.Inspect(t.Context(), cri.NewClient(w.Runtime.Conn(), cri.ClientOptions{}), identity.Labels())

@@ -59,7 +59,8 @@ func (s *batchService) CallAndInspect(ctx context.Context, r *batchpb.CallAndIns
 			out = inspection
 		}
 	}
-	out.CanStart, out.Start = true, started
+	out.CanStart = true // a node of release 0.10 requires it
+	out.Start = started
 	out.Response, err = proto.Marshal(resp)
 	return out, err
 }
@@ -100,9 +101,7 @@ func (s *batchService) inspect(ctx context.Context, resp proto.Message, r *batch
 	if err != nil {
 		return nil, err
 	}
-	if r.GetTerminationMessages() {
-		pod.ReadMessages(ctx, NewClient(s.hostCalls, ClientOptions{}).ReadTail)
-	}
+	pod.ReadMessages(ctx, NewClient(s.hostCalls, ClientOptions{}).ReadTail)
 	encoded, err := inspectionToWire(pod)
 	return &batchpb.CallAndInspectResponse{Pod: encoded}, err
 }

@@ -14,16 +14,18 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -93,10 +95,12 @@ func dialBatches(t *testing.T, dial func(context.Context) (net.Conn, error)) *gr
 	return conn
 }
 
-func startInBatch(ctx context.Context, conn *grpc.ClientConn, req *runtimeapi.StartContainerRequest) (*batch.Pod, error) {
-	ctx, request := batch.WithRequest(ctx, batchOwner, "a", time.Now())
-	_, err := runtimeapi.NewRuntimeServiceClient(conn).StartContainer(ctx, req)
-	return request.Pod, err
+func batchesOf(conn *grpc.ClientConn) batch.Calls {
+	return NewBatches(conn, cri.NewClient(conn, cri.ClientOptions{Identity: batchOwner}), clock.RealClock{})
+}
+
+func startInBatch(ctx context.Context, conn *grpc.ClientConn) (*batch.Inspection, error) {
+	return batchesOf(conn).StartAndInspect(ctx, "a", "own")
 }
 
 func startOwn() *runtimeapi.StartContainerRequest {
@@ -107,12 +111,12 @@ func TestBatchReportsItsCallEvenIfTheInspectionFails(t *testing.T) {
 	whole := []string{"StartContainer", "ListPodSandbox", "ListContainers", "ContainerStatus"}
 	for name, tc := range map[string]struct {
 		fails, hangs string
-		code         codes.Code
+		err          error
 		calls        []string
 		inspected    bool
 	}{
 		"success":          {calls: whole, inspected: true},
-		"call fails":       {fails: "StartContainer", code: codes.Aborted, calls: whole[:1]},
+		"call fails":       {fails: "StartContainer", err: errdefs.ErrAborted, calls: whole[:1]},
 		"list fails":       {fails: "ListContainers", calls: whole[:3]},
 		"status fails":     {fails: "ContainerStatus", calls: whole},
 		"inspection hangs": {hangs: "ListPodSandbox", calls: whole[:2]},
@@ -128,9 +132,9 @@ func TestBatchReportsItsCallEvenIfTheInspectionFails(t *testing.T) {
 					}
 					return nil
 				}}
-				pod, err := startInBatch(t.Context(), serveBatches(t, ServerOptions{Runtime: runtime})(), startOwn())
-				if status.Code(err) != tc.code || (pod != nil) != tc.inspected {
-					t.Fatalf("got %v and %v, want inspected: %t and %s", pod, err, tc.inspected, tc.code)
+				pod, err := startInBatch(t.Context(), serveBatches(t, ServerOptions{Runtime: runtime})())
+				if !errors.Is(err, tc.err) || (pod != nil) != tc.inspected {
+					t.Fatalf("got %v and %v, want inspected: %t and %v", pod, err, tc.inspected, tc.err)
 				}
 				if pod != nil && (len(pod.Containers) != 1 || pod.ContainerStatuses[0].GetId() != "own") {
 					t.Errorf("inspection: %v", pod)
@@ -143,13 +147,19 @@ func TestBatchReportsItsCallEvenIfTheInspectionFails(t *testing.T) {
 	}
 }
 
+// operations counts the observed operations by name.
+type operations map[string]int
+
+func (o operations) Observe(operation string, _ time.Duration, _ error) { o[operation]++ }
+
 func TestCreationInABatchStartsTheContainerOnce(t *testing.T) {
 	for name, tc := range map[string]struct {
-		creation time.Duration
-		code     codes.Code
-		started  bool
+		creation  time.Duration
+		code      codes.Code
+		started   bool
+		inspected bool
 	}{
-		"the start succeeds":   {started: true},
+		"the start succeeds":   {started: true, inspected: true},
 		"the start fails":      {code: codes.Aborted, started: true},
 		"the creation is slow": {creation: batch.StartWithin},
 	} {
@@ -166,14 +176,17 @@ func TestCreationInABatchStartsTheContainerOnce(t *testing.T) {
 					}
 					return nil
 				}}
-				client := runtimeapi.NewRuntimeServiceClient(serveBatches(t, ServerOptions{Runtime: runtime})())
-				ctx, request := batch.WithRequest(t.Context(), batchOwner, "a", time.Now())
-				if _, err := client.CreateContainer(ctx, &runtimeapi.CreateContainerRequest{}); err != nil || request.Started != tc.started {
-					t.Fatalf("the creation returned %v and %+v", err, request.Result)
+				conn, observed := serveBatches(t, ServerOptions{Runtime: runtime})(), operations{}
+				client := cri.NewClient(conn, cri.ClientOptions{Identity: batchOwner, Observer: observed})
+				created, err := NewBatches(conn, client, clock.RealClock{}).CreateAndStart(t.Context(), "a", batch.Creation{})
+				if err != nil || created.ID != "own" || created.StartCalled != tc.started || (starts == 1) != tc.started {
+					t.Fatalf("got %+v and %v after %d starts", created, err, starts)
 				}
-				_, err := client.StartContainer(ctx, startOwn())
-				if status.Code(err) != tc.code || starts != 1 || (request.Pod != nil) != (err == nil) {
-					t.Errorf("the start returned %v and %+v after %d calls", err, request.Result, starts)
+				if errdefs.IsAborted(created.StartErr) != (tc.code == codes.Aborted) || (created.Inspection != nil) != tc.inspected {
+					t.Errorf("the start returned %+v", created)
+				}
+				if observed["create_container"] != 1 || observed["start_container"] != starts {
+					t.Errorf("the metrics have the operations %v", observed)
 				}
 			})
 		})
@@ -186,18 +199,24 @@ func TestHostPolicyAppliesInsideABatch(t *testing.T) {
 	newer := startOwn()
 	newer.ProtoReflect().SetUnknown(protowire.AppendVarint(protowire.AppendTag(nil, 99, protowire.VarintType), 1))
 	for name, req := range map[string]*runtimeapi.StartContainerRequest{"foreign container": {ContainerId: "foreign"}, "unknown field": newer} {
-		if _, err := startInBatch(t.Context(), conn, req); status.Code(err) != codes.PermissionDenied {
+		encoded, err := proto.Marshal(req)
+		if err != nil {
+			t.Fatal(err)
+		}
+		batched := &batchpb.CallAndInspectRequest{
+			Method: runtimeapi.RuntimeService_StartContainer_FullMethodName, Request: encoded, Labels: batchOwner.Labels(),
+		}
+		if _, err := batchpb.NewBatchServiceClient(conn).CallAndInspect(t.Context(), batched); status.Code(err) != codes.PermissionDenied {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	ctx, _ := batch.WithRequest(t.Context(), batchOwner, "a", time.Now())
-	if _, err := runtimeapi.NewRuntimeServiceClient(conn).RunPodSandbox(ctx, &runtimeapi.RunPodSandboxRequest{}); status.Code(err) != codes.PermissionDenied {
+	if _, err := batchesOf(conn).RunSandboxAndInspect(t.Context(), "a", nil, ""); !errdefs.IsPermissionDenied(err) {
 		t.Errorf("denied sandbox: %v", err)
 	}
 	if diff := cmp.Diff([]string{"ContainerStatus"}, runtime.called()); diff != "" {
 		t.Errorf("runtime calls (-want +got):\n%s", diff)
 	}
-	if pod, err := startInBatch(t.Context(), conn, startOwn()); pod == nil || err != nil {
+	if pod, err := startInBatch(t.Context(), conn); pod == nil || err != nil {
 		t.Errorf("own container: %v, %v", pod, err)
 	}
 }
@@ -209,10 +228,10 @@ func TestBatchStopsWhenItsProcessIsFencedOff(t *testing.T) {
 	runtime.before = func(context.Context, string) error {
 		return NewClient(newer, ClientOptions{}).SetCgroupTiers(t.Context(), 2)
 	}
-	if pod, err := startInBatch(t.Context(), older, startOwn()); pod != nil || err != nil {
+	if pod, err := startInBatch(t.Context(), older); pod != nil || err != nil {
 		t.Errorf("got %v, %v; want success without an inspection", pod, err)
 	}
-	if _, err := startInBatch(t.Context(), older, startOwn()); status.Code(err) != codes.Unavailable {
+	if _, err := startInBatch(t.Context(), older); !errdefs.IsUnavailable(err) {
 		t.Errorf("batch of a replaced process: %v", err)
 	}
 	if diff := cmp.Diff([]string{"StartContainer"}, runtime.called()); diff != "" {
@@ -227,7 +246,7 @@ func TestBatchedCallOutlivesItsCallerAndIsJoinedByASingleCall(t *testing.T) {
 		conn := serveBatches(t, ServerOptions{Runtime: runtime})()
 		ctx, cancel := context.WithCancel(t.Context())
 		var calls sync.WaitGroup
-		calls.Go(func() { _, _ = startInBatch(ctx, conn, startOwn()) })
+		calls.Go(func() { _, _ = startInBatch(ctx, conn) })
 		synctest.Wait()
 		cancel()
 		calls.Go(func() {
@@ -262,69 +281,32 @@ func TestMalformedBatchIsRejected(t *testing.T) {
 	}
 }
 
-func TestOlderHostIsOfferedOneBatchPerConnection(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		runtime, offered := &onePodRuntime{}, make(chan struct{}, 10)
-		server := grpc.NewServer(grpc.UnknownServiceHandler(func(any, grpc.ServerStream) error {
-			offered <- struct{}{}
-			return status.Error(codes.Unimplemented, "unknown service")
-		}))
-		current := NewServer(ServerOptions{})
-		defer current.stop()
-		hostpb.RegisterHostServiceServer(server, &factsService{own: supportedProtocols(""), clock: current.options.Clock})
-		runtimeapi.RegisterRuntimeServiceServer(server, &runtimeForwarder{to: runtimeapi.NewRuntimeServiceClient(runtime), mutations: current.mutations})
-		listener, dialed := bufconn.Listen(1<<16), make(chan net.Conn, 10)
-		go func() { _ = server.Serve(listener) }()
-		defer server.Stop()
-		conn := dialBatches(t, func(ctx context.Context) (net.Conn, error) {
-			c, err := listener.DialContext(ctx)
-			if err == nil {
-				dialed <- c
-			}
-			return c, err
-		})
-		for connection := 1; connection <= 2; connection++ {
-			conn.Connect()
-			synctest.Wait()
-			for range 2 {
-				if pod, err := startInBatch(t.Context(), conn, startOwn()); pod != nil || err != nil {
-					t.Fatalf("got %v, %v; want success without an inspection", pod, err)
-				}
-			}
-			if calls := runtime.called(); len(offered) != connection || len(calls) != 2*connection {
-				t.Errorf("after connection %d: %d batches, runtime calls %v", connection, len(offered), calls)
-			}
-			_ = (<-dialed).Close()
-			synctest.Wait()
-		}
-	})
+func TestBatchHasTheFieldsThatThePreviousReleaseRequires(t *testing.T) {
+	conn := &recordedBatch{ClientConnInterface: serveBatches(t, ServerOptions{Runtime: &onePodRuntime{}})()}
+	batches := NewBatches(conn, cri.NewClient(conn, cri.ClientOptions{Identity: batchOwner}), clock.RealClock{})
+	if _, err := batches.StartAndInspect(t.Context(), "a", "own"); err != nil {
+		t.Fatal(err)
+	}
+	if !conn.request.GetTerminationMessages() || !conn.response.GetCanStart() {
+		t.Errorf("the request is %v, and the response %v", conn.request, conn.response)
+	}
 }
 
-func TestHostThatCannotBatchAListStillGetsTheOtherBatches(t *testing.T) {
-	b := newBatcher(func() uint64 { return 1 })
-	var sent []string
-	invoke := func(_ context.Context, method string, req, _ any, _ *grpc.ClientConn, _ ...grpc.CallOption) error {
-		sent = append(sent, path.Base(method))
-		if batched, ok := req.(*batchpb.CallAndInspectRequest); ok && batched.GetMethod() == runtimeapi.RuntimeService_ListPodSandbox_FullMethodName {
-			return status.Error(codes.Unimplemented, "method cannot be batched")
-		}
-		return nil
-	}
-	ctx, _ := batch.WithRequest(t.Context(), batchOwner, "a", time.Now())
-	list := func() error {
-		method := runtimeapi.RuntimeService_ListPodSandbox_FullMethodName
-		return b.intercept(ctx, method, &runtimeapi.ListPodSandboxRequest{}, &runtimeapi.ListPodSandboxResponse{}, nil, invoke)
-	}
-	err := errors.Join(list(), list(),
-		b.intercept(ctx, runtimeapi.RuntimeService_StartContainer_FullMethodName, startOwn(), &runtimeapi.StartContainerResponse{}, nil, invoke))
-	if want := []string{"CallAndInspect", "ListPodSandbox", "ListPodSandbox", "CallAndInspect"}; err != nil || !slices.Equal(sent, want) {
-		t.Errorf("the calls are %v with the error %v, want %v", sent, err, want)
-	}
+// recordedBatch keeps the messages of the last batch.
+type recordedBatch struct {
+	grpc.ClientConnInterface
+	request  *batchpb.CallAndInspectRequest
+	response *batchpb.CallAndInspectResponse
+}
+
+func (r *recordedBatch) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
+	r.request, r.response = args.(*batchpb.CallAndInspectRequest), reply.(*batchpb.CallAndInspectResponse)
+	return r.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
 }
 
 func TestOversizedTerminationMessageOfABatchIsDropped(t *testing.T) {
 	messages := map[string][]byte{"fits": make([]byte, batch.MessageBytes), "oversized": make([]byte, batch.MessageBytes+1)}
-	got := resultFromWire(&batchpb.CallAndInspectResponse{Pod: &batchpb.Pod{TerminationMessages: messages}}).Pod.Messages
+	got := inspectionFromWire(&batchpb.Pod{TerminationMessages: messages}).Messages
 	if len(got) != 1 || got["fits"] == nil {
 		t.Errorf("the result has %d messages", len(got))
 	}

@@ -8,9 +8,8 @@ import (
 	"maps"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
@@ -27,20 +26,12 @@ func batchable(method string) bool {
 		method == runtimeapi.RuntimeService_ListPodSandbox_FullMethodName
 }
 
-func requestToWire(method string, call proto.Message, wanted *batch.Request) (*batchpb.CallAndInspectRequest, error) {
-	encoded, err := proto.Marshal(call)
-	if err != nil {
-		return nil, err
+func startToWire(uid types.UID, hostsFile []byte) (start *batchpb.Start, err error) {
+	start = &batchpb.Start{WithinMilliseconds: uint32(batch.StartWithin / time.Millisecond)}
+	if len(hostsFile) > 0 {
+		start.HostsFile, err = proto.Marshal(&hostpb.EnsureHostsFileRequest{Uid: string(uid), Content: hostsFile})
 	}
-	r := &batchpb.CallAndInspectRequest{Method: method, Request: encoded, Labels: wanted.Labels, TerminationMessages: true}
-	if method != runtimeapi.RuntimeService_CreateContainer_FullMethodName {
-		return r, nil
-	}
-	r.Start = &batchpb.Start{WithinMilliseconds: uint32(batch.StartWithin / time.Millisecond)}
-	if len(wanted.HostsFile) > 0 {
-		r.Start.HostsFile, err = proto.Marshal(&hostpb.EnsureHostsFileRequest{Uid: string(wanted.UID), Content: wanted.HostsFile})
-	}
-	return r, err
+	return start, err
 }
 
 func inspectionToWire(pod *batch.Pod) (*batchpb.Pod, error) {
@@ -50,29 +41,29 @@ func inspectionToWire(pod *batch.Pod) (*batchpb.Pod, error) {
 		encodeAll(pod.Containers, &out.Containers), encodeAll(pod.ContainerStatuses, &out.ContainerStatuses))
 }
 
-// resultFromWire omits whatever is missing or malformed, so that the caller inspects the pod itself.
-func resultFromWire(r *batchpb.CallAndInspectResponse) (result batch.Result) {
-	result.CanStart = r.GetCanStart()
-	if start := r.GetStart(); start != nil {
-		result.Started = true
-		result.StartErr = status.Error(codes.Code(start.GetCode()), start.GetMessage())
+// sandboxStatusFromWire returns nil if the status is missing or malformed, so that the caller reads it itself.
+func sandboxStatusFromWire(encoded []byte) *runtimeapi.PodSandboxStatus {
+	sandbox := &runtimeapi.PodSandboxStatus{}
+	if len(encoded) == 0 || proto.Unmarshal(encoded, sandbox) != nil {
+		return nil
 	}
-	if sandbox := (&runtimeapi.PodSandboxStatus{}); len(r.GetSandboxStatus()) > 0 && proto.Unmarshal(r.GetSandboxStatus(), sandbox) == nil {
-		result.Sandbox = sandbox
-	}
-	in, pod := r.GetPod(), &batch.Pod{}
+	return sandbox
+}
+
+// inspectionFromWire returns nil if the inspection is missing or malformed, so that the caller inspects the pod itself.
+func inspectionFromWire(in *batchpb.Pod) *batch.Pod {
 	if in == nil || len(in.GetSandboxes()) != len(in.GetSandboxStatuses()) || len(in.GetContainers()) != len(in.GetContainerStatuses()) {
-		return result
+		return nil
 	}
-	pod.Messages = in.GetTerminationMessages()
+	pod := &batch.Pod{Messages: in.GetTerminationMessages()}
 	maps.DeleteFunc(pod.Messages, func(_ string, text []byte) bool { return len(text) > batch.MessageBytes })
 	if errors.Join(
 		decodeAll(in.GetSandboxes(), &pod.Sandboxes), decodeAll(in.GetSandboxStatuses(), &pod.SandboxStatuses),
 		decodeAll(in.GetContainers(), &pod.Containers), decodeAll(in.GetContainerStatuses(), &pod.ContainerStatuses),
-	) == nil {
-		result.Pod = pod
+	) != nil {
+		return nil
 	}
-	return result
+	return pod
 }
 
 func encodeAll[M proto.Message](messages []M, into *[][]byte) error {

@@ -60,7 +60,7 @@ type ConnOptions struct {
 	Node func() string
 	// Offline announces that the node takes its pods back from the host's offline engine. Without it, the host erases its checkpoint.
 	Offline bool
-	// Negotiated, if set, enables protocol negotiation, batches and polls; leave it nil for a container runtime. It is called once per
+	// Negotiated, if set, enables protocol negotiation and polls; leave it nil for a container runtime. It is called once per
 	// connection with the host's version and nil or a *SkewError, which fails all calls on that connection with UNAVAILABLE. Version
 	// is the client's Tombolo version.
 	Negotiated func(host string, err error)
@@ -111,8 +111,6 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 		}
 		n := &negotiation{own: o.protocols, report: o.Negotiated, busy: make(chan struct{}, 1)}
 		o.Dial, negotiating = n.count(o.Dial), beforeCall(n.prepare)
-		negotiating = append(negotiating, grpc.WithChainUnaryInterceptor(newBatcher(n.dialed.Load).intercept),
-			grpc.WithChainStreamInterceptor(skipUnsupportedRepeat(n.dialed.Load)))
 	}
 	options := []grpc.DialOption{
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // o.Dial provides transport security

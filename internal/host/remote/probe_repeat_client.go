@@ -9,15 +9,10 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/containerd/errdefs"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
@@ -103,24 +98,4 @@ func reportFromWire(resp *proberepeatpb.RepeatResponse) (out proberepeat.Report,
 // micros converts an untrusted number of microseconds to a Duration without overflow.
 func micros(n uint64) time.Duration {
 	return time.Duration(min(n, math.MaxInt64/1000)) * time.Microsecond
-}
-
-// skipUnsupportedRepeat fails Repeat without a call on a connection whose host lacks it. The next connection may lead to an
-// upgraded host. connection identifies the current connection, and is not zero once there is one.
-func skipUnsupportedRepeat(connection func() uint64) grpc.StreamClientInterceptor {
-	var unsupported atomic.Uint64
-	return func(ctx context.Context, desc *grpc.StreamDesc, cc *grpc.ClientConn, method string, open grpc.Streamer, opts ...grpc.CallOption) (grpc.ClientStream, error) {
-		if method != proberepeatpb.ProbeRepeatService_Repeat_FullMethodName {
-			return open(ctx, desc, cc, method, opts...)
-		}
-		current := connection()
-		if unsupported.Load() == current {
-			return nil, status.Error(codes.Unimplemented, "the host cannot repeat probes")
-		}
-		return open(ctx, desc, cc, method, append(slices.Clip(opts), grpc.OnFinish(func(err error) {
-			if status.Code(err) == codes.Unimplemented {
-				unsupported.Store(current)
-			}
-		}))...)
-	}
 }

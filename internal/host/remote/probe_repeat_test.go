@@ -6,21 +6,14 @@ package remote
 import (
 	"context"
 	"math"
-	"net"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-	"google.golang.org/grpc/test/bufconn"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
@@ -195,39 +188,4 @@ func TestRepetitionsLeaveStreamsToOtherCalls(t *testing.T) {
 	if _, err := repeatFor(t, l.client, tcpProbe, time.Hour); !errdefs.IsResourceExhausted(err) {
 		t.Errorf("got %v", err)
 	}
-}
-
-func TestOlderHostIsOfferedOneRepetitionPerConnection(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		var offered atomic.Int32
-		server := grpc.NewServer(grpc.UnknownServiceHandler(func(any, grpc.ServerStream) error {
-			offered.Add(1)
-			return status.Error(codes.Unimplemented, "unknown service")
-		}))
-		hostpb.RegisterHostServiceServer(server, &factsService{own: supportedProtocols(""), clock: clock.RealClock{}})
-		listener, dialed := bufconn.Listen(1<<16), make(chan net.Conn, 10)
-		go func() { _ = server.Serve(listener) }()
-		defer server.Stop()
-		conn := dialBatches(t, func(ctx context.Context) (net.Conn, error) {
-			c, err := listener.DialContext(ctx)
-			if err == nil {
-				dialed <- c
-			}
-			return c, err
-		})
-		for connection := int32(1); connection <= 2; connection++ {
-			conn.Connect()
-			synctest.Wait()
-			for range 2 {
-				if _, err := repeatFor(t, NewClient(conn, ClientOptions{}), tcpProbe, time.Hour); !errdefs.IsNotImplemented(err) {
-					t.Fatalf("got %v", err)
-				}
-			}
-			if offered.Load() != connection {
-				t.Errorf("after connection %d: %d calls", connection, offered.Load())
-			}
-			_ = (<-dialed).Close()
-			synctest.Wait()
-		}
-	})
 }

@@ -1,19 +1,18 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package batch lets the engine attach an inspection of a pod to a CRI call that changes or lists it, so that both take one round trip. The
-// inspection has the lists, the statuses and the termination messages. The first start of a container can follow its creation in the same
-// way, and the node's metric create_container then includes the start. A restart, and a creation that takes longer than StartWithin, get a
-// separate StartContainer.
+// Package batch defines the CRI calls that save round trips to the host. Each method of Calls makes a call that changes or lists a pod,
+// and the host follows it with an inspection of the pod. CreateAndStart also writes the hosts file and starts the container before that.
+// The node's metric create_container then includes the start.
 //
-// The host passes each part of a BatchService request through the same checks as a single call, and decides nothing. The PLEG accepts the
-// inspection only if no other observation of the pod overlapped the call, and otherwise relists the pod.
+// Only the first call of a batch is certain. The result shows which of the other steps have happened, and the engine makes the remaining
+// ones as separate calls. There are two implementations:
 //
-// The request travels in the call's context, and the transport fills in the result. A transport that cannot batch, such as the
-// connection to an older host or directly to the runtime, leaves the result empty, and the engine inspects the pod with separate
-// calls. This package must not depend on gRPC or on the engine.
+//   - remote.NewBatches sends each batch over the link to BatchService. The host passes each step through the same checks as a single
+//     call, and decides nothing.
+//   - Unbatched makes only the first call. It serves an engine on the runtime's own machine, which has no round trips to save.
 //
-// # Concurrency
+// The PLEG accepts an inspection only if no other observation of the pod overlapped the call, and otherwise relists the pod.
 //
-// A Request serves one call at a time. Its result may be read once that call has returned.
+// The engine imports this package, so it must depend neither on gRPC nor on the engine.
 package batch

@@ -19,16 +19,18 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
-	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
+	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
 // DefaultPauseRepository holds containerd's default sandbox image.
@@ -68,7 +70,9 @@ func Component(s Settings) component.Component {
 			return nil, err
 		}
 		e := env.EngineOptions
-		e.Runtime, e.CredentialProviders = routedRuntime{env.Runtime, p}, providers{e.CredentialProviders, p}
+		e.Runtime = routedRuntime{e.Runtime, p}
+		e.Batches = routedBatches{e.Batches, p}
+		e.CredentialProviders = providers{e.CredentialProviders, p}
 		testSandboxStarted := func() bool {
 			known, err := env.Monitor.StartsPods()
 			return known && err == nil
@@ -145,9 +149,9 @@ func newPuller(o options) (*puller, error) {
 	return p, nil
 }
 
-// routedRuntime is the engine's runtime. It embeds the client itself, because the engine looks for optional methods.
+// routedRuntime routes the engine's image pulls through the mirror.
 type routedRuntime struct {
-	*cri.Client
+	lifecycle.Runtime
 	puller *puller
 }
 
@@ -155,6 +159,18 @@ func (r routedRuntime) PullImage(ctx context.Context, request *runtimeapi.PullIm
 	return r.puller.pullImage(ctx, request)
 }
 
-func (r routedRuntime) RunSandbox(ctx context.Context, config *runtimeapi.PodSandboxConfig, handler string) (string, error) {
-	return r.puller.runSandbox(ctx, config, handler)
+// routedBatches routes the pull of the sandbox image through the mirror.
+type routedBatches struct {
+	batch.Calls
+	puller *puller
+}
+
+func (r routedBatches) RunSandboxAndInspect(
+	ctx context.Context, uid types.UID, config *runtimeapi.PodSandboxConfig, handler string,
+) (sandbox batch.Sandbox, err error) {
+	err = r.puller.withPauseGrants(ctx, config, func() (err error) {
+		sandbox, err = r.Calls.RunSandboxAndInspect(ctx, uid, config, handler)
+		return err
+	})
+	return sandbox, err
 }

@@ -15,6 +15,9 @@ import (
 
 	"github.com/containerd/errdefs"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 )
 
 func TestHostFetchesOnlyTheRepositoryOfAPullInFlight(t *testing.T) {
@@ -74,7 +77,9 @@ func TestSandboxGetsOnlyThePauseRepository(t *testing.T) {
 	r := newRig(t, echoLogin)
 	pause := r.registry + "/pause"
 	runSandbox := func(ctx context.Context) (string, error) {
-		return r.puller.runSandbox(ctx, &runtimeapi.PodSandboxConfig{}, "")
+		batches := routedBatches{batch.Unbatched(cri.NewClient(hostConn{rig: r}, cri.ClientOptions{})), r.puller}
+		sandbox, err := batches.RunSandboxAndInspect(ctx, "", &runtimeapi.PodSandboxConfig{}, "")
+		return sandbox.ID, err
 	}
 	r.setPassword("expired")
 	sandbox := r.start(runSandbox)

@@ -35,7 +35,6 @@ var manifestTypes = []string{
 // runtime has the CRI calls that pull images.
 type runtime interface {
 	PullImage(ctx context.Context, request *runtimeapi.PullImageRequest) (string, error)
-	RunSandbox(ctx context.Context, config *runtimeapi.PodSandboxConfig, handler string) (string, error)
 }
 
 // puller routes the pulls from the listed registries through the mirror.
@@ -159,10 +158,10 @@ func resolve(ctx context.Context, source *source, named reference.Named) error {
 	return response.Body.Close()
 }
 
-// runSandbox grants the pause repositories for the duration of the call, in which containerd pulls a missing sandbox image.
-func (p *puller) runSandbox(ctx context.Context, config *runtimeapi.PodSandboxConfig, handler string) (string, error) {
+// withPauseGrants grants the pause repositories for the duration of runSandbox, in which containerd pulls a missing sandbox image.
+func (p *puller) withPauseGrants(ctx context.Context, config *runtimeapi.PodSandboxConfig, runSandbox func() error) error {
 	if len(p.pause) == 0 {
-		return p.runtime.RunSandbox(ctx, config, handler)
+		return runSandbox()
 	}
 	_ = p.link.await(ctx) // without the mirror, the image is present or containerd pulls it directly
 	var holds []hold
@@ -172,14 +171,14 @@ func (p *puller) runSandbox(ctx context.Context, config *runtimeapi.PodSandboxCo
 		stop := p.watchHold(ctx, config, repository, hold)
 		defer stop()
 	}
-	id, err := p.runtime.RunSandbox(ctx, config, handler)
+	err := runSandbox()
 	lost := linkLost(ctx, err)
 	for _, hold := range holds {
 		if _, failure := hold.release(lost); err != nil {
 			err = explain(err, failure)
 		}
 	}
-	return id, err
+	return err
 }
 
 func viaCluster(err error) error { return fmt.Errorf("through the cluster: %w", err) }

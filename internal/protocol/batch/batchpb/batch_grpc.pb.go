@@ -29,7 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// BatchService makes several CRI calls in one round trip. It is optional: an older host returns UNIMPLEMENTED.
+// BatchService makes several CRI calls in one round trip.
 //
 // The host treats each call of a batch as if it had arrived alone: fencing, the host policy, deadlines and metrics apply to it.
 // CRI messages are carried in their wire encoding, so that the host policy sees fields that the host does not know.
@@ -61,7 +61,7 @@ func (c *batchServiceClient) CallAndInspect(ctx context.Context, in *CallAndInsp
 // All implementations must embed UnimplementedBatchServiceServer
 // for forward compatibility.
 //
-// BatchService makes several CRI calls in one round trip. It is optional: an older host returns UNIMPLEMENTED.
+// BatchService makes several CRI calls in one round trip.
 //
 // The host treats each call of a batch as if it had arrived alone: fencing, the host policy, deadlines and metrics apply to it.
 // CRI messages are carried in their wire encoding, so that the host policy sees fields that the host does not know.
