@@ -40,7 +40,7 @@ func TestMissingDefaultNamesTheRemedy(t *testing.T) {
 		"poolDefaults", "hostUpgrades", "uninstall", "burst", "offline", "images", "metrics.dashboard",
 	} {
 		_, err := Template(t.Context(), release("autoscale", key+"=null"))
-		if err == nil || !strings.Contains(err.Error(), ": has no value; use --reset-then-reuse-values") {
+		if err == nil || !strings.Contains(err.Error(), "); use --reset-then-reuse-values") {
 			t.Errorf("without %s, got the error %v", key, err)
 		}
 	}

@@ -63,7 +63,8 @@ replace its load balancer otherwise. */}}
 
 {{/* The annotations of the link Service .name of .type, as YAML: those of the values in .service, whose path is .path, and the platform's
 defaults. On EKS, a new load balancer is internet-facing. One that exists keeps its scheme, because AWS would replace it. AWS's built-in
-provider ignores the scheme, so an internal load balancer also gets the annotation that this provider reads, unless it exists without it. */}}
+provider ignores the scheme, so an internal load balancer also gets the annotation that this provider reads, unless it exists
+without it. */}}
 {{- define "tombolo.linkAnnotations" -}}
 {{- $annotations := deepCopy (dig "annotations" dict (default dict .service)) -}}
 {{- $scheme := "service.beta.kubernetes.io/aws-load-balancer-scheme" -}}

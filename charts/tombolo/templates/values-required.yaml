@@ -10,6 +10,6 @@ precedes those of the templates that read the values. */ -}}
 {{- $value := $.Values -}}
 {{- range splitList "." $path }}{{ $value = index (default dict $value) . }}{{ end -}}
 {{- if kindIs "invalid" $value -}}
-{{- fail (printf "%s: has no value; use --reset-then-reuse-values instead of --reuse-values, and omit a value instead of setting it to null" $path) -}}
+{{- fail (printf "the values lack a default of this chart (%s); use --reset-then-reuse-values instead of --reuse-values, and omit a value instead of setting it to null" $path) -}}
 {{- end -}}
 {{- end -}}
