@@ -30,6 +30,10 @@ func (o *Options) upgradeComponent(conn *hostconn.Connection) component.Componen
 	return upgradenode.Component(upgradenode.Options{
 		Node: o.Name, Version: o.Version, Binary: o.HostUpgrades.Binary, Dir: o.HostUpgrades.Dir, Lease: o.HostUpgrades.Lease,
 		Managed: target.Scheme == link.SchemeUnix || target.Scheme == link.SchemeSSH, HostVersion: conn.HostVersion,
+		Outdated: func() bool {
+			_, err := conn.Outdated()
+			return err != nil
+		},
 		HasOtherName: func() bool {
 			node, host := conn.Leaves()
 			return node != nil && host != nil && node.Subject.CommonName != host.Subject.CommonName

@@ -90,6 +90,8 @@ type Env struct {
 	// CheckpointDeletion returns once the host's offline checkpoint has a pod with the deletion of the given one, although the engine
 	// does not know of that deletion yet. The offline component sets this field, which is nil without offline operation.
 	CheckpointDeletion func(ctx context.Context, pod *v1.Pod) error
+	// PauseOffline stops the host's offline engine, so that an outdated host accepts its upgrade. The offline component sets this field.
+	PauseOffline func(context.Context) error
 	// Network is set by the network component for the components after it.
 	Network    Network
 	Clock      clock.WithTickerAndDelayedExecution

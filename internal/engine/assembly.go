@@ -30,7 +30,7 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
-// Options configure an Assembly. Only HostIPs, Link, LastSeen, Observer and Registerer are optional.
+// Options configure an Assembly. Only HostIPs, Link, Outdated, LastSeen, Observer and Registerer are optional.
 type Options struct {
 	Handle   *Handle
 	Settings settings.Pods
@@ -40,10 +40,11 @@ type Options struct {
 	Host            host.Host
 	// Remote is true if CRI leads to a host process over a link, where batches save round trips.
 	Remote bool
-	// Target, HostIPs, Link and LastSeen are those of machine.Options.
+	// Target, HostIPs, Link, Outdated and LastSeen are those of machine.Options.
 	Target     string
 	HostIPs    []string
 	Link       func() (since time.Time, err error)
+	Outdated   func() (since time.Time, err error)
 	LastSeen   func() time.Time
 	Observer   cri.Observer
 	Clock      clock.WithTicker
@@ -74,8 +75,8 @@ func New(o Options) *Assembly {
 	runtime := cri.NewClient(o.CRI, cri.ClientOptions{Identity: o.Identity, Observer: o.Observer, Clock: o.Clock})
 	resolv := resolvconfengine.NewSource(o.Extensions, o.Settings.ResolvConf)
 	return &Assembly{opts: o, Runtime: runtime, ResolvConf: resolv, Monitor: machine.New(machine.Options{
-		Target: o.Target, HostIPs: o.HostIPs, Link: o.Link, LastSeen: o.LastSeen, Facts: resolv.Facts(o.Host), Runtime: runtime,
-		Clock: o.Clock, Logger: o.Logger.With("part", "machine"), Registerer: o.Registerer,
+		Target: o.Target, HostIPs: o.HostIPs, Link: o.Link, Outdated: o.Outdated, LastSeen: o.LastSeen, Facts: resolv.Facts(o.Host),
+		Runtime: runtime, Clock: o.Clock, Logger: o.Logger.With("part", "machine"), Registerer: o.Registerer,
 	})}
 }
 

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"runtime/debug"
 	"strings"
+
+	utilversion "k8s.io/apimachinery/pkg/util/version"
 )
 
 //go:embed VERSION
@@ -15,6 +17,15 @@ var file string
 
 // Number returns the semantic version without a leading "v", as charts and image tags have it.
 func Number() string { return strings.TrimSpace(file) }
+
+// OldestHost is the oldest release of a host on which a node runs pods: the one before Number.
+const OldestHost = "0.10"
+
+// SupportsHost reports whether a host's release is OldestHost or later.
+func SupportsHost(release string) bool {
+	parsed, err := utilversion.ParseGeneric(release)
+	return err == nil && parsed.AtLeast(utilversion.MustParseGeneric(OldestHost))
+}
 
 // pseudoVersion matches the end of the version that Go derives for an untagged commit (https://go.dev/ref/mod#pseudo-versions).
 var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{8})[0-9a-f]{4}(\+dirty)?$`)

@@ -46,8 +46,9 @@ type Connection struct {
 	node    atomic.Pointer[string]
 	// version is the host's version.
 	version atomic.Pointer[string]
-	skew    atomic.Pointer[skew]
-	close   func(context.Context) error
+	// skew is set while the protocols do not overlap, and outdated while the host's release is too old.
+	skew, outdated atomic.Pointer[skew]
+	close          func(context.Context) error
 	// clones is nil unless the link uses mTLS.
 	clones *cloneReporter
 }
@@ -205,28 +206,3 @@ func (c *Connection) Err() error {
 
 // Close closes the connection; pods keep running. With unix://, it waits for running lifecycle hooks until ctx is done.
 func (c *Connection) Close(ctx context.Context) error { return c.close(ctx) }
-
-// skew records that the host is reachable but runs an incompatible version.
-type skew struct {
-	since time.Time
-	err   error
-}
-
-// negotiated returns the callback that records the result of version negotiation. It is called once per connection, never
-// concurrently.
-func (c *Connection) negotiated(o Options) func(host string, err error) {
-	return func(host string, err error) {
-		c.version.Store(&host)
-		previous := c.skew.Load()
-		switch {
-		case err == nil:
-			c.skew.Store(nil)
-			if host != o.Version {
-				o.Logger.Info("Host runs a different but compatible version", "target", c.Target, "host_version", host, "version", o.Version)
-			}
-		case previous == nil || previous.err.Error() != err.Error():
-			c.skew.Store(&skew{since: o.Clock.Now(), err: err})
-			o.Logger.Error("Host version is incompatible", "target", c.Target, "error", err)
-		}
-	}
-}

@@ -26,6 +26,8 @@ type Host struct {
 	// Slot is valid after Join, and Process after Connect.
 	Slot    int
 	Process *testbed.Process
+	// Binary, if set, replaces Options.Binary.
+	Binary string
 	// Args are further flags for Connect.
 	Args []string
 	// Endpoint is the address that Connect dials, or "" for the load balancer.
@@ -55,8 +57,10 @@ func (p *Pool) AddHosts(ctx context.Context, count int, options testbed.HostOpti
 // Node is the name of the host's Node.
 func (h *Host) Node() string { return NodeName(h.Slot) }
 
+func (h *Host) binary() string { return cmp.Or(h.Binary, h.pool.options.Binary) }
+
 func (h *Host) launcher() *nodes.Tombolo {
-	l := nodes.NewJoiningHost(h.Host, h.pool.options.Binary, cmp.Or(h.Endpoint, h.pool.Balancer.Address()))
+	l := nodes.NewJoiningHost(h.Host, h.binary(), cmp.Or(h.Endpoint, h.pool.Balancer.Address()))
 	l.HostArgs = h.Args
 	l.HostEnv = h.Env
 	return l
@@ -64,7 +68,7 @@ func (h *Host) launcher() *nodes.Tombolo {
 
 // Tombolo runs a subcommand of "tombolo host" on the host, and returns its standard output. The error includes its standard error.
 func (h *Host) Tombolo(ctx context.Context, args ...string) (string, error) {
-	return h.Exec(ctx, "env", slices.Concat(h.Env, []string{h.pool.options.Binary, "host"}, args, h.launcher().PathFlags())...)
+	return h.Exec(ctx, "env", slices.Concat(h.Env, []string{h.binary(), "host"}, args, h.launcher().PathFlags())...)
 }
 
 var joinedAs = regexp.MustCompile(`Joined as ` + Name + `-(\d+)\.`)

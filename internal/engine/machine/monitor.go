@@ -57,6 +57,8 @@ type Options struct {
 	// Link, if set, returns since when and why the host has been disconnected, or a nil error while it is connected. Its error
 	// is more specific than that of a failed request and replaces it.
 	Link func() (since time.Time, err error)
+	// Outdated, if set, returns since when and why the host's release has been too old, or a nil error.
+	Outdated func() (since time.Time, err error)
 	// LastSeen, if set, returns when data was last received from the host. On a slow link, responses can queue behind a log or
 	// file transfer; the link is not reported down while any data arrives.
 	LastSeen func() time.Time

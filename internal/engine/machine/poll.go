@@ -135,6 +135,7 @@ func (m *Monitor) updateState(a *pollResult) (before, after State) {
 		s.Link = new(m.withLinkError(*s.Link))
 	}
 	s.RuntimeDown, s.FactsDown = m.runtime.outage(), m.factsHealth.outage()
+	s.Outdated = m.outdated()
 	s.LastError = cmp.Or(a.factsErr(), a.runtimeErr())
 	if err := cmp.Or(a.linkErr(), a.factsErr()); err != nil {
 		s.LastError = m.withLinkError(Outage{Err: err}).Err
@@ -142,6 +143,17 @@ func (m *Monitor) updateState(a *pollResult) (before, after State) {
 	close(m.polled)
 	m.polled = make(chan struct{})
 	return before, m.state
+}
+
+func (m *Monitor) outdated() *Outage {
+	if m.opts.Outdated == nil {
+		return nil
+	}
+	since, err := m.opts.Outdated()
+	if err == nil {
+		return nil
+	}
+	return &Outage{Since: since, Err: err}
 }
 
 // roundTripRise is the most that one poll adds to State.RoundTrip.

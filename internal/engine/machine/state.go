@@ -39,6 +39,8 @@ type State struct {
 	Link        *Outage
 	RuntimeDown *Outage
 	FactsDown   *Outage
+	// Outdated is set while the host's release is too old. Such a host reports its state, but takes no call about a pod.
+	Outdated *Outage
 	// LastError is the error of the latest poll, or nil. It is for diagnostics only: a single failure is not an outage.
 	LastError error
 }

@@ -4,8 +4,6 @@
 package diagnostics
 
 import (
-	"slices"
-
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
@@ -67,13 +65,6 @@ func SandboxTestOf(status *runtimeapi.StatusResponse) (state SandboxTest, messag
 		return SandboxPending, ""
 	}
 	return SandboxFailed, c.GetMessage()
-}
-
-// ReportsSandboxTest reports whether the status has the state of a test sandbox. status may be nil.
-func ReportsSandboxTest(status *runtimeapi.StatusResponse) bool {
-	return slices.ContainsFunc(status.GetStatus().GetConditions(), func(c *runtimeapi.RuntimeCondition) bool {
-		return c.GetType() == RuntimeStartsPods
-	})
 }
 
 // Fault returns the message of a Node's condition if that is true, and otherwise "".

@@ -254,14 +254,16 @@ type HelloResponse struct {
 	Version string `protobuf:"bytes,1,opt,name=version,proto3" json:"version,omitempty"`
 	// Wall-clock time on the host.
 	Time *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
-	// Oldest protocol version that the host supports. A host that reports no range supports version 1.
+	// Oldest protocol version that the host supports.
 	OldestProtocol uint32 `protobuf:"varint,3,opt,name=oldest_protocol,json=oldestProtocol,proto3" json:"oldest_protocol,omitempty"`
 	// Newest protocol version that the host supports.
 	NewestProtocol uint32 `protobuf:"varint,4,opt,name=newest_protocol,json=newestProtocol,proto3" json:"newest_protocol,omitempty"`
 	// TCP congestion control algorithm of the host's socket for this call, such as "bbr". Empty if the host has no such socket.
 	CongestionControl string `protobuf:"bytes,5,opt,name=congestion_control,json=congestionControl,proto3" json:"congestion_control,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// The release that the host was built from, such as "0.11.0", whatever version the build has set. Release 0.10 leaves it empty.
+	Release       string `protobuf:"bytes,6,opt,name=release,proto3" json:"release,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HelloResponse) Reset() {
@@ -325,6 +327,13 @@ func (x *HelloResponse) GetNewestProtocol() uint32 {
 func (x *HelloResponse) GetCongestionControl() string {
 	if x != nil {
 		return x.CongestionControl
+	}
+	return ""
+}
+
+func (x *HelloResponse) GetRelease() string {
+	if x != nil {
+		return x.Release
 	}
 	return ""
 }
@@ -4701,13 +4710,14 @@ const file_host_proto_rawDesc = "" +
 	"\n" +
 	"host.proto\x12\x0ftombolo.host.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"(\n" +
 	"\fHelloRequest\x12\x18\n" +
-	"\aversion\x18\x01 \x01(\tR\aversion\"\xda\x01\n" +
+	"\aversion\x18\x01 \x01(\tR\aversion\"\xf4\x01\n" +
 	"\rHelloResponse\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\tR\aversion\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12'\n" +
 	"\x0foldest_protocol\x18\x03 \x01(\rR\x0eoldestProtocol\x12'\n" +
 	"\x0fnewest_protocol\x18\x04 \x01(\rR\x0enewestProtocol\x12-\n" +
-	"\x12congestion_control\x18\x05 \x01(\tR\x11congestionControl\"\x0e\n" +
+	"\x12congestion_control\x18\x05 \x01(\tR\x11congestionControl\x12\x18\n" +
+	"\arelease\x18\x06 \x01(\tR\arelease\"\x0e\n" +
 	"\fFactsRequest\"\xc3\t\n" +
 	"\rFactsResponse\x12\x1d\n" +
 	"\n" +

@@ -61,8 +61,8 @@ type ConnOptions struct {
 	// Offline announces that the node takes its pods back from the host's offline engine. Without it, the host erases its checkpoint.
 	Offline bool
 	// Negotiated, if set, enables protocol negotiation and polls; leave it nil for a container runtime. It is called once per
-	// connection with the host's version and nil or a *SkewError, which fails all calls on that connection with UNAVAILABLE. Version
-	// is the client's Tombolo version.
+	// connection with the host's version and nil, a *SkewError or an *OutdatedError. The first fails all calls on that connection with
+	// UNAVAILABLE, and the second all that the host's upgrade does not need. Version is the client's Tombolo version.
 	Negotiated func(host string, err error)
 	Version    string
 	// ConnectTimeout bounds one connection attempt. Default: 5 s.
@@ -111,6 +111,7 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 		}
 		n := &negotiation{own: o.protocols, report: o.Negotiated, busy: make(chan struct{}, 1)}
 		o.Dial, negotiating = n.count(o.Dial), beforeCall(n.prepare)
+		negotiating = append(negotiating, grpc.WithChainUnaryInterceptor(n.rereadAnonymously))
 	}
 	options := []grpc.DialOption{
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // o.Dial provides transport security

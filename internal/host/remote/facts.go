@@ -14,6 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/version"
 )
 
 // factsService serves Hello and Facts. All other HostService methods are Unimplemented.
@@ -28,7 +29,11 @@ var _ hostpb.HostServiceServer = (*factsService)(nil)
 
 func (s *factsService) Hello(ctx context.Context, _ *hostpb.HelloRequest) (*hostpb.HelloResponse, error) {
 	response := &hostpb.HelloResponse{
-		Version: s.own.version, Time: timestamppb.New(s.clock.Now()), OldestProtocol: s.own.oldest, NewestProtocol: s.own.newest,
+		Version:        s.own.version,
+		Release:        version.Number(),
+		Time:           timestamppb.New(s.clock.Now()),
+		OldestProtocol: s.own.oldest,
+		NewestProtocol: s.own.newest,
 	}
 	if conn := connOf(ctx); conn != nil {
 		response.CongestionControl = liveness.CongestionControl(conn.Conn.LocalAddr())

@@ -26,7 +26,7 @@ const (
 type Caller struct {
 	// Node is the name under which the node owns the host.
 	Node string
-	// Process is empty for a node of an old version.
+	// Process is the random ID of the node's process.
 	Process string
 	// Offline is ConnOptions.Offline.
 	Offline bool

@@ -14,9 +14,10 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
+	"github.com/tombolo-dev/tombolo/internal/host/remote/internal/fencing"
 )
 
-// negotiation checks protocol compatibility with the host once per connection, before any other call.
+// negotiation checks the host's protocol range and release once per connection, before any other call.
 type negotiation struct {
 	own    protocolRange
 	report func(host string, err error)
@@ -28,7 +29,8 @@ type negotiation struct {
 // outcome is the result of negotiating on one connection.
 type outcome struct {
 	connection uint64
-	err        error // nil if the protocol ranges overlap
+	err        error          // nil if the protocol ranges overlap
+	outdated   *OutdatedError // nil if the node supports the host's release
 }
 
 // count wraps dial so that each new connection invalidates the previous outcome.
@@ -42,47 +44,58 @@ func (n *negotiation) count(dial func(context.Context) (net.Conn, error)) func(c
 	}
 }
 
+// negotiatingKey marks the context of the negotiation's own calls.
+type negotiatingKey struct{}
+
 // prepare negotiates before any call but Hello. It adds the node's protocol range to the call, so that the host can check it too.
 func (n *negotiation) prepare(ctx context.Context, cc *grpc.ClientConn, method string) (context.Context, error) {
-	if method != hostpb.HostService_Hello_FullMethodName {
-		if err := n.negotiate(ctx, cc); err != nil {
-			// A call that fails here never reaches gRPC, which would then not reconnect to an upgraded host.
-			cc.Connect()
-			return nil, err
-		}
+	ctx = metadata.AppendToOutgoingContext(ctx, protocolHeader, n.own.header())
+	if ctx.Value(negotiatingKey{}) != nil {
+		return fencing.Anonymous(ctx), nil
 	}
-	return metadata.AppendToOutgoingContext(ctx, protocolHeader, n.own.header()), nil
+	if method == hostpb.HostService_Hello_FullMethodName {
+		return ctx, nil
+	}
+	if err := n.admit(ctx, cc, method); err != nil {
+		// A call that fails here never reaches gRPC, which would then not reconnect to an upgraded host.
+		cc.Connect()
+		return nil, err
+	}
+	return ctx, nil
 }
 
-// negotiate returns the outcome for the current connection, and calls Hello if there is none yet.
-func (n *negotiation) negotiate(ctx context.Context, cc *grpc.ClientConn) error {
+// admit returns nil if the host of the current connection can take the call.
+func (n *negotiation) admit(ctx context.Context, cc *grpc.ClientConn, method string) error {
+	done, err := n.negotiate(ctx, cc)
+	switch {
+	case err != nil:
+		return err
+	case done.outdated != nil:
+		return admitOutdated(done.outdated, method)
+	}
+	return done.err
+}
+
+// negotiate returns the outcome for the current connection, and calls the host if there is none yet.
+func (n *negotiation) negotiate(ctx context.Context, cc *grpc.ClientConn) (*outcome, error) {
 	if done := n.current(); done != nil {
-		return done.err
+		return done, nil
 	}
 	select {
 	case n.busy <- struct{}{}:
 	case <-ctx.Done():
-		return status.FromContextError(ctx.Err()).Err()
+		return nil, status.FromContextError(ctx.Err()).Err()
 	}
 	defer func() { <-n.busy }()
 	if done := n.current(); done != nil {
-		return done.err
+		return done, nil
 	}
-	// Read before Hello, so that a connection dialed meanwhile is negotiated again.
-	connection := n.dialed.Load()
-	host, err := n.hello(ctx, cc)
+	done, err := n.ask(ctx, hostpb.NewHostServiceClient(cc))
 	if err != nil {
-		return err
-	}
-	done := &outcome{connection: connection}
-	if skewErr := skew(n.own, host); skewErr != nil {
-		done.err = status.Error(codes.Unavailable, skewErr.Error())
-		n.report(host.version, skewErr)
-	} else {
-		n.report(host.version, nil)
+		return nil, err
 	}
 	n.done.Store(done)
-	return done.err
+	return done, nil
 }
 
 // current returns the outcome for the current connection, or nil.
@@ -93,17 +106,31 @@ func (n *negotiation) current() *outcome {
 	return nil
 }
 
-// hello requests the host's protocol range.
-func (n *negotiation) hello(ctx context.Context, cc *grpc.ClientConn) (protocolRange, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+// ask compares the host's protocol range and release with the node's, and reports the result.
+func (n *negotiation) ask(ctx context.Context, host hostpb.HostServiceClient) (*outcome, error) {
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, negotiatingKey{}, true), callTimeout)
 	defer cancel()
-	hello, err := hostpb.NewHostServiceClient(cc).Hello(ctx, &hostpb.HelloRequest{Version: n.own.version})
+	// Read before Hello, so that a connection dialed meanwhile is negotiated again.
+	done := &outcome{connection: n.dialed.Load()}
+	hello, err := host.Hello(ctx, &hostpb.HelloRequest{Version: n.own.version})
 	if err != nil {
-		return protocolRange{}, err
+		return nil, err
 	}
 	version := sanitizeVersion(hello.GetVersion())
-	if hello.GetNewestProtocol() == 0 {
-		return legacyProtocols(version), nil
+	if skewErr := skew(n.own, protocolRange{version, hello.GetOldestProtocol(), hello.GetNewestProtocol()}); skewErr != nil {
+		done.err = status.Error(codes.Unavailable, skewErr.Error())
+		n.report(version, skewErr)
+		return done, nil
 	}
-	return protocolRange{version: version, oldest: hello.GetOldestProtocol(), newest: hello.GetNewestProtocol()}, nil
+	outdated, err := isOutdated(ctx, host, hello)
+	if err != nil {
+		return nil, err
+	}
+	if outdated {
+		done.outdated = &OutdatedError{Version: version}
+		n.report(version, done.outdated)
+		return done, nil
+	}
+	n.report(version, nil)
+	return done, nil
 }

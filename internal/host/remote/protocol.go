@@ -5,7 +5,6 @@ package remote
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -27,8 +26,6 @@ import (
 const (
 	oldestProtocol = 1
 	newestProtocol = 1
-	// legacyProtocol is assumed for a peer that predates negotiation.
-	legacyProtocol = 1
 )
 
 // protocolHeader is the gRPC metadata key for the node's protocol range and Tombolo version, such as "1-2 v1.2.3".
@@ -47,17 +44,12 @@ func supportedProtocols(version string) protocolRange {
 	return protocolRange{version: version, oldest: oldestProtocol, newest: newestProtocol}
 }
 
-func legacyProtocols(version string) protocolRange {
-	return protocolRange{version: version, oldest: legacyProtocol, newest: legacyProtocol}
-}
-
 // String formats the range for error messages.
 func (t protocolRange) String() string {
-	version := cmp.Or(t.version, "(unknown older version)")
 	if t.oldest == t.newest {
-		return fmt.Sprintf("tombolo %s with protocol %d", version, t.newest)
+		return fmt.Sprintf("tombolo %s with protocol %d", t.version, t.newest)
 	}
-	return fmt.Sprintf("tombolo %s with protocols %d to %d", version, t.oldest, t.newest)
+	return fmt.Sprintf("tombolo %s with protocols %d to %d", t.version, t.oldest, t.newest)
 }
 
 // header formats the range as a value of protocolHeader.
@@ -121,11 +113,11 @@ type versionGate struct {
 // admit rejects with Unavailable, so that the node treats it as a link failure and not as a pod failure. Hello is always admitted,
 // because it reports the host's range. The skew is still logged, since an incompatible node makes no call after Hello.
 func (g *versionGate) admit(ctx context.Context, method string) error {
-	node := legacyProtocols("")
-	if values := metadata.ValueFromIncomingContext(ctx, protocolHeader); len(values) > 0 {
-		node = parseProtocolRange(values[0])
+	values := metadata.ValueFromIncomingContext(ctx, protocolHeader)
+	if len(values) == 0 { // the offline engine, or a tool such as crictl
+		return nil
 	}
-	reason := skew(node, g.own)
+	reason := skew(parseProtocolRange(values[0]), g.own)
 	if reason == nil {
 		return nil
 	}

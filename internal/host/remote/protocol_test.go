@@ -15,11 +15,9 @@ import (
 	"testing"
 
 	"github.com/containerd/errdefs"
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
@@ -57,29 +55,6 @@ func (h *replaceableHost) serve(t *testing.T, protocols protocolRange) (stop fun
 	return h.run(t, listener, func(ctx context.Context) { _ = server.Serve(ctx, listener) })
 }
 
-// legacyHost is a host from before protocol negotiation.
-type legacyHost struct {
-	hostpb.UnimplementedHostServiceServer
-}
-
-func (legacyHost) Hello(context.Context, *hostpb.HelloRequest) (*hostpb.HelloResponse, error) {
-	return &hostpb.HelloResponse{Version: "v0.1"}, nil
-}
-
-func (legacyHost) Facts(context.Context, *hostpb.FactsRequest) (*hostpb.FactsResponse, error) {
-	return &hostpb.FactsResponse{MachineId: "m"}, nil
-}
-
-func (h *replaceableHost) serveLegacy(t *testing.T) (stop func()) {
-	t.Helper()
-	listener, server := bufconn.Listen(1<<20), grpc.NewServer()
-	hostpb.RegisterHostServiceServer(server, legacyHost{})
-	return h.run(t, listener, func(ctx context.Context) {
-		defer context.AfterFunc(ctx, server.Stop)()
-		_ = server.Serve(listener)
-	})
-}
-
 func (h *replaceableHost) run(t *testing.T, listener *bufconn.Listener, serve func(context.Context)) (stop func()) {
 	h.listener.Store(listener)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -101,7 +76,7 @@ func (h *replaceableHost) node(t *testing.T, protocols protocolRange) (host.Host
 	t.Helper()
 	report := &hostReport{}
 	conn, err := NewConn(ConnOptions{
-		Name: "host test", Local: true, protocols: protocols,
+		Name: "host test", Local: true, protocols: protocols, Node: func() string { return "node" },
 		Dial: func(ctx context.Context) (net.Conn, error) { return h.listener.Load().DialContext(ctx) },
 		Negotiated: func(host string, err error) {
 			report.mu.Lock()
@@ -118,26 +93,19 @@ func (h *replaceableHost) node(t *testing.T, protocols protocolRange) (host.Host
 
 func TestDisjointProtocolRangesAreRejectedWithARemedy(t *testing.T) {
 	for name, tc := range map[string]struct {
-		node, host protocolRange // the zero value is a host without negotiation
+		node, host protocolRange
 		want       []string
 	}{
-		"the same":                              {protocolRange{"v5", 3, 4}, protocolRange{"v5", 3, 4}, nil},
-		"the node is older":                     {protocolRange{"v4", 2, 3}, protocolRange{"v5", 3, 4}, nil},
-		"the host is older":                     {protocolRange{"v6", 4, 6}, protocolRange{"v5", 3, 4}, nil},
-		"the host reports no range":             {protocolRange{"v1", 1, 2}, protocolRange{}, nil},
-		"the node is too old":                   {protocolRange{"v1", 1, 2}, protocolRange{"v5", 3, 4}, []string{"tombolo v1 with protocols 1 to 2", "tombolo v5 with protocols 3 to 4", "the node is too old", "upgrade tombolo node to v5"}},
-		"the host is too old":                   {protocolRange{"v9", 5, 5}, protocolRange{"v5", 3, 4}, []string{"tombolo v9 with protocol 5", "tombolo v5 with protocols 3 to 4", "the host is too old", "upgrade tombolo host to v9"}},
-		"the host is too old to report a range": {protocolRange{"v9", 2, 5}, protocolRange{}, []string{"tombolo v9 with protocols 2 to 5", "tombolo v0.1 with protocol 1", "the host is too old", "upgrade tombolo host to v9"}},
-		"both ends have this version":           {supportedProtocols("v1"), supportedProtocols("v2"), nil},
-		"this version and earlier ones":         {supportedProtocols("v1"), protocolRange{}, nil},
+		"the same":                    {protocolRange{"v5", 3, 4}, protocolRange{"v5", 3, 4}, nil},
+		"the node is older":           {protocolRange{"v4", 2, 3}, protocolRange{"v5", 3, 4}, nil},
+		"the host is older":           {protocolRange{"v6", 4, 6}, protocolRange{"v5", 3, 4}, nil},
+		"the node is too old":         {protocolRange{"v1", 1, 2}, protocolRange{"v5", 3, 4}, []string{"tombolo v1 with protocols 1 to 2", "tombolo v5 with protocols 3 to 4", "the node is too old", "upgrade tombolo node to v5"}},
+		"the host is too old":         {protocolRange{"v9", 5, 5}, protocolRange{"v5", 3, 4}, []string{"tombolo v9 with protocol 5", "tombolo v5 with protocols 3 to 4", "the host is too old", "upgrade tombolo host to v9"}},
+		"both ends have this version": {supportedProtocols("v1"), supportedProtocols("v2"), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &replaceableHost{}
-			if tc.host == (protocolRange{}) {
-				h.serveLegacy(t)
-			} else {
-				h.serve(t, tc.host)
-			}
+			h.serve(t, tc.host)
 			node, report := h.node(t, tc.node)
 			_, err := node.Facts(t.Context())
 			if tc.want == nil {
@@ -161,31 +129,10 @@ func TestDisjointProtocolRangesAreRejectedWithARemedy(t *testing.T) {
 			if !errdefs.IsUnavailable(err) || !errdefs.IsUnavailable(stream) {
 				t.Errorf("%v and %v have an error class that concerns pods", err, stream)
 			}
-			if log := h.log.String(); tc.host != (protocolRange{}) && (strings.Count(log, "Rejected a node with an incompatible version") != 1 || !strings.Contains(log, report.err.Error())) {
+			if log := h.log.String(); strings.Count(log, "Rejected a node with an incompatible version") != 1 || !strings.Contains(log, report.err.Error()) {
 				t.Errorf("the host reports %q, and the node %q", log, report.err)
 			}
 		})
-	}
-}
-
-// A node that does not negotiate is treated as too old.
-func TestHostRejectsANodeWithoutVersionNegotiation(t *testing.T) {
-	h := &replaceableHost{}
-	h.serve(t, protocolRange{"v5", 2, 4})
-	conn, err := NewConn(ConnOptions{Name: "host test", Local: true, Dial: func(ctx context.Context) (net.Conn, error) { return h.listener.Load().DialContext(ctx) }})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = conn.Close() })
-	node := NewClient(conn, ClientOptions{})
-	for range 3 {
-		_, err := node.ListPods(t.Context())
-		if !errdefs.IsUnavailable(err) || !strings.Contains(err.Error(), "the node runs tombolo (unknown older version) with protocol 1") || !strings.Contains(err.Error(), "upgrade tombolo node to v5") {
-			t.Errorf("%v", err)
-		}
-	}
-	if n := strings.Count(h.log.String(), "Rejected a node with an incompatible version"); n != 1 {
-		t.Errorf("logged %d times: %s", n, h.log.String())
 	}
 }
 

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
@@ -74,10 +73,6 @@ func TestPassedTestIsReported(t *testing.T) {
 	conditions := w.conditions()
 	if len(conditions) != 1 || conditions[0].GetType() != diagnostics.RuntimeStartsPods || !conditions[0].GetStatus() {
 		t.Errorf("the conditions are %v, want only a true %s", conditions, diagnostics.RuntimeStartsPods)
-	}
-	status := &runtimeapi.StatusResponse{Status: &runtimeapi.RuntimeStatus{Conditions: conditions}}
-	if !diagnostics.ReportsSandboxTest(status) || diagnostics.ReportsSandboxTest(nil) {
-		t.Error("the node cannot distinguish this host from one that runs no test")
 	}
 }
 

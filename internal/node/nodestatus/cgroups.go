@@ -17,7 +17,7 @@ import (
 // reasonControllersMissing is the reason of the condition PodStartBlocked or, if some pods can start, of an event.
 const reasonControllersMissing = "CgroupControllersMissing"
 
-// missingControllers returns the cgroup controllers without which a container with limits cannot start. An older host reports none.
+// missingControllers returns the cgroup controllers without which a container with limits cannot start.
 func missingControllers(s *machine.State) []string {
 	if s.Facts == nil || len(s.Facts.Controllers) == 0 {
 		return nil

@@ -79,7 +79,7 @@ func timestamped(out, prior []v1.NodeCondition, now time.Time) []v1.NodeConditio
 }
 
 // ready computes the Ready condition without timestamps. A link outage masks all other problems, whose state is then stale.
-func ready(s *machine.State, capacity v1.ResourceList, engine error, withoutLink v1.ConditionStatus) v1.NodeCondition {
+func ready(s *machine.State, capacity v1.ResourceList, unready []error, withoutLink v1.ConditionStatus) v1.NodeCondition {
 	if err := s.LinkError(); err != nil {
 		return v1.NodeCondition{
 			Type:    v1.NodeReady,
@@ -88,7 +88,7 @@ func ready(s *machine.State, capacity v1.ResourceList, engine error, withoutLink
 			Message: safetext.Excerpt(err.Error()),
 		}
 	}
-	problems := []error{s.RuntimeError(), s.FactsError(), engine, s.NetworkError(), missingCapacity(capacity)}
+	problems := slices.Concat([]error{s.RuntimeError(), s.FactsError()}, unready, []error{missingCapacity(capacity)})
 	if err := utilerrors.NewAggregate(problems); err != nil {
 		return v1.NodeCondition{
 			Type:    v1.NodeReady,

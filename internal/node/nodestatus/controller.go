@@ -86,6 +86,7 @@ type Controller struct {
 	oomCursor    oomCursor
 	skew         skew
 	firstTest    firstTest
+	outdated     outdatedHost
 	outages      outages
 	cordoned     bool
 	overReserved bool
@@ -232,9 +233,9 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 		prior = c.sent.Status.Conditions
 	}
 	preexisting := c.preexisting != nil || !c.registering && api != nil
-	engine := cmp.Or(c.opts.Engine(), c.firstTest.check(s, preexisting, now))
-	readyCondition := ready(s, node.Status.Capacity, engine, c.statusWithoutLink(s, prior, now))
-	node.Status.Conditions = conditions(s, faultConditions(c.faults(s), prior), readyCondition, &c.pressures, prior, now)
+	faults, unready := c.problems(s, preexisting, prior, now)
+	readyCondition := ready(s, node.Status.Capacity, unready, c.statusWithoutLink(s, prior, now))
+	node.Status.Conditions = conditions(s, faultConditions(faults, prior), readyCondition, &c.pressures, prior, now)
 	labelWithholding(node, api != nil)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -113,7 +113,7 @@ func TestDescribeReportsRemoteMachine(t *testing.T) {
 			var p pressures
 			p.observe(s.Facts, epoch)
 			node := c.describe(&s)
-			node.Status.Conditions = conditions(&s, nil, ready(&s, node.Status.Capacity, nil, v1.ConditionFalse), &p, nil, epoch)
+			node.Status.Conditions = conditions(&s, nil, ready(&s, node.Status.Capacity, []error{s.NetworkError()}, v1.ConditionFalse), &p, nil, epoch)
 			golden(t, name, node)
 		})
 	}

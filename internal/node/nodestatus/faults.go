@@ -4,6 +4,7 @@
 package nodestatus
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -18,7 +19,7 @@ import (
 )
 
 // faultKinds are the conditions that a Node has only after they were first true.
-var faultKinds = []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ClusterNetworkUnavailable}
+var faultKinds = []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ClusterNetworkUnavailable, diagnostics.ConditionHostOutdated}
 
 const (
 	// firstTestTimeout is how long a new Node waits for its host's test sandbox. It covers two pulls whose packets a firewall drops.
@@ -46,6 +47,16 @@ func (t *firstTest) check(s *machine.State, preexisting bool, now time.Time) err
 		return nil
 	}
 	return errors.New("the host is testing whether it can start pods")
+}
+
+// problems returns the faults, and the errors of the engine and the pod network, which make the Node NotReady. Neither of the two can work
+// on an outdated host, so that is its only fault.
+func (c *Controller) problems(s *machine.State, preexisting bool, prior []v1.NodeCondition, now time.Time) ([]v1.NodeCondition, []error) {
+	engine := c.opts.Engine()
+	if outdated := c.outdated.fault(s, engine, prior, now); outdated != nil {
+		return []v1.NodeCondition{*outdated}, nil
+	}
+	return c.faults(s), []error{cmp.Or(engine, c.firstTest.check(s, preexisting, now)), s.NetworkError()}
 }
 
 // faults returns all faults in the form of Options.Faults. A Node without a pod network is NotReady, and is not blocked as well, because

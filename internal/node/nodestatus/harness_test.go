@@ -58,6 +58,12 @@ func (s *scripted) health() error {
 	return s.engine
 }
 
+func (s *scripted) setEngine(err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.engine = err
+}
+
 func (s *scripted) set(state machine.State) {
 	s.mu.Lock()
 	s.state = state

@@ -35,12 +35,13 @@ func labelWithholding(node *v1.Node, exists bool) {
 // withholdingCause returns why the Node must not get new pods although it may be Ready, or "".
 func withholdingCause(conditions []v1.NodeCondition) string {
 	ready := condition(conditions, v1.NodeReady)
-	blocked := condition(conditions, diagnostics.PodStartBlocked)
-	switch {
-	case ready.Status == v1.ConditionTrue && ready.Reason == ReasonHostLinkDown:
+	if ready.Status == v1.ConditionTrue && ready.Reason == ReasonHostLinkDown {
 		return "the link to the host is down"
-	case blocked != nil && blocked.Status == v1.ConditionTrue:
-		return "the condition " + string(diagnostics.PodStartBlocked) + " states why they cannot start"
+	}
+	for _, kind := range []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ConditionHostOutdated} {
+		if fault := condition(conditions, kind); fault != nil && fault.Status == v1.ConditionTrue {
+			return "the condition " + string(kind) + " states why they cannot start"
+		}
 	}
 	return ""
 }

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"net"
 	"time"
 
@@ -67,7 +68,8 @@ func options(s Settings, env *component.Env) Options {
 		},
 		HostState: func() (time.Time, bool) { return env.LinkChanged(), env.Monitor.NetworkReady() == nil },
 		HostDown: func() time.Time {
-			if outage := env.Monitor.State().Link; outage != nil {
+			state := env.Monitor.State()
+			if outage := cmp.Or(state.Outdated, state.Link); outage != nil { // an outdated host relays no traffic
 				return outage.Since
 			}
 			return time.Time{}

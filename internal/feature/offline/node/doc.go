@@ -21,5 +21,5 @@
 //
 // # Concurrency
 //
-// Run and Resume must not be called concurrently. Changed and CheckpointDeletion may be called at any time.
+// Run and Resume must not be called concurrently. Changed, CheckpointDeletion and Pause may be called at any time.
 package node

@@ -20,7 +20,7 @@ func (m Mismatch) String() string { return m.Effect + ": " + m.Remedy }
 func NotOffered() Mismatch {
 	return Mismatch{
 		"Offline operation is off, because the host does not offer it",
-		"start tombolo host with --offline-max, and upgrade it if it lacks that flag",
+		"start tombolo host with --offline-max",
 	}
 }
 

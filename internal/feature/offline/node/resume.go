@@ -92,6 +92,22 @@ func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses
 	return statuses, nil
 }
 
+// Pause stops the offline engine and gets this process admitted, but leaves the journal on the host for a later Resume. Only a checkpoint
+// ends the offline engine's epoch, so without one that engine takes over again after its usual delay.
+func (a *Agent) Pause(ctx context.Context) error {
+	resp, err := call(ctx, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
+	if errdefs.IsNotImplemented(err) { // the host runs without --offline-max
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("stopping the offline engine: %w", err)
+	}
+	if _, err := call(ctx, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: resp.GetToken()}); err != nil {
+		return fmt.Errorf("confirming the hand-back: %w", err)
+	}
+	return nil
+}
+
 // replay writes one status. It drops a status that the API server will never accept, which would block the hand-back forever.
 func (a *Agent) replay(ctx context.Context, pod *v1.Pod, recorded *v1.PodStatus) error {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
-	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
@@ -29,6 +28,8 @@ type Options struct {
 	Managed bool
 	// HostVersion returns the sanitized version that the host last reported, or "".
 	HostVersion func() string
+	// Outdated reports whether the host's release is too old for the node to run pods on it.
+	Outdated func() bool
 	// HasOtherName reports whether the node's link certificate has another common name than the host's.
 	HasOtherName func() bool
 	// CheckRuntime calls the host's container runtime, and returns an error unless the runtime is ready and, if network is set, so is
@@ -44,7 +45,6 @@ func Component(o Options) component.Component {
 		u.env, u.host, u.logger = env, upgradepb.NewUpgradeServiceClient(env.Host), env.Logger.With("part", "upgrade")
 		u.runtimeReady, u.networkReady, u.linkDown = env.Monitor.RuntimeReady, env.Monitor.NetworkReady, env.Monitor.LinkDown
 		u.startsPods = env.Monitor.StartsPods
-		u.reportsSandboxTest = func() bool { return diagnostics.ReportsSandboxTest(env.Monitor.State().Runtime) }
 		u.shuttingDown = env.Ready // graceful shutdown is the only component with a readiness check
 		// The NodeRestriction admission plugin denies a node's identity every Lease but its own.
 		u.rollout.connect(cmp.Or(env.Account, env.Client), env.Clock)

@@ -63,7 +63,7 @@ func writeBinary(t *testing.T, version string, size int) string {
 type fakeHost struct {
 	installed, trial                   string
 	failure                            *upgradepb.Failure
-	denied, arch, version              string
+	denied, arch                       string
 	shutdownErr                        error
 	stateErr, uploadErr                error
 	runtimeErr, networkErr, sandboxErr error
@@ -82,8 +82,8 @@ type fakeHost struct {
 	partialSum string
 	// release03 makes the host report neither its process nor a partial binary.
 	release03 bool
-	// reportsPassedTest makes the host report a test sandbox that has passed, unlike release 0.8.
-	reportsPassedTest bool
+	// outdated makes the host too old for its node until it runs another binary.
+	outdated bool
 	// The link breaks after linkBytes of an upload, unless that is zero. received counts the bytes of all uploads.
 	linkBytes, received int
 	// onChunk is called for each chunk.
@@ -97,7 +97,7 @@ type fakeHost struct {
 }
 
 func newFakeHost() *fakeHost {
-	return &fakeHost{installed: "old", arch: runtime.GOARCH, version: "0.8.0", changed: time.Now(), reason: "it\x1b crashed"}
+	return &fakeHost{installed: "old", arch: runtime.GOARCH, changed: time.Now(), reason: "it\x1b crashed"}
 }
 
 func (h *fakeHost) connect(up bool) {
@@ -124,7 +124,6 @@ func (h *fakeHost) GetState(context.Context, *upgradepb.GetStateRequest, ...grpc
 		return nil, h.stateErr
 	}
 	state := &upgradepb.GetStateResponse{Sha256: h.installed, Architecture: h.arch, Allowed: h.denied == "", DeniedReason: h.denied, Failure: h.failure}
-	state.Version = h.version
 	if !h.release03 {
 		state.ProcessId, state.Partial = strconv.Itoa(h.process), &upgradepb.Partial{Sha256: h.partialSum, Size: int64(len(h.partial))}
 	}
@@ -250,6 +249,7 @@ func (m *member) start(version string) {
 	m.process = newUpgrader(Options{
 		Node: m.name, Version: version, Binary: writeBinary(f.t, version, 4*chunkBytes), Lease: f.lease,
 		HostVersion:  func() string { return "v1" },
+		Outdated:     func() bool { return m.outdated && m.installed == "old" && m.trial == "" },
 		HasOtherName: func() bool { return m.hasOtherName },
 		CheckRuntime: func(_ context.Context, network bool) error {
 			if network {
@@ -263,7 +263,6 @@ func (m *member) start(version string) {
 	u.host, u.logger = m.fakeHost, slog.New(slog.DiscardHandler)
 	u.rollout.connect(f.client, u.env.Clock)
 	u.startsPods = func() (bool, error) { return true, m.sandboxErr }
-	u.reportsSandboxTest = func() bool { return m.reportsPassedTest }
 	u.shuttingDown = func() error { return m.shutdownErr }
 	u.networkReady = func() error { return m.networkErr }
 	u.linkDown, u.runtimeReady = m.linkDown, func() error { return errors.Join(m.linkDown(), m.runtimeErr) }

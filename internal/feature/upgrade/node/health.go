@@ -6,23 +6,8 @@ package node
 import (
 	"cmp"
 
-	"k8s.io/apimachinery/pkg/util/version"
-
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
-
-// firstTestingRelease is the first release whose host runs a test sandbox.
-var firstTestingRelease = version.MajorMinor(0, 8)
-
-// runsTestSandbox reports whether the host is known to run a test sandbox. An older host reports nothing about a test that has passed, so
-// only its version distinguishes it from one that runs none.
-func (u *upgrader) runsTestSandbox() bool {
-	if u.reportsSandboxTest() {
-		return true
-	}
-	parsed, err := version.ParseGeneric(u.report.GetVersion())
-	return err == nil && parsed.AtLeast(firstTestingRelease)
-}
 
 // baseline is whether the host could start pods before its upgrade. It decides whether a blocked host counts against the new binary.
 type baseline int
@@ -42,7 +27,7 @@ func (u *upgrader) recordBaseline() {
 	switch known, err := u.startsPods(); {
 	case known && err != nil:
 		u.rollout.baseline = baselineFailed
-	case known && u.runsTestSandbox():
+	case known && !u.Outdated(): // an outdated host may run no test sandbox
 		u.rollout.baseline = baselinePassed
 	default:
 		u.rollout.baseline = baselineUnknown

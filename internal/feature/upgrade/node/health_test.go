@@ -15,32 +15,10 @@ import (
 
 var errRunc = errors.New("runc is missing")
 
-func TestFaultThatThePreviousVersionCouldNotReportStopsNoRollout(t *testing.T) {
-	for version, want := range map[string][]upgrade.State{
-		"0.7.0":           {upgrade.Current, upgrade.Current},
-		"v0.7.1-g1234567": {upgrade.Current, upgrade.Current},
-		"5cf3076":         {upgrade.Current, upgrade.Current},
-		"0.8.0-g8b41b45d": {upgrade.Upgrading, upgrade.Waiting},
-		"v0.10.0":         {upgrade.Upgrading, upgrade.Waiting},
-	} {
-		t.Run(version, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
-				f := newFleet(t, 2, 1)
-				first := f.members[0]
-				first.version = version
-				first.onChunk = func() { first.sandboxErr = errRunc }
-				f.run(10 * time.Minute)
-				f.want(want...)
-			})
-		})
-	}
-}
-
-func TestNewBinaryThatStartsNoPodsIsNotConfirmedAfterACustomVersion(t *testing.T) {
+func TestNewBinaryThatStartsNoPodsIsNotConfirmed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		first := f.members[0]
-		first.version, first.reportsPassedTest = "dev", true
 		first.onChunk = func() { first.sandboxErr = errRunc }
 		f.run(10 * time.Minute)
 		f.want(upgrade.Upgrading, upgrade.Waiting)
@@ -184,11 +162,11 @@ func TestHostThatShutsDownDelaysNoOthers(t *testing.T) {
 	}
 }
 
-// newFleetFrom07 returns four hosts that run no test sandbox. Those with the given indexes fail it with the new binary.
-func newFleetFrom07(t *testing.T, limit int, failing ...int) *fleet {
+// newOutdatedFleet returns four outdated hosts. Those with the given indexes fail the test sandbox with the new binary.
+func newOutdatedFleet(t *testing.T, limit int, failing ...int) *fleet {
 	f := newFleetWithBlockedHosts(t, 0, limit)
 	for _, m := range f.members {
-		m.version = "0.7.0"
+		m.outdated = true
 	}
 	for _, i := range failing {
 		m := f.members[i]
@@ -206,7 +184,7 @@ func newFleetFrom07(t *testing.T, limit int, failing ...int) *fleet {
 func TestNewBinaryThatStartsNoPodsStopsAfterTwoHostsWithoutABaseline(t *testing.T) {
 	for _, limit := range []int{1, 3} {
 		bubble.Test(t, func(t *testing.T) {
-			f := newFleetFrom07(t, limit, 0, 1, 2, 3)
+			f := newOutdatedFleet(t, limit, 0, 1, 2, 3)
 			f.run(monitorTime + 3*defaultSoakTime)
 			f.want(upgrade.Current, upgrade.Current, upgrade.Stopped, upgrade.Stopped)
 			f.members[0].wantMessage(errRunc.Error())
@@ -224,7 +202,7 @@ func TestRolloutContinuesAfterTwoBrokenHostsWithoutABaseline(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				f := newFleetFrom07(t, 1, 0, 1)
+				f := newOutdatedFleet(t, 1, 0, 1)
 				f.run(2 * defaultSoakTime)
 				f.want(upgrade.Current, upgrade.Current, upgrade.Stopped, upgrade.Stopped)
 				resume(f)
@@ -238,7 +216,7 @@ func TestRolloutContinuesAfterTwoBrokenHostsWithoutABaseline(t *testing.T) {
 func TestOneBrokenHostWithoutABaselineStopsNoOthers(t *testing.T) {
 	for broken := range 4 {
 		bubble.Test(t, func(t *testing.T) {
-			f := newFleetFrom07(t, 1, broken)
+			f := newOutdatedFleet(t, 1, broken)
 			f.run(2 * defaultSoakTime)
 			f.want(upgrade.Current, upgrade.Current, upgrade.Current, upgrade.Current)
 		})
@@ -247,7 +225,7 @@ func TestOneBrokenHostWithoutABaselineStopsNoOthers(t *testing.T) {
 
 func TestHealthyHostExplainsTheBrokenOnesForALateHost(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		f := newFleetFrom07(t, 1, 0, 2)
+		f := newOutdatedFleet(t, 1, 0, 2)
 		late := f.members[3]
 		late.connect(false)
 		f.run(monitorTime + 3*defaultSoakTime)

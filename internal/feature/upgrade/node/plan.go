@@ -26,6 +26,8 @@ type observation struct {
 	sum, disabled string
 	// held is set if an operator has annotated the Node to exclude its host from upgrades.
 	held bool
+	// outdated is set if the host's release is too old for the node.
+	outdated bool
 	// attempt is the ID of the next transfer, which does not start before sendAt.
 	attempt attempt
 	sendAt  time.Time
@@ -115,7 +117,10 @@ func planFailure(o observation, cause string, conclusive bool) (action, status) 
 	}
 	// Only a new failure is recorded, so the same failure does not stop a rollout that an operator has resumed.
 	isNew := o.reverted || (o.lock != (upgradeLock{}) && o.lock.Phase != failed)
-	if !isNew {
+	switch {
+	case o.outdated: // its old release or configuration may be the cause, which tells nothing about the other hosts
+		next = release
+	case !isNew:
 		next = none
 	}
 	return next, status{upgrade.Failed, cause + o.faultSentence() + advice}

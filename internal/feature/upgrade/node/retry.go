@@ -18,7 +18,7 @@ import (
 )
 
 // inconclusiveReason matches the upgrade failures that an outage, a kill or a full disk also causes with a good binary. It matches the
-// message, because the host's old binary reports the failure, and older releases report only text.
+// message, because the host's old binary reports the failure, and an outdated one reports only text.
 var inconclusiveReason = regexp.MustCompile(`^(` + strings.Join([]string{
 	`the node did not confirm the new binary`,
 	`starting the new binary`,

@@ -97,7 +97,7 @@ func (t *transfer) run(ctx context.Context, binary *binaries.Binary, attempt str
 	return grpcutil.ToNative(ctx, err)
 }
 
-// storedBytes returns how much of the binary the host has from an interrupted transfer. An older host keeps nothing.
+// storedBytes returns how much of the binary the host has from an interrupted transfer.
 func storedBytes(state *upgradepb.GetStateResponse, binary *binaries.Binary) int64 {
 	partial := state.GetPartial()
 	if partial.GetSha256() != binary.Sum || partial.GetSize() < 0 || partial.GetSize() > binary.Size {

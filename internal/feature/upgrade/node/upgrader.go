@@ -4,7 +4,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -49,7 +48,6 @@ type upgrader struct {
 	host                                 upgradepb.UpgradeServiceClient
 	runtimeReady, networkReady, linkDown func() error
 	startsPods                           func() (known bool, err error)
-	reportsSandboxTest                   func() bool
 	shuttingDown                         func() error
 	logger                               *slog.Logger
 	metrics                              metrics
@@ -136,6 +134,7 @@ func (u *upgrader) step(ctx context.Context) {
 	o.losses = u.countLosses(o.sum)
 	o.departed = u.installed && u.linkDown() != nil && drained(node)
 	u.observeHealth(&o)
+	o.outdated = u.Outdated()
 	o.fault = u.fault
 	o.unexplained = u.rollout.unexplained()
 	o.unexplainedFault = u.unexplainedFault()
@@ -207,8 +206,7 @@ func (u *upgrader) observeHealth(o *observation) {
 	}
 	o.notReady = !o.healthy
 	u.setFault(fault)
-	// An older host reports no process ID, so each of its reconnects counts as a restart and resets the soak timer.
-	u.health.observe(cmp.Or(u.report.GetProcessId(), u.linkAt.String()), o.healthy, o.now)
+	u.health.observe(u.report.GetProcessId(), o.healthy, o.now)
 	o.soaked = u.health.total >= u.rollout.soakTime
 }
 
@@ -409,10 +407,21 @@ func (u *upgrader) start(ctx context.Context, node *v1.Node) status {
 	}
 	u.publish(ctx, node, sendingStatus)
 	t := transfer{host: u.host, clock: u.env.Clock, proceed: func(last bool) error { return u.renew(ctx, last) }}
-	err := t.run(ctx, u.binary, u.attemptID())
+	err := u.pauseOffline(ctx)
+	if err == nil {
+		err = t.run(ctx, u.binary, u.attemptID())
+	}
 	u.last = &transferStart{process: u.report.GetProcessId(), offset: max(t.offset, storedBytes(u.report, u.binary))}
 	u.finish(&t, err)
 	return sendingStatus
+}
+
+// pauseOffline makes an outdated host accept the transfer. The node has taken the pods of any other host back already.
+func (u *upgrader) pauseOffline(ctx context.Context) error {
+	if !u.Outdated() || u.env.PauseOffline == nil {
+		return nil
+	}
+	return u.env.PauseOffline(ctx)
 }
 
 // attemptID returns the ID of the next transfer, from which the new binary also learns whether its default --node-name fits this node.

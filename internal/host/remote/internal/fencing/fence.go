@@ -35,7 +35,7 @@ const IdleTimeout = time.Minute
 
 const (
 	nodeHeader     = "tombolo-node"    // gRPC metadata key for the node's name, such as "node edge-1 of cluster 1234"
-	processHeader  = "tombolo-process" // gRPC metadata key for a random process ID; older versions omit it
+	processHeader  = "tombolo-process" // gRPC metadata key for a random process ID
 	maxHeaderBytes = 400
 	maxProcesses   = 8 // process IDs remembered for the owner; the least recently seen is evicted first
 )
@@ -50,6 +50,14 @@ func Identify(node func() string) func(context.Context) context.Context {
 		}
 		return ctx
 	}
+}
+
+// Anonymous removes what Identify has added. The host answers such a call without fencing.
+func Anonymous(ctx context.Context) context.Context {
+	md, _ := metadata.FromOutgoingContext(ctx)
+	md.Delete(nodeHeader)
+	md.Delete(processHeader)
+	return metadata.NewOutgoingContext(ctx, md)
 }
 
 // Caller returns what Identify added to an incoming call: the name under which the node would own the host, and its process ID.
