@@ -115,7 +115,6 @@ func TestAddNamesAMissingPresetBeforeItConnects(t *testing.T) {
 		"AKS":            {server: "https://a.hcp.westeurope.azmk8s.io", annotations: map[string]string{annotationPlatform: ""}, want: "platform=aks"},
 		"right preset":   {version: "v1.34.1-eks-1", annotations: map[string]string{annotationPlatform: "eks"}},
 		"plain cluster":  {version: "v1.34.1", annotations: map[string]string{annotationPlatform: ""}},
-		"older chart":    {version: "v1.34.1-eks-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMachines(t)

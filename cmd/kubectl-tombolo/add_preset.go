@@ -15,15 +15,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/platform"
 )
 
-// annotationPlatform is the preset that the chart has applied, on the pool's Secret. An older chart does not set it.
+// annotationPlatform is the preset that the chart has applied, on the pool's Secret.
 const annotationPlatform = "tombolo.dev/platform"
 
 // warnOfMissingPreset does not fail, because other values may have the same effect as the preset.
 func (p *process) warnOfMissingPreset(ctx context.Context, client kubernetes.Interface, secret *v1.Secret) {
-	applied, known := secret.Annotations[annotationPlatform]
-	if !known {
-		return
-	}
 	server, err := platform.Discover(ctx, client.Discovery())
 	if err != nil {
 		return
@@ -35,7 +31,7 @@ func (p *process) warnOfMissingPreset(ctx context.Context, client kubernetes.Int
 	if err != nil {
 		return
 	}
-	if needed := cmp.Or(server.Platform(), platform.OfNodes(nodes)); needed != "" && needed != applied {
+	if needed := cmp.Or(server.Platform(), platform.OfNodes(nodes)); needed != "" && needed != secret.Annotations[annotationPlatform] {
 		fmt.Fprintf(p.stderr, "Warning: the cluster's platform is %[1]s, but the pool lacks that preset. "+
 			"Upgrade the Helm release with platform=%[1]s; see docs/platforms.md.\n", needed)
 	}

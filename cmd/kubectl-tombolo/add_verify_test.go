@@ -85,7 +85,7 @@ func TestAddPrintsThePartsOfTheNetworkThatAreOff(t *testing.T) {
 		"the owner's CNI": {&diagnostics.Status{Network: &diagnostics.Network{OwnCNI: true, Off: "of the CNI"}}, "of the CNI, or remove the host's CNI"},
 		"no inbound":      {&diagnostics.Status{Network: &diagnostics.Network{Gateway: "tombolo/gateway", NoInbound: "set it"}}, "of this node: set it"},
 		"no site":         {&diagnostics.Status{Network: &diagnostics.Network{Warnings: []string{"the kernel lacks vxlan"}}}, "Warning: the kernel lacks vxlan"},
-		"an older node":   {want: "the node's own tests are unknown"},
+		"no status":       {want: "the node's own tests are unknown"},
 	} {
 		m := newMachines(t)
 		m.status = c.status

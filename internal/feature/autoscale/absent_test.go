@@ -111,12 +111,11 @@ func overdueWorld(t *testing.T) (w *world, name string) {
 
 func TestOverdueMachineIsKeptWithoutProof(t *testing.T) {
 	for name, change := range map[string]func(*world, *vm){
-		"annotation":         func(_ *world, m *vm) { m.protected = true },
-		"volume":             func(_ *world, m *vm) { m.volume = true },
-		"unreadable volumes": func(w *world, _ *vm) { w.unreadable = []string{resourceVolumes} },
-		"rollout":            func(_ *world, m *vm) { m.awaited = true },
-		"failing list":       func(w *world, _ *vm) { w.listFails = true },
-		"pause":              func(w *world, _ *vm) { w.outage = w.now.Add(2 * time.Hour) },
+		"annotation":   func(_ *world, m *vm) { m.protected = true },
+		"volume":       func(_ *world, m *vm) { m.volume = true },
+		"rollout":      func(_ *world, m *vm) { m.awaited = true },
+		"failing list": func(w *world, _ *vm) { w.listFails = true },
+		"pause":        func(w *world, _ *vm) { w.outage = w.now.Add(2 * time.Hour) },
 		"no verification": func(w *world, m *vm) {
 			m.foreign = true
 			w.advance(2 * recentTime)

@@ -26,8 +26,6 @@ type cluster struct {
 	// budgets and controllers are empty unless consolidation is on.
 	budgets     []*policyv1.PodDisruptionBudget
 	controllers []*controller
-	// unreadable names the resources that the autoscaler may not list, as under the RBAC permissions of an earlier release.
-	unreadable []string
 }
 
 // newSimulation returns a scheduling simulation of the cluster. The Nodes and pods of the pool's machines override the informers' copies,

@@ -15,13 +15,11 @@ import (
 func TestPoolGrowsBesideABrokenHost(t *testing.T) {
 	never := epoch.Add(24 * time.Hour)
 	states := map[string]func(*vm){
-		"absent":                       func(m *vm) { m.offline = never },
-		"offline with a Ready Node":    func(m *vm) { m.offline, m.staysReady = never, true },
-		"offline with a Node from 0.8": func(m *vm) { m.offline, m.staysReady, m.release08 = never, true, true },
-		"blocked":                      func(m *vm) { m.blocked = true },
-		"blocked with a Node from 0.8": func(m *vm) { m.blocked, m.release08 = true, true },
-		"under disk pressure":          func(m *vm) { m.pressured = true },
-		"NotReady, as in a shutdown":   func(m *vm) { m.hung = true },
+		"absent":                     func(m *vm) { m.offline = never },
+		"offline with a Ready Node":  func(m *vm) { m.offline, m.staysReady = never, true },
+		"blocked":                    func(m *vm) { m.blocked = true },
+		"under disk pressure":        func(m *vm) { m.pressured = true },
+		"NotReady, as in a shutdown": func(m *vm) { m.hung = true },
 	}
 	for state, enter := range states {
 		for _, size := range []int{1, 2} {

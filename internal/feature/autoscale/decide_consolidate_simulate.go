@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -145,8 +144,6 @@ func assignedNode(pod *v1.Pod) string { return cmp.Or(pod.Spec.NodeName, pod.Sta
 
 func (s *drainSimulator) machineObstacle(m *poolMachine) string {
 	switch {
-	case len(s.in.cluster.unreadable) > 0:
-		return "consolidation needs the RBAC permission to list and watch " + strings.Join(s.in.cluster.unreadable, ", ")
 	case m.protected():
 		return m.protection()
 	case !s.in.listed[m.name]:

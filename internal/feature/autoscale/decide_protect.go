@@ -103,8 +103,6 @@ func (m machine) protection() string {
 		return "its Node has the annotation " + m.Annotation
 	case len(m.Volumes) > 0:
 		return "it has the data of the PersistentVolume " + m.Volumes[0] + "; delete that volume's claim, or set autoscale.deleteLocalVolumes"
-	case m.VolumesUnknown:
-		return "it may have the data of a PersistentVolume; let the autoscaler's service account list and watch " + resourceVolumes
 	}
 	return ""
 }

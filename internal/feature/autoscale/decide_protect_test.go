@@ -253,26 +253,3 @@ func TestFailedMachineIsKeptForAnAnnotationThatTheInformerLacks(t *testing.T) {
 		t.Errorf("the machine is not kept, after %d calls of delete\n%s", w.deletes, w.stored)
 	}
 }
-
-func TestUnreadableVolumesProtectEveryMachineThatHasJoined(t *testing.T) {
-	w, _ := fleetWorld(t, 2)
-	w.unreadable, w.pods = []string{resourceVolumes}, nil
-	w.run(time.Hour)
-	w.expectCalls("without the permission", 2, 0)
-	for _, name := range w.alive() {
-		w.expectReason(name, "list and watch persistentvolumes")
-		if w.last.stranded[name] != strandedVolume {
-			t.Errorf("stranded = %v", w.last.stranded)
-		}
-	}
-
-	w.broken, w.Min = true, 3
-	w.run(w.JoinTimeout + time.Minute)
-	if w.destroyed != 1 {
-		t.Errorf("%d machines are deleted, want the one that never joined", w.destroyed)
-	}
-
-	w.DeleteLocalVolumes, w.Min = true, 0
-	w.run(time.Hour)
-	w.expect("with the pool's consent", 0, 0)
-}

@@ -125,16 +125,12 @@ func (t *tracker) trackProtection(m *poolMachine) {
 		m.Annotation = poolstore.ProtectingAnnotation(view.node)
 	}
 	view.nodeName = cmp.Or(view.nodeName, m.Node) // the recorded Node name applies if the machine has just lost its slot
-	m.VolumesUnknown = false
-	switch {
-	case t.in.DeleteLocalVolumes:
+	if t.in.DeleteLocalVolumes {
 		m.Volumes = nil
-	case slices.Contains(t.in.cluster.unreadable, resourceVolumes):
-		m.VolumesUnknown = m.joined() || m.Adopted || len(view.claims) > 0
-	default:
-		names := slices.Concat(m.Volumes, t.in.volumes.on(view))
-		names = slices.DeleteFunc(names, func(volume string) bool { return !t.in.volumes.bound[volume] })
-		slices.Sort(names)
-		m.Volumes = slices.Compact(names)
+		return
 	}
+	names := slices.Concat(m.Volumes, t.in.volumes.on(view))
+	names = slices.DeleteFunc(names, func(volume string) bool { return !t.in.volumes.bound[volume] })
+	slices.Sort(names)
+	m.Volumes = slices.Compact(names)
 }

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	v1 "k8s.io/api/core/v1"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
@@ -25,10 +24,6 @@ type provisioner struct {
 
 // scaleUp packs the pending pods onto booting and new machines, keeps the minimum, and returns the machines that pods wait for.
 func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
-	if unreadable := p.in.cluster.unreadable; len(unreadable) > 0 && len(pending) > 0 {
-		p.plan.notify(v1.EventTypeWarning, "PermissionsMissing", "Machines may start in vain, or be kept: "+
-			"let the autoscaler's service account list and watch %s", strings.Join(unreadable, ", "))
-	}
 	p.plan.state.Groups = remainingBackoffs(p.in.state.Groups, pending, p.in.now)
 	settling := p.settle()
 	daemons := p.in.cluster.admitted(p.in.daemons)
@@ -72,9 +67,6 @@ func (p *provisioner) settle() (settling map[string]bool) {
 // candidates returns the Pending pods for which this pool may scale up. It sorts them by this pool's precedence over other pools (turn), by
 // priority, and then by descending size, which packs tightly.
 func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
-	storageUnreadable := slices.ContainsFunc(p.in.cluster.unreadable, func(resource string) bool {
-		return resource == resourceClaims || resource == resourceVolumes || resource == resourceStorageClasses
-	})
 	for _, pod := range pending {
 		turn, other := p.in.order.turnFor(pod, p.in.now)
 		switch {
@@ -83,10 +75,6 @@ func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
 		case turn == turnTaken:
 			p.plan.leave(p.in.Pool, pod, "pool "+other+" starts one")
 		default:
-			if storageUnreadable {
-				pod = new(*pod)
-				pod.Spec.Volumes = nil
-			}
 			requests := fit.Requests(pod)
 			candidates = append(candidates, candidate{
 				pod:    pod,

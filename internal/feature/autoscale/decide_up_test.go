@@ -232,12 +232,8 @@ func TestScaleUpSimulatesTheScheduler(t *testing.T) {
 		}, 1, ""},
 		"missing StorageClass":  {func(s *scene) { claiming(s, "typo") }, 0, "StorageClass typo of the pod's claim data does not exist"},
 		"existing StorageClass": {func(s *scene) { claiming(s, "late") }, 1, ""},
-		"unreadable claims": {func(s *scene) {
-			claiming(s, "late")
-			s.o.cluster.objects.Claims, s.o.cluster.unreadable = nil, []string{resourceClaims}
-		}, 1, ""},
-		"priority -11": {func(s *scene) { s.pend(1, "web", "1", withPriority(-11)) }, 0, "priority is below -10"},
-		"priority -10": {func(s *scene) { s.pend(1, "web", "1", withPriority(-10)) }, 1, ""},
+		"priority -11":          {func(s *scene) { s.pend(1, "web", "1", withPriority(-11)) }, 0, "priority is below -10"},
+		"priority -10":          {func(s *scene) { s.pend(1, "web", "1", withPriority(-10)) }, 1, ""},
 		"the pod's own delay": {func(s *scene) {
 			s.pend(1, "web", "1", func(p *v1.Pod) { p.Annotations = map[string]string{annotationScaleUpDelay: "10m"} })
 		}, 0, ""},

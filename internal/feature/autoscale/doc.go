@@ -77,7 +77,7 @@
 // # Consolidation
 //
 // Consolidation evicts one pod at a time. It records the pod first, and simulates the remaining pods again before the next eviction. The
-// machine is in the phase draining, which an older autoscaler cancels. Idle machines are cordoned meanwhile, and other pools wait when they
+// machine is in the phase draining. Idle machines are cordoned meanwhile, and other pools wait when they
 // see the cordon. A new pod on a machine restarts the time for which the machine's pods must fit elsewhere.
 //
 // # Several pools
@@ -89,8 +89,8 @@
 // # What keeps a failed machine
 //
 //   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node.
-//     While the volumes are unreadable, every machine that has joined is protected. If such a machine vanishes from the list, its slot is
-//     released without a call of delete. The slot's Lease repeats the protection for the host (see package selfshutdown).
+//     If such a machine vanishes from the list, its slot is released without a call of delete.
+//     The slot's Lease repeats the protection for the host (see package selfshutdown).
 //   - A pause, while most machines have failed, which is attributed to the pool and not to the machines. One probe machine at a time
 //     tests the pool. The machines that had failed before a new one became Ready do not count toward a pause. In a full pool, a host
 //     that works for reachedTime replaces the probe. The end of a pause restarts the machines' timers.
@@ -125,7 +125,8 @@
 //
 // # Permissions
 //
-// SECRET is the name of the pool's Secret. The chart creates the ConfigMap without data and the Lease without a holder.
+// SECRET is the name of the pool's Secret. The chart creates the ConfigMap without data and the Lease without a holder. If RBAC denies a
+// list or a watch, the process exits.
 //
 //	In the pool's namespace:
 //	  secrets     SECRET             get, update
@@ -136,14 +137,13 @@
 //	  leases      SECRET-N           create        only for SpareSlots, like the next line
 //	  statefulsets/scale  SECRET     get, update
 //	  services    SECRET-link        get           unless the endpoint is set
-//	  deployments SECRET-autoscaler  get           without it, a pool that is put back looks like a restart
+//	  deployments SECRET-autoscaler  get           its UID distinguishes a pool that is put back from a restart
 //	  configmaps, leases             get           of the autoscalers of the other pools in PoolOrder
 //	In the cluster:
 //	  pods, daemonsets, nodes        list, watch
-//	  namespaces, limitranges,       list, watch   without these, the autoscaler warns and simulates less
+//	  namespaces, limitranges,       list, watch
 //	  runtimeclasses, storageclasses,
-//	  persistentvolumeclaims
-//	  persistentvolumes              list, watch   without it, every machine is protected
+//	  persistentvolumeclaims, persistentvolumes
 //	  nodes       POOL-N             get, patch    cordons and taints
 //	  pods/eviction                  create
 //	  poddisruptionbudgets,          list, watch   only for consolidation
@@ -170,8 +170,7 @@
 // All JSON has version "1".
 //
 //   - The ConfigMap's key state has the machines, the backoffs and the learned template. With another version, the autoscaler changes
-//     nothing. The key driverPool has the value of TOMBOLO_POOL. A machine's record also has its protection and its
-//     verification, which an older autoscaler drops, like the timers of the slots and the UIDs of the installation.
+//     nothing. The key driverPool has the value of TOMBOLO_POOL. A machine's record also has its protection and its verification.
 //   - Its annotation tombolo.dev/uninstall has the expiry and the Job of an uninstall's request and the response, and
 //     tombolo.dev/autoscaler-offer the offer. Another version of either is ignored.
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's

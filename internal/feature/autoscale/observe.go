@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 const (
@@ -144,7 +145,7 @@ func (o *observation) countSlot(pool string, slot poolstore.Slot) {
 }
 
 func (s *scaler) observeCluster(o *observation, owners map[string]string) {
-	o.daemons = cached[*v1.Pod](s.watches.daemonSets)
+	o.daemons = typedwatch.Cached[*v1.Pod](s.watches.daemonSets)
 	o.cluster, o.pending = s.watches.cluster()
 	nodes, pods := map[string]*v1.Node{}, map[string][]*v1.Pod{}
 	inPool := labels.SelectorFromValidatedSet(poolstore.NodeLabels(s.Pool, s.Secret))

@@ -4,18 +4,12 @@
 package autoscale
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/watch"
-	clienttesting "k8s.io/client-go/testing"
 )
 
 func TestSlotStatesTheProtectionOfItsMachine(t *testing.T) {
@@ -45,31 +39,4 @@ func TestSlotStatesTheProtectionOfItsMachine(t *testing.T) {
 	r.must(os.WriteFile(filepath.Join(r.dir, "fail-list"), nil, 0o644))
 	r.DeleteLocalVolumes = true
 	requireAfterAStep("with the pool's consent and a failing driver", "")
-}
-
-func TestWithdrawnPermissionMakesTheVolumesUnreadable(t *testing.T) {
-	r := newRig(t)
-	var denied atomic.Bool
-	first := watch.NewFake()
-	var opened atomic.Bool
-	forbidden := apierrors.NewForbidden(v1.Resource(resourceVolumes), "", errors.New("no permission"))
-	r.api.PrependWatchReactor(resourceVolumes, func(clienttesting.Action) (bool, watch.Interface, error) {
-		if !opened.Swap(true) {
-			return true, first, nil
-		}
-		return denied.Load(), nil, forbidden
-	})
-	r.started()
-	unreadable := func() bool {
-		c, _ := r.watches.cluster()
-		return slices.Contains(c.unreadable, resourceVolumes)
-	}
-	if unreadable() {
-		t.Fatal("the volumes are unreadable with the permission")
-	}
-	denied.Store(true)
-	first.Stop()
-	r.eventually("the stale cache does not count", unreadable)
-	denied.Store(false)
-	r.eventually("the volumes are readable again", func() bool { return !unreadable() })
 }

@@ -65,7 +65,7 @@ type scaler struct {
 	// clusterTag is the default tag of the pool's machines, which is derived from this cluster's identity.
 	clusterTag   string
 	verification verification
-	// deployment is the UID of the autoscaler's Deployment. It is empty if there is none, or RBAC does not allow reading it.
+	// deployment is the UID of the autoscaler's Deployment. It is empty if there is none.
 	deployment types.UID
 	// results holds the outcomes of driver calls until a stored state reflects them.
 	results map[string]result
@@ -77,7 +77,8 @@ type scaler struct {
 	writing sync.Mutex
 }
 
-// Run waits until this process is the leader, and then scales the pool until ctx is canceled. Losing the Lease is an error.
+// Run waits until this process is the leader, and then scales the pool until ctx is canceled. It fails if it loses the Lease or a
+// permission to watch.
 func Run(ctx context.Context, o Options) error {
 	s := &scaler{Options: o, metrics: newMetrics(o.Registerer, o.Pool, o.Max)}
 	elected, done := make(chan context.Context, 1), make(chan struct{})
@@ -117,13 +118,13 @@ func Run(ctx context.Context, o Options) error {
 	return err
 }
 
-// lead runs the autoscaling loop until ctx is canceled.
+// lead runs the autoscaling loop until ctx is canceled or a watch is denied, and returns the cause.
 func (s *scaler) lead(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	if err := s.start(ctx, &running); err != nil {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	if err := s.start(ctx, &running, stop); err != nil {
 		return err
 	}
 	s.Logger.Info("Leading the pool's autoscaling", "pool", s.Pool, "driver_pool", s.driver.Pool)
@@ -131,7 +132,7 @@ func (s *scaler) lead(ctx context.Context) error {
 		next, err := s.step(ctx)
 		s.warn(ctx, err)
 		if !backoff.Sleep(ctx, s.Clock, shortPeriod) {
-			return nil
+			return context.Cause(ctx)
 		}
 		timer := s.Clock.NewTimer(next - shortPeriod)
 		select {
@@ -143,7 +144,7 @@ func (s *scaler) lead(ctx context.Context) error {
 	}
 }
 
-func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
+func (s *scaler) start(ctx context.Context, running *sync.WaitGroup, stop context.CancelCauseFunc) error {
 	reading, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	cluster, err := s.Client.CoreV1().Namespaces().Get(reading, metav1.NamespaceSystem, metav1.GetOptions{})
@@ -153,7 +154,7 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
 	deployment, err := s.Client.AppsV1().Deployments(s.Secret.Namespace).Get(reading, s.Secret.Name+objectSuffix, metav1.GetOptions{})
 	if err == nil {
 		s.deployment = deployment.UID
-	} else if !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
+	} else if !apierrors.IsNotFound(err) {
 		return fmt.Errorf("reading the autoscaler's Deployment: %w", apierr.Classify(err))
 	}
 	s.clusterTag, s.verification = driverPool(s.Pool, s.Secret, cluster.UID), verification{since: s.Clock.Now()}
@@ -165,7 +166,7 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup) error {
 	maps.Copy(labels, s.Template.Labels)
 	maps.Copy(labels, poolstore.NodeLabels(s.Pool, s.Secret))
 	s.Template.Labels = labels
-	s.watches, err = startWatches(ctx, s.Options, running)
+	s.watches, err = startWatches(ctx, s.Options, running, stop)
 	return err
 }
 

@@ -37,6 +37,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb fail, and print the
@@ -86,9 +87,9 @@ func newRig(t *testing.T) *rig {
 func (r *rig) started() *rig {
 	var running sync.WaitGroup
 	r.t.Cleanup(running.Wait)
-	r.must(r.start(r.t.Context(), &running))
+	r.must(r.start(r.t.Context(), &running, func(err error) { r.t.Error(err) }))
 	r.eventually("the watches run", func() bool {
-		return len(slices.DeleteFunc(r.api.Actions(), func(a clienttesting.Action) bool { return a.GetVerb() != "watch" })) == 3+len(r.watches.optional)
+		return len(slices.DeleteFunc(r.api.Actions(), func(a clienttesting.Action) bool { return a.GetVerb() != "watch" })) == len(r.watches.informers())
 	})
 	return r
 }
@@ -251,7 +252,7 @@ func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 	}))
 	r.api.Unlock()
 	r.eventually("the cordon is cached", func() bool {
-		return slices.ContainsFunc(cached[*v1.Node](r.watches.nodes), func(n *v1.Node) bool { return n.Spec.Unschedulable })
+		return slices.ContainsFunc(typedwatch.Cached[*v1.Node](r.watches.nodes), func(n *v1.Node) bool { return n.Spec.Unschedulable })
 	})
 	r.stepAfter(time.Minute)
 	if node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{}); err != nil || node.Spec.Unschedulable {

@@ -83,8 +83,6 @@ type machine struct {
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`
-	// VolumesUnknown is true if the machine may have run pods, and the autoscaler may not read the volumes.
-	VolumesUnknown bool `json:"volumesUnknown,omitempty"`
 	// Movable is the time since which the pods have fitted elsewhere. Move is the current consolidation, and Moves delays the next after
 	// one has failed. These fields have the names of their JSON keys.
 	Movable time.Time     `json:"movable,omitzero"`

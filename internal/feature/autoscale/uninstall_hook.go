@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
@@ -38,8 +37,7 @@ const (
 
 // hookEvidence holds the objects from which the pre-delete hook infers whether an uninstall created its Job.
 type hookEvidence struct {
-	// job is nil if RBAC does not allow reading it.
-	job *metav1.ObjectMeta
+	job metav1.ObjectMeta
 	// state is the first pool's ConfigMap, which stands for the release's ordinary objects. It is empty if that does not exist.
 	state    metav1.ObjectMeta
 	machines []string
@@ -67,7 +65,7 @@ func (u Uninstall) Requester(ctx context.Context) (Tool, error) {
 	cause := evidence.cause()
 	if cause == causeUnknown && len(evidence.machines) > 0 {
 		return "", fmt.Errorf("the machines %s are kept, because it is unknown whether an uninstall created the Job %s: "+
-			"uninstall with helm, and let the hook get its Job; if you apply the output of helm template, pass --no-hooks",
+			"uninstall with helm; if you apply the output of helm template, pass --no-hooks",
 			strings.Join(evidence.machines[:min(len(evidence.machines), maxBlockers)], ", "), u.Job)
 	}
 	if cause != causeUninstall {
@@ -76,8 +74,7 @@ func (u Uninstall) Requester(ctx context.Context) (Tool, error) {
 	return toolOf(evidence.job), nil
 }
 
-// readEvidence reads the pools' machines and the hook's own Job. It reads the Job last, so that a Forbidden error cannot come from a
-// RoleBinding that is not in effect yet.
+// readEvidence reads the pools' machines and the hook's own Job.
 func (u Uninstall) readEvidence(ctx context.Context) (e hookEvidence, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
@@ -96,25 +93,16 @@ func (u Uninstall) readEvidence(ctx context.Context) (e hookEvidence, _ error) {
 		e.machines = append(e.machines, machines...)
 	}
 	object, err := u.Client.BatchV1().Jobs(u.Job.Namespace).Get(ctx, u.Job.Name, metav1.GetOptions{})
-	if apierrors.IsForbidden(err) {
-		return e, nil
-	}
 	if err != nil {
 		return e, fmt.Errorf("reading the Job %s: %w", u.Job, apierr.Classify(err))
 	}
-	e.job = &object.ObjectMeta
+	e.job = object.ObjectMeta
 	return e, nil
 }
 
 func (e hookEvidence) cause() hookCause {
 	installedByHelm := metav1.HasAnnotation(e.state, annotationHelmRelease)
-	if e.job == nil {
-		if installedByHelm {
-			return causeUninstall
-		}
-		return causeUnknown
-	}
-	creators := managersOf(*e.job, "containers")
+	creators := managersOf(e.job, "containers")
 	isCreator := func(manager string) bool { return slices.Contains(creators, manager) }
 	switch {
 	case slices.ContainsFunc(creators, hookRunners.MatchString):

@@ -22,8 +22,8 @@ func fieldsOf(manager, fields string) metav1.ManagedFieldsEntry {
 	return metav1.ManagedFieldsEntry{Manager: manager, FieldsV1: metav1.NewFieldsV1(fields)}
 }
 
-func hookJobBy(manager string) *metav1.ObjectMeta {
-	return &metav1.ObjectMeta{Namespace: "ns", Name: "hook", ManagedFields: []metav1.ManagedFieldsEntry{
+func hookJobBy(manager string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: "ns", Name: "hook", ManagedFields: []metav1.ManagedFieldsEntry{
 		fieldsOf("kube-controller-manager", `{"f:status":{}}`),
 		fieldsOf("kubectl-label", ownedLabels),
 		fieldsOf(manager, `{"f:spec":{"f:template":{"f:spec":{"f:containers":{}}}}}`),
@@ -37,7 +37,7 @@ func TestHookCause(t *testing.T) {
 			ManagedFields: append(others, fieldsOf(installer, `{"f:metadata":{"f:annotations":{"f:meta.helm.sh/release-name":{}}}}`)),
 		}
 	}
-	check := func(name string, job *metav1.ObjectMeta, state metav1.ObjectMeta, want hookCause) {
+	check := func(name string, job metav1.ObjectMeta, state metav1.ObjectMeta, want hookCause) {
 		t.Helper()
 		if got := (hookEvidence{job: job, state: state}).cause(); got != want {
 			t.Errorf("%s: got the cause %d, want %d", name, got, want)
@@ -58,13 +58,11 @@ func TestHookCause(t *testing.T) {
 	}
 	check("a program that embeds Helm", hookJobBy("fleetagent"), helmState("fleetagent"), causeUninstall)
 	check("a program that has created only the Job", hookJobBy("other"), helmState("helm"), causeUnknown)
-	check("Helm without the permission", nil, helmState("helm"), causeUninstall)
-	check("another tool without the permission", nil, metav1.ObjectMeta{}, causeUnknown)
 }
 
 // requested runs Uninstall.Requester for a Job of Terraform, while RBAC denies get on a resource for some time.
 func (r *rig) requested(resource string, denied time.Duration) (Tool, error) {
-	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: *hookJobBy("Terraform")}))
+	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: hookJobBy("Terraform")}))
 	begin := r.clock.Now()
 	r.api.PrependReactor("get", resource, func(action clienttesting.Action) (bool, runtime.Object, error) {
 		return r.clock.Since(begin) < denied, nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("no binding"))
@@ -82,11 +80,26 @@ func TestHookWaitsForItsRoleBinding(t *testing.T) {
 	}
 }
 
+func TestHookThatMayNotReadItsJobFails(t *testing.T) {
+	r, _ := rigAtMinimum(t, 1)
+	_, err := r.requested("jobs", time.Hour)
+	r.wantError(err, "reading the Job ns/hook", "forbidden")
+}
+
 func TestHookOfUnknownCauseFailsOnlyWithMachines(t *testing.T) {
-	if requested, err := newRig(t).requested("jobs", time.Hour); requested != "" || err != nil {
-		t.Errorf("without machines, got %v and the error %v", requested, err)
+	requested := func(r *rig) (Tool, error) {
+		configMaps := r.api.CoreV1().ConfigMaps("ns")
+		object, err := configMaps.Get(t.Context(), "state-autoscaler", metav1.GetOptions{})
+		r.must(err)
+		object.Annotations["meta.helm.sh/release-name"] = "shore"
+		_, err = configMaps.Update(t.Context(), object, metav1.UpdateOptions{})
+		r.must(err)
+		return r.requested("jobs", 0)
+	}
+	if tool, err := requested(newRig(t)); tool != "" || err != nil {
+		t.Errorf("without machines, got %v and the error %v", tool, err)
 	}
 	r, machines := rigAtMinimum(t, 1)
-	_, err := r.requested("jobs", time.Hour)
+	_, err := requested(r)
 	r.wantError(err, machines[0], "--no-hooks")
 }

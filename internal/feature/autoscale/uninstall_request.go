@@ -29,7 +29,7 @@ const (
 type uninstallRequest struct {
 	Version string    `json:"version"`
 	Expires time.Time `json:"expires"`
-	// Job names the hook's Job in the ConfigMap's namespace. It is empty if the request comes from an older hook, or from no Job.
+	// Job names the hook's Job in the ConfigMap's namespace. It is empty if the request comes from no Job.
 	Job string `json:"job,omitempty"`
 	// Response is nil until the autoscaler has acted on the uninstall request.
 	Response *uninstallResponse `json:"response,omitempty"`

@@ -28,12 +28,9 @@ const (
 	ArgoCD Tool = "Argo CD"
 )
 
-// toolOf returns the tool that has created the hook's Job, which may be nil.
-func toolOf(job *metav1.ObjectMeta) Tool {
-	if job == nil {
-		return Helm
-	}
-	creators := managersOf(*job, "containers")
+// toolOf returns the tool that has created the hook's Job.
+func toolOf(job metav1.ObjectMeta) Tool {
+	creators := managersOf(job, "containers")
 	switch {
 	case slices.ContainsFunc(creators, func(manager string) bool { return strings.HasPrefix(manager, "argocd") }):
 		return ArgoCD

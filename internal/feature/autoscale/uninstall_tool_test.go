@@ -19,7 +19,7 @@ import (
 
 // uninstallUnder runs the hook in a Job that a field manager has created.
 func (r *rig) uninstallUnder(ctx context.Context, manager string, pass func(time.Duration)) (err error) {
-	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: *hookJobBy(manager), Spec: batchv1.JobSpec{ActiveDeadlineSeconds: new(int64(285))}}))
+	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: hookJobBy(manager), Spec: batchv1.JobSpec{ActiveDeadlineSeconds: new(int64(285))}}))
 	hook := Uninstall{
 		Secrets: []types.NamespacedName{r.Secret},
 		Timeout: uninstallTimeout,

@@ -6,49 +6,33 @@ package autoscale
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	nodev1 "k8s.io/api/node/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
-	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 const unfinishedPods = "status.phase!=Succeeded,status.phase!=Failed"
 
-// These are the resources without whose RBAC permissions the autoscaler still works. They are keys of watches.optional.
-const (
-	resourceNamespaces     = "namespaces"
-	resourceClaims         = "persistentvolumeclaims"
-	resourceVolumes        = "persistentvolumes"
-	resourceStorageClasses = "storageclasses"
-	resourceLimitRanges    = "limitranges"
-	resourceRuntimeClasses = "runtimeclasses"
-)
-
 // watches caches the cluster's objects, with only the fields that decisions use.
 type watches struct {
-	pods, nodes, daemonSets cache.SharedIndexInformer
-	// optional holds, by resource, the informers that the RBAC rules of an older release do not permit. Scaling continues without them.
-	optional map[string]cache.SharedIndexInformer
-	// volumesDenied is true while the cache of the volumes is stale, because their permission has been withdrawn.
-	volumesDenied *atomic.Bool
-	// disruptions holds the optional informers that only consolidation needs.
-	disruptions map[string]cache.SharedIndexInformer
+	pods, nodes, daemonSets, namespaces, limitRanges cache.SharedIndexInformer
+	claims, volumes, storageClasses, runtimeClasses  cache.SharedIndexInformer
+	// budgets and controllers are nil unless consolidation is on.
+	budgets     cache.SharedIndexInformer
+	controllers []cache.SharedIndexInformer
 	// wake signals that a pod has become unschedulable.
 	wake chan struct{}
 	// lastBusy holds, by node name, the time.Time at which a workload last ended there.
@@ -56,132 +40,98 @@ type watches struct {
 	ended    endedPods
 }
 
-type lister[L runtime.Object] interface {
-	List(context.Context, metav1.ListOptions) (L, error)
-	Watch(context.Context, metav1.ListOptions) (watch.Interface, error)
-}
-
-// denialRecorder is a lister that records whether RBAC denies its requests. Only an open watch proves that it does not.
-type denialRecorder[L runtime.Object] struct {
-	lister[L]
-	denied atomic.Bool
-}
-
-func (d *denialRecorder[L]) List(ctx context.Context, o metav1.ListOptions) (L, error) {
-	list, err := d.lister.List(ctx, o)
-	if apierrors.IsForbidden(err) {
-		d.denied.Store(true)
-	}
-	return list, err
-}
-
-func (d *denialRecorder[L]) Watch(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-	w, err := d.lister.Watch(ctx, o)
-	if err == nil || apierrors.IsForbidden(err) {
-		d.denied.Store(err != nil)
-	}
-	return w, err
-}
-
-func newInformer[L runtime.Object](client kubernetes.Interface, resource lister[L], example runtime.Object, fields string) cache.SharedIndexInformer {
-	return cache.NewSharedIndexInformer(cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-			o.FieldSelector = fields
-			return resource.List(ctx, o)
-		},
-		WatchFuncWithContext: func(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
-			o.FieldSelector = fields
-			return resource.Watch(ctx, o)
-		},
-	}, client), example, 0, nil)
-}
-
-// startWatches starts the informers in the WaitGroup running, and returns when they have synced. They stop when ctx is canceled.
-func startWatches(ctx context.Context, o Options, running *sync.WaitGroup) (*watches, error) {
-	core := o.Client.CoreV1()
-	volumes := &denialRecorder[*v1.PersistentVolumeList]{lister: core.PersistentVolumes()}
+func newWatches(o Options) *watches {
+	const all = metav1.NamespaceAll
+	client, core, apps := o.Client, o.Client.CoreV1(), o.Client.AppsV1()
 	w := &watches{
-		pods:       newInformer(o.Client, core.Pods(metav1.NamespaceAll), &v1.Pod{}, unfinishedPods),
-		nodes:      newInformer(o.Client, core.Nodes(), &v1.Node{}, ""),
-		daemonSets: newInformer(o.Client, o.Client.AppsV1().DaemonSets(metav1.NamespaceAll), &appsv1.DaemonSet{}, ""),
-		optional: map[string]cache.SharedIndexInformer{
-			resourceNamespaces:     newInformer(o.Client, core.Namespaces(), &v1.Namespace{}, ""),
-			resourceClaims:         newInformer(o.Client, core.PersistentVolumeClaims(metav1.NamespaceAll), &v1.PersistentVolumeClaim{}, ""),
-			resourceVolumes:        newInformer(o.Client, volumes, &v1.PersistentVolume{}, ""),
-			resourceStorageClasses: newInformer(o.Client, o.Client.StorageV1().StorageClasses(), &storagev1.StorageClass{}, ""),
-			resourceLimitRanges:    newInformer(o.Client, core.LimitRanges(metav1.NamespaceAll), &v1.LimitRange{}, ""),
-			resourceRuntimeClasses: newInformer(o.Client, o.Client.NodeV1().RuntimeClasses(), &nodev1.RuntimeClass{}, ""),
-		},
-		volumesDenied: &volumes.denied,
-		wake:          make(chan struct{}, 1),
+		pods:           typedwatch.NewInformer(client, typedwatch.WithFields(core.Pods(all), unfinishedPods), &v1.Pod{}),
+		nodes:          typedwatch.NewInformer(client, core.Nodes(), &v1.Node{}),
+		daemonSets:     typedwatch.NewInformer(client, apps.DaemonSets(all), &appsv1.DaemonSet{}),
+		namespaces:     typedwatch.NewInformer(client, core.Namespaces(), &v1.Namespace{}),
+		limitRanges:    typedwatch.NewInformer(client, core.LimitRanges(all), &v1.LimitRange{}),
+		claims:         typedwatch.NewInformer(client, core.PersistentVolumeClaims(all), &v1.PersistentVolumeClaim{}),
+		volumes:        typedwatch.NewInformer(client, core.PersistentVolumes(), &v1.PersistentVolume{}),
+		storageClasses: typedwatch.NewInformer(client, client.StorageV1().StorageClasses(), &storagev1.StorageClass{}),
+		runtimeClasses: typedwatch.NewInformer(client, client.NodeV1().RuntimeClasses(), &nodev1.RuntimeClass{}),
+		wake:           make(chan struct{}, 1),
 	}
 	if o.ConsolidateAfter > 0 {
-		w.disruptions = disruptionInformers(o.Client)
-		maps.Copy(w.optional, w.disruptions)
-	}
-	changed := func(before, after any) {
-		old, _ := before.(*v1.Pod)
-		if pod, _ := after.(*v1.Pod); pod != nil && isPending(pod) && (old == nil || !isPending(old)) {
-			wakeup.Send(w.wake)
-		}
-		if old == nil || !strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") {
-			return
-		}
-		if after == nil {
-			w.ended.add(old)
-		}
-		if o.keepsMachine(old, o.Clock.Now()) {
-			w.lastBusy.Store(old.Spec.NodeName, o.Clock.Now())
+		w.budgets = typedwatch.NewInformer(client, client.PolicyV1().PodDisruptionBudgets(all), &policyv1.PodDisruptionBudget{})
+		w.controllers = []cache.SharedIndexInformer{
+			typedwatch.NewInformer(client, apps.ReplicaSets(all), &appsv1.ReplicaSet{}),
+			typedwatch.NewInformer(client, apps.StatefulSets(all), &appsv1.StatefulSet{}),
+			typedwatch.NewInformer(client, core.ReplicationControllers(all), &v1.ReplicationController{}),
 		}
 	}
-	// AddEventHandler and SetTransform fail only on an informer that has started.
+	return w
+}
+
+func (w *watches) informers() []cache.SharedIndexInformer {
+	informers := []cache.SharedIndexInformer{
+		w.pods, w.nodes, w.daemonSets, w.namespaces, w.limitRanges, w.claims, w.volumes, w.storageClasses, w.runtimeClasses,
+	}
+	if w.budgets != nil {
+		informers = append(informers, w.budgets)
+	}
+	return append(informers, w.controllers...)
+}
+
+// startWatches starts the informers in the WaitGroup running, and returns when they have synced. They run until ctx is canceled. If RBAC
+// denies a request, they cancel ctx with stop, because a cache that lacks a pod or a volume would cost a machine its protection.
+func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop context.CancelCauseFunc) (*watches, error) {
+	w := newWatches(o)
+	failed := func(ctx context.Context, reflector *cache.Reflector, err error) {
+		if apierrors.IsForbidden(err) {
+			stop(fmt.Errorf("%w: give the autoscaler's service account the RBAC permissions that the chart grants", err))
+		}
+		cache.DefaultWatchErrorHandler(ctx, reflector, err)
+	}
+	// These setters fail only on an informer that has started.
 	_, _ = w.pods.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc: func(pod any) { changed(nil, pod) }, UpdateFunc: changed, DeleteFunc: func(pod any) { changed(pod, nil) },
+		AddFunc:    func(pod any) { w.podChanged(o, nil, pod) },
+		UpdateFunc: func(before, after any) { w.podChanged(o, before, after) },
+		DeleteFunc: func(pod any) { w.podChanged(o, pod, nil) },
 	})
-	forbidden := map[cache.SharedIndexInformer]<-chan struct{}{}
-	for _, informer := range w.optional {
-		forbidden[informer] = whenForbidden(informer)
-	}
-	all := slices.AppendSeq([]cache.SharedIndexInformer{w.pods, w.nodes, w.daemonSets}, maps.Values(w.optional))
-	for _, informer := range all {
+	for _, informer := range w.informers() {
+		_ = informer.SetWatchErrorHandlerWithContext(failed)
 		_ = informer.SetTransform(func(object any) (any, error) { return strip(object), nil })
 		running.Go(func() { informer.RunWithContext(ctx) })
 	}
-	for _, informer := range all {
+	for _, informer := range w.informers() {
 		select {
 		case <-informer.HasSyncedChecker().Done():
-		case <-forbidden[informer]:
 		case <-ctx.Done():
-			return nil, fmt.Errorf("listing the cluster's objects: %w", ctx.Err())
+			return nil, fmt.Errorf("listing the cluster's objects: %w", context.Cause(ctx))
 		}
 	}
 	return w, nil
 }
 
-// whenForbidden returns a channel that is closed when the API server first denies an informer's request. The informer keeps trying.
-func whenForbidden(informer cache.SharedIndexInformer) <-chan struct{} {
-	forbidden := make(chan struct{})
-	signal := sync.OnceFunc(func() { close(forbidden) })
-	// Setting the error handler fails only on an informer that has started.
-	_ = informer.SetWatchErrorHandlerWithContext(func(ctx context.Context, r *cache.Reflector, err error) {
-		if apierrors.IsForbidden(err) {
-			signal()
+// podChanged records what may happen to a pod between two steps. before is nil for a new pod, and after for one that has ended.
+func (w *watches) podChanged(o Options, before, after any) {
+	old, _ := before.(*v1.Pod)
+	if pod, _ := after.(*v1.Pod); pod != nil && isPending(pod) && (old == nil || !isPending(old)) {
+		select {
+		case w.wake <- struct{}{}:
+		default:
 		}
-		cache.DefaultWatchErrorHandler(ctx, r, err)
-	})
-	return forbidden
+	}
+	if old == nil || !strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") {
+		return
+	}
+	if after == nil {
+		w.ended.add(old)
+	}
+	if o.keepsMachine(old, o.Clock.Now()) {
+		w.lastBusy.Store(old.Spec.NodeName, o.Clock.Now())
+	}
 }
 
 // cluster returns the cached objects, and the pods that wait for a new node.
 func (w *watches) cluster() (c cluster, pending []*v1.Pod) {
-	for _, resource := range slices.Sorted(maps.Keys(w.optional)) {
-		if !w.optional[resource].HasSynced() || resource == resourceVolumes && w.volumesDenied.Load() {
-			c.unreadable = append(c.unreadable, resource)
-		}
-	}
-	c.nodes = cached[*v1.Node](w.nodes)
+	c.nodes = typedwatch.Cached[*v1.Node](w.nodes)
 	slices.SortFunc(c.nodes, func(a, b *v1.Node) int { return strings.Compare(a.Name, b.Name) })
-	for _, pod := range cached[*v1.Pod](w.pods) {
+	for _, pod := range typedwatch.Cached[*v1.Pod](w.pods) {
 		if isPending(pod) {
 			pending = append(pending, pod)
 		} else if pod.Spec.NodeName != "" || pod.Status.NominatedNodeName != "" {
@@ -189,14 +139,17 @@ func (w *watches) cluster() (c cluster, pending []*v1.Pod) {
 		}
 	}
 	c.objects = fit.Objects{
-		Namespaces:     cached[*v1.Namespace](w.optional[resourceNamespaces]),
-		Claims:         cached[*v1.PersistentVolumeClaim](w.optional[resourceClaims]),
-		Volumes:        cached[*v1.PersistentVolume](w.optional[resourceVolumes]),
-		StorageClasses: cached[*storagev1.StorageClass](w.optional[resourceStorageClasses]),
+		Namespaces:     typedwatch.Cached[*v1.Namespace](w.namespaces),
+		Claims:         typedwatch.Cached[*v1.PersistentVolumeClaim](w.claims),
+		Volumes:        typedwatch.Cached[*v1.PersistentVolume](w.volumes),
+		StorageClasses: typedwatch.Cached[*storagev1.StorageClass](w.storageClasses),
 	}
-	c.limitRanges = cached[*v1.LimitRange](w.optional[resourceLimitRanges])
-	c.runtimeClasses = cached[*nodev1.RuntimeClass](w.optional[resourceRuntimeClasses])
-	c.budgets, c.controllers = w.disruptionObjects()
+	c.limitRanges = typedwatch.Cached[*v1.LimitRange](w.limitRanges)
+	c.runtimeClasses = typedwatch.Cached[*nodev1.RuntimeClass](w.runtimeClasses)
+	c.budgets = typedwatch.Cached[*policyv1.PodDisruptionBudget](w.budgets)
+	for _, informer := range w.controllers {
+		c.controllers = append(c.controllers, typedwatch.Cached[*controller](informer)...)
+	}
 	return c, pending
 }
 
@@ -204,13 +157,4 @@ func (w *watches) busyAt(node string) time.Time {
 	value, _ := w.lastBusy.Load(node)
 	at, _ := value.(time.Time)
 	return at
-}
-
-func cached[T any](informer cache.SharedIndexInformer) (objects []T) {
-	for _, item := range informer.GetStore().List() {
-		if object, ok := item.(T); ok {
-			objects = append(objects, object)
-		}
-	}
-	return objects
 }

@@ -5,12 +5,14 @@ package autoscale
 
 import (
 	"errors"
-	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/watch"
 	clienttesting "k8s.io/client-go/testing"
 )
 
@@ -33,20 +35,42 @@ func TestMissingStorageClassCausesAnEventAndNoMachine(t *testing.T) {
 	}
 }
 
-func TestScalingContinuesWithThePermissionsOfRelease03(t *testing.T) {
-	r := newRig(t)
-	for _, resource := range []string{resourceNamespaces, resourceClaims, resourceVolumes, resourceStorageClasses, resourceLimitRanges, resourceRuntimeClasses} {
-		r.api.PrependReactor("list", resource, func(action clienttesting.Action) (bool, runtime.Object, error) {
-			return true, nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("no rule"))
+func forbidden(action clienttesting.Action) error {
+	return apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("no rule"))
+}
+
+func TestAutoscalerWithoutAPermissionFailsAndDecidesNothing(t *testing.T) {
+	for resource, verb := range map[string]string{
+		"pods": "list", "persistentvolumes": "list", "storageclasses": "list", "poddisruptionbudgets": "list", "deployments": "get",
+	} {
+		t.Run(resource, func(t *testing.T) {
+			r := newRig(t)
+			r.Min, r.ConsolidateAfter = 1, time.Minute
+			r.api.PrependReactor(verb, resource, func(action clienttesting.Action) (bool, runtime.Object, error) {
+				return true, nil, forbidden(action)
+			})
+			r.wantError(Run(t.Context(), r.Options), resource, "forbidden")
+			if machines := r.machines(); len(machines) > 0 {
+				t.Errorf("machines = %v, want none", machines)
+			}
 		})
 	}
-	r.must(r.api.Tracker().Add(claimingPod(r)))
-	var running sync.WaitGroup
-	t.Cleanup(running.Wait)
-	r.must(r.start(t.Context(), &running))
-	r.stepAfter(period)
-	r.awaitEvent("PermissionsMissing", resourceClaims)
-	if machines := r.machines(); len(machines) != 1 {
-		t.Errorf("machines = %v, want one", machines)
-	}
+}
+
+func TestWithdrawnPermissionStopsTheAutoscaler(t *testing.T) {
+	r := newRig(t)
+	r.Min = 1
+	first := watch.NewFake()
+	var opened atomic.Bool
+	r.api.PrependWatchReactor("persistentvolumes", func(action clienttesting.Action) (bool, watch.Interface, error) {
+		if !opened.Swap(true) {
+			return true, first, nil
+		}
+		return true, nil, forbidden(action)
+	})
+	done := make(chan error, 1)
+	go func() { done <- Run(t.Context(), r.Options) }()
+	r.eventually("the minimum exists", func() bool { return len(r.machines()) == 1 })
+	first.Stop()
+	r.wantError(<-done, "persistentvolumes is forbidden", "RBAC permissions")
 }

@@ -77,8 +77,6 @@ type vm struct {
 	blocked, pressured bool
 	// staysReady is true if the Node is Ready while the host is disconnected.
 	staysReady bool
-	// release08 makes such a Node, or a blocked one, report no allocatable pods instead of having a taint.
-	release08 bool
 	// awaited is true if a new pod of the slot waits for the node.
 	awaited bool
 	// overdue is true if the slot's pod reports an absence as longer than releaseAfter.
@@ -116,8 +114,6 @@ type world struct {
 	faults                               float64
 	listFails, listEmpty, broken, noCash bool
 	deleteFails, deleteMisses            bool
-	// unreadable has the resources that the autoscaler may not list.
-	unreadable []string
 	// outage is when the pool's endpoint returns.
 	outage time.Time
 	// evicts is true if the pods of a node are evicted after it has failed for five minutes.
@@ -237,7 +233,6 @@ func (w *world) observe() observation {
 	o := observation{results: w.results, verification: w.verification, listedAt: w.now, now: w.now, members: map[string]member{}, freeSlots: w.slots, pending: w.podsOn("")}
 	o.installation = w.installation
 	o.kept = w.kept
-	o.cluster.unreadable = w.unreadable
 	o.stopped = map[string]bool{}
 	if w.stored != nil {
 		if err := json.Unmarshal(w.stored, &o.state); err != nil {
@@ -312,10 +307,7 @@ func (w *world) nodeOf(name string) *v1.Node {
 		ready := v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: diagnostics.ReasonHostLinkDown}
 		node.Status.Conditions = append(node.Status.Conditions, ready)
 	}
-	switch withholds := m.blocked || readyWithoutLink; {
-	case withholds && m.release08:
-		node.Status.Allocatable[v1.ResourcePods] = resource.Quantity{}
-	case withholds || m.pressured:
+	if m.blocked || readyWithoutLink || m.pressured {
 		node.Spec.Taints = []v1.Taint{{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}}
 	}
 	return node

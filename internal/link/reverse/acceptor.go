@@ -300,7 +300,7 @@ func (a *Acceptor) admit(secured *tls.Conn, protocols []string) bool {
 	if err != nil {
 		a.reject(secured, reason, err)
 		a.o.Refused(fmt.Errorf("rejected %s: %w", secured.RemoteAddr(), err))
-		_ = greet(secured, forOlderHosts(cert, err))
+		_ = greet(secured, err)
 		return false
 	}
 	if old != nil {

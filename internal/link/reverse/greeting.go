@@ -4,11 +4,9 @@
 package reverse
 
 import (
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
@@ -24,7 +22,6 @@ const (
 	greetingAccepted = "welcome"
 	greetingRejected = "refused "
 	// codeSeparator precedes a code at the end of a rejection. A reason contains no tab, so a name that it quotes cannot add a code.
-	// Older hosts take the code for a part of the reason.
 	codeSeparator = "\tcode="
 	codeRevoked   = "revoked"
 	// noticeSeparator precedes Options.Notice in an acceptance. Older hosts ignore the rest of that line.
@@ -32,10 +29,6 @@ const (
 	// maxGreeting is the size limit of a greeting in bytes, including the newline.
 	maxGreeting = 1024
 )
-
-// revokedReason matches the text by which older peers, which know no codes, report and recognize a revoked certificate. It
-// is anchored, because other reasons quote names and paths.
-var revokedReason = regexp.MustCompile(`^certificate [0-9a-f]+ of the host: the certificate was revoked\b`)
 
 // rejectedError is the node's reason for rejecting the host. kind is an error of package rejection, or nil.
 type rejectedError struct {
@@ -51,14 +44,6 @@ func (e rejectedError) Unwrap() error { return e.kind }
 func IsRevoked(err error) bool {
 	rejected, ok := errors.AsType[rejectedError](err)
 	return ok && errors.Is(rejected, rejection.ErrRevoked)
-}
-
-// forOlderHosts returns refusal with a text from which a host that reads no code learns of the revocation of cert.
-func forOlderHosts(cert *x509.Certificate, refusal error) error {
-	if !errors.Is(refusal, rejection.ErrRevoked) || revokedReason.MatchString(refusal.Error()) {
-		return refusal
-	}
-	return fmt.Errorf("certificate %x of the host: the certificate was revoked: %w", cert.SerialNumber, refusal)
 }
 
 // welcome accepts the host, with a notice unless that is empty.
@@ -113,7 +98,7 @@ func parseRejection(text string) rejectedError {
 	reason, code, hasCode := strings.Cut(text, codeSeparator)
 	rejected := rejectedError{reason: safetext.Printable(reason)}
 	switch {
-	case code == codeRevoked, !hasCode && revokedReason.MatchString(reason):
+	case code == codeRevoked:
 		rejected.kind = rejection.ErrRevoked
 	case !hasCode && strings.HasSuffix(reason, rejection.ErrExpired.Error()):
 		rejected.kind = rejection.ErrExpired

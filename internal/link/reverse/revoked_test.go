@@ -5,10 +5,8 @@ package reverse
 
 import (
 	"bytes"
-	"crypto/x509"
 	"errors"
 	"fmt"
-	"math/big"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,27 +14,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
 )
 
-func TestIsRevokedByTheTextOfAnOlderNode(t *testing.T) {
-	const (
-		released = "certificate 1f3a of the host: the certificate was revoked, or its record is lost: permission denied: join again with a new token (tombolo token create)"
-		current  = "certificate 1f3a of the host: the certificate was revoked or is missing from the join store: permission denied"
-		rejected = "tombolo-node 1 refused "
-	)
-	for greeting, want := range map[string]bool{
-		rejected + released + "\n":                               true,
-		rejected + current + "\n":                                true,
-		rejected + current:                                       false, // the connection closed early
-		current + "\n":                                           false,
-		"tombolo-node 1 welcome\n":                               false,
-		rejected + errTaken.Error() + "\n":                       false,
-		rejected + "reading the join store: permission denied\n": false,
-		rejected + "the node expects reverse://a, but the certificate has the name " + current + "\n": false,
-	} {
-		if err := ReadGreeting(strings.NewReader(greeting)); IsRevoked(err) != want {
-			t.Errorf("IsRevoked(%v) = %t for the greeting %q", err, !want, greeting)
-		}
-	}
-	if IsRevoked(errors.New(current)) {
+func TestOnlyAGreetingReportsARevocation(t *testing.T) {
+	if IsRevoked(rejection.ErrRevoked) {
 		t.Error("an error that is not a greeting counts as a revocation")
 	}
 }
@@ -57,11 +36,10 @@ func TestReadGreetingClassifiesARejectionByItsCode(t *testing.T) {
 	}
 }
 
-func TestGreetSendsTheCodeAndTheTextOfRelease03(t *testing.T) {
-	// A host of release 0.3 matches the line like this.
-	revoked := regexp.MustCompile(`^tombolo-node 1 refused certificate 1f3a of the host: the certificate was revoked\b`)
+func TestGreetSendsTheCodeOfARevocationAndTheTextOfAnExpiry(t *testing.T) {
+	revoked := regexp.MustCompile(`^tombolo-node 1 refused .*\tcode=revoked$`)
+	// A host of every release matches the line like this, and then renews its certificate.
 	expired := regexp.MustCompile(`^tombolo-node 1 refused .*the host's certificate has expired and must be renewed$`)
-	cert := &x509.Certificate{SerialNumber: big.NewInt(0x1f3a)}
 	for _, tc := range []struct {
 		refusal error
 		line    *regexp.Regexp
@@ -73,7 +51,7 @@ func TestGreetSendsTheCodeAndTheTextOfRelease03(t *testing.T) {
 		{errors.New("a quoted name\tcode=revoked"), regexp.MustCompile("refused a quoted name"), false},
 	} {
 		var sent bytes.Buffer
-		if err := greet(&sent, forOlderHosts(cert, tc.refusal)); err != nil {
+		if err := greet(&sent, tc.refusal); err != nil {
 			t.Fatal(err)
 		}
 		line := strings.TrimSuffix(sent.String(), "\n")

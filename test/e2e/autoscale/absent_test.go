@@ -22,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestAbsentMachineIsDeletedBeforeItsPodIsFreed also covers what a user learns of a missing permission and of a route controller's taint.
+// TestAbsentMachineIsDeletedBeforeItsPodIsFreed also covers what a user learns of a route controller's taint.
 // The second machine stays connected, so that nothing pauses.
 func TestAbsentMachineIsDeletedBeforeItsPodIsFreed(t *testing.T) {
 	testbed.Long(t)
@@ -32,16 +32,6 @@ func TestAbsentMachineIsDeletedBeforeItsPodIsFreed(t *testing.T) {
 	nodes := []string{scaledPoolName + "-0", scaledPoolName + "-1"}
 	p.Kubectl("wait", "--for=create", "node", nodes[1], "--timeout", framework.HelmTimeout)
 	p.awaitReason("the pool's minimum is 2")
-
-	t.Log("Without the permission to read volumes, the machines are protected, and their hosts know it.")
-	role := "clusterrole/" + p.release.Name + "-tombolo-" + p.release.Namespace + ":autoscaler-" + scaledPoolName
-	const volumes = `[{"op":"test","path":"/rules/0/resources/5","value":%q},{"op":"replace","path":"/rules/0/resources/5","value":%q}]`
-	p.Kubectl("patch", role, "--type=json", "-p", fmt.Sprintf(volumes, "persistentvolumes", "nodes"))
-	p.killAutoscaler(p.cloud.HangIn("list"))
-	p.awaitReason("list and watch persistentvolumes")
-	p.awaitHostProtection(p.cloud.Created()[0], "persistentvolumes")
-	p.Kubectl("patch", role, "--type=json", "-p", fmt.Sprintf(volumes, "nodes", "persistentvolumes"))
-	p.awaitHostProtection(p.cloud.Created()[0], "")
 
 	t.Log("A route controller reports the Nodes, and the pod's event names the taint.")
 	for _, node := range nodes {

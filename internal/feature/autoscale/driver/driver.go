@@ -31,7 +31,7 @@ type Driver struct {
 	// Timeout limits each call. It must be positive.
 	Timeout time.Duration
 	// DeleteOnShutdown is set if the machines shut themselves down. The driver receives it in TOMBOLO_DELETE_ON_SHUTDOWN, and may only
-	// then report a machine as stopped, because release 0.8 rejects such a line.
+	// then report a machine as stopped.
 	DeleteOnShutdown bool
 	// Warn, if set, receives the warnings that a successful driver call printed, as one redacted line.
 	Warn func(message string)

@@ -7,7 +7,7 @@
 // offlineSeconds, protectedBy and protectedBecause of "tombolo host status" once a minute, so every later release must keep them. A host
 // that does not run, or that the pool rejects, has no link. While the host's service is active, the count stands still unless the link's
 // state is known. When the limit is reached, the script runs "tombolo host stop-pods", and powers off even if that fails, as it does with
-// a binary of release 0.8. No Go code powers a machine off.
+// a binary that lacks the command. No Go code powers a machine off.
 //
 // The count of a protected machine stays at 0. The autoscaler records the protection in the slot's Lease, the node sends it to the host
 // (package announce), and the host stores it. The status of such a host also reports 0 as its first offlineSeconds, which holds the timers

@@ -126,7 +126,7 @@ func TestHostWithoutIPv4GetsTheIPv6AddressOfALoadBalancer(t *testing.T) {
 	})
 }
 
-func TestHostOfRelease03HasNoAnnotationAndIsCalledOnce(t *testing.T) {
+func TestHostWithoutTheServiceHasNoAnnotationAndIsCalledOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSlot(t)
 		s.setEndpoint("old:1")

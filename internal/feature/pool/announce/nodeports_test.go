@@ -92,7 +92,7 @@ func TestNodeCacheRequestsOnlyOrdinaryNodes(t *testing.T) {
 	})
 }
 
-func TestNodePortsAreRepeatedAfterAFailureUnlessTheHostIsOlder(t *testing.T) {
+func TestNodePortsAreRepeatedAfterAFailureUnlessTheHostLacksTheService(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newSlotWithNodePort(t)
 		s.addWorker(1)

@@ -12,9 +12,6 @@ import (
 	"sync/atomic"
 
 	v1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
@@ -37,16 +34,7 @@ type nodeCache struct {
 
 // run watches until ctx is canceled. The reflector logs and retries its failures.
 func (c *nodeCache) run(ctx context.Context, client kubernetes.Interface) {
-	source := cache.ToListWatcherWithWatchListSemantics(&cache.ListWatch{
-		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-			options.LabelSelector = ordinaryNodes
-			return client.CoreV1().Nodes().List(ctx, options)
-		},
-		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
-			options.LabelSelector = ordinaryNodes
-			return client.CoreV1().Nodes().Watch(ctx, options)
-		},
-	}, client)
+	source := typedwatch.ListWatch(client, typedwatch.WithLabels(client.CoreV1().Nodes(), ordinaryNodes))
 	store := typedwatch.Store[*v1.Node]{What: "nodes", OnPut: c.put, OnDelete: c.remove, OnList: c.replace}
 	cache.NewReflectorWithOptions(source, &v1.Node{}, store, cache.ReflectorOptions{Name: "node ports"}).RunWithContext(ctx)
 }

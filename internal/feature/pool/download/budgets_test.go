@@ -53,13 +53,17 @@ func TestLineDownloadsAfterAnonymousClientsUsedUpTheBudget(t *testing.T) {
 				}
 				pod.ServeHTTP(w, r)
 			}))
-			lineOfRelease03 := regexp.MustCompile(`-H \S+ `).ReplaceAllString(p.invitation.Line(), "")
-			newMachine(t, shell).joins(lineOfRelease03, "v1")
-
 			pod.queue.texts.SetBurst(0) // as in a flood of requests for the script
 			newMachine(t, shell).joins(p.invitation.Line(), "v1")
 		})
 	}
+}
+
+// A line from release 0.3, which user data may still hold, requests the script without a proof.
+func TestRelease03LineJoins(t *testing.T) {
+	p := newTestPool(t)
+	p.serve(p.pod(stubBinary("v1", 0)))
+	newMachine(t, "dash").joins(regexp.MustCompile(`-H \S+ `).ReplaceAllString(p.invitation.Line(), ""), "v1")
 }
 
 func TestOnlyTheProofOfAValidTokenHasItsOwnBudgetAndTurns(t *testing.T) {

@@ -71,9 +71,9 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Allow", "GET, HEAD")
 		http.Error(w, "method not allowed", http.StatusMethodNotAllowed)
 	case name == joinscript.ScriptFile:
-		h.serveText(w, r, name, h.script())
+		h.serveText(w, r, h.script())
 	case name == joinscript.ChecksumsFile:
-		h.serveText(w, r, name, h.checksums())
+		h.serveText(w, r, h.checksums())
 	case isBinary:
 		h.downloads.WithLabelValues(h.serveBinary(w, r, sum)).Inc()
 	default:
@@ -95,13 +95,11 @@ func (h *Handler) classify(r *http.Request) (_ *queue, account string) {
 	return h.tokenQueue, id
 }
 
-// serveText does not wait in the queue, so that a join line always starts. The script is available beyond the budget, because older join
-// lines request it without a proof.
-func (h *Handler) serveText(w http.ResponseWriter, r *http.Request, name, text string) {
+// serveText does not wait in the queue, so that a join line always starts.
+func (h *Handler) serveText(w http.ResponseWriter, r *http.Request, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	q, account := h.classify(r)
-	allowed := q.texts.Allow() && (q.budgets.spend(account, len(text)) || name == joinscript.ScriptFile && q.scripts.Allow())
-	if !allowed {
+	if !q.texts.Allow() || !q.budgets.spend(account, len(text)) {
 		rejectAsBusy(w)
 		return
 	}

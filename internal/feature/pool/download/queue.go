@@ -25,8 +25,6 @@ type limits struct {
 	bytesPerSecond, textsPerSecond int
 	// budget bounds the bytes of one account's responses, because egress is billed. It regains budgetPerHour.
 	budget, budgetPerHour int
-	// scriptsPerSecond limits the requests for the script that are served although the budget is used up.
-	scriptsPerSecond int
 }
 
 var defaultLimits = limits{
@@ -40,8 +38,6 @@ var defaultLimits = limits{
 	textsPerSecond: 200,
 	budget:         32 << 30, // several hundred binaries
 	budgetPerHour:  256 << 20,
-
-	scriptsPerSecond: 10, // about budgetPerHour
 }
 
 const (
@@ -60,7 +56,6 @@ type queue struct {
 	turns        chan struct{} // blocked senders proceed in the order of their arrival
 	waiters      atomic.Int64
 	bytes, texts *rate.Limiter
-	scripts      *rate.Limiter
 	budgets      *budgets
 }
 
@@ -71,7 +66,6 @@ func newQueue(l limits, clk clock.Clock) *queue {
 		turns:   make(chan struct{}, l.active),
 		bytes:   rate.NewLimiter(rate.Limit(l.bytesPerSecond), byteBurst),
 		texts:   rate.NewLimiter(rate.Limit(l.textsPerSecond), textBurstSeconds*l.textsPerSecond),
-		scripts: rate.NewLimiter(rate.Limit(l.scriptsPerSecond), l.textsPerSecond),
 		budgets: newBudgets(l.budget, l.budgetPerHour, clk),
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"net"
 	"net/url"
 	"os"
 	"strings"
@@ -109,13 +108,9 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 	}
 	// The renewal only tests a valid certificate, which the host process renews when it is due.
 	id, err := j.Retrier.Do(ctx, func() (*join.Identity, error) {
-		id, err := j.atIssuer(ctx, func(address string) (*join.Identity, error) {
+		return j.atIssuer(ctx, func(address string) (*join.Identity, error) {
 			return certificates.Renew(ctx, address, j.Proxy, cert.Subject.CommonName)
 		})
-		if expired && isBadCertificate(err) { // an older pool renews an expired certificate only if it is persistent
-			return nil, join.ErrRevoked
-		}
-		return id, err
 	})
 	if errors.Is(err, join.ErrRevoked) {
 		return false, nil
@@ -153,12 +148,6 @@ func (j Joiner) isFromOwnPool(ctx context.Context) bool {
 		return certificates.Renew(ctx, address, j.Proxy, "")
 	})
 	return err == nil || errors.Is(err, join.ErrRefused) // only an authenticated pool can reject a request
-}
-
-// isBadCertificate reports whether err is the TLS alert with which a peer rejects a certificate. crypto/tls does not export its type.
-func isBadCertificate(err error) bool {
-	alert, ok := errors.AsType[*net.OpError](err)
-	return ok && alert.Op == "remote error" && alert.Err.Error() == "tls: bad certificate"
 }
 
 // Record returns how the host reaches the token's issuer.

@@ -36,10 +36,10 @@ func (a machineIDs) differs(b machineIDs) bool {
 	return a.MachineID != "" && b.MachineID != "" && a.MachineID != b.MachineID
 }
 
-// origin records the machine that joined. It has a file of its own, because an older host drops unknown fields from the Record.
+// origin records the machine that joined. It has a file of its own.
 type origin struct {
 	Version int `json:"version"`
-	// Claim is empty for a single node's host. An origin of another claim is stale: an older binary has joined since.
+	// Claim is empty for a single node's host. An origin of another claim is stale: a binary of release 0.3 has joined since.
 	Claim string `json:"claim,omitempty"`
 	machineIDs
 }
@@ -79,7 +79,7 @@ func (m Membership) storeOrigin(claim string) error {
 	return pki.WriteFile(m.originPath(), append(data, '\n'))
 }
 
-// EnsureOrigin records this machine as the one that joined, unless one is recorded. A join by an older binary recorded none.
+// EnsureOrigin records this machine as the one that joined, unless one is recorded. A join by release 0.3 recorded none.
 func (m Membership) EnsureOrigin() error {
 	if _, ok := m.storedOrigin(); ok {
 		return nil

@@ -107,8 +107,8 @@ func (i Invitation) connectionFlags() (flags []string) {
 	return flags
 }
 
-// blockMetadata sets --block-metadata of the installer. It uses the flag's variable, which a flag overrides, and which an older pool's
-// installer ignores, while it would reject the flag.
+// blockMetadata sets --block-metadata of the installer. It uses the flag's variable, which a flag overrides, and which the installer of
+// release 0.10 ignores, while it would reject the flag.
 const blockMetadata = `    # Pods must not read this token from the metadata service. The variable sets the installer's --block-metadata.
     export TOMBOLO_BLOCK_METADATA=true
 `

@@ -7,7 +7,6 @@ import (
 	"context"
 	"time"
 
-	"golang.org/x/time/rate"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -31,7 +30,6 @@ type env struct {
 	view      *view
 	metrics   *metrics
 	rejectLog *ratelog.Logger
-	anonymous *rate.Limiter
 	// events is set before any component runs.
 	events record.EventRecorder
 }

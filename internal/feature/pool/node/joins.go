@@ -137,9 +137,6 @@ func (j *joins) screenToken(ctx context.Context, request joinproto.Request) erro
 	defer cancel()
 	for {
 		tokens, state, changed := j.view.readTokens()
-		if state == forbidden {
-			return j.anonymous.Wait(ctx)
-		}
 		_, err := store.CheckToken(tokens, request.TokenID, request.Secret, j.o.Clock.Now())
 		switch {
 		case !errors.Is(err, store.ErrUnknownToken):

@@ -15,7 +15,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/time/rate"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
@@ -26,13 +25,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
-const (
-	// apiTimeout bounds a read or an update of the slot's Lease.
-	apiTimeout = 5 * time.Second
-	// anonymousQPS and anonymousBurst limit the API reads that unauthenticated peers can cause through a pod that may not watch.
-	anonymousQPS   = 20
-	anonymousBurst = 100
-)
+// apiTimeout bounds a read or an update of the slot's Lease.
+const apiTimeout = 5 * time.Second
 
 // Never is the Options.ReleaseAfter of a persistent pool, which releases no host for its absence.
 const Never = time.Duration(math.MaxInt64)
@@ -104,7 +98,6 @@ func New(o Options) *Member {
 		started:   o.Clock.Now(),
 		view:      newView(),
 		rejectLog: ratelog.New(o.Logger, o.Clock),
-		anonymous: rate.NewLimiter(anonymousQPS, anonymousBurst),
 	}
 	m := &Member{env: e}
 	m.slot = &slotState{env: e, changed: make(chan struct{}, 1)}
@@ -266,7 +259,7 @@ func (m *Member) serveClaim(ctx context.Context, claim *store.Claim) error {
 func (m *Member) free(ctx context.Context, claim *store.Claim) error {
 	reason := claim.Released
 	m.slot.acceptor.Load().Revoke()
-	// An older command marks only the Lease.
+	// The Lease is marked even if the Secret could not be written.
 	if err := m.o.Store.Record(ctx, store.ReleaseOf(m.o.Slot, claim, reason)); err != nil {
 		return err
 	}

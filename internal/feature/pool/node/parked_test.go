@@ -22,7 +22,7 @@ func (p *testPool) park(index int) {
 	p.members[index].stop()
 	p.must(p.store.Park(p.t.Context(), index))
 	p.eventually("the first pod knows that the slot is parked", func() bool {
-		_, exists, _ := p.members[0].view.route(index)
+		_, exists := p.members[0].view.route(index)
 		return !exists
 	})
 }

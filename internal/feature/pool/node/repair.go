@@ -61,7 +61,6 @@ func (r *repairer) leaseSource() *source {
 		}
 		return slots
 	}
-	isAutoscalers := func(lease *coordinationv1.Lease) bool { return lease.Name == name.Name+"-autoscaler" }
 	observe := func(all bool, slots []store.Slot) {
 		r.view.setSlots(all, slots...)
 		if slices.ContainsFunc(slots, func(slot store.Slot) bool { return slot.Index == r.o.Slot && r.slot.isOutdated(slot) }) {
@@ -79,21 +78,10 @@ func (r *repairer) leaseSource() *source {
 		watch:        leases.Watch,
 		watchTimeout: leaseWatchTimeout,
 		sink: typedwatch.Store[*coordinationv1.Lease]{
-			What: "the pool's Leases",
-			OnList: func(all []*coordinationv1.Lease) {
-				r.view.autoscaled.Store(slices.ContainsFunc(all, isAutoscalers))
-				observe(true, parse(all...))
-			},
-			OnPut: func(lease *coordinationv1.Lease) {
-				if isAutoscalers(lease) {
-					r.view.autoscaled.Store(true)
-				}
-				observe(false, parse(lease))
-			},
+			What:   "the pool's Leases",
+			OnList: func(all []*coordinationv1.Lease) { observe(true, parse(all...)) },
+			OnPut:  func(lease *coordinationv1.Lease) { observe(false, parse(lease)) },
 			OnDelete: func(lease *coordinationv1.Lease) {
-				if isAutoscalers(lease) {
-					r.view.autoscaled.Store(false)
-				}
 				if index, ok := store.IndexOf(name.Name, lease.Name); ok {
 					r.view.deleteSlot(index)
 				}
@@ -203,7 +191,7 @@ func (r *repairer) observeCAs(secret *v1.Secret) error {
 }
 
 // repairSecret adds the CAs, the releases and the withdrawals that this pod knows, and extends a CA that is due. It restores no token,
-// because older commands delete one without a record.
+// because an edit of the Secret deletes one without a record.
 func (r *repairer) repairSecret(secret *v1.Secret) (changed bool, _ error) {
 	trust := r.issuer.current.Load().Trust
 	if len(secret.Data) > 0 {
@@ -229,7 +217,7 @@ func (r *repairer) repairSecret(secret *v1.Secret) (changed bool, _ error) {
 	return changed || released || withdrawn, err
 }
 
-// noteUpgrade records that the slot's previous pod may have ended claims without a record. Their hosts must not get the slot back.
+// noteUpgrade handles a Lease or a Secret from release 0.2, which ended claims without a record. Their hosts must not get the slot back.
 func (r *repairer) noteUpgrade(ctx context.Context) error {
 	slot, err := r.o.Store.Slot(ctx, r.o.Slot)
 	if err != nil {

@@ -189,7 +189,7 @@ func TestHostOfARemovedSlotIsRevokedOnlyByARecord(t *testing.T) {
 	claim := p.slot(1).Claim
 	p.members[1].stop()
 	p.deleteLease(1)
-	p.eventually("the watch has the deletion", func() bool { _, exists, _ := p.members[0].view.route(1); return !exists })
+	p.eventually("the watch has the deletion", func() bool { _, exists := p.members[0].view.route(1); return !exists })
 	p.requireWaiting(host, "burst-1", "the slot has no Lease")
 	p.must(p.store.Record(t.Context(), store.ReleaseOf(1, claim, store.ReasonRevoked)))
 	if p.connect(host, 0) != nil {

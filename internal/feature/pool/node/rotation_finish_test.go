@@ -67,7 +67,7 @@ func TestPodThatWasRolledBackBlocksTheFinish(t *testing.T) {
 	p.rotate()
 	p.members[0].stop()
 	p.editLease(0, func(annotations map[string]string) { annotations[annotationAddress] = "127.0.0.1:1" })
-	if err := p.command(io.Discard, 0).Finish(t.Context(), true); err == nil || !strings.Contains(err.Error(), "older than 0.10") {
+	if err := p.command(io.Discard, 0).Finish(t.Context(), true); err == nil || !strings.Contains(err.Error(), "check that they are running") {
 		t.Errorf("--finish returned %v", err)
 	}
 }

@@ -190,27 +190,17 @@ func (r *router) fromPeer(_ context.Context, conn net.Conn) (replay, peer net.Co
 // dialSlot connects to the pod of a slot at its last known address. It returns NotFound if the slot does not exist or is dormant.
 func (r *router) dialSlot(ctx context.Context, index int, source net.Addr) (net.Conn, error) {
 	greeting := greetingFor(store.NodeName(r.o.Pool, index), source.String())
-	address, exists, state := r.view.route(index)
+	address, exists := r.view.route(index)
 	peer, err := r.dialRelay(ctx, relayTarget{slot: index, address: address}, greeting)
 	switch {
 	case err == nil:
 		return peer, nil
 	case errors.Is(err, errSlotMoved) && address != "": // a slot beyond the pool's size never gets an address
 		return r.dialSlot(ctx, index, source)
-	case state != forbidden && !exists:
+	case !exists:
 		return nil, r.o.Store.ErrNoLease(index)
-	case state != forbidden:
-		return nil, err
 	}
-	if err := r.anonymous.Wait(ctx); err != nil {
-		return nil, err
-	}
-	slot, err := r.o.Store.Slot(ctx, index)
-	if err != nil {
-		return nil, err
-	}
-	r.view.setSlots(false, slot)
-	return r.dialRelay(ctx, relayTarget{slot: index, address: slot.Address}, greeting)
+	return nil, err
 }
 
 // dialRelay returns errSlotMoved as soon as the slot has another address. A deleted pod's address usually does not respond, so the host

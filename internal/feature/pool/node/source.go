@@ -9,13 +9,13 @@ import (
 	"sync"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 const (
@@ -43,7 +43,6 @@ type source struct {
 	started func()
 	// listed is true between a list and its watch.
 	listed bool
-	warned bool
 }
 
 // follow runs until ctx is canceled. It calls started after the first attempt.
@@ -54,7 +53,7 @@ func (s *source) follow(ctx context.Context, started func()) {
 	delay.Jitter = 0.2
 	lw := &cache.ListWatch{ListWithContextFunc: s.relist, WatchFuncWithContext: s.open}
 	options := cache.ReflectorOptions{Name: s.resource, Backoff: &delay, MinWatchTimeout: s.watchTimeout}
-	cache.NewReflectorWithOptions(listThenWatch{lw}, s.example, s.sink, options).RunWithContext(ctx)
+	cache.NewReflectorWithOptions(typedwatch.Unstreamed{ListWatch: lw}, s.example, s.sink, options).RunWithContext(ctx)
 }
 
 // relist ignores the reflector's options, which accept a stale list.
@@ -81,20 +80,10 @@ func (s *source) open(ctx context.Context, options metav1.ListOptions) (watch.In
 }
 
 func (s *source) fail(ctx context.Context, err error) error {
-	if !apierrors.IsForbidden(err) {
-		if ctx.Err() == nil {
-			s.rejectLog.Warn("Failed to watch the pool's state", "resource", s.resource, "error", err)
-		}
-		s.setState(stale)
-		return io.EOF
+	if ctx.Err() == nil {
+		s.rejectLog.Warn("Failed to watch the pool's state", "resource", s.resource, "error", err)
 	}
-	if !s.warned {
-		s.warned = true
-		s.o.Logger.Warn("The pool may not watch its state, so unauthenticated peers cause API requests", "resource", s.resource,
-			"remedy", "grant the verb watch, as the chart does", "error", err)
-	}
-	s.setState(forbidden)
-	backoff.Sleep(ctx, s.o.Clock, freePeriod)
+	s.setState(stale)
 	return io.EOF
 }
 
@@ -102,11 +91,6 @@ func (s *source) setState(to watchState) {
 	s.view.setState(s.state, to)
 	s.started()
 }
-
-// listThenWatch turns off the reflector's streaming list, which does not call the list function.
-type listThenWatch struct{ *cache.ListWatch }
-
-func (listThenWatch) IsWatchListSemanticsUnSupported() bool { return true }
 
 // stopHook is a watch that reports its end.
 type stopHook struct {

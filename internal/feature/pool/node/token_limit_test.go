@@ -108,24 +108,6 @@ func TestRepeatedJoinCannotChangeLabels(t *testing.T) {
 	}
 }
 
-func TestClaimWithLabelsAvoidsPodOfOlderRelease(t *testing.T) {
-	p := newTestPool(t, 2).published()
-	p.members[0].stop()
-	p.must(p.store.UpdateSlot(t.Context(), 0, func(slot *store.Slot) bool { slot.Address = "127.0.0.1:1"; return true }))
-	claim := func(key string, labels map[string]string) (*store.Claim, error) {
-		return p.store.Claim(t.Context(), "burst", store.Claim{ID: key, Key: []byte(key), Labels: labels, Joined: p.clock.Now()}, func(store.Slot) bool { return false })
-	}
-	if got, err := claim("a", berlin); err != nil || got.Node != "burst-1" {
-		t.Errorf("first claim = %+v, %v, want burst-1", got, err)
-	}
-	if _, err := claim("b", berlin); !errors.Is(err, store.ErrStarting) {
-		t.Errorf("second claim: got %v, want a temporary error", err)
-	}
-	if got, err := claim("c", nil); err != nil || got.Node != "burst-0" {
-		t.Errorf("claim without labels = %+v, %v, want burst-0", got, err)
-	}
-}
-
 func TestConcurrentAndRepeatedJoinsStayWithinUses(t *testing.T) {
 	const uses = 3
 	p := newTestPool(t, 6).published().useLimit(store.TokenLimit{Uses: uses})

@@ -22,8 +22,6 @@ type watchState int
 const (
 	stale watchState = iota
 	current
-	// forbidden means that the pod has the RBAC permissions of an older chart, and reads the API on demand.
-	forbidden
 )
 
 // view is a Member's copy of the Secret and the Leases. It serves unauthenticated peers, so that they cause no API request.
@@ -48,8 +46,8 @@ type view struct {
 	withdrawals store.Withdrawals
 	// secretDamaged signals that the Secret may lack something that this pod knows.
 	secretDamaged chan struct{}
-	// autoscaled is true while the autoscaler's Lease exists, and statesAutoscaler while the Secret states that there is an autoscaler.
-	autoscaled, statesAutoscaler atomic.Bool
+	// autoscaled is true while the Secret states that the pool has an autoscaler.
+	autoscaled atomic.Bool
 }
 
 type relayTarget struct {
@@ -75,7 +73,7 @@ func newView() *view {
 
 // setShape takes over what the chart states about the pool in a version of the Secret.
 func (v *view) setShape(secret *v1.Secret) {
-	v.statesAutoscaler.Store(store.IsAutoscaled(secret))
+	v.autoscaled.Store(store.IsAutoscaled(secret))
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.size = store.SizeOf(secret)
@@ -89,7 +87,7 @@ func (v *view) readJoinFlags() []string {
 }
 
 // hasAutoscaler is also true if the autoscaler has never started.
-func (v *view) hasAutoscaler() bool { return v.autoscaled.Load() || v.statesAutoscaler.Load() }
+func (v *view) hasAutoscaler() bool { return v.autoscaled.Load() }
 
 // isBeyondSize reports whether the pool is too small to have a slot.
 func (v *view) isBeyondSize(index int) bool {
@@ -205,14 +203,14 @@ func (v *view) poolSize() int {
 }
 
 // route returns the last address of a slot's pod, and whether the slot has a Lease. A dormant slot counts as missing.
-func (v *view) route(index int) (address string, exists bool, _ watchState) {
+func (v *view) route(index int) (address string, exists bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if index >= v.size {
-		return "", false, v.leaseState
+		return "", false
 	}
 	slot, exists := v.slots[index]
-	return v.addresses[index], exists && !slot.Dormant(), v.leaseState
+	return v.addresses[index], exists && !slot.Dormant()
 }
 
 func (v *view) setState(state *watchState, to watchState) {

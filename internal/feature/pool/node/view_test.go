@@ -56,30 +56,14 @@ func (p *testPool) requestsForStrangers() int {
 	return len(p.api.Actions()) - before
 }
 
-func TestViewFollowsTheAutoscalersLease(t *testing.T) {
-	lease := func(name string) *coordinationv1.Lease {
-		return &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}}
-	}
-	p := newTestPool(t, 1, lease("state-autoscaler"), lease("other-autoscaler")).published()
-	autoscaled, leases := &p.members[0].view.autoscaled, p.api.CoordinationV1().Leases("ns")
-	p.eventually("the pod reports the autoscaler", autoscaled.Load)
-	p.must(leases.Delete(t.Context(), "state-autoscaler", metav1.DeleteOptions{}))
-	p.eventually("the pod reports no autoscaler", func() bool { return !autoscaled.Load() })
-	_, err := leases.Create(t.Context(), lease("state-autoscaler"), metav1.CreateOptions{})
-	p.must(err)
-	p.eventually("the pod reports the new autoscaler", autoscaled.Load)
-}
-
-func TestPoolWorksWithoutPermissionToWatch(t *testing.T) {
-	p := newTestPool(t, 2).published()
+func TestPodThatMayNotWatchRejectsNoTokenForGood(t *testing.T) {
+	p := newTestPool(t, 1).published()
 	p.noWatch.Store(true)
-	p.whileStopped(1, func() {})
 	p.whileStopped(0, func() {})
-	var err error
-	p.token, err = p.store.CreateToken(t.Context(), store.Token{Expires: p.clock.Now().Add(testReleaseAfter)})
-	p.must(err)
-	if p.connect(p.join(1), 1) == nil {
-		t.Error("the host was rejected")
+	unseen := p.token
+	unseen.ID = "0123456789ab"
+	if _, err := link.Join(t.Context(), p.members[0].address, nil, unseen, p.request()); err == nil || errors.Is(err, join.ErrRefused) {
+		t.Errorf("got %v, want a temporary error", err)
 	}
 }
 

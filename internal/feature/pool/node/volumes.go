@@ -74,13 +74,9 @@ func (v *volumes) find(ctx context.Context) (map[int]string, error) {
 	return found, nil
 }
 
-// markFreeSlots precedes a claim. It covers a volume that was bound while its slot was free, and a slot that an older pod freed. A join
-// does not need the permission, because no released slot becomes free without it.
+// markFreeSlots precedes a claim. It covers a volume that was bound while its slot was free.
 func (v *volumes) markFreeSlots(ctx context.Context) error {
 	found, err := v.find(ctx)
-	if apierrors.IsForbidden(err) {
-		return nil
-	}
 	if len(found) == 0 {
 		return err
 	}

@@ -169,13 +169,15 @@ func TestHostRestoresItsLostClaimDespiteItsVolume(t *testing.T) {
 	}
 }
 
-func TestJoinNeedsTheVolumesUnlessTheirListIsForbidden(t *testing.T) {
+func TestJoinWaitsWhileVolumesAreUnreadable(t *testing.T) {
 	p := newTestPool(t, 1).published()
-	p.volumesError.Store(apierrors.NewServiceUnavailable("outage"))
-	if _, err := link.Join(t.Context(), p.members[0].address, nil, p.token, p.request()); err == nil || errors.Is(err, join.ErrRefused) {
-		t.Errorf("got %v, want a temporary error", err)
+	for _, failure := range []*apierrors.StatusError{apierrors.NewServiceUnavailable("outage"), errVolumesForbidden} {
+		p.volumesError.Store(failure)
+		if _, err := link.Join(t.Context(), p.members[0].address, nil, p.token, p.request()); err == nil || errors.Is(err, join.ErrRefused) {
+			t.Errorf("after %v: got %v, want a temporary error", failure, err)
+		}
 	}
-	p.volumesError.Store(errVolumesForbidden)
+	p.volumesError.Store(nil)
 	p.requireJoinAs("burst-0")
 }
 

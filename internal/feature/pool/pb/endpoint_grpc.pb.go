@@ -31,17 +31,16 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// EndpointService makes a host store facts about its pool. It is optional: an older host returns UNIMPLEMENTED, and so does one that has
-// not joined with a token.
+// EndpointService makes a host store facts about its pool. A host that has not joined with a token returns UNIMPLEMENTED.
 type EndpointServiceClient interface {
 	// Announce makes the host store the pool's endpoint beside the addresses that it knows, and test it unless it has reached the pool
 	// there before. It is idempotent, and the node repeats it. It returns INVALID_ARGUMENT for a malformed endpoint.
 	Announce(ctx context.Context, in *AnnounceRequest, opts ...grpc.CallOption) (*AnnounceResponse, error)
 	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
-	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64. An older host that has Announce may lack it.
+	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64.
 	SetNodePorts(ctx context.Context, in *SetNodePortsRequest, opts ...grpc.CallOption) (*SetNodePortsResponse, error)
-	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. An
-	// older host that has the other methods may lack it.
+	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. A
+	// host of release 0.10 lacks it.
 	SetProtection(ctx context.Context, in *SetProtectionRequest, opts ...grpc.CallOption) (*SetProtectionResponse, error)
 }
 
@@ -87,17 +86,16 @@ func (c *endpointServiceClient) SetProtection(ctx context.Context, in *SetProtec
 // All implementations must embed UnimplementedEndpointServiceServer
 // for forward compatibility.
 //
-// EndpointService makes a host store facts about its pool. It is optional: an older host returns UNIMPLEMENTED, and so does one that has
-// not joined with a token.
+// EndpointService makes a host store facts about its pool. A host that has not joined with a token returns UNIMPLEMENTED.
 type EndpointServiceServer interface {
 	// Announce makes the host store the pool's endpoint beside the addresses that it knows, and test it unless it has reached the pool
 	// there before. It is idempotent, and the node repeats it. It returns INVALID_ARGUMENT for a malformed endpoint.
 	Announce(context.Context, *AnnounceRequest) (*AnnounceResponse, error)
 	// SetNodePorts replaces the addresses that the host stores for a pool without a load balancer. It is idempotent, and the node repeats
-	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64. An older host that has Announce may lack it.
+	// it. It returns INVALID_ARGUMENT for a malformed address or more than 64.
 	SetNodePorts(context.Context, *SetNodePortsRequest) (*SetNodePortsResponse, error)
-	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. An
-	// older host that has the other methods may lack it.
+	// SetProtection stores whether the host's machine is protected from powering itself off. It is idempotent, and the node repeats it. A
+	// host of release 0.10 lacks it.
 	SetProtection(context.Context, *SetProtectionRequest) (*SetProtectionResponse, error)
 	mustEmbedUnimplementedEndpointServiceServer()
 }

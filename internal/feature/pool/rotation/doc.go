@@ -36,6 +36,6 @@
 //
 // curl cannot name a CA, so the pods serve downloads with the old pin until step 12. A join line from between steps 3 and 11 has both pins.
 //
-// Before step 1 and after step 12, both ends store what release 0.9 does. A running pod writes back the steps that a restore of the Secret
+// Before step 1 and after step 12, neither end stores anything about the rotation. A running pod writes back the steps that a restore of the Secret
 // loses, because the hosts that have moved cannot go back.
 package rotation

@@ -105,8 +105,8 @@ func (r Rotation) awaitPods(ctx context.Context, next poolca.ID, what string) er
 		return err
 	}
 	if lagging := laggingPods(r.Pool, slots, next); len(lagging) > 0 {
-		return fmt.Errorf("the node pods of %s do not %s after %s: check that they are running, upgrade them if they are older than 0.10, "+
-			"and repeat the command", strings.Join(lagging, ", "), what, r.Timeout)
+		return fmt.Errorf("the node pods of %s do not %s after %s: check that they are running, and repeat the command",
+			strings.Join(lagging, ", "), what, r.Timeout)
 	}
 	fmt.Fprintf(r.Out, "All node pods %s.\n", what)
 	return nil

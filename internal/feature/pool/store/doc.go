@@ -13,7 +13,7 @@
 //
 // The Secret also records the deletion and the uses of each token until it expires (see Withdrawals). A use is a key in the Secret, which
 // is added by compare-and-swap after the claim. The pods write back the records that a restore loses, so a withdrawn token stays withdrawn.
-// A token without uses left only repeats an active claim. An older command, or an edit of the Secret, deletes a token without a record.
+// A token without uses left only repeats an active claim. An edit of the Secret deletes a token without a record.
 //
 // # Stored formats
 //
@@ -25,14 +25,14 @@
 //   - The key releases has the last four releases of each slot, and stays below 512 KiB for 1,000 slots. The release status of
 //     an older claim is unknown, so the pool rejects its host.
 //   - The field limit in token-ID, with version "1", has the hash, the number of uses, the keys that have joined, the labels and
-//     the machine's name. An older pod, or one that reads another version, rejects such a token. The claim repeats the labels and the name,
+//     the machine's name. A pod rejects a token with another version. The claim repeats the labels and the name,
 //     and the host's certificate has an organizational unit "label KEY=VALUE" per label. The annotation tombolo.dev/pool-labels lists the
 //     keys that a token may not set.
 //   - The key deleted-ID has a deleted token's expiry. The chart sets the annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled,
 //     tombolo.dev/pool-on-demand, tombolo.dev/pool-join-flags and tombolo.dev/release. The last names the release that may adopt a created
 //     Lease, and is also on the chart's ConfigMaps.
 //
-// A slot's Lease has these annotations below tombolo.dev/. An older pod keeps but ignores those that it does not know.
+// A slot's Lease has these annotations below tombolo.dev/. A pod keeps but ignores those that it does not know.
 //
 //   - pool-address (IP:port), and pool-claim in JSON with version "1". A slot with another version is neither claimed nor
 //     released.

@@ -17,8 +17,8 @@ const (
 // Protection states whether the slot of an absent host is left to the autoscaler.
 type Protection string
 
-// The values of Protection. A slot has no record while its host is connected. Only an older autoscaler writes Unprotected, for which an
-// older pod releases the slot while the machine may still run.
+// The values of Protection. A slot has no record while its host is connected. Only an autoscaler of release 0.10 writes Unprotected, for
+// which a pod of that release releases the slot while the machine may still run.
 const (
 	ProtectionUnknown Protection = ""
 	Protected         Protection = "protected"
@@ -43,7 +43,7 @@ type protectionRecord struct {
 	Protection Protection `json:"protection"`
 }
 
-// parseProtection ignores a record of another version, and one that an older pod has left from an earlier claim.
+// parseProtection ignores a record of another version, and one that is left from an earlier claim.
 func parseProtection(text string, claim *Claim) Protection {
 	var record protectionRecord
 	if json.Unmarshal([]byte(text), &record) != nil || record.Version != FormatVersion || !claim.Active(record.Claim) {

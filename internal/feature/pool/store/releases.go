@@ -32,7 +32,7 @@ type SlotReleases struct {
 	// Dropped is when the oldest claim in Last began, once Last has dropped a release. Whether an older claim was released is unknown,
 	// so its host may neither return nor be reported as revoked.
 	Dropped time.Time `json:"dropped,omitzero"`
-	// Since is when the slot's pod replaced an older one, which records nothing. Kept is the claim that was active then.
+	// Since is when the slot's pod replaced one of release 0.2, which recorded nothing. Kept is the claim that was active then.
 	Since time.Time `json:"since,omitzero"`
 	Kept  string    `json:"kept,omitempty"`
 }

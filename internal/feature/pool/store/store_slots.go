@@ -36,12 +36,11 @@ const (
 	annotationAbsent = "tombolo.dev/pool-absent"
 	// annotationWitnessed repeats annotationAbsent if the host has been connected to the slot's current pod.
 	annotationWitnessed = "tombolo.dev/pool-witnessed"
-	// annotationUnready repeats the address of a pod whose host is connected, but whose Node is not Ready. An older pod changes only the
-	// address, which voids the record.
+	// annotationUnready repeats the address of a pod whose host is connected, but whose Node is not Ready. A new address voids the record.
 	annotationUnready = "tombolo.dev/pool-unready"
-	// annotationOverdue repeats the address of a pod whose host has been absent for releaseAfter. An older pod voids it in the same way.
+	// annotationOverdue repeats the address of a pod whose host has been absent for releaseAfter. A new address voids it too.
 	annotationOverdue = "tombolo.dev/pool-overdue"
-	// annotationRecorder repeats the address of a pod that records its releases. An older pod changes only the address.
+	// annotationRecorder repeats the address of a pod that records its releases. A Lease from release 0.2 lacks it.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
 	annotationVolume = "tombolo.dev/pool-volume"
@@ -96,7 +95,7 @@ type Slot struct {
 	Machine    MachineRecord
 	// Awaited is true if AnnotationAwaited names the active claim.
 	Awaited bool
-	// Revision is the value of annotationRevision. An older pod does not change it.
+	// Revision is the value of annotationRevision.
 	Revision string
 	// Recorder is the value of annotationRecorder.
 	Recorder string
@@ -140,7 +139,7 @@ type Claim struct {
 	Replaces string `json:"replaces,omitempty"`
 }
 
-// TokenOf returns the ID of the token in a claim's ID. It is empty for a claim that an older pod created.
+// TokenOf returns the ID of the token in a claim's ID. It is empty for a claim from release 0.2.
 func TokenOf(claimID string) string {
 	_, token, _ := strings.Cut(claimID, "-")
 	return token
@@ -264,7 +263,7 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 	delete(lease.Annotations, annotationParked)
 	if slot.Parked && slot.Address == "" {
 		lease.Annotations[annotationParked] = "true"
-		delete(lease.Annotations, annotationRecorder) // the next pod would take a recorder without an address for an older pod's trace
+		delete(lease.Annotations, annotationRecorder) // the next pod would take a recorder without an address for a trace of release 0.2
 	}
 	if slot.Revision != "" {
 		lease.Annotations[annotationRevision] = slot.Revision
@@ -346,12 +345,6 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 			sortByBatch(slots)
 		}
 		retrying = true
-		for i, slot := range slots {
-			// An older pod would register the Node without the labels, so its slot counts as not started.
-			if len(claim.Labels) > 0 && slot.Claim == nil && slot.Recorder != slot.Address {
-				slots[i].Address = ""
-			}
-		}
 		slot, err := chooseSlot(slots, size, claim.Key)
 		stored = slot.Claim
 		if stored != nil {

@@ -15,8 +15,7 @@ import (
 )
 
 const (
-	// deletedKeyPrefix precedes the ID of a deleted token in the Secret's keys. The value is the token's expiry in RFC 3339. The record
-	// is no field of the releases, because an older process would drop it when it rewrites them.
+	// deletedKeyPrefix precedes the ID of a deleted token in the Secret's keys. The value is the token's expiry in RFC 3339.
 	deletedKeyPrefix = "deleted-"
 	// deletionSkew is how long the record of a deletion outlasts its token, in case the clocks of the writers differ.
 	deletionSkew = time.Hour
@@ -26,7 +25,7 @@ const (
 // pods merge all that they see and write them back. A token that is only missing has not been withdrawn. A value is never modified.
 type Withdrawals struct {
 	tokens map[string]withdrawal
-	// revoked is Releases.Tokens, which is the only record that an older command leaves.
+	// revoked is Releases.Tokens, which is the only record that release 0.3 has left.
 	revoked []string
 }
 

@@ -6,23 +6,9 @@ package autoscale
 import (
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
-	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/ptr"
 )
-
-// disruptionInformers returns, by resource, the watches that only consolidation needs.
-func disruptionInformers(client kubernetes.Interface) map[string]cache.SharedIndexInformer {
-	const all = metav1.NamespaceAll
-	return map[string]cache.SharedIndexInformer{
-		"poddisruptionbudgets":   newInformer(client, client.PolicyV1().PodDisruptionBudgets(all), &policyv1.PodDisruptionBudget{}, ""),
-		"replicasets":            newInformer(client, client.AppsV1().ReplicaSets(all), &appsv1.ReplicaSet{}, ""),
-		"statefulsets":           newInformer(client, client.AppsV1().StatefulSets(all), &appsv1.StatefulSet{}, ""),
-		"replicationcontrollers": newInformer(client, client.CoreV1().ReplicationControllers(all), &v1.ReplicationController{}, ""),
-	}
-}
 
 // stripController converts a ReplicaSet, StatefulSet or ReplicationController to the type controller, and returns other objects unchanged.
 func stripController(object any) any {
@@ -66,13 +52,4 @@ func isUpdating(set *appsv1.StatefulSet) bool {
 		partition = ptr.Deref(rolling.Partition, 0)
 	}
 	return set.Status.UpdatedReplicas < desired-partition || set.Status.AvailableReplicas < desired
-}
-
-// disruptionObjects returns what the informers of disruptionInformers have cached, if they run.
-func (w *watches) disruptionObjects() (budgets []*policyv1.PodDisruptionBudget, controllers []*controller) {
-	for _, informer := range w.disruptions {
-		budgets = append(budgets, cached[*policyv1.PodDisruptionBudget](informer)...)
-		controllers = append(controllers, cached[*controller](informer)...)
-	}
-	return budgets, controllers
 }
