@@ -54,6 +54,20 @@ func TestRemoveRejectsDisconnectedHostWithPods(t *testing.T) {
 	}
 }
 
+func TestRemoveRejectsOutdatedHostWithPods(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := newRemoval(t)
+		r.dropPod("web")
+		node := poolNode("burst-0", v1.ConditionTrue)
+		fault := v1.NodeCondition{Type: diagnostics.ConditionHostOutdated, Status: v1.ConditionTrue, Message: "upgrade the host"}
+		node.Status.Conditions = append(node.Status.Conditions, fault)
+		must(t, r.Tracker().Update(v1.SchemeGroupVersion.WithResource("nodes"), node, ""))
+		r.run("remove", "burst-0").expect(exitFailure, "outdated host", "shop/agent", "--force --timeout 0s")
+		r.expectNoChange()
+		r.run("remove", "burst-0", "--force", "--timeout", "0s").expect(0, "node burst-0 removed")
+	})
+}
+
 func TestRemoveReleasesDisconnectedHostWithOnlyFinishedPods(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRemoval(t)

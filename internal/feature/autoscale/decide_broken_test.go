@@ -18,6 +18,7 @@ func TestPoolGrowsBesideABrokenHost(t *testing.T) {
 		"absent":                     func(m *vm) { m.offline = never },
 		"offline with a Ready Node":  func(m *vm) { m.offline, m.staysReady = never, true },
 		"blocked":                    func(m *vm) { m.blocked = true },
+		"outdated":                   func(m *vm) { m.outdated = true },
 		"under disk pressure":        func(m *vm) { m.pressured = true },
 		"NotReady, as in a shutdown": func(m *vm) { m.hung = true },
 	}

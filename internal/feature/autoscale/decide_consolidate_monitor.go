@@ -37,6 +37,8 @@ func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
 			m.cancelConsolidation()
 		case !m.view.connected():
 			c.fail(m, "its node is no longer Ready")
+		case m.view.outdated():
+			c.fail(m, outdatedHost)
 		case c.plan.state.Pause.active(c.in.now):
 			c.fail(m, "most of the pool's hosts have failed")
 		default:

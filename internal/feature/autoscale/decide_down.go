@@ -20,7 +20,7 @@ type idleRemover struct {
 // scaleDown removes the idle machines above the minimum, except those in needed, and cancels the drains of the others.
 func (r *idleRemover) scaleDown(needed map[string]bool) {
 	consolidating := slices.ContainsFunc(r.machines.all, (*poolMachine).consolidating)
-	spare := r.machines.count(func(m *poolMachine) bool { return m.Phase != deleting && m.view.ready() }) - r.in.Min
+	spare := r.machines.count((*poolMachine).takesPods) - r.in.Min
 	// The newest machines are removed first, so that the pool's minimum keeps those with cached images, and not one
 	// created to test for an outage.
 	newestFirst := slices.Clone(r.machines.all)
@@ -30,7 +30,7 @@ func (r *idleRemover) scaleDown(needed map[string]bool) {
 			continue
 		}
 		switch {
-		case needed[m.name]:
+		case needed[m.name], m.view.outdated():
 			m.cancelDrain()
 		case r.surplus(m, spare) && r.removable(m):
 			r.retire(m)

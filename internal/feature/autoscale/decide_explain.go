@@ -18,11 +18,15 @@ const (
 	strandedUnlisted   strandCause = "unlisted"
 	strandedNotReady   strandCause = "not_ready"
 	strandedRollout    strandCause = "rollout_blocked"
+	strandedOutdated   strandCause = "host_outdated"
 	strandedVolume     strandCause = "local_volume"
 	strandedPods       strandCause = "pods_not_terminating"
 )
 
-const unverifiedRemedy = "it counts toward autoscale.max, so if no other cluster uses it, delete the machine by hand"
+const (
+	unverifiedRemedy = "it counts toward autoscale.max, so if no other cluster uses it, delete the machine by hand"
+	outdatedHost     = "its host is too old for its node"
+)
 
 // explainer reports why each machine exists, once the decision is complete. It changes only the machines' status.
 type explainer struct {
@@ -58,7 +62,10 @@ func (e *explainer) stranded(m *poolMachine) (_ strandCause, reason string) {
 		return strandedUnlisted, "the driver does not list it, although its host has been connected"
 	case e.in.mayBeInUse(view) && !m.Deleted && (m.Adopted || !m.Ready.IsZero()):
 		return strandedUnclaimed, "it has no slot, and may run the pods of a Node whose claim is lost"
-	case m.Phase == deleting || e.pause.active(e.in.now):
+	case m.Phase == deleting:
+	case view.outdated():
+		return strandedOutdated, outdatedHost + "; it counts toward autoscale.max, so upgrade the host, or remove its node"
+	case e.pause.active(e.in.now):
 	case e.verifier.unverified(m) && !m.Stopped.IsZero() && m.protectionUnknown():
 		return strandedUnverified, "it is stopped, and its record is lost, so it may hold data; " + unverifiedRemedy
 	case e.verifier.unverified(m) && !m.Stopped.IsZero():
@@ -155,5 +162,5 @@ func (e *explainer) idleReason(m *poolMachine) string {
 }
 
 func (e *explainer) atMinimum() bool {
-	return e.machines.count(func(m *poolMachine) bool { return m.Phase == running && m.view.ready() }) <= e.in.Min
+	return e.machines.count(func(m *poolMachine) bool { return m.Phase == running && m.takesPods() }) <= e.in.Min
 }

@@ -40,12 +40,15 @@ func (h *failureHandler) handle(m *poolMachine) {
 	}
 }
 
-// reconsider cancels the deletion of a machine that has turned out to be in use or protected.
+// reconsider cancels the deletion of a machine that has turned out to be in use, outdated or protected.
 func (h *failureHandler) reconsider(m *poolMachine) {
 	switch {
 	case m.view.connected() && m.view.busy():
 		m.cancelDeletion()
 		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", m.name, m.view.node.Name)
+	case m.view.outdated() && m.view.linked() && !m.Deleted:
+		m.cancelDeletion()
+		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", m.name, outdatedHost)
 	case m.protected() && !m.Deleted && !m.vanished:
 		m.cancelDeletion()
 		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because %s", m.name, m.protection())
@@ -61,7 +64,7 @@ func (h *failureHandler) failure(m *poolMachine) (reason, why string) {
 	case h.in.mayBeInUse(m.view):
 	case m.vanished:
 		return classifyFailure(m, "MachineVanished", "the driver does not list it")
-	case h.verifier.unverified(m), m.protected():
+	case h.verifier.unverified(m), m.protected(), m.view.outdated():
 	case m.view.released && !claimed:
 		return classifyFailure(m, "MachineReleased", "the pool has released its host")
 	case h.plan.state.Pause.keeps(m, h.in.now):

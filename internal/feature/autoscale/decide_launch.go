@@ -62,11 +62,11 @@ func (l *launcher) keepMinimum(allowed int) {
 	}
 }
 
-// countsTowardMinimum reports whether a machine counts toward the pool's minimum size. It excludes machines that are being deleted, and
-// those that have been NotReady for IdleTime but may not be deleted.
+// countsTowardMinimum reports whether a machine counts toward the pool's minimum size. It excludes machines that are being deleted or
+// outdated, and those that have been NotReady for IdleTime but may not be deleted.
 func (l *launcher) countsTowardMinimum(m *poolMachine) bool {
 	lost := (m.protected() || l.verifier.unverified(m)) && l.in.lasted(m.NotReady, max(l.in.IdleTime, noticeTime))
-	return m.Phase != deleting && !lost
+	return m.Phase != deleting && !m.view.outdated() && !lost
 }
 
 // probe creates one test machine while scaling is paused for a suspected outage. If that machine becomes Ready, the pause ends.

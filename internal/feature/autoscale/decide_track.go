@@ -96,7 +96,8 @@ func (t *tracker) trackNode(m *poolMachine) {
 	m.Unclaimed = t.in.since(len(view.claims) == 0, m.Unclaimed)
 	m.NotReady = t.in.since(!view.ready(), m.NotReady)
 	m.Cordoned = t.in.since(m.Phase == draining && view.node != nil && view.node.Spec.Unschedulable, m.Cordoned)
-	m.Idle = t.in.since(len(view.claims) > 0 && !view.busy(), m.Idle)
+	// An outdated host is not idle, so that it has IdleTime to reconnect when its upgrade restarts it.
+	m.Idle = t.in.since(len(view.claims) > 0 && !view.busy() && !view.outdated(), m.Idle)
 	if !m.Idle.IsZero() && !view.absent && view.lastBusy.After(m.Idle) {
 		m.Idle = view.lastBusy
 	}

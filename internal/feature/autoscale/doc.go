@@ -91,6 +91,8 @@
 //   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node.
 //     If such a machine vanishes from the list, its slot is released without a call of delete.
 //     The slot's Lease repeats the protection for the host (see package selfshutdown).
+//   - An outdated host, which is connected but too old for its node. It counts toward the maximum, but neither toward the minimum nor as
+//     capacity. While it is disconnected, it is treated like any other absent host.
 //   - A pause, while most machines have failed, which is attributed to the pool and not to the machines. One probe machine at a time
 //     tests the pool. The machines that had failed before a new one became Ready do not count toward a pause. In a full pool, a host
 //     that works for reachedTime replaces the probe. The end of a pause restarts the machines' timers.

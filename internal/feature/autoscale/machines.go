@@ -39,9 +39,14 @@ func (m *poolMachine) joined() bool {
 	return !m.Ready.IsZero() || m.Adopted && len(m.view.claims) > 0
 }
 
+// takesPods reports whether the machine's Node is Ready for new pods, and so one of those that the pool's minimum keeps.
+func (m *poolMachine) takesPods() bool {
+	return m.Phase != deleting && m.view.ready() && !m.view.outdated()
+}
+
 // stays reports whether the machine is a working node that scale-down keeps, because it has workloads or is protected.
 func (m *poolMachine) stays() bool {
-	return m.Phase != deleting && m.view.connected() && (m.view.busy() || m.protected())
+	return m.Phase != deleting && m.view.serves() && (m.view.busy() || m.protected())
 }
 
 // blocksRollout reports whether the node has not recovered since its node pod was replaced, possibly because of a bad release. Deleting its
@@ -120,7 +125,7 @@ func (s *machineSet) manualHosts() (hosts []member) {
 
 // boots reports whether a machine is upcoming capacity: it is still starting, or its node is too new for the scheduler to have filled it.
 func (s *machineSet) boots(m *poolMachine) bool {
-	return !m.Settled && m.Phase != deleting && (m.Missing.IsZero() || m.view.connected()) &&
+	return !m.Settled && m.Phase != deleting && !m.view.outdated() && (m.Missing.IsZero() || m.view.connected()) &&
 		(m.view.token || len(m.view.claims) > 0) && !s.in.lasted(m.Created, s.in.JoinTimeout)
 }
 
@@ -128,7 +133,7 @@ func (s *machineSet) anyBoots() bool { return slices.ContainsFunc(s.all, s.boots
 
 // usable reports whether a machine has finished starting (Settled) and accepts pods, or would without the autoscaler's own cordon.
 func (s *machineSet) usable(m *poolMachine) bool {
-	if !m.Settled || m.Phase == deleting || !m.view.connected() {
+	if !m.Settled || m.Phase == deleting || !m.view.serves() {
 		return false
 	}
 	return !m.view.node.Spec.Unschedulable || m.Phase != running || slices.Contains(s.in.cordoned, m.view.node.Name)

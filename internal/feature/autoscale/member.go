@@ -60,6 +60,15 @@ type claim struct {
 // because the node pod that maintains it may be down.
 func (m member) connected() bool { return m.ready() && !m.absent }
 
+// outdated reports whether the host is connected, but too old for its node. Its Node is Ready, and its pods neither start nor terminate
+// until the host is upgraded.
+func (m member) outdated() bool {
+	return !m.absent && m.node != nil && diagnostics.Fault(m.node, diagnostics.ConditionHostOutdated) != ""
+}
+
+// serves reports whether the machine is capacity for new pods.
+func (m member) serves() bool { return m.connected() && !m.outdated() }
+
 // linked reports whether the host is connected to its node pod, even if a fault on the host makes the Node NotReady.
 func (m member) linked() bool {
 	ready := m.readiness().Status
@@ -70,7 +79,7 @@ func (m member) ready() bool { return m.readiness().Status == v1.ConditionTrue &
 
 // useless reports whether no pod can start on a Ready Node, and no workload runs there. Nothing evicts the pods that wait on such a Node.
 func (m member) useless() bool {
-	if m.readiness().Status != v1.ConditionTrue || diagnostics.Fault(m.node, diagnostics.PodStartBlocked) == "" {
+	if m.readiness().Status != v1.ConditionTrue || m.outdated() || diagnostics.Fault(m.node, diagnostics.PodStartBlocked) == "" {
 		return false
 	}
 	return !slices.ContainsFunc(m.pods, func(pod *v1.Pod) bool { return drain.IsWorkload(pod) && hasStarted(pod) })

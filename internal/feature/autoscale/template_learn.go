@@ -74,7 +74,7 @@ func (t templateLearner) learn(l learned, machines []*poolMachine, settling map[
 	}
 	var samples []Template
 	for _, m := range machines {
-		if !m.view.connected() || m.Ready.IsZero() || m.Created.Before(l.Since) {
+		if !m.view.serves() || m.Ready.IsZero() || m.Created.Before(l.Since) {
 			continue
 		}
 		if !m.Settled && l.Template != nil { // agents may still be adding labels and resources

@@ -102,7 +102,8 @@ func respondToUninstall(p plan, members map[string]member) *uninstallResponse {
 	response, next := &uninstallResponse{}, p.state
 	for _, name := range slices.Sorted(maps.Keys(next.Machines)) {
 		why := members[name].uninstallBlocker()
-		if why == "" && (p.stranded[name] == strandedUnverified || next.Pause.Cause != "" || next.Machines[name].protected()) {
+		stranded := p.stranded[name] == strandedUnverified || p.stranded[name] == strandedOutdated
+		if why == "" && (stranded || next.Pause.Cause != "" || next.Machines[name].protected()) {
 			why = "is kept, because " + next.Machines[name].Reason
 		}
 		switch {

@@ -75,6 +75,8 @@ type vm struct {
 	hung bool
 	// blocked is true if the Node is Ready, but no pod can start. pressured is true under disk pressure.
 	blocked, pressured bool
+	// outdated is true if the host is too old for its node. The Node is Ready and tainted, and no pod starts or terminates there.
+	outdated bool
 	// staysReady is true if the Node is Ready while the host is disconnected.
 	staysReady bool
 	// awaited is true if a new pod of the slot waits for the node.
@@ -190,7 +192,7 @@ func (w *world) advance(d time.Duration) {
 			continue
 		}
 		w.evictFromFailedNode(name)
-		if w.works(m) && !m.cordoned && !m.pressured {
+		if w.works(m) && !m.cordoned && !m.pressured && !m.outdated {
 			w.schedule(name)
 		}
 	}
@@ -302,12 +304,16 @@ func (w *world) nodeOf(name string) *v1.Node {
 		fault := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc is missing"}
 		node.Status.Conditions = append(node.Status.Conditions, fault)
 	}
+	if m.outdated {
+		fault := v1.NodeCondition{Type: diagnostics.ConditionHostOutdated, Status: v1.ConditionTrue, Message: "upgrade the host"}
+		node.Status.Conditions = append(node.Status.Conditions, fault)
+	}
 	readyWithoutLink := m.staysReady && !w.connected(m)
 	if readyWithoutLink {
 		ready := v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: diagnostics.ReasonHostLinkDown}
 		node.Status.Conditions = append(node.Status.Conditions, ready)
 	}
-	if m.blocked || readyWithoutLink || m.pressured {
+	if m.blocked || readyWithoutLink || m.pressured || m.outdated {
 		node.Spec.Taints = []v1.Taint{{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}}
 	}
 	return node

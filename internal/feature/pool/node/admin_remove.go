@@ -38,7 +38,7 @@ type Removal struct {
 	Node   string
 	// Timeout limits the drain. Without Force, DaemonSet pods get their grace periods beyond it.
 	Timeout time.Duration
-	// Force allows the loss of pods that have no controller, are on a disconnected host, or remain after Timeout.
+	// Force allows the loss of pods that have no controller, are on a disconnected or outdated host, or remain after Timeout.
 	Force bool
 	// DeleteEmptyDirData allows the loss of emptyDir volumes, which Force does not.
 	DeleteEmptyDirData bool

@@ -34,7 +34,18 @@ func (r removal) check(ctx context.Context, slot store.Slot) error {
 	if err != nil {
 		return err
 	}
-	return r.checkPods(pods, isDisconnected(slot, node))
+	return r.checkPods(pods, whyPodsStay(slot, node))
+}
+
+// whyPodsStay returns why a host cannot terminate its pods, as a clause about its node with the remedy, or "". node may be nil.
+func whyPodsStay(slot store.Slot, node *v1.Node) string {
+	switch {
+	case isDisconnected(slot, node):
+		return "is disconnected, so its pods cannot terminate and may still run (if the machine is gone, use --force --timeout 0s)"
+	case node != nil && diagnostics.Fault(node, diagnostics.ConditionHostOutdated) != "":
+		return "has an outdated host, so its pods cannot terminate (upgrade the host, or use --force --timeout 0s)"
+	}
+	return ""
 }
 
 // isDisconnected also consults node, which may be nil, because the slot's record is stale while the slot's pod is down.
@@ -45,8 +56,8 @@ func isDisconnected(slot store.Slot, node *v1.Node) bool {
 	return slot.Absent || node != nil && slices.ContainsFunc(node.Status.Conditions, isUnreachable)
 }
 
-// checkPods applies the filters of kubectl drain --ignore-daemonsets. On a disconnected host, every unfinished pod needs Force.
-func (r Removal) checkPods(pods []*v1.Pod, disconnected bool) error {
+// checkPods applies the filters of kubectl drain --ignore-daemonsets. If whyStay is not "", every unfinished pod needs Force.
+func (r Removal) checkPods(pods []*v1.Pod, whyStay string) error {
 	var unfinished, bare, withEmptyDir []string
 	for _, pod := range pods {
 		if drain.IsTerminal(pod) {
@@ -71,8 +82,7 @@ func (r Removal) checkPods(pods []*v1.Pod, disconnected bool) error {
 			problems = append(problems, fmt.Errorf("node %s %s: %s", r.Node, problem, strings.Join(names, ", ")))
 		}
 	}
-	report(r.Force || !disconnected, "is disconnected, so its pods cannot terminate and may still run "+
-		"(if the machine is gone, use --force --timeout 0s)", unfinished)
+	report(r.Force || whyStay == "", whyStay, unfinished)
 	report(r.Force, "has pods without a controller "+
 		"(delete them, or use --force, which also overrides PodDisruptionBudgets after --timeout)", bare)
 	report(r.DeleteEmptyDirData, "has pods with emptyDir volumes (use --delete-emptydir-data to delete their data)", withEmptyDir)

@@ -14,6 +14,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
@@ -87,6 +88,30 @@ func TestNewPodIsReadyOnlyOnceItsNodeIs(t *testing.T) {
 	p.whileStopped(0, func() {})
 	if err := p.members[0].Ready(); err != nil {
 		t.Errorf("a host that broke later blocks the next pod: %v", err)
+	}
+}
+
+func TestOutdatedHostKeepsItsSlotAndDoesNotStopARollout(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withReadyHosts()[0]
+	claim := p.slot(0).Claim
+	p.whileStopped(0, func() {})
+	p.connect(host, 0)
+
+	node, err := p.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{})
+	p.must(err)
+	node.Spec.Taints = []v1.Taint{{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}}
+	node.Status.Conditions[0].LastHeartbeatTime.Time = node.Status.Conditions[0].LastHeartbeatTime.Add(time.Second)
+	node.Status.Conditions = append(node.Status.Conditions,
+		v1.NodeCondition{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue},
+		v1.NodeCondition{Type: diagnostics.ConditionHostOutdated, Status: v1.ConditionTrue, Message: "upgrade the host"})
+	_, err = p.api.CoreV1().Nodes().Update(t.Context(), node, metav1.UpdateOptions{})
+	p.must(err)
+	p.awaitReadiness(0, nil)
+
+	p.polls(80)
+	if slot := p.slot(0); !slot.Claim.Active(claim.ID) || slot.Absent || slot.Awaited {
+		t.Errorf("beyond releaseAfter, the slot is %+v with the claim %+v", slot, slot.Claim)
 	}
 }
 
