@@ -131,7 +131,7 @@ func (o *addOptions) run(ctx context.Context, p *process, destinations []string)
 	}
 	p.warnOfMissingPreset(ctx, pool.client, secret)
 	if flags := poolstore.DefaultJoinFlags(secret, o.installFlags); len(flags) > 0 {
-		fmt.Fprintf(p.stderr, "The pool's edge defaults install with %s. To override a flag, set it after --. "+
+		fmt.Fprintf(p.stderr, "The pool's edge defaults set %s. To override a flag, set it after --. "+
 			"An installed machine keeps its settings. "+
 			"With --allow-upgrades, the cluster can run any program as root there, so a machine with a host policy ignores that default.\n",
 			redact.Line(strings.Join(flags, " ")))

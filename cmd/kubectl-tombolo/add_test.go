@@ -224,7 +224,7 @@ func TestJoinLinesHaveThePoolsFlagsUnlessTheUserSetsThem(t *testing.T) {
 		}
 	}
 	progress := m.run("add", "root@burst-0", "--", "--offline-max=0").expect(0).stderr
-	if !strings.Contains(progress, "installs with --allow-upgrades. To override") {
+	if !strings.Contains(progress, "edge defaults set --allow-upgrades. To override") {
 		t.Errorf("add does not name the pool's flag:\n%s", progress)
 	}
 }
