@@ -27,8 +27,8 @@ type admitter struct {
 	*podView
 	// handlers run in order for every new pod. The first rejection wins.
 	handlers admission.Handlers
-	// first is Options.Admit, which may be nil.
-	first    admission.Handler
+	// first is Options.Admit.
+	first    admission.Handlers
 	facts    func() admission.Facts
 	status   *status.Manager
 	killer   *podKiller

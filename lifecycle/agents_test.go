@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -27,7 +28,7 @@ func agentOf(controller string) func(*v1.Pod) {
 
 // restartWithAgentCheck restarts the engine for a host with the built-in pod network, which it learns of once known is set.
 func (w *world) restartWithAgentCheck(known *atomic.Bool) {
-	w.admit = agents.Handler(func() (bool, bool) { return known.Load(), known.Load() })
+	w.admit = admission.Handlers{agents.Handler(func() (bool, bool) { return known.Load(), known.Load() })}
 	w.node = func() *v1.Node { return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}} }
 	w.restart()
 }
@@ -54,7 +55,7 @@ func TestNewPodThatRequestsNetworksWaitsForMultus(t *testing.T) {
 		w.api.create(testPod("old", networks))
 		w.eventually("the old pod runs", 10*time.Second, w.running("old"))
 		var multus atomic.Bool
-		w.admit = agents.MultusHandler(func() (bool, bool) { return true, true }, func() (bool, bool) { return multus.Load(), true })
+		w.admit = admission.Handlers{agents.MultusHandler(func() (bool, bool) { return true, true }, func() (bool, bool) { return multus.Load(), true })}
 		w.restart()
 		w.api.create(testPod("new", networks))
 		w.api.create(testPod("deleted", networks))
@@ -202,7 +203,7 @@ func TestRefreshDoesNotStartAPodThatAwaitsItsAdmission(t *testing.T) {
 func TestPodIsSubstitutedIfTheCheckDecidesDuringItsAdmission(t *testing.T) {
 	inWorld(t, func(w *world) {
 		var calls atomic.Int32
-		w.admit = agents.Handler(func() (bool, bool) { return true, calls.Add(1) > 1 })
+		w.admit = admission.Handlers{agents.Handler(func() (bool, bool) { return true, calls.Add(1) > 1 })}
 		w.restart()
 		time.Sleep(time.Minute)
 		w.api.create(testPod("new", agentOf("DaemonSet")))

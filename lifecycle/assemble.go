@@ -6,6 +6,7 @@ package lifecycle
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -81,10 +82,7 @@ func assemble(o Options) *Engine {
 		volumes: o.Plugins.Volumes, clock: o.Clock, log: o.Logger,
 	}
 	facts := admissionFacts(o, view, nodePressure)
-	handlers := append(admission.Handlers{shutdown.check}, admission.DefaultHandlers()...)
-	if o.Admit != nil {
-		handlers = append(admission.Handlers{o.Admit}, handlers...)
-	}
+	handlers := slices.Concat(o.Admit, admission.Handlers{shutdown.check}, admission.DefaultHandlers())
 	loops := []func(context.Context){o.Source.Run, view.pleg.Run, statuses.Run, collector.Run, steps.probes.Run, limits.Run, images.Run}
 	if nodePressure != nil {
 		loops = append(loops, nodePressure.Run)

@@ -103,8 +103,8 @@ type Options struct {
 	Plugins Plugins
 	// RuntimeClasses looks up the cluster's RuntimeClasses. If it is nil, no RuntimeClass exists.
 	RuntimeClasses podsync.RuntimeClasses
-	// Admit, if set, is an admission check that precedes the built-in ones.
-	Admit admission.Handler
+	// Admit lists the admission checks that precede the built-in ones.
+	Admit admission.Handlers
 	// Node, if set, returns the cached Node object, or nil if there is none yet. Admission checks pods against it.
 	Node       func() *v1.Node
 	Clock      clock.WithTicker

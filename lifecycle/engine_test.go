@@ -53,7 +53,7 @@ type world struct {
 	// unreachable is Options.Unreachable of engines started from now on.
 	unreachable func() bool
 	// admit is Options.Admit of engines started from now on.
-	admit admission.Handler
+	admit admission.Handlers
 	// checkPodIP is Options.CheckPodIP of engines started from now on.
 	checkPodIP func(types.UID, netip.Addr) error
 }

@@ -34,10 +34,10 @@ func (a *admitter) substitute(pod *v1.Pod) bool {
 
 // substitution returns the reason and the message of a pod that is to be substituted, and nil for any other pod.
 func (a *admitter) substitution(pod *v1.Pod) *admission.Rejection {
-	if a.first == nil || a.admittedEarlier(pod) {
+	if len(a.first) == 0 || a.admittedEarlier(pod) {
 		return nil
 	}
-	r := a.first(pod, a.facts())
+	r := a.first.Admit(pod, a.facts())
 	switch {
 	case r == nil:
 		return nil

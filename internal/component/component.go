@@ -7,6 +7,7 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -22,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/lifecycle"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 )
 
@@ -34,6 +36,11 @@ type Run func(ctx context.Context) error
 // Infallible adapts a run function that cannot fail.
 func Infallible(run func(context.Context)) Run {
 	return func(ctx context.Context) error { run(ctx); return nil }
+}
+
+// AdmitFirst adds an admission check, which precedes those of the earlier components.
+func (e *Env) AdmitFirst(check admission.Handler) {
+	e.EngineOptions.Admit = slices.Insert(e.EngineOptions.Admit, 0, check)
 }
 
 // Restart is an error that makes the node stop its engine and its components, and create them again.

@@ -40,13 +40,7 @@ const (
 func Component(env *component.Env) (component.Run, error) {
 	w := &watcher{client: cmp.Or(env.Account, env.Client), recorder: env.EngineOptions.Recorder, clock: env.Clock, logger: env.Logger}
 	w.states.Store(&map[types.UID]agentState{})
-	next := env.EngineOptions.Admit
-	env.EngineOptions.Admit = func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
-		if rejection := w.admit(pod); rejection != nil || next == nil {
-			return rejection
-		}
-		return next(pod, facts)
-	}
+	env.AdmitFirst(w.admit)
 	return component.Infallible(func(ctx context.Context) {
 		for backoff.Sleep(ctx, env.Clock, scanPeriod) {
 			w.scan(ctx, env.Engine.Pods(), env.Status.Node())
@@ -72,7 +66,7 @@ type watcher struct {
 	states atomic.Pointer[map[types.UID]agentState]
 }
 
-func (w *watcher) admit(pod *v1.Pod) *admission.Rejection {
+func (w *watcher) admit(pod *v1.Pod, _ admission.Facts) *admission.Rejection {
 	if !isCandidate(pod) {
 		return nil
 	}

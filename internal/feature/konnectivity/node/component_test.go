@@ -20,6 +20,8 @@ import (
 	"k8s.io/client-go/tools/record"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/yaml"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 )
 
 const (
@@ -64,7 +66,7 @@ func (b *bed) expect(text, want string) {
 	b.now.Step(reviewPeriod)
 	b.scan(b.t.Context(), []*v1.Pod{pod}, fromYAML[v1.Node](b.t, "metadata: {name: edge}"))
 	got := "starts"
-	if r := b.admit(pod); r != nil && r.Substituted {
+	if r := b.admit(pod, admission.Facts{}); r != nil && r.Substituted {
 		got = "substituted"
 	} else if r != nil && r.Undecided {
 		got = "undecided"

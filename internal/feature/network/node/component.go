@@ -44,7 +44,7 @@ func Component(s Settings, snapshots bool) component.Component {
 		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.dns.ClusterDNS, c.dns.HostDNS, c.AwaitNetwork, c.scope.CheckPodIP
 		e.Machine = engine.WithHostIPs(env.Monitor, c.hostIPs.HostIPs)
 		e.Unreachable = c.status.Unreachable
-		e.Admit = admission.Handlers{agents.Handler(c.status.BuiltIn), agents.MultusHandler(c.status.BuiltIn, c.status.MetaPlugin)}.Admit
+		e.Admit = admission.Handlers{agents.Handler(c.status.BuiltIn), agents.MultusHandler(c.status.BuiltIn, c.status.MetaPlugin)}
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.hostIPs.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		env.Network.Report = c.status.report.Load
 		env.Faults = append(env.Faults, c.Faults)

@@ -15,16 +15,14 @@ import (
 
 // Component adds the admission check of OpenShift's DaemonSets.
 func Component(env *component.Env) (component.Run, error) {
-	next := env.EngineOptions.Admit
-	env.EngineOptions.Admit = func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
-		if agents.IsOpenShiftPod(pod) {
-			return &admission.Rejection{Reason: agents.Reason, Substituted: true, Message: agents.WorkloadOf(pod).Name + " is not started " +
-				"on this host, because it serves only the machines that OpenShift manages. The pod counts as available. " + agents.Hints(pod)}
-		}
-		if next == nil {
-			return nil
-		}
-		return next(pod, facts)
-	}
+	env.AdmitFirst(admit)
 	return component.Infallible(func(ctx context.Context) { <-ctx.Done() }), nil
+}
+
+func admit(pod *v1.Pod, _ admission.Facts) *admission.Rejection {
+	if !agents.IsOpenShiftPod(pod) {
+		return nil
+	}
+	return &admission.Rejection{Reason: agents.Reason, Substituted: true, Message: agents.WorkloadOf(pod).Name + " is not started " +
+		"on this host, because it serves only the machines that OpenShift manages. The pod counts as available. " + agents.Hints(pod)}
 }

@@ -19,7 +19,7 @@ func TestOnlyOpenShiftsOwnDaemonSetsAreSubstituted(t *testing.T) {
 	const operator, daemon = "openshift-machine-config-operator", "machine-config-daemon"
 	ofNextCheck := &admission.Rejection{Reason: "Next"}
 	env := &component.Env{EngineOptions: &lifecycle.Options{}}
-	env.EngineOptions.Admit = func(*v1.Pod, admission.Facts) *admission.Rejection { return ofNextCheck }
+	env.EngineOptions.Admit = admission.Handlers{func(*v1.Pod, admission.Facts) *admission.Rejection { return ofNextCheck }}
 	if _, err := Component(env); err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestOnlyOpenShiftsOwnDaemonSetsAreSubstituted(t *testing.T) {
 			},
 			Spec: v1.PodSpec{Tolerations: []v1.Toleration{{Key: c.taint, Operator: v1.TolerationOpExists}}},
 		}
-		got := env.EngineOptions.Admit(pod, admission.Facts{})
+		got := env.EngineOptions.Admit.Admit(pod, admission.Facts{})
 		if got.Substituted != c.substituted || !c.substituted && got != ofNextCheck {
 			t.Errorf("%s: the result is %+v", name, got)
 		}

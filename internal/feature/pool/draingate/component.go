@@ -20,16 +20,12 @@ func Component(inPool bool) component.Component {
 		return nil
 	}
 	return func(env *component.Env) (component.Run, error) {
-		next := env.EngineOptions.Admit
-		env.EngineOptions.Admit = func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
-			switch {
-			case drain.Defers(facts.Node, pod, env.Clock.Now()):
+		env.AdmitFirst(func(pod *v1.Pod, facts admission.Facts) *admission.Rejection {
+			if drain.Defers(facts.Node, pod, env.Clock.Now()) {
 				return &admission.Rejection{Undecided: true}
-			case next != nil:
-				return next(pod, facts)
 			}
 			return nil
-		}
+		})
 		return component.Infallible(func(ctx context.Context) { <-ctx.Done() }), nil
 	}
 }
