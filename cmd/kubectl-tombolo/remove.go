@@ -23,8 +23,8 @@ func newRemoveCommand(p *process) *cobra.Command {
 	r := poolnode.Removal{Clock: p.clock, Progress: p.stderr}
 	cmd := &cobra.Command{
 		Use:   "remove NODE",
-		Short: "Drain a node, and release its slot",
-		Long: `Cordons a pool's node, evicts its pods, releases its slot, and waits until the Node is deleted. Evictions respect
+		Short: "Drain a node, and free its slot",
+		Long: `Cordons a pool's node, evicts its pods, frees its slot, and waits until the Node is deleted. Evictions respect
 PodDisruptionBudgets.
 
 Like kubectl drain, the command needs --force for pods without a controller, and --delete-emptydir-data for pods with emptyDir

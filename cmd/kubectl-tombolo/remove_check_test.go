@@ -68,7 +68,7 @@ func TestRemoveRejectsOutdatedHostWithPods(t *testing.T) {
 	})
 }
 
-func TestRemoveReleasesDisconnectedHostWithOnlyFinishedPods(t *testing.T) {
+func TestRemoveFreesDisconnectedHostWithOnlyFinishedPods(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.dropPod("web")

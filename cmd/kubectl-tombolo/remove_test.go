@@ -24,7 +24,7 @@ type removal struct {
 	*cluster
 	// budget reports whether an eviction may proceed.
 	budget func() bool
-	// steps lists the evictions that succeeded, and the release.
+	// steps lists the evictions that succeeded, and the end of the claim.
 	steps []string
 	// podDown keeps the slot from being freed.
 	podDown bool
@@ -45,9 +45,9 @@ func newRemoval(t *testing.T) *removal {
 	r.PrependReactor("update", "leases", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		lease := action.(clienttesting.UpdateAction).GetObject().(*coordinationv1.Lease)
 		if !strings.Contains(lease.Annotations[claimAnnotation], "revoked") {
-			t.Errorf("the Lease was updated without a release: %v", lease.Annotations)
+			t.Errorf("the Lease was updated without freeing the claim: %v", lease.Annotations)
 		}
-		if r.steps = append(r.steps, "release"); r.podDown {
+		if r.steps = append(r.steps, "free"); r.podDown {
 			return false, nil, nil
 		}
 		r.setClaim("")
@@ -72,16 +72,16 @@ func (r *removal) expectSteps(want ...string) {
 	}
 }
 
-func TestRemoveWaitsForBudgetThenReleases(t *testing.T) {
+func TestRemoveWaitsForBudgetThenFrees(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r, attempts := newRemoval(t), 0
 		r.budget = func() bool { attempts++; return attempts > 30 }
 		r.run("remove", "node/burst-0").expect(0, "cordoned", "waiting for shop/web", "node burst-0 removed", "sudo /usr/local/bin/tombolo host uninstall")
-		r.expectSteps("evict web", "evict agent", "release")
+		r.expectSteps("evict web", "evict agent", "free")
 	})
 }
 
-func TestRemoveReleasesBlockedNodeOnlyWithForce(t *testing.T) {
+func TestRemoveFreesBlockedNodeOnlyWithForce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.budget = func() bool { return false }
@@ -92,7 +92,7 @@ func TestRemoveReleasesBlockedNodeOnlyWithForce(t *testing.T) {
 			t.Errorf("the Node is %v: %v", node, err)
 		}
 		r.run("remove", "burst-0", "--force", "--timeout", "0s").expect(0, "node burst-0 removed")
-		r.expectSteps("release")
+		r.expectSteps("free")
 	})
 }
 
@@ -100,7 +100,7 @@ func TestRemoveTerminatesDaemonsBeyondTimeout(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.run("remove", "burst-0", "--timeout", "1s").expect(0, "waiting for shop/agent")
-		r.expectSteps("evict web", "evict agent", "release")
+		r.expectSteps("evict web", "evict agent", "free")
 	})
 }
 
@@ -122,18 +122,18 @@ func TestRemoveReportsSlotThatIsNotFreed(t *testing.T) {
 		r := newRemoval(t)
 		r.podDown = true
 		for range 2 {
-			r.run("remove", "burst-0").expect(exitFailure, "is released", "kubectl -n tombolo logs shore-burst-0")
+			r.run("remove", "burst-0").expect(exitFailure, "is freed", "kubectl -n tombolo logs shore-burst-0")
 		}
-		r.expectSteps("evict web", "evict agent", "release")
+		r.expectSteps("evict web", "evict agent", "free")
 	})
 }
 
-func TestRemoveReleasesHostWithoutNode(t *testing.T) {
+func TestRemoveFreesHostWithoutNode(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		must(t, r.CoreV1().Nodes().Delete(t.Context(), "burst-0", metav1.DeleteOptions{}))
 		r.run("remove", "burst-0").expect(0, "node burst-0 removed")
-		r.expectSteps("evict web", "release")
+		r.expectSteps("evict web", "free")
 	})
 }
 

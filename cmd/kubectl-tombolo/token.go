@@ -121,7 +121,7 @@ func newTokenRevokeCommand(p *process) *cobra.Command {
 	var r poolstore.Revocation
 	cmd := &cobra.Command{
 		Use:   "revoke [NODE...]",
-		Short: "Release hosts at once, without a drain",
+		Short: "Free the slots of hosts at once, without a drain",
 		Long: `Revokes the hosts that node names, --token, --absent or --all select. Within seconds and without a drain, the pool deletes their
 Nodes and frees their slots, and each host removes its pods. 'kubectl tombolo remove' drains a node first.
 
@@ -145,7 +145,7 @@ Nodes and frees their slots, and each host removes its pods. 'kubectl tombolo re
 	}
 	// This flag hides kubectl's bearer token, so that the command matches "tombolo token revoke".
 	cmd.Flags().StringVar(&r.Token, "token", "", "ID of a join token; deletes the token and revokes every host that joined with it")
-	cmd.Flags().BoolVar(&r.Absent, "absent", false, "release every disconnected host now, even while releases are paused because most hosts are absent")
+	cmd.Flags().BoolVar(&r.Absent, "absent", false, "free the slot of every disconnected host now, even if most hosts are absent")
 	cmd.Flags().BoolVar(&r.All, "all", false, "delete all tokens and revoke all hosts")
 	cmd.Flags().BoolVarP(&r.Yes, "yes", "y", false, "confirm --absent or --all without a question")
 	return cmd

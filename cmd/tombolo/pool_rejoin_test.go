@@ -77,7 +77,7 @@ func TestMachineTokenReplacesTheHostsIdentity(t *testing.T) {
 	for name, prepare := range map[string]func(*commandPool) (next *commandPool){
 		"that holds the only slot": func(c *commandPool) *commandPool { return c },
 		"of another pool":          func(c *commandPool) *commandPool { return newCommandPool(c.T, 1) },
-		"that is older than the record of releases": func(c *commandPool) *commandPool {
+		"that is older than the record of freed claims": func(c *commandPool) *commandPool {
 			c.revokeOnlyHost()
 			invitation, _ := c.token()
 			for range 4 { // the record holds four releases per slot

@@ -58,18 +58,18 @@ func (r *rig) annotateFirstSlot(key, value string) {
 }
 
 // expectAfterSteps takes some steps that are apart by pause, and then checks the machine and its slot.
-func (r *rig) expectAfterSteps(when string, pause time.Duration, exists, released bool) {
+func (r *rig) expectAfterSteps(when string, pause time.Duration, exists, freed bool) {
 	r.t.Helper()
 	for range 5 {
 		r.stepAfter(pause)
 	}
-	if machines, claim := r.machines(), r.firstSlot().Claim; (len(machines) > 0) != exists || (claim.Released != "") != released {
-		r.t.Fatalf("%s, the machines are %v and the release is %q, want exists = %t and released = %t",
-			when, machines, claim.Released, exists, released)
+	if machines, claim := r.machines(), r.firstSlot().Claim; (len(machines) > 0) != exists || (claim.Freed != "") != freed {
+		r.t.Fatalf("%s, the machines are %v and the claim is freed as %q, want exists = %t and freed = %t",
+			when, machines, claim.Freed, exists, freed)
 	}
 }
 
-func TestAbsentMachineIsDeletedBeforeItsSlotIsReleased(t *testing.T) {
+func TestAbsentMachineIsDeletedBeforeItsSlotIsFreed(t *testing.T) {
 	r := absentMachineRig(t)
 	r.expectAfterSteps("before releaseAfter", time.Minute, true, false)
 	if got := r.firstSlot().Protection; got != poolstore.Protected {

@@ -9,7 +9,8 @@ const (
 	// listLag is how long a newly created machine may take to appear in the driver's list.
 	listLag = time.Minute
 	// vanishTime is how long a machine must be missing from the driver's list to count as gone. It outlasts a brief fault of the cloud's API,
-	// because releasing and deleting a machine cannot be undone. neverListedTime applies instead if it was never listed and never joined.
+	// because freeing its slot and deleting a machine cannot be undone. neverListedTime applies instead if it was never listed and never
+	// joined.
 	vanishTime, neverListedTime = 3 * time.Minute, 30 * time.Second
 	// noticeTime is an upper bound on the time that the pool takes to report a lost host as disconnected.
 	noticeTime = 2 * time.Minute

@@ -65,8 +65,8 @@ func (h *failureHandler) failure(m *poolMachine) (reason, why string) {
 	case m.vanished:
 		return classifyFailure(m, "MachineVanished", "the driver does not list it")
 	case h.verifier.unverified(m), m.protected(), m.view.outdated():
-	case m.view.released && !claimed:
-		return classifyFailure(m, "MachineReleased", "the pool has released its host")
+	case m.view.freed && !claimed:
+		return classifyFailure(m, "MachineReleased", "the pool has freed its slot")
 	case h.plan.state.Pause.keeps(m, h.in.now):
 	case m.view.overdue && !m.view.ready() && !m.blocksRollout():
 		return classifyFailure(m, "MachineAbsent", "its host has been disconnected for the pool's releaseAfter")

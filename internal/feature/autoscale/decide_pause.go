@@ -152,7 +152,7 @@ func (d *outageDetector) countHosts() (c hostCounts, complete bool) {
 	c.working = len(d.machines.manualHosts()) // manually joined hosts also prove that the pool is reachable
 	complete = true
 	for _, m := range d.machines.all {
-		if !m.joined() || m.Phase == deleting || m.view.released && len(m.view.claims) == 0 {
+		if !m.joined() || m.Phase == deleting || m.view.freed && len(m.view.claims) == 0 {
 			continue
 		}
 		complete = complete && m.view.connected()

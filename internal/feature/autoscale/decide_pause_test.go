@@ -106,7 +106,7 @@ func TestPauseOfAFullPoolEndsAtItsLimitOrWithARevocation(t *testing.T) {
 		after  time.Duration
 	}{
 		"limit":      {func(*world) {}, maxPause},
-		"revocation": {func(w *world) { w.free(w.alive()[0]) }, 5 * time.Minute},
+		"revocation": {func(w *world) { w.clearSlot(w.alive()[0]) }, 5 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, machines := fleetWorld(t, 1)
@@ -280,7 +280,7 @@ func TestHostThatJoinsARestoredCopyVerifiesNoOtherMachine(t *testing.T) {
 	c.vms[inBackup[0]].foreign = false
 	c.addPods(2, "3")
 	c.run(time.Minute)
-	c.free(inBackup[1])
+	c.clearSlot(inBackup[1])
 	c.run(maxPause + time.Hour)
 	for _, name := range w.alive() {
 		if name != inBackup[0] && c.last.stranded[name] != strandedUnverified {

@@ -59,7 +59,7 @@ func TestAnnotationAndVolumeProtectAMachineInEveryState(t *testing.T) {
 		"idle":       func(*world, string) {},
 		"absent":     func(w *world, name string) { w.vms[name].offline = w.now.Add(24 * time.Hour) },
 		"hung":       func(w *world, name string) { w.vms[name].hung = true },
-		"released":   (*world).free,
+		"freed":      (*world).clearSlot,
 		"claim lost": func(w *world, name string) { w.vms[name].claimLost = w.now.Add(24 * time.Hour) },
 	}
 	for reason, protect := range protections {

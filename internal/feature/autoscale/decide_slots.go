@@ -40,7 +40,7 @@ type slotTimers struct {
 	StartingSince time.Time `json:"startingSince,omitzero"`
 }
 
-// inUse reports whether a slot needs its pod: for a host, to finish a release, to track a volume, or to inspect a Node without a claim.
+// inUse reports whether a slot needs its pod: for a host, to clear a freed claim, to track a volume, or to inspect a Node without a claim.
 func (s *slotSupply) inUse(index int) bool {
 	return s.leases[index].Claim != nil || s.leases[index].Volume != "" || s.nodes[index]
 }
@@ -73,7 +73,7 @@ func (s *slotSupply) countOpen() (open, started int) {
 
 // needsSlot reports whether a machine has yet to join the pool and still may, so that a free slot must be reserved for it.
 func (s *snapshot) needsSlot(m *poolMachine) bool {
-	return m.Phase == running && len(m.view.claims) == 0 && !m.view.released && !s.lasted(m.Unclaimed, s.JoinTimeout)
+	return m.Phase == running && len(m.view.claims) == 0 && !m.view.freed && !s.lasted(m.Unclaimed, s.JoinTimeout)
 }
 
 // usableSlots returns how many free slots a new machine can rely on, and the reason for that limit.

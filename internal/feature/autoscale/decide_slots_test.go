@@ -75,7 +75,7 @@ func TestReplicasCoverTheSlotsInUseAndTheFreeOnes(t *testing.T) {
 		"low claims":                {size: 50, free: 2, leases: map[int]poolstore.Slot{0: claimed, 1: claimed}, want: 4},
 		"a high claim":              {size: 50, free: 2, leases: map[int]poolstore.Slot{49: claimed}, want: 50},
 		"free slots below a claim":  {size: 50, free: 2, leases: map[int]poolstore.Slot{3: claimed}, want: 4},
-		"a releasing slot":          {size: 50, free: 1, leases: map[int]poolstore.Slot{6: {Claim: &poolstore.Claim{Released: "left"}}}, want: 7},
+		"a freeing slot":            {size: 50, free: 1, leases: map[int]poolstore.Slot{6: {Claim: &poolstore.Claim{Freed: "left"}}}, want: 7},
 		"a reserved slot":           {size: 50, free: 1, leases: map[int]poolstore.Slot{6: {Claim: &poolstore.Claim{Lost: true}}}, want: 7},
 		"a slot kept for a volume":  {size: 50, free: 1, leases: map[int]poolstore.Slot{6: {Volume: "data"}}, want: 7},
 		"a Node that lost its slot": {size: 50, free: 1, nodes: map[int]bool{6: true}, want: 7},

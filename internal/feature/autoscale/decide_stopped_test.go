@@ -56,9 +56,9 @@ func TestStoppedMachineIsReplacedAfterARestartOfTheCluster(t *testing.T) {
 func TestStoppedMachineWithoutARecordIsKept(t *testing.T) {
 	w, machines := stoppedWorld(t, 1)
 	name := w.alive()[0]
-	w.free(name)
+	w.clearSlot(name)
 	machines[0].token = false
-	machines[0].released = false
+	machines[0].freed = false
 	w.stored = nil
 	w.restartCluster(forever)
 	w.run(testShutdownAfter + time.Hour)

@@ -14,7 +14,7 @@ type terminator struct {
 	plan     *plan
 }
 
-// planEffects plans the cordon of draining machines and the release and deletion of deleting ones. It also plans the removal of the
+// planEffects plans the cordon of draining machines and the removal of deleting ones. It also plans the removal of the
 // autoscaler's cordons and taints that are no longer needed.
 func (t *terminator) planEffects() {
 	evictor := shutdownEvictor{now: t.in.now, plan: t.plan}
@@ -51,7 +51,7 @@ func (t *terminator) planEffects() {
 // machine, because the driver's list may be wrong.
 func (t *terminator) forget(m *poolMachine) {
 	if m.view.token || len(m.view.claims) > 0 {
-		t.plan.release = append(t.plan.release, m.name)
+		t.plan.free = append(t.plan.free, m.name)
 		return
 	}
 	t.drop(m)
@@ -66,7 +66,7 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	}
 	// A failed delete is retried only after its backoff.
 	if t.in.now.Before(m.Delete.Until) {
-		t.releaseVanished(m)
+		t.freeVanished(m)
 		return
 	}
 	// The record is dropped only after a successful delete that began when no delayed creation could still produce the machine.
@@ -98,8 +98,8 @@ func (t *terminator) continueDeletion(m *poolMachine, evictor shutdownEvictor) {
 	}
 }
 
-// mayRunPods reports whether a machine with a slot has failed, but is not gone. It cannot confirm that its pods have stopped, so a release
-// would let them run twice.
+// mayRunPods reports whether a machine with a slot has failed, but is not gone. It cannot confirm that its pods have stopped, so a free
+// slot would let them run twice.
 func (t *terminator) mayRunPods(m *poolMachine) bool {
 	gone := m.vanished || m.Deleted && !t.in.listed[m.name]
 	return len(m.view.claims) > 0 && !m.view.connected() && !gone
@@ -113,10 +113,10 @@ func (t *terminator) fence(m *poolMachine) {
 	}
 }
 
-// releaseVanished frees the slot of a machine that is gone, without a call of delete.
-func (t *terminator) releaseVanished(m *poolMachine) {
+// freeVanished frees the slot of a machine that is gone, without a call of delete.
+func (t *terminator) freeVanished(m *poolMachine) {
 	if m.vanished && len(m.view.claims) > 0 {
-		t.plan.release = append(t.plan.release, m.name)
+		t.plan.free = append(t.plan.free, m.name)
 	}
 }
 

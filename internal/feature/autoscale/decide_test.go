@@ -123,7 +123,7 @@ func TestMachineLifecycle(t *testing.T) {
 		"busy above the maximum": {func(w *world, _ *vm) { w.Max = 0 }, time.Hour, true, 1},
 		"vanished":               {func(w *world, m *vm) { w.Max = 1; w.destroy(m) }, 5 * time.Minute, false, 1},
 		"vanished, list fails":   {func(w *world, m *vm) { w.listFails = true; w.destroy(m) }, time.Hour, false, 0},
-		"revoked":                {func(w *world, _ *vm) { w.free(w.alive()[0]) }, 30 * time.Second, false, 1},
+		"revoked":                {func(w *world, _ *vm) { w.clearSlot(w.alive()[0]) }, 30 * time.Second, false, 1},
 		"disconnected":           {func(w *world, m *vm) { m.offline = w.now.Add(time.Hour) }, time.Hour, true, 1},
 		"list is empty":          {func(w *world, _ *vm) { w.listEmpty = true }, time.Hour, true, 1},
 		"all state is lost":      {func(w *world, m *vm) { w.stored, m.token, m.claimLost = nil, false, w.now.Add(time.Hour) }, time.Hour, true, 1},

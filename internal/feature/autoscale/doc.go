@@ -14,7 +14,7 @@
 //
 //   - A step is one iteration of the autoscaler's loop. A record is a machine's entry in the stored state.
 //   - The driver is an executable with the commands create, delete and list. "The list" is the output of the last of these.
-//   - A slot is one node pod of the pool, with a fixed Node name. A host that joins claims a slot, and a release ends that claim.
+//   - A slot is one node pod of the pool, with a fixed Node name. A host that joins claims a slot, and keeps it until the pool frees it.
 //   - A new machine settles once its Node has been Ready for long enough that the scheduler could fill it.
 //
 // # The parts of a decision
@@ -38,16 +38,16 @@
 // A machine counts toward the maximum from before its create until delete has succeeded and the list lacks it. Effects follow from the
 // stored phases, so the next process repeats those that were interrupted.
 //
-// An idle machine is cordoned, checked with fresh reads, drained of its DaemonSet pods, released and then deleted. A pod that arrives
-// before the release keeps the machine. Before a deletion, the autoscaler evicts a connected machine's remaining pods in three groups: those
-// below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
+// An idle machine is cordoned, checked with fresh reads, drained of its DaemonSet pods, and deleted once its slot is freed. A pod that
+// arrives before that keeps the machine. Before a deletion, the autoscaler evicts a connected machine's remaining pods in three groups:
+// those below the priority cutoff, DaemonSet pods, and system-critical DaemonSet pods.
 //
-// A machine that does not work may still run its pods, so the order is reversed: the driver deletes it, and the slot is released once the
+// A machine that does not work may still run its pods, so the order is reversed: the driver deletes it, and the slot is freed once the
 // list lacks it. The slot's pod counts the pool's releaseAfter and marks the slot as overdue, after which no pod keeps the machine.
 //
 // A machine has vanished only if two sources agree: the list lacks it, and its host is disconnected.
 //
-// While a Node without a claim has pods, a machine without a claim may be running them. That machine does not count as vanished, released
+// While a Node without a claim has pods, a machine without a claim may be running them. That machine does not count as vanished, freed
 // or unclaimed, and a deletion that has begun waits. A machine whose token is still unused cannot have joined, and is exempt.
 //
 // # Slots on demand
@@ -88,8 +88,8 @@
 //
 // # What keeps a failed machine
 //
-//   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because a release deletes the Node.
-//     If such a machine vanishes from the list, its slot is released without a call of delete.
+//   - Its protection: an annotation of its Node, or a bound local volume. The record repeats both, because the Node ends with the claim.
+//     If such a machine vanishes from the list, its slot is freed without a call of delete.
 //     The slot's Lease repeats the protection for the host (see package selfshutdown).
 //   - An outdated host, which is connected but too old for its node. It counts toward the maximum, but neither toward the minimum nor as
 //     capacity. While it is disconnected, it is treated like any other absent host.
@@ -134,7 +134,7 @@
 //	  secrets     SECRET             get, update
 //	  configmaps  SECRET-autoscaler  get, update   the state; the events about machines and the driver refer to this object
 //	  leases      SECRET-autoscaler  get, update   leader election
-//	  leases      SECRET-N           update        releases, and the machines' protection
+//	  leases      SECRET-N           update        freed claims, and the machines' protection
 //	  leases                         list
 //	  leases      SECRET-N           create        only for SpareSlots, like the next line
 //	  statefulsets/scale  SECRET     get, update

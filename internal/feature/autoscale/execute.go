@@ -50,8 +50,8 @@ func (s *scaler) execute(ctx context.Context, o observation, p plan) map[string]
 	for _, name := range p.fence {
 		run(name, func() (result, error) { return s.deleteMachine(ctx, name), nil })
 	}
-	for _, name := range p.release {
-		s.warn(ctx, s.releaseHost(ctx, name, o.members[name]))
+	for _, name := range p.free {
+		s.warn(ctx, s.freeSlots(ctx, name, o.members[name]))
 	}
 	for _, slot := range p.reuse {
 		s.warn(ctx, s.allowReuse(ctx, slot))
@@ -89,10 +89,10 @@ func (s *scaler) create(ctx context.Context, o observation, name string) (_ resu
 	return created, nil
 }
 
-// remove revokes a machine's join token and releases its pool slots. Only after that has succeeded does it call the driver's delete.
+// remove revokes a machine's join token and frees its pool slots. Only after that has succeeded does it call the driver's delete.
 func (s *scaler) remove(ctx context.Context, name string, view member) (result, error) {
-	if err := s.releaseHost(ctx, name, view); err != nil {
-		return 0, fmt.Errorf("releasing machine %s: %w", name, err)
+	if err := s.freeSlots(ctx, name, view); err != nil {
+		return 0, fmt.Errorf("freeing the slot of machine %s: %w", name, err)
 	}
 	return s.deleteMachine(ctx, name), nil
 }
@@ -104,12 +104,12 @@ func (s *scaler) deleteMachine(ctx context.Context, name string) result {
 	return deleted
 }
 
-func (s *scaler) releaseHost(ctx context.Context, name string, view member) error {
+func (s *scaler) freeSlots(ctx context.Context, name string, view member) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	if view.token { // the join token is deleted first, so that the released host cannot join again
+	if view.token { // the join token is deleted first, so that the host cannot join again
 		if err := s.store.DeleteToken(ctx, s.tokenID(name)); err != nil && !errdefs.IsNotFound(err) {
 			return err
 		}
@@ -119,7 +119,7 @@ func (s *scaler) releaseHost(ctx context.Context, name string, view member) erro
 		if view.absent {
 			reason = poolstore.ReasonAbsent
 		}
-		if err := s.store.Release(ctx, c.slot, c.id, reason); err != nil {
+		if err := s.store.Free(ctx, c.slot, c.id, reason); err != nil {
 			return err
 		}
 	}

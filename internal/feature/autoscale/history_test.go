@@ -227,7 +227,7 @@ func (w *world) disturbMachine(event int, name string, m *vm) {
 		w.destroy(m)
 	case 7:
 		if kept := m.volume || m.protected; m.node && (!kept || !w.listEmpty) {
-			w.free(name) // an administrator revokes the host
+			w.clearSlot(name) // an administrator revokes the host
 		}
 	case 8:
 		m.claimLost = w.within(2 * w.JoinTimeout)

@@ -19,8 +19,8 @@ import (
 type member struct {
 	// token is true if the machine's single-use token exists, and used if a host has joined with it.
 	token, used bool
-	// released is true if the pool has recorded that the machine's host was removed from its slot.
-	released bool
+	// freed is true if the pool has recorded that the machine's host was removed from its slot.
+	freed bool
 	// claims are the machine's active claims on pool slots. There are several only while two hosts race to join with the same token.
 	claims []claim
 	// named is true if a slot claim has the machine's name, which is never the case for a manually joined host.

@@ -86,7 +86,7 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 // observePool reads the pool's join tokens and slot claims into o. It returns the slots, and the machine name for each Node whose
 // claim identifies its host.
 func (s *scaler) observePool(ctx context.Context, o *observation) (_ []poolstore.Slot, owners map[string]string, _ error) {
-	released, err := s.store.ReleasedTokens(ctx)
+	freed, err := s.store.FreedTokens(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -95,19 +95,19 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (_ []poolstore
 		return nil, nil, err
 	}
 	o.members, owners = map[string]member{}, map[string]string{}
-	for id := range released {
-		o.members[s.machineName(id)] = member{released: true}
+	for id := range freed {
+		o.members[s.machineName(id)] = member{freed: true}
 	}
 	winners := map[string][][]byte{}
 	for _, t := range tokens {
 		if name := s.machineName(t.ID); t.Machine() == name {
-			o.members[name], winners[name] = member{token: true, used: len(t.Limit.Keys) > 0, released: released[t.ID]}, t.Limit.Keys
+			o.members[name], winners[name] = member{token: true, used: len(t.Limit.Keys) > 0, freed: freed[t.ID]}, t.Limit.Keys
 		}
 	}
 	for _, slot := range slots {
 		c := slot.Claim
 		o.countSlot(s.Pool, slot)
-		if c == nil || c.ID == "" || c.Lost || c.Released != "" {
+		if c == nil || c.ID == "" || c.Lost || c.Freed != "" {
 			continue
 		}
 		name := s.machineName(c.Token)

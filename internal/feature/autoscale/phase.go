@@ -30,7 +30,7 @@ const (
 	running phase = "running"
 	// draining means that the node is being cordoned, and then checked again or emptied by a consolidation.
 	draining phase = "draining"
-	// deleting means that the remaining pods are evicted, the slot is released and the driver's delete is called.
+	// deleting means that the remaining pods are evicted, the slot is freed and the driver's delete is called.
 	deleting phase = "deleting"
 )
 

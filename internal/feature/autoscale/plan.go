@@ -14,15 +14,15 @@ import (
 type plan struct {
 	state        state
 	verification verification
-	// create and remove name the machines to create and to remove. A removal revokes the join token, releases the pool
+	// create and remove name the machines to create and to remove. A removal revokes the join token, frees the pool
 	// slots and then calls the driver's delete.
 	create, remove []string
 	// fence names the machines that the driver deletes while they keep their slots.
 	fence []string
-	// release names the machines that lose their join token and pool slot, but are not deleted. reuse holds the slots that were reserved for
+	// free names the machines that lose their join token and pool slot, but are not deleted. reuse holds the slots that were reserved for
 	// a local volume, and are now opened to the next host.
-	release []string
-	reuse   []int
+	free  []string
+	reuse []int
 	// protections holds the claims whose slots get a new record of their machine.
 	protections []claim
 	// replicas is the new count of the StatefulSet, or 0. park holds the slots to park. stalled is true if the pod of the slot

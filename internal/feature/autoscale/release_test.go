@@ -143,8 +143,8 @@ func TestRelease03ScaleDownIsCompleted(t *testing.T) {
 	}
 	tokens, slots, err := r.store.Read(t.Context())
 	r.must(err)
-	if len(r.machines())+len(tokens) > 0 || slots[0].Claim.Released == "" {
-		t.Fatalf("machines = %v, tokens = %v, claim = %+v, want no machine, no token and a released claim", r.machines(), tokens, slots[0].Claim)
+	if len(r.machines())+len(tokens) > 0 || slots[0].Claim.Freed == "" {
+		t.Fatalf("machines = %v, tokens = %v, claim = %+v, want no machine, no token and a freed claim", r.machines(), tokens, slots[0].Claim)
 	}
 	r.awaitEvent("ScaleDown", "Deleting machine "+name)
 }

@@ -199,7 +199,7 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		s.report(o.now, p)
 		return p.next, nil
 	}
-	if err := s.writeState(ctx, object, p.state, responded || len(p.remove)+len(p.fence)+len(p.release) > 0 || p.drains()); err != nil {
+	if err := s.writeState(ctx, object, p.state, responded || len(p.remove)+len(p.fence)+len(p.free) > 0 || p.drains()); err != nil {
 		return period, err
 	}
 	s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))

@@ -266,7 +266,7 @@ func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 	r.must(err)
 	stored, _, err := r.readState(t.Context())
 	r.must(err)
-	if r.machines()[0] != "other" || len(tokens)+len(stored.Machines) > 0 || slots[0].Claim.Released == "" || slots[1].Claim.Released != "" {
+	if r.machines()[0] != "other" || len(tokens)+len(stored.Machines) > 0 || slots[0].Claim.Freed == "" || slots[1].Claim.Freed != "" {
 		t.Errorf("machines = %v, tokens = %v, state = %+v, claims = %+v and %+v", r.machines(), tokens, stored, slots[0].Claim, slots[1].Claim)
 	}
 }

@@ -88,7 +88,7 @@ type machine struct {
 	Movable time.Time     `json:"movable,omitzero"`
 	Move    consolidation `json:"move,omitzero"`
 	Moves   retry         `json:"moves,omitzero"`
-	// Shutdown is the progress of evicting the machine's last pods, before its slot is released and the driver deletes it.
+	// Shutdown is the progress of evicting the machine's last pods, before its slot is freed and the driver deletes it.
 	Shutdown shutdown `json:"shutdown,omitzero"`
 	// Deleted is true once the driver's delete has succeeded for the machine.
 	Deleted bool `json:"deleted,omitempty"`

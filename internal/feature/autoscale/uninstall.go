@@ -32,7 +32,7 @@ const uninstallHold = time.Minute
 // errInterrupted does not wrap context.Canceled, which would count as a graceful stop and let the uninstall continue.
 var errInterrupted = errors.New("interrupted while waiting for the deletion of the machines")
 
-// Uninstall empties the pools of a release through their running autoscalers. It needs get and update on each autoscaler's ConfigMap,
+// Uninstall empties the pools of a Helm release through their running autoscalers. It needs get and update on each autoscaler's ConfigMap,
 // list on the Leases, create on events, and get and patch on the hook's Job.
 type Uninstall struct {
 	// Secrets names the pools.
@@ -140,7 +140,7 @@ func (u Uninstall) machinesOf(ctx context.Context, secret types.NamespacedName, 
 	machines := slices.Collect(maps.Keys(stored.Machines))
 	machines = slices.DeleteFunc(machines, func(name string) bool { return slices.Contains(gone, name) })
 	for _, slot := range slots { // machines with another tag are skipped, because the pool no longer manages them
-		if c := slot.Claim; c != nil && c.Machine != "" && c.Released == "" && strings.HasPrefix(c.Machine, object.Data[tagKey]) {
+		if c := slot.Claim; c != nil && c.Machine != "" && c.Freed == "" && strings.HasPrefix(c.Machine, object.Data[tagKey]) {
 			machines = append(machines, c.Machine)
 		}
 	}

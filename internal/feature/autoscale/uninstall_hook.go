@@ -38,13 +38,13 @@ const (
 // hookEvidence holds the objects from which the pre-delete hook infers whether an uninstall created its Job.
 type hookEvidence struct {
 	job metav1.ObjectMeta
-	// state is the first pool's ConfigMap, which stands for the release's ordinary objects. It is empty if that does not exist.
+	// state is the first pool's ConfigMap, which stands for the Helm release's ordinary objects. It is empty if that does not exist.
 	state    metav1.ObjectMeta
 	machines []string
 }
 
-// Requester returns the tool whose uninstall has created the hook's Job, or "" if none has. It changes nothing. If that is unknown and there
-// are machines, it fails, because one wrong result would delete them, and the other would leave them running without an autoscaler.
+// Requester returns the tool whose uninstall has created the hook's Job, or "" if none has. It changes nothing. If that is unknown and
+// there are machines, it fails, because one wrong result would delete them, and the other would leave them running without an autoscaler.
 func (u Uninstall) Requester(ctx context.Context) (Tool, error) {
 	begin := u.Clock.Now()
 	evidence, err := u.readEvidence(ctx)
@@ -111,7 +111,7 @@ func (e hookEvidence) cause() hookCause {
 		return causeApply
 	case slices.ContainsFunc(managersOf(e.state, annotationHelmRelease), isCreator): // a program that embeds Helm created the Job
 		return causeUninstall
-	case slices.ContainsFunc(managersOf(e.state, "metadata"), isCreator): // the Job's creator has taken the release over from Helm
+	case slices.ContainsFunc(managersOf(e.state, "metadata"), isCreator): // the Job's creator has taken the objects over from Helm
 		return causeApply
 	}
 	return causeUnknown

@@ -69,7 +69,7 @@ func decideOn(object *v1.ConfigMap, policy Policy, o observation) (p plan, respo
 		return decide(policy, o), false
 	}
 	p = decideUninstall(policy, o)
-	why := "its release is being uninstalled"
+	why := "its Helm release is being uninstalled"
 	if request.Job != "" {
 		why += fmt.Sprintf(" by the Job %s/%s; see kubectl tombolo status", object.Namespace, request.Job)
 	}
@@ -77,7 +77,7 @@ func decideOn(object *v1.ConfigMap, policy Policy, o observation) (p plan, respo
 		p.reject(policy.Pool, pod, why)
 	}
 	if request.Response == nil && o.listed != nil {
-		p.notices = slices.Insert(p.notices, 0, notice{v1.EventTypeNormal, "Uninstalling", "Deleting the machines without pods, because the release is being uninstalled"})
+		p.notices = slices.Insert(p.notices, 0, notice{v1.EventTypeNormal, "Uninstalling", "Deleting the machines without pods, because the Helm release is being uninstalled"})
 	}
 	response := respondToUninstall(p, policy.withWorkloads(o.members, o.now))
 	response.Deleted = deletedMachines(p, o, request.Response)

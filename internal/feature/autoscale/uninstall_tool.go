@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
-// Tool is the program that uninstalls a release.
+// Tool is the program that uninstalls a Helm release.
 type Tool string
 
 // Helm also stands for the programs that embed it, apart from Flux.
@@ -49,10 +49,10 @@ func (t Tool) Remedy() string {
 	case Flux:
 		return "Flux repeats the uninstall: remove these pods or correct the cause; " +
 			"or set the HelmRelease's uninstall.disableHooks, and delete the machines yourself"
-	default: // Helm marks the release as uninstalling before it runs a hook, and never undoes that
-		return "the release still runs: remove these pods or correct the cause, and repeat helm uninstall; " +
+	default: // Helm marks its release as uninstalling before it runs a hook, and never undoes that
+		return "the Helm release still runs: remove these pods or correct the cause, and repeat helm uninstall; " +
 			"or add --no-hooks, and delete the machines yourself\n" +
-			"to keep the release, run helm rollback RELEASE REVISION with the last revision in helm history, because helm upgrade fails until then"
+			"to keep it, run helm rollback RELEASE REVISION with the last revision in helm history, because helm upgrade fails until then"
 	}
 }
 

@@ -101,7 +101,7 @@ func TestPendingPodNamesTheJobThatKeepsThePoolEmpty(t *testing.T) {
 	r.must(r.uninstallUnder(t.Context(), "argocd-controller", r.stepAfter))
 	r.addPod()
 	r.stepAfter(0)
-	r.awaitEvent("NotTriggerScaleUp", "Pool burst starts no machine for this pod: its release is being uninstalled by the Job ns/hook")
+	r.awaitEvent("NotTriggerScaleUp", "Pool burst starts no machine for this pod: its Helm release is being uninstalled by the Job ns/hook")
 	if machines := r.machines(); len(machines) > 0 {
 		t.Errorf("the pool has the machines %v", machines)
 	}

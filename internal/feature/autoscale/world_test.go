@@ -59,7 +59,7 @@ func ownedBy(pod *v1.Pod, kind string) *v1.Pod {
 type vm struct {
 	// The machine exists from created until gone, if that is set. The list shows it from visible until hidden.
 	created, visible, boots, gone, hidden time.Time
-	token, used, released                 bool
+	token, used, freed                    bool
 	// claimLost is when a lost claim returns, and offline when a disconnected host does.
 	claimLost, offline        time.Time
 	node, cordoned, protected bool
@@ -258,7 +258,7 @@ func (w *world) observe() observation {
 		if m.volume {
 			o.cluster.objects.Volumes = append(o.cluster.objects.Volumes, localVolumeOn(name))
 		}
-		view := member{token: m.token, used: m.token && m.used, released: m.released}
+		view := member{token: m.token, used: m.token && m.used, freed: m.freed}
 		if m.node {
 			o.freeSlots--
 			if m.cordoned {
@@ -348,13 +348,13 @@ func (w *world) step() {
 		if w.vms[name] == nil {
 			w.vms[name] = &vm{}
 		}
-		effects = append(effects, func() { w.vms[name].token = false }, func() { w.release(name, o.members[name]) }, func() { w.remove(name) })
+		effects = append(effects, func() { w.vms[name].token = false }, func() { w.free(name, o.members[name]) }, func() { w.remove(name) })
 	}
 	for _, name := range p.fence {
 		effects = append(effects, func() { w.remove(name) })
 	}
-	for _, name := range p.release {
-		effects = append(effects, func() { w.vms[name].token = false }, func() { w.release(name, o.members[name]) })
+	for _, name := range p.free {
+		effects = append(effects, func() { w.vms[name].token = false }, func() { w.free(name, o.members[name]) })
 	}
 	for _, effect := range append(effects, func() {}) {
 		if w.fault() {
@@ -422,20 +422,20 @@ func (w *world) checkUnused(name string) {
 	}
 }
 
-func (w *world) release(name string, view member) {
+func (w *world) free(name string, view member) {
 	w.checkUnused(name)
 	if m := w.vms[name]; len(view.claims) > 0 && !view.connected() && m.gone.IsZero() && w.lists(m) {
 		w.t.Fatalf("%s: the failed machine %s loses its Node while the driver lists it: %+v\n%s", w.now, name, m, w.stored)
 	}
 	if len(view.claims) > 0 {
-		w.free(name)
+		w.clearSlot(name)
 	}
 }
 
-// free does what the pool does after a release. Controllers replace the pods.
-func (w *world) free(name string) {
+// clearSlot does what the pool does after it has freed a claim. Controllers replace the pods.
+func (w *world) clearSlot(name string) {
 	m := w.vms[name]
-	m.node, m.cordoned, m.released = false, false, true
+	m.node, m.cordoned, m.freed = false, false, true
 	w.evict(name)
 }
 

@@ -124,7 +124,7 @@ func (f *Fleet) SlotStates(t *testing.T) map[string]SlotState {
 	all := map[string]SlotState{}
 	for _, h := range f.Members {
 		claim := slots[h.Slot].Claim
-		if claim == nil || claim.Released != "" {
+		if claim == nil || claim.Freed != "" {
 			t.Fatalf("%s lost slot %d: the claim is %+v", h.Name(), h.Slot, claim)
 		}
 		node, err := f.Client.CoreV1().Nodes().Get(t.Context(), h.Node(), metav1.GetOptions{})

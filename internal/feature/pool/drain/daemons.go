@@ -34,7 +34,7 @@ const (
 	GraceMargin = 15 * time.Second
 	// evictionTimeout is how long a wave repeats a denied eviction. It then deletes the pod, which is about to lose its host anyway.
 	evictionTimeout = 30 * time.Second
-	// deferPeriod covers one wave, and the release of the slot.
+	// deferPeriod covers one wave, and freeing the slot.
 	deferPeriod = 5 * time.Minute
 )
 

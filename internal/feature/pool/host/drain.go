@@ -21,8 +21,8 @@ import (
 const (
 	// maxDeletePeriod is the default grace period of a pod.
 	maxDeletePeriod = 30 * time.Second
-	// releaseTimeout is how long the pool gets to free the slot after the drain has timed out.
-	releaseTimeout = 30 * time.Second
+	// freeTimeout is how long the pool gets to free the slot after the drain has timed out.
+	freeTimeout = 30 * time.Second
 )
 
 // Drain drains the host's node and frees its slot.
@@ -60,10 +60,10 @@ func (d Drain) Run(ctx context.Context) error {
 			return nil
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case errors.Is(err, join.ErrRefused), !reached && overdue >= 0, err != nil && overdue >= releaseTimeout:
+		case errors.Is(err, join.ErrRefused), !reached && overdue >= 0, err != nil && overdue >= freeTimeout:
 			return err
-		case overdue >= releaseTimeout && mode == join.LeaveRelease:
-			return fmt.Errorf("the pool has not freed the slot within %s; see the log of the slot's pod", releaseTimeout)
+		case overdue >= freeTimeout && mode == join.LeaveRelease:
+			return fmt.Errorf("the pool has not freed the slot within %s; see the log of the slot's pod", freeTimeout)
 		}
 		if line := describe(mode, status, err); line != lastLine {
 			lastLine = line

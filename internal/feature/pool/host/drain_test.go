@@ -40,7 +40,7 @@ func TestLeaveMode(t *testing.T) {
 func TestDrain(t *testing.T) {
 	waiting := join.LeaveStatus{Pods: []string{"shop/web", "shop/db"}}
 	const evicting, deleting = "Evicting pods: shop/web, shop/db\n", "Deleting pods, regardless of PodDisruptionBudgets: shop/web, shop/db\n"
-	const releasing, retrying = "Waiting for the pool to free the slot.\n", "The request to the pool failed; retrying: connection refused\n"
+	const freeing, retrying = "Waiting for the pool to free the slot.\n", "The request to the pool failed; retrying: connection refused\n"
 	for name, tc := range map[string]struct {
 		respond           func(call int, mode join.LeaveMode) (join.LeaveStatus, error)
 		progress, failure string
@@ -54,11 +54,11 @@ func TestDrain(t *testing.T) {
 				return join.LeaveStatus{}, errUnreachable
 			}
 			return join.LeaveStatus{Left: call > 3}, nil
-		}, retrying + releasing, "", 4},
-		"already released": {func(int, join.LeaveMode) (join.LeaveStatus, error) { return join.LeaveStatus{}, join.ErrRevoked }, "", "", 1},
-		"rejected":         {func(int, join.LeaveMode) (join.LeaveStatus, error) { return join.LeaveStatus{}, join.ErrRefused }, "", join.ErrRefused.Error(), 1},
-		"unreachable":      {func(int, join.LeaveMode) (join.LeaveStatus, error) { return join.LeaveStatus{}, errUnreachable }, retrying, "connection refused", 21},
-		"never freed":      {func(int, join.LeaveMode) (join.LeaveStatus, error) { return waiting, nil }, evicting + deleting + releasing, "has not freed the slot", 51},
+		}, retrying + freeing, "", 4},
+		"already freed": {func(int, join.LeaveMode) (join.LeaveStatus, error) { return join.LeaveStatus{}, join.ErrRevoked }, "", "", 1},
+		"rejected":      {func(int, join.LeaveMode) (join.LeaveStatus, error) { return join.LeaveStatus{}, join.ErrRefused }, "", join.ErrRefused.Error(), 1},
+		"unreachable":   {func(int, join.LeaveMode) (join.LeaveStatus, error) { return join.LeaveStatus{}, errUnreachable }, retrying, "connection refused", 21},
+		"never freed":   {func(int, join.LeaveMode) (join.LeaveStatus, error) { return waiting, nil }, evicting + deleting + freeing, "has not freed the slot", 51},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {

@@ -82,7 +82,7 @@ func (j Joiner) yieldToMachine(ctx context.Context) bool {
 	if token.UsedUp || j.Member.copied() || !j.isFromOwnPool(ctx) { // the original may still use its slot
 		return true
 	}
-	// The new machine may need the slot or the provider ID. If the release fails, the pool frees the slot after releaseAfter.
+	// The new machine may need the slot or the provider ID. If the leave fails, the pool frees the slot after releaseAfter.
 	if certificates, err := joinedCertificates(j.Member.Files); err == nil {
 		_, _ = certificates.Leave(ctx, j.Address, j.Proxy, join.LeaveRelease)
 	}

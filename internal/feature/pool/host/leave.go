@@ -90,7 +90,7 @@ func (m Membership) drain(ctx context.Context, o LeaveOptions) error {
 		})
 	}
 	// The drain checks its timeouts only between steps, and one step tries the addresses of many nodes.
-	ctx, cancel := context.WithTimeout(ctx, o.Timeout+2*releaseTimeout)
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout+2*freeTimeout)
 	defer cancel()
 	if err := (Drain{Leave: leave, Timeout: o.Timeout, Clock: m.Files.Clock, Progress: o.Out}).Run(ctx); err != nil {
 		return fmt.Errorf("leaving the pool at %s: %w", addresses[0], err)

@@ -22,7 +22,7 @@ const (
 	protectionVersion = 1
 )
 
-// protectionRecord outlives the slot claim, because the machine of a released host still has its data.
+// protectionRecord outlives the slot claim, because the machine of a former host still has its data.
 type protectionRecord struct {
 	Version int `json:"version"`
 	// Reason is why the machine is protected, or "".

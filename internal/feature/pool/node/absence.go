@@ -15,13 +15,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-// reasonPaused is the reason of the event for a release that is due, but paused.
+// reasonPaused is the reason of the event for a slot that is due to be freed, but kept by the pause.
 const reasonPaused = "PoolReleasePaused"
 
 // taintScaleDown is the taint that cluster-autoscaler sets before it drains a Node and terminates its machine.
 const taintScaleDown = "ToBeDeletedByClusterAutoscaler"
 
-// absence releases the slot of a host that stays away.
+// absence frees the slot of a host that stays away.
 type absence struct {
 	*env
 	slot    *slotState
@@ -30,14 +30,14 @@ type absence struct {
 	volumes *volumes
 	// witnessed is the ID of the last claim whose host has been connected to this process. Only watchHost uses it.
 	witnessed string
-	// paused is true while the release is due, but most hosts are absent.
+	// paused is true while the slot is due to be freed, but most hosts are absent.
 	paused atomic.Bool
 }
 
 // count is the part of an absence that counts toward releaseAfter.
 type count struct {
 	elapsed time.Duration
-	// overdue is true if the count has reached releaseAfter before, and the release was left to the autoscaler.
+	// overdue is true if the count has reached releaseAfter before, and the slot was left to the autoscaler.
 	overdue bool
 }
 
@@ -78,7 +78,7 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 		case err != nil, a.mayBePartitioned(ctx):
 			unpaused = count{}
 		case absent >= limit && a.isScaledDown(ctx, claim) && !a.autoscalerKeeps(ctx, claim):
-			a.releaseAbsent(ctx, claim)
+			a.freeAbsent(ctx, claim)
 		case 2*gone > claimed:
 			unpaused = count{}
 			if absent >= max(limit, nextEvent) {
@@ -86,11 +86,11 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 				a.reportPause(gone, claimed)
 			}
 		case a.rollout.explainsAbsence():
-			// Otherwise a bad release would destroy one host after the other, because each release lets the rollout continue.
+			// Otherwise a bad release would destroy one host after the other, because each freed slot lets the rollout continue.
 			unpaused = count{}
 		default:
 			a.paused.Store(false)
-			unpaused = a.releaseIfDue(ctx, claim, unpaused)
+			unpaused = a.freeIfDue(ctx, claim, unpaused)
 			nextEvent = 0
 		}
 	}
@@ -115,19 +115,19 @@ func (a *absence) presenceOf(claim *store.Claim, present, overdue bool) presence
 	}
 }
 
-// releaseIfDue returns the count with which the absence continues.
-func (a *absence) releaseIfDue(ctx context.Context, claim *store.Claim, absent count) count {
+// freeIfDue returns the count with which the absence continues.
+func (a *absence) freeIfDue(ctx context.Context, claim *store.Claim, absent count) count {
 	if absent.elapsed < a.releaseAfter() {
 		return absent
 	}
 	if a.autoscalerKeeps(ctx, claim) {
 		return count{overdue: true}
 	}
-	a.releaseAbsent(ctx, claim)
+	a.freeAbsent(ctx, claim)
 	return absent
 }
 
-// autoscalerKeeps reports whether the release is left to the autoscaler, which first deletes the machine, so that no pod runs twice. That
+// autoscalerKeeps reports whether the slot is left to the autoscaler, which first deletes the machine, so that no pod runs twice. That
 // also holds while the autoscaler is down.
 func (a *absence) autoscalerKeeps(ctx context.Context, claim *store.Claim) bool {
 	if !a.view.hasAutoscaler() {
@@ -167,13 +167,13 @@ func (a *absence) mayBePartitioned(ctx context.Context) bool {
 	return a.o.MayBePartitioned != nil && a.o.MayBePartitioned(ctx)
 }
 
-func (a *absence) releaseAbsent(ctx context.Context, claim *store.Claim) {
-	if err := a.slot.release(ctx, claim.ID, store.ReasonAbsent); err != nil && ctx.Err() == nil {
-		a.o.Logger.Warn("Failed to release the slot of an absent host", "node", a.node.name, "error", err)
+func (a *absence) freeAbsent(ctx context.Context, claim *store.Claim) {
+	if err := a.slot.free(ctx, claim.ID, store.ReasonAbsent); err != nil && ctx.Err() == nil {
+		a.o.Logger.Warn("Failed to free the slot of an absent host", "node", a.node.name, "error", err)
 	}
 }
 
-// countAbsent returns the numbers of absent hosts, including this slot's, and of all hosts. A release needs fresh data.
+// countAbsent returns the numbers of absent hosts, including this slot's, and of all hosts. Freeing a slot needs fresh data.
 func (a *absence) countAbsent(ctx context.Context, fresh bool) (absent, claimed int, err error) {
 	slots, state := a.view.readSlots()
 	if fresh || state != current {
@@ -183,7 +183,7 @@ func (a *absence) countAbsent(ctx context.Context, fresh bool) (absent, claimed 
 		}
 	}
 	for _, slot := range slots {
-		if slot.Claim == nil || slot.Claim.Released != "" {
+		if slot.Claim == nil || slot.Claim.Freed != "" {
 			continue
 		}
 		claimed++
@@ -195,7 +195,7 @@ func (a *absence) countAbsent(ctx context.Context, fresh bool) (absent, claimed 
 }
 
 // isScaledDown reports whether cluster-autoscaler has decided to remove the machine of a claim. That explains the host's absence, so
-// its release is not paused. Otherwise the last Node of a group would stay forever.
+// the pause does not keep its slot. Otherwise the last Node of a group would stay forever.
 func (a *absence) isScaledDown(ctx context.Context, claim *store.Claim) bool {
 	if claim.ProviderID == "" {
 		return false
@@ -208,7 +208,7 @@ func (a *absence) isScaledDown(ctx context.Context, claim *store.Claim) bool {
 func (a *absence) reportPause(absent, claimed int) {
 	a.paused.Store(true)
 	const remedy = "check the load balancer; if the machines are gone, run tombolo token revoke --absent"
-	a.o.Logger.Warn("Not releasing the slot, because most hosts of the pool are absent", "node", a.node.name, "absent", absent, "hosts", claimed, "remedy", remedy)
+	a.o.Logger.Warn("Not freeing the slot, because most hosts of the pool are absent", "node", a.node.name, "absent", absent, "hosts", claimed, "remedy", remedy)
 	a.events.Eventf(a.nodeRef(), v1.EventTypeWarning, reasonPaused,
-		"The slot is not released, because %d of the %d hosts of pool %s are absent: %s", absent, claimed, a.o.Pool, remedy)
+		"The slot is not freed, because %d of the %d hosts of pool %s are absent: %s", absent, claimed, a.o.Pool, remedy)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 )
 
-func TestReleasesPauseWhileMostHostsAreAbsent(t *testing.T) {
+func TestFreeingPausesWhileMostHostsAreAbsent(t *testing.T) {
 	for _, c := range []struct{ hosts, absent int }{{1, 1}, {2, 2}, {3, 2}} {
 		t.Run(fmt.Sprintf("%d of %d", c.absent, c.hosts), func(t *testing.T) {
 			p := newTestPool(t, c.hosts).published()
@@ -46,12 +46,12 @@ func TestReleasesPauseWhileMostHostsAreAbsent(t *testing.T) {
 				}
 			}
 			if p.connect(hosts[0], 0) == nil {
-				t.Fatal("the host was released")
+				t.Fatal("the host was freed")
 			}
 			p.advance("the pause has ended", func() bool { return !p.slot(0).Absent && !p.members[0].absence.paused.Load() })
 			if c.absent > 1 {
-				released := p.members[1].metrics.releases.WithLabelValues(store.ReasonAbsent)
-				p.advance("the host that stays away is released", func() bool { return testutil.ToFloat64(released) == 1 })
+				freed := p.members[1].metrics.freed.WithLabelValues(store.ReasonAbsent)
+				p.advance("the host that stays away is freed", func() bool { return testutil.ToFloat64(freed) == 1 })
 			}
 		})
 	}
@@ -78,7 +78,7 @@ func absentAutoscaledHost(t *testing.T, machine string) *testPool {
 	<-p.members[1].conns
 	p.must(conn.Close())
 	p.eventually("the host is disconnected", func() bool { return !p.members[0].slot.connected() })
-	// Without a tick of the clock, so that the release cannot precede the test's record.
+	// Without a tick of the clock, so that freeing the slot cannot precede the test's record.
 	p.members[0].slot.takeSeen()
 	p.members[0].slot.publishPresence(t.Context(), presence{claimID: p.slot(0).Claim.ID, absent: true})
 	return p
@@ -126,11 +126,11 @@ func TestPartitionAndRestartEndTheOverdueState(t *testing.T) {
 	}
 }
 
-func TestManualHostOfAnAutoscaledPoolIsReleasedWithoutARecord(t *testing.T) {
+func TestManualHostOfAnAutoscaledPoolIsFreedWithoutARecord(t *testing.T) {
 	p := absentAutoscaledHost(t, "")
 	p.setProtectingAnnotation(true)
-	released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
-	p.advance("the host is released", func() bool { return testutil.ToFloat64(released) == 1 })
+	freed := p.members[0].metrics.freed.WithLabelValues(store.ReasonAbsent)
+	p.advance("the host is freed", func() bool { return testutil.ToFloat64(freed) == 1 })
 }
 
 func (p *testPool) setProtectingAnnotation(on bool) {

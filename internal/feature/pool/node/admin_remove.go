@@ -26,11 +26,11 @@ import (
 
 const (
 	removalPoll = time.Second
-	// freeTimeout is how long a slot's pod gets to delete its Node after the release.
+	// freeTimeout is how long a slot's pod gets to delete its Node after the claim has ended.
 	freeTimeout = 2 * time.Minute
 )
 
-// Removal drains a pool's node with an administrator's credentials, and releases its slot.
+// Removal drains a pool's node with an administrator's credentials, and frees its slot.
 type Removal struct {
 	Client kubernetes.Interface
 	Clock  clock.Clock
@@ -58,7 +58,7 @@ type removal struct {
 // Run returns when the Node is deleted and the slot is free. A repeated Run continues an interrupted one.
 func (r Removal) Run(ctx context.Context) error {
 	state := store.NewStore(r.Client, r.Pool.Secret, r.Clock)
-	// Reading the Secret too keeps a user who cannot release the slot from draining the node.
+	// Reading the Secret too keeps a user who cannot free the slot from draining the node.
 	_, slots, err := state.Read(ctx)
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func (r Removal) Run(ctx context.Context) error {
 	}
 	run := removal{Removal: r, store: state, node: node{name: r.Node, poolID: r.Pool.ID(), own: r.Client}, slot: slots[i]}
 	run.daemons = &drain.Daemons{}
-	if run.slot.Claim.Released == "" {
+	if run.slot.Claim.Freed == "" {
 		if err := run.check(ctx, run.slot); err != nil {
 			return err
 		}
@@ -77,8 +77,8 @@ func (r Removal) Run(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := state.Release(ctx, run.slot.Index, run.slot.Claim.ID, store.ReasonRevoked); err != nil {
-		return fmt.Errorf("releasing the slot of node %s: %w", r.Node, err)
+	if err := state.Free(ctx, run.slot.Index, run.slot.Claim.ID, store.ReasonRevoked); err != nil {
+		return fmt.Errorf("freeing the slot of node %s: %w", r.Node, err)
 	}
 	return run.awaitFree(ctx)
 }
@@ -148,13 +148,13 @@ func (r removal) drain(ctx context.Context) error {
 	}
 }
 
-// afterTimeout returns nil if the slot is to be released although the drain's last step has ended in state, or with err.
+// afterTimeout returns nil if the slot is to be freed although the drain's last step has ended in state, or with err.
 func (r removal) afterTimeout(state string, err error) error {
 	switch {
 	case errors.As(err, &lossError{}):
 		return fmt.Errorf("%w\nnode %s stays in the pool: repeat the command, or run kubectl uncordon %[2]s", err, r.Node)
 	case r.Force:
-		fmt.Fprintf(r.Progress, "releasing node %s before its drain is complete: %s\n", r.Node, state)
+		fmt.Fprintf(r.Progress, "freeing the slot of node %s before its drain is complete: %s\n", r.Node, state)
 		return nil
 	}
 	return fmt.Errorf("node %s was not drained within %s, and stays in the pool: %s\na PodDisruptionBudget may block the eviction: "+
@@ -170,13 +170,13 @@ func (r removal) awaitFree(ctx context.Context) error {
 		}
 		if r.Clock.Since(start) >= freeTimeout {
 			if err != nil {
-				return fmt.Errorf("the slot of node %s is released, but the Node may still exist: %w", r.Node, err)
+				return fmt.Errorf("the slot of node %s is freed, but the Node may still exist: %w", r.Node, err)
 			}
-			return fmt.Errorf("the slot of node %s is released, but its pod has not removed the Node within %s: see kubectl -n %s logs %s",
+			return fmt.Errorf("the slot of node %s is freed, but its pod has not removed the Node within %s: see kubectl -n %s logs %s",
 				r.Node, freeTimeout, r.Pool.Secret.Namespace, store.NodeName(r.Pool.Secret.Name, r.slot.Index))
 		}
 		if !backoff.Sleep(ctx, r.Clock, removalPoll) {
-			return fmt.Errorf("waiting for the pool to delete the released node %s: %w", r.Node, ctx.Err())
+			return fmt.Errorf("waiting for the pool to delete node %s: %w", r.Node, ctx.Err())
 		}
 	}
 }

@@ -19,9 +19,9 @@ import (
 )
 
 // errRevoked rejects the certificate of a claim that has ended.
-var errRevoked = fmt.Errorf("%w, because the pool released its slot: %w", rejection.ErrRevoked, errdefs.ErrPermissionDenied)
+var errRevoked = fmt.Errorf("%w, because the pool freed its slot: %w", rejection.ErrRevoked, errdefs.ErrPermissionDenied)
 
-// errNoSlot rejects a host whose claim is missing, but was not released. The host keeps its pods and retries.
+// errNoSlot rejects a host whose claim is missing, but was not freed. The host keeps its pods and retries.
 var errNoSlot = errors.New("the pool cannot give this host its slot")
 
 // startOver is the remedy for a host that does not get its slot back.
@@ -41,8 +41,8 @@ type authorizer struct {
 }
 
 // check returns the ID of the claim that a certificate of the pool's CA was issued for, and restores that claim if it is missing. It
-// returns errRevoked only for a recorded release. It reads the API only for a claim that is neither the known one nor known to be
-// released, so a host can reconnect while the API server is down.
+// returns errRevoked only for a claim on record. It reads the API only for a claim that is neither the known one nor known to be
+// freed, so a host can reconnect while the API server is down.
 func (a *authorizer) check(cert *x509.Certificate) (claimID string, _ error) {
 	if a.issuer.current.Load().issuerOf(cert) == nil {
 		return "", errRetiredCA
@@ -59,7 +59,7 @@ func (a *authorizer) check(cert *x509.Certificate) (claimID string, _ error) {
 	defer cancel()
 	var err error
 	switch {
-	case a.view.released().Slots[index].Lists(claimID):
+	case a.view.freedClaims().Slots[index].Lists(claimID):
 		err = errRevoked
 	case index == a.o.Slot:
 		err = a.reclaim(ctx, claimID, cert)
@@ -107,7 +107,7 @@ func (a *authorizer) checkOtherSlot(ctx context.Context, index int, claimID stri
 	if exists {
 		return a.wake(ctx, slot, claimID, cert)
 	}
-	if a.view.released().Revokes(index, claimID, pki.IssuedAt(cert)) {
+	if a.view.freedClaims().Revokes(index, claimID, pki.IssuedAt(cert)) {
 		return errRevoked
 	}
 	return fmt.Errorf("%w, because the slot has no Lease: restore the pool's size, or apply the chart again; %s", errNoSlot, startOver)
@@ -128,15 +128,15 @@ func (a *authorizer) wake(ctx context.Context, parked store.Slot, claimID string
 	return cmp.Or(err, fmt.Errorf("%w yet, because the slot's pod is starting", errNoSlot))
 }
 
-// checkRecord returns an error unless the record of releases proves that a missing claim has not ended.
+// checkRecord returns an error unless the record of freed claims proves that a missing claim has not ended.
 func (a *authorizer) checkRecord(index int, claimID string, cert *x509.Certificate) error {
-	switch known, issued := a.view.released(), pki.IssuedAt(cert); {
+	switch known, issued := a.view.freedClaims(), pki.IssuedAt(cert); {
 	case known.Revokes(index, claimID, issued):
 		return errRevoked
 	case known.Slots[index].Predates(claimID, issued):
 		return fmt.Errorf("%w, because the claim ended before the pool was upgraded: %s", errNoSlot, startOver)
 	case issued.Before(known.Slots[index].Dropped):
-		return fmt.Errorf("%w, because the claim is older than the record of releases: %s", errNoSlot, startOver)
+		return fmt.Errorf("%w, because the claim is older than the record of freed claims: %s", errNoSlot, startOver)
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func (a *authorizer) checkExpiry(slot store.Slot, cert *x509.Certificate) error 
 	return nil
 }
 
-// reclaim accepts a host of this slot whose claim is not the known one. If the claim is missing without a recorded release, and no
+// reclaim accepts a host of this slot whose claim is not the known one. If the claim is missing without a record of its end, and no
 // other host holds the slot, it writes the claim to the Lease again.
 func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Certificate) error {
 	if err := a.slot.refresh(ctx); err != nil || a.slot.accepted(claimID, cert) {
@@ -169,7 +169,7 @@ func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Cer
 			denial = recordErr
 		case !a.slot.published.Load():
 			denial = store.ErrStarting
-		case holder != nil && (!holder.Lost || holder.Released != ""):
+		case holder != nil && (!holder.Lost || holder.Freed != ""):
 			denial = fmt.Errorf("%w, because another host holds it: revoke that host; %s", errNoSlot, startOver)
 		case expiryErr != nil:
 			denial = expiryErr
@@ -181,7 +181,7 @@ func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Cer
 				Node:       a.node.name,
 				Key:        key[:],
 				Token:      store.TokenOf(claimID),
-				Joined:     a.view.released().JoinTime(a.o.Slot, a.o.Clock.Now()),
+				Joined:     a.view.freedClaims().JoinTime(a.o.Slot, a.o.Clock.Now()),
 				ProviderID: pki.ProviderIDOf(cert),
 				Labels:     pki.LabelsOf(cert),
 			}
@@ -194,7 +194,7 @@ func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Cer
 		return false
 	})
 	if err = cmp.Or(err, denial); err == nil && !a.slot.accepted(claimID, cert) {
-		return store.ErrReleasing
+		return store.ErrFreeing
 	}
 	return err
 }

@@ -117,7 +117,7 @@ func TestCopiedMachineConnectsAloneAndYieldsToTheOriginal(t *testing.T) {
 	})
 }
 
-func TestAutoscaledCloneDoesNotReleaseTheOriginal(t *testing.T) {
+func TestAutoscaledCloneDoesNotFreeTheOriginal(t *testing.T) {
 	p, _ := newClonePool(t)
 	root := t.TempDir()
 	p.must(os.Mkdir(filepath.Join(root, "etc"), 0o755))

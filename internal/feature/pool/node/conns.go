@@ -22,7 +22,7 @@ type ClaimConns struct {
 // Lanes returns the host's additional connections.
 func (c ClaimConns) Lanes() *lanes.Hub { return c.acceptor.Lanes() }
 
-// Dial skips a connection of another claim, whose handshake overlapped a release.
+// Dial skips a connection of another claim, whose handshake overlapped the end of that claim.
 func (c ClaimConns) Dial(ctx context.Context) (net.Conn, error) {
 	for {
 		conn, err := c.acceptor.Dial(ctx)

@@ -5,16 +5,16 @@
 //
 // Each pod of the StatefulSet runs a Member, which owns one slot. Package store keeps the pool's state in a Secret and in one Lease per
 // slot. Any Member serves a join. It passes every other connection, still encrypted, to the Member of the slot that the host names in
-// ALPN. That Member runs the node while the slot is claimed, and releases the slot when the host leaves, stays away or is revoked.
+// ALPN. That Member runs the node while the slot is claimed, and frees the slot when the host leaves, stays away or is revoked.
 //
 // A Member has one type per concern: router, requests with joins and leaves, authorizer, issuer, moves, repairer, absence, volumes,
 // rollout and downloads. They share the slotState of the pod's own slot and the view of all slots and tokens.
 //
-// Only a release ends a claim, and the Secret records it. A Member restores a claim that its Lease has lost, from memory or from the host's
-// certificate, without disconnecting the host. Members watch both kinds of objects, so that unauthenticated peers cause no API request.
-// Claims and releases use fresh reads.
+// A claim ends only when it is freed, which the Secret records. A Member restores a claim that its Lease has lost, from memory or from the
+// host's certificate, without disconnecting the host. Members watch both kinds of objects, so that unauthenticated peers cause no API
+// request. Claiming and freeing a slot use fresh reads.
 //
-// If a Member stops during a release, the slot stays claimed and the certificate revoked until the next Member finishes the release.
+// If a Member stops while it frees its slot, the slot stays claimed and the certificate revoked until the next Member has cleared it.
 //
 // A free slot runs no node. Its Member reads the Lease when a host connects, and every freePeriod to find a host that never does.
 //
@@ -48,34 +48,35 @@
 // # Parked slots
 //
 // An autoscaler that sets the StatefulSet's replicas parks the slots that have no pod. A join claims the lowest of them if no free slot has
-// a pod, so it never waits for one. Any pod responds to the host of a free parked slot: it reports a recorded release, and otherwise
+// a pod, so it never waits for one. Any pod responds to the host of a free parked slot: it reports a freed claim, and otherwise
 // reserves the slot. The autoscaler starts the pod of a claimed or reserved slot, so only a token or a certificate can cause a new pod.
 //
-// # Releases and lost claims
+// # Freed and lost claims
 //
-// A host counts as disconnected once its connection is silent. For the pause of releases, it counts as present until its slot's pod has
-// reported it absent. If a leave is interrupted and the host stays connected, the Member uncordons the Node after about 40 s.
+// A host counts as disconnected once its connection is silent. For the pause that keeps slots, it counts as present until its slot's pod
+// has reported it absent. If a leave is interrupted and the host stays connected, the Member uncordons the Node after about 40 s.
 //
 // A Member counts its host's absence in memory, in successful reads of the Lease. An outage of the slot's pod or of the API server restarts
 // the count. So does the absence of most hosts, which each pod publishes in its Lease.
 //
-// A Member does not release an autoscaled machine. It marks the Lease as overdue instead, and the autoscaler deletes the machine and then
-// releases the slot. The same holds for a slot with workloads whose host may be such a machine.
+// A Member does not free the slot of an autoscaled machine. It marks the Lease as overdue instead, and the autoscaler deletes the machine
+// and then frees the slot. The same holds for a slot with workloads whose host may be such a machine.
 //
-// A claim that is restored from a certificate lacks the hostname and the address. A reserved slot is released like that of an absent host.
-// A host whose slot another host has taken cannot return after five releases in that slot.
+// A claim that is restored from a certificate lacks the hostname and the address. A reserved slot is freed like that of an absent host.
+// A host whose slot another host has taken cannot return after five claims of that slot have been freed.
 //
-// Only a slot's Member frees the slot, after it has stopped the node and deleted the Node and its pods. This is the one case in which a
+// Only a slot's Member clears the slot, after it has stopped the node and deleted the Node and its pods. This is the one case in which a
 // pod's API object is deleted while its containers may run, as when a cloud controller deletes a Node. A free slot whose Node a bound
 // volume names is marked in its Lease, so that both joins and the autoscaler skip it.
 //
-// cluster-autoscaler's deletion taint exempts a Node with a provider ID from the pause of releases, so that such a pool returns to zero.
+// cluster-autoscaler's deletion taint exempts a Node with a provider ID from the pause that keeps slots, so that such a pool returns to
+// zero.
 //
 // # Rollouts
 //
 // A new pod is ready only once a Node that worked before is Ready again, so the StatefulSet stops a bad rollout. The Lease records the
-// wait, which also suspends the release. It also records the last revision that passed, which distinguishes a rollout from a failover or a
-// rollback. The pool's Service includes pods that are not ready.
+// wait, which also keeps the slot from being freed. It also records the last revision that passed, which distinguishes a rollout from a
+// failover or a rollback. The pool's Service includes pods that are not ready.
 //
 // A pod also records while its Node is not Ready. If the next pod starts slowly, the node controller overwrites the condition and its
 // taint, so nothing else distinguishes a broken host from a bad release.

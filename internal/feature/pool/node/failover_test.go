@@ -66,7 +66,7 @@ func TestRouterDoesNotDialASlotBeyondThePoolSize(t *testing.T) {
 	}
 }
 
-func TestPartitionedMemberReleasesNoSlot(t *testing.T) {
+func TestPartitionedMemberFreesNoSlot(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	m := p.members[0]
 	host := p.connect(p.join(0), 0)
@@ -77,10 +77,10 @@ func TestPartitionedMemberReleasesNoSlot(t *testing.T) {
 	p.must(host.Close())
 	p.advance("the host is absent", func() bool { return p.slot(0).Absent })
 	p.polls(40)
-	if claim := p.slot(0).Claim; claim == nil || claim.Released != "" {
+	if claim := p.slot(0).Claim; claim == nil || claim.Freed != "" {
 		t.Fatalf("the claim is %+v", claim)
 	}
 	m.partitioned.Store(false)
-	released := m.metrics.releases.WithLabelValues(store.ReasonAbsent)
-	p.advance("the slot is released", func() bool { return testutil.ToFloat64(released) == 1 })
+	freed := m.metrics.freed.WithLabelValues(store.ReasonAbsent)
+	p.advance("the slot is freed", func() bool { return testutil.ToFloat64(freed) == 1 })
 }

@@ -44,9 +44,9 @@ const (
 	annotationClaim      = "tombolo.dev/pool-claim"
 	annotationPoolLabels = "tombolo.dev/pool-labels"
 	keyVersion           = "version"
-	keyReleases          = "releases"
+	keyFreedClaims       = "releases"
 	tokenKeyPrefix       = "token-"
-	releasesPerSlot      = 4
+	freedPerSlot         = 4
 )
 
 var testSecret = types.NamespacedName{Namespace: "ns", Name: "state"}

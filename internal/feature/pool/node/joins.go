@@ -85,7 +85,7 @@ func (j *joins) join(ctx context.Context, request joinproto.Request, from net.Ad
 	err = j.o.Store.UseToken(ctx, use, j.view.withdrawn())
 	if errors.Is(err, store.ErrUnknownToken) || errors.Is(err, store.ErrUsedToken) && claim.Token == request.TokenID {
 		index, _ := store.IndexOf(j.o.Pool, claim.Node)
-		return none, cmp.Or(j.o.Store.Release(ctx, index, claim.ID, store.ReasonRevoked), err)
+		return none, cmp.Or(j.o.Store.Free(ctx, index, claim.ID, store.ReasonRevoked), err)
 	} else if err != nil {
 		return none, err
 	}
@@ -175,5 +175,5 @@ func (j *joins) confirmUnique(ctx context.Context, claim *store.Claim, token sto
 		return err
 	}
 	index, _ := store.IndexOf(j.o.Pool, claim.Node)
-	return cmp.Or(j.o.Store.Release(ctx, index, claim.ID, store.ReasonRevoked), store.ErrContested)
+	return cmp.Or(j.o.Store.Free(ctx, index, claim.ID, store.ReasonRevoked), store.ErrContested)
 }

@@ -45,7 +45,7 @@ type leaves struct {
 	lastStep time.Time
 }
 
-// leave takes one step of a drain, and releases the slot when no pod remains. The host repeats the request, so a restart of this
+// leave takes one step of a drain, and frees the slot when no pod remains. The host repeats the request, so a restart of this
 // pod loses nothing.
 func (l *leaves) leave(ctx context.Context, presented *x509.Certificate, mode join.LeaveMode) (response joinproto.Response, _ error) {
 	if mode != join.LeaveEvict && mode != join.LeaveDelete && mode != join.LeaveRelease {
@@ -73,7 +73,7 @@ func (l *leaves) leave(ctx context.Context, presented *x509.Certificate, mode jo
 			return response, err
 		}
 	}
-	return response, l.slot.release(ctx, claimID, store.ReasonLeft)
+	return response, l.slot.free(ctx, claimID, store.ReasonLeft)
 }
 
 // step takes one step of the drain, in which the DaemonSet pods follow all others.
@@ -96,14 +96,14 @@ func (l *leaves) step(ctx context.Context, claimID string, requested join.LeaveM
 	return l.daemons.Step(ctx, l.node.drainer(), mode, !l.slot.connected(), now)
 }
 
-// recordWithoutSlot releases a missing claim, so that a copy of the host's certificate cannot restore it later.
+// recordWithoutSlot frees a missing claim, so that a copy of the host's certificate cannot restore it later.
 func (l *leaves) recordWithoutSlot(ctx context.Context, presented *x509.Certificate) error {
 	_, claimID := pki.PoolOf(presented)
 	index, ok := store.IndexOf(l.o.Pool, presented.Subject.CommonName)
 	if !ok || claimID == "" {
 		return nil
 	}
-	return l.o.Store.Record(ctx, store.ReleaseOf(index, &store.Claim{ID: claimID, Joined: pki.IssuedAt(presented)}, store.ReasonLeft))
+	return l.o.Store.Record(ctx, store.OfClaim(index, &store.Claim{ID: claimID, Joined: pki.IssuedAt(presented)}, store.ReasonLeft))
 }
 
 // undoAbandonedLeave uncordons the Node of a connected host that has stopped requesting to leave, for example because it lost power

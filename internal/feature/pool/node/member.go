@@ -28,7 +28,7 @@ import (
 // apiTimeout bounds a read or an update of the slot's Lease.
 const apiTimeout = 5 * time.Second
 
-// Never is the Options.ReleaseAfter of a persistent pool, which releases no host for its absence.
+// Never is the Options.ReleaseAfter of a persistent pool, which frees no slot for its host's absence.
 const Never = time.Duration(math.MaxInt64)
 
 // DefaultReleaseAfter applies to a pool whose machines are replaced automatically: one with an autoscaler or a ProviderIDPrefix.
@@ -136,7 +136,7 @@ func (m *Member) Ready() error {
 // Machine returns the autoscaler's record for the machine of the slot's claim, as last read.
 func (m *Member) Machine() store.MachineRecord { return m.slot.lastRead().Machine }
 
-// Run serves the pool until ctx is canceled or the node fails. Stopping releases nothing.
+// Run serves the pool until ctx is canceled or the node fails. Stopping frees no slot.
 func (m *Member) Run(ctx context.Context) error {
 	defer m.o.Listener.Close()
 	defer m.o.PeerListener.Close()
@@ -222,8 +222,8 @@ func (m *Member) runSlot(ctx context.Context) error {
 			return err
 		}
 		// A placeholder also ends when its host returns.
-		if ended := m.slot.applyRecord(claim); ended.Released != "" {
-			m.retry(ctx, "free the slot", func(ctx context.Context) error { return m.free(ctx, ended) })
+		if ended := m.slot.applyRecord(claim); ended.Freed != "" {
+			m.retry(ctx, "free the slot", func(ctx context.Context) error { return m.clearSlot(ctx, ended) })
 		}
 	}
 	return nil
@@ -231,7 +231,7 @@ func (m *Member) runSlot(ctx context.Context) error {
 
 // serveClaim runs the node until the claim ends, the node fails or ctx is canceled.
 func (m *Member) serveClaim(ctx context.Context, claim *store.Claim) error {
-	if claim.Released != "" {
+	if claim.Freed != "" {
 		return nil
 	}
 	if claim.Lost {
@@ -255,12 +255,12 @@ func (m *Member) serveClaim(ctx context.Context, claim *store.Claim) error {
 	return <-done
 }
 
-// free removes what a released claim left in the cluster, and then frees the slot.
-func (m *Member) free(ctx context.Context, claim *store.Claim) error {
-	reason := claim.Released
+// clearSlot removes what a freed claim left in the cluster, and then the claim itself.
+func (m *Member) clearSlot(ctx context.Context, claim *store.Claim) error {
+	reason := claim.Freed
 	m.slot.acceptor.Load().Revoke()
 	// The Lease is marked even if the Secret could not be written.
-	if err := m.o.Store.Record(ctx, store.ReleaseOf(m.o.Slot, claim, reason)); err != nil {
+	if err := m.o.Store.Record(ctx, store.OfClaim(m.o.Slot, claim, reason)); err != nil {
 		return err
 	}
 	if err := m.node.remove(ctx); err != nil {
@@ -274,11 +274,11 @@ func (m *Member) free(ctx context.Context, claim *store.Claim) error {
 	if err != nil {
 		return err
 	}
-	if err := m.o.Store.Free(ctx, m.o.Slot, claim.ID, found[m.o.Slot]); err != nil {
+	if err := m.o.Store.Clear(ctx, m.o.Slot, claim.ID, found[m.o.Slot]); err != nil {
 		return err
 	}
-	m.metrics.releases.WithLabelValues(reason).Inc()
-	m.o.Logger.Info("Released the slot", "node", m.node.name, "hostname", claim.Hostname, "reason", reason)
+	m.metrics.freed.WithLabelValues(reason).Inc()
+	m.o.Logger.Info("Freed the slot", "node", m.node.name, "hostname", claim.Hostname, "reason", reason)
 	// From here on the slot can be claimed again, so a failed read must not repeat the removal.
 	m.retry(ctx, "read the slot", m.slot.refresh)
 	return nil

@@ -24,7 +24,7 @@ const (
 )
 
 type metrics struct {
-	requests, releases, forwarded *prometheus.CounterVec
+	requests, freed, forwarded *prometheus.CounterVec
 }
 
 // newMetrics registers the metrics of a Member. registerer may be nil.
@@ -49,7 +49,7 @@ func newMetrics(registerer prometheus.Registerer, pool string, claimed, connecte
 		requests: counter("tombolo_pool_requests_total", "Number of join, renewal and leave requests from hosts, by result.", "result",
 			resultJoined, resultInspected, resultRenewed, resultLeaving,
 			resultRefusedToken, resultRefusedFull, resultRefusedCertificate, resultRefusedRequest, resultFailed),
-		releases: counter("tombolo_pool_releases_total", "Number of times that the pool removed the host that this node pod served, which "+
+		freed: counter("tombolo_pool_releases_total", "Number of times that the pool removed the host that this node pod served, which "+
 			"frees the pod's slot for another host, by reason.", "reason",
 			store.ReasonAbsent, store.ReasonLeft, store.ReasonRevoked),
 		forwarded: counter("tombolo_pool_forwarded_connections_total", "Number of host connections that this node pod received and had to "+
@@ -61,7 +61,7 @@ func newMetrics(registerer prometheus.Registerer, pool string, claimed, connecte
 			"no node pod is running.", ConstLabels: labels},
 		func() float64 { return float64(view.poolSize()) })
 	if registerer != nil {
-		registerer.MustRegister(m.requests, m.releases, m.forwarded, size,
+		registerer.MustRegister(m.requests, m.freed, m.forwarded, size,
 			gauge("tombolo_pool_slot_claimed", "1 if a host has joined the pool and is assigned to this node pod, 0 if the pod's slot is "+
 				"free for a new host.", claimed),
 			gauge("tombolo_pool_release_paused", "1 while the pool postpones the removal of this node pod's disconnected host because "+

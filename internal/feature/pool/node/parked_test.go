@@ -89,14 +89,14 @@ func TestHostOfAParkedSlotConnectsOnceThePodRuns(t *testing.T) {
 	<-p.members[1].conns
 	secret, err := p.store.ReadSecret(t.Context())
 	p.must(err)
-	releases, err := store.ReleasesOf(secret)
+	freed, err := store.FreedClaimsOf(secret)
 	p.must(err)
-	if _, marked := p.lease(1).Annotations["tombolo.dev/pool-parked"]; marked || !releases.Slots[1].Since.IsZero() {
-		t.Errorf("the slot is still parked (%t), or its pod assumed an upgrade: %+v", marked, releases)
+	if _, marked := p.lease(1).Annotations["tombolo.dev/pool-parked"]; marked || !freed.Slots[1].Since.IsZero() {
+		t.Errorf("the slot is still parked (%t), or its pod assumed an upgrade: %+v", marked, freed)
 	}
 }
 
-func TestReleasedHostOfAParkedSlotLearnsItsRevocation(t *testing.T) {
+func TestFreedHostOfAParkedSlotLearnsItsRevocation(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.join(0)
 	host := p.join(0)

@@ -61,8 +61,8 @@ func TestPersistentPoolKeepsAnAbsentHost(t *testing.T) {
 		p.eventually("the slots were polled", func() bool { p.clock.Step(claimedPeriod); return p.reads.Load() > reads+2 })
 	}
 	p.eventually("the absence is published", func() bool { p.clock.Step(claimedPeriod); return p.slot(0).Absent })
-	if claim := p.slot(0).Claim; claim.Released != "" || p.members[0].absence.paused.Load() || !p.exists("nodes", "", "burst-0") {
-		t.Errorf("the slot was released or paused, or its Node is gone: %+v", claim)
+	if claim := p.slot(0).Claim; claim.Freed != "" || p.members[0].absence.paused.Load() || !p.exists("nodes", "", "burst-0") {
+		t.Errorf("the slot was freed or paused, or its Node is gone: %+v", claim)
 	}
 }
 
@@ -146,7 +146,7 @@ func TestCertificateFromAClockThatWasAheadLastsAsLongAsItsClaim(t *testing.T) {
 	p.requireRevoked(host)
 }
 
-func TestOnlyPoolsThatReplaceMachinesReleaseByDefault(t *testing.T) {
+func TestOnlyPoolsThatReplaceMachinesFreeByDefault(t *testing.T) {
 	for name, c := range map[string]struct {
 		options    Options
 		autoscaled bool

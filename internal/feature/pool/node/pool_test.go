@@ -153,10 +153,10 @@ func TestConnectionReachesItsSlotThroughAnyPod(t *testing.T) {
 	}
 }
 
-func TestAbsentHostIsReleasedAndTheNextInheritsNothing(t *testing.T) {
+func TestAbsentHostIsFreedAndTheNextInheritsNothing(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	first := p.join(0)
-	p.connect(p.join(0), 0) // without another host, the release would be paused
+	p.connect(p.join(0), 0) // without another host, the pause would keep the slot
 	conn := p.connect(first, 0)
 	<-p.members[0].conns
 	job := podOn("burst-0", "job")
@@ -164,12 +164,12 @@ func TestAbsentHostIsReleasedAndTheNextInheritsNothing(t *testing.T) {
 	p.must(p.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: v1.NamespaceNodeLease, Name: "burst-0"}}))
 
 	p.polls(20)
-	if claim := p.slot(0).Claim; claim == nil || claim.Released != "" {
+	if claim := p.slot(0).Claim; claim == nil || claim.Freed != "" {
 		t.Fatalf("a connected host has the claim %+v", claim)
 	}
 	p.must(conn.Close())
-	released := p.members[0].metrics.releases.WithLabelValues(store.ReasonAbsent)
-	p.advance("the slot is released", func() bool { return testutil.ToFloat64(released) == 1 })
+	freed := p.members[0].metrics.freed.WithLabelValues(store.ReasonAbsent)
+	p.advance("the slot is freed", func() bool { return testutil.ToFloat64(freed) == 1 })
 	_, err := p.api.CoordinationV1().Leases(v1.NamespaceNodeLease).Get(t.Context(), "burst-0", metav1.GetOptions{})
 	if p.slot(0).Claim != nil || p.exists("nodes", "", "burst-0") || p.exists("pods", "app", "job") || !apierrors.IsNotFound(err) || p.phaseAtDeletion.Load() != v1.PodFailed {
 		t.Errorf("something remains; claim = %+v, Lease: %v, phase of the pod = %v", p.slot(0).Claim, err, p.phaseAtDeletion.Load())
@@ -187,7 +187,7 @@ func TestAbsentHostIsReleasedAndTheNextInheritsNothing(t *testing.T) {
 	}
 }
 
-func TestOutagesReleaseNothing(t *testing.T) {
+func TestOutagesFreeNothing(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.join(0)
 	conn := p.connect(host, 0)
@@ -205,12 +205,12 @@ func TestOutagesReleaseNothing(t *testing.T) {
 	}
 }
 
-func TestHostThatNeverConnectsIsReleased(t *testing.T) {
+func TestHostThatNeverConnectsIsFreed(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.connect(p.join(0), 0)
 	p.join(0)
-	released := p.members[1].metrics.releases.WithLabelValues(store.ReasonAbsent)
-	p.eventually("the slot is released", func() bool { p.clock.Step(100 * time.Millisecond); return testutil.ToFloat64(released) == 1 })
+	freed := p.members[1].metrics.freed.WithLabelValues(store.ReasonAbsent)
+	p.eventually("the slot is freed", func() bool { p.clock.Step(100 * time.Millisecond); return testutil.ToFloat64(freed) == 1 })
 }
 
 func TestRevokedHostIsDisconnected(t *testing.T) {
@@ -218,7 +218,7 @@ func TestRevokedHostIsDisconnected(t *testing.T) {
 	host := p.join(0)
 	conn := p.connect(host, 0)
 	<-p.members[0].conns
-	p.must(p.store.Release(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
+	p.must(p.store.Free(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
 	if _, err := host.Renew(t.Context(), p.members[0].address, nil, "burst-0"); !errors.Is(err, join.ErrRevoked) {
 		t.Errorf("renewal before the next poll: %v", err)
 	}
@@ -310,8 +310,8 @@ func TestNewerFormatsAreNotModified(t *testing.T) {
 	_, err := p.api.CoordinationV1().Leases("ns").Update(t.Context(), lease, metav1.UpdateOptions{})
 	p.must(err)
 	p.join(1)
-	if err := p.store.Release(t.Context(), 0, "x", store.ReasonAbsent); !errdefs.IsFailedPrecondition(err) || p.slot(1).Claim == nil {
-		t.Errorf("release = %v, second claim = %+v", err, p.slot(1).Claim)
+	if err := p.store.Free(t.Context(), 0, "x", store.ReasonAbsent); !errdefs.IsFailedPrecondition(err) || p.slot(1).Claim == nil {
+		t.Errorf("free = %v, second claim = %+v", err, p.slot(1).Claim)
 	}
 	p.must(p.store.UpdateSecret(t.Context(), func(s *v1.Secret) (bool, error) { s.Data[keyVersion] = []byte("2"); return true, nil }))
 	if _, err := p.store.EnsureCA(t.Context(), "burst"); !errdefs.IsFailedPrecondition(err) {

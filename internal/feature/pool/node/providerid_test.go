@@ -108,7 +108,7 @@ func TestConcurrentJoinsNeverShareProviderID(t *testing.T) {
 		if err == nil {
 			joined++
 		}
-		if claim := p.slot(i).Claim; claim != nil && claim.Released == "" {
+		if claim := p.slot(i).Claim; claim != nil && claim.Freed == "" {
 			active++
 		}
 	}
@@ -129,7 +129,7 @@ func TestJoinWithdrawsClaimThatRacedForProviderID(t *testing.T) {
 	if err == nil || errors.Is(err, join.ErrRefused) || !strings.Contains(err.Error(), store.ErrContested.Error()) {
 		t.Errorf("got %v, want a temporary error", err)
 	}
-	if own, other := p.slot(0).Claim, p.slot(1).Claim; own != nil && own.Released == "" || !other.Active("other") {
+	if own, other := p.slot(0).Claim, p.slot(1).Claim; own != nil && own.Freed == "" || !other.Active("other") {
 		t.Errorf("the claims are %+v and %+v", own, other)
 	}
 }
@@ -148,14 +148,14 @@ func TestScaleDownTaintEndsPauseOfLastHost(t *testing.T) {
 	taint := v1.Taint{Key: taintScaleDown, Effect: v1.TaintEffectNoSchedule}
 	setTaints(taint)
 	p.polls(20)
-	if claim := p.slot(0).Claim; claim == nil || claim.Released != "" {
-		t.Fatal("a connected host was released")
+	if claim := p.slot(0).Claim; claim == nil || claim.Freed != "" {
+		t.Fatal("a connected host was freed")
 	}
 	setTaints()
 	p.must(conn.Close())
-	p.advance("the release is paused", m.absence.paused.Load)
+	p.advance("the pause keeps the slot", m.absence.paused.Load)
 	setTaints(taint)
-	p.advance("the slot is free", func() bool { return testutil.ToFloat64(m.metrics.releases.WithLabelValues(store.ReasonAbsent)) == 1 })
+	p.advance("the slot is free", func() bool { return testutil.ToFloat64(m.metrics.freed.WithLabelValues(store.ReasonAbsent)) == 1 })
 	if p.exists("nodes", "", "burst-0") {
 		t.Error("the Node still exists")
 	}

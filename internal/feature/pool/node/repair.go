@@ -93,7 +93,7 @@ func (r *repairer) leaseSource() *source {
 	}
 }
 
-// secretSource copies the tokens and the record of releases to the view.
+// secretSource copies the tokens and the record of freed claims to the view.
 func (r *repairer) secretSource() *source {
 	name := r.o.Store.SecretName()
 	observe := func(secret *v1.Secret) {
@@ -144,7 +144,7 @@ func (r *repairer) secretSource() *source {
 	}
 }
 
-// readSecret brings the view's copy of the record of releases up to date.
+// readSecret brings the view's copy of the record of freed claims up to date.
 func (r *repairer) readSecret(ctx context.Context) error {
 	secret, err := r.o.Store.ReadSecret(ctx)
 	if err != nil {
@@ -153,7 +153,7 @@ func (r *repairer) readSecret(ctx context.Context) error {
 	return r.observe(secret)
 }
 
-// observe takes over the CAs, the releases and the withdrawals in a version of the Secret, and requests a repair if that version lacks
+// observe takes over the CAs, the freed claims and the withdrawals in a version of the Secret, and requests a repair if that version lacks
 // something.
 func (r *repairer) observe(secret *v1.Secret) error {
 	r.view.setShape(secret)
@@ -163,10 +163,10 @@ func (r *repairer) observe(secret *v1.Secret) error {
 	if err := r.observeCAs(secret); err != nil {
 		return err
 	}
-	stored, err := store.ReleasesOf(secret)
+	stored, err := store.FreedClaimsOf(secret)
 	r.view.remember(stored)
 	r.view.rememberWithdrawals(secret, r.o.Clock.Now())
-	if changed, _ := r.repairSecret(secret.DeepCopy()); changed { // it fails only where ReleasesOf does
+	if changed, _ := r.repairSecret(secret.DeepCopy()); changed { // it fails only where FreedClaimsOf does
 		wakeup.Send(r.view.secretDamaged)
 	}
 	return err
@@ -190,7 +190,7 @@ func (r *repairer) observeCAs(secret *v1.Secret) error {
 	return err
 }
 
-// repairSecret adds the CAs, the releases and the withdrawals that this pod knows, and extends a CA that is due. It restores no token,
+// repairSecret adds the CAs, the freed claims and the withdrawals that this pod knows, and extends a CA that is due. It restores no token,
 // because an edit of the Secret deletes one without a record.
 func (r *repairer) repairSecret(secret *v1.Secret) (changed bool, _ error) {
 	trust := r.issuer.current.Load().Trust
@@ -209,12 +209,12 @@ func (r *repairer) repairSecret(secret *v1.Secret) (changed bool, _ error) {
 		return false, err
 	}
 	changed = trust.WriteTo(secret)
-	released, err := store.AddReleases(secret, r.view.released())
+	freed, err := store.AddFreedClaims(secret, r.view.freedClaims())
 	if err != nil {
 		return changed, err
 	}
 	withdrawn, err := store.AddWithdrawals(secret, r.view.withdrawn())
-	return changed || released || withdrawn, err
+	return changed || freed || withdrawn, err
 }
 
 // noteUpgrade handles a Lease or a Secret from release 0.2, which ended claims without a record. Their hosts must not get the slot back.
@@ -223,11 +223,11 @@ func (r *repairer) noteUpgrade(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	known := r.view.released()
+	known := r.view.freedClaims()
 	if slot.Address == slot.Recorder && (known.Complete || !known.Slots[r.o.Slot].Since.IsZero()) {
 		return nil
 	}
-	note := store.SlotReleases{Since: r.o.Clock.Now()}
+	note := store.FreedInSlot{Since: r.o.Clock.Now()}
 	if slot.Claim != nil {
 		note.Kept = slot.Claim.ID
 	}
@@ -236,8 +236,8 @@ func (r *repairer) noteUpgrade(ctx context.Context) error {
 }
 
 // inspectFreeSlot handles a Node that exists although the slot has no claim. If the Node has pods or a protecting annotation, or the
-// pool is persistent, a placeholder reserves the slot until the host returns or is released. Otherwise the Node is removed, so that the
-// next host inherits nothing.
+// pool is persistent, a placeholder reserves the slot until the host returns or the slot is freed. Otherwise the Node is removed, so that
+// the next host inherits nothing.
 func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 	if r.slot.claim() != nil {
 		return nil

@@ -51,7 +51,7 @@ func (p *testPool) whileStopped(index int, do func()) {
 func (p *testPool) loseClaimAndPod() { p.whileStopped(0, func() { p.replaceLease(0, nil) }) }
 
 func (p *testPool) revoke(index int) {
-	p.must(p.store.Release(p.t.Context(), index, p.slot(index).Claim.ID, store.ReasonRevoked))
+	p.must(p.store.Free(p.t.Context(), index, p.slot(index).Claim.ID, store.ReasonRevoked))
 	p.must(p.members[index].slot.refresh(p.t.Context()))
 	p.eventually("the slot is free", func() bool { return p.members[index].slot.claim() == nil })
 }
@@ -111,7 +111,7 @@ func TestJoinBeforeClaimRestoreDoesNotDisplaceTheHolder(t *testing.T) {
 	p.must(err)
 	p.replaceLease(0, map[string]string{annotationClaim: string(other)})
 	p.published().requireBack(host)
-	p.eventually("the other claim's release is stored", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), "other") })
+	p.eventually("the other claim is recorded as freed", func() bool { return strings.Contains(string(p.secretData()[keyFreedClaims]), "other") })
 }
 
 func TestSlotWithPodsIsReservedForItsHost(t *testing.T) {
@@ -124,7 +124,7 @@ func TestSlotWithPodsIsReservedForItsHost(t *testing.T) {
 	p.requireBack(host)
 }
 
-func TestReleaseOfAReservedSlotRevokesItsHost(t *testing.T) {
+func TestFreeingAReservedSlotRevokesItsHost(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.withPod()
 	p.clock.Step(time.Second)
@@ -174,7 +174,7 @@ func TestRevokedHostStaysRevoked(t *testing.T) {
 	p.revoke(0)
 	for what, data := range map[string]map[string][]byte{"restored": secret, "emptied": nil} {
 		p.setSecretData(data)
-		p.eventually("the "+what+" Secret is repaired", func() bool { return strings.Contains(string(p.secretData()[keyReleases]), store.ReasonRevoked) })
+		p.eventually("the "+what+" Secret is repaired", func() bool { return strings.Contains(string(p.secretData()[keyFreedClaims]), store.ReasonRevoked) })
 	}
 	p.loseClaimAndPod()
 	p.requireRevoked(host)
@@ -191,7 +191,7 @@ func TestHostOfARemovedSlotIsRevokedOnlyByARecord(t *testing.T) {
 	p.deleteLease(1)
 	p.eventually("the watch has the deletion", func() bool { _, exists := p.members[0].view.route(1); return !exists })
 	p.requireWaiting(host, "burst-1", "the slot has no Lease")
-	p.must(p.store.Record(t.Context(), store.ReleaseOf(1, claim, store.ReasonRevoked)))
+	p.must(p.store.Record(t.Context(), store.OfClaim(1, claim, store.ReasonRevoked)))
 	if p.connect(host, 0) != nil {
 		t.Error("the host was accepted")
 	}
@@ -209,35 +209,35 @@ func TestHostWaitsForASlotThatAnotherHostHasTaken(t *testing.T) {
 	}
 }
 
-// overflowRecord lets other hosts join slot 0 and be released, until the record has dropped the releases before theirs.
+// overflowRecord lets other hosts join slot 0 and be freed, until the record has dropped the claims before theirs.
 func (p *testPool) overflowRecord() {
-	for range releasesPerSlot + 1 {
+	for range freedPerSlot + 1 {
 		p.clock.Step(time.Second)
 		p.join(0)
 		p.revoke(0)
 	}
 }
 
-func TestReleasesOfOtherHostsDoNotRevokeAWaitingHost(t *testing.T) {
+func TestFreedClaimsOfOtherHostsDoNotRevokeAWaitingHost(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.join(0)
 	p.loseClaimAndPod()
 	p.overflowRecord()
-	p.requireWaiting(host, "burst-0", "older than the record of releases")
+	p.requireWaiting(host, "burst-0", "older than the record of freed claims")
 }
 
-func TestRevokedHostCannotReturnAfterItsReleaseIsDropped(t *testing.T) {
+func TestRevokedHostCannotReturnAfterItsFreedClaimIsDropped(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.withPod()
 	lease := p.lease(0).Annotations
 	p.revoke(0)
 	p.overflowRecord()
-	p.requireWaiting(host, "burst-0", "older than the record of releases")
+	p.requireWaiting(host, "burst-0", "older than the record of freed claims")
 
 	p.must(p.api.Tracker().Add(podOn("burst-0", "db")))
 	p.whileStopped(0, func() { p.replaceLease(0, lease) })
-	p.requireWaiting(host, "burst-0", "older than the record of releases")
-	if claim := p.slot(0).Claim; !claim.Lost || claim.Released != "" || !p.exists("pods", "app", "db") {
+	p.requireWaiting(host, "burst-0", "older than the record of freed claims")
+	if claim := p.slot(0).Claim; !claim.Lost || claim.Freed != "" || !p.exists("pods", "app", "db") {
 		t.Errorf("the restored claim was not replaced by a placeholder that keeps the pods: %+v", claim)
 	}
 }
@@ -245,10 +245,10 @@ func TestRevokedHostCannotReturnAfterItsReleaseIsDropped(t *testing.T) {
 // A pod of release 0.2 publishes its own address, and frees a slot without a record.
 func TestSlotClaimsOfAnOlderPod(t *testing.T) {
 	p := newTestPool(t, 1).published()
-	released := p.join(0)
+	freed := p.join(0)
 	p.clock.Step(time.Second)
 	p.whileStopped(0, func() { p.replaceLease(0, map[string]string{annotationAddress: "127.0.0.1:1"}) })
-	p.requireWaiting(released, "burst-0", "before the pool was upgraded")
+	p.requireWaiting(freed, "burst-0", "before the pool was upgraded")
 
 	kept := p.withPod()
 	p.clock.Step(time.Second)
@@ -258,7 +258,7 @@ func TestSlotClaimsOfAnOlderPod(t *testing.T) {
 		p.replaceLease(0, annotations)
 	})
 	p.loseClaimAndPod()
-	p.requireWaiting(released, "burst-0", "before the pool was upgraded")
+	p.requireWaiting(freed, "burst-0", "before the pool was upgraded")
 	p.requireBack(kept)
 }
 
@@ -281,7 +281,7 @@ func TestProtectedNodeWithoutPodsOutlastsItsLostClaim(t *testing.T) {
 func TestClockThatStepsBackBeforeARevocationRevokesNoLaterHost(t *testing.T) {
 	for name, revoke := range map[string]func(*testPool){
 		"of a reserved slot": func(p *testPool) {
-			p.must(p.store.Record(p.t.Context(), store.ReleaseOf(0, p.members[0].placeholder(0), store.ReasonRevoked)))
+			p.must(p.store.Record(p.t.Context(), store.OfClaim(0, p.members[0].placeholder(0), store.ReasonRevoked)))
 		},
 		"of all hosts": func(p *testPool) { p.must(p.store.RevokeMissing(p.t.Context(), "")) },
 	} {
@@ -292,7 +292,7 @@ func TestClockThatStepsBackBeforeARevocationRevokesNoLaterHost(t *testing.T) {
 			host := p.withPod()
 			p.clock.SetTime(p.clock.Now().Add(-time.Hour))
 			p.loseClaimAndPod()
-			if claim := p.slot(0).Claim; claim == nil || claim.Released != "" {
+			if claim := p.slot(0).Claim; claim == nil || claim.Freed != "" {
 				t.Fatalf("the slot is not reserved: %+v", claim)
 			}
 			p.requireBack(host)
@@ -304,13 +304,13 @@ func TestClockThatStepsBackBeforeARevocationRevokesNoLaterHost(t *testing.T) {
 
 func TestMissingClaimIsRevokedAfterTheClockHasSteppedBack(t *testing.T) {
 	p := newTestPool(t, 1).published()
-	p.must(p.store.Record(t.Context(), store.ReleaseOf(0, p.members[0].placeholder(0), store.ReasonRevoked)))
+	p.must(p.store.Record(t.Context(), store.OfClaim(0, p.members[0].placeholder(0), store.ReasonRevoked)))
 	p.clock.Step(time.Minute)
 	host := p.join(0)
 	claimID := p.slot(0).Claim.ID
 	p.loseClaimAndPod()
 	p.clock.SetTime(p.clock.Now().Add(-time.Hour))
-	p.must(p.store.Release(t.Context(), 0, claimID, store.ReasonRevoked))
+	p.must(p.store.Free(t.Context(), 0, claimID, store.ReasonRevoked))
 	p.clock.Step(time.Hour)
 	p.requireRevoked(host)
 }

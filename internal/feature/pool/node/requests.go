@@ -111,7 +111,7 @@ func refusal(err error) (result string, response joinproto.Response) {
 		response.Revoked = true
 		return resultRefusedCertificate, response
 	case errors.Is(err, errNotMoving):
-	case !errors.Is(err, store.ErrStarting) && !errors.Is(err, store.ErrReleasing) && !errors.Is(err, store.ErrContested):
+	case !errors.Is(err, store.ErrStarting) && !errors.Is(err, store.ErrFreeing) && !errors.Is(err, store.ErrContested):
 		response.Refusal = "internal error; see the log of the pool's pods"
 	}
 	response.Temporary = true

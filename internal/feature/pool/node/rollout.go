@@ -93,7 +93,7 @@ func (r *rollout) readyCondition(ctx context.Context) (none v1.NodeCondition, _ 
 func (r *rollout) begin(ctx context.Context) error {
 	r.revision = os.Getenv(revisionVariable)
 	claim := r.slot.claim()
-	if claim == nil || claim.Lost || claim.Released != "" {
+	if claim == nil || claim.Lost || claim.Freed != "" {
 		r.set(nil, false)
 		return nil
 	}
@@ -133,7 +133,7 @@ func (r *rollout) begin(ctx context.Context) error {
 
 func (r *rollout) awaits() bool {
 	slot := r.slot.lastRead()
-	return slot.Awaited && slot.Claim != nil && slot.Claim.Released == ""
+	return slot.Awaited && slot.Claim != nil && slot.Claim.Freed == ""
 }
 
 // run waits for the Node, and then records that the pod's revision has passed.
@@ -156,7 +156,7 @@ func (r *rollout) hasPassed() bool {
 }
 
 // wait returns when the Node is Ready, the claim has ended, an administrator has ended the wait, or ctx is canceled. For a revision that
-// has passed before, it also returns when the host stays away, so that hosts that fail together with their pods are still released.
+// has passed before, it also returns when the host stays away, so that hosts that fail together with their pods still lose their slots.
 func (r *rollout) wait(ctx context.Context) {
 	lastContact := r.o.Clock.Now()
 	nextEvent := lastContact.Add(returnTimeout)

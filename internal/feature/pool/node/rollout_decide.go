@@ -80,7 +80,7 @@ func lostNeighbors(slots []store.Slot, index int) (above, below bool) {
 	upper, lower := math.MaxInt, -1
 	for _, slot := range slots {
 		switch {
-		case slot.Claim == nil || slot.Claim.Released != "" || slot.Absent && !slot.Awaited:
+		case slot.Claim == nil || slot.Claim.Freed != "" || slot.Absent && !slot.Awaited:
 		case slot.Index > index && slot.Index < upper:
 			upper, above = slot.Index, slot.Absent
 		case slot.Index < index && slot.Index > lower:

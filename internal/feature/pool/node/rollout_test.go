@@ -209,7 +209,7 @@ func TestOneHostThatVanishesWithItsPodBlocksNoRollout(t *testing.T) {
 	p.withReadyHosts()
 	p.whileStopped(1, func() {})
 	p.awaitReadiness(1, nil)
-	p.advance("the absent host is released", func() bool { return p.slot(1).Claim == nil })
+	p.advance("the absent host is freed", func() bool { return p.slot(1).Claim == nil })
 }
 
 func TestSecondHostThatVanishesWithItsPodStopsTheRollout(t *testing.T) {
@@ -220,7 +220,7 @@ func TestSecondHostThatVanishesWithItsPodStopsTheRollout(t *testing.T) {
 	p.whileStopped(0, func() {})
 	p.awaitReadiness(0, errHostsLost)
 	if err := p.members[1].Ready(); err != nil || !p.members[1].rollout.explainsAbsence() {
-		t.Errorf("the first pod is not ready (%v), or would release its host", err)
+		t.Errorf("the first pod is not ready (%v), or would free its slot", err)
 	}
 	p.connect(hosts[1], 1)
 	p.awaitReadiness(0, nil)
@@ -238,7 +238,7 @@ func TestHostThatCannotConnectToANewPodStopsTheRolloutAndKeepsItsSlot(t *testing
 		}
 		p.polls(4)
 	}
-	if err := p.members[1].Ready(); err == nil || p.slot(1).Claim == nil || p.slot(1).Claim.Released != "" {
+	if err := p.members[1].Ready(); err == nil || p.slot(1).Claim == nil || p.slot(1).Claim.Freed != "" {
 		t.Errorf("readiness = %v, claim = %+v", err, p.slot(1).Claim)
 	}
 }
@@ -281,7 +281,7 @@ func (p *testPool) loseHosts(revision string, indexes ...int) {
 	}
 }
 
-// newPoolAtRevision returns a pool of four Ready Nodes, in which two absent hosts pause no release.
+// newPoolAtRevision returns a pool of four Ready Nodes, in which two absent hosts cause no pause.
 func newPoolAtRevision(t *testing.T, revision string) (*testPool, []*link.Certificates) {
 	t.Setenv(revisionVariable, revision)
 	p := newTestPool(t, 4).published()
@@ -303,7 +303,7 @@ func TestRolloutStopsInTheFirstBatchUntilARevisionWorks(t *testing.T) {
 			p.replace("fixed", 2, 3)
 			for _, index := range []int{2, 3} {
 				if p.connect(hosts[index], index) == nil {
-					t.Fatalf("the host of slot %d was released", index)
+					t.Fatalf("the host of slot %d was freed", index)
 				}
 				p.reportReady(index, v1.ConditionTrue)
 				p.awaitReadiness(index, nil)
@@ -324,12 +324,12 @@ func TestRollbackDoesNotWaitForLostHosts(t *testing.T) {
 	}
 }
 
-func TestFailoverReleasesHostsThatFailedWithTheirPods(t *testing.T) {
+func TestFailoverFreesHostsThatFailedWithTheirPods(t *testing.T) {
 	p, _ := newPoolAtRevision(t, "good")
 	p.loseHosts("good", 2, 3)
 	for _, index := range []int{2, 3} {
 		p.awaitReadiness(index, nil)
-		p.advance("the absent host is released", func() bool { return p.slot(index).Claim == nil })
+		p.advance("the absent host is freed", func() bool { return p.slot(index).Claim == nil })
 	}
 }
 

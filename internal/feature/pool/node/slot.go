@@ -126,7 +126,7 @@ func (s *slotState) refreshWith(ctx context.Context, change func(*store.Slot) bo
 	}
 	s.last = now
 	claim := now.Claim
-	if claim == nil && s.current == nil || claim != nil && claim.Released == "" && s.current.Active(claim.ID) {
+	if claim == nil && s.current == nil || claim != nil && claim.Freed == "" && s.current.Active(claim.ID) {
 		return nil
 	}
 	s.current, s.notAfter = claim, time.Time{}
@@ -144,23 +144,23 @@ func (s *slotState) isOutdated(slot store.Slot) bool {
 // reconcile corrects a slot that was just read with what this pod knows, and reports whether that changed it.
 func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	stored, held := *slot, s.claim()
-	if slot.Claim != nil && slot.Claim.Released != "" {
-		s.view.remember(store.ReleaseOf(s.o.Slot, slot.Claim, slot.Claim.Released))
+	if slot.Claim != nil && slot.Claim.Freed != "" {
+		s.view.remember(store.OfClaim(s.o.Slot, slot.Claim, slot.Claim.Freed))
 	}
 	held = s.applyRecord(held)
-	if held != nil && held.Released == "" && !slot.Claim.Continues(held.ID) {
+	if held != nil && held.Freed == "" && !slot.Claim.Continues(held.ID) {
 		s.o.Logger.Warn("Restoring the claim that the slot's Lease has lost", "node", s.node.name, "hostname", held.Hostname)
 		if other := slot.Claim; other != nil && other.Joined.After(held.Joined) {
-			// That host joined in the gap, and has never had a pod. The release lets it join again.
-			s.view.remember(store.ReleaseOf(s.o.Slot, &store.Claim{ID: other.ID, Joined: held.Joined}, store.ReasonRevoked))
+			// That host joined in the gap, and has never had a pod. The record lets it join again.
+			s.view.remember(store.OfClaim(s.o.Slot, &store.Claim{ID: other.ID, Joined: held.Joined}, store.ReasonRevoked))
 			wakeup.Send(s.view.secretDamaged)
 		}
 		slot.Claim, slot.Awaited = held, s.lastRead().Awaited
 	}
 	slot.Claim = s.applyRecord(slot.Claim)
-	// A restored Lease can hold a claim whose release the record has dropped.
-	if c := slot.Claim; c != nil && c.Released == "" && !held.Active(c.ID) && c.Joined.Before(s.view.released().Slots[s.o.Slot].Dropped) {
-		s.o.Logger.Warn("The slot's claim is older than the record of releases; reserving the slot", "node", s.node.name, "hostname", c.Hostname)
+	// A restored Lease can hold a freed claim that the record has dropped.
+	if c := slot.Claim; c != nil && c.Freed == "" && !held.Active(c.ID) && c.Joined.Before(s.view.freedClaims().Slots[s.o.Slot].Dropped) {
+		s.o.Logger.Warn("The slot's claim is older than the record of freed claims; reserving the slot", "node", s.node.name, "hostname", c.Hostname)
 		slot.Claim = s.placeholder(s.o.Slot)
 	}
 	if s.published.Load() {
@@ -177,28 +177,28 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	return !reflect.DeepEqual(stored, *slot)
 }
 
-// applyRecord returns claim, marked as released if the record says so. claim may be nil.
+// applyRecord returns claim, marked as freed if the record says so. claim may be nil.
 func (s *slotState) applyRecord(claim *store.Claim) *store.Claim {
-	if claim == nil || claim.Released != "" {
+	if claim == nil || claim.Freed != "" {
 		return claim
 	}
-	marked, known := *claim, s.view.released()
-	marked.Released = known.Slots[s.o.Slot].Reason(claim.ID, claim.Joined)
-	if marked.Released == "" && (claim.Joined.Before(known.All) || slices.Contains(known.Tokens, claim.Token)) {
-		marked.Released = store.ReasonRevoked
+	marked, known := *claim, s.view.freedClaims()
+	marked.Freed = known.Slots[s.o.Slot].Reason(claim.ID, claim.Joined)
+	if marked.Freed == "" && (claim.Joined.Before(known.All) || slices.Contains(known.Tokens, claim.Token)) {
+		marked.Freed = store.ReasonRevoked
 	}
 	return &marked
 }
 
 // placeholder returns a claim that reserves a slot for its unknown host.
 func (e *env) placeholder(index int) *store.Claim {
-	joined := e.view.released().JoinTime(index, e.o.Clock.Now())
+	joined := e.view.freedClaims().JoinTime(index, e.o.Clock.Now())
 	return &store.Claim{Version: store.FormatVersion, ID: rand.Text(), Node: store.NodeName(e.o.Pool, index), Joined: joined, Lost: true}
 }
 
-// release ends a claim and notifies runSlot.
-func (s *slotState) release(ctx context.Context, claimID, reason string) error {
-	if err := s.o.Store.Release(ctx, s.o.Slot, claimID, reason); err != nil {
+// free ends a claim and notifies runSlot.
+func (s *slotState) free(ctx context.Context, claimID, reason string) error {
+	if err := s.o.Store.Free(ctx, s.o.Slot, claimID, reason); err != nil {
 		return err
 	}
 	return s.refresh(ctx)

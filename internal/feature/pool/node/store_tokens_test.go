@@ -63,7 +63,7 @@ func TestSingleUseTokenAdmitsOneOfConcurrentJoins(t *testing.T) {
 	joins.Wait()
 	active := 0
 	for i := range p.members {
-		if claim := p.slot(i).Claim; claim != nil && claim.Released == "" {
+		if claim := p.slot(i).Claim; claim != nil && claim.Freed == "" {
 			active++
 		}
 	}
@@ -79,7 +79,7 @@ func TestFullPoolDoesNotUseUpAToken(t *testing.T) {
 	if _, err := link.Join(t.Context(), p.members[0].address, nil, token, p.request()); err == nil {
 		t.Fatal("a full pool admitted a host")
 	}
-	p.must(p.store.Release(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
+	p.must(p.store.Free(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
 	p.advance("the slot is free", func() bool { return p.slot(0).Claim == nil })
 	if _, err := link.Join(t.Context(), p.members[0].address, nil, token, p.request()); err != nil {
 		t.Errorf("joining with another key: %v", err)

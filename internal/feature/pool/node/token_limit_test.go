@@ -129,7 +129,7 @@ func TestConcurrentAndRepeatedJoinsStayWithinUses(t *testing.T) {
 	joins.Wait()
 	active := 0
 	for i := range p.members {
-		if claim := p.slot(i).Claim; claim != nil && claim.Released == "" {
+		if claim := p.slot(i).Claim; claim != nil && claim.Freed == "" {
 			active++
 		}
 	}

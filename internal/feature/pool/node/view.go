@@ -40,8 +40,8 @@ type view struct {
 	addresses map[int]string
 	// relays holds the connections that this pod has opened, or is opening, to the pods of other slots.
 	relays map[*trackedRelay]struct{}
-	// releases holds every release that this pod has seen, even if the Secret has lost it.
-	releases store.Releases
+	// freed holds every freed claim that this pod has seen, even if the Secret has lost it.
+	freed store.FreedClaims
 	// withdrawals does the same for the deletions and the uses of tokens.
 	withdrawals store.Withdrawals
 	// secretDamaged signals that the Secret may lack something that this pod knows.
@@ -96,23 +96,23 @@ func (v *view) isBeyondSize(index int) bool {
 	return index >= v.size
 }
 
-func (v *view) remember(r store.Releases) {
+func (v *view) remember(r store.FreedClaims) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.releases = v.releases.Merge(r)
+	v.freed = v.freed.Merge(r)
 }
 
-func (v *view) released() store.Releases {
+func (v *view) freedClaims() store.FreedClaims {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.releases
+	return v.freed
 }
 
-// rememberWithdrawals takes over the withdrawals in a version of the Secret, after remember has taken over its releases.
+// rememberWithdrawals takes over the withdrawals in a version of the Secret, after remember has taken over its freed claims.
 func (v *view) rememberWithdrawals(secret *v1.Secret, now time.Time) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.withdrawals = v.withdrawals.Merge(secret, v.releases, now)
+	v.withdrawals = v.withdrawals.Merge(secret, v.freed, now)
 }
 
 func (v *view) withdrawn() store.Withdrawals {

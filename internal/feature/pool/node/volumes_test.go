@@ -183,11 +183,11 @@ func TestJoinWaitsWhileVolumesAreUnreadable(t *testing.T) {
 
 var errVolumesForbidden = apierrors.NewForbidden(v1.Resource("persistentvolumes"), "", errors.New("no permission"))
 
-func TestReleasedSlotAdmitsNoHostWhileVolumesAreUnreadable(t *testing.T) {
+func TestFreedSlotAdmitsNoHostWhileVolumesAreUnreadable(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	p.requireJoinAs("burst-0")
 	p.volumesError.Store(errVolumesForbidden)
-	p.must(p.store.Release(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
+	p.must(p.store.Free(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonRevoked))
 	p.eventually("the slot is free, or an event names the permission", func() bool {
 		p.clock.Step(100 * time.Millisecond)
 		return p.slot(0).Claimable() || p.hasEvent(metav1.NamespaceDefault, reasonKept, "get and list persistentvolumes")

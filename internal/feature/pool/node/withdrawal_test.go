@@ -103,25 +103,25 @@ func TestHostThatLeftWithoutItsSlotCannotReturn(t *testing.T) {
 	if status, err := host.Leave(t.Context(), p.members[0].address, nil, join.LeaveEvict); err != nil || !status.Left {
 		t.Fatalf("leaving: %+v, %v", status, err)
 	}
-	if claim := p.slot(0).Claim; claim.Released != "" {
-		t.Errorf("the other host's claim was released: %+v", claim)
+	if claim := p.slot(0).Claim; claim.Freed != "" {
+		t.Errorf("the other host's claim was freed: %+v", claim)
 	}
 	p.revoke(0)
 	p.requireRevoked(host)
 }
 
 // The pool rejects such a host, so it cannot take over the placeholder, and its absence is the pool's own doing.
-func TestReleaseOfAPlaceholderDoesNotRevokeAHostOlderThanTheRecord(t *testing.T) {
+func TestFreeingAPlaceholderDoesNotRevokeAHostOlderThanTheRecord(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.join(0)
 	lease := p.lease(0).Annotations
 	p.loseClaimAndPod()
 	p.overflowRecord()
-	for range 2 { // the second restore finds the release of the first placeholder
+	for range 2 { // the second restore finds the first placeholder freed
 		p.clock.Step(time.Second)
 		p.whileStopped(0, func() { p.replaceLease(0, maps.Clone(lease)) })
-		p.must(p.store.Release(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonAbsent))
+		p.must(p.store.Free(t.Context(), 0, p.slot(0).Claim.ID, store.ReasonAbsent))
 		p.advance("the slot is free", func() bool { return p.slot(0).Claim == nil })
-		p.requireWaiting(host, "burst-0", "older than the record of releases")
+		p.requireWaiting(host, "burst-0", "older than the record of freed claims")
 	}
 }

@@ -75,7 +75,7 @@ func (r Rotation) checkHosts(ctx context.Context, next poolca.ID) error {
 	if err != nil {
 		return err
 	}
-	releases, err := store.ReleasesOf(secret)
+	freed, err := store.FreedClaimsOf(secret)
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (r Rotation) checkHosts(ctx context.Context, next poolca.ID) error {
 	if err != nil {
 		return err
 	}
-	lines := neededTokens(oldTokens(store.TokensOf(secret), next), releases, r.Clock.Now())
+	lines := neededTokens(oldTokens(store.TokensOf(secret), next), freed, r.Clock.Now())
 	for _, o := range obstaclesIn(slots, next) {
 		lines = append(lines, o.String())
 	}
@@ -126,7 +126,7 @@ func (r Rotation) revokeObstacles(ctx context.Context, next poolca.ID) error {
 	tokens := store.TokensOf(secret)
 	obstacles := slices.DeleteFunc(obstaclesIn(slots, next), func(o obstacle) bool { return o.hasJoinedWith(tokens, next) })
 	for _, o := range obstacles {
-		if err := r.Store.Release(ctx, o.slot.Index, o.slot.Claim.ID, store.ReasonRevoked); err != nil {
+		if err := r.Store.Free(ctx, o.slot.Index, o.slot.Claim.ID, store.ReasonRevoked); err != nil {
 			return fmt.Errorf("revoking node %s: %w", o.slot.Claim.Node, err)
 		}
 		fmt.Fprintf(r.Out, "node %s revoked\n", o.slot.Claim.Node)
@@ -135,7 +135,7 @@ func (r Rotation) revokeObstacles(ctx context.Context, next poolca.ID) error {
 		return nil
 	}
 	_, err = r.await(ctx, func(slots []store.Slot) bool {
-		return !slices.ContainsFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Claim.Released != "" })
+		return !slices.ContainsFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Claim.Freed != "" })
 	})
 	if err != nil {
 		return err

@@ -29,7 +29,7 @@ func (o obstacle) String() string {
 
 // hostsOf returns the slots whose claim has not ended.
 func hostsOf(slots []store.Slot) []store.Slot {
-	return slices.DeleteFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Claim.Released != "" })
+	return slices.DeleteFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Claim.Freed != "" })
 }
 
 // obstaclesIn returns the hosts that keep the rotation to the CA next from finishing.
@@ -89,9 +89,9 @@ func isUsable(token store.Token, now time.Time) bool {
 }
 
 // neededTokens describes the tokens with which a machine that has no slot is expected to join. A host that leaves at each shutdown
-// has only its release to show for it.
-func neededTokens(tokens []store.Token, releases store.Releases, now time.Time) (lines []string) {
-	left := releases.TokensThatLeft()
+// has only its freed claim to show for it.
+func neededTokens(tokens []store.Token, freed store.FreedClaims, now time.Time) (lines []string) {
+	left := freed.TokensThatLeft()
 	for _, token := range tokens {
 		switch {
 		case !isUsable(token, now):

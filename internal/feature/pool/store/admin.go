@@ -83,7 +83,7 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 	return err
 }
 
-// optionalColumns is true if a table shows its last columns. They are omitted unless a row needs them, which keeps the released format.
+// optionalColumns is true if a table shows its last columns. They are omitted unless a row needs them, which keeps the format stable.
 type optionalColumns bool
 
 func (shown optionalColumns) format(cells ...string) string {
@@ -103,7 +103,7 @@ func (slot Slot) State() string {
 	switch c := slot.Claim; {
 	case c.ID == "":
 		return "unreadable"
-	case c.Released != "":
+	case c.Freed != "":
 		return "releasing"
 	case c.Lost:
 		return "reserved"
@@ -156,7 +156,7 @@ func (r Revocation) Parse() (_ Revocation, err error) {
 	return r, nil
 }
 
-// Revoke deletes the selected tokens, releases the selected slots, and prints a line for each. It can be repeated.
+// Revoke deletes the selected tokens, frees the selected slots, and prints a line for each. It can be repeated.
 func (s *Store) Revoke(ctx context.Context, r Revocation, out io.Writer) error {
 	// The tokens go first, so that a revoked host cannot join again in between.
 	deleted, err := s.deleteTokens(ctx, r, out)
@@ -183,7 +183,7 @@ func (s *Store) Revoke(ctx context.Context, r Revocation, out io.Writer) error {
 		reason, nothing = ReasonAbsent, "no host of the pool is absent"
 	}
 	for _, slot := range slots {
-		if err := s.Release(ctx, slot.Index, slot.Claim.ID, reason); err != nil {
+		if err := s.Free(ctx, slot.Index, slot.Claim.ID, reason); err != nil {
 			errs = append(errs, fmt.Errorf("revoking node %s: %w", slot.Claim.Node, err))
 			continue
 		}

@@ -18,7 +18,7 @@ const (
 type Protection string
 
 // The values of Protection. A slot has no record while its host is connected. Only an autoscaler of release 0.10 writes Unprotected, for
-// which a pod of that release releases the slot while the machine may still run.
+// which a pod of that release frees the slot while the machine may still run.
 const (
 	ProtectionUnknown Protection = ""
 	Protected         Protection = "protected"

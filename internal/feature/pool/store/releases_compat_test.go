@@ -18,19 +18,19 @@ func TestRelease03RecordOfReleasesKeepsEveryField(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := ReleasesOf(&v1.Secret{Data: map[string][]byte{"releases": data}})
+	got, err := FreedClaimsOf(&v1.Secret{Data: map[string][]byte{"releases": data}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	at := func(minute int) time.Time { return time.Date(2026, 12, 1, 0, minute, 0, 0, time.UTC) }
-	want := Releases{Complete: true, All: at(5), Tokens: []string{"leaked"}, Slots: map[int]SlotReleases{
-		0: {Dropped: at(11), Last: []release{
+	want := FreedClaims{Complete: true, All: at(5), Tokens: []string{"leaked"}, Slots: map[int]FreedInSlot{
+		0: {Dropped: at(11), Last: []freedClaim{
 			{ID: "claim1-token", Joined: at(11).UnixMilli(), Reason: ReasonLeft},
 			{ID: "claim2-token", Joined: at(12).UnixMilli(), Reason: ReasonRevoked},
 			{ID: "claim3-token", Joined: at(13).UnixMilli(), Reason: ReasonAbsent},
 			{ID: "claim4-token", Joined: at(14).UnixMilli(), Reason: ReasonLeft},
 		}},
-		1: {Before: at(20), Last: []release{{ID: "placeholder", Joined: at(20).UnixMilli(), Reason: ReasonRevoked}}},
+		1: {Before: at(20), Last: []freedClaim{{ID: "placeholder", Joined: at(20).UnixMilli(), Reason: ReasonRevoked}}},
 		2: {Since: at(30), Kept: "kept"},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {

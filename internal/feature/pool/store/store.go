@@ -102,7 +102,7 @@ func (s *Store) EnsureCA(ctx context.Context, pool string) (ca *pki.CA, err erro
 			return false, err
 		}
 		secret.Data = dataOf(ca)
-		return AddReleases(secret, Releases{Complete: true})
+		return AddFreedClaims(secret, FreedClaims{Complete: true})
 	})
 	return ca, err
 }

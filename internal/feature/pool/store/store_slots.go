@@ -40,7 +40,7 @@ const (
 	annotationUnready = "tombolo.dev/pool-unready"
 	// annotationOverdue repeats the address of a pod whose host has been absent for releaseAfter. A new address voids it too.
 	annotationOverdue = "tombolo.dev/pool-overdue"
-	// annotationRecorder repeats the address of a pod that records its releases. A Lease from release 0.2 lacks it.
+	// annotationRecorder repeats the address of a pod that records the claims that it frees. A Lease from release 0.2 lacks it.
 	annotationRecorder = "tombolo.dev/pool-recorder"
 	// annotationVolume names a PersistentVolume for which a free slot is kept.
 	annotationVolume = "tombolo.dev/pool-volume"
@@ -54,7 +54,7 @@ const (
 	annotationParked = "tombolo.dev/pool-parked"
 )
 
-// Reasons for releasing a slot.
+// Reasons for freeing a slot.
 const (
 	ReasonAbsent  = "absent"
 	ReasonLeft    = "left"
@@ -65,12 +65,12 @@ const (
 var (
 	ErrBadRequest = errors.New("invalid request")
 	// ErrContested is temporary: a retry finds the key or the provider ID either free or held.
-	ErrContested = errors.New("another claim with this key or provider ID is being created or released")
+	ErrContested = errors.New("another claim with this key or provider ID is being created or freed")
 	ErrFull      = errors.New("the pool is full")
 	// ErrStarting means that the pool's only free slots have pods that have never run.
 	ErrStarting = errors.New("the pods of the pool's free slots have not started yet")
-	// ErrReleasing means that the pool has no free slot, but will have one when a Node has been removed.
-	ErrReleasing = errors.New("the pool has no free slot until the one that is being released is free")
+	// ErrFreeing means that the pool has no free slot, but will have one when a Node has been removed.
+	ErrFreeing = errors.New("the pool has no free slot until it has removed the Node of a former host")
 )
 
 // Slot is one node name of a pool.
@@ -88,7 +88,7 @@ type Slot struct {
 	Witnessed bool
 	// Unready is true if the slot's pod last found the host connected, but the Node not Ready.
 	Unready bool
-	// Overdue is true if the slot's pod would have released the absent host by now, but leaves that to the autoscaler.
+	// Overdue is true if the slot's pod would have freed the absent host's slot by now, but leaves that to the autoscaler.
 	Overdue bool
 	// Protection is the autoscaler's record for an absent host, and Machine its record for the machine of the active claim.
 	Protection Protection
@@ -106,7 +106,7 @@ type Slot struct {
 	Move   Move
 
 	lease *coordinationv1.Lease
-	// unreadable is set if the claim is damaged or has a newer format. Such a slot is neither claimed nor released.
+	// unreadable is set if the claim is damaged or has a newer format. Such a slot is neither claimed nor freed.
 	unreadable error
 }
 
@@ -131,8 +131,8 @@ type Claim struct {
 	Labels map[string]string `json:"labels,omitempty"`
 	// Machine is the TokenLimit.Machine of the token. A claim that is restored from a certificate lacks it.
 	Machine string `json:"machine,omitempty"`
-	// Released is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
-	Released string `json:"released,omitempty"`
+	// Freed is the reason for which the claim has ended. Its certificates are revoked, but the Node may still exist.
+	Freed string `json:"released,omitempty"`
 	// Lost marks a placeholder, which reserves a slot whose Node has pods for the unknown host that runs them. Replaces is the ID of
 	// the placeholder that a restored claim took over.
 	Lost     bool   `json:"lost,omitempty"`
@@ -145,12 +145,12 @@ func TokenOf(claimID string) string {
 	return token
 }
 
-// Active reports whether c has this ID and has not been released. c may be nil.
-func (c *Claim) Active(id string) bool { return c != nil && c.ID == id && c.Released == "" }
+// Active reports whether c has this ID and has not been freed. c may be nil.
+func (c *Claim) Active(id string) bool { return c != nil && c.ID == id && c.Freed == "" }
 
-// HeldBy reports whether c was created for this key and has not been released. c may be nil.
+// HeldBy reports whether c was created for this key and has not been freed. c may be nil.
 func (c *Claim) HeldBy(key []byte) bool {
-	return c != nil && c.Released == "" && bytes.Equal(c.Key, key)
+	return c != nil && c.Freed == "" && bytes.Equal(c.Key, key)
 }
 
 // Continues reports whether c has this ID, or took over the placeholder that had it. c may be nil.
@@ -385,12 +385,12 @@ func (s *Store) RepeatClaim(ctx context.Context, claim Claim) (*Claim, error) {
 	return nil, ErrUsedToken
 }
 
-// CheckUnique returns an error if another claim has the provider ID of claim. A released claim counts, because its Node may exist.
+// CheckUnique returns an error if another claim has the provider ID of claim. A freed claim counts, because its Node may exist.
 func CheckUnique(slots []Slot, claim *Claim) error {
 	for _, slot := range slots {
 		switch other := slot.Claim; {
 		case claim.ProviderID == "" || other == nil || other.ID == claim.ID || other.ProviderID != claim.ProviderID:
-		case other.Released != "":
+		case other.Freed != "":
 			return ErrContested
 		default:
 			return fmt.Errorf("%w: node %s already has the provider ID %s: if that was this machine, run tombolo token revoke %[2]s",
@@ -441,15 +441,15 @@ func chooseSlot(slots []Slot, size int, key []byte) (Slot, error) {
 		case slot.Kept():
 		case slot.Claim == nil:
 			exhausted = ErrStarting
-		case slot.Claim.Released != "":
-			exhausted = ErrReleasing
+		case slot.Claim.Freed != "":
+			exhausted = ErrFreeing
 		}
 	}
 	return Slot{}, exhausted
 }
 
-// Free removes a claim from its slot, and sets Slot.Volume.
-func (s *Store) Free(ctx context.Context, index int, claimID, volume string) error {
+// Clear removes a freed claim from its slot, and sets Slot.Volume.
+func (s *Store) Clear(ctx context.Context, index int, claimID, volume string) error {
 	return s.UpdateSlot(ctx, index, func(slot *Slot) bool {
 		if slot.Claim == nil || slot.Claim.ID != claimID {
 			return false

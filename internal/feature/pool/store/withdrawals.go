@@ -25,7 +25,7 @@ const (
 // pods merge all that they see and write them back. A token that is only missing has not been withdrawn. A value is never modified.
 type Withdrawals struct {
 	tokens map[string]withdrawal
-	// revoked is Releases.Tokens, which is the only record that release 0.3 has left.
+	// revoked is FreedClaims.Tokens, which is the only record that release 0.3 has left.
 	revoked []string
 }
 
@@ -71,8 +71,8 @@ func pruneDeletions(secret *v1.Secret, now time.Time) {
 	}
 }
 
-// Merge returns w with the withdrawals in a version of the Secret and in the record of releases, and without those of expired tokens.
-func (w Withdrawals) Merge(secret *v1.Secret, releases Releases, now time.Time) Withdrawals {
+// Merge returns w with the withdrawals in a version of the Secret and in the record of freed claims, and without those of expired tokens.
+func (w Withdrawals) Merge(secret *v1.Secret, freed FreedClaims, now time.Time) Withdrawals {
 	merged := map[string]withdrawal{}
 	maps.Copy(merged, w.tokens)
 	for _, token := range TokensOf(secret) {
@@ -84,7 +84,7 @@ func (w Withdrawals) Merge(secret *v1.Secret, releases Releases, now time.Time) 
 		merged[id] = withdrawal{expires: expires, deleted: true}
 	}
 	maps.DeleteFunc(merged, func(_ string, each withdrawal) bool { return now.After(each.expires) })
-	return Withdrawals{tokens: merged, revoked: releases.Tokens}
+	return Withdrawals{tokens: merged, revoked: freed.Tokens}
 }
 
 // mergeKeys returns stored, followed by the uses in known that it lacks. A key occurs once per use.

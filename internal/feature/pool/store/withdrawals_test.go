@@ -51,12 +51,12 @@ func TestAddWithdrawals(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			secret := secretWith(tc.restored)
-			known := Withdrawals{}.Merge(secretWith(tc.seen), Releases{}, now).Merge(secret, Releases{}, now)
+			known := Withdrawals{}.Merge(secretWith(tc.seen), FreedClaims{}, now).Merge(secret, FreedClaims{}, now)
 			changed, err := AddWithdrawals(secret, known)
 			if diff := cmp.Diff(secretWith(tc.want).Data, secret.Data); diff != "" || err != nil || changed == maps.Equal(tc.restored, tc.want) {
 				t.Errorf("changed = %t, %v; data (-want +got):\n%s", changed, err, diff)
 			}
-			if changed, err := AddWithdrawals(secret, known.Merge(secret, Releases{}, now)); changed || err != nil {
+			if changed, err := AddWithdrawals(secret, known.Merge(secret, FreedClaims{}, now)); changed || err != nil {
 				t.Errorf("the second repair: changed = %t, %v", changed, err)
 			}
 		})

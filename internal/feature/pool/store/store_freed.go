@@ -15,20 +15,20 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// keyReleases is the Secret's key for the record of releases.
-const keyReleases = "releases"
+// keyFreedClaims is the Secret's key for the record of freed claims.
+const keyFreedClaims = "releases"
 
-// ReleasesOf returns the record of releases in secret.
-func ReleasesOf(secret *v1.Secret) (r Releases, _ error) {
-	if data, ok := secret.Data[keyReleases]; ok && json.Unmarshal(data, &r) != nil {
-		return Releases{}, fmt.Errorf("the key %s of the Secret %s is damaged: restore or remove it: %w", keyReleases, secret.Name, errdefs.ErrFailedPrecondition)
+// FreedClaimsOf returns the record of freed claims in secret.
+func FreedClaimsOf(secret *v1.Secret) (r FreedClaims, _ error) {
+	if data, ok := secret.Data[keyFreedClaims]; ok && json.Unmarshal(data, &r) != nil {
+		return FreedClaims{}, fmt.Errorf("the key %s of the Secret %s is damaged: restore or remove it: %w", keyFreedClaims, secret.Name, errdefs.ErrFailedPrecondition)
 	}
 	return r, nil
 }
 
-// AddReleases merges r into the record of a Secret, and reports whether that changed it.
-func AddReleases(secret *v1.Secret, r Releases) (changed bool, _ error) {
-	stored, err := ReleasesOf(secret)
+// AddFreedClaims merges r into the record of a Secret, and reports whether that changed it.
+func AddFreedClaims(secret *v1.Secret, r FreedClaims) (changed bool, _ error) {
+	stored, err := FreedClaimsOf(secret)
 	if err != nil {
 		return false, err
 	}
@@ -37,23 +37,23 @@ func AddReleases(secret *v1.Secret, r Releases) (changed bool, _ error) {
 	if err := errors.Join(beforeErr, err); err != nil || bytes.Equal(before, after) {
 		return false, err
 	}
-	secret.Data[keyReleases] = after
+	secret.Data[keyFreedClaims] = after
 	return true, nil
 }
 
-// Record adds r to the record of releases.
-func (s *Store) Record(ctx context.Context, r Releases) error {
+// Record adds r to the record of freed claims.
+func (s *Store) Record(ctx context.Context, r FreedClaims) error {
 	return s.UpdateSecret(ctx, func(secret *v1.Secret) (bool, error) {
 		if _, err := s.ParseCA(secret); err != nil {
 			return false, err
 		}
-		return AddReleases(secret, r)
+		return AddFreedClaims(secret, r)
 	})
 }
 
-// Release ends a claim and revokes its certificates. The slot's Member then removes the Node and frees the slot. Release can be
+// Free ends a claim and revokes its certificates. The slot's Member then removes the Node and clears the slot. Free can be
 // repeated.
-func (s *Store) Release(ctx context.Context, index int, claimID, reason string) error {
+func (s *Store) Free(ctx context.Context, index int, claimID, reason string) error {
 	var recording error
 	err := s.UpdateSlot(ctx, index, func(slot *Slot) bool {
 		claim := slot.Claim
@@ -62,12 +62,12 @@ func (s *Store) Release(ctx context.Context, index int, claimID, reason string) 
 			recording = s.recordMissing(ctx, index, claimID, reason)
 			return false
 		}
-		if claim.Released != "" {
-			recording = s.Record(ctx, ReleaseOf(index, claim, claim.Released))
+		if claim.Freed != "" {
+			recording = s.Record(ctx, OfClaim(index, claim, claim.Freed))
 			return false
 		}
 		// A damaged Secret must not keep a revoked host connected, so the Lease is marked in any case.
-		claim.Released, recording = reason, s.Record(ctx, ReleaseOf(index, claim, reason))
+		claim.Freed, recording = reason, s.Record(ctx, OfClaim(index, claim, reason))
 		return true
 	})
 	return errors.Join(err, recording)
@@ -75,12 +75,12 @@ func (s *Store) Release(ctx context.Context, index int, claimID, reason string) 
 
 func (s *Store) recordMissing(ctx context.Context, index int, claimID, reason string) error {
 	return s.UpdateSecret(ctx, func(secret *v1.Secret) (bool, error) {
-		stored, err := ReleasesOf(secret)
+		stored, err := FreedClaimsOf(secret)
 		_, caErr := s.ParseCA(secret)
 		if err := errors.Join(err, caErr); err != nil || stored.Slots[index].Lists(claimID) {
 			return false, err
 		}
-		return AddReleases(secret, ReleaseOf(index, &Claim{ID: claimID, Joined: s.clock.Now()}, reason))
+		return AddFreedClaims(secret, OfClaim(index, &Claim{ID: claimID, Joined: s.clock.Now()}, reason))
 	})
 }
 
@@ -88,18 +88,18 @@ func (s *Store) recordMissing(ctx context.Context, index int, claimID, reason st
 // token, or all if token is empty.
 func (s *Store) RevokeMissing(ctx context.Context, token string) error {
 	if token == "" {
-		return s.Record(ctx, Releases{All: s.clock.Now().Truncate(time.Millisecond)})
+		return s.Record(ctx, FreedClaims{All: s.clock.Now().Truncate(time.Millisecond)})
 	}
-	return s.Record(ctx, Releases{Tokens: []string{token}})
+	return s.Record(ctx, FreedClaims{Tokens: []string{token}})
 }
 
-// ReleasedTokens returns the IDs of the tokens that have a claim among the recent releases.
-func (s *Store) ReleasedTokens(ctx context.Context) (map[string]bool, error) {
+// FreedTokens returns the IDs of the tokens that have a claim among those recently freed.
+func (s *Store) FreedTokens(ctx context.Context) (map[string]bool, error) {
 	secret, err := s.ReadSecret(ctx)
 	if err != nil {
 		return nil, err
 	}
-	record, err := ReleasesOf(secret)
+	record, err := FreedClaimsOf(secret)
 	tokens := map[string]bool{}
 	for _, slot := range record.Slots {
 		for _, r := range slot.Last {
