@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"runtime/debug"
 	"testing"
+
+	"github.com/tombolo-dev/tombolo/test/released"
 )
 
 var update = flag.Bool("update", false, "write the version to the chart, the Dockerfile and the docs")
@@ -26,6 +28,12 @@ func TestDefault(t *testing.T) {
 		if got := Default(&debug.BuildInfo{Main: debug.Module{Version: module}}); got != want {
 			t.Errorf("the module version %q results in %q, want %q", module, got, want)
 		}
+	}
+}
+
+func TestSkewSpansOneRelease(t *testing.T) {
+	if last := released.Last().Version; OldestHost != last {
+		t.Errorf("OldestHost is %s, but the last release is %s", OldestHost, last)
 	}
 }
 

@@ -59,13 +59,13 @@ groups:
       # Needs kube-state-metrics. Such a Node stays Ready, so no other alert reports it.
       - alert: TomboloPodStartBlocked
         expr: |
-          max by (node) (kube_node_status_condition{condition="PodStartBlocked", status="true"}) == 1
+          max by (node) (kube_node_status_condition{condition=~"PodStartBlocked|HostOutdated", status="true"}) == 1
           and on (node) kube_node_info{kubelet_version=~".+-tombolo.*"}
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Pods cannot start on a host.
-          description: Node {{ $labels.node }} takes no new pods. The message of its condition PodStartBlocked states the cause.
+          description: Node {{ $labels.node }} takes no new pods. The message of its condition PodStartBlocked or HostOutdated states the cause.
       - alert: TomboloPLEGStalled
         expr: |
           max by (node) (

@@ -67,7 +67,7 @@ func Ask(ctx context.Context, dial Dial, serverName string, token Token, request
 	return exchange(ctx, dial, tokenConfig(serverName, token), request, joinproto.Request{
 		TokenID:    token.ID,
 		Secret:     token.secret[:],
-		Pools:      request.ProviderID == "",
+		Pools:      true,
 		Hostname:   request.Hostname,
 		ProviderID: request.ProviderID,
 	})
@@ -168,7 +168,6 @@ func roundTrip(ctx context.Context, dial Dial, config *tls.Config, message joinp
 		if message.Inspect {
 			return response, fmt.Errorf("%w: only a pool describes its tokens", ErrRefused)
 		}
-		message.Pools, message.Hostname = false, ""
 	}
 	if err := joinproto.Send(secured, message); err != nil {
 		return response, fmt.Errorf("sending the request: %w", errors.Join(ctx.Err(), err))
@@ -181,8 +180,6 @@ func roundTrip(ctx context.Context, dial Dial, config *tls.Config, message joinp
 	switch reason := safetext.Printable(response.Refusal); {
 	case reason == "":
 		return response, nil
-	case message.ProviderID != "" && strings.Contains(reason, joinproto.OutdatedHost):
-		return response, fmt.Errorf("%w: the pool's release does not support provider IDs: upgrade the pool, or omit --provider-id", ErrRefused)
 	case response.Temporary:
 		return response, fmt.Errorf("the node failed to handle the request: %s", reason)
 	case response.Revoked:

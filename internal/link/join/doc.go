@@ -25,9 +25,7 @@
 // # Stored formats
 //
 // A Store's directory has ca.crt, ca.key, node-NAME.crt and node-NAME.key in PEM, and the token hashes and issued certificates in
-// ledger.json, without a version field. An older node rejects unknown fields in that file and in join messages. An added field would
-// prevent a rollback to such a node or a join with it, so a host sends the fields for pools only to a pool. A pool rejects a host that
-// predates pools.
+// ledger.json, without a version field.
 //
 // In ledger.json, certificates is [] in a new store, and null after a revocation. Every release preserves that difference.
 //

@@ -56,12 +56,8 @@ func askStub(t *testing.T, caName string, request Request, response string) ([]s
 	return <-received, err
 }
 
-// A node of release 0.1 rejects a request with any other field.
-func TestSingleNodeReceivesNoPoolFields(t *testing.T) {
-	got, err := askStub(t, "tombolo pool", Request{Hostname: "vm"}, "") // the CA of a host that is named pool
-	if want := []string{"request", "secret", "tokenID"}; !slices.Equal(got, want) {
-		t.Errorf("fields = %v, want %v (join: %v)", got, want, err)
-	}
+func TestMissingResponseIsExplained(t *testing.T) {
+	_, err := askStub(t, "tombolo edge-1", Request{}, "")
 	if err == nil || !strings.Contains(err.Error(), "closed the connection without a response") {
 		t.Errorf("error without a response = %v", err)
 	}
@@ -69,13 +65,10 @@ func TestSingleNodeReceivesNoPoolFields(t *testing.T) {
 
 func TestProviderIDIsNeverDroppedSilently(t *testing.T) {
 	request := Request{ProviderID: "aws:///a/i-1"}
-	if got, err := askStub(t, "tombolo edge-1", request, ""); len(got) > 0 || !errors.Is(err, ErrRefused) {
+	if got, err := askStub(t, "tombolo pool", request, ""); len(got) > 0 || !errors.Is(err, ErrRefused) { // a host that is named pool
 		t.Errorf("a single node received %v: %v", got, err)
 	}
-	// A pool of release 0.2 sends this response to a request without the field pools.
-	got, err := askStub(t, "tombolo pool burst", request,
-		`{"refusal":"invalid request: this token is for a pool, which the host's release does not support: upgrade tombolo on the host"}`)
-	if slices.Contains(got, "pools") || !errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), "upgrade the pool") {
-		t.Errorf("an older pool received %v: %v", got, err)
+	if got, err := askStub(t, "tombolo pool burst", request, `{"refusal":"no"}`); !slices.Contains(got, "providerID") {
+		t.Errorf("a pool received %v: %v", got, err)
 	}
 }

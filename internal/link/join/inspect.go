@@ -18,7 +18,7 @@ type TokenInfo struct {
 	UsedUp bool
 }
 
-// Inspect requests the description of a token, without using it. A single node and an older pool return ErrRefused.
+// Inspect requests the description of a token, without using it. A single node returns ErrRefused.
 func Inspect(ctx context.Context, dial Dial, serverName string, token Token) (TokenInfo, error) {
 	request := joinproto.Request{TokenID: token.ID, Secret: token.secret[:], Inspect: true}
 	response, err := roundTrip(ctx, dial, tokenConfig(serverName, token), request)

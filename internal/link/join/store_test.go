@@ -256,7 +256,6 @@ func TestRestoredStoreDoesNotReportARevocation(t *testing.T) {
 		if err := os.WriteFile(path, data, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		// Older hosts recognize a revocation by its text.
 		_, err := s.Check(renewed)
 		if !errdefs.IsPermissionDenied(err) || errors.Is(err, rejection.ErrRevoked) || strings.Contains(err.Error(), "revoked") {
 			t.Errorf("a connection with the backup from %s: %v, want a rejection that is no revocation", name, err)

@@ -3,6 +3,6 @@
 
 // Package hostid distinguishes machines that have the same host certificate, as a VM and its clone do.
 //
-// A joined host describes its machine in an additional ALPN entry of a reverse link. That entry is never negotiated, so an older node
-// ignores it, but the TLS handshake protects it. It guards against accidents only: the holder of the key can claim anything.
+// A joined host describes its machine in an additional ALPN entry of a reverse link. That entry is never negotiated, but the TLS
+// handshake protects it. It guards against accidents only: the holder of the key can claim anything.
 package hostid

@@ -11,7 +11,7 @@ const (
 	copiedPrefix = "tombolo-machine/1/copied/"
 )
 
-// Machine is a host's description of its machine. The zero value is an unknown machine, such as that of an older host.
+// Machine is a host's description of its machine. The zero value is an unknown machine, such as that of a host that has not joined.
 type Machine struct {
 	// ID is opaque, and is sent unencrypted.
 	ID string

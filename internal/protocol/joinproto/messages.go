@@ -21,15 +21,13 @@ type Request struct {
 	// Request is the PEM-encoded CSR of a join or a renewal.
 	Request []byte `json:"request"`
 	// Pools is true if the host can connect to a pool. Hostname identifies the machine to the pool's operator.
-	// Only pools receive these fields, because older nodes reject unknown ones.
 	Pools    bool   `json:"pools,omitempty"`
 	Hostname string `json:"hostname,omitempty"`
-	// ProviderID is the requested spec.providerID of the Node. It replaces Pools, so that an older pool, which would
-	// ignore the ID, rejects the join.
+	// ProviderID is the requested spec.providerID of the Node. With it, release 0.10 omits Pools.
 	ProviderID string `json:"providerID,omitempty"`
 	// Leave, if set, is the join.LeaveMode of a request to leave a pool.
 	Leave string `json:"leave,omitempty"`
-	// Inspect requests a description of the token and changes nothing. It replaces the CSR, so that an older pool rejects the request.
+	// Inspect requests a description of the token and changes nothing. It replaces the CSR.
 	Inspect bool `json:"inspect,omitempty"`
 	// Move makes a renewal request a certificate of the CA that replaces the pool's current one.
 	Move bool `json:"move,omitempty"`

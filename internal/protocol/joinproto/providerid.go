@@ -9,9 +9,6 @@ import (
 	"strings"
 )
 
-// OutdatedHost is part of a pool's refusal of a join without Request.Pools. Released pools send this text, so it must not change.
-const OutdatedHost = "this token is for a pool, which the host's release does not support"
-
 var providerIDPrefix = regexp.MustCompile(`^[a-z][a-z0-9+.-]*://[\w./:@=+~()-]*$`)
 
 // maxProviderID fits the longest IDs, which are Azure's.

@@ -23,8 +23,6 @@
 // An application that fills a relay's receive buffer with small writes during an outage can wait as long. That buffer has a fixed size, so
 // the kernel may drop the last segments, and the application's own TCP then backs off. No data is lost.
 //
-// An older node or host closes a silent connection after 15 s.
-//
 // # Connections that cannot recover
 //
 // A link does not wait for the timeout in these cases:

@@ -34,6 +34,8 @@ tests:
       - {series: 'kube_node_info{node="bad", kubelet_version="v1.37.0-tombolo.v1.0.0"}', values: 1x30}
       - {series: 'kube_node_status_condition{node="bad", condition="PodStartBlocked", status="true"}', values: 1x9 0x9}
       - {series: 'kube_node_status_condition{node="bad", condition="PodStartBlocked", status="false"}', values: 0x9 1x9}
+      - {series: 'kube_node_info{node="old", kubelet_version="v1.37.0-tombolo.v1.0.0"}', values: 1x30}
+      - {series: 'kube_node_status_condition{node="old", condition="HostOutdated", status="true"}', values: 1x9 0x9}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 4m
@@ -42,6 +44,7 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPodStartBlocked", severity="warning", node="bad"}', value: 1}
+          - {labels: 'ALERTS{alertstate="firing", alertname="TomboloPodStartBlocked", severity="warning", node="old"}', value: 1}
       - expr: ALERTS{alertstate="firing"}
         eval_time: 11m
         exp_samples: []

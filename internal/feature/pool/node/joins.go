@@ -48,7 +48,7 @@ func (j *joins) join(ctx context.Context, request joinproto.Request, from net.Ad
 	case err != nil:
 		return none, err
 	case !request.Pools && request.ProviderID == "":
-		return none, fmt.Errorf("%w: %s: upgrade tombolo on the host", store.ErrBadRequest, joinproto.OutdatedHost)
+		return none, fmt.Errorf("%w: the host's release does not support pools: upgrade tombolo on the host", store.ErrBadRequest)
 	case csr.Subject.CommonName != "":
 		return none, fmt.Errorf("%w: the pool assigns the host's name: omit --name, and run tombolo host reset if the host has joined a single node", store.ErrBadRequest)
 	}

@@ -36,8 +36,7 @@
 //     fails.
 //   - .tombolo.upgrade, beside the binary, has the candidate (tombolo), the replaced binary (previous) and the last failure (failure.json).
 //     A record of another version is ignored.
-//   - It also has a new binary's crashes (probation.json) and an interrupted upload (partial-SHA256). An older host ignores both. A record
-//     of another version reverts nothing.
-//   - An older host may read the probation, but ignore its bootID and the fatal error of the last process (crash.log).
+//   - It also has a new binary's crashes (probation.json) and an interrupted upload (partial-SHA256).
+//     The fatal error of the last process is in crash.log. A record of another version reverts nothing.
 //   - The node recognizes an inconclusive failure and a declined upgrade by the reason, so a reason must keep its wording.
 package host

@@ -7,8 +7,7 @@
 // healthy with the new binary for the soak time. A host that cannot start pods is a canary only for other such hosts.
 //
 // A node keeps its upgrade lock for an hour after its host has soaked, and records in the lock's phase whether the host is healthy. It
-// records a disconnect at once, because a pool stops the node of a host that stays disconnected. Older nodes ignore these phases, apart
-// from their expiry.
+// records a disconnect at once, because a pool stops the node of a host that stays disconnected.
 //
 // The package calls the host only after a connection is established and during an upgrade. All state belongs to one goroutine.
 //
@@ -16,13 +15,17 @@
 //
 // The node confirms a new binary once the host reports the right hash, has kept its connection for 10 s and reaches the container runtime.
 // If the runtime reported NetworkReady before the transfer, it must still do so, unless the node process has restarted in between. The
-// same holds for a test sandbox that started, which an older host does not run. A restart of the host or its node resets the soak timer,
-// and a lost link pauses the timer.
+// same holds for a test sandbox that started. A restart of the host or its node resets the soak timer, and a lost link pauses the timer.
 //
 // The binary is compressed with gzip. The node adapts the transfer rate to the link's latency, aiming to add at most 100 ms to other calls.
-// An interrupted transfer resumes, unless the node or the host is too old for that. After a transfer that made no progress, the backoff
-// starts at 1 minute and doubles up to a day. If the transfer sent at most 64 KiB, the backoff starts at 30 s and grows by a quarter up to
-// an hour. If a node process crashes during a transfer, the rollout continues within 2 minutes.
+// An interrupted transfer resumes. After a transfer that made no progress, the backoff starts at 1 minute and doubles up to a day. If the
+// transfer sent at most 64 KiB, the backoff starts at 30 s and grows by a quarter up to an hour. If a node process crashes during a
+// transfer, the rollout continues within 2 minutes.
+//
+// # Outdated hosts
+//
+// An outdated host (internal/version) takes its turn like any other. It rejects the transfer while its offline engine runs, so the node
+// pauses that engine once it holds the upgrade lock. A protected pod does not postpone the upgrade, and a failure stops no other host's.
 //
 // # Failures
 //
@@ -42,8 +45,9 @@
 // hosts down without a crash slows to one canary in six hours. A host does not count as missing if its Node is cordoned or being scaled
 // down when it disconnects.
 //
-// A host that cannot start pods after its upgrade is unexplained if its node does not know whether it could before, as after an older host
-// or a restart of the node process. It keeps its lock until it starts pods or another host has soaked. Two such hosts stop the rollout.
+// A host that cannot start pods after its upgrade is unexplained if its node does not know whether it could before, as for an outdated
+// host or after a restart of the node process. It keeps its lock until it starts pods or another host has soaked. Two such hosts stop the
+// rollout.
 //
 // A host that reports a false state can delay or stop the rollout, but cannot affect which binary another host gets.
 //
@@ -51,9 +55,7 @@
 //
 // The Lease's annotation tombolo.dev/host-upgrades has each node's upgrade lock or failure under the key "turns", in JSON with version "1".
 // With another version, no upgrade starts. The ConfigMap with the Lease's name has annotations for the limit on parallel upgrades and the
-// soak time, which override the Lease's if the node can read the ConfigMap. An older node keeps a lock in the phase suspect, and counts it
-// toward the limit until it expires. It also drops the fields blocked and unexplained, which the lock's own node restores at its
-// next write.
+// soak time, which override the Lease's if the node can read the ConfigMap.
 //
 // The Node's annotation tombolo.dev/host-upgrade-postponed has the time at which a protected pod first postponed the pending upgrade, in
 // JSON with version "1". A protected pod that starts during a transfer cancels the transfer. One that starts when the new binary already

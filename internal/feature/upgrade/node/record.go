@@ -47,8 +47,7 @@ type upgradeLock struct {
 	Target  string    `json:"target"`
 	Phase   phase     `json:"phase"`
 	Expires time.Time `json:"expires,omitzero"`
-	// Until is when the node releases a lock in the phase healthy. It is separate from Expires, because an older node counts every unexpired
-	// lock toward the limit on parallel upgrades.
+	// Until is when the node releases a lock in the phase healthy. Such a lock has no Expires.
 	Until time.Time `json:"until,omitzero"`
 	// Blocked is set while the host cannot start pods, unless that counts against the new binary. Such a host is a canary only for other
 	// blocked hosts.

@@ -31,7 +31,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// UpgradeService replaces the host's binary. It is optional: an older host returns UNIMPLEMENTED.
+// UpgradeService replaces the host's binary. It must keep working with the hosts of every release since 0.3.
 //
 // An upgrade restarts the host process twice. After Upload, the new binary runs on trial, and the old one is still installed. After
 // Confirm, the new binary is installed and starts again. A trial that fails or times out restarts the old binary, and so does a
@@ -98,7 +98,7 @@ func (c *upgradeServiceClient) Confirm(ctx context.Context, in *ConfirmRequest, 
 // All implementations must embed UnimplementedUpgradeServiceServer
 // for forward compatibility.
 //
-// UpgradeService replaces the host's binary. It is optional: an older host returns UNIMPLEMENTED.
+// UpgradeService replaces the host's binary. It must keep working with the hosts of every release since 0.3.
 //
 // An upgrade restarts the host process twice. After Upload, the new binary runs on trial, and the old one is still installed. After
 // Confirm, the new binary is installed and starts again. A trial that fails or times out restarts the old binary, and so does a
