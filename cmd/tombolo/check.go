@@ -159,7 +159,7 @@ func (o *checkOptions) options() check.Options {
 		Network:             o.network(),
 		Offline:             check.Offline(o.node.offline),
 		Registration:        o.registration(),
-		ResolvConf:          &o.node.resolvConf.path,
+		ResolvConf:          &o.node.pods.resolvConf,
 		ImagesViaCluster:    o.node.images.ViaCluster,
 	}
 }
@@ -169,7 +169,7 @@ func (o *checkOptions) network() check.Network {
 	n, _ := o.node.network.validate() // checkOptions.validate has already reported the errors
 	return check.Network{
 		Mode: n.Mode, Pool: n.Pool, PodCIDRs: n.PodCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway, Expose: n.Expose,
-		PodToPod: n.PodToPod, PreserveSourceIP: n.PreserveSourceIP, ClusterDNS: o.node.clusterDNS,
+		PodToPod: n.PodToPod, PreserveSourceIP: n.PreserveSourceIP, ClusterDNS: o.node.pods.clusterDNS,
 		NetworkPolicy: n.NetworkPolicy, IgnoreNetworkPolicy: n.IgnoreNetworkPolicy,
 	}
 }

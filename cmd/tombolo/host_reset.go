@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -47,7 +46,7 @@ Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead
   tombolo host reset --force --config /etc/tombolo/host.yaml`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := o.complete(cmd, p); err != nil {
+			if err := usage(o.complete(cmd, p)); err != nil {
 				return err
 			}
 			return o.run(cmd.Context(), p)
@@ -62,15 +61,6 @@ Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead
 		"config file of 'tombolo host' (kind "+kindHost+"), which supplies the values for --containerd, --root and --pod-logs-dir")
 	fs.BoolVar(&o.force, "force", false, "kill running pods without a grace period, and continue if containerd is unreachable")
 	return cmd
-}
-
-// complete fills the unset flags from --config and validates them.
-func (o *hostResetOptions) complete(cmd *cobra.Command, p *process) error {
-	if err := p.locateHost(cmd, o.config); err != nil {
-		return err
-	}
-	o.containerd = socketPath(o.containerd)
-	return usage(slices.Concat(checkAbsolute("containerd", o.containerd), checkAbsolute("root", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir)))
 }
 
 func (o *hostResetOptions) run(ctx context.Context, p *process) error {

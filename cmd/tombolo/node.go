@@ -4,7 +4,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,25 +108,17 @@ func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logg
 
 // providerOptions returns the node's options, except for its registry and health checks.
 func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.Config, logger *slog.Logger) provider.Options {
-	return provider.Options{
+	options := provider.Options{
 		Name:                 o.name,
 		ProviderID:           o.providerID,
 		HostIPs:              s.hostIPs,
 		AddressType:          s.addressType,
 		Labels:               o.labels,
 		Taints:               s.taints,
-		MaxPods:              cmp.Or(o.maxPods, -1),
 		Capacity:             s.capacity,
-		MaxParallelStarts:    o.maxParallelStarts,
-		MaxParallelPulls:     o.maxParallelPulls,
-		SeccompProfileDir:    o.seccompDir,
-		NoPodCgroups:         !o.cgroupsPerQOS,
 		Kubernetes:           config,
 		CertDir:              o.identity.certDir,
 		ClusterID:            o.clusterID,
-		ClusterDNS:           o.clusterDNS,
-		ClusterDomain:        o.clusterDomain,
-		ResolvConf:           &o.resolvConf.path,
 		Network:              s.network,
 		IssuedServing:        o.identity.rotateServing,
 		ServingSigner:        o.identity.servingSigner,
@@ -138,10 +129,7 @@ func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.
 		PoolSecret:           o.pool.secretName,
 		Images:               provider.Images(o.images),
 		StaticPods:           s.static,
-		UnsafeSysctls:        o.unsafeSysctls,
 		CSI:                  o.trust.csiPolicy(o.pool.name != ""),
-		MaxPIDs:              max(o.maxPIDs, 0),
-		LimitedSwap:          o.swapBehavior == limitedSwap,
 		ShutdownGracePeriods: s.shutdown,
 		Eviction:             s.eviction,
 		Offline:              provider.Offline(o.offline),
@@ -155,6 +143,8 @@ func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.
 		Clock:                p.clock,
 		Logger:               logger,
 	}
+	o.pods.applyTo(&options)
+	return options
 }
 
 // hostOptions returns the options for connecting to the host.
@@ -190,9 +180,9 @@ func (o *nodeOptions) tls() kubeletapi.TLSOptions {
 // checkFiles rejects unusable files at startup. Otherwise some of them would be read only once the API server is reachable.
 func (o *nodeOptions) checkFiles() error {
 	problems := []error{o.tls().Check(), o.images.checkFiles()}
-	if o.seccompDir != "" {
-		if info, err := os.Stat(o.seccompDir); err != nil || !info.IsDir() {
-			problems = append(problems, fmt.Errorf("--seccomp-profile-dir %q: must be an existing directory", o.seccompDir))
+	if o.pods.seccompDir != "" {
+		if info, err := os.Stat(o.pods.seccompDir); err != nil || !info.IsDir() {
+			problems = append(problems, fmt.Errorf("--seccomp-profile-dir %q: must be an existing directory", o.pods.seccompDir))
 		}
 	}
 	return errors.Join(problems...)

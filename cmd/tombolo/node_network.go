@@ -6,17 +6,14 @@ package main
 import (
 	"fmt"
 	"net/netip"
-	"path"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
-	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/provider"
 )
@@ -138,18 +135,4 @@ func parseCIDRs(texts []string, validate func([]netip.Prefix) error) (cidrs []ne
 		return nil, nil
 	}
 	return cidrs, validate(cidrs)
-}
-
-// resolvConfOptions holds --resolv-conf.
-type resolvConfOptions struct{ path string }
-
-func (o *resolvConfOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.path, "resolv-conf", resolvconfengine.DefaultPath,
-		"resolver configuration file on the host that is the basis for the pods' DNS configuration; \"\" to inherit nothing. If the default "+
-			"file points to the local stub of systemd-resolved, pods get systemd-resolved's upstream DNS servers instead")
-}
-
-func (o *resolvConfOptions) check() []error {
-	return errorIf(o.path != "" && (!path.IsAbs(o.path) || !utf8.ValidString(o.path) || strings.ContainsRune(o.path, 0)),
-		`--resolv-conf %q: must be an absolute path on the host, or "" to inherit nothing`, o.path)
 }

@@ -25,7 +25,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/bytesize"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
-	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
@@ -36,13 +35,6 @@ import (
 const (
 	defaultKubeletAddress = "0.0.0.0"
 	defaultKubeletPort    = 10250
-	defaultMaxPods        = 110
-)
-
-// Values of --memory-swap-behavior, as in the kubelet's memorySwap.swapBehavior.
-const (
-	noSwap      = "NoSwap"
-	limitedSwap = "LimitedSwap"
 )
 
 // defaultTaint keeps pods off a remote node unless they opt in with a toleration.
@@ -79,32 +71,22 @@ type nodeOptions struct {
 	clientCAFile string
 	debug        debugOptions
 
-	labels            map[string]string
-	taints            []string
-	maxPods           int
-	providerID        string
-	capacity          map[string]string // by resource name
-	maxParallelStarts int
-	maxParallelPulls  int
-	seccompDir        string
-	cgroupsPerQOS     bool
-	maxPIDs           int64
-	swapBehavior      string
-	eviction          evictionOptions
+	labels     map[string]string
+	taints     []string
+	providerID string
+	capacity   map[string]string // by resource name
+	pods       podOptions
+	eviction   evictionOptions
 
 	static staticOptions
 
 	shutdown shutdownOptions
 	offline  nodeOfflineOptions
 
-	clusterDNS    []string
-	clusterDomain string
-	resolvConf    resolvConfOptions
-	clusterID     string
-	network       networkOptions
+	clusterID string
+	network   networkOptions
 
-	unsafeSysctls []string
-	trust         trustOptions
+	trust trustOptions
 
 	log logOptions
 }
@@ -160,36 +142,17 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&o.taints, "register-with-taints", []string{defaultTaint}, `taints to register the Node with, as comma-separated key=value:effect; "" for none`)
 	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of a new Node; the value \"none\" leaves the field empty. Defaults to "+
 		"tombolo://<name>, because cloud controllers delete a NotReady Node that has no ID. An existing Node keeps its ID")
-	fs.IntVar(&o.maxPods, "max-pods", defaultMaxPods, "maximum number of pods on the node")
 	fs.StringToStringVar(&o.capacity, "capacity", nil, "override the capacity detected on the host, e.g. cpu=2,memory=4Gi; supports cpu, memory and ephemeral-storage")
-	fs.IntVar(&o.maxParallelStarts, "max-parallel-starts", 0,
-		"maximum number of new pods that start in parallel; 0 selects 8 or more, depending on the host's CPU count and network latency")
-	fs.IntVar(&o.maxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls, "maximum number of parallel image pulls; further pulls are queued. The kubelet's default is 1")
-	acceptKubeletKey(fs, "max-parallel-pulls", "maxParallelImagePulls")
-	fs.StringVar(&o.seccompDir, "seccomp-profile-dir", "", "directory of seccomp profiles that the node process copies to the host "+
-		"when a pod references one (localhostProfile). Other profiles must already be on the host, in the seccomp subdirectory of "+
-		"Tombolo's state directory")
-	fs.BoolVar(&o.cgroupsPerQOS, "cgroups-per-qos", true, "create QoS and pod cgroups on the host; if false, only the runtime's container cgroups exist and pod-level limits are not enforced")
-
-	fs.Int64Var(&o.maxPIDs, "pod-max-pids", -1, "maximum number of PIDs (processes and threads) per pod; -1 or 0 for no limit")
-	acceptKubeletKey(fs, "pod-max-pids", "podPidsLimit")
-	fs.StringVar(&o.swapBehavior, "memory-swap-behavior", noSwap, "swap available to containers: NoSwap, or LimitedSwap for a share proportional to the memory request (Burstable pods on cgroup v2 hosts only)")
-
+	o.pods.addFlags(fs)
 	o.eviction.addFlags(fs)
 	o.images.addFlags(fs)
 	o.shutdown.addFlags(fs)
 	o.offline.addFlags(fs)
 	o.static.addFlags(fs)
-	fs.StringSliceVar(&o.clusterDNS, "cluster-dns", nil, "comma-separated IP addresses of the cluster DNS service; discovered by "+
-		"default if --cluster-network is in effect")
-	fs.StringVar(&o.clusterDomain, "cluster-domain", "", "DNS domain of the cluster; defaults to the one in the search list of this "+
-		"process's pod, or else to cluster.local in a pod or if --cluster-network is in effect")
-	o.resolvConf.addFlags(fs)
 	o.network.addFlags(fs)
 	o.trust.addFlags(fs)
 	fs.StringVar(&o.clusterID, "cluster-id", "", "ID that distinguishes this cluster's pods from those of other clusters on the same "+
 		"host; defaults to the UID that the Service default/kubernetes had when the Node was first registered")
-	fs.StringSliceVar(&o.unsafeSysctls, "allowed-unsafe-sysctls", nil, "comma-separated unsafe sysctls, or patterns ending in *, that pods may set in addition to the safe sysctls")
 	o.log.addFlags(fs)
 }
 
@@ -218,7 +181,7 @@ type nodeSettings struct {
 func (o *nodeOptions) validate() (*nodeSettings, error) {
 	o.normalize()
 	var s nodeSettings
-	var host, hostIPs, addressType, serving, taints, capacity, static, network, eviction, sysctls []error
+	var host, hostIPs, addressType, serving, taints, capacity, static, network, eviction []error
 	s.hostIPs, hostIPs = o.checkHostIPs()
 	s.addressType, addressType = o.checkAddressType()
 	s.nodeIP, s.secondaryNodeIP, serving = parseNodeIPs(o.nodeIP)
@@ -238,19 +201,14 @@ func (o *nodeOptions) validate() (*nodeSettings, error) {
 	hostCIDRs, trust := o.trust.validate()
 	s.network.AllowedHostCIDRs, network = hostCIDRs, append(network, trust...)
 	s.eviction, eviction = o.eviction.validate()
-	for _, pattern := range o.unsafeSysctls {
-		if err := admission.ValidateSysctlPattern(pattern); err != nil {
-			sysctls = append(sysctls, fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
-		}
-	}
 	var lease []error
 	s.upgradeLease, lease = parseNamespacedName("host-upgrade-lease", o.upgradeLease, "a Lease", true)
 	linkTimeout := liveness.CheckTimeout(o.linkTimeout)
 	if err := usage(slices.Concat(
 		host, hostIPs, addressType, serving, nodelabel.Check("node-labels", o.labels), taints, capacity, static, network, eviction,
 		shutdown, o.offline.check(s.target.Scheme), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.linkTimeout, linkTimeout),
-		o.identity.check(o), o.checkCluster(), o.resolvConf.check(), o.checkPods(), o.images.check(), o.log.check(), sysctls, lease,
-		o.ownPod.check(),
+		o.identity.check(o), checkFormat("cluster-id", o.clusterID, validation.IsValidLabelValue(o.clusterID)), o.pods.check(),
+		o.images.check(), o.log.check(), lease, o.ownPod.check(),
 	)); err != nil {
 		return nil, err
 	}
@@ -307,31 +265,6 @@ func (o *nodeOptions) checkServing() []error {
 		errorIf(o.port < 1 || o.port > 65535, "--port %d: must be a port from 1 to 65535", o.port),
 		errorIf((o.certFile == "") != (o.keyFile == ""), "--tls-cert-file and --tls-private-key-file must be used together: set both or neither"),
 	)
-}
-
-func (o *nodeOptions) checkPods() []error {
-	return slices.Concat(
-		checkAtLeast("max-pods", o.maxPods, 0),
-		checkAtLeast("max-parallel-starts", o.maxParallelStarts, 0),
-		checkAtLeast("max-parallel-pulls", o.maxParallelPulls, 1),
-		errorIf(o.maxPIDs > 0 && !o.cgroupsPerQOS, "--pod-max-pids requires pod cgroups, which --cgroups-per-qos=false disables: omit one of them"),
-		errorIf(o.swapBehavior != noSwap && o.swapBehavior != limitedSwap,
-			"--memory-swap-behavior %q: must be %s or %s", o.swapBehavior, noSwap, limitedSwap),
-	)
-}
-
-func (o *nodeOptions) checkCluster() []error {
-	var problems []error
-	for _, server := range o.clusterDNS {
-		if addr, err := netip.ParseAddr(server); err != nil || addr.Zone() != "" {
-			problems = append(problems, fmt.Errorf("--cluster-dns %q: must be IP addresses, without a zone", server))
-		}
-	}
-	if o.clusterDomain != "" {
-		domain := strings.TrimSuffix(o.clusterDomain, ".")
-		problems = append(problems, checkFormat("cluster-domain", o.clusterDomain, validation.IsDNS1123Subdomain(domain))...)
-	}
-	return append(problems, checkFormat("cluster-id", o.clusterID, validation.IsValidLabelValue(o.clusterID))...)
 }
 
 // listen returns the address:port of the kubelet API.

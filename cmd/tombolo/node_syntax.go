@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
-	"strings"
 
 	netutils "k8s.io/utils/net"
 )
@@ -37,11 +36,7 @@ func absolute(path string) string {
 // normalize rewrites the values that the kubelet accepts in several forms. It must run before validation.
 func (o *nodeOptions) normalize() {
 	o.address = standardIP(cmp.Or(o.address, defaultKubeletAddress))
-	o.clusterDNS = splitList(strings.Join(o.clusterDNS, ","))
-	for i, server := range o.clusterDNS {
-		o.clusterDNS[i] = standardIP(server)
-	}
-	o.clusterDomain = strings.ToLower(o.clusterDomain)
+	o.pods.normalize()
 	o.identity.certDir = absolute(o.identity.certDir)
 }
 

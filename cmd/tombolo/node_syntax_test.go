@@ -24,9 +24,11 @@ func TestNodeFlagsAcceptKubeletSyntax(t *testing.T) {
 			return fmt.Sprint(len(s.taints), " ", s.taints[0].ToString())
 		}
 		headers getter = func(_ *nodeOptions, s *nodeSettings) string { return fmt.Sprintf("%q", s.static.Header) }
-		dns     getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.clusterDNS, o.clusterDomain) }
+		dns     getter = func(o *nodeOptions, _ *nodeSettings) string {
+			return fmt.Sprint(o.pods.clusterDNS, o.pods.clusterDomain)
+		}
 		listen  getter = func(o *nodeOptions, _ *nodeSettings) string { return o.listen() }
-		limits  getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.maxPods, o.maxPIDs) }
+		limits  getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.pods.maxPods, o.pods.maxPIDs) }
 		paths   getter = func(o *nodeOptions, s *nodeSettings) string { return s.static.Dir + " " + o.identity.certDir }
 		logs    getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.log.format, o.log.verbosity) }
 		logSize getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.hostSettings.Disk().LogMaxSize) }
