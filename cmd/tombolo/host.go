@@ -131,7 +131,7 @@ Pods keep running when it stops.
 
 With --connect the host dials the node instead of listening, for machines behind NAT or a firewall that blocks inbound
 connections. All traffic uses one TCP connection, which is re-established indefinitely. If no certificate flags are set, the
-host uses the certificate from 'tombolo host join' and renews it automatically. If a pool releases the host's slot, the host
+host uses the certificate from 'tombolo host join' and renews it automatically. If a pool frees the host's slot, the host
 removes its pods and waits for the next 'tombolo host join'.`,
 		Example: `  tombolo host --tls-cert-file host-edge-1.crt --tls-private-key-file host-edge-1.key --client-ca-file ca.crt
 

@@ -67,7 +67,7 @@ certificate automatically; --install-service runs it as a systemd service. An in
 Behind an ingress, the address is wss://HOST[:PORT][/PATH]. The machine's trust store or SSL_CERT_FILE verifies the ingress.
 
 A pool assigns the host a free slot and its node name. If the host still holds a slot, the command changes nothing. If its slot
-was released, or the token is for a new machine of the autoscaler, the command joins again and then removes
+was freed, or the token is for a new machine of the autoscaler, the command joins again and then removes
 the pods of the former node.
 
 Other users of this machine can see a token on the command line in the process list. Pass '-' to read it from stdin instead.`,

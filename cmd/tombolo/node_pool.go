@@ -109,7 +109,8 @@ func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
 			"--pool-release-after %s: must be at least %s, or never", &p.releaseAfter, minReleaseAfter),
 		errorIf(!nodeIP.IsValid() || nodeIP.IsUnspecified(), "--node-ip is required with --pool: set the address at which the pool's other processes reach this one"),
 		errorIf(o.offline.Enabled && p.releaseAfter.value != poolnode.Never,
-			"--offline in a pool requires --pool-release-after=never, because a release deletes the Node of a disconnected host: set it, or omit --offline"),
+			"--offline in a pool requires --pool-release-after=never, because the pool otherwise deletes the Node of a disconnected host: "+
+				"set it, or omit --offline"),
 		errorIf(labeled && label != p.name, "--node-labels %s: the pool sets this label: omit it", poolstore.LabelPool),
 		o.join.checkValidity(), o.unusedHostFlags(link.SchemeReverse),
 	)
