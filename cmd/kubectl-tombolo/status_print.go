@@ -92,7 +92,7 @@ func (p *process) printDetails(d status.Details) error {
 			lines = append(lines, "", note[0]+note[1])
 		}
 	}
-	overview, problems := diagnostics.FormatFindings(d.Findings())
+	overview, problems := diagnostics.FormatFindings(slices.Concat(d.Checks, d.ClusterChecks))
 	var log []string
 	if d.Error == "" {
 		log = append(log, strings.TrimSpace("Host log: "+d.HostLogError))

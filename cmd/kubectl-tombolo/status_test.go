@@ -149,7 +149,7 @@ wary      -       True      -      -        v0.1.5         v0.1.0         -     
 	const warnings = `Warning: dead: the node's process has stopped reporting to the API server: check its pod
 Warning: hidden: you lack the permission to get nodes/proxy
 Warning: killed: reaching the node's process: connection refused
-Warning: old: the node's process does not serve its status: upgrade it
+Warning: old: the node's process does not serve its status
 Warning: wary: Forbidden (user=apiserver)
 `
 	if r.stdout != table || r.stderr != warnings {
@@ -215,8 +215,8 @@ func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
 ok       rights        2 permission checks passed; -o json lists them
 ok       metrics       the resource metrics API has this node
 ok       pods          every pod on this node is ready or has succeeded
-skipped  networkpolicy the node does not report its network: upgrade it, or try again if it has just started
-skipped  pod-ips       the node does not report its network: upgrade it, or try again if it has just started
+skipped  networkpolicy the node has not inspected its host's network yet
+skipped  pod-ips       the node has not inspected its host's network yet
 skipped  daemonsets    you lack the permission to list daemonsets in all namespaces
 skipped  webhooks      you lack the permission to list validatingwebhookconfigurations
 skipped  outdated      you lack the permission to list daemonsets in all namespaces

@@ -51,7 +51,7 @@ var builtins = []struct {
 	{open: openPlugins, inspect: true},
 	{open: openResolvConf, inspect: true},
 	{open: openStreaming},
-	{open: openEviction},
+	{open: openImageReclaim},
 	{open: openPrepull},
 	{open: openStats},
 	{open: openNFS},
@@ -199,7 +199,7 @@ func openStreaming(_ context.Context, s *Stack) (component, error) {
 	return component{service: func(*policy.Policy) remote.Extensions { return service }, close: infallible(service.Close)}, nil
 }
 
-func openEviction(_ context.Context, s *Stack) (component, error) {
+func openImageReclaim(_ context.Context, s *Stack) (component, error) {
 	return component{service: func(p *policy.Policy) remote.Extensions { return imagereclaimhost.NewService(s.machine, p) }}, nil
 }
 
@@ -288,7 +288,7 @@ func openFailover(_ context.Context, s *Stack) (component, error) {
 	return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
 }
 
-// services are the gRPC services beside HostService and CRI. An older host may lack any of them.
+// services are the gRPC services beside HostService and CRI.
 type services []remote.Extensions
 
 // Register adds all services to a server.

@@ -6,7 +6,7 @@
 //
 // # Stored formats
 //
-// These are all entries of the root directory. Package internal/version shows which release added each. These have no format version:
+// These are all entries of the root directory. These have no format version:
 //
 //   - pods/UID has the volumes, etc-hosts and termination messages, in the kubelet's layout. Its entries userns and plugins are the user
 //     namespace ID range and the local volume records, in JSON. Its directory hooks has the hook records in JSON, and the responses that
@@ -29,7 +29,7 @@
 //   - network-lists.json has the headless endpoints' addresses and the Services' names. Without it or with another version, the offline
 //     engine runs without these lists.
 //   - link/machine.json has the IDs of the machine that joined, which its clones lack. Without it, the host records its own machine when it
-//     starts. An older host ignores the file, and an older node the ALPN entry tombolo-machine/1/... that carries them.
-//   - link/endpoints.json has the addresses of the host's pool. Without it, the host uses only --connect, as an older host does.
+//     starts. The ALPN entry tombolo-machine/1/... carries them to the node.
+//   - link/endpoints.json has the addresses of the host's pool. Without it, the host uses only --connect.
 //   - link/protection.json has the reason why an autoscaled machine is protected. A damaged file, or one of another version, protects it.
 package rootdir

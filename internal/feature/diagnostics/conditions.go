@@ -22,10 +22,10 @@ const (
 	ConditionHostOutdated v1.NodeConditionType = "HostOutdated"
 )
 
-// The conditions that a host adds to the container runtime's status while they are false. An older host adds none.
+// The conditions that a host adds to the container runtime's status while they are false.
 const (
 	// RuntimeStartsPods is false if the host's test sandbox has failed or, with ReasonTesting, has no result yet. A host also adds it while
-	// it is true, except in release 0.8.
+	// it is true.
 	RuntimeStartsPods = "TomboloStartsPods"
 	ReasonTesting     = "Testing"
 	// RuntimeCurrent is false if containerd's binary has been replaced, and the host will not restart containerd.
@@ -48,7 +48,7 @@ func FalseCondition(status *runtimeapi.StatusResponse, kind string) *runtimeapi.
 // SandboxTest is the state of a host's test sandbox.
 type SandboxTest int
 
-// The states of a test sandbox. An older host runs none, and counts as having passed.
+// The states of a test sandbox. A host that runs none counts as having passed.
 const (
 	SandboxPassed SandboxTest = iota
 	SandboxPending

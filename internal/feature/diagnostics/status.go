@@ -50,7 +50,7 @@ type Status struct {
 	ClockOffsetSeconds int64 `json:"clockOffsetSeconds,omitempty"`
 	// Testing is true until the node knows whether pods can start on its host, and its Node shows the result.
 	Testing bool `json:"testing,omitempty"`
-	// Network is nil until the node has inspected its host, and for an older node.
+	// Network is nil until the node has inspected its host.
 	Network *Network `json:"network,omitempty"`
 	// NFSClientID stands for the host's NFSv4 client identity, while the host mounts such a share.
 	NFSClientID string `json:"nfsClientID,omitempty"`
@@ -88,7 +88,7 @@ type Network struct {
 type Pods struct {
 	Running int `json:"running"`
 	Total   int `json:"total"`
-	// NotReady has PodProblem.Reason by namespace/name, also for a finished pod that is still terminating. An older node omits it.
+	// NotReady has PodProblem.Reason by namespace/name, also for a finished pod that is still terminating.
 	NotReady map[string]string `json:"notReady,omitempty"`
 	// WaitingForImages has the message of each pod that waits for the images of its replacement, by namespace/name.
 	WaitingForImages map[string]string `json:"waitingForImages,omitempty"`

@@ -22,7 +22,7 @@
 // An orderly stop syncs and deletes the open leases, so that a later boot rolls nothing back. A lease stays only if that takes longer than
 // stopTimeout, or if the connection holder still needs it for a sandbox start that is downloading nothing.
 //
-// The lease's labels are a stored format, with the version 1. An earlier release ignores the lease.
+// The lease's labels are a stored format, with the version 1.
 //
 // # Downloads
 //

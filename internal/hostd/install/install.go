@@ -263,7 +263,7 @@ func (i *Installer) setUp(ctx context.Context, o Options, joined bool) error {
 }
 
 // canJoinAgain reports whether a repetition could succeed after a rollback, which deletes the host's key. A single node's token has one
-// use. So may the token of an older pool, which rejects the inspection.
+// use.
 func (i *Installer) canJoinAgain(ctx context.Context, j poolhost.Joiner) bool {
 	if !i.Machine.Membership().Exists() {
 		return false

@@ -21,8 +21,7 @@
 // # Stored format
 //
 // pods/UID/interrupted.json, of version 1, lists the containers that were running when the last shutdown began. None of them counts as
-// successful after the boot, and their statuses have cri.AnnotationStoppedByShutdown. An earlier release ignores the file, and removes it
-// with the pod.
+// successful after the boot, and their statuses have cri.AnnotationStoppedByShutdown.
 //
 // # Concurrency
 //

@@ -110,7 +110,7 @@ func Read(ctx context.Context, rootDir string, runtime Runtime, now time.Time) (
 	resp, err := call(ctx, rootDir, commandStatus)
 	switch {
 	case errors.Is(err, errNoServer):
-		s.warn("The link and the offline engine are unknown: tombolo host is not running, is of an older version, or is not used (unix://). " +
+		s.warn("The link and the offline engine are unknown: tombolo host is not running, or is not used (unix://). " +
 			"With ssh://, it runs only while the node is connected.")
 	case err != nil:
 		s.warn("The link and the offline engine are unknown: %v", err)

@@ -18,7 +18,7 @@
 // A failed pull is usually the image's fault. It counts only if the host has lost a DNS that it used to have, or has a wrong clock.
 //
 // The tests are driven by the polls of the runtime's status, so they run only while an engine does. The results travel as additional
-// conditions in that status, which an older node ignores.
+// conditions in that status.
 //
 // # Upgrades of containerd
 //

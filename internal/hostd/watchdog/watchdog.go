@@ -111,8 +111,8 @@ func (c watchedConn) Invoke(ctx context.Context, method string, args, reply any,
 	return err
 }
 
-// conditions returns the state of the test sandbox, and the other conditions that are false. A passed test distinguishes this host from
-// an older one that runs none.
+// conditions returns the state of the test sandbox, and the other conditions that are false. A node of release 0.10 needs a passed test
+// to be reported too.
 func (w *Watchdog) conditions() []*runtimeapi.RuntimeCondition {
 	startsPods := &runtimeapi.RuntimeCondition{Type: diagnostics.RuntimeStartsPods, Status: true}
 	if fault := w.tester.fault.Load(); fault != nil {

@@ -8,10 +8,8 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
 	"google.golang.org/grpc"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -57,9 +55,7 @@ func cadvisorDisk(name, help string) *prometheus.Desc {
 // hostStats is the client of the host's StatsService.
 type hostStats struct {
 	conn     grpc.ClientConnInterface // nil without Options.HostServices
-	log      *slog.Logger
 	statsLog *ratelog.Logger
-	oldHost  sync.Once // logs that the host lacks StatsService
 }
 
 // counters reads the kernel counters of the host and of pods. It returns nil if they are unavailable.
@@ -86,13 +82,7 @@ func (h *hostStats) counters(ctx context.Context, pods []*podUsage) *statspb.Rea
 
 // reportStatsError logs the failure of a StatsService call. The scrape continues without that part.
 func (h *hostStats) reportStatsError(err error) {
-	switch {
-	case err == nil, errors.Is(err, context.Canceled):
-	case errdefs.IsNotImplemented(err):
-		h.oldHost.Do(func() {
-			h.log.Warn("Host is too old to report volume, log, throttling and packet stats; upgrade tombolo host")
-		})
-	default:
+	if err != nil && !errors.Is(err, context.Canceled) {
 		h.statsLog.Log(slog.LevelWarn, "Failed to get stats from the host", "error", err)
 	}
 }
@@ -110,9 +100,7 @@ func collectCgroup(ch chan<- prometheus.Metric, c containerUsage, counters *stat
 	send(ch, cadvisorOOM, prometheus.CounterValue, float64(counters.GetOomKills()), at, labels...)
 	send(ch, cadvisorCache, prometheus.GaugeValue, float64(counters.GetMemoryCacheBytes()), at, labels...)
 	send(ch, cadvisorThreads, prometheus.GaugeValue, float64(counters.GetThreads()), at, labels...)
-	if details := counters.GetDetails(); details != nil {
-		collectDetails(ch, details, at, labels)
-	}
+	collectDetails(ch, counters.GetDetails(), at, labels)
 	if c.GetSwap().GetSwapUsageBytes() == nil {
 		send(ch, cadvisorSwap, prometheus.GaugeValue, float64(counters.GetSwapBytes()), at, labels...)
 	}

@@ -45,15 +45,10 @@
 //   - It reads container_network_* from the sandbox's network namespace. These series have the sandbox's image, and its ID as the name.
 //   - It reads the node's network and memory usage from /proc, for /stats/summary.
 //
-// A host of release 0.7 or earlier does not provide container_processes, container_threads_max, or the container_memory_* metrics that end
-// in max_usage_bytes, failcnt, mapped_file, kernel_usage, total_active_file_bytes and total_inactive_file_bytes.
-//
 // A scrape returns the cached storage measurement, and starts a new one in the background if that is a minute old or the pod's running
 // containers have changed. Without scrapes, the host measures nothing. A scrape waits up to half a second for a pod without a recent
 // measurement. Ephemeral storage is the sum of the running containers' writable layers and logs, the hosts file, and the emptyDir and
 // ConfigMap volumes on disk. Unlike with a kubelet, a claim that is bound to a hostPath volume reports its usage too.
-//
-// A host that is too old provides none of this except network bytes and errors, with an empty image. The node logs one warning.
 //
 // # Logs
 //
@@ -67,7 +62,6 @@
 //   - 403 for a FIFO, socket or device, and for any path if the host policy lacks allow.nodeLogs.
 //   - 404 for a path or symlink that leads outside /var/log.
 //   - 500 for a directory with more than 50,000 entries, whose files remain readable by name.
-//   - 501 if the host is too old.
 //
 // # Substituted pods
 //

@@ -66,14 +66,11 @@ func (h *nodeLogHandler) serveHostLog(w http.ResponseWriter, r *http.Request) {
 }
 
 func writeLogsError(w http.ResponseWriter, err error) {
-	switch {
-	case errdefs.IsNotImplemented(err):
-		writeText(w, http.StatusNotImplemented, "the host is too old to serve its logs; upgrade tombolo host")
-	case errdefs.IsPermissionDenied(err):
+	if errdefs.IsPermissionDenied(err) {
 		writeText(w, http.StatusForbidden, err.Error())
-	default:
-		writeText(w, streamStatus(err), err.Error())
+		return
 	}
+	writeText(w, streamStatus(err), err.Error())
 }
 
 func relativeURL(name string) string { return (&url.URL{Path: name}).String() }

@@ -94,19 +94,10 @@ func TestNodeLogsServeOnlyFilesBelowTheLogDirectory(t *testing.T) {
 	}
 }
 
-func TestNodeLogsErrorNamesMissingHostSupport(t *testing.T) {
-	for want, test := range map[string]struct {
-		register func(grpc.ServiceRegistrar)
-		code     int
-	}{
-		"allow.nodeLogs":       {(&nodelogshost.Service{Dir: t.TempDir()}).Register, http.StatusForbidden},
-		"upgrade tombolo host": {func(grpc.ServiceRegistrar) {}, http.StatusNotImplemented},
-	} {
-		t.Run(want, func(t *testing.T) {
-			if code, body := newNodeLogsBed(t, test.register).get(t, "/logs/"); code != test.code || !strings.Contains(body, want) {
-				t.Errorf("got %d %q, want %d", code, body, test.code)
-			}
-		})
+func TestNodeLogsErrorNamesTheHostPolicy(t *testing.T) {
+	b := newNodeLogsBed(t, (&nodelogshost.Service{Dir: t.TempDir()}).Register)
+	if code, body := b.get(t, "/logs/"); code != http.StatusForbidden || !strings.Contains(body, "allow.nodeLogs") {
+		t.Errorf("got %d %q", code, body)
 	}
 }
 
@@ -119,11 +110,10 @@ func TestHostLogIsSubjectToPolicyAndDebugFlag(t *testing.T) {
 		disabled bool
 		code     int
 	}{
-		"a line":               {allowed, false, http.StatusOK},
-		"Debug endpoints":      {allowed, true, http.StatusMethodNotAllowed},
-		"allow.nodeLogs":       {(&nodelogshost.Service{HostLog: tail}).Register, false, http.StatusForbidden},
-		"log of tombolo node":  {(&nodelogshost.Service{Allowed: true}).Register, false, http.StatusInternalServerError},
-		"upgrade tombolo host": {func(grpc.ServiceRegistrar) {}, false, http.StatusNotImplemented},
+		"a line":              {allowed, false, http.StatusOK},
+		"Debug endpoints":     {allowed, true, http.StatusMethodNotAllowed},
+		"allow.nodeLogs":      {(&nodelogshost.Service{HostLog: tail}).Register, false, http.StatusForbidden},
+		"log of tombolo node": {(&nodelogshost.Service{Allowed: true}).Register, false, http.StatusInternalServerError},
 	} {
 		t.Run(want, func(t *testing.T) {
 			b := newBed(t, func(_ *bed, o *Options) {

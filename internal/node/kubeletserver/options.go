@@ -122,7 +122,7 @@ type Options struct {
 	Stats        func(context.Context) ([]*runtimeapi.ContainerStats, error)
 	SandboxStats func(context.Context) ([]*runtimeapi.PodSandboxStats, error)
 	Facts        func() *host.Facts
-	// HostServices, if set, reaches the host's optional gRPC services, which provide /logs/ and the stats that CRI lacks.
+	// HostServices, if set, reaches the host's gRPC services, which provide /logs/ and the stats that CRI lacks.
 	HostServices grpc.ClientConnInterface
 	// VolumeStats, if set, returns the usage of a pod's CSI volumes by name, which is nil where the driver reports none.
 	VolumeStats func(context.Context, *v1.Pod) map[string]*statspb.Usage

@@ -72,7 +72,7 @@ func (u *usageReader) collectResources(ctx context.Context, ch chan<- prometheus
 	u.collectScrapeError(ch, scrapeError, err)
 	if cpu, memory, at := u.nodeUsage(); !at.IsZero() {
 		send(ch, nodeMemory, prometheus.GaugeValue, float64(memory), at)
-		if cpu > 0 { // older hosts do not report CPU time
+		if cpu > 0 { // a host that cannot read /proc/stat reports none
 			send(ch, nodeCPU, prometheus.CounterValue, cpu.Seconds(), at)
 		}
 	}

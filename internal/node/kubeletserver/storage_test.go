@@ -198,7 +198,6 @@ func TestCadvisorMetricsHaveThrottlingAndSandboxLabels(t *testing.T) {
 		"container_cpu_cfs_throttled_seconds_total" + app: "0.25",
 		"container_cpu_cfs_periods_total" + side:          "", // no CPU limit
 		"container_memory_max_usage_bytes" + app:          "300", "container_memory_failcnt" + app: "7", "container_processes" + app: "2",
-		"container_processes" + side:                      "", // as from an older host
 		"container_memory_cache" + side:                   "6",
 		"container_network_receive_bytes_total" + network: "1", "container_network_receive_packets_total" + network: "2",
 		"container_network_receive_packets_dropped_total" + network: "3", "container_network_transmit_packets_total" + network: "5",
@@ -206,7 +205,7 @@ func TestCadvisorMetricsHaveThrottlingAndSandboxLabels(t *testing.T) {
 	})
 }
 
-func TestOlderHostStatsLackOnlyNewFields(t *testing.T) {
+func TestFailedStatsServiceLeavesTheStatsOfCRI(t *testing.T) {
 	b := newStorageBed(t, func(grpc.ServiceRegistrar) {})
 	if pod := b.summary(t, "").Pods[0]; pod.EphemeralStorage != nil || pod.VolumeStats != nil || *pod.Network.RxBytes != 11 {
 		t.Errorf("got %+v", pod)

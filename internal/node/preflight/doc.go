@@ -14,7 +14,7 @@
 //     flags ask for, and warns if the host's resolv.conf lists only loopback nameservers, which pods cannot reach. It lists the networking
 //     agents that can be scheduled to the node; without the permission to list Deployments, only those with a pod on it. It omits
 //     DaemonSets, whose pods count as available.
-//   - plugins is skipped for an older host, and with --plugins=false.
+//   - plugins is skipped with --plugins=false.
 //   - offline fails if only the node enables offline operation, and warns if only the host does. It also warns about a missing
 //     --offline-key-file, and an --offline-max above a third of --join-validity.
 //   - certificates reads the expiration dates of both link certificates and their CA, --tls-cert-file, --client-ca-file, the OpenSSH

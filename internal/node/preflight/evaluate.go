@@ -34,7 +34,7 @@ func Evaluate(o *Observed) []diagnostics.Finding {
 		why := "the host is unreachable"
 		if o.LinkErr == nil {
 			findings = append(findings, checkLink.Fail(fmt.Sprintf("failed to get machine info from the host: %v", o.MachineErr),
-				"check that tombolo on the host is not older than this binary")...)
+				"check that this is the address of tombolo host, and see its log")...)
 			why = "machine info is unavailable"
 		}
 		for _, check := range []diagnostics.Check{checkVersions, checkClock, checkRuntime, checkImages, checkNetwork, checkCgroups, checkDisk} {

@@ -135,7 +135,7 @@ func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
 	}
 	if f.CgroupDriver == "" {
 		findings = append(findings, checkCgroups.Warn("the container runtime does not report its cgroup driver, so pod cgroups are not created",
-			"use containerd 1.6 or later with a runc runtime, upgrade tombolo on the host, or see the runtime check")...)
+			"use containerd 1.6 or later with a runc runtime, or see the runtime check")...)
 	}
 	needed := missingControllers(f, neededControllers)
 	remedy := controllersRemedy
@@ -144,7 +144,7 @@ func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
 	}
 	switch useful := missingControllers(f, usefulControllers); {
 	case len(f.Controllers) == 0:
-		findings = append(findings, checkCgroups.Warn("the host does not report its cgroup controllers", "upgrade tombolo on the host")...)
+		findings = append(findings, checkCgroups.Warn("the host does not report its cgroup controllers", "check that /sys/fs/cgroup is mounted on the host")...)
 	case len(needed) > 0:
 		findings = append(findings, checkCgroups.Fail(
 			"missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", remedy)...)

@@ -128,7 +128,7 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 			o.Machine.Controllers[2] = "misc"
 			o.Machine.HugePages = []host.HugePages{{PageBytes: 2 << 20}, {PageBytes: 1 << 30, Count: 1}}
 		}, checkCgroups, diagnostics.Warning, "missing cgroup controllers hugetlb", "at boot"},
-		"controllers?":      {func(o *Observed) { o.Machine.Controllers = nil }, checkCgroups, diagnostics.Warning, "does not report its cgroup controllers", "upgrade tombolo"},
+		"controllers?":      {func(o *Observed) { o.Machine.Controllers = nil }, checkCgroups, diagnostics.Warning, "does not report its cgroup controllers", "/sys/fs/cgroup"},
 		"disk full":         {func(o *Observed) { o.Machine.Filesystems[0].AvailableBytes = 9 << 30 }, checkDisk, diagnostics.Failed, "at /var/lib/tombolo has 9.0 GiB of 100.0 GiB free (9%)", "less than 10%"},
 		"disk nearly full":  {func(o *Observed) { o.Machine.Filesystems[1].AvailableBytes = 16 << 30 }, checkDisk, diagnostics.Warning, "(16%)", "less than 15%"},
 		"no inodes":         {func(o *Observed) { o.Machine.Filesystems[0].InodesAvailable = 10 }, checkDisk, diagnostics.Failed, "1% of its inodes", "5% of the inodes"},

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/containerd/errdefs"
-
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
@@ -46,8 +44,6 @@ func (m *imageMirror) evaluate() []diagnostics.Finding {
 	switch {
 	case m == nil:
 		return nil
-	case errdefs.IsNotImplemented(m.err):
-		return checkImages.Warn(direct+"its version has no registry mirror", "upgrade the host")
 	case m.err != nil:
 		return checkImages.Warn("failed to inspect the host's registry configuration: "+safetext.Excerpt(m.err.Error()), "repeat the check")
 	}

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/containerd/errdefs"
-
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
@@ -26,7 +24,6 @@ func TestImageMirrorFindingNamesWhatIsMissing(t *testing.T) {
 		status diagnostics.Outcome
 		text   string
 	}{
-		"old host":   {nil, errdefs.ErrNotImplemented, diagnostics.Warning, "upgrade the host"},
 		"no consent": {&response{RuntimeConfigPath: new("/certs")}, nil, diagnostics.Warning, "set --registry-config-dir=/certs on the host"},
 		"no consent, and a list of paths": {
 			&response{RuntimeConfigPath: new("/a:/b")}, nil, diagnostics.Warning, `also set config_path = "/etc/containerd/certs.d"`,

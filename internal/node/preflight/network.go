@@ -12,20 +12,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/containerd/errdefs"
-	"github.com/containerd/errdefs/pkg/errgrpc"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
 const podCIDRRemedy = "set another --pod-cidr or --pod-network-pool"
 
-// observedNetwork is the state of the host's network. host is nil if the host was not asked, is too old, or failed with err.
+// observedNetwork is the state of the host's network. host is nil if the host was not asked, or failed with err.
 type observedNetwork struct {
 	settings     networknode.Settings
 	host         *networkpb.InspectResponse
@@ -59,10 +58,7 @@ func observeNetwork(ctx context.Context, o *check.Options, host networkpb.Networ
 		BuiltInPolicyOnly: !s.NetworkPolicy,
 	}
 	if n.host, err = host.Inspect(ctx, &networkpb.InspectRequest{}); err != nil {
-		if err = errgrpc.ToNative(err); errdefs.IsNotImplemented(err) {
-			err = nil
-		}
-		return observedNetwork{err: err}
+		return observedNetwork{err: grpcutil.ToNative(ctx, err)}
 	}
 	decision := n.settings.Decide(n.host)
 	if decision.NoClusterNetwork == "" {
@@ -187,7 +183,7 @@ func (n *observedNetwork) evaluateInbound(d networknode.Decision) []diagnostics.
 	case d.NoClusterNetwork != "":
 		return report(prefix+d.NoClusterNetwork, "turn the cluster network on")
 	case !n.host.GetAcceptsInbound():
-		return report(prefix+"the host accepts no inbound connections", "set allow.network.inbound in the host policy, or upgrade tombolo host")
+		return report(prefix+"the host accepts no inbound connections", "set allow.network.inbound in the host policy")
 	case s.Gateway.Name != "" && slices.ContainsFunc(s.PodCIDRs, outsidePool):
 		return checkNetwork.Warn("the gateway cannot reach pods: --pod-cidr is outside --pod-network-pool", podCIDRRemedy)
 	default:

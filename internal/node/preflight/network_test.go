@@ -44,7 +44,7 @@ func TestNetworkFindings(t *testing.T) {
 		edits    []edit
 		want     []string // a part of "status: message -> remedy" for each finding
 	}{
-		{"older host", "", []edit{func(n *observedNetwork) { n.host = nil }}, []string{ready}},
+		{"host not asked", "", []edit{func(n *observedNetwork) { n.host = nil }}, []string{ready}},
 		{"failed inspection", "", []edit{func(n *observedNetwork) { n.host, n.err = nil, errors.New("boom") }}, []string{ready, "warning: failed to inspect the host's network: boom"}},
 		{"own CNI", "", []edit{external, chains, noCapture, subnet("10.0.0.0/8")}, []string{ready}},
 		{"own CNI, not ready", "broken", []edit{external}, []string{"failed: the pod network is not ready: broken"}},

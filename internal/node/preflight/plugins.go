@@ -36,7 +36,7 @@ func evaluatePlugins(support *pluginSupport) []diagnostics.Finding {
 	root := safetext.Short(support.host.GetRootDir())
 	switch {
 	case errdefs.IsNotImplemented(support.err):
-		return checkPlugins.Skip("the host runs no CSI drivers, device plugins or DRA drivers: it is an older release, or has --plugins=false")
+		return checkPlugins.Skip("the host runs no CSI drivers, device plugins or DRA drivers: it has --plugins=false")
 	case support.err != nil:
 		return checkPlugins.Warn("cannot read the host's plugin support: "+support.err.Error(), "run the check again")
 	case support.host.GetShared():

@@ -18,12 +18,8 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-const (
-	// policyDenial starts the text with which a host denies a request.
-	policyDenial = "host policy does not allow"
-	// isNetworkAgent follows the workload's name in the plugin's warning, as in that of the node.
-	isNetworkAgent = " is a networking agent"
-)
+// policyDenial starts the text with which a host denies a request.
+const policyDenial = "host policy does not allow"
 
 func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 	if err := cmp.Or(v.daemonSetsErr, v.podsErr); err != nil {
@@ -100,7 +96,7 @@ func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) []diagnostics.F
 	keepAway := "to keep it off " + scope + ", " + patchRemedy(ds, keepAwayPatch(&ds.Spec.Template.Spec, v.node))
 	switch denial := v.denialOf(pod); {
 	case pod.Status.Reason == agents.Reason:
-		return checkDaemonSets.Warn(subject+isNetworkAgent+", which the built-in pod network replaces ("+agents.Reason+")",
+		return checkDaemonSets.Warn(subject+" is a networking agent, which the built-in pod network replaces ("+agents.Reason+")",
 			"its Pending pod can stall a rollout: upgrade the node, which then reports that pod as available")
 	case denial != "":
 		return checkDaemonSets.Warn(subject+" is blocked: "+denial, "ask the host's owner to allow this (docs/host-policy.md); or, "+keepAway)

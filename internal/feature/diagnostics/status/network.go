@@ -31,7 +31,7 @@ func (v *clusterView) networkFindings() []diagnostics.Finding {
 	case v.row.Link == diagnostics.LinkDown:
 		unknown = "the link is down"
 	case n == nil:
-		unknown = "the node does not report its network: upgrade it, or try again if it has just started"
+		unknown = "the node has not inspected its host's network yet"
 	default:
 		return slices.Concat(v.policyFindings(n), v.podIPFindings(n))
 	}

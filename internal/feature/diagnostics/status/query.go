@@ -204,7 +204,7 @@ func getFromNode(ctx context.Context, client kubernetes.Interface, node, path st
 	case err == nil:
 		return result.Raw()
 	case fromNode && apierrors.IsNotFound(err):
-		return nil, errors.New("the node's process does not serve its status: upgrade it")
+		return nil, errors.New("the node's process does not serve its status")
 	case fromNode:
 		return nil, errors.New(response.Message)
 	case apierrors.IsForbidden(err):
@@ -213,15 +213,4 @@ func getFromNode(ctx context.Context, client kubernetes.Interface, node, path st
 		return nil, fmt.Errorf("the node's process did not respond within %s: check its pod", timeout)
 	}
 	return nil, fmt.Errorf("reaching the node's process: %w", err)
-}
-
-// Findings returns the checks of the node and of the plugin. It omits an older node's warning about a networking agent if the plugin has one.
-func (d *Details) Findings() []diagnostics.Finding {
-	repeated := func(f diagnostics.Finding) bool {
-		workload, _, isAgent := strings.Cut(f.Message, isNetworkAgent)
-		return isAgent && slices.ContainsFunc(d.ClusterChecks, func(own diagnostics.Finding) bool {
-			return strings.HasPrefix(own.Message, workload+isNetworkAgent)
-		})
-	}
-	return append(slices.DeleteFunc(slices.Clone(d.Checks), repeated), d.ClusterChecks...)
 }

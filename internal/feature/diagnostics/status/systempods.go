@@ -165,7 +165,7 @@ func (s *systemPods) remedy(pods []*v1.Pod) string {
 	for _, pod := range pods {
 		names = append(names, pod.Name)
 	}
-	return "a node after release 0.9 does not start the replacement of such a pod, so run: kubectl -n " + workload.Namespace +
+	return "the node does not start the replacement of such a pod, so run: kubectl -n " + workload.Namespace +
 		" delete pod " + strings.Join(names, " ")
 }
 

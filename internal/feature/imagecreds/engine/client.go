@@ -7,7 +7,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
 	imagecredspb "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/pb"
@@ -21,18 +20,15 @@ type Client struct {
 	service imagecredspb.ImageCredentialServiceClient
 }
 
-// NewClient returns a Client that uses the connection to the host's optional services.
+// NewClient returns a Client that uses the connection to the host's services.
 func NewClient(conn grpc.ClientConnInterface) *Client {
 	return &Client{service: imagecredspb.NewImageCredentialServiceClient(conn)}
 }
 
-// MatchImage reports whether the host has a credential provider for the image. A host that lacks the service has none.
+// MatchImage reports whether the host has a credential provider for the image.
 func (c *Client) MatchImage(ctx context.Context, image string) (bool, error) {
 	call, cancel := context.WithTimeout(ctx, matchTimeout)
 	defer cancel()
 	response, err := c.service.MatchImage(call, &imagecredspb.MatchImageRequest{Image: image})
-	if err = grpcutil.ToNative(ctx, err); errdefs.IsNotImplemented(err) {
-		return false, nil
-	}
-	return response.GetMatched(), err
+	return response.GetMatched(), grpcutil.ToNative(ctx, err)
 }

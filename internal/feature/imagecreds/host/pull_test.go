@@ -22,7 +22,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	imagecredsengine "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/engine"
 	imagecredspb "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/pb"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
@@ -262,18 +261,5 @@ func TestSanitizeStderr(t *testing.T) {
 		if got := sanitizeStderr(text, []string{"known", "known-longer"}); got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
-	}
-}
-
-// olderHost implements no optional service.
-type olderHost struct{ grpc.ClientConnInterface }
-
-func (olderHost) Invoke(context.Context, string, any, any, ...grpc.CallOption) error {
-	return status.Error(codes.Unimplemented, "unknown service")
-}
-
-func TestOlderHostHasNoProviders(t *testing.T) {
-	if matched, err := imagecredsengine.NewClient(olderHost{}).MatchImage(t.Context(), testImage); matched || err != nil {
-		t.Errorf("got %v, %v", matched, err)
 	}
 }

@@ -30,7 +30,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // ImageCredentialService describes the host's image credential providers. It never returns credentials: the host adds them to
-// each CRI PullImage request that has none. The service is optional: an older host returns UNIMPLEMENTED.
+// each CRI PullImage request that has none.
 type ImageCredentialServiceClient interface {
 	// MatchImage reports whether a provider is configured for an image. It runs no plugin.
 	MatchImage(ctx context.Context, in *MatchImageRequest, opts ...grpc.CallOption) (*MatchImageResponse, error)
@@ -59,7 +59,7 @@ func (c *imageCredentialServiceClient) MatchImage(ctx context.Context, in *Match
 // for forward compatibility.
 //
 // ImageCredentialService describes the host's image credential providers. It never returns credentials: the host adds them to
-// each CRI PullImage request that has none. The service is optional: an older host returns UNIMPLEMENTED.
+// each CRI PullImage request that has none.
 type ImageCredentialServiceServer interface {
 	// MatchImage reports whether a provider is configured for an image. It runs no plugin.
 	MatchImage(context.Context, *MatchImageRequest) (*MatchImageResponse, error)

@@ -6,18 +6,14 @@ package engine
 import (
 	"context"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
 	imagereclaimpb "github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
-// ReclaimImages makes the host remove unused images, and waits for it. An older host does that only periodically, which is no error.
+// ReclaimImages makes the host remove unused images, and waits for it.
 func ReclaimImages(ctx context.Context, conn grpc.ClientConnInterface) error {
 	_, err := imagereclaimpb.NewImageReclaimServiceClient(conn).ReclaimImages(ctx, &imagereclaimpb.ReclaimImagesRequest{})
-	if err = grpcutil.ToNative(ctx, err); errdefs.IsNotImplemented(err) {
-		return nil
-	}
-	return err
+	return grpcutil.ToNative(ctx, err)
 }

@@ -5,9 +5,7 @@ package engine
 
 import (
 	"context"
-	"fmt"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -35,9 +33,5 @@ func (c *Client) Mount(ctx context.Context, uid types.UID, share volume.NFSShare
 		Path:    share.Path,
 		Options: share.Options,
 	})
-	err = grpcutil.ToNative(ctx, err)
-	if errdefs.IsNotImplemented(err) {
-		return "", fmt.Errorf("the host's version does not support nfs volumes; upgrade tombolo on the host: %w", errdefs.ErrFailedPrecondition)
-	}
-	return response.GetPath(), err
+	return response.GetPath(), grpcutil.ToNative(ctx, err)
 }

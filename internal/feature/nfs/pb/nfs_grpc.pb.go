@@ -27,12 +27,12 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// NFSService mounts NFS shares for pods. It is optional: an older host returns UNIMPLEMENTED.
+// NFSService mounts NFS shares for pods.
 type NFSServiceClient interface {
 	// Mount mounts a share in a pod's directory, unless one is mounted there. The mount outlives the call, and a repeated call joins it.
 	// The removal of the pod's directory unmounts the share.
 	Mount(ctx context.Context, in *MountRequest, opts ...grpc.CallOption) (*MountResponse, error)
-	// Inspect describes the machine's NFS client, and contacts no server. An older host returns UNIMPLEMENTED.
+	// Inspect describes the machine's NFS client, and contacts no server.
 	Inspect(ctx context.Context, in *InspectRequest, opts ...grpc.CallOption) (*InspectResponse, error)
 }
 
@@ -68,12 +68,12 @@ func (c *nFSServiceClient) Inspect(ctx context.Context, in *InspectRequest, opts
 // All implementations must embed UnimplementedNFSServiceServer
 // for forward compatibility.
 //
-// NFSService mounts NFS shares for pods. It is optional: an older host returns UNIMPLEMENTED.
+// NFSService mounts NFS shares for pods.
 type NFSServiceServer interface {
 	// Mount mounts a share in a pod's directory, unless one is mounted there. The mount outlives the call, and a repeated call joins it.
 	// The removal of the pod's directory unmounts the share.
 	Mount(context.Context, *MountRequest) (*MountResponse, error)
-	// Inspect describes the machine's NFS client, and contacts no server. An older host returns UNIMPLEMENTED.
+	// Inspect describes the machine's NFS client, and contacts no server.
 	Inspect(context.Context, *InspectRequest) (*InspectResponse, error)
 	mustEmbedUnimplementedNFSServiceServer()
 }

@@ -31,8 +31,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// NodeLogsService reads the host's /var/log. It is optional: an older host returns UNIMPLEMENTED. It returns PERMISSION_DENIED
-// unless the host policy allows node logs. Paths are relative to /var/log, and are bytes because a file name need not be UTF-8.
+// NodeLogsService reads the host's /var/log. It returns PERMISSION_DENIED unless the host policy allows node logs.
+// Paths are relative to /var/log, and are bytes because a file name need not be UTF-8.
 type NodeLogsServiceClient interface {
 	// Stat describes a regular file or lists a directory. A path that resolves to a place outside /var/log is NOT_FOUND.
 	Stat(ctx context.Context, in *StatRequest, opts ...grpc.CallOption) (*StatResponse, error)
@@ -93,8 +93,8 @@ func (c *nodeLogsServiceClient) ReadHostLog(ctx context.Context, in *ReadHostLog
 // All implementations must embed UnimplementedNodeLogsServiceServer
 // for forward compatibility.
 //
-// NodeLogsService reads the host's /var/log. It is optional: an older host returns UNIMPLEMENTED. It returns PERMISSION_DENIED
-// unless the host policy allows node logs. Paths are relative to /var/log, and are bytes because a file name need not be UTF-8.
+// NodeLogsService reads the host's /var/log. It returns PERMISSION_DENIED unless the host policy allows node logs.
+// Paths are relative to /var/log, and are bytes because a file name need not be UTF-8.
 type NodeLogsServiceServer interface {
 	// Stat describes a regular file or lists a directory. A path that resolves to a place outside /var/log is NOT_FOUND.
 	Stat(context.Context, *StatRequest) (*StatResponse, error)

@@ -33,8 +33,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// PluginService gives the node access to the CSI drivers, device plugins and DRA drivers on the host. It is optional: an older host,
-// or one with plugins turned off, returns UNIMPLEMENTED.
+// PluginService gives the node access to the CSI drivers, device plugins and DRA drivers on the host. A host with plugins turned
+// off returns UNIMPLEMENTED.
 //
 // Each WatchPlugins call starts a session and ends the previous one. A request of an ended session fails with UNAVAILABLE, so a
 // request that was delayed on a lost connection cannot take effect after the node has read the records.
@@ -122,8 +122,8 @@ func (c *pluginServiceClient) DescribePlugins(ctx context.Context, in *DescribeP
 // All implementations must embed UnimplementedPluginServiceServer
 // for forward compatibility.
 //
-// PluginService gives the node access to the CSI drivers, device plugins and DRA drivers on the host. It is optional: an older host,
-// or one with plugins turned off, returns UNIMPLEMENTED.
+// PluginService gives the node access to the CSI drivers, device plugins and DRA drivers on the host. A host with plugins turned
+// off returns UNIMPLEMENTED.
 //
 // Each WatchPlugins call starts a session and ends the previous one. A request of an ended session fails with UNAVAILABLE, so a
 // request that was delayed on a lost connection cannot take effect after the node has read the records.

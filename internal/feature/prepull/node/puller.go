@@ -115,7 +115,7 @@ func (s *services) spare(ctx context.Context, name string) (present bool, err er
 	if status == nil {
 		return false, err
 	}
-	// An older host lacks the service. If it removes the image, the end of the wait pulls it again.
+	// If the call fails and the host removes the image, the end of the wait pulls it again.
 	_, _ = s.host.SpareImages(ctx, &prepullpb.SpareImagesRequest{ImageIds: []string{status.GetId()}})
 	return true, nil
 }

@@ -29,7 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// PrepullService protects the images of pods that do not exist yet. It is optional: an older host returns UNIMPLEMENTED.
+// PrepullService protects the images of pods that do not exist yet.
 type PrepullServiceClient interface {
 	// SpareImages makes image garbage collection remove the images last, and only under disk pressure. That lasts for a day, or until the
 	// host process exits.
@@ -58,7 +58,7 @@ func (c *prepullServiceClient) SpareImages(ctx context.Context, in *SpareImagesR
 // All implementations must embed UnimplementedPrepullServiceServer
 // for forward compatibility.
 //
-// PrepullService protects the images of pods that do not exist yet. It is optional: an older host returns UNIMPLEMENTED.
+// PrepullService protects the images of pods that do not exist yet.
 type PrepullServiceServer interface {
 	// SpareImages makes image garbage collection remove the images last, and only under disk pressure. That lasts for a day, or until the
 	// host process exits.

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 
 	resolvconfpb "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/pb"
@@ -54,11 +53,8 @@ func (s *Source) read(ctx context.Context) (string, error) {
 	timed, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	response, err := s.client.Read(timed, &resolvconfpb.ReadRequest{Path: s.Path})
-	switch err = grpcutil.ToNative(ctx, err); {
-	case errdefs.IsNotImplemented(err):
-		return "", fmt.Errorf("the host's version does not support --resolv-conf: upgrade tombolo on the host, or omit the flag: %w", errdefs.ErrFailedPrecondition)
-	case err != nil:
-		return "", fmt.Errorf("reading --resolv-conf on the host: %w", err)
+	if err != nil {
+		return "", fmt.Errorf("reading --resolv-conf on the host: %w", grpcutil.ToNative(ctx, err))
 	}
 	return response.GetContent(), nil
 }

@@ -76,7 +76,7 @@ func TestSourceReadsOnlyResolverDirectivesOfRegularFiles(t *testing.T) {
 	}
 }
 
-func TestOlderHostSupportsOnlyTheDefaultAndTheEmptyPath(t *testing.T) {
+func TestDefaultAndEmptyPathsNeedNoCall(t *testing.T) {
 	conn := connect(t, false)
 	for _, path := range []*string{nil, new(resolvconfengine.DefaultPath)} {
 		if resolvconfengine.NewSource(conn, path).Reader() != nil {
@@ -85,8 +85,5 @@ func TestOlderHostSupportsOnlyTheDefaultAndTheEmptyPath(t *testing.T) {
 	}
 	if _, err := resolvconfengine.NewSource(conn, new("")).Reader()(t.Context()); err != nil {
 		t.Errorf("empty path: %v", err)
-	}
-	if _, err := resolvconfengine.NewSource(conn, new("/etc/pods.conf")).Reader()(t.Context()); err == nil || !strings.Contains(err.Error(), "upgrade tombolo on the host") {
-		t.Errorf("other path: got %v", err)
 	}
 }

@@ -29,7 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ResolvConfService reads resolver configuration files on the host. It is optional: an older host returns UNIMPLEMENTED.
+// ResolvConfService reads resolver configuration files on the host.
 type ResolvConfServiceClient interface {
 	// Read returns the resolver directives of a file.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (*ReadResponse, error)
@@ -57,7 +57,7 @@ func (c *resolvConfServiceClient) Read(ctx context.Context, in *ReadRequest, opt
 // All implementations must embed UnimplementedResolvConfServiceServer
 // for forward compatibility.
 //
-// ResolvConfService reads resolver configuration files on the host. It is optional: an older host returns UNIMPLEMENTED.
+// ResolvConfService reads resolver configuration files on the host.
 type ResolvConfServiceServer interface {
 	// Read returns the resolver directives of a file.
 	Read(context.Context, *ReadRequest) (*ReadResponse, error)

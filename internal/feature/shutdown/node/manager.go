@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/protobuf/types/known/durationpb"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
@@ -32,10 +31,8 @@ const (
 
 const (
 	// retryPeriod is short, because the host holds no lock without a call. Calls fail locally while the link is down.
-	retryPeriod = time.Second
-	// unsupportedRetryPeriod is how often an older host is checked for an upgrade.
-	unsupportedRetryPeriod = 30 * time.Second
-	releaseTimeout         = 10 * time.Second
+	retryPeriod    = time.Second
+	releaseTimeout = 10 * time.Second
 )
 
 var errShuttingDown = errors.New("node is shutting down") // the kubelet's text
@@ -85,33 +82,26 @@ func (m *Manager) Err() error {
 func (m *Manager) Run(ctx context.Context) {
 	defer m.stopTermination()
 	for {
-		err := m.watch(ctx)
-		wait := retryPeriod
-		if errdefs.IsNotImplemented(err) {
-			wait = unsupportedRetryPeriod
-			m.resume()
-			m.warn("unsupported", ReasonUnavailable, "Pods will not be terminated before a host shutdown, because the host's version "+
-				"does not support it. Upgrade tombolo host.")
-		}
+		m.watch(ctx)
 		// A host that is off must not reject pods: their controllers would replace them in a loop. They stay Pending instead.
 		if m.terminated() {
 			m.stopTermination()
 		}
-		if !backoff.Sleep(ctx, m.opts.Clock, wait) {
+		if !backoff.Sleep(ctx, m.opts.Clock, retryPeriod) {
 			return
 		}
 	}
 }
 
-// watch handles the responses of one Inhibit call, and returns the error that ended it. A termination outlives the call.
-func (m *Manager) watch(ctx context.Context) error {
+// watch handles the responses of one Inhibit call until it ends. A termination outlives the call.
+func (m *Manager) watch(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	call, cancel := context.WithCancel(ctx)
 	defer cancel()
 	stream, err := m.opts.Host.Inhibit(call, &shutdownpb.InhibitRequest{Period: durationpb.New(m.opts.Period)})
 	if err != nil {
-		return grpcutil.ToNative(ctx, err)
+		return
 	}
 	responses, failed := make(chan *shutdownpb.InhibitResponse), make(chan error, 1)
 	wg.Go(func() {
@@ -132,7 +122,7 @@ func (m *Manager) watch(ctx context.Context) error {
 		select {
 		case err := <-failed:
 			m.opts.Logger.Debug("Stopped watching for a host shutdown", "error", err)
-			return grpcutil.ToNative(ctx, err)
+			return
 		case response := <-responses:
 			if done = nil; response.GetShuttingDown() {
 				done = m.shutDown(ctx, response.GetDelay().AsDuration())
@@ -144,7 +134,7 @@ func (m *Manager) watch(ctx context.Context) error {
 			done = nil
 			if err := m.release(ctx); err != nil {
 				m.opts.Logger.Warn("Failed to release the host's shutdown inhibitor lock", "error", err)
-				return err
+				return
 			}
 		}
 	}

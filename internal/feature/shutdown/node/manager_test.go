@@ -115,12 +115,11 @@ func (r *rig) startHost() {
 	r.inhibitor = shutdownhost.New(shutdownhost.Options{Connect: r.connect, Clock: clock.RealClock{}, Logger: r.logger()})
 }
 
-// linkUp serves the host's services. A host without an inhibitor is an older version.
+// linkUp serves the host's services.
 func (r *rig) linkUp() {
 	server, listener := grpc.NewServer(grpc.WaitForHandlers(true)), bufconn.Listen(1<<16)
-	if r.server = server; r.inhibitor != nil {
-		r.inhibitor.Register(server)
-	}
+	r.server = server
+	r.inhibitor.Register(server)
 	r.set(func(o *observed) { o.listener = listener })
 	go func() { _ = server.Serve(listener) }()
 }
@@ -300,18 +299,5 @@ func TestMissingLogindIsReportedOnceAndRetried(t *testing.T) {
 		r.set(func(o *observed) { o.absent = false })
 		r.after(time.Minute, 1, false, false)
 		r.requireEvents("Warning GracefulShutdownUnavailable Pods will not be terminated before a host shutdown: no system bus. Run systemd-logind")
-	})
-}
-
-func TestOlderHostIsReportedOnceAndUsedAfterItsUpgrade(t *testing.T) {
-	inRig(t, func(r *rig) {
-		r.inhibitor = nil
-		r.linkUp()
-		r.after(time.Hour, 0, false, false)
-		r.server.Stop()
-		r.startHost()
-		r.linkUp()
-		r.after(time.Minute, 1, false, false)
-		r.requireEvents("Upgrade tombolo host")
 	})
 }

@@ -30,8 +30,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ShutdownService delays the host's shutdown while the node terminates its pods. It is optional: an older host returns
-// UNIMPLEMENTED.
+// ShutdownService delays the host's shutdown while the node terminates its pods.
 type ShutdownServiceClient interface {
 	// Inhibit holds a systemd-logind delay inhibitor lock while the call lasts, and reports the host's state at once and after each
 	// change. Once a shutdown has started, the lock outlives the call until Release or the end of the period, so that a node can
@@ -82,8 +81,7 @@ func (c *shutdownServiceClient) Release(ctx context.Context, in *ReleaseRequest,
 // All implementations must embed UnimplementedShutdownServiceServer
 // for forward compatibility.
 //
-// ShutdownService delays the host's shutdown while the node terminates its pods. It is optional: an older host returns
-// UNIMPLEMENTED.
+// ShutdownService delays the host's shutdown while the node terminates its pods.
 type ShutdownServiceServer interface {
 	// Inhibit holds a systemd-logind delay inhibitor lock while the call lasts, and reports the host's state at once and after each
 	// change. Once a shutdown has started, the lock outlives the call until Release or the end of the period, so that a node can

@@ -339,15 +339,15 @@ func TestFailedWriteReloadsTheRecords(t *testing.T) {
 	}
 }
 
-type olderHost struct{ grpc.ClientConnInterface }
+type hostWithoutPlugins struct{ grpc.ClientConnInterface }
 
-func (olderHost) NewStream(context.Context, *grpc.StreamDesc, string, ...grpc.CallOption) (grpc.ClientStream, error) {
+func (hostWithoutPlugins) NewStream(context.Context, *grpc.StreamDesc, string, ...grpc.CallOption) (grpc.ClientStream, error) {
 	return nil, status.Error(codes.Unimplemented, "unknown service")
 }
 
-func TestOlderHostHasNoRecordsAndNoSupport(t *testing.T) {
+func TestHostWithoutPluginsHasNoRecordsAndNoSupport(t *testing.T) {
 	r := pluginrig.New(t)
-	client := pluginclient.New(pluginclient.Options{Conn: olderHost{}, Clock: r.Clock, Logger: r.Logger()})
+	client := pluginclient.New(pluginclient.Options{Conn: hostWithoutPlugins{}, Clock: r.Clock, Logger: r.Logger()})
 	r.Go(func(ctx context.Context) { client.Run(ctx, nil) })
 	records, err := pluginclient.Records[int]{Client: client, Kind: "things"}.List(t.Context())
 	if _, connectErr := client.Connected(t.Context()); err != nil || len(records) > 0 || client.Supported() || !errors.Is(connectErr, pluginclient.ErrUnsupported) {
