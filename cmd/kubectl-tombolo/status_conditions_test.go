@@ -10,6 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 func TestStatusNamesAHostUnderPressure(t *testing.T) {
@@ -74,5 +75,24 @@ func TestStatusAndAddWarnOfAWrongClock(t *testing.T) {
 				t.Errorf("for an offset of %d s, %s prints the following, want the warning %q:\n%s", seconds, command, want, stderr)
 			}
 		}
+	}
+}
+
+func TestStatusReportsAnOutdatedHostOnce(t *testing.T) {
+	const cause = "this node needs 0.10 or later: upgrade Tombolo on the host"
+	a := statusAPI{}
+	node := a.addNode("edge", v1.ConditionTrue, diagnostics.Status{})
+	node.Status.Conditions = append(node.Status.Conditions,
+		v1.NodeCondition{Type: diagnostics.ConditionHostOutdated, Status: v1.ConditionTrue, Message: cause},
+		v1.NodeCondition{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue, Reason: pressure.ReasonPodsCannotStart})
+	a["/nodes/edge/proxy"+diagnostics.PathChecks] = map[string][]diagnostics.Finding{"findings": diagnostics.Check("versions").Fail(cause, "")}
+
+	list := a.run(t).expect(0, "edge: the Node takes no new pods, because "+cause)
+	if strings.Count(list.stderr, "Warning") != 1 {
+		t.Errorf("the warnings are:\n%s", list.stderr)
+	}
+	details := a.run(t, "edge").expect(exitFindings, "FAILED versions "+cause, "skipped pod-ips the host is too old")
+	if output := details.stdout + details.stderr; strings.Count(output, cause) != 1 {
+		t.Errorf("the output is:\n%s", output)
 	}
 }

@@ -82,6 +82,9 @@ func congestionControlOf(r *status.Row) string {
 func (p *process) printDetails(d status.Details) error {
 	row := d.Row
 	row.Error = "" // the command's error reports it
+	if len(d.Checks) > 0 {
+		row.HostOutdated = "" // the check versions reports it
+	}
 	if err := p.printRows([]status.Row{row}); err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/link"
 )
 
@@ -29,26 +30,7 @@ const (
 
 // Evaluate turns the observed data into findings, in the order of the checks.
 func Evaluate(o *Observed) []diagnostics.Finding {
-	findings := evaluateLink(o)
-	if o.Machine == nil {
-		why := "the host is unreachable"
-		if o.LinkErr == nil {
-			findings = append(findings, checkLink.Fail(fmt.Sprintf("failed to get machine info from the host: %v", o.MachineErr),
-				"check that this is the address of tombolo host, and see its log")...)
-			why = "machine info is unavailable"
-		}
-		for _, check := range []diagnostics.Check{checkVersions, checkClock, checkRuntime, checkImages, checkNetwork, checkCgroups, checkDisk} {
-			findings = append(findings, check.Skip(why)...)
-		}
-	} else {
-		findings = slices.Concat(findings, evaluateVersions(o), evaluateClock(o))
-		findings = append(findings, evaluateRuntime(o)...)
-		findings = append(findings, evaluateAgents(o)...)
-		findings = append(findings, evaluateCgroups(o.Machine)...)
-		findings = append(findings, evaluateDisk(o.Machine)...)
-		findings = append(findings, evaluatePlugins(o.plugins)...)
-		findings = append(findings, o.offline.evaluate()...)
-	}
+	findings := slices.Concat(evaluateLink(o), evaluateHost(o))
 	for _, c := range o.Certificates {
 		findings = append(findings, evaluateCertificate(c, o.Now)...)
 	}
@@ -60,6 +42,39 @@ func Evaluate(o *Observed) []diagnostics.Finding {
 		findings = append(findings, access.evaluate()...)
 	}
 	return append(findings, evaluateCluster(o)...)
+}
+
+func evaluateHost(o *Observed) []diagnostics.Finding {
+	switch {
+	case o.Machine == nil && o.LinkErr != nil:
+		const why = "the host is unreachable"
+		return slices.Concat(checkVersions.Skip(why), skipMachineChecks(why))
+	case o.Machine == nil:
+		const why = "machine info is unavailable"
+		failure := checkLink.Fail(fmt.Sprintf("failed to get machine info from the host: %v", o.MachineErr),
+			"check that this is the address of tombolo host, and see its log")
+		return slices.Concat(failure, checkVersions.Skip(why), skipMachineChecks(why))
+	case o.Outdated != nil:
+		failure := checkVersions.Fail(safetext.Excerpt(o.Outdated.Error()), "no pod starts on the host until then; see docs/host-upgrades.md")
+		return slices.Concat(failure, skipMachineChecks("the host is too old"))
+	}
+	return slices.Concat(
+		evaluateVersions(o),
+		evaluateClock(o),
+		evaluateRuntime(o),
+		evaluateAgents(o),
+		evaluateCgroups(o.Machine),
+		evaluateDisk(o.Machine),
+		evaluatePlugins(o.plugins),
+		o.offline.evaluate(),
+	)
+}
+
+func skipMachineChecks(why string) (findings []diagnostics.Finding) {
+	for _, check := range []diagnostics.Check{checkClock, checkRuntime, checkImages, checkNetwork, checkCgroups, checkDisk} {
+		findings = append(findings, check.Skip(why)...)
+	}
+	return findings
 }
 
 func evaluateLink(o *Observed) []diagnostics.Finding {

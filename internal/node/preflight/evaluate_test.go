@@ -279,6 +279,19 @@ func TestNonTomboloEndpointIsReported(t *testing.T) {
 	}
 }
 
+func TestOutdatedHostIsOneFinding(t *testing.T) {
+	o := fine()
+	o.Outdated = &remote.OutdatedError{Version: "v0.9.0"}
+	o.Runtime, o.Status, o.Machine.Controllers = nil, nil, nil
+	got := problems(o)
+	if len(got) != 1 || got[0].Check != checkVersions || got[0].Status != diagnostics.Failed || got[0].Message != o.Outdated.Error() {
+		t.Errorf("%+v", got)
+	}
+	if s := NewReport(o).Summary; s.Skipped != 6 {
+		t.Errorf("%+v", s)
+	}
+}
+
 func TestMissingKubeconfigIsNotAFailure(t *testing.T) {
 	o := fine()
 	o.Identities = nil

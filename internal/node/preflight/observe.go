@@ -91,6 +91,9 @@ func observeConnection(ctx context.Context, o *check.Options, conn *hostconn.Con
 	if out.LinkErr != nil || out.Machine == nil {
 		return
 	}
+	if _, out.Outdated = conn.Outdated(); out.Outdated != nil {
+		return
+	}
 	out.resolvConf = observeResolvConf(ctx, conn, o.ResolvConf)
 	out.plugins = observePlugins(ctx, conn)
 	out.mirror = observeImageMirror(ctx, conn, o.ImagesViaCluster)
@@ -158,6 +161,8 @@ type Observed struct {
 	MachineErr error
 	MachineAt  time.Time
 	RoundTrip  time.Duration
+	// Outdated is set if the host is too old for this node. Nothing else is asked of such a host.
+	Outdated error
 
 	Runtime    *runtimeapi.VersionResponse
 	RuntimeErr error

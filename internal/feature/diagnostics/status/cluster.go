@@ -126,6 +126,8 @@ func (v *clusterView) metricsFindings() []diagnostics.Finding {
 	case !apierrors.IsNotFound(v.metricsErr):
 		return checkMetrics.Warn("the resource metrics API failed"+effect+": "+v.metricsErr.Error(),
 			"run: kubectl describe apiservice v1beta1.metrics.k8s.io")
+	case v.row.HostOutdated != "":
+		return checkMetrics.Skip(hostTooOld)
 	case v.row.Ready != v1.ConditionTrue:
 		return checkMetrics.Skip("the Node has no resource metrics, and is not Ready")
 	}

@@ -13,6 +13,9 @@ import (
 )
 
 const (
+	// hostTooOld is why a check is skipped while the Node has the condition HostOutdated.
+	hostTooOld = "the host is too old"
+
 	routeProblem = "the Node has the condition NetworkUnavailable, which a cloud sets if it cannot route to a Node, so new pods stay Pending"
 	routeRemedy  = "the built-in pod network needs no such route, so let the pods that run only on hosts tolerate " +
 		v1.TaintNodeNetworkUnavailable + ":NoSchedule"
@@ -52,12 +55,14 @@ func (r *Row) deschedulerWarning() string {
 }
 
 // Fault returns why the Node's pods would not work, or "".
-func (r *Row) Fault() string { return cmp.Or(r.PodStartBlocked, r.ClusterNetworkUnavailable) }
+func (r *Row) Fault() string {
+	return cmp.Or(r.HostOutdated, r.PodStartBlocked, r.ClusterNetworkUnavailable)
+}
 
 // FaultWarning returns the warning about the Node's faults, or "".
 func (r *Row) FaultWarning() string {
-	if r.PodStartBlocked != "" {
-		return "the Node takes no new pods, because " + r.PodStartBlocked
+	if cause := cmp.Or(r.HostOutdated, r.PodStartBlocked); cause != "" {
+		return "the Node takes no new pods, because " + cause
 	}
 	return r.ClusterNetworkUnavailable
 }

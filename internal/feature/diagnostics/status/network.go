@@ -30,6 +30,8 @@ func (v *clusterView) networkFindings() []diagnostics.Finding {
 		unknown = v.row.Error
 	case v.row.Link == diagnostics.LinkDown:
 		unknown = "the link is down"
+	case v.row.HostOutdated != "":
+		unknown = hostTooOld
 	case n == nil:
 		unknown = "the node has not inspected its host's network yet"
 	default:

@@ -55,6 +55,7 @@ type Row struct {
 	// NetworkUnavailable is true if the Node has that condition.
 	NetworkUnavailable bool `json:"networkUnavailable,omitempty"`
 	// These are the messages of the Node's conditions of the same names, while those are true.
+	HostOutdated              string `json:"hostOutdated,omitempty"`
 	PodStartBlocked           string `json:"podStartBlocked,omitempty"`
 	ClusterNetworkUnavailable string `json:"clusterNetworkUnavailable,omitempty"`
 	// Pressure lists the Node's conditions that report a shortage.
@@ -92,6 +93,7 @@ func RowOf(node *v1.Node) Row {
 	row.Upgrade, row.UpgradeMessage = node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationMessage]
 	row.HostVersion = node.Annotations[upgrade.AnnotationVersion]
 	row.NetworkUnavailable = NetworkCondition(node).Status == v1.ConditionTrue
+	row.HostOutdated = diagnostics.Fault(node, diagnostics.ConditionHostOutdated)
 	row.PodStartBlocked = diagnostics.Fault(node, diagnostics.PodStartBlocked)
 	row.ClusterNetworkUnavailable = diagnostics.Fault(node, diagnostics.ClusterNetworkUnavailable)
 	row.Pressure = pressuresOf(node)
@@ -185,6 +187,10 @@ func QueryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 	}
 	if d.Checks = report.Findings; err != nil {
 		d.ChecksError = err.Error()
+	}
+	if d.HostOutdated != "" {
+		d.HostLogError = hostTooOld
+		return d
 	}
 	if body, err = getFromNode(ctx, client, node.Name, diagnostics.PathHostLog, detailsTimeout); err != nil {
 		d.HostLogError = err.Error()
