@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -57,18 +57,18 @@ func (o *Options) accountClient() (kubernetes.Interface, error) {
 }
 
 // settings parses n. The result has no Mode if n has none.
-func (n *Network) settings() (s networknode.Settings, err error) {
+func (n *Network) settings() (s netconfig.Settings, err error) {
 	if n.Mode == "" {
 		return s, nil
 	}
-	s = networknode.Settings{
+	s = netconfig.Settings{
 		Pool: n.Pool, PodCIDRs: n.PodCIDRs, AllowedHostCIDRs: n.AllowedHostCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway,
 		PodToPod: n.PodToPod, HostRoutes: n.HostRoutes, NodePorts: n.NodePorts,
 		NetworkPolicy: !n.IgnoreNetworkPolicy, BuiltInPolicyOnly: !n.NetworkPolicy,
 		HostInbound: n.HostInbound, HostNodePorts: n.HostNodePorts, DirectEndpoints: n.DirectEndpoints,
 		PreserveSourceIP: n.PreserveSourceIP && n.Gateway.Name != "" && n.PeerPort >= 0,
 	}
-	if s.Mode, err = networknode.ParseMode(n.Mode); err != nil {
+	if s.Mode, err = netconfig.ParseMode(n.Mode); err != nil {
 		return s, fmt.Errorf("provider options: Network.Mode %q: %w", n.Mode, err)
 	}
 	if s.Expose, err = networkpb.Parse(n.Expose, services.ParseExposed); err != nil {

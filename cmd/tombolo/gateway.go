@@ -18,7 +18,7 @@ import (
 
 	failovernode "github.com/tombolo-dev/tombolo/internal/feature/failover/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/gateway"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/util/serving"
 )
 
@@ -56,7 +56,7 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 		"must match --gateway-service-account of every 'tombolo node'")
 	fs.StringVar(&o.nodeName, "node-name", "", "name of the Node that the gateway runs on, required for --preserve-source-ip of "+
 		"'tombolo node'. If set, the gateway watches this Node's pods, and accepts connections for them on TCP port 8475")
-	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{networknode.DefaultPool.String()}, "CIDRs, at most one per IP family, that "+
+	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{netconfig.DefaultPool.String()}, "CIDRs, at most one per IP family, that "+
 		"contain the pod IPs of all Tombolo hosts; must match --pod-network-pool of 'tombolo node'")
 	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve /metrics, /healthz and /readyz over plain HTTP; if unset, they are not served")
 	o.log.addFlags(fs)
@@ -66,13 +66,13 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 // validate reports all invalid flags together.
 func (o *gatewayOptions) validate() (pool []netip.Prefix, account types.NamespacedName, err error) {
 	account, problems := parseNamespacedName("service-account", o.account, "a service account", true)
-	pool, err = parseCIDRs(o.pool, networknode.ValidatePool)
+	pool, err = parseCIDRs(o.pool, netconfig.ValidatePool)
 	problems = slices.Concat(problems, o.log.check(),
 		errorIf(o.account == "", "--service-account is required: set namespace/name"), errorIf(err != nil, "--pod-network-pool: %v", err),
 		errorIf(err == nil && len(pool) == 0, "--pod-network-pool is empty: set the pool of the nodes"),
 		checkMetricsAddress(o.metricsAddress),
 	)
-	return networknode.WholePool(pool), account, usage(problems)
+	return netconfig.WholePool(pool), account, usage(problems)
 }
 
 // run serves until ctx is canceled.

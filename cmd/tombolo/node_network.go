@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/provider"
@@ -33,10 +33,10 @@ type networkOptions struct {
 }
 
 func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.mode, "cluster-network", string(networknode.Auto), "whether the host's pods reach Services, cluster DNS and the API "+
+	fs.StringVar(&o.mode, "cluster-network", string(netconfig.Auto), "whether the host's pods reach Services, cluster DNS and the API "+
 		"server through the node process: on, off or auto. The value auto means on if the host uses Tombolo's built-in CNI plugin, "+
 		"and off if the host has its own CNI")
-	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{networknode.DefaultPool.String()}, "CIDRs, at most one per IP family, from "+
+	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{netconfig.DefaultPool.String()}, "CIDRs, at most one per IP family, from "+
 		"which Tombolo's built-in CNI plugin gets a /24 (IPv4) or /64 (IPv6) for each host. The plugin is installed if the host "+
 		"has no CNI configuration; \"\" never installs it")
 	fs.StringSliceVar(&o.podCIDRs, "pod-cidr", nil, "fixed pod CIDRs for Tombolo's built-in CNI plugin on this host, at most one per IP "+
@@ -73,12 +73,12 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet) {
 }
 
 func (o *networkOptions) validate() (network provider.Network, problems []error) {
-	mode, err := networknode.ParseMode(o.mode)
+	mode, err := netconfig.ParseMode(o.mode)
 	if err != nil {
 		problems = append(problems, fmt.Errorf("--cluster-network %q: %w", o.mode, err))
 	}
 	network.Mode = string(mode)
-	if network.Pool, err = parseCIDRs(o.pool, networknode.ValidatePool); err != nil {
+	if network.Pool, err = parseCIDRs(o.pool, netconfig.ValidatePool); err != nil {
 		problems = append(problems, fmt.Errorf("--pod-network-pool: %w", err))
 	}
 	if network.PodCIDRs, err = parseCIDRs(o.podCIDRs, networkpb.ValidatePodCIDRs); err != nil {
@@ -99,10 +99,10 @@ func (o *networkOptions) validate() (network provider.Network, problems []error)
 		}
 	}
 	return network, slices.Concat(problems, invalid, o.checkInbound(),
-		errorIf(mode == networknode.Off && (o.podToPod || o.hostRoutes || len(o.expose) > 0),
+		errorIf(mode == netconfig.Off && (o.podToPod || o.hostRoutes || len(o.expose) > 0),
 			"--pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"),
-		errorIf(mode == networknode.Off && o.directEndpoints, "--direct-endpoints needs the cluster network: omit it, or --cluster-network=off"),
-		errorIf(mode == networknode.Off && (o.hostInbound || o.hostNodePorts || len(network.EgressCIDRs) > 0),
+		errorIf(mode == netconfig.Off && o.directEndpoints, "--direct-endpoints needs the cluster network: omit it, or --cluster-network=off"),
+		errorIf(mode == netconfig.Off && (o.hostInbound || o.hostNodePorts || len(network.EgressCIDRs) > 0),
 			"--host-network-inbound, --host-node-ports and --egress-cidrs need the cluster network: omit them, or --cluster-network=off"))
 }
 
@@ -127,7 +127,7 @@ func parseCIDRs(texts []string, validate func([]netip.Prefix) error) (cidrs []ne
 	for _, text := range nonBlank(texts) {
 		cidr, err := netip.ParsePrefix(text)
 		if err != nil {
-			return nil, fmt.Errorf("%q must be a CIDR, e.g. %s", text, networknode.DefaultPool)
+			return nil, fmt.Errorf("%q must be a CIDR, e.g. %s", text, netconfig.DefaultPool)
 		}
 		cidrs = append(cidrs, cidr)
 	}

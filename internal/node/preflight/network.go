@@ -15,7 +15,9 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
@@ -26,7 +28,7 @@ const podCIDRRemedy = "set another --pod-cidr or --pod-network-pool"
 
 // observedNetwork is the state of the host's network. host is nil if the host was not asked, or failed with err.
 type observedNetwork struct {
-	settings     networknode.Settings
+	settings     netconfig.Settings
 	host         *networkpb.InspectResponse
 	err          error
 	selfTestErr  error
@@ -41,12 +43,12 @@ func observeNetwork(ctx context.Context, o *check.Options, host networkpb.Networ
 	if o.Network.Mode == "" {
 		return n
 	}
-	mode, err := networknode.ParseMode(o.Network.Mode)
+	mode, err := netconfig.ParseMode(o.Network.Mode)
 	if err != nil {
 		return observedNetwork{err: fmt.Errorf("check options: Network.Mode %q: %w", o.Network.Mode, err)}
 	}
 	s := &o.Network
-	n.exposes, n.settings = len(s.Expose) > 0, networknode.Settings{
+	n.exposes, n.settings = len(s.Expose) > 0, netconfig.Settings{
 		Mode:              mode,
 		Pool:              s.Pool,
 		PodCIDRs:          s.PodCIDRs,
@@ -62,7 +64,7 @@ func observeNetwork(ctx context.Context, o *check.Options, host networkpb.Networ
 	}
 	decision := n.settings.Decide(n.host)
 	if decision.NoClusterNetwork == "" {
-		n.selfTestErr = networknode.SelfTest(ctx, host, clock.RealClock{}) // Options.Clock has no tickers
+		n.selfTestErr = hosttunnel.SelfTest(ctx, host, clock.RealClock{}) // Options.Clock has no tickers
 	}
 	if decision.BuiltIn || decision.NoClusterNetwork == "" {
 		credentials := networkCredentials(ctx, o)
@@ -84,7 +86,7 @@ func (n *observedNetwork) observeAPI(ctx context.Context, credentials []credenti
 		n.access = append(n.access, need.review(ctx, credentials))
 	}
 	for _, c := range credentials {
-		if n.serviceCIDRs, _ = networknode.ListServiceCIDRs(ctx, c); len(n.serviceCIDRs) > 0 {
+		if n.serviceCIDRs, _ = clusterwatch.ListServiceCIDRs(ctx, c); len(n.serviceCIDRs) > 0 {
 			return
 		}
 	}
@@ -119,7 +121,7 @@ func evaluateNetworkReady(notReady string) []diagnostics.Finding {
 	return checkNetwork.OK("the pod network (CNI) is ready")
 }
 
-func (n *observedNetwork) evaluatePodNetwork(d networknode.Decision, notReady string) []diagnostics.Finding {
+func (n *observedNetwork) evaluatePodNetwork(d netconfig.Decision, notReady string) []diagnostics.Finding {
 	installed := n.host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_BUILT_IN
 	switch missing := n.host.GetMissingPlugins(); {
 	case len(missing) > 0:
@@ -144,13 +146,13 @@ func (n *observedNetwork) evaluatePodNetwork(d networknode.Decision, notReady st
 	}
 }
 
-func (n *observedNetwork) evaluateDataPath(d networknode.Decision) []diagnostics.Finding {
+func (n *observedNetwork) evaluateDataPath(d netconfig.Decision) []diagnostics.Finding {
 	switch {
 	case d.Unexpected && n.host.GetInstallProblem() != "":
 		return nil // the pod network has failed, and turning the cluster network off would not help
 	case d.Unexpected:
 		report := checkNetwork.Warn
-		if n.settings.Mode == networknode.On {
+		if n.settings.Mode == netconfig.On {
 			report = checkNetwork.Fail
 		}
 		return report("pods cannot reach the cluster: "+d.NoClusterNetwork, "fix this on the host, or set --cluster-network=off")
@@ -165,11 +167,11 @@ func (n *observedNetwork) evaluateDataPath(d networknode.Decision) []diagnostics
 }
 
 // evaluateInbound reports what keeps the connections that the flags ask for from the host's pods.
-func (n *observedNetwork) evaluateInbound(d networknode.Decision) []diagnostics.Finding {
+func (n *observedNetwork) evaluateInbound(d netconfig.Decision) []diagnostics.Finding {
 	const prefix = "the gateway and --expose cannot reach pods: "
 	s := &n.settings
 	outsidePool := func(cidr netip.Prefix) bool {
-		return !networkpb.Covers(networknode.WholePool(s.Pool), cidr)
+		return !networkpb.Covers(netconfig.WholePool(s.Pool), cidr)
 	}
 	report := checkNetwork.Warn // all nodes of a release accept the gateway, also those that do not need it
 	if n.exposes {
@@ -191,7 +193,7 @@ func (n *observedNetwork) evaluateInbound(d networknode.Decision) []diagnostics.
 	}
 }
 
-func (n *observedNetwork) evaluateEnforcement(d networknode.Decision) []diagnostics.Finding {
+func (n *observedNetwork) evaluateEnforcement(d netconfig.Decision) []diagnostics.Finding {
 	switch {
 	case !d.NetworkPolicy || d.BuiltIn:
 		return nil
@@ -204,7 +206,7 @@ func (n *observedNetwork) evaluateEnforcement(d networknode.Decision) []diagnost
 	}
 }
 
-func (n *observedNetwork) evaluateOverlaps(d networknode.Decision) (findings []diagnostics.Finding) {
+func (n *observedNetwork) evaluateOverlaps(d netconfig.Decision) (findings []diagnostics.Finding) {
 	subnets, subnetsErr := networkpb.Parse(n.host.GetSubnets(), netip.ParsePrefix)
 	podCIDRs, podErr := networkpb.Parse(n.host.GetPodCidrs(), netip.ParsePrefix)
 	if err := cmp.Or(subnetsErr, podErr); err != nil {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
@@ -52,7 +52,7 @@ func watchOf(group, resource string) []Permission {
 }
 
 // needs returns the permissions that the node's network would use on this host.
-func (n *observedNetwork) needs(d networknode.Decision) (needs []networkNeed) {
+func (n *observedNetwork) needs(d netconfig.Decision) (needs []networkNeed) {
 	s, leases := &n.settings, Permission{Group: groupCoordination, Resource: "leases", Namespace: namespaceLeases}
 	if d.BuiltIn && len(s.PodCIDRs) == 0 && len(s.Pool) > 0 {
 		needs = append(needs, networkNeed{

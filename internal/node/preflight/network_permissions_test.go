@@ -16,7 +16,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -40,49 +40,49 @@ func TestNetworkPermissions(t *testing.T) {
 	}
 	podCIDRs := []netip.Prefix{netip.MustParsePrefix("10.251.1.0/24")}
 	for name, c := range map[string]struct {
-		settings    networknode.Settings
+		settings    netconfig.Settings
 		host        networkpb.PodNetwork
 		credentials []credential
 		want        []string // a part of "status: message -> remedy" for each finding that is not ok
 	}{
 		"defaults": {credentials: account("pods", "namespaces", "networkpolicies")},
 		"own CNI":  {host: networkpb.PodNetwork_POD_NETWORK_EXTERNAL, credentials: account(all...)},
-		"off":      {settings: networknode.Settings{Mode: networknode.Off}, credentials: account(all...), want: []string{"failed: account cannot create leases"}},
-		"no peers": {settings: networknode.Settings{PeerPort: -1}, credentials: account("nodes")},
+		"off":      {settings: netconfig.Settings{Mode: netconfig.Off}, credentials: account(all...), want: []string{"failed: account cannot create leases"}},
+		"no peers": {settings: netconfig.Settings{PeerPort: -1}, credentials: account("nodes")},
 		"no nodes": {credentials: account("nodes"), want: []string{"warning: account cannot list nodes, watch nodes: pods cannot reach other Tombolo hosts"}},
 		"no slices": {
 			credentials: account("endpointslices", "servicecidrs"),
 			want:        []string{"failed: account cannot list endpointslices.discovery.k8s.io, watch", "warning: account cannot list servicecidrs"},
 		},
 		"pod to pod": {
-			settings: networknode.Settings{PodToPod: true}, credentials: account("pods", "namespaces"),
+			settings: netconfig.Settings{PodToPod: true}, credentials: account("pods", "namespaces"),
 			want: []string{"failed: account cannot list pods, watch pods: the cluster network is off"},
 		},
 		"NetworkPolicy": {
-			settings: networknode.Settings{NetworkPolicy: true}, credentials: account("namespaces", "networkpolicies"),
+			settings: netconfig.Settings{NetworkPolicy: true}, credentials: account("namespaces", "networkpolicies"),
 			want: []string{"failed: account cannot list namespaces, watch namespaces, list networkpolicies.networking.k8s.io"},
 		},
 		"NetworkPolicy without the cluster network": {
-			settings:    networknode.Settings{Mode: networknode.Off, NetworkPolicy: true, BuiltInPolicyOnly: true},
+			settings:    netconfig.Settings{Mode: netconfig.Off, NetworkPolicy: true, BuiltInPolicyOnly: true},
 			credentials: account("endpointslices", "networkpolicies"),
 			want:        []string{"or set --network-policy=false"},
 		},
 		"NetworkPolicy with an own CNI": {
-			settings:    networknode.Settings{Mode: networknode.On, NetworkPolicy: true, BuiltInPolicyOnly: true},
+			settings:    netconfig.Settings{Mode: netconfig.On, NetworkPolicy: true, BuiltInPolicyOnly: true},
 			host:        networkpb.PodNetwork_POD_NETWORK_EXTERNAL,
 			credentials: account("pods", "namespaces", "networkpolicies"),
 		},
-		"granted to the node": {settings: networknode.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", all...), credentialWithout(node)}},
+		"granted to the node": {settings: netconfig.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", all...), credentialWithout(node)}},
 		"claim as the node":   {credentials: []credential{credentialWithout(node)}, want: []string{"or set --pod-cidr"}},
 		"before bootstrapping": {
-			settings: networknode.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", "endpointslices")},
+			settings: netconfig.Settings{PodCIDRs: podCIDRs}, credentials: []credential{credentialWithout("bootstrap", "endpointslices")},
 			want: []string{"skipped: bootstrap cannot list endpointslices"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := &observedNetwork{settings: c.settings, host: &networkpb.InspectResponse{PodNetwork: c.host}}
-			if n.settings.Pool = []netip.Prefix{networknode.DefaultPool}; n.settings.Mode == "" {
-				n.settings.Mode = networknode.Auto
+			if n.settings.Pool = []netip.Prefix{netconfig.DefaultPool}; n.settings.Mode == "" {
+				n.settings.Mode = netconfig.Auto
 			}
 			var got []string
 			for _, need := range n.needs(n.settings.Decide(n.host)) {

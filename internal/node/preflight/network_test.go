@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -27,7 +27,7 @@ func TestNetworkFindings(t *testing.T) {
 	builtIn := func(n *observedNetwork) {
 		n.host.PodNetwork, n.host.PodCidrs = networkpb.PodNetwork_POD_NETWORK_BUILT_IN, []string{"10.251.3.0/24"}
 	}
-	mode := func(m networknode.Mode) edit { return func(n *observedNetwork) { n.settings.Mode = m } }
+	mode := func(m netconfig.Mode) edit { return func(n *observedNetwork) { n.settings.Mode = m } }
 	subnet := func(text string) edit { return func(n *observedNetwork) { n.host.Subnets = []string{text} } }
 	podCIDR := func(text string) edit { return func(n *observedNetwork) { n.settings.PodCIDRs = cidr(text) } }
 	missing := func(n *observedNetwork) { n.host.MissingPlugins = []string{"bridge", "portmap"} }
@@ -48,12 +48,12 @@ func TestNetworkFindings(t *testing.T) {
 		{"failed inspection", "", []edit{func(n *observedNetwork) { n.host, n.err = nil, errors.New("boom") }}, []string{ready, "warning: failed to inspect the host's network: boom"}},
 		{"own CNI", "", []edit{external, chains, noCapture, subnet("10.0.0.0/8")}, []string{ready}},
 		{"own CNI, not ready", "broken", []edit{external}, []string{"failed: the pod network is not ready: broken"}},
-		{"own CNI, on", "", []edit{external, mode(networknode.On), subnet("10.251.0.0/16")}, []string{ready, dataPath}},
-		{"own CNI, on, no capture", "", []edit{external, mode(networknode.On), noCapture}, []string{ready, "failed: pods cannot reach the cluster: forbidden"}},
+		{"own CNI, on", "", []edit{external, mode(netconfig.On), subnet("10.251.0.0/16")}, []string{ready, dataPath}},
+		{"own CNI, on, no capture", "", []edit{external, mode(netconfig.On), noCapture}, []string{ready, "failed: pods cannot reach the cluster: forbidden"}},
 		{"missing plugins", "", []edit{external, missing}, []string{"failed: the CNI configuration needs plugins that are missing from /opt/cni/bin: bridge, portmap -> install"}},
 		{"missing built-in plugins", "", []edit{builtIn, missing}, []string{"-> restart tombolo host", dataPath}},
 		{"bare", "no CNI", nil, []string{install, dataPath}},
-		{"bare, off", "no CNI", []edit{mode(networknode.Off), subnet("10.96.0.0/24")}, []string{install}},
+		{"bare, off", "no CNI", []edit{mode(netconfig.Off), subnet("10.96.0.0/24")}, []string{install}},
 		{"bare, no capture", "no CNI", []edit{noCapture}, []string{install, "warning: pods cannot reach the cluster: forbidden"}},
 		{"bare, no pool", "no CNI", []edit{func(n *observedNetwork) { n.settings.Pool = nil }}, []string{"failed: the host has no CNI configuration, and the built-in pod network cannot be installed: --pod-network-pool is empty"}},
 		{"bare, control characters", "no CNI", []edit{func(n *observedNetwork) { n.host.InstallProblem = "a kubelet\x1b[2J" }}, []string{"cannot be installed: a kubelet"}},
@@ -81,7 +81,7 @@ func TestNetworkFindings(t *testing.T) {
 		{"gateway, denied", "no CNI", []edit{gateway}, []string{install, dataPath, "warning: the gateway and --expose cannot reach pods: the host accepts no inbound connections -> set allow.network.inbound"}},
 		{"expose, denied", "no CNI", []edit{func(n *observedNetwork) { n.exposes = true }}, []string{install, dataPath, "failed: the gateway and --expose cannot reach pods"}},
 		{"gateway, own CNI", "", []edit{gateway, inbound, external}, []string{ready, "cannot reach pods: the host has its own CNI"}},
-		{"gateway, off", "no CNI", []edit{gateway, inbound, mode(networknode.Off)}, []string{install, "cannot reach pods: --cluster-network is off"}},
+		{"gateway, off", "no CNI", []edit{gateway, inbound, mode(netconfig.Off)}, []string{install, "cannot reach pods: --cluster-network is off"}},
 		{"gateway, outside the pool", "no CNI", []edit{gateway, inbound, podCIDR("10.250.0.0/24")}, []string{install, dataPath, "--pod-cidr is outside --pod-network-pool"}},
 		{"NetworkPolicy, own CNI", "", []edit{enforce, external}, []string{ready, "warning: the host has its own CNI, so --network-policy"}},
 		{"NetworkPolicy, no capture", "no CNI", []edit{enforce, noCapture}, []string{install, "warning: pods cannot reach the cluster"}},
@@ -90,7 +90,7 @@ func TestNetworkFindings(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			n := &observedNetwork{
-				settings:     networknode.Settings{Mode: networknode.Auto, Pool: cidr("10.251.0.0/16")},
+				settings:     netconfig.Settings{Mode: netconfig.Auto, Pool: cidr("10.251.0.0/16")},
 				host:         &networkpb.InspectResponse{Subnets: []string{"192.0.2.0/24"}, BinDirs: []string{"/opt/cni/bin"}},
 				serviceCIDRs: cidr("10.96.0.0/12"),
 			}

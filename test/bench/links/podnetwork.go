@@ -21,7 +21,8 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	nodeflows "github.com/tombolo-dev/tombolo/internal/feature/network/node/flows"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -54,9 +55,9 @@ func (o *options) measurePodNetwork(ctx context.Context, group *sync.WaitGroup, 
 	var podIPs atomic.Pointer[[]netip.Addr]
 	podIPs.Store(new([]netip.Addr))
 	client, table := networkpb.NewNetworkServiceClient(conn.Extensions), services.Build(clusterState())
-	dialer := networknode.NewDialer(func() []netip.Addr { return *podIPs.Load() }, clock.RealClock{})
+	dialer := nodeflows.NewDialer(func() []netip.Addr { return *podIPs.Load() }, clock.RealClock{})
 	dialer.SetTable(table)
-	tunnels := networknode.OpenTunnels(ctx, client, tunnel.Options{
+	tunnels := hosttunnel.Open(ctx, client, tunnel.Options{
 		Accept:  dialer.Serve,
 		Metrics: tunnel.NewMetrics(nil),
 		Clock:   clock.RealClock{},

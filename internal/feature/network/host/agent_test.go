@@ -29,7 +29,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -40,7 +40,7 @@ func TestSelfTestLeavesNothingBehind(t *testing.T) {
 	}
 	m := newMachine(t)
 	m.start()
-	must(t, networknode.SelfTest(t.Context(), m.client, clock.RealClock{}))
+	must(t, hosttunnel.SelfTest(t.Context(), m.client, clock.RealClock{}))
 	m.requireUntouched()
 }
 

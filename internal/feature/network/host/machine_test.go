@@ -36,7 +36,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/flows"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -60,8 +61,8 @@ type machine struct {
 	siteCIDR  netip.Prefix
 	client    networkpb.NetworkServiceClient
 	stop      func()
-	tunnels   *networknode.Tunnels
-	dialer    *networknode.Dialer
+	tunnels   *hosttunnel.Tunnels
+	dialer    *flows.Dialer
 	cluster   services.Input
 
 	mu     sync.Mutex
@@ -73,7 +74,7 @@ func newMachine(t *testing.T) *machine {
 	m.cluster = services.Input{
 		Node: "edge", Domain: "cluster.local", ServiceCIDRs: []netip.Prefix{netip.MustParsePrefix("10.96.0.0/16"), netip.MustParsePrefix("fd00:96::/112")},
 	}
-	m.dialer = networknode.NewDialer(func() []netip.Addr {
+	m.dialer = flows.NewDialer(func() []netip.Addr {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		return m.podIPs
@@ -111,7 +112,7 @@ func (m *machine) start() {
 
 // connect opens the tunnels and sends the cluster state.
 func (m *machine) connect(podCIDRs ...string) *networkpb.ConfigureResponse {
-	m.tunnels = networknode.OpenTunnels(m.Context(), m.client, tunnel.Options{Accept: m.dialer.Serve, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
+	m.tunnels = hosttunnel.Open(m.Context(), m.client, tunnel.Options{Accept: m.dialer.Serve, Metrics: tunnel.NewMetrics(nil), Clock: clock.RealClock{}})
 	m.Cleanup(m.tunnels.Close)
 	return m.configure(podCIDRs...)
 }

@@ -22,7 +22,7 @@ import (
 	"k8s.io/utils/clock"
 
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
-	networknode "github.com/tombolo-dev/tombolo/internal/feature/network/node"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -80,11 +80,11 @@ func awaitCondition(t *testing.T, what string, done func() bool) {
 }
 
 // openTunnels returns tunnels that the host has accepted, and a function that counts their resumptions.
-func (h *resumableHost) openTunnels(t *testing.T) (*networknode.Tunnels, func() float64) {
+func (h *resumableHost) openTunnels(t *testing.T) (*hosttunnel.Tunnels, func() float64) {
 	registry := prometheus.NewRegistry()
-	link := networknode.Link{Lanes: lanes.NewHub(nil), LastSeen: time.Now, Timeout: time.Hour}
+	link := hosttunnel.Link{Lanes: lanes.NewHub(nil), LastSeen: time.Now, Timeout: time.Hour}
 	options := tunnel.Options{Metrics: tunnel.NewMetrics(registry), Clock: clock.RealClock{}}
-	tunnels := networknode.OpenResumableTunnels(t.Context(), h.client, link, options, slog.New(slog.DiscardHandler))
+	tunnels := hosttunnel.OpenResumable(t.Context(), h.client, link, options, slog.New(slog.DiscardHandler))
 	t.Cleanup(tunnels.Close)
 	for _, protocol := range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_TCP, networkpb.Protocol_PROTOCOL_UDP} {
 		address := netip.MustParseAddrPort("10.251.7.2:80")

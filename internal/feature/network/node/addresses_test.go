@@ -16,11 +16,18 @@ import (
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
+
+type report = networkpb.InspectResponse
 
 // reporter is a host that reports what a test sets, and the node that it reports to.
 type reporter struct {
@@ -50,10 +57,10 @@ func (*reporter) Configure(context.Context, *networkpb.ConfigureRequest, ...grpc
 	return &networkpb.ConfigureResponse{}, nil
 }
 
-func newReporter(t *testing.T, settings Settings, host *report, changes ...func(*Options)) *reporter {
+func newReporter(t *testing.T, settings netconfig.Settings, host *report, changes ...func(*Options)) *reporter {
 	t.Helper()
 	r := &reporter{t: t, report: host, node: node("a", "1")}
-	settings.Mode = Off
+	settings.Mode = netconfig.Off
 	o := Options{
 		Settings: settings, NodeName: "a", Node: func() *v1.Node { return r.node }, Host: r, Client: cluster(),
 		Pods: r.listPods, PodsVersion: func() uint64 { return r.podsVersion },
@@ -106,11 +113,6 @@ func (r *reporter) expect(accepted, rejected string) {
 	}
 }
 
-func prefixes(texts ...string) []netip.Prefix {
-	parsed, _ := networkpb.Parse(texts, netip.ParsePrefix)
-	return parsed
-}
-
 func builtInHost(cidrs ...string) *report {
 	return &report{PodNetwork: networkpb.PodNetwork_POD_NETWORK_BUILT_IN, PodCidrs: cidrs}
 }
@@ -120,7 +122,7 @@ func podAt(ip string) []*v1.Pod {
 }
 
 func TestPodIPMustBeInThePodCIDRs(t *testing.T) {
-	r := newReporter(t, Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"))
+	r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"))
 	r.sync()
 	r.pods = podAt("10.251.2.5")
 	const outside = "10.251.3.5 10.244.1.5 127.0.0.1 169.254.169.254 ::ffff:10.251.3.5 fd00::5"
@@ -133,13 +135,13 @@ func TestPodIPMustBeInThePodCIDRs(t *testing.T) {
 func TestFailedPodCIDRClaimDoesNotLetTheHostChoose(t *testing.T) {
 	host := builtInHost("10.244.1.0/24")
 	host.Subnets = []string{"10.251.0.0/16"}
-	r := newReporter(t, Settings{Pool: smallPool}, host)
+	r := newReporter(t, netconfig.Settings{Pool: smallPool}, host)
 	r.sync()
 	r.expect("", "10.244.1.5")
 }
 
 func TestPodIPBeforeThePodCIDRsAreKnown(t *testing.T) {
-	r := newReporter(t, Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"))
+	r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"))
 	r.node, r.pods = nil, podAt("10.251.2.5")
 	r.sync()
 	r.expect("10.251.2.5", "")
@@ -154,7 +156,7 @@ func TestPodIPBeforeThePodCIDRsAreKnown(t *testing.T) {
 }
 
 func TestOldPodCIDRStaysWhileTheHostHasIt(t *testing.T) {
-	r := newReporter(t, Settings{PodCIDRs: prefixes("10.251.9.0/24")}, builtInHost("10.251.2.0/24"))
+	r := newReporter(t, netconfig.Settings{PodCIDRs: prefixes("10.251.9.0/24")}, builtInHost("10.251.2.0/24"))
 	r.sync()
 	r.expect("10.251.9.5", "10.251.2.5")
 	r.pods = podAt("10.251.2.5")
@@ -170,23 +172,23 @@ func TestOldPodCIDRStaysWhileTheHostHasIt(t *testing.T) {
 
 func TestPodIPOfTheHostsOwnCNI(t *testing.T) {
 	external := &report{PodNetwork: networkpb.PodNetwork_POD_NETWORK_EXTERNAL}
-	r := newReporter(t, Settings{Pool: smallPool}, external)
+	r := newReporter(t, netconfig.Settings{Pool: smallPool}, external)
 	r.pods = podAt("10.251.1.9")
 	r.sync()
 	r.expect("10.88.0.5 10.244.1.5 fd00::5 10.251.1.9", "10.251.1.5 127.0.0.1 169.254.169.254 224.0.0.1")
 	ordinary, tombolo := node("b", "2"), node("c", "3")
 	ordinary.Spec.PodCIDRs, tombolo.Spec.PodCIDRs = []string{"10.244.1.0/24"}, []string{"10.244.2.0/24"}
 	tombolo.Status.NodeInfo.KubeletVersion = "v1.37.2-tombolo.1"
-	r.scope.setOtherNodes(prefixes("10.251.1.0/24"), []*v1.Node{ordinary, tombolo})
+	r.scope.SetOtherNodes(prefixes("10.251.1.0/24"), []*v1.Node{ordinary, tombolo})
 	r.expect("10.244.2.5", "10.244.1.5 10.251.1.9")
 
-	r = newReporter(t, Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.88.0.0/16")}, external)
+	r = newReporter(t, netconfig.Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.88.0.0/16")}, external)
 	r.sync()
 	r.expect("10.88.0.5", "10.244.1.5")
 }
 
 func TestHostThatCannotBeInspectedKeepsItsCNI(t *testing.T) {
-	r := newReporter(t, Settings{Pool: smallPool}, nil)
+	r := newReporter(t, netconfig.Settings{Pool: smallPool}, nil)
 	if err := r.reconcile(t.Context()); err == nil {
 		t.Fatal("the reconciliation succeeded")
 	}
@@ -201,21 +203,37 @@ func TestHostThatCannotBeInspectedKeepsItsCNI(t *testing.T) {
 }
 
 func TestHostIPsAreBounded(t *testing.T) {
-	r := newReporter(t, Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.0.0.0/8")}, builtInHost("10.251.2.0/24"))
+	r := newReporter(t, netconfig.Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.0.0.0/8")}, builtInHost("10.251.2.0/24"))
 	expect := func(want ...string) {
 		t.Helper()
-		if got := r.Controller.hostIPs.HostIPs(); !slices.Equal(got, want) {
+		if got := r.Controller.hostIPs.Selected(); !slices.Equal(got, want) {
 			t.Errorf("HostIPs() = %v, want %v", got, want)
 		}
 	}
 	r.hostIPs = []string{"10.251.1.5", "2001:db8::5"}
 	expect()
 	r.sync()
-	if expect("10.251.1.5"); !slices.Contains(r.events, ReasonInvalidHostIP) {
+	if expect("10.251.1.5"); !slices.Contains(r.events, warn.ReasonInvalidHostIP) {
 		t.Errorf("got the events %v", r.events)
 	}
-	r.scope.setOtherNodes(prefixes("10.251.1.0/24"), nil)
+	r.scope.SetOtherNodes(prefixes("10.251.1.0/24"), nil)
 	expect()
-	r.Controller.hostIPs.configured = true
+	r.Controller.hostIPs.Configured = true
 	expect(r.hostIPs...)
+}
+
+func prefixes(texts ...string) []netip.Prefix {
+	parsed, _ := networkpb.Parse(texts, netip.ParsePrefix)
+	return parsed
+}
+
+// smallPool has four blocks.
+var smallPool = []netip.Prefix{netip.MustParsePrefix("10.251.0.0/22")}
+
+func cluster(serviceCIDRs ...string) *fake.Clientset {
+	return fake.NewSimpleClientset(&networkingv1.ServiceCIDR{Spec: networkingv1.ServiceCIDRSpec{CIDRs: serviceCIDRs}})
+}
+
+func node(name string, uid types.UID) *v1.Node {
+	return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, UID: uid}}
 }

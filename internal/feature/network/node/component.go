@@ -13,6 +13,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/component"
 	"github.com/tombolo-dev/tombolo/internal/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/clusterdomain"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
@@ -20,7 +22,7 @@ import (
 )
 
 // Component returns the pod network and the cluster network, or nil if s has no Mode. snapshots enables component.Network.Snapshot.
-func Component(s Settings, snapshots bool) component.Component {
+func Component(s netconfig.Settings, snapshots bool) component.Component {
 	if s.Mode == "" {
 		return nil
 	}
@@ -37,12 +39,12 @@ func Component(s Settings, snapshots bool) component.Component {
 		}
 		// The preStop handler is registered once, because a restarted Controller inherits the connection drainer.
 		if previous == nil {
-			prestop.Register(env.Lifetime, c.tunnels.traffic.drainer.Drain)
+			prestop.Register(env.Lifetime, c.tunnels.Drainer().Drain)
 		}
 		previous = c
 		e := env.EngineOptions
 		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.dns.ClusterDNS, c.dns.HostDNS, c.AwaitNetwork, c.scope.CheckPodIP
-		e.Machine = engine.WithHostIPs(env.Monitor, c.hostIPs.HostIPs)
+		e.Machine = engine.WithHostIPs(env.Monitor, c.hostIPs.Selected)
 		e.Unreachable = c.status.Unreachable
 		e.Admit = admission.Handlers{agents.Handler(c.status.BuiltIn), agents.MultusHandler(c.status.BuiltIn, c.status.MetaPlugin)}
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.hostIPs.ReplacesHostIPs, Policy: s.NetworkPolicy}
@@ -52,7 +54,7 @@ func Component(s Settings, snapshots bool) component.Component {
 	}
 }
 
-func options(s Settings, env *component.Env) Options {
+func options(s netconfig.Settings, env *component.Env) Options {
 	address, _, _ := net.SplitHostPort(env.Listen)
 	return Options{
 		Settings: s, NodeName: env.EngineOptions.Identity.Node, Node: env.Status.Node, NodeIP: env.NodeIP,
@@ -75,7 +77,7 @@ func options(s Settings, env *component.Env) Options {
 			return time.Time{}
 		},
 		Host: networkpb.NewNetworkServiceClient(env.Host), Polls: env.Monitor.Schedule(), KubeletAPI: env.KubeletAPI, Address: address,
-		Link:   Link{Lanes: env.Lanes, LastSeen: env.LastSeen, Timeout: env.LinkTimeout},
+		Link:   hosttunnel.Link{Lanes: env.Lanes, LastSeen: env.LastSeen, Timeout: env.LinkTimeout},
 		Client: env.Client, Account: env.Account, ClusterDNS: env.Settings.ClusterDNS, ClusterDomain: env.Settings.ClusterDomain,
 		DetectedDomain: clusterdomain.Detect(),
 		HostResolvConf: func() string {

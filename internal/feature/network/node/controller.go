@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -11,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -19,10 +19,21 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/enforce"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/flows"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hoststate"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/ipscope"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/podcidr"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/ports"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
+	"github.com/tombolo-dev/tombolo/internal/util/clusterdomain"
 )
 
 const (
@@ -44,7 +55,7 @@ const (
 // Options configure a Controller. Only Account, ClusterDNS, ClusterDomain, DetectedDomain, KubeletAPI, Lifetime, Link, Polls, Previous,
 // SnapshotChanged and Registerer are optional.
 type Options struct {
-	Settings
+	netconfig.Settings
 	NodeName string
 	// Node returns the Node object, or nil before it is registered.
 	Node   func() *v1.Node
@@ -69,7 +80,7 @@ type Options struct {
 	// Address is the IP on which the node listens for gateways and other Tombolo nodes.
 	Address string
 	Host    networkpb.NetworkServiceClient
-	Link    Link
+	Link    hosttunnel.Link
 	// Previous is the Controller that a component.Restart has stopped. Flows inherited from Previous stay open until Lifetime is canceled.
 	Previous *Controller
 	Lifetime context.Context
@@ -98,36 +109,38 @@ type Options struct {
 	Registerer      prometheus.Registerer
 }
 
+func (o *Options) domain() string { return cmp.Or(o.ClusterDomain, clusterdomain.Usual) }
+
 // Controller keeps the host's network configured, and serves the pods' flows. It calls its parts in order, and each part owns its state.
 type Controller struct {
 	opts    Options
 	running sync.WaitGroup
-	network hostNetwork
+	network netconfig.Host
 
 	// The following components are shared with other goroutines: the pod lifecycle engine, the flow handlers and the informers.
-	dialer      *Dialer
+	dialer      *flows.Dialer
 	signal      *changeSignal
-	scope       *scopeTracker
-	hostIPs     *hostIPSelector
-	dns         *dnsSettings
-	gate        *policyGate
+	scope       *ipscope.Scope
+	hostIPs     *ipscope.HostIPs
+	dns         *hoststate.DNS
+	gate        *enforce.Gate
 	status      *networkStatus
-	snapshots   *snapshotter
+	snapshots   *hoststate.Snapshotter
 	runningPods *runningPods
 
 	// The following components are used only by the goroutine of Run.
-	host      *hostClient
-	claimer   *claimer
-	cluster   *clusterWatch
+	host      *hoststate.Client
+	claimer   *podcidr.Claimer
+	cluster   *clusterwatch.Watch
 	pods      *podTracker
 	tables    *tableBuilder
-	policies  *policyBuilder
-	sender    *stateSender
-	tunnels   *tunnelManager
-	listeners *listeners
-	peerPort  *peerPort
-	podWarner *podWarner
-	warnings  *warningReporter
+	policies  *enforce.Rules
+	sender    *hoststate.Sender
+	tunnels   *hosttunnel.Manager
+	listeners *ports.Listeners
+	peerPort  *ports.PeerPort
+	podWarner *warn.Pods
+	warnings  *warn.Reporter
 
 	nameservers nameserverCheck
 }
@@ -138,11 +151,11 @@ func (c *Controller) Run(ctx context.Context) {
 	defer c.stop(ctx)
 	hello := &networkpb.PeerHello{Node: c.opts.NodeName}
 	peers := peer.NewClient(peer.ClientOptions{
-		Identity: c.peerPort.identity, Directory: c.cluster.directory.Load, Hello: func() *networkpb.PeerHello { return hello },
-		Metrics: c.tunnels.traffic.metrics.DropsOnly(), Clock: c.opts.Clock, Logger: c.opts.Logger,
+		Identity: c.peerPort.Identity, Directory: c.cluster.Directory, Hello: func() *networkpb.PeerHello { return hello },
+		Metrics: c.tunnels.Metrics().DropsOnly(), Clock: c.opts.Clock, Logger: c.opts.Logger,
 	})
 	defer peers.Close()
-	c.dialer.ToPeer = c.tunnels.traffic.drainer.Track(peers.Open)
+	c.dialer.ToPeer = c.tunnels.Drainer().Track(peers.Open)
 	ticker := c.opts.Clock.NewTicker(pollPeriod)
 	defer ticker.Stop()
 	var reconciledAt, reconciledLink time.Time
@@ -152,17 +165,18 @@ func (c *Controller) Run(ctx context.Context) {
 	for {
 		link, networkReady := c.opts.HostState()
 		if !link.Equal(reconciledLink) {
-			reconciledAt, c.sender.sent = time.Time{}, nil
+			reconciledAt = time.Time{}
+			c.sender.Forget()
 		}
 		if reconciledAt.IsZero() || c.opts.Clock.Since(reconciledAt) >= c.period(err, networkReady) {
-			c.tunnels.traffic.metrics.Warned.Store(false)
+			c.tunnels.Metrics().Warned.Store(false)
 			err = c.reconcile(ctx)
 			reconciledAt, reconciledLink = c.opts.Clock.Now(), link
 			resync = c.opts.Clock.After(c.opts.Polls.Align(resyncPeriod))
 		}
 		c.updateNode(ctx)
 		var starting <-chan time.Time
-		if isTransient(err) && c.opts.Clock.Since(startedAt) < startTime {
+		if hoststate.IsTransient(err) && c.opts.Clock.Since(startedAt) < startTime {
 			starting = c.opts.Clock.After(startPeriod)
 		}
 		select {
@@ -175,7 +189,7 @@ func (c *Controller) Run(ctx context.Context) {
 		case <-resync:
 			reconciledAt = time.Time{}
 		case <-c.signal.changed:
-			if !c.tunnels.on() && !c.network.filterOnly {
+			if !c.tunnels.On() && !c.network.FilterOnly {
 				break
 			}
 			if failed := c.update(ctx); failed != nil && err == nil {
@@ -190,12 +204,12 @@ func (c *Controller) Run(ctx context.Context) {
 // tick does the periodic work: it closes the flows of deleted pods, and requests an update if pods have changed. It lists the desired pods
 // only if they may have changed.
 func (c *Controller) tick() {
-	c.scope.refresh()
+	c.scope.Refresh()
 	c.dialer.Prune()
 	if c.tables.pods.lags() {
 		c.signal.wake()
 	}
-	if c.tunnels.on() && c.pods.changed(c.tables.table.Stale) {
+	if c.tunnels.On() && c.pods.changed(c.tables.table.Stale) {
 		c.signal.notify()
 	}
 }
@@ -203,15 +217,15 @@ func (c *Controller) tick() {
 // updateNode publishes the peer address on the Node, and reports a problem with its site. Until the pod CIDRs are known, the annotation
 // of the previous process stays.
 func (c *Controller) updateNode(ctx context.Context) {
-	if c.status.offReason == nil || c.network.claimPending {
+	if c.status.offReason == nil || c.network.ClaimPending {
 		return
 	}
-	c.peerPort.publish(ctx, c.network, c.tunnels.on())
+	c.peerPort.Publish(ctx, c.network, c.tunnels.On())
 	node := c.opts.Node()
 	if node == nil {
 		return
 	}
-	if changed := c.warnings.reportSite(node, c.siteProblem()); changed {
+	if changed := c.warnings.ReportSiteNetwork(node, c.siteNetworkProblem()); changed {
 		c.publishReport()
 	}
 }
@@ -219,25 +233,25 @@ func (c *Controller) updateNode(ctx context.Context) {
 // stop ends the traffic when Run returns. Before a restart, it keeps the open flows, and new ones wait for the next Controller.
 func (c *Controller) stop(ctx context.Context) {
 	_, restarts := errors.AsType[*component.Restart](context.Cause(ctx))
-	if c.dialer.preserver != nil {
-		c.dialer.preserver.stop(restarts)
+	if c.dialer.Preserver != nil {
+		c.dialer.Preserver.Stop(restarts)
 	}
 	if !restarts {
 		c.turnOff(ctx)
 		return
 	}
-	c.listeners.sync(ctx, nil)
+	c.listeners.Sync(ctx, nil)
 	c.dialer.SetTable(&services.Table{})
 }
 
 // period returns the time from a reconciliation with the result err to the next one.
 func (c *Controller) period(err error, networkReady bool) time.Duration {
 	switch {
-	case c.runningPods.offline.Load() != nil && c.tunnels.connected():
+	case c.runningPods.offline.Load() != nil && c.tunnels.Connected():
 		return offlinePeriod
-	case isTransient(err) || c.network.claimPending || err == nil && c.tunnels.on() && !c.tunnels.connected():
+	case hoststate.IsTransient(err) || c.network.ClaimPending || err == nil && c.tunnels.On() && !c.tunnels.Connected():
 		return pollPeriod / 2
-	case c.tunnels.traffic.metrics.Warned.Load():
+	case c.tunnels.Metrics().Warned.Load():
 		return warnedPeriod
 	case err != nil || !networkReady:
 		return retryPeriod
@@ -245,16 +259,11 @@ func (c *Controller) period(err error, networkReady bool) time.Duration {
 	return resyncPeriod
 }
 
-// isTransient reports whether the host, the runtime or the API server was unreachable. Other components report that.
-func isTransient(err error) bool {
-	return errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err) || errdefs.IsCanceled(err)
-}
-
 // AwaitNetwork blocks a container's start until its pod's NetworkPolicies are in effect. It first waits briefly for the node's pod CIDRs,
 // but does not fail if they stay unknown.
 func (c *Controller) AwaitNetwork(ctx context.Context, uid types.UID, ips []string) error {
-	if err := c.scope.await(ctx); err != nil {
+	if err := c.scope.Await(ctx); err != nil {
 		return err
 	}
-	return c.gate.AwaitPolicies(ctx, uid, ips)
+	return c.gate.Await(ctx, uid, ips)
 }

@@ -17,10 +17,6 @@
 //
 // # The host's state
 //
-// The node sends differences against a version that the host has confirmed. Two lists grow with the cluster: the headless endpoints and the
-// Service names. Both ends keep them apart from the rest of the state, and the host stores them itself, so that they are not in the offline
-// checkpoint.
-//
 // The pods of an unreachable host are not ready only in the API. The engine's statuses keep what it last observed, and the node builds the
 // host's Service state from those, because the EndpointSlices are stale until after the reconnection.
 //
@@ -52,32 +48,12 @@
 //   - For a Node's addresses or pod CIDRs, a ServiceCIDR or the address of the DNS Service, it recomputes all Services and sends the
 //     difference. The host rewrites all captured addresses if a CIDR changed.
 //
-// The node sends the full state after a reconnection, a restart of either process or a failed call. The state takes about 15 bytes per IPv4
-// address of a headless endpoint, and 45 per Service. A message may have 16 MiB.
-//
 // With its own CNI, the host checks one route per captured address every 15 s. The host delays two files by 1 ms per entry, and writes them
 // when it exits: the records for tombolo-dns, and the addresses and names for offline operation. If it is killed, they lack those last
 // changes until the node is back.
 //
 // Every 500 ms, the node compares the version of its own pods. It lists them only after a change or a rebuild, and while an EndpointSlice
 // lags behind a pod's readiness.
-//
-// # Endpoints
-//
-// A connection to a Service without a usable endpoint is refused. If an endpoint does not respond within 10 s, the pod's connection keeps
-// waiting, and its next retransmission selects an endpoint again. tombolo_network_dial_errors_total counts both.
-//
-// A kubelet reports a pod's IP only after its container has started. A flow that the policies deny therefore waits for newPodTimeout if
-// its source may be such a pod. A flow to an endpoint waits until the pod cache has that pod, whose policies are unknown until then.
-// A flow of one of the node's own pods waits while the policies have another pod's UID for its IP.
-//
-// The node records UnreachableFromCluster once for each pod that a Service selects, if there is no gateway or the host accepts no inbound
-// connections. It does not record the event for exposed Services, or while the cluster network is off.
-//
-// An open connection continues when its endpoint or its Service is removed.
-//
-// At an exposed port, the node accepts a TCP connection before it dials the backend, and resets it if the host has none. While the link is
-// down, the connection waits for up to a minute.
 //
 // # Stored formats
 //
@@ -89,14 +65,6 @@
 //     with "version: 1". A record of another version is ignored.
 //   - On the host, 00-tombolo.conflist has "formatVersion: 1". Until a reboot, /run/tombolo has the router's settings, the pod addresses,
 //     the DNS records and cache, and the interfaces that keep accept_ra=2, in JSON with "version: 1".
-//
-// # Pod CIDRs
-//
-// A new pod CIDR must not overlap a Service CIDR, a subnet that the host is attached to, the host's nameservers, the link's peer, or a
-// route of the host, in any table, that is no broader than a /16 (IPv6: /48). The node skips such blocks of the pool.
-//
-// If the node cannot claim a pod CIDR or install the pod network, it records PodNetworkFailed and retries. A host without a pod network is
-// NotReady.
 //
 // # Host routes
 //
@@ -158,13 +126,16 @@
 //
 // # Structure
 //
-// Controller holds the loop and the order of the steps. Each other concern is a type that owns its state, and assemble.go creates them:
+// Controller holds the loop and the order of the steps, builds the Service table, and reports the network's status. Each other concern is a
+// subpackage whose types own their state, and assemble.go creates them. No subpackage imports this package.
 //
-//   - claimer claims the pod CIDRs, clusterWatch runs the informers, and podTracker detects changes of the node's own pods.
-//   - tableBuilder and policyBuilder compute the state, stateSender transfers it, and snapshotter copies it for offline operation.
-//   - tunnelManager, listeners and peerPort accept flows, and Dialer connects them.
-//   - scopeTracker, hostIPSelector, dnsSettings, policyGate and networkStatus serve the engine.
-//   - warningReporter and podWarner record events on the Node and on pods.
+//   - netconfig has the settings, decides which networks a host gets, and describes the host's network.
+//   - apiaccess chooses the credentials for a request, and clusterwatch runs the informers.
+//   - podcidr claims the pod CIDRs, and ipscope validates the addresses that the host reports.
+//   - netpolicy evaluates NetworkPolicies. enforce compiles them, and holds back containers until they are in effect.
+//   - hoststate sends the state to the host, and derives the pods' DNS settings and the offline checkpoint from what it has accepted.
+//   - hosttunnel accepts the flows of the host, ports accepts those of the cluster, and flows connects them to their endpoints.
+//   - warn records events on the Node and on pods.
 //
 // # Concurrency
 //

@@ -18,7 +18,7 @@ func (c *Controller) Faults() (faults []v1.NodeCondition) {
 			{Type: diagnostics.ClusterNetworkUnavailable, Status: v1.ConditionUnknown},
 		}
 	}
-	if failure := c.gate.gate.Load().failure; failure != "" {
+	if failure := c.gate.Failure(); failure != "" {
 		faults = append(faults, v1.NodeCondition{
 			Type:    diagnostics.PodStartBlocked,
 			Status:  v1.ConditionTrue,

@@ -20,17 +20,17 @@ func (c *Controller) updateFilterOnly(ctx context.Context) error {
 		return nil
 	}
 	filter := c.rebuildFilter()
-	if !proto.Equal(filter, c.sender.sent.GetFilter()) {
+	if !proto.Equal(filter, c.sender.Sent().GetFilter()) {
 		return c.send(ctx, &networkpb.ConfigureRequest{Filter: filter})
 	}
-	c.gate.openGate(c.policies)
-	c.snapshots.takeSnapshot(c.tables.table, c.policies.localPods, c.network.externalCNI)
+	c.gate.Admit(c.policies)
+	c.snapshots.Take(c.tables.table, c.policies.LocalPods, c.network.ExternalCNI)
 	return nil
 }
 
 // rebuildFilter compiles the NetworkPolicies for a host without the cluster network.
 func (c *Controller) rebuildFilter() *networkpb.Filter {
-	c.policies.rebuildPolicies(c.cluster, &services.Table{}, c.network.ownCIDRs)
-	c.warnings.reportLimits(nil, c.policies.overLimit)
-	return c.policies.filter
+	c.policies.Rebuild(&services.Table{}, c.network.OwnCIDRs)
+	c.warnings.ReportLimits(nil, c.policies.OverLimit)
+	return c.policies.Filter
 }

@@ -13,8 +13,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // offlinePeriod is how often the node reads the IPs of the offline engine's pods. It is below observationTimeout, so that the first flow
@@ -46,22 +44,22 @@ func (r *runningPods) byIP() map[netip.Addr]*v1.Pod {
 // followOfflineEngine carries the pods' traffic while the host rejects a reconciliation, because its offline engine runs the pods and
 // configures its network. It has no effect if the host is unreachable.
 func (c *Controller) followOfflineEngine(ctx context.Context) {
-	if !c.tunnels.on() {
+	if !c.tunnels.On() {
 		return
 	}
-	host, err := callHost(ctx, c.host, c.host.InspectPods, &networkpb.InspectPodsRequest{})
+	host, err := c.host.InspectPods(ctx)
 	if err != nil {
 		c.opts.Logger.Debug("Failed to inspect the host's pods", "error", err)
 		return
 	}
 	pods := acceptPods(host.GetPodUids(), c.opts.Pods(), c.scope.CheckPodIP)
 	if previous := c.runningPods.offline.Swap(&pods); previous == nil || !maps.Equal(*previous, pods) {
-		c.sender.sent = nil // the host does not get this state, so a later one cannot be a difference
+		c.sender.Forget() // the host does not get this state, so a later one cannot be a difference
 		c.signal.podsChanged.Store(true)
 		c.rebuild(ctx)
 	}
 	// The tunnels open last, because until now the node may have had the IPs from before a reboot.
-	c.tunnels.ensureTunnels(ctx, host.GetTunnelInstance())
+	c.tunnels.Ensure(ctx, host.GetTunnelInstance())
 }
 
 // acceptPods returns the desired pods by the IPs that the host reports for them and that pass check.

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/flows"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
@@ -39,7 +40,7 @@ func newNodeBeforeASwap(t *testing.T) *fullNode {
 	n := newFullNode(t, podOn("a", "open", "10.251.2.6"), isolating("own"), podOn("worker", "db", "198.51.100.7"), isolating("db", "open"))
 	n.setPods([]*v1.Pod{n.own})
 	// Without a locator, the preserver aborts an allowed flow instead of dialing it.
-	n.dialer.preserver = &sourcePreserver{}
+	n.dialer.Preserver = &flows.SourcePreserver{}
 	return n
 }
 
@@ -54,17 +55,17 @@ func (n *fullNode) openFlowsOfTheSwappedPod() []*tunnel.Flow {
 func TestFirstFlowOfAnOfflinePodGetsItsOwnPolicies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNodeBeforeASwap(t)
-		n.host.NetworkServiceClient = &offlineHost{uids: map[string]string{"10.251.2.6": "own"}}
-		var flows []*tunnel.Flow
-		n.policies.setPolicies = func(policies *netpolicy.Evaluator) {
-			flows = n.openFlowsOfTheSwappedPod()
+		n.host.RPC = &offlineHost{uids: map[string]string{"10.251.2.6": "own"}}
+		var opened []*tunnel.Flow
+		n.policies.SetPolicies = func(policies *netpolicy.Evaluator) {
+			opened = n.openFlowsOfTheSwappedPod()
 			n.dialer.SetPolicies(policies)
 		}
 		n.followOfflineEngine(t.Context())
-		if len(flows) == 0 {
+		if len(opened) == 0 {
 			t.Fatal("the node has not rebuilt its policies")
 		}
-		for _, flow := range flows {
+		for _, flow := range opened {
 			n.expectAbort(flow, networkpb.Reason_REASON_NETWORK_POLICY)
 		}
 	})
@@ -79,11 +80,11 @@ func TestFlowOfAPodWithAnotherPodsStatusIPRequestsItsOwnPolicies(t *testing.T) {
 			t.Fatal(err)
 		}
 		n.ip = netip.MustParseAddr("10.251.2.6")
-		flows := n.openFlowsOfTheSwappedPod()
+		opened := n.openFlowsOfTheSwappedPod()
 		if err := n.update(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		for _, flow := range flows {
+		for _, flow := range opened {
 			n.expectAbort(flow, networkpb.Reason_REASON_NETWORK_POLICY)
 		}
 	})
@@ -112,7 +113,7 @@ func TestControllerKeepsItsKeyAfterAHandBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if before, after := first.peerPort.identity.Key, second.peerPort.identity.Key; before != after {
+	if before, after := first.peerPort.Identity.Key, second.peerPort.Identity.Key; before != after {
 		t.Errorf("the key has changed from %s to %s", before, after)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
@@ -35,7 +36,8 @@ type podTracker struct {
 
 	// states holds the pods' states as of the last rebuild of the Service table.
 	states map[types.UID]podState
-	// confirmed is set if the pods at version confirmedVersion were found unchanged since the last rebuild, which saves comparing them again.
+	// confirmed is set if the pods at version confirmedVersion were found unchanged since the last rebuild, which saves comparing them
+	// again.
 	confirmed        bool
 	confirmedVersion uint64
 	// static is set if a static pod uses the host network. Its status must be polled, because a status change alters
@@ -71,7 +73,7 @@ func (p *podTracker) describePods(stale bool) map[types.UID]podState {
 	states := map[types.UID]podState{}
 	for _, pod := range pods {
 		state := podState{ready: stale && services.IsReady(pod), lacksNetworks: agents.LacksNetworks(pod)}
-		state.usesDNS = len(ownNameservers(pod)) > 0 || len(agents.DNSCacheAddresses(pod)) > 0
+		state.usesDNS = len(warn.OwnNameservers(pod)) > 0 || len(agents.DNSCacheAddresses(pod)) > 0
 		if pod.Spec.HostNetwork {
 			state.running = strings.Join(services.RunningContainers(pod), ",")
 		}

@@ -14,13 +14,12 @@ import (
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -44,7 +43,7 @@ func (n *filteringNode) authorize(action clienttesting.Action) error {
 	return nil
 }
 
-func newFilteringNode(t *testing.T, mode Mode, host *report, denied ...string) *filteringNode {
+func newFilteringNode(t *testing.T, mode netconfig.Mode, host *report, denied ...string) *filteringNode {
 	n := &filteringNode{denied: denied}
 	own, open := podOn("a", "own", "10.251.2.5"), podOn("a", "open", "10.251.2.6")
 	client := fake.NewSimpleClientset(isolating("own"))
@@ -56,21 +55,20 @@ func newFilteringNode(t *testing.T, mode Mode, host *report, denied ...string) *
 		err := n.authorize(action)
 		return err != nil, nil, err
 	})
-	settings := Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1, NetworkPolicy: true, BuiltInPolicyOnly: true}
+	settings := netconfig.Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1, NetworkPolicy: true, BuiltInPolicyOnly: true}
 	n.reporter = newReporter(t, settings, host, func(o *Options) {
 		o.Mode, o.Host, o.Client = mode, n, client
 		o.LocalPods = func() map[netip.Addr]*v1.Pod {
 			return map[netip.Addr]*v1.Pod{netip.MustParseAddr("10.251.2.5"): own, netip.MustParseAddr("10.251.2.6"): open}
 		}
 	})
-	// The fake client has no REST client, with which the node lists pods.
-	n.cluster.startPods(t.Context(), objectcache.NewPods(fake.NewSimpleClientset(own, open).CoreV1().Pods(metav1.NamespaceAll), "a"))
+	n.cluster.PodClient = podsOf(fake.NewSimpleClientset(own, open))
 	n.sync()
 	return n
 }
 
 func (n *filteringNode) start() error {
-	return n.gate.AwaitPolicies(n.t.Context(), "own", []string{"10.251.2.5"})
+	return n.gate.Await(n.t.Context(), "own", []string{"10.251.2.5"})
 }
 
 func (n *filteringNode) expectEnforcement() {
@@ -84,7 +82,7 @@ func (n *filteringNode) expectEnforcement() {
 }
 
 func TestPoliciesApplyWithoutTheClusterNetwork(t *testing.T) {
-	for _, mode := range []Mode{Off, Auto} {
+	for _, mode := range []netconfig.Mode{netconfig.Off, netconfig.Auto} {
 		newFilteringNode(t, mode, builtInHost("10.251.2.0/24"), "list endpointslices").expectEnforcement()
 	}
 }
@@ -96,7 +94,7 @@ func TestMissingPolicyPermissionIsNamedAndFailsClosed(t *testing.T) {
 		"list namespaces":       "listing namespaces",
 		"watch pods":            "watching pods",
 	} {
-		n := newFilteringNode(t, Off, builtInHost("10.251.2.0/24"), request)
+		n := newFilteringNode(t, netconfig.Off, builtInHost("10.251.2.0/24"), request)
 		if err := n.start(); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "--network-policy=false") {
 			t.Errorf("without %q, the container's start returned %v", request, err)
 		}
@@ -110,7 +108,7 @@ func TestMissingPolicyPermissionIsNamedAndFailsClosed(t *testing.T) {
 }
 
 func TestOwnCNIStaysResponsibleForPolicies(t *testing.T) {
-	for _, mode := range []Mode{Off, Auto} {
+	for _, mode := range []netconfig.Mode{netconfig.Off, netconfig.Auto} {
 		host := &report{PodNetwork: networkpb.PodNetwork_POD_NETWORK_EXTERNAL}
 		n := newFilteringNode(t, mode, host, "list networkpolicies", "list endpointslices")
 		if err := n.start(); err != nil || n.filter != nil || len(n.events) > 0 {

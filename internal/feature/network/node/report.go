@@ -4,9 +4,9 @@
 package node
 
 import (
-	"slices"
-
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -14,7 +14,7 @@ import (
 var partIsOff = []string{
 	networkpb.ReasonPodNetworkFailed, networkpb.ReasonClusterNetworkFailed, networkpb.ReasonNetworkPolicyFailed,
 	networkpb.ReasonForwardingBlocked, networkpb.ReasonNoClusterDNS, networkpb.ReasonSiteNotJoined,
-	ReasonDomainMismatch, ReasonNameserverUnreachable,
+	warn.ReasonDomainMismatch, warn.ReasonNameserverUnreachable,
 }
 
 // publishReport stores the network's state for kubectl tombolo status. It does nothing before the first complete reconciliation.
@@ -23,19 +23,19 @@ func (c *Controller) publishReport() {
 		return
 	}
 	report := &diagnostics.Network{
-		OwnCNI:             c.network.externalCNI,
+		OwnCNI:             c.network.ExternalCNI,
 		Off:                *c.status.offReason,
-		Failed:             *c.status.offReason != "" && c.warnings.problems.has(networkpb.ReasonClusterNetworkFailed),
-		Disabled:           c.opts.Mode == Off,
-		Warnings:           c.warnings.messages(partIsOff...),
-		NoInbound:          c.podWarner.unreachableRemedy(c.network),
-		NetworkPolicy:      c.policies.enforced,
+		Failed:             *c.status.offReason != "" && c.warnings.HasProblem(networkpb.ReasonClusterNetworkFailed),
+		Disabled:           c.opts.Mode == netconfig.Off,
+		Warnings:           c.warnings.Messages(partIsOff...),
+		NoInbound:          c.podWarner.UnreachableRemedy(c.network),
+		NetworkPolicy:      c.policies.Enforced,
 		PodToPod:           c.opts.PodToPod,
 		HostNetworkRoutes:  c.opts.HostRoutes,
 		HostNetworkInbound: c.opts.HostInbound,
-		PolicyProblems:     c.warnings.messages(networkpb.ReasonNetworkPolicyFailed),
-		DNSProblems:        c.warnings.messages(ReasonDomainMismatch, ReasonNameserverUnreachable),
-		TrafficProblems:    c.warnings.messages(networkpb.ReasonClusterNetworkFailed, networkpb.ReasonPodNetworkFailed, networkpb.ReasonOverlap),
+		PolicyProblems:     c.warnings.Messages(networkpb.ReasonNetworkPolicyFailed),
+		DNSProblems:        c.warnings.Messages(warn.ReasonDomainMismatch, warn.ReasonNameserverUnreachable),
+		TrafficProblems:    c.warnings.Messages(networkpb.ReasonClusterNetworkFailed, networkpb.ReasonPodNetworkFailed, networkpb.ReasonOverlap),
 	}
 	if c.opts.Gateway.Name != "" {
 		report.Gateway = c.opts.Gateway.String()
@@ -43,15 +43,19 @@ func (c *Controller) publishReport() {
 	c.status.report.Store(report)
 }
 
-// messages returns the sorted messages of the current warnings that have one of the reasons.
-func (r *warningReporter) messages(reasons ...string) (messages []string) {
-	for _, set := range []warnings{r.problems, r.hostWarnings, r.limits, r.siteWarnings, r.nameservers} {
-		for w := range set {
-			if slices.Contains(reasons, w.reason) {
-				messages = append(messages, w.message)
-			}
-		}
+// siteNetworkProblem returns why the host cannot exchange traffic directly with the hosts in its LAN, or "". It requires a
+// completed reconciliation.
+func (c *Controller) siteNetworkProblem() string {
+	switch {
+	case *c.status.offReason != "":
+		return *c.status.offReason
+	case c.network.SiteNetwork.Problem != "":
+		return c.network.SiteNetwork.Problem
+	case !c.peerPort.IsOpen() || !c.network.HostAccepts:
+		return "its pods accept no connections from other hosts: enable --peer-port and the built-in pod network"
+	case !c.cluster.WatchesPeers():
+		return "the node cannot find them: grant list and watch on nodes and on leases in kube-node-lease"
+	default:
+		return ""
 	}
-	slices.Sort(messages)
-	return messages
 }

@@ -5,6 +5,8 @@ package node
 
 import (
 	"sync/atomic"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // changeSignal requests an update from Controller.Run. It is safe for concurrent use and never blocks.
@@ -27,9 +29,4 @@ func (s *changeSignal) notifyPods() {
 	s.wake()
 }
 
-func (s *changeSignal) wake() {
-	select {
-	case s.changed <- struct{}{}:
-	default:
-	}
-}
+func (s *changeSignal) wake() { wakeup.Send(s.changed) }

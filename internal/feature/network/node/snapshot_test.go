@@ -17,15 +17,15 @@ import (
 func TestCheckpointGetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t)
-		h.tunnels.closeTunnels()
+		h.tunnels.Close()
 		changes := 0
-		h.snapshots.changed = func() { changes++ }
-		sent := h.sender.sent
+		h.snapshots.Changed = func() { changes++ }
+		sent := h.sender.Sent()
 		for minute := 1; minute <= 61; minute++ {
 			time.Sleep(time.Minute)
 			sent.Cluster.PodCidrs = []string{fmt.Sprintf("198.51.100.%d/32", minute)}
 			sent.Cluster.NodeAddresses = []string{fmt.Sprintf("192.0.2.%d", minute)} // must cause no update
-			h.snapshots.takeSnapshot(h.tables.table, h.policies.localPods, false)
+			h.snapshots.Take(h.tables.table, h.policies.LocalPods, false)
 		}
 		want := func(count int, prefixes string) {
 			t.Helper()
@@ -39,7 +39,7 @@ func TestCheckpointGetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 		}
 		want(1, "[198.51.100.60/32]")
 		sent.Filter = &networkpb.Filter{OpenEgress: []string{"10.251.2.5"}}
-		h.snapshots.takeSnapshot(h.tables.table, h.policies.localPods, false)
+		h.snapshots.Take(h.tables.table, h.policies.LocalPods, false)
 		want(2, "[198.51.100.61/32]")
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -24,7 +25,7 @@ const unreachableAfter = 25 * time.Second
 
 // networkStatus states which networks the host has, as of the last reconciliation.
 type networkStatus struct {
-	settings *Settings
+	settings *netconfig.Settings
 	pods     func() []*v1.Pod
 	hostDown func() time.Time
 	clock    clock.PassiveClock
@@ -75,8 +76,8 @@ func (s *networkStatus) Unreachable() bool {
 		return *enabled
 	}
 	// This process has never reached the host, so only the pods' addresses show whether it has the built-in pod network.
-	builtIn := slices.Concat(WholePool(s.settings.Pool), s.settings.PodCIDRs)
-	return s.settings.Mode == On || s.settings.Mode == Auto && slices.ContainsFunc(s.pods(), func(pod *v1.Pod) bool {
+	builtIn := slices.Concat(netconfig.WholePool(s.settings.Pool), s.settings.PodCIDRs)
+	return s.settings.Mode == netconfig.On || s.settings.Mode == netconfig.Auto && slices.ContainsFunc(s.pods(), func(pod *v1.Pod) bool {
 		return slices.ContainsFunc(services.StatusAddresses(pod), func(addr netip.Addr) bool { return networkpb.Contains(builtIn, addr) })
 	})
 }

@@ -11,49 +11,52 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/ipscope"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
 // tableBuilder computes the Service table.
 type tableBuilder struct {
-	settings   *Settings
+	settings   *netconfig.Settings
 	nodeName   string
 	node       func() *v1.Node
 	nodeIP     func() netip.Addr
 	statuses   func() ([]*v1.Pod, bool)
 	ownPods    func() []*v1.Pod
-	hostIPs    *hostIPSelector
+	hostIPs    *ipscope.HostIPs
 	clusterDNS []string
 	domain     string
 	kubeletAPI netip.AddrPort
 
 	index *services.Index
 	// table is the latest Service table, and topology and pods are the inputs from which it was built.
-	topology topology
+	topology clusterwatch.Topology
 	pods     reachablePods
 	table    *services.Table
 }
 
-// rebuildTable takes the changed Services from changes, and returns the new table.
-func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges) *services.Table {
+// rebuildTable takes the changed Services from cluster, and returns the new table.
+func (b *tableBuilder) rebuildTable(network netconfig.Host, cluster *clusterwatch.Watch) *services.Table {
 	in := services.Input{
-		ServiceCIDRs: b.topology.serviceCIDRs, Machines: b.topology.ordinaryNodes, Peers: b.topology.peers, Site: b.topology.site,
-		Node: b.nodeName, Own: append(interfaceAddresses(), b.nodeIP()), Pool: WholePool(b.settings.Pool),
-		PodCIDRs: network.ownCIDRs, Inbound: network.hostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
+		ServiceCIDRs: b.topology.ServiceCIDRs, Machines: b.topology.Nodes, Peers: b.topology.Peers, Site: b.topology.SiteNetwork,
+		Node: b.nodeName, Own: append(interfaceAddresses(), b.nodeIP()), Pool: netconfig.WholePool(b.settings.Pool),
+		PodCIDRs: network.OwnCIDRs, Inbound: network.HostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
 		ClusterDNS: b.clusterDNS, Domain: b.domain, Egress: b.settings.Egress, KubeletAPI: b.kubeletAPI,
 		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts, DirectEndpoints: b.settings.DirectEndpoints,
-		HostCIDRs: b.topology.hostCIDRs, PodEndpoints: b.settings.NetworkPolicy || b.settings.PreserveSourceIP,
+		HostCIDRs: b.topology.HostCIDRs, PodEndpoints: b.settings.NetworkPolicy || b.settings.PreserveSourceIP,
 	}
 	// Only subnets that overlap a Service CIDR matter. Other subnets change with the host's containers, and must not invalidate the table.
-	for _, subnet := range network.subnets {
+	for _, subnet := range network.Subnets {
 		if slices.ContainsFunc(in.ServiceCIDRs, subnet.Overlaps) {
 			in.HostSubnets = append(in.HostSubnets, subnet)
 		}
 	}
 	in.OwnPods, _ = b.statuses()
 	in.DNSAliases = agents.DNSCacheAddresses(b.ownPods()...)
-	in.HostIPs, _ = networkpb.Parse(b.hostIPs.HostIPs(), netip.ParseAddr) // the host IPs are already validated
+	in.HostIPs, _ = networkpb.Parse(b.hostIPs.Selected(), netip.ParseAddr) // the host IPs are already validated
 	if in.KubeletAPI.Addr().IsUnspecified() {
 		in.KubeletAPI = netip.AddrPortFrom(b.nodeIP(), in.KubeletAPI.Port())
 	}
@@ -68,7 +71,7 @@ func (b *tableBuilder) rebuildTable(network hostNetwork, changes *serviceChanges
 		in.CapturedPods = b.pods.captured
 		in.Nodes = in.Machines
 	}
-	deleted := changes.take(&in)
+	deleted := cluster.TakeServices(&in)
 	b.table = b.index.Update(in, deleted)
 	return b.table
 }

@@ -9,6 +9,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -48,7 +49,7 @@ func TestTickRequestsARebuildOnlyForChangedPods(t *testing.T) {
 }
 
 func TestTickRecomputesTheScopeOnlyForChangedPods(t *testing.T) {
-	r := newReporter(t, Settings{PodCIDRs: prefixes("10.251.9.0/24")}, builtInHost("10.251.2.0/24"))
+	r := newReporter(t, netconfig.Settings{PodCIDRs: prefixes("10.251.9.0/24")}, builtInHost("10.251.2.0/24"))
 	r.sync()
 	r.expect("", "10.251.2.6")
 	r.expectIdle()
@@ -59,17 +60,6 @@ func TestTickRecomputesTheScopeOnlyForChangedPods(t *testing.T) {
 		t.Errorf("the pods were refreshed %d times, want once", r.refreshes)
 	}
 	r.expectIdle()
-}
-
-func TestTickRepeatsACheckThatRacedWithANewScope(t *testing.T) {
-	r := newReporter(t, Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"))
-	previous := r.scope.scope.Load()
-	r.sync()
-	r.scope.rejectedBy.Store(previous)
-	r.expectIdle()
-	if r.refreshes != 1 {
-		t.Errorf("the pods were refreshed %d times, want once", r.refreshes)
-	}
 }
 
 func TestPodTrackerFollowsReadinessWhileTheTableIsStale(t *testing.T) {

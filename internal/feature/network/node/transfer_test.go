@@ -20,6 +20,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hoststate"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
@@ -61,13 +63,13 @@ func (*versionedHost) DatagramTunnel(context.Context, ...grpc.CallOption) (netwo
 // The node omits the addresses of its own machine, so the endpoints are documentation addresses, which no pod bridge has.
 func newVersionedHost(t *testing.T) *versionedHost {
 	h := &versionedHost{version: 7}
-	settings := Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1}
+	settings := netconfig.Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1}
 	h.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *Options) {
-		o.Mode, o.Host, o.NodeIP, o.SnapshotChanged = On, h, func() (none netip.Addr) { return none }, func() {}
+		o.Mode, o.Host, o.NodeIP, o.SnapshotChanged = netconfig.On, h, func() (none netip.Addr) { return none }, func() {}
 		o.LocalPods = func() map[netip.Addr]*v1.Pod { return nil }
 	})
 	o := &h.opts
-	t.Cleanup(h.tunnels.closeTunnels)
+	t.Cleanup(h.tunnels.Close)
 	meta := metav1.ObjectMeta{Name: "db", Labels: map[string]string{discoveryv1.LabelServiceName: "db"}}
 	_, err := o.Client.CoreV1().Services("default").Create(t.Context(), &v1.Service{ObjectMeta: meta, Spec: v1.ServiceSpec{ClusterIP: "None"}}, metav1.CreateOptions{})
 	_, sliceErr := o.Client.DiscoveryV1().EndpointSlices("default").Create(t.Context(), &discoveryv1.EndpointSlice{
@@ -113,12 +115,12 @@ func (h *versionedHost) wantCalls(want ...string) {
 func TestNodeSendsOnlyTheDifference(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t)
-		h.snapshots.changed = func() { t.Error("a remote endpoint changed the checkpoint") }
+		h.snapshots.Changed = func() { t.Error("a remote endpoint changed the checkpoint") }
 		h.expectPatch(endpointAt("198.51.100.2"), "update [198.51.100.2] [198.51.100.1] 0")
 		h.expectPatch(`{"endpoints": [{"addresses": ["198.51.100.2"], "conditions": {"ready": false}}]}`)
 		h.sync()
 		h.wantCalls("update [] [] 0")
-		h.snapshots.changed = func() {}
+		h.snapshots.Changed = func() {}
 		h.expectPatch(endpointAt("10.251.2.5"), "update [] [198.51.100.2] 2")
 		h.expectPatch(endpointAt("198.51.100.3"), "update [198.51.100.3] [] 0")
 		h.expectPatch(`{"metadata": {"labels": {"kubernetes.io/service-name": "other"}}}`, "update [] [198.51.100.3] 0")
@@ -133,7 +135,7 @@ func TestNodeSendsTheFullStateAfterAFailedUpdate(t *testing.T) {
 		h.failure = errdefs.ErrInternal
 		h.expectPatch(endpointAt("198.51.100.3"), "full [198.51.100.3]")
 		h.failure = errdefs.ErrUnavailable
-		if err := h.patch(endpointAt("198.51.100.4")); !isTransient(err) {
+		if err := h.patch(endpointAt("198.51.100.4")); !hoststate.IsTransient(err) {
 			t.Errorf("got %v, want a transient error", err)
 		}
 		h.sync()

@@ -18,13 +18,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/flows"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -76,24 +79,25 @@ func isolating(app string, from ...string) *networkingv1.NetworkPolicy {
 	return policy
 }
 
+// podsOf replaces objectcache.AllPods, because a fake client has no REST client.
+func podsOf(client *fake.Clientset) func(kubernetes.Interface) typedwatch.Client[*v1.PodList] {
+	return func(kubernetes.Interface) typedwatch.Client[*v1.PodList] {
+		return client.CoreV1().Pods(metav1.NamespaceAll)
+	}
+}
+
 func newFullNode(t *testing.T, objects ...runtime.Object) *fullNode {
 	n := &fullNode{versionedHost: &versionedHost{version: 1}, own: podOn("a", "own", "10.251.2.5"), toHost: make(chan tunnel.Target, 1)}
 	n.client = fake.NewSimpleClientset(append(objects, n.own, machineAt("worker", "203.0.113.1", "v1.37.0", "198.51.100.0/24"))...)
-	settings := Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1, PodToPod: true, NetworkPolicy: true, AllowedHostCIDRs: prefixes("10.88.0.0/16")}
+	settings := netconfig.Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1, PodToPod: true, NetworkPolicy: true, AllowedHostCIDRs: prefixes("10.88.0.0/16")}
 	n.ip = netip.MustParseAddr("10.251.2.5")
 	n.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *Options) {
-		o.Mode, o.Host, o.Client, o.NodeIP = On, n, n.client, func() (none netip.Addr) { return none }
+		o.Mode, o.Host, o.Client, o.NodeIP = netconfig.On, n, n.client, func() (none netip.Addr) { return none }
 		o.LocalPods = func() map[netip.Addr]*v1.Pod { return map[netip.Addr]*v1.Pod{n.ip: n.own} }
 		o.PodIPs = func() []netip.Addr { return []netip.Addr{n.ip} }
 	})
-	t.Cleanup(n.tunnels.closeTunnels)
-	// The fake client has no REST client, with which the node lists pods.
-	w, err := newWatcher(t.Context(), n.client, n.client, "a", &settings)
-	if err != nil {
-		t.Fatal(err)
-	}
-	w.pods = objectcache.NewPods(n.client.CoreV1().Pods(metav1.NamespaceAll), "a")
-	n.cluster.start(t.Context(), w)
+	t.Cleanup(n.tunnels.Close)
+	n.cluster.PodClient = podsOf(n.client)
 	n.sync()
 	n.dialer.ToHost = func(target tunnel.Target) (*tunnel.Flow, error) {
 		n.toHost <- target
@@ -147,14 +151,14 @@ func TestPodIPOfAnotherHostCountsOnlyInItsCIDRs(t *testing.T) {
 		n := newFullNode(t, machineAt("liar", "203.0.113.2", "v1.37.0-tombolo", "10.244.9.0/24"), impostor,
 			podOn("liar", "pool", "192.0.2.1"), podOn("liar", "assigned", "10.244.9.2"), podOn("liar", "allowed", "10.88.0.2"),
 			podOn("worker", "db", "198.51.100.7"), isolating("db"))
-		table := n.dialer.table.Load()
+		table := n.tables.table
 		if got := table.Cluster.GetPodCidrs(); !slices.Equal(got, []string{"10.244.9.0/24", "10.88.0.2/32", "198.51.100.0/24"}) {
 			t.Errorf("the host captures %v", got)
 		}
 		if _, dialed := table.Lookup(services.Destination{Protocol: tcp, Address: netip.MustParseAddrPort("192.0.2.1:22")}); dialed {
 			t.Error("the node dials an address that another host has made up")
 		}
-		if n.dialer.policies.Load().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
+		if n.dialer.Policies().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
 			t.Error("another host's pod has displaced the policies of a pod on an ordinary node")
 		}
 	})
@@ -169,7 +173,7 @@ func TestNewPolicyAppliesWhileTheHostStallsAnUpdate(t *testing.T) {
 		time.Sleep(time.Second)
 		n.create(isolating("db"))
 		time.Sleep(time.Second)
-		if n.dialer.policies.Load().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
+		if n.dialer.Policies().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
 			t.Error("the node still decides with the previous policies")
 		}
 	})
@@ -204,11 +208,11 @@ func TestFlowToAnEndpointWaitsUntilItsPodIsKnown(t *testing.T) {
 				{Addresses: []string{"198.51.100.7"}, NodeName: new("worker"), TargetRef: &v1.ObjectReference{Kind: "Pod"}},
 			}})
 		// Without a locator, the preserver aborts an allowed flow instead of dialing it.
-		n.dialer.preserver = &sourcePreserver{}
-		flows := []*tunnel.Flow{n.open(n.dialer.Serve, "10.251.2.5:1", "10.96.0.5:80"), n.open(n.dialer.Serve, "10.251.2.5:2", "198.51.100.7:80")}
+		n.dialer.Preserver = &flows.SourcePreserver{}
+		opened := []*tunnel.Flow{n.open(n.dialer.Serve, "10.251.2.5:1", "10.96.0.5:80"), n.open(n.dialer.Serve, "10.251.2.5:2", "198.51.100.7:80")}
 		time.Sleep(time.Second)
 		n.apply(podOn("worker", "db", "198.51.100.7"))
-		for _, flow := range flows {
+		for _, flow := range opened {
 			n.expectAbort(flow, networkpb.Reason_REASON_NETWORK_POLICY)
 		}
 	})

@@ -48,3 +48,8 @@ func (t *Table) DNSAliases() []netip.AddrPort { return slices.Collect(maps.Keys(
 func (t *Table) IsDNSAlias(destination netip.AddrPort) bool {
 	return t.dnsAliases[destination].IsValid()
 }
+
+// DNSAddresses returns the addresses at which the host's DNS proxy is to answer.
+func (t *Table) DNSAddresses() []string {
+	return slices.Concat(t.Cluster.GetDnsServers(), t.Cluster.GetDnsAliases())
+}

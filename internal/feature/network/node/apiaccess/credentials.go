@@ -1,0 +1,43 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package apiaccess
+
+import (
+	"context"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+)
+
+// Timeout bounds a request to the API server. It is short, because pod traffic waits for a reconciliation after each reconnection.
+const Timeout = 5 * time.Second
+
+// Credentials holds two API clients: Client has the node's identity, and Account, which may be nil, the process's own credentials.
+type Credentials struct{ Client, Account kubernetes.Interface }
+
+// Try calls use with the process's own credentials, and with the node's identity if those are denied. It returns the client that the
+// error belongs to.
+func (c Credentials) Try(ctx context.Context, use func(context.Context, kubernetes.Interface) error) (kubernetes.Interface, error) {
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	try := func(client kubernetes.Interface) error {
+		return objectcache.ConfirmDenial(ctx, client, use(ctx, client))
+	}
+	if c.Account == nil {
+		return c.Client, try(c.Client)
+	}
+	err := try(c.Account)
+	if IsDenied(err) {
+		if nodeErr := try(c.Client); !IsDenied(nodeErr) {
+			return c.Client, nodeErr
+		}
+	}
+	return c.Account, err
+}
+
+// IsDenied reports whether err is an authentication or authorization failure.
+func IsDenied(err error) bool { return errdefs.IsPermissionDenied(err) || errdefs.IsUnauthorized(err) }

@@ -1,0 +1,98 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package clusterwatch
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/containerd/errdefs"
+	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+)
+
+// startServices starts the informers from which the Service table is built. It fails if the node may not list a resource that the
+// settings need.
+func (w *Watch) startServices(ctx context.Context) error {
+	var cidrs []netip.Prefix
+	client, err := w.Credentials.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
+		if err := w.checkLists(ctx, client); err != nil {
+			return err
+		}
+		cidrs, err = ListServiceCIDRs(ctx, client)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	node := w.Credentials.Client
+	w.changes = &serviceChanges{
+		services: objectcache.NewInformer(node, node.CoreV1().Services(metav1.NamespaceAll), &v1.Service{}),
+		slices:   objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{}),
+	}
+	w.changes.track(w.ServicesChanged)
+	w.start(ctx, func() {}, w.changes.services, w.changes.slices)
+	if len(cidrs) > 0 {
+		w.serviceCIDRs = objectcache.NewInformer(client, client.NetworkingV1().ServiceCIDRs(), &networkingv1.ServiceCIDR{})
+		w.start(ctx, w.OthersChanged, w.serviceCIDRs)
+	}
+	if w.Settings.WatchesPods() {
+		w.startPods(ctx, client)
+	}
+	return nil
+}
+
+func (w *Watch) checkLists(ctx context.Context, client kubernetes.Interface) error {
+	one := metav1.ListOptions{Limit: 1}
+	if _, err := client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll).List(ctx, one); err != nil {
+		return fmt.Errorf("listing EndpointSlices: %w", apierr.Classify(err))
+	}
+	if !w.Settings.WatchesPods() {
+		return nil
+	}
+	if _, err := client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, one); err != nil {
+		return fmt.Errorf("listing pods: %w", apierr.Classify(err))
+	}
+	return nil
+}
+
+// TakeServices adds the Services that have changed since the previous call to in, and returns the deleted ones. Start must have succeeded.
+func (w *Watch) TakeServices(in *services.Input) (deleted []types.NamespacedName) {
+	return w.changes.take(in)
+}
+
+// ListServiceCIDRs returns the cluster's Service CIDRs, or none if that API is absent or not readable.
+func ListServiceCIDRs(ctx context.Context, client kubernetes.Interface) (cidrs []netip.Prefix, err error) {
+	list, err := client.NetworkingV1().ServiceCIDRs().List(ctx, metav1.ListOptions{})
+	err = apierr.Classify(err)
+	if apiaccess.IsDenied(err) || errdefs.IsNotFound(err) {
+		return nil, nil
+	} else if err != nil {
+		return nil, fmt.Errorf("listing ServiceCIDRs: %w", err)
+	}
+	for i := range list.Items {
+		cidrs = appendCIDRs(cidrs, &list.Items[i])
+	}
+	return cidrs, nil
+}
+
+func appendCIDRs(cidrs []netip.Prefix, object *networkingv1.ServiceCIDR) []netip.Prefix {
+	for _, text := range object.Spec.CIDRs {
+		if cidr, err := netip.ParsePrefix(text); err == nil && !slices.Contains(cidrs, cidr) {
+			cidrs = append(cidrs, cidr)
+		}
+	}
+	return cidrs
+}

@@ -1,0 +1,132 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package clusterwatch
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+)
+
+// Watch owns the informers, and derives from them the directory of the other Tombolo nodes.
+type Watch struct {
+	Settings    *netconfig.Settings
+	NodeName    string
+	Credentials apiaccess.Credentials
+	// PodClient returns the client with which Watch lists and watches all pods.
+	PodClient func(kubernetes.Interface) typedwatch.Client[*v1.PodList]
+	// These callbacks report a change of a Service or an EndpointSlice, of a pod, and of any other object. They must not block.
+	ServicesChanged, PodsChanged, OthersChanged func()
+	// Running tracks the informers' goroutines.
+	Running *sync.WaitGroup
+	Clock   clock.Clock
+	Logger  *slog.Logger
+
+	// started holds the informers that run. Each of the following fields is nil until it has started.
+	started              objectcache.Group
+	changes              *serviceChanges
+	policies, namespaces cache.SharedIndexInformer
+	// serviceCIDRs stays nil if that API is absent or not readable.
+	serviceCIDRs cache.SharedIndexInformer
+	allPods      *objectcache.Pods
+	// peers stays nil without the permission or the need to watch Nodes.
+	peers       *peer.Watch
+	peersDenied bool
+
+	// directory holds the Tombolo nodes' addresses, keys and pod CIDRs. It is atomic, because connection handlers read it concurrently.
+	directory atomic.Pointer[peer.Directory]
+	// hostCIDRs holds the CIDRs in which each other Tombolo node may have pod IPs. unfiltered is the last index of all pods, and
+	// filtered is that index without the pod IPs that such a node reports outside its CIDRs.
+	hostCIDRs            services.HostCIDRs
+	unfiltered, filtered *podindex.Index
+}
+
+// Start starts the informers for the cluster network on first use. connected is whether the tunnels to the host are up.
+func (w *Watch) Start(ctx context.Context, connected bool) error {
+	if w.changes == nil {
+		if err := w.startServices(ctx); err != nil {
+			return err
+		}
+	}
+	// After an RBAC denial, the watch on Nodes is retried only while the tunnels are up, so that an API outage cannot delay a reconnection.
+	if w.peers == nil && w.Settings.WatchesNodes() && (!w.peersDenied || connected) {
+		return w.startPeers(ctx)
+	}
+	return nil
+}
+
+// startPeers tolerates a denial, because Services and the gateway work without the permission to watch Nodes.
+func (w *Watch) startPeers(ctx context.Context) error {
+	var peers *peer.Watch
+	_, err := w.Credentials.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
+		peers, err = peer.NewWatch(ctx, client, w.Clock)
+		return err
+	})
+	switch {
+	case err == nil:
+		w.peers = peers
+		w.start(ctx, w.OthersChanged, peers.Informers()...)
+	case w.peersDenied:
+	case !apiaccess.IsDenied(err):
+		return err
+	default:
+		w.peersDenied = true
+		w.Logger.Info("Pods cannot reach other Tombolo hosts, or the unlisted ports of headless Services; "+
+			"grant list and watch on nodes and on leases in kube-node-lease", "error", err)
+	}
+	return nil
+}
+
+func (w *Watch) start(ctx context.Context, changed func(), informers ...cache.SharedIndexInformer) {
+	objectcache.Group(informers).Start(ctx, w.Running, changed)
+	w.started = append(w.started, informers...)
+}
+
+// startPods starts the watch on all pods, unless one runs already.
+func (w *Watch) startPods(ctx context.Context, client kubernetes.Interface) {
+	if w.allPods == nil {
+		w.allPods = objectcache.NewPods(w.PodClient(client), w.NodeName)
+		w.allPods.Start(ctx, w.Running, w.PodsChanged)
+	}
+}
+
+// AwaitSync waits for the caches of all informers that have started.
+func (w *Watch) AwaitSync(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
+	defer cancel()
+	if err := w.started.AwaitSync(ctx); err != nil {
+		return err
+	}
+	if w.allPods == nil {
+		return nil
+	}
+	return w.allPods.AwaitSync(ctx)
+}
+
+// AllPods returns the cached pods, or nil without a watch on them. It is safe for concurrent use once that watch has started.
+func (w *Watch) AllPods() *podindex.Index { return w.allPods.Snapshot() }
+
+// Pods returns the cached pods, without the IPs that another Tombolo node reports outside its permitted CIDRs. It returns the same pointer
+// until the pods or the topology change.
+func (w *Watch) Pods() *podindex.Index {
+	all := w.allPods.Snapshot()
+	if all != w.unfiltered {
+		w.unfiltered, w.filtered = all, w.hostCIDRs.Filter(all)
+	}
+	return w.filtered
+}

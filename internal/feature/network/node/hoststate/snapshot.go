@@ -1,0 +1,99 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hoststate
+
+import (
+	"log/slog"
+	"net/netip"
+	"reflect"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+// podPrefixPeriod is how long an update of the offline checkpoint is deferred if only the other nodes' pod prefixes have changed. With a
+// CNI that ignores the Nodes' pod CIDRs, each pod of the cluster is a prefix, and the host writes every update to its disk.
+const podPrefixPeriod = time.Hour
+
+// Snapshotter records the network state for the checkpoint from which the host runs its pods while it is offline.
+type Snapshotter struct {
+	Sender *Sender
+	DNS    *DNS
+	// Changed is called after each new snapshot. If it is nil, no snapshots are taken.
+	Changed func()
+	Clock   clock.PassiveClock
+	Logger  *slog.Logger
+
+	snapshot atomic.Pointer[snapshot.Network]
+	// podPrefixes holds the other nodes' pod prefixes in the current snapshot, which was taken at takenAt.
+	podPrefixes []string
+	takenAt     time.Time
+}
+
+// Snapshot returns the network state that the host last accepted, or nil. The other nodes' pod prefixes in it may be out of date. The
+// caller must not modify it.
+func (s *Snapshotter) Snapshot() *snapshot.Network { return s.snapshot.Load() }
+
+// Take records the network state for the offline checkpoint. The host must already have accepted the state in table.
+func (s *Snapshotter) Take(table *services.Table, localPods map[netip.Addr]types.UID, externalCNI bool) {
+	if s.Changed == nil {
+		return
+	}
+	req := &networkpb.ConfigureRequest{PodCidrs: s.Sender.sentCIDRs, Filter: s.Sender.sent.GetFilter()}
+	next := &snapshot.Network{ExternalCNI: externalCNI}
+	if cluster := s.Sender.sent.GetCluster(); cluster != nil {
+		// The host stores the headless endpoints and Service names itself. The checkpoint omits these large lists, so that it is not resent
+		// whenever they change.
+		req.UseStoredLists = true
+		req.Cluster = proto.CloneOf(cluster)
+		req.Cluster.LocalServices, req.Cluster.Names = nil, nil
+		req.Cluster.NodeAddresses = nil // they change with each node pod, and are unreachable without the link
+		next.Local = table.Local
+	}
+	if req.Cluster != nil || req.Filter != nil {
+		next.Owners = localPods
+	}
+	next.DNS, next.HostDNS = s.DNS.current()
+	if err := s.publish(next, req); err != nil {
+		s.Logger.Warn("Failed to encode the network for the offline checkpoint", "error", err)
+	}
+}
+
+// publish encodes req into next, and stores next if it differs from the current snapshot. A change of only the other nodes' pod prefixes is
+// ignored until the current snapshot is podPrefixPeriod old.
+func (s *Snapshotter) publish(next *snapshot.Network, req *networkpb.ConfigureRequest) (err error) {
+	current := req.GetCluster().GetPodCidrs()
+	due := current
+	if s.Clock.Since(s.takenAt) < podPrefixPeriod {
+		due = s.podPrefixes
+	}
+	next.Request, err = encodeWithPrefixes(req, due)
+	if err != nil || reflect.DeepEqual(s.snapshot.Load(), next) {
+		return err
+	}
+	next.Request, err = encodeWithPrefixes(req, current)
+	if err != nil {
+		return err
+	}
+	s.podPrefixes = current
+	s.takenAt = s.Clock.Now()
+	s.snapshot.Store(next)
+	s.Changed()
+	return nil
+}
+
+// encodeWithPrefixes sets the other nodes' pod prefixes in req, and returns its wire format.
+func encodeWithPrefixes(req *networkpb.ConfigureRequest, prefixes []string) ([]byte, error) {
+	if req.Cluster != nil {
+		req.Cluster.PodCidrs = prefixes
+	}
+	return proto.MarshalOptions{Deterministic: true}.Marshal(req)
+}

@@ -1,0 +1,55 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package hosttunnel
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/containerd/errdefs"
+	"github.com/containerd/errdefs/pkg/errgrpc"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
+	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+)
+
+// Link describes the connection to the host, for tunnels that survive a reconnection. If Lanes is nil, the tunnels
+// close with the connection.
+type Link struct {
+	Lanes *lanes.Hub
+	// LastSeen returns when the link last received data, and Timeout is how long the tunnels wait from then.
+	LastSeen func() time.Time
+	Timeout  time.Duration
+}
+
+// OpenResumable is like Open, but the tunnels outlive the link's connections.
+func OpenResumable(ctx context.Context, host networkpb.NetworkServiceClient, link Link, o tunnel.Options, logger *slog.Logger) *Tunnels {
+	t := newTunnels(ctx)
+	for _, protocol := range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_TCP, networkpb.Protocol_PROTOCOL_UDP} {
+		o.Limits, o.EvenIDs = tunnel.LinkLimits(protocol), true
+		r := tunnel.NewResumable(tunnel.ResumableOptions{Options: o, Hub: link.Lanes, Timeout: link.Timeout, Logger: logger})
+		t.sessions[protocol] = r.Session
+		t.running.Go(func() {
+			err := r.RunCalls(t.ctx, tunnel.Calls{
+				Protocol: protocol,
+				Start: func(ctx context.Context) (tunnel.SegmentStream, error) {
+					return host.ResumableTunnel(ctx, calllimit.SurviveSilence{})
+				},
+				Classify: func(_ context.Context, err error) error { return errgrpc.ToNative(err) },
+				LastSeen: link.LastSeen,
+			})
+			level := slog.LevelDebug
+			if errdefs.IsInvalidArgument(err) { // a protocol violation, which has reset all flows
+				level = slog.LevelWarn
+			}
+			logger.Log(t.ctx, level, "Tunnel ended", "protocol", protocol.Network(), "reason", err)
+			t.cancel(err)
+			r.Wait()
+		})
+	}
+	return t
+}

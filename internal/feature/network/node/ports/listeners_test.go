@@ -1,0 +1,56 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package ports
+
+import (
+	"errors"
+	"io"
+	"net"
+	"net/netip"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+)
+
+func TestListenerWaitsForTheLinkButNotForEndpoints(t *testing.T) {
+	for reason, want := range map[networkpb.Reason]error{networkpb.Reason_REASON_LINK_DOWN: nil, networkpb.Reason_REASON_NO_ENDPOINTS: syscall.ECONNRESET} {
+		var attempts atomic.Int32
+		l := &Listeners{
+			Clock: clock.RealClock{}, NodeIP: func() netip.Addr { return netip.MustParseAddr("127.0.0.1") },
+			Running: &sync.WaitGroup{}, Metrics: tunnel.NewMetrics(nil), entries: map[networkpb.Protocol]*tunnel.Session{},
+			Accept: func(flow *tunnel.Flow) {
+				if attempts.Add(1) == 1 {
+					flow.Abort(reason)
+					return
+				}
+				flow.Confirm()
+				_ = flow.Send([]byte("!")) // the client's read fails too
+				<-flow.Context().Done()
+			},
+		}
+		t.Cleanup(l.Running.Wait)
+		socket, err := l.listen(t.Context(), services.Port{Protocol: networkpb.Protocol_PROTOCOL_TCP})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer socket.Close()
+		conn, err := net.Dial("tcp", socket.(net.Listener).Addr().String())
+		if err == nil {
+			defer conn.Close()
+			_ = conn.SetDeadline(time.Now().Add(time.Minute))
+			_, err = io.ReadFull(conn, make([]byte, 1))
+		}
+		if !errors.Is(err, want) {
+			t.Errorf("after %v: got %v, want %v", reason, err, want)
+		}
+	}
+}

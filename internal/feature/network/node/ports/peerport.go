@@ -1,0 +1,121 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package ports
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/netip"
+	"strconv"
+	"sync"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+)
+
+// publishPeriod is the shortest time between two writes of the Node's annotation.
+const publishPeriod = time.Second
+
+// PeerPort accepts the flows of gateways and other nodes, and publishes its address on the Node.
+type PeerPort struct {
+	Settings *netconfig.Settings
+	// Address is the IP to listen on.
+	Address  string
+	Node     func() *v1.Node
+	NodeIP   func() netip.Addr
+	Client   kubernetes.Interface
+	Identity *peer.Identity
+	Cluster  *clusterwatch.Watch
+	Accept   func(*tunnel.Flow)
+	Metrics  *tunnel.Metrics
+	// Running tracks the server's goroutine.
+	Running *sync.WaitGroup
+	Clock   clock.WithTickerAndDelayedExecution
+	Logger  *slog.Logger
+
+	port        uint16 // zero until the port is open
+	publishedAt time.Time
+}
+
+// IsOpen reports whether Listen has opened the port.
+func (p *PeerPort) IsOpen() bool { return p.port != 0 }
+
+// Listen opens the peer port once a gateway or another node could use it.
+func (p *PeerPort) Listen(ctx context.Context, network netconfig.Host) error {
+	hasCallers := p.Cluster.WatchesPeers() || p.Settings.Gateway.Name != ""
+	if p.port != 0 || !p.Settings.UsesPeerPort(network) || !network.HostAccepts || !hasCallers {
+		return nil
+	}
+	listener, err := peer.Listen(ctx, net.JoinHostPort(p.Address, strconv.Itoa(p.Settings.PeerPort)))
+	if err != nil {
+		return fmt.Errorf("listening on --peer-port: %w", err)
+	}
+	p.port = listener.Addr().(*net.TCPAddr).AddrPort().Port() //nolint:errcheck // the network is TCP
+	o := peer.ServerOptions{
+		Identity:  p.Identity,
+		Directory: p.Cluster.Directory,
+		Gateway:   p.Settings.GatewayUser(),
+		Reviews:   p.Client.AuthenticationV1().TokenReviews(),
+		Pool:      netconfig.WholePool(p.Settings.Pool),
+		Accept:    p.Accept,
+		Metrics:   p.Metrics,
+		Clock:     p.Clock,
+		Logger:    p.Logger,
+	}
+	p.Running.Go(func() { peer.Serve(ctx, listener, o) })
+	return nil
+}
+
+// record returns the value of the Node's peer annotation, or nil if it should have none. clusterNetwork is whether the
+// cluster network is on.
+func (p *PeerPort) record(network netconfig.Host, clusterNetwork bool) *string {
+	if !clusterNetwork || !p.Settings.UsesPeerPort(network) || !p.Cluster.WatchesPeers() && p.port == 0 {
+		return nil
+	}
+	record := peer.Record{Version: peer.RecordVersion, Key: p.Identity.Key, PodCIDRs: network.OwnCIDRs}
+	if p.port != 0 && network.HostAccepts {
+		record.Address = netip.AddrPortFrom(p.NodeIP(), p.port)
+		if network.SiteNetwork.Address.IsValid() && p.Cluster.WatchesPeers() {
+			record.SiteAddress, record.SitePolicy = network.SiteNetwork.Address, p.Settings.NetworkPolicy
+		}
+	}
+	text, _ := json.Marshal(record) // marshaling a Record cannot fail
+	return new(string(text))
+}
+
+// Publish writes the Node's annotation if it differs. It uses the status subresource, as a kubelet does, because a webhook for Nodes
+// can run on this host, and is unreachable until the write has succeeded.
+func (p *PeerPort) Publish(ctx context.Context, network netconfig.Host, clusterNetwork bool) {
+	node := p.Node()
+	if node == nil || p.Clock.Since(p.publishedAt) < publishPeriod {
+		return
+	}
+	want := p.record(network, clusterNetwork)
+	if got, ok := node.Annotations[networkpb.AnnotationPeer]; want == nil && !ok || want != nil && got == *want {
+		return
+	}
+	p.publishedAt = p.Clock.Now()
+	// Marshaling maps of strings cannot fail.
+	patch, _ := json.Marshal(map[string]map[string]map[string]*string{"metadata": {"annotations": {networkpb.AnnotationPeer: want}}})
+	ctx, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
+	defer cancel()
+	if _, err := p.Client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}, "status"); err != nil {
+		p.publishedAt = p.Clock.Now().Add(apiaccess.Timeout) // delays the retry, so that a slow API server cannot stall the controller
+		p.Logger.Warn("Failed to publish the node's peer address, will retry", "error", err)
+	}
+}
