@@ -91,7 +91,7 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 		Host: conn.Extensions, LinkChanged: func() time.Time { return conn.State().Since }, Monitor: host.Monitor, HostIPs: o.HostIPs,
 		Lanes: conn.Lanes(), LastSeen: conn.LastSeen, LinkTimeout: conn.LinkTimeout(),
 		NodeIP: o.address.get, Listen: o.Listen, KubeletAPI: a.bound(), Client: a.clients.general, Account: a.clients.account,
-		Clock: o.Clock, Logger: o.Logger, Registerer: a.metrics,
+		Services: referenced.ServiceInformer(), Clock: o.Clock, Logger: o.Logger, Registerer: a.metrics,
 	}
 	runs := []component.Run{
 		component.Infallible(runHost), component.Infallible(status.Run), component.Infallible(referenced.Run), a.certificates.run,

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -91,6 +92,9 @@ type Env struct {
 	KubeletAPI netip.AddrPort
 	// Client has the node's identity. Account has the process's own credentials, and is nil if those are the node's.
 	Client, Account kubernetes.Interface
+	// Services is the process's informer of all Services, which the node runs. A Component that needs more fields than the pods'
+	// environment variables do may set another transform, which must keep the ClusterIP and the ports.
+	Services cache.SharedIndexInformer
 	// ProtectedPod returns an unfinished pod that must not be disrupted, or nil. synced is false until the node has listed its pods.
 	// The protection component sets this field, which is nil outside a pool.
 	ProtectedPod func() (pod *v1.Pod, synced bool)

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
@@ -48,9 +49,10 @@ type Options struct {
 // Objects provides the API objects that one node's pods reference. See the package documentation.
 type Objects struct {
 	client     kubernetes.Interface
+	clock      clock.Clock
 	configMaps *watches[*v1.ConfigMap]
 	secrets    *watches[*v1.Secret]
-	services   *services
+	services   cache.SharedIndexInformer
 	bundles    *bundles
 	tokens     *tokens
 	keys       *podCertificates
@@ -67,9 +69,10 @@ func New(o Options) *Objects {
 	metrics := newMetrics(o.Registerer)
 	return &Objects{
 		client:     o.Client,
+		clock:      o.Clock,
 		configMaps: newWatches(o, configMapsOf(o.Client), metrics),
 		secrets:    newWatches(o, secretsOf(o.Client), metrics),
-		services:   newServices(o),
+		services:   newServiceInformer(o.Client),
 		bundles:    newBundles(o),
 		tokens:     newTokens(o, metrics),
 		keys:       newPodCertificates(o),
@@ -80,7 +83,8 @@ func New(o Options) *Objects {
 func (o *Objects) Run(ctx context.Context) {
 	var parts sync.WaitGroup
 	defer parts.Wait()
-	for _, run := range []func(context.Context){o.configMaps.run, o.secrets.run, o.services.run, o.bundles.run, o.tokens.run, o.keys.run} {
+	parts.Go(func() { o.services.RunWithContext(ctx) })
+	for _, run := range []func(context.Context){o.configMaps.run, o.secrets.run, o.bundles.run, o.tokens.run, o.keys.run} {
 		parts.Go(func() { run(ctx) })
 	}
 }
@@ -94,12 +98,6 @@ func (o *Objects) ConfigMap(ctx context.Context, pod *v1.Pod, name string) (*v1.
 // Secret returns the cached Secret from the pod's namespace. Errors are as for ConfigMap.
 func (o *Objects) Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error) {
 	return o.secrets.get(ctx, pod, name)
-}
-
-// Services returns the Services of a namespace, reduced to the fields needed for environment variables. Until the cache has
-// synced, the error is Unavailable, with the kubelet's text.
-func (o *Objects) Services(ctx context.Context, namespace string) ([]*v1.Service, error) {
-	return o.services.list(ctx, namespace)
 }
 
 // Token returns a service account token bound to the pod. The audience defaults to the API server and the lifetime to one hour.

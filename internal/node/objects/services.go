@@ -5,15 +5,14 @@ package objects
 
 import (
 	"context"
-	"maps"
 	"slices"
-	"sync"
+	"strings"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
@@ -23,83 +22,45 @@ var errServicesNotSynced = &waitError{
 	text: "services have not yet been read at least once, cannot construct envvars", class: errdefs.ErrUnavailable,
 }
 
-// services caches the Services of all namespaces, because the ones needed for environment variables are unknown until a pod starts.
-type services struct {
-	reflector *cache.Reflector
-	clock     clock.Clock
-	// synced is closed after the first complete list.
-	synced chan struct{}
-
-	mu sync.Mutex
-	// all indexes the Services by namespace, then name.
-	all map[string]map[string]*v1.Service
+// newServiceInformer caches the Services of all namespaces, because the ones needed for environment variables are unknown until a pod
+// starts.
+func newServiceInformer(client kubernetes.Interface) cache.SharedIndexInformer {
+	informer := typedwatch.NewInformer(client, client.CoreV1().Services(metav1.NamespaceAll), &v1.Service{})
+	typedwatch.SetTransform(informer, func(service *v1.Service) *v1.Service {
+		trimmed := trimService(service)
+		trimmed.ResourceVersion = service.ResourceVersion // without it, the informer takes an update for a resync
+		return trimmed
+	})
+	return informer
 }
 
-func newServices(o Options) *services {
-	s := &services{clock: o.Clock, synced: make(chan struct{}), all: map[string]map[string]*v1.Service{}}
-	lw := typedwatch.ListWatch(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll))
-	store := typedwatch.Store[*v1.Service]{What: "services", Prepare: trimService, OnPut: s.put, OnDelete: s.remove, OnList: s.replace}
-	s.reflector = cache.NewReflectorWithOptions(lw, &v1.Service{}, store, cache.ReflectorOptions{Name: "services", Clock: o.Clock})
-	return s
-}
+// ServiceInformer returns the informer of all Services, which Run runs, so that the process needs no second watch on them.
+func (o *Objects) ServiceInformer() cache.SharedIndexInformer { return o.services }
 
-func (s *services) run(ctx context.Context) { s.reflector.RunWithContext(ctx) }
-
-func (s *services) list(ctx context.Context, namespace string) ([]*v1.Service, error) {
-	if err := await(ctx, s.clock, s.synced); err != nil {
+// Services returns the Services of a namespace, sorted by name and reduced to the fields needed for environment variables. Until the
+// cache has synced, the error is Unavailable, with the kubelet's text.
+func (o *Objects) Services(ctx context.Context, namespace string) ([]*v1.Service, error) {
+	synced := o.services.HasSyncedChecker().Done()
+	if err := await(ctx, o.clock, synced); err != nil {
 		return nil, err
 	}
-	if !isClosed(s.synced) {
+	if !isClosed(synced) {
 		return nil, errServicesNotSynced
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	named := s.all[namespace]
-	out := make([]*v1.Service, 0, len(named))
-	for _, name := range slices.Sorted(maps.Keys(named)) {
-		out = append(out, named[name])
+	found := []*v1.Service{}
+	for _, service := range typedwatch.Cached[*v1.Service](o.services) {
+		if service.Namespace == namespace {
+			found = append(found, trimService(service))
+		}
 	}
-	return out, nil
-}
-
-func (s *services) put(service *v1.Service) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	indexService(s.all, service)
-}
-
-func (s *services) remove(service *v1.Service) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	named := s.all[service.Namespace]
-	delete(named, service.Name)
-	if len(named) == 0 {
-		delete(s.all, service.Namespace)
-	}
-}
-
-func (s *services) replace(list []*v1.Service) {
-	all := map[string]map[string]*v1.Service{}
-	for _, service := range list {
-		indexService(all, service)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.all = all
-	ensureClosed(s.synced)
-}
-
-func indexService(all map[string]map[string]*v1.Service, service *v1.Service) {
-	if all[service.Namespace] == nil {
-		all[service.Namespace] = map[string]*v1.Service{}
-	}
-	all[service.Namespace][service.Name] = service
+	slices.SortFunc(found, func(a, b *v1.Service) int { return strings.Compare(a.Name, b.Name) })
+	return found, nil
 }
 
 // trimService keeps only the fields needed for environment variables: a cluster may have thousands.
-func trimService(service *v1.Service) (*v1.Service, error) {
+func trimService(service *v1.Service) *v1.Service {
 	return &v1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: service.Namespace, Name: service.Name, UID: service.UID},
-		Spec:       v1.ServiceSpec{Type: service.Spec.Type, ClusterIP: service.Spec.ClusterIP, Ports: service.Spec.Ports},
-	}, nil
+		ObjectMeta: metav1.ObjectMeta{Namespace: service.Namespace, Name: service.Name},
+		Spec:       v1.ServiceSpec{ClusterIP: service.Spec.ClusterIP, Ports: service.Spec.Ports},
+	}
 }

@@ -34,6 +34,16 @@ func NewInformer[L runtime.Object](client kubernetes.Interface, resource Client[
 	return cache.NewSharedIndexInformer(ListWatch(client, resource), example, 0, cache.Indexers{})
 }
 
+// SetTransform makes an informer cache the result of transform for each object. It has no effect once the informer has started.
+func SetTransform[T metav1.Object](informer cache.SharedIndexInformer, transform func(T) T) {
+	_ = informer.SetTransform(func(item any) (any, error) {
+		if object, ok := item.(T); ok {
+			return transform(object), nil
+		}
+		return item, nil
+	})
+}
+
 // Cached returns an informer's objects, or none for a nil informer. They must not be modified.
 func Cached[T metav1.Object](informer cache.SharedIndexInformer) (objects []T) {
 	if informer == nil {

@@ -24,7 +24,9 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 type report = networkpb.InspectResponse
@@ -72,11 +74,14 @@ func newReporter(t *testing.T, settings netconfig.Settings, host *report, change
 	for _, change := range changes {
 		change(&o)
 	}
+	o.Services = typedwatch.NewInformer(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll), &v1.Service{})
+	typedwatch.SetTransform(o.Services, services.Trim)
 	var err error
 	r.Controller, err = New(o)
 	if err != nil {
 		t.Fatal(err)
 	}
+	r.running.Go(func() { o.Services.RunWithContext(t.Context()) })
 	t.Cleanup(r.running.Wait)
 	return r
 }

@@ -124,6 +124,7 @@ func (c *Controller) assembleState() {
 		Settings:        &o.Settings,
 		NodeName:        o.NodeName,
 		Credentials:     clients,
+		Services:        o.Services,
 		PodClient:       objectcache.AllPods,
 		ServicesChanged: c.signal.wake,
 		PodsChanged:     c.signal.notifyPods,

@@ -15,9 +15,11 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/clusterdomain"
 	"github.com/tombolo-dev/tombolo/internal/util/prestop"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 )
 
@@ -32,6 +34,9 @@ func Component(s netconfig.Settings, snapshots bool) component.Component {
 		o.Previous, o.Lifetime = previous, env.Lifetime
 		if snapshots {
 			o.SnapshotChanged = env.Changed
+		}
+		if s.Mode != netconfig.Off {
+			typedwatch.SetTransform(env.Services, services.Trim)
 		}
 		c, err := New(o)
 		if err != nil {
@@ -79,7 +84,7 @@ func options(s netconfig.Settings, env *component.Env) Options {
 		Host: networkpb.NewNetworkServiceClient(env.Host), Polls: env.Monitor.Schedule(), KubeletAPI: env.KubeletAPI, Address: address,
 		Link:   hosttunnel.Link{Lanes: env.Lanes, LastSeen: env.LastSeen, Timeout: env.LinkTimeout},
 		Client: env.Client, Account: env.Account, ClusterDNS: env.Settings.ClusterDNS, ClusterDomain: env.Settings.ClusterDomain,
-		DetectedDomain: clusterdomain.Detect(),
+		Services: env.Services, DetectedDomain: clusterdomain.Detect(),
 		HostResolvConf: func() string {
 			if facts := env.Monitor.Facts(); facts != nil {
 				return facts.ResolvConf

@@ -16,6 +16,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
@@ -93,6 +94,8 @@ type Options struct {
 	// Client has the node's identity. Account has the process's own credentials, and is preferred for the requests that the Node
 	// authorizer does not allow.
 	Client, Account kubernetes.Interface
+	// Services is the informer of all Services, which the caller runs. It must keep the fields that services.Trim does.
+	Services cache.SharedIndexInformer
 	// ClusterDNS and ClusterDomain override the discovered address and the default domain.
 	ClusterDNS    []string
 	ClusterDomain string

@@ -70,6 +70,7 @@ func newVersionedHost(t *testing.T) *versionedHost {
 	})
 	o := &h.opts
 	t.Cleanup(h.tunnels.Close)
+	synctest.Wait()
 	meta := metav1.ObjectMeta{Name: "db", Labels: map[string]string{discoveryv1.LabelServiceName: "db"}}
 	_, err := o.Client.CoreV1().Services("default").Create(t.Context(), &v1.Service{ObjectMeta: meta, Spec: v1.ServiceSpec{ClusterIP: "None"}}, metav1.CreateOptions{})
 	_, sliceErr := o.Client.DiscoveryV1().EndpointSlices("default").Create(t.Context(), &discoveryv1.EndpointSlice{
@@ -78,6 +79,7 @@ func newVersionedHost(t *testing.T) *versionedHost {
 	if err != nil || sliceErr != nil {
 		t.Fatal(err, sliceErr)
 	}
+	synctest.Wait()
 	h.sync()
 	h.wantCalls("full [198.51.100.1]")
 	return h

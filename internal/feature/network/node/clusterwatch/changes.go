@@ -27,7 +27,7 @@ type serviceChanges struct {
 	names map[types.NamespacedName]bool
 }
 
-// track registers event handlers that record each changed Service and call changed. It must be called before the informers start.
+// track registers event handlers that record each changed Service and call changed. It must be called before slices starts.
 func (s *serviceChanges) track(changed func()) {
 	mark := func(objects ...any) {
 		s.mu.Lock()
@@ -39,8 +39,10 @@ func (s *serviceChanges) track(changed func()) {
 		}
 		changed()
 	}
-	// AddIndexers and AddEventHandler fail only on an informer that has started or stopped.
-	_ = s.slices.AddIndexers(cache.Indexers{byService: func(slice any) ([]string, error) { return []string{serviceOf(slice).String()}, nil }})
+	// AddIndexers and AddEventHandler fail only on an informer that has stopped.
+	_ = s.slices.AddIndexers(cache.Indexers{byService: func(slice any) ([]string, error) {
+		return []string{serviceOf(slice).String()}, nil
+	}})
 	for _, informer := range []cache.SharedIndexInformer{s.services, s.slices} {
 		_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 			AddFunc:    func(object any) { mark(object) },

@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	"github.com/containerd/errdefs"
-	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,13 +36,13 @@ func (w *Watch) startServices(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	node := w.Credentials.Client
 	w.changes = &serviceChanges{
-		services: objectcache.NewInformer(node, node.CoreV1().Services(metav1.NamespaceAll), &v1.Service{}),
+		services: w.Services,
 		slices:   objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{}),
 	}
 	w.changes.track(w.ServicesChanged)
-	w.start(ctx, func() {}, w.changes.services, w.changes.slices)
+	w.start(ctx, func() {}, w.changes.slices)
+	w.started = append(w.started, w.Services)
 	if len(cidrs) > 0 {
 		w.serviceCIDRs = objectcache.NewInformer(client, client.NetworkingV1().ServiceCIDRs(), &networkingv1.ServiceCIDR{})
 		w.start(ctx, w.OthersChanged, w.serviceCIDRs)

@@ -23,11 +23,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
-// Watch owns the informers, and derives from them the directory of the other Tombolo nodes.
+// Watch runs the informers, and derives from them the directory of the other Tombolo nodes.
 type Watch struct {
 	Settings    *netconfig.Settings
 	NodeName    string
 	Credentials apiaccess.Credentials
+	// Services is the informer of all Services, which the caller runs.
+	Services cache.SharedIndexInformer
 	// PodClient returns the client with which Watch lists and watches all pods.
 	PodClient func(kubernetes.Interface) typedwatch.Client[*v1.PodList]
 	// These callbacks report a change of a Service or an EndpointSlice, of a pod, and of any other object. They must not block.
