@@ -120,7 +120,7 @@ func newPodView(o Options) *podView {
 		Runtime: o.Runtime, Batches: o.Batches, Watcher: o.Host, Labels: o.Identity.Labels(), DigestPeriod: digestPeriod,
 		Clock: o.Clock, Logger: part(o.Logger, "pleg"), Registerer: o.Registerer,
 	})
-	workers := podworker.NewUnstarted(podworker.Options{
+	workers := podworker.New(podworker.Options{
 		Cache: cache, Clock: o.Clock, Warn: eventRecorder{o.Recorder}.warn,
 		Logger: part(o.Logger, "podworker"), Registerer: o.Registerer,
 	})
@@ -215,7 +215,7 @@ func newPodSteps(
 		DiscoverHostDNS: o.DiscoverHostDNS,
 		ResolvConf:      o.ResolvConf,
 		AwaitNetwork:    o.AwaitNetwork,
-		RoundTrip:       roundTripOf(o.Machine),
+		RoundTrip:       o.Machine.RoundTrip,
 		ReuseImages:     o.ReuseImages,
 		Clock:           o.Clock,
 		Recorder:        o.Recorder,
@@ -223,8 +223,8 @@ func newPodSteps(
 		Registerer:      o.Registerer,
 	})
 	probes := probe.New(probe.Options{
-		Runtime: o.Runtime, Prober: o.Host, Cache: view.pleg, PodIP: podIP, Starting: syncer.AwaitsPostStart, Clock: o.Clock,
-		Recorder: o.Recorder, Logger: part(o.Logger, "probe"), Registerer: o.Registerer,
+		Runtime: o.Runtime, Prober: o.Host, Repeater: o.ProbeRepeater, Cache: view.pleg, PodIP: podIP, Starting: syncer.AwaitsPostStart,
+		Clock: o.Clock, Recorder: o.Recorder, Logger: part(o.Logger, "probe"), Registerer: o.Registerer,
 	})
 	results.ProbeResults = probes
 	exits := exithook.New(exithook.Options{

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
+	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/exithook"
@@ -30,7 +31,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/orphan"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
 	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
-	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/probe"
 	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
@@ -58,6 +58,8 @@ type Options struct {
 	Batches batch.Calls
 	Host    host.Host
 	Machine Machine
+	// ProbeRepeater, if set, runs succeeding probes on the host, so that their attempts need not cross the link.
+	ProbeRepeater proberepeat.Repeater
 	// Polls, if set, aligns the periodic calls to the host, so that they share packets.
 	Polls poll.Schedule
 	// LastSeen, if set, returns when data last arrived from the host. It dates a link outage from its start instead of its detection.
@@ -184,28 +186,6 @@ func (e *Engine) Run(ctx context.Context) error {
 	wg.Wait()
 	e.workers.Wait()
 	return nil
-}
-
-var _ podworker.Steps = (*Engine)(nil)
-
-// SyncPod publishes the pod's status and reconciles its sandbox and containers with its spec.
-func (e *Engine) SyncPod(ctx context.Context, t podworker.UpdateType, pod *v1.Pod, rs *cri.PodStatus) (podworker.Outcome, error) {
-	return e.steps.SyncPod(ctx, t, pod, rs)
-}
-
-// SyncTerminatingPod runs the exit hooks of containers that exited on their own, then stops all containers within the grace period.
-func (e *Engine) SyncTerminatingPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus, grace podworker.Grace) error {
-	return e.steps.SyncTerminatingPod(ctx, pod, rs, grace)
-}
-
-// SyncTerminatingRuntimePod stops all containers of an orphaned pod, using only what the runtime reports about it.
-func (e *Engine) SyncTerminatingRuntimePod(ctx context.Context, p *podworker.RuntimePod, grace podworker.Grace) error {
-	return e.steps.SyncTerminatingRuntimePod(ctx, p, grace)
-}
-
-// SyncTerminatedPod removes the pod's volumes and directory and finalizes its status, which allows the API object to be deleted.
-func (e *Engine) SyncTerminatedPod(ctx context.Context, pod *v1.Pod, rs *cri.PodStatus) error {
-	return e.steps.SyncTerminatedPod(ctx, pod, rs)
 }
 
 // eventRecorder adds a shorthand for Warning events to Options.Recorder.

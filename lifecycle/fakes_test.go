@@ -184,10 +184,12 @@ type fakeMachine struct{ filesystems []host.Filesystem }
 func (m fakeMachine) Facts() *host.Facts {
 	return &host.Facts{Filesystems: m.filesystems, OS: "linux", RootDir: "/root-dir", PodLogsDir: "/var/log/pods", MemoryBytes: 8 << 30, CPUs: 2, CPUIDs: 8}
 }
-func (fakeMachine) RuntimeReady() error        { return nil }
-func (fakeMachine) NetworkReady() error        { return nil }
-func (fakeMachine) HostIPs() []string          { return []string{"192.0.2.1"} }
-func (fakeMachine) ClockOffset() time.Duration { return 0 }
+func (fakeMachine) RuntimeReady() error              { return nil }
+func (fakeMachine) NetworkReady() error              { return nil }
+func (fakeMachine) HostIPs() []string                { return []string{"192.0.2.1"} }
+func (fakeMachine) ClockOffset() time.Duration       { return 0 }
+func (fakeMachine) AwaitClockOffset(context.Context) {}
+func (fakeMachine) RoundTrip() time.Duration         { return 0 }
 
 // fakeHost keeps pod directories as names and runs each hook once through the runtime.
 type fakeHost struct {

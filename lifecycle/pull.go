@@ -14,6 +14,6 @@ import (
 // container. It returns the errors of image.Manager.EnsureImage.
 func (e *Engine) EnsureImage(ctx context.Context, pod *v1.Pod, container *v1.Container) error {
 	metadata := &runtimeapi.PodSandboxMetadata{Namespace: pod.Namespace, Name: pod.Name, Uid: string(pod.UID)}
-	_, err := e.images.EnsureImage(ctx, pod, container, &runtimeapi.PodSandboxConfig{Metadata: metadata})
+	_, err := e.images.EnsureImage(ctx, pod, container, &runtimeapi.PodSandboxConfig{Metadata: metadata}, nil)
 	return err
 }

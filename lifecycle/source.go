@@ -66,7 +66,7 @@ type Objects interface {
 	Forget(uid types.UID)
 }
 
-// Machine provides the current state of the host. Its methods return the results of the last poll and never block.
+// Machine provides the current state of the host. Its methods return the results of the last poll. Only AwaitClockOffset blocks.
 type Machine interface {
 	// Facts returns the latest machine info, or nil before the host's first response.
 	Facts() *host.Facts
@@ -78,19 +78,8 @@ type Machine interface {
 	HostIPs() []string
 	// ClockOffset returns how far the host's clock is ahead of the local clock.
 	ClockOffset() time.Duration
-}
-
-// roundTripOf returns the method RoundTrip of a Machine that measures the round-trip time to its host, or nil.
-func roundTripOf(m Machine) func() time.Duration {
-	if measured, ok := m.(interface{ RoundTrip() time.Duration }); ok {
-		return measured.RoundTrip
-	}
-	return nil
-}
-
-// awaitClockOffset waits briefly for a Machine that knows when its ClockOffset is outdated.
-func awaitClockOffset(ctx context.Context, m Machine) {
-	if measured, ok := m.(interface{ AwaitClockOffset(context.Context) }); ok {
-		measured.AwaitClockOffset(ctx)
-	}
+	// AwaitClockOffset waits briefly for a new measurement if ClockOffset may be outdated.
+	AwaitClockOffset(ctx context.Context)
+	// RoundTrip returns the round-trip time to the host, or zero if it is unknown.
+	RoundTrip() time.Duration
 }

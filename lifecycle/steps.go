@@ -58,7 +58,7 @@ func (s *podSteps) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.
 		}
 		rs = fresh
 	}
-	awaitClockOffset(ctx, s.machine) // a reported time is final
+	s.machine.AwaitClockOffset(ctx) // a reported time is final
 	rs = s.sync.Interpret(pod, rs)
 	s.resizes.Observe(pod, rs)
 	st, err := s.publisher.publish(ctx, pod, rs, false)

@@ -38,7 +38,7 @@ type Options struct {
 	// CRI is the connection to the container runtime, and Extensions that to the host's optional services.
 	CRI, Extensions grpc.ClientConnInterface
 	Host            host.Host
-	// Remote is true if CRI leads to a host process over a link, where batches save round trips.
+	// Remote is true if CRI leads to a host process over a link, where batches and repeated probes save round trips.
 	Remote bool
 	// Target, HostIPs, Link, Outdated and LastSeen are those of machine.Options.
 	Target     string
@@ -95,6 +95,7 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	e.Batches = batch.Unbatched(a.Runtime)
 	if o.Remote {
 		e.Batches = remote.NewBatches(o.CRI, a.Runtime, o.Clock)
+		e.ProbeRepeater = remote.NewProbeRepeater(o.CRI)
 	}
 	e.Polls = a.Monitor.Schedule()
 	e.Plugins, e.CredentialProviders = plugins.ForEngine(), imagecredsengine.NewClient(o.Extensions)

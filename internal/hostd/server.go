@@ -38,7 +38,7 @@ func (s *Stack) NewServer(o ServerOptions) *remote.Server {
 	options := remote.ServerOptions{
 		Host: s.Host, Facts: s.Facts, Runtime: s.CRI, Extensions: s.services(o.Policy), Credentials: o.Credentials,
 		Version: s.options.Version, Clock: s.options.Clock, Logger: s.options.Logger, Registerer: o.Registerer,
-		Successor: successor{dir: s.options.RootDir, lanes: s.options.Lanes}, Window: o.Window,
+		Superseded: s.superseded, Window: o.Window,
 	}
 	if o.Offline != nil {
 		options.Gate, options.Extensions = o.Offline, services{options.Extensions, o.Offline}

@@ -7,8 +7,6 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 )
 
 // A process that waits for the root directory announces this with a read lock on the directory. Record locks are independent of the
@@ -24,13 +22,10 @@ func announceWaiting(dir string) (done func()) {
 	return func() { _ = file.Close() }
 }
 
-// successor is a remote.Successor: another process that waits for the root directory, or a lane that has replaced a dead connection.
-type successor struct {
-	dir   string
-	lanes *lanes.Hub // may be nil
+// superseded reports whether another process waits for the root directory, or a lane has replaced a dead connection.
+func (s *Stack) superseded() bool {
+	return hasSuccessor(s.options.RootDir) || s.options.Lanes != nil && s.options.Lanes.Bypassed()
 }
-
-func (s successor) Waits() bool { return hasSuccessor(s.dir) || s.lanes != nil && s.lanes.Bypassed() }
 
 // hasSuccessor reports whether another process is waiting for dir.
 func hasSuccessor(dir string) bool {

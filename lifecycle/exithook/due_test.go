@@ -144,7 +144,7 @@ func TestOnlyPermanentlyTerminatedPodIsComplete(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pod, st := somePod(), allEnded()
 			tc.change(pod, st)
-			r := New(Options{})
+			r := New(Options{ClockOffset: func() time.Duration { return 0 }})
 			if got := r.Complete(pod, st); got != tc.want || r.tracker.completed(pod.UID) != tc.want {
 				t.Errorf("complete %t and remembered %t, want %t", got, r.tracker.completed(pod.UID), tc.want)
 			}

@@ -54,7 +54,7 @@ type Configure func(
 
 var _ Runtime = (*cri.Client)(nil)
 
-// Options configure New. All fields are required except ClockOffset, Logger and Registerer.
+// Options configure New. All fields are required except Logger and Registerer.
 type Options struct {
 	Runtime   Runtime
 	Hooks     host.HookRunner
@@ -64,7 +64,7 @@ type Options struct {
 	PodIP    func(*v1.Pod, *cri.PodStatus) string
 	Clock    clock.Clock
 	Recorder record.EventRecorder
-	// ClockOffset returns how far the host's clock is ahead of the node's. If nil, the offset is zero.
+	// ClockOffset returns how far the host's clock is ahead of the node's.
 	ClockOffset func() time.Duration
 	Logger      *slog.Logger
 	Registerer  prometheus.Registerer
@@ -80,9 +80,6 @@ type Runner struct {
 // New returns a Runner.
 func New(o Options) *Runner {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if o.ClockOffset == nil {
-		o.ClockOffset = func() time.Duration { return 0 }
-	}
 	return &Runner{opts: o, hooks: newHookCounter(o.Registerer), tracker: newTracker()}
 }
 

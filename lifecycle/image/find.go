@@ -26,7 +26,7 @@ func (f *Found) Status(ref string) *runtimeapi.Image {
 	return f.status
 }
 
-// Find makes the host calls of EnsureImage ahead of time, for EnsureFound. It records nothing and grants no access. It returns nil
+// Find makes the host calls of EnsureImage ahead of time. It records nothing and grants no access. It returns nil
 // if the image is always pulled or is not present, or if a call failed.
 func (m *Manager) Find(ctx context.Context, container *v1.Container) *Found {
 	image, err := withDefaultTag(container.Image)

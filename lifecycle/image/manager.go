@@ -112,16 +112,12 @@ func New(o Options) *Manager {
 }
 
 // EnsureImage returns the image reference to create the container from, pulling the image if the pull policy requires it.
-// sandbox is passed to the runtime with the pull. EnsureImage is idempotent.
+// sandbox is passed to the runtime with the pull. found is the result of a recent Find for the same container, or nil. EnsureImage is
+// idempotent.
 //
 // An *Error concerns the image: it was recorded as an event and carries the container's waiting reason. Any other error means
 // that the runtime was unreachable or ctx was canceled. It causes no event and no backoff, so the caller may retry immediately.
-func (m *Manager) EnsureImage(ctx context.Context, pod *v1.Pod, container *v1.Container, sandbox *runtimeapi.PodSandboxConfig) (string, error) {
-	return m.EnsureFound(ctx, pod, container, sandbox, nil)
-}
-
-// EnsureFound is EnsureImage with the result of a recent Find for the same container, which may be nil.
-func (m *Manager) EnsureFound(
+func (m *Manager) EnsureImage(
 	ctx context.Context, pod *v1.Pod, container *v1.Container, sandbox *runtimeapi.PodSandboxConfig, found *Found,
 ) (string, error) {
 	r := &request{

@@ -121,7 +121,7 @@ func testPod(uid, image string, policy v1.PullPolicy) *v1.Pod {
 }
 
 func (b *bench) ensure(ctx context.Context, pod *v1.Pod) (string, error) {
-	return b.EnsureImage(ctx, pod, &pod.Spec.Containers[0], &runtimeapi.PodSandboxConfig{Hostname: "p"})
+	return b.EnsureImage(ctx, pod, &pod.Spec.Containers[0], &runtimeapi.PodSandboxConfig{Hostname: "p"}, nil)
 }
 
 func present(id string, size uint64) func(string) (*runtimeapi.Image, error) {
@@ -274,7 +274,7 @@ func wantReason(t *testing.T, err error, reason, text string) {
 func TestPullPassesSandboxAndAnnotationsToRuntime(t *testing.T) {
 	b := newBench(&fakeImages{}, 0)
 	pod := testPod("u", "app:v1", v1.PullAlways)
-	if _, err := b.EnsureImage(t.Context(), pod, &pod.Spec.InitContainers[0], &runtimeapi.PodSandboxConfig{Hostname: "h"}); err != nil {
+	if _, err := b.EnsureImage(t.Context(), pod, &pod.Spec.InitContainers[0], &runtimeapi.PodSandboxConfig{Hostname: "h"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	got := b.images.pulls[0]

@@ -48,13 +48,13 @@ func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
 		hung := make(chan error)
 		go func() {
 			pod := testPod("hung", "hang:v1", v1.PullAlways)
-			_, err := m.EnsureImage(ctx, pod, &pod.Spec.Containers[0], nil)
+			_, err := m.EnsureImage(ctx, pod, &pod.Spec.Containers[0], nil, nil)
 			hung <- err
 		}()
 		synctest.Wait()
 		began := time.Now()
 		pod := testPod("quick", "app:v1", v1.PullAlways)
-		if _, err := m.EnsureImage(t.Context(), pod, &pod.Spec.Containers[0], nil); err != nil {
+		if _, err := m.EnsureImage(t.Context(), pod, &pod.Spec.Containers[0], nil, nil); err != nil {
 			t.Error(err)
 		}
 		if took := time.Since(began); took != time.Second {
@@ -84,7 +84,7 @@ func TestSerialPullsQueueAndReportWaitTime(t *testing.T) {
 		m := New(Options{Images: slowImages(), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder, MaxParallelPulls: 1, Registerer: registry})
 		ensure := func(ctx context.Context, uid, image string) error {
 			pod := testPod(uid, image, v1.PullAlways)
-			_, err := m.EnsureImage(ctx, pod, &pod.Spec.Containers[0], nil)
+			_, err := m.EnsureImage(ctx, pod, &pod.Spec.Containers[0], nil, nil)
 			return err
 		}
 		first, second, third := make(chan error), make(chan error), make(chan error)

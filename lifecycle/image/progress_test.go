@@ -36,7 +36,7 @@ func TestLongPullReportsProgress(t *testing.T) {
 				},
 			}})
 			pod := testPod("1", "app", v1.PullAlways)
-			if _, err := m.EnsureImage(t.Context(), pod, &pod.Spec.Containers[0], nil); err != nil {
+			if _, err := m.EnsureImage(t.Context(), pod, &pod.Spec.Containers[0], nil, nil); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Hour) // no goroutine is left that reports progress

@@ -52,9 +52,6 @@ type lastRun struct {
 func newCrashLoop(c clock.Clock, offset func() time.Duration) *crashLoop {
 	delay := flowcontrol.NewBackOff(initialBackoff, maxBackoff)
 	delay.Clock = c
-	if offset == nil {
-		offset = func() time.Duration { return 0 }
-	}
 	return &crashLoop{clock: c, offset: offset, delay: delay, pods: map[types.UID]*podLoop{}}
 }
 

@@ -70,7 +70,7 @@ type loopTest struct {
 
 func newLoopTest(skew time.Duration) *loopTest {
 	clk := clocktesting.NewFakeClock(noon)
-	return &loopTest{clock: clk, loop: newCrashLoop(clk, nil), pod: testPod(v1.RestartPolicyAlways, "web"), skew: skew}
+	return &loopTest{clock: clk, loop: newCrashLoop(clk, zeroDuration), pod: testPod(v1.RestartPolicyAlways, "web"), skew: skew}
 }
 
 func (l *loopTest) container() *v1.Container { return &l.pod.Spec.Containers[0] }

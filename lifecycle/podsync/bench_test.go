@@ -27,6 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/lifecycle/image"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
@@ -80,12 +81,19 @@ func (b *bench) restart() {
 			Runtime: client, Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events,
 		}),
 		Identity: fakecri.DefaultIdentity, Facts: func() *host.Facts { return b.facts },
-		Users: b.users, Node: func() *v1.Node { return b.node },
+		Resizer: &fakeResizer{}, ClockOffset: zeroDuration, RoundTrip: zeroDuration,
+		Status:       func(types.UID) (v1.PodStatus, bool) { return v1.PodStatus{}, false },
+		Families:     func() podrules.Families { return podrules.Families{} },
+		SandboxReady: func(*v1.Pod) {},
+		SandboxIPs:   func(*v1.Pod, []string) {},
+		Users:        b.users, Node: func() *v1.Node { return b.node },
 		HostIPs:  func() []string { return []string{"192.0.2.1"} },
 		Settings: settings.Pods{ClusterDNS: []string{"10.96.0.10"}, ClusterDomain: "cluster.local"},
 		Clock:    clock.RealClock{}, Recorder: b.events,
 	})
 }
+
+func zeroDuration() time.Duration { return 0 }
 
 // recordingConn records the requests that create sandboxes and containers, and gives the fake hooks the name of each container.
 type recordingConn struct {
@@ -204,7 +212,11 @@ type fakeImages struct {
 	missing string
 }
 
-func (f *fakeImages) EnsureImage(ctx context.Context, _ *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig) (string, error) {
+func (*fakeImages) Find(context.Context, *v1.Container) *image.Found { return nil }
+
+func (f *fakeImages) EnsureImage(
+	ctx context.Context, _ *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig, _ *image.Found,
+) (string, error) {
 	if f.hang {
 		<-ctx.Done()
 		return "", ctx.Err()
@@ -244,6 +256,12 @@ func (f *fakeVolumes) ReadFile(context.Context, *v1.Pod, string, string) ([]byte
 }
 
 func (f *fakeVolumes) Devices(*v1.Pod, *v1.Container) ([]*runtimeapi.Device, error) { return nil, nil }
+
+func (*fakeVolumes) SupplementalGroups(*v1.Pod) []int64 { return nil }
+
+func (*fakeVolumes) TerminationLog(context.Context, *v1.Pod, *v1.Container, int32) (string, error) {
+	return "", nil
+}
 
 func (f *fakeVolumes) Refresh(context.Context, *v1.Pod) error {
 	f.refreshed++
@@ -289,6 +307,7 @@ func (f *fakeFiles) EnsureHostsFile(_ context.Context, uid types.UID, content []
 }
 
 type fakeLogs struct {
+	mu        sync.Mutex // the restart counts of a pod's containers are read concurrently
 	next      map[string]int32
 	err       error
 	requested int
@@ -296,6 +315,8 @@ type fakeLogs struct {
 }
 
 func (f *fakeLogs) RestartCount(_ context.Context, _ host.Pod, container string) (int32, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	f.requested++
 	return f.next[container], f.err
 }

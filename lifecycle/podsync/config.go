@@ -65,7 +65,7 @@ func (b *configBuilder) sandboxConfig(ctx context.Context, podCgroup string) (*r
 		return nil, err
 	}
 	security := cfg.GetLinux().GetSecurityContext()
-	security.SupplementalGroups = append(security.SupplementalGroups, b.volumeGroups()...)
+	security.SupplementalGroups = append(security.SupplementalGroups, b.opts.Volumes.SupplementalGroups(b.pod)...)
 	return cfg, nil
 }
 
@@ -75,7 +75,7 @@ func (b *configBuilder) dnsInput(ctx context.Context) (cri.DNSInput, error) {
 	in := cri.DNSInput{
 		Pod: b.pod, ClusterDNS: b.opts.Settings.ClusterDNS, ClusterDomain: b.opts.Settings.ClusterDomain, ResolvConf: b.facts.ResolvConf,
 	}
-	in.NoResolvConf, in.HostIPs = b.opts.ResolvConf.None, b.hostIPs()
+	in.NoResolvConf, in.HostIPs = b.opts.ResolvConf.None, b.opts.HostIPs()
 	if read := b.opts.ResolvConf.Read; read != nil && b.actions.CreateSandbox {
 		var err error
 		if in.ResolvConf, err = read(ctx); err != nil {
@@ -167,7 +167,7 @@ func (b *configBuilder) containerInput(ctx context.Context, c *v1.Container, num
 		Pod: b.pod, Container: c, RestartCount: number, ImageRef: imageRef, Image: image,
 		Env: env.Env, Command: env.Command, Args: env.Args, Mounts: mounts, Devices: devices, Identity: b.opts.Identity, TargetID: target,
 		NodeMemoryBytes: b.facts.MemoryBytes, NodeCPUIDs: max(b.facts.CPUs, b.facts.CPUIDs), CgroupVersion: b.facts.CgroupVersion,
-		HugePageSizes: hugePageSizes(b.facts), IDs: b.ids, SeccompDir: profiles, VolumeGroups: b.volumeGroups(),
+		HugePageSizes: hugePageSizes(b.facts), IDs: b.ids, SeccompDir: profiles, VolumeGroups: b.opts.Volumes.SupplementalGroups(b.pod),
 		Swap: b.opts.Settings.Swap(b.facts),
 	}, nil
 }
@@ -192,7 +192,7 @@ func (b *configBuilder) prefetchEnv(ctx context.Context, c *v1.Container) error 
 // environment resolves the container's environment variables, command and arguments from the current state.
 func (b *configBuilder) environment(ctx context.Context, c *v1.Container) (*podenv.Output, error) {
 	in := podenv.Input{Pod: b.pod, Container: c, Objects: b.opts.Objects, Files: b.opts.Volumes}
-	families, hostIPs := b.families(), b.hostIPs()
+	families, hostIPs := b.opts.Families(), b.opts.HostIPs()
 	in.HostIPs = families.HostIPs(b.pod, hostIPs)
 	in.PodIPs = families.PodIPs(b.pod, b.ips, hostIPs)
 	in.Node = b.node()

@@ -50,9 +50,7 @@ func (s *starter) create(
 		return created, s.failed(ctx, c, containerType, reasonCreate, err)
 	}
 	s.result.Acted = true
-	if s.opts.Resizer != nil {
-		s.opts.Resizer.Created(s.pod, c, created.ID)
-	}
+	s.opts.Resizer.Created(s.pod, c, created.ID)
 	s.containerEvent(c, v1.EventTypeNormal, "Created", "Container created")
 	if created.hostsErr != nil {
 		s.syncer.unstarted.Set(s.pod.UID, created.ID)

@@ -69,7 +69,7 @@ func TestContainerStartFailures(t *testing.T) {
 			name:   "environment",
 			reason: "CreateContainerConfigError",
 			breakIt: func(b *bench) {
-				b.syncer.opts.HostIPs = nil
+				b.syncer.opts.HostIPs = func() []string { return nil }
 				b.pod.Spec.Containers[0].Env = []v1.EnvVar{{Name: "IP", ValueFrom: &v1.EnvVarSource{
 					FieldRef: &v1.ObjectFieldSelector{FieldPath: "status.hostIP"},
 				}}}

@@ -32,10 +32,7 @@ func (m *podImages) ensure(ctx context.Context, c *v1.Container, previous *cri.C
 	if m.opts.ReuseImages && c.ImagePullPolicy != v1.PullNever {
 		c = &v1.Container{Name: c.Name, Image: c.Image, ImagePullPolicy: v1.PullIfNotPresent}
 	}
-	if images, ok := m.opts.Images.(imageFinder); ok && found != nil {
-		return images.EnsureFound(ctx, m.pod, c, m.sandbox, found)
-	}
-	return m.opts.Images.EnsureImage(ctx, m.pod, c, m.sandbox)
+	return m.opts.Images.EnsureImage(ctx, m.pod, c, m.sandbox, found)
 }
 
 // ensureVolumes pulls the images of the container's image volumes, each at most once per sync. Errors come from Images or ctx.

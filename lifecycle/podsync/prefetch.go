@@ -11,13 +11,11 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
-	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
 const (
@@ -25,22 +23,6 @@ const (
 	prefetchTimeout = 5 * time.Second
 	// prefetchLifetime is how long a result waits for the containers before it. A longer pull or hook may outlast the image that was found.
 	prefetchLifetime = 5 * time.Second
-)
-
-// imageFinder and terminationLogs are optional extensions of Images and Volumes. A sync prefetches only if it has both.
-type (
-	imageFinder interface {
-		Find(ctx context.Context, c *v1.Container) *image.Found
-		EnsureFound(ctx context.Context, pod *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig, found *image.Found) (string, error)
-	}
-	terminationLogs interface {
-		TerminationLog(ctx context.Context, pod *v1.Pod, c *v1.Container, restartCount int32) (path string, err error)
-	}
-)
-
-var (
-	_ imageFinder     = (*image.Manager)(nil)
-	_ terminationLogs = (*volume.Manager)(nil)
 )
 
 // prefetched holds the results of the idempotent host calls that precede the creation of a container. They depend neither on each
@@ -112,17 +94,15 @@ func toStartInNewSandbox(pod *v1.Pod, status *cri.PodStatus, a *Actions) []*v1.C
 // sandbox exists, the hosts file is written without the pod's IPs; no container runs that could read it.
 func (p *prefetcher) begin(ctx context.Context, containers []*v1.Container, newSandbox bool) {
 	p.end()
-	images, canFind := p.opts.Images.(imageFinder)
-	volumes, canLog := p.opts.Volumes.(terminationLogs)
 	containers = slices.DeleteFunc(containers, p.isWaiting)
-	if len(containers) == 0 || !canFind || !canLog {
+	if len(containers) == 0 {
 		return
 	}
 	f := &prefetch{results: map[string]*prefetched{}}
 	p.current = f
 	ctx, f.cancel = context.WithTimeout(ctx, prefetchTimeout)
 	for _, c := range containers {
-		f.results[c.Name] = p.fetchFor(ctx, c, images, volumes)
+		f.results[c.Name] = p.fetchFor(ctx, c)
 	}
 	switch {
 	case newSandbox:
@@ -144,11 +124,11 @@ func (p *prefetcher) isWaiting(c *v1.Container) bool {
 }
 
 // fetchFor adds the calls for one container to the current prefetch. The result may be read once they have returned.
-func (p *prefetcher) fetchFor(ctx context.Context, c *v1.Container, images imageFinder, volumes terminationLogs) *prefetched {
+func (p *prefetcher) fetchFor(ctx context.Context, c *v1.Container) *prefetched {
 	calls, newest, published := &p.current.calls, p.status.Newest(c.Name), p.publishedRestarts(c)
 	out := &prefetched{imageName: c.Image, restartCount: restartNumber(newest, published, 0)}
 	if !p.opts.ReuseImages {
-		calls.Go(func() { out.image = images.Find(ctx, c) })
+		calls.Go(func() { out.image = p.opts.Images.Find(ctx, c) })
 	}
 	if logsNeeded(newest, published) {
 		calls.Go(func() {
@@ -158,7 +138,7 @@ func (p *prefetcher) fetchFor(ctx context.Context, c *v1.Container, images image
 		})
 	}
 	calls.Go(func() {
-		if path, err := volumes.TerminationLog(ctx, p.pod, c, out.restartCount); err == nil {
+		if path, err := p.opts.Volumes.TerminationLog(ctx, p.pod, c, out.restartCount); err == nil {
 			out.terminationLog = path
 		}
 	})

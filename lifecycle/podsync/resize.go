@@ -15,7 +15,7 @@ import (
 // resize actuates the allocated resources of containers that keep running. A failure does not block container starts.
 func (p *pass) resize(ctx context.Context) error {
 	a := &p.actions
-	if p.opts.Resizer == nil || p.pod.DeletionTimestamp != nil || a.KillPod || a.CreateSandbox || len(a.ToRemove) > 0 {
+	if p.pod.DeletionTimestamp != nil || a.KillPod || a.CreateSandbox || len(a.ToRemove) > 0 {
 		return nil
 	}
 	acted, err := p.cgroup.resizePod(ctx)

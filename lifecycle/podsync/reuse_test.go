@@ -11,6 +11,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
+	"github.com/tombolo-dev/tombolo/lifecycle/image"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -20,9 +21,11 @@ type policyRecorder struct {
 	policies []v1.PullPolicy
 }
 
-func (r *policyRecorder) EnsureImage(ctx context.Context, pod *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig) (string, error) {
+func (r *policyRecorder) EnsureImage(
+	ctx context.Context, pod *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig, found *image.Found,
+) (string, error) {
 	r.policies = append(r.policies, c.ImagePullPolicy)
-	return r.fakeImages.EnsureImage(ctx, pod, c, sandbox)
+	return r.fakeImages.EnsureImage(ctx, pod, c, sandbox, found)
 }
 
 func TestReuseImages(t *testing.T) {

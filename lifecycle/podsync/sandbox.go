@@ -82,12 +82,8 @@ func (p *pass) createSandbox(ctx context.Context) error {
 		return fmt.Errorf("inspecting the new sandbox: %w", err)
 	}
 	p.ips = cri.SandboxFacts(status).IPs
-	if p.opts.SandboxIPs != nil {
-		p.opts.SandboxIPs(p.pod, p.ips)
-	}
-	if p.opts.SandboxReady != nil {
-		p.opts.SandboxReady(p.pod)
-	}
+	p.opts.SandboxIPs(p.pod, p.ips)
+	p.opts.SandboxReady(p.pod)
 	return nil
 }
 

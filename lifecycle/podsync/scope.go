@@ -14,7 +14,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // scope is what the components of one sync share: the options and the current knowledge of the pod.
@@ -45,21 +44,7 @@ func (sc *scope) hostPod() host.Pod {
 }
 
 // podIP returns the primary IP of the pod's current sandbox, the default target of httpGet hooks.
-func (sc *scope) podIP() string { return sc.families().PodIP(sc.pod, sc.ips, sc.hostIPs()) }
-
-func (sc *scope) hostIPs() []string {
-	if sc.opts.HostIPs == nil {
-		return nil
-	}
-	return sc.opts.HostIPs()
-}
-
-func (sc *scope) families() podrules.Families {
-	if sc.opts.Families == nil {
-		return podrules.Families{}
-	}
-	return sc.opts.Families()
-}
+func (sc *scope) podIP() string { return sc.opts.Families().PodIP(sc.pod, sc.ips, sc.opts.HostIPs()) }
 
 // node returns the last known Node, or nil.
 func (sc *scope) node() *v1.Node {
@@ -70,10 +55,7 @@ func (sc *scope) node() *v1.Node {
 }
 
 func (sc *scope) publishedRestarts(c *v1.Container) int32 {
-	var cached v1.PodStatus
-	if sc.opts.Status != nil {
-		cached, _ = sc.opts.Status(sc.pod.UID)
-	}
+	cached, _ := sc.opts.Status(sc.pod.UID)
 	return publishedRestarts(sc.pod, cached, c.Name)
 }
 

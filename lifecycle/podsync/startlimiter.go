@@ -65,11 +65,7 @@ func (o *Options) parallelStarts() int {
 	if facts := o.Facts(); facts != nil {
 		cpus = facts.CPUs
 	}
-	var roundTrip time.Duration
-	if o.RoundTrip != nil {
-		roundTrip = o.RoundTrip()
-	}
-	return defaultStarts(cpus, roundTrip)
+	return defaultStarts(cpus, o.RoundTrip())
 }
 
 func newStartLimiter(c clock.Clock, size func() int) *startLimiter {

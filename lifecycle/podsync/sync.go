@@ -80,20 +80,15 @@ func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) R
 }
 
 func (s *Syncer) input(pod *v1.Pod, status *cri.PodStatus) Input {
-	in := Input{
+	known, _ := s.opts.Status(pod.UID)
+	return Input{
 		Pod: pod, Status: status, Probes: s.opts.Probes,
+		Known:           slices.Concat(known.InitContainerStatuses, known.ContainerStatuses, known.EphemeralContainerStatuses),
 		AwaitsPostStart: func(cs *cri.ContainerStatus) bool { return s.AwaitsPostStart(pod, cs) },
 		Killing:         func(id string) KillReason { return s.opts.Killer.Killing(pod.UID, id) },
 		StartedBefore:   func(container string) bool { return s.loops.everStarted(pod.UID, container) },
+		ResizeRestarts:  func(c *v1.Container, cs *cri.ContainerStatus) bool { return s.opts.Resizer.Restarts(pod, c, cs) },
 	}
-	if s.opts.Status != nil {
-		known, _ := s.opts.Status(pod.UID)
-		in.Known = slices.Concat(known.InitContainerStatuses, known.ContainerStatuses, known.EphemeralContainerStatuses)
-	}
-	if s.opts.Resizer != nil {
-		in.ResizeRestarts = func(c *v1.Container, cs *cri.ContainerStatus) bool { return s.opts.Resizer.Restarts(pod, c, cs) }
-	}
-	return in
 }
 
 // kill stops containers in parallel, so that a slow one does not delay the restart of the others.

@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/lifecycle/image"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
@@ -61,10 +62,12 @@ type Containers interface {
 
 // Images pulls container images.
 type Images interface {
+	// Find looks up an image ahead of EnsureImage. It returns nil if it has not found one.
+	Find(ctx context.Context, c *v1.Container) *image.Found
 	// EnsureImage returns the image reference to create the container from, and records pull events. An image error has a
 	// WaitingReason() string method; any other error means that the runtime could not be queried. EnsureImage is idempotent
-	// and has no timeout other than ctx.
-	EnsureImage(ctx context.Context, pod *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig) (ref string, err error)
+	// and has no timeout other than ctx. found may be nil.
+	EnsureImage(ctx context.Context, pod *v1.Pod, c *v1.Container, sandbox *runtimeapi.PodSandboxConfig, found *image.Found) (string, error)
 	// Forget drops the cached state of a pod.
 	Forget(uid types.UID)
 }
@@ -80,10 +83,8 @@ type Volumes interface {
 	Mounts(ctx context.Context, in volume.MountInput) ([]*runtimeapi.Mount, error)
 	// Devices returns the block devices of a container.
 	Devices(pod *v1.Pod, c *v1.Container) ([]*runtimeapi.Device, error)
-}
-
-// volumeGroups is an optional extension of Volumes.
-type volumeGroups interface {
+	// TerminationLog creates the termination message file of a container instance ahead of Mounts.
+	TerminationLog(ctx context.Context, pod *v1.Pod, c *v1.Container, restartCount int32) (path string, err error)
 	// SupplementalGroups returns the additional groups that the pod's prepared volumes require.
 	SupplementalGroups(pod *v1.Pod) []int64
 }
@@ -139,12 +140,10 @@ var (
 	_ Resizer = (*resize.Manager)(nil)
 	_ Cgroups = host.PodCgroups(nil)
 	_ Volumes = (*volume.Manager)(nil)
-
-	_ volumeGroups = (*volume.Manager)(nil)
 )
 
-// Options configure New. All fields are required except Settings, Profiles, Probes, Cgroups, Resizer, RuntimeClasses, Status, SandboxReady,
-// SandboxIPs, ClockOffset, RoundTrip, HostIPs, Node, DiscoverDNS, ResolvConf, DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
+// Options configure New. All fields are required except Settings, Profiles, Cgroups, RuntimeClasses, Node, DiscoverDNS, ResolvConf,
+// DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
 type Options struct {
 	Runtime Runtime
 	Batches batch.Calls
@@ -162,13 +161,11 @@ type Options struct {
 	Objects  podenv.Objects
 	Identity cri.Identity
 	Settings settings.Pods
-	// Probes provides probe results. If nil, every result is unknown.
-	Probes podrules.ProbeResults
+	Probes   podrules.ProbeResults
 	// Cgroups creates pod cgroups. If nil, the runtime creates them.
 	Cgroups Cgroups
-	// Resizer resizes running containers. If nil, containers keep the resources they were created with.
 	Resizer Resizer
-	// Status returns the status manager's latest status of a pod. If nil, only the status in the pod object is used.
+	// Status returns the status manager's latest status of a pod.
 	Status func(types.UID) (v1.PodStatus, bool)
 	// SandboxReady is called when a new sandbox of the pod is ready, before any image is pulled. It must not block.
 	SandboxReady func(pod *v1.Pod)
@@ -177,13 +174,13 @@ type Options struct {
 	// ReuseImages avoids the registry: a container restarts from the image of its previous run, and imagePullPolicy Always counts as
 	// IfNotPresent.
 	ReuseImages bool
-	// ClockOffset returns the last measured offset of the host's clock (positive if it is ahead). If nil, the offset is zero.
+	// ClockOffset returns the last measured offset of the host's clock (positive if it is ahead).
 	ClockOffset func() time.Duration
-	// RoundTrip returns the round-trip time to the host. If nil, that time is zero.
+	// RoundTrip returns the round-trip time to the host.
 	RoundTrip func() time.Duration
 	// RuntimeClasses resolves runtime handlers. If nil, a pod that sets runtimeClassName cannot start.
 	RuntimeClasses RuntimeClasses
-	// Families returns the IP families that come first in a new pod's addresses. Optional.
+	// Families returns the IP families that come first in a new pod's addresses.
 	Families func() podrules.Families
 	// HostIPs returns the node's IPs, primary first; hostNetwork pods share them. Node returns the last known Node, or nil if
 	// there is none yet. Downward API variables that expose these values need both functions.

@@ -67,11 +67,3 @@ func (p *pass) reportMountErrors(ctx context.Context, err error) {
 		p.event(v1.EventTypeWarning, cause.Reason(), cause.Error())
 	}
 }
-
-// volumeGroups returns the supplemental groups that the pod's volumes add to its sandbox and containers.
-func (b *configBuilder) volumeGroups() []int64 {
-	if volumes, ok := b.opts.Volumes.(volumeGroups); ok {
-		return volumes.SupplementalGroups(b.pod)
-	}
-	return nil
-}

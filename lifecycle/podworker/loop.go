@@ -93,7 +93,7 @@ func (w *Workers) step(wk *worker, j job, lastAct time.Time) (acted time.Time, e
 	begin := w.opts.Clock.Now()
 	defer func() { w.metrics.observe(j, w.opts.Clock.Since(begin)) }()
 	if j.pod == nil {
-		return time.Time{}, w.opts.Steps.SyncTerminatingRuntimePod(j.ctx, j.runtime, j.grace)
+		return time.Time{}, w.steps.SyncTerminatingRuntimePod(j.ctx, j.runtime, j.grace)
 	}
 	status, err := w.opts.Cache.GetNewerThan(j.ctx, wk.uid, lastAct)
 	if err != nil {
@@ -109,16 +109,16 @@ func (w *Workers) step(wk *worker, j job, lastAct time.Time) (acted time.Time, e
 func (w *Workers) dispatch(wk *worker, j job, status *cri.PodStatus) (acted time.Time, err error) {
 	switch j.phase {
 	case PhaseSync:
-		out, err := w.opts.Steps.SyncPod(j.ctx, j.update, j.pod, status)
+		out, err := w.steps.SyncPod(j.ctx, j.update, j.pod, status)
 		w.wakeAt(wk, out.WakeAt)
 		if out.Terminal && err == nil {
 			w.completed(wk)
 		}
 		return out.Acted, err
 	case PhaseTerminating:
-		return time.Time{}, w.opts.Steps.SyncTerminatingPod(j.ctx, j.pod, status, j.grace)
+		return time.Time{}, w.steps.SyncTerminatingPod(j.ctx, j.pod, status, j.grace)
 	default:
-		return time.Time{}, w.opts.Steps.SyncTerminatedPod(j.ctx, j.pod, status)
+		return time.Time{}, w.steps.SyncTerminatedPod(j.ctx, j.pod, status)
 	}
 }
 

@@ -20,9 +20,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
-// Options configure New. Steps, Cache and Clock are required.
+// Options configure New. Cache and Clock are required.
 type Options struct {
-	Steps Steps
 	Cache Cache
 	Clock clock.WithTicker
 	// Warn records the kubelet's FailedSync event when a pod's runtime status cannot be determined. It may be nil.
@@ -37,6 +36,7 @@ type Options struct {
 // Workers manages the workers of all pods.
 type Workers struct {
 	ctx     context.Context // bounds every worker goroutine; Update takes no context.
+	steps   Steps
 	opts    Options
 	metrics *metrics
 
@@ -61,16 +61,8 @@ type worker struct {
 	wake       chan struct{}
 }
 
-// New returns Workers with no pods. When ctx is canceled, all workers stop and containers keep running.
-func New(ctx context.Context, o Options) *Workers {
-	w := NewUnstarted(o)
-	w.Start(ctx, o.Steps)
-	return w
-}
-
-// NewUnstarted is New for a caller whose steps query the Workers. It ignores o.Steps. The result may be queried at once, but Start
-// must precede the first Update.
-func NewUnstarted(o Options) *Workers {
+// New returns Workers with no pods. They may be queried at once, also by the steps, but Start must precede the first Update.
+func New(o Options) *Workers {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Jitter == nil {
 		o.Jitter = rand.Float64
@@ -78,11 +70,11 @@ func NewUnstarted(o Options) *Workers {
 	return &Workers{opts: o, metrics: newMetrics(o.Registerer), byUID: map[types.UID]*worker{}}
 }
 
-// Start supplies the context and the steps of Workers from NewUnstarted. It must be called only once.
+// Start supplies the steps. It must be called only once. When ctx is canceled, all workers stop and containers keep running.
 func (w *Workers) Start(ctx context.Context, steps Steps) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.ctx, w.opts.Steps = ctx, steps
+	w.ctx, w.steps = ctx, steps
 }
 
 // Wait blocks until all workers have exited, which they do once their context is canceled.

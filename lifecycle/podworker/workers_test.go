@@ -106,7 +106,8 @@ func harness(t *testing.T, steps *fakeSteps, body func(w *Workers, cache *fakeCa
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{}
-		w := New(ctx, Options{Steps: steps, Cache: cache, Clock: clock.RealClock{}, Jitter: func() float64 { return 0 }})
+		w := New(Options{Cache: cache, Clock: clock.RealClock{}, Jitter: func() float64 { return 0 }})
+		w.Start(ctx, steps)
 		body(w, cache)
 		cancel()
 		w.Wait()
@@ -246,10 +247,11 @@ func TestUnobservablePodIsReportedAndRetried(t *testing.T) {
 	var warned []string
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
-		w := New(ctx, Options{
-			Steps: &fakeSteps{}, Cache: &fakeCache{err: errors.New("inspect")}, Clock: clock.RealClock{},
+		w := New(Options{
+			Cache: &fakeCache{err: errors.New("inspect")}, Clock: clock.RealClock{},
 			Warn: func(_ *v1.Pod, reason, msg string) { warned = append(warned, reason+": "+msg) },
 		})
+		w.Start(ctx, &fakeSteps{})
 		w.Update(Update{Type: Create, Pod: pod(30)})
 		time.Sleep(31 * time.Second)
 		cancel()
@@ -264,10 +266,11 @@ func TestLostLinkEmitsNoPodWarnings(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{err: fmt.Errorf("inspecting: %w", errdefs.ErrUnavailable)}
-		w := New(ctx, Options{
-			Steps: &fakeSteps{}, Cache: cache, Clock: clock.RealClock{},
+		w := New(Options{
+			Cache: cache, Clock: clock.RealClock{},
 			Warn: func(_ *v1.Pod, reason, msg string) { t.Errorf("warned: %s: %s", reason, msg) },
 		})
+		w.Start(ctx, &fakeSteps{})
 		w.Update(Update{Type: Create, Pod: pod(30)})
 		time.Sleep(30 * time.Second)
 		cancel()

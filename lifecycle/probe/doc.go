@@ -10,7 +10,7 @@
 //
 // # Repetition
 //
-// If the Prober is a proberepeat.Repeater, a worker hands a succeeding probe to the host until an attempt is not a plain success
+// With Options.Repeater, a worker hands a succeeding probe to the host until an attempt is not a plain success
 // or the container changes. The metrics count only the successes that the host has reported.
 //
 // # Clocks

@@ -31,6 +31,8 @@ type Runtime interface {
 	ExecSync(ctx context.Context, id string, cmd []string, timeout time.Duration) (*runtimeapi.ExecSyncResponse, error)
 	// ContainerStatus is called when ExecSync is overdue, to check whether the runtime is still responsive.
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
+	// ObserveExecSync adds a call that the host has made to the metrics.
+	ObserveExecSync(took time.Duration)
 }
 
 // Cache returns the latest runtime status of a pod without blocking.
@@ -43,11 +45,12 @@ var (
 	_ podrules.ProbeResults = (*Manager)(nil)
 )
 
-// Options configures a Manager. All fields except Starting, Logger and Registerer are required.
+// Options configures a Manager. All fields except Repeater, Logger and Registerer are required.
 type Options struct {
-	Runtime Runtime
-	Prober  host.Prober
-	Cache   Cache
+	Runtime  Runtime
+	Prober   host.Prober
+	Repeater proberepeat.Repeater
+	Cache    Cache
 	// Starting reports whether a running container's postStart hook is still in progress, which defers its probes.
 	Starting func(pod *v1.Pod, cs *cri.ContainerStatus) bool
 	// PodIP returns the IP that network probes connect to, or "" if it is unknown.
@@ -66,8 +69,6 @@ type Manager struct {
 	results results
 	updates chan Update
 	started time.Time
-	// repeater is nil if Options.Prober cannot repeat probes.
-	repeater proberepeat.Repeater
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -96,7 +97,6 @@ func New(o Options) *Manager {
 		opts: o, metrics: newMetrics(o.Registerer), updates: make(chan Update), started: o.Clock.Now(),
 		results: results{by: map[resultKey]podrules.ProbeResult{}}, pods: map[types.UID]*podProbes{},
 	}
-	m.repeater, _ = o.Prober.(proberepeat.Repeater)
 	m.log = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m

@@ -140,6 +140,8 @@ func (w *world) ContainerStatus(ctx context.Context, _ string) (*runtimeapi.Cont
 	return &runtimeapi.ContainerStatus{State: runtimeapi.ContainerState_CONTAINER_RUNNING}, nil
 }
 
+func (*world) ObserveExecSync(time.Duration) {}
+
 func (w *world) Probe(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
 	w.mu.Lock()
 	w.requests = append(w.requests, req)

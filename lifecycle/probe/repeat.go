@@ -33,7 +33,7 @@ func (w *worker) repeat() {
 	req := proberepeat.Request{Probe: r.probe, Delay: max(first.Sub(clk.Now()), 0), Period: w.period}
 	go func() {
 		defer close(done)
-		err = w.m.repeater.RepeatProbe(w.ctx, req, stop, func(report proberepeat.Report) {
+		err = w.m.opts.Repeater.RepeatProbe(w.ctx, req, stop, func(report proberepeat.Report) {
 			w.countSuccesses(report.Successes)
 			last = report.Last
 		})
@@ -42,7 +42,7 @@ func (w *worker) repeat() {
 	close(stop)
 	<-done
 	switch {
-	case errdefs.IsNotImplemented(err), errdefs.IsResourceExhausted(err):
+	case errdefs.IsResourceExhausted(err):
 		w.next = first
 	case err != nil && !clk.Now().Before(first):
 		w.next = clk.Now().Add(w.period) // the host may have run an attempt just now
@@ -122,15 +122,8 @@ func (w *worker) isCurrent(to target) bool {
 func (w *worker) countSuccesses(durations []time.Duration) {
 	for _, took := range durations {
 		w.m.metrics.count(w, countSuccessful, took)
-		if observer, ok := w.m.opts.Runtime.(execObserver); ok && w.spec.Exec != nil {
-			observer.ObserveExecSync(took)
+		if w.spec.Exec != nil {
+			w.m.opts.Runtime.ObserveExecSync(took)
 		}
 	}
 }
-
-// execObserver is an optional interface of Runtime, whose metrics would otherwise lack the calls that the host made.
-type execObserver interface {
-	ObserveExecSync(took time.Duration)
-}
-
-var _ execObserver = (*cri.Client)(nil)

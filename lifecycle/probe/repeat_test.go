@@ -93,14 +93,14 @@ func (w *world) probeMetrics() (out []string) {
 
 var createdAt = regexp.MustCompile(`created_timestamp:\s*{[^}]*}`)
 
-// requireSameHistory plays a script with a host that repeats probes, an older host and no Repeater. The script starts at one minute,
+// requireSameHistory plays a script with a host that repeats probes, a busy host and no Repeater. The script starts at one minute,
 // and must end within ten. It returns the number of attempts that the host repeated.
 func requireSameHistory(t *testing.T, script func(*player)) int32 {
 	t.Helper()
 	var repeated atomic.Int32
 	play := func(repeater func(*world) proberepeat.Repeater) (h history) {
 		inWorld(t, func(w *world) {
-			w.m.repeater = repeater(w)
+			w.m.opts.Repeater = repeater(w)
 			p := &player{world: w}
 			w.shows("a", "1", cri.ContainerRunning)
 			w.pass(time.Minute)
@@ -124,11 +124,11 @@ func requireSameHistory(t *testing.T, script func(*player)) int32 {
 	if diff := cmp.Diff(want, play(func(w *world) proberepeat.Repeater { return w.repeatOnHost(&repeated) })); diff != "" {
 		t.Errorf("with repetition (-without +with):\n%s", diff)
 	}
-	older := repeaterFunc(func(context.Context, proberepeat.Request, <-chan struct{}, func(proberepeat.Report)) error {
-		return errdefs.ErrNotImplemented
+	busy := repeaterFunc(func(context.Context, proberepeat.Request, <-chan struct{}, func(proberepeat.Report)) error {
+		return errdefs.ErrResourceExhausted
 	})
-	if diff := cmp.Diff(want, play(func(*world) proberepeat.Repeater { return older })); diff != "" {
-		t.Errorf("with an older host (-without +with):\n%s", diff)
+	if diff := cmp.Diff(want, play(func(*world) proberepeat.Repeater { return busy })); diff != "" {
+		t.Errorf("with a busy host (-without +with):\n%s", diff)
 	}
 	return repeated.Load()
 }
@@ -227,7 +227,9 @@ func TestRepetitionKeepsRandomHistories(t *testing.T) {
 func TestSteadyProbeCostsOneReportPerMinute(t *testing.T) {
 	inWorld(t, func(w *world) {
 		var repeated, calls, reports atomic.Int32
-		w.m.repeater = repeaterFunc(func(ctx context.Context, req proberepeat.Request, stop <-chan struct{}, report func(proberepeat.Report)) error {
+		w.m.opts.Repeater = repeaterFunc(func(
+			ctx context.Context, req proberepeat.Request, stop <-chan struct{}, report func(proberepeat.Report),
+		) error {
 			calls.Add(1)
 			return w.repeatOnHost(&repeated)(ctx, req, stop, func(r proberepeat.Report) { reports.Add(1); report(r) })
 		})
@@ -244,7 +246,7 @@ func TestSteadyProbeCostsOneReportPerMinute(t *testing.T) {
 
 func TestSilentRepetitionIsNeitherSuccessNorFailure(t *testing.T) {
 	inWorld(t, func(w *world) {
-		w.m.repeater = repeaterFunc(func(context.Context, proberepeat.Request, <-chan struct{}, func(proberepeat.Report)) error {
+		w.m.opts.Repeater = repeaterFunc(func(context.Context, proberepeat.Request, <-chan struct{}, func(proberepeat.Report)) error {
 			w.response("1", response{err: errdefs.ErrUnavailable})
 			time.Sleep(35 * time.Second)
 			return errdefs.ErrUnavailable
@@ -267,7 +269,9 @@ func TestSilentRepetitionIsNeitherSuccessNorFailure(t *testing.T) {
 
 func TestFalseDurationDoesNotShortenThePeriod(t *testing.T) {
 	inWorld(t, func(w *world) {
-		w.m.repeater = repeaterFunc(func(_ context.Context, _ proberepeat.Request, _ <-chan struct{}, report func(proberepeat.Report)) error {
+		w.m.opts.Repeater = repeaterFunc(func(
+			_ context.Context, _ proberepeat.Request, _ <-chan struct{}, report func(proberepeat.Report),
+		) error {
 			report(proberepeat.Report{Last: &proberepeat.Attempt{Result: &host.ProbeResult{Outcome: host.ProbeFailure}, Took: time.Hour}})
 			return nil
 		})

@@ -195,7 +195,7 @@ func shownStarted(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 }
 
 func (w *worker) starting(pod *v1.Pod, cs *cri.ContainerStatus) bool {
-	return w.m.opts.Starting != nil && w.m.opts.Starting(pod, cs)
+	return w.m.opts.Starting(pod, cs)
 }
 
 // due reports whether the probe may run. Liveness and readiness probes wait for the startup probe to succeed.
@@ -240,7 +240,7 @@ func (w *worker) record(r repetition, result *host.ProbeResult, err error, took 
 	}
 	w.m.metrics.count(w, label, took)
 	w.count(outcome)
-	if w.m.repeater != nil && result.Outcome == host.ProbeSuccess && !w.hold && w.m.results.get(w.key.kind, r.containerID) == outcome {
+	if w.m.opts.Repeater != nil && result.Outcome == host.ProbeSuccess && !w.hold && w.m.results.get(w.key.kind, r.containerID) == outcome {
 		w.steady = &r
 	}
 }

@@ -359,6 +359,12 @@ func (Machine) HostIPs() []string { return []string{"192.0.2.1"} }
 // ClockOffset returns the offset of a host that shares the node's clock.
 func (Machine) ClockOffset() time.Duration { return 0 }
 
+// AwaitClockOffset returns at once.
+func (Machine) AwaitClockOffset(context.Context) {}
+
+// RoundTrip is always zero.
+func (Machine) RoundTrip() time.Duration { return 0 }
+
 // preStopOf finds the preStop hook of a container, nil if there is none.
 func preStopOf(p *v1.Pod, container string) *v1.LifecycleHandler {
 	for _, list := range [][]v1.Container{p.Spec.InitContainers, p.Spec.Containers} {

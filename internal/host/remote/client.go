@@ -6,7 +6,6 @@ package remote
 import (
 	"context"
 	"maps"
-	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -15,7 +14,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
-	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -26,11 +24,8 @@ type ClientOptions struct {
 }
 
 type client struct {
-	host     hostpb.HostServiceClient
-	repeater proberepeatpb.ProbeRepeatServiceClient
-	clock    clock.WithDelayedExecution
-	// repetitions counts the probes that the host is repeating.
-	repetitions atomic.Int32
+	host  hostpb.HostServiceClient
+	clock clock.WithDelayedExecution
 }
 
 var _ host.Host = (*client)(nil)
@@ -41,7 +36,7 @@ func NewClient(conn grpc.ClientConnInterface, o ClientOptions) host.Host {
 	if o.Clock == nil {
 		o.Clock = clock.RealClock{}
 	}
-	return &client{host: hostpb.NewHostServiceClient(conn), repeater: proberepeatpb.NewProbeRepeatServiceClient(conn), clock: o.Clock}
+	return &client{host: hostpb.NewHostServiceClient(conn), clock: o.Clock}
 }
 
 // call makes a unary call with a timeout, unless that is noDeadline, and converts the error to an errdefs class.

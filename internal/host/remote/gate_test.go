@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/test/bufconn"
 	"k8s.io/apimachinery/pkg/util/wait"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -43,13 +44,13 @@ func (g *closedGate) seen() []Caller {
 }
 
 // startServer returns a running Server, and a function that connects a node process to it.
-func startServer(t *testing.T, o ServerOptions) (*Server, func(name string, offline bool) (host.Host, hostpb.HostServiceClient)) {
+func startServer(t *testing.T, o ServerOptions) (*Server, func(name string, offline bool) (host.Host, *grpc.ClientConn)) {
 	t.Helper()
 	server, listener := NewServer(o), bufconn.Listen(1<<20)
 	var wg sync.WaitGroup
 	wg.Go(func() { _ = server.Serve(t.Context(), listener) })
 	t.Cleanup(wg.Wait)
-	return server, func(name string, offline bool) (host.Host, hostpb.HostServiceClient) {
+	return server, func(name string, offline bool) (host.Host, *grpc.ClientConn) {
 		conn, err := NewConn(ConnOptions{
 			Name: "host test", Node: func() string { return name }, Offline: offline,
 			Dial: func(ctx context.Context) (net.Conn, error) { return listener.DialContext(ctx) },
@@ -58,14 +59,14 @@ func startServer(t *testing.T, o ServerOptions) (*Server, func(name string, offl
 			t.Fatal(err)
 		}
 		context.AfterFunc(t.Context(), func() { _ = conn.Close() })
-		return NewClient(conn, ClientOptions{}), hostpb.NewHostServiceClient(conn)
+		return NewClient(conn, ClientOptions{}), conn
 	}
 }
 
 func TestGateChecksOnlyCallsThatFencingAdmits(t *testing.T) {
 	gate := &closedGate{}
 	_, connect := startServer(t, ServerOptions{Host: &fakeHost{facts: &host.Facts{}}, Gate: gate})
-	owner, raw := connect("node a", true)
+	owner, conn := connect("node a", true)
 	for _, err := range []error{
 		owner.SetCgroupTiers(t.Context(), 2),
 		owner.WatchPods(t.Context(), host.WatchRequest{}, func(host.PodsChanged) error { return nil }),
@@ -74,7 +75,7 @@ func TestGateChecksOnlyCallsThatFencingAdmits(t *testing.T) {
 			t.Errorf("call of the owner: %v, want the gate's error", err)
 		}
 	}
-	if _, err := raw.Hello(t.Context(), &hostpb.HelloRequest{}); err != nil {
+	if _, err := hostpb.NewHostServiceClient(conn).Hello(t.Context(), &hostpb.HelloRequest{}); err != nil {
 		t.Errorf("Hello: %v", err)
 	}
 	tool, _ := connect("", false)

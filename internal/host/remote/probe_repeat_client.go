@@ -10,9 +10,11 @@ import (
 	"io"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
@@ -26,10 +28,21 @@ const (
 	maxReported = 2 * int(proberepeat.ReportInterval/minProbePeriod)
 )
 
-var _ proberepeat.Repeater = (*client)(nil)
+// NewProbeRepeater returns a Repeater that calls the Server at the other end of conn.
+func NewProbeRepeater(conn grpc.ClientConnInterface) proberepeat.Repeater {
+	return &probeRepeater{service: proberepeatpb.NewProbeRepeatServiceClient(conn)}
+}
+
+type probeRepeater struct {
+	service proberepeatpb.ProbeRepeatServiceClient
+	// repetitions counts the probes that the host is repeating.
+	repetitions atomic.Int32
+}
 
 // RepeatProbe implements proberepeat.Repeater.
-func (c *client) RepeatProbe(ctx context.Context, req proberepeat.Request, stop <-chan struct{}, report func(proberepeat.Report)) error {
+func (c *probeRepeater) RepeatProbe(
+	ctx context.Context, req proberepeat.Request, stop <-chan struct{}, report func(proberepeat.Report),
+) error {
 	defer c.repetitions.Add(-1)
 	if c.repetitions.Add(1) > maxRepetitions {
 		return fmt.Errorf("the host already repeats %d probes: %w", maxRepetitions, errdefs.ErrResourceExhausted)
@@ -38,7 +51,7 @@ func (c *client) RepeatProbe(ctx context.Context, req proberepeat.Request, stop 
 	defer closing.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stream, err := c.repeater.Repeat(ctx)
+	stream, err := c.service.Repeat(ctx)
 	if err != nil {
 		return grpcutil.ToNative(ctx, err)
 	}
@@ -60,7 +73,7 @@ func (c *client) RepeatProbe(ctx context.Context, req proberepeat.Request, stop 
 		}
 		got, err := reportFromWire(resp)
 		if err != nil {
-			return fmt.Errorf("%w: %s", errdefs.ErrDataLoss, err.Error()) // never NotImplemented, because attempts have run
+			return err
 		}
 		if report(got); got.Last != nil {
 			return nil

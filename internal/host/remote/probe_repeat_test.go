@@ -31,12 +31,12 @@ func execProbeIn(id string) proberepeat.Probe {
 }
 
 // repeatFor repeats a probe at 1 s, 11 s, 21 s and so on, stops it after d, and returns the sum of the reports.
-func repeatFor(t *testing.T, h host.Host, p proberepeat.Probe, d time.Duration) (sum proberepeat.Report, err error) {
+func repeatFor(t *testing.T, r proberepeat.Repeater, p proberepeat.Probe, d time.Duration) (sum proberepeat.Report, err error) {
 	stop, cancel := context.WithTimeout(t.Context(), d)
 	defer cancel()
 	req := proberepeat.Request{Probe: p, Delay: time.Second, Period: 10 * time.Second}
-	err = h.(proberepeat.Repeater).RepeatProbe(t.Context(), req, stop.Done(), func(r proberepeat.Report) {
-		sum.Successes, sum.Last = append(sum.Successes, r.Successes...), r.Last
+	err = r.RepeatProbe(t.Context(), req, stop.Done(), func(report proberepeat.Report) {
+		sum.Successes, sum.Last = append(sum.Successes, report.Successes...), report.Last
 	})
 	return sum, err
 }
@@ -65,7 +65,8 @@ func TestRepetitionEndsWithTheFirstAttemptThatIsNotASuccess(t *testing.T) {
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			_, dial := startServer(t, ServerOptions{Host: machine})
-			node, _ := dial("node n", false)
+			_, conn := dial("node n", false)
+			node := NewProbeRepeater(conn)
 			got, err := repeatFor(t, node, tcpProbe, time.Hour)
 			const took = 3 * time.Millisecond
 			want := proberepeat.Report{Successes: slices.Repeat([]time.Duration{took}, 7), Last: &proberepeat.Attempt{Result: machine.last, Took: took}}
@@ -80,7 +81,8 @@ func TestRepetitionEndsWithTheFirstAttemptThatIsNotASuccess(t *testing.T) {
 func TestStoppedRepetitionReportsItsSuccessesAndDoesNotRenewOwnership(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		server, dial := startServer(t, ServerOptions{Host: &scriptedProbes{}})
-		node, _ := dial("node n", false)
+		_, conn := dial("node n", false)
+		node := NewProbeRepeater(conn)
 		begin := time.Now()
 		if got, err := repeatFor(t, node, tcpProbe, 35*time.Second); err != nil || len(got.Successes) != 4 || got.Last != nil {
 			t.Errorf("got %+v, %v", got, err)
@@ -96,7 +98,8 @@ func TestRepetitionEndsWhenAnotherEngineTakesOver(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			machine := &scriptedProbes{}
 			server, dial := startServer(t, ServerOptions{Host: machine})
-			node, _ := dial("node n", false)
+			_, conn := dial("node n", false)
+			node := NewProbeRepeater(conn)
 			ended := inBackground(func() error { _, err := repeatFor(t, node, tcpProbe, time.Hour); return err })
 			time.Sleep(15 * time.Second)
 			if offline {
@@ -123,7 +126,7 @@ func TestRepetitionEndsOnBothSidesOfASilentLink(t *testing.T) {
 		l := newCutLink(t, ConnOptions{Timeout: 5 * time.Minute})
 		time.AfterFunc(5*time.Second, func() { l.cut.Store(true) })
 		begin := time.Now()
-		got, err := repeatFor(t, l.client, tcpProbe, time.Hour)
+		got, err := repeatFor(t, NewProbeRepeater(l.conn), tcpProbe, time.Hour)
 		if !errdefs.IsUnavailable(err) || len(got.Successes) > 0 || got.Last != nil {
 			t.Errorf("got %+v, %v", got, err)
 		}
@@ -139,7 +142,8 @@ func TestHostPolicyAppliesToRepeatedProbes(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		runtime, machine := &onePodRuntime{}, &scriptedProbes{}
 		_, dial := startServer(t, ServerOptions{Host: machine, Runtime: runtime, Policy: noPolicy{}})
-		node, _ := dial("node n", false)
+		_, conn := dial("node n", false)
+		node := NewProbeRepeater(conn)
 		for name, denied := range map[string]proberepeat.Probe{"foreign container": execProbeIn("foreign"), "foreign address": tcpProbe} {
 			if got, err := repeatFor(t, node, denied, time.Hour); err != nil || len(got.Successes) > 0 || got.Last == nil || got.Last.Result != nil {
 				t.Errorf("%s: %+v, %v", name, got, err)
@@ -155,7 +159,7 @@ func TestHostPolicyAppliesToRepeatedProbes(t *testing.T) {
 }
 
 func TestInvalidRepetitionIsRejected(t *testing.T) {
-	node := connect(t, &fakeHost{}, nil).client.(proberepeat.Repeater)
+	node := NewProbeRepeater(connect(t, &fakeHost{}, nil).conn)
 	for field, req := range map[string]proberepeat.Request{
 		"period":  {Probe: tcpProbe, Period: time.Millisecond},
 		"probe":   {Period: time.Second},
@@ -184,8 +188,9 @@ func TestProbeReportIsValidated(t *testing.T) {
 
 func TestRepetitionsLeaveStreamsToOtherCalls(t *testing.T) {
 	l := connect(t, &fakeHost{}, nil)
-	l.client.(*client).repetitions.Store(maxRepetitions)
-	if _, err := repeatFor(t, l.client, tcpProbe, time.Hour); !errdefs.IsResourceExhausted(err) {
+	node := NewProbeRepeater(l.conn)
+	node.(*probeRepeater).repetitions.Store(maxRepetitions)
+	if _, err := repeatFor(t, node, tcpProbe, time.Hour); !errdefs.IsResourceExhausted(err) {
 		t.Errorf("got %v", err)
 	}
 }

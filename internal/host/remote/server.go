@@ -85,8 +85,9 @@ type ServerOptions struct {
 	Pins Pins
 	// OwnerFile persists which node owns the host, so that no other node can take over during a server restart. Optional.
 	OwnerFile string
-	// While Successor waits, a silent connection is closed without waiting for the node's ConnOptions.Timeout. Optional.
-	Successor Successor
+	// Superseded, if set, is polled while a connection is silent, and must not block. If it returns true, another process or connection
+	// waits to replace that one, which is closed before the node's ConnOptions.Timeout.
+	Superseded func() bool
 	// Window is the connection's receive window in bytes, like ConnOptions.Window. Optional.
 	Window int32
 	// Version is the Tombolo version that Hello reports along with the supported protocol range.
@@ -145,7 +146,7 @@ func NewServer(o ServerOptions) *Server {
 // newGRPC returns a gRPC server for the services. All such servers share the policy and the in-flight calls.
 func (s *Server) newGRPC(creds credentials.TransportCredentials) *grpc.Server {
 	server := grpc.NewServer(
-		grpc.Creds(watchingCredentials{TransportCredentials: creds, successor: s.options.Successor}),
+		grpc.Creds(watchingCredentials{TransportCredentials: creds, superseded: s.options.Superseded}),
 		grpc.ConnectionTimeout(handshakeTimeout),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.NumStreamWorkers(streamWorkers),

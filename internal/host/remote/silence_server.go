@@ -18,7 +18,7 @@ import (
 // watchingCredentials watch each connection after its handshake.
 type watchingCredentials struct {
 	credentials.TransportCredentials
-	successor Successor
+	superseded func() bool
 }
 
 // ServerHandshake performs the handshake. The connection is not kept through silence until its node announces a timeout, because
@@ -29,14 +29,13 @@ func (w watchingCredentials) ServerHandshake(raw net.Conn) (net.Conn, credential
 		return nil, nil, err
 	}
 	c := &servedConn{silence: newSilence()}
-	superseded := func() bool { return w.successor != nil && w.successor.Waits() }
-	c.Conn = liveness.Watch(secured, liveness.Options{Timeout: liveness.SilentAfter, OnSilence: c.silence.set, Superseded: superseded})
+	c.Conn = liveness.Watch(secured, liveness.Options{Timeout: liveness.SilentAfter, OnSilence: c.silence.set, Superseded: w.superseded})
 	return c, info, nil
 }
 
 // Clone returns a copy.
 func (w watchingCredentials) Clone() credentials.TransportCredentials {
-	return watchingCredentials{TransportCredentials: w.TransportCredentials.Clone(), successor: w.successor}
+	return watchingCredentials{TransportCredentials: w.TransportCredentials.Clone(), superseded: w.superseded}
 }
 
 // servedConn is a client's connection to a Server.
@@ -75,10 +74,4 @@ func observeLink(ctx context.Context) *silence {
 		}
 	}
 	return conn.silence
-}
-
-// Successor is another process or connection that may be waiting to replace a silent one. It is not a function, so that ServerOptions stays comparable.
-type Successor interface {
-	// Waits is polled while a connection is silent, and must not block.
-	Waits() bool
 }

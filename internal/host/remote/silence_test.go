@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/test/bufconn"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -23,6 +24,7 @@ import (
 
 // cutLink is a node and a host whose connection drops everything in both directions, including its close, while it is cut.
 type cutLink struct {
+	conn   *grpc.ClientConn
 	client host.Host
 	server *Server
 	cut    atomic.Bool
@@ -105,6 +107,7 @@ func newCutLink(t *testing.T, o ConnOptions) *cutLink {
 		running.Wait()
 		time.Sleep(2 * time.Second) // for the log's handler
 	})
+	l.conn = conn
 	l.client = NewClient(conn, ClientOptions{})
 	return l
 }

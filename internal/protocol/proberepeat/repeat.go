@@ -46,11 +46,11 @@ type Report struct {
 	Last *Attempt
 }
 
-// Repeater is an optional interface of a host.Prober.
+// Repeater hands probes to the host.
 type Repeater interface {
 	// RepeatProbe calls Run on the host, and report on the calling goroutine. Closing stop ends the repetition after a final report,
 	// whereas a done ctx ends it at once. An error implies nothing about the container, and the caller runs the probe itself again.
-	// After NotImplemented and ResourceExhausted, the host has run no attempt.
+	// After ResourceExhausted, the host has run no attempt.
 	RepeatProbe(ctx context.Context, req Request, stop <-chan struct{}, report func(Report)) error
 }
 
