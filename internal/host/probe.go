@@ -55,7 +55,7 @@ type ProbeRequest struct {
 	GRPC    *GRPCRequest
 	// Timeout limits the whole attempt and is measured on the host.
 	Timeout time.Duration
-	// PodUID is the probed pod. A host policy limits the target to this pod's addresses, or to those of any pod if it is empty.
+	// PodUID is the probed pod. A host policy limits the target to this pod's addresses, and denies every target if it is empty.
 	PodUID types.UID
 }
 

@@ -62,8 +62,6 @@
 //   - Image credential providers, if the host has any: pull the images that the host's own credentials can read.
 //   - The node's --resolv-conf: read the resolver directives, such as nameserver lines, of any file on the host.
 //
-// An older node does not identify the probed pod, so its probes can reach any Tombolo pod on the host.
-//
 // # Guarantees
 //
 //   - A node cannot exec into, stop or add to containers and sandboxes that Tombolo did not create, such as those of a kubelet on the same

@@ -161,14 +161,16 @@ func TestProbeTargetsFollowTheRuntime(t *testing.T) {
 			t.Errorf("probe of pod %q to %s: got %v, want %s", uid, target, err, want)
 		}
 	}
-	require("", "10.0.0.3", codes.OK) // an older node sends no UID
-	require("", "10.0.0.4", codes.PermissionDenied)
-	require("", "127.0.0.1", codes.PermissionDenied)
+	require("", "10.0.0.3", codes.PermissionDenied)
+	require("b", "10.0.0.3", codes.OK)
+	require("", "10.0.0.3", codes.PermissionDenied) // also once the address is cached
+	require("b", "10.0.0.4", codes.PermissionDenied)
+	require("b", "127.0.0.1", codes.PermissionDenied)
 	require("a", "10.0.0.3", codes.PermissionDenied)
 	runtime.add("b", "", "").State = runtimeapi.PodSandboxState_SANDBOX_NOTREADY
 	require("b", "10.0.0.3", codes.Unavailable)
 	delete(runtime.pods, "b")
-	require("", "10.0.0.3", codes.PermissionDenied)
+	require("a", "10.0.0.3", codes.PermissionDenied)
 	runtime.add("c", "10.0.0.3", "")
 	require("c", "10.0.0.3", codes.OK)
 }
@@ -176,7 +178,8 @@ func TestProbeTargetsFollowTheRuntime(t *testing.T) {
 func TestResolvedTargetKeepsItsHostHeader(t *testing.T) {
 	for want, headers := range map[string][]host.Header{"[{Host both.test:80}]": nil, "[{host own}]": {{Name: "host", Value: "own"}}} {
 		s, machine, _ := serviceWithPolicy(t, "")
-		if _, err := s.Probe(t.Context(), probeToWire(host.ProbeRequest{HTTPGet: &host.HTTPRequest{Host: "both.test", Port: 80, Headers: headers}})); err != nil {
+		probe := host.ProbeRequest{PodUID: "a", HTTPGet: &host.HTTPRequest{Host: "both.test", Port: 80, Headers: headers}}
+		if _, err := s.Probe(t.Context(), probeToWire(probe)); err != nil {
 			t.Fatal(err)
 		}
 		if got := fmt.Sprint(machine.probes[0].HTTPGet.Headers); got != want {

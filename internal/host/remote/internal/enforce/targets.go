@@ -126,9 +126,11 @@ func (t *Targets) addresses(ctx context.Context, name string) []netip.Addr {
 	return found
 }
 
-// findProbed returns the first wanted address that the pod has, or the zero Addr. An older node sends no UID; the address of any
-// Tombolo pod is then accepted.
+// findProbed returns the first wanted address that the pod has, or the zero Addr. A probe without a pod has no valid target.
 func (t *Targets) findProbed(ctx context.Context, g Guard, uid string, wanted []netip.Addr) (netip.Addr, error) {
+	if uid == "" {
+		return netip.Addr{}, nil
+	}
 	for _, address := range wanted {
 		last, _ := t.lastSandbox.Load(address)
 		if id, known := last.(string); known {
@@ -137,15 +139,12 @@ func (t *Targets) findProbed(ctx context.Context, g Guard, uid string, wanted []
 			}
 		}
 	}
-	filter := &runtimeapi.PodSandboxFilter{}
-	if uid != "" {
-		filter.LabelSelector = map[string]string{cri.LabelPodUID: uid}
-	}
+	filter := &runtimeapi.PodSandboxFilter{LabelSelector: map[string]string{cri.LabelPodUID: uid}}
 	list, err := g.Runtime.ListPodSandbox(ctx, &runtimeapi.ListPodSandboxRequest{Filter: filter})
 	if err != nil {
 		return netip.Addr{}, err
 	}
-	stopped := uid != ""
+	stopped := true
 	for _, item := range list.GetItems() {
 		sandbox, err := g.ownSandbox(ctx, item.GetId(), uid)
 		if err != nil {
@@ -164,7 +163,7 @@ func (t *Targets) findProbed(ctx context.Context, g Guard, uid string, wanted []
 }
 
 // ownSandbox returns a sandbox's status, or nil if the sandbox is gone, is not Tombolo's, or belongs to a pod other than uid.
-// An empty uid matches every pod.
+// An empty uid matches every pod, for a hook, whose container determines the sandbox.
 func (g Guard) ownSandbox(ctx context.Context, id, uid string) (*runtimeapi.PodSandboxStatus, error) {
 	resp, err := g.Runtime.PodSandboxStatus(ctx, &runtimeapi.PodSandboxStatusRequest{PodSandboxId: id})
 	if err != nil && status.Code(err) != codes.NotFound {
