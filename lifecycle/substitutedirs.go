@@ -87,7 +87,7 @@ func (d *substitutedDirs) create(ctx context.Context, pod *v1.Pod) error {
 }
 
 // ListPods implements gc.Dirs, and forgets the pods that have no directory. The collector's periodic list thus reveals a directory
-// that the host has lost, for example to an older host's offline engine, without a further call.
+// that the host has lost without a further call.
 func (d *substitutedDirs) ListPods(ctx context.Context) ([]types.UID, error) {
 	uids, err := d.PodDirs.ListPods(ctx)
 	if err != nil {

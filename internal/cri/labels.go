@@ -42,7 +42,7 @@ const (
 )
 
 // AnnotationStoppedByShutdown is not stored in the runtime. The host adds it to the status of a container that it has stopped because the
-// machine was shutting down. An older host never adds it.
+// machine was shutting down.
 const AnnotationStoppedByShutdown = "tombolo.dev/stopped-by-shutdown"
 
 // Identity is the owner of CRI objects: one node of one cluster. It is set as labels on every sandbox and container, and is the

@@ -28,11 +28,11 @@ type Facts struct {
 	OSImage       string
 
 	CPUs int // online CPUs
-	// CPUIDs is the highest CPU ID plus one, including offline CPUs. Older hosts leave it zero.
+	// CPUIDs is the highest CPU ID plus one, including offline CPUs.
 	CPUIDs int
 	// CPUTime is the machine's cumulative CPU usage since boot.
 	CPUTime time.Duration
-	// BootedAt is the boot time by the host's clock. Older hosts leave it zero.
+	// BootedAt is the boot time by the host's clock.
 	BootedAt        time.Time
 	MemoryBytes     uint64
 	MemoryAvailable uint64
@@ -59,9 +59,8 @@ type Facts struct {
 	Controllers []string
 	// Addresses are the host's global unicast addresses, excluding bridges. The address of the default route comes first.
 	Addresses []string
-	// IPv6Loopback reports whether the host can connect to its own IPv6 addresses, which the sysctl disable_ipv6 prevents. Older hosts
-	// leave it nil.
-	IPv6Loopback *bool
+	// IPv6Loopback reports whether the host can connect to its own IPv6 addresses, which the sysctl disable_ipv6 prevents.
+	IPv6Loopback bool
 	// ResolvConf and Hosts are the contents of /etc/resolv.conf (or its systemd-resolved replacement) and /etc/hosts.
 	ResolvConf string
 	Hosts      string

@@ -13,8 +13,7 @@ type PodUsage struct {
 	Containers map[string]ContainerUsage
 	// Other is the usage of the pod's remaining files, such as the hosts file.
 	Other int64
-	// Inodes counts the files and directories of the volumes and logs, and LayerInodes those of the writable layers. Older hosts
-	// leave them zero.
+	// Inodes counts the files and directories of the volumes and logs, and LayerInodes those of the writable layers.
 	Inodes, LayerInodes int64
 }
 

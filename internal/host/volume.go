@@ -66,8 +66,6 @@ type ReadyVolume struct {
 	// OtherGroup is the directory's current group if it differs from FSGroup and was kept because another pod uses the
 	// directory. Only the call that detects the conflict sets it.
 	OtherGroup *int64
-	// Mounted confirms that MountOptions were applied. A host version without mount options leaves it false.
-	Mounted bool
 }
 
 // VolumeKind is the type of a volume under the pod directory, as spelled in the name of its plugin directory.

@@ -27,7 +27,7 @@ type WatchRequest struct {
 type PodsChanged struct {
 	// UIDs are the pods in which a sandbox or container was added, was removed or changed state.
 	UIDs []types.UID
-	// Digests holds the PodsDigest of each pod in UIDs after the change (of no objects if the pod is gone). Older hosts omit it.
+	// Digests holds the PodsDigest of each pod in UIDs after the change (of no objects if the pod is gone).
 	Digests []uint64
 	// Digest is the PodsDigest of all watched objects after the change. A node whose cache has a different digest must relist.
 	Digest uint64
@@ -36,8 +36,7 @@ type PodsChanged struct {
 // PodWatcher relists the runtime on the host, so that an idle node causes little traffic on the link.
 type PodWatcher interface {
 	// WatchPods calls changed sequentially for the initial list, for every change and for every periodic digest. It returns when
-	// ctx is done, when the link or the runtime fails (Unavailable), or when changed returns an error. A host that cannot watch
-	// returns Unimplemented.
+	// ctx is done, when the link or the runtime fails (Unavailable), or when changed returns an error.
 	WatchPods(ctx context.Context, req WatchRequest, changed func(PodsChanged) error) error
 }
 

@@ -49,10 +49,9 @@ type Options struct {
 
 // Manager periodically checks pods against their storage limits.
 type Manager struct {
-	opts            Options
-	metrics         *metrics
-	slots           chan struct{}
-	warnUnsupported sync.Once
+	opts    Options
+	metrics *metrics
+	slots   chan struct{}
 
 	mu sync.Mutex
 	// next is when each pod may be measured again. It is zero while a measurement is in flight.
@@ -132,12 +131,6 @@ func (m *Manager) checkPod(ctx context.Context, pod *v1.Pod, limits Limits) {
 	begin := m.opts.Clock.Now()
 	usage, err := m.opts.Usage.PodUsage(ctx, host.Pod{UID: pod.UID, Namespace: pod.Namespace, Name: pod.Name}, limits.Storage)
 	m.metrics.took.Observe(m.opts.Clock.Since(begin).Seconds())
-	if errdefs.IsNotImplemented(err) {
-		m.warnUnsupported.Do(func() {
-			m.opts.Logger.Warn("Host cannot measure pod disk usage; storage limits are not enforced until the host is upgraded", "error", err)
-		})
-		return
-	}
 	if err != nil {
 		if ctx.Err() == nil && !errdefs.IsUnavailable(err) {
 			m.opts.Logger.Warn("Failed to measure pod disk usage; skipping its storage limit check", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)

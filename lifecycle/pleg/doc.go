@@ -14,7 +14,7 @@
 //
 // # Watching
 //
-// If the host can watch the runtime (host.PodWatcher), each pod it reports is listed and inspected individually, unless the reported
+// While the host watches the runtime (host.PodWatcher), each pod it reports is listed and inspected individually, unless the reported
 // digest matches the cache. Full relists then only run when the watch starts, when the host's overall digest differs from the
 // cache while the PLEG is idle, and every few minutes as a safety net. Most reported changes are caused by a pod worker, which
 // requests its own relist, so Hold and MarkStopped defer watch-triggered inspections. Without a watch the PLEG relists every second.

@@ -20,8 +20,8 @@ const holdFor = 5 * time.Second
 type pendingChange struct {
 	// since and at are the times of the first and the latest report.
 	since, at time.Time
-	// digest covers the pod's sandboxes and containers. It is nil if the host sent none.
-	digest *uint64
+	// digest covers the pod's sandboxes and containers.
+	digest uint64
 	// timed is set once the timer that limits the hold has been started.
 	timed bool
 }
@@ -109,15 +109,12 @@ func (l *loop) inspectAfterHold(ctx context.Context, uid types.UID) {
 }
 
 // matchesCache reports whether a digest matches the pod as last listed, with no reinspection outstanding.
-func (l *loop) matchesCache(uid types.UID, digest *uint64) bool {
-	if digest == nil {
-		return false
-	}
+func (l *loop) matchesCache(uid types.UID, digest uint64) bool {
 	r := l.records[uid]
 	if r == nil {
-		return *digest == host.PodsDigest(nil)
+		return digest == host.PodsDigest(nil)
 	}
-	return !r.reinspect && *digest == host.PodsDigest(r.listed.objects())
+	return !r.reinspect && digest == host.PodsDigest(r.listed.objects())
 }
 
 func sameObjects(a, b *snapshot) bool {

@@ -7,8 +7,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/containerd/errdefs"
-
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
@@ -31,8 +29,6 @@ type watchState struct {
 	dirty bool
 	// mismatches counts consecutive digests that did not match the cache.
 	mismatches uint
-	// logged is set once a watch failure has been logged.
-	logged bool
 }
 
 // period returns the delay until the next relist, given the error of the last one.
@@ -43,7 +39,7 @@ func (l *loop) period(err error) time.Duration {
 	return l.p.o.RelistPeriod
 }
 
-// keepWatching watches pods until ctx is canceled. A host without watch support is retried occasionally, since it may be upgraded.
+// keepWatching watches pods until ctx is canceled.
 func (l *loop) keepWatching(ctx context.Context) {
 	req := host.WatchRequest{Labels: l.p.o.Labels, DigestPeriod: l.p.o.DigestPeriod}
 	retries := backoff.Exponential(initialWatchDelay, maxWatchDelay)
@@ -61,11 +57,7 @@ func (l *loop) keepWatching(ctx context.Context) {
 		if !l.post(ctx, func(context.Context) { l.watchEnded(err) }) {
 			return
 		}
-		delay := retries.Step()
-		if errdefs.IsNotImplemented(err) {
-			delay = l.p.o.SafetyPeriod
-		}
-		if !backoff.Sleep(ctx, l.p.o.Clock, delay) {
+		if !backoff.Sleep(ctx, l.p.o.Clock, retries.Step()) {
 			return
 		}
 	}
@@ -83,11 +75,7 @@ func (l *loop) changed(ctx context.Context, begins bool, pods host.PodsChanged) 
 	}
 	now := l.p.o.Clock.Now()
 	for i, uid := range pods.UIDs {
-		t := pendingChange{since: now, at: now}
-		if len(pods.Digests) == len(pods.UIDs) {
-			t.digest = &pods.Digests[i]
-		}
-		l.recordChange(ctx, uid, t)
+		l.recordChange(ctx, uid, pendingChange{since: now, at: now, digest: pods.Digests[i]})
 	}
 	quiet := len(pods.UIDs) == 0 && !l.watch.dirty && !l.listing && len(l.inflight) == 0 && len(l.changes) == 0
 	l.watch.dirty = false
@@ -125,14 +113,11 @@ func (l *loop) digest() uint64 {
 // watchEnded falls back to polling.
 func (l *loop) watchEnded(err error) {
 	log := l.p.o.Logger.Debug
-	switch {
-	case l.watch.live:
+	if l.watch.live {
 		log = l.p.o.Logger.Warn
-	case !l.watch.logged && errdefs.IsNotImplemented(err):
-		log = l.p.o.Logger.Info
 	}
 	log("Failed to watch pod changes on the host; falling back to polling", "error", err)
-	l.watch = watchState{logged: true}
+	l.watch = watchState{}
 	if !l.listing {
 		l.due.Reset(l.p.o.RelistPeriod)
 	}

@@ -70,9 +70,9 @@ func (f *fakeWatcher) WatchPods(ctx context.Context, req host.WatchRequest, chan
 	}
 }
 
-// names reports that pods changed.
+// names reports that pods changed, with digests that match no cache.
 func (f *fakeWatcher) names(uids ...types.UID) {
-	f.messages <- host.PodsChanged{UIDs: uids, Digest: f.digest()}
+	f.messages <- host.PodsChanged{UIDs: uids, Digests: make([]uint64, len(uids)), Digest: f.digest()}
 	synctest.Wait()
 }
 
@@ -235,11 +235,11 @@ func TestPodsAreRelistedWhenWatchReconnects(t *testing.T) {
 	})
 }
 
-func TestUnsupportedWatchFallsBackToRelistAndIsRetried(t *testing.T) {
+func TestFailingWatchFallsBackToRelistAndIsRetried(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
-		w.watchErr = fmt.Errorf("watching: %w", errdefs.ErrNotImplemented)
+		w.watchErr = fmt.Errorf("watching: %w", errdefs.ErrUnavailable)
 		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
 		run(t, p)
 		before := len(rt.Calls("ListContainers"))
@@ -247,11 +247,11 @@ func TestUnsupportedWatchFallsBackToRelistAndIsRetried(t *testing.T) {
 		if n := len(rt.Calls("ListContainers")) - before; n != 10 {
 			t.Errorf("%d relists in 10 s, want one each second", n)
 		}
-		if n := w.watchCount(); n != 1 {
-			t.Errorf("%d watches, want no second attempt so soon", n)
+		if n := w.watchCount(); n < 2 || n > 4 {
+			t.Errorf("%d watches, want retries with backoff", n)
 		}
-		w.setWatchErr(nil) // the host was upgraded
-		time.Sleep(DefaultSafetyPeriod)
+		w.setWatchErr(nil)
+		time.Sleep(maxWatchDelay)
 		before = len(rt.Calls("ListContainers"))
 		time.Sleep(time.Minute)
 		if n := len(rt.Calls("ListContainers")) - before; n != 0 {

@@ -21,10 +21,9 @@ type Families struct {
 // FamiliesFor returns the Families of a host in a cluster with that primary family. facts may be nil.
 func FamiliesFor(primary v1.IPFamily, facts *host.Facts, hostIPs []string) Families {
 	switch {
-	case facts == nil || facts.IPv6Loopback == nil:
-		// The offline engine of an older host would probe a pod at its other address.
+	case facts == nil:
 		return Families{}
-	case primary == v1.IPv6Protocol && !*facts.IPv6Loopback:
+	case primary == v1.IPv6Protocol && !facts.IPv6Loopback:
 		// The probes of a hostNetwork pod would fail at an IPv6 address.
 		return Families{Pod: primary}
 	case primary == v1.IPv4Protocol && len(hostIPs) > 1 && slices.Contains(facts.Addresses, hostIPs[1]):

@@ -23,10 +23,10 @@ func TestOrderOfAPodsAddresses(t *testing.T) {
 	for name, tt := range map[string]struct {
 		primary v1.IPFamily
 		// host are the host's IPs, which it has detected unless substituted is set.
-		host, sandbox                      string
-		substituted, noIPv6Loopback, older bool
-		reportedPod, reportedHost          string
-		wantPod, wantHost                  string
+		host, sandbox               string
+		substituted, noIPv6Loopback bool
+		reportedPod, reportedHost   string
+		wantPod, wantHost           string
 	}{
 		"a new pod in an IPv6 cluster":       {primary: v1.IPv6Protocol, host: host46, sandbox: pod46, wantPod: pod64, wantHost: host64},
 		"a host without an IPv6 address":     {primary: v1.IPv6Protocol, host: host4, sandbox: pod46, wantPod: pod64, wantHost: host4},
@@ -37,7 +37,6 @@ func TestOrderOfAPodsAddresses(t *testing.T) {
 		"an IPv6 host in an IPv4 cluster":    {primary: v1.IPv4Protocol, host: host6, sandbox: pod46, wantPod: pod46, wantHost: host6},
 		"a host without an IPv4 route":       {primary: v1.IPv4Protocol, host: host64, sandbox: "10.0.0.2", wantPod: "10.0.0.2", wantHost: host64},
 		"the host's addresses in a pod CIDR": {primary: v1.IPv4Protocol, host: host64, substituted: true, sandbox: pod46, wantPod: pod46, wantHost: host46},
-		"a host of release 0.9":              {primary: v1.IPv6Protocol, host: host46, sandbox: pod46, older: true, wantPod: pod46, wantHost: host46},
 		"a host that has gained an IPv6 address": {
 			primary: v1.IPv6Protocol, host: host46, sandbox: pod46, reportedPod: pod64, reportedHost: host4, wantPod: pod64, wantHost: host46,
 		},
@@ -50,10 +49,7 @@ func TestOrderOfAPodsAddresses(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			hostIPs, sandbox := strings.Fields(tt.host), strings.Fields(tt.sandbox)
-			facts := &host.Facts{IPv6Loopback: new(!tt.noIPv6Loopback)}
-			if tt.older {
-				facts.IPv6Loopback = nil
-			}
+			facts := &host.Facts{IPv6Loopback: !tt.noIPv6Loopback}
 			if !tt.substituted {
 				facts.Addresses = hostIPs
 			}

@@ -183,11 +183,6 @@ func TestLocalVolumesAreMountedWithTheirOptions(t *testing.T) {
 			}
 		})
 	}
-	pod, objects := claimed(withOptions("noexec"))
-	const want = `MountVolume.SetUp failed for volume "disk-1" : the host does not support mount options; upgrade the host or remove them`
-	if err := newManager(&fakeDirs{old: true}, objects).Prepare(t.Context(), pod, false); err == nil || err.Error() != want {
-		t.Errorf("a host that knows none: %v, want %s", err, want)
-	}
 }
 
 func TestBlockVolumesBecomeDevices(t *testing.T) {

@@ -47,9 +47,8 @@
 //   - When the mount options of a local volume exceed the host's, such as rw on a read-only filesystem, the kubelet passes them to mount.
 //     Tombolo keeps the restrictions that the host's owner set.
 //   - The kubelet mounts a local volume at volumes/kubernetes.io~local-volume/PV-NAME, where backup agents look for it. Tombolo also mounts
-//     it under the name of the pod's volume, which containers use, because an older host knows only that name and a host may revert to an
-//     older binary. The kubelet's name is omitted if another claim's volume in the pod has that name, and both mounts are if the host
-//     policy allows only reading the path.
+//     it under the name of the pod's volume, which containers use, because existing containers refer to that path. The kubelet's name is
+//     omitted if another claim's volume in the pod has that name, and both mounts are if the host policy allows only reading the path.
 //   - When an NFS PersistentVolume sets readOnly, the kubelet follows only the claim. Tombolo mounts it read-only, as the API documents.
 //   - When an NFS server is the DNS name of a Service, the kubelet's node usually cannot resolve it. Tombolo uses the Service's ClusterIP.
 //   - When a huge pages emptyDir has a sizeLimit, the kubelet evicts the pod that exceeds it. Tombolo sets the filesystem size to the

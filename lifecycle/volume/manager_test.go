@@ -29,13 +29,11 @@ type fakeDirs struct {
 	// busy is called while a volume is created; otherGroup is the group that keeps owning the volume.
 	busy       func()
 	otherGroup *int64
-	// old means that the host does not support mount options.
-	old     bool
-	calls   []string
-	fail    map[string]error
-	volumes []host.Volume
-	sets    []host.FileSet
-	parts   []host.SubPath
+	calls      []string
+	fail       map[string]error
+	volumes    []host.Volume
+	sets       []host.FileSet
+	parts      []host.SubPath
 }
 
 var (
@@ -80,11 +78,10 @@ func (f *fakeDirs) EnsureVolume(_ context.Context, uid types.UID, v host.Volume)
 	if v.EmptyDir {
 		path = "/root/pods/" + string(uid) + "/" + v.Name
 	}
-	mounted := v.Local != nil && len(v.Local.MountOptions) > 0 && !f.old
-	if mounted {
+	if v.Local != nil && len(v.Local.MountOptions) > 0 {
 		path = "/root/pods/" + string(uid) + "/" + v.Name
 	}
-	return host.ReadyVolume{Path: path, OtherGroup: f.otherGroup, Mounted: mounted}, f.do("volume %s %s type=%q", v.Name, path, v.HostPathType)
+	return host.ReadyVolume{Path: path, OtherGroup: f.otherGroup}, f.do("volume %s %s type=%q", v.Name, path, v.HostPathType)
 }
 
 func (f *fakeDirs) WriteFiles(_ context.Context, uid types.UID, set host.FileSet) (string, error) {

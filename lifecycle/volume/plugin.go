@@ -5,7 +5,6 @@ package volume
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -72,9 +71,6 @@ func (e localPlugin) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1
 		result, err = e.dirs.EnsureVolume(ctx, pod.UID, want)
 	} else {
 		result, err = e.ensureWithFSGroup(ctx, pod, pv.Name, want)
-	}
-	if err == nil && want.Local != nil && len(want.Local.MountOptions) > 0 && !result.Mounted {
-		err = errors.New("the host does not support mount options; upgrade the host or remove them")
 	}
 	return result.Path, err
 }

@@ -21,7 +21,7 @@ type History struct {
 	Seed uint64
 	Pods []*v1.Pod
 	Ops  []Op
-	// Skew is the offset of the host's clock. Watches reports whether the host supports watching pods.
+	// Skew is the offset of the host's clock. Watches is Host.watches.
 	Skew    time.Duration
 	Watches bool
 	setup   []func(*World)

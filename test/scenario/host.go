@@ -30,7 +30,7 @@ type Host struct {
 	gate
 	trace   *Trace
 	runtime *fakecri.Runtime
-	// watches reports whether the host supports watching pods.
+	// watches selects a host with a working pod watch and with batches. Otherwise the engine polls, and makes separate calls.
 	watches bool
 
 	state          sync.Mutex

@@ -442,7 +442,7 @@ type FactsResponse struct {
 	CpuIds int32 `protobuf:"varint,31,opt,name=cpu_ids,json=cpuIds,proto3" json:"cpu_ids,omitempty"`
 	// Most recent kills of the global OOM killer in this boot, oldest first.
 	OomKills []*OOMKill `protobuf:"bytes,32,rep,name=oom_kills,json=oomKills,proto3" json:"oom_kills,omitempty"`
-	// Whether the loopback interface has IPv6. An older host leaves it unset.
+	// Whether the loopback interface has IPv6. Always set: a node recognizes a host of release 0.10 or later by it.
 	Ipv6Loopback  *bool `protobuf:"varint,33,opt,name=ipv6_loopback,json=ipv6Loopback,proto3,oneof" json:"ipv6_loopback,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1366,7 +1366,7 @@ type LocalSource struct {
 	Sole bool `protobuf:"varint,5,opt,name=sole,proto3" json:"sole,omitempty"`
 	// The mount(8) options for the pod's bind mount. An unsupported option is FAILED_PRECONDITION.
 	MountOptions []string `protobuf:"bytes,6,rep,name=mount_options,json=mountOptions,proto3" json:"mount_options,omitempty"`
-	// A second name for the pod's bind mount. Hosts up to 0.4 ignore it.
+	// A second name for the pod's bind mount.
 	Alias         string `protobuf:"bytes,7,opt,name=alias,proto3" json:"alias,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1458,7 +1458,7 @@ type EnsureVolumeResponse struct {
 	Path string `protobuf:"bytes,1,opt,name=path,proto3" json:"path,omitempty"`
 	// The directory's current group, if it was not changed to fs_group because another pod uses the directory.
 	OtherGroup *int64 `protobuf:"varint,2,opt,name=other_group,json=otherGroup,proto3,oneof" json:"other_group,omitempty"`
-	// Whether mount_options were applied. A host version without mount options leaves it false.
+	// Always true. A node of release 0.10 otherwise rejects a volume that has mount_options.
 	Mounted       bool `protobuf:"varint,3,opt,name=mounted,proto3" json:"mounted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4010,7 +4010,7 @@ type ProbeRequest struct {
 	Action isProbeRequest_Action `protobuf_oneof:"action"`
 	// Timeout of the whole attempt, measured on the host.
 	Timeout *durationpb.Duration `protobuf:"bytes,4,opt,name=timeout,proto3" json:"timeout,omitempty"`
-	// UID of the probed pod. A host policy limits the target to this pod's addresses. An older node omits it.
+	// UID of the probed pod. A host policy limits the target to this pod's addresses.
 	PodUid        string `protobuf:"bytes,6,opt,name=pod_uid,json=podUid,proto3" json:"pod_uid,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4123,8 +4123,7 @@ type ProbeRequest_Grpc struct {
 }
 
 type ProbeRequest_GrpcTls struct {
-	// A gRPC health check with TLS but without certificate verification. It is a separate action so that an older host rejects
-	// it instead of probing without TLS.
+	// A gRPC health check with TLS but without certificate verification.
 	GrpcTls *GRPCRequest `protobuf:"bytes,5,opt,name=grpc_tls,json=grpcTls,proto3,oneof"`
 }
 
@@ -4381,7 +4380,7 @@ type WatchPodsResponse struct {
 	Uids []string `protobuf:"bytes,1,rep,name=uids,proto3" json:"uids,omitempty"`
 	// Digest of the IDs and states of all watched objects after the change.
 	Digest uint64 `protobuf:"fixed64,2,opt,name=digest,proto3" json:"digest,omitempty"`
-	// Digest of each pod's objects after the change, in the order of uids. Older hosts omit it.
+	// Digest of each pod's objects after the change, in the order of uids.
 	PodDigests    []uint64 `protobuf:"fixed64,3,rep,packed,name=pod_digests,json=podDigests,proto3" json:"pod_digests,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -121,7 +121,7 @@ func TestFacts(t *testing.T) {
 		CgroupDriver:    "systemd",
 		Controllers:     []string{"cpu", "memory", "pids"},
 		Addresses:       []string{"10.0.0.5", "2001:db8::5"},
-		IPv6Loopback:    new(false), // the test's /proc has no IPv6 sysctls
+		IPv6Loopback:    false, // the test's /proc has no IPv6 sysctls
 		ResolvConf:      "nameserver 192.0.2.53\n",
 		Hosts:           "127.0.0.1 localhost\n",
 		RootDir:         h.dirs.RootDir,

@@ -43,7 +43,7 @@ func TestLocalVolumeIsMountedWithItsOptionsUntilThePodIsRemoved(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := h.dirs.Abs(poddir.VolumePath(testUID, host.LocalVolumeMount, "v")); made.Path != want || !made.Mounted {
+		if want := h.dirs.Abs(poddir.VolumePath(testUID, host.LocalVolumeMount, "v")); made.Path != want {
 			t.Fatalf("%+v, want %s", made, want)
 		}
 		got := mountedWith(t, h, poddir.VolumePath(testUID, host.LocalVolumeMount, "v"))

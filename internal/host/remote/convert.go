@@ -40,7 +40,7 @@ func factsToWire(f *host.Facts) *hostpb.FactsResponse {
 		CgroupVersion:        int32(f.CgroupVersion), //nolint:gosec // the version is 1 or 2
 		CgroupDriver:         f.CgroupDriver,
 		Addresses:            f.Addresses,
-		Ipv6Loopback:         f.IPv6Loopback,
+		Ipv6Loopback:         new(f.IPv6Loopback),
 		ResolvConf:           f.ResolvConf,
 		Hosts:                f.Hosts,
 		RootDir:              f.RootDir,
@@ -92,7 +92,7 @@ func factsFromWire(f *hostpb.FactsResponse) *host.Facts {
 		CgroupVersion:   int(f.GetCgroupVersion()),
 		CgroupDriver:    f.GetCgroupDriver(),
 		Addresses:       f.GetAddresses(),
-		IPv6Loopback:    f.Ipv6Loopback,
+		IPv6Loopback:    f.GetIpv6Loopback(),
 		ResolvConf:      f.GetResolvConf(),
 		Hosts:           f.GetHosts(),
 		RootDir:         f.GetRootDir(),

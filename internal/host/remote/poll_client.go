@@ -24,7 +24,7 @@ import (
 const (
 	// callLinger is how long a call waits for others, to share their packet.
 	callLinger = 10 * time.Millisecond
-	// reopenPeriod is the shortest time between two attempts to open the stream, which an older host rejects.
+	// reopenPeriod is the shortest time between two attempts to open the stream, which the host may reject.
 	reopenPeriod = 30 * time.Second
 )
 

@@ -226,7 +226,7 @@ func (f faultyPolls) Poll(stream pollpb.PollService_PollServer) error {
 
 func TestPollIsMadeDirectlyWithoutAWorkingStream(t *testing.T) {
 	for name, service := range map[string]func(grpc.ServiceRegistrar){
-		"older host":    func(grpc.ServiceRegistrar) {},
+		"no service":    func(grpc.ServiceRegistrar) {},
 		"unknown ID":    faultyPolls{result: &pollpb.Result{Id: 7}}.register,
 		"invalid delta": faultyPolls{result: &pollpb.Result{Response: []byte{0, 9, 0}}}.register,
 	} {

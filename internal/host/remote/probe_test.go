@@ -11,8 +11,6 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
@@ -88,19 +86,4 @@ type oddHost struct {
 
 func (h oddHost) Probe(context.Context, *hostpb.ProbeRequest, ...grpc.CallOption) (*hostpb.ProbeResponse, error) {
 	return &hostpb.ProbeResponse{Outcome: h.outcome}, nil
-}
-
-func TestOlderHostReportsProbesAsUnsupported(t *testing.T) {
-	older := &backend{answer: func(method string, _ grpc.ServerStream) error {
-		return status.Errorf(codes.Unimplemented, "unknown method %s", method)
-	}}
-	c := NewClient(startBackend(t, older), ClientOptions{})
-	_, err := c.Probe(t.Context(), host.ProbeRequest{Timeout: time.Second})
-	if !errdefs.IsNotImplemented(err) {
-		t.Errorf("probe: %v", err)
-	}
-	err = c.WatchPods(t.Context(), host.WatchRequest{}, func(host.PodsChanged) error { return nil })
-	if !errdefs.IsNotImplemented(err) {
-		t.Errorf("watch: %v", err)
-	}
 }

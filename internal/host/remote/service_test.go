@@ -96,7 +96,7 @@ func TestRequestsAndResponsesRoundTrip(t *testing.T) {
 	fake := &fakeHost{path: "/var/x", records: records, uids: []types.UID{"a", "b"}, tail: []byte("end"), restart: 4, hook: &hookResult}
 	usage := filled[host.PodUsage](t)
 	fake.usage = &usage
-	ready := host.ReadyVolume{Path: "/var/x", OtherGroup: ptr.To[int64](8), Mounted: true}
+	ready := host.ReadyVolume{Path: "/var/x", OtherGroup: ptr.To[int64](8)}
 	fake.group = ready.OtherGroup
 	huge := host.Volume{Name: "v", EmptyDir: true, SizeBytes: 1 << 22, HugePageBytes: 2 << 20}
 	local := host.Volume{Name: "v", Local: &host.LocalVolume{Path: "/d", Block: true, FSGroup: ptr.To[int64](7), OnRootMismatch: true, Sole: true, Alias: "pv", MountOptions: []string{"noexec"}}}
@@ -295,5 +295,17 @@ func TestUnknownVolumeKindIsNotIgnored(t *testing.T) {
 	_, err := call(t.Context(), callTimeout, hostpb.NewHostServiceClient(l.conn).EnsureVolume, &hostpb.EnsureVolumeRequest{Uid: "u", Name: "v"})
 	if !errdefs.IsNotImplemented(err) || !strings.Contains(err.Error(), `volume "v"`) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestResponsesHaveTheFieldsThatThePreviousReleaseRequires(t *testing.T) {
+	raw := hostpb.NewHostServiceClient(connect(t, &fakeHost{facts: &host.Facts{}}, nil).conn)
+	facts, err := raw.Facts(t.Context(), &hostpb.FactsRequest{})
+	if err != nil || facts.Ipv6Loopback == nil {
+		t.Errorf("the facts are %v with the error %v, want ipv6_loopback", facts, err)
+	}
+	volume, err := raw.EnsureVolume(t.Context(), volumeToWire("u", host.Volume{Name: "v", Local: &host.LocalVolume{Path: "/disk"}}))
+	if err != nil || !volume.GetMounted() {
+		t.Errorf("the volume is %v with the error %v, want mounted", volume, err)
 	}
 }

@@ -21,8 +21,7 @@ type watchingCredentials struct {
 	superseded func() bool
 }
 
-// ServerHandshake performs the handshake. The connection is not kept through silence until its node announces a timeout, because
-// an older node gives up by then.
+// ServerHandshake performs the handshake. The connection is not kept through silence until its node announces a timeout.
 func (w watchingCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	secured, info, err := w.TransportCredentials.ServerHandshake(raw)
 	if err != nil {

@@ -185,7 +185,7 @@ func TestNodeSetsTheTimeoutOfBothEnds(t *testing.T) {
 	}
 }
 
-// A local client announces no timeout, like a node of an older version.
+// A local client announces no timeout.
 func TestHostClosesAnIdleConnectionWithoutAnAnnouncedTimeout(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		l := newCutLink(t, ConnOptions{Local: true})

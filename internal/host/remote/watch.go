@@ -35,6 +35,9 @@ func (c *client) WatchPods(ctx context.Context, req host.WatchRequest, changed f
 		if err != nil {
 			return grpcutil.ToNative(ctx, err)
 		}
+		if uids, digests := len(message.GetUids()), len(message.GetPodDigests()); digests != uids {
+			return fmt.Errorf("the host reported %d digests for %d pods: %w", digests, uids, errdefs.ErrInternal)
+		}
 		pods := host.PodsChanged{
 			UIDs:    convertStrings[types.UID](message.GetUids()),
 			Digest:  message.GetDigest(),

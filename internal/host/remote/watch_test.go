@@ -20,10 +20,23 @@ import (
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
+func TestWatchFailsIfAPodLacksItsDigest(t *testing.T) {
+	fake := &fakeHost{watch: func(_ context.Context, changed func(host.PodsChanged) error) error {
+		return changed(host.PodsChanged{UIDs: []types.UID{"a"}})
+	}}
+	err := connect(t, fake, nil).client.WatchPods(t.Context(), host.WatchRequest{}, func(pods host.PodsChanged) error {
+		t.Errorf("delivered %+v", pods)
+		return nil
+	})
+	if !errdefs.IsInternal(err) {
+		t.Errorf("got %v, want Internal", err)
+	}
+}
+
 func TestWatchDeliversPodsInOrder(t *testing.T) {
 	want := []host.PodsChanged{
 		{UIDs: []types.UID{"a", "b"}, Digests: []uint64{math.MaxUint64, 0}, Digest: math.MaxUint64}, {Digest: 0},
-		{UIDs: []types.UID{"c"}, Digest: 1}, // from a host that reports no per-pod digests
+		{UIDs: []types.UID{"c"}, Digests: []uint64{2}, Digest: 1},
 	}
 	fake := &fakeHost{watch: func(_ context.Context, changed func(host.PodsChanged) error) error {
 		for _, pods := range want {

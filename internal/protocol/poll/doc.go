@@ -9,8 +9,7 @@
 // the offline engine's timer see ordinary calls. A timer on the host would save little, because the facts differ every time, and each end
 // must receive data within the link's keepalive interval anyway.
 //
-// Without a working stream, a poll is a direct call. That covers an older host, a hand-back from the offline engine and every failure of
-// the link.
+// Without a working stream, a poll is a direct call. That covers a hand-back from the offline engine and every failure of the link.
 //
 // The package imports no gRPC, so that the engine can use it.
 package poll

@@ -449,7 +449,7 @@ type Container struct {
 	Threads uint64 `protobuf:"varint,9,opt,name=threads,proto3" json:"threads,omitempty"`
 	// Block I/O, by device path.
 	Disks map[string]*Disk `protobuf:"bytes,10,rep,name=disks,proto3" json:"disks,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
-	// Unset by an older host.
+	// Further counters of the container's cgroup.
 	Details       *Details `protobuf:"bytes,11,opt,name=details,proto3" json:"details,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

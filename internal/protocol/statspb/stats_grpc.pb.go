@@ -30,7 +30,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// StatsService reports the usage that CRI does not. It is optional: an older host returns UNIMPLEMENTED.
+// StatsService reports the usage that CRI does not.
 type StatsServiceClient interface {
 	// MeasureStorage walks the volumes and logs of a pod, which can be slow. After one minute it omits what it has not finished.
 	MeasureStorage(ctx context.Context, in *MeasureStorageRequest, opts ...grpc.CallOption) (*MeasureStorageResponse, error)
@@ -70,7 +70,7 @@ func (c *statsServiceClient) ReadCounters(ctx context.Context, in *ReadCountersR
 // All implementations must embed UnimplementedStatsServiceServer
 // for forward compatibility.
 //
-// StatsService reports the usage that CRI does not. It is optional: an older host returns UNIMPLEMENTED.
+// StatsService reports the usage that CRI does not.
 type StatsServiceServer interface {
 	// MeasureStorage walks the volumes and logs of a pod, which can be slow. After one minute it omits what it has not finished.
 	MeasureStorage(context.Context, *MeasureStorageRequest) (*MeasureStorageResponse, error)

@@ -29,7 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// PollService repeats unary calls and reports what has changed in their responses. It is optional: an older host returns UNIMPLEMENTED.
+// PollService repeats unary calls and reports what has changed in their responses.
 //
 // The host treats each call as if it had arrived alone: fencing, the host policy, deadlines and metrics apply to it. Requests and
 // responses are deltas of their wire encoding, as package internal/util/delta defines them, with one history per method and direction.
@@ -63,7 +63,7 @@ type PollService_PollClient = grpc.BidiStreamingClient[PollRequest, PollResponse
 // All implementations must embed UnimplementedPollServiceServer
 // for forward compatibility.
 //
-// PollService repeats unary calls and reports what has changed in their responses. It is optional: an older host returns UNIMPLEMENTED.
+// PollService repeats unary calls and reports what has changed in their responses.
 //
 // The host treats each call as if it had arrived alone: fencing, the host policy, deadlines and metrics apply to it. Requests and
 // responses are deltas of their wire encoding, as package internal/util/delta defines them, with one history per method and direction.

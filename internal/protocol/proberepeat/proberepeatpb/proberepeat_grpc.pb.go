@@ -26,8 +26,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// ProbeRepeatService repeats a succeeding probe on the host, so that its attempts need not cross the link. It is optional: an older
-// host returns UNIMPLEMENTED.
+// ProbeRepeatService repeats a succeeding probe on the host, so that its attempts need not cross the link.
 type ProbeRepeatServiceClient interface {
 	// Repeat runs a probe once per period, until an attempt is not a plain success. The node sends one request, and closes its side of
 	// the stream to stop the repetition and receive the remaining successes. Fencing and the host policy apply to each attempt.
@@ -59,8 +58,7 @@ type ProbeRepeatService_RepeatClient = grpc.BidiStreamingClient[RepeatRequest, R
 // All implementations must embed UnimplementedProbeRepeatServiceServer
 // for forward compatibility.
 //
-// ProbeRepeatService repeats a succeeding probe on the host, so that its attempts need not cross the link. It is optional: an older
-// host returns UNIMPLEMENTED.
+// ProbeRepeatService repeats a succeeding probe on the host, so that its attempts need not cross the link.
 type ProbeRepeatServiceServer interface {
 	// Repeat runs a probe once per period, until an attempt is not a plain success. The node sends one request, and closes its side of
 	// the stream to stop the repetition and receive the remaining successes. Fencing and the host policy apply to each attempt.

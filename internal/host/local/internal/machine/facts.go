@@ -84,7 +84,7 @@ func (r *Reader) Facts(ctx context.Context) (*host.Facts, error) {
 		CgroupDriver:  driver,
 		Controllers:   r.controllers(),
 		Addresses:     r.addresses(),
-		IPv6Loopback:  new(r.readFirst("proc/sys/net/ipv6/conf/lo/disable_ipv6") == "0"),
+		IPv6Loopback:  r.readFirst("proc/sys/net/ipv6/conf/lo/disable_ipv6") == "0",
 		ResolvConf:    r.resolvConf(),
 		Hosts:         r.readText("etc/hosts"),
 		RootDir:       r.RootDir,

@@ -75,7 +75,6 @@ func (m *Manager) ensureLocal(ctx context.Context, uid types.UID, volume host.Vo
 			return ready, fmt.Errorf("mounting %s as %s: %w", v.Path, v.Alias, err)
 		}
 	}
-	ready.Mounted = true
 	return ready, nil
 }
 
