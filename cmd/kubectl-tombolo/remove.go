@@ -28,7 +28,7 @@ func newRemoveCommand(p *process) *cobra.Command {
 PodDisruptionBudgets.
 
 Like kubectl drain, the command needs --force for pods without a controller, and --delete-emptydir-data for pods with emptyDir
-volumes. It also needs --force for a disconnected host that has pods. Without a flag that it needs, it changes nothing.
+volumes. It also needs --force for a disconnected or outdated host that has pods. Without a flag that it needs, it changes nothing.
 
 If pods remain after --timeout, the node stays cordoned in the pool, unless --force is set. Tombolo stays installed on the machine
 until you run 'tombolo host uninstall' there.`,
@@ -57,8 +57,8 @@ until you run 'tombolo host uninstall' there.`,
 		},
 	}
 	cmd.Flags().DurationVar(&r.Timeout, "timeout", 5*time.Minute, "how long to wait for the pods to terminate")
-	cmd.Flags().BoolVar(&r.Force, "force", false, "also delete pods that have no controller or are on a disconnected host, and after "+
-		"--timeout all remaining pods, regardless of PodDisruptionBudgets")
+	cmd.Flags().BoolVar(&r.Force, "force", false, "also delete pods that have no controller or are on a disconnected or outdated host, "+
+		"and after --timeout all remaining pods, regardless of PodDisruptionBudgets")
 	cmd.Flags().BoolVar(&r.DeleteEmptyDirData, "delete-emptydir-data", false, "also delete pods with emptyDir volumes, whose data is lost")
 	return cmd
 }

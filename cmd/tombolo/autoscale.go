@@ -21,6 +21,8 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/selfshutdown"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	"github.com/tombolo-dev/tombolo/internal/util/bytesize"
@@ -80,7 +82,7 @@ The Helm chart runs this command for each pool that sets autoscale. One process 
 	fs.BoolVar(&o.DeleteLocalVolumes, "delete-local-volumes", false,
 		"delete an idle or failed machine even if its disk holds a bound local PersistentVolume; the data is lost, and a new machine can "+
 			"take over the Node's name")
-	fs.Int32Var(&o.PriorityCutoff, "priority-cutoff", autoscale.DefaultPriorityCutoff, "minimum pod priority that the autoscaler "+
+	fs.Int32Var(&o.PriorityCutoff, "priority-cutoff", decide.DefaultPriorityCutoff, "minimum pod priority that the autoscaler "+
 		"considers; it neither creates nor keeps a machine for pods with a lower priority")
 	fs.DurationVar(&o.ScaleUpDelay, "scale-up-delay", 10*time.Second, "how long a pod must be unschedulable before the autoscaler creates "+
 		"a machine for it; a longer delay lets another autoscaler act first")
@@ -116,10 +118,10 @@ func (o *autoscaleOptions) validate(hasMax bool) error {
 	system, systemProblems := parseReserved("system-reserved", o.systemReserved)
 	kube, kubeProblems := parseReserved("kube-reserved", o.kubeReserved)
 	taints, taintProblems := parseTaints(strings.Join(o.taints, ","))
-	o.Secret, o.Template = secret, autoscale.Template{
+	o.Secret, o.Template = secret, nodetemplate.Template{
 		Labels:      o.labels,
 		Taints:      taints,
-		Allocatable: autoscale.Allocatable(capacity, system, kube),
+		Allocatable: nodetemplate.Allocatable(capacity, system, kube),
 	}
 	for _, name := range []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory} {
 		left, set := o.Template.Allocatable[name]

@@ -12,13 +12,13 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/rest"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/autoscale"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/uninstall"
 )
 
 func newPrepareUninstallCommand(p *process) *cobra.Command {
 	var kubeconfig, jobName string
 	var secrets []string
-	uninstall := autoscale.Uninstall{Tool: autoscale.Helm}
+	hook := uninstall.Hook{Tool: uninstall.Helm}
 	cmd := &cobra.Command{
 		Use:     "prepare-uninstall",
 		Short:   "Make the autoscalers delete their idle machines before helm uninstall, and fail if any machine remains",
@@ -28,33 +28,33 @@ func newPrepareUninstallCommand(p *process) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			problems := slices.Concat(
 				errorIf(len(secrets) == 0, "--pool-secret is required: set the namespace/name of each autoscaled pool's Secret"),
-				errorIf(uninstall.Timeout <= 0, "--timeout %s: must be positive", uninstall.Timeout),
+				errorIf(hook.Timeout <= 0, "--timeout %s: must be positive", hook.Timeout),
 			)
 			for _, text := range secrets {
 				secret, invalid := parseNamespacedName("pool-secret", text, "the pool's Secret", false)
-				uninstall.Secrets, problems = append(uninstall.Secrets, secret), append(problems, invalid...)
+				hook.Secrets, problems = append(hook.Secrets, secret), append(problems, invalid...)
 			}
 			job, invalid := parseNamespacedName("job", jobName, "the hook's Job", true)
 			if err := usage(append(problems, invalid...)); err != nil {
 				return err
 			}
-			if uninstall.Client, err = newClient(kubeconfig, "prepare-uninstall", func(*rest.Config) {}); err != nil {
+			if hook.Client, err = newClient(kubeconfig, "prepare-uninstall", func(*rest.Config) {}); err != nil {
 				return err
 			}
-			uninstall.Job, uninstall.Clock, uninstall.Logger = job, p.clock, slog.New(slog.NewTextHandler(p.stderr, nil))
+			hook.Job, hook.Clock, hook.Logger = job, p.clock, slog.New(slog.NewTextHandler(p.stderr, nil))
 			p.requireGracefulStop()
 			if job.Name != "" {
-				uninstall.Tool, err = uninstall.Requester(cmd.Context())
+				hook.Tool, err = hook.Requester(cmd.Context())
 				if err != nil {
-					return fmt.Errorf("%w\n%s", err, uninstall.Tool.Remedy())
+					return fmt.Errorf("%w\n%s", err, hook.Tool.Remedy())
 				}
-				if uninstall.Tool == "" {
+				if hook.Tool == "" {
 					fmt.Fprintln(p.stderr, "No machine is deleted, because no uninstall created this Job. Pass --no-hooks to helm template.")
 					return nil
 				}
 			}
-			if err := uninstall.Prepare(cmd.Context()); err != nil {
-				return fmt.Errorf("%w\n%s", err, uninstall.Tool.Remedy())
+			if err := hook.Prepare(cmd.Context()); err != nil {
+				return fmt.Errorf("%w\n%s", err, hook.Tool.Remedy())
 			}
 			return nil
 		},
@@ -65,6 +65,6 @@ func newPrepareUninstallCommand(p *process) *cobra.Command {
 		"deleted. Can be repeated")
 	fs.StringVar(&jobName, "job", "", "namespace/name of the Job that runs this command; unless an uninstall created it, nothing is deleted")
 	hideInternalFlags(fs, "job")
-	fs.DurationVar(&uninstall.Timeout, "timeout", 4*time.Minute, "how long to wait until the machines are deleted")
+	fs.DurationVar(&hook.Timeout, "timeout", 4*time.Minute, "how long to wait until the machines are deleted")
 	return cmd
 }

@@ -393,7 +393,7 @@ func TestJoinWaitsForASlotThatIsBeingReleased(t *testing.T) {
 	noError(t, c.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0"}})) // without the pool's label, it blocks the slot
 	c.want(exitSuccess, "", "token", "revoke", "burst-0")
 	out, wait := c.start(t.Context(), newPoolMachine(t).host("join", invitation, "--timeout=1h")...)
-	out.await(t, "retrying for .*being released")
+	out.await(t, "retrying for .*Node of a former host")
 	noError(t, c.api.CoreV1().Nodes().Delete(t.Context(), "burst-0", metav1.DeleteOptions{}))
 	if code := wait(); code != exitSuccess {
 		t.Errorf("exit %d:\n%s", code, out)

@@ -47,8 +47,8 @@
 //   - link/join has the join directory (--join-dir).
 //   - internal/feature/pool/store has a pool's Secret and Leases, pool/download its join lines, and pool/drain the Node annotation
 //     tombolo.dev/defer-daemons-until.
-//   - internal/feature/autoscale has the autoscaler's ConfigMap and its machines' names, and autoscale/selfshutdown a machine's
-//     time without a link and its protection.
+//   - internal/feature/autoscale has its machines' names, autoscale/state the autoscaler's ConfigMap, and autoscale/selfshutdown a
+//     machine's time without a link and its protection.
 //   - internal/feature/upgrade/host has a host upgrade's files, and upgrade/node its Lease and the Node's annotation.
 //   - internal/feature/network/node has the pod CIDR claims, the peer records and the CNI configuration.
 //   - internal/feature/prepull has the pod condition tombolo.dev/WaitingForImages.

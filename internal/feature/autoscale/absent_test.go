@@ -12,6 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
@@ -27,7 +28,7 @@ func absentMachineRig(t *testing.T) *rig {
 	_, err := r.api.CoreV1().Pods("app").Update(t.Context(), pod, metav1.UpdateOptions{})
 	r.must(err)
 	r.eventually("the pod is bound", func() bool { _, pending := r.watches.cluster(); return len(pending) == 0 })
-	r.stepAfter(period)
+	r.stepAfter(decide.Period)
 
 	node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{})
 	r.must(err)
@@ -36,7 +37,7 @@ func absentMachineRig(t *testing.T) *rig {
 	r.must(err)
 	r.eventually("the Node is not Ready", func() bool {
 		c, _ := r.watches.cluster()
-		return !member{node: c.nodes[0]}.ready()
+		return c.Nodes[0].Status.Conditions[0].Status == v1.ConditionUnknown
 	})
 	r.annotateFirstSlot("tombolo.dev/pool-absent", r.firstSlot().Claim.ID)
 	return r
@@ -73,7 +74,7 @@ func TestAbsentMachineIsDeletedBeforeItsSlotIsFreed(t *testing.T) {
 	r := absentMachineRig(t)
 	r.expectAfterSteps("before releaseAfter", time.Minute, true, false)
 	if got := r.firstSlot().Protection; got != poolstore.Protected {
-		t.Errorf("the slot has the protection %q, with which a pod of release 0.10 would release it", got)
+		t.Errorf("the slot has the protection %q, with which a pod of release 0.10 would free it", got)
 	}
 
 	failure := filepath.Join(r.dir, "fail-delete")
@@ -89,85 +90,12 @@ func TestAbsentMachineIsDeletedBeforeItsSlotIsFreed(t *testing.T) {
 func TestMachineWhoseNodeIsReadyBeforeItsLeaseIsUpdatedIsKept(t *testing.T) {
 	r := absentMachineRig(t)
 	r.annotateFirstSlot("tombolo.dev/pool-overdue", r.firstSlot().Address)
-	r.stepAfter(period)
+	r.stepAfter(decide.Period)
 	r.awaitEvent("MachineAbsent", "releaseAfter")
 	node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{})
 	r.must(err)
 	node.Status.Conditions = r.readyNow()
 	_, err = r.api.CoreV1().Nodes().Update(t.Context(), node, metav1.UpdateOptions{})
 	r.must(err)
-	r.expectAfterSteps("after the host's return", shortPeriod, true, false)
-}
-
-// overdueWorld returns a pool whose first machine has been absent for releaseAfter, with a pod that tolerates that.
-func overdueWorld(t *testing.T) (w *world, name string) {
-	w, machines := fleetWorld(t, 3)
-	w.evicts = false
-	machines[0].offline = w.now.Add(1000 * time.Hour)
-	w.run(period)
-	machines[0].overdue = true
-	return w, w.alive()[0]
-}
-
-func TestOverdueMachineIsKeptWithoutProof(t *testing.T) {
-	for name, change := range map[string]func(*world, *vm){
-		"annotation":   func(_ *world, m *vm) { m.protected = true },
-		"volume":       func(_ *world, m *vm) { m.volume = true },
-		"rollout":      func(_ *world, m *vm) { m.awaited = true },
-		"failing list": func(w *world, _ *vm) { w.listFails = true },
-		"pause":        func(w *world, _ *vm) { w.outage = w.now.Add(2 * time.Hour) },
-		"no verification": func(w *world, m *vm) {
-			m.foreign = true
-			w.advance(2 * recentTime)
-			w.restart()
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			w, machine := overdueWorld(t)
-			m := w.vms[machine]
-			change(w, m)
-			w.run(time.Hour)
-			if !m.gone.IsZero() || !m.node {
-				t.Errorf("the machine is %+v\n%s", m, w.stored)
-			}
-		})
-	}
-}
-
-func TestOverdueMachineKeepsItsNodeWhileTheDriverListsIt(t *testing.T) {
-	w, name := overdueWorld(t)
-	m := w.vms[name]
-	w.deleteMisses = true
-	w.run(time.Hour)
-	if w.deletes == 0 || !m.node {
-		t.Fatalf("after %d calls of delete without effect, the machine is %+v", w.deletes, m)
-	}
-	w.deleteMisses = false
-	w.run(5 * time.Minute)
-	w.expect("after the deletion", 3, 0)
-	if m.node || m.gone.IsZero() {
-		t.Errorf("the machine is %+v", m)
-	}
-}
-
-func TestVanishedMachineLosesItsNodeAlthoughDeleteFails(t *testing.T) {
-	w, name := overdueWorld(t)
-	m := w.vms[name]
-	w.deleteFails = true
-	w.run(35 * time.Minute) // the backoff outlasts vanishTime by now
-	w.destroy(m)
-	w.run(vanishTime + time.Minute)
-	if m.node {
-		t.Errorf("the machine still has its Node\n%s", w.stored)
-	}
-}
-
-func TestOverdueMachineThatReturnsBeforeItsDeletionIsKept(t *testing.T) {
-	w, name := overdueWorld(t)
-	m := w.vms[name]
-	w.deleteFails = true
-	w.run(time.Minute)
-	m.offline, w.deleteFails = w.now, false
-	w.run(time.Hour)
-	w.expectCalls("after the return", 3, 0)
+	r.expectAfterSteps("after the host's return", decide.ShortPeriod, true, false)
 }

@@ -14,6 +14,9 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/record"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 const (
@@ -49,49 +52,44 @@ func startEvents(ctx context.Context, o Options) *events {
 	return &events{
 		recorder: broadcaster.NewRecorder(scheme.Scheme, v1.EventSource{Component: "tombolo-autoscaler", Host: o.Pool}),
 		logger:   o.Logger,
-		subject:  stateReference(o.Secret),
+		subject:  state.Reference(o.Secret),
 	}
 }
 
-// stateReference refers to the autoscaler's ConfigMap of the pool with this Secret.
-func stateReference(secret types.NamespacedName) *v1.ObjectReference {
-	return &v1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: secret.Namespace, Name: secret.Name + objectSuffix}
-}
-
-func (e *events) notify(n notice) {
-	if n.kind == v1.EventTypeWarning {
-		e.logger.Warn("Autoscaler warning", "reason", n.reason, "message", n.message)
+func (e *events) notify(kind, reason, message string) {
+	if kind == v1.EventTypeWarning {
+		e.logger.Warn("Autoscaler warning", "reason", reason, "message", message)
 	} else {
-		e.logger.Info("Autoscaler decision", "reason", n.reason, "message", n.message)
+		e.logger.Info("Autoscaler decision", "reason", reason, "message", message)
 	}
-	e.recorder.Event(e.subject, n.kind, n.reason, n.message)
+	e.recorder.Event(e.subject, kind, reason, message)
 }
 
 func (e *events) driverWarning(message string) {
-	e.notify(notice{v1.EventTypeWarning, "DriverWarning", message})
+	e.notify(v1.EventTypeWarning, "DriverWarning", message)
 }
 
 // explain records an event on each Pending pod whose scale-up result is new, with cluster-autoscaler's event reasons.
 // Pods without any event come first.
-func (e *events) explain(now time.Time, verdicts []verdict) {
+func (e *events) explain(now time.Time, verdicts []decide.Verdict) {
 	previous, budget := e.reported, podEventsPerStep
 	e.reported = make(map[types.UID]report, len(verdicts))
 	for _, repeat := range []bool{false, true} {
 		for _, v := range verdicts {
-			last, known := previous[v.pod.UID]
+			last, known := previous[v.Pod.UID]
 			if known != repeat {
 				continue
 			}
-			if budget > 0 && (last.message != v.message || now.Sub(last.at) >= podEventPeriod) {
+			if budget > 0 && (last.message != v.Message || now.Sub(last.at) >= podEventPeriod) {
 				reason := "NotTriggerScaleUp"
-				if v.starting {
+				if v.Starting {
 					reason = "TriggeredScaleUp"
 				}
-				e.recorder.Event(v.pod, v1.EventTypeNormal, reason, v.message)
-				last, known, budget = report{v.message, now}, true, budget-1
+				e.recorder.Event(v.Pod, v1.EventTypeNormal, reason, v.Message)
+				last, known, budget = report{v.Message, now}, true, budget-1
 			}
 			if known {
-				e.reported[v.pod.UID] = last
+				e.reported[v.Pod.UID] = last
 			}
 		}
 	}

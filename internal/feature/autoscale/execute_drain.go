@@ -18,53 +18,46 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
-// annotationCordon marks a cordon that the autoscaler set.
-const annotationCordon = "tombolo.dev/autoscaler-cordon"
-
 // drainTimeout limits each cordon, taint or eviction request. client-go would otherwise keep retrying an eviction that gets a Retry-After.
 const drainTimeout = 10 * time.Second
 
-// drains reports whether the plan changes a Node or evicts a pod.
-func (p plan) drains() bool {
-	return len(p.cordon)+len(p.uncordon)+len(p.taint)+len(p.untaint)+len(p.evict) > 0
-}
-
 // executeDrains changes the cordons and the taints of a plan, and then evicts its pods. A later plan repeats what has failed.
-func (s *scaler) executeDrains(ctx context.Context, p plan) {
+func (s *scaler) executeDrains(ctx context.Context, p decide.Plan) {
 	request := func(do func(context.Context) error) {
 		bounded, cancel := context.WithTimeout(ctx, drainTimeout)
 		defer cancel()
 		s.warn(ctx, do(bounded))
 	}
-	for _, node := range p.untaint {
+	for _, node := range p.Untaint {
 		request(func(ctx context.Context) error {
-			return s.setTaints(ctx, node, slices.DeleteFunc(slices.Clone(node.Spec.Taints), isToBeDeleted))
+			return s.setTaints(ctx, node, slices.DeleteFunc(slices.Clone(node.Spec.Taints), decide.IsToBeDeleted))
 		})
 	}
-	for _, node := range p.taint {
-		taint := v1.Taint{Key: taintToBeDeleted, Value: strconv.FormatInt(s.Clock.Now().Unix(), 10), Effect: v1.TaintEffectNoSchedule}
+	for _, node := range p.Taint {
+		taint := v1.Taint{Key: decide.TaintToBeDeleted, Value: strconv.FormatInt(s.Clock.Now().Unix(), 10), Effect: v1.TaintEffectNoSchedule}
 		request(func(ctx context.Context) error {
 			return s.setTaints(ctx, node, append(slices.Clone(node.Spec.Taints), taint))
 		})
 	}
-	for _, name := range p.cordon {
+	for _, name := range p.Cordon {
 		request(func(ctx context.Context) error {
-			return drain.Node{Client: s.Client, Name: name}.Cordon(ctx, annotationCordon)
+			return drain.Node{Client: s.Client, Name: name}.Cordon(ctx, decide.AnnotationCordon)
 		})
 	}
-	for _, name := range p.uncordon {
+	for _, name := range p.Uncordon {
 		request(func(ctx context.Context) error {
-			return drain.Node{Client: s.Client, Name: name}.Uncordon(ctx, annotationCordon)
+			return drain.Node{Client: s.Client, Name: name}.Uncordon(ctx, decide.AnnotationCordon)
 		})
 	}
 	var group errgroup.Group
 	group.SetLimit(maxCalls)
-	for _, e := range p.evict {
+	for _, e := range p.Evict {
 		group.Go(func() error {
 			request(func(ctx context.Context) error {
 				return s.evict(ctx, e)
@@ -76,24 +69,24 @@ func (s *scaler) executeDrains(ctx context.Context, p plan) {
 }
 
 // evict evicts a pod through the Eviction API, and records a ScaleDown event on it, as cluster-autoscaler does.
-func (s *scaler) evict(ctx context.Context, e eviction) error {
+func (s *scaler) evict(ctx context.Context, e decide.Eviction) error {
 	request := &policyv1.Eviction{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: e.pod.Namespace,
-			Name:      e.pod.Name,
+			Namespace: e.Pod.Namespace,
+			Name:      e.Pod.Name,
 			Labels:    map[string]string{poolstore.LabelPool: s.Pool}, // the chart's admission policy requires this label on evictions
 		},
-		DeleteOptions: metav1.NewPreconditionDeleteOptions(string(e.pod.UID)),
+		DeleteOptions: metav1.NewPreconditionDeleteOptions(string(e.Pod.UID)),
 	}
-	request.DeleteOptions.GracePeriodSeconds = e.graceSeconds
-	err := s.Client.CoreV1().Pods(e.pod.Namespace).EvictV1(ctx, request)
+	request.DeleteOptions.GracePeriodSeconds = e.GraceSeconds
+	err := s.Client.CoreV1().Pods(e.Pod.Namespace).EvictV1(ctx, request)
 	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 		return nil // the pod is gone or replaced
 	}
 	if err != nil {
-		return fmt.Errorf("evicting pod %s: %w", podName(e.pod), apierr.Classify(err))
+		return fmt.Errorf("evicting pod %s: %w", decide.PodName(e.Pod), apierr.Classify(err))
 	}
-	s.events.recorder.Eventf(e.pod, v1.EventTypeNormal, "ScaleDown", "Pool %s evicted this pod to delete node %s", s.Pool, e.pod.Spec.NodeName)
+	s.events.recorder.Eventf(e.Pod, v1.EventTypeNormal, "ScaleDown", "Pool %s evicted this pod to delete node %s", s.Pool, e.Pod.Spec.NodeName)
 	return nil
 }
 

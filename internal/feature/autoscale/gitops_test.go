@@ -39,22 +39,3 @@ func TestAutoscalerCreatesItsLeaseByPUT(t *testing.T) {
 		t.Errorf("the Lease is %+v", lease)
 	}
 }
-
-func TestUninstallIgnoresTheClaimOfALeaseLeftByAShrink(t *testing.T) {
-	r := newRig(t)
-	r.must(r.api.Tracker().Add(&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "state-2", Annotations: map[string]string{
-		"tombolo.dev/pool-claim": `{"version":"1","id":"a-b","machine":"gone"}`,
-	}}}))
-	configMaps := r.api.CoreV1().ConfigMaps("ns")
-	for size, want := range map[string]int{"2": 0, "3": 1} {
-		object, err := configMaps.Get(t.Context(), "state-autoscaler", metav1.GetOptions{})
-		r.must(err)
-		object.Annotations["tombolo.dev/pool-size"] = size
-		_, err = configMaps.Update(t.Context(), object, metav1.UpdateOptions{})
-		r.must(err)
-		machines, _, err := Uninstall{Client: r.api, Clock: r.clock}.poll(t.Context(), r.Secret, uninstallRequest{})
-		if err != nil || len(machines) != want {
-			t.Errorf("with the size %s, the uninstall waits for the machines %q: %v", size, machines, err)
-		}
-	}
-}

@@ -8,14 +8,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
-)
 
-// These are the values of the label "state" of tombolo_autoscaler_machines.
-const (
-	stateBooting  = "booting"
-	stateReady    = "ready"
-	stateNotReady = "not_ready"
-	stateDeleting = "deleting"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 // These are the driver's commands, as values of the metric label "verb".
@@ -24,8 +19,6 @@ const (
 	verbDelete = "delete"
 	verbList   = "list"
 )
-
-var machineStates = []string{stateBooting, stateReady, stateNotReady, stateDeleting}
 
 type metrics struct {
 	machines, paused, stranded *prometheus.GaugeVec
@@ -36,7 +29,7 @@ type metrics struct {
 	total   int
 	counted time.Time
 	// named holds the machines that currently have a series in tombolo_autoscaler_stranded_machine.
-	named map[string]strandCause
+	named map[string]decide.StrandCause
 }
 
 // newMetrics registers the autoscaler's metrics. registerer may be nil.
@@ -81,15 +74,15 @@ func newMetrics(registerer prometheus.Registerer, pool string, maxMachines int) 
 func (m *metrics) countMachines(now time.Time, byState map[string]int) {
 	m.seconds.Add(float64(m.total) * max(now.Sub(m.counted), 0).Seconds())
 	m.total, m.counted = 0, now
-	for _, state := range machineStates {
+	for _, state := range decide.MachineStates {
 		m.machines.WithLabelValues(state).Set(float64(byState[state]))
 		m.total += byState[state]
 	}
 }
 
 // setPause sets the gauge that shows why scaling is paused. current is empty if scaling is not paused.
-func (m *metrics) setPause(current pauseCause) {
-	for _, cause := range []pauseCause{hostsAbsent, nodesNotReady} {
+func (m *metrics) setPause(current state.PauseCause) {
+	for _, cause := range []state.PauseCause{state.HostsAbsent, state.NodesNotReady} {
 		value := 0.0
 		if cause == current {
 			value = 1
@@ -100,7 +93,7 @@ func (m *metrics) setPause(current pauseCause) {
 
 // setStranded updates the gauge of the unused machines that cannot be deleted. It changes only the series that differ, because a scrape
 // during a reset would restart the alert's timer.
-func (m *metrics) setStranded(machines map[string]strandCause) {
+func (m *metrics) setStranded(machines map[string]decide.StrandCause) {
 	for name, cause := range m.named {
 		if machines[name] != cause {
 			m.stranded.DeleteLabelValues(name, string(cause))

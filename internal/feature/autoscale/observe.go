@@ -16,6 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
@@ -37,23 +39,23 @@ func (s *scaler) tokenID(machine string) string {
 
 // observe reads the inputs of a scaling decision from the driver, the pools and the cluster. The caller must have read
 // the stored state first.
-func (s *scaler) observe(ctx context.Context, stored state) (observation, error) {
-	o := observation{state: stored, results: s.results, verification: s.verification, listedAt: s.Clock.Now()}
+func (s *scaler) observe(ctx context.Context, stored state.State) (decide.Observation, error) {
+	o := decide.Observation{State: stored, Results: s.results, Verification: s.verification, ListedAt: s.Clock.Now()}
 	names, stopped, err := s.driver.List(ctx)
 	if s.recordCall(ctx, verbList, err) {
-		o.stopped = stopped
-		o.listed = map[string]bool{}
+		o.Stopped = stopped
+		o.Listed = map[string]bool{}
 		for _, name := range names {
 			if strings.HasPrefix(name, s.machineName("")) {
-				o.listed[name] = true
+				o.Listed[name] = true
 			}
 		}
 	}
-	o.now = s.Clock.Now()
+	o.Now = s.Clock.Now()
 	for range maxCalls {
 		id := make([]byte, tokenIDBytes)
 		_, _ = rand.Read(id) // crypto/rand.Read never fails
-		o.newNames = append(o.newNames, s.machineName(hex.EncodeToString(id)))
+		o.NewNames = append(o.NewNames, s.machineName(hex.EncodeToString(id)))
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
@@ -61,23 +63,23 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 	if err != nil {
 		return o, err
 	}
-	o.order, err = s.observeOrder(ctx)
+	o.Order, err = s.observeOrder(ctx)
 	if err != nil {
 		return o, err
 	}
 	s.observeCluster(&o, owners)
 	if s.SpareSlots > 0 {
 		// Without this observation, the step treats the replicas as fixed, so idle machines are still deleted.
-		o.slots, err = s.observeSlots(ctx, slots, o.cluster.nodes)
+		o.Slots, err = s.observeSlots(ctx, slots, o.Cluster.Nodes)
 		s.warn(ctx, err)
 	}
 	for name, m := range stored.Machines {
-		if view := o.members[name]; m.Phase != running && view.nodeName != "" {
-			view.node, view.pods, err = s.readNode(ctx, view.nodeName)
+		if view := o.Members[name]; m.Phase != state.Running && view.NodeName != "" {
+			view.Node, view.Pods, err = s.readNode(ctx, view.NodeName)
 			if err != nil {
 				return o, err
 			}
-			o.members[name] = view
+			o.Members[name] = view
 		}
 	}
 	return o, nil
@@ -85,7 +87,7 @@ func (s *scaler) observe(ctx context.Context, stored state) (observation, error)
 
 // observePool reads the pool's join tokens and slot claims into o. It returns the slots, and the machine name for each Node whose
 // claim identifies its host.
-func (s *scaler) observePool(ctx context.Context, o *observation) (_ []poolstore.Slot, owners map[string]string, _ error) {
+func (s *scaler) observePool(ctx context.Context, o *decide.Observation) (_ []poolstore.Slot, owners map[string]string, _ error) {
 	freed, err := s.store.FreedTokens(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -94,80 +96,80 @@ func (s *scaler) observePool(ctx context.Context, o *observation) (_ []poolstore
 	if err != nil {
 		return nil, nil, err
 	}
-	o.members, owners = map[string]member{}, map[string]string{}
+	o.Members, owners = map[string]decide.Member{}, map[string]string{}
 	for id := range freed {
-		o.members[s.machineName(id)] = member{freed: true}
+		o.Members[s.machineName(id)] = decide.Member{Freed: true}
 	}
 	winners := map[string][][]byte{}
 	for _, t := range tokens {
 		if name := s.machineName(t.ID); t.Machine() == name {
-			o.members[name], winners[name] = member{token: true, used: len(t.Limit.Keys) > 0, freed: freed[t.ID]}, t.Limit.Keys
+			o.Members[name], winners[name] = decide.Member{Token: true, Used: len(t.Limit.Keys) > 0, Freed: freed[t.ID]}, t.Limit.Keys
 		}
 	}
 	for _, slot := range slots {
 		c := slot.Claim
-		o.countSlot(s.Pool, slot)
+		countSlot(o, s.Pool, slot)
 		if c == nil || c.ID == "" || c.Lost || c.Freed != "" {
 			continue
 		}
 		name := s.machineName(c.Token)
 		if c.Machine != "" && c.Machine != name {
-			o.otherTag = strings.TrimSuffix(c.Machine, "-"+c.Token)
+			o.OtherTag = strings.TrimSuffix(c.Machine, "-"+c.Token)
 		}
-		view := o.members[name]
-		view.claims = append(view.claims, claim{
-			slot: slot.Index, id: c.ID, absent: slot.Absent, protection: slot.Protection, machine: slot.Machine,
+		view := o.Members[name]
+		view.Claims = append(view.Claims, decide.Claim{
+			Slot: slot.Index, ID: c.ID, Absent: slot.Absent, Protection: slot.Protection, Machine: slot.Machine,
 		})
-		view.named = view.named || c.Machine == name
+		view.Named = view.Named || c.Machine == name
 		// If two hosts raced for the join token, the machine's Node is that of the host whose key the token recorded. The first claim needs no
 		// matching key, because a restored claim may have a renewed one.
-		if len(view.claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
-			view.absent, view.awaited, view.nodeName = slot.Absent, slot.Awaited, poolstore.NodeName(s.Pool, slot.Index)
-			view.wasConnected, view.overdue = slot.Witnessed, slot.Overdue
+		if len(view.Claims) == 1 || slices.ContainsFunc(winners[name], func(key []byte) bool { return slices.Equal(key, c.Key) }) {
+			view.Absent, view.Awaited, view.NodeName = slot.Absent, slot.Awaited, poolstore.NodeName(s.Pool, slot.Index)
+			view.WasConnected, view.Overdue = slot.Witnessed, slot.Overdue
 		}
-		o.members[name], owners[poolstore.NodeName(s.Pool, slot.Index)] = view, name
+		o.Members[name], owners[poolstore.NodeName(s.Pool, slot.Index)] = view, name
 	}
 	return slots, owners, nil
 }
 
 // countSlot records whether a pool slot is free for a new host, and whether a local volume still refers to it.
-func (o *observation) countSlot(pool string, slot poolstore.Slot) {
+func countSlot(o *decide.Observation, pool string, slot poolstore.Slot) {
 	if slot.Kept() {
-		o.kept = append(o.kept, slot.Index)
+		o.Kept = append(o.Kept, slot.Index)
 	}
 	if !slot.Claimable() {
 		return
 	}
-	o.freeSlots++
+	o.FreeSlots++
 	if slot.Volume != "" {
-		o.reusable = append(o.reusable, poolstore.NodeName(pool, slot.Index))
+		o.Reusable = append(o.Reusable, poolstore.NodeName(pool, slot.Index))
 	}
 }
 
-func (s *scaler) observeCluster(o *observation, owners map[string]string) {
-	o.daemons = typedwatch.Cached[*v1.Pod](s.watches.daemonSets)
-	o.cluster, o.pending = s.watches.cluster()
+func (s *scaler) observeCluster(o *decide.Observation, owners map[string]string) {
+	o.Daemons = typedwatch.Cached[*v1.Pod](s.watches.daemonSets)
+	o.Cluster, o.Pending = s.watches.cluster()
 	nodes, pods := map[string]*v1.Node{}, map[string][]*v1.Pod{}
 	inPool := labels.SelectorFromValidatedSet(poolstore.NodeLabels(s.Pool, s.Secret))
-	for _, node := range o.cluster.nodes {
+	for _, node := range o.Cluster.Nodes {
 		if !inPool.Matches(labels.Set(node.Labels)) {
 			continue
 		}
 		nodes[node.Name] = node
-		if metav1.HasAnnotation(node.ObjectMeta, annotationCordon) {
-			o.cordoned = append(o.cordoned, node.Name)
+		if metav1.HasAnnotation(node.ObjectMeta, decide.AnnotationCordon) {
+			o.Cordoned = append(o.Cordoned, node.Name)
 		}
 	}
-	for _, pod := range o.cluster.pods {
+	for _, pod := range o.Cluster.Pods {
 		if node := pod.Spec.NodeName; nodes[node] != nil || owners[node] != "" {
 			pods[node] = append(pods[node], pod)
-			o.podsOnUnclaimedNode = o.podsOnUnclaimedNode || owners[node] == "" && drain.IsWorkload(pod) && pod.DeletionTimestamp == nil
+			o.PodsOnUnclaimedNode = o.PodsOnUnclaimedNode || owners[node] == "" && drain.IsWorkload(pod) && pod.DeletionTimestamp == nil
 		}
 	}
-	for name, view := range o.members {
-		view.node, view.pods, view.lastBusy = nodes[view.nodeName], pods[view.nodeName], s.watches.busyAt(view.nodeName)
-		view.ended = s.watches.ended.on(view.node)
-		o.members[name] = view
+	for name, view := range o.Members {
+		view.Node, view.Pods, view.LastBusy = nodes[view.NodeName], pods[view.NodeName], s.watches.busyAt(view.NodeName)
+		view.Ended = s.watches.ended.on(view.Node)
+		o.Members[name] = view
 	}
 }
 

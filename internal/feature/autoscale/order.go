@@ -4,127 +4,83 @@
 package autoscale
 
 import (
-	"hash/fnv"
-	"slices"
-	"time"
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
 
-	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
-const (
-	offerVersion = "1"
-	// maxOfferPods limits each list of pods that is published for the other pools, to stay below the size limit of annotations.
-	maxOfferPods = 8000
-	// restartTime is how long a preferred pool's autoscaler may be down, or take to start, before the next pool scales up in its place.
-	restartTime = 45 * time.Second
-)
+// annotationOffer, on the autoscaler's ConfigMap, shows other pools which pods this one serves. It is separate from the stored state,
+// because it is also updated when the driver's list fails, which must not change the state.
+const annotationOffer = "tombolo.dev/autoscaler-offer"
 
-// offer reports to the autoscalers of the other pools which pending pods this one serves. It is only a hint: its loss costs at most a
-// second machine for a pod, which is deleted as idle.
-type offer struct {
-	Version string `json:"version"`
-	Pool    string `json:"pool"`
-	// Until is when this announcement expires. A working autoscaler publishes the next one before then.
-	Until time.Time `json:"until"`
-	// Starting has the pods for which a machine boots, and Declined those that get none. Both are sorted.
-	Starting []podKey `json:"starting,omitempty"`
-	Declined []podKey `json:"declined,omitempty"`
-	// DeclinesRest means that the pool declines every pod that is not in Starting. It replaces Declined if that list would be too long.
-	DeclinesRest bool `json:"declinesRest,omitempty"`
-}
-
-// podKey is a hash of a pod's UID.
-type podKey uint32
-
-func keyOf(pod *v1.Pod) podKey {
-	hash := fnv.New32a()
-	hash.Write([]byte(pod.UID))
-	return podKey(hash.Sum32())
-}
-
-func listsPod(keys []podKey, pod *v1.Pod) bool {
-	_, found := slices.BinarySearch(keys, keyOf(pod))
-	return found
-}
-
-// order holds the other autoscaled pools in order of preference, with the pods that each serves. It is zero if there is no other pool.
-type order struct {
-	// before holds the pools that are preferred to this one, and after those that are less preferred.
-	before, after []peer
-	// own is what this pool last published about the pods that it serves. since is when this process first read what the other pools publish.
-	own   offer
-	since time.Time
-}
-
-type peer struct {
-	// offer lists the Pending pods that the other pool serves or declines. Only its field Pool is set if that pool has published nothing.
-	offer offer
-	// renewed is when the pool's autoscaler last renewed its Lease.
-	renewed time.Time
-}
-
-// turn states whether this pool or another one may scale up for a pod. Pods with a lower value are packed first, so that no other pod
-// displaces them onto a new machine.
-type turn int
-
-const (
-	// turnKept means that a machine of this pool is already booting for the pod.
-	turnKept turn = iota
-	turnOpen
-	// turnNotYet means that a preferred pool has not declined the pod yet. The pod may use this pool's free capacity, but starts no machine.
-	turnNotYet
-	// turnTaken means that a machine of another pool is booting for the pod.
-	turnTaken
-)
-
-// turnFor returns whether this pool may scale up for a pod, and the name of the pool that takes precedence, or "".
-func (o order) turnFor(pod *v1.Pod, now time.Time) (_ turn, other string) {
-	kept := listsPod(o.own.Starting, pod)
-	for i, p := range slices.Concat(o.before, o.after) {
-		// If two pools have started a machine for the pod, the preferred one keeps the pod.
-		if now.Before(p.offer.Until) && listsPod(p.offer.Starting, pod) && (i < len(o.before) || !kept) {
-			return turnTaken, p.offer.Pool
+// observeOrder reads which Pending pods each pool in --pool-order serves. A pool whose ConfigMap or Lease is missing or
+// forbidden counts as having no autoscaler.
+func (s *scaler) observeOrder(ctx context.Context) (o decide.Order, err error) {
+	if s.orderSince.IsZero() {
+		s.orderSince = s.Clock.Now()
+	}
+	o.Since = s.orderSince
+	side := &o.Before
+	for _, secret := range s.PoolOrder {
+		p, err := s.readPeer(ctx, secret)
+		if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
+			s.warn(ctx, fmt.Errorf("ignoring the pool of the Secret %s in --pool-order: %w", secret, err))
+		} else if err != nil {
+			return o, fmt.Errorf("reading the offer of the pool of the Secret %s: %w", secret, apierr.Classify(err))
+		}
+		if secret == s.Secret.Name {
+			o.Own, side = p.Offer, &o.After
+		} else {
+			*side = append(*side, p)
 		}
 	}
-	for _, p := range o.before {
-		works := now.Before(p.offer.Until) && now.Before(p.renewed.Add(restartTime))
-		declined := p.offer.DeclinesRest || listsPod(p.offer.Declined, pod)
-		if other == "" && !declined && (works || now.Before(o.since.Add(restartTime))) {
-			other = p.offer.Pool
-		}
-	}
-	switch {
-	case kept:
-		return turnKept, other
-	case other != "":
-		return turnNotYet, other
-	}
-	return turnOpen, ""
+	return o, nil
 }
 
-// makeOffer returns, for the other pools, which Pending pods this pool starts a machine for and which it declines. The
-// result is zero if there is no other pool.
-func makeOffer(in *snapshot, machines *machineSet, verdicts []verdict) offer {
-	if len(in.order.before)+len(in.order.after) == 0 {
-		return offer{}
+func (s *scaler) readPeer(ctx context.Context, secret string) (decide.Peer, error) {
+	p := decide.Peer{Offer: decide.Offer{Pool: secret}}
+	object, err := s.Client.CoreV1().ConfigMaps(s.Secret.Namespace).Get(ctx, secret+inventory.ObjectSuffix, metav1.GetOptions{})
+	if err != nil {
+		return p, err
 	}
-	// The expiry allows for two driver calls, create and list, before the next publication. Rounding it limits otherwise
-	// identical writes to one a minute.
-	o := offer{Version: offerVersion, Pool: in.Pool, Until: in.now.Truncate(time.Minute).Add(2*time.Minute + 2*in.DriverTimeout).UTC()}
-	for _, v := range verdicts {
-		switch {
-		case v.starting || in.listed == nil && listsPod(in.order.own.Starting, v.pod) && machines.anyBoots():
-			o.Starting = append(o.Starting, keyOf(v.pod))
-		case !v.deferred:
-			o.Declined = append(o.Declined, keyOf(v.pod))
-		}
+	var stored decide.Offer
+	if json.Unmarshal([]byte(object.Annotations[annotationOffer]), &stored) == nil && stored.Version == decide.OfferVersion {
+		p.Offer = stored
 	}
-	o.Starting = o.Starting[:min(len(o.Starting), maxOfferPods)]
-	if len(o.Declined) > maxOfferPods {
-		o.Declined = nil
-		o.DeclinesRest = true
+	lease, err := s.Client.CoordinationV1().Leases(s.Secret.Namespace).Get(ctx, secret+inventory.ObjectSuffix, metav1.GetOptions{})
+	if err == nil && lease.Spec.RenewTime != nil {
+		p.Renewed = lease.Spec.RenewTime.Time
 	}
-	slices.Sort(o.Starting)
-	slices.Sort(o.Declined)
-	return o
+	return p, err
+}
+
+// publishOffer annotates the ConfigMap with the pods that this pool serves and declines, unless next is empty or equals last.
+func (s *scaler) publishOffer(ctx context.Context, last, next decide.Offer) error {
+	if next.Version == "" || reflect.DeepEqual(last, next) {
+		return nil
+	}
+	text, err := json.Marshal(next)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	configMaps := s.Client.CoreV1().ConfigMaps(s.Secret.Namespace)
+	object, err := configMaps.Get(ctx, s.Secret.Name+inventory.ObjectSuffix, metav1.GetOptions{})
+	if err == nil {
+		metav1.SetMetaDataAnnotation(&object.ObjectMeta, annotationOffer, string(text))
+		_, err = configMaps.Update(ctx, object, metav1.UpdateOptions{})
+	}
+	if err != nil {
+		return fmt.Errorf("publishing the pool's offer to the other pools: %w", apierr.Classify(err))
+	}
+	return nil
 }

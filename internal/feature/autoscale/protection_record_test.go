@@ -23,7 +23,7 @@ func TestSlotStatesTheProtectionOfItsMachine(t *testing.T) {
 	r.eventually("the machine is protected", func() bool {
 		r.stepAfter(0)
 		stored, _, err := r.readState(t.Context())
-		return err == nil && stored.Machines[r.machines()[0]].protected()
+		return err == nil && stored.Machines[r.machines()[0]].Protected()
 	})
 	requireAfterAStep := func(when, reason string) {
 		t.Helper()

@@ -13,6 +13,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 // readRelease03 returns a file that the code of release 0.3 wrote. These files must never be regenerated.
@@ -32,14 +35,14 @@ func (r *rig) setConfigMap(data map[string]string) {
 
 func TestRelease03StateKeepsEveryField(t *testing.T) {
 	r := newRig(t)
-	r.setConfigMap(map[string]string{stateKey: string(r.readRelease03("state.json"))})
+	r.setConfigMap(map[string]string{inventory.StateKey: string(r.readRelease03("state.json"))})
 	got, _, err := r.readState(t.Context())
 	r.must(err)
 	at := func(minute int) time.Time { return time.Date(2026, 12, 1, 0, minute, 0, 0, time.UTC) }
-	want := state{Version: stateVersion, Create: retry{2, at(12)}, Groups: map[string]retry{"g": {3, at(13)}}, Machines: map[string]machine{
-		"a": {Phase: running, Created: at(1), Appears: at(2), Ready: at(3), Settled: true, Missing: at(4), Unclaimed: at(5), NotReady: at(6)},
-		"b": {Phase: draining, Created: at(7), Idle: at(8), Cordoned: at(9)},
-		"c": {Phase: deleting, Created: at(10), Unlisted: true, Deleted: true, Delete: retry{1, at(11)}},
+	want := state.State{Version: inventory.StateVersion, Create: state.Retry{2, at(12)}, Groups: map[string]state.Retry{"g": {3, at(13)}}, Machines: map[string]state.Machine{
+		"a": {Phase: state.Running, Created: at(1), Appears: at(2), Ready: at(3), Settled: true, Missing: at(4), Unclaimed: at(5), NotReady: at(6)},
+		"b": {Phase: state.Draining, Created: at(7), Idle: at(8), Cordoned: at(9)},
+		"c": {Phase: state.Deleting, Created: at(10), Unlisted: true, Deleted: true, Delete: state.Retry{1, at(11)}},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("state (-want +got):\n%s", diff)
@@ -55,7 +58,7 @@ func TestRelease04StateKeepsEveryField(t *testing.T) {
 func TestRelease05StateKeepsEveryField(t *testing.T) {
 	got := requireLosslessState(t, "testdata/release-0.5/state.json")
 	for name, want := range map[string]bool{"annotated": true, "with-volumes": true, "faulty": false} {
-		if m, ok := got.Machines[name]; !ok || m.protected() != want {
+		if m, ok := got.Machines[name]; !ok || m.Protected() != want {
 			t.Errorf("machine %s is %+v, want protected = %t", name, m, want)
 		}
 	}
@@ -69,23 +72,23 @@ func TestRelease05UninstallRequestKeepsEveryField(t *testing.T) {
 	object := &v1.ConfigMap{}
 	r.must(json.Unmarshal(stored, &object.Annotations))
 	now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
-	want := &uninstallRequest{Version: uninstallVersion, Expires: now.Add(time.Minute), Response: &uninstallResponse{
+	want := &state.UninstallRequest{Version: state.UninstallVersion, Expires: now.Add(time.Minute), Response: &state.UninstallResponse{
 		Blockers:  []string{"machine a (node burst-0) runs the pod ns/web"},
 		Removable: 2,
 		Deleted:   []string{"b"},
 	}}
-	if diff := cmp.Diff(want, uninstallRequestOf(object, now)); diff != "" {
+	if diff := cmp.Diff(want, state.UninstallRequestOf(object, now)); diff != "" {
 		t.Errorf("request (-want +got):\n%s", diff)
 	}
 }
 
 // requireLosslessState returns the state in a file, and checks that rewriting it changes no field.
-func requireLosslessState(t *testing.T, file string) state {
+func requireLosslessState(t *testing.T, file string) state.State {
 	t.Helper()
 	r := newRig(t)
 	stored, err := os.ReadFile(file)
 	r.must(err)
-	r.setConfigMap(map[string]string{stateKey: string(stored)})
+	r.setConfigMap(map[string]string{inventory.StateKey: string(stored)})
 	read, _, err := r.readState(t.Context())
 	r.must(err)
 	rewritten, err := json.Marshal(read)

@@ -23,7 +23,10 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/driver"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -33,7 +36,7 @@ const apiTimeout = 30 * time.Second
 
 // Options configure Run. DriverPool, Endpoint, InstallFlags and Registerer are optional.
 type Options struct {
-	Policy
+	decide.Policy
 	Secret types.NamespacedName
 	// Driver is the path of the driver's executable.
 	Driver string
@@ -64,11 +67,11 @@ type scaler struct {
 	metrics *metrics
 	// clusterTag is the default tag of the pool's machines, which is derived from this cluster's identity.
 	clusterTag   string
-	verification verification
+	verification decide.Verification
 	// deployment is the UID of the autoscaler's Deployment. It is empty if there is none.
 	deployment types.UID
 	// results holds the outcomes of driver calls until a stored state reflects them.
-	results map[string]result
+	results map[string]decide.Result
 	// orderSince is when this leader first read which pods the other pools serve.
 	orderSince time.Time
 	// leasesMissing is the time since which a slot has had no Lease.
@@ -84,7 +87,7 @@ func Run(ctx context.Context, o Options) error {
 	elected, done := make(chan context.Context, 1), make(chan struct{})
 	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 		Lock: &resourcelock.LeaseLock{
-			LeaseMeta:  metav1.ObjectMeta{Namespace: o.Secret.Namespace, Name: o.Secret.Name + objectSuffix},
+			LeaseMeta:  metav1.ObjectMeta{Namespace: o.Secret.Namespace, Name: o.Secret.Name + inventory.ObjectSuffix},
 			Client:     electionClient{client: o.Client, clock: o.Clock, started: o.Clock.Now()},
 			LockConfig: resourcelock.ResourceLockConfig{Identity: o.Hostname + "_" + rand.Text()},
 		},
@@ -113,7 +116,7 @@ func Run(ctx context.Context, o Options) error {
 		return ctx.Err()
 	}
 	if err == nil || errors.Is(err, context.Canceled) {
-		err = fmt.Errorf("lost the leader's Lease %s%s", o.Secret, objectSuffix)
+		err = fmt.Errorf("lost the leader's Lease %s%s", o.Secret, inventory.ObjectSuffix)
 	}
 	return err
 }
@@ -131,10 +134,10 @@ func (s *scaler) lead(ctx context.Context) error {
 	for {
 		next, err := s.step(ctx)
 		s.warn(ctx, err)
-		if !backoff.Sleep(ctx, s.Clock, shortPeriod) {
+		if !backoff.Sleep(ctx, s.Clock, decide.ShortPeriod) {
 			return context.Cause(ctx)
 		}
-		timer := s.Clock.NewTimer(next - shortPeriod)
+		timer := s.Clock.NewTimer(next - decide.ShortPeriod)
 		select {
 		case <-timer.C():
 		case <-s.watches.wake:
@@ -151,13 +154,14 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup, stop contex
 	if err != nil {
 		return fmt.Errorf("reading the namespace kube-system, whose UID identifies the cluster: %w", apierr.Classify(err))
 	}
-	deployment, err := s.Client.AppsV1().Deployments(s.Secret.Namespace).Get(reading, s.Secret.Name+objectSuffix, metav1.GetOptions{})
+	name := s.Secret.Name + inventory.ObjectSuffix
+	deployment, err := s.Client.AppsV1().Deployments(s.Secret.Namespace).Get(reading, name, metav1.GetOptions{})
 	if err == nil {
 		s.deployment = deployment.UID
 	} else if !apierrors.IsNotFound(err) {
 		return fmt.Errorf("reading the autoscaler's Deployment: %w", apierr.Classify(err))
 	}
-	s.clusterTag, s.verification = driverPool(s.Pool, s.Secret, cluster.UID), verification{since: s.Clock.Now()}
+	s.clusterTag, s.verification = driverPool(s.Pool, s.Secret, cluster.UID), decide.Verification{Since: s.Clock.Now()}
 	s.driver = driver.Driver{Path: s.Driver, Pool: cmp.Or(s.DriverPool, s.clusterTag), Timeout: s.DriverTimeout}
 	s.store, s.events = poolstore.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
 	s.driver.DeleteOnShutdown = s.ShutdownAfter > 0
@@ -177,49 +181,49 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		s.events.subject.UID = object.UID
 	}
 	if err != nil {
-		return period, err
+		return decide.Period, err
 	}
 	o, err := s.observe(ctx, stored)
 	if err != nil {
-		return period, err
+		return decide.Period, err
 	}
 	if s.deployment != "" {
-		o.installation = installation{ConfigMap: object.UID, Deployment: s.deployment}
+		o.Installation = state.Installation{ConfigMap: object.UID, Deployment: s.deployment}
 	}
 	if err := s.checkTag(ctx, object, &o); err != nil {
-		o.listed = nil
-		s.executeSlots(ctx, o, decide(s.Policy, o))
-		return period, err
+		o.Listed = nil
+		s.executeSlots(ctx, o, decide.Scaling(s.Policy, o))
+		return decide.Period, err
 	}
-	p, responded := decideOn(object, s.Policy, o)
-	s.verification = p.verification
-	if o.listed == nil { // the driver's list failed, so the plan only explains why pods wait, and gives each host its pod
+	p, responded := decide.ScalingOrUninstall(object, s.Policy, o)
+	s.verification = p.Verification
+	if o.Listed == nil { // the driver's list failed, so the plan only explains why pods wait, and gives each host its pod
 		s.executeSlots(ctx, o, p)
-		s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))
-		s.report(o.now, p)
-		return p.next, nil
+		s.warn(ctx, s.publishOffer(ctx, o.Order.Own, p.Offer))
+		s.report(o.Now, p)
+		return p.Next, nil
 	}
-	if err := s.writeState(ctx, object, p.state, responded || len(p.remove)+len(p.fence)+len(p.free) > 0 || p.drains()); err != nil {
-		return period, err
+	if err := s.writeState(ctx, object, p.State, responded || len(p.Remove)+len(p.Fence)+len(p.Free) > 0 || p.Drains()); err != nil {
+		return decide.Period, err
 	}
-	s.warn(ctx, s.publishOffer(ctx, o.order.own, p.offer))
-	s.report(o.now, p)
-	s.metrics.lastSuccess.Set(float64(o.now.Unix()))
+	s.warn(ctx, s.publishOffer(ctx, o.Order.Own, p.Offer))
+	s.report(o.Now, p)
+	s.metrics.lastSuccess.Set(float64(o.Now.Unix()))
 	s.results = s.execute(ctx, o, p)
-	return p.next, nil
+	return p.Next, nil
 }
 
 // report publishes the metrics and the events of a plan.
-func (s *scaler) report(now time.Time, p plan) {
-	s.metrics.countMachines(now, p.counts)
-	s.metrics.setPause(p.state.Pause.Cause)
-	if p.stranded != nil {
-		s.metrics.setStranded(p.stranded)
+func (s *scaler) report(now time.Time, p decide.Plan) {
+	s.metrics.countMachines(now, p.Counts)
+	s.metrics.setPause(p.State.Pause.Cause)
+	if p.Stranded != nil {
+		s.metrics.setStranded(p.Stranded)
 	}
-	s.metrics.joinFailures.Add(float64(p.joinFailures))
-	s.metrics.driverErrors.WithLabelValues(verbList).Add(float64(p.listErrors))
-	for _, n := range p.notices {
-		s.events.notify(n)
+	s.metrics.joinFailures.Add(float64(p.JoinFailures))
+	s.metrics.driverErrors.WithLabelValues(verbList).Add(float64(p.ListErrors))
+	for _, n := range p.Notices {
+		s.events.notify(n.Kind, n.Reason, n.Message)
 	}
-	s.events.explain(now, p.verdicts)
+	s.events.explain(now, p.Verdicts)
 }

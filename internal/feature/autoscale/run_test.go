@@ -21,7 +21,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
-	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -34,10 +33,20 @@ import (
 	"k8s.io/client-go/tools/record"
 	testingclock "k8s.io/utils/clock/testing"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+)
+
+// These are waiting times of the packages decide and uninstall, which the tests let pass.
+const (
+	bindTime         = 4 * time.Second
+	restartTime      = 45 * time.Second
+	maxDeleteBackoff = 15 * time.Minute
+	uninstallHold    = time.Minute
 )
 
 // fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb fail, and print the
@@ -234,7 +243,7 @@ func TestStepsCreateAndRemoveOnlyTheirOwnMachine(t *testing.T) {
 	r.eventually("the pod is gone", func() bool { return len(r.watches.pods.GetStore().List()) == 0 })
 	r.stepAfter(0)
 	r.stepAfter(time.Hour)
-	if ready, seconds := valueOf(r.metrics.machines.WithLabelValues(stateReady)), valueOf(r.metrics.seconds); ready != 1 || seconds != 3600 {
+	if ready, seconds := valueOf(r.metrics.machines.WithLabelValues("ready")), valueOf(r.metrics.seconds); ready != 1 || seconds != 3600 {
 		t.Errorf("%v machines are ready after %v machine-seconds", ready, seconds)
 	}
 	if node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{}); err != nil || !node.Spec.Unschedulable {
@@ -294,12 +303,12 @@ func TestUnlistedMachineIsAListError(t *testing.T) {
 	r := newRig(t).started()
 	_, object, err := r.readState(t.Context())
 	r.must(err)
-	unlisted := map[string]machine{r.machineName("a"): {Phase: deleting, Unlisted: true}}
-	r.must(r.writeState(t.Context(), object, state{Version: stateVersion, Machines: unlisted}, false))
+	unlisted := map[string]state.Machine{r.machineName("a"): {Phase: state.Deleting, Unlisted: true}}
+	r.must(r.writeState(t.Context(), object, state.State{Version: inventory.StateVersion, Machines: unlisted}, false))
 	r.must(os.WriteFile(filepath.Join(r.dir, "fail-delete"), nil, 0o644))
 	r.stepAfter(0)
 	r.stepAfter(0)
-	r.awaitEvent(reasonListIncomplete, "remove the key state")
+	r.awaitEvent("DriverListIncomplete", "remove the key state")
 	if lists, deletes := valueOf(r.metrics.driverErrors.WithLabelValues(verbList)), valueOf(r.metrics.driverErrors.WithLabelValues(verbDelete)); lists != 2 || deletes != 1 {
 		t.Errorf("list has %v errors and delete %v, want 2 and 1", lists, deletes)
 	}
@@ -316,7 +325,7 @@ func TestStepWithoutAStoredStateHasNoEffect(t *testing.T) {
 		},
 		"newer release": func(r *rig) {
 			_, err := r.api.CoreV1().ConfigMaps("ns").Update(t.Context(), &v1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Name: "state-autoscaler"}, Data: map[string]string{stateKey: `{"version":"2"}`},
+				ObjectMeta: metav1.ObjectMeta{Name: "state-autoscaler"}, Data: map[string]string{inventory.StateKey: `{"version":"2"}`},
 			}, metav1.UpdateOptions{})
 			r.must(err)
 		},
@@ -349,25 +358,15 @@ func TestRunLeadsAndGivesUpTheLease(t *testing.T) {
 func TestPodEventsAreRateLimitedAndNotRepeated(t *testing.T) {
 	recorder := record.NewFakeRecorder(1000)
 	e := &events{recorder: recorder}
-	var verdicts []verdict
+	var verdicts []decide.Verdict
 	for i := range podEventsPerStep + 10 {
-		verdicts = append(verdicts, verdict{pod: pendingPod(fmt.Sprint(i), "1", epoch), message: "why"})
+		verdicts = append(verdicts, decide.Verdict{Pod: pendingPod(fmt.Sprint(i), "1", epoch), Message: "why"})
 	}
 	for _, want := range []int{podEventsPerStep, len(verdicts), len(verdicts)} {
 		e.explain(epoch, verdicts)
 		if len(recorder.Events) != want {
 			t.Errorf("%d events, want %d", len(recorder.Events), want)
 		}
-	}
-}
-
-func TestDaemonSetRequestsDefaultToLimits(t *testing.T) {
-	set := &appsv1.DaemonSet{}
-	set.Spec.Template.Spec.Containers = []v1.Container{{Resources: v1.ResourceRequirements{
-		Limits: resources("cpu", "2", "memory", "1Gi"), Requests: resources("cpu", "1"),
-	}}}
-	if got := fit.Requests(strip(set).(*v1.Pod)); got.Cpu().String() != "1" || got.Memory().String() != "1Gi" {
-		t.Errorf("requests = %v", got)
 	}
 }
 

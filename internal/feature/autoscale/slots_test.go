@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/util/chartlease"
 )
 
@@ -73,7 +74,7 @@ func TestScalingYieldsToAConcurrentScaleToZero(t *testing.T) {
 	r := newRig(t)
 	replicas := r.withSlots(map[string]string{})
 	*replicas = 0
-	r.must(r.scaleSlots(t.Context(), observation{slots: &slotSupply{size: 4, replicas: 2}}, plan{replicas: 3}))
+	r.must(r.scaleSlots(t.Context(), decide.Observation{Slots: &decide.SlotSupply{Size: 4, Replicas: 2}}, decide.Plan{Replicas: 3}))
 	if *replicas != 0 {
 		t.Errorf("the stopped StatefulSet has %d replicas", *replicas)
 	}

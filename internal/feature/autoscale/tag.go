@@ -14,6 +14,9 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 const (
@@ -21,8 +24,6 @@ const (
 	maxPoolPrefix = 40
 	// MaxDriverPool is the length limit of Options.DriverPool.
 	MaxDriverPool = maxPoolPrefix + len("-01234567")
-	// tagKey is the ConfigMap key that stores the tag (TOMBOLO_POOL) of the recorded machines.
-	tagKey = "driverPool"
 )
 
 // driverPool returns the default value of TOMBOLO_POOL. It differs between clusters, which would otherwise delete each other's machines
@@ -34,23 +35,23 @@ func driverPool(pool string, secret types.NamespacedName, cluster types.UID) str
 
 // checkTag returns an error if the pool has machines with another tag, as after a restore into a new cluster. If the administrator has
 // chosen this cluster's own tag, it drops those machines from the observed state instead.
-func (s *scaler) checkTag(ctx context.Context, object *v1.ConfigMap, o *observation) error {
-	old := object.Data[tagKey]
+func (s *scaler) checkTag(ctx context.Context, object *v1.ConfigMap, o *decide.Observation) error {
+	old := object.Data[state.TagKey]
 	if s.DriverPool == s.clusterTag {
-		if old != "" && old != s.driver.Pool && len(o.state.Machines) > 0 {
-			s.events.notify(notice{v1.EventTypeWarning, "AbandonedMachines", fmt.Sprintf("The pool no longer manages the machines with the tag %s: %s",
-				old, strings.Join(slices.Sorted(maps.Keys(o.state.Machines)), ", "))})
-			o.state = state{}
+		if old != "" && old != s.driver.Pool && len(o.State.Machines) > 0 {
+			s.events.notify(v1.EventTypeWarning, "AbandonedMachines", fmt.Sprintf("The pool no longer manages the machines with the tag %s: %s",
+				old, strings.Join(slices.Sorted(maps.Keys(o.State.Machines)), ", ")))
+			o.State = state.State{}
 		}
 		return nil
 	}
-	if o.otherTag != "" {
-		return s.errOtherTag(o.otherTag)
+	if o.OtherTag != "" {
+		return s.errOtherTag(o.OtherTag)
 	}
 	if old == "" || old == s.driver.Pool {
 		return nil
 	}
-	if len(o.state.Machines) > 0 {
+	if len(o.State.Machines) > 0 {
 		return s.errOtherTag(old)
 	}
 	// The restored state has no machines, but the original cluster may have created some after the backup, so the old tag is listed too.

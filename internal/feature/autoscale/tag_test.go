@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 const oldTag, oldMachine = "burst-01d01d01", "burst-01d01d01-0a1b2c"
@@ -18,7 +19,7 @@ const oldTag, oldMachine = "burst-01d01d01", "burst-01d01d01-0a1b2c"
 func restoredRig(t *testing.T, machines, setting string) *rig {
 	r := newRig(t)
 	r.DriverPool = setting
-	r.setConfigMap(map[string]string{stateKey: `{"version":"1","machines":{` + machines + `}}`, tagKey: oldTag})
+	r.setConfigMap(map[string]string{inventory.StateKey: `{"version":"1","machines":{` + machines + `}}`, state.TagKey: oldTag})
 	r.must(os.WriteFile(filepath.Join(r.dir, "machines", oldMachine), nil, 0o644))
 	return r.started()
 }

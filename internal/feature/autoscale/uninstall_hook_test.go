@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	clienttesting "k8s.io/client-go/testing"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/uninstall"
 )
 
 const ownedLabels = `{"f:metadata":{"f:labels":{"f:team":{}}}}`
@@ -30,44 +32,14 @@ func hookJobBy(manager string) metav1.ObjectMeta {
 	}}
 }
 
-func TestHookCause(t *testing.T) {
-	helmState := func(installer string, others ...metav1.ManagedFieldsEntry) metav1.ObjectMeta {
-		return metav1.ObjectMeta{
-			Annotations:   map[string]string{annotationHelmRelease: "shore"},
-			ManagedFields: append(others, fieldsOf(installer, `{"f:metadata":{"f:annotations":{"f:meta.helm.sh/release-name":{}}}}`)),
-		}
-	}
-	check := func(name string, job metav1.ObjectMeta, state metav1.ObjectMeta, want hookCause) {
-		t.Helper()
-		if got := (hookEvidence{job: job, state: state}).cause(); got != want {
-			t.Errorf("%s: got the cause %d, want %d", name, got, want)
-		}
-	}
-	for _, tool := range []string{
-		"helm", "helm3", "helm.exe", "helm-controller", "terraform-provider-helm_v3.0.2_x5", "argocd-controller", "argocd-application-controller",
-	} {
-		check(tool, hookJobBy(tool), metav1.ObjectMeta{}, causeUninstall)
-		check(tool+" after Helm", hookJobBy(tool), helmState("helm"), causeUninstall)
-	}
-	for _, tool := range []string{
-		"kubectl", "kubectl-client-side-apply", "kubectl-create", "kustomize-controller", "Terraform", "HashiCorp", "OpenAPI-Generator",
-		"kapp", "pulumi-kubernetes-1a2b", "helm-template-ci", "",
-	} {
-		check(tool, hookJobBy(tool), metav1.ObjectMeta{}, causeApply)
-		check(tool+" after Helm", hookJobBy(tool), helmState("helm", fieldsOf(tool, ownedLabels)), causeApply)
-	}
-	check("a program that embeds Helm", hookJobBy("fleetagent"), helmState("fleetagent"), causeUninstall)
-	check("a program that has created only the Job", hookJobBy("other"), helmState("helm"), causeUnknown)
-}
-
-// requested runs Uninstall.Requester for a Job of Terraform, while RBAC denies get on a resource for some time.
-func (r *rig) requested(resource string, denied time.Duration) (Tool, error) {
+// requested runs Hook.Requester for a Job of Terraform, while RBAC denies get on a resource for some time.
+func (r *rig) requested(resource string, denied time.Duration) (uninstall.Tool, error) {
 	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: hookJobBy("Terraform")}))
 	begin := r.clock.Now()
 	r.api.PrependReactor("get", resource, func(action clienttesting.Action) (bool, runtime.Object, error) {
 		return r.clock.Since(begin) < denied, nil, apierrors.NewForbidden(action.GetResource().GroupResource(), "", errors.New("no binding"))
 	})
-	hook := Uninstall{Secrets: []types.NamespacedName{r.Secret}, Timeout: uninstallTimeout, Client: r.api}
+	hook := uninstall.Hook{Secrets: []types.NamespacedName{r.Secret}, Timeout: uninstallTimeout, Client: r.api}
 	hook.Clock = steppingClock{r.clock, r.clock.Step}
 	hook.Job = types.NamespacedName{Namespace: "ns", Name: "hook"}
 	return hook.Requester(r.t.Context())
@@ -87,7 +59,7 @@ func TestHookThatMayNotReadItsJobFails(t *testing.T) {
 }
 
 func TestHookOfUnknownCauseFailsOnlyWithMachines(t *testing.T) {
-	requested := func(r *rig) (Tool, error) {
+	requested := func(r *rig) (uninstall.Tool, error) {
 		configMaps := r.api.CoreV1().ConfigMaps("ns")
 		object, err := configMaps.Get(t.Context(), "state-autoscaler", metav1.GetOptions{})
 		r.must(err)

@@ -20,6 +20,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/uninstall"
 )
 
 const uninstallTimeout = 4 * time.Minute
@@ -37,7 +40,7 @@ func (c steppingClock) NewTimer(d time.Duration) clock.Timer {
 }
 
 func (r *rig) uninstall(ctx context.Context, pass func(time.Duration), others ...types.NamespacedName) error {
-	hook := Uninstall{Secrets: append(others, r.Secret), Timeout: uninstallTimeout, Client: r.api, Clock: steppingClock{r.clock, pass}, Logger: r.Logger}
+	hook := uninstall.Hook{Secrets: append(others, r.Secret), Timeout: uninstallTimeout, Client: r.api, Clock: steppingClock{r.clock, pass}, Logger: r.Logger}
 	return hook.Prepare(ctx)
 }
 
@@ -107,31 +110,15 @@ func TestUninstallDoesNotWaitForTerminatingMachinesToLeaveTheList(t *testing.T) 
 	}
 }
 
-func TestUninstallDistrustsADeleteThatMayHaveMissedItsMachine(t *testing.T) {
-	var p plan
-	p.state.Machines = map[string]machine{
-		"deleted": {Phase: deleting}, "earlier": {Phase: deleting}, "failed": {Phase: deleting}, "late": {Phase: deleting},
-		"unlisted": {Phase: deleting, Unlisted: true}, "kept": {Phase: running},
-	}
-	o := observation{results: map[string]result{
-		"deleted": deleted, "earlier": deleteFailed, "failed": deleteFailed, "late": deleted, "unlisted": deleted,
-	}}
-	o.state.Machines = map[string]machine{"late": {Appears: epoch}}
-	got := deletedMachines(p, o, &uninstallResponse{Deleted: []string{"earlier", "kept"}})
-	if want := []string{"deleted", "earlier"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 func TestUninstallFailsOnABusyMachineAndLeavesThePoolScaling(t *testing.T) {
 	r, machines := rigAtMinimum(t, 1)
 	r.runPodOn("burst-0")
 	begin := r.clock.Now()
 	r.wantError(r.uninstall(t.Context(), r.stepAfter), machines[0]+" (node burst-0) runs the pod app/db")
-	if waited := r.clock.Since(begin); waited > period || !slices.Equal(r.machines(), machines[:1]) {
+	if waited := r.clock.Since(begin); waited > decide.Period || !slices.Equal(r.machines(), machines[:1]) {
 		t.Fatalf("after %s, the pool has the machines %v, want only the busy one", waited, r.machines())
 	}
-	r.stepAfter(shortPeriod)
+	r.stepAfter(decide.ShortPeriod)
 	if len(r.machines()) != r.Min {
 		t.Errorf("after the failure, the pool has the machines %v, want its minimum", r.machines())
 	}
@@ -144,11 +131,11 @@ func TestUninstallWithoutMachinesNeedsNoAutoscaler(t *testing.T) {
 }
 
 func TestUninstallFailsIfMachinesRemain(t *testing.T) {
-	down := func(r *rig) func(time.Duration) { return func(time.Duration) { r.clock.Step(period) } }
+	down := func(r *rig) func(time.Duration) { return func(time.Duration) { r.clock.Step(decide.Period) } }
 	failing := func(verb string) func(*rig) func(time.Duration) {
 		return func(r *rig) func(time.Duration) {
 			r.must(os.WriteFile(filepath.Join(r.dir, "fail-"+verb), nil, 0o644))
-			return func(time.Duration) { r.stepAfter(period) }
+			return func(time.Duration) { r.stepAfter(decide.Period) }
 		}
 	}
 	for name, c := range map[string]struct {
@@ -182,68 +169,8 @@ func TestInterruptedUninstallFailsAndWithdrawsItsRequest(t *testing.T) {
 	if err := r.uninstall(ctx, func(time.Duration) { cancel() }); err == nil || errors.Is(err, context.Canceled) {
 		t.Fatalf("got the error %v, which makes the hook exit with 0", err)
 	}
-	r.stepAfter(shortPeriod)
+	r.stepAfter(decide.ShortPeriod)
 	if !slices.Equal(r.machines(), machines) {
 		t.Errorf("the pool has the machines %v, want %v", r.machines(), machines)
-	}
-}
-
-func TestUninstallWaitsForAllPools(t *testing.T) {
-	pool := func(response *uninstallResponse) poolProgress {
-		return poolProgress{machines: []string{"m"}, response: response}
-	}
-	blocked := pool(&uninstallResponse{Blockers: []string{"machine m is busy"}})
-	for name, c := range map[string]struct {
-		pools        []poolProgress
-		waited       time.Duration
-		done, failed bool
-	}{
-		"all are empty":             {pools: []poolProgress{{}, {}}, done: true},
-		"one is deleting":           {pools: []poolProgress{{}, pool(&uninstallResponse{})}, waited: uninstallTimeout - time.Second},
-		"one is busy":               {pools: []poolProgress{{}, blocked}, done: true, failed: true},
-		"the other has idle ones":   {pools: []poolProgress{blocked, pool(&uninstallResponse{Removable: 1})}},
-		"the other has no response": {pools: []poolProgress{blocked, pool(nil)}},
-		"a read fails once":         {pools: []poolProgress{{err: errors.New("timeout")}}},
-		"reads keep failing":        {pools: []poolProgress{{err: errors.New("timeout")}}, waited: uninstallTimeout / 2, done: true, failed: true},
-	} {
-		if done, err := uninstallResult(c.pools, c.waited, uninstallTimeout); done != c.done || (err != nil) != c.failed {
-			t.Errorf("%s: done = %v and error = %v", name, done, err)
-		}
-	}
-}
-
-func TestUninstallDoesNotConsolidate(t *testing.T) {
-	f := afterPeak(t, "4", "m")
-	f.deploy("web", "1", nil, "m")
-	policy := f.pools["a"]
-	policy.Min = 1
-	f.run(5 * time.Minute)
-	for range 100 {
-		f.now = f.now.Add(period)
-		f.execute("a", decideUninstall(*policy, f.observe("a")))
-	}
-	if f.evictions > 0 || f.node("m").Spec.Unschedulable {
-		t.Errorf("the uninstall has cordoned the Node or caused %d evictions", f.evictions)
-	}
-}
-
-func TestUninstallBlocker(t *testing.T) {
-	pod := func(name string, change func(*v1.Pod)) *v1.Pod {
-		p := pendingPod(name, "1", epoch)
-		change(p)
-		return p
-	}
-	plain := func(*v1.Pod) {}
-	for want, view := range map[string]member{
-		"": {pods: []*v1.Pod{
-			pod("daemon", func(p *v1.Pod) { ownedBy(p, "DaemonSet") }),
-			pod("terminating", func(p *v1.Pod) { p.DeletionTimestamp = new(metav1.NewTime(epoch)) }),
-		}},
-		"runs 2 pods, such as app/a": {pods: []*v1.Pod{pod("b", plain), pod("a", plain)}},
-		"runs the pod app/a":         {pods: []*v1.Pod{pod("a", plain)}, absent: true},
-	} {
-		if got := classified(view).uninstallBlocker(); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
 	}
 }

@@ -15,12 +15,14 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/uninstall"
 )
 
 // uninstallUnder runs the hook in a Job that a field manager has created.
 func (r *rig) uninstallUnder(ctx context.Context, manager string, pass func(time.Duration)) (err error) {
 	r.must(r.api.Tracker().Add(&batchv1.Job{ObjectMeta: hookJobBy(manager), Spec: batchv1.JobSpec{ActiveDeadlineSeconds: new(int64(285))}}))
-	hook := Uninstall{
+	hook := uninstall.Hook{
 		Secrets: []types.NamespacedName{r.Secret},
 		Timeout: uninstallTimeout,
 		Job:     types.NamespacedName{Namespace: "ns", Name: "hook"},
@@ -84,7 +86,7 @@ func TestHookUnderArgoCDWaitsForAnAutoscalerThatIsDownUntilItIsInterrupted(t *te
 			cancel()
 		}
 	})
-	if !errors.Is(err, errInterrupted) {
+	if err == nil || errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "interrupted") {
 		t.Errorf("got the error %v", err)
 	}
 	if events := r.blockedEvents(); len(events) != 2 || !strings.Contains(events[0], "does not respond") {

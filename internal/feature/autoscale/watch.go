@@ -20,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/cache"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
@@ -35,7 +36,7 @@ type watches struct {
 	controllers []cache.SharedIndexInformer
 	// wake signals that a pod has become unschedulable.
 	wake chan struct{}
-	// lastBusy holds, by node name, the time.Time at which a workload last ended there.
+	// LastBusy holds, by node name, the time.Time at which a workload last ended there.
 	lastBusy sync.Map
 	ended    endedPods
 }
@@ -94,7 +95,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 	})
 	for _, informer := range w.informers() {
 		_ = informer.SetWatchErrorHandlerWithContext(failed)
-		_ = informer.SetTransform(func(object any) (any, error) { return strip(object), nil })
+		_ = informer.SetTransform(func(object any) (any, error) { return decide.Strip(object), nil })
 		running.Go(func() { informer.RunWithContext(ctx) })
 	}
 	for _, informer := range w.informers() {
@@ -110,7 +111,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 // podChanged records what may happen to a pod between two steps. before is nil for a new pod, and after for one that has ended.
 func (w *watches) podChanged(o Options, before, after any) {
 	old, _ := before.(*v1.Pod)
-	if pod, _ := after.(*v1.Pod); pod != nil && isPending(pod) && (old == nil || !isPending(old)) {
+	if pod, _ := after.(*v1.Pod); pod != nil && decide.IsPending(pod) && (old == nil || !decide.IsPending(old)) {
 		select {
 		case w.wake <- struct{}{}:
 		default:
@@ -122,33 +123,33 @@ func (w *watches) podChanged(o Options, before, after any) {
 	if after == nil {
 		w.ended.add(old)
 	}
-	if o.keepsMachine(old, o.Clock.Now()) {
+	if o.KeepsMachine(old, o.Clock.Now()) {
 		w.lastBusy.Store(old.Spec.NodeName, o.Clock.Now())
 	}
 }
 
 // cluster returns the cached objects, and the pods that wait for a new node.
-func (w *watches) cluster() (c cluster, pending []*v1.Pod) {
-	c.nodes = typedwatch.Cached[*v1.Node](w.nodes)
-	slices.SortFunc(c.nodes, func(a, b *v1.Node) int { return strings.Compare(a.Name, b.Name) })
+func (w *watches) cluster() (c decide.Cluster, pending []*v1.Pod) {
+	c.Nodes = typedwatch.Cached[*v1.Node](w.nodes)
+	slices.SortFunc(c.Nodes, func(a, b *v1.Node) int { return strings.Compare(a.Name, b.Name) })
 	for _, pod := range typedwatch.Cached[*v1.Pod](w.pods) {
-		if isPending(pod) {
+		if decide.IsPending(pod) {
 			pending = append(pending, pod)
 		} else if pod.Spec.NodeName != "" || pod.Status.NominatedNodeName != "" {
-			c.pods = append(c.pods, pod)
+			c.Pods = append(c.Pods, pod)
 		}
 	}
-	c.objects = fit.Objects{
+	c.Objects = fit.Objects{
 		Namespaces:     typedwatch.Cached[*v1.Namespace](w.namespaces),
 		Claims:         typedwatch.Cached[*v1.PersistentVolumeClaim](w.claims),
 		Volumes:        typedwatch.Cached[*v1.PersistentVolume](w.volumes),
 		StorageClasses: typedwatch.Cached[*storagev1.StorageClass](w.storageClasses),
 	}
-	c.limitRanges = typedwatch.Cached[*v1.LimitRange](w.limitRanges)
-	c.runtimeClasses = typedwatch.Cached[*nodev1.RuntimeClass](w.runtimeClasses)
-	c.budgets = typedwatch.Cached[*policyv1.PodDisruptionBudget](w.budgets)
+	c.LimitRanges = typedwatch.Cached[*v1.LimitRange](w.limitRanges)
+	c.RuntimeClasses = typedwatch.Cached[*nodev1.RuntimeClass](w.runtimeClasses)
+	c.Budgets = typedwatch.Cached[*policyv1.PodDisruptionBudget](w.budgets)
 	for _, informer := range w.controllers {
-		c.controllers = append(c.controllers, typedwatch.Cached[*controller](informer)...)
+		c.Controllers = append(c.Controllers, typedwatch.Cached[*decide.Controller](informer)...)
 	}
 	return c, pending
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 )
 
 // maxEndedPods limits how many terminated pods are remembered. It exceeds the number that terminate in a pool between
@@ -38,7 +40,7 @@ func (e *endedPods) on(node *v1.Node) (pods []*v1.Pod) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, pod := range e.pods {
-		if node != nil && pod.Spec.NodeName == node.Name && !scheduledAt(pod).Before(node.CreationTimestamp.Time) {
+		if node != nil && pod.Spec.NodeName == node.Name && !decide.ScheduledAt(pod).Before(node.CreationTimestamp.Time) {
 			pods = append(pods, pod)
 		}
 	}

@@ -1,0 +1,201 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+)
+
+// consolidator empties one busy machine at a time whose pods fit on other nodes. The idleRemover then deletes it.
+type consolidator struct {
+	in       *snapshot
+	machines *machineSet
+	verifier *verifier
+	plan     *Plan
+	// needed has the machines that pending pods wait for.
+	needed map[string]bool
+
+	// simulator and obstacles (why each machine is kept) are set by consolidate. simulator is expensive, and stays nil without candidates.
+	simulator *drainSimulator
+	obstacles map[string]string
+}
+
+// consolidate continues the consolidation of a machine, or starts one. It returns, by machine, why the others are kept.
+func (c *consolidator) consolidate() (obstacles map[string]string) {
+	var current *poolMachine
+	var candidates []*poolMachine
+	counts := map[string]int{}
+	for _, m := range c.machines.all {
+		counts[m.name] = len(reschedulablePods(m.view))
+		if m.consolidating() {
+			current = m
+		} else if c.in.ConsolidateAfter > 0 && m.stays() && m.Settled && counts[m.name] > 0 {
+			candidates = append(candidates, m)
+			continue
+		}
+		m.Movable = time.Time{}
+	}
+	if current == nil && len(candidates) == 0 {
+		return nil
+	}
+	c.simulator = newDrainSimulator(c.in, c.machines, c.plan.State.Moves)
+	c.obstacles = map[string]string{}
+	if current != nil && !c.verifier.unverified(current) {
+		c.proceed(current)
+	}
+	slices.SortStableFunc(candidates, func(a, b *poolMachine) int { return cmp.Compare(counts[a.name], counts[b.name]) })
+	c.startFirst(candidates)
+	return c.obstacles
+}
+
+// startFirst starts to consolidate the first candidate machine that is eligible, and records why each of the others is kept.
+func (c *consolidator) startFirst(candidates []*poolMachine) {
+	startBlocker := c.startBlocker()
+	for _, m := range candidates {
+		pods, why := c.trackConsolidatable(m)
+		why = cmp.Or(why, startBlocker)
+		if why == "" && c.verifier.unverified(m) {
+			why = "the autoscaler has only just started"
+		}
+		if why == "" {
+			why = c.simulator.deferral(pods)
+		}
+		if why == "" {
+			m.BeginConsolidation(c.in.Now)
+			c.plan.notify(v1.EventTypeNormal, "Consolidating", "Draining machine %s, because its pods have fitted on other nodes for %s",
+				m.name, c.in.ConsolidateAfter)
+			startBlocker = c.startBlocker()
+		}
+		c.obstacles[m.name] = why
+	}
+}
+
+// startBlocker returns why no consolidation may start now, or "".
+func (c *consolidator) startBlocker() string {
+	for _, m := range c.machines.all {
+		if !m.Move.Started.IsZero() && !m.Deleted {
+			return "machine " + m.name + " is consolidated first"
+		}
+	}
+	if foreignDrain := c.foreignDrain(); foreignDrain != "" {
+		return "node " + foreignDrain + " of another pool is consolidated first"
+	}
+	if len(c.needed)+len(c.plan.Create) > 0 {
+		return "the pool is scaling up"
+	}
+	return ""
+}
+
+// foreignDrain returns the first Node that another pool's autoscaler is draining, or "". Two concurrent consolidations would rely on the
+// same free capacity, and might evict the replicas of one controller together.
+func (c *consolidator) foreignDrain() string {
+	own := map[string]bool{}
+	for _, name := range c.in.Cordoned {
+		own[name] = true
+	}
+	for _, node := range c.in.Cluster.Nodes {
+		if !own[node.Name] && node.Spec.Unschedulable && metav1.HasAnnotation(node.ObjectMeta, AnnotationCordon) &&
+			slices.ContainsFunc(c.in.Cluster.Pods, func(pod *v1.Pod) bool {
+				return pod.Spec.NodeName == node.Name && c.in.KeepsMachine(pod, c.in.Now) && !isTerminating(pod)
+			}) {
+			return node.Name
+		}
+	}
+	return ""
+}
+
+// trackConsolidatable updates the time since which a machine's pods have fit on other nodes; a new pod resets it. It returns the pods once
+// ConsolidateAfter has elapsed, and otherwise why the machine is kept.
+func (c *consolidator) trackConsolidatable(m *poolMachine) (pods []*v1.Pod, why string) {
+	pods, why = c.simulator.assess(m)
+	m.Movable = c.in.since(why == "", m.Movable)
+	for _, pod := range pods {
+		m.Movable = latest(m.Movable, ScheduledAt(pod))
+	}
+	if why == "" && !c.in.lasted(m.Movable, c.in.ConsolidateAfter) {
+		return nil, "its pods fit elsewhere, and move at " + timestamp(m.Movable.Add(c.in.ConsolidateAfter))
+	}
+	return pods, why
+}
+
+// proceed takes the next step of a consolidation. It checks the machine again before each eviction.
+func (c *consolidator) proceed(m *poolMachine) {
+	awaited := m.evictedPod()
+	denied := awaited != nil && awaited.DeletionTimestamp == nil
+	switch {
+	case c.needed[m.name]:
+		c.fail(m, "Pending pods need it")
+		return
+	case m.Move.Evicted.UID != "" && !denied, !m.view.busy():
+		return
+	}
+	pods, why := c.simulator.assess(m)
+	if why != "" {
+		c.fail(m, why)
+		return
+	}
+	if len(pods) == 0 {
+		c.awaitTermination(m)
+		return
+	}
+	if foreignDrain := c.foreignDrain(); foreignDrain != "" && m.Move.Progress.Equal(m.Move.Started) {
+		why = "node " + foreignDrain + " of another pool is consolidated first"
+		// If two pools start a consolidation at once, the one whose Node name sorts later cancels its own.
+		if foreignDrain < m.view.Node.Name {
+			m.CancelConsolidation()
+			c.obstacles[m.name] = why
+			return
+		}
+	}
+	if m.Cordoned.IsZero() {
+		why = "its node could not be cordoned"
+	}
+	why = cmp.Or(why, c.simulator.deferral(pods))
+	switch stalled := c.in.lasted(m.Move.Progress, stallTime); {
+	case stalled && why != "":
+		c.fail(m, why)
+	case stalled && denied:
+		c.fail(m, "the eviction of pod "+PodName(awaited)+" is denied")
+	case why != "":
+	case denied:
+		c.plan.Evict = append(c.plan.Evict, Eviction{Pod: awaited})
+	case c.in.lasted(m.Cordoned, bindTime) && c.in.lasted(m.Move.Progress, endpointTime):
+		c.evict(m, pods[0])
+	}
+}
+
+// awaitTermination fails a consolidation if a pod outlasts its grace period.
+func (c *consolidator) awaitTermination(m *poolMachine) {
+	for _, pod := range m.view.workloads {
+		if c.in.lasted(pod.DeletionTimestamp.Time, stallTime) {
+			c.fail(m, "pod "+PodName(pod)+" does not terminate")
+			return
+		}
+	}
+}
+
+// evict plans an eviction, and records what the consolidationMonitor needs to recognize the replacement.
+func (c *consolidator) evict(m *poolMachine, pod *v1.Pod) {
+	group := groupOf(pod)
+	e := state.Evicted{Name: PodName(pod), UID: pod.UID, Group: group, Left: countGroup(m.view.Pods, group) - 1}
+	e.Deadline = c.in.Now.Add(gracePeriod(pod, maxAwaitedGrace) + replaceTime)
+	if group != string(pod.UID) { // nothing replaces a pod without a controller
+		e.Before = c.simulator.rules.replicasOf(group)
+		e.Controlled = c.simulator.rules.controllers[group] != nil
+	}
+	m.Move.Evicted = e
+	m.Move.Progress = c.in.Now
+	c.plan.Evict = append(c.plan.Evict, Eviction{Pod: pod})
+}
+
+func (c *consolidator) fail(m *poolMachine, why string) {
+	abortConsolidation(c.plan, m, c.in.Now, why)
+}

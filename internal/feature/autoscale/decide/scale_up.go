@@ -1,0 +1,114 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+)
+
+// provisioner finds machines for the pending pods.
+type provisioner struct {
+	in       *snapshot
+	machines *machineSet
+	launcher *launcher
+	plan     *Plan
+}
+
+// scaleUp packs the pending pods onto booting and new machines, keeps the minimum, and returns the machines that pods wait for.
+func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
+	p.plan.State.Groups = remainingBackoffs(p.in.State.Groups, pending, p.in.Now)
+	settling := p.settle()
+	daemons := p.in.Cluster.admitted(p.in.Daemons)
+	learner := templateLearner{configured: p.in.Template, daemons: daemons, now: p.in.Now}
+	p.plan.State.Learned = learner.learn(p.in.State.Learned, p.machines.all, settling)
+
+	allowed, limit := p.launcher.allowance()
+	if why := creationObstacle(p.plan.State.Pause, p.in.Now); why != "" {
+		allowed = 0
+		limit = why
+	}
+	if candidates := p.candidates(pending); len(candidates) > 0 {
+		packer := p.newPacker(daemons, allowed, limit)
+		backoff := podBackoff{in: p.in, machines: p.machines, plan: p.plan, sim: packer.sim, settling: settling}
+		backoff.delayDeclined(candidates, packer.shape)
+		// A new node may just have changed the learned template. The pods that it was created for may fit only the previous
+		// template, and need a backoff too.
+		if l := p.in.State.Learned; len(settling) > 0 && l.Template != nil && l.Values == p.plan.State.Learned.Values {
+			backoff.delayDeclined(candidates, newShape(*l.Template, daemons))
+		}
+		needed = packer.pack(candidates)
+	}
+	p.launcher.keepMinimum(allowed)
+	return needed
+}
+
+// settle marks as Settled the new machines that the scheduler has now had enough time to fill, and returns their names.
+func (p *provisioner) settle() (settling map[string]bool) {
+	settling = map[string]bool{}
+	for _, m := range p.machines.all {
+		// A device plugin publishes its resources only some time after the node is Ready.
+		complete := p.in.Template.OfferedBy(m.view.Node) || p.in.lasted(m.Created, p.in.JoinTimeout)
+		if !m.Settled && p.in.lasted(m.Ready, settleTime) && complete {
+			m.Settled = true
+			settling[m.name] = true
+		}
+	}
+	return settling
+}
+
+// candidates returns the Pending pods for which this pool may scale up. It sorts them by this pool's precedence over other pools (turn), by
+// priority, and then by descending size, which packs tightly.
+func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
+	for _, pod := range pending {
+		turn, other := p.in.Order.turnFor(pod, p.in.Now)
+		switch {
+		case p.in.belowCutoff(pod):
+			p.plan.reject(p.in.Pool, pod, fmt.Sprintf("the pod's priority is below %d (autoscale.priorityCutoff)", p.in.PriorityCutoff))
+		case turn == turnTaken:
+			p.plan.leave(p.in.Pool, pod, "pool "+other+" starts one")
+		default:
+			requests := fit.Requests(pod)
+			candidates = append(candidates, candidate{
+				pod:    pod,
+				cpu:    requests.Cpu().MilliValue(),
+				memory: requests.Memory().Value(),
+				turn:   turn,
+				other:  other,
+			})
+		}
+	}
+	slices.SortFunc(candidates, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(a.turn, b.turn), cmp.Compare(corev1helpers.PodPriority(b.pod), corev1helpers.PodPriority(a.pod)),
+			cmp.Compare(b.cpu, a.cpu), cmp.Compare(b.memory, a.memory), cmp.Compare(a.pod.UID, b.pod.UID))
+	})
+	return candidates
+}
+
+// newPacker returns a packer that creates at most allowed machines, and reports limit as the reason beyond that. daemons holds one pod per
+// DaemonSet, with the admission defaults applied.
+func (p *provisioner) newPacker(daemons []*v1.Pod, allowed int, limit string) *packer {
+	packer := &packer{
+		in:       p.in,
+		machines: p.machines,
+		launcher: p.launcher,
+		plan:     p.plan,
+		sim:      newSimulation(p.in, p.machines),
+		shape:    newShape(p.in.Template, daemons),
+		allowed:  allowed,
+		limit:    limit,
+		needed:   map[string]bool{},
+	}
+	if template := p.plan.State.Learned.Template; template != nil {
+		packer.configured = new(packer.shape)
+		packer.shape = newShape(*template, daemons)
+	}
+	return packer
+}

@@ -1,0 +1,92 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+)
+
+// Observation is the input of a decision. Its parts were read in the order of the fields.
+type Observation struct {
+	State state.State
+	// Results holds, by machine, the outcomes of the driver calls since the state was stored. A restart loses them.
+	Results      map[string]Result
+	Verification Verification
+	Installation state.Installation
+	// Listed holds the pool's machines according to the driver's list command, which was started at ListedAt. It is nil if that failed.
+	ListedAt time.Time
+	Listed   map[string]bool
+	// Stopped holds the listed machines that the driver reports as powered off.
+	Stopped map[string]bool
+	Now     time.Time
+	// Members holds each machine's observed join token, pool slot, Node and pods. It includes hosts that the autoscaler did not create.
+	Members   map[string]Member
+	FreeSlots int
+	// Slots is nil unless the autoscaler sets the StatefulSet's replicas.
+	Slots *SlotSupply
+	// Kept holds the free pool slots that admit no new host, because a local volume is pinned to their Node name. Reusable names the Nodes of
+	// the slots that admit one despite such a volume.
+	Kept     []int
+	Reusable []string
+	// OtherTag is set if a machine in the pool has a different tag (TOMBOLO_POOL) than this autoscaler uses, and holds that tag.
+	OtherTag string
+	// PodsOnUnclaimedNode is true if a Node of the pool runs workloads, but no slot claim identifies its host.
+	PodsOnUnclaimedNode bool
+	Pending             []*v1.Pod
+	Daemons             []*v1.Pod
+	Cluster             Cluster
+	Order               Order
+	// Cordoned lists the Nodes that have the autoscaler's cordon.
+	Cordoned []string
+	// NewNames are random names for the machines that this decision may create.
+	NewNames []string
+}
+
+// Result is the outcome of a call of the driver.
+type Result int
+
+// These are the results. Zero means that the driver was not called.
+const (
+	Created Result = iota + 1
+	CreateFailed
+	Deleted
+	DeleteFailed
+)
+
+// snapshot is the read-only input that all stages of one scaling decision share.
+type snapshot struct {
+	Policy
+	Observation
+	volumes localVolumes
+}
+
+func newSnapshot(policy Policy, o Observation) *snapshot {
+	o.Members = policy.withWorkloads(o.Members, o.Now)
+	return &snapshot{Policy: policy, Observation: o, volumes: newLocalVolumes(o.Cluster.Objects, o.Cluster.Nodes)}
+}
+
+// lasted reports whether a condition that began at start, or never if that is zero, has held for duration.
+func (s *snapshot) lasted(start time.Time, duration time.Duration) bool {
+	return !start.IsZero() && !s.Now.Before(start.Add(duration))
+}
+
+// since returns the time at which a condition began, given the previous value, or zero if it does not hold.
+func (s *snapshot) since(holds bool, previous time.Time) time.Time {
+	switch {
+	case !holds:
+		return time.Time{}
+	case previous.IsZero():
+		return s.Now
+	}
+	return previous
+}
+
+// mayBeInUse reports whether a machine that holds no pool slot may be the unidentified host of a Node that still runs workloads.
+func (s *snapshot) mayBeInUse(view Member) bool {
+	return s.PodsOnUnclaimedNode && len(view.Claims) == 0 && (view.Used || !view.Token)
+}

@@ -1,0 +1,488 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+)
+
+const annotationScaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
+
+// namesPerStep is how many machines the autoscaler lets one decision create.
+const namesPerStep = 8
+
+var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+func resources(pairs ...string) v1.ResourceList {
+	list := v1.ResourceList{}
+	for pair := range slices.Chunk(pairs, 2) {
+		list[v1.ResourceName(pair[0])] = resource.MustParse(pair[1])
+	}
+	return list
+}
+
+func testPolicy() Policy {
+	return Policy{
+		Pool: "burst", Max: 3, IdleTime: 2 * time.Minute, ScaleUpDelay: 10 * time.Second, JoinTimeout: 5 * time.Minute, DriverTimeout: time.Minute,
+		Template: nodetemplate.Template{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")}, PriorityCutoff: DefaultPriorityCutoff,
+	}
+}
+
+func pendingPod(name, cpu string, since time.Time) *v1.Pod {
+	return &v1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "app", Name: name, UID: types.UID(name)},
+		Spec:       v1.PodSpec{Containers: []v1.Container{{Resources: v1.ResourceRequirements{Requests: resources("cpu", cpu)}}}},
+		Status: v1.PodStatus{Phase: v1.PodPending, Conditions: []v1.PodCondition{{
+			Type: v1.PodScheduled, Status: v1.ConditionFalse, Reason: v1.PodReasonUnschedulable, LastTransitionTime: metav1.NewTime(since),
+		}}},
+	}
+}
+
+func ownedBy(pod *v1.Pod, kind string) *v1.Pod {
+	pod.OwnerReferences = []metav1.OwnerReference{{Kind: kind, UID: types.UID(kind), Controller: new(true)}}
+	return pod
+}
+
+// vm is a machine in the simulated cloud, and what the pool knows of it. Its Node has its name.
+type vm struct {
+	// The machine exists from created until gone, if that is set. The list shows it from visible until hidden.
+	created, visible, boots, gone, hidden time.Time
+	token, used, freed                    bool
+	// claimLost is when a lost claim returns, and offline when a disconnected host does.
+	claimLost, offline        time.Time
+	node, cordoned, protected bool
+	// volume is true if a bound local volume has its data on the machine.
+	volume bool
+	// foreign is true if the host connects to another cluster, of which this one is a restored copy.
+	foreign bool
+	// stopped is true if the list reports the machine as powered off.
+	stopped bool
+	// omitted is when the list shows the machine again.
+	omitted time.Time
+	// hung is true if the runtime does not respond, while the link is up.
+	hung bool
+	// blocked is true if the Node is Ready, but no pod can start. pressured is true under disk pressure.
+	blocked, pressured bool
+	// outdated is true if the host is too old for its node. The Node is Ready and tainted, and no pod starts or terminates there.
+	outdated bool
+	// staysReady is true if the Node is Ready while the host is disconnected.
+	staysReady bool
+	// awaited is true if a new pod of the slot waits for the node.
+	awaited bool
+	// overdue is true if the slot's pod reports an absence as longer than releaseAfter.
+	overdue bool
+	// failed is since when the node has not worked. terminating has the evicted pods that it has not stopped.
+	failed      time.Time
+	terminating []*v1.Pod
+}
+
+// world simulates a cloud, a pool and a scheduler around decide, and checks the money rules at every effect.
+type world struct {
+	t testing.TB
+	Policy
+	now          time.Time
+	random       *rand.Rand
+	slots        int
+	kept         []int
+	vms          map[string]*vm
+	pods         []*v1.Pod
+	stored       []byte
+	results      map[string]Result
+	verification Verification
+	installation state.Installation
+	serial       int
+	last         Plan
+	// before and after are the pools that are preferred to this one, and the others.
+	before, after []*world
+	backup        backup
+	// creates and deletes count the calls of the driver.
+	creates, deletes int
+	// destroyed counts the machines that a call of delete has ended.
+	destroyed int
+
+	// faults is the probability of each fault in a step. The others are faults that last.
+	faults                               float64
+	listFails, listEmpty, broken, noCash bool
+	deleteFails, deleteMisses            bool
+	// outage is when the pool's endpoint returns.
+	outage time.Time
+	// evicts is true if the pods of a node are evicted after it has failed for five minutes.
+	evicts bool
+	// places reports whether the scheduler accepts a node for a pod that fits it.
+	places func(pod *v1.Pod, neighbors []*v1.Pod) bool
+}
+
+// backup has a stored state, and the machines that existed at the time.
+type backup struct {
+	state    []byte
+	machines []string
+}
+
+func newWorld(t testing.TB, seed uint64) *world {
+	return &world{
+		t: t, Policy: testPolicy(), now: epoch, verification: Verification{Since: epoch}, random: rand.New(rand.NewPCG(seed, 0)), slots: 10, vms: map[string]*vm{},
+		places: func(*v1.Pod, []*v1.Pod) bool { return true },
+	}
+}
+
+func (w *world) fault() bool { return w.random.Float64() < w.faults }
+
+func (w *world) within(limit time.Duration) time.Time {
+	return w.now.Add(time.Duration(w.random.Int64N(int64(limit))))
+}
+
+func (w *world) names() []string { return slices.Sorted(maps.Keys(w.vms)) }
+
+func (w *world) addPods(n int, cpu string) []*v1.Pod {
+	for range n {
+		w.serial++
+		w.pods = append(w.pods, pendingPod(fmt.Sprint("pod-", w.serial), cpu, w.now))
+	}
+	return w.pods[len(w.pods)-n:]
+}
+
+func (w *world) podsOn(node string) (pods []*v1.Pod) {
+	for _, pod := range w.pods {
+		if pod.Spec.NodeName == node {
+			pods = append(pods, pod)
+		}
+	}
+	return pods
+}
+
+// alive returns the machines that cost money, or will because their creation is in flight.
+func (w *world) alive() []string {
+	return slices.DeleteFunc(w.names(), func(name string) bool { return w.vms[name].created.IsZero() || !w.vms[name].gone.IsZero() })
+}
+
+func (w *world) connected(m *vm) bool {
+	return m.node && !m.foreign && !w.now.Before(m.offline) && !w.now.Before(w.outage) && (m.gone.IsZero() || w.now.Sub(m.gone) < 25*time.Second)
+}
+
+func (w *world) works(m *vm) bool { return w.connected(m) && !m.hung && !m.blocked }
+
+func (w *world) destroy(m *vm) {
+	if m.gone.IsZero() && !m.created.IsZero() && !w.now.Before(m.created) {
+		m.gone, m.hidden = w.now, w.within(40*time.Second)
+	}
+}
+
+// advance lets time pass, hosts join and the scheduler place pods.
+func (w *world) advance(d time.Duration) {
+	w.now = w.now.Add(d)
+	for _, name := range w.names() {
+		m := w.vms[name]
+		if m.token && !m.used && m.gone.IsZero() && !m.boots.IsZero() && !w.now.Before(m.boots) && !w.now.Before(w.outage) {
+			m.used, m.node = true, true
+		}
+		if !m.token && !m.node && !m.hidden.IsZero() && w.now.Sub(m.hidden) > time.Minute {
+			delete(w.vms, name)
+			continue
+		}
+		w.evictFromFailedNode(name)
+		if w.works(m) && !m.cordoned && !m.pressured && !m.outdated {
+			w.schedule(name)
+		}
+	}
+}
+
+// evictFromFailedNode does what the node controller does. The evicted pods stay until their node works again.
+func (w *world) evictFromFailedNode(name string) {
+	switch m := w.vms[name]; {
+	case w.works(m) || !m.node:
+		m.failed, m.terminating = time.Time{}, nil
+	case m.failed.IsZero():
+		m.failed = w.now
+	case w.evicts && w.now.Sub(m.failed) > 5*time.Minute:
+		for _, pod := range w.podsOn(name) {
+			evicted := pod.DeepCopy()
+			evicted.UID, evicted.DeletionTimestamp = pod.UID+"-evicted", new(metav1.NewTime(w.now.Add(30*time.Second)))
+			m.terminating = append(m.terminating, evicted)
+		}
+		w.evict(name)
+	}
+}
+
+func (w *world) schedule(node string) {
+	for _, pod := range w.podsOn("") {
+		neighbors, used := w.podsOn(node), pod.Spec.Containers[0].Resources.Requests.Cpu().MilliValue()
+		for _, other := range neighbors {
+			used += other.Spec.Containers[0].Resources.Requests.Cpu().MilliValue()
+		}
+		if used <= 4000 && w.places(pod, neighbors) {
+			pod.Spec.NodeName = node
+		}
+	}
+}
+
+func (w *world) lists(m *vm) bool {
+	return !w.listEmpty && !m.created.IsZero() && !w.unlisted(m) && (m.gone.IsZero() || w.now.Before(m.hidden))
+}
+
+func (w *world) observe() Observation {
+	o := Observation{Results: w.results, Verification: w.verification, ListedAt: w.now, Now: w.now, Members: map[string]Member{}, FreeSlots: w.slots, Pending: w.podsOn("")}
+	o.Installation = w.installation
+	o.Kept = w.kept
+	o.Stopped = map[string]bool{}
+	if w.stored != nil {
+		if err := json.Unmarshal(w.stored, &o.State); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+	o.Order = Order{Before: peers(w.before), After: peers(w.after), Own: w.last.Offer, Since: w.verification.Since}
+	if !w.listFails && !w.fault() {
+		o.Listed = map[string]bool{}
+	}
+	for range namesPerStep {
+		w.serial++
+		o.NewNames = append(o.NewNames, "m"+strconv.Itoa(w.serial))
+	}
+	for _, name := range w.names() {
+		m := w.vms[name]
+		if o.Listed != nil && w.lists(m) {
+			o.Listed[name] = true
+			o.Stopped[name] = m.stopped
+		}
+		if m.volume {
+			o.Cluster.Objects.Volumes = append(o.Cluster.Objects.Volumes, localVolumeOn(name))
+		}
+		view := Member{Token: m.token, Used: m.token && m.used, Freed: m.freed}
+		if m.node {
+			o.FreeSlots--
+			if m.cordoned {
+				o.Cordoned = append(o.Cordoned, name)
+			}
+			if w.now.Before(m.claimLost) {
+				o.PodsOnUnclaimedNode = o.PodsOnUnclaimedNode || len(w.podsOn(name)) > 0
+			} else {
+				view.Named, view.Awaited = true, m.awaited
+				view.Claims, view.Absent, view.Node, view.Pods = []Claim{{ID: name}}, !w.connected(m), w.nodeOf(name), w.podsOn(name)
+				view.Pods = append(view.Pods, m.terminating...)
+				view.Overdue = view.Absent && m.overdue
+				view.NodeName, view.WasConnected = name, view.Absent && !m.foreign
+			}
+		}
+		o.Members[name] = view
+	}
+	return o
+}
+
+func peers(pools []*world) (list []Peer) {
+	for _, w := range pools {
+		p := Peer{Offer: w.last.Offer, Renewed: w.now}
+		p.Offer.Pool = w.Pool
+		list = append(list, p)
+	}
+	return list
+}
+
+func (w *world) nodeOf(name string) *v1.Node {
+	m := w.vms[name]
+	node := &v1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{annotationScaleDownDisabled: fmt.Sprint(m.protected)}},
+		Spec:       v1.NodeSpec{Unschedulable: m.cordoned}, Status: v1.NodeStatus{Allocatable: resources("cpu", "4", "memory", "16Gi", "pods", "110")},
+	}
+	if w.connected(m) {
+		node.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue, LastHeartbeatTime: metav1.NewTime(w.now.Truncate(time.Minute))}}
+		if m.hung {
+			node.Status.Conditions[0].Status = v1.ConditionFalse
+		}
+	}
+	if m.blocked {
+		fault := v1.NodeCondition{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc is missing"}
+		node.Status.Conditions = append(node.Status.Conditions, fault)
+	}
+	if m.outdated {
+		fault := v1.NodeCondition{Type: diagnostics.ConditionHostOutdated, Status: v1.ConditionTrue, Message: "upgrade the host"}
+		node.Status.Conditions = append(node.Status.Conditions, fault)
+	}
+	readyWithoutLink := m.staysReady && !w.connected(m)
+	if readyWithoutLink {
+		ready := v1.NodeCondition{Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: diagnostics.ReasonHostLinkDown}
+		node.Status.Conditions = append(node.Status.Conditions, ready)
+	}
+	if m.blocked || readyWithoutLink || m.pressured || m.outdated {
+		node.Spec.Taints = []v1.Taint{{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}}
+	}
+	return node
+}
+
+// step mirrors scaler.step. A fault kills the process before any of its effects.
+func (w *world) step() {
+	o := w.observe()
+	p := Scaling(w.Policy, o)
+	w.last, w.verification = p, p.Verification
+	text, _ := json.Marshal(p.State)
+	if o.Listed == nil {
+		o.State.Version = inventory.StateVersion
+		effects := slices.Concat(p.Create, p.Remove, p.Fence, p.Cordon, p.Uncordon)
+		if before, _ := json.Marshal(o.State); string(before) != string(text) || len(effects) > 0 {
+			w.t.Fatalf("%s: a failed list led to %+v", w.now, p)
+		}
+		return
+	}
+	w.checkDeletions(o.State, p.State)
+	effects := []func(){func() { w.stored, w.results = text, map[string]Result{} }}
+	for _, name := range p.Create {
+		effects = append(effects, func() { w.vms[name] = &vm{token: true} }, func() { w.create(name) })
+	}
+	for _, node := range p.Cordon {
+		effects = append(effects, func() { w.schedule(node); w.vms[node].cordoned = true }) // a binding may be in flight
+	}
+	for _, node := range p.Uncordon {
+		effects = append(effects, func() { w.vms[node].cordoned = false })
+	}
+	for _, name := range p.Remove {
+		if w.vms[name] == nil {
+			w.vms[name] = &vm{}
+		}
+		effects = append(effects, func() { w.vms[name].token = false }, func() { w.free(name, o.Members[name]) }, func() { w.remove(name) })
+	}
+	for _, name := range p.Fence {
+		effects = append(effects, func() { w.remove(name) })
+	}
+	for _, name := range p.Free {
+		effects = append(effects, func() { w.vms[name].token = false }, func() { w.free(name, o.Members[name]) })
+	}
+	for _, effect := range append(effects, func() {}) {
+		if w.fault() {
+			w.restart()
+			return
+		}
+		effect()
+	}
+}
+
+// restart replaces the autoscaler's process.
+func (w *world) restart() {
+	w.advance(15 * time.Second)
+	w.results, w.verification = nil, Verification{Since: w.now}
+}
+
+func (w *world) create(name string) {
+	m := w.vms[name]
+	w.creates++
+	w.results[name] = Created
+	if w.noCash || w.fault() {
+		w.results[name] = CreateFailed
+		if w.noCash || w.random.IntN(2) == 0 {
+			return
+		}
+	}
+	// The cloud may act after the call has ended, and list the machine later still.
+	m.created = w.within(10 * time.Second)
+	m.visible = w.within(45 * time.Second).Add(10 * time.Second)
+	if !w.broken && !w.fault() {
+		m.boots = w.within(time.Minute).Add(10 * time.Second)
+	}
+	if alive := w.alive(); len(alive) > w.Max {
+		w.t.Fatalf("%s: the machines %v exceed the maximum of %d (empty list: %t)\n%s", w.now, alive, w.Max, w.listEmpty, w.stored)
+	}
+}
+
+// checkDeletions checks the deletions that a step decides on.
+func (w *world) checkDeletions(before, after state.State) {
+	for name, record := range after.Machines {
+		m := w.vms[name]
+		if record.Phase != state.Deleting || before.Machines[name].Phase == state.Deleting || m == nil || !m.node || !m.gone.IsZero() {
+			continue
+		}
+		if w.now.Before(m.claimLost) { // the autoscaler cannot identify the machine of this Node
+			continue
+		}
+		if w.works(m) && !m.cordoned {
+			w.t.Fatalf("%s: the working machine %s is deleted without a drain\n%s", w.now, name, w.stored)
+		}
+		if w.now.Before(w.outage) && !record.Ready.IsZero() {
+			w.t.Fatalf("%s: machine %s is deleted during an outage of the pool\n%s", w.now, name, w.stored)
+		}
+	}
+}
+
+// hasWork reports whether a machine has pods, apart from those that cannot start there.
+func (w *world) hasWork(name string) bool {
+	return slices.ContainsFunc(w.podsOn(name), func(pod *v1.Pod) bool { return !w.vms[name].blocked || pod.Status.Phase == v1.PodRunning })
+}
+
+func (w *world) checkUnused(name string) {
+	if m := w.vms[name]; m.gone.IsZero() && m.node && (m.protected || w.hasWork(name) && (!m.overdue || w.connected(m))) {
+		w.t.Fatalf("%s: machine %s is removed while it is in use: %+v\n%s", w.now, name, m, w.stored)
+	}
+}
+
+func (w *world) free(name string, view Member) {
+	w.checkUnused(name)
+	if m := w.vms[name]; len(view.Claims) > 0 && !view.connected() && m.gone.IsZero() && w.lists(m) {
+		w.t.Fatalf("%s: the failed machine %s loses its Node while the driver lists it: %+v\n%s", w.now, name, m, w.stored)
+	}
+	if len(view.Claims) > 0 {
+		w.clearSlot(name)
+	}
+}
+
+// clearSlot does what the pool does after it has freed a claim. Controllers replace the pods.
+func (w *world) clearSlot(name string) {
+	m := w.vms[name]
+	m.node, m.cordoned, m.freed = false, false, true
+	w.evict(name)
+}
+
+func (w *world) evict(name string) {
+	for _, pod := range w.podsOn(name) {
+		pod.Spec.NodeName, pod.Status.Conditions[0].LastTransitionTime = "", metav1.NewTime(w.now)
+	}
+}
+
+func (w *world) remove(name string) {
+	w.checkUnused(name)
+	if m := w.vms[name]; m.volume && m.gone.IsZero() && !w.DeleteLocalVolumes {
+		w.t.Fatalf("%s: machine %s is deleted with a bound local volume: %+v\n%s", w.now, name, m, w.stored)
+	}
+	w.deletes++
+	w.results[name] = DeleteFailed
+	if w.deleteFails || w.fault() {
+		return
+	}
+	if m := w.vms[name]; !w.deleteMisses && m.gone.IsZero() {
+		w.destroy(m)
+		if !m.gone.IsZero() {
+			w.destroyed++
+		}
+	}
+	if !w.fault() {
+		w.results[name] = Deleted
+	}
+}
+
+func (w *world) run(d time.Duration) {
+	for end := w.now.Add(d); w.now.Before(end); {
+		w.step()
+		w.advance(w.last.Next)
+	}
+}
+
+// expect checks the numbers of machines and of pending pods.
+func (w *world) expect(when string, machines, pending int) {
+	w.t.Helper()
+	if len(w.alive()) != machines || len(w.podsOn("")) != pending {
+		w.t.Fatalf("%s: the machines are %v and %d pods are pending, want %d and %d\n%s", when, w.alive(), len(w.podsOn("")), machines, pending, w.stored)
+	}
+}
