@@ -10,7 +10,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 // Health reports a node's liveness and readiness. The zero value describes a node that is starting. It is safe for concurrent use.
@@ -76,14 +77,11 @@ func readyError(node *v1.Node) error {
 	if node == nil {
 		return errors.New("the node is not registered yet")
 	}
-	for _, c := range node.Status.Conditions {
-		if c.Type != v1.NodeReady {
-			continue
-		}
-		if c.Status != v1.ConditionTrue || c.Reason == nodestatus.ReasonHostLinkDown {
-			return fmt.Errorf("the node is not ready (%s): %s", c.Reason, c.Message)
-		}
-		return nil
+	switch ready := conditions.OfNode(node, v1.NodeReady); {
+	case ready.Status == "":
+		return errors.New("the node is registered but has no Ready condition yet")
+	case ready.Status != v1.ConditionTrue || ready.Reason == diagnostics.ReasonHostLinkDown:
+		return fmt.Errorf("the node is not ready (%s): %s", ready.Reason, ready.Message)
 	}
-	return errors.New("the node is registered but has no Ready condition yet")
+	return nil
 }

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ import (
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/internal/util/rootshell"
 )
 
@@ -266,14 +268,10 @@ func (m *machine) awaitReady(ctx context.Context) error {
 		case err != nil:
 		case !m.pool.Owns(node):
 			return fmt.Errorf("the machine joined as node %s, but that Node does not belong to pool %s: delete the Node, or rename the pool", m.node, m.pool.Name)
+		case conditions.NodeIs(node, v1.NodeReady):
+			return m.checkLabels(node)
 		default:
-			for _, condition := range node.Status.Conditions {
-				if condition.Type == v1.NodeReady {
-					if state = condition.Message; condition.Status == v1.ConditionTrue {
-						return m.checkLabels(node)
-					}
-				}
-			}
+			state = cmp.Or(conditions.OfNode(node, v1.NodeReady).Message, state)
 		}
 		if !backoff.Sleep(ctx, m.clock, readyPoll) {
 			return fmt.Errorf("node %s has joined, but is not Ready (%s): %w; see journalctl -u tombolo-host on the machine", m.node, state, context.Cause(ctx))

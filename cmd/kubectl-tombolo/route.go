@@ -15,6 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics/status"
 	"github.com/tombolo-dev/tombolo/internal/platform"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 // routeWait is twice the default period of a cloud's route controller.
@@ -32,7 +33,7 @@ func (m *machine) awaitRoute(ctx context.Context) string {
 		if err != nil {
 			return ""
 		}
-		if status.NetworkCondition(node).Status != "" {
+		if conditions.OfNode(node, v1.NodeNetworkUnavailable).Status != "" {
 			row := status.RowOf(node)
 			return row.RouteWarning()
 		}
@@ -45,6 +46,8 @@ func (m *machine) awaitRoute(ctx context.Context) string {
 // hasRouteController looks for the reason that k8s.io/cloud-provider/controllers/route sets on the cloud's own Nodes.
 func hasRouteController(ctx context.Context, client kubernetes.Interface) bool {
 	list, err := client.CoreV1().Nodes().List(ctx, platform.OrdinaryNodes())
-	hasRoute := func(node v1.Node) bool { return status.NetworkCondition(&node).Reason == "RouteCreated" }
+	hasRoute := func(node v1.Node) bool {
+		return conditions.OfNode(&node, v1.NodeNetworkUnavailable).Reason == "RouteCreated"
+	}
 	return err == nil && slices.ContainsFunc(list.Items, hasRoute)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
+	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 )
 
 // flagError is a flag parsing error from pflag.
@@ -51,7 +52,7 @@ func (e flagError) explain() error {
 		return fmt.Errorf("unknown flag -%s for %q", unknown.GetSpecifiedName(), e.cmd.CommandPath())
 	case errors.As(e.error, &unknown):
 		problem := fmt.Sprintf("unknown flag --%s for %q", unknown.GetSpecifiedName(), e.cmd.CommandPath())
-		if near := settings.Nearest(unknown.GetSpecifiedName(), visibleFlags(e.cmd)); near != "" {
+		if near := suggest.Nearest(unknown.GetSpecifiedName(), visibleFlags(e.cmd)); near != "" {
 			problem += fmt.Sprintf("; did you mean --%s?", near)
 		}
 		return errors.New(problem)

@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
+	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
@@ -192,7 +193,7 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	for _, sub := range cmd.Commands() {
 		names = append(names, sub.Name())
 	}
-	if near := settings.Nearest(args[0], names); near != "" {
+	if near := suggest.Nearest(args[0], names); near != "" {
 		problem += fmt.Sprintf("; did you mean %q?", cmd.CommandPath()+" "+near)
 	}
 	return usageError{errors.New(problem)}

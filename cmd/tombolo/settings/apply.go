@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 )
 
 // Sources are the sources of flag values other than the command line.
@@ -99,7 +101,7 @@ func (f *File) match(flags *pflag.FlagSet) (map[string]entry, []error) {
 // unknownKey describes a key that is not one of keys, with a remedy.
 func (f *File) unknownKey(key string, keys []string) string {
 	problem := fmt.Sprintf("unknown key %s in a %s", display(key), display(f.kind))
-	if near := Nearest(key, keys); near != "" {
+	if near := suggest.Nearest(key, keys); near != "" {
 		return fmt.Sprintf("%s; did you mean %s?", problem, near)
 	}
 	return problem + ": remove it"

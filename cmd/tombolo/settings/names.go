@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
-
-	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 )
 
 const envPrefix = "TOMBOLO_"
@@ -61,6 +59,3 @@ func camelCase(flag string, moreAcronyms map[string]string) string {
 	}
 	return strings.Join(words, "")
 }
-
-// Nearest returns the candidate most similar to name, or "" if none is close. It ignores case and punctuation.
-func Nearest(name string, candidates []string) string { return suggest.Nearest(name, candidates) }

@@ -6,6 +6,8 @@ package diagnostics
 import (
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 // ReasonHostLinkDown is the reason of a Node's Ready condition while its host is unreachable, whatever that condition's status is.
@@ -69,10 +71,8 @@ func SandboxTestOf(status *runtimeapi.StatusResponse) (state SandboxTest, messag
 
 // Fault returns the message of a Node's condition if that is true, and otherwise "".
 func Fault(node *v1.Node, kind v1.NodeConditionType) string {
-	for _, c := range node.Status.Conditions {
-		if c.Type == kind && c.Status == v1.ConditionTrue {
-			return c.Message
-		}
+	if c := conditions.OfNode(node, kind); c.Status == v1.ConditionTrue {
+		return c.Message
 	}
 	return ""
 }

@@ -12,6 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 // PodProblem is why a pod is not ready.
@@ -34,7 +35,7 @@ func (p *PodProblem) Explain(lastWarning string) string {
 // containers cannot be stopped.
 func ProblemOf(pod *v1.Pod) *PodProblem {
 	status := &pod.Status
-	ready, scheduled := conditionOf(pod, v1.PodReady), conditionOf(pod, v1.PodScheduled)
+	ready, scheduled := conditions.OfPod(pod, v1.PodReady), conditions.OfPod(pod, v1.PodScheduled)
 	switch {
 	case prepull.Waiting(pod):
 		return &PodProblem{Reason: prepull.ReasonWaiting, Detail: prepull.Condition(pod).Message}
@@ -63,16 +64,6 @@ func ProblemOf(pod *v1.Pod) *PodProblem {
 		}
 	}
 	return &PodProblem{Reason: cmp.Or(starting, ready.Reason, "NotReady"), Detail: ready.Message}
-}
-
-// conditionOf returns the zero value if the pod lacks the condition.
-func conditionOf(pod *v1.Pod, kind v1.PodConditionType) v1.PodCondition {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == kind {
-			return condition
-		}
-	}
-	return v1.PodCondition{}
 }
 
 func describeExit(container string, exit *v1.ContainerStateTerminated) string {

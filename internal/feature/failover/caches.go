@@ -13,6 +13,8 @@ import (
 	informers "k8s.io/client-go/informers/core/v1"
 	listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
+
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 // caches show where a failover may be due, so that a healthy cluster causes almost no requests.
@@ -47,7 +49,7 @@ func strip(object any) (any, error) {
 	case *v1.Node:
 		typed.ManagedFields = nil
 		typed.Annotations = nil
-		typed.Status = v1.NodeStatus{Conditions: []v1.NodeCondition{readyCondition(typed)}}
+		typed.Status = v1.NodeStatus{Conditions: []v1.NodeCondition{conditions.OfNode(typed, v1.NodeReady)}}
 	case *v1.Pod:
 		typed.ManagedFields = nil
 		typed.Spec.Containers = nil

@@ -12,6 +12,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 const (
@@ -46,7 +48,7 @@ func (h heartbeat) renewedAt() (last time.Time) {
 
 // isSettled reports whether the Node has been Ready for settleTime. Both timestamps are from its kubelet's clock.
 func (h heartbeat) isSettled() bool {
-	ready, renewed := readyCondition(h.node), h.lease.Spec.RenewTime
+	ready, renewed := conditions.OfNode(h.node, v1.NodeReady), h.lease.Spec.RenewTime
 	return ready.Status == v1.ConditionTrue && renewed != nil && renewed.Sub(ready.LastTransitionTime.Time) >= settleTime
 }
 
@@ -55,15 +57,8 @@ func isLost(suspect, other heartbeat) bool {
 	return isUnknown(suspect.node) && other.isSettled() && other.renewedAt().Sub(suspect.renewedAt()) >= staleAfter
 }
 
-func isUnknown(node *v1.Node) bool { return readyCondition(node).Status == v1.ConditionUnknown }
-
-func readyCondition(node *v1.Node) v1.NodeCondition {
-	for _, condition := range node.Status.Conditions {
-		if condition.Type == v1.NodeReady {
-			return condition
-		}
-	}
-	return v1.NodeCondition{}
+func isUnknown(node *v1.Node) bool {
+	return conditions.OfNode(node, v1.NodeReady).Status == v1.ConditionUnknown
 }
 
 // mayDelete reports whether the pod's tolerations allow its removal from an unreachable Node, and no finalizer holds a pod that is
@@ -90,7 +85,7 @@ func alternatives(pod *v1.Pod, nodes []*v1.Node) []*v1.Node {
 	lasting := slices.DeleteFunc(slices.Clone(pod.Spec.Tolerations), func(t v1.Toleration) bool { return t.TolerationSeconds != nil })
 	return slices.DeleteFunc(slices.Clone(nodes), func(node *v1.Node) bool {
 		_, virtual := node.Labels[labelVirtualNode]
-		if virtual || node.Name == pod.Spec.NodeName || node.Spec.Unschedulable || readyCondition(node).Status != v1.ConditionTrue {
+		if virtual || node.Name == pod.Spec.NodeName || node.Spec.Unschedulable || !conditions.NodeIs(node, v1.NodeReady) {
 			return true
 		}
 		matches, _ := affinity.Match(node) // an invalid term matches nothing, as in the scheduler

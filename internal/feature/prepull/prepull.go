@@ -3,7 +3,11 @@
 
 package prepull
 
-import v1 "k8s.io/api/core/v1"
+import (
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
+)
 
 const (
 	// Annotation lets a deleted pod wait for the images of its replacement, if its value is "true".
@@ -24,12 +28,7 @@ func Requested(pod *v1.Pod) bool { return pod.Annotations[Annotation] == "true" 
 
 // Condition returns the pod's condition of ConditionType, or the zero value.
 func Condition(pod *v1.Pod) v1.PodCondition {
-	for _, condition := range pod.Status.Conditions {
-		if condition.Type == ConditionType {
-			return condition
-		}
-	}
-	return v1.PodCondition{}
+	return conditions.OfPod(pod, ConditionType)
 }
 
 // Waiting reports whether a pod's status records that it waits.

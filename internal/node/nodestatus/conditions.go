@@ -19,9 +19,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
-// ReasonHostLinkDown is the Ready condition's reason while the host is unreachable. All other reasons are the kubelet's.
-const ReasonHostLinkDown = diagnostics.ReasonHostLinkDown
-
 // wording holds a condition's reason and message, and the reason of the event recorded on a transition to it.
 type wording struct{ reason, message, event string }
 
@@ -84,7 +81,7 @@ func ready(s *machine.State, capacity v1.ResourceList, unready []error, withoutL
 		return v1.NodeCondition{
 			Type:    v1.NodeReady,
 			Status:  withoutLink,
-			Reason:  ReasonHostLinkDown,
+			Reason:  diagnostics.ReasonHostLinkDown,
 			Message: safetext.Excerpt(err.Error()),
 		}
 	}

@@ -35,7 +35,7 @@ func labelWithholding(node *v1.Node, exists bool) {
 // withholdingCause returns why the Node must not get new pods although it may be Ready, or "".
 func withholdingCause(conditions []v1.NodeCondition) string {
 	ready := condition(conditions, v1.NodeReady)
-	if ready.Status == v1.ConditionTrue && ready.Reason == ReasonHostLinkDown {
+	if ready.Status == v1.ConditionTrue && ready.Reason == diagnostics.ReasonHostLinkDown {
 		return "the link to the host is down"
 	}
 	for _, kind := range []v1.NodeConditionType{diagnostics.PodStartBlocked, diagnostics.ConditionHostOutdated} {

@@ -67,16 +67,6 @@ func (r *Row) FaultWarning() string {
 	return r.ClusterNetworkUnavailable
 }
 
-// NetworkCondition returns the Node's condition NetworkUnavailable, which is zero if no controller has set it.
-func NetworkCondition(node *v1.Node) v1.NodeCondition {
-	for _, c := range node.Status.Conditions {
-		if c.Type == v1.NodeNetworkUnavailable {
-			return c
-		}
-	}
-	return v1.NodeCondition{}
-}
-
 // RouteWarning returns the warning about NetworkUnavailable, or "".
 func (r *Row) RouteWarning() string {
 	if !r.NetworkUnavailable {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -36,7 +37,7 @@ func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 			left = append(left, qualifiedName(ds))
 		case pod != nil && podrules.Substituted(&pod.Status):
 			substituted = append(substituted, qualifiedName(ds))
-		case pod != nil && isPodReady(pod):
+		case pod != nil && conditions.PodIs(pod, v1.PodReady):
 			ready = append(ready, qualifiedName(ds))
 		case pod != nil:
 			findings = append(findings, v.blocked(ds, pod)...)
@@ -128,12 +129,6 @@ func (v *clusterView) denialOf(pod *v1.Pod) string {
 		}
 	}
 	return ""
-}
-
-func isPodReady(pod *v1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool {
-		return c.Type == v1.PodReady && c.Status == v1.ConditionTrue
-	})
 }
 
 func qualifiedName(object metav1.Object) string {

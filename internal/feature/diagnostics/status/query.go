@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 const (
@@ -89,24 +90,21 @@ func IsTombolo(node *v1.Node) bool {
 
 // RowOf returns what the Node object shows.
 func RowOf(node *v1.Node) Row {
-	row := Row{Name: node.Name, Pool: node.Labels[poolstore.LabelPool], Ready: v1.ConditionUnknown}
+	row := Row{Name: node.Name, Pool: node.Labels[poolstore.LabelPool]}
 	row.Upgrade, row.UpgradeMessage = node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationMessage]
 	row.HostVersion = node.Annotations[upgrade.AnnotationVersion]
-	row.NetworkUnavailable = NetworkCondition(node).Status == v1.ConditionTrue
+	row.NetworkUnavailable = conditions.NodeIs(node, v1.NodeNetworkUnavailable)
 	row.HostOutdated = diagnostics.Fault(node, diagnostics.ConditionHostOutdated)
 	row.PodStartBlocked = diagnostics.Fault(node, diagnostics.PodStartBlocked)
 	row.ClusterNetworkUnavailable = diagnostics.Fault(node, diagnostics.ClusterNetworkUnavailable)
 	row.Pressure = pressuresOf(node)
 	_, row.NodeVersion, _ = strings.Cut(node.Status.NodeInfo.KubeletVersion, versionMark+".")
-	for _, c := range node.Status.Conditions {
-		if c.Type != v1.NodeReady {
-			continue
-		}
-		if row.Ready = c.Status; c.Reason == diagnostics.ReasonHostLinkDown {
-			row.Link, row.LinkMessage = diagnostics.LinkDown, c.Message
-		} else if c.Status == v1.ConditionFalse {
-			row.NotReadyMessage = c.Message
-		}
+	ready := conditions.OfNode(node, v1.NodeReady)
+	row.Ready = cmp.Or(ready.Status, v1.ConditionUnknown)
+	if ready.Reason == diagnostics.ReasonHostLinkDown {
+		row.Link, row.LinkMessage = diagnostics.LinkDown, ready.Message
+	} else if ready.Status == v1.ConditionFalse {
+		row.NotReadyMessage = ready.Message
 	}
 	return row
 }
@@ -136,9 +134,7 @@ func queryNodes(ctx context.Context, client kubernetes.Interface, nodes []v1.Nod
 // hasStoppedReporting distinguishes the node controller's Unknown from the one that a node reports for its lost host. If that node stops
 // too, the controller keeps its Ready condition, and changes only the pressure conditions.
 func hasStoppedReporting(node *v1.Node, row Row) bool {
-	expired := slices.ContainsFunc(node.Status.Conditions, func(c v1.NodeCondition) bool {
-		return c.Type == v1.NodeMemoryPressure && c.Status == v1.ConditionUnknown
-	})
+	expired := conditions.OfNode(node, v1.NodeMemoryPressure).Status == v1.ConditionUnknown
 	return row.Ready == v1.ConditionUnknown && (row.Link != diagnostics.LinkDown || expired)
 }
 

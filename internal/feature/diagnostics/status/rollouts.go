@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -146,7 +147,7 @@ func (p daemonPods) uses(b rolloutBudget) bool {
 }
 
 // isAvailable ignores minReadySeconds, which delays a rollout but cannot stall it.
-func isAvailable(pod *v1.Pod) bool { return pod != nil && isPodReady(pod) }
+func isAvailable(pod *v1.Pod) bool { return pod != nil && conditions.PodIs(pod, v1.PodReady) }
 
 func (r *rollout) podsByNode() map[string]daemonPods {
 	nodes := map[string]daemonPods{}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -64,10 +65,8 @@ func RunningContainers(pod *v1.Pod) (names []string) {
 
 // IsReady reports whether a pod serves. It ignores the Ready condition, which is also false while the pod's node or host is unreachable.
 func IsReady(pod *v1.Pod) bool {
-	holds := func(kind v1.PodConditionType) bool {
-		return slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == kind && c.Status == v1.ConditionTrue })
-	}
-	return holds(v1.ContainersReady) && !slices.ContainsFunc(pod.Spec.ReadinessGates, func(g v1.PodReadinessGate) bool { return !holds(g.ConditionType) })
+	isClosed := func(gate v1.PodReadinessGate) bool { return !conditions.PodIs(pod, gate.ConditionType) }
+	return conditions.PodIs(pod, v1.ContainersReady) && !slices.ContainsFunc(pod.Spec.ReadinessGates, isClosed)
 }
 
 // Reported reports whether the status of a pod of this node has addr.

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/lifecycle"
@@ -180,9 +181,7 @@ func sandboxPod(uid types.UID, status *runtimeapi.PodSandboxStatus) snapshot.Pod
 
 // withStatus adds what the engine knows of a pod.
 func withStatus(pod snapshot.Pod, attended *v1.Pod) snapshot.Pod {
-	pod.Ready = new(attended.DeletionTimestamp == nil && slices.ContainsFunc(attended.Status.Conditions, func(c v1.PodCondition) bool {
-		return c.Type == v1.PodReady && c.Status == v1.ConditionTrue
-	}))
+	pod.Ready = new(attended.DeletionTimestamp == nil && conditions.PodIs(attended, v1.PodReady))
 	if cri.Static(attended) {
 		pod.MirrorName = attended.Namespace + "/" + attended.Name
 	}

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 const labelControlPlane = "node-role.kubernetes.io/control-plane"
@@ -103,11 +104,7 @@ func isVirtual(node *v1.Node) bool {
 	return node.Labels["type"] == "virtual-kubelet" || strings.Contains(node.Status.NodeInfo.KubeletVersion, "-tombolo")
 }
 
-func isReady(node *v1.Node) bool {
-	return slices.ContainsFunc(node.Status.Conditions, func(c v1.NodeCondition) bool {
-		return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue
-	})
-}
+func isReady(node *v1.Node) bool { return conditions.NodeIs(node, v1.NodeReady) }
 
 // withBackends returns the nodes that have a pod of the Service, or all nodes if that cannot be read.
 func withBackends(ctx context.Context, client kubernetes.Interface, service *v1.Service, nodes []v1.Node) []v1.Node {

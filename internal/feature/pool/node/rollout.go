@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 const (
@@ -77,16 +78,11 @@ func (r *rollout) readyCondition(ctx context.Context) (none v1.NodeCondition, _ 
 	if existing == nil {
 		return none, err
 	}
-	for _, condition := range existing.Status.Conditions {
-		if condition.Type != v1.NodeReady {
-			continue
-		}
-		if condition.Reason == diagnostics.ReasonHostLinkDown {
-			condition.Status = v1.ConditionFalse
-		}
-		return condition, nil
+	ready := conditions.OfNode(existing, v1.NodeReady)
+	if ready.Reason == diagnostics.ReasonHostLinkDown {
+		ready.Status = v1.ConditionFalse
 	}
-	return none, nil
+	return ready, nil
 }
 
 // begin decides whether the pod waits for its Node. It must return before the node starts.

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -47,9 +48,7 @@ func mayWait(pod *v1.Pod) bool {
 
 // interruption returns what the pod's own fields have against a wait, or nil.
 func interruption(pod *v1.Pod) *ending {
-	disrupted := slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool {
-		return c.Type == v1.DisruptionTarget && c.Status == v1.ConditionTrue
-	})
+	disrupted := conditions.PodIs(pod, v1.DisruptionTarget)
 	own := ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, v1.DefaultTerminationGracePeriodSeconds)
 	requested := ptr.Deref(pod.DeletionGracePeriodSeconds, own)
 	switch {
