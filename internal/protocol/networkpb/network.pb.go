@@ -791,7 +791,7 @@ type Filter struct {
 	DnsServers []string `protobuf:"bytes,5,rep,name=dns_servers,json=dnsServers,proto3" json:"dns_servers,omitempty"`
 	// The pods that may query dns_servers.
 	DnsClients []string `protobuf:"bytes,6,rep,name=dns_clients,json=dnsClients,proto3" json:"dns_clients,omitempty"`
-	// The pods on the site's other hosts that ingress accounts for. If ingress has rules, denied traffic from another address in the
+	// The pods on the site network's other hosts that ingress accounts for. If ingress has rules, denied traffic from another address in the
 	// site is dropped instead of rejected, so that a pod which the node does not know yet retries.
 	SitePods      []string `protobuf:"bytes,7,rep,name=site_pods,json=sitePods,proto3" json:"site_pods,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1050,7 +1050,7 @@ type Cluster struct {
 	ServiceRecords []*ServiceRecord `protobuf:"bytes,11,rep,name=service_records,json=serviceRecords,proto3" json:"service_records,omitempty"`
 	// The DNS names of all Services, in the form of Name.name.
 	ServiceNames []string `protobuf:"bytes,12,rep,name=service_names,json=serviceNames,proto3" json:"service_names,omitempty"`
-	// The other hosts of the site, whose pods the host reaches without the link. The fallback needs their CIDRs in pod_cidrs.
+	// The other hosts of the site network, whose pods the host reaches without the link. The fallback needs their CIDRs in pod_cidrs.
 	SitePeers []*SitePeer `protobuf:"bytes,13,rep,name=site_peers,json=sitePeers,proto3" json:"site_peers,omitempty"`
 	// The addresses that only Tombolo nodes have. host_routes covers those that are in endpoint_addresses.
 	NodeAddresses []string `protobuf:"bytes,14,rep,name=node_addresses,json=nodeAddresses,proto3" json:"node_addresses,omitempty"`
@@ -1196,7 +1196,7 @@ func (x *Cluster) GetDnsAliases() []string {
 	return nil
 }
 
-// SitePeer is another host of the same site.
+// SitePeer is another host of the same site network.
 type SitePeer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The name of its node.

@@ -40,7 +40,7 @@ type dataPlane struct {
 	redirects    router.Redirects
 	redirector   router.Redirector
 	remoteUsable bool
-	// plan is the argument of the last update, which a change of the site's paths repeats.
+	// plan is the argument of the last update, which a change of the site network's paths repeats.
 	plan *plan
 	site site
 	// siteWarnings holds the messages that the node has been sent.

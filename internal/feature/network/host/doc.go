@@ -17,9 +17,9 @@
 //
 // # Sites
 //
-// The hosts of a site use kernel VXLAN, which outlives every process. The routes to a peer always exist, and a flow's conntrack mark
-// selects between them and capture, so a failed probe moves no established TCP connection. The host applies DNAT to a site's backend on
-// either path, so the node needs no state about the paths.
+// The hosts of a site network use kernel VXLAN, which outlives every process. The routes to a peer always exist, and a flow's conntrack
+// mark selects between them and capture, so a failed probe moves no established TCP connection. The host applies DNAT to a site network's
+// backend on either path, so the node needs no state about the paths.
 //
 // The host sends each peer a full-size probe over VXLAN about once a second. The peer's kernel responds, so a peer whose host process is
 // restarting stays reachable. While no host process runs, the paths do not change.
@@ -43,14 +43,14 @@
 //   - While the cluster DNS is unreachable, a name in a namespace that has Services gets SERVFAIL even if the host knows no such Service,
 //     unless the namespace is also a top-level domain, such as dev.
 //
-// # Costs and consent in a site
+// # Costs and consent in a site network
 //
 // Each peer costs a host one probe per second and one nftables rule per pod CIDR. Two hosts that report the same address use only the link.
 // So do queries to the cluster DNS that the host cannot answer itself.
 //
 // A host without --site-cidr ends all direct traffic at startup. Until the node configures it again, the share of a Service's connections
-// that belongs to the site's backends fails. If the consent is only narrowed, by a smaller --site-cidr that still contains the host's
-// address or by fewer capturedCIDRs, the excluded peers stay until then.
+// that belongs to the site network's backends fails. If the consent is only narrowed, by a smaller --site-cidr that still contains the
+// host's address or by fewer capturedCIDRs, the excluded peers stay until then.
 //
 // If a peer that still has its node gives a deleted pod's address to a new pod, an offline host applies the old pod's rules to it. A host
 // therefore cycles through its pod CIDR before it reuses an address.

@@ -12,7 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// addPeers adds the site's peers that are in the owner's LAN, and whose pod CIDRs the host may capture and knows no other use of.
+// addPeers adds the site network's peers that are in the owner's LAN, and whose pod CIDRs the host may capture and knows no other use of.
 func (p *plan) addPeers(peers []*networkpb.SitePeer, services []netip.Prefix, host surroundings) {
 	if !host.siteLAN.IsValid() || len(host.podCIDRs) == 0 {
 		return

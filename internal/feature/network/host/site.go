@@ -27,7 +27,7 @@ const (
 	warnAfter     = 2 * fallbackAfter
 )
 
-// site is the state of the direct traffic with the other hosts of the site.
+// site is the state of the direct traffic with the other hosts of the site network.
 type site struct {
 	router *router.Router
 	clock  clock.WithDelayedExecution
@@ -123,7 +123,7 @@ func (s *site) record(results map[peerKey]bool) (changed bool) {
 	return changed
 }
 
-// split returns the Services with their backends in the site divided by path. In a plan, all of them are in Relayed.
+// split returns the Services with their backends in the site network divided by path. In a plan, all of them are in Relayed.
 func (s *site) split(services []router.Service) []router.Service {
 	services = slices.Clone(services)
 	for i, service := range services {

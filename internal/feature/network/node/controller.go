@@ -217,8 +217,8 @@ func (c *Controller) tick() {
 	}
 }
 
-// updateNode publishes the peer address on the Node, and reports a problem with its site. Until the pod CIDRs are known, the annotation
-// of the previous process stays.
+// updateNode publishes the peer address on the Node, and reports a problem with its site network. Until the pod CIDRs are known, the
+// annotation of the previous process stays.
 func (c *Controller) updateNode(ctx context.Context) {
 	if c.status.offReason == nil || c.network.ClaimPending {
 		return

@@ -13,17 +13,17 @@
 //   - The host is the machine that runs the pods, and the link is the node process's connection to it. An ordinary node has a kubelet.
 //   - A flow is one relayed TCP connection, or one exchange of UDP or ICMP messages.
 //   - The cluster network connects the host's pods with the cluster's Services and pods.
-//   - A peer is another Tombolo node. A site is a set of hosts that exchange pod traffic directly over their LAN.
+//   - A peer is another Tombolo node. A site network is a set of hosts that exchange pod traffic directly over their LAN.
 //
 // # The host's state
 //
 // The pods of an unreachable host are not ready only in the API. The engine's statuses keep what it last observed, and the node builds the
 // host's Service state from those, because the EndpointSlices are stale until after the reconnection.
 //
-// A node finds its peers in a site by a label and the peer annotation, whatever a Node's readiness. A node that does not know its pod CIDRs
-// yet sends no state.
+// A node finds its peers in a site network by a label and the peer annotation, whatever a Node's readiness. A node that does not know its
+// pod CIDRs yet sends no state.
 //
-// --pod-to-pod has no effect on direct traffic within a site.
+// --pod-to-pod has no effect on direct traffic within a site network.
 //
 // With offline operation, the last NetworkPolicy rules follow the host's pods to their new IPs. While the offline engine runs the pods, a
 // node that had the cluster network on sends no state. It reads the pods' IPs from the host every second, and serves their flows.
@@ -32,17 +32,17 @@
 //
 // The node processes changes of Services and EndpointSlices up to ten times per second:
 //
-//   - For an endpoint of a Service that has a ClusterIP and no backend on the host or in its site, it recomputes that Service and sends
-//     nothing.
+//   - For an endpoint of a Service that has a ClusterIP and no backend on the host or in its site network, it recomputes that Service and
+//     sends nothing.
 //   - For an endpoint of a headless Service, it recomputes that Service and sends the added and removed addresses. The host changes one
 //     route and one nftables set element per address.
 //   - For a created or deleted Service, it recomputes that Service and those with backends on the host, and sends the name. The host copies
 //     its set of Service names in memory. If the node cannot read ServiceCIDRs, it recomputes all Services.
-//   - For a Service with backends on the host or in its site, an external address, or a port that the node serves, it recomputes that
-//     Service, merges it with the others of these kinds, and sends the difference. The host rewrites the rules of these Services if they
-//     changed.
+//   - For a Service with backends on the host or in its site network, an external address, or a port that the node serves, it recomputes
+//     that Service, merges it with the others of these kinds, and sends the difference. The host rewrites the rules of these Services if
+//     they changed.
 //   - For a NetworkPolicy, or a pod's labels or addresses, it applies the policies to the pods of the host and its
-//     site, and sends the whole filter if that changed.
+//     site network, and sends the whole filter if that changed.
 //   - For such a pod with --pod-to-pod, it visits one pod per Node. If the CNI does not use the Nodes' pod CIDRs, it visits all pods, but
 //     at most once per second for 10,000 pods. A new pod becomes reachable by address that much later. NetworkPolicy is not delayed.
 //   - For a Node's addresses or pod CIDRs, a ServiceCIDR or the address of the DNS Service, it recomputes all Services and sends the
@@ -104,7 +104,7 @@
 //
 //   - The peer port requires TLS 1.3, and limits unauthenticated connections. A node must hold the key that its Node publishes, and a
 //     gateway its ServiceAccount's token. NodePorts and exposed ports remain unauthenticated, like any Service.
-//   - A pod cannot spoof another pod's address: the router validates source addresses and drops packets that imitate a site's VXLAN
+//   - A pod cannot spoof another pod's address: the router validates source addresses and drops packets that imitate a site network's VXLAN
 //     traffic, and the node accepts flows only from its running pods. With the host's own bridge CNI, pods on the bridge can still spoof
 //     each other.
 //   - A pod cannot exhaust the link, because flows and memory are limited, and pods take turns to send. Each further pod can still take

@@ -174,7 +174,7 @@ func (c *Controller) configureCluster(
 		// them, and reject new ones.
 		return "", ipscope.ErrUnknown
 	default:
-		c.signal.othersChanged.Store(true) // the inspection may have changed the pod CIDRs or the site
+		c.signal.othersChanged.Store(true) // the inspection may have changed the pod CIDRs or the site network
 		state := c.rebuild(ctx)
 		req.Cluster, req.Filter = state.Cluster, state.Filter
 		found.AddUnmetSettings(&c.opts.Settings, host, state.GetCluster(), c.network.ExternalCNI)

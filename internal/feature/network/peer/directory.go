@@ -37,10 +37,10 @@ type Record struct {
 	PodCIDRs []netip.Prefix `json:"podCIDRs"`
 	// Address is where the node accepts gateways and other nodes. It is omitted if the node's pods accept no inbound connections.
 	Address netip.AddrPort `json:"address,omitzero"`
-	// SiteAddress is the IP to which other hosts of the same site send pod traffic directly. It is omitted if Address is, or if the host's
-	// owner has not allowed direct traffic.
+	// SiteAddress is the IP to which other hosts of the same site network send pod traffic directly. It is omitted if Address is, or if the
+	// host's owner has not allowed direct traffic.
 	SiteAddress netip.Addr `json:"siteAddress,omitzero"`
-	// SitePolicy is set if the node enforces NetworkPolicy on direct traffic between the hosts of a site.
+	// SitePolicy is set if the node enforces NetworkPolicy on direct traffic between the hosts of a site network.
 	SitePolicy bool `json:"sitePolicy,omitempty"`
 }
 
@@ -157,8 +157,8 @@ func (d *Directory) SitePeers(name string) (peers []*networkpb.SitePeer) {
 	return peers
 }
 
-// inSite reports whether the node's host can exchange pod traffic directly with other hosts of its site. The node must also accept tunneled
-// connections, so that direct traffic exposes no additional pods, and can fall back to the tunnel.
+// inSite reports whether the node's host can exchange pod traffic directly with other hosts of its site network. The node must also accept
+// tunneled connections, so that direct traffic exposes no additional pods, and can fall back to the tunnel.
 func (m *Member) inSite() bool {
 	return m != nil && m.Site != "" && m.Address.IsValid() && len(m.PodCIDRs) > 0 && m.SiteAddress.IsGlobalUnicast() && m.SiteAddress.Zone() == ""
 }

@@ -42,7 +42,7 @@ const (
 	markUnserved = 4
 	// markCaptured is the conntrack mark of a flow that belongs to the proxy.
 	markCaptured = 5
-	// markDirect is the conntrack mark of a flow to a peer of the site that does not cross the link.
+	// markDirect is the conntrack mark of a flow to a peer of the site network that does not cross the link.
 	markDirect = 6
 )
 

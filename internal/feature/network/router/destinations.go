@@ -56,7 +56,7 @@ func (r *Router) SetCaptureRoutes(prefixes []netip.Prefix, ports ...PortRange) e
 }
 
 // setLocalRoutes sets the routes that serve the DNS sockets, and keep packets that conntrack rejects from leaving by the uplink. It omits
-// the CIDRs of the site's peers, over whose routes they would take precedence.
+// the CIDRs of the site network's peers, over whose routes they would take precedence.
 func setLocalRoutes(prefixes, peers []netip.Prefix) error {
 	var local []netip.Prefix
 	for _, p := range prefixes {
@@ -72,7 +72,8 @@ func localRoute(p netip.Prefix) netlink.Route {
 func bridgeRoute(p netip.Prefix) netlink.Route { return via(p, familyOf(p.Addr()).router) }
 
 // ChangeCapturedAddresses adds single addresses to the prefixes of SetCaptureRoutes, and removes others, at a cost that does not depend
-// on the rest. It is idempotent. No address may belong to a peer of the site. A bridge's route stays until SetBridgeRoutes removes it.
+// on the rest. It is idempotent. No address may belong to a peer of the site network. A bridge's route stays until SetBridgeRoutes removes
+// it.
 func (r *Router) ChangeCapturedAddresses(added, removed []netip.Prefix) error {
 	err := r.Do(func() error {
 		err := applyRules(func(conn *nftables.Conn) {

@@ -15,8 +15,8 @@
 //
 // While it has a filter, the router itself translates the hostPorts for its pods.
 //
-// In a site, the router also has a VXLAN interface with a route to each peer's pod CIDRs. A flow's conntrack mark records whether it takes
-// that path or is captured.
+// In a site network, the router also has a VXLAN interface with a route to each peer's pod CIDRs. A flow's conntrack mark records whether
+// it takes that path or is captured.
 //
 // The state in RunDir disappears at reboot, together with the kernel objects that it describes.
 //
@@ -29,13 +29,13 @@
 //   - /run/tombolo has the router's network namespace, and the address and DNS records.
 //   - The veth tombolo0 connects the router to the host, with routes in the tables main and local.
 //   - The nftables table "inet tombolo" does masquerading, hostPort and MSS clamping. Even without peers, a host drops a pod's packets that
-//     have the UDP port and the VNI of a site (both 8470).
+//     have the UDP port and the VNI of a site network (both 8470).
 //   - The table "inet tombolo-ports" leads ports of the host into the router. It exists only with --host-node-ports, --host-network-routes,
 //     or the owner's CNI and the cluster network. The last two also add ip rules and routing table 8470. Neither applies to a packet
 //     with linkmark.Bit from the host itself.
 //   - The file site-addresses in the root directory reserves each pod's address for as long as the pod has a directory. It is written only
 //     when a pod gets a new address.
-//   - The table "inet tombolo-site" and a VXLAN socket on UDP port 8470 exist only while the host has peers in a site.
+//   - The table "inet tombolo-site" and a VXLAN socket on UDP port 8470 exist only while the host has peers in a site network.
 //   - Two rules with the comment "tombolo" are in iptables' filter table if its FORWARD chain denies by default.
 //   - With --network-policy, the file network-policy in the root directory keeps pod traffic blocked after a reboot until the rules arrive.
 //   - With --block-metadata, the table "inet tombolo-metadata-HASH" exists on any pod network. HASH identifies the root directory.
@@ -70,9 +70,9 @@
 // expression must be a part of nf_tables itself, or get a probe and a line in deploy/kernel/tombolo.config. The modules for bandwidth
 // limits have no probe, because loading ifb creates interfaces on the host; the pod's error names them.
 //
-// Outside a site, nft_fib_inet is optional. Without it, the rules list the host's addresses, so a hostPort works at a new address only
-// after the next repair. Outside a site and without UDP hostPorts, nf_conntrack_netlink is optional too. Without it, stale conntrack entries
-// stay until they time out.
+// Outside a site network, nft_fib_inet is optional. Without it, the rules list the host's addresses, so a hostPort works at a new address
+// only after the next repair. Outside a site network and without UDP hostPorts, nf_conntrack_netlink is optional too. Without it, stale
+// conntrack entries stay until they time out.
 //
 // # Concurrency
 //

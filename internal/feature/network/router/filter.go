@@ -30,7 +30,7 @@ type Filter struct {
 	Ingress, Egress         []FilterRule
 	// Only DNSClients may query DNSServers.
 	DNSServers, DNSClients []netip.Addr
-	// SitePods are the pods on the site's other hosts that Ingress accounts for.
+	// SitePods are the pods on the site network's other hosts that Ingress accounts for.
 	SitePods []netip.Addr
 }
 

@@ -78,7 +78,7 @@ func addHostRules(conn *nftables.Conn, table *nftables.Table, in hostTableInput)
 	addChain(conn, table, "protect", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityRaw).
 		add(inputIs(hostUplink), destinationIn(localhost), verdict(expr.VerdictDrop))
 	addClampChain(conn, table, hostUplink)
-	// A host of a site would accept a pod's masqueraded outer packets, with any inner source, even while this host has no peers.
+	// A host of a site network would accept a pod's masqueraded outer packets, with any inner source, even while this host has no peers.
 	// The rule is not in the router, which reassembles fragments only while it tracks connections.
 	addChain(conn, table, vxlanChain, nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter).
 		add(inputIs(hostUplink), isSiteVXLAN(), verdict(expr.VerdictDrop))
@@ -156,7 +156,7 @@ func hostPortsListAddresses() bool {
 }
 
 func addHostPorts(c chain, pods []podState, local []term) {
-	c.add(isSiteVXLAN(), verdict(expr.VerdictAccept))                               // a hostPort must not take the site's traffic
+	c.add(isSiteVXLAN(), verdict(expr.VerdictAccept))                               // a hostPort must not take the site network's traffic
 	c.add(destinationIn(Single(netip.IPv6Loopback())), verdict(expr.VerdictAccept)) // IPv6 has no route_localnet
 	for _, pod := range pods {
 		for _, port := range pod.HostPorts {

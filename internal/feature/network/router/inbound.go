@@ -33,7 +33,7 @@ func (r *Router) EnableInbound() error {
 			addChain(conn, table, "requests", nftables.ChainTypeFilter, nftables.ChainHookOutput, priorityMangle).
 				add(markIs(markInbound), term{&expr.Ct{Register: 1, SourceRegister: true, Key: expr.CtKeyMARK}})
 			replies := addChain(conn, table, "replies", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityMangle)
-			// A UDP flow or a ping keeps its conntrack entry when it moves from the link to the site's direct path.
+			// A UDP flow or a ping keeps its conntrack entry when it moves from the link to the site network's direct path.
 			replies.add(conntrackMarkIs(markInbound), inputIs(siteLink), setConntrackMark(markDirect))
 			replies.add(conntrackMarkIs(markInbound), setMark(markDiverted))
 		})

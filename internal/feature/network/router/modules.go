@@ -60,7 +60,7 @@ var (
 	nftablesModule = &module{name: "nf_tables", config: "CONFIG_NF_TABLES", neededBy: hostFeatures | gatewayNetwork, try: tryNftables}
 	inetModule     = &module{config: "CONFIG_NF_TABLES_INET", neededBy: hostFeatures | gatewayNetwork, try: tryRule(nil), after: nftablesModule}
 	ctModule       = ruleModule("nft_ct", "CONFIG_NFT_CT", hostFeatures|gatewayNetwork, isEstablished())
-	// fibModule is optional, except in a site.
+	// fibModule is optional, except in a site network.
 	fibModule = ruleModule("nft_fib_inet", "CONFIG_NFT_FIB_INET", SiteNetwork, destinationIsLocal())
 
 	conntrackNetlinkModule = &module{

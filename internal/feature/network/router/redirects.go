@@ -89,7 +89,7 @@ func (r *Router) addRedirects(conn *nftables.Conn, rules []redirect) {
 	others := addChain(conn, table, "prerouting", nftables.ChainTypeNAT, nftables.ChainHookPrerouting, priorityDNAT+1)
 	own := addChain(conn, table, "output", nftables.ChainTypeNAT, nftables.ChainHookOutput, priorityDNAT+1)
 	snat := addChain(conn, table, "postrouting", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT-2)
-	others.add(isSiteVXLAN(), verdict(expr.VerdictAccept)) // a NodePort must not take the site's traffic
+	others.add(isSiteVXLAN(), verdict(expr.VerdictAccept)) // a NodePort must not take the site network's traffic
 	own.add(isLink(), verdict(expr.VerdictAccept))
 	for _, rule := range rules {
 		to := netip.AddrPortFrom(UplinkAddress(rule.from.Addr()), rule.from.Port())

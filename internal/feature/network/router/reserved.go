@@ -11,7 +11,7 @@ import (
 
 // ReservedFile is a file in the root directory that maps pod UIDs to address offsets. A pod keeps its address across a reboot, because
 // Services and NetworkPolicies still refer to it while the API server is down or a peer is offline. The name is a stored format, and
-// also applies outside a site.
+// also applies outside a site network.
 const ReservedFile = "site-addresses"
 
 // ReserveAddresses stores the addresses that Attach has not, because the disk was full or an older release attached the pod.

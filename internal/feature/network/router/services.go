@@ -16,12 +16,12 @@ import (
 // RemoteTimeout is how long after SetRemote(true) the kernel falls back to local backends by itself.
 const RemoteTimeout = 5 * time.Second
 
-// Service is a port of a Service's address with backends on this host or in its site.
+// Service is a port of a Service's address with backends on this host or in its site network.
 type Service struct {
 	Protocol uint8
 	Frontend netip.AddrPort
 	Backends []netip.AddrPort
-	// Direct and Relayed are the backends on the site's other hosts. The flows to Relayed cross the link.
+	// Direct and Relayed are the backends on the site network's other hosts. The flows to Relayed cross the link.
 	Direct, Relayed []netip.AddrPort
 	// Remote is the number of all other backends.
 	Remote uint32
@@ -52,7 +52,7 @@ func (r *Router) SetRemote(enabled bool) error {
 	})
 }
 
-// backend is a backend on this host or in its site, or all remote ones together.
+// backend is a backend on this host or in its site network, or all remote ones together.
 type backend struct {
 	usable, action term
 	weight         uint32

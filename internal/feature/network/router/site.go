@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// SitePort is the UDP port of the VXLAN traffic between the hosts of a site. It is neither flannel's nor Calico's.
+	// SitePort is the UDP port of the VXLAN traffic between the hosts of a site network. It is neither flannel's nor Calico's.
 	SitePort = 8470
 	siteVNI  = 8470
 	// siteLink is the VXLAN interface. It is in the router, but its socket stays in the host's namespace, where it was created.
@@ -25,14 +25,14 @@ const (
 	vxlanOverhead = 30
 )
 
-// Site is the host's part in the direct traffic of a site.
+// Site is the host's part in the direct traffic of a site network.
 type Site struct {
 	// LAN contains the addresses of the host and of its peers.
 	LAN   netip.Prefix
 	Peers []Peer
 }
 
-// Peer is another host of the site.
+// Peer is another host of the site network.
 type Peer struct {
 	Node    string
 	Address netip.Addr

@@ -58,7 +58,8 @@ func (b *builder) name(service *v1.Service, prefix string) string {
 	return strings.ToLower(prefix + service.Name + "." + service.Namespace + ".svc." + strings.TrimSuffix(b.Domain, ".") + ".")
 }
 
-// addServiceName adds the records of a Service port that has endpoints on this host or in its site. serving is set if the host uses one of them.
+// addServiceName adds the records of a Service port that has endpoints on this host or in its site network. serving is set if the host uses
+// one of them.
 func (b *builder) addServiceName(service *v1.Service, port v1.ServicePort, serving bool) {
 	name := b.name(service, "")
 	var addresses []snapshot.Endpoint
@@ -71,8 +72,8 @@ func (b *builder) addServiceName(service *v1.Service, port v1.ServicePort, servi
 	b.addRecords(service, name, port.Name, port.Protocol, port.Port)
 }
 
-// addMember adds the records of a headless Service's endpoint on this host or in its site. One without a hostname is named after its
-// address, as in CoreDNS.
+// addMember adds the records of a headless Service's endpoint on this host or in its site network. One without a hostname is named after
+// its address, as in CoreDNS.
 func (b *builder) addMember(service *v1.Service, slice *discoveryv1.EndpointSlice, e *discoveryv1.Endpoint, addr netip.Addr, local bool) {
 	member := b.asOnHost([]endpoint{b.endpoint(slice, e, addrPort(addr, 0), local)})[0].stored(service)
 	hostname := cmp.Or(ptr.Deref(e.Hostname, ""), strings.NewReplacer(".", "-", ":", "-").Replace(addr.String()))

@@ -32,6 +32,6 @@
 //   - 20,000 Services.
 //   - 500,000 endpoints, each counted once per port and external address.
 //   - 100,000 endpoints of headless Services.
-//   - 10,000 ports of external addresses, of direct endpoints, and of backends on the host or in its site. A backend counts five times with
-//     session affinity.
+//   - 10,000 ports of external addresses, of direct endpoints, and of backends on the host or in its site network. A backend counts five
+//     times with session affinity.
 package services

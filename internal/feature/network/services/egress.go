@@ -41,7 +41,7 @@ func ParseEgress(text string) (Egress, error) {
 		return e, fmt.Errorf("%q must be a CIDR or an IP address with an optional port or port range, e.g. 10.20.0.0/16:5432 or [fd00::7]:8000-8100", text)
 	case e.CIDR != e.CIDR.Masked():
 		return e, fmt.Errorf("%q has host bits: replace %s with %s or %s", text, e.CIDR, e.CIDR.Masked(), addr)
-	case !dialable(addr) && (!addr.IsUnspecified() || e.CIDR.IsSingleIP()):
+	case !Dialable(addr) && (!addr.IsUnspecified() || e.CIDR.IsSingleIP()):
 		return e, fmt.Errorf("%q: the node never dials loopback, link-local, multicast or metadata addresses: omit it", text)
 	}
 	return e, nil
@@ -86,5 +86,5 @@ func (t *Table) allowsEgress(to netip.AddrPort) bool {
 	listed := func(e Egress) bool {
 		return e.CIDR.Contains(to.Addr()) && e.Port <= to.Port() && to.Port() <= e.EndPort
 	}
-	return slices.ContainsFunc(t.egress, listed) && dialable(to.Addr()) && !networkpb.Contains(t.internal, to.Addr())
+	return slices.ContainsFunc(t.egress, listed) && Dialable(to.Addr()) && !networkpb.Contains(t.internal, to.Addr())
 }

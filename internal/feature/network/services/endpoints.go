@@ -27,7 +27,7 @@ type endpoint struct {
 	address netip.AddrPort
 	// draining is true for a terminating endpoint that still serves.
 	local, ready, terminating, draining bool
-	// site is true for an endpoint on another host of the site.
+	// site is true for an endpoint on another host of the site network.
 	site bool
 	// rejected is true if the endpoint's host has no right to its address.
 	rejected bool
@@ -84,10 +84,11 @@ func (b *builder) locate(service *v1.Service, e *discoveryv1.Endpoint) (addr net
 func parseAddress(text string) (netip.Addr, bool) {
 	addr, err := netip.ParseAddr(text)
 	addr = addr.Unmap()
-	return addr, err == nil && dialable(addr)
+	return addr, err == nil && Dialable(addr)
 }
 
-func dialable(addr netip.Addr) bool {
+// Dialable reports whether an endpoint may have an address: a global unicast one that is not a cloud's metadata server.
+func Dialable(addr netip.Addr) bool {
 	return addr.IsGlobalUnicast() && !addr.Is4In6() && addr.Zone() == "" && !slices.Contains(metadataServers, addr)
 }
 

@@ -46,7 +46,7 @@ func (b *builder) addPodEndpoints(own []*discoveryv1.EndpointSlice) {
 
 // MayBePod reports whether addr is neither a Node's nor a host's own address.
 func (t *Table) MayBePod(addr netip.Addr) bool {
-	return dialable(addr) && !t.machines[addr] && !t.IsHost(addr) && !isHost(t.Peers, addr)
+	return Dialable(addr) && !t.machines[addr] && !t.IsHost(addr) && !isHost(t.Peers, addr)
 }
 
 // MayBecomeReachable reports whether Lookup will allow addr once a pod of an ordinary node reports it.

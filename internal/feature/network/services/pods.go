@@ -34,9 +34,6 @@ func StatusAddresses(pod *v1.Pod) (addresses []netip.Addr) {
 	return addresses
 }
 
-// Dialable reports whether an endpoint may have an address: a global unicast one that is not a cloud's metadata server.
-func Dialable(addr netip.Addr) bool { return dialable(addr) }
-
 // IsTombolo reports whether a Node is a Tombolo node.
 func IsTombolo(node *v1.Node) bool {
 	return strings.Contains(node.Status.NodeInfo.KubeletVersion, "-tombolo")
@@ -142,7 +139,7 @@ func addressAfter(cidr netip.Prefix) netip.Addr {
 func (t *Table) allowsPod(addr netip.Addr) bool {
 	elsewhere := func(pod *podindex.Pod) bool { return pod.Node() != t.node }
 	return slices.ContainsFunc(t.pods.In(netip.PrefixFrom(addr, addr.BitLen())), elsewhere) &&
-		dialable(addr) && !t.isNode(addr) && !networkpb.Contains(t.internal, addr)
+		Dialable(addr) && !t.isNode(addr) && !networkpb.Contains(t.internal, addr)
 }
 
 // mayCapture reports whether an address that a node reported leaves the Services and the Tombolo hosts alone.

@@ -31,7 +31,7 @@ type Input struct {
 	Own []netip.Addr
 	// Pool holds the pod addresses of all Tombolo hosts, which the node has no route to. It reaches those in Peers through their nodes.
 	Pool, Peers []netip.Prefix
-	// Site holds the other hosts of the site. Their pod CIDRs are among Peers.
+	// Site holds the other hosts of the site network. Their pod CIDRs are among Peers.
 	Site []*networkpb.SitePeer
 	// PodCIDRs are those of the built-in pod network on this node's host. Inbound is set if the host accepts flows to them.
 	PodCIDRs []netip.Prefix
@@ -88,7 +88,7 @@ type Table struct {
 	// Cluster is the state for the host. Equal inputs give equal messages. Index.Update leaves out EndpointAddresses and ServiceNames,
 	// which grow with the cluster, and sets Added and Removed to their changes since its previous call.
 	Cluster, Added, Removed *networkpb.Cluster
-	// Local holds the endpoints on this node's host and in its site, for offline operation.
+	// Local holds the endpoints on this node's host and in its site network, for offline operation.
 	Local snapshot.Local
 
 	// PodCIDRs and Peers are those of the Input.

@@ -36,7 +36,7 @@ type DNS struct {
 	Domain  string   `json:"domain,omitempty"`
 }
 
-// Local holds the Services and names that have endpoints on the host or in its site, whether or not those are ready.
+// Local holds the Services and names that have endpoints on the host or in its site network, whether or not those are ready.
 type Local struct {
 	Services []Service             `json:"services,omitempty"`
 	Names    map[string][]Endpoint `json:"names,omitempty"`
