@@ -44,8 +44,8 @@ func (r CgroupResources) Equal(other CgroupResources) bool {
 		r.PIDs == other.PIDs && slices.Equal(r.HugePages, other.HugePages)
 }
 
-// PodCgroups manages pod and QoS cgroups. PodDirs.RemovePod removes a pod's cgroup. Both methods are idempotent. A host version
-// without pod cgroups returns Unimplemented, and the runtime then creates its own cgroups.
+// PodCgroups manages pod and QoS cgroups. PodDirs.RemovePod removes a pod's cgroup. Both methods are idempotent. NotImplemented means
+// that the host cannot manage cgroups, and the runtime then creates its own.
 type PodCgroups interface {
 	// EnsurePodCgroup creates the pod's cgroup under its QoS cgroup, applies the resources, and returns the sandbox's cgroup parent.
 	EnsurePodCgroup(ctx context.Context, pod PodCgroup) (parent string, err error)

@@ -10,7 +10,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// spareTime bounds how long an image stays for a release that was undone.
+// spareTime bounds how long an image stays for a rollout that was undone.
 const spareTime = 24 * time.Hour
 
 // Spare keeps the present images with these IDs for spareTime, or until a container uses them. Only disk pressure removes them earlier.
