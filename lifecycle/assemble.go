@@ -38,7 +38,7 @@ import (
 const parallelVolumes = 8
 
 // quietDigestPeriod is the PLEG's digest period with Options.Polls. The first digest after a change does not count as an observation,
-// so two periods must stay below pleg.DefaultRelistThreshold.
+// so two periods must stay below the PLEG's relist threshold of three minutes.
 const quietDigestPeriod = time.Minute
 
 // Three pairs of components call each other. One side of each pair is bound after both exist, and before any goroutine starts:

@@ -16,7 +16,7 @@ import (
 // inspect fetches the status of every sandbox and container in a snapshot. It skips objects that have been removed since the list;
 // any other error fails the whole inspection.
 func (p *PLEG) inspect(ctx context.Context, s *snapshot) (*cri.PodStatus, error) {
-	ctx, cancel := context.WithTimeout(ctx, p.o.InspectTimeout)
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	sandboxes := make([]*cri.SandboxStatus, len(s.sandboxes))
 	containers := make([]*cri.ContainerStatus, len(s.containers))

@@ -45,7 +45,7 @@ func TestHungContainerDelaysNoOtherPod(t *testing.T) {
 			t.Errorf("Get of the hung pod = %+v, %v, want the last observation", st, err)
 		}
 
-		time.Sleep(DefaultInspectTimeout)
+		time.Sleep(inspectTimeout)
 		synctest.Wait()
 		if st, err := p.Get("slow"); st != good || !errdefs.IsDeadlineExceeded(err) {
 			t.Errorf("Get of the hung pod = %+v, %v, want the last observation and DeadlineExceeded", st, err)

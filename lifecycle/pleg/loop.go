@@ -63,7 +63,7 @@ func newLoop(p *PLEG) *loop {
 }
 
 func (l *loop) run(ctx context.Context) {
-	l.due = l.p.o.Clock.NewTimer(l.p.o.RelistPeriod)
+	l.due = l.p.o.Clock.NewTimer(relistPeriod)
 	defer l.due.Stop()
 	l.retryDue = l.p.o.Clock.NewTimer(maxRetryDelay)
 	defer l.retryDue.Stop()

@@ -28,18 +28,18 @@ import (
 
 // These values match the kubelet's generic PLEG.
 const (
-	// DefaultRelistPeriod is the time from the end of one relist to the start of the next.
-	DefaultRelistPeriod = time.Second
-	// DefaultRelistThreshold is how long the runtime may go unobserved before Healthy returns an error.
-	DefaultRelistThreshold = 3 * time.Minute
+	// relistPeriod is the time from the end of one relist to the start of the next.
+	relistPeriod = time.Second
+	// relistThreshold is how long the runtime may go unobserved before Healthy returns an error.
+	relistThreshold = 3 * time.Minute
 	// eventCapacity is the size of the event buffer. Events that do not fit are dropped and counted.
 	eventCapacity = 1000
 )
 
 const (
-	// DefaultInspectTimeout bounds one pod inspection. It is generous because a slow inspection does not delay other pods. The
+	// inspectTimeout bounds one pod inspection. It is generous because a slow inspection does not delay other pods. The
 	// kubelet, which inspects serially, allows two minutes per call.
-	DefaultInspectTimeout = 30 * time.Second
+	inspectTimeout = 30 * time.Second
 	// inspectParallel is the number of inspection slots. An inspection that takes longer than slowAfter releases its slot.
 	inspectParallel = 16
 	slowAfter       = time.Second
@@ -103,12 +103,8 @@ type Options struct {
 	Clock clock.WithTicker
 	// Logger may be nil.
 	Logger *slog.Logger
-	// RelistPeriod, RelistThreshold, InspectTimeout, SafetyPeriod and DigestPeriod use their defaults if zero.
-	RelistPeriod    time.Duration
-	RelistThreshold time.Duration
-	InspectTimeout  time.Duration
-	SafetyPeriod    time.Duration
-	DigestPeriod    time.Duration
+	// DigestPeriod defaults to DefaultDigestPeriod.
+	DigestPeriod time.Duration
 	// Registerer may be nil.
 	Registerer prometheus.Registerer
 }
@@ -139,10 +135,6 @@ func New(o Options) *PLEG {
 		o.Clock = clock.RealClock{}
 	}
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	o.RelistPeriod = cmp.Or(max(o.RelistPeriod, 0), DefaultRelistPeriod)
-	o.RelistThreshold = cmp.Or(max(o.RelistThreshold, 0), DefaultRelistThreshold)
-	o.InspectTimeout = cmp.Or(max(o.InspectTimeout, 0), DefaultInspectTimeout)
-	o.SafetyPeriod = cmp.Or(max(o.SafetyPeriod, 0), DefaultSafetyPeriod)
 	o.DigestPeriod = cmp.Or(max(o.DigestPeriod, 0), DefaultDigestPeriod)
 	return &PLEG{
 		o:        o,
@@ -228,7 +220,7 @@ func (p *PLEG) GetNewerThan(ctx context.Context, uid types.UID, t time.Time) (*c
 	if !t.IsZero() { // for a zero t the first relist is sufficient
 		p.request(uid, t)
 	}
-	ticker := p.o.Clock.NewTicker(p.o.RelistPeriod)
+	ticker := p.o.Clock.NewTicker(relistPeriod)
 	defer ticker.Stop()
 	for changed != nil {
 		select {
@@ -332,8 +324,8 @@ func (p *PLEG) Healthy() error {
 	if never {
 		return errNeverListed
 	}
-	if age := p.o.Clock.Since(last); age > p.o.RelistThreshold {
-		return fmt.Errorf("pleg was last seen active %v ago; threshold is %v", age, p.o.RelistThreshold)
+	if age := p.o.Clock.Since(last); age > relistThreshold {
+		return fmt.Errorf("pleg was last seen active %v ago; threshold is %v", age, relistThreshold)
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func run(t *testing.T, p *PLEG) {
 
 // relists advances the clock by n relist periods.
 func relists(n int) {
-	time.Sleep(time.Duration(n)*DefaultRelistPeriod + time.Millisecond)
+	time.Sleep(time.Duration(n)*relistPeriod + time.Millisecond)
 	synctest.Wait()
 }
 
@@ -319,7 +319,7 @@ func TestHealthy(t *testing.T) {
 			t.Fatalf("Healthy = %v after a relist", err)
 		}
 		rt.Cut()
-		time.Sleep(DefaultRelistThreshold)
+		time.Sleep(relistThreshold)
 		if err := p.Healthy(); err != nil {
 			t.Errorf("Healthy = %v within the threshold", err)
 		}

@@ -252,7 +252,7 @@ func TestRequestForUnknownPodIsHarmless(t *testing.T) {
 		if err != nil || len(st.Containers) != 0 {
 			t.Errorf("GetNewerThan = %+v, %v, want an empty observation from the next relist", st, err)
 		}
-		if took := time.Since(requestedAt); took > 2*DefaultRelistPeriod {
+		if took := time.Since(requestedAt); took > 2*relistPeriod {
 			t.Errorf("waited %s", took)
 		}
 	})

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// DefaultSafetyPeriod is the interval between full relists while the host's watch is active.
-	DefaultSafetyPeriod = 5 * time.Minute
+	// safetyPeriod is the interval between full relists while the host's watch is active.
+	safetyPeriod = 5 * time.Minute
 	// DefaultDigestPeriod is how often the host sends its digest when nothing changes.
 	DefaultDigestPeriod = 30 * time.Second
 	// initialWatchDelay and maxWatchDelay bound the exponential backoff before a failed watch is restarted.
@@ -34,9 +34,9 @@ type watchState struct {
 // period returns the delay until the next relist, given the error of the last one.
 func (l *loop) period(err error) time.Duration {
 	if l.watch.live && err == nil {
-		return l.p.o.SafetyPeriod
+		return safetyPeriod
 	}
-	return l.p.o.RelistPeriod
+	return relistPeriod
 }
 
 // keepWatching watches pods until ctx is canceled.
@@ -119,6 +119,6 @@ func (l *loop) watchEnded(err error) {
 	log("Failed to watch pod changes on the host; falling back to polling", "error", err)
 	l.watch = watchState{}
 	if !l.listing {
-		l.due.Reset(l.p.o.RelistPeriod)
+		l.due.Reset(relistPeriod)
 	}
 }

@@ -156,7 +156,7 @@ func TestIdlePodsCauseNoCallsWhileWatching(t *testing.T) {
 		run(t, p)
 		drain(p)
 		settled := len(rt.Calls())
-		time.Sleep(DefaultSafetyPeriod - time.Second)
+		time.Sleep(safetyPeriod - time.Second)
 		if n := len(rt.Calls()) - settled; n != 0 {
 			t.Errorf("%d calls while nothing happened, want none", n)
 		}
@@ -280,7 +280,7 @@ func TestDigestMismatchRelistsWithoutLooping(t *testing.T) {
 		w.mu.Lock()
 		w.lie = 7
 		w.mu.Unlock()
-		time.Sleep(DefaultSafetyPeriod - time.Minute)
+		time.Sleep(safetyPeriod - time.Minute)
 		for range 20 {
 			w.messages <- host.PodsChanged{Digest: 7}
 			synctest.Wait()

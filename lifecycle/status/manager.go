@@ -33,13 +33,12 @@ type Options struct {
 	Registerer prometheus.Registerer
 	// Parallel limits how many pods are written concurrently. Zero means 16.
 	Parallel int
-	// CallTimeout bounds each call to the Sink. Zero means 30 seconds.
-	CallTimeout time.Duration
 }
 
 const (
-	defaultParallel    = 16
-	defaultCallTimeout = 30 * time.Second
+	defaultParallel = 16
+	// callTimeout bounds each call to the Sink.
+	callTimeout = 30 * time.Second
 	// resyncPeriod is the interval of the full pass over all pods, as in the kubelet.
 	resyncPeriod = 10 * time.Second
 	// batchDelay is how long SetSoon waits for a following status.
@@ -55,13 +54,12 @@ const (
 
 // Manager caches the latest status of each pod and writes it to the API server, retrying until it is accepted.
 type Manager struct {
-	sink        Sink
-	couldRun    func(types.UID) bool
-	clock       clock.WithTicker
-	log         *slog.Logger
-	metrics     *metrics
-	parallel    int
-	callTimeout time.Duration
+	sink     Sink
+	couldRun func(types.UID) bool
+	clock    clock.WithTicker
+	log      *slog.Logger
+	metrics  *metrics
+	parallel int
 	// wake signals Run that there is work. Its capacity is one.
 	wake chan struct{}
 
@@ -118,7 +116,6 @@ func NewManager(o Options) *Manager {
 		log:          cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
 		metrics:      newMetrics(o.Registerer),
 		parallel:     cmp.Or(max(o.Parallel, 0), defaultParallel),
-		callTimeout:  cmp.Or(max(o.CallTimeout, 0), defaultCallTimeout),
 		wake:         make(chan struct{}, 1),
 		pods:         map[types.UID]*entry{},
 		early:        map[types.UID]*v1.Pod{},

@@ -183,20 +183,20 @@ func (m *Manager) failed(operation string, err error) result {
 }
 
 func (m *Manager) get(ctx context.Context, s snapshot) (*v1.Pod, error) {
-	ctx, cancel := context.WithTimeout(ctx, m.callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return m.sink.GetPod(ctx, s.name.Namespace, s.name.Name)
 }
 
 // patch sets the pod's status, conditional on api's resourceVersion, and returns the updated pod.
 func (m *Manager) patch(ctx context.Context, api *v1.Pod, to *v1.PodStatus) (*v1.Pod, error) {
-	ctx, cancel := context.WithTimeout(ctx, m.callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return patchTo(ctx, m.sink, api, to)
 }
 
 func (m *Manager) delete(ctx context.Context, s snapshot) error {
-	ctx, cancel := context.WithTimeout(ctx, m.callTimeout)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	return m.sink.DeletePod(ctx, s.name, s.uid)
 }

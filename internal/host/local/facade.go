@@ -56,7 +56,7 @@ func (h *Host) EnsureIDRange(_ context.Context, uid types.UID) (host.IDRange, er
 
 // EnsureVolume sets up a volume and returns its path.
 func (h *Host) EnsureVolume(ctx context.Context, uid types.UID, volume host.Volume) (host.ReadyVolume, error) {
-	if h.opts.MapKubeletDir {
+	if h.opts.SharedRoot != nil {
 		volume = pluginapi.Root(h.opts.RootDir).MapVolume(volume)
 	}
 	return h.volumes.EnsureVolume(ctx, uid, volume)

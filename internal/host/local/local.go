@@ -81,10 +81,9 @@ type Options struct {
 	RootDir string
 	// PodLogsDir holds the pod log directories. New creates it if necessary.
 	PodLogsDir string
-	// SharedRoot, if set, is the mount of RootDir. New makes it shared, which plugins need. It implies MapKubeletDir.
+	// SharedRoot, if set, is the mount of RootDir. New makes it shared, which plugins need. A volume's host path at or below
+	// /var/lib/kubelet then refers to the same place below RootDir.
 	SharedRoot *rootmount.Mount
-	// MapKubeletDir makes a volume's host path at or below /var/lib/kubelet refer to the same place below RootDir.
-	MapKubeletDir bool
 	// Disk configures StartDiskMaintenance.
 	Disk    publiclocal.Disk
 	Runtime Runtime
@@ -211,7 +210,6 @@ func (o *Options) complete() error {
 		}
 	}
 	o.RootDir, o.PodLogsDir, o.SystemRoot = filepath.Clean(o.RootDir), filepath.Clean(o.PodLogsDir), cmp.Or(o.SystemRoot, "/")
-	o.MapKubeletDir = o.MapKubeletDir || o.SharedRoot != nil
 	if o.Cgroups == nil {
 		o.Cgroups = func(driver string) CgroupManager { return podcgroup.New(driver) }
 	}
