@@ -36,11 +36,11 @@ func (s *scaler) executeDrains(ctx context.Context, p decide.Plan) {
 	}
 	for _, node := range p.Untaint {
 		request(func(ctx context.Context) error {
-			return s.setTaints(ctx, node, slices.DeleteFunc(slices.Clone(node.Spec.Taints), decide.IsToBeDeleted))
+			return s.setTaints(ctx, node, slices.DeleteFunc(slices.Clone(node.Spec.Taints), drain.IsToBeDeleted))
 		})
 	}
 	for _, node := range p.Taint {
-		taint := v1.Taint{Key: decide.TaintToBeDeleted, Value: strconv.FormatInt(s.Clock.Now().Unix(), 10), Effect: v1.TaintEffectNoSchedule}
+		taint := v1.Taint{Key: drain.TaintToBeDeleted, Value: strconv.FormatInt(s.Clock.Now().Unix(), 10), Effect: v1.TaintEffectNoSchedule}
 		request(func(ctx context.Context) error {
 			return s.setTaints(ctx, node, append(slices.Clone(node.Spec.Taints), taint))
 		})

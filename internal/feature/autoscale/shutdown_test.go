@@ -15,6 +15,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 )
 
 func TestStepsEvictDaemonSetPodsBeforeTheDeletion(t *testing.T) {
@@ -34,7 +35,7 @@ func TestStepsEvictDaemonSetPodsBeforeTheDeletion(t *testing.T) {
 		tainted := func() bool {
 			node, err := r.api.CoreV1().Nodes().Get(t.Context(), "burst-0", metav1.GetOptions{})
 			r.must(err)
-			return slices.ContainsFunc(node.Spec.Taints, decide.IsToBeDeleted)
+			return slices.ContainsFunc(node.Spec.Taints, drain.IsToBeDeleted)
 		}
 		for range 4 {
 			r.stepAfter(bindTime)

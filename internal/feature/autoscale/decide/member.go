@@ -12,7 +12,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
 // Member is the observed state of one machine: its join token, its claim on a pool slot, its Node and its pods.
@@ -93,22 +92,7 @@ func hasStarted(pod *v1.Pod) bool {
 	})
 }
 
-// readiness returns the Node's Ready condition, which is empty if there is none. Its status is Unknown while the link is down, because
-// the status that the node then reports depends on the pods' tolerations.
-func (m Member) readiness() v1.NodeCondition {
-	if m.Node != nil {
-		for _, c := range m.Node.Status.Conditions {
-			if c.Type != v1.NodeReady {
-				continue
-			}
-			if c.Reason == status.ReasonHostLinkDown {
-				c.Status = v1.ConditionUnknown
-			}
-			return c
-		}
-	}
-	return v1.NodeCondition{}
-}
+func (m Member) readiness() v1.NodeCondition { return drain.Readiness(m.Node) }
 
 // evictedBy reports whether every workload on the node has been deleted, with a grace period that had expired at t.
 func (m Member) evictedBy(t time.Time) bool {

@@ -34,7 +34,7 @@ type Plan struct {
 	Stalled  bool
 	// Cordon and Uncordon name Nodes.
 	Cordon, Uncordon []string
-	// Taint and Untaint have the Nodes that get and lose TaintToBeDeleted.
+	// Taint and Untaint have the Nodes that get and lose drain.TaintToBeDeleted.
 	Taint, Untaint []*v1.Node
 	Evict          []Eviction
 	Notices        []Notice

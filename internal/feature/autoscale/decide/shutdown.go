@@ -13,13 +13,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 )
 
-const (
-	// TaintToBeDeleted keeps DaemonSets from recreating their evicted pods, unless they tolerate every taint.
-	TaintToBeDeleted = "ToBeDeletedByClusterAutoscaler"
-	// waveSteps is for how many iterations of the autoscaler a group of pods (a wave) has its denied evictions retried and its volumes
-	// awaited. It is a count and not a duration, so that downtime of the autoscaler cannot use it up.
-	waveSteps = 15
-)
+// waveSteps is for how many iterations of the autoscaler a group of pods (a wave) has its denied evictions retried and its volumes
+// awaited. It is a count and not a duration, so that downtime of the autoscaler cannot use it up.
+const waveSteps = 15
 
 // Eviction is a request to the Eviction API. GraceSeconds is nil for the pod's own grace period.
 type Eviction struct {
@@ -34,9 +30,6 @@ func gracePeriod(pod *v1.Pod, limit time.Duration) time.Duration {
 	}
 	return time.Duration(min(seconds, int64(limit/time.Second))) * time.Second
 }
-
-// IsToBeDeleted reports whether a taint has the key TaintToBeDeleted.
-func IsToBeDeleted(taint v1.Taint) bool { return taint.Key == TaintToBeDeleted }
 
 // shutdownEvictor evicts the pods that remain on a machine that is being deleted, in ordered groups (waves) with DaemonSet pods last.
 type shutdownEvictor struct {
@@ -57,7 +50,7 @@ func (e shutdownEvictor) shutDown(m *poolMachine) (waiting bool) {
 	if m.Shutdown.Wave >= drain.WaveNone {
 		return false
 	}
-	if !slices.ContainsFunc(view.Node.Spec.Taints, IsToBeDeleted) {
+	if !slices.ContainsFunc(view.Node.Spec.Taints, drain.IsToBeDeleted) {
 		e.plan.Taint = append(e.plan.Taint, view.Node)
 	}
 	e.plan.Next = ShortPeriod
@@ -105,7 +98,7 @@ func awaitGrace(s *state.Shutdown, pod *v1.Pod, end time.Time) {
 // cancel resets the eviction progress of a machine that is not being deleted, and removes its ToBeDeletedByClusterAutoscaler taint.
 func (e shutdownEvictor) cancel(m *poolMachine) {
 	m.Shutdown = state.Shutdown{}
-	if node := m.view.Node; node != nil && slices.ContainsFunc(node.Spec.Taints, IsToBeDeleted) {
+	if node := m.view.Node; node != nil && slices.ContainsFunc(node.Spec.Taints, drain.IsToBeDeleted) {
 		e.plan.Untaint = append(e.plan.Untaint, node)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	volumehelpers "k8s.io/component-helpers/storage/volume"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 )
@@ -149,4 +150,48 @@ func stripContainers(containers []v1.Container) (stripped []v1.Container) {
 		stripped = append(stripped, v1.Container{Resources: v1.ResourceRequirements{Requests: requests}, Ports: c.Ports, RestartPolicy: c.RestartPolicy})
 	}
 	return stripped
+}
+
+// stripController converts a ReplicaSet, StatefulSet or ReplicationController to the type controller, and returns other objects unchanged.
+func stripController(object any) any {
+	convert := func(m *metav1.ObjectMeta, desired *int32, available int32) *Controller {
+		return &Controller{
+			ObjectMeta: metav1.ObjectMeta{
+				Namespace:         m.Namespace,
+				Name:              m.Name,
+				UID:               m.UID,
+				ResourceVersion:   m.ResourceVersion,
+				CreationTimestamp: m.CreationTimestamp,
+				OwnerReferences:   m.OwnerReferences,
+			},
+			desired:   int(ptr.Deref(desired, 1)),
+			available: int(available),
+		}
+	}
+	switch o := object.(type) {
+	case *appsv1.ReplicaSet:
+		return convert(&o.ObjectMeta, o.Spec.Replicas, o.Status.AvailableReplicas)
+	case *appsv1.StatefulSet:
+		set := convert(&o.ObjectMeta, o.Spec.Replicas, o.Status.AvailableReplicas)
+		set.OwnerReferences = nil // the StatefulSets of one operator are not revisions of each other
+		set.updating = isUpdating(o)
+		return set
+	case *v1.ReplicationController:
+		return convert(&o.ObjectMeta, o.Spec.Replicas, o.Status.AvailableReplicas)
+	}
+	return object
+}
+
+// isUpdating reports whether a StatefulSet is in a rollout. It also checks the replica counts, because currentRevision and updateRevision
+// stay different after a rollout with a partition or with OnDelete.
+func isUpdating(set *appsv1.StatefulSet) bool {
+	if set.Status.CurrentRevision == set.Status.UpdateRevision {
+		return false
+	}
+	desired := ptr.Deref(set.Spec.Replicas, 1)
+	var partition int32
+	if rolling := set.Spec.UpdateStrategy.RollingUpdate; rolling != nil {
+		partition = ptr.Deref(rolling.Partition, 0)
+	}
+	return set.Status.UpdatedReplicas < desired-partition || set.Status.AvailableReplicas < desired
 }

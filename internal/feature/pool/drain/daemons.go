@@ -16,7 +16,6 @@ import (
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
@@ -87,7 +86,7 @@ func (d *Daemons) Step(ctx context.Context, n Node, mode Mode, absent bool, now 
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("reading Node %s: %w", n.Name, apierr.Classify(err))
-	case absent && !slices.ContainsFunc(node.Status.Conditions, isReady):
+	case absent && Readiness(node).Status != v1.ConditionTrue:
 		return nil, nil
 	}
 	pods, err := n.Pods(ctx)
@@ -107,11 +106,6 @@ func (d *Daemons) Step(ctx context.Context, n Node, mode Mode, absent bool, now 
 		}
 	}
 	return remaining, nil
-}
-
-// isReady excludes a Node that stays Ready without its link until it gets the taint unreachable.
-func isReady(c v1.NodeCondition) bool {
-	return c.Type == v1.NodeReady && c.Status == v1.ConditionTrue && c.Reason != diagnostics.ReasonHostLinkDown
 }
 
 // startNextWave leaves the evictions to the next step, so that the node sees the annotation before any replacement.

@@ -18,9 +18,6 @@ import (
 // reasonPaused is the reason of the event for a slot that is due to be freed, but kept by the pause.
 const reasonPaused = "PoolReleasePaused"
 
-// taintScaleDown is the taint that cluster-autoscaler sets before it drains a Node and terminates its machine.
-const taintScaleDown = "ToBeDeletedByClusterAutoscaler"
-
 // absence frees the slot of a host that stays away.
 type absence struct {
 	*env
@@ -201,7 +198,7 @@ func (a *absence) isScaledDown(ctx context.Context, claim *store.Claim) bool {
 		return false
 	}
 	existing, _ := a.node.get(ctx) // the next poll retries
-	return existing != nil && slices.ContainsFunc(existing.Spec.Taints, func(t v1.Taint) bool { return t.Key == taintScaleDown })
+	return existing != nil && slices.ContainsFunc(existing.Spec.Taints, drain.IsToBeDeleted)
 }
 
 // reportPause sets the metric, and creates an event for the Node.

@@ -40,20 +40,12 @@ func (r removal) check(ctx context.Context, slot store.Slot) error {
 // whyPodsStay returns why a host cannot terminate its pods, as a clause about its node with the remedy, or "". node may be nil.
 func whyPodsStay(slot store.Slot, node *v1.Node) string {
 	switch {
-	case isDisconnected(slot, node):
+	case slot.Absent || drain.Readiness(node).Status == v1.ConditionUnknown: // the slot's record is stale while its pod is down
 		return "is disconnected, so its pods cannot terminate and may still run (if the machine is gone, use --force --timeout 0s)"
 	case node != nil && diagnostics.Fault(node, diagnostics.ConditionHostOutdated) != "":
 		return "has an outdated host, so its pods cannot terminate (upgrade the host, or use --force --timeout 0s)"
 	}
 	return ""
-}
-
-// isDisconnected also consults node, which may be nil, because the slot's record is stale while the slot's pod is down.
-func isDisconnected(slot store.Slot, node *v1.Node) bool {
-	isUnreachable := func(c v1.NodeCondition) bool {
-		return c.Type == v1.NodeReady && (c.Status == v1.ConditionUnknown || c.Reason == diagnostics.ReasonHostLinkDown)
-	}
-	return slot.Absent || node != nil && slices.ContainsFunc(node.Status.Conditions, isUnreachable)
 }
 
 // checkPods applies the filters of kubectl drain --ignore-daemonsets. If whyStay is not "", every unfinished pod needs Force.

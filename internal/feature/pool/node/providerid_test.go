@@ -13,6 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
@@ -145,7 +146,7 @@ func TestScaleDownTaintEndsPauseOfLastHost(t *testing.T) {
 		_, err := p.api.CoreV1().Nodes().Update(t.Context(), node, metav1.UpdateOptions{})
 		p.must(err)
 	}
-	taint := v1.Taint{Key: taintScaleDown, Effect: v1.TaintEffectNoSchedule}
+	taint := v1.Taint{Key: drain.TaintToBeDeleted, Effect: v1.TaintEffectNoSchedule}
 	setTaints(taint)
 	p.polls(20)
 	if claim := p.slot(0).Claim; claim == nil || claim.Freed != "" {

@@ -37,7 +37,7 @@ var builtInLabels = []string{
 // TokenLimit restricts a token to a number of hosts, or to hosts whose Nodes get certain labels.
 type TokenLimit struct {
 	Version string `json:"version"`
-	// Hash replaces Token.Hash, so that a pod whose release knows no limits rejects the token.
+	// Hash replaces Token.Hash, so that a reader that ignores the limit cannot accept the token.
 	Hash []byte `json:"hash"`
 	// Uses is 0 for any number of hosts.
 	Uses int `json:"uses"`
@@ -65,7 +65,7 @@ func (l TokenLimit) Check() error {
 	return errors.Join(problems...)
 }
 
-// Token returns the record of a new token. Without uses and labels it has no limit, so that every release accepts it.
+// Token returns the record of a new token. Without uses and labels it has no limit.
 func (l TokenLimit) Token(expires time.Time) Token {
 	if l.Uses == 0 && len(l.Labels) == 0 {
 		return Token{Expires: expires}
