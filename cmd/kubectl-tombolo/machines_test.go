@@ -140,7 +140,7 @@ func TestStatusNamesAnUnfinishedUninstallJob(t *testing.T) {
 	addJob("complete--uninstall", "tombolo-uninstall", batchv1.JobCondition{Type: batchv1.JobComplete, Status: v1.ConditionTrue})
 	addJob("failed--uninstall", "tombolo-uninstall", batchv1.JobCondition{Type: batchv1.JobFailed, Status: v1.ConditionTrue})
 	addJob("backup", "backup")
-	result := c.run("status").expect(0, "the Job tombolo/shore--uninstall is uninstalling its release",
+	result := c.run("status").expect(0, "the Job tombolo/shore--uninstall is uninstalling its Helm release",
 		"first remove all of the Application's finalizers, and then run kubectl -n tombolo delete job shore--uninstall")
 	if strings.Count(result.stderr, "the Job") != 1 {
 		t.Errorf("stderr = %q, want a warning only for the unfinished hook", result.stderr)

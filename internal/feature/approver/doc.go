@@ -14,7 +14,7 @@
 //
 // The approver approves a CSR only if all of these hold:
 //
-//   - A node of this release submitted the CSR, as system:node:NAME, to the configured signer.
+//   - A node of this Helm release submitted the CSR, as system:node:NAME, to the configured signer.
 //   - The subject is that node's, and the usages are those of a serving certificate.
 //   - The only DNS name is the node's name. The approver does not start with a node that is named like the API server or a Service.
 //   - Every IP address belongs to a running pod under that node's service account.

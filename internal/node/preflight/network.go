@@ -173,7 +173,7 @@ func (n *observedNetwork) evaluateInbound(d netconfig.Decision) []diagnostics.Fi
 	outsidePool := func(cidr netip.Prefix) bool {
 		return !networkpb.Covers(netconfig.WholePool(s.Pool), cidr)
 	}
-	report := checkNetwork.Warn // all nodes of a release accept the gateway, also those that do not need it
+	report := checkNetwork.Warn // all nodes of a Helm release accept the gateway, also those that do not need it
 	if n.exposes {
 		report = checkNetwork.Fail
 	}

@@ -14,12 +14,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// HelmGrace is how long after its start a process leaves the Lease to Helm, if Helm manages the release. Helm creates Leases after the
+// HelmGrace is how long after its start a process leaves the Lease to Helm, if Helm manages the objects. Helm creates Leases after the
 // workloads, and fails if one appears in the meantime.
 const HelmGrace = time.Minute
 
 const (
-	// annotationRelease holds the name of the release. The chart sets it on each Owner.
+	// annotationRelease holds the name of the Helm release. The chart sets it on each Owner.
 	annotationRelease = "tombolo.dev/release"
 	// Helm sets these on the objects that it applies, and adopts an object that has them.
 	annotationHelmRelease   = "meta.helm.sh/release-name"
@@ -27,7 +27,7 @@ const (
 	labelManagedBy          = "app.kubernetes.io/managed-by"
 )
 
-// inheritedLabels are the labels by which users and the kubectl plugin select the Leases of a release or a pool.
+// inheritedLabels are the labels by which users and the kubectl plugin select the Leases of a Helm release or a pool.
 var inheritedLabels = []string{"app.kubernetes.io/name", "app.kubernetes.io/instance", "tombolo.dev/pool"}
 
 // ErrAwaitingHelm means that HelmGrace has not passed yet.
@@ -65,7 +65,7 @@ func Create(ctx context.Context, client Client, lease *coordinationv1.Lease, own
 	return nil, fmt.Errorf("creating the Lease %s: %w", lease.Name, err)
 }
 
-// inherit returns a copy of lease that belongs to owner and to its release.
+// inherit returns a copy of lease that belongs to owner and to its Helm release.
 func inherit(lease *coordinationv1.Lease, owner Owner) *coordinationv1.Lease {
 	lease = lease.DeepCopy()
 	lease.Namespace = owner.Namespace

@@ -10,8 +10,8 @@ import (
 	"sync"
 )
 
-// sitePrefix is the IPv6 prefix length that counts as one source, because one machine can use every address of its /64.
-const sitePrefix = 64
+// machinePrefix is the IPv6 prefix length that counts as one source, because one machine can use every address of its /64.
+const machinePrefix = 64
 
 // conn is an unauthenticated connection.
 type conn struct {
@@ -81,5 +81,5 @@ func sourceOf(from net.Addr) string {
 	if address.Is4() {
 		return address.String()
 	}
-	return netip.PrefixFrom(address, sitePrefix).Masked().String()
+	return netip.PrefixFrom(address, machinePrefix).Masked().String()
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
-// chartObjects selects the objects of every release of the chart.
+// chartObjects selects the objects of every Helm release.
 const chartObjects = "app.kubernetes.io/name=tombolo"
 
-// workloadLists are the workloads of every release of the chart. A list is empty if its request has failed.
+// workloadLists are the workloads of every Helm release. A list is empty if its request has failed.
 type workloadLists struct {
 	pools       []appsv1.StatefulSet
 	deployments []appsv1.Deployment
@@ -28,7 +28,7 @@ type workloadLists struct {
 // chartFindings runs the checks that concern no single node.
 func chartFindings(ctx context.Context, client kubernetes.Interface, discover discoverFunc) []diagnostics.Finding {
 	lists := listWorkloads(ctx, client)
-	return append(outdatedFindings(ctx, client, lists), releaseFindings(ctx, client, lists, discover)...)
+	return append(outdatedFindings(ctx, client, lists), helmFindings(ctx, client, lists, discover)...)
 }
 
 func listWorkloads(ctx context.Context, client kubernetes.Interface) *workloadLists {

@@ -17,7 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 )
 
-// uninstallHooks selects the Job of each release's pre-delete hook, and its pods.
+// uninstallHooks selects the Job of each Helm release's pre-delete hook, and its pods.
 const uninstallHooks = "app.kubernetes.io/name=tombolo-uninstall"
 
 // uninstallFindings names the unfinished pre-delete hooks, because under Argo CD a hook has no deadline and outlives an aborted deletion.
@@ -30,7 +30,8 @@ func uninstallFindings(ctx context.Context, client kubernetes.Interface) (findin
 		if slices.ContainsFunc(job.Status.Conditions, finishesJob) {
 			continue
 		}
-		message := fmt.Sprintf("the Job %s/%s is uninstalling its release, whose pools start no machine while it runs", job.Namespace, job.Name)
+		message := fmt.Sprintf("the Job %s/%s is uninstalling its Helm release, whose pools start no machine while it runs",
+			job.Namespace, job.Name)
 		remedy := fmt.Sprintf("see kubectl -n %s describe job,pod -l %s; %s",
 			job.Namespace, uninstallHooks, inventory.AbortAdvice(job.Namespace, job.Name))
 		findings = append(findings, checkMachines.Warn(message, remedy)...)

@@ -6,7 +6,7 @@
 // Karpenter's own drain waits for them.
 //
 // Component reports whether the host has a protected pod, and runs only while a host holds the slot. The Annotator runs as long as the
-// process, so that it also removes the annotations of an earlier container or a released host.
+// process, so that it also removes the annotations of an earlier container or of a host whose slot was freed.
 //
 // The Annotator uses server-side apply with one field manager per annotation, and never forces. The API server therefore keeps an
 // annotation that the pod template or a user has set, whatever its value, and the Annotator stores no state.

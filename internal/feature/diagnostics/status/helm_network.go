@@ -49,8 +49,8 @@ func (w *chartWorkload) podPool() []string {
 	return []string{defaultPodPool}
 }
 
-// podPoolFindings warns about each CIDR of a pod pool that has fewer blocks than all releases have nodes and slots in it.
-func (v *releaseView) podPoolFindings() (findings []diagnostics.Finding) {
+// podPoolFindings warns about each CIDR of a pod pool that has fewer blocks than all Helm releases have nodes and slots in it.
+func (v *helmView) podPoolFindings() (findings []diagnostics.Finding) {
 	hosts := map[string]int{}
 	for _, w := range v.workloads {
 		for _, cidr := range w.podPool() {
@@ -65,7 +65,7 @@ func (v *releaseView) podPoolFindings() (findings []diagnostics.Finding) {
 		}
 		block := networkpb.BlockLength(pool)
 		if needed := block - bits.Len(uint(count)-1); pool.Bits() > needed {
-			findings = append(findings, checkRelease.Warn(
+			findings = append(findings, checkHelm.Warn(
 				fmt.Sprintf("each of the %d nodes and slots needs a /%d of %s, so some hosts would get no pod CIDR", count, block, pool),
 				fmt.Sprintf("set the chart value cluster.podPool to a /%d or larger; see docs/pools.md#size-a-pool", needed))...)
 		}
@@ -74,11 +74,11 @@ func (v *releaseView) podPoolFindings() (findings []diagnostics.Finding) {
 }
 
 // gatewayFindings names the gateways that cannot relay ping. That is no warning, because an admission policy may require it.
-func (v *releaseView) gatewayFindings() (findings []diagnostics.Finding) {
+func (v *helmView) gatewayFindings() (findings []diagnostics.Finding) {
 	for _, w := range v.workloads {
 		security := w.container.SecurityContext
 		if w.role == roleGateway && security != nil && security.Capabilities != nil && !slices.Contains(security.Capabilities.Add, "NET_RAW") {
-			findings = append(findings, checkRelease.OK("the gateway "+qualifiedName(w)+" lacks NET_RAW, which it needs only to relay ping; "+
+			findings = append(findings, checkHelm.OK("the gateway "+qualifiedName(w)+" lacks NET_RAW, which it needs only to relay ping; "+
 				"to add the capability, set the chart value gateway.netRaw=true")...)
 		}
 	}
@@ -86,7 +86,7 @@ func (v *releaseView) gatewayFindings() (findings []diagnostics.Finding) {
 }
 
 // balancerFindings warns about the load balancers on EKS that may have another scheme than intended. The chart does not change an existing one.
-func (v *releaseView) balancerFindings() (findings []diagnostics.Finding) {
+func (v *helmView) balancerFindings() (findings []diagnostics.Finding) {
 	if v.server.Platform() != platform.EKS {
 		return nil
 	}
@@ -98,10 +98,10 @@ func (v *releaseView) balancerFindings() (findings []diagnostics.Finding) {
 		subject := "the load balancer of Service " + qualifiedName(service)
 		switch scheme := service.Annotations[awsBalancerPrefix+"scheme"]; {
 		case scheme == "":
-			findings = append(findings, checkRelease.Warn(subject+" may be internal, and so unreachable for hosts outside the VPC",
+			findings = append(findings, checkHelm.Warn(subject+" may be internal, and so unreachable for hosts outside the VPC",
 				"set "+awsBalancerPrefix+"scheme to internet-facing or internal in service.annotations; a new scheme changes the address")...)
 		case scheme == "internal" && service.Spec.LoadBalancerClass == nil: // the built-in provider serves no Service that has a class
-			findings = append(findings, checkRelease.Warn(subject+" is public, unless the AWS Load Balancer Controller manages it",
+			findings = append(findings, checkHelm.Warn(subject+" is public, unless the AWS Load Balancer Controller manages it",
 				"to get an internal one with a new address, delete the Service and upgrade the Helm release")...)
 		}
 	}
@@ -109,7 +109,7 @@ func (v *releaseView) balancerFindings() (findings []diagnostics.Finding) {
 }
 
 // ingressFindings warns about the pools' Ingresses that a cloud's controller serves with unsuitable defaults.
-func (v *releaseView) ingressFindings() (findings []diagnostics.Finding) {
+func (v *helmView) ingressFindings() (findings []diagnostics.Finding) {
 	for i := range v.ingresses {
 		ingress := &v.ingresses[i]
 		backend := slices.IndexFunc(v.services, func(s v1.Service) bool { return qualifiedName(&s) == qualifiedName(ingress) })
@@ -123,7 +123,7 @@ func (v *releaseView) ingressFindings() (findings []diagnostics.Finding) {
 			findings = append(findings, albFindings(ingress, service)...)
 		}
 		if (class == "gce" || class == "gce-internal") && !hasKeyContaining(service.Annotations, gkeBackendConfig) {
-			findings = append(findings, checkRelease.Warn("GKE closes the links through Ingress "+qualifiedName(ingress)+" every 30 s",
+			findings = append(findings, checkHelm.Warn("GKE closes the links through Ingress "+qualifiedName(ingress)+" every 30 s",
 				"create a BackendConfig with timeoutSec: 86400, and set "+gkeBackendConfig+`: '{"default":"NAME"}' in service.annotations`)...)
 		}
 	}
@@ -133,12 +133,12 @@ func (v *releaseView) ingressFindings() (findings []diagnostics.Finding) {
 func albFindings(ingress *networkingv1.Ingress, service *v1.Service) (findings []diagnostics.Finding) {
 	subject := "the ALB of Ingress " + qualifiedName(ingress)
 	if ingress.Annotations[albPrefix+"scheme"] == "" {
-		findings = checkRelease.Warn(subject+" is internal by default, so hosts outside the VPC cannot reach it",
+		findings = checkHelm.Warn(subject+" is internal by default, so hosts outside the VPC cannot reach it",
 			"set "+albPrefix+"scheme: internet-facing in ingress.annotations")
 	}
 	target := cmp.Or(service.Annotations[albPrefix+"target-type"], ingress.Annotations[albPrefix+"target-type"])
 	if target != "ip" && service.Spec.Type == v1.ServiceTypeClusterIP {
-		findings = append(findings, checkRelease.Warn(subject+" cannot use a ClusterIP Service with its default target type",
+		findings = append(findings, checkHelm.Warn(subject+" cannot use a ClusterIP Service with its default target type",
 			"set "+albPrefix+"target-type: ip in ingress.annotations")...)
 	}
 	return findings
@@ -154,7 +154,7 @@ func hasKeyContaining(annotations map[string]string, text string) bool {
 }
 
 // ipBlockFindings warns about the NetworkPolicy rules whose ipBlocks must match nodes, which Cilium's do not.
-func (v *releaseView) ipBlockFindings() (findings []diagnostics.Finding) {
+func (v *helmView) ipBlockFindings() (findings []diagnostics.Finding) {
 	for i := range v.ciliumPolicies {
 		policy := &v.ciliumPolicies[i]
 		for _, rule := range policy.Spec.Ingress {
@@ -163,7 +163,7 @@ func (v *releaseView) ipBlockFindings() (findings []diagnostics.Finding) {
 				continue
 			}
 			if port, ok := nodeClientPorts[v.portName(policy.Namespace, rule.Ports[0].Port.IntVal)]; ok {
-				findings = append(findings, checkRelease.Warn(
+				findings = append(findings, checkHelm.Warn(
 					"with Cilium, an ipBlock matches no node, so NetworkPolicy "+qualifiedName(policy)+" can block "+port.clients,
 					"omit the chart value "+port.value+", or set Cilium's policyCIDRMatchMode to nodes")...)
 			}
@@ -173,7 +173,7 @@ func (v *releaseView) ipBlockFindings() (findings []diagnostics.Finding) {
 }
 
 // portName returns the name that the node pods of a namespace have for a port, or "".
-func (v *releaseView) portName(namespace string, number int32) string {
+func (v *helmView) portName(namespace string, number int32) string {
 	for _, w := range v.workloads {
 		for _, port := range w.container.Ports {
 			if w.hosts > 0 && w.GetNamespace() == namespace && port.ContainerPort == number {

@@ -20,8 +20,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/platform"
 )
 
-// checkRelease is the check of the objects that the chart has rendered.
-const checkRelease diagnostics.Check = "release"
+// checkHelm is the check of the objects that the chart has rendered.
+const checkHelm diagnostics.Check = "release"
 
 // workloadRole is the job of a workload of the chart, as _resources.tpl names it.
 type workloadRole string
@@ -46,8 +46,8 @@ type chartWorkload struct {
 	onDemand bool
 }
 
-// releaseView holds the objects of all releases of the chart. It needs no Helm release record, which Argo CD does not create.
-type releaseView struct {
+// helmView holds the objects of all Helm releases. It needs no Helm release record, which Argo CD does not create.
+type helmView struct {
 	server    platform.Server
 	workloads []chartWorkload
 	pools     []appsv1.StatefulSet
@@ -61,9 +61,9 @@ type releaseView struct {
 	skipped []diagnostics.Finding
 }
 
-// releaseFindings reports the chart values that do not suit the cluster.
-func releaseFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists, discover discoverFunc) []diagnostics.Finding {
-	v := &releaseView{}
+// helmFindings reports the chart values that do not suit the cluster.
+func helmFindings(ctx context.Context, client kubernetes.Interface, lists *workloadLists, discover discoverFunc) []diagnostics.Finding {
+	v := &helmView{}
 	v.addWorkloads(lists)
 	if len(v.workloads) == 0 {
 		return v.skipped
@@ -79,18 +79,18 @@ func releaseFindings(ctx context.Context, client kubernetes.Interface, lists *wo
 }
 
 // succeeded reports whether err is nil, and otherwise records the request as skipped.
-func (v *releaseView) succeeded(request string, err error) bool {
+func (v *helmView) succeeded(request string, err error) bool {
 	if err != nil {
-		v.skipped = append(v.skipped, checkRelease.Skip(RequestError(request, err).Error())...)
+		v.skipped = append(v.skipped, checkHelm.Skip(RequestError(request, err).Error())...)
 	}
 	return err == nil
 }
 
 // addWorkloads also records the lists that have failed as skipped.
-func (v *releaseView) addWorkloads(lists *workloadLists) {
+func (v *helmView) addWorkloads(lists *workloadLists) {
 	for _, err := range []error{lists.poolsErr, lists.deploymentsErr, lists.gatewaysErr} {
 		if err != nil {
-			v.skipped = append(v.skipped, checkRelease.Skip(err.Error())...)
+			v.skipped = append(v.skipped, checkHelm.Skip(err.Error())...)
 		}
 	}
 	v.pools = lists.pools
@@ -106,7 +106,7 @@ func (v *releaseView) addWorkloads(lists *workloadLists) {
 }
 
 // addWorkload derives the role from the container's name. It ignores injected sidecars and the autoscaler.
-func (v *releaseView) addWorkload(object metav1.Object, pod *v1.PodSpec) {
+func (v *helmView) addWorkload(object metav1.Object, pod *v1.PodSpec) {
 	for i := range pod.Containers {
 		container := &pod.Containers[i]
 		w := chartWorkload{Object: object, role: workloadRole(container.Name), priorityClass: pod.PriorityClassName, container: container}
@@ -126,7 +126,7 @@ func (v *releaseView) addWorkload(object metav1.Object, pod *v1.PodSpec) {
 	}
 }
 
-func (v *releaseView) observeNetwork(ctx context.Context, client kubernetes.Interface) {
+func (v *helmView) observeNetwork(ctx context.Context, client kubernetes.Interface) {
 	options := metav1.ListOptions{LabelSelector: chartObjects}
 	services, err := client.CoreV1().Services("").List(ctx, options)
 	if v.succeeded("list services in all namespaces", err) {

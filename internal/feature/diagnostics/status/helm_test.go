@@ -54,7 +54,7 @@ func installChart(t *testing.T, kubeVersion, values string) *fake.Clientset {
 // requireReleaseFindings checks that there is exactly one finding for each text, in that order.
 func requireReleaseFindings(t *testing.T, client *fake.Clientset, want ...string) {
 	t.Helper()
-	findings := releaseFindings(t.Context(), client, listWorkloads(t.Context(), client), discoverOnce(t.Context(), client))
+	findings := helmFindings(t.Context(), client, listWorkloads(t.Context(), client), discoverOnce(t.Context(), client))
 	if len(findings) != len(want) {
 		t.Fatalf("got %+v, want %q", findings, want)
 	}
@@ -66,7 +66,7 @@ func requireReleaseFindings(t *testing.T, client *fake.Clientset, want ...string
 }
 
 func TestStatusKnowsTheChartsDefaultRequests(t *testing.T) {
-	v := &releaseView{}
+	v := &helmView{}
 	v.addWorkloads(listWorkloads(t.Context(), installChart(t, "v1.37.0", everyRole)))
 	if len(v.workloads) != len(chartRequests) {
 		t.Errorf("got %d workloads, want one for each of the %d roles", len(v.workloads), len(chartRequests))
@@ -169,7 +169,7 @@ func TestStatusWarnsThatCiliumsIPBlocksMatchNoNode(t *testing.T) {
 }
 
 func TestStatusNamesARollbackThatKubernetesDoesNotContinue(t *testing.T) {
-	v := &releaseView{pools: fromYAML[[]appsv1.StatefulSet](t, `
+	v := &helmView{pools: fromYAML[[]appsv1.StatefulSet](t, `
 - status: {replicas: 2, updatedReplicas: 1, readyReplicas: 1}
 - status: {replicas: 2, updatedReplicas: 2, readyReplicas: 1}`)}
 	for kubeVersion, want := range map[string]string{"v1.35.3+k3s1": "delete the pool's unready pods", "v1.35.4": "", "v1.35.10": ""} {

@@ -49,7 +49,7 @@ func (w *chartWorkload) request(name v1.ResourceName) *resource.Quantity {
 }
 
 // requestFindings has one warning for each role whose workloads request less than the defaults.
-func (v *releaseView) requestFindings() (findings []diagnostics.Finding) {
+func (v *helmView) requestFindings() (findings []diagnostics.Finding) {
 	low := map[workloadRole][]string{}
 	for _, w := range v.workloads {
 		want := chartRequests[w.role]
@@ -66,12 +66,12 @@ func (v *releaseView) requestFindings() (findings []diagnostics.Finding) {
 		if role == roleSlot || role == roleNode {
 			remedy += "; the resources of an entry in pools or nodes override that value"
 		}
-		findings = append(findings, checkRelease.Warn(message, remedy)...)
+		findings = append(findings, checkHelm.Warn(message, remedy)...)
 	}
 	return findings
 }
 
-func (v *releaseView) priorityFindings() []diagnostics.Finding {
+func (v *helmView) priorityFindings() []diagnostics.Finding {
 	var names []string
 	for _, w := range v.workloads {
 		if w.hosts > 0 && w.priorityClass == "" {
@@ -81,16 +81,16 @@ func (v *releaseView) priorityFindings() []diagnostics.Finding {
 	if len(names) == 0 {
 		return nil
 	}
-	return checkRelease.Warn(
+	return checkHelm.Warn(
 		"the pods of "+abbreviate(names)+" have no PriorityClass, so a drain or a failover leaves them Pending in a full cluster",
 		"set the chart value priorityClassName; the chart creates no class with rbac.create=false, or under a ResourceQuota on priorities")
 }
 
 // poolFindings reports what a large pool costs, and a rollout that Kubernetes does not continue.
-func (v *releaseView) poolFindings() (findings []diagnostics.Finding) {
+func (v *helmView) poolFindings() (findings []diagnostics.Finding) {
 	for _, w := range v.workloads {
 		if w.hosts > largePool && !w.onDemand {
-			findings = append(findings, checkRelease.OK(fmt.Sprintf("each of the %d slots of %s reserves %s of CPU, also while it is free",
+			findings = append(findings, checkHelm.OK(fmt.Sprintf("each of the %d slots of %s reserves %s of CPU, also while it is free",
 				w.hosts, qualifiedName(w), w.request(v1.ResourceCPU)))...)
 		}
 	}
@@ -100,13 +100,13 @@ func (v *releaseView) poolFindings() (findings []diagnostics.Finding) {
 			continue
 		}
 		if minutes := upgradeMinutes(pool); minutes > helmTimeoutMinutes {
-			findings = append(findings, checkRelease.OK(fmt.Sprintf("Helm needs --timeout %dm to wait for an upgrade or a rollback of %s",
+			findings = append(findings, checkHelm.OK(fmt.Sprintf("Helm needs --timeout %dm to wait for an upgrade or a rollback of %s",
 				minutes, qualifiedName(pool)))...)
 		}
 		unfinished := pool.Status.UpdatedReplicas < pool.Status.Replicas && pool.Status.ReadyReplicas < pool.Status.Replicas
 		if unfinished && stalledRolloutVersion.MatchString(v.server.Version) {
 			message := "Kubernetes 1.35.0 to 1.35.3 does not update " + qualifiedName(pool) + " while it has an unready pod"
-			findings = append(findings, checkRelease.Warn(message, "after a rollback, delete the pool's unready pods")...)
+			findings = append(findings, checkHelm.Warn(message, "after a rollback, delete the pool's unready pods")...)
 		}
 	}
 	return findings

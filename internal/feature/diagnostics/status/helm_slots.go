@@ -16,7 +16,7 @@ import (
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-func (v *releaseView) observeSlotPods(ctx context.Context, client kubernetes.Interface) {
+func (v *helmView) observeSlotPods(ctx context.Context, client kubernetes.Interface) {
 	for i := range v.pools {
 		pool := &v.pools[i]
 		if _, onDemand := poolstore.StatedSize(pool); !onDemand {
@@ -30,7 +30,7 @@ func (v *releaseView) observeSlotPods(ctx context.Context, client kubernetes.Int
 }
 
 // slotPodFindings reports each pool with slots on demand that cannot grow, because one of its pods does not start.
-func (v *releaseView) slotPodFindings() (findings []diagnostics.Finding) {
+func (v *helmView) slotPodFindings() (findings []diagnostics.Finding) {
 	for i := range v.pools {
 		pool := &v.pools[i]
 		if _, onDemand := poolstore.StatedSize(pool); !onDemand {
@@ -39,10 +39,10 @@ func (v *releaseView) slotPodFindings() (findings []diagnostics.Finding) {
 		remedy := "correct the cause, and set the chart value priorityClassName if the cluster is full; until then, only slots that have a pod get new machines"
 		if pod := v.stuckPod(pool); pod != nil {
 			message := "the slot's pod " + qualifiedName(pod) + " has not started: " + diagnostics.ProblemOf(pod).Explain("")
-			findings = append(findings, checkRelease.Warn(message, remedy)...)
+			findings = append(findings, checkHelm.Warn(message, remedy)...)
 		} else if wanted := ptr.Deref(pool.Spec.Replicas, 1); pool.Status.Replicas < wanted {
 			message := fmt.Sprintf("only %d of the %d pods of %s exist", pool.Status.Replicas, wanted, qualifiedName(pool))
-			findings = append(findings, checkRelease.Warn(
+			findings = append(findings, checkHelm.Warn(
 				message, "if this persists, see the StatefulSet's events for a ResourceQuota or a policy")...)
 		}
 	}
@@ -50,7 +50,7 @@ func (v *releaseView) slotPodFindings() (findings []diagnostics.Finding) {
 }
 
 // stuckPod returns a Pending pod of a pool that is unschedulable or reports an error, or nil.
-func (v *releaseView) stuckPod(pool metav1.Object) *v1.Pod {
+func (v *helmView) stuckPod(pool metav1.Object) *v1.Pod {
 	for i := range v.slotPods {
 		pod := &v.slotPods[i]
 		if !metav1.IsControlledBy(pod, pool) || pod.Status.Phase != v1.PodPending {
