@@ -13,32 +13,26 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
-// KillReason is why a container is killed while its pod keeps running.
-type KillReason = termination.KillReason
-
-// Reasons for which a sync kills a container.
+// Reasons for which a sync kills a container, besides the failed probes in package termination.
 const (
 	// KillDefinitionChanged means that the container's spec changed since it was created.
-	KillDefinitionChanged KillReason = "DefinitionChanged"
+	KillDefinitionChanged termination.KillReason = "DefinitionChanged"
 	// KillUnknown means that the runtime reports the container's state as unknown, so it may still be running.
-	KillUnknown KillReason = "Unknown"
+	KillUnknown termination.KillReason = "Unknown"
 	// KillStray means that the container runs alongside a newer instance, or outside the pod's current sandbox.
-	KillStray KillReason = "Stray"
-	// KillLivenessFailed and KillStartupFailed mean that the corresponding probe failed.
-	KillLivenessFailed = termination.KillLivenessFailed
-	KillStartupFailed  = termination.KillStartupFailed
+	KillStray termination.KillReason = "Stray"
 	// KillPostStartFailed means that the container's postStart hook failed.
-	KillPostStartFailed KillReason = "PostStartFailed"
+	KillPostStartFailed termination.KillReason = "PostStartFailed"
 	// KillResize means that the container was resized and its resizePolicy requires a restart.
-	KillResize KillReason = "Resize"
+	KillResize termination.KillReason = "Resize"
 	// KillRestartAll means that a RestartAllContainers rule fired. The container gets no preStop hook and no grace period.
-	KillRestartAll KillReason = "RestartAllContainers"
+	KillRestartAll termination.KillReason = "RestartAllContainers"
 )
 
 // ContainerKill is a container to kill. Message is the message of its Killing event.
 type ContainerKill struct {
 	Container *cri.ContainerStatus
-	Reason    KillReason
+	Reason    termination.KillReason
 	Message   string
 }
 
@@ -80,7 +74,7 @@ type Input struct {
 	ResizeRestarts func(c *v1.Container, cs *cri.ContainerStatus) bool
 	// Killing returns the reason of a kill that an earlier sync began, or "". Such a kill is completed even if its reason no
 	// longer applies. Optional.
-	Killing func(id string) KillReason
+	Killing func(id string) termination.KillReason
 	// StartedBefore reports whether this process started the named container. The API status covers earlier starts. Optional.
 	StartedBefore func(container string) bool
 	// Known holds the latest generated container statuses, which may be newer than Pod.Status. Optional.

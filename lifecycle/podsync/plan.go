@@ -12,6 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
 // willRestart is appended to the Killing event message of a regular container that will be restarted.
@@ -28,7 +29,7 @@ type plan struct {
 	killed map[string]bool
 }
 
-func (p *plan) kill(instance *cri.ContainerStatus, reason KillReason, message string) {
+func (p *plan) kill(instance *cri.ContainerStatus, reason termination.KillReason, message string) {
 	if p.killed[instance.ID] {
 		return
 	}
@@ -75,7 +76,7 @@ func (p *plan) regular() {
 	}
 	// A container that failed a probe is killed on its own, so that the probe's grace period applies. The next sync kills the pod.
 	p.actions.KillPod = !slices.ContainsFunc(p.actions.ToKill, func(k ContainerKill) bool {
-		return k.Reason == KillLivenessFailed || k.Reason == KillStartupFailed
+		return k.Reason == termination.KillLivenessFailed || k.Reason == termination.KillStartupFailed
 	})
 	p.actions.InitToStart, p.actions.EphemeralToStart = nil, nil
 }
@@ -128,7 +129,7 @@ func (p *plan) keepRunning(i int, c *v1.Container, instance *cri.ContainerStatus
 }
 
 // killMessage formats the Killing event message. The resize message is the same for all kinds of containers.
-func killMessage(kind string, c *v1.Container, reason KillReason, what string) string {
+func killMessage(kind string, c *v1.Container, reason termination.KillReason, what string) string {
 	if reason == KillResize {
 		kind = "Container"
 	}
@@ -136,14 +137,14 @@ func killMessage(kind string, c *v1.Container, reason KillReason, what string) s
 }
 
 // shouldKill returns why a running container must be killed and the text for its event. reason is "" if it may keep running.
-func (p *plan) shouldKill(c *v1.Container, instance *cri.ContainerStatus) (reason KillReason, what string) {
+func (p *plan) shouldKill(c *v1.Container, instance *cri.ContainerStatus) (reason termination.KillReason, what string) {
 	switch {
 	case instance.Hash != "" && instance.Hash != cri.ContainerHash(c):
 		return KillDefinitionChanged, "definition changed"
 	case p.probe(podrules.LivenessProbe, c.LivenessProbe, instance) == podrules.ProbeFailed:
-		return KillLivenessFailed, "failed liveness probe"
+		return termination.KillLivenessFailed, "failed liveness probe"
 	case p.probe(podrules.StartupProbe, c.StartupProbe, instance) == podrules.ProbeFailed:
-		return KillStartupFailed, "failed startup probe"
+		return termination.KillStartupFailed, "failed startup probe"
 	case p.resizeRestarts(c, instance):
 		return KillResize, needsRestart
 	default:
@@ -152,7 +153,7 @@ func (p *plan) shouldKill(c *v1.Container, instance *cri.ContainerStatus) (reaso
 }
 
 // beingKilled returns the reason of a kill that an earlier sync began, or "". awaitHooks handles kills after a postStart failure.
-func (p *plan) beingKilled(instance *cri.ContainerStatus) KillReason {
+func (p *plan) beingKilled(instance *cri.ContainerStatus) termination.KillReason {
 	if p.Killing == nil {
 		return ""
 	}

@@ -85,7 +85,7 @@ func (s *Syncer) input(pod *v1.Pod, status *cri.PodStatus) Input {
 		Pod: pod, Status: status, Probes: s.opts.Probes,
 		Known:           slices.Concat(known.InitContainerStatuses, known.ContainerStatuses, known.EphemeralContainerStatuses),
 		AwaitsPostStart: func(cs *cri.ContainerStatus) bool { return s.AwaitsPostStart(pod, cs) },
-		Killing:         func(id string) KillReason { return s.opts.Killer.Killing(pod.UID, id) },
+		Killing:         func(id string) termination.KillReason { return s.opts.Killer.Killing(pod.UID, id) },
 		StartedBefore:   func(container string) bool { return s.loops.everStarted(pod.UID, container) },
 		ResizeRestarts:  func(c *v1.Container, cs *cri.ContainerStatus) bool { return s.opts.Resizer.Restarts(pod, c, cs) },
 	}

@@ -106,7 +106,7 @@ type Killer interface {
 	KillContainer(ctx context.Context, k termination.ContainerKill) error
 	KillPod(ctx context.Context, req termination.Request) error
 	// Killing returns the reason of a kill that is in progress for the container, or "" if there is none.
-	Killing(uid types.UID, containerID string) KillReason
+	Killing(uid types.UID, containerID string) termination.KillReason
 }
 
 // Resizer resizes running containers in place. The pod argument always carries the allocated resources.
