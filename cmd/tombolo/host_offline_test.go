@@ -172,7 +172,7 @@ func TestClearErasesTheCheckpointOfARunningHost(t *testing.T) {
 }
 
 func TestOnlyAnAuthenticatedRevocationErasesTheCheckpoint(t *testing.T) {
-	const greeting = "tombolo-node 1 refused certificate 1f of the host: the certificate was revoked, or its record is lost: permission denied\n"
+	const greeting = "tombolo-node 1 refused certificate 1f of the host: the certificate was revoked\tcode=revoked\n"
 	m, otherCA := newMachine(t), newMachine(t)
 	m.storeCheckpoint(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
