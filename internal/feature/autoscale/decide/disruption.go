@@ -19,6 +19,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 const annotationSafeVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
@@ -88,9 +89,7 @@ func newDisruptions(c Cluster, volumes localVolumes, now time.Time) *disruptions
 // PodName returns a pod's namespace and name.
 func PodName(pod *v1.Pod) string { return pod.Namespace + "/" + pod.Name }
 
-func isReady(pod *v1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == v1.PodReady && c.Status == v1.ConditionTrue })
-}
+func isReady(pod *v1.Pod) bool { return conditions.PodIs(pod, v1.PodReady) }
 
 // replicasOf counts a controller's bound and ready pods. It caps the ready count at status.availableReplicas, which
 // respects minReadySeconds.

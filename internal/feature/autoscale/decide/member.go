@@ -12,6 +12,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 // Member is the observed state of one machine: its join token, its claim on a pool slot, its Node and its pods.
@@ -87,9 +88,7 @@ func (m Member) useless() bool {
 
 // hasStarted includes a pod that is Pending because its init containers run.
 func hasStarted(pod *v1.Pod) bool {
-	return pod.Status.Phase == v1.PodRunning || slices.ContainsFunc(pod.Status.Conditions, func(c v1.PodCondition) bool {
-		return c.Type == v1.PodReadyToStartContainers && c.Status == v1.ConditionTrue
-	})
+	return pod.Status.Phase == v1.PodRunning || conditions.PodIs(pod, v1.PodReadyToStartContainers)
 }
 
 func (m Member) readiness() v1.NodeCondition { return drain.Readiness(m.Node) }
