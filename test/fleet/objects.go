@@ -60,13 +60,17 @@ func (p *Pool) createObjects(ctx context.Context) error {
 
 // renderObjects returns the pool's state and RBAC objects as a stream of JSON, as the chart renders them with the minimal profile.
 func (p *Pool) renderObjects(ctx context.Context) (io.Reader, error) {
-	rendered, err := chart.Template(ctx, chart.Release{
+	release := chart.Release{
 		Chart:        repo.Path("charts", "tombolo"),
 		Name:         releaseName,
 		Namespace:    namespace,
 		Set:          []string{"profile=minimal", "pools[0].name=" + Name, "pools[0].size=" + strconv.Itoa(p.options.Size)},
 		WithoutTests: true,
-	})
+	}
+	if p.options.EditChart != nil {
+		p.options.EditChart(&release)
+	}
+	rendered, err := chart.Template(ctx, release)
 	if err != nil {
 		return nil, err
 	}

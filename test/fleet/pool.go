@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -30,6 +31,8 @@ type Options struct {
 	NodeEnv []string
 	// NormalPriority gives the pods the CPU priority of the control plane instead of a lower one.
 	NormalPriority bool
+	// EditChart, if set, changes the chart and the values from which the pool's objects are rendered.
+	EditChart func(*chart.Release)
 }
 
 // A Pool is a running pool. A testbed has room for one.

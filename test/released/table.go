@@ -3,6 +3,8 @@
 
 package released
 
+import "slices"
+
 // A Release is a released version of Tombolo, and the commit that it was built from.
 type Release struct{ Version, Commit string }
 
@@ -26,4 +28,20 @@ func All() []Release {
 func Last() Release {
 	all := All()
 	return all[len(all)-1]
+}
+
+// Find returns the release with a version.
+func Find(version string) (Release, bool) {
+	for _, release := range All() {
+		if release.Version == version {
+			return release, true
+		}
+	}
+	return Release{}, false
+}
+
+// Since reports whether r is the release with a version, or a later one.
+func (r Release) Since(version string) bool {
+	first, _ := Find(version)
+	return slices.Index(All(), r) >= slices.Index(All(), first)
 }

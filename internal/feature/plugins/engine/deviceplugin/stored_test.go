@@ -1,0 +1,17 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package deviceplugin
+
+import (
+	"testing"
+
+	"github.com/tombolo-dev/tombolo/test/stored"
+)
+
+func TestStoredRecordsKeepEveryField(t *testing.T) {
+	stored.Each(t, "plugins", "0.2", func(f *stored.Fixture) {
+		f.WholePluginRecord(RecordKind, new(Allocation))
+		f.WholePluginRecord(resourceKind, new(deviceList))
+	})
+}
