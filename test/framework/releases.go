@@ -8,7 +8,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/test/images"
@@ -52,16 +51,14 @@ func buildRelease(ctx context.Context, commit, path string) error {
 	return install(ctx, binary, path)
 }
 
-// ReleasedTag is the tag of the image that [Node.ImportRelease] loads.
+// ReleasedTag is the tag of the image that [Node.ImportLastRelease] loads.
 const ReleasedTag = "released"
 
-// ImportRelease loads the image of a release into the host's containerd, and returns the directory of that release's chart.
-func (n *Node) ImportRelease(t *testing.T, version string) string {
+// ImportLastRelease loads the image of the last release into the host's containerd, and returns the directory of its chart.
+func (n *Node) ImportLastRelease(t *testing.T) string {
 	t.Helper()
-	binary, tree := RequireRelease(t, version), t.TempDir()
-	all := released.All()
-	release := all[slices.IndexFunc(all, func(r released.Release) bool { return r.Version == version })]
-	Must(t, released.Extract(t.Context(), repo.Path(), release.Commit, tree))
+	binary, tree := RequireRelease(t, LastRelease), t.TempDir()
+	Must(t, released.Extract(t.Context(), repo.Path(), released.Last().Commit, tree))
 	archive := filepath.Join(tree, "image.tar")
 	Must(t, images.WriteFile(archive, images.Tombolo(binary, ReleasedTag)))
 	Must(t, n.Host.ImportImages(t.Context(), archive))

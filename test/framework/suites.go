@@ -5,8 +5,6 @@ package framework
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 )
 
@@ -32,29 +30,22 @@ type Suite struct {
 func Suites() []Suite {
 	basic := func(more ...*Artifact) []*Artifact { return append(more, TomboloBinary, hostImages) }
 	helm := func(more ...*Artifact) []*Artifact { return basic(append(more, TomboloImage, NetprobeBinary)...) }
-	everyRelease := slices.Collect(maps.Values(releases))
 	last := releases[LastRelease]
 	return []Suite{
 		{Name: "load", Parallel: 1, Alone: true, Long: true, Artifacts: helm()},
 		{Name: "failover", Parallel: 6, Alone: true, Long: true, Artifacts: helm(kubectlPlugin)},
 		{Name: "brokenhost", Parallel: 3, Alone: true, Long: true, Artifacts: helm(kubectlPlugin, last)},
-		{Name: "release", Parallel: 4, Alone: true, Long: true, Artifacts: helm(releases["0.9"])},
+		{Name: "release", Parallel: 4, Alone: true, Long: true, Artifacts: helm(last)},
 		{Name: "timing", Parallel: 8, Alone: true, Artifacts: basic(NetprobeBinary)},
 		{Name: "testbed", Alone: true, Dirs: []string{"test/testbed", "test/nodes", "test/fakecri", "test/vm"}},
-		{
-			Name: "autoscale", Parallel: 8, Heavy: true,
-			Artifacts: helm(kubectlPlugin, samplePluginImage, releases["0.7"], releases["0.9"], last),
-		},
-		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(pluginImages, releases["0.1"])},
+		{Name: "autoscale", Parallel: 8, Heavy: true, Artifacts: helm(kubectlPlugin, samplePluginImage, last)},
+		{Name: "plugins", Parallel: 5, Long: true, Artifacts: basic(pluginImages)},
 		{Name: "pool", Parallel: 6, Artifacts: helm(kubectlPlugin)},
-		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin, releases["0.4"])},
-		{Name: "network", Parallel: 5, Artifacts: helm(releases["0.1"], releases["0.6"], releases["0.9"], kubectlPlugin, SockprobeBinary)},
+		{Name: "install", Parallel: 6, Artifacts: helm(kubectlPlugin)},
+		{Name: "network", Parallel: 5, Artifacts: helm(kubectlPlugin, SockprobeBinary)},
 		{Name: "link", Parallel: 6, Artifacts: helm(SkewedBinary, ExampleBinary)},
-		{
-			Name: "host", Parallel: 6,
-			Artifacts: basic(TomboloImage, NextTomboloImage, kubectlPlugin, releases["0.1"], releases["0.4"], releases["0.9"], last),
-		},
-		{Name: "upgrade", Parallel: 5, Artifacts: helm(append(everyRelease, kubectlPlugin, pluginImages)...)},
+		{Name: "host", Parallel: 6, Artifacts: basic(TomboloImage, NextTomboloImage, kubectlPlugin, last)},
+		{Name: "upgrade", Parallel: 5, Artifacts: helm(kubectlPlugin, pluginImages, last, releases["0.8"])},
 		{Name: "clusters", Parallel: 2, Long: true, Artifacts: basic(TomboloImage, kubectlPlugin, ControlPlaneImages, KubeProxyImage, KonnectivityImage)},
 		{Name: "pod", Parallel: 5, Artifacts: basic()},
 	}

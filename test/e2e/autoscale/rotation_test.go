@@ -27,7 +27,7 @@ func TestRecoveryFromACompromise(t *testing.T) {
 	t.Parallel()
 	p := installCompromisedPool(t)
 	hosts := make([]*framework.Node, 3)
-	for i, name := range []string{"connected", "offline", "older"} {
+	for i, name := range []string{"connected", "offline", "third"} {
 		hosts[i] = p.joinByHand(name)
 		p.awaitReadyNodes(i + 1)
 	}
@@ -47,7 +47,7 @@ func TestRecoveryFromACompromise(t *testing.T) {
 
 	old := p.readCA()
 	framework.Must(t, p.renewAsFirstHost(old))
-	p.rotateUnderLoad(hosts[1], hosts[2])
+	p.rotateUnderLoad(hosts[1])
 	if err := p.renewAsFirstHost(old); err == nil || !strings.Contains(err.Error(), "bad certificate") {
 		t.Errorf("a request with a certificate of the old CA returned %v", err)
 	}
@@ -74,9 +74,7 @@ func TestRecoveryFromACompromise(t *testing.T) {
 }
 
 // rotateUnderLoad replaces the CA of a pool with three hosts, while the autoscaler has one running machine and one that boots.
-func (p *compromisedPool) rotateUnderLoad(offline, older *framework.Node) {
-	current := older.HostBinary
-	older.SwitchHostBinary(p.T, framework.RequireRelease(p.T, "0.9"))
+func (p *compromisedPool) rotateUnderLoad(offline *framework.Node) {
 	p.createDeployment(p.toleratingPod("web"), 4)
 	pods := p.awaitWebPods(4)
 	requireConnection := p.holdConnection("swell-0")
@@ -101,26 +99,19 @@ func (p *compromisedPool) rotateUnderLoad(offline, older *framework.Node) {
 
 	p.Log("The connected hosts move, and the others keep the rotation from finishing.")
 	begin := time.Now()
-	p.requireTexts(p.mustFollow(startRotation), "2 of 4 hosts have moved")
+	p.requireTexts(p.mustFollow(startRotation), "3 of 4 hosts have moved")
 	p.Logf("The command took %s.", time.Since(begin))
 	out, err := p.follow(finishRotation)
 	if err == nil {
 		p.Fatal("the rotation has finished too early")
 	}
-	p.requireTexts(out, "swell-1 is offline", "swell-2 is too old to move", "is booting with an old token")
+	p.requireTexts(out, "swell-1 is offline", "is booting with an old token")
 	out, _ = p.Plugin("status")
 	p.requireTexts(out, "the old key is still valid")
 	requireConnection()
 
-	p.Log("The host of 0.9 reconnects with the old CA.")
-	framework.Must(p.T, older.HostProcess.Stop(p.Context()))
-	p.awaitSlot(2, "to be absent", func(slot store.Slot) bool { return slot.Absent })
-	framework.Must(p.T, older.StartHostProcess())
-	p.awaitSlot(2, "to be connected", func(slot store.Slot) bool { return !slot.Absent })
-
-	p.Log("The offline host returns, the older one is upgraded, and the machine joins.")
+	p.Log("The offline host returns, and the machine joins.")
 	framework.Must(p.T, offline.StartHostProcess())
-	older.SwitchHostBinary(p.T, current)
 	close(boot)
 	p.awaitWebPods(5)
 	for index := range 5 {

@@ -27,10 +27,10 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// installRelease installs the chart and the image of an earlier version.
-func (p *scaledPool) installRelease(version string) {
+// installLastRelease installs the chart and the image of the last release.
+func (p *scaledPool) installLastRelease() {
 	args := slices.Clone(p.args)
-	args[slices.Index(args, p.release.Chart)] = p.ImportRelease(p.T, version)
+	args[slices.Index(args, p.release.Chart)] = p.ImportLastRelease(p.T)
 	args = append(args, "--set=profile=") // up to release 0.10, the minimal profile has no name
 	p.release.Helm("install", append(args, "--set=image.tag="+framework.ReleasedTag, "--wait", "--timeout", framework.HelmTimeout)...)
 }

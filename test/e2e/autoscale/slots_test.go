@@ -135,7 +135,7 @@ func TestSlotsWithoutPriorityBuyNoMachineInVain(t *testing.T) {
 	p.awaitEveryHost(3)
 }
 
-// TestSpareSlotsCanBeAddedAndRemoved starts with version 0.7, and returns to it while hosts are connected.
+// TestSpareSlotsCanBeAddedAndRemoved starts with the last release, and returns to it while hosts are connected.
 func TestSpareSlotsCanBeAddedAndRemoved(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -144,7 +144,7 @@ func TestSpareSlotsCanBeAddedAndRemoved(t *testing.T) {
 			t.Parallel()
 			p := prepareScaledRelease(t, 2)
 			p.release.Program = program
-			p.installRelease("0.7")
+			p.installLastRelease()
 			p.awaitSlotPods(4, framework.Timeout)
 			p.helmAndWait("upgrade", oneSpareSlot)
 			p.awaitSlotPods(2, framework.Timeout)

@@ -17,7 +17,7 @@ func TestUpgradeAndRollbackKeepTheAutoscaledMachines(t *testing.T) {
 	t.Parallel()
 	const replicas = 2
 	p := prepareScaledRelease(t, replicas)
-	p.installRelease(framework.LastRelease)
+	p.installLastRelease()
 	p.createDeployment(p.toleratingPod("web"), replicas)
 	pods := p.awaitSize(replicas)
 	machines := p.cloud.Names()

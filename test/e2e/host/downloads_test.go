@@ -317,11 +317,6 @@ func TestDownloadIsDiscarded(t *testing.T) {
 			_, err := s.Host.Exec(s.Context(), "env", slices.Concat(reset, s.PathFlags())...)
 			framework.Must(s.T, err)
 		},
-		"by release 0.9 after a reboot": func(s *downloadSite) {
-			testbed.Long(s.T)
-			s.HostBinary = framework.RequireRelease(s.T, "0.9")
-			s.cutPower()
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := startDownload(t)

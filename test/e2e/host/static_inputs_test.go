@@ -36,14 +36,10 @@ func awaitStaticPodEvent(f *framework.Fixture, reason, text string) (messages st
 	return messages
 }
 
-func TestStaticPodManifestsAcrossAnUpgradeAndBackupCopies(t *testing.T) {
+func TestStaticPodManifestsWithBackupCopies(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	env := framework.SharedEnvironment(t)
-	node := env.NewNode(t)
-	node.NodeBinary = framework.RequireRelease(t, "0.1")
-	node.Start(t)
-	f := framework.NewFixture(t, node)
+	f := framework.NewFixture(t, framework.SharedEnvironment(t).StartNode(t))
 	dir := t.TempDir()
 	write := func(file string, parts ...[]byte) {
 		framework.Must(t, os.WriteFile(filepath.Join(dir, file), slices.Concat(parts...), 0o600))
@@ -55,14 +51,12 @@ func TestStaticPodManifestsAcrossAnUpgradeAndBackupCopies(t *testing.T) {
 		f.RestartNodeProcess(t)
 	}
 
-	// The release runs the first document of a file, and the first of two files.
 	write("web.yaml", framework.StaticManifest(f, "web", "one"))
 	write("both.yaml", framework.StaticManifest(f, "first", "one"), []byte("\n---\n"), framework.StaticManifest(f, "second", "one"))
 	write("old.bak", framework.StaticManifest(f, "old", "one"))
-	write("old.yaml", framework.StaticManifest(f, "old", "two"))
 	restart(func() {}, "--pod-manifest-path", dir)
 	web, first, old := framework.AwaitMirror(f, "web", ""), framework.AwaitMirror(f, "first", ""), framework.AwaitMirror(f, "old", "")
-	restart(func() { f.NodeBinary = env.Binary })
+	restart(func() { write("old.yaml", framework.StaticManifest(f, "old", "two")) })
 	framework.AwaitMirror(f, "second", "")
 	awaitStaticPodEvent(f, "InvalidStaticPod", "is already defined in "+filepath.Join(dir, "old.bak"))
 

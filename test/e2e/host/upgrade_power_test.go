@@ -16,18 +16,13 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestHostUpgradeSurvivesPowerCuts cuts the power three times while the new binary is on probation. Release 0.4, which supervises
-// the upgrade in one case, does not know the boot ID in the probation record.
+// TestHostUpgradeSurvivesPowerCuts cuts the power three times while the new binary is on probation. The last release
+// supervises the upgrade.
 func TestHostUpgradeSurvivesPowerCuts(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	env := framework.SharedEnvironment(t)
-	forEachRelease(t, []string{"0.4", framework.LastRelease}, func(t *testing.T, old string) {
-		testPowerCutsOnProbation(t, env.NewNode(t), old)
-	})
-}
-
-func testPowerCutsOnProbation(t *testing.T, n *framework.Node, old string) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	n := framework.SharedEnvironment(t).NewNode(t)
 	n.Start(t)
 	f := framework.NewFixture(t, n)
 	framework.Must(t, n.HostProcess.Stop(t.Context()))

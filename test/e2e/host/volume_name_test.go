@@ -18,17 +18,12 @@ import (
 )
 
 // TestLocalVolumeHasTheKubeletsName reads volumes as Velero's node agent does. Each version of the host also restarts the containers
-// and removes the mounts of a pod that the other version has set up. A host of release 0.4 does not mount the kubelet's name.
+// and removes the mounts of a pod that the other version has set up.
 func TestLocalVolumeHasTheKubeletsName(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	env := framework.SharedEnvironment(t)
-	forEachRelease(t, []string{"0.4", framework.LastRelease}, func(t *testing.T, old string) {
-		testLocalVolumeName(t, env.NewNode(t), old)
-	})
-}
-
-func testLocalVolumeName(t *testing.T, node *framework.Node, old string) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	node := framework.SharedEnvironment(t).NewNode(t)
 	node.HostBinary = old
 	node.HostArgs = []string{"--offline-max=1h"}
 	node.NodeArgs = []string{"--offline"}

@@ -78,10 +78,6 @@ func TestKubectlPluginStatusClusterChecks(t *testing.T) {
 	st.awaitStatus(anyReport, []string{s.NodeName, "--as", operator}, `skipped +daemonsets +you lack the permission to list daemonsets`,
 		`WARNING +networkpolicy .*you lack the permission to list networkpolicies`, `WARNING +pod-ips`)
 
-	// Release 0.4 is the last whose node does not report its network.
-	s.SwitchNodeBinary(t, framework.RequireRelease(t, "0.4"))
-	st.awaitStatus(anyReport, node, `skipped +pod-ips +the node does not report its network: upgrade it`, `ready on this node: \S+/exporter`)
-
 	st.Kubectl("create", "clusterrole", policies, "--verb=get,list,watch", "--resource=pods,nodes,namespaces,networkpolicies")
 	st.Kubectl("create", "clusterrolebinding", policies, "--clusterrole="+policies, "--user=system:node:"+s.NodeName)
 	s.NodeCommand = append(s.NodeCommand, "--network-policy", "--pod-to-pod", "--host-network-routes")

@@ -62,7 +62,6 @@ func TestApplications(t *testing.T) {
 		}
 	})
 	a.step("the pod network works below Multus", testMultus)
-	a.step("a host of release 0.6 keeps working", testOlderHost)
 }
 
 func startApplications(t *testing.T) applications {
@@ -201,13 +200,4 @@ func testDropMetric(a applications) {
 		}
 		return nil
 	})
-}
-
-func testOlderHost(a applications) {
-	a.on(a.west.node).SwitchHostBinary(a.T, framework.RequireRelease(a.T, "0.6"))
-	for _, path := range []appPath{{a.west, a.ordinary}, {a.ordinary, a.west}, {a.east, a.west}, {a.west, a.east}} {
-		a.await(path.from, "tcp-source-ip", path.to.backend(), "kept")
-		a.require(path.from, "udp-source-ip", path.to.hostPort(testnet.HostPort), "kept")
-	}
-	a.require(a.ordinary, "ping", a.west.backend(), "ICMP error")
 }

@@ -24,7 +24,6 @@ func TestStatusShowsCongestionControlOfEachEnd(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	env := framework.SharedEnvironment(t)
-	released := framework.RequireRelease(t, "0.9")
 	nodeOnly := "Congestion control: node " + grantedCongestionControl(t)
 	both := nodeOnly + ", host reno"
 	for name, reverse := range map[string]bool{"tls": false, "reverse": true} {
@@ -37,12 +36,8 @@ func TestStatusShowsCongestionControlOfEachEnd(t *testing.T) {
 			_, err := node.Host.ExecInNetwork(t.Context(), "sh", "-ec", lockRoutes, "sh", env.Cluster.Address().String())
 			framework.Must(t, err)
 
-			node.SwitchHostBinary(t, released)
-			awaitCongestionControl(t, node, nodeOnly)
 			node.SwitchHostBinary(t, env.Binary)
 			awaitCongestionControl(t, node, both)
-			node.SwitchNodeBinary(t, released)
-			awaitCongestionControl(t, node, "")
 		})
 	}
 	t.Run("ssh", func(t *testing.T) {
@@ -66,7 +61,7 @@ func grantedCongestionControl(t *testing.T) string {
 	return algorithm
 }
 
-// awaitCongestionControl waits until kubectl tombolo status shows a working link with the line want, or without such a line if want is empty.
+// awaitCongestionControl waits until kubectl tombolo status shows a working link with the line want.
 func awaitCongestionControl(t *testing.T, node *framework.Node, want string) {
 	t.Helper()
 	plugin := filepath.Join(framework.KubectlPluginDir(t), "kubectl-tombolo")

@@ -99,12 +99,6 @@ func TestHostAnswersAtTheAddressesOfNodeLocalDNSCache(t *testing.T) {
 		offline.Reboot(clients...)
 		awaitLookups(f, "own", own, clients...)
 	})
-	t.Run("an older host keeps its network, and the Node gets a warning", func(t *testing.T) {
-		f := f.Subtest(t)
-		f.SwitchHostBinary(t, framework.RequireRelease(t, "0.9"))
-		awaitWarning(f, nameserverUnreachable, cacheIPv4)
-		testnet.AwaitProbe(f, clients[0], "name tcp "+testnet.Address(single, testnet.ServicePort)+" 1", "remote-0")
-	})
 }
 
 // createDNSCache creates a DaemonSet with the label and the arguments of NodeLocal DNSCache.

@@ -38,7 +38,6 @@ func TestPodNetwork(t *testing.T) {
 	f := testnet.StartCluster(t, testbed.Options{DualStack: true})
 	for name, test := range map[string]func(*testing.T, *framework.Fixture){
 		"bare host": testBareHost, "owner's CNI": testOwnersCNI, "host policy": testNetworkHostPolicy, "gateway": testGateway,
-		"host without NetworkService": testHostWithoutNetworkService,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -301,23 +300,6 @@ func testHostReset(f *framework.Fixture, client *v1.Pod, pristine string) {
 	if diff := cmp.Diff(pristine, testnet.NetworkState(f)); diff != "" {
 		f.Errorf("the host's network (-pristine +after the reset):\n%s", diff)
 	}
-}
-
-// testHostWithoutNetworkService upgrades a host from release 0.1 under a node that requests the cluster network.
-func testHostWithoutNetworkService(t *testing.T, cluster *framework.Fixture) {
-	testbed.Long(t)
-	old := framework.RequireRelease(t, "0.1")
-	f := testnet.CreateIsolatedHost(t, cluster, "first", func(node *framework.Node) { node.HostBinary = old })
-	testnet.RunNode(f, "--cluster-network=on")
-	awaitOffReason(f, 1, "upgrade")
-	framework.Must(t, f.AwaitNodeReady(t.Context()))
-	local := f.SnapshotPod(f.CreatePod(testnet.BackendPod(f, "first-local")))
-	testnet.AwaitInternet(f, local.Pod, "www")
-
-	f.SwitchHostBinary(t, f.Env.Binary)
-	framework.AwaitLog(t, f.NodeProcess, "Cluster network is on")
-	testnet.AwaitProbe(f, local.Pod, "connect "+testnet.Address(testnet.ClusterIP(f, "single"), testnet.ServicePort), "")
-	f.RequireUnchanged(local)
 }
 
 // testOwnersCNI turns the cluster network on under a running pod, on a host that has the bridge plugin.

@@ -63,13 +63,4 @@ func TestHostRequestsTheRestOfTheSearchListAtOnce(t *testing.T) {
 	testnet.RequireProbeFails(f, client, "lookup udp api.example.org", testnet.NoSuchHost)
 	awaitQueries(t, "api.example.org", 1, wholeList...)
 	testnet.AwaitProbe(f, client, "lookup udp "+short, testnet.ClusterIP(f, "single"))
-
-	t.Run("the host needs no newer node", func(t *testing.T) {
-		f := f.Subtest(t)
-		f.SwitchNodeBinary(t, framework.RequireRelease(t, "0.9"))
-		address := testnet.CreateService(f, "later", "single")
-		testnet.AwaitProbe(f, client, "lookup udp later"+first, address)
-		testnet.RequireProbeFails(f, client, "lookup udp old.example.com"+first, testnet.NoSuchHost)
-		awaitQueries(t, "old.example.com", 1, wholeList...)
-	})
 }

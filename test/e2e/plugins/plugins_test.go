@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testplugin"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -25,7 +26,7 @@ func TestKubeletDirectoryIsMappedOnlyWithPlugins(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
 	node := framework.SharedEnvironment(t).NewNode(t)
-	node.HostBinary = framework.RequireRelease(t, "0.1")
+	node.HostArgs = []string{"--plugins=false"}
 	node.Start(t)
 	f := framework.NewFixture(t, node)
 	const dir = "/var/lib/kubelet/plugins/probe"
@@ -42,20 +43,14 @@ func TestKubeletDirectoryIsMappedOnlyWithPlugins(t *testing.T) {
 		return framework.RunCheck(t, node.Env.Cluster.Command, node.Env.Binary, node.NodeCommand[1:]...)
 	}
 	d := testplugin.NewDRADriver(f)
-	withoutPlugins := func(name string) {
-		if kubelet, mapped := write(name); !kubelet || mapped {
-			t.Errorf("%s: the file is in the kubelet's directory: %t, in the root directory: %t", name, kubelet, mapped)
-		}
-		runChecks().RequireFinding("plugins", diagnostics.Skipped, "--plugins=false", "")
-		pod := f.AwaitPhase(d.CreatePod(name+"-claim"), v1.PodFailed)
-		if !strings.Contains(pod.Status.Message, "spec.resourceClaims (needs plugins: upgrade the host") {
-			t.Errorf("%s: the pod failed with %q", name, pod.Status.Message)
-		}
+	if kubelet, mapped := write("off"); !kubelet || mapped {
+		t.Errorf("without plugins, the file is in the kubelet's directory: %t, in the root directory: %t", kubelet, mapped)
 	}
-	withoutPlugins("released")
-	node.HostArgs = []string{"--plugins=false"}
-	node.SwitchHostBinary(t, "")
-	withoutPlugins("off")
+	runChecks().RequireFinding("plugins", diagnostics.Skipped, "--plugins=false", "")
+	pod := f.AwaitPhase(d.CreatePod("rejected"), v1.PodFailed)
+	if !strings.Contains(pod.Status.Message, "spec.resourceClaims ("+pluginapi.Unsupported) {
+		t.Errorf("the pod failed with %q", pod.Status.Message)
+	}
 
 	node.HostArgs = nil
 	node.SwitchHostBinary(t, "")

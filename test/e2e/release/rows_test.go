@@ -87,8 +87,9 @@ func TestConnectedSite(t *testing.T) {
 	testConnectedSite(t, startSite(t))
 }
 
-func TestHostOfRelease09(t *testing.T) {
-	testConnectedSite(t, startSite(t, func(node *framework.Node) { node.HostBinary = framework.RequireRelease(t, "0.9") }))
+func TestHostOfTheLastRelease(t *testing.T) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	testConnectedSite(t, startSite(t, func(node *framework.Node) { node.HostBinary = old }))
 }
 
 func testConnectedSite(t *testing.T, site *testapp.Site) {

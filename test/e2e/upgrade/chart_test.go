@@ -66,7 +66,7 @@ func startReleasedSite(t *testing.T, values func(chartDir string) string) *relea
 	worker.ImportImage(t, framework.TomboloImage)
 	framework.DiagnoseREADMEInstall(t, worker.Env)
 	r := &framework.HelmRelease{T: t, Env: worker.Env, Release: chart.Release{Name: "tombolo", Namespace: "tombolo"}}
-	r.Chart = worker.ImportRelease(t, framework.LastRelease)
+	r.Chart = worker.ImportLastRelease(t)
 	r.Values = []string{values(r.Chart)}
 	r.Set = []string{"image.pullPolicy=Never", "image.tag=" + framework.ReleasedTag}
 	r.Helm("install", append(r.Args(), "--create-namespace")...)

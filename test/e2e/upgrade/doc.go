@@ -1,5 +1,5 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package upgrade tests upgrades and rollbacks with the binaries of the releases; see package compat.
+// Package upgrade tests upgrades and rollbacks with the binary of the last release, and captures the snapshots of package stored.
 package upgrade

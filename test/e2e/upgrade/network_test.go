@@ -23,10 +23,7 @@ import (
 func TestUpgradeOfTheNetwork(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	testUpgradeOfTheNetwork(t, framework.TomboloBinary.Path(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-func testUpgradeOfTheNetwork(t *testing.T, current, old string) {
+	current, old := framework.TomboloBinary.Path(t), framework.RequireRelease(t, framework.LastRelease)
 	// Each subtest has its own cluster, because a gateway and --network-policy involve all nodes.
 	start := func(t *testing.T, options testbed.Options) *framework.Fixture {
 		cluster := testnet.StartCluster(t, options)

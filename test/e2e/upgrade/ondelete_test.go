@@ -35,13 +35,13 @@ func TestUpgradeWithOnDeleteResetsNothing(t *testing.T) {
 	t.Parallel()
 	t.Run("Helm 3", func(t *testing.T) {
 		t.Parallel()
-		j := startLongJob(t, framework.Helm3(t), "0.7") // the last release whose chart sets no update strategy
+		j := startLongJob(t, framework.Helm3(t))
 		j.upgradeWithOnDelete("--wait")
 		j.returnToRollingUpdates()
 	})
 	t.Run("Helm 4", func(t *testing.T) {
 		t.Parallel()
-		j := startLongJob(t, "", "0.6") // the last release whose hosts cannot resume an exec session
+		j := startLongJob(t, "")
 		j.upgradeWithOnDelete("--wait=legacy")
 		j.testProtection()
 		j.returnToRollingUpdates()
@@ -49,11 +49,11 @@ func TestUpgradeWithOnDeleteResetsNothing(t *testing.T) {
 	})
 }
 
-// startLongJob installs the chart, the image and the host of a release.
-func startLongJob(t *testing.T, helm, version string) *longJob {
+// startLongJob installs the chart, the image and the host of the last release.
+func startLongJob(t *testing.T, helm string) *longJob {
 	t.Helper()
 	worker := testnet.StartCluster(t, testbed.Options{})
-	releasedChart := worker.ImportRelease(t, version)
+	releasedChart := worker.ImportLastRelease(t)
 	pool := testpool.InstallHelmPool(t, worker.Node, "tide", func(r *framework.HelmRelease) {
 		r.Program = helm
 		r.Chart = releasedChart
@@ -62,7 +62,7 @@ func startLongJob(t *testing.T, helm, version string) *longJob {
 	})
 	machine := pool.Boot("tide-0")
 	framework.AllowUpgrades(t, machine)
-	_, err := machine.Host.Exec(t.Context(), "install", framework.RequireRelease(t, version), machine.HostBinary)
+	_, err := machine.Host.Exec(t.Context(), "install", framework.RequireRelease(t, framework.LastRelease), machine.HostBinary)
 	framework.Must(t, err)
 	framework.Must(t, pool.Join(machine))
 
@@ -80,7 +80,7 @@ func (j *longJob) upgradeWithOnDelete(wait string) {
 	exec := framework.ExecCounter(j.host, jobPod, "exec")
 	j.Chart = framework.ChartPath()
 	j.Set = append(j.Set, "image.tag="+framework.ImageVersion)
-	for range 2 { // only the first upgrade finds the defaulted rollingUpdate
+	for range 2 { // only the first upgrade finds a rollingUpdate
 		j.Helm("upgrade", append(j.Args(), "--set", onDelete, wait, "--timeout", framework.HelmTimeout)...)
 		j.awaitStatus(2, "outdated pods: "+j.Object+"-0;", "outdated pods: "+j.FullName()+"--gateway-")
 	}

@@ -22,12 +22,8 @@ import (
 func TestUpgradeOfAPool(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	testUpgradeOfAPool(t, framework.TomboloBinary.Path(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-func testUpgradeOfAPool(t *testing.T, current, old string) {
-	// The token admits the revoked host, both members and the spare host.
-	f, others := startReleasedPool(t, old, 2, "--uses=4", "--labels=rack=r7")
+	current, old := framework.TomboloBinary.Path(t), framework.RequireRelease(t, framework.LastRelease)
+	f, others := startReleasedPool(t, old)
 	revoked, surplus := others[0], others[1]
 	framework.Must(t, f.JoinAll(t.Context(), []*fleet.Host{revoked}, f.JoinToken))
 	f.StartPods(t, revoked)
@@ -35,7 +31,8 @@ func testUpgradeOfAPool(t *testing.T, current, old string) {
 	_, err := f.Token(t.Context(), "revoke", revoked.Node())
 	framework.Must(t, err)
 	framework.Must(t, fleet.Await(t.Context(), []*fleet.Host{revoked}, func(h *fleet.Host) error { return f.IsFree(t.Context(), h.Slot) }))
-	joinMembers(t, f)
+	framework.Must(t, f.JoinAll(t.Context(), f.Members, f.JoinToken))
+	f.StartPods(t, f.Members...)
 
 	requireToken := func() {
 		t.Helper()
@@ -50,19 +47,23 @@ func testUpgradeOfAPool(t *testing.T, current, old string) {
 			}
 		}
 	}
-	upgradeAndRollBack(t, f, current, old, func() {
-		requireToken()
-		// Every pod that saw the revocation has been replaced, so only the record can make the host remove its pods.
-		framework.Must(t, revoked.Connect(t.Context()))
-		framework.AwaitLog(t, revoked.Process, "Removed the pods of the former node")
-		framework.Must(t, revoked.Process.Kill())
-	})
+	f.SetBinary(current)
+	replaceEachProcess(t, f)
+	// The host leaves with the identity from the release, and its successor joins with the release's token.
+	f.Leave(t)
+	requireToken()
+	// Every pod that saw the revocation has been replaced, so only the record can make the host remove its pods.
+	framework.Must(t, revoked.Connect(t.Context()))
+	framework.AwaitLog(t, revoked.Process, "Removed the pods of the former node")
+	framework.Must(t, revoked.Process.Kill())
+
+	f.SetBinary(old)
+	replaceEachProcess(t, f)
 	requireToken()
 }
 
-// startReleasedPool starts a pool of two slots with the binary of a release, and creates its token with the given flags. No host has
-// joined yet. The result has as many further hosts as requested.
-func startReleasedPool(t *testing.T, old string, further int, tokenFlags ...string) (*testpool.Fleet, []*fleet.Host) {
+// startReleasedPool starts a pool of two slots with the binary of a release, and returns it with two further hosts. No host has joined yet.
+func startReleasedPool(t *testing.T, old string) (*testpool.Fleet, []*fleet.Host) {
 	t.Helper()
 	f := &testpool.Fleet{Cluster: testbed.StartT(t, testbed.Options{})}
 	f.Client = f.Cluster.Client()
@@ -70,34 +71,17 @@ func startReleasedPool(t *testing.T, old string, further int, tokenFlags ...stri
 	f.Pool, err = fleet.Start(t.Context(), f.Cluster, fleet.Options{Binary: old, Size: 2, ReleaseAfter: time.Hour})
 	framework.Must(t, err)
 	t.Cleanup(f.Close)
-	hosts, err := f.AddHosts(t.Context(), 3+further, testbed.HostOptions{})
+	hosts, err := f.AddHosts(t.Context(), 5, testbed.HostOptions{})
 	framework.Must(t, err)
 	f.Members, f.Spare = hosts[:2], hosts[2]
-	f.JoinToken, err = f.Invitation(t.Context(), time.Hour, tokenFlags...)
+	// The token admits the revoked host, both members and the spare host.
+	f.JoinToken, err = f.Invitation(t.Context(), time.Hour, "--uses=4", "--labels=rack=r7")
 	framework.Must(t, err)
 	return f, hosts[3:]
 }
 
-func joinMembers(t *testing.T, f *testpool.Fleet) {
-	t.Helper()
-	framework.Must(t, f.JoinAll(t.Context(), f.Members, f.JoinToken))
-	f.StartPods(t, f.Members...)
-}
-
-// upgradeAndRollBack replaces the pool's pods and hosts one at a time, so that pods of each version serve hosts of each version. It
-// calls upgraded before the rollback.
-func upgradeAndRollBack(t *testing.T, f *testpool.Fleet, current, old string, upgraded func()) {
-	t.Helper()
-	f.SetBinary(current)
-	replaceEachProcess(t, f)
-	// The host leaves with the identity from the release, and its successor joins with the release's token.
-	f.Leave(t)
-	upgraded()
-	f.SetBinary(old)
-	replaceEachProcess(t, f)
-}
-
-// replaceEachProcess restarts the pod of the first member, both hosts, and then the pod of the second member.
+// replaceEachProcess restarts the pod of the first member, both hosts, and then the pod of the second member, so that pods
+// of each version serve hosts of each version.
 func replaceEachProcess(t *testing.T, f *testpool.Fleet) {
 	t.Helper()
 	before := f.SlotStates(t)

@@ -18,10 +18,7 @@ import (
 func TestUpgradeOfASite(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	testUpgradeOfASite(t, framework.TomboloBinary.Path(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-func testUpgradeOfASite(t *testing.T, current, old string) {
+	current, old := framework.TomboloBinary.Path(t), framework.RequireRelease(t, framework.LastRelease)
 	cluster := testnet.StartCluster(t, testbed.Options{})
 	cluster.Env.Binary = old
 	l := testnet.StartSite(t, cluster)

@@ -57,10 +57,8 @@ func requireNothingSkipped(t *testing.T, node *framework.Node) {
 func TestUpgradeWithPlugins(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	testUpgradeWithPlugins(t, framework.SharedEnvironment(t).NewNode(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-func testUpgradeWithPlugins(t *testing.T, node *framework.Node, old string) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	node := framework.SharedEnvironment(t).NewNode(t)
 	node.HostBinary, node.NodeBinary = old, old
 	node.Start(t)
 	f := framework.NewFixture(t, node)
@@ -125,10 +123,7 @@ func testUpgradeWithPlugins(t *testing.T, node *framework.Node, old string) {
 func TestUpgradeWhileOffline(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	testUpgradeOfOfflineHosts(t, framework.SharedEnvironment(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-func testUpgradeOfOfflineHosts(t *testing.T, env *framework.Environment, old string) {
+	env, old := framework.SharedEnvironment(t), framework.RequireRelease(t, framework.LastRelease)
 	for name, node := range map[string]string{"released-node": old, "current-node": env.Binary} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -35,10 +34,8 @@ import (
 // directory, the built-in pod network, an offline checkpoint and a plugin record.
 func TestUpgradeOfEitherEnd(t *testing.T) {
 	t.Parallel()
-	testUpgradeOfEitherEnd(t, framework.SharedEnvironment(t).NewNode(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-func testUpgradeOfEitherEnd(t *testing.T, node *framework.Node, old string) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	node := framework.SharedEnvironment(t).NewNode(t)
 	env := node.Env
 	node.HostBinary, node.NodeBinary, node.PKIDir, node.Bare = old, old, t.TempDir(), true
 	// The node shares its address with other nodes, so it opens no peer port and no NodePorts.
@@ -84,101 +81,6 @@ func testUpgradeOfEitherEnd(t *testing.T, node *framework.Node, old string) {
 // connectToAPIServer is a script that succeeds only with the cluster network.
 const connectToAPIServer = "nc -w 5 $KUBERNETES_SERVICE_HOST $KUBERNETES_SERVICE_PORT -e true"
 
-// TestUpgradeFromEarlierReleases lets releases 0.3 to 0.9 write the formats that they introduced. Release 0.3 also writes the plugin
-// records and the offline journal, of which TestUpgradeFromRelease02 has only a part. The tests of 0.1 and of the last release cover
-// each link.
-func TestUpgradeFromEarlierReleases(t *testing.T) {
-	testbed.Long(t)
-	t.Parallel()
-	env := framework.SharedEnvironment(t)
-	host := func(t *testing.T, old string) { testUpgradeOfAHostByItsNode(t, env.NewNode(t), old) }
-	for _, tc := range []struct {
-		release, name string
-		test          func(t *testing.T, old string)
-	}{
-		{"0.3", "host", host},
-		{"0.3", "plugins", func(t *testing.T, old string) { testUpgradeWithPlugins(t, env.NewNode(t), old) }},
-		{"0.3", "offline", func(t *testing.T, old string) { testUpgradeOfOfflineHosts(t, env, old) }},
-		{"0.3", "pool", func(t *testing.T, old string) { testUpgradeOfAPool(t, env.Binary, old) }},
-		{"0.3", "site", func(t *testing.T, old string) { testUpgradeOfASite(t, env.Binary, old) }},
-		{"0.4", "host", host},
-		{"0.4", "network", func(t *testing.T, old string) { testUpgradeOfTheNetwork(t, env.Binary, old) }},
-		{"0.5", "host", host},
-		{"0.5", "pool", func(t *testing.T, old string) { testUpgradeOfAPool(t, env.Binary, old) }},
-		{"0.6", "host", host},
-		{"0.6", "network", func(t *testing.T, old string) { testUpgradeOfTheNetwork(t, env.Binary, old) }},
-		{"0.7", "host", host},
-		{"0.7", "network", func(t *testing.T, old string) { testUpgradeOfTheNetwork(t, env.Binary, old) }},
-		{"0.8", "host", host},
-		{"0.8", "pool", func(t *testing.T, old string) { testUpgradeOfAPool(t, env.Binary, old) }},
-		{"0.9", "host", host},
-		{"0.9", "pool", func(t *testing.T, old string) { testUpgradeOfAPool(t, env.Binary, old) }},
-	} {
-		t.Run(tc.release+"/"+tc.name, func(t *testing.T) {
-			t.Parallel()
-			tc.test(t, framework.RequireRelease(t, tc.release))
-		})
-	}
-}
-
-// TestUpgradeFromRelease02 covers the pod network and the stored state of release 0.2, and a pool whose pods record no releases.
-func TestUpgradeFromRelease02(t *testing.T) {
-	testbed.Long(t)
-	t.Parallel()
-	env := framework.SharedEnvironment(t)
-	old := framework.RequireRelease(t, "0.2")
-	t.Run("tls", func(t *testing.T) {
-		t.Parallel()
-		testUpgradeOfEitherEnd(t, env.NewNode(t), old)
-	})
-	t.Run("pool", func(t *testing.T) {
-		t.Parallel()
-		f, _ := startReleasedPool(t, old, 0)
-		joinMembers(t, f)
-		upgradeAndRollBack(t, f, env.Binary, old, func() {})
-	})
-}
-
-// TestUpgradeFromRelease01 covers each link of release 0.1.
-func TestUpgradeFromRelease01(t *testing.T) {
-	testbed.Long(t)
-	t.Parallel()
-	env := framework.SharedEnvironment(t)
-	old := framework.RequireRelease(t, "0.1")
-	t.Run("tls", func(t *testing.T) {
-		t.Parallel()
-		testUpgradeInBothOrders(t, env.NewNode(t), old)
-	})
-	t.Run("reverse", func(t *testing.T) {
-		t.Parallel()
-		testUpgradeOfAJoinedHost(t, env.NewNode(t), old)
-	})
-	t.Run("ssh", func(t *testing.T) {
-		t.Parallel()
-		testUpgradeOverSSH(t, env.NewNode(t), old)
-	})
-}
-
-// testUpgradeInBothOrders upgrades each process and rolls it back, first the node and then the host, and then in the other order.
-func testUpgradeInBothOrders(t *testing.T, node *framework.Node, old string) {
-	env := node.Env
-	node.HostBinary, node.NodeBinary, node.PKIDir = old, old, t.TempDir()
-	framework.Must(t, env.RunBinary(t.Context(), old, "pki", "init", "--dir", node.PKIDir))
-	node.Start(t)
-	v := startUpgradeWorkload(t, node)
-	framework.Must(t, env.RunTombolo(t.Context(), "pki", "node", "--dir", node.PKIDir, "--name", "issued-by-the-old-ca"))
-	for _, step := range []struct {
-		switchTo func(*testing.T, string)
-		binary   string
-	}{
-		{node.SwitchNodeBinary, env.Binary}, {node.SwitchHostBinary, env.Binary}, {node.SwitchNodeBinary, old}, {node.SwitchHostBinary, old},
-		{node.SwitchHostBinary, env.Binary}, {node.SwitchNodeBinary, env.Binary}, {node.SwitchHostBinary, old}, {node.SwitchNodeBinary, old},
-	} {
-		v.replace(func() { step.switchTo(t, step.binary) })
-		v.requireRoutes()
-	}
-}
-
 // requireRoutes checks that the node serves every kubelet API route of the release. The release itself has to pass, too, which
 // validates the list.
 func (v *upgradeWorkload) requireRoutes() {
@@ -218,14 +120,12 @@ func (v *upgradeWorkload) requireRoutes() {
 	}
 }
 
+// TestUpgradeOfAJoinedHost upgrades and rolls back both ends of a reverse link. The release creates the join directory, the host's
+// join identity and the node's certificate directory, and no later process may need to bootstrap or join again.
 func TestUpgradeOfAJoinedHost(t *testing.T) {
 	t.Parallel()
-	testUpgradeOfAJoinedHost(t, framework.SharedEnvironment(t).NewNode(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-// testUpgradeOfAJoinedHost upgrades and rolls back both ends of a reverse link. The release creates the join directory, the host's
-// join identity and the node's certificate directory, and no later process may need to bootstrap or join again.
-func testUpgradeOfAJoinedHost(t *testing.T, node *framework.Node, old string) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	node := framework.SharedEnvironment(t).NewNode(t)
 	env := node.Env
 	node.HostBinary, node.NodeBinary = old, old
 	node.Reverse, node.Joins, node.Bootstrap = true, true, true
@@ -267,13 +167,11 @@ func testUpgradeOfAJoinedHost(t *testing.T, node *framework.Node, old string) {
 	}
 }
 
+// TestUpgradeOverSSH replaces a node of the last release, and rolls it back. Each node uploads its own binary to the host.
 func TestUpgradeOverSSH(t *testing.T) {
 	t.Parallel()
-	testUpgradeOverSSH(t, framework.SharedEnvironment(t).NewNode(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-// testUpgradeOverSSH replaces a node of a release, and rolls it back. Each node uploads its own binary to the host.
-func testUpgradeOverSSH(t *testing.T, node *framework.Node, old string) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	node := framework.SharedEnvironment(t).NewNode(t)
 	node.SSHUser, node.NodeBinary = testbed.SSHUser, old
 	node.Start(t)
 	v := startUpgradeWorkload(t, node)
@@ -285,23 +183,18 @@ func testUpgradeOverSSH(t *testing.T, node *framework.Node, old string) {
 	}
 	log, err := os.ReadFile(node.NodeProcess.LogFile())
 	framework.Must(t, err)
-	if uploads := uploadMessage.FindAll(log, -1); len(uploads) != 2 {
-		t.Errorf("the node logged %q, want one upload of each version", uploads)
+	if uploads := strings.Count(string(log), "Uploading binary to the host"); uploads != 2 {
+		t.Errorf("the node logged %d uploads, want one of each version", uploads)
 	}
 }
-
-// uploadMessage matches the log line of an upload over SSH. The second wording is that of release 0.1.
-var uploadMessage = regexp.MustCompile(`Uploading binary to the host|the program is put on the host`)
 
 // TestUpgradeOfAHostByItsNode lets a current node upgrade a host of the last release, and a node of that release roll the host back.
 // Each version thus sends, checks, supervises and confirms the other.
 func TestUpgradeOfAHostByItsNode(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	testUpgradeOfAHostByItsNode(t, framework.SharedEnvironment(t).NewNode(t), framework.RequireRelease(t, framework.LastRelease))
-}
-
-func testUpgradeOfAHostByItsNode(t *testing.T, node *framework.Node, old string) {
+	old := framework.RequireRelease(t, framework.LastRelease)
+	node := framework.SharedEnvironment(t).NewNode(t)
 	env := node.Env
 	node.HostBinary, node.NodeBinary, node.HostWrapper = old, old, framework.UnitCapabilities(t)
 	node.Start(t)

@@ -4,6 +4,7 @@
 package network
 
 import (
+	"slices"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -13,17 +14,18 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestPodsKeepTheOrderOfTheirIPs upgrades from release 0.9, which gave a host's pods IPv4 first in any cluster.
+// TestPodsKeepTheOrderOfTheirIPs changes the node's first IP family under running pods.
 func TestPodsKeepTheOrderOfTheirIPs(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	released := framework.RequireRelease(t, "0.9")
 	worker := testnet.StartCluster(t, testbed.Options{IPv6: true, DualStack: true})
-	f := testnet.CreateIsolatedHost(t, worker, "upgraded", func(node *framework.Node) {
-		node.Bare, node.NodeBinary, node.HostBinary = true, released, released
+	f := testnet.CreateIsolatedHost(t, worker, "reordered", func(node *framework.Node) {
+		node.Bare = true
 		node.HostArgs = []string{"--offline-max=1h"}
 	})
-	testnet.RunNode(f, "--offline", "--host-network-routes")
+	ipv6First := slices.Concat(f.NodeCommand, []string{"--offline", "--host-network-routes"})
+	f.NodeCommand = slices.Clone(ipv6First)
+	testnet.RunNode(f, "--host-ip", f.Host.Address().String())
 	start := func(name string, wantIPv6 bool) *v1.Pod {
 		t.Helper()
 		pod := f.AwaitPodReady(f.CreatePod(boundServer(f, name)))
@@ -36,11 +38,8 @@ func TestPodsKeepTheOrderOfTheirIPs(t *testing.T) {
 	}
 	existing := start("existing", false)
 
-	f.SwitchNodeBinary(t, f.Env.Binary)
-	awaitWarning(f, "ClusterNetworkFailed", "upgrade tombolo host")
-	start("on-released-host", false) // its offline engine would probe the IPv4 address
-	f.SwitchHostBinary(t, f.Env.Binary)
-	testnet.RunNode(f) // a running node would read the new host's facts only at its next poll
+	f.NodeCommand = ipv6First
+	testnet.RunNode(f)
 	later := start("later", true)
 	requireFamily(t, "hostIP", later.Status.HostIP, true)
 	restartContainer(f, existing)
@@ -61,9 +60,4 @@ func TestPodsKeepTheOrderOfTheirIPs(t *testing.T) {
 	start("with-host-ip", false)
 	restartContainer(f, later)
 	testnet.AwaitExec(f, later, later.Status.PodIP, "sh", "-c", "echo $POD")
-
-	// The released host must cope with the IPv6 routes that it finds.
-	f.SwitchHostBinary(t, released)
-	testnet.CreateService(f, "after-rollback", "single")
-	testnet.AwaitProbe(f, later, "name tcp after-rollback:80 1", "remote-0")
 }
