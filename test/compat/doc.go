@@ -4,8 +4,7 @@
 // Package compat checks the promises of docs/compatibility.md against the last release: what its manual shows still works, and its nodes
 // and hosts work with the current ones. Run it with make compat.
 //
-// The checks read the release from git, so regenerating a golden file cannot make them pass. The tests in test/e2e/upgrade cover
-// stored state, version skew and the kubelet API routes, and the tests named TestRelease0N... read files that release 0.N wrote.
+// The checks read the release from git, so regenerating a golden file cannot make them pass.
 //
 // # Checks
 //
@@ -22,13 +21,12 @@
 //
 // # Upgrade tests
 //
-// In each test named TestUpgrade…, a released binary writes the state and starts the pods. The test then replaces one process at a time,
-// and fails if that restarts a container. make e2e-quick includes one test per link, from the last release. Long tests add the other
-// features of that release, and the formats that each earlier release introduced. These commands run all of them, and the unit tests that
-// read the testdata/release-0.N directories, which are never regenerated and do not cover a rollback:
+// The tests in test/e2e/upgrade cover version skew, the rollback and the kubelet API routes. In each test named TestUpgrade…, the last
+// release's binary writes the state and starts the pods. The test then replaces one process at a time, and fails if that restarts a
+// container. make e2e-quick includes one test per link, and long tests add the other features. One test returns a host of release 0.8,
+// which the node must upgrade. Run them with make e2e SUITE=upgrade.
 //
-//	make e2e SUITE=upgrade
-//	make unit ARGS='-run ^TestRelease0'
+// The data of every release is covered by unit tests, which read the fixtures that package stored describes. They do not cover a rollback.
 //
 // # Stored formats
 //
@@ -44,7 +42,7 @@
 //   - internal/rootdir has the host's root directory (--root), and internal/hostd/install has /etc/tombolo.
 //   - internal/hostd/durability has the labels of the containerd leases of pulls and downloads, and of a substitute sandbox image.
 //   - internal/hostd/poweroff has the record of the containers that a shutdown stopped.
-//   - link/join has the join directory (--join-dir).
+//   - internal/link/join has the join directory (--join-dir).
 //   - internal/feature/pool/store has a pool's Secret and Leases, pool/download its join lines, and pool/drain the Node annotation
 //     tombolo.dev/defer-daemons-until.
 //   - internal/feature/autoscale has its machines' names, autoscale/state the autoscaler's ConfigMap, and autoscale/selfshutdown a
