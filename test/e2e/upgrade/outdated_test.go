@@ -206,6 +206,6 @@ func (s shop) awaitNode(t *testing.T, state upgrade.State, outdated bool) {
 		if node.Annotations[upgrade.AnnotationState] != string(state) || namesRelease != outdated || !slices.Equal(taints, wantTaints) {
 			return fmt.Errorf("annotations %v, taints %v, conditions %+v", node.Annotations, taints, node.Status.Conditions)
 		}
-		return errors.Join(s.f.NodeReady(t.Context(), s.Node()), s.f.Pods[s.Slot].Ready(t.Context()))
+		return s.f.Pods[s.Slot].Ready(t.Context()) // the probe follows the Node's Ready condition
 	})
 }
