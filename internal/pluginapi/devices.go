@@ -13,7 +13,7 @@ import (
 )
 
 // Unsupported explains why a pod that needs plugins cannot run on a host.
-const Unsupported = "needs plugins: upgrade the host or set --plugins"
+const Unsupported = "needs plugins: set --plugins"
 
 // DeviceManager gives devices to containers. All methods are idempotent and safe for concurrent use, and the caller retries after an
 // error. An Unavailable error means that the host did not respond, and is not shown to the pod's user.

@@ -130,8 +130,8 @@ spec:
 	const want = "the pod uses fields that this node does not support: " +
 		"metadata.annotations[tombolo.dev/prestop-on-exit] (must be true or false; if true, preStop also runs after a container exits on its own); " +
 		"spec.volumes[0].iscsi (mount it on the host and use a hostPath); " +
-		"spec.containers[0].resources.claims (needs plugins: upgrade the host or set --plugins); " +
-		"spec.resourceClaims (needs plugins: upgrade the host or set --plugins)"
+		"spec.containers[0].resources.claims (needs plugins: set --plugins); " +
+		"spec.resourceClaims (needs plugins: set --plugins)"
 	r := Check(pod, Facts{})
 	if r == nil {
 		t.Fatal("accepted")
