@@ -97,15 +97,15 @@ func TestCheckAcceptsSupportedPodWithAPIDefaults(t *testing.T) {
 
 func TestCheckNamesTheFieldAndTheRemedy(t *testing.T) {
 	for _, tc := range []struct{ spec, field, remedy string }{
-		{`{containers: [{name: a}, {name: b, resources: {claims: [{name: d}]}}]}`, "spec.containers[1].resources.claims", "upgrade the host"},
+		{`{containers: [{name: a}, {name: b, resources: {claims: [{name: d}]}}]}`, "spec.containers[1].resources.claims", "set --plugins"},
 		{`{initContainers: [{name: side, restartPolicy: Always, lifecycle: {postStart: {tcpSocket: {port: 1}}}}], containers: [{name: a}]}`,
 			"spec.initContainers[0].lifecycle.postStart.tcpSocket", "use exec or httpGet"},
 		{`{ephemeralContainers: [{name: d, targetContainerName: a, resources: {claims: [{name: b}]}}], containers: [{name: a}]}`,
-			"spec.ephemeralContainers[0].resources.claims", "upgrade the host"},
+			"spec.ephemeralContainers[0].resources.claims", "set --plugins"},
 		{`{resources: {limits: {nvidia.com/gpu: 1}}, containers: [{name: a}]}`, "spec.resources.limits[nvidia.com/gpu]", "no such resource"},
 		{`{containers: [{name: a, lifecycle: {preStop: {tcpSocket: {port: 3}}}}]}`,
 			"spec.containers[0].lifecycle.preStop.tcpSocket", "use exec or httpGet"},
-		{`{resourceClaims: [{name: x}], containers: [{name: a}]}`, "spec.resourceClaims", "upgrade the host"},
+		{`{resourceClaims: [{name: x}], containers: [{name: a}]}`, "spec.resourceClaims", "set --plugins"},
 	} {
 		pod := parse(t, "spec: "+tc.spec)
 		r := Check(pod, Facts{})
