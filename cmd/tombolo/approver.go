@@ -90,10 +90,7 @@ func (o *approverOptions) validate() error {
 
 // run approves CSRs until ctx is canceled.
 func (o *approverOptions) run(ctx context.Context, p *process) error {
-	logger, err := o.log.logger(p.stderr)
-	if err != nil {
-		return err
-	}
+	logger := o.log.logger(p.stderr)
 	client, err := newClusterClient(o.kubeconfig, "approver")
 	if err != nil {
 		return err

@@ -186,9 +186,7 @@ func parseMachineResources(values map[string]string) (capacity v1.ResourceList, 
 
 // run scales the pool until ctx is canceled.
 func (o *autoscaleOptions) run(ctx context.Context, p *process) (err error) {
-	if o.Logger, err = o.log.logger(p.stderr); err != nil {
-		return err
-	}
+	o.Logger = o.log.logger(p.stderr)
 	if o.Client, err = newClient(o.kubeconfig, "autoscale", func(config *rest.Config) { config.QPS, config.Burst = 50, 100 }); err != nil {
 		return err
 	}

@@ -122,10 +122,7 @@ func (o *checkOptions) validate() error {
 
 // run runs the checks and prints the report. It returns errFindings if a check failed.
 func (o *checkOptions) run(ctx context.Context, p *process) error {
-	logger, err := o.node.log.logger(p.stderr)
-	if err != nil {
-		return err
-	}
+	logger := o.node.log.logger(p.stderr)
 	_, ssh, _ := o.node.checkHost() // validate has already reported the errors
 	options := o.options()
 	options.Host, options.Timeout, options.Clock = o.node.hostOptions(p, ssh, logger), o.timeout, p.clock
@@ -137,6 +134,7 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 	if o.node.pool.name != "" {
 		report = o.poolReport(ctx, p, report)
 	}
+	var err error
 	if o.output.json() {
 		err = printJSON(p.stdout, report)
 	} else {

@@ -4,15 +4,11 @@
 package main
 
 import (
-	"context"
 	"flag"
-	"fmt"
 	"io"
 	"log/slog"
 	"slices"
 	"strconv"
-	"sync"
-	"sync/atomic"
 
 	"github.com/spf13/pflag"
 	"k8s.io/klog/v2"
@@ -53,11 +49,9 @@ func (o *logOptions) check() []error {
 }
 
 // logger creates the process's logger from validated flags and redirects klog to it.
-func (o *logOptions) logger(w io.Writer) (*slog.Logger, error) {
+func (o *logOptions) logger(w io.Writer) *slog.Logger {
 	var level slog.Level
-	if err := level.UnmarshalText([]byte(o.level)); err != nil {
-		return nil, usageError{fmt.Errorf("--log-level: %w", err)}
-	}
+	_ = level.UnmarshalText([]byte(o.level)) // slog knows all logLevels
 	if o.verbosity >= debugVerbosity {
 		level = slog.LevelDebug
 	}
@@ -69,42 +63,13 @@ func (o *logOptions) logger(w io.Writer) (*slog.Logger, error) {
 	logger := slog.New(handler)
 	var klogFlags flag.FlagSet
 	klog.InitFlags(&klogFlags)
-	if err := klogFlags.Set("v", strconv.Itoa(min(o.verbosity, maxLibraryVerbosity))); err != nil {
-		return nil, usageError{fmt.Errorf("--v %d: %w", o.verbosity, err)}
-	}
-	libraryLog.use(handler)
-	return logger, nil
+	_ = klogFlags.Set("v", strconv.Itoa(min(o.verbosity, maxLibraryVerbosity))) // fails only for a value that is no number
+	redirectKlog(logger)
+	return logger
 }
 
-// libraryLog receives the log lines of client-go.
-var libraryLog libraryHandler
-
-// libraryHandler passes klog's records to the newest handler. Replacing klog's own logger would race with running reflectors.
-type libraryHandler struct {
-	install sync.Once
-	current atomic.Pointer[slog.Logger]
-}
-
-func (h *libraryHandler) use(handler slog.Handler) {
-	h.current.Store(slog.New(handler))
-	h.install.Do(func() { klog.SetSlogLogger(slog.New(h)) })
-}
-
-func (h *libraryHandler) Enabled(ctx context.Context, level slog.Level) bool {
-	return h.current.Load().Enabled(ctx, level)
-}
-
-func (h *libraryHandler) Handle(ctx context.Context, record slog.Record) error {
-	return h.current.Load().Handler().Handle(ctx, record)
-}
-
-func (h *libraryHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return h.current.Load().Handler().WithAttrs(attrs)
-}
-
-func (h *libraryHandler) WithGroup(name string) slog.Handler {
-	return h.current.Load().Handler().WithGroup(name)
-}
+// redirectKlog is a variable for tests, which create more than one logger.
+var redirectKlog = klog.SetSlogLogger
 
 // plainErrors logs errors as their message only, because errors from some libraries would otherwise print a stack trace.
 func plainErrors(_ []string, a slog.Attr) slog.Attr {

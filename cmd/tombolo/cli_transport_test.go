@@ -34,9 +34,7 @@ func TestRejectedTokenIsLoggedOnceWithTheRemedy(t *testing.T) {
 	}))
 	defer server.Close()
 	var log bytes.Buffer
-	if _, err := (&logOptions{level: "info"}).logger(&log); err != nil {
-		t.Fatal(err)
-	}
+	(&logOptions{level: "info"}).logger(&log)
 	client := http.Client{Transport: tokenObserver{next: server.Client().Transport, limit: &rate.Sometimes{Interval: time.Hour}}}
 	for _, step := range []struct{ code, lines int }{{200, 0}, {403, 0}, {401, 1}, {401, 1}} {
 		response, err := client.Get(server.URL + "/" + strconv.Itoa(step.code))

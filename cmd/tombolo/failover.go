@@ -71,10 +71,7 @@ func parseSelector(flag, text string) (labels.Selector, []error) {
 // run runs the controller until ctx is canceled.
 func (o *failoverOptions) run(ctx context.Context, p *process, options failover.Options) (err error) {
 	options.Clock = p.clock
-	options.Logger, err = o.log.logger(p.stderr)
-	if err != nil {
-		return err
-	}
+	options.Logger = o.log.logger(p.stderr)
 	options.Client, err = newClient(o.kubeconfig, "failover", failover.ConfigureClient)
 	if err != nil {
 		return err

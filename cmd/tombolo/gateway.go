@@ -77,10 +77,7 @@ func (o *gatewayOptions) validate() (pool []netip.Prefix, account types.Namespac
 
 // run serves until ctx is canceled.
 func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefix, account types.NamespacedName) error {
-	logger, err := o.log.logger(p.stderr)
-	if err != nil {
-		return err
-	}
+	logger := o.log.logger(p.stderr)
 	client, err := newClient(o.kubeconfig, "gateway", failovernode.ConfigureClient)
 	if err != nil {
 		return err

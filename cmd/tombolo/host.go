@@ -143,11 +143,9 @@ removes its pods and waits for the next 'tombolo host join'.`,
 				return err
 			}
 			tail := &logtail.Buffer{}
-			logger, err := o.log.logger(io.MultiWriter(tail, p.stderr))
-			if err != nil {
-				return err
-			}
+			logger := o.log.logger(io.MultiWriter(tail, p.stderr))
 			options := o.daemonOptions(p, logger)
+			var err error
 			if options.UpgradesByEdgeDefaults, err = o.upgradesByEdgeDefaults(p); err != nil {
 				return err
 			}

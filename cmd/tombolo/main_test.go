@@ -20,6 +20,7 @@ func TestMain(m *testing.M) {
 		connholder.Main()
 		return
 	}
+	redirectKlog = libraryLog.use
 	os.Exit(m.Run())
 }
 

@@ -60,10 +60,7 @@ While the host is unreachable, the Node is NotReady with reason HostLinkDown. On
 			if err != nil {
 				return err
 			}
-			logger, err := o.log.logger(p.stderr)
-			if err != nil {
-				return err
-			}
+			logger := o.log.logger(p.stderr)
 			ctx, cancel := prestop.WithHooks(cmd.Context()) // the drain needs the link, and a pool's listeners
 			defer cancel()
 			return o.runGuarded(ctx, p, settings, logger, func(ctx context.Context) error {
