@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/approver"
 )
@@ -91,7 +92,7 @@ func (o *approverOptions) validate() error {
 // run approves CSRs until ctx is canceled.
 func (o *approverOptions) run(ctx context.Context, p *process) error {
 	logger := o.log.logger(p.stderr)
-	client, err := newClusterClient(o.kubeconfig, "approver")
+	client, err := newClient(o.kubeconfig, "approver", func(*rest.Config) {})
 	if err != nil {
 		return err
 	}

@@ -24,9 +24,7 @@ It needs no cluster. The exit code is 3 if a rule fails.
 
 The check starts a real machine, which may cost money. It deletes the machine also after a failure or an interrupt.`,
 		Example: `  EC2_LAUNCH_TEMPLATE=burst tombolo autoscale check-driver deploy/drivers/aws.sh`,
-		Args: func(_ *cobra.Command, args []string) error {
-			return usage(errorIf(len(args) != 1, "expected one argument: the path of the driver"))
-		},
+		Args:    oneArg("expected one argument: the path of the driver"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			problems := errorIf(timeout <= 0, "--driver-timeout %s: must be positive", timeout)
 			if _, err := exec.LookPath(args[0]); err != nil {

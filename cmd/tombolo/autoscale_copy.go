@@ -18,9 +18,7 @@ func newCopyBinaryCommand() *cobra.Command {
 		Short:   "Copy the tombolo binary to the given path, so that the autoscaler can run in its cloud driver's image",
 		Long:    `The chart runs this command in the autoscaler's init container, because Tombolo's image has no cp.`,
 		Example: `  tombolo autoscale copy-binary /tombolo/bin/tombolo`,
-		Args: func(_ *cobra.Command, args []string) error {
-			return usage(errorIf(len(args) != 1, "expected one argument: the path of the copy"))
-		},
+		Args:    oneArg("expected one argument: the path of the copy"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if err := copyOwnBinary(args[0]); err != nil {
 				return fmt.Errorf("copying the binary: %w", err)

@@ -111,21 +111,20 @@ func (o *checkOptions) addFlags(fs *pflag.FlagSet) {
 
 // validate reports all invalid flags together.
 func (o *checkOptions) validate() error {
-	target, _, host := o.node.checkHost()
+	host := o.node.checkHost()
 	if o.node.pool.name != "" {
 		host = o.validatePool()
 	}
-	_, network := o.node.network.validate()
+	network := o.node.network.validate(&o.node.Network)
 	timeout := errorIf(o.timeout <= 0, "--timeout %s: must be positive", o.timeout)
-	return usage(slices.Concat(host, network, o.node.images.check(), o.node.offline.check(target.Scheme), o.node.log.check(), o.output.check(), timeout))
+	return usage(slices.Concat(host, network, o.node.checkImages(), o.node.checkOffline(), o.node.log.check(), o.output.check(), timeout))
 }
 
 // run runs the checks and prints the report. It returns errFindings if a check failed.
 func (o *checkOptions) run(ctx context.Context, p *process) error {
 	logger := o.node.log.logger(p.stderr)
-	_, ssh, _ := o.node.checkHost() // validate has already reported the errors
 	options := o.options()
-	options.Host, options.Timeout, options.Clock = o.node.hostOptions(p, ssh, logger), o.timeout, p.clock
+	options.Host, options.Timeout, options.Clock = o.node.hostOptions(p, logger), o.timeout, p.clock
 	observed := preflight.Observe(ctx, options)
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -149,25 +148,25 @@ func (o *checkOptions) run(ctx context.Context, p *process) error {
 // options returns what to check, except for the host.
 func (o *checkOptions) options() check.Options {
 	return check.Options{
-		Node:                o.node.name,
+		Node:                o.node.Name,
 		Files:               o.certificateFiles(),
 		Keys:                o.node.keys(),
 		Sources:             o.sources(),
-		ClientCAFromCluster: o.node.identity.clientCAFromCluster,
+		ClientCAFromCluster: o.node.ClientCAFromCluster,
 		Network:             o.network(),
-		Offline:             check.Offline(o.node.offline),
+		Offline:             check.Offline(o.node.Offline),
 		Registration:        o.registration(),
-		ResolvConf:          &o.node.pods.resolvConf,
-		ImagesViaCluster:    o.node.images.ViaCluster,
+		ResolvConf:          o.node.ResolvConf,
+		ImagesViaCluster:    o.node.Images.ViaCluster,
 	}
 }
 
 // network returns the network settings that affect a check.
 func (o *checkOptions) network() check.Network {
-	n, _ := o.node.network.validate() // checkOptions.validate has already reported the errors
+	n := &o.node.Network
 	return check.Network{
 		Mode: n.Mode, Pool: n.Pool, PodCIDRs: n.PodCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway, Expose: n.Expose,
-		PodToPod: n.PodToPod, PreserveSourceIP: n.PreserveSourceIP, ClusterDNS: o.node.pods.clusterDNS,
+		PodToPod: n.PodToPod, PreserveSourceIP: n.PreserveSourceIP, ClusterDNS: o.node.ClusterDNS,
 		NetworkPolicy: n.NetworkPolicy, IgnoreNetworkPolicy: n.IgnoreNetworkPolicy,
 	}
 }
@@ -175,25 +174,25 @@ func (o *checkOptions) network() check.Network {
 // registration returns the settings that a platform has requirements for.
 func (o *checkOptions) registration() check.Registration {
 	r := check.Registration{
-		Labels:      o.node.labels,
-		ProviderID:  o.node.providerID,
-		ServingFile: o.node.certFile != "",
+		Labels:      o.node.Labels,
+		ProviderID:  o.node.ProviderID,
+		ServingFile: o.node.TLS.CertFile != "",
 	}
 	r.AddressType, _ = o.node.checkAddressType()                // tombolo node reports an invalid type
 	r.Taints, _ = parseTaints(strings.Join(o.node.taints, ",")) // tombolo node reports invalid taints
-	if o.node.identity.rotateServing {
-		r.ServingSigner = o.node.identity.servingSigner
+	if o.node.IssuedServing {
+		r.ServingSigner = o.node.ServingSigner
 	}
 	return r
 }
 
 // certificateFiles returns the kubelet API's serving certificate and client CA, if they are configured as files.
 func (o *checkOptions) certificateFiles() (files []check.CertificateFile) {
-	if o.node.certFile != "" {
-		files = append(files, check.CertificateFile{Flag: "--tls-cert-file", Path: o.node.certFile})
+	if o.node.TLS.CertFile != "" {
+		files = append(files, check.CertificateFile{Flag: "--tls-cert-file", Path: o.node.TLS.CertFile})
 	}
-	if o.node.clientCAFile != "" {
-		files = append(files, check.CertificateFile{Flag: "--client-ca-file", Path: o.node.clientCAFile, All: true})
+	if o.node.TLS.ClientCAFile != "" {
+		files = append(files, check.CertificateFile{Flag: "--client-ca-file", Path: o.node.TLS.ClientCAFile, All: true})
 	}
 	return files
 }
@@ -201,13 +200,13 @@ func (o *checkOptions) certificateFiles() (files []check.CertificateFile) {
 // sources returns the API credentials that the node would use: none outside a cluster without a kubeconfig.
 func (o *checkOptions) sources() []check.Source {
 	sources := o.configuredSources()
-	if !o.node.identity.impersonate || len(sources) == 0 {
+	if !o.node.impersonate || len(sources) == 0 {
 		return sources
 	}
 	s := sources[0]
 	s.Node, s.Impersonated = true, true
 	if s.Err == nil {
-		s.Config = identity.Impersonate(s.Config, o.node.name)
+		s.Config = identity.Impersonate(s.Config, o.node.Name)
 	}
 	return []check.Source{s}
 }
@@ -219,15 +218,15 @@ func (o *checkOptions) configuredSources() []check.Source {
 		return []check.Source{{What: "--kubeconfig " + path, Config: config, Err: err, Node: true}}
 	}
 	bootstrap := check.Source{What: "the service account of this pod"}
-	if path := o.node.identity.bootstrapKubeconfig; path != "" {
+	if path := o.node.bootstrapKubeconfig; path != "" {
 		bootstrap.What = "--bootstrap-kubeconfig " + path
 		bootstrap.Config, bootstrap.Err = clientcmd.BuildConfigFromFlags("", path)
 	} else if bootstrap.Config, bootstrap.Err = rest.InClusterConfig(); errors.Is(bootstrap.Err, rest.ErrNotInCluster) {
 		return nil
 	}
 	sources := []check.Source{bootstrap}
-	stored := filepath.Join(o.node.identity.certDir, "client-current.pem")
-	if bootstrap.Config != nil && o.node.identity.certDir != "" && isFile(stored) {
+	stored := filepath.Join(o.node.CertDir, "client-current.pem")
+	if bootstrap.Config != nil && o.node.CertDir != "" && isFile(stored) {
 		own := rest.AnonymousClientConfig(bootstrap.Config)
 		own.CertFile, own.KeyFile = stored, stored
 		sources = append(sources, check.Source{What: "--cert-dir " + stored, Config: own, Node: true, Renewed: true})

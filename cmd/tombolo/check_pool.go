@@ -21,9 +21,9 @@ const checkPoolName diagnostics.Check = "pool"
 func (o *checkOptions) validatePool() []error {
 	n := &o.node
 	_, problems := parseNamespacedName("pool-secret", n.pool.secret, "the pool's Secret", false)
-	n.name, n.identity.impersonate = poolstore.NodeName(n.pool.name, n.pool.slot), true
+	n.Name, n.impersonate = poolstore.NodeName(n.pool.name, n.pool.slot), true
 	return slices.Concat(problems, checkAtLeast("pool-slot", n.pool.slot, 0),
-		errorIf(n.host != "", "--host and LINK do not apply to a pool: omit them, or set --pool= to check another host"))
+		errorIf(n.Host.Target != "", "--host and LINK do not apply to a pool: omit them, or set --pool= to check another host"))
 }
 
 // poolReport replaces the findings about the host, which only the slot's running process can reach, with the pool's state.
@@ -43,6 +43,7 @@ func (o *checkOptions) poolReport(ctx context.Context, p *process, report *prefl
 	return report
 }
 
+// observePool reports whether another host can join, and the state of this process's slot.
 func (o *checkOptions) observePool(ctx context.Context, p *process) []diagnostics.Finding {
 	var tokens []poolstore.Token
 	var slots []poolstore.Slot
@@ -56,12 +57,7 @@ func (o *checkOptions) observePool(ctx context.Context, p *process) []diagnostic
 	}
 	now := p.clock.Now()
 	valid := slices.DeleteFunc(tokens, func(t poolstore.Token) bool { return now.After(t.Expires) })
-	return evaluatePool(len(valid), slots, o.node.pool.slot)
-}
-
-// evaluatePool reports whether another host can join, and the state of the slot own.
-func evaluatePool(validTokens int, slots []poolstore.Slot, own int) []diagnostics.Finding {
-	return slices.Concat(evaluateCapacity(slots), evaluateTokens(validTokens), evaluateSlot(slots, own))
+	return slices.Concat(evaluateCapacity(slots), evaluateTokens(len(valid)), evaluateSlot(slots, o.node.pool.slot))
 }
 
 func evaluateCapacity(slots []poolstore.Slot) []diagnostics.Finding {

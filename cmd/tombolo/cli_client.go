@@ -14,16 +14,12 @@ import (
 	poolnode "github.com/tombolo-dev/tombolo/internal/feature/pool/node"
 )
 
-// newClusterClient returns the API client of a command other than node: from --kubeconfig, or else from the pod's service account.
-func newClusterClient(kubeconfig, command string) (kubernetes.Interface, error) {
-	return newClient(kubeconfig, command, func(*rest.Config) {})
-}
-
 // newPoolClient returns the client of the commands that read and change a pool's state.
 func newPoolClient(kubeconfig string) (kubernetes.Interface, error) {
 	return newClient(kubeconfig, "token", poolnode.ConfigureClient)
 }
 
+// newClient returns an API client with the credentials of --kubeconfig, or else of the pod's service account.
 func newClient(kubeconfig, command string, configure func(*rest.Config)) (kubernetes.Interface, error) {
 	var config *rest.Config
 	var err error

@@ -12,22 +12,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// shells lists the supported shells and their completion script generators.
-var shells = []struct {
-	name  string
-	write func(root *cobra.Command, p *process) error
-}{
-	{"bash", func(root *cobra.Command, p *process) error { return root.GenBashCompletionV2(p.stdout, true) }},
-	{"zsh", func(root *cobra.Command, p *process) error { return root.GenZshCompletion(p.stdout) }},
-	{"fish", func(root *cobra.Command, p *process) error { return root.GenFishCompletion(p.stdout, true) }},
-	{"powershell", func(root *cobra.Command, p *process) error { return root.GenPowerShellCompletionWithDesc(p.stdout) }},
-}
-
 func newCompletionCommand(p *process) *cobra.Command {
-	var names []string
-	for _, shell := range shells {
-		names = append(names, shell.name)
-	}
+	names := []string{"bash", "zsh", "fish", "powershell"}
 	return &cobra.Command{
 		Use:   "completion " + strings.Join(names, "|"),
 		Short: "Generate a shell completion script",
@@ -46,12 +32,18 @@ func newCompletionCommand(p *process) *cobra.Command {
   tombolo completion powershell | Out-String | Invoke-Expression`,
 		ValidArgs: names,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			for _, shell := range shells {
-				if slices.Equal(args, []string{shell.name}) {
-					return shell.write(cmd.Root(), p)
-				}
+			switch shell := strings.Join(args, " "); shell {
+			case "bash":
+				return cmd.Root().GenBashCompletionV2(p.stdout, true)
+			case "zsh":
+				return cmd.Root().GenZshCompletion(p.stdout)
+			case "fish":
+				return cmd.Root().GenFishCompletion(p.stdout, true)
+			case "powershell":
+				return cmd.Root().GenPowerShellCompletionWithDesc(p.stdout)
+			default:
+				return usageError{fmt.Errorf("%q: expected one shell: %s", shell, strings.Join(names, ", "))}
 			}
-			return usageError{fmt.Errorf("%q: expected one shell: %s", strings.Join(args, " "), strings.Join(names, ", "))}
 		},
 	}
 }

@@ -8,13 +8,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"sync/atomic"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
-	"k8s.io/apimachinery/pkg/types"
 
 	failovernode "github.com/tombolo-dev/tombolo/internal/feature/failover/node"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/gateway"
@@ -24,9 +22,10 @@ import (
 
 // gatewayOptions are the flags of "tombolo gateway".
 type gatewayOptions struct {
-	kubeconfig, account, nodeName, metricsAddress string
-	pool                                          []string
-	log                                           logOptions
+	gateway.Options
+	kubeconfig, account, metricsAddress string
+	pool                                []string
+	log                                 logOptions
 }
 
 func newGatewayCommand(p *process) *cobra.Command {
@@ -42,11 +41,10 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 		Example: `  tombolo gateway --service-account tombolo/tombolo--gateway`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			pool, account, err := o.validate()
-			if err != nil {
+			if err := o.validate(); err != nil {
 				return err
 			}
-			return o.run(cmd.Context(), p, pool, account)
+			return o.run(cmd.Context(), p)
 		},
 	}
 	fs := cmd.Flags()
@@ -54,7 +52,7 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 		"account of its pod")
 	fs.StringVar(&o.account, "service-account", "", "namespace/name of the service account with which the gateway authenticates; it "+
 		"must match --gateway-service-account of every 'tombolo node'")
-	fs.StringVar(&o.nodeName, "node-name", "", "name of the Node that the gateway runs on, required for --preserve-source-ip of "+
+	fs.StringVar(&o.NodeName, "node-name", "", "name of the Node that the gateway runs on, required for --preserve-source-ip of "+
 		"'tombolo node'. If set, the gateway watches this Node's pods, and accepts connections for them on TCP port 8475")
 	fs.StringSliceVar(&o.pool, "pod-network-pool", []string{netconfig.DefaultPool.String()}, "CIDRs, at most one per IP family, that "+
 		"contain the pod IPs of all Tombolo hosts; must match --pod-network-pool of 'tombolo node'")
@@ -63,22 +61,22 @@ The Helm chart runs this command as a DaemonSet if gateway.enabled is set.`,
 	return cmd
 }
 
-// validate reports all invalid flags together.
-func (o *gatewayOptions) validate() (pool []netip.Prefix, account types.NamespacedName, err error) {
+// validate completes the Options, and reports all invalid flags together.
+func (o *gatewayOptions) validate() error {
 	account, problems := parseNamespacedName("service-account", o.account, "a service account", true)
-	pool, err = parseCIDRs(o.pool, netconfig.ValidatePool)
-	problems = slices.Concat(problems, o.log.check(),
+	pool, err := parseCIDRs(o.pool, netconfig.ValidatePool)
+	o.Account, o.Pool = account, netconfig.WholePool(pool)
+	return usage(slices.Concat(problems, o.log.check(),
 		errorIf(o.account == "", "--service-account is required: set namespace/name"), errorIf(err != nil, "--pod-network-pool: %v", err),
 		errorIf(err == nil && len(pool) == 0, "--pod-network-pool is empty: set the pool of the nodes"),
 		checkMetricsAddress(o.metricsAddress),
-	)
-	return netconfig.WholePool(pool), account, usage(problems)
+	))
 }
 
 // run serves until ctx is canceled.
-func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefix, account types.NamespacedName) error {
-	logger := o.log.logger(p.stderr)
-	client, err := newClient(o.kubeconfig, "gateway", failovernode.ConfigureClient)
+func (o *gatewayOptions) run(ctx context.Context, p *process) (err error) {
+	o.Logger = o.log.logger(p.stderr)
+	o.Client, err = newClient(o.kubeconfig, "gateway", failovernode.ConfigureClient)
 	if err != nil {
 		return err
 	}
@@ -88,26 +86,17 @@ func (o *gatewayOptions) run(ctx context.Context, p *process, pool []netip.Prefi
 	if o.metricsAddress != "" {
 		server, err := serving.ListenMetrics(ctx, o.metricsAddress, registry)
 		if err != nil {
-			return cmp.Or(gateway.CheckAlone(account), err) // another gateway has the same port
+			return cmp.Or(gateway.CheckAlone(o.Account), err) // another gateway has the same port
 		}
 		server.Handle("GET /healthz", func() error { return nil })
 		server.Handle("GET /readyz", func() error { return errors.Join(errorIf(!ready.Load(), "the gateway is starting")...) })
 		group.Go(func() error { return server.Serve(running) })
 	}
 	p.requireGracefulStop()
-	logger.Info("Starting gateway", "version", buildVersion())
-	group.Go(func() error {
-		return gateway.Run(running, gateway.Options{
-			Pool:       pool,
-			Account:    account,
-			NodeName:   o.nodeName,
-			Client:     client,
-			Ready:      func() { ready.Store(true) },
-			Clock:      p.clock,
-			Logger:     logger,
-			Registerer: registry,
-		})
-	})
+	o.Logger.Info("Starting gateway", "version", buildVersion())
+	o.Clock, o.Registerer = p.clock, registry
+	o.Ready = func() { ready.Store(true) }
+	group.Go(func() error { return gateway.Run(running, o.Options) })
 	if err := group.Wait(); err != nil && (ctx.Err() == nil || !errors.Is(err, context.Canceled)) {
 		return fmt.Errorf("running the gateway: %w", err)
 	}

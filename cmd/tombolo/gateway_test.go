@@ -18,11 +18,11 @@ func TestInboundFlagsValidation(t *testing.T) {
 		"--expose=443=a/b:https,443=a/c:1":             "port 443 is already in use",
 		"--pod-to-pod --cluster-network=off":           "need the cluster network",
 	} {
-		if _, err := parseNode(t, strings.Fields(args)...).validate(); !strings.Contains(fmt.Sprint(err), want) {
+		if err := parseNode(t, strings.Fields(args)...).validate(); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: error %v, want %q", args, err, want)
 		}
 	}
-	_, _, err := (&gatewayOptions{pool: []string{"10.251.0.0/28"}}).validate()
+	err := (&gatewayOptions{pool: []string{"10.251.0.0/28"}}).validate()
 	for _, want := range []string{"--service-account is required", "--pod-network-pool: 10.251.0.0/28 is smaller"} {
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("gateway: error %v, want %q", err, want)

@@ -5,10 +5,8 @@ package main
 
 import (
 	"io"
-	"log/slog"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -35,51 +33,43 @@ const allowUpgradesFlag = "allow-upgrades"
 
 // hostOptions are the flags of "tombolo host".
 type hostOptions struct {
-	containerd     string
-	rootDir        string
-	podLogsDir     string
-	settings       hostsettings.Settings
-	metadata       metadataOptions
-	listen         string
-	connect        connectOptions
-	stdio          bool
-	inspect        bool
-	files          link.Files
-	nodes          []string
-	policy         string
-	offline        hostOfflineOptions
-	allowUpgrades  bool
-	upgradeTimeout time.Duration
-	metricsAddress string
-	log            logOptions
+	// Options has the flags that need no parsing.
+	daemon.Options
+	metadata metadataOptions
+	connect  connectOptions
+	offline  hostOfflineOptions
+	log      logOptions
 }
 
 func (o *hostOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.containerd, "containerd", defaultContainerdSocket, "containerd socket, as a path or unix:///path")
-	fs.StringVar(&o.rootDir, "root", defaultRootDir, "Tombolo's state directory on this machine, which holds data such as pod directories "+
-		"and volumes")
-	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs")
-	addHostSettings(fs, &o.settings, "")
+	fs.StringVar(&o.Stack.Socket, "containerd", defaultContainerdSocket, "containerd socket, as a path or unix:///path")
+	fs.StringVar(&o.Stack.RootDir, "root", defaultRootDir, "Tombolo's state directory on this machine, which holds data such as pod "+
+		"directories and volumes")
+	fs.StringVar(&o.Stack.PodLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs")
+	addHostSettings(fs, &o.Stack.Settings, "")
 	o.metadata.addFlags(fs)
-	fs.StringVar(&o.policy, "policy", "", "HostPolicy file that restricts what pods may do on this machine; defaults to "+
+	fs.StringVar(&o.PolicyFile, "policy", "", "HostPolicy file that restricts what pods may do on this machine; defaults to "+
 		hostd.DefaultPolicyFile+" if that exists. Without a policy, the cluster may run any pod here, including privileged ones")
-	fs.StringVar(&o.listen, "listen", defaultHostListen, "address:port on which to accept the mTLS connection from 'tombolo node'")
+	fs.StringVar(&o.Listen, "listen", defaultHostListen, "address:port on which to accept the mTLS connection from 'tombolo node'")
 	o.connect.addFlags(fs)
 	o.offline.addFlags(fs)
-	fs.BoolVar(&o.allowUpgrades, allowUpgradesFlag, false, "let 'tombolo node' replace this host's binary with its own version. The "+
+	fs.BoolVar(&o.AllowUpgrades, allowUpgradesFlag, false, "let 'tombolo node' replace this host's binary with its own version. The "+
 		"cluster can then run any program as root on this machine, regardless of --policy")
-	fs.DurationVar(&o.upgradeTimeout, "upgrade-timeout", upgradehost.DefaultTimeout, "how long to wait after an upgrade for 'tombolo "+
+	fs.DurationVar(&o.UpgradeTimeout, "upgrade-timeout", upgradehost.DefaultTimeout, "how long to wait after an upgrade for 'tombolo "+
 		"node' to confirm that the new binary works; without a confirmation, the host reverts to the old binary")
-	fs.BoolVar(&o.stdio, "stdio", false, "serve a single node on stdin and stdout and exit when it disconnects. Used by ssh://. No TLS: the caller is trusted")
-	fs.BoolVar(&o.inspect, "inspect", false, "read-only mode that serves only machine and runtime information and can run next to a host process that serves pods. Requires --stdio. Used by tombolo check over ssh://")
+	fs.BoolVar(&o.Stdio, "stdio", false, "serve a single node on stdin and stdout and exit when it disconnects. Used by ssh://. No TLS: "+
+		"the caller is trusted")
+	fs.BoolVar(&o.Stack.Inspect, "inspect", false, "read-only mode that serves only machine and runtime information and can run next to a "+
+		"host process that serves pods. Requires --stdio. Used by tombolo check over ssh://")
 	hideInternalFlags(fs, "stdio", "inspect")
-	fs.StringVar(&o.files.CertFile, "tls-cert-file", "", "TLS certificate of this host, created by 'tombolo pki host'")
-	fs.StringVar(&o.files.KeyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
-	fs.StringVar(&o.files.CAFile, "client-ca-file", "", "CA bundle used to verify the certificate of 'tombolo node'")
-	fs.StringSliceVar(&o.nodes, "node-name", nil, "comma-separated names of the Nodes that may control this host, as given to 'tombolo "+
+	fs.StringVar(&o.Files.CertFile, "tls-cert-file", "", "TLS certificate of this host, created by 'tombolo pki host'")
+	fs.StringVar(&o.Files.KeyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
+	fs.StringVar(&o.Files.CAFile, "client-ca-file", "", "CA bundle used to verify the certificate of 'tombolo node'")
+	fs.StringSliceVar(&o.Nodes, "node-name", nil, "comma-separated names of the Nodes that may control this host, as given to 'tombolo "+
 		"pki node --name'; defaults to the name that 'tombolo pki host' put into --tls-cert-file, and is required with any other certificate")
-	o.files.Names = link.FileNames{CA: "--client-ca-file", Cert: "--tls-cert-file", Key: "--tls-private-key-file"}
-	fs.StringVar(&o.metricsAddress, "metrics-address", "", "address:port on which to serve Prometheus metrics, e.g. 127.0.0.1:8471; disabled if unset")
+	o.Files.Names = link.FileNames{CA: "--client-ca-file", Cert: "--tls-cert-file", Key: "--tls-private-key-file"}
+	fs.StringVar(&o.MetricsAddress, "metrics-address", "", "address:port on which to serve Prometheus metrics, e.g. 127.0.0.1:8471; "+
+		"disabled if unset")
 	o.log.addFlags(fs)
 }
 
@@ -93,12 +83,12 @@ func addHostSettings(fs *pflag.FlagSet, s *hostsettings.Settings, suffix string)
 // validate reports all invalid flags together. It looks for the certificate of a joined host only if onHost is set, because
 // "tombolo config check" may run on another machine.
 func (o *hostOptions) validate(onHost bool) error {
-	o.containerd = socketPath(o.containerd)
+	o.Stack.Socket = socketPath(o.Stack.Socket)
 	problems := slices.Concat(
-		checkAbsolute("containerd", o.containerd), checkAbsolute("root", o.rootDir), checkAbsolute("pod-logs-dir", o.podLogsDir),
-		o.log.check(), o.settings.Check(), o.metadata.check(), o.offline.check(o.stdio),
+		checkAbsolute("containerd", o.Stack.Socket), checkAbsolute("root", o.Stack.RootDir), checkAbsolute("pod-logs-dir", o.Stack.PodLogsDir),
+		o.log.check(), o.Stack.Settings.Check(), o.metadata.check(), o.offline.check(o.Stdio),
 	)
-	if o.stdio {
+	if o.Stdio {
 		return usage(append(problems, o.checkStdio()...))
 	}
 	return usage(slices.Concat(problems, o.connect.check(o, onHost), o.checkServing()))
@@ -108,14 +98,14 @@ func (o *hostOptions) validate(onHost bool) error {
 func (o *hostOptions) checkServing() []error {
 	malformed := func(name string) bool { return name == "" || name != strings.TrimSpace(name) }
 	return slices.Concat(
-		errorIf(o.upgradeTimeout <= 0, "--upgrade-timeout %s: must be positive", o.upgradeTimeout),
-		errorIf(o.inspect, "--inspect requires --stdio: set both or neither"),
-		errorIf(o.files.CertFile == "" && !o.joins(), "--tls-cert-file is required: create a certificate with tombolo pki host"),
-		errorIf(o.files.KeyFile == "" && !o.joins(), "--tls-private-key-file is required: use the key that was created with the certificate"),
-		errorIf(o.files.CAFile == "" && !o.joins(), "--client-ca-file is required: use the ca.crt created by tombolo pki init"),
-		errorIf(slices.ContainsFunc(o.nodes, malformed),
-			"--node-name %q: must be comma-separated node names, none of them empty or surrounded by spaces", strings.Join(o.nodes, ",")),
-		checkListenAddress("listen", o.listen), checkMetricsAddress(o.metricsAddress),
+		errorIf(o.UpgradeTimeout <= 0, "--upgrade-timeout %s: must be positive", o.UpgradeTimeout),
+		errorIf(o.Stack.Inspect, "--inspect requires --stdio: set both or neither"),
+		errorIf(o.Files.CertFile == "" && !o.joins(), "--tls-cert-file is required: create a certificate with tombolo pki host"),
+		errorIf(o.Files.KeyFile == "" && !o.joins(), "--tls-private-key-file is required: use the key that was created with the certificate"),
+		errorIf(o.Files.CAFile == "" && !o.joins(), "--client-ca-file is required: use the ca.crt created by tombolo pki init"),
+		errorIf(slices.ContainsFunc(o.Nodes, malformed),
+			"--node-name %q: must be comma-separated node names, none of them empty or surrounded by spaces", strings.Join(o.Nodes, ",")),
+		checkListenAddress("listen", o.Listen), checkMetricsAddress(o.MetricsAddress),
 	)
 }
 
@@ -142,16 +132,7 @@ removes its pods and waits for the next 'tombolo host join'.`,
 			if err := o.validate(true); err != nil {
 				return err
 			}
-			tail := &logtail.Buffer{}
-			logger := o.log.logger(io.MultiWriter(tail, p.stderr))
-			options := o.daemonOptions(p, logger)
-			var err error
-			if options.UpgradesByEdgeDefaults, err = o.upgradesByEdgeDefaults(p); err != nil {
-				return err
-			}
-			options.Stack.LogTail = tail
-			options.Proxy = p.followProxy(o.connect.proxy, p.configPath(cmd), logger)
-			return daemon.Run(cmd.Context(), options)
+			return o.run(cmd, p)
 		},
 	}
 	o.addFlags(cmd.Flags())
@@ -163,33 +144,37 @@ removes its pods and waits for the next 'tombolo host join'.`,
 	return cmd
 }
 
-// daemonOptions returns the options of the host process.
-func (o *hostOptions) daemonOptions(p *process, logger *slog.Logger) *daemon.Options {
-	return &daemon.Options{
-		Stack: hostd.Options{
-			Socket: o.containerd, RootDir: o.rootDir, PodLogsDir: o.podLogsDir, Settings: o.settings, Version: buildVersion(),
-			RegistryConfig: hostinstall.RegistryConfig(o.containerd, o.settings.RegistryConfigDir), BlockedMetadata: o.metadata.blocked(),
-			Program: connholder.Self, Inspect: o.inspect, Clock: p.clock, Logger: logger,
-		},
-		Stdio: o.stdio, Stdin: p.stdin, Stdout: p.stdout, Listen: o.listen, Connect: o.connect.address, Files: o.files, Nodes: o.nodes,
-		PolicyFile: o.policy, OfflineMax: o.offline.max, OfflineKeyFile: o.offline.keyFile, MetricsAddress: o.metricsAddress,
-		AllowUpgrades: o.allowUpgrades, UpgradeTimeout: o.upgradeTimeout, SystemRoot: p.system.Root,
-		Loaded: func() { logExposed(logger, o.files.KeyFile, o.offline.keyFile) }, Opened: p.requireGracefulStop,
+// run completes the Options, and serves nodes until the command's context is canceled.
+func (o *hostOptions) run(cmd *cobra.Command, p *process) (err error) {
+	o.Stack.LogTail = &logtail.Buffer{}
+	logger := o.log.logger(io.MultiWriter(o.Stack.LogTail, p.stderr))
+	if o.UpgradesByEdgeDefaults, err = o.upgradesByEdgeDefaults(p); err != nil {
+		return err
 	}
+	o.Stack.RegistryConfig = hostinstall.RegistryConfig(o.Stack.Socket, o.Stack.Settings.RegistryConfigDir)
+	o.Stack.BlockedMetadata = o.metadata.blocked()
+	o.Stack.Version, o.Stack.Program = buildVersion(), connholder.Self
+	o.Stack.Clock, o.Stack.Logger = p.clock, logger
+	o.Stdin, o.Stdout, o.SystemRoot = p.stdin, p.stdout, p.system.Root
+	o.Connect, o.Proxy = o.connect.address, p.followProxy(o.connect.proxy, p.configPath(cmd), logger)
+	o.OfflineMax, o.OfflineKeyFile = o.offline.max, o.offline.keyFile
+	o.Loaded = func() { logExposed(logger, o.Files.KeyFile, o.offline.keyFile) }
+	o.Opened = p.requireGracefulStop
+	return daemon.Run(cmd.Context(), &o.Options)
 }
 
 // checkStdio rejects flags that conflict with --stdio.
 func (o *hostOptions) checkStdio() []error {
 	const conflict = "--%s applies only to a host that is reached over the network and conflicts with --stdio: omit one of them"
 	return slices.Concat(
-		errorIf(o.listen != defaultHostListen, conflict, "listen"),
+		errorIf(o.Listen != defaultHostListen, conflict, "listen"),
 		errorIf(o.connect.address != "", conflict, "connect"),
 		errorIf(o.connect.proxy != "", conflict, "proxy"),
-		errorIf(o.metricsAddress != "", conflict, "metrics-address"),
-		errorIf(o.files.CertFile != "", conflict, "tls-cert-file"),
-		errorIf(o.files.KeyFile != "", conflict, "tls-private-key-file"),
-		errorIf(o.files.CAFile != "", conflict, "client-ca-file"),
-		errorIf(len(o.nodes) > 0, conflict, "node-name"),
-		errorIf(o.allowUpgrades, conflict, allowUpgradesFlag),
+		errorIf(o.MetricsAddress != "", conflict, "metrics-address"),
+		errorIf(o.Files.CertFile != "", conflict, "tls-cert-file"),
+		errorIf(o.Files.KeyFile != "", conflict, "tls-private-key-file"),
+		errorIf(o.Files.CAFile != "", conflict, "client-ca-file"),
+		errorIf(len(o.Nodes) > 0, conflict, "node-name"),
+		errorIf(o.AllowUpgrades, conflict, allowUpgradesFlag),
 	)
 }

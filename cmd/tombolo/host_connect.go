@@ -35,7 +35,7 @@ func (o *connectOptions) addFlags(fs *pflag.FlagSet) {
 
 // joins reports whether the flags call for the certificate from "tombolo host join": --connect without certificate flags.
 func (o *hostOptions) joins() bool {
-	return o.connect.address != "" && o.files.CAFile == "" && o.files.CertFile == "" && o.files.KeyFile == ""
+	return o.connect.address != "" && o.Files.CAFile == "" && o.Files.CertFile == "" && o.Files.KeyFile == ""
 }
 
 // check validates the flags. If onHost is set and no certificate flags are, it also selects the files from "tombolo host join".
@@ -48,7 +48,7 @@ func (o *connectOptions) check(host *hostOptions, onHost bool) (problems []error
 		problems = append(problems, host.useJoined()...)
 	}
 	return slices.Concat(problems,
-		errorIf(host.listen != defaultHostListen, "--listen and --connect are mutually exclusive: omit one of them"), o.checkProxy())
+		errorIf(host.Listen != defaultHostListen, "--listen and --connect are mutually exclusive: omit one of them"), o.checkProxy())
 }
 
 func (o *connectOptions) checkProxy() []error {
@@ -58,14 +58,14 @@ func (o *connectOptions) checkProxy() []error {
 
 // useJoined selects the certificate files that "tombolo host join" wrote.
 func (o *hostOptions) useJoined() []error {
-	joined := poolhost.JoinedFiles(o.rootDir, nil)
+	joined := poolhost.JoinedFiles(o.Stack.RootDir, nil)
 	if _, err := joined.Leaf(); errdefs.IsNotFound(err) {
 		return []error{fmt.Errorf("--connect requires a certificate: %w: run tombolo host join first", err)}
 	}
-	if len(o.nodes) > 0 {
+	if len(o.Nodes) > 0 {
 		return []error{errors.New("--node-name applies only to a CA shared by several nodes, but this host joined a node that has its own CA: omit it")}
 	}
-	o.files = link.Files{CAFile: joined.Authority(), CertFile: joined.Pair(), KeyFile: joined.Pair()} // no Names: no flag sets these paths
+	o.Files = link.Files{CAFile: joined.Authority(), CertFile: joined.Pair(), KeyFile: joined.Pair()} // no Names: no flag sets these paths
 	return nil
 }
 

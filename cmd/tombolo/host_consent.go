@@ -59,14 +59,14 @@ func (o *hostJoinOptions) limitEdgeConsent(flags *pflag.FlagSet, p *process) err
 // upgradesByEdgeDefaults reports whether the host's --allow-upgrades may come only from a pool's edge defaults.
 func (o *hostOptions) upgradesByEdgeDefaults(p *process) (bool, error) {
 	variable := settings.EnvName(allowUpgradesFlag)
-	if !o.allowUpgrades || p.origins[allowUpgradesFlag] != variable {
+	if !o.AllowUpgrades || p.origins[allowUpgradesFlag] != variable {
 		return false, nil
 	}
 	installed, err := p.system.Environment()
 	if err != nil || installed[variable] == "" || installed[consentVariable] == setByOwner {
 		return false, err
 	}
-	if installed[consentVariable] == "" && o.policy != "" { // release 0.10 accepted upgrades with these settings
+	if installed[consentVariable] == "" && o.PolicyFile != "" { // release 0.10 accepted upgrades with these settings
 		return false, nil
 	}
 	delete(installed, variable)

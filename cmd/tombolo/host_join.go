@@ -87,12 +87,7 @@ Other users of this machine can see a token on the command line in the process l
 	return cmd
 }
 
-func oneInvitation(_ *cobra.Command, args []string) error {
-	if len(args) != 1 {
-		return usageError{errors.New("expected one argument: TOKEN@host:port as printed by tombolo token create, or - to read it from stdin")}
-	}
-	return nil
-}
+var oneInvitation = oneArg("expected one argument: TOKEN@host:port as printed by tombolo token create, or - to read it from stdin")
 
 // addFlags registers the flags that "tombolo host install" has too.
 func (o *hostJoinOptions) addFlags(fs *pflag.FlagSet) {

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
-	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
 func newNodeCommand(p *process) *cobra.Command {
@@ -56,31 +56,27 @@ While the host is unreachable, the Node is NotReady with reason HostLinkDown. On
   tombolo node --config /etc/tombolo/node.yaml`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			settings, err := o.validate()
-			if err != nil {
+			if err := o.validate(); err != nil {
 				return err
 			}
 			logger := o.log.logger(p.stderr)
 			ctx, cancel := prestop.WithHooks(cmd.Context()) // the drain needs the link, and a pool's listeners
 			defer cancel()
-			return o.runGuarded(ctx, p, settings, logger, func(ctx context.Context) error {
+			return o.runGuarded(ctx, p, logger, func(ctx context.Context) error {
 				if o.pool.name != "" {
-					return o.runPool(ctx, p, settings, logger)
+					return o.runPool(ctx, p, logger)
 				}
-				return o.run(ctx, p, settings, logger)
+				return o.run(ctx, p, logger)
 			})
 		},
 	}
 	o.addFlags(cmd.Flags())
-	p.addConfigFlag(cmd, kindNode, func() error {
-		_, err := o.validate()
-		return err
-	})
+	p.addConfigFlag(cmd, kindNode, o.validate)
 	return cmd
 }
 
 // run runs the node until ctx is canceled.
-func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger) (err error) {
+func (o *nodeOptions) run(ctx context.Context, p *process, logger *slog.Logger) (err error) {
 	config, bootstrap, err := o.restConfig()
 	if err := errors.Join(err, o.checkFiles()); err != nil {
 		return errors.Join(err, o.checkLinkCertificates())
@@ -88,98 +84,65 @@ func (o *nodeOptions) run(ctx context.Context, p *process, s *nodeSettings, logg
 	logExposed(logger, o.keys()...)
 	registry := serving.NewRegistry()
 	health := &provider.Health{Assembled: p.requireGracefulStop}
-	stop, err := serving.StartHealth(ctx, o.identity.metricsAddress, registry, health.Live, health.Ready, logger)
+	stop, err := serving.StartHealth(ctx, o.metricsAddress, registry, health.Live, health.Ready, logger)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, stop()) }()
-	logger.Info("Starting node", "version", buildVersion(), "node", o.name, "host", s.target.String(), "api_server", config.Host)
-	options := o.providerOptions(p, s, config, logger)
+	logger.Info("Starting node", "version", buildVersion(), "node", o.Name, "host", o.target.String(), "api_server", config.Host)
+	options := o.providerOptions(p, config, logger)
 	options.Bootstrap, options.Registry, options.Health = bootstrap, registry, health
 	err = serving.BoundedStop(ctx, logger, func() error { return provider.Run(ctx, options) })
 	if err == nil {
-		logger.Info("Stopped; pods keep running", "node", o.name)
+		logger.Info("Stopped; pods keep running", "node", o.Name)
 	}
 	return err
 }
 
 // providerOptions returns the node's options, except for its registry and health checks.
-func (o *nodeOptions) providerOptions(p *process, s *nodeSettings, config *rest.Config, logger *slog.Logger) provider.Options {
-	options := provider.Options{
-		Name:                 o.name,
-		ProviderID:           o.providerID,
-		HostIPs:              s.hostIPs,
-		AddressType:          s.addressType,
-		Labels:               o.labels,
-		Taints:               s.taints,
-		Capacity:             s.capacity,
-		Kubernetes:           config,
-		CertDir:              o.identity.certDir,
-		ClusterID:            o.clusterID,
-		Network:              s.network,
-		IssuedServing:        o.identity.rotateServing,
-		ServingSigner:        o.identity.servingSigner,
-		ClientCAFromCluster:  o.identity.clientCAFromCluster,
-		Host:                 o.hostOptions(p, s.ssh, logger),
-		WatchHost:            o.ownPod.watchHost,
-		HostUpgrades:         provider.HostUpgrades{Binary: binaries.Own, Dir: binaries.ImageDir, Lease: s.upgradeLease},
-		PoolSecret:           o.pool.secretName,
-		Images:               provider.Images(o.images),
-		StaticPods:           s.static,
-		CSI:                  o.trust.csiPolicy(o.pool.name != ""),
-		ShutdownGracePeriods: s.shutdown,
-		Eviction:             s.eviction,
-		Offline:              provider.Offline(o.offline),
-		Listen:               o.listen(),
-		NodeIP:               s.nodeIP,
-		SecondaryNodeIP:      s.secondaryNodeIP,
-		Debug:                o.debug.apply(),
-		Checks:               (&checkOptions{node: *o}).options,
-		TLS:                  o.tls(),
-		Version:              buildVersion(),
-		Clock:                p.clock,
-		Logger:               logger,
-	}
-	o.pods.applyTo(&options)
+func (o *nodeOptions) providerOptions(p *process, config *rest.Config, logger *slog.Logger) provider.Options {
+	options := o.Options
+	options.MaxPods = cmp.Or(o.MaxPods, -1)
+	options.MaxPIDs = max(o.MaxPIDs, 0)
+	options.NoPodCgroups = !o.cgroupsPerQOS
+	options.LimitedSwap = o.swapBehavior == limitedSwap
+	options.Kubernetes = config
+	options.Host = o.hostOptions(p, logger)
+	options.WatchHost = o.ownPod.watchHost
+	options.HostUpgrades.Binary = binaries.Own
+	options.HostUpgrades.Dir = binaries.ImageDir
+	options.CSI = o.trust.csiPolicy(o.pool.name != "")
+	options.Listen = o.listen()
+	options.Debug = o.debug.apply()
+	options.Checks = (&checkOptions{node: *o}).options
+	options.Version = buildVersion()
+	options.Clock = p.clock
+	options.Logger = logger
 	return options
 }
 
 // hostOptions returns the options for connecting to the host.
-func (o *nodeOptions) hostOptions(p *process, ssh hostconn.SSH, logger *slog.Logger) hostconn.Options {
-	return hostconn.Options{
-		Target:                        o.host,
-		Files:                         o.hostFiles,
-		ServerName:                    o.serverName,
-		Listen:                        o.hostListen,
-		LinkTimeout:                   o.linkTimeout,
-		Join:                          hostconn.Join{Dir: o.join.dir, Validity: o.join.validity},
-		RootDir:                       o.rootDir,
-		PodLogsDir:                    o.podLogsDir,
-		Disk:                          o.hostSettings.Disk(),
-		ImageCredentialProviderConfig: o.hostSettings.CredentialProviderConfig,
-		ImageCredentialProviderBinDir: o.hostSettings.CredentialProviderBinDir,
-		RegistryConfigDir:             o.hostSettings.RegistryConfigDir,
-		NoPlugins:                     !o.hostSettings.Plugins,
-		SiteCIDR:                      o.hostSettings.SiteNetwork(),
-		Program:                       connholder.Self,
-		SSH:                           ssh,
-		Version:                       buildVersion(),
-		Clock:                         p.clock,
-		Logger:                        logger,
-	}
-}
-
-// tls returns the TLS files of the kubelet API.
-func (o *nodeOptions) tls() kubeletapi.TLSOptions {
-	return kubeletapi.TLSOptions{CertFile: o.certFile, KeyFile: o.keyFile, ClientCAFile: o.clientCAFile}
+func (o *nodeOptions) hostOptions(p *process, logger *slog.Logger) hostconn.Options {
+	options := o.Host
+	options.Disk = o.hostSettings.Disk()
+	options.ImageCredentialProviderConfig = o.hostSettings.CredentialProviderConfig
+	options.ImageCredentialProviderBinDir = o.hostSettings.CredentialProviderBinDir
+	options.RegistryConfigDir = o.hostSettings.RegistryConfigDir
+	options.NoPlugins = !o.hostSettings.Plugins
+	options.SiteCIDR = o.hostSettings.SiteNetwork()
+	options.Program = connholder.Self
+	options.Version = buildVersion()
+	options.Clock = p.clock
+	options.Logger = logger
+	return options
 }
 
 // checkFiles rejects unusable files at startup. Otherwise some of them would be read only once the API server is reachable.
 func (o *nodeOptions) checkFiles() error {
-	problems := []error{o.tls().Check(), o.images.checkFiles()}
-	if o.pods.seccompDir != "" {
-		if info, err := os.Stat(o.pods.seccompDir); err != nil || !info.IsDir() {
-			problems = append(problems, fmt.Errorf("--seccomp-profile-dir %q: must be an existing directory", o.pods.seccompDir))
+	problems := []error{o.TLS.Check(), o.checkImageFiles()}
+	if o.SeccompProfileDir != "" {
+		if info, err := os.Stat(o.SeccompProfileDir); err != nil || !info.IsDir() {
+			problems = append(problems, fmt.Errorf("--seccomp-profile-dir %q: must be an existing directory", o.SeccompProfileDir))
 		}
 	}
 	return errors.Join(problems...)
@@ -188,18 +151,18 @@ func (o *nodeOptions) checkFiles() error {
 // checkLinkCertificates loads the link's certificates to report their errors. Call it only when startup has already failed: the
 // link loads the files itself, and a file may be a pipe that can be read only once.
 func (o *nodeOptions) checkLinkCertificates() error {
-	if o.hostFiles.CertFile == "" {
+	if o.Host.Files.CertFile == "" {
 		return nil
 	}
-	_, err := link.LoadCertificates(o.hostFiles, nil)
+	_, err := link.LoadCertificates(o.Host.Files, nil)
 	return err
 }
 
 // keys returns the paths of the files and directories that hold the node's private keys.
 func (o *nodeOptions) keys() []string {
-	paths := []string{o.hostFiles.KeyFile, o.keyFile, o.ssh.keyFile, o.kubeconfig, o.identity.bootstrapKubeconfig}
-	if dir := o.identity.certDir; dir != "" {
+	paths := []string{o.Host.Files.KeyFile, o.TLS.KeyFile, o.Host.SSH.Identity.KeyFile, o.kubeconfig, o.bootstrapKubeconfig}
+	if dir := o.CertDir; dir != "" {
 		paths = append(paths, filepath.Join(dir, "client-current.pem"), filepath.Join(dir, "serving-current.pem"))
 	}
-	return append(paths, keysOfJoinDir(o.join.dir)...)
+	return append(paths, keysOfJoinDir(o.Host.Join.Dir)...)
 }

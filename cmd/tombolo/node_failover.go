@@ -57,7 +57,7 @@ func (o *ownPodOptions) mayBePartitioned(ctx context.Context) bool {
 }
 
 // runGuarded calls run once the process's pod is confirmed, and returns early if that pod is replaced.
-func (o *nodeOptions) runGuarded(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger, run func(context.Context) error) error {
+func (o *nodeOptions) runGuarded(ctx context.Context, p *process, logger *slog.Logger, run func(context.Context) error) error {
 	pod, ok := o.ownPod.parse()
 	if !ok {
 		return run(ctx)
@@ -70,7 +70,7 @@ func (o *nodeOptions) runGuarded(ctx context.Context, p *process, s *nodeSetting
 		return err
 	}
 	o.ownPod.guard = failovernode.NewGuard(pod, client, p.clock, logger.With("part", "failover"))
-	err = o.confirmOwnPod(ctx, s, logger)
+	err = o.confirmOwnPod(ctx, logger)
 	if errors.Is(err, context.Canceled) {
 		return nil
 	}
@@ -81,17 +81,17 @@ func (o *nodeOptions) runGuarded(ctx context.Context, p *process, s *nodeSetting
 }
 
 // confirmOwnPod serves only the probes meanwhile. A host that reaches a replaced pod is thus refused, and tries another one at once.
-func (o *nodeOptions) confirmOwnPod(ctx context.Context, s *nodeSettings, logger *slog.Logger) error {
+func (o *nodeOptions) confirmOwnPod(ctx context.Context, logger *slog.Logger) error {
 	live := func() error { return nil }
 	ready := func() error {
 		return errors.New("waiting for the API server, to confirm that this process's pod exists, or for the previous pod to stop")
 	}
-	stop, err := serving.StartHealth(ctx, o.identity.metricsAddress, serving.NewRegistry(), live, ready, logger)
+	stop, err := serving.StartHealth(ctx, o.metricsAddress, serving.NewRegistry(), live, ready, logger)
 	if err != nil {
 		return err
 	}
 	err = o.ownPod.guard.Confirm(ctx)
-	if err == nil && s.target.Scheme == link.SchemeTLS {
+	if err == nil && o.target.Scheme == link.SchemeTLS {
 		o.ownPod.guard.AwaitPredecessor(ctx)
 		err = o.ownPod.guard.Confirm(ctx) // the pod may have been deleted during the wait
 	}

@@ -23,7 +23,7 @@ func TestIdentityFlagsValidation(t *testing.T) {
 		"address":                  {[]string{"--metrics-address=far"}, `--metrics-address "far"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := parseNode(t, tc.args...).validate()
+			err := parseNode(t, tc.args...).validate()
 			var usage usageError
 			if !errors.As(err, &usage) || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), "\n") {
 				t.Errorf("error = %v, want one of usage with %q", err, tc.want)

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
 func TestLinkTimeoutFlag(t *testing.T) {
@@ -18,12 +16,12 @@ func TestLinkTimeoutFlag(t *testing.T) {
 			args = []string{"--link-timeout=" + text}
 		}
 		o := parseNode(t, args...)
-		_, err := o.validate()
+		err := o.validate()
 		if want == 0 {
 			if err == nil || !strings.Contains(err.Error(), "--link-timeout") || !strings.Contains(err.Error(), "must be from 15s to 1h") {
 				t.Errorf("%q: got %v, want an error with the flag and its limits", text, err)
 			}
-		} else if got := o.hostOptions(&process{}, hostconn.SSH{}, nil).LinkTimeout; err != nil || got != want {
+		} else if got := o.hostOptions(&process{}, nil).LinkTimeout; err != nil || got != want {
 			t.Errorf("%q: got %s, %v; want %s", text, got, err, want)
 		}
 	}

@@ -12,12 +12,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/pflag"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
@@ -25,10 +23,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/util/bytesize"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
-	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
 	"github.com/tombolo-dev/tombolo/provider"
-	"github.com/tombolo-dev/tombolo/provider/hostconn"
 )
 
 // These defaults match the kubelet flags of the same names.
@@ -42,49 +38,40 @@ const defaultTaint = "virtual-kubelet.io/provider=tombolo:NoSchedule"
 
 // nodeOptions are the flags of "tombolo node".
 type nodeOptions struct {
-	name       string
-	kubeconfig string
-	identity   identityOptions
-	ownPod     ownPodOptions
+	// Options has the flags that need no parsing. validate adds the parsed values of the others.
+	provider.Options
+	// target is Host.Target as checkHost has parsed it. It is zero in a pool.
+	target link.Target
 
-	host         string
-	hostFiles    link.Files
-	serverName   string
-	hostListen   string
-	linkTimeout  time.Duration
+	kubeconfig          string
+	bootstrapKubeconfig string
+	impersonate         bool
+	ownPod              ownPodOptions
+
 	upgradeLease string
-	join         joinOptions
 	pool         poolOptions
-	ssh          sshOptions
-	rootDir      string
-	podLogsDir   string
+	sshJumps     []string
 	hostSettings hostsettings.Settings
-	images       imageOptions
 
-	nodeIP       string
-	nodeIPType   string
-	hostIPs      []string
-	address      string
-	port         int
-	certFile     string
-	keyFile      string
-	clientCAFile string
-	debug        debugOptions
+	nodeIP         string
+	nodeIPType     string
+	hostIPs        []string
+	address        string
+	port           int
+	metricsAddress string
+	debug          debugOptions
 
-	labels     map[string]string
-	taints     []string
-	providerID string
-	capacity   map[string]string // by resource name
-	pods       podOptions
-	eviction   evictionOptions
+	taints        []string
+	capacity      map[string]string // by resource name
+	cgroupsPerQOS bool
+	swapBehavior  string
+	eviction      evictionOptions
 
 	static staticOptions
 
 	shutdown shutdownOptions
-	offline  nodeOfflineOptions
 
-	clusterID string
-	network   networkOptions
+	network networkOptions
 
 	trust trustOptions
 
@@ -92,37 +79,37 @@ type nodeOptions struct {
 }
 
 func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
-	fs.StringVar(&o.name, "name", "", "name of the Node object")
+	fs.StringVar(&o.Name, "name", "", "name of the Node object")
 	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig with the credentials of the node process; if unset, the node process "+
 		"requests a client certificate through TLS bootstrapping")
-	o.identity.addFlags(fs)
+	o.addIdentityFlags(fs)
 	o.ownPod.addFlags(fs)
 
-	fs.StringVar(&o.host, "host", "", "URL of the machine that runs the pods: tls://ADDRESS:PORT (connect to 'tombolo host' over "+
+	fs.StringVar(&o.Host.Target, "host", "", "URL of the machine that runs the pods: tls://ADDRESS:PORT (connect to 'tombolo host' over "+
 		"mTLS), reverse://NAME (wait on --listen for 'tombolo host' to connect), ssh://USER@ADDRESS[:PORT] (log in to a machine "+
 		"that has containerd) or unix:///path/to/containerd.sock (use this machine)")
-	fs.StringVar(&o.hostFiles.CAFile, "host-ca-file", "", "CA bundle used to verify the host's certificate"+onlyMTLS)
-	fs.StringVar(&o.hostFiles.CertFile, "host-cert-file", "", "certificate with which the node process authenticates itself to the host, "+
+	fs.StringVar(&o.Host.Files.CAFile, "host-ca-file", "", "CA bundle used to verify the host's certificate"+onlyMTLS)
+	fs.StringVar(&o.Host.Files.CertFile, "host-cert-file", "", "certificate with which the node process authenticates itself to the host, "+
 		"created by 'tombolo pki node'"+onlyMTLS)
-	fs.StringVar(&o.hostFiles.KeyFile, "host-key-file", "", "private key for --host-cert-file"+onlyMTLS)
-	o.hostFiles.Names = link.FileNames{CA: "--host-ca-file", Cert: "--host-cert-file", Key: "--host-key-file"}
-	fs.StringVar(&o.serverName, "host-server-name", "", "server name to verify in the host's certificate, if it differs from the name in "+
-		"--host"+onlyTLS)
-	fs.StringVar(&o.hostListen, "listen", defaultHostListen, "address:port on which the node process accepts the connection from its "+
+	fs.StringVar(&o.Host.Files.KeyFile, "host-key-file", "", "private key for --host-cert-file"+onlyMTLS)
+	o.Host.Files.Names = link.FileNames{CA: "--host-ca-file", Cert: "--host-cert-file", Key: "--host-key-file"}
+	fs.StringVar(&o.Host.ServerName, "host-server-name", "", "server name to verify in the host's certificate, if it differs from the name "+
+		"in --host"+onlyTLS)
+	fs.StringVar(&o.Host.Listen, "listen", defaultHostListen, "address:port on which the node process accepts the connection from its "+
 		"host"+onlyReverseOrPool)
-	fs.DurationVar(&o.linkTimeout, "link-timeout", liveness.DefaultTimeout, "how long the connection to the host stays open without "+
+	fs.DurationVar(&o.Host.LinkTimeout, "link-timeout", liveness.DefaultTimeout, "how long the connection to the host stays open without "+
 		"receiving data, from 15s to 1h. The pods' connections survive an outage that is at least 15s shorter. The Node becomes "+
 		"NotReady after 15s of an outage, but some pod tolerations keep it Ready until this timeout. Has no effect with --host "+
 		"unix://")
 	fs.StringVar(&o.upgradeLease, "host-upgrade-lease", "", "namespace/name of an existing Lease with which node processes upgrade "+
 		"their hosts one at a time, and stop at the first failure. If unset, the host is upgraded as soon as it allows upgrades"+onlyMTLSOrPool)
-	o.join.addFlags(fs)
+	o.addJoinFlags(fs)
 	o.pool.addFlags(fs)
-	fs.StringVar(&o.rootDir, "root-dir", defaultRootDir, "Tombolo's state directory on the host, which holds data such as pod directories "+
-		"and volumes"+onlyUnixOrSSH)
-	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs on the host"+onlyUnixOrSSH)
+	fs.StringVar(&o.Host.RootDir, "root-dir", defaultRootDir, "Tombolo's state directory on the host, which holds data such as pod "+
+		"directories and volumes"+onlyUnixOrSSH)
+	fs.StringVar(&o.Host.PodLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs on the host"+onlyUnixOrSSH)
 	addHostSettings(fs, &o.hostSettings, onlyUnixOrSSH)
-	o.ssh.addFlags(fs)
+	o.addSSHFlags(fs)
 
 	fs.StringVar(&o.nodeIP, "node-ip", "", "IP address of the node process, at which the API server reaches the kubelet API, or a "+
 		"comma-separated dual-stack pair; defaults to the source address used to reach the API server. To detect the address but "+
@@ -133,97 +120,70 @@ func (o *nodeOptions) addFlags(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&o.hostIPs, "host-ip", nil, "IP addresses of the host, at most one per IP family, used for status.hostIP and hostNetwork pods; defaults to the addresses of the host's default route")
 	fs.StringVar(&o.address, "address", defaultKubeletAddress, "IP address on which to serve the kubelet API")
 	fs.IntVar(&o.port, "port", defaultKubeletPort, "port on which to serve the kubelet API")
-	fs.StringVar(&o.certFile, "tls-cert-file", "", "serving certificate for the kubelet API; if unset, a self-signed certificate is generated")
-	fs.StringVar(&o.keyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
-	fs.StringVar(&o.clientCAFile, "client-ca-file", "", "CA bundle used to verify client certificates on the kubelet API; if unset, only bearer tokens are accepted")
+	fs.StringVar(&o.TLS.CertFile, "tls-cert-file", "", "serving certificate for the kubelet API; if unset, a self-signed certificate is "+
+		"generated")
+	fs.StringVar(&o.TLS.KeyFile, "tls-private-key-file", "", "private key for --tls-cert-file")
+	fs.StringVar(&o.TLS.ClientCAFile, "client-ca-file", "", "CA bundle used to verify client certificates on the kubelet API; if unset, "+
+		"only bearer tokens are accepted")
 	o.debug.addFlags(fs)
 
-	fs.StringToStringVar(&o.labels, "node-labels", nil, "labels to set on the Node, as comma-separated key=value pairs")
+	fs.StringToStringVar(&o.Labels, "node-labels", nil, "labels to set on the Node, as comma-separated key=value pairs")
 	fs.StringSliceVar(&o.taints, "register-with-taints", []string{defaultTaint}, `taints to register the Node with, as comma-separated key=value:effect; "" for none`)
-	fs.StringVar(&o.providerID, "provider-id", "", "spec.providerID of a new Node; the value \"none\" leaves the field empty. Defaults to "+
+	fs.StringVar(&o.ProviderID, "provider-id", "", "spec.providerID of a new Node; the value \"none\" leaves the field empty. Defaults to "+
 		"tombolo://<name>, because cloud controllers delete a NotReady Node that has no ID. An existing Node keeps its ID")
 	fs.StringToStringVar(&o.capacity, "capacity", nil, "override the capacity detected on the host, e.g. cpu=2,memory=4Gi; supports cpu, memory and ephemeral-storage")
-	o.pods.addFlags(fs)
+	o.addPodFlags(fs)
 	o.eviction.addFlags(fs)
-	o.images.addFlags(fs)
+	o.addImageFlags(fs)
 	o.shutdown.addFlags(fs)
-	o.offline.addFlags(fs)
+	o.addOfflineFlags(fs)
 	o.static.addFlags(fs)
-	o.network.addFlags(fs)
+	o.network.addFlags(fs, &o.Network)
 	o.trust.addFlags(fs)
-	fs.StringVar(&o.clusterID, "cluster-id", "", "ID that distinguishes this cluster's pods from those of other clusters on the same "+
+	fs.StringVar(&o.ClusterID, "cluster-id", "", "ID that distinguishes this cluster's pods from those of other clusters on the same "+
 		"host; defaults to the UID that the Service default/kubernetes had when the Node was first registered")
 	o.log.addFlags(fs)
 }
 
-// nodeSettings holds the parsed values of the flags that need parsing.
-type nodeSettings struct {
-	target link.Target
-	ssh    hostconn.SSH
-	nodeIP netip.Addr
-	// secondaryNodeIP is the second address of a dual-stack --node-ip.
-	secondaryNodeIP netip.Addr
-	// shutdown holds the shutdown grace periods by priority.
-	shutdown map[int32]time.Duration
-	// hostIPs are the --host-ip addresses in canonical form.
-	hostIPs     []string
-	addressType v1.NodeAddressType
-	taints      []v1.Taint
-	// capacity is nil unless --capacity overrides a resource.
-	capacity     v1.ResourceList
-	static       provider.StaticPods
-	network      provider.Network
-	eviction     *evict.Policy
-	upgradeLease types.NamespacedName
-}
-
 // validate parses the flags and reports all invalid ones together, each with its name and a remedy.
-func (o *nodeOptions) validate() (*nodeSettings, error) {
+func (o *nodeOptions) validate() error {
 	o.normalize()
-	var s nodeSettings
-	var host, hostIPs, addressType, serving, taints, capacity, static, network, eviction []error
-	s.hostIPs, hostIPs = o.checkHostIPs()
-	s.addressType, addressType = o.checkAddressType()
-	s.nodeIP, s.secondaryNodeIP, serving = parseNodeIPs(o.nodeIP)
+	var host, hostIPs, addressType, serving, taints, capacity, shutdown, static, trust, eviction, lease []error
+	o.HostIPs, hostIPs = o.checkHostIPs()
+	o.AddressType, addressType = o.checkAddressType()
+	o.NodeIP, o.SecondaryNodeIP, serving = parseNodeIPs(o.nodeIP)
 	if o.pool.name != "" {
-		host = o.checkPool(s.nodeIP)
+		host = o.checkPool()
 	} else {
-		s.target, s.ssh, host = o.checkHost()
-		host = slices.Concat(o.checkName(), host, o.pool.checkUnused())
+		host = slices.Concat(o.checkName(), o.checkHost(), o.pool.checkUnused())
 	}
 	serving = append(serving, o.checkServing()...)
-	s.taints, taints = parseTaints(strings.Join(o.taints, ","))
-	s.capacity, capacity = parseCapacity(o.capacity)
-	var shutdown []error
-	s.shutdown, shutdown = o.shutdown.validate()
-	s.static, static = o.static.validate()
-	s.network, network = o.network.validate()
-	hostCIDRs, trust := o.trust.validate()
-	s.network.AllowedHostCIDRs, network = hostCIDRs, append(network, trust...)
-	s.eviction, eviction = o.eviction.validate()
-	var lease []error
-	s.upgradeLease, lease = parseNamespacedName("host-upgrade-lease", o.upgradeLease, "a Lease", true)
-	linkTimeout := liveness.CheckTimeout(o.linkTimeout)
-	if err := usage(slices.Concat(
-		host, hostIPs, addressType, serving, nodelabel.Check("node-labels", o.labels), taints, capacity, static, network, eviction,
-		shutdown, o.offline.check(s.target.Scheme), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.linkTimeout, linkTimeout),
-		o.identity.check(o), checkFormat("cluster-id", o.clusterID, validation.IsValidLabelValue(o.clusterID)), o.pods.check(),
-		o.images.check(), o.log.check(), lease, o.ownPod.check(),
-	)); err != nil {
-		return nil, err
-	}
-	return &s, nil
+	o.Taints, taints = parseTaints(strings.Join(o.taints, ","))
+	o.Capacity, capacity = parseCapacity(o.capacity)
+	o.ShutdownGracePeriods, shutdown = o.shutdown.validate()
+	o.StaticPods, static = o.static.validate()
+	network := o.network.validate(&o.Network)
+	o.Network.AllowedHostCIDRs, trust = o.trust.validate()
+	o.Eviction, eviction = o.eviction.validate()
+	o.HostUpgrades.Lease, lease = parseNamespacedName("host-upgrade-lease", o.upgradeLease, "a Lease", true)
+	linkTimeout := liveness.CheckTimeout(o.Host.LinkTimeout)
+	return usage(slices.Concat(
+		host, hostIPs, addressType, serving, nodelabel.Check("node-labels", o.Labels), taints, capacity, static, network, trust, eviction,
+		shutdown, o.checkOffline(), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.Host.LinkTimeout, linkTimeout),
+		o.checkIdentity(), checkFormat("cluster-id", o.ClusterID, validation.IsValidLabelValue(o.ClusterID)), o.checkPods(),
+		o.checkImages(), o.log.check(), lease, o.ownPod.check(),
+	))
 }
 
 func (o *nodeOptions) checkName() []error {
-	if o.name == "" {
+	if o.Name == "" {
 		return []error{errors.New("--name is required: set the name of the Node")}
 	}
-	if problems := checkFormat("name", o.name, validation.IsDNS1123Subdomain(o.name)); problems != nil {
+	if problems := checkFormat("name", o.Name, validation.IsDNS1123Subdomain(o.Name)); problems != nil {
 		return problems
 	}
-	return errorIf(len(o.name) > validation.LabelValueMaxLength && o.labels[v1.LabelHostname] == "",
-		"--name %q: the %s label is limited to %d characters: use a shorter name", o.name, v1.LabelHostname, validation.LabelValueMaxLength)
+	return errorIf(len(o.Name) > validation.LabelValueMaxLength && o.Labels[v1.LabelHostname] == "",
+		"--name %q: the %s label is limited to %d characters: use a shorter name", o.Name, v1.LabelHostname, validation.LabelValueMaxLength)
 }
 
 func (o *nodeOptions) checkHostIPs() (ips []string, problems []error) {
@@ -241,7 +201,8 @@ func (o *nodeOptions) checkHostIPs() (ips []string, problems []error) {
 			ips = append(ips, addr.String())
 		}
 	}
-	return ips, append(problems, errorIf(len(o.hostIPs) > 0 && o.network.hostInbound, "--host-ip and --host-network-inbound both set status.hostIP: omit one")...)
+	return ips, append(problems, errorIf(len(o.hostIPs) > 0 && o.Network.HostInbound,
+		"--host-ip and --host-network-inbound both set status.hostIP: omit one")...)
 }
 
 // autoAddressType is the default of --node-ip-type.
@@ -263,7 +224,8 @@ func (o *nodeOptions) checkServing() []error {
 	return slices.Concat(
 		errorIf(err != nil || !endpoint.IsHost(o.address), "--address %q: must be a single IP address, e.g. :: or 0.0.0.0", o.address),
 		errorIf(o.port < 1 || o.port > 65535, "--port %d: must be a port from 1 to 65535", o.port),
-		errorIf((o.certFile == "") != (o.keyFile == ""), "--tls-cert-file and --tls-private-key-file must be used together: set both or neither"),
+		errorIf((o.TLS.CertFile == "") != (o.TLS.KeyFile == ""),
+			"--tls-cert-file and --tls-private-key-file must be used together: set both or neither"),
 	)
 }
 

@@ -4,7 +4,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"net/netip"
 	"path"
@@ -29,84 +28,46 @@ const (
 	limitedSwap = "LimitedSwap"
 )
 
-// podOptions are the flags that apply to all pods of the node.
-type podOptions struct {
-	maxPods           int
-	maxParallelStarts int
-	maxParallelPulls  int
-	seccompDir        string
-	cgroupsPerQOS     bool
-	maxPIDs           int64
-	swapBehavior      string
-	unsafeSysctls     []string
-	clusterDNS        []string
-	clusterDomain     string
-	resolvConf        string
-}
-
-func (o *podOptions) addFlags(fs *pflag.FlagSet) {
-	fs.IntVar(&o.maxPods, "max-pods", defaultMaxPods, "maximum number of pods on the node")
-	fs.IntVar(&o.maxParallelStarts, "max-parallel-starts", 0,
+// addPodFlags registers the flags that apply to all pods of the node.
+func (o *nodeOptions) addPodFlags(fs *pflag.FlagSet) {
+	fs.IntVar(&o.MaxPods, "max-pods", defaultMaxPods, "maximum number of pods on the node")
+	fs.IntVar(&o.MaxParallelStarts, "max-parallel-starts", 0,
 		"maximum number of new pods that start in parallel; 0 selects 8 or more, depending on the host's CPU count and network latency")
-	fs.IntVar(&o.maxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls,
+	fs.IntVar(&o.MaxParallelPulls, "max-parallel-pulls", provider.DefaultParallelPulls,
 		"maximum number of parallel image pulls; further pulls are queued. The kubelet's default is 1")
 	acceptKubeletKey(fs, "max-parallel-pulls", "maxParallelImagePulls")
-	fs.StringVar(&o.seccompDir, "seccomp-profile-dir", "", "directory of seccomp profiles that the node process copies to the host "+
+	fs.StringVar(&o.SeccompProfileDir, "seccomp-profile-dir", "", "directory of seccomp profiles that the node process copies to the host "+
 		"when a pod references one (localhostProfile). Other profiles must already be on the host, in the seccomp subdirectory of "+
 		"Tombolo's state directory")
 	fs.BoolVar(&o.cgroupsPerQOS, "cgroups-per-qos", true, "create QoS and pod cgroups on the host; if false, only the runtime's "+
 		"container cgroups exist and pod-level limits are not enforced")
-	fs.Int64Var(&o.maxPIDs, "pod-max-pids", -1, "maximum number of PIDs (processes and threads) per pod; -1 or 0 for no limit")
+	fs.Int64Var(&o.MaxPIDs, "pod-max-pids", -1, "maximum number of PIDs (processes and threads) per pod; -1 or 0 for no limit")
 	acceptKubeletKey(fs, "pod-max-pids", "podPidsLimit")
 	fs.StringVar(&o.swapBehavior, "memory-swap-behavior", noSwap, "swap available to containers: NoSwap, or LimitedSwap for a share "+
 		"proportional to the memory request (Burstable pods on cgroup v2 hosts only)")
-	fs.StringSliceVar(&o.unsafeSysctls, "allowed-unsafe-sysctls", nil,
+	fs.StringSliceVar(&o.UnsafeSysctls, "allowed-unsafe-sysctls", nil,
 		"comma-separated unsafe sysctls, or patterns ending in *, that pods may set in addition to the safe sysctls")
-	fs.StringSliceVar(&o.clusterDNS, "cluster-dns", nil, "comma-separated IP addresses of the cluster DNS service; discovered by "+
+	fs.StringSliceVar(&o.ClusterDNS, "cluster-dns", nil, "comma-separated IP addresses of the cluster DNS service; discovered by "+
 		"default if --cluster-network is in effect")
-	fs.StringVar(&o.clusterDomain, "cluster-domain", "", "DNS domain of the cluster; defaults to the one in the search list of this "+
+	fs.StringVar(&o.ClusterDomain, "cluster-domain", "", "DNS domain of the cluster; defaults to the one in the search list of this "+
 		"process's pod, or else to cluster.local in a pod or if --cluster-network is in effect")
-	fs.StringVar(&o.resolvConf, "resolv-conf", resolvconfengine.DefaultPath,
+	o.ResolvConf = fs.String("resolv-conf", resolvconfengine.DefaultPath,
 		"resolver configuration file on the host that is the basis for the pods' DNS configuration; \"\" to inherit nothing. If the default "+
 			"file points to the local stub of systemd-resolved, pods get systemd-resolved's upstream DNS servers instead")
 }
 
-// applyTo sets the node's options from the flags.
-func (o *podOptions) applyTo(node *provider.Options) {
-	node.MaxPods = cmp.Or(o.maxPods, -1)
-	node.MaxParallelStarts = o.maxParallelStarts
-	node.MaxParallelPulls = o.maxParallelPulls
-	node.SeccompProfileDir = o.seccompDir
-	node.NoPodCgroups = !o.cgroupsPerQOS
-	node.MaxPIDs = max(o.maxPIDs, 0)
-	node.LimitedSwap = o.swapBehavior == limitedSwap
-	node.UnsafeSysctls = o.unsafeSysctls
-	node.ClusterDNS = o.clusterDNS
-	node.ClusterDomain = o.clusterDomain
-	node.ResolvConf = &o.resolvConf
-}
-
-// normalize rewrites the values that the kubelet accepts in several forms.
-func (o *podOptions) normalize() {
-	o.clusterDNS = splitList(strings.Join(o.clusterDNS, ","))
-	for i, server := range o.clusterDNS {
-		o.clusterDNS[i] = standardIP(server)
-	}
-	o.clusterDomain = strings.ToLower(o.clusterDomain)
-}
-
-func (o *podOptions) check() []error {
+func (o *nodeOptions) checkPods() []error {
 	problems := slices.Concat(
 		o.checkDNS(),
-		checkAtLeast("max-pods", o.maxPods, 0),
-		checkAtLeast("max-parallel-starts", o.maxParallelStarts, 0),
-		checkAtLeast("max-parallel-pulls", o.maxParallelPulls, 1),
-		errorIf(o.maxPIDs > 0 && !o.cgroupsPerQOS,
+		checkAtLeast("max-pods", o.MaxPods, 0),
+		checkAtLeast("max-parallel-starts", o.MaxParallelStarts, 0),
+		checkAtLeast("max-parallel-pulls", o.MaxParallelPulls, 1),
+		errorIf(o.MaxPIDs > 0 && !o.cgroupsPerQOS,
 			"--pod-max-pids requires pod cgroups, which --cgroups-per-qos=false disables: omit one of them"),
 		errorIf(o.swapBehavior != noSwap && o.swapBehavior != limitedSwap,
 			"--memory-swap-behavior %q: must be %s or %s", o.swapBehavior, noSwap, limitedSwap),
 	)
-	for _, pattern := range o.unsafeSysctls {
+	for _, pattern := range o.UnsafeSysctls {
 		if err := admission.ValidateSysctlPattern(pattern); err != nil {
 			problems = append(problems, fmt.Errorf("--allowed-unsafe-sysctls: %w", err))
 		}
@@ -114,17 +75,17 @@ func (o *podOptions) check() []error {
 	return problems
 }
 
-func (o *podOptions) checkDNS() (problems []error) {
-	for _, server := range o.clusterDNS {
+func (o *nodeOptions) checkDNS() (problems []error) {
+	for _, server := range o.ClusterDNS {
 		if addr, err := netip.ParseAddr(server); err != nil || addr.Zone() != "" {
 			problems = append(problems, fmt.Errorf("--cluster-dns %q: must be IP addresses, without a zone", server))
 		}
 	}
-	if o.clusterDomain != "" {
-		domain := strings.TrimSuffix(o.clusterDomain, ".")
-		problems = append(problems, checkFormat("cluster-domain", o.clusterDomain, validation.IsDNS1123Subdomain(domain))...)
+	if o.ClusterDomain != "" {
+		domain := strings.TrimSuffix(o.ClusterDomain, ".")
+		problems = append(problems, checkFormat("cluster-domain", o.ClusterDomain, validation.IsDNS1123Subdomain(domain))...)
 	}
-	if file := o.resolvConf; file != "" && (!path.IsAbs(file) || !utf8.ValidString(file) || strings.ContainsRune(file, 0)) {
+	if file := *o.ResolvConf; file != "" && (!path.IsAbs(file) || !utf8.ValidString(file) || strings.ContainsRune(file, 0)) {
 		problems = append(problems, fmt.Errorf(`--resolv-conf %q: must be an absolute path on the host, or "" to inherit nothing`, file))
 	}
 	return problems

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -43,8 +42,6 @@ type poolOptions struct {
 	listen       string
 	releaseAfter durationOrNever
 	idPrefix     string
-	// secretName is secret as checkPool has parsed it.
-	secretName types.NamespacedName
 }
 
 // durationOrNever is a duration flag that also accepts "never", and "" for the default.
@@ -94,32 +91,33 @@ func (o *poolOptions) addFlags(fs *pflag.FlagSet) {
 }
 
 // checkPool validates the flags of a pool, which replace --name and --host.
-func (o *nodeOptions) checkPool(nodeIP netip.Addr) []error {
+func (o *nodeOptions) checkPool() []error {
 	p := &o.pool
 	var secret []error
-	p.secretName, secret = parseNamespacedName("pool-secret", p.secret, "the pool's Secret", false)
-	label, labeled := o.labels[poolstore.LabelPool]
-	if o.offline.Enabled && !p.releaseAfter.set && p.idPrefix == "" {
+	o.PoolSecret, secret = parseNamespacedName("pool-secret", p.secret, "the pool's Secret", false)
+	label, labeled := o.Labels[poolstore.LabelPool]
+	if o.Offline.Enabled && !p.releaseAfter.set && p.idPrefix == "" {
 		p.releaseAfter = durationOrNever{value: poolnode.Never, set: true} // even if the pool gets an autoscaler
 	}
 	problems := slices.Concat(
 		checkFormat("pool", p.name, validation.IsDNS1123Label(poolstore.NodeName(p.name, max(p.slot, 0)))),
-		checkAtLeast("pool-slot", p.slot, 0), secret, checkListenAddress("pool-listen", p.listen), checkListenAddress("listen", o.hostListen),
+		checkAtLeast("pool-slot", p.slot, 0), secret, checkListenAddress("pool-listen", p.listen), checkListenAddress("listen", o.Host.Listen),
 		errorIf(p.releaseAfter.set && p.releaseAfter.value < minReleaseAfter,
 			"--pool-release-after %s: must be at least %s, or never", &p.releaseAfter, minReleaseAfter),
-		errorIf(!nodeIP.IsValid() || nodeIP.IsUnspecified(), "--node-ip is required with --pool: set the address at which the pool's other processes reach this one"),
-		errorIf(o.offline.Enabled && p.releaseAfter.value != poolnode.Never,
+		errorIf(!o.NodeIP.IsValid() || o.NodeIP.IsUnspecified(),
+			"--node-ip is required with --pool: set the address at which the pool's other processes reach this one"),
+		errorIf(o.Offline.Enabled && p.releaseAfter.value != poolnode.Never,
 			"--offline in a pool requires --pool-release-after=never, because the pool otherwise deletes the Node of a disconnected host: "+
 				"set it, or omit --offline"),
 		errorIf(labeled && label != p.name, "--node-labels %s: the pool sets this label: omit it", poolstore.LabelPool),
-		o.join.checkValidity(), o.unusedHostFlags(link.SchemeReverse),
+		o.checkJoinValidity(), o.unusedHostFlags(link.SchemeReverse),
 	)
 	if err := joinproto.CheckProviderIDPrefix(p.idPrefix); err != nil && p.idPrefix != "" {
 		problems = append(problems, fmt.Errorf("--pool-provider-id-prefix %q: %w", p.idPrefix, err))
 	}
 	for _, flag := range [][2]string{
-		{"name", o.name}, {"host", o.host}, {"join-dir", o.join.dir}, {"bootstrap-kubeconfig", o.identity.bootstrapKubeconfig},
-		{"host-ca-file", o.hostFiles.CAFile}, {"host-cert-file", o.hostFiles.CertFile}, {"host-key-file", o.hostFiles.KeyFile},
+		{"name", o.Name}, {"host", o.Host.Target}, {"join-dir", o.Host.Join.Dir}, {"bootstrap-kubeconfig", o.bootstrapKubeconfig},
+		{"host-ca-file", o.Host.Files.CAFile}, {"host-cert-file", o.Host.Files.CertFile}, {"host-key-file", o.Host.Files.KeyFile},
 	} {
 		problems = append(problems, errorIf(flag[1] != "", "--%s does not apply to a pool: omit it, or omit --pool", flag[0])...)
 	}
@@ -138,13 +136,13 @@ func (o *poolOptions) checkUnused() []error {
 // slotLabels returns the labels of a claim's Node. The token's labels override --node-labels, so that a label that the pool gets
 // later does not move a host to another site.
 func (o *nodeOptions) slotLabels(claim *poolstore.Claim) map[string]string {
-	return labels.Merge(labels.Merge(o.labels, claim.Labels), poolstore.NodeLabels(o.pool.name, o.pool.secretName))
+	return labels.Merge(labels.Merge(o.Labels, claim.Labels), poolstore.NodeLabels(o.pool.name, o.PoolSecret))
 }
 
 // startAnnotator maintains the annotations that protect the slot's pod, until stop is called. Outside a pod, the Annotator does not run.
-func (o *poolOptions) startAnnotator(ctx context.Context, p *process, logger *slog.Logger) (_ *protectionnode.Annotator, stop func()) {
+func (o *nodeOptions) startAnnotator(ctx context.Context, p *process, logger *slog.Logger) (_ *protectionnode.Annotator, stop func()) {
 	// A pool's StatefulSet has the name of its Secret.
-	pod := types.NamespacedName{Namespace: o.secretName.Namespace, Name: poolstore.NodeName(o.secretName.Name, o.slot)}
+	pod := types.NamespacedName{Namespace: o.PoolSecret.Namespace, Name: poolstore.NodeName(o.PoolSecret.Name, o.pool.slot)}
 	annotator := &protectionnode.Annotator{Pod: pod, Clock: p.clock, Logger: logger}
 	client, err := newClient("", "node", poolnode.ConfigureClient)
 	if err != nil {
@@ -161,25 +159,25 @@ func (o *poolOptions) startAnnotator(ctx context.Context, p *process, logger *sl
 }
 
 // runPool serves one slot of a pool until ctx is canceled.
-func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, logger *slog.Logger) error {
+func (o *nodeOptions) runPool(ctx context.Context, p *process, logger *slog.Logger) error {
 	slot := *o
-	slot.name = poolstore.NodeName(o.pool.name, o.pool.slot)
-	slot.host, slot.identity.impersonate = link.SchemeReverse+"://"+slot.name, true
+	slot.Name = poolstore.NodeName(o.pool.name, o.pool.slot)
+	slot.Host.Target, slot.impersonate = link.SchemeReverse+"://"+slot.Name, true
 	config, _, err := slot.restConfig()
 	if err := errors.Join(err, o.checkFiles()); err != nil {
 		return err
 	}
 	logExposed(logger, o.keys()...)
-	annotator, stop := o.pool.startAnnotator(ctx, p, logger.With("part", "protection"))
+	annotator, stop := o.startAnnotator(ctx, p, logger.With("part", "protection"))
 	defer stop()
 	return poolnode.Process{
 		Options: poolnode.Options{
-			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter.value, Validity: o.join.validity,
-			LinkTimeout: o.linkTimeout, ProviderIDPrefix: o.pool.idPrefix, MayBePartitioned: o.ownPod.mayBePartitioned,
+			Pool: o.pool.name, Slot: o.pool.slot, ReleaseAfter: o.pool.releaseAfter.value, Validity: o.Host.Join.Validity,
+			LinkTimeout: o.Host.LinkTimeout, ProviderIDPrefix: o.pool.idPrefix, MayBePartitioned: o.ownPod.mayBePartitioned,
 			Clock: p.clock, Logger: logger,
 		},
-		Config: config, Secret: o.pool.secretName, Listen: o.hostListen, PeerListen: o.pool.listen, NodeIP: s.nodeIP,
-		MetricsAddress: o.identity.metricsAddress, Version: buildVersion(), Started: p.requireGracefulStop,
+		Config: config, Secret: o.PoolSecret, Listen: o.Host.Listen, PeerListen: o.pool.listen, NodeIP: o.NodeIP,
+		MetricsAddress: o.metricsAddress, Version: buildVersion(), Started: p.requireGracefulStop,
 		NewNode: func() *poolnode.Instance {
 			registry, health := serving.NewRegistry(), &provider.Health{}
 			return &poolnode.Instance{
@@ -187,7 +185,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, s *nodeSettings, 
 				Live:    health.Live,
 				Ready:   health.Ready,
 				Run: func(ctx context.Context, host poolnode.ClaimConns, claim *poolstore.Claim, machine func() poolstore.MachineRecord) error {
-					options := slot.providerOptions(p, s, config, logger)
+					options := slot.providerOptions(p, config, logger)
 					options.Host.Acceptor, options.Host.Lanes, options.Host.WebSocket = host, host.Lanes(), claim.WebSocket
 					options.Registry, options.Health = registry, health
 					options.ProviderID, options.Labels = cmp.Or(claim.ProviderID, options.ProviderID), o.slotLabels(claim)

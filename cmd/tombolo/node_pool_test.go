@@ -43,7 +43,7 @@ func TestPoolFlags(t *testing.T) {
 		if err := flags.Parse(strings.Fields(args)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := o.validate(); (err == nil) != (problem == "") || err != nil && !strings.Contains(err.Error(), problem) {
+		if err := o.validate(); (err == nil) != (problem == "") || err != nil && !strings.Contains(err.Error(), problem) {
 			t.Errorf("%s: error = %v, want %q", args, err, problem)
 		}
 	}
@@ -56,7 +56,8 @@ func TestInvalidReleaseAfterMentionsNever(t *testing.T) {
 }
 
 func TestSlotLabelsBelongToOneClaim(t *testing.T) {
-	o := &nodeOptions{labels: map[string]string{"type": "edge", "site": "none"}, pool: poolOptions{name: "burst"}}
+	o := &nodeOptions{pool: poolOptions{name: "burst"}}
+	o.Labels = map[string]string{"type": "edge", "site": "none"}
 	first := o.slotLabels(&poolstore.Claim{Labels: map[string]string{"site": "berlin", "rack": "2", poolstore.LabelPool: "other"}})
 	if first["type"] != "edge" || first["site"] != "berlin" || first["rack"] != "2" || first[poolstore.LabelPool] != "burst" {
 		t.Errorf("the first host's Node has the labels %v", first)

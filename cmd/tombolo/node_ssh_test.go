@@ -18,9 +18,9 @@ import (
 const somePrint = "SHA256:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU"
 
 func TestSSHFlagsParsing(t *testing.T) {
-	got, err := parseNode(t, "--host=ssh://root@edge", "--host-ssh-known-hosts=k1,k2", "--host-ssh-key-file=id", "--host-ssh-cert-file=id-cert.pub",
-		"--host-ssh-jump=a@b,c@[::1]:9", "--host-ssh-sudo", "--host-ssh-binary-dir=bins", "--host-containerd=/c.sock", "--host-policy=/p", "-v=4").validate()
-	if err != nil {
+	got := parseNode(t, "--host=ssh://root@edge", "--host-ssh-known-hosts=k1,k2", "--host-ssh-key-file=id", "--host-ssh-cert-file=id-cert.pub",
+		"--host-ssh-jump=a@b,c@[::1]:9", "--host-ssh-sudo", "--host-ssh-binary-dir=bins", "--host-containerd=/c.sock", "--host-policy=/p", "-v=4")
+	if err := got.validate(); err != nil {
 		t.Fatal(err)
 	}
 	if want := (link.Target{Scheme: link.SchemeSSH, Address: "root@edge:22"}); got.target != want {
@@ -32,14 +32,14 @@ func TestSSHFlagsParsing(t *testing.T) {
 		Identity:  sshlink.Identity{KeyFile: "id", CertFile: "id-cert.pub"},
 		BinaryDir: "bins", CacheDir: "~/.cache/tombolo", Sudo: true, Containerd: "/c.sock", Policy: "/p", Verbosity: 4,
 	}
-	if d := cmp.Diff(want, got.ssh); d != "" {
+	if d := cmp.Diff(want, got.Host.SSH); d != "" {
 		t.Errorf("(-want +got):\n%s", d)
 	}
 }
 
 func TestSSHFlagsValidation(t *testing.T) {
 	right := []string{"--host=ssh://root@edge", "--host-ssh-host-key=" + somePrint, "--host-ssh-agent=/agent"}
-	if _, err := parseNode(t, right...).validate(); err != nil {
+	if err := parseNode(t, right...).validate(); err != nil {
 		t.Fatal(err)
 	}
 	for name, tc := range map[string]struct {
@@ -61,7 +61,7 @@ func TestSSHFlagsValidation(t *testing.T) {
 		"tls":                   {[]string{"--host-ca-file=ca"}, "--host-ca-file applies only to tls://"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := parseNode(t, append(right, tc.args...)...).validate()
+			err := parseNode(t, append(right, tc.args...)...).validate()
 			var usage usageError
 			if !errors.As(err, &usage) || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), "\n") || strings.Contains(err.Error(), "secret") {
 				t.Errorf("error = %v, want one with %q", err, tc.want)
@@ -71,7 +71,7 @@ func TestSSHFlagsValidation(t *testing.T) {
 }
 
 func TestSSHHostKeyIsRequired(t *testing.T) {
-	_, err := parseNode(t, "--host=ssh://root@edge", "--host-ssh-agent=/agent").validate()
+	err := parseNode(t, "--host=ssh://root@edge", "--host-ssh-agent=/agent").validate()
 	if err == nil || !strings.Contains(err.Error(), "--host-ssh-known-hosts or --host-ssh-host-key is required") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("error = %v", err)
 	}
@@ -83,7 +83,7 @@ func TestSSHFlagsRequireSSHLink(t *testing.T) {
 		"--host-ssh-jump=a@b", "--host-ssh-binary-dir=d", "--host-ssh-cache-dir=/c", "--host-ssh-sudo", "--host-containerd=/c", "--host-policy=/p",
 	}
 	for _, host := range []string{"unix:///c.sock", "tls://edge:1"} {
-		_, err := parseNode(t, append(args, "--host="+host)...).validate()
+		err := parseNode(t, append(args, "--host="+host)...).validate()
 		for _, arg := range args {
 			flag, _, _ := strings.Cut(arg, "=")
 			if err == nil || !strings.Contains(err.Error(), flag+" applies only to ssh://") {

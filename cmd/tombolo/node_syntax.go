@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
+	"strings"
 
 	netutils "k8s.io/utils/net"
 )
@@ -36,8 +37,12 @@ func absolute(path string) string {
 // normalize rewrites the values that the kubelet accepts in several forms. It must run before validation.
 func (o *nodeOptions) normalize() {
 	o.address = standardIP(cmp.Or(o.address, defaultKubeletAddress))
-	o.pods.normalize()
-	o.identity.certDir = absolute(o.identity.certDir)
+	o.ClusterDNS = splitList(strings.Join(o.ClusterDNS, ","))
+	for i, server := range o.ClusterDNS {
+		o.ClusterDNS[i] = standardIP(server)
+	}
+	o.ClusterDomain = strings.ToLower(o.ClusterDomain)
+	o.CertDir = absolute(o.CertDir)
 }
 
 // parseNodeIPs parses --node-ip: one address or a dual-stack pair. A single 0.0.0.0 or :: selects the family to detect.

@@ -16,23 +16,23 @@ func TestNodeFlagsAcceptKubeletSyntax(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	type getter func(*nodeOptions, *nodeSettings) string
+	type getter func(*nodeOptions) string
 	var (
-		nodeIPs getter = func(_ *nodeOptions, s *nodeSettings) string { return fmt.Sprint(s.nodeIP, s.secondaryNodeIP) }
-		labels  getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.labels) }
-		taints  getter = func(_ *nodeOptions, s *nodeSettings) string {
-			return fmt.Sprint(len(s.taints), " ", s.taints[0].ToString())
+		nodeIPs getter = func(o *nodeOptions) string { return fmt.Sprint(o.NodeIP, o.SecondaryNodeIP) }
+		labels  getter = func(o *nodeOptions) string { return fmt.Sprint(o.Labels) }
+		taints  getter = func(o *nodeOptions) string {
+			return fmt.Sprint(len(o.Taints), " ", o.Taints[0].ToString())
 		}
-		headers getter = func(_ *nodeOptions, s *nodeSettings) string { return fmt.Sprintf("%q", s.static.Header) }
-		dns     getter = func(o *nodeOptions, _ *nodeSettings) string {
-			return fmt.Sprint(o.pods.clusterDNS, o.pods.clusterDomain)
+		headers getter = func(o *nodeOptions) string { return fmt.Sprintf("%q", o.StaticPods.Header) }
+		dns     getter = func(o *nodeOptions) string {
+			return fmt.Sprint(o.ClusterDNS, o.ClusterDomain)
 		}
-		listen  getter = func(o *nodeOptions, _ *nodeSettings) string { return o.listen() }
-		limits  getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.pods.maxPods, o.pods.maxPIDs) }
-		paths   getter = func(o *nodeOptions, s *nodeSettings) string { return s.static.Dir + " " + o.identity.certDir }
-		logs    getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.log.format, o.log.verbosity) }
-		logSize getter = func(o *nodeOptions, _ *nodeSettings) string { return fmt.Sprint(o.hostSettings.Disk().LogMaxSize) }
-		images  getter = func(o *nodeOptions, _ *nodeSettings) string {
+		listen  getter = func(o *nodeOptions) string { return o.listen() }
+		limits  getter = func(o *nodeOptions) string { return fmt.Sprint(o.MaxPods, o.MaxPIDs) }
+		paths   getter = func(o *nodeOptions) string { return o.StaticPods.Dir + " " + o.CertDir }
+		logs    getter = func(o *nodeOptions) string { return fmt.Sprint(o.log.format, o.log.verbosity) }
+		logSize getter = func(o *nodeOptions) string { return fmt.Sprint(o.hostSettings.Disk().LogMaxSize) }
+		images  getter = func(o *nodeOptions) string {
 			return fmt.Sprint(o.hostSettings.Disk().ImageHigh, o.hostSettings.Disk().ImageLow)
 		}
 	)
@@ -64,10 +64,9 @@ func TestNodeFlagsAcceptKubeletSyntax(t *testing.T) {
 		{[]string{"--image-gc-high-threshold=100", "--image-gc-low-threshold=0"}, images, "100 -1"},
 	} {
 		o := parseNode(t, tc.args...)
-		s, err := o.validate()
-		if err != nil {
+		if err := o.validate(); err != nil {
 			t.Errorf("%q: %v", tc.args, err)
-		} else if got := tc.get(o, s); got != tc.want {
+		} else if got := tc.get(o); got != tc.want {
 			t.Errorf("%q = %s, want %s", tc.args, got, tc.want)
 		}
 	}
@@ -77,7 +76,7 @@ func TestBootstrapKubeconfigIsUsedUnlessTheKubeconfigExists(t *testing.T) {
 	path := func(name string) string { return filepath.Join(t.TempDir(), name) }
 	own, bootstrap := path("own"), path("bootstrap")
 	o := parseNode(t, "--kubeconfig="+own, "--bootstrap-kubeconfig="+bootstrap)
-	if _, err := o.validate(); err != nil {
+	if err := o.validate(); err != nil {
 		t.Fatal(err)
 	}
 	for _, file := range []string{bootstrap, own} {

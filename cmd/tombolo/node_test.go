@@ -22,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/link"
+	"github.com/tombolo-dev/tombolo/provider"
 )
 
 // execute runs one command line in an empty environment.
@@ -50,6 +51,16 @@ func parseNode(t *testing.T, args ...string) *nodeOptions {
 		t.Fatal(err)
 	}
 	return o
+}
+
+// nodeSettings has parsed values of nodeOptions.
+type nodeSettings struct {
+	target   link.Target
+	nodeIP   netip.Addr
+	taints   []v1.Taint
+	capacity v1.ResourceList
+	network  provider.Network
+	eviction *evict.Policy
 }
 
 func TestNodeFlagsParsing(t *testing.T) {
@@ -97,10 +108,15 @@ func TestNodeFlagsParsing(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := parseNode(t, tc.args...).validate()
-			if err != nil {
+			o := parseNode(t, tc.args...)
+			if err := o.validate(); err != nil {
 				t.Fatal(err)
 			}
+			if o.SecondaryNodeIP.IsValid() || o.ShutdownGracePeriods != nil || o.HostIPs != nil || o.AddressType != "" ||
+				!cmp.Equal(o.StaticPods, provider.StaticPods{}) || o.HostUpgrades != (provider.HostUpgrades{}) {
+				t.Errorf("an unset flag has a value: %+v", o.Options)
+			}
+			got := &nodeSettings{o.target, o.NodeIP, o.Taints, o.Capacity, o.Network, o.Eviction}
 			tc.want.eviction = evict.DefaultPolicy()
 			slices.SortFunc(tc.want.eviction.Thresholds, func(a, b evict.Threshold) int { return strings.Compare(string(a.Signal), string(b.Signal)) })
 			tc.want.eviction.SystemReserved, tc.want.eviction.KubeReserved = v1.ResourceList{}, v1.ResourceList{}
@@ -189,7 +205,7 @@ func TestNodeFlagsValidation(t *testing.T) {
 		"cluster id":          {[]string{"--cluster-id=a/b"}, `--cluster-id "a/b"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := parseNode(t, tc.args...).validate()
+			err := parseNode(t, tc.args...).validate()
 			var usage usageError
 			if !errors.As(err, &usage) || !strings.Contains(err.Error(), tc.want) {
 				t.Errorf("error = %v, want one of usage with %q", err, tc.want)

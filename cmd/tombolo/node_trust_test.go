@@ -15,7 +15,7 @@ func TestTrustFlags(t *testing.T) {
 		"--allowed-topology-keys=rack,openebs.io/*,*": true, "--allowed-topology-keys=team=payments": false,
 	} {
 		flag, _, _ := strings.Cut(arg, "=")
-		if _, err := parseNode(t, arg).validate(); (err == nil) != valid || err != nil && !strings.Contains(err.Error(), flag) {
+		if err := parseNode(t, arg).validate(); (err == nil) != valid || err != nil && !strings.Contains(err.Error(), flag) {
 			t.Errorf("%s: got %v", arg, err)
 		}
 	}
@@ -27,12 +27,11 @@ func TestTopologyIsRestrictedInAPoolOrWithKeys(t *testing.T) {
 		want       bool
 	}{{"", "", false}, {"burst", "", true}, {"", "rack", true}} {
 		o := parseNode(t, "--allowed-topology-keys="+tc.keys, "--allowed-host-cidrs=10.0.0.0/8")
-		s, err := o.validate()
-		if err != nil {
+		if err := o.validate(); err != nil {
 			t.Fatal(err)
 		}
 		o.pool.name = tc.pool
-		if got := o.providerOptions(&process{}, s, nil, nil); got.CSI.RestrictTopology != tc.want || len(got.Network.AllowedHostCIDRs) != 1 {
+		if got := o.providerOptions(&process{}, nil, nil); got.CSI.RestrictTopology != tc.want || len(got.Network.AllowedHostCIDRs) != 1 {
 			t.Errorf("%+v: got %+v and %v", tc, got.CSI, got.Network.AllowedHostCIDRs)
 		}
 	}

@@ -199,6 +199,13 @@ func noArgs(cmd *cobra.Command, args []string) error {
 	return usageError{errors.New(problem)}
 }
 
+// oneArg requires exactly one positional argument, and otherwise reports problem.
+func oneArg(problem string) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		return usage(errorIf(len(args) != 1, "%s", problem))
+	}
+}
+
 // abandonTimeout is how long a command that needs no graceful shutdown gets to return after a signal.
 const abandonTimeout = time.Second
 

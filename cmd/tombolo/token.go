@@ -276,12 +276,7 @@ func newTokenDeleteCommand(p *process) *cobra.Command {
 		Short:   "Delete a join token",
 		Long:    "Deletes a node's unused token, or any token of a pool, so that no further host can join with it. Hosts that have joined stay; to\nremove them, run 'tombolo token revoke'.",
 		Example: `  tombolo token delete --join-dir /var/lib/tombolo-join 0a1b2c3d`,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return usageError{errors.New("expected one token ID (see tombolo token list)")}
-			}
-			return nil
-		},
+		Args:    oneArg("expected one token ID (see tombolo token list)"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			id, err := join.ParseID(args[0])
 			if err != nil {
