@@ -105,7 +105,7 @@ func TestOutdatedHostsReturn(t *testing.T) {
 
 	locked.Binary = framework.TomboloBinary.Path(t)
 	framework.Must(t, locked.Restart(t.Context()))
-	locked.awaitNode(t, upgrade.Current, false)
+	locked.awaitNode(t, upgrade.Disabled, false)
 	locked.awaitReady(t, waiting, 0)
 	locked.awaitReady(t, locked.Name(), 1)
 }
@@ -192,7 +192,7 @@ func (s shop) expired(t *testing.T) bool {
 // awaitNode waits for a Ready Node in an upgrade state. Only that of an outdated host has a taint, and names the needed release.
 func (s shop) awaitNode(t *testing.T, state upgrade.State, outdated bool) {
 	t.Helper()
-	poll.Eventually(t, 3*framework.Timeout, "the upgrade of "+s.Name()+" is "+string(state), func() error {
+	poll.Eventually(t, 2*framework.Timeout, "the upgrade of "+s.Name()+" is "+string(state), func() error {
 		node, err := s.f.Client.CoreV1().Nodes().Get(t.Context(), s.Node(), metav1.GetOptions{})
 		framework.Must(t, err)
 		var taints, wantTaints []string
