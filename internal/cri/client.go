@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// DefaultTimeout is the default timeout of unary RPCs. It equals the kubelet's default runtimeRequestTimeout.
+// DefaultTimeout is the timeout of unary RPCs. It equals the kubelet's default runtimeRequestTimeout.
 const DefaultTimeout = 2 * time.Minute
 
 // MaxMessageBytes is the largest response accepted from the runtime, as in the kubelet. List responses on a full node exceed
@@ -43,7 +43,6 @@ type Client struct {
 	runtime  runtimeapi.RuntimeServiceClient
 	images   runtimeapi.ImageServiceClient
 	identity Identity
-	timeout  time.Duration
 	observe  Observer
 	clock    clock.PassiveClock
 }
@@ -58,8 +57,6 @@ type Observer interface {
 type ClientOptions struct {
 	// Identity restricts lists to the objects that this node of this cluster owns.
 	Identity Identity
-	// Timeout bounds each unary RPC. It defaults to DefaultTimeout.
-	Timeout time.Duration
 	// Observer may be nil.
 	Observer Observer
 	// Clock times the RPCs. It defaults to the real clock.
@@ -72,7 +69,6 @@ func NewClient(conn grpc.ClientConnInterface, o ClientOptions) *Client {
 		runtime:  runtimeapi.NewRuntimeServiceClient(conn),
 		images:   runtimeapi.NewImageServiceClient(conn),
 		identity: o.Identity,
-		timeout:  cmp.Or(max(o.Timeout, 0), DefaultTimeout),
 		observe:  o.Observer,
 		clock:    cmp.Or[clock.PassiveClock](o.Clock, clock.RealClock{}),
 	}
@@ -80,12 +76,12 @@ func NewClient(conn grpc.ClientConnInterface, o ClientOptions) *Client {
 
 // Version returns the runtime's name and version.
 func (c *Client) Version(ctx context.Context) (*runtimeapi.VersionResponse, error) {
-	return Call(ctx, c, "version", c.timeout, c.runtime.Version, &runtimeapi.VersionRequest{Version: apiVersion})
+	return Call(ctx, c, "version", DefaultTimeout, c.runtime.Version, &runtimeapi.VersionRequest{Version: apiVersion})
 }
 
 // Status returns the runtime's conditions and runtime handlers, without verbose info.
 func (c *Client) Status(ctx context.Context) (*runtimeapi.StatusResponse, error) {
-	return Call(ctx, c, "status", c.timeout, c.runtime.Status, &runtimeapi.StatusRequest{})
+	return Call(ctx, c, "status", DefaultTimeout, c.runtime.Status, &runtimeapi.StatusRequest{})
 }
 
 // noDeadline is the timeout of an RPC that only the caller's context bounds.

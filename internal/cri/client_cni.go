@@ -26,7 +26,7 @@ type CNIConfig struct {
 
 // CNIConfig returns the runtime's CNI setup, from the verbose info of its status.
 func (c *Client) CNIConfig(ctx context.Context) (CNIConfig, error) {
-	status, err := Call(ctx, c, "status", c.timeout, c.runtime.Status, &runtimeapi.StatusRequest{Verbose: true})
+	status, err := Call(ctx, c, "status", DefaultTimeout, c.runtime.Status, &runtimeapi.StatusRequest{Verbose: true})
 	if err != nil {
 		return CNIConfig{}, err
 	}

@@ -17,11 +17,11 @@ import (
 // RuntimeConfig returns the settings that the runtime expects its client to use, such as the cgroup driver. containerd 1.x lacks
 // the call, so its driver is read from the verbose info of its status. The error is NotImplemented if neither has the driver.
 func (c *Client) RuntimeConfig(ctx context.Context) (*runtimeapi.RuntimeConfigResponse, error) {
-	config, err := Call(ctx, c, "runtime_config", c.timeout, c.runtime.RuntimeConfig, &runtimeapi.RuntimeConfigRequest{})
+	config, err := Call(ctx, c, "runtime_config", DefaultTimeout, c.runtime.RuntimeConfig, &runtimeapi.RuntimeConfigRequest{})
 	if !errdefs.IsNotImplemented(err) {
 		return config, err
 	}
-	status, statusErr := Call(ctx, c, "status", c.timeout, c.runtime.Status, &runtimeapi.StatusRequest{Verbose: true})
+	status, statusErr := Call(ctx, c, "status", DefaultTimeout, c.runtime.Status, &runtimeapi.StatusRequest{Verbose: true})
 	if statusErr != nil {
 		return nil, statusErr
 	}

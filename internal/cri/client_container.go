@@ -21,7 +21,7 @@ func (c *Client) ListContainers(ctx context.Context, uid types.UID) ([]*runtimea
 // ContainerStatus returns the status of one container.
 func (c *Client) ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error) {
 	req := &runtimeapi.ContainerStatusRequest{ContainerId: id}
-	resp, err := Call(ctx, c, "container_status", c.timeout, c.runtime.ContainerStatus, req)
+	resp, err := Call(ctx, c, "container_status", DefaultTimeout, c.runtime.ContainerStatus, req)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func (c *Client) CreateContainer(
 	ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandboxCfg *runtimeapi.PodSandboxConfig,
 ) (string, error) {
 	req := &runtimeapi.CreateContainerRequest{PodSandboxId: sandboxID, Config: cfg, SandboxConfig: sandboxCfg}
-	resp, err := Call(ctx, c, OperationCreateContainer, c.timeout, c.runtime.CreateContainer, req)
+	resp, err := Call(ctx, c, OperationCreateContainer, DefaultTimeout, c.runtime.CreateContainer, req)
 	if err != nil {
 		return "", err
 	}
@@ -50,12 +50,12 @@ func (c *Client) CreateContainer(
 // StartContainer starts a created container.
 func (c *Client) StartContainer(ctx context.Context, id string) error {
 	req := &runtimeapi.StartContainerRequest{ContainerId: id}
-	_, err := Call(ctx, c, OperationStartContainer, c.timeout, c.runtime.StartContainer, req)
+	_, err := Call(ctx, c, OperationStartContainer, DefaultTimeout, c.runtime.StartContainer, req)
 	return err
 }
 
 // StopContainer sends the stop signal and kills the container after grace, rounded up to whole seconds; grace <= 0 kills it
-// immediately. The call blocks until the container stops, for at most grace plus the client's timeout. Stopping a missing or
+// immediately. The call blocks until the container stops, for at most grace plus DefaultTimeout. Stopping a missing or
 // stopped container succeeds.
 //
 // If ctx is canceled or the connection drops mid-call, the container has been signaled but not killed. The caller retries
@@ -63,14 +63,14 @@ func (c *Client) StartContainer(ctx context.Context, id string) error {
 func (c *Client) StopContainer(ctx context.Context, id string, grace time.Duration) error {
 	grace = max(grace, 0)
 	req := &runtimeapi.StopContainerRequest{ContainerId: id, Timeout: wholeSeconds(grace)}
-	_, err := Call(ctx, c, "stop_container", grace+c.timeout, c.runtime.StopContainer, req)
+	_, err := Call(ctx, c, "stop_container", grace+DefaultTimeout, c.runtime.StopContainer, req)
 	return ignoreNotFound(err)
 }
 
 // RemoveContainer removes a container, killing it if it is running. It is idempotent: removing a missing container succeeds.
 func (c *Client) RemoveContainer(ctx context.Context, id string) error {
 	req := &runtimeapi.RemoveContainerRequest{ContainerId: id}
-	_, err := Call(ctx, c, "remove_container", c.timeout, c.runtime.RemoveContainer, req)
+	_, err := Call(ctx, c, "remove_container", DefaultTimeout, c.runtime.RemoveContainer, req)
 	return ignoreNotFound(err)
 }
 
@@ -86,6 +86,6 @@ func wholeSeconds(d time.Duration) int64 {
 // ReopenContainerLog has the runtime reopen the container's log file after the file was rotated.
 func (c *Client) ReopenContainerLog(ctx context.Context, id string) error {
 	req := &runtimeapi.ReopenContainerLogRequest{ContainerId: id}
-	_, err := Call(ctx, c, "reopen_container_log", c.timeout, c.runtime.ReopenContainerLog, req)
+	_, err := Call(ctx, c, "reopen_container_log", DefaultTimeout, c.runtime.ReopenContainerLog, req)
 	return err
 }

@@ -42,7 +42,7 @@ func (c *Client) pullImage(
 // ImageStatus returns the image with the given name or reference, or nil and no error if the image is not present.
 func (c *Client) ImageStatus(ctx context.Context, image string) (*runtimeapi.Image, error) {
 	req := &runtimeapi.ImageStatusRequest{Image: &runtimeapi.ImageSpec{Image: image}}
-	resp, err := Call(ctx, c, "image_status", c.timeout, c.images.ImageStatus, req)
+	resp, err := Call(ctx, c, "image_status", DefaultTimeout, c.images.ImageStatus, req)
 	if err != nil {
 		return nil, ignoreNotFound(err)
 	}
@@ -54,18 +54,18 @@ func (c *Client) ImageStatus(ctx context.Context, image string) (*runtimeapi.Ima
 
 // ListImages returns all of the runtime's images, including those pulled by other clients.
 func (c *Client) ListImages(ctx context.Context) ([]*runtimeapi.Image, error) {
-	resp, err := Call(ctx, c, "list_images", c.timeout, c.images.ListImages, &runtimeapi.ListImagesRequest{})
+	resp, err := Call(ctx, c, "list_images", DefaultTimeout, c.images.ListImages, &runtimeapi.ListImagesRequest{})
 	return resp.GetImages(), err
 }
 
 // ImageFsInfo returns the usage of the filesystems that hold images and writable layers.
 func (c *Client) ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoResponse, error) {
-	return Call(ctx, c, "image_fs_info", c.timeout, c.images.ImageFsInfo, &runtimeapi.ImageFsInfoRequest{})
+	return Call(ctx, c, "image_fs_info", DefaultTimeout, c.images.ImageFsInfo, &runtimeapi.ImageFsInfoRequest{})
 }
 
 // RemoveImage removes an image and all its tags. Removing a missing image succeeds.
 func (c *Client) RemoveImage(ctx context.Context, id string) error {
 	req := &runtimeapi.RemoveImageRequest{Image: &runtimeapi.ImageSpec{Image: id}}
-	_, err := Call(ctx, c, "remove_image", c.timeout, c.images.RemoveImage, req)
+	_, err := Call(ctx, c, "remove_image", DefaultTimeout, c.images.RemoveImage, req)
 	return ignoreNotFound(err)
 }

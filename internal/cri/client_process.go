@@ -24,14 +24,14 @@ type Process struct {
 // ContainerProcess locates a container by the verbose info of its status.
 func (c *Client) ContainerProcess(ctx context.Context, id string) (Process, error) {
 	req := &runtimeapi.ContainerStatusRequest{ContainerId: id, Verbose: true}
-	resp, err := Call(ctx, c, "container_status", c.timeout, c.runtime.ContainerStatus, req)
+	resp, err := Call(ctx, c, "container_status", DefaultTimeout, c.runtime.ContainerStatus, req)
 	return process(resp.GetStatus().GetLabels(), resp.GetInfo()), err
 }
 
 // SandboxProcess locates a sandbox by the verbose info of its status.
 func (c *Client) SandboxProcess(ctx context.Context, id string) (Process, error) {
 	req := &runtimeapi.PodSandboxStatusRequest{PodSandboxId: id, Verbose: true}
-	resp, err := Call(ctx, c, "podsandbox_status", c.timeout, c.runtime.PodSandboxStatus, req)
+	resp, err := Call(ctx, c, "podsandbox_status", DefaultTimeout, c.runtime.PodSandboxStatus, req)
 	return process(resp.GetStatus().GetLabels(), resp.GetInfo()), err
 }
 

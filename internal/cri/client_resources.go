@@ -16,7 +16,7 @@ import (
 // UpdateContainerResources updates the limits of an existing container; zero fields are left unchanged. It is idempotent.
 func (c *Client) UpdateContainerResources(ctx context.Context, id string, resources *runtimeapi.LinuxContainerResources) error {
 	req := &runtimeapi.UpdateContainerResourcesRequest{ContainerId: id, Linux: resources}
-	_, err := Call(ctx, c, "update_container", c.timeout, c.runtime.UpdateContainerResources, req)
+	_, err := Call(ctx, c, "update_container", DefaultTimeout, c.runtime.UpdateContainerResources, req)
 	return err
 }
 
@@ -24,7 +24,7 @@ func (c *Client) UpdateContainerResources(ctx context.Context, id string, resour
 // idempotent. Few runtimes need this RPC, so an unimplemented one counts as success.
 func (c *Client) UpdateSandboxResources(ctx context.Context, id string, overhead, resources *runtimeapi.LinuxContainerResources) error {
 	req := &runtimeapi.UpdatePodSandboxResourcesRequest{PodSandboxId: id, Overhead: overhead, Resources: resources}
-	_, err := Call(ctx, c, "update_podsandbox", c.timeout, c.runtime.UpdatePodSandboxResources, req)
+	_, err := Call(ctx, c, "update_podsandbox", DefaultTimeout, c.runtime.UpdatePodSandboxResources, req)
 	// containerd 2.2 returns "not implemented" without a gRPC code.
 	if errdefs.IsNotImplemented(err) || errdefs.IsUnknown(err) && strings.Contains(err.Error(), "not implemented") {
 		return nil
@@ -37,14 +37,14 @@ func (c *Client) UpdateSandboxResources(ctx context.Context, id string, overhead
 func (c *Client) SetPodCIDRs(ctx context.Context, cidrs []string) error {
 	network := &runtimeapi.NetworkConfig{PodCidr: strings.Join(cidrs, ",")}
 	req := &runtimeapi.UpdateRuntimeConfigRequest{RuntimeConfig: &runtimeapi.RuntimeConfig{NetworkConfig: network}}
-	_, err := Call(ctx, c, "update_runtime_config", c.timeout, c.runtime.UpdateRuntimeConfig, req)
+	_, err := Call(ctx, c, "update_runtime_config", DefaultTimeout, c.runtime.UpdateRuntimeConfig, req)
 	return err
 }
 
 // ContainerStats returns the resource usage of a running container.
 func (c *Client) ContainerStats(ctx context.Context, id string) (*runtimeapi.ContainerStats, error) {
 	req := &runtimeapi.ContainerStatsRequest{ContainerId: id}
-	resp, err := Call(ctx, c, "container_stats", c.timeout, c.runtime.ContainerStats, req)
+	resp, err := Call(ctx, c, "container_stats", DefaultTimeout, c.runtime.ContainerStats, req)
 	if err != nil {
 		return nil, err
 	}

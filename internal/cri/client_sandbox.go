@@ -6,8 +6,10 @@ package cri
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/containerd/errdefs"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
@@ -20,7 +22,7 @@ func (c *Client) ListSandboxes(ctx context.Context, uid types.UID) ([]*runtimeap
 // SandboxStatus returns the status of one sandbox.
 func (c *Client) SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error) {
 	req := &runtimeapi.PodSandboxStatusRequest{PodSandboxId: id}
-	resp, err := Call(ctx, c, "podsandbox_status", c.timeout, c.runtime.PodSandboxStatus, req)
+	resp, err := Call(ctx, c, "podsandbox_status", DefaultTimeout, c.runtime.PodSandboxStatus, req)
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +36,7 @@ func (c *Client) SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodS
 // sandbox with the same name, namespace, UID and attempt. The timeout is doubled because the call includes network setup.
 func (c *Client) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig, handler string) (string, error) {
 	req := &runtimeapi.RunPodSandboxRequest{Config: cfg, RuntimeHandler: handler}
-	resp, err := Call(ctx, c, OperationRunSandbox, 2*c.timeout, c.runtime.RunPodSandbox, req)
+	resp, err := Call(ctx, c, OperationRunSandbox, 2*DefaultTimeout, c.runtime.RunPodSandbox, req)
 	if err != nil {
 		return "", err
 	}
@@ -47,14 +49,14 @@ func (c *Client) RunSandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfi
 // StopSandbox stops a sandbox and immediately kills its running containers. It is idempotent; a missing sandbox is not an error.
 func (c *Client) StopSandbox(ctx context.Context, id string) error {
 	req := &runtimeapi.StopPodSandboxRequest{PodSandboxId: id}
-	_, err := Call(ctx, c, OperationStopSandbox, c.timeout, c.runtime.StopPodSandbox, req)
+	_, err := Call(ctx, c, OperationStopSandbox, DefaultTimeout, c.runtime.StopPodSandbox, req)
 	return ignoreNotFound(err)
 }
 
 // RemoveSandbox removes a sandbox and all its containers. It is idempotent; a missing sandbox is not an error.
 func (c *Client) RemoveSandbox(ctx context.Context, id string) error {
 	req := &runtimeapi.RemovePodSandboxRequest{PodSandboxId: id}
-	_, err := Call(ctx, c, "remove_podsandbox", c.timeout, c.runtime.RemovePodSandbox, req)
+	_, err := Call(ctx, c, "remove_podsandbox", DefaultTimeout, c.runtime.RemovePodSandbox, req)
 	return ignoreNotFound(err)
 }
 
@@ -67,22 +69,11 @@ func (c *Client) Selector(uid types.UID) map[string]string {
 	return labels
 }
 
-// Owned reapplies the label selector in case the runtime ignored it, so that other owners' objects are never touched.
+// Owned reapplies the label selector in case the runtime ignored it, so that other owners' objects are never touched. It modifies items.
 func Owned[T interface{ GetLabels() map[string]string }](items []T, selector map[string]string) []T {
-	out := make([]T, 0, len(items))
-	for _, item := range items {
-		if hasLabels(item.GetLabels(), selector) {
-			out = append(out, item)
-		}
-	}
-	return out
+	return slices.DeleteFunc(items, func(item T) bool { return !hasLabels(item.GetLabels(), selector) })
 }
 
-func hasLabels(labels, selector map[string]string) bool {
-	for k, v := range selector {
-		if got, ok := labels[k]; !ok || got != v {
-			return false
-		}
-	}
-	return true
+func hasLabels(set, selector labels.Set) bool {
+	return labels.ValidatedSetSelector(selector).Matches(set)
 }

@@ -26,7 +26,7 @@ func (c *Client) ExecSync(
 	timeout = max(timeout, 0)
 	deadline := noDeadline
 	if timeout > 0 {
-		deadline = timeout + c.timeout
+		deadline = timeout + DefaultTimeout
 	}
 	req := &runtimeapi.ExecSyncRequest{ContainerId: id, Cmd: cmd, Timeout: wholeSeconds(timeout)}
 	resp, err := Call(ctx, c, "exec_sync", deadline, c.runtime.ExecSync, req)
@@ -52,18 +52,18 @@ func isExecTimeout(err error, timeout int64) bool {
 // Exec prepares a streaming exec and returns its URL on the runtime's streaming server. The URL is single-use and expires
 // after a minute.
 func (c *Client) Exec(ctx context.Context, req *runtimeapi.ExecRequest) (string, error) {
-	resp, err := Call(ctx, c, "exec", c.timeout, c.runtime.Exec, req)
+	resp, err := Call(ctx, c, "exec", DefaultTimeout, c.runtime.Exec, req)
 	return resp.GetUrl(), err
 }
 
 // Attach prepares a streaming attach and returns its URL, as Exec does.
 func (c *Client) Attach(ctx context.Context, req *runtimeapi.AttachRequest) (string, error) {
-	resp, err := Call(ctx, c, "attach", c.timeout, c.runtime.Attach, req)
+	resp, err := Call(ctx, c, "attach", DefaultTimeout, c.runtime.Attach, req)
 	return resp.GetUrl(), err
 }
 
 // PortForward prepares a port-forward into a sandbox and returns its URL, as Exec does.
 func (c *Client) PortForward(ctx context.Context, req *runtimeapi.PortForwardRequest) (string, error) {
-	resp, err := Call(ctx, c, "port_forward", c.timeout, c.runtime.PortForward, req)
+	resp, err := Call(ctx, c, "port_forward", DefaultTimeout, c.runtime.PortForward, req)
 	return resp.GetUrl(), err
 }

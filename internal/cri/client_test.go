@@ -60,7 +60,7 @@ func fails(err error) func(context.Context, any) error {
 }
 
 func TestDeadlines(t *testing.T) {
-	const timeout = time.Minute
+	const timeout = cri.DefaultTimeout
 	for _, tt := range []struct {
 		call string
 		do   func(ctx context.Context, c *cri.Client)
@@ -81,7 +81,7 @@ func TestDeadlines(t *testing.T) {
 		t.Run(tt.call, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				conn := &scripted{}
-				tt.do(t.Context(), cri.NewClient(conn, cri.ClientOptions{Timeout: timeout}))
+				tt.do(t.Context(), cri.NewClient(conn, cri.ClientOptions{}))
 				if !strings.HasSuffix(conn.method, "/"+tt.call) || conn.deadline != tt.want {
 					t.Errorf("%s had %s, want %s to have %s", conn.method, conn.deadline, tt.call, tt.want)
 				}

@@ -18,7 +18,7 @@ import (
 // SelectSandboxes returns the sandboxes that match labels, in any state and regardless of owner.
 func (c *Client) SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error) {
 	req := &runtimeapi.ListPodSandboxRequest{Filter: &runtimeapi.PodSandboxFilter{LabelSelector: labels}}
-	resp, err := Call(ctx, c, OperationListSandboxes, c.timeout, c.runtime.ListPodSandbox, req)
+	resp, err := Call(ctx, c, OperationListSandboxes, DefaultTimeout, c.runtime.ListPodSandbox, req)
 	if err != nil {
 		return nil, err
 	}
@@ -28,7 +28,7 @@ func (c *Client) SelectSandboxes(ctx context.Context, labels map[string]string) 
 // SelectContainers returns the containers that match labels, in any state and regardless of owner.
 func (c *Client) SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error) {
 	req := &runtimeapi.ListContainersRequest{Filter: &runtimeapi.ContainerFilter{LabelSelector: labels}}
-	resp, err := Call(ctx, c, "list_containers", c.timeout, c.runtime.ListContainers, req)
+	resp, err := Call(ctx, c, "list_containers", DefaultTimeout, c.runtime.ListContainers, req)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (c *Client) ListStats(ctx context.Context) ([]*runtimeapi.ContainerStats, e
 // SelectStats returns the resource usage of the containers that match labels, regardless of owner.
 func (c *Client) SelectStats(ctx context.Context, labels map[string]string) ([]*runtimeapi.ContainerStats, error) {
 	req := &runtimeapi.ListContainerStatsRequest{Filter: &runtimeapi.ContainerStatsFilter{LabelSelector: labels}}
-	resp, err := Call(ctx, c, "list_container_stats", c.timeout, c.runtime.ListContainerStats, req)
+	resp, err := Call(ctx, c, "list_container_stats", DefaultTimeout, c.runtime.ListContainerStats, req)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (c *Client) SelectStats(ctx context.Context, labels map[string]string) ([]*
 func (c *Client) ListSandboxStats(ctx context.Context) ([]*runtimeapi.PodSandboxStats, error) {
 	labels := c.Selector("")
 	req := &runtimeapi.ListPodSandboxStatsRequest{Filter: &runtimeapi.PodSandboxStatsFilter{LabelSelector: labels}}
-	resp, err := Call(ctx, c, "list_podsandbox_stats", c.timeout, c.runtime.ListPodSandboxStats, req)
+	resp, err := Call(ctx, c, "list_podsandbox_stats", DefaultTimeout, c.runtime.ListPodSandboxStats, req)
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/component-helpers/node/util/sysctl"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
@@ -84,10 +85,8 @@ func validatePodMetadata(pod *v1.Pod) error {
 
 // podLabels returns a copy of base with the kubelet's pod labels and the identity labels, which take precedence.
 func podLabels(pod *v1.Pod, identity Identity, base map[string]string) map[string]string {
-	labels := maps.Clone(base)
-	if labels == nil {
-		labels = map[string]string{}
-	}
+	labels := map[string]string{}
+	maps.Copy(labels, base)
 	labels[LabelPodName] = pod.Name
 	labels[LabelPodNamespace] = pod.Namespace
 	labels[LabelPodUID] = string(pod.UID)
@@ -128,8 +127,9 @@ func portMappings(pod *v1.Pod) []*runtimeapi.PortMapping {
 		for _, p := range ports {
 			if key := portKey(p); !seen[key] {
 				seen[key] = true
+				protocol := runtimeapi.Protocol(runtimeapi.Protocol_value[string(p.Protocol)]) // the zero value is TCP
 				out = append(out, &runtimeapi.PortMapping{
-					Protocol: protocolOf(p.Protocol), ContainerPort: p.ContainerPort, HostPort: p.HostPort, HostIp: p.HostIP,
+					Protocol: protocol, ContainerPort: p.ContainerPort, HostPort: p.HostPort, HostIp: p.HostIP,
 				})
 			}
 		}
@@ -160,17 +160,6 @@ func portKey(p v1.ContainerPort) string {
 	return fmt.Sprintf("%s-%s-%s:%d:%d", family, p.Protocol, p.HostIP, p.ContainerPort, p.HostPort)
 }
 
-func protocolOf(p v1.Protocol) runtimeapi.Protocol {
-	switch p {
-	case v1.ProtocolUDP:
-		return runtimeapi.Protocol_UDP
-	case v1.ProtocolSCTP:
-		return runtimeapi.Protocol_SCTP
-	default:
-		return runtimeapi.Protocol_TCP
-	}
-}
-
 // sysctls returns the pod's sysctls with names in the dot-separated form that runtimes expect.
 func sysctls(pod *v1.Pod) map[string]string {
 	if pod.Spec.SecurityContext == nil || len(pod.Spec.SecurityContext.Sysctls) == 0 {
@@ -178,16 +167,7 @@ func sysctls(pod *v1.Pod) map[string]string {
 	}
 	out := map[string]string{}
 	for _, s := range pod.Spec.SecurityContext.Sysctls {
-		out[dottedSysctl(s.Name)] = s.Value
+		out[sysctl.NormalizeName(s.Name)] = s.Value
 	}
 	return out
-}
-
-// dottedSysctl converts "net/ipv4/conf/eth0.1/x" to "net.ipv4.conf.eth0/1.x". As in sysctl.d(5), whichever of "." and "/" comes
-// first is the separator, and the other character stands for it within a segment.
-func dottedSysctl(name string) string {
-	if i := strings.IndexAny(name, "./"); i < 0 || name[i] == '.' {
-		return name
-	}
-	return strings.NewReplacer(".", "/", "/", ".").Replace(name)
 }

@@ -199,7 +199,8 @@ func TestDottedSysctl(t *testing.T) {
 		"":                               "",
 		"net.ipv4.neigh.enp3s0/200.base": "net.ipv4.neigh.enp3s0/200.base",
 	} {
-		if got := dottedSysctl(name); got != want {
+		pod := &v1.Pod{Spec: v1.PodSpec{SecurityContext: &v1.PodSecurityContext{Sysctls: []v1.Sysctl{{Name: name, Value: "1"}}}}}
+		if got := sysctls(pod); len(got) != 1 || got[want] != "1" {
 			t.Errorf("%q became %q, want %q", name, got, want)
 		}
 	}

@@ -4,6 +4,7 @@
 package cri
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -37,14 +38,10 @@ func RestorePod(st *PodStatus) (*v1.Pod, error) {
 
 		grace, err := seconds(cs, AnnotationPodTerminationGrace)
 		errs = append(errs, err)
-		if pod.Spec.TerminationGracePeriodSeconds == nil {
-			pod.Spec.TerminationGracePeriodSeconds = grace
-		}
+		pod.Spec.TerminationGracePeriodSeconds = cmp.Or(pod.Spec.TerminationGracePeriodSeconds, grace)
 		grace, err = seconds(cs, AnnotationPodDeletionGrace)
 		errs = append(errs, err)
-		if pod.DeletionGracePeriodSeconds == nil {
-			pod.DeletionGracePeriodSeconds = grace
-		}
+		pod.DeletionGracePeriodSeconds = cmp.Or(pod.DeletionGracePeriodSeconds, grace)
 	}
 	return pod, errors.Join(errs...)
 }

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
@@ -181,9 +182,9 @@ func recursiveReadOnly(s *runtimeapi.ContainerStatus) []string {
 	return out
 }
 
-func linuxUser(u *runtimeapi.LinuxContainerUser) *LinuxUser {
+func linuxUser(u *runtimeapi.LinuxContainerUser) *v1.LinuxContainerUser {
 	if u == nil {
 		return nil
 	}
-	return &LinuxUser{UID: u.GetUid(), GID: u.GetGid(), SupplementalGroups: slices.Clone(u.GetSupplementalGroups())}
+	return &v1.LinuxContainerUser{UID: u.GetUid(), GID: u.GetGid(), SupplementalGroups: slices.Clone(u.GetSupplementalGroups())}
 }

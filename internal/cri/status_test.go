@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
@@ -89,7 +90,7 @@ func TestContainerFacts(t *testing.T) {
 		CreatedAt: at(1), StartedAt: at(2), FinishedAt: at(3), ExitCode: 137, Reason: "OOMKilled", Message: "m",
 		Image: "busybox:1", ImageID: "docker.io/library/busybox@sha256:1", ImageRef: "sha256:2", LogPath: "/var/log/pods/x/main/7.log",
 		TerminationMessageHostPath: "/h/log", Annotations: s.Annotations,
-		User:      &LinuxUser{UID: 1, GID: 2, SupplementalGroups: []int64{3}},
+		User:      &v1.LinuxContainerUser{UID: 1, GID: 2, SupplementalGroups: []int64{3}},
 		Resources: &LinuxResources{CPUShares: 4, CPUPeriod: 5, CPUQuota: 6, MemoryLimitBytes: 7},
 	}
 	got := ContainerFacts(s)

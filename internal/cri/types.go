@@ -6,6 +6,7 @@ package cri
 import (
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -101,7 +102,7 @@ type ContainerStatus struct {
 	// the runtime does not.
 	Interrupted bool
 	// User is the effective user, or nil if the runtime does not report it.
-	User *LinuxUser
+	User *v1.LinuxContainerUser
 	// Resources are the resources in effect, or nil if the runtime does not report them.
 	Resources *LinuxResources
 	// StopSignal is the API name of the container's stop signal, or empty if the runtime does not report it.
@@ -127,13 +128,6 @@ func (c *ContainerStatus) StoppedByShutdown() bool {
 // MayRun reports whether the container may be running, that is, its state is running or unknown.
 func (c *ContainerStatus) MayRun() bool {
 	return c.State == ContainerRunning || c.State == ContainerUnknown
-}
-
-// LinuxUser is the user that a container's first process was started as.
-type LinuxUser struct {
-	UID                int64
-	GID                int64
-	SupplementalGroups []int64
 }
 
 // Newest returns the newest instance of the named container, or nil. The result must not be modified.

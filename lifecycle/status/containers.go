@@ -297,13 +297,11 @@ func volumeMounts(c *v1.Container, newest *cri.ContainerStatus) []v1.VolumeMount
 }
 
 // user converts the container's user. It returns nil for out-of-range IDs, for which the API server would reject the whole status.
-func user(u *cri.LinuxUser) *v1.ContainerUser {
+func user(u *v1.LinuxContainerUser) *v1.ContainerUser {
 	if u == nil || slices.ContainsFunc(append([]int64{u.UID, u.GID}, u.SupplementalGroups...), func(id int64) bool { return id < 0 || id > math.MaxInt32 }) {
 		return nil
 	}
-	return &v1.ContainerUser{Linux: &v1.LinuxContainerUser{
-		UID: u.UID, GID: u.GID, SupplementalGroups: slices.Clone(u.SupplementalGroups),
-	}}
+	return &v1.ContainerUser{Linux: u.DeepCopy()}
 }
 
 func containerID(r *cri.ContainerStatus) string {
