@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 
@@ -44,16 +43,6 @@ func (h *Host) EnsureTerminationLog(_ context.Context, uid types.UID, container 
 	return h.dirs.EnsureTerminationLog(uid, container, restartCount)
 }
 
-// EnsureHostsFile writes the pod's /etc/hosts file and returns its path.
-func (h *Host) EnsureHostsFile(_ context.Context, uid types.UID, content []byte) (string, error) {
-	return h.dirs.EnsureHostsFile(uid, content)
-}
-
-// EnsureIDRange returns the pod's user namespace ID range, and allocates one if the pod has none.
-func (h *Host) EnsureIDRange(_ context.Context, uid types.UID) (host.IDRange, error) {
-	return h.userns.EnsureIDRange(uid)
-}
-
 // EnsureVolume sets up a volume and returns its path.
 func (h *Host) EnsureVolume(ctx context.Context, uid types.UID, volume host.Volume) (host.ReadyVolume, error) {
 	if h.opts.SharedRoot != nil {
@@ -68,67 +57,9 @@ func (h *Host) EnsureNFSMount(ctx context.Context, uid types.UID, name string, m
 	return h.volumes.EnsureNFSMount(ctx, uid, name, mount)
 }
 
-// EnsureSubPath bind-mounts a subPath of a volume and returns the mount point.
-func (h *Host) EnsureSubPath(ctx context.Context, uid types.UID, part host.SubPath) (string, error) {
-	return h.volumes.EnsureSubPath(ctx, uid, part)
-}
-
 // PinPath bind-mounts a host path at a location that the pod cannot redirect, and returns that location.
 func (h *Host) PinPath(ctx context.Context, uid types.UID, p host.PinnedPath) (string, error) {
 	return h.volumes.PinPath(ctx, uid, p)
-}
-
-// WriteFiles replaces the content of a volume with the files of set, and returns the volume's path.
-func (h *Host) WriteFiles(_ context.Context, uid types.UID, set host.FileSet) (string, error) {
-	return h.volumes.WriteFiles(uid, set)
-}
-
-// ReadVolumeFile reads a regular file from a volume.
-func (h *Host) ReadVolumeFile(_ context.Context, uid types.UID, file host.VolumeFile) ([]byte, error) {
-	return h.volumes.ReadVolumeFile(uid, file)
-}
-
-// ListImageRecords returns all image records, sorted by key.
-func (h *Host) ListImageRecords(ctx context.Context) ([]host.ImageRecord, error) {
-	return h.images.List(ctx)
-}
-
-// PutImageRecord writes an image record, or removes it if its content is empty.
-func (h *Host) PutImageRecord(_ context.Context, record host.ImageRecord) error {
-	return h.images.Put(record)
-}
-
-// PodUsage measures the disk usage of a pod.
-func (h *Host) PodUsage(ctx context.Context, pod host.Pod, layers bool) (*host.PodUsage, error) {
-	return h.usage.PodUsage(ctx, pod, layers)
-}
-
-// ReadLog writes the requested part of a container log. A stream whose writer is nil is omitted.
-func (h *Host) ReadLog(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error {
-	return h.logs.ReadLog(ctx, req, stdout, stderr)
-}
-
-// ReadTail returns the last limit bytes of a termination message or log file.
-func (h *Host) ReadTail(_ context.Context, path string, limit int64) ([]byte, error) {
-	return h.logs.ReadTail(path, limit)
-}
-
-// RestartCount returns one more than the highest restart number among the log files of a container, or 0.
-func (h *Host) RestartCount(_ context.Context, pod host.Pod, container string) (int32, error) {
-	return h.logs.RestartCount(pod, container)
-}
-
-// RemoveLogs removes the log files of one container instance.
-func (h *Host) RemoveLogs(_ context.Context, path string) error { return h.logs.RemoveLogs(path) }
-
-// RunHook starts a lifecycle hook, joins it if it is in flight, or returns its recorded result.
-func (h *Host) RunHook(ctx context.Context, req host.HookRequest) (*host.HookResult, error) {
-	return h.hooks.Run(ctx, req)
-}
-
-// WatchPods implements host.PodWatcher.
-func (h *Host) WatchPods(ctx context.Context, req host.WatchRequest, changed func(host.PodsChanged) error) error {
-	return h.watcher.WatchPods(ctx, req, changed)
 }
 
 // ObserveStreaming wraps a CRI connection and records the streaming URLs that the runtime returns on it.
@@ -206,7 +137,7 @@ func (h *Host) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) er
 }
 
 // requireStopped fails if a sandbox or container of the pod is running, regardless of which node owns it.
-func requireStopped(ctx context.Context, runtime Lister, uid types.UID) error {
+func requireStopped(ctx context.Context, runtime host.Runtime, uid types.UID) error {
 	labels := map[string]string{cri.LabelPodUID: string(uid)}
 	sandboxes, err := runtime.SelectSandboxes(ctx, labels)
 	if err != nil {

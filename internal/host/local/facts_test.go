@@ -81,14 +81,14 @@ func TestFacts(t *testing.T) {
 	h, rt := newTestHost(t, func(o *Options) {
 		o.SystemRoot = testSystem(t)
 		o.Clock = clocktesting.NewFakeClock(now)
-		o.Interfaces = func(func(string) bool) ([]Interface, error) {
-			return []Interface{
-				{Name: "lo", Addresses: []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("::1")}},
-				{Name: "wlan0", Addresses: []netip.Addr{netip.MustParseAddr("192.168.1.7"), netip.MustParseAddr("fd00::7")}},
-				{Name: "eth0", Addresses: []netip.Addr{netip.MustParseAddr("fe80::5%eth0"), netip.MustParseAddr("2001:db8::5"), netip.MustParseAddr("10.0.0.5")}},
-			}, nil
-		}
 	})
+	h.machine.Interfaces = func(func(string) bool) ([]machine.Interface, error) {
+		return []machine.Interface{
+			{Name: "lo", Addresses: []netip.Addr{netip.MustParseAddr("127.0.0.1"), netip.MustParseAddr("::1")}},
+			{Name: "wlan0", Addresses: []netip.Addr{netip.MustParseAddr("192.168.1.7"), netip.MustParseAddr("fd00::7")}},
+			{Name: "eth0", Addresses: []netip.Addr{netip.MustParseAddr("fe80::5%eth0"), netip.MustParseAddr("2001:db8::5"), netip.MustParseAddr("10.0.0.5")}},
+		}, nil
+	}
 	rt.driver, rt.imagePath = runtimeapi.CgroupDriver_SYSTEMD, t.TempDir()
 	got, err := h.Facts(t.Context())
 	if err != nil {
@@ -140,10 +140,8 @@ func TestFacts(t *testing.T) {
 }
 
 func TestFactsWithoutRuntimeOrFiles(t *testing.T) {
-	h, rt := newTestHost(t, func(o *Options) {
-		o.SystemRoot = t.TempDir()
-		o.Interfaces = func(func(string) bool) ([]Interface, error) { return nil, errors.New("no netlink") }
-	})
+	h, rt := newTestHost(t, func(o *Options) { o.SystemRoot = t.TempDir() })
+	h.machine.Interfaces = func(func(string) bool) ([]machine.Interface, error) { return nil, errors.New("no netlink") }
 	rt.err = errdefs.ErrUnavailable
 	got, err := h.Facts(t.Context())
 	if err != nil {

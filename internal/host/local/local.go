@@ -9,16 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net/netip"
-	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
 	"github.com/containerd/errdefs"
 	"golang.org/x/sys/unix"
 	"k8s.io/apimachinery/pkg/types"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
 	publiclocal "github.com/tombolo-dev/tombolo/host/local"
@@ -43,38 +39,6 @@ import (
 // PodsDir is the directory that holds the pod directories, relative to the root directory.
 const PodsDir = poddir.PodsDir
 
-// Runtime is the part of the CRI that a Host uses. cri.Client implements it. Errors carry errdefs classes.
-type Runtime interface {
-	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
-	// ExecSync kills the process when ctx is done. A zero timeout means no timeout.
-	ExecSync(ctx context.Context, id string, command []string, timeout time.Duration) (*runtimeapi.ExecSyncResponse, error)
-	RuntimeConfig(ctx context.Context) (*runtimeapi.RuntimeConfigResponse, error)
-	ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoResponse, error)
-	// ReopenContainerLog starts a new log file after the current one was renamed.
-	ReopenContainerLog(ctx context.Context, id string) error
-	ListImages(ctx context.Context) ([]*runtimeapi.Image, error)
-	RemoveImage(ctx context.Context, id string) error
-	Lister
-}
-
-// Lister lists and watches the objects in the container runtime.
-type Lister interface {
-	// SelectSandboxes and SelectContainers list the objects that match labels, in any state.
-	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
-	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
-	// SelectStats returns the stats of the containers that match labels.
-	SelectStats(ctx context.Context, labels map[string]string) ([]*runtimeapi.ContainerStats, error)
-	// ContainerEvents calls event for each CRI event until ctx is done or the stream breaks. The callback must not block.
-	ContainerEvents(ctx context.Context, event func(*runtimeapi.ContainerEventResponse)) error
-}
-
-// Commands runs commands in containers so that they survive the exit of this process. The connection holder implements it.
-type Commands interface {
-	// ExecSync is Runtime.ExecSync without a timeout. If this process exits before the command does, the response is written
-	// to the response file, and is complete once no process has that file open.
-	ExecSync(ctx context.Context, id string, command []string, response *os.File) (*runtimeapi.ExecSyncResponse, error)
-}
-
 // Options configures a Host.
 type Options struct {
 	// RootDir holds the state of the Host. New creates it if necessary and locks it.
@@ -86,17 +50,15 @@ type Options struct {
 	SharedRoot *rootmount.Mount
 	// Disk configures StartDiskMaintenance.
 	Disk    publiclocal.Disk
-	Runtime Runtime
+	Runtime host.Runtime
 	// DiscardDownloads, if set, removes the data of failed pulls when image garbage collection needs the space.
 	DiscardDownloads func(context.Context) error
 	// Commands runs exec hooks. If nil, Runtime runs them, and they are killed when this process exits.
-	Commands Commands
+	Commands hooks.Commands
 	// Version is reported as host.Facts.Version.
 	Version string
 	// SystemRoot is the directory that contains /proc, /sys and /etc. Default: "/".
 	SystemRoot string
-	// Interfaces lists the network interfaces whose names pass the filter. Default: those of the process's network namespace.
-	Interfaces func(counts func(name string) bool) ([]Interface, error)
 	// Cgroups returns the manager for a cgroup driver. Default: podcgroup.New.
 	Cgroups func(driver string) CgroupManager
 	Clock   clock.WithTicker
@@ -104,27 +66,24 @@ type Options struct {
 	Logger *slog.Logger
 }
 
-// Interface is a network interface that is up.
-type Interface struct {
-	Name      string
-	Addresses []netip.Addr
-}
-
 // Host is the machine that the process runs on.
 type Host struct {
-	opts Options
+	host.PodFiles
+	host.UserNamespaces
+	host.ImageRecords
+	host.Volumes
+	host.UsageReader
+	host.LogReader
+	host.HookRunner
+	host.PodWatcher
 
+	opts      Options
 	dirs      *poddir.Manager
 	machine   *machine.Reader
 	oomKills  *oomlog.Reader
 	cgroups   *podCgroups
 	volumes   *volumes.Manager
 	hooks     *hooks.Runner
-	logs      *containerlogs.Store
-	usage     *usage.Meter
-	watcher   *watch.Watcher
-	userns    *userns.Allocator
-	images    *imagerecords.Store
 	streaming *streaming.Dialer
 
 	maintenance     sync.WaitGroup // the goroutines of StartDiskMaintenance
@@ -154,22 +113,27 @@ func New(o Options) (*Host, error) {
 		}
 	}
 	info, cgroups := newMachine(o)
+	volumeManager := &volumes.Manager{Dirs: dirs, Files: fileset.New(o.Clock), SystemRoot: o.SystemRoot, Logger: o.Logger}
+	hookRunner := hooks.New(hooks.Options{
+		Root: dirs.Root, Runtime: o.Runtime, Commands: o.Commands, SystemRoot: o.SystemRoot, Clock: o.Clock, Logger: o.Logger,
+	})
 	return &Host{
-		opts:     o,
-		dirs:     dirs,
-		machine:  info,
-		oomKills: &oomlog.Reader{Path: filepath.Join(o.SystemRoot, "dev/kmsg"), Logger: o.Logger},
-		cgroups:  cgroups,
-		volumes:  &volumes.Manager{Dirs: dirs, Files: fileset.New(o.Clock), SystemRoot: o.SystemRoot, Logger: o.Logger},
-		hooks: hooks.New(hooks.Options{
-			Root: dirs.Root, Runtime: o.Runtime, Commands: o.Commands, SystemRoot: o.SystemRoot, Clock: o.Clock, Logger: o.Logger,
-		}),
-		logs:      &containerlogs.Store{Dirs: dirs, Runtime: o.Runtime, Clock: o.Clock},
-		usage:     &usage.Meter{Dirs: dirs, Runtime: o.Runtime, Timeout: usage.DefaultTimeout},
-		watcher:   &watch.Watcher{Runtime: o.Runtime, Clock: o.Clock, Logger: o.Logger},
-		userns:    &userns.Allocator{Dirs: dirs, ReadSystemFile: info.ReadFile},
-		images:    &imagerecords.Store{Root: dirs.Root, Logger: o.Logger},
-		streaming: &streaming.Dialer{IsLocal: info.HasAddress, Logger: o.Logger},
+		PodFiles:       dirs,
+		UserNamespaces: &userns.Allocator{Dirs: dirs, ReadSystemFile: info.ReadFile},
+		ImageRecords:   &imagerecords.Store{Root: dirs.Root, Logger: o.Logger},
+		Volumes:        volumeManager,
+		UsageReader:    &usage.Meter{Dirs: dirs, Runtime: o.Runtime, Timeout: usage.DefaultTimeout},
+		LogReader:      &containerlogs.Store{Dirs: dirs, Runtime: o.Runtime, Clock: o.Clock},
+		HookRunner:     hookRunner,
+		PodWatcher:     &watch.Watcher{Runtime: o.Runtime, Clock: o.Clock, Logger: o.Logger},
+		opts:           o,
+		dirs:           dirs,
+		machine:        info,
+		oomKills:       &oomlog.Reader{Path: filepath.Join(o.SystemRoot, "dev/kmsg"), Logger: o.Logger},
+		cgroups:        cgroups,
+		volumes:        volumeManager,
+		hooks:          hookRunner,
+		streaming:      &streaming.Dialer{IsLocal: info.HasAddress, Logger: o.Logger},
 	}, nil
 }
 
@@ -188,15 +152,6 @@ func newMachine(o Options) (*machine.Reader, *podCgroups) {
 	info := &machine.Reader{
 		Runtime: o.Runtime, SystemRoot: o.SystemRoot, RootDir: o.RootDir, PodLogsDir: o.PodLogsDir, Version: o.Version,
 		Interfaces: machine.SystemInterfaces, Clock: o.Clock, Logger: o.Logger,
-	}
-	if o.Interfaces != nil {
-		info.Interfaces = func(include func(string) bool) (out []machine.Interface, err error) {
-			interfaces, err := o.Interfaces(include)
-			for _, each := range interfaces {
-				out = append(out, machine.Interface(each))
-			}
-			return out, err
-		}
 	}
 	cgroups := &podCgroups{open: o.Cgroups, detectDriver: info.CgroupDriver, removed: map[types.UID]int{}}
 	info.OnCgroupDriver = func(driver string) { cgroups.setDriver(driver) }

@@ -158,12 +158,12 @@ func TestPodUsageIsALowerBoundWithTooManyFiles(t *testing.T) {
 	}
 	dir := ensureVolume(t, h, host.Volume{Name: "d", EmptyDir: true})
 	put(t, filepath.Join(dir, "file"), string(make([]byte, 64<<10)))
-	h.usage.Timeout = 0
+	h.UsageReader.(*usage.Meter).Timeout = 0
 	got := usageOf(t, h, false)
 	if got.Volumes["d"] > 64<<10 {
 		t.Errorf("counted %v although the deadline had passed", got)
 	}
-	h.usage.Timeout = usage.DefaultTimeout
+	h.UsageReader.(*usage.Meter).Timeout = usage.DefaultTimeout
 	if got := usageOf(t, h, false); got.Volumes["d"] < 64<<10 {
 		t.Errorf("counted %v, want the file", got)
 	}
@@ -181,7 +181,7 @@ func TestVolumeWithTooManyFilesDoesNotHideOthers(t *testing.T) {
 	put(t, filepath.Join(ensureVolume(t, h, host.Volume{Name: "b", EmptyDir: true}), "file"), string(make([]byte, 64<<10)))
 	begin := time.Now()
 	usageOf(t, h, false)
-	h.usage.Timeout = time.Since(begin) / 5
+	h.UsageReader.(*usage.Meter).Timeout = time.Since(begin) / 5
 	for range 100 {
 		if usageOf(t, h, false).Volumes["b"] >= 64<<10 {
 			return

@@ -11,6 +11,8 @@ import (
 	"syscall"
 
 	"github.com/containerd/errdefs"
+
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // The kernel's NAME_MAX and PATH_MAX.
@@ -51,8 +53,8 @@ func Check(name string) error {
 }
 
 // index validates the files and keys them by clean path. It rejects duplicates and a path that is both a file and a directory.
-func index(files []File) (map[string]File, error) {
-	out := make(map[string]File, len(files))
+func index(files []host.File) (map[string]host.File, error) {
+	out := make(map[string]host.File, len(files))
 	for _, f := range files {
 		if err := Check(f.Path); err != nil {
 			return nil, err

@@ -19,7 +19,9 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
@@ -41,17 +43,6 @@ const (
 // Keep is the UID or GID that leaves ownership with the writing process.
 const Keep = -1
 
-// File is one file to write.
-type File struct {
-	// Path is relative, slash-separated.
-	Path string
-	Data []byte
-	// Mode has permission bits only.
-	Mode fs.FileMode
-	// UID is the file's owner, or Keep.
-	UID int
-}
-
 // linger is how long a replaced version is kept for readers that have resolved ..data but not yet opened their file. The kubelet
 // does not wait.
 const linger = 10 * time.Millisecond
@@ -71,7 +62,7 @@ func New(clk clock.Clock) *Writer {
 // Write replaces the content of dir with files. Unless gid is Keep, that group owns and can read everything. Entries that a Writer
 // did not create are kept and shadow files of the same name. A path that Check rejects is InvalidArgument and changes nothing.
 // After any other error or a crash, the caller should retry.
-func (w *Writer) Write(dir *os.Root, files []File, gid int) error {
+func (w *Writer) Write(dir *os.Root, files []host.File, gid int) error {
 	wanted, err := index(files)
 	if err != nil {
 		return err
@@ -129,7 +120,7 @@ func Has(root *os.Root, dir string) (bool, error) {
 type set struct {
 	*Writer
 	dir   *os.Root
-	files map[string]File // by clean path
+	files map[string]host.File // by clean path
 	gid   int
 }
 
@@ -191,7 +182,7 @@ type anyNames struct{ root *os.Root }
 func (a anyNames) Open(name string) (fs.File, error) { return a.root.Open(name) }
 
 // compare returns errDiffers unless the file has the desired content, mode and ownership.
-func (s *set) compare(name string, want File) error {
+func (s *set) compare(name string, want host.File) error {
 	info, err := s.dir.Lstat(name)
 	if err != nil {
 		return err
@@ -209,16 +200,16 @@ func (s *set) compare(name string, want File) error {
 	return nil
 }
 
-func (s *set) owned(info fs.FileInfo, want File) bool {
+func (s *set) owned(info fs.FileInfo, want host.File) bool {
 	uid, gid := owner(info)
-	return (want.UID == Keep || want.UID == uid) && (s.gid == Keep || s.gid == gid)
+	return (want.User == nil || *want.User == int64(uid)) && (s.gid == Keep || s.gid == gid)
 }
 
-func (s *set) modeOf(f File) fs.FileMode {
+func (s *set) modeOf(f host.File) fs.FileMode {
 	if s.gid == Keep {
-		return f.Mode.Perm()
+		return fs.FileMode(f.Mode).Perm()
 	}
-	return f.Mode.Perm() | groupRead
+	return fs.FileMode(f.Mode).Perm() | groupRead
 }
 
 // replace writes a new version directory and switches ..data to it.
@@ -317,8 +308,8 @@ func (s *set) writeFile(version, name string) error {
 		return err
 	}
 	_, err = file.Write(f.Data)
-	if err == nil && (f.UID != Keep || s.gid != Keep) {
-		err = file.Chown(f.UID, s.gid)
+	if err == nil && (f.User != nil || s.gid != Keep) {
+		err = file.Chown(int(ptr.Deref(f.User, Keep)), s.gid)
 	}
 	if err == nil {
 		err = file.Chmod(s.modeOf(f))

@@ -20,6 +20,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
+	"k8s.io/utils/ptr"
+
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // testDir returns an open directory and its path.
@@ -35,10 +38,10 @@ func testDir(t *testing.T) (*os.Root, string) {
 }
 
 // filesOf builds files with mode 0644 from paths and contents.
-func filesOf(contents map[string]string) []File {
-	var out []File
+func filesOf(contents map[string]string) []host.File {
+	var out []host.File
 	for name, text := range contents {
-		out = append(out, File{Path: name, Data: []byte(text), Mode: 0o644, UID: Keep})
+		out = append(out, host.File{Path: name, Data: []byte(text), Mode: 0o644})
 	}
 	return out
 }
@@ -119,7 +122,7 @@ func TestWriteCreatesTheKubeletLayout(t *testing.T) {
 func TestWriteKeepsAnUnchangedVersion(t *testing.T) {
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
-	version := func(files []File) string {
+	version := func(files []host.File) string {
 		t.Helper()
 		if err := w.Write(dir, files, Keep); err != nil {
 			t.Fatal(err)
@@ -134,11 +137,11 @@ func TestWriteKeepsAnUnchangedVersion(t *testing.T) {
 	if again := version(filesOf(map[string]string{"b/c": "2", "a": "1"})); again != first {
 		t.Error("the same files were written again")
 	}
-	for name, files := range map[string][]File{
+	for name, files := range map[string][]host.File{
 		"content":  filesOf(map[string]string{"a": "2", "b/c": "2"}),
 		"one more": filesOf(map[string]string{"a": "1", "b/c": "2", "d": ""}),
 		"one less": filesOf(map[string]string{"a": "1"}),
-		"mode":     {{Path: "a", Data: []byte("1"), Mode: 0o600, UID: Keep}},
+		"mode":     {{Path: "a", Data: []byte("1"), Mode: 0o600}},
 	} {
 		before := version(filesOf(map[string]string{"a": "1", "b/c": "2"}))
 		if after := version(files); after == before {
@@ -352,7 +355,7 @@ func TestWriteAppliesOwnersAndModes(t *testing.T) {
 	}
 	dir, path := testDir(t)
 	w := New(clock.RealClock{})
-	files := []File{{Path: "a", Mode: 0o400, UID: 12}, {Path: "d/b", Mode: 0o755, UID: Keep}}
+	files := []host.File{{Path: "a", Mode: 0o400, User: ptr.To[int64](12)}, {Path: "d/b", Mode: 0o755}}
 	for range 2 {
 		if err := w.Write(dir, files, 34); err != nil {
 			t.Fatal(err)
@@ -402,9 +405,9 @@ func TestWriteRejectsMaliciousPathsWithoutChanges(t *testing.T) {
 		{"a\x00b"}, {strings.Repeat("x", 256)}, {strings.Repeat("x/", 2049)}, {"a", "a"}, {"a", "./a"}, {"a", "a/b"}, {"a/b/c", "a/b"},
 	} {
 		dir, path := testDir(t)
-		var files []File
+		var files []host.File
 		for _, name := range names {
-			files = append(files, File{Path: name, Mode: 0o644, UID: Keep})
+			files = append(files, host.File{Path: name, Mode: 0o644})
 		}
 		if err := New(clock.RealClock{}).Write(dir, files, Keep); !errdefs.IsInvalidArgument(err) {
 			t.Errorf("%q: %v", names, err)
@@ -433,7 +436,7 @@ func FuzzWrite(f *testing.F) {
 		}
 		defer dir.Close()
 		refused := Check(name)
-		err = New(clock.RealClock{}).Write(dir, []File{{Path: name, Data: data, Mode: 0o644, UID: Keep}}, Keep)
+		err = New(clock.RealClock{}).Write(dir, []host.File{{Path: name, Data: data, Mode: 0o644}}, Keep)
 		if (refused != nil) != (err != nil) {
 			t.Fatalf("Check returned %v, Write returned %v", refused, err)
 		}

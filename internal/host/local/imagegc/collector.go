@@ -31,19 +31,9 @@ const (
 	maxHigh = 100 * (1 - host.EvictImageFS)
 )
 
-// Runtime is the part of the CRI client that a Collector needs. Errors have errdefs classes.
-type Runtime interface {
-	ListImages(ctx context.Context) ([]*runtimeapi.Image, error)
-	// RemoveImage removes an image with all its tags.
-	RemoveImage(ctx context.Context, id string) error
-	// SelectContainers lists the containers that match labels, in any state.
-	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
-	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
-}
-
 // Options configures a Collector. All fields but DiscardDownloads are required.
 type Options struct {
-	Runtime Runtime
+	Runtime host.Runtime
 	// Disk returns the stats of the image filesystem.
 	Disk func(ctx context.Context) (host.Filesystem, error)
 	// DiscardDownloads removes the data that failed pulls have kept for their next attempt.

@@ -21,6 +21,7 @@ import (
 
 // disk is a runtime with a disk of 1000 bytes, on which each image uses 50.
 type disk struct {
+	host.Runtime
 	images     []*runtimeapi.Image
 	containers []*runtimeapi.Container
 	mounted    map[string]string // image by container

@@ -14,6 +14,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/fsutil"
 )
 
 const (
@@ -63,8 +64,8 @@ func linkName(c *runtimeapi.Container) string {
 // called while a Rotator runs, which later removes the symlink.
 func Link(status *runtimeapi.ContainerStatus, dir, linksDir string) error {
 	name := linkName(&runtimeapi.Container{Id: status.GetId(), Metadata: status.GetMetadata(), Labels: status.GetLabels()})
-	log := relativeLog(dir, status)
-	if log == "" || name != filepath.Base(name) {
+	log, below := fsutil.Below(dir, status.GetLogPath())
+	if !below || name != filepath.Base(name) {
 		return nil
 	}
 	if err := os.MkdirAll(linksDir, linksMode); err != nil {

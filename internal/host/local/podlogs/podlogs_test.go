@@ -25,10 +25,12 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // machine is a runtime whose containers write log files in a directory.
 type machine struct {
+	host.Runtime
 	t          *testing.T
 	dir        string // of pod logs
 	containers []*runtimeapi.Container

@@ -18,6 +18,8 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/host/local/internal/fsutil"
 )
 
 // The kubelet's defaults for containerLogMonitorInterval, containerLogMaxSize (in bytes) and containerLogMaxFiles.
@@ -27,18 +29,9 @@ const (
 	DefaultMaxFiles = 5
 )
 
-// Runtime is the part of the CRI client that a Rotator needs. Errors have errdefs classes.
-type Runtime interface {
-	// SelectContainers lists the containers that match labels, in any state.
-	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
-	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
-	// ReopenContainerLog makes the runtime open a new log file after the current one was renamed.
-	ReopenContainerLog(ctx context.Context, id string) error
-}
-
 // Options configures a Rotator. All fields except LinksDir are required.
 type Options struct {
-	Runtime Runtime
+	Runtime host.Runtime
 	// Manages reports whether this process manages a pod. The logs of other pods are not touched.
 	Manages func(uid types.UID) bool
 	// Logs returns the pod logs directory, which changes if it is deleted and recreated. Dir is its path as the runtime reports it.
@@ -140,15 +133,8 @@ func (r *Rotator) logOf(ctx context.Context, id string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return relativeLog(r.o.Dir, status), nil
-}
-
-// relativeLog returns a container's log path relative to dir, or "" if the log is outside dir.
-func relativeLog(dir string, status *runtimeapi.ContainerStatus) string {
-	if log, err := filepath.Rel(dir, status.GetLogPath()); err == nil && filepath.IsLocal(log) && log != "." {
-		return log
-	}
-	return ""
+	log, _ := fsutil.Below(r.o.Dir, status.GetLogPath())
+	return log, nil
 }
 
 // rotateIfNeeded rotates a running container's log if it has reached MaxSize, and has the runtime recreate a deleted log.

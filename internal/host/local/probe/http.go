@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -123,9 +124,17 @@ func newRequest(ctx context.Context, req *host.HTTPRequest) (*http.Request, erro
 
 // newClient returns a single-use client without a proxy or keep-alives. done closes its remaining connections.
 func newClient(ctx context.Context, scheme string) (client *http.Client, done func()) {
-	sockets := newSockets(ctx)
+	// http.Transport would continue a dial after its request is canceled, for reuse by a later request, so the dial ignores its context.
+	inUse, closeAll := context.WithCancel(context.WithoutCancel(ctx))
+	dial := func(_ context.Context, network, address string) (net.Conn, error) {
+		conn, err := newDialer().DialContext(inUse, network, address)
+		if err == nil {
+			context.AfterFunc(inUse, func() { _ = conn.Close() }) // it may already be closed
+		}
+		return conn, err
+	}
 	transport := &http.Transport{
-		DialContext:        sockets.dial,
+		DialContext:        dial,
 		TLSClientConfig:    insecureTLSConfig(),
 		DisableKeepAlives:  true,
 		DisableCompression: true, // omits the Accept-Encoding header
@@ -137,7 +146,7 @@ func newClient(ctx context.Context, scheme string) (client *http.Client, done fu
 	}
 	return &http.Client{Transport: transport, CheckRedirect: checkRedirect}, func() {
 		transport.CloseIdleConnections()
-		sockets.close()
+		closeAll()
 	}
 }
 

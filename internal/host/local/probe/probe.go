@@ -58,27 +58,23 @@ func withoutDeadline(ctx context.Context) (context.Context, context.CancelFunc) 
 }
 
 func check(req host.ProbeRequest) error {
-	var problems []error
-	actions := 0
+	var results []error // of checking each action
 	if req.HTTPGet != nil {
-		actions++
-		problems = append(problems, CheckHTTP(req.HTTPGet))
+		results = append(results, CheckHTTP(req.HTTPGet))
 	}
 	if req.TCP != nil {
-		actions++
-		problems = append(problems, checkTarget(req.TCP.Host, req.TCP.Port))
+		results = append(results, checkTarget(req.TCP.Host, req.TCP.Port))
 	}
 	if req.GRPC != nil {
-		actions++
-		problems = append(problems, checkTarget(req.GRPC.Host, req.GRPC.Port))
+		results = append(results, checkTarget(req.GRPC.Host, req.GRPC.Port))
 	}
-	if actions != 1 {
+	if actions := len(results); actions != 1 {
 		return fmt.Errorf("a probe must have exactly one action that this host supports, not %d: %w", actions, errdefs.ErrInvalidArgument)
 	}
 	if req.Timeout <= 0 {
 		return fmt.Errorf("probe timeout %s must be positive: %w", req.Timeout, errdefs.ErrInvalidArgument)
 	}
-	return problems[0]
+	return results[0]
 }
 
 func checkTarget(host string, port int32) error {

@@ -36,10 +36,8 @@ const maxTailBytes = 1 << 20
 // Store accesses container log files and termination messages.
 type Store struct {
 	Dirs    *poddir.Manager
-	Runtime interface {
-		ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
-	}
-	Clock clock.Clock
+	Runtime host.Runtime
+	Clock   clock.Clock
 }
 
 // ReadLog writes the requested part of a container log. A stream whose writer is nil is omitted and does not count toward LimitBytes.
@@ -74,7 +72,7 @@ func (s *Store) hasExited(ctx context.Context, id string) bool {
 }
 
 // ReadTail returns the last limit bytes of a termination message or log file.
-func (s *Store) ReadTail(path string, limit int64) ([]byte, error) {
+func (s *Store) ReadTail(_ context.Context, path string, limit int64) ([]byte, error) {
 	if limit < 0 {
 		return nil, fmt.Errorf("limit %d is negative: %w", limit, errdefs.ErrInvalidArgument)
 	}
@@ -124,7 +122,7 @@ func isContainerFile(rel string) bool {
 }
 
 // RestartCount returns one more than the highest restart number among the log files of a container, or 0.
-func (s *Store) RestartCount(pod host.Pod, container string) (int32, error) {
+func (s *Store) RestartCount(_ context.Context, pod host.Pod, container string) (int32, error) {
 	if err := errors.Join(validate.Pod(pod), validate.Label("container", container)); err != nil {
 		return 0, err
 	}
@@ -155,7 +153,7 @@ func restartNumber(name string) (int32, bool) {
 }
 
 // RemoveLogs removes the log file of one container instance, together with its rotated files.
-func (s *Store) RemoveLogs(path string) error {
+func (s *Store) RemoveLogs(_ context.Context, path string) error {
 	rel, ok := fsutil.Below(s.Dirs.LogsDir, path)
 	if !ok {
 		return fmt.Errorf("log file %q is not below %s: %w", path, s.Dirs.LogsDir, errdefs.ErrPermissionDenied)

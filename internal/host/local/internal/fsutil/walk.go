@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 )
@@ -269,8 +270,16 @@ func removeContents(ctx context.Context, root *os.Root, path string) (removed bo
 	return removed, err
 }
 
-// BlockSize is the unit of Stat_t.Blocks, in bytes.
-const BlockSize = 512
+// blockSize is the unit of Stat_t.Blocks, in bytes.
+const blockSize = 512
+
+// Allocated returns the disk space of a file in bytes.
+func Allocated(info fs.FileInfo) int64 {
+	if st, ok := info.Sys().(*syscall.Stat_t); ok {
+		return st.Blocks * blockSize
+	}
+	return 0
+}
 
 // Usage is the disk space of a directory tree.
 type Usage struct {
@@ -302,13 +311,13 @@ func DiskUsage(ctx context.Context, root *os.Root, path string) (Usage, error) {
 			if st.Dev != u.Device {
 				return false
 			}
-			u.Bytes += st.Blocks * BlockSize
+			u.Bytes += st.Blocks * blockSize
 			u.Inodes++
 			return true
 		},
 		File: func(_ *os.File, _ string, st *unix.Stat_t) error {
 			if st.Dev == u.Device { // a file can be a mount point too
-				u.Bytes += st.Blocks * BlockSize / max(1, int64(st.Nlink)) //nolint:gosec // a link count is below 2^63
+				u.Bytes += st.Blocks * blockSize / max(1, int64(st.Nlink)) //nolint:gosec // a link count is below 2^63
 				u.Inodes++
 			}
 			return nil

@@ -37,20 +37,18 @@ func keyOf(req host.HookRequest) hookKey {
 	return hookKey{uid: req.PodUID, containerID: req.ContainerID, kind: req.Kind}
 }
 
-// Runtime is the part of the CRI that a Runner uses.
-type Runtime interface {
-	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
-	ExecSync(ctx context.Context, id string, command []string, timeout time.Duration) (*runtimeapi.ExecSyncResponse, error)
-	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
+// Commands runs commands in containers so that they survive the exit of this process. The connection holder implements it.
+type Commands interface {
+	// ExecSync is host.Runtime.ExecSync without a timeout. If this process exits before the command does, the response is written
+	// to the response file, and is complete once no process has that file open.
+	ExecSync(ctx context.Context, id string, command []string, response *os.File) (*runtimeapi.ExecSyncResponse, error)
 }
 
 // Options configures a Runner. Root is the open root directory; the other fields are as in local.Options.
 type Options struct {
-	Root     *os.Root
-	Runtime  Runtime
-	Commands interface {
-		ExecSync(ctx context.Context, id string, command []string, response *os.File) (*runtimeapi.ExecSyncResponse, error)
-	}
+	Root       *os.Root
+	Runtime    host.Runtime
+	Commands   Commands
 	SystemRoot string
 	Clock      clock.WithTicker
 	Logger     *slog.Logger
@@ -90,8 +88,8 @@ func New(o Options) *Runner {
 	return &Runner{Options: o, ctx: ctx, cancel: cancel, table: make(map[hookKey]*hookRun)}
 }
 
-// Run starts a hook, joins it if it is in flight, or returns its recorded result. Canceling ctx does not cancel the hook.
-func (r *Runner) Run(ctx context.Context, req host.HookRequest) (*host.HookResult, error) {
+// RunHook starts a hook, joins it if it is in flight, or returns its recorded result. Canceling ctx does not cancel the hook.
+func (r *Runner) RunHook(ctx context.Context, req host.HookRequest) (*host.HookResult, error) {
 	if err := checkHook(req); err != nil {
 		return nil, err
 	}

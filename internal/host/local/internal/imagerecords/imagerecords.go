@@ -43,8 +43,8 @@ type imageRecord struct {
 	Content []byte `json:"content"`
 }
 
-// List returns all records, sorted by key. It logs and skips invalid files, which only a manual change can cause.
-func (s *Store) List(ctx context.Context) ([]host.ImageRecord, error) {
+// ListImageRecords returns all records, sorted by key. It logs and skips invalid files, which only a manual change can cause.
+func (s *Store) ListImageRecords(ctx context.Context) ([]host.ImageRecord, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	names, err := s.imageRecordFiles()
@@ -67,8 +67,8 @@ func (s *Store) List(ctx context.Context) ([]host.ImageRecord, error) {
 	return records, nil
 }
 
-// Put writes a record, or removes it if its content is empty.
-func (s *Store) Put(record host.ImageRecord) error {
+// PutImageRecord writes a record, or removes it if its content is empty.
+func (s *Store) PutImageRecord(_ context.Context, record host.ImageRecord) error {
 	if record.Key == "" || len(record.Key) > host.MaxImageRecordKey || len(record.Content) > host.MaxImageRecordContent {
 		return fmt.Errorf("image record has a key of %d bytes and content of %d bytes; the limits are %d and %d, and the key must not be empty: %w",
 			len(record.Key), len(record.Content), host.MaxImageRecordKey, host.MaxImageRecordContent, errdefs.ErrInvalidArgument)

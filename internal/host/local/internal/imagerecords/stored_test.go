@@ -12,7 +12,8 @@ import (
 
 func TestStoredImageRecordIsListed(t *testing.T) {
 	stored.Each(t, "pods", "0.1", func(f *stored.Fixture) {
-		records, err := (&Store{Root: f.OpenRoot("root"), Logger: slog.New(slog.NewTextHandler(f.Output(), nil))}).List(f.Context())
+		store := &Store{Root: f.OpenRoot("root"), Logger: slog.New(slog.NewTextHandler(f.Output(), nil))}
+		records, err := store.ListImageRecords(f.Context())
 		f.Must(err)
 		if len(records) != 1 {
 			f.Fatalf("the records are %v, want one", records)

@@ -22,7 +22,6 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
@@ -35,15 +34,9 @@ const RuntimeTimeout = 3 * time.Second
 // MaxFileSize is the maximum number of bytes that ReadFile returns.
 const MaxFileSize = 1 << 20
 
-// Runtime is the part of the CRI that a Reader uses.
-type Runtime interface {
-	RuntimeConfig(ctx context.Context) (*runtimeapi.RuntimeConfigResponse, error)
-	ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoResponse, error)
-}
-
 // Reader reads machine info. It caches nothing and is safe for concurrent use.
 type Reader struct {
-	Runtime Runtime
+	Runtime host.Runtime
 	// SystemRoot is the directory that contains /proc, /sys and /etc.
 	SystemRoot string
 	// RootDir, PodLogsDir and Version are copied into host.Facts.

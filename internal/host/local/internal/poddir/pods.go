@@ -5,6 +5,7 @@ package poddir
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -171,7 +172,7 @@ func (m *Manager) List() ([]types.UID, error) {
 }
 
 // EnsureHostsFile writes the pod's /etc/hosts file in place and returns its host path.
-func (m *Manager) EnsureHostsFile(uid types.UID, content []byte) (string, error) {
+func (m *Manager) EnsureHostsFile(_ context.Context, uid types.UID, content []byte) (string, error) {
 	if err := validate.UID(uid); err != nil {
 		return "", err
 	}

@@ -10,7 +10,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -50,9 +49,7 @@ func (s *Service) MeasureStorage(ctx context.Context, req *statspb.MeasureStorag
 		}
 	}
 	if info, err := s.Dirs.Root.Lstat(filepath.Join(poddir.Path(pod.UID), poddir.HostsFile)); err == nil {
-		if st, ok := info.Sys().(*syscall.Stat_t); ok {
-			out.Other = &statspb.Usage{UsedBytes: unsigned(st.Blocks * fsutil.BlockSize), InodesUsed: 1}
-		}
+		out.Other = &statspb.Usage{UsedBytes: unsigned(fsutil.Allocated(info)), InodesUsed: 1}
 	}
 	err := measureEach(ctx, s.Dirs.Logs(), poddir.LogPath(pod), out.Logs)
 	for _, kind := range walkedKinds {

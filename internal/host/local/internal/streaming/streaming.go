@@ -14,7 +14,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
 // Dialer connects to the runtime's streaming server. It is safe for concurrent use.
@@ -41,12 +40,7 @@ func (c observedConn) Invoke(ctx context.Context, method string, args, reply any
 	if err := c.ClientConnInterface.Invoke(ctx, method, args, reply, opts...); err != nil {
 		return err
 	}
-	switch resp := reply.(type) {
-	case *runtimeapi.ExecResponse:
-		c.dialer.record(resp.GetUrl())
-	case *runtimeapi.AttachResponse:
-		c.dialer.record(resp.GetUrl())
-	case *runtimeapi.PortForwardResponse:
+	if resp, ok := reply.(interface{ GetUrl() string }); ok { // the responses of Exec, Attach and PortForward
 		c.dialer.record(resp.GetUrl())
 	}
 	return nil

@@ -30,16 +30,10 @@ var countedKinds = []host.VolumeKind{host.EmptyDirVolume, host.ConfigMapVolume}
 // DefaultTimeout is the usual Meter.Timeout. It is shorter than the node's timeout for the request.
 const DefaultTimeout = time.Minute
 
-// Runtime is the part of the CRI that a Meter uses.
-type Runtime interface {
-	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
-	SelectStats(ctx context.Context, labels map[string]string) ([]*runtimeapi.ContainerStats, error)
-}
-
 // Meter measures the disk usage of pods.
 type Meter struct {
 	Dirs    *poddir.Manager
-	Runtime Runtime
+	Runtime host.Runtime
 	// Timeout bounds the time spent walking the files of one pod.
 	Timeout time.Duration
 }
@@ -95,7 +89,7 @@ func (m *Meter) addFiles(ctx context.Context, out *host.PodUsage, pod host.Pod, 
 	counting, stop := context.WithTimeout(ctx, m.Timeout)
 	defer stop()
 	if info, err := m.Dirs.Root.Lstat(filepath.Join(poddir.Path(pod.UID), poddir.HostsFile)); err == nil {
-		out.Other += blocksOf(info)
+		out.Other += fsutil.Allocated(info)
 	}
 	err := m.addLogs(counting, out, pod, running)
 	if err != nil {
@@ -149,7 +143,7 @@ func (m *Meter) addLogs(ctx context.Context, out *host.PodUsage, pod host.Pod, r
 	for _, entry := range entries {
 		if !entry.IsDir() {
 			if info, err := entry.Info(); err == nil {
-				out.Other += blocksOf(info)
+				out.Other += fsutil.Allocated(info)
 			}
 			continue
 		}
@@ -197,12 +191,4 @@ func (m *Meter) device(path string) (uint64, error) {
 		return st.Dev, nil
 	}
 	return 0, errors.New("stat returned no device number")
-}
-
-// blocksOf returns the allocated size of a file in bytes.
-func blocksOf(info fs.FileInfo) int64 {
-	if st, ok := info.Sys().(*syscall.Stat_t); ok {
-		return st.Blocks * fsutil.BlockSize
-	}
-	return 0
 }

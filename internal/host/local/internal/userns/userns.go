@@ -5,6 +5,7 @@ package userns
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -50,7 +51,7 @@ type idMapping struct {
 }
 
 // EnsureIDRange returns the pod's range, and allocates the lowest free one if it has none. Removing the pod directory frees it.
-func (a *Allocator) EnsureIDRange(uid types.UID) (host.IDRange, error) {
+func (a *Allocator) EnsureIDRange(_ context.Context, uid types.UID) (host.IDRange, error) {
 	if err := validate.UID(uid); err != nil {
 		return host.IDRange{}, err
 	}

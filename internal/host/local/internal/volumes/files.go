@@ -4,6 +4,7 @@
 package volumes
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -27,13 +28,9 @@ import (
 const mountPointMode = 0o755
 
 // WriteFiles replaces the content of a volume with the files of set, and returns the volume's host path.
-func (m *Manager) WriteFiles(uid types.UID, set host.FileSet) (string, error) {
+func (m *Manager) WriteFiles(_ context.Context, uid types.UID, set host.FileSet) (string, error) {
 	if err := errors.Join(validate.UID(uid), validate.Label("volume", set.Volume), checkFileSet(set)); err != nil {
 		return "", err
-	}
-	files := make([]fileset.File, 0, len(set.Files))
-	for _, f := range set.Files {
-		files = append(files, fileset.File{Path: f.Path, Data: f.Data, Mode: fs.FileMode(f.Mode), UID: int(ptr.Deref(f.User, keepID))})
 	}
 	defer m.Dirs.Lock(uid)()
 	at := directory{path: poddir.VolumePath(uid, set.Kind, set.Volume), mode: emptyDirMode, gid: int(ptr.Deref(set.FSGroup, keepID))}
@@ -53,7 +50,7 @@ func (m *Manager) WriteFiles(uid types.UID, set host.FileSet) (string, error) {
 			return "", err
 		}
 	}
-	if err := m.Files.Write(dir, files, at.gid); err != nil {
+	if err := m.Files.Write(dir, set.Files, at.gid); err != nil {
 		return "", fmt.Errorf("writing volume %q: %w", set.Volume, err)
 	}
 	return m.Dirs.Abs(at.path), nil
@@ -108,7 +105,7 @@ func checkFileSet(set host.FileSet) error {
 }
 
 // ReadVolumeFile reads a regular file from a volume. The pod controls the volume, so it may hold symlinks, devices, FIFOs or huge files.
-func (m *Manager) ReadVolumeFile(uid types.UID, file host.VolumeFile) ([]byte, error) {
+func (m *Manager) ReadVolumeFile(_ context.Context, uid types.UID, file host.VolumeFile) ([]byte, error) {
 	if err := errors.Join(validate.UID(uid), validate.Label("volume", file.Volume), checkKind(file.Volume, file.Kind), checkRelativePath(file.Volume, file.Path)); err != nil {
 		return nil, err
 	}

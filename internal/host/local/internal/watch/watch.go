@@ -41,16 +41,9 @@ const (
 
 var eventBackoff = wait.Backoff{Duration: time.Second, Factor: 2, Jitter: .2, Steps: 6, Cap: MaxEventBackoff}
 
-// Runtime is the part of the CRI that a Watcher uses.
-type Runtime interface {
-	SelectSandboxes(ctx context.Context, labels map[string]string) ([]*runtimeapi.PodSandbox, error)
-	SelectContainers(ctx context.Context, labels map[string]string) ([]*runtimeapi.Container, error)
-	ContainerEvents(ctx context.Context, event func(*runtimeapi.ContainerEventResponse)) error
-}
-
 // Watcher watches the runtime for pod changes.
 type Watcher struct {
-	Runtime Runtime
+	Runtime host.Runtime
 	Clock   clock.Clock
 	Logger  *slog.Logger
 }
@@ -233,7 +226,7 @@ func (w *podWatch) followEvents(ctx context.Context) {
 		err := w.Runtime.ContainerEvents(ctx, func(event *runtimeapi.ContainerEventResponse) {
 			w.evented.Store(true)
 			if isRelevant(event, w.req.Labels) {
-				w.requestRelist()
+				wakeup.Send(w.wake)
 			}
 		})
 		if ctx.Err() != nil {
@@ -241,7 +234,7 @@ func (w *podWatch) followEvents(ctx context.Context) {
 		}
 		if w.evented.Swap(false) {
 			delays = eventBackoff
-			w.requestRelist() // events may have been lost
+			wakeup.Send(w.wake) // events may have been lost
 		}
 		// containerd 1.6 logs an error for each attempt, which would make an idle machine write its journal twice a minute.
 		if errdefs.IsNotImplemented(err) {
@@ -253,9 +246,4 @@ func (w *podWatch) followEvents(ctx context.Context) {
 			return
 		}
 	}
-}
-
-// requestRelist wakes the watch. Pending requests are coalesced.
-func (w *podWatch) requestRelist() {
-	wakeup.Send(w.wake)
 }
