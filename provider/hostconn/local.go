@@ -66,7 +66,7 @@ func (c *Connection) enforce(rules *policy.Policy, stack *hostd.Stack, o Options
 	c.CRI = conn
 	c.Extensions = conn
 	if !o.Inspect {
-		c.Host = remote.NewClient(conn, remote.ClientOptions{Clock: o.Clock})
+		c.Host = remote.NewClient(conn, o.Clock)
 	}
 	return nil
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/lookup"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // containerdLabelPrefix marks labels that control containerd. With the log URI label, containerd's restart monitor runs an
@@ -288,5 +289,5 @@ func denial(ctx context.Context, problems []string) error {
 		seen[problem] = true
 		return repeated
 	})
-	return fmt.Errorf("host policy does not allow %s: %w", escape(strings.Join(problems, ", ")), errdefs.ErrPermissionDenied)
+	return fmt.Errorf("host policy does not allow %s: %w", safetext.Escape(strings.Join(problems, ", ")), errdefs.ErrPermissionDenied)
 }

@@ -15,6 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 )
 
@@ -41,7 +42,7 @@ func (r *report) add(format string, args ...any) {
 		r.omitted++
 		return
 	}
-	r.problems = append(r.problems, escape(fmt.Sprintf(format, args...)))
+	r.problems = append(r.problems, safetext.Escape(fmt.Sprintf(format, args...)))
 }
 
 // hint suggests the candidate that name most likely means. It skips the search once the result would not be shown.
@@ -69,19 +70,6 @@ func quote(text string) string {
 		text = strings.ToValidUTF8(text[:maxQuoted], "") + "…"
 	}
 	return strconv.Quote(text)
-}
-
-// escape replaces each non-printable character with its Go escape sequence.
-func escape(text string) string {
-	var out strings.Builder
-	for _, r := range text {
-		if strconv.IsPrint(r) {
-			out.WriteRune(r)
-		} else {
-			out.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
-		}
-	}
-	return out.String()
 }
 
 // decode fills f from the only YAML document in data, and reports whether the document could be read at all. The YAML library's

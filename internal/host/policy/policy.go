@@ -12,6 +12,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/internal/util/yamlspace"
 )
 
@@ -122,7 +123,7 @@ func Load(path string, dirs Dirs) (*Policy, error) {
 	}
 	p, err := Parse(data, dirs)
 	if err != nil {
-		return nil, fmt.Errorf("policy %s: %w", escape(path), err)
+		return nil, fmt.Errorf("policy %s: %w", safetext.Escape(path), err)
 	}
 	return p, nil
 }

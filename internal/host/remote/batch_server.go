@@ -101,7 +101,7 @@ func (s *batchService) inspect(ctx context.Context, resp proto.Message, r *batch
 	if err != nil {
 		return nil, err
 	}
-	pod.ReadMessages(ctx, NewClient(s.hostCalls, ClientOptions{}).ReadTail)
+	pod.ReadMessages(ctx, NewClient(s.hostCalls, clock.RealClock{}).ReadTail)
 	encoded, err := inspectionToWire(pod)
 	return &batchpb.CallAndInspectResponse{Pod: encoded}, err
 }

@@ -6,7 +6,6 @@ package remote
 import (
 	"context"
 	"maps"
-	"time"
 
 	"google.golang.org/grpc"
 	"k8s.io/apimachinery/pkg/types"
@@ -17,42 +16,21 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
-// ClientOptions configures NewClient.
-type ClientOptions struct {
-	// Clock drives the deadlines of DialStreaming connections. It defaults to the real clock.
-	Clock clock.WithDelayedExecution
-}
-
 type client struct {
 	host  hostpb.HostServiceClient
-	clock clock.WithDelayedExecution
+	clock clock.WithDelayedExecution // drives the deadlines of DialStreaming connections
 }
 
 var _ host.Host = (*client)(nil)
 
 // NewClient returns a host.Host that calls the Server at the other end of conn. The caller must close conn. While the server is
 // unreachable, methods fail with Unavailable.
-func NewClient(conn grpc.ClientConnInterface, o ClientOptions) host.Host {
-	if o.Clock == nil {
-		o.Clock = clock.RealClock{}
-	}
-	return &client{host: hostpb.NewHostServiceClient(conn), clock: o.Clock}
-}
-
-// call makes a unary call with a timeout, unless that is noDeadline, and converts the error to an errdefs class.
-func call[Req, Resp any](ctx context.Context, timeout time.Duration, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req) (Resp, error) {
-	callCtx := ctx
-	if timeout > noDeadline {
-		var cancel context.CancelFunc
-		callCtx, cancel = context.WithTimeout(ctx, timeout)
-		defer cancel()
-	}
-	resp, err := rpc(callCtx, req)
-	return resp, grpcutil.ToNative(ctx, err)
+func NewClient(conn grpc.ClientConnInterface, clk clock.WithDelayedExecution) host.Host {
+	return &client{host: hostpb.NewHostServiceClient(conn), clock: clk}
 }
 
 func (c *client) Facts(ctx context.Context) (*host.Facts, error) {
-	resp, err := call(ctx, callTimeout, c.host.Facts, &hostpb.FactsRequest{})
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.Facts, &hostpb.FactsRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +38,7 @@ func (c *client) Facts(ctx context.Context) (*host.Facts, error) {
 }
 
 func (c *client) EnsurePod(ctx context.Context, pod host.Pod, containers []string) error {
-	_, err := call(ctx, callTimeout, c.host.EnsurePod, &hostpb.EnsurePodRequest{Pod: podToWire(pod), Containers: containers})
+	_, err := grpcutil.Call(ctx, callTimeout, c.host.EnsurePod, &hostpb.EnsurePodRequest{Pod: podToWire(pod), Containers: containers})
 	return err
 }
 
@@ -69,7 +47,7 @@ func (c *client) EnsureVolume(ctx context.Context, uid types.UID, volume host.Vo
 	if volume.Local != nil {
 		timeout = localTimeout
 	}
-	resp, err := call(ctx, timeout, c.host.EnsureVolume, volumeToWire(uid, volume))
+	resp, err := grpcutil.Call(ctx, timeout, c.host.EnsureVolume, volumeToWire(uid, volume))
 	if err != nil {
 		return host.ReadyVolume{}, err
 	}
@@ -77,58 +55,58 @@ func (c *client) EnsureVolume(ctx context.Context, uid types.UID, volume host.Vo
 }
 
 func (c *client) ReadVolumeFile(ctx context.Context, uid types.UID, file host.VolumeFile) ([]byte, error) {
-	resp, err := call(ctx, callTimeout, c.host.ReadVolumeFile, volumeFileToWire(uid, file))
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.ReadVolumeFile, volumeFileToWire(uid, file))
 	return resp.GetData(), err
 }
 
 func (c *client) WriteFiles(ctx context.Context, uid types.UID, set host.FileSet) (string, error) {
-	resp, err := call(ctx, writeTimeout, c.host.WriteFiles, fileSetToWire(uid, set))
+	resp, err := grpcutil.Call(ctx, writeTimeout, c.host.WriteFiles, fileSetToWire(uid, set))
 	return resp.GetPath(), err
 }
 
 func (c *client) EnsureSubPath(ctx context.Context, uid types.UID, part host.SubPath) (string, error) {
-	resp, err := call(ctx, callTimeout, c.host.EnsureSubPath, subPathToWire(uid, part))
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.EnsureSubPath, subPathToWire(uid, part))
 	return resp.GetPath(), err
 }
 
 func (c *client) EnsureTerminationLog(ctx context.Context, uid types.UID, container string, restartCount int32) (string, error) {
-	resp, err := call(ctx, callTimeout, c.host.EnsureTerminationLog, &hostpb.EnsureTerminationLogRequest{
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.EnsureTerminationLog, &hostpb.EnsureTerminationLogRequest{
 		Uid: string(uid), Container: container, RestartCount: restartCount})
 	return resp.GetPath(), err
 }
 
 func (c *client) EnsurePodCgroup(ctx context.Context, pod host.PodCgroup) (string, error) {
-	resp, err := call(ctx, callTimeout, c.host.EnsurePodCgroup, cgroupToWire(pod))
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.EnsurePodCgroup, cgroupToWire(pod))
 	return resp.GetParent(), err
 }
 
 func (c *client) SetCgroupTiers(ctx context.Context, burstableShares int64) error {
-	_, err := call(ctx, callTimeout, c.host.SetCgroupTiers, &hostpb.SetCgroupTiersRequest{BurstableCpuShares: burstableShares})
+	_, err := grpcutil.Call(ctx, callTimeout, c.host.SetCgroupTiers, &hostpb.SetCgroupTiersRequest{BurstableCpuShares: burstableShares})
 	return err
 }
 
 func (c *client) EnsureIDRange(ctx context.Context, uid types.UID) (host.IDRange, error) {
-	resp, err := call(ctx, callTimeout, c.host.EnsureIDRange, &hostpb.EnsureIDRangeRequest{Uid: string(uid)})
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.EnsureIDRange, &hostpb.EnsureIDRangeRequest{Uid: string(uid)})
 	return host.IDRange{First: resp.GetFirst(), Length: resp.GetLength()}, err
 }
 
 func (c *client) EnsureHostsFile(ctx context.Context, uid types.UID, content []byte) (string, error) {
-	resp, err := call(ctx, callTimeout, c.host.EnsureHostsFile, &hostpb.EnsureHostsFileRequest{Uid: string(uid), Content: content})
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.EnsureHostsFile, &hostpb.EnsureHostsFileRequest{Uid: string(uid), Content: content})
 	return resp.GetPath(), err
 }
 
 func (c *client) RemovePod(ctx context.Context, uid types.UID, removeLogs bool) error {
-	_, err := call(ctx, removeTimeout, c.host.RemovePod, &hostpb.RemovePodRequest{Uid: string(uid), RemoveLogs: removeLogs})
+	_, err := grpcutil.Call(ctx, removeTimeout, c.host.RemovePod, &hostpb.RemovePodRequest{Uid: string(uid), RemoveLogs: removeLogs})
 	return err
 }
 
 func (c *client) ListPods(ctx context.Context) ([]types.UID, error) {
-	resp, err := call(ctx, callTimeout, c.host.ListPods, &hostpb.ListPodsRequest{})
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.ListPods, &hostpb.ListPodsRequest{})
 	return convertStrings[types.UID](resp.GetUids()), err
 }
 
 func (c *client) ListImageRecords(ctx context.Context) ([]host.ImageRecord, error) {
-	resp, err := call(ctx, callTimeout, c.host.ListImageRecords, &hostpb.ListImageRecordsRequest{})
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.ListImageRecords, &hostpb.ListImageRecordsRequest{})
 	if err != nil {
 		return nil, err
 	}
@@ -140,28 +118,28 @@ func (c *client) ListImageRecords(ctx context.Context) ([]host.ImageRecord, erro
 }
 
 func (c *client) PutImageRecord(ctx context.Context, record host.ImageRecord) error {
-	_, err := call(ctx, callTimeout, c.host.PutImageRecord, &hostpb.PutImageRecordRequest{
+	_, err := grpcutil.Call(ctx, callTimeout, c.host.PutImageRecord, &hostpb.PutImageRecordRequest{
 		Record: &hostpb.ImageRecord{Key: record.Key, Content: record.Content}})
 	return err
 }
 
 func (c *client) ReadTail(ctx context.Context, path string, limit int64) ([]byte, error) {
-	resp, err := call(ctx, callTimeout, c.host.ReadTail, &hostpb.ReadTailRequest{Path: path, Limit: limit})
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.ReadTail, &hostpb.ReadTailRequest{Path: path, Limit: limit})
 	return resp.GetData(), err
 }
 
 func (c *client) RestartCount(ctx context.Context, pod host.Pod, container string) (int32, error) {
-	resp, err := call(ctx, callTimeout, c.host.RestartCount, &hostpb.RestartCountRequest{Pod: podToWire(pod), Container: container})
+	resp, err := grpcutil.Call(ctx, callTimeout, c.host.RestartCount, &hostpb.RestartCountRequest{Pod: podToWire(pod), Container: container})
 	return resp.GetRestartCount(), err
 }
 
 func (c *client) RemoveLogs(ctx context.Context, path string) error {
-	_, err := call(ctx, callTimeout, c.host.RemoveLogs, &hostpb.RemoveLogsRequest{Path: path})
+	_, err := grpcutil.Call(ctx, callTimeout, c.host.RemoveLogs, &hostpb.RemoveLogsRequest{Path: path})
 	return err
 }
 
 func (c *client) PodUsage(ctx context.Context, pod host.Pod, layers bool) (*host.PodUsage, error) {
-	resp, err := call(ctx, measureTimeout, c.host.MeasurePod, &hostpb.MeasurePodRequest{Pod: podToWire(pod), Layers: layers})
+	resp, err := grpcutil.Call(ctx, measureTimeout, c.host.MeasurePod, &hostpb.MeasurePodRequest{Pod: podToWire(pod), Layers: layers})
 	if err != nil {
 		return nil, err
 	}

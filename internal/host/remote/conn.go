@@ -95,12 +95,6 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 		o.Dial, watching = w.watch(o.Dial), append(w.options(), grpc.WithKeepaliveParams(keepalive.ClientParameters{
 			Time: keepaliveInterval, Timeout: keepaliveTimeout, PermitWithoutStream: true}))
 	}
-	if o.ConnectTimeout <= 0 {
-		o.ConnectTimeout = connectTimeout
-	}
-	if o.Window <= 0 {
-		o.Window = connectionWindow
-	}
 	if o.Down == nil {
 		o.Down = func() error { return nil }
 	}
@@ -116,10 +110,10 @@ func NewConn(o ConnOptions) (*grpc.ClientConn, error) {
 	options := []grpc.DialOption{
 		grpc.WithTransportCredentials(insecure.NewCredentials()), // o.Dial provides transport security
 		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return o.Dial(ctx) }),
-		grpc.WithConnectParams(grpc.ConnectParams{Backoff: delays, MinConnectTimeout: o.ConnectTimeout}),
+		grpc.WithConnectParams(grpc.ConnectParams{Backoff: delays, MinConnectTimeout: cmp.Or(o.ConnectTimeout, connectTimeout)}),
 		grpc.WithIdleTimeout(0),
 		grpc.WithInitialWindowSize(streamWindow),
-		grpc.WithInitialConnWindowSize(o.Window),
+		grpc.WithInitialConnWindowSize(cmp.Or(o.Window, connectionWindow)),
 		grpc.WithDefaultCallOptions(
 			grpc.ForceCodecV2(codec.Codec{}),
 			grpc.MaxCallRecvMsgSize(cri.MaxMessageBytes),

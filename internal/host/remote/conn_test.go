@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/test/bufconn"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -52,7 +53,7 @@ func TestResponseLatencyIsBoundedByTheStreamWindow(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer conn.Close()
-		client := NewClient(conn, ClientOptions{})
+		client := NewClient(conn, clock.RealClock{})
 		wg.Go(func() { _ = client.ReadLog(ctx, host.LogRequest{Path: "/log"}, io.Discard, io.Discard) })
 		time.Sleep(5 * time.Second)
 		for range 10 {

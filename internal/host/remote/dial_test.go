@@ -315,7 +315,7 @@ func TestReadDeadlineKeepsTheStreamOpen(t *testing.T) {
 	s := newTarget(t)
 	l := connect(t, &fakeHost{dial: s.dial}, nil)
 	clk := clocktesting.NewFakeClock(time.Now())
-	conn, err := NewClient(l.conn, ClientOptions{Clock: clk}).DialStreaming(t.Context(), "127.0.0.1:80")
+	conn, err := NewClient(l.conn, clk).DialStreaming(t.Context(), "127.0.0.1:80")
 	if err != nil {
 		t.Fatal(err)
 	}

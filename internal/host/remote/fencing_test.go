@@ -14,6 +14,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc/test/bufconn"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
@@ -51,7 +52,7 @@ func (s *shared) node(t *testing.T, name string) host.Host {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	return NewClient(conn, ClientOptions{})
+	return NewClient(conn, clock.RealClock{})
 }
 
 func TestFencingRejectsOtherNodesAndNamesTheOwner(t *testing.T) {

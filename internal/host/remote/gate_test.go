@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 	"k8s.io/apimachinery/pkg/util/wait"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
@@ -59,7 +60,7 @@ func startServer(t *testing.T, o ServerOptions) (*Server, func(name string, offl
 			t.Fatal(err)
 		}
 		context.AfterFunc(t.Context(), func() { _ = conn.Close() })
-		return NewClient(conn, ClientOptions{}), conn
+		return NewClient(conn, clock.RealClock{}), conn
 	}
 }
 
@@ -115,7 +116,7 @@ func TestLocalBypassesFencingAndTheGateButNotThePolicy(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer closeConn()
-	if err := NewClient(conn, ClientOptions{}).SetCgroupTiers(t.Context(), 2); err != nil {
+	if err := NewClient(conn, clock.RealClock{}).SetCgroupTiers(t.Context(), 2); err != nil {
 		t.Errorf("local call: %v", err)
 	}
 	_, err = runtimeapi.NewRuntimeServiceClient(conn).RunPodSandbox(t.Context(), &runtimeapi.RunPodSandboxRequest{Config: &runtimeapi.PodSandboxConfig{

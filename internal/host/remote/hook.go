@@ -17,7 +17,7 @@ import (
 )
 
 func (c *client) RunHook(ctx context.Context, req host.HookRequest) (*host.HookResult, error) {
-	resp, err := call(ctx, hookDeadline(req.Timeout), c.host.RunHook, hookToWire(req))
+	resp, err := grpcutil.Call(ctx, hookDeadline(req.Timeout), c.host.RunHook, hookToWire(req))
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -179,24 +180,21 @@ type metrics struct {
 }
 
 func newMetrics(registerer prometheus.Registerer) *metrics {
-	m := &metrics{
-		handled: prometheus.NewCounterVec(prometheus.CounterOpts{
+	factory := promauto.With(registerer)
+	return &metrics{
+		handled: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_host_calls_total",
 			Help: "Number of completed gRPC calls, by service, method and status code.",
 		}, []string{labelService, labelMethod, labelCode}),
-		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		duration: factory.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "tombolo_host_call_duration_seconds",
 			Help: "Duration of gRPC calls in seconds, by service and method. For a streaming call, the lifetime of the stream.",
 			// From 5 ms to 12 minutes.
 			Buckets: prometheus.ExponentialBuckets(.005, 2.5, 14),
 		}, []string{labelService, labelMethod}),
-		running: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		running: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "tombolo_host_calls_running",
 			Help: "Number of in-flight gRPC calls, by service and method.",
 		}, []string{labelService, labelMethod}),
 	}
-	if registerer != nil {
-		registerer.MustRegister(m.handled, m.duration, m.running)
-	}
-	return m
 }

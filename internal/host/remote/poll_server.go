@@ -146,7 +146,7 @@ func (s *pollService) call(ctx context.Context, method string, request []byte) (
 	if !ok {
 		return nil, status.Errorf(codes.Unimplemented, "unknown method %.100q", method)
 	}
-	resp, err := calls.dispatch(ctx, method, func(req proto.Message) error { return proto.Unmarshal(request, req) })
+	resp, err := calls.dispatch(ctx, method, decoding(request))
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
@@ -91,7 +92,7 @@ func newPollRig(t *testing.T, other func(grpc.ServiceRegistrar)) *pollRig {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = r.conn.Close(); serving.Wait() })
-	r.client = NewClient(r.conn, ClientOptions{})
+	r.client = NewClient(r.conn, clock.RealClock{})
 	r.poll(t)
 	synctest.Wait()
 	return r

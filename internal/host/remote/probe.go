@@ -17,7 +17,7 @@ import (
 )
 
 func (c *client) Probe(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
-	resp, err := call(ctx, withSlack(req.Timeout), c.host.Probe, probeToWire(req))
+	resp, err := grpcutil.Call(ctx, withSlack(req.Timeout), c.host.Probe, probeToWire(req))
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	"google.golang.org/grpc/test/bufconn"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/test/poll"
@@ -88,7 +89,7 @@ func (h *replaceableHost) node(t *testing.T, protocols protocolRange) (host.Host
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.Close() })
-	return NewClient(conn, ClientOptions{}), report
+	return NewClient(conn, clock.RealClock{}), report
 }
 
 func TestDisjointProtocolRangesAreRejectedWithARemedy(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/test/bufconn"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 )
@@ -225,7 +226,7 @@ func connect(t testing.TB, h host.Host, runtime grpc.ClientConnInterface) *link 
 		t.Fatal(err)
 	}
 	l.conn = conn
-	l.client = NewClient(conn, ClientOptions{})
+	l.client = NewClient(conn, clock.RealClock{})
 	t.Cleanup(func() {
 		_ = conn.Close()
 		l.stop()

@@ -18,7 +18,6 @@ import (
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
-	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
@@ -45,20 +44,6 @@ const (
 	streamWorkers = 32
 )
 
-// Policy checks a node's requests against the host policy. A denial is PermissionDenied and lists the violations.
-type Policy interface {
-	Sandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig) error
-	// Container returns the checked config, which the server forwards instead of cfg.
-	Container(ctx context.Context, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig) (*runtimeapi.ContainerConfig, error)
-	// Volume returns the checked volume, which the server sets up instead of v.
-	Volume(ctx context.Context, v host.Volume) (host.Volume, error)
-}
-
-// Pins bind-mounts a validated host path at a stable location, so a pod cannot swap it between the policy check and its use (TOCTOU).
-type Pins interface {
-	PinPath(ctx context.Context, uid types.UID, path host.PinnedPath) (string, error)
-}
-
 // Extensions registers further gRPC services, which share the Server's version gate, fencing and metrics. Their unary
 // calls time out after cri.DefaultTimeout, and their streams have no deadline.
 type Extensions interface {
@@ -80,9 +65,9 @@ type ServerOptions struct {
 	// Credentials secure the connections. The default, plaintext, is meant for the stdio link and for tests.
 	Credentials credentials.TransportCredentials
 	// Policy is the host policy. If nil, all requests are allowed.
-	Policy Policy
+	Policy enforce.Policy
 	// Pins is required if Policy is set.
-	Pins Pins
+	Pins enforce.Pins
 	// OwnerFile persists which node owns the host, so that no other node can take over during a server restart. Optional.
 	OwnerFile string
 	// Superseded, if set, is polled while a connection is silent, and must not block. If it returns true, another process or connection
@@ -105,7 +90,7 @@ type ServerOptions struct {
 type Server struct {
 	grpc      *grpc.Server
 	options   *ServerOptions
-	guard     *enforce.Guard
+	guard     enforce.Guard
 	relays    *sync.WaitGroup // Dial relay goroutines, which may outlive their handlers
 	mutations *mutations
 	calls     *interceptor
@@ -138,7 +123,7 @@ func NewServer(o ServerOptions) *Server {
 		Runtime: runtimeapi.NewRuntimeServiceClient(o.Runtime),
 		Log:     ratelog.New(o.Logger, o.Clock),
 	}
-	s := &Server{relays: &sync.WaitGroup{}, mutations: newMutations(o.Clock), calls: common, options: &o, guard: &guard}
+	s := &Server{relays: &sync.WaitGroup{}, mutations: newMutations(o.Clock), calls: common, options: &o, guard: guard}
 	s.grpc = s.newGRPC(o.Credentials)
 	return s
 }
@@ -170,7 +155,7 @@ func (s *Server) intercept(ctx context.Context, req any, info *grpc.UnaryServerI
 }
 
 func (s *Server) register(server grpc.ServiceRegistrar) {
-	o, guard := s.options, *s.guard
+	o, guard := s.options, s.guard
 	if o.Extensions != nil {
 		o.Extensions.Register(server)
 	}

@@ -20,6 +20,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
@@ -190,7 +191,7 @@ func TestWithoutAHostOnlyFactsAreServed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	machine := NewClient(conn, ClientOptions{})
+	machine := NewClient(conn, clock.RealClock{})
 	if facts, err := machine.Facts(t.Context()); err != nil || facts.MachineID != "m" {
 		t.Errorf("%+v, %v", facts, err)
 	}
@@ -292,7 +293,8 @@ tombolo_host_calls_total{code="NotFound",method="ReadTail",service="tombolo.host
 
 func TestUnknownVolumeKindIsNotIgnored(t *testing.T) {
 	l := connect(t, &fakeHost{}, nil)
-	_, err := call(t.Context(), callTimeout, hostpb.NewHostServiceClient(l.conn).EnsureVolume, &hostpb.EnsureVolumeRequest{Uid: "u", Name: "v"})
+	request := &hostpb.EnsureVolumeRequest{Uid: "u", Name: "v"}
+	_, err := grpcutil.Call(t.Context(), callTimeout, hostpb.NewHostServiceClient(l.conn).EnsureVolume, request)
 	if !errdefs.IsNotImplemented(err) || !strings.Contains(err.Error(), `volume "v"`) {
 		t.Errorf("got %v", err)
 	}

@@ -10,6 +10,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/record"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host/local"
@@ -49,7 +50,7 @@ func StopPods(ctx context.Context, o *Options) (err error) {
 	runtime := cri.NewClient(stack.CRI, cri.ClientOptions{Clock: clk})
 	terminator := termination.New(termination.Options{
 		Runtime: runtime,
-		Hooks:   remote.NewClient(conn, remote.ClientOptions{}),
+		Hooks:   remote.NewClient(conn, clock.RealClock{}),
 		PodIP: func(pod *v1.Pod, status *cri.PodStatus) string {
 			return podrules.PodIP(pod, status.IPs, facts.Addresses)
 		},

@@ -13,6 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/execprobe"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // ReportInterval is how often the host reports successes, and thus how far the probe metrics can lag.
@@ -62,12 +63,8 @@ func Run(
 	var pending Report
 	next, nextReport := clk.Now().Add(req.Delay), reportTime(clk.Now())
 	for {
-		timer := clk.NewTimer(min(next.Sub(clk.Now()), nextReport.Sub(clk.Now())))
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if !backoff.Sleep(ctx, clk, min(next.Sub(clk.Now()), nextReport.Sub(clk.Now()))) {
 			return report(pending)
-		case <-timer.C():
 		}
 		begin := clk.Now()
 		if !begin.Before(nextReport) {

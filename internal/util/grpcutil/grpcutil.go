@@ -6,14 +6,30 @@ package grpcutil
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 )
+
+// Call makes a unary call with a timeout, unless that is zero, and converts the error with ToNative.
+func Call[Req, Resp any](
+	ctx context.Context, timeout time.Duration, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req,
+) (Resp, error) {
+	callCtx := ctx
+	if timeout > 0 {
+		var cancel context.CancelFunc
+		callCtx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
+	}
+	resp, err := rpc(callCtx, req)
+	return resp, ToNative(ctx, err)
+}
 
 // ToNative converts a call's gRPC error to an errdefs class. If ctx is done, it returns ctx.Err(). Any other cancellation means
 // that the connection was closed, and is Unavailable.

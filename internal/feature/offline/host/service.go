@@ -94,12 +94,12 @@ func (s *service) Checkpoint(ctx context.Context, req *offlinepb.CheckpointReque
 	caller, err := identify(ctx)
 	if err == nil {
 		s.attend(caller) // before any wait for the disk
-		err = s.acquire(ctx)
+		err = s.work.Acquire(ctx, 1)
 	}
 	if err != nil {
 		return nil, grpcutil.ToStatus(err)
 	}
-	defer s.release()
+	defer s.work.Release(1)
 	resp := &offlinepb.CheckpointResponse{Host: s.attend(caller)}
 	if resp.GetHost().GetMustResume() {
 		return resp, nil
@@ -164,12 +164,12 @@ func (s *service) advance(caller remote.Caller, req *offlinepb.CheckpointRequest
 func (s *service) Resume(ctx context.Context, _ *offlinepb.ResumeRequest) (*offlinepb.ResumeResponse, error) {
 	_, err := identify(ctx)
 	if err == nil {
-		err = s.acquire(ctx)
+		err = s.work.Acquire(ctx, 1)
 	}
 	if err != nil {
 		return nil, grpcutil.ToStatus(err)
 	}
-	defer s.release()
+	defer s.work.Release(1)
 	s.stop()
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sync/semaphore"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
@@ -46,8 +47,8 @@ type Supervisor struct {
 	warnings  *ratelog.Logger
 	startedAt time.Time
 
-	// work serializes the use of the store and the starts and stops of the engine. It is a channel, so that a caller can give up.
-	work    chan struct{}
+	// work serializes the use of the store and the starts and stops of the engine. It is a semaphore, so that a caller can give up.
+	work    *semaphore.Weighted
 	session *Session // nil unless the engine runs
 	journal *journal
 	// saved is the last state that this process has stored, and savedAt the time of its last attempt.
@@ -70,7 +71,7 @@ type Supervisor struct {
 
 // New returns a Supervisor, which starts no engine until Run is called.
 func New(o Options) *Supervisor {
-	s := &Supervisor{opts: o, warnings: ratelog.New(o.Logger, o.Clock), work: make(chan struct{}, 1), startedAt: o.Clock.Now()}
+	s := &Supervisor{opts: o, warnings: ratelog.New(o.Logger, o.Clock), work: semaphore.NewWeighted(1), startedAt: o.Clock.Now()}
 	s.lastContact = s.startedAt
 	s.journal = loadJournal(o.Store, s.warnings)
 	data, err := o.Store.State()
@@ -85,31 +86,20 @@ func New(o Options) *Supervisor {
 	return s
 }
 
-func (s *Supervisor) acquire(ctx context.Context) error {
-	select {
-	case s.work <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (s *Supervisor) release() { <-s.work }
-
 // Run supervises until ctx is canceled, and then stops the engine. Containers keep running.
 func (s *Supervisor) Run(ctx context.Context) {
 	tick := s.opts.Clock.NewTicker(checkPeriod)
 	defer tick.Stop()
-	for ctx.Err() == nil && s.acquire(ctx) == nil {
+	for s.work.Acquire(ctx, 1) == nil {
 		s.check(ctx)
-		s.release()
+		s.work.Release(1)
 		select {
 		case <-ctx.Done():
 		case <-tick.C():
 		}
 	}
-	s.work <- struct{}{}
-	defer s.release()
+	_ = s.work.Acquire(context.WithoutCancel(ctx), 1) // fails only if the context is done
+	defer s.work.Release(1)
 	s.stop()
 	if s.state.Owner != "" {
 		s.save(s.state)
@@ -196,10 +186,10 @@ func (s *Supervisor) erase(reason string) error {
 
 // Clear stops the offline engine and erases the checkpoint. Containers keep running, and a connected node writes a new checkpoint.
 func (s *Supervisor) Clear(ctx context.Context, reason string) error {
-	if err := s.acquire(ctx); err != nil {
+	if err := s.work.Acquire(ctx, 1); err != nil {
 		return err
 	}
-	defer s.release()
+	defer s.work.Release(1)
 	return s.erase(reason)
 }
 
@@ -245,10 +235,10 @@ func (s *Supervisor) mustResume(caller remote.Caller) bool {
 
 // disown gives the host to another node, or to a process without offline operation. A disk failure does not lock that caller out.
 func (s *Supervisor) disown(ctx context.Context, caller remote.Caller) error {
-	if err := s.acquire(ctx); err != nil {
+	if err := s.work.Acquire(ctx, 1); err != nil {
 		return err
 	}
-	defer s.release()
+	defer s.work.Release(1)
 	if !s.isForeign(caller) { // a concurrent call was first
 		return nil
 	}
@@ -282,10 +272,10 @@ type Report struct {
 
 // Report returns the current state.
 func (s *Supervisor) Report(ctx context.Context) (Report, error) {
-	if err := s.acquire(ctx); err != nil {
+	if err := s.work.Acquire(ctx, 1); err != nil {
 		return Report{}, err
 	}
-	defer s.release()
+	defer s.work.Release(1)
 	r := Report{Node: s.state.Owner, Running: s.session != nil, Max: s.opts.Max, Entries: s.opts.Store.Index()}
 	if r.Node != "" {
 		r.SinceCheckpoint = s.state.Stopwatch.advance(s.opts.Clocks()).Elapsed

@@ -14,8 +14,6 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
-	"google.golang.org/grpc"
-	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -176,7 +174,7 @@ func (a *Agent) sleep(ctx context.Context, delay time.Duration, wake <-chan stru
 func (a *Agent) update(ctx context.Context, from *Sources, objects *resolver) (host *offlinepb.InspectResponse, problem string, err error) {
 	pods, synced := from.Pods()
 	if !synced {
-		host, err = call(ctx, a.opts.Host.Inspect, &offlinepb.InspectRequest{})
+		host, err = grpcutil.Call(ctx, callTimeout, a.opts.Host.Inspect, &offlinepb.InspectRequest{})
 		return host, "", err
 	}
 	pods, markStored := a.deletions.apply(pods)
@@ -223,7 +221,7 @@ func (a *Agent) send(ctx context.Context, req *offlinepb.CheckpointRequest) (*of
 	if !slices.ContainsFunc(req.GetPut(), mayHoldSecrets) {
 		ctx = poll.Mark(ctx)
 	}
-	resp, err := call(ctx, a.opts.Host.Checkpoint, req)
+	resp, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Checkpoint, req)
 	if err != nil || resp.GetHost().GetMustResume() {
 		return resp, err
 	}
@@ -244,13 +242,6 @@ func (a *Agent) send(ctx context.Context, req *offlinepb.CheckpointRequest) (*of
 // mayHoldSecrets reports whether an entry describes a pod or an object that a pod references.
 func mayHoldSecrets(e *offlinepb.Entry) bool {
 	return e.GetKey() != checkpoint.NodeKey && e.GetKey() != checkpoint.NetworkKey
-}
-
-func call[Req, Resp proto.Message](ctx context.Context, rpc func(context.Context, Req, ...grpc.CallOption) (Resp, error), req Req) (Resp, error) {
-	timed, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	resp, err := rpc(timed, req)
-	return resp, grpcutil.ToNative(ctx, err)
 }
 
 // settingProblems returns the event messages for the host's Mismatches.

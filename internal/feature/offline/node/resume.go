@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
@@ -28,7 +29,7 @@ func (a *Agent) mayResume(ctx context.Context) bool {
 		return false
 	}
 	if _, err := a.listPods(ctx); err != nil {
-		_, _ = call(ctx, a.opts.Host.Inspect, &offlinepb.InspectRequest{CannotResume: true}) // Run repeats the call
+		_, _ = grpcutil.Call(ctx, callTimeout, a.opts.Host.Inspect, &offlinepb.InspectRequest{CannotResume: true}) // Run repeats the call
 		return false
 	}
 	return true
@@ -55,7 +56,7 @@ func (a *Agent) Resume(ctx context.Context, clockOffset time.Duration) {
 }
 
 func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses int, err error) {
-	resp, err := call(ctx, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
+	resp, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
 	if err != nil {
 		return 0, fmt.Errorf("stopping the offline engine: %w", err)
 	}
@@ -86,7 +87,7 @@ func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses
 	if err := writes.Wait(); err != nil {
 		return 0, err
 	}
-	if _, err := call(ctx, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: resp.GetToken()}); err != nil {
+	if _, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: resp.GetToken()}); err != nil {
 		return 0, fmt.Errorf("confirming the hand-back: %w", err)
 	}
 	return statuses, nil
@@ -95,14 +96,14 @@ func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses
 // Pause stops the offline engine and gets this process admitted, but leaves the journal on the host for a later Resume. Only a checkpoint
 // ends the offline engine's epoch, so without one that engine takes over again after its usual delay.
 func (a *Agent) Pause(ctx context.Context) error {
-	resp, err := call(ctx, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
+	resp, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
 	if errdefs.IsNotImplemented(err) { // the host runs without --offline-max
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("stopping the offline engine: %w", err)
 	}
-	if _, err := call(ctx, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: resp.GetToken()}); err != nil {
+	if _, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: resp.GetToken()}); err != nil {
 		return fmt.Errorf("confirming the hand-back: %w", err)
 	}
 	return nil

@@ -19,14 +19,16 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
-// Policy has the methods and the contract of remote.Policy.
+// Policy checks a node's requests against the host policy. A denial is PermissionDenied and lists the violations.
 type Policy interface {
 	Sandbox(ctx context.Context, cfg *runtimeapi.PodSandboxConfig) error
+	// Container returns the checked config, which the server forwards instead of cfg.
 	Container(ctx context.Context, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig) (*runtimeapi.ContainerConfig, error)
+	// Volume returns the checked volume, which the server sets up instead of v.
 	Volume(ctx context.Context, v host.Volume) (host.Volume, error)
 }
 
-// Pins has the method and the contract of remote.Pins.
+// Pins bind-mounts a validated host path at a stable location, so a pod cannot swap it between the policy check and its use (TOCTOU).
 type Pins interface {
 	PinPath(ctx context.Context, uid types.UID, path host.PinnedPath) (string, error)
 }
