@@ -21,6 +21,7 @@ import (
 	nfsengine "github.com/tombolo-dev/tombolo/internal/feature/nfs/engine"
 	pluginsengine "github.com/tombolo-dev/tombolo/internal/feature/plugins/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	resolvconfengine "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/engine"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
@@ -84,11 +85,11 @@ func New(o Options) *Assembly {
 // function runs the monitor and the plugin managers until its context is canceled.
 func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginsengine.Set, run func(context.Context)) {
 	o := a.opts
-	plugins = pluginsengine.New(pluginsengine.Options{
-		Conn: o.Extensions, API: c.API, NodeName: o.Identity.Node, Node: e.Node, CSIPolicy: c.CSIPolicy,
+	plugins = pluginsengine.New(pluginclient.Options{
+		Conn: o.Extensions, API: c.API, NodeName: o.Identity.Node, Node: e.Node,
 		Refresh: o.Handle.Refresh, Pods: o.Handle.UnfinishedPods, ResourcesChanged: c.ResourcesChanged, Warn: c.Warn,
 		Recorder: e.Recorder, Clock: o.Clock, Logger: o.Logger.With("part", "plugins"), Registerer: o.Registerer,
-	})
+	}, c.CSIPolicy)
 	o.Handle.plugins.Store(plugins)
 	e.Identity, e.Clock, e.Logger, e.Registerer = o.Identity, o.Clock, o.Logger, o.Registerer
 	e.Runtime, e.Host, e.Machine, e.LastSeen = a.Runtime, o.Host, a.Monitor, o.LastSeen

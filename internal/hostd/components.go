@@ -173,7 +173,7 @@ func openPlugins(_ context.Context, s *Stack) (_ component, err error) {
 	})
 	return component{
 		service: func(p *policy.Policy) remote.Extensions {
-			service.Host.Start(pluginshost.PolicyFrom(p)) // plugins cannot register until the policy is known
+			service.Host.Start(p) // plugins cannot register until the policy is known
 			return service
 		},
 		close: func(context.Context) error { return service.Host.Close() },

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 )
 
 // AnnotationDeviceResources lists the extended resources in a Node's capacity that device plugins serve, separated by commas. The other
@@ -19,6 +20,13 @@ func DeviceResources(node *v1.Node) (names []v1.ResourceName) {
 		names = append(names, v1.ResourceName(name))
 	}
 	return names
+}
+
+// IsExtended reports whether name is that of an extended resource, which a device plugin may serve.
+func IsExtended(name string) bool {
+	return strings.Contains(name, "/") && !strings.Contains(name, v1.ResourceDefaultNamespacePrefix) &&
+		!strings.HasPrefix(name, v1.DefaultResourceRequestsPrefix) &&
+		len(validation.IsQualifiedName(v1.DefaultResourceRequestsPrefix+name)) == 0
 }
 
 // The kind and the name of the one PodResources record.

@@ -19,7 +19,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/containerd/errdefs"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials/insecure"
@@ -29,6 +28,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
+	hostpolicy "github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/rootmount"
 )
@@ -38,7 +38,7 @@ type Rig struct {
 	RootDir string
 	// BootID, Policy and Volumes apply to the next StartHost.
 	BootID  string
-	Policy  pluginshost.Policy
+	Policy  *hostpolicy.Policy
 	Volumes pluginapi.PodVolumes
 	// Clock is used by both ends.
 	Clock clock.Clock
@@ -195,15 +195,12 @@ func Serve(t *testing.T, socket string, register func(*grpc.Server), options ...
 	return stop
 }
 
-// AllowOnly is a host policy that allows only the plugin with this name.
-type AllowOnly string
-
-// Plugin implements the policy.
-func (name AllowOnly) Plugin(_, other string) error {
-	if other != string(name) {
-		return fmt.Errorf("%s is not listed: %w", other, errdefs.ErrPermissionDenied)
-	}
-	return nil
+// AllowOnly sets a host policy that allows only one plugin. key is its list in allow.plugins.
+func (r *Rig) AllowOnly(key, name string) {
+	text := fmt.Sprintf("{apiVersion: %s, kind: %s, allow: {plugins: {%s: [%s]}}}", hostpolicy.APIVersion, hostpolicy.Kind, key, name)
+	policy, err := hostpolicy.Parse([]byte(text), hostpolicy.Dirs{})
+	r.Must(err)
+	r.Policy = policy
 }
 
 // Registration is a plugin's registration socket.

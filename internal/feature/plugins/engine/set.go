@@ -5,16 +5,9 @@ package engine
 
 import (
 	"context"
-	"log/slog"
 	"sync"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/tools/record"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/csi"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/deviceplugin"
@@ -25,30 +18,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
-
-// Options configure a Set. All fields except API, CSIPolicy and Registerer are required.
-type Options struct {
-	// Conn is the connection to the host's optional services.
-	Conn grpc.ClientConnInterface
-	// API is nil in the offline engine, which has only the host's records.
-	API       kubernetes.Interface
-	NodeName  string
-	CSIPolicy csi.Policy
-	// Node returns the cached Node, or nil if there is none.
-	Node func() *v1.Node
-	// Refresh wakes the workers of pods. It must not block.
-	Refresh func(pods []types.UID)
-	// Pods returns the pods that may still run, and whether that list is complete. It must not block.
-	Pods func() (pods []*v1.Pod, synced bool)
-	// ResourcesChanged reports that the result of DeviceResources has changed. It must not block.
-	ResourcesChanged func()
-	// Warn records a warning event of the Node.
-	Warn       func(reason, message string)
-	Recorder   record.EventRecorder
-	Clock      clock.Clock
-	Logger     *slog.Logger
-	Registerer prometheus.Registerer
-}
 
 // Set is the managers of all plugin types, and the client that they share.
 type Set struct {
@@ -62,38 +31,16 @@ type Set struct {
 }
 
 // New returns a Set, which is idle until Run is called.
-func New(o Options) *Set {
-	s := &Set{client: pluginclient.New(pluginclient.Options{
-		Conn:       o.Conn,
-		Warn:       o.Warn,
-		Clock:      o.Clock,
-		Logger:     o.Logger,
-		Registerer: o.Registerer,
-	})}
-	s.dra = dra.New(dra.Options{Client: s.client, API: o.API, NodeName: o.NodeName, Refresh: o.Refresh, Logger: o.Logger})
-	s.devices = deviceplugin.New(deviceplugin.Options{
-		Client: s.client, Offline: o.API == nil, Node: o.Node, Pods: o.Pods, Refresh: o.Refresh, ResourcesChanged: o.ResourcesChanged,
-		Clock: o.Clock, Logger: o.Logger,
-	})
-	s.podResources, s.offline = podresources.New(podresources.Options{
-		Client: s.client,
-		Pods:   o.Pods,
-		Clock:  o.Clock,
-		Logger: o.Logger,
-	}), o.API == nil
-	s.csi = csi.New(csi.Options{
-		Policy:   o.CSIPolicy,
-		Client:   s.client,
-		API:      o.API,
-		NodeName: o.NodeName,
-		Node:     o.Node,
-		Refresh:  o.Refresh,
-		Warn:     o.Warn,
-		Recorder: o.Recorder,
-		Clock:    o.Clock,
-		Logger:   o.Logger,
-	})
-	return s
+func New(o pluginclient.Options, policy csi.Policy) *Set {
+	client := pluginclient.New(o)
+	return &Set{
+		client:       client,
+		csi:          csi.New(client, o, policy),
+		dra:          dra.New(client, o),
+		devices:      deviceplugin.New(client, o),
+		podResources: podresources.New(client, o),
+		offline:      o.API == nil,
+	}
 }
 
 // ForEngine returns what the engine needs.

@@ -13,11 +13,10 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
 	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 )
 
 // checkDevicePlugin checks the API version and the resource name. The texts begin like the kubelet's.
@@ -26,9 +25,7 @@ func checkDevicePlugin(info *pluginspb.Plugin) error {
 		return fmt.Errorf("requested API version %q is not supported by kubelet. Supported version is %q",
 			strings.Join(info.GetVersions(), ","), deviceapi.SupportedVersions)
 	}
-	name := info.GetName()
-	if !strings.Contains(name, "/") || strings.Contains(name, v1.ResourceDefaultNamespacePrefix) ||
-		strings.HasPrefix(name, v1.DefaultResourceRequestsPrefix) || len(validation.IsQualifiedName(v1.DefaultResourceRequestsPrefix+name)) > 0 {
+	if name := info.GetName(); !pluginapi.IsExtended(name) {
 		return fmt.Errorf("the ResourceName %q is invalid; it must be an extended resource name, such as example.com/gpu", name)
 	}
 	return nil

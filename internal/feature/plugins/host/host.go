@@ -30,20 +30,6 @@ const (
 	bootIDFile = "/proc/sys/kernel/random/boot_id"
 )
 
-// Policy is the part of the host policy that concerns plugins.
-type Policy interface {
-	// Plugin returns PermissionDenied unless a plugin of this type may register under the name.
-	Plugin(pluginType, name string) error
-}
-
-// PolicyFrom returns p as a Policy, which is nil if p is.
-func PolicyFrom(p *hostpolicy.Policy) Policy {
-	if p == nil {
-		return nil
-	}
-	return p
-}
-
 // Options configure a Host. All fields except BootID and KubeletDir are required.
 type Options struct {
 	// RootDir is the host's root directory, which the caller has locked.
@@ -67,7 +53,7 @@ type Host struct {
 	realRoot string
 	records  recordStore
 	// policy is nil if the host has none. Start sets it.
-	policy Policy
+	policy *hostpolicy.Policy
 	start  sync.Once
 	// podResourcesRequested is WatchPluginsResponse.pod_resources_requested.
 	podResourcesRequested atomic.Bool
@@ -142,7 +128,7 @@ func (h *Host) path(rel ...string) string {
 }
 
 // Start begins to register plugins. policy is nil if the host has none. Only the first call has an effect.
-func (h *Host) Start(policy Policy) {
+func (h *Host) Start(policy *hostpolicy.Policy) {
 	h.start.Do(func() {
 		h.policy = policy
 		h.running.Go(func() { h.watchRegistry(h.ctx) })
@@ -158,12 +144,4 @@ func (h *Host) Close() error {
 	h.mu.Unlock()
 	h.running.Wait()
 	return h.dir.Close()
-}
-
-// allow checks a plugin's name against the host policy.
-func (h *Host) allow(pluginType, name string) error {
-	if h.policy == nil {
-		return nil
-	}
-	return h.policy.Plugin(pluginType, name)
 }

@@ -110,7 +110,10 @@ func (r *registration) check() error {
 
 // allowEndpoint checks a plugin's name and the path of its endpoint against the host policy.
 func (h *Host) allowEndpoint(info *pluginspb.Plugin, path string) error {
-	if err := h.allow(info.GetType(), info.GetName()); err != nil {
+	if h.policy == nil {
+		return nil
+	}
+	if err := h.policy.Plugin(info.GetType(), info.GetName()); err != nil {
 		return err
 	}
 	socket, err := h.openSocket(path)

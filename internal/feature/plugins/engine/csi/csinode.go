@@ -57,7 +57,7 @@ func (a *advertiser) reconcile(ctx context.Context, state *pluginclient.State) (
 	infos, present, instances := a.registered(state)
 	input := fmt.Sprint(node.UID, node.Annotations[annotationNodeID], instances)
 	if input != a.written || len(a.absent) > 0 {
-		now, absent := a.opts.Client.ConnectedTime(), map[string]time.Duration{}
+		now, absent := a.client.ConnectedTime(), map[string]time.Duration{}
 		err := a.writeDrivers(ctx, infos, func(name string) bool {
 			since, seen := a.absent[name]
 			if !seen {
@@ -93,7 +93,7 @@ func (a *advertiser) registered(state *pluginclient.State) (infos nodeInfos, pre
 	defer a.mu.Unlock()
 	infos, present = nodeInfos{}, map[string]bool{}
 	for _, plugin := range state.Plugins {
-		if plugin.GetType() != pluginapi.TypeCSI || a.opts.Policy.checkDriver(plugin.GetName()) != nil {
+		if plugin.GetType() != pluginapi.TypeCSI || a.policy.checkDriver(plugin.GetName()) != nil {
 			continue
 		}
 		info := a.infos[plugin.GetInstance()]
@@ -117,7 +117,7 @@ func (m *Manager) writeDrivers(ctx context.Context, infos nodeInfos, drop func(n
 		return fmt.Errorf("reading the Node: %w", err)
 	}
 	for name, info := range infos {
-		if err := m.opts.Policy.checkInfo(node, name, info); err != nil {
+		if err := m.policy.checkInfo(node, name, info); err != nil {
 			return err
 		}
 	}

@@ -39,7 +39,7 @@ type driver struct {
 func (m *Manager) findDriver(state *pluginclient.State, name string) (driver, bool) {
 	for _, p := range slices.Backward(state.Plugins) {
 		if p.GetType() == pluginapi.TypeCSI && p.GetName() == name && p.GetState() == pluginspb.RegistrationState_REGISTRATION_STATE_REGISTERED {
-			return driver{m.opts.Client, p}, true
+			return driver{m.client, p}, true
 		}
 	}
 	return driver{}, false
@@ -47,8 +47,8 @@ func (m *Manager) findDriver(state *pluginclient.State, name string) (driver, bo
 
 // awaitDriver is like findDriver, but needs a session and waits for registrationWait.
 func (m *Manager) awaitDriver(ctx context.Context, name string) (driver, error) {
-	for begin := m.opts.Client.ConnectedTime(); ctx.Err() == nil; {
-		state, err := m.opts.Client.Connected(ctx)
+	for begin := m.client.ConnectedTime(); ctx.Err() == nil; {
+		state, err := m.client.Connected(ctx)
 		if err != nil {
 			return driver{}, err
 		}
@@ -58,11 +58,11 @@ func (m *Manager) awaitDriver(ctx context.Context, name string) (driver, error) 
 		if denial := state.Denial(pluginapi.TypeCSI, name); denial != "" {
 			return driver{}, errors.New(denial)
 		}
-		left := begin + registrationWait - m.opts.Client.ConnectedTime()
+		left := begin + registrationWait - m.client.ConnectedTime()
 		if left <= 0 {
 			return driver{}, fmt.Errorf("driver name %s not found in the list of registered CSI drivers", name)
 		}
-		m.opts.Client.AwaitChange(ctx, state, left)
+		m.client.AwaitChange(ctx, state, left)
 	}
 	return driver{}, ctx.Err()
 }

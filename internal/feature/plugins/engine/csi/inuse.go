@@ -58,9 +58,9 @@ func (m *Manager) reconcileInUse(ctx context.Context, state *pluginclient.State)
 }
 
 func (m *Manager) wantedInUse(ctx context.Context, node *v1.Node) ([]v1.UniqueVolumeName, error) {
-	before := m.opts.Client.Supported() // a host without plugins has no readable records
+	before := m.client.Supported() // a host without plugins has no readable records
 	volumes, err := m.records.List(ctx)
-	return volumesInUse(volumes, node.Status.VolumesInUse, before && m.opts.Client.Supported() && m.records.Damaged() == nil), err
+	return volumesInUse(volumes, node.Status.VolumesInUse, before && m.client.Supported() && m.records.Damaged() == nil), err
 }
 
 // writeInUse makes the Node's volumesInUse match the records, and returns the Node as the API server has it.

@@ -6,7 +6,6 @@ package csi
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -16,9 +15,6 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/client-go/tools/record"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
@@ -39,27 +35,11 @@ const (
 
 var errOffline = errors.New("CSI volumes cannot be set up while the host is offline")
 
-// Options configure a Manager. All fields except API and Policy are required.
-type Options struct {
-	Client *pluginclient.Client
-	// API is nil in the offline engine. Volumes that were published in this boot can then be used and torn down, but no others.
-	API      kubernetes.Interface
-	NodeName string
-	Policy   Policy
-	// Node returns the cached Node, or nil if there is none.
-	Node func() *v1.Node
-	// Refresh wakes the workers of pods. It must not block.
-	Refresh func(pods []types.UID)
-	// Warn records a warning event of the Node.
-	Warn     func(reason, message string)
-	Recorder record.EventRecorder
-	Clock    clock.Clock
-	Logger   *slog.Logger
-}
-
 // Manager implements pluginapi.VolumeManager.
 type Manager struct {
-	opts    Options
+	opts    pluginclient.Options
+	client  *pluginclient.Client
+	policy  Policy
 	records pluginclient.Records[Volume]
 	locks   keylock.Locks[string] // by record name
 	tasks   *tasks
@@ -99,10 +79,11 @@ type volumeMemory struct {
 
 var _ pluginapi.VolumeManager = (*Manager)(nil)
 
-// New returns a Manager. Call Run, which ends its background work.
-func New(o Options) *Manager {
+// New returns a Manager. Call Run, which ends its background work. Without an API, volumes that were published in this boot can be used
+// and torn down, but no others.
+func New(client *pluginclient.Client, o pluginclient.Options, policy Policy) *Manager {
 	m := &Manager{
-		opts: o, records: pluginclient.Records[Volume]{Client: o.Client, Kind: RecordKind}, tasks: newTasks(),
+		opts: o, client: client, policy: policy, records: pluginclient.Records[Volume]{Client: client, Kind: RecordKind}, tasks: newTasks(),
 		infos: map[string]*csipb.NodeGetInfoResponse{}, pods: map[types.UID]podMemory{}, volumes: map[string]volumeMemory{},
 	}
 	if o.API != nil {
@@ -134,11 +115,11 @@ func (m *Manager) Run(ctx context.Context) {
 func (m *Manager) reconcile(ctx context.Context, what string, pass func(context.Context, *pluginclient.State) (time.Duration, error)) {
 	log, retry := ratelog.New(m.opts.Logger, m.opts.Clock), backoff.Exponential(firstRetry, lastRetry)
 	for ctx.Err() == nil {
-		state := m.opts.Client.State()
+		state := m.client.State()
 		again, err := pass(ctx, state)
 		if err == nil {
 			retry = backoff.Exponential(firstRetry, lastRetry)
-			m.opts.Client.AwaitChange(ctx, state, again)
+			m.client.AwaitChange(ctx, state, again)
 			continue
 		}
 		if ctx.Err() == nil && !errdefs.IsUnavailable(err) {

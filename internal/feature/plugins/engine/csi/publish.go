@@ -44,7 +44,7 @@ func (m *Manager) Publish(
 	ctx context.Context, pod *v1.Pod, volume *v1.Volume, pv *v1.PersistentVolume,
 ) (published pluginapi.PublishedVolume, err error) {
 	o := &operation{Manager: m, source: newSource(pod, volume, pv)}
-	if o.state, err = m.opts.Client.Connected(ctx); err != nil {
+	if o.state, err = m.client.Connected(ctx); err != nil {
 		return published, o.failed(stepPublish, err)
 	}
 	volumes, err := m.records.List(ctx)
@@ -102,7 +102,7 @@ func (o *operation) setUp(ctx context.Context) (record Volume, err error) {
 
 // connect applies the policy itself, because the host decides which drivers it reports as registered.
 func (o *operation) connect(ctx context.Context) (err error) {
-	if err := o.opts.Policy.checkDriver(o.driverName); err != nil {
+	if err := o.policy.checkDriver(o.driverName); err != nil {
 		return err
 	}
 	if o.driver, err = o.awaitDriver(ctx, o.driverName); err == nil {

@@ -50,7 +50,7 @@ func refreshTask(uid types.UID) string { return "refresh " + string(uid) }
 
 // Refresh implements pluginapi.VolumeManager. A failure is an event, and leaves the mount and the pod alone.
 func (m *Manager) Refresh(pod *v1.Pod) {
-	ready := m.readyVolumes(pod, m.opts.Client.State().BootID)
+	ready := m.readyVolumes(pod, m.client.State().BootID)
 	if len(ready) == 0 || m.opts.API == nil {
 		return
 	}
@@ -80,7 +80,7 @@ func (m *Manager) reportRefresh(ctx context.Context, pod *v1.Pod, err error) {
 
 // refresh republishes and expands one volume. Without the link or the driver it does nothing; the driver's return wakes the pod.
 func (m *Manager) refresh(ctx context.Context, pod *v1.Pod, volume readyVolume) (err error) {
-	o := &operation{Manager: m, state: m.opts.Client.State()}
+	o := &operation{Manager: m, state: m.client.State()}
 	if _, registered := m.findDriver(o.state, volume.record.Driver); !registered || !o.state.Connected || o.state.BootID != volume.user.ReadyIn {
 		return nil
 	}

@@ -25,13 +25,13 @@ func (m *Manager) Register(ctx context.Context, plugin *pluginspb.Plugin) error 
 	if !slices.ContainsFunc(plugin.GetVersions(), isVersion1) {
 		return fmt.Errorf("the driver supports the CSI versions %q, but must support 1.x", plugin.GetVersions())
 	}
-	if err := m.opts.Policy.checkDriver(plugin.GetName()); err != nil {
+	if err := m.policy.checkDriver(plugin.GetName()); err != nil {
 		return err
 	}
 	if m.opts.API == nil {
 		return nil // the node registers the driver again when it returns
 	}
-	d := driver{m.opts.Client, plugin}
+	d := driver{m.client, plugin}
 	if err := m.advertise(ctx, d); err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func (m *Manager) followLimit(ctx context.Context, d driver) {
 	for last := m.opts.Clock.Now(); backoff.Sleep(ctx, m.opts.Clock, recheckPeriod); {
 		spec, err := m.drivers.get(ctx, d.plugin.GetName())
 		period := time.Duration(ptr.Deref(spec.NodeAllocatableUpdatePeriodSeconds, 0)) * time.Second
-		state := m.opts.Client.State()
+		state := m.client.State()
 		newest, _ := m.findDriver(state, d.plugin.GetName())
 		if err != nil || period == 0 || m.opts.Clock.Since(last) < period || !state.Connected || newest.plugin.GetInstance() != d.plugin.GetInstance() {
 			continue

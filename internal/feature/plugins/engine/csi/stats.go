@@ -21,7 +21,7 @@ const statsTimeout = 10 * time.Second
 func (m *Manager) Stats(ctx context.Context, pod *v1.Pod) map[string]*statspb.Usage {
 	ctx, cancel := context.WithTimeout(ctx, statsTimeout)
 	defer cancel()
-	state := m.opts.Client.State()
+	state := m.client.State()
 	ready := m.readyVolumes(pod, state.BootID)
 	usages := make([]*statspb.Usage, len(ready))
 	var wg sync.WaitGroup

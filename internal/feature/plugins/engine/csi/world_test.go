@@ -87,14 +87,14 @@ func (w *world) offer(name, version string) *pluginrig.Registration {
 func (w *world) startNode(online bool) {
 	w.stopNode()
 	client := w.NewClient()
-	o := Options{
-		Policy: w.policy, Client: client, NodeName: "n", Node: w.node, Refresh: func([]types.UID) {}, Recorder: w.events, Clock: w.Clock, Logger: w.Logger(),
+	o := pluginclient.Options{
+		NodeName: "n", Node: w.node, Refresh: func([]types.UID) {}, Recorder: w.events, Clock: w.Clock, Logger: w.Logger(),
 		Warn: func(reason, message string) { w.events.Event(nil, v1.EventTypeWarning, reason, message) },
 	}
 	if online {
 		o.API = w.api
 	}
-	w.manager = New(o)
+	w.manager = New(client, o, w.policy)
 	w.stopNode = w.Go(w.manager.Run, func(ctx context.Context) {
 		client.Run(ctx, map[string]pluginclient.Registrar{pluginapi.TypeCSI: w.manager.Register})
 	})
@@ -102,7 +102,7 @@ func (w *world) startNode(online bool) {
 }
 
 func (w *world) awaitDriver() {
-	client := w.manager.opts.Client
+	client := w.manager.client
 	w.Eventually("the driver", func() bool {
 		ctx, cancel := context.WithTimeout(w.t.Context(), 10*time.Millisecond)
 		defer cancel()

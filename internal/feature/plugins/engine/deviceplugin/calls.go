@@ -88,7 +88,7 @@ func deviceKeys(plugin *pluginspb.Plugin, ids []string) (keys []string) {
 
 // call returns a *waitError unless the plugin itself has failed. Unavailable and Canceled mean that the plugin or the host is stopping.
 func (m *Manager) call(ctx context.Context, call pluginclient.Call, request, response proto.Message) error {
-	err := m.opts.Client.Call(ctx, call, request, response)
+	err := m.client.Call(ctx, call, request, response)
 	var failure *pluginclient.PluginError
 	if err == nil || errors.As(err, &failure) && failure.Code != codes.Unavailable && failure.Code != codes.Canceled {
 		return err

@@ -45,7 +45,7 @@ func (m *Manager) awaitChange(ctx context.Context, v view) {
 	if v.Connected && v.validFor != never {
 		limit = v.validFor
 	}
-	m.opts.Client.AwaitChange(ctx, v.State, limit)
+	m.client.AwaitChange(ctx, v.State, limit)
 }
 
 // keepLists keeps the records of the resources up to date until ctx is canceled.

@@ -7,11 +7,9 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
 	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
@@ -68,15 +66,9 @@ func (v inventory) next(state *pluginclient.State, recorded map[string]deviceLis
 		}
 		next[v1.ResourceName(plugin.GetName())] = s
 	}
-	maps.DeleteFunc(next, func(name v1.ResourceName, _ supply) bool { return !isExtended(string(name)) })
+	// The host checks the names too, but could otherwise replace the capacity that the cluster owner has set for a resource such as pods.
+	maps.DeleteFunc(next, func(name v1.ResourceName, _ supply) bool { return !pluginapi.IsExtended(string(name)) })
 	return next
-}
-
-// isExtended reports whether a plugin may serve a resource. The host checks that too, but could otherwise replace the capacity that the
-// cluster owner has set for a resource such as pods.
-func isExtended(name string) bool {
-	return strings.Contains(name, "/") && !strings.Contains(name, v1.ResourceDefaultNamespacePrefix) &&
-		!strings.HasPrefix(name, v1.DefaultResourceRequestsPrefix) && len(validation.IsQualifiedName(v1.DefaultResourceRequestsPrefix+name)) == 0
 }
 
 // expire returns the inventory at a time, and how long that result is valid.

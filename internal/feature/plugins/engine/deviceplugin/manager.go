@@ -5,7 +5,6 @@ package deviceplugin
 
 import (
 	"context"
-	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -14,33 +13,16 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 )
 
-// Options configure a Manager. All fields are required, and no function may block.
-type Options struct {
-	Client *pluginclient.Client
-	// Offline is set in the offline engine. Pods then wait for their plugins without a limit, because nothing could replace them.
-	Offline bool
-	// Node returns the cached Node, or nil if there is none.
-	Node func() *v1.Node
-	// Pods returns the pods that may still run, with their latest statuses, and whether that list is complete.
-	Pods func() (pods []*v1.Pod, synced bool)
-	// Refresh wakes the workers of pods.
-	Refresh func(pods []types.UID)
-	// ResourcesChanged reports that the result of Resources has changed.
-	ResourcesChanged func()
-	Clock            clock.Clock
-	Logger           *slog.Logger
-}
-
 // Manager implements pluginapi.DeviceManager for the extended resources of device plugins.
 type Manager struct {
-	opts        Options
+	opts        pluginclient.Options
+	client      *pluginclient.Client
 	allocations pluginclient.Records[Allocation]
 	lists       pluginclient.Records[deviceList]
 	locks       keylock.Locks[v1.ResourceName]
@@ -63,12 +45,12 @@ type view struct {
 	allocations map[string]Allocation
 }
 
-// New returns a Manager.
-func New(o Options) *Manager {
+// New returns a Manager. Without an API, pods wait for their plugins without a limit, because nothing could replace them.
+func New(client *pluginclient.Client, o pluginclient.Options) *Manager {
 	return &Manager{
-		opts: o, last: view{State: &pluginclient.State{}}, waiting: map[types.UID]bool{},
-		allocations: pluginclient.Records[Allocation]{Client: o.Client, Kind: RecordKind},
-		lists:       pluginclient.Records[deviceList]{Client: o.Client, Kind: resourceKind},
+		opts: o, client: client, last: view{State: &pluginclient.State{}}, waiting: map[types.UID]bool{},
+		allocations: pluginclient.Records[Allocation]{Client: client, Kind: RecordKind},
+		lists:       pluginclient.Records[deviceList]{Client: client, Kind: resourceKind},
 	}
 }
 
@@ -76,12 +58,12 @@ func New(o Options) *Manager {
 func (m *Manager) view() view {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	state, now := m.opts.Client.State(), m.opts.Client.ConnectedTime()
+	state, now := m.client.State(), m.client.ConnectedTime()
 	if state != m.last.State {
 		next := m.last.inventory.next(state, m.lists.Cached(), m.last.Connected, now)
 		m.last = view{State: state, inventory: next, validFor: never, allocations: m.allocations.Cached()}
 	}
-	if !m.opts.Offline {
+	if m.opts.API != nil {
 		m.last.inventory, m.last.validFor = m.last.inventory.expire(now)
 	}
 	return m.last

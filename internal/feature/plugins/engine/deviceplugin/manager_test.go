@@ -22,11 +22,13 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	deviceapi "k8s.io/kubelet/pkg/apis/deviceplugin/v1beta1"
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/test/pluginrig"
 )
@@ -88,8 +90,12 @@ func (w *world) locked(f func()) {
 func (w *world) startNode() {
 	w.stopNode()
 	client := w.NewClient()
-	w.manager = New(Options{
-		Client: client, Offline: w.offline, Clock: w.clock, Logger: w.Logger(), ResourcesChanged: func() {},
+	var api kubernetes.Interface
+	if !w.offline {
+		api = &kubernetes.Clientset{} // never called
+	}
+	w.manager = New(client, pluginclient.Options{
+		API: api, Clock: w.clock, Logger: w.Logger(), ResourcesChanged: func() {},
 		Node: func() (node *v1.Node) {
 			w.locked(func() { node = w.node })
 			return node
@@ -128,7 +134,7 @@ func (w *world) restartHost() {
 func (w *world) awaitPlugin(registered bool) {
 	w.Helper()
 	w.Eventually(fmt.Sprint("registered = ", registered), func() bool {
-		_, err := w.manager.opts.Client.Connected(w.Context())
+		_, err := w.manager.client.Connected(w.Context())
 		v := w.manager.view()
 		return err == nil && v.Connected && (v.inventory[gpu].plugin != nil) == registered
 	})
@@ -433,7 +439,7 @@ func TestNewestEndpointServesTheResource(t *testing.T) {
 }
 
 func TestResourcesWithoutAPlugin(t *testing.T) {
-	w := newWorld(t, func(w *world) { w.Policy = pluginrig.AllowOnly(gpu) })
+	w := newWorld(t, func(w *world) { w.AllowOnly("devicePlugins", gpu) })
 	one := resource.MustParse("1")
 	w.locked(func() { w.node = &v1.Node{Status: v1.NodeStatus{Capacity: v1.ResourceList{"example.com/seats": one}}} })
 	requesting := func(name v1.ResourceName) *v1.Pod {
@@ -448,16 +454,16 @@ func TestResourcesWithoutAPlugin(t *testing.T) {
 		RequestMappings: []v1.ContainerExtendedResourceRequest{{ContainerName: "main", ResourceName: gpu}},
 	}
 	w.start(byDRA, "")
-	if _, err := w.StartDevicePlugin("example.com/denied", "denied.sock", w.plugin); err == nil || !strings.Contains(err.Error(), "is not listed") {
+	if _, err := w.StartDevicePlugin("example.com/denied", "denied.sock", w.plugin); err == nil || !strings.Contains(err.Error(), "does not allow") {
 		t.Errorf("Register() = %v", err)
 	}
 	w.Eventually("the Node's event", func() bool { return len(w.Warnings()) == 1 })
-	w.wantFailure(requesting("example.com/denied"), ReasonUnexpected, "example.com/denied is not listed")
+	w.wantFailure(requesting("example.com/denied"), ReasonUnexpected, `does not allow the device plugin "example.com/denied"`)
 	w.wantCalls()
 }
 
 func TestPodWithoutDevicesNeedsNoHost(t *testing.T) {
-	m, pod := New(Options{}), &v1.Pod{Spec: v1.PodSpec{Containers: []v1.Container{{Name: "main"}}}}
+	m, pod := New(nil, pluginclient.Options{}), &v1.Pod{Spec: v1.PodSpec{Containers: []v1.Container{{Name: "main"}}}}
 	statuses, ok := m.Health(pod, &pod.Spec.Containers[0])
 	if err := errors.Join(m.Prepare(t.Context(), pod), m.Configure(t.Context(), pod, &pod.Spec.Containers[0], nil)); err != nil || !ok || statuses != nil {
 		t.Errorf("got %v, %v, %t", err, statuses, ok)

@@ -13,6 +13,7 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
@@ -58,7 +59,7 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod) error {
 		return nil
 	case errdefs.IsUnavailable(err) || ctx.Err() != nil:
 		return err
-	case errors.As(err, &wait) || m.opts.Offline || p.started && !p.rebooted:
+	case errors.As(err, &wait) || m.opts.API == nil || p.started && !p.rebooted:
 		return &pluginapi.PodError{Reason: ReasonWaiting, Message: "Waiting for devices: " + err.Error()}
 	default:
 		return &pluginapi.PodError{
@@ -70,7 +71,7 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod) error {
 }
 
 func (p *preparation) run(ctx context.Context, requests []request) error {
-	if _, err := p.opts.Client.Connected(ctx); err != nil && !errors.Is(err, pluginclient.ErrUnsupported) {
+	if _, err := p.client.Connected(ctx); err != nil && !errors.Is(err, pluginclient.ErrUnsupported) {
 		return err
 	}
 	if err := p.load(ctx); err != nil {
@@ -130,7 +131,7 @@ func (p *preparation) recheck(ctx context.Context, v view) error {
 		if err != nil {
 			return err
 		}
-		if s.Allocated && !containsAll(supply.healthy, s.IDs) {
+		if s.Allocated && !sets.New(supply.healthy...).HasAll(s.IDs...) {
 			return fmt.Errorf("previously allocated devices are no longer healthy; cannot allocate unhealthy devices %s", s.Resource)
 		}
 	}
@@ -148,7 +149,7 @@ func (p *preparation) serve(ctx context.Context, r request, earlier []request) e
 		return err
 	}
 	// An interrupted call is repeated with the same devices, if it can be.
-	if s := p.own.find(r); s == nil || !containsAll(supply.healthy, s.IDs) {
+	if s := p.own.find(r); s == nil || !sets.New(supply.healthy...).HasAll(s.IDs...) {
 		if err := p.assign(ctx, r, earlier, supply); err != nil {
 			return err
 		}
@@ -236,8 +237,4 @@ func (m *Manager) hasStarted(pod *v1.Pod) bool {
 	return slices.ContainsFunc(slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses), func(s v1.ContainerStatus) bool {
 		return s.ContainerID != "" || s.LastTerminationState.Terminated != nil
 	})
-}
-
-func containsAll(all, some []string) bool {
-	return !slices.ContainsFunc(some, func(id string) bool { return !slices.Contains(all, id) })
 }

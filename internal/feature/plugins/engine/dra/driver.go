@@ -82,7 +82,7 @@ func (b batch) refs() (refs []*drav1.Claim) {
 
 // call calls a method of the batch's driver.
 func (m *Manager) call(ctx context.Context, b batch, method string, request, response proto.Message) error {
-	state, err := m.opts.Client.Connected(ctx)
+	state, err := m.client.Connected(ctx)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (m *Manager) call(ctx context.Context, b batch, method string, request, res
 	for _, claim := range b.claims {
 		call.Keys = append(call.Keys, "claim "+b.driver+" "+string(claim.UID))
 	}
-	if err := m.opts.Client.Call(ctx, call, request, response); err != nil {
+	if err := m.client.Call(ctx, call, request, response); err != nil {
 		return fmt.Errorf("%s: %w", method, err)
 	}
 	return nil

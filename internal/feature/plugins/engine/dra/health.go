@@ -55,7 +55,7 @@ func (m *Manager) Health(pod *v1.Pod, container *v1.Container) ([]v1.ResourceSta
 	if len(container.Resources.Claims) == 0 {
 		return nil, true
 	}
-	state := m.opts.Client.State()
+	state := m.client.State()
 	return resourceStatuses(Uses(pod, container), m.records.Cached(), healthOf(state)), state.Known
 }
 
@@ -98,16 +98,12 @@ func resourceHealth(device Device, health map[deviceKey]deviceHealth) v1.Resourc
 // followHealth wakes the pods with claims whenever the reported health changes, until ctx is canceled.
 func (m *Manager) followHealth(ctx context.Context) {
 	var last map[deviceKey]deviceHealth
-	for {
-		state := m.opts.Client.State()
+	for ctx.Err() == nil {
+		state := m.client.State()
 		if health := healthOf(state); !maps.Equal(health, last) {
 			last = health
 			m.opts.Refresh(m.Pods())
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-state.Changed:
-		}
+		m.client.AwaitChange(ctx, state, 0)
 	}
 }

@@ -6,13 +6,11 @@ package dra
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
 	"sync"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/pluginclient"
@@ -20,29 +18,19 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/keylock"
 )
 
-// Options configure a Manager. All fields except API are required.
-type Options struct {
-	Client *pluginclient.Client
-	// API is nil in the offline engine. Only recorded claims can then be prepared, and no ResourceSlice is deleted.
-	API      kubernetes.Interface
-	NodeName string
-	// Refresh wakes the workers of pods. It must not block.
-	Refresh func(pods []types.UID)
-	Logger  *slog.Logger
-}
-
 // Manager implements pluginapi.DeviceManager for ResourceClaims.
 type Manager struct {
-	opts    Options
+	opts    pluginclient.Options
+	client  *pluginclient.Client
 	records pluginclient.Records[Claim]
 	locks   keylock.Locks[string] // by record name
 }
 
 var _ pluginapi.DeviceManager = (*Manager)(nil)
 
-// New returns a Manager.
-func New(o Options) *Manager {
-	return &Manager{opts: o, records: pluginclient.Records[Claim]{Client: o.Client, Kind: RecordKind}}
+// New returns a Manager. Without an API, only recorded claims can be prepared, and no ResourceSlice is deleted.
+func New(client *pluginclient.Client, o pluginclient.Options) *Manager {
+	return &Manager{opts: o, client: client, records: pluginclient.Records[Claim]{Client: client, Kind: RecordKind}}
 }
 
 // Run reports health changes and deletes obsolete ResourceSlices until ctx is canceled.

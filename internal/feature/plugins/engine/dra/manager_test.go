@@ -67,11 +67,11 @@ func newWorld(t *testing.T, configure ...func(*world)) *world {
 func (w *world) startNode(online bool) {
 	w.stopNode()
 	client := w.NewClient()
-	o := Options{Client: client, NodeName: "n", Refresh: func([]types.UID) {}, Logger: w.Logger()}
+	o := pluginclient.Options{NodeName: "n", Refresh: func([]types.UID) {}, Logger: w.Logger()}
 	if online {
 		o.API = w.api
 	}
-	w.manager = New(o)
+	w.manager = New(client, o)
 	w.stopNode = w.Go(w.manager.Run, func(ctx context.Context) {
 		client.Run(ctx, map[string]pluginclient.Registrar{pluginapi.TypeDRA: Register})
 	})
@@ -304,7 +304,7 @@ func TestSlicesOfAbsentDriversAreDeletedAfterConnectedTime(t *testing.T) {
 			return true, nil, nil
 		})
 	})
-	client := w.manager.opts.Client
+	client := w.manager.client
 	wantDeletion := func(want string, since time.Duration) {
 		t.Helper()
 		w.Eventually("a deletion", func() bool { clock.Step(time.Second); return len(deleted) > 0 })

@@ -54,7 +54,7 @@ func (m *Manager) prepare(ctx context.Context, pod *v1.Pod) error {
 		return err
 	}
 	defer unlock()
-	state, err := m.opts.Client.Connected(ctx)
+	state, err := m.client.Connected(ctx)
 	if err != nil {
 		return err
 	}

@@ -67,13 +67,13 @@ func connectedDrivers(state *pluginclient.State) map[string]bool {
 func (m *Manager) cleanUpSlices(ctx context.Context) {
 	a := &absences{due: map[string]time.Duration{unseenDrivers: sliceGracePeriod}}
 	for ctx.Err() == nil {
-		state, now := m.opts.Client.State(), m.opts.Client.ConnectedTime()
+		state, now := m.client.State(), m.client.ConnectedTime()
 		wait := a.observe(connectedDrivers(state), now)
 		switch {
 		case !state.Connected || wait == never:
-			m.opts.Client.AwaitChange(ctx, state, 0)
+			m.client.AwaitChange(ctx, state, 0)
 		case wait > 0:
-			m.opts.Client.AwaitChange(ctx, state, wait)
+			m.client.AwaitChange(ctx, state, wait)
 		default:
 			m.deleteDueSlices(ctx, a, now)
 		}
@@ -97,7 +97,7 @@ func (m *Manager) deleteDueSlices(ctx context.Context, a *absences, now time.Dur
 		}
 		if delete(a.due, driver); err != nil && !apierrors.IsNotFound(err) && ctx.Err() == nil { // NotFound: the cluster lacks the API
 			m.opts.Logger.Warn("Failed to clean up ResourceSlices, will retry", "driver", driver, "error", err)
-			a.due[driver] = m.opts.Client.ConnectedTime() + sliceRetryPeriod
+			a.due[driver] = m.client.ConnectedTime() + sliceRetryPeriod
 		}
 		return
 	}

@@ -68,7 +68,7 @@ func (c *Client) Call(ctx context.Context, call Call, request, response proto.Me
 		return hostError(ctx, err)
 	}
 	code := codes.Code(result.GetCode())
-	c.metrics.calls.WithLabelValues(call.Plugin.GetName(), path.Base(call.Method), code.String()).Observe(c.opts.Clock.Since(begin).Seconds())
+	c.callSeconds.WithLabelValues(call.Plugin.GetName(), path.Base(call.Method), code.String()).Observe(c.opts.Clock.Since(begin).Seconds())
 	if code != codes.OK {
 		return &PluginError{Code: code, Message: result.GetMessage()}
 	}

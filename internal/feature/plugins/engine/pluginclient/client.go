@@ -12,7 +12,12 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"google.golang.org/grpc"
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
@@ -34,12 +39,24 @@ const (
 	ReasonFailedRegistration = "FailedPluginRegistration"
 )
 
-// Options configure a Client. All fields except Registerer are required.
+// Options configure a Client and the managers that share it. All fields except API and Registerer are required.
 type Options struct {
 	// Conn is the connection to the host's optional services.
 	Conn grpc.ClientConnInterface
+	// API is nil in the offline engine, which has only the host's records.
+	API      kubernetes.Interface
+	NodeName string
+	// Node returns the cached Node, or nil if there is none. It must not block.
+	Node func() *v1.Node
+	// Refresh wakes the workers of pods. It must not block.
+	Refresh func(pods []types.UID)
+	// Pods returns the pods that may still run, with their latest statuses, and whether that list is complete. It must not block.
+	Pods func() (pods []*v1.Pod, synced bool)
+	// ResourcesChanged reports that the resources of device plugins have changed. It must not block.
+	ResourcesChanged func()
 	// Warn records a warning event of the Node.
 	Warn       func(reason, message string)
+	Recorder   record.EventRecorder
 	Clock      clock.Clock
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -47,9 +64,9 @@ type Options struct {
 
 // Client is a node's view of the plugins on its host.
 type Client struct {
-	opts    Options
-	host    pluginspb.PluginServiceClient
-	metrics *metrics
+	opts        Options
+	host        pluginspb.PluginServiceClient
+	callSeconds *prometheus.HistogramVec
 	// retryNow shortens the wait for the next session.
 	retryNow chan struct{}
 
@@ -70,9 +87,15 @@ type Client struct {
 
 // New returns a Client, which is idle until Run is called.
 func New(o Options) *Client {
+	callSeconds := promauto.With(o.Registerer).NewHistogramVec(prometheus.HistogramOpts{
+		Name: "tombolo_plugin_call_duration_seconds",
+		Help: "Duration of calls to CSI drivers, device plugins and DRA drivers in seconds, by plugin, method and the plugin's status code.",
+		// From 5 ms to 2 minutes.
+		Buckets: prometheus.ExponentialBuckets(.005, 2.5, 12),
+	}, []string{"plugin", "method", "code"})
 	changed := make(chan struct{})
 	return &Client{
-		opts: o, host: pluginspb.NewPluginServiceClient(o.Conn), metrics: newMetrics(o.Registerer), retryNow: make(chan struct{}, 1),
+		opts: o, host: pluginspb.NewPluginServiceClient(o.Conn), callSeconds: callSeconds, retryNow: make(chan struct{}, 1),
 		state: &State{Changed: changed}, changed: changed,
 	}
 }

@@ -180,14 +180,14 @@ func TestInvalidPluginsAreRejectedWithoutTheNode(t *testing.T) {
 }
 
 func TestPolicyLimitsNamesAndEndpoints(t *testing.T) {
-	w := newWorld(t, func(w *world) { w.Policy = pluginrig.AllowOnly("a") })
+	w := newWorld(t, func(w *world) { w.AllowOnly("dra", "a") })
 	w.Serve("outside.sock", newDriver().register)
 	w.Must(os.Symlink("../outside.sock", filepath.Join(w.RootDir, "plugins", "link.sock")))
 	for socket, c := range map[string]struct {
 		info *registerapi.PluginInfo
 		want string
 	}{
-		"name":    {info("b", ""), "b is not listed"},
+		"name":    {info("b", ""), `does not allow the DRA driver "b"`},
 		"outside": {info("a", "/var/lib/kubelet/outside.sock"), "outside the plugin directories"},
 		"symlink": {info("a", "/var/lib/kubelet/plugins/link.sock"), "outside the plugin directories"},
 	} {
@@ -197,7 +197,7 @@ func TestPolicyLimitsNamesAndEndpoints(t *testing.T) {
 	}
 	w.Offer("allowed", info("a", ""))
 	plugin := w.awaitRegistered("a", 1)[0]
-	if denial := w.client.State().Denial(pluginapi.TypeDRA, "b"); !strings.Contains(denial, "b is not listed") {
+	if denial := w.client.State().Denial(pluginapi.TypeDRA, "b"); !strings.Contains(denial, `does not allow the DRA driver "b"`) {
 		t.Errorf("denial = %q", denial)
 	}
 	call := pluginclient.Call{Plugin: plugin, Method: registerapi.Registration_GetInfo_FullMethodName, Timeout: time.Minute}

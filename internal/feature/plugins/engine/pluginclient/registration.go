@@ -33,7 +33,7 @@ func (c *Client) runRegistrations(ctx context.Context, registrars map[string]Reg
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	cancels := map[string]context.CancelFunc{}
-	for {
+	for ctx.Err() == nil {
 		state, gone := c.State(), maps.Clone(cancels)
 		for _, plugin := range state.Plugins {
 			id := plugin.GetInstance()
@@ -52,11 +52,7 @@ func (c *Client) runRegistrations(ctx context.Context, registrars map[string]Reg
 			cancel()
 			delete(cancels, id)
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-state.Changed:
-		}
+		c.AwaitChange(ctx, state, 0)
 	}
 }
 

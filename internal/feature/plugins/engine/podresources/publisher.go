@@ -6,13 +6,10 @@ package podresources
 import (
 	"bytes"
 	"context"
-	"log/slog"
 	"time"
 
 	"github.com/containerd/errdefs"
 	"google.golang.org/protobuf/proto"
-	v1 "k8s.io/api/core/v1"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/deviceplugin"
 	"github.com/tombolo-dev/tombolo/internal/feature/plugins/engine/dra"
@@ -29,27 +26,20 @@ const (
 	retryPeriod = 30 * time.Second
 )
 
-// Options configure a Publisher. All fields are required.
-type Options struct {
-	Client *pluginclient.Client
-	// Pods returns the pods that may still run, and whether that list is complete.
-	Pods   func() (pods []*v1.Pod, synced bool)
-	Clock  clock.Clock
-	Logger *slog.Logger
-}
-
 // Publisher keeps the host's table up to date.
 type Publisher struct {
-	opts        Options
+	opts        pluginclient.Options
+	client      *pluginclient.Client
 	tables      pluginclient.Records[pluginapi.PodResources]
 	podsChanged chan struct{}
 }
 
 // New returns a Publisher, which is idle until Run is called.
-func New(o Options) *Publisher {
+func New(client *pluginclient.Client, o pluginclient.Options) *Publisher {
 	return &Publisher{
 		opts:        o,
-		tables:      pluginclient.Records[pluginapi.PodResources]{Client: o.Client, Kind: pluginapi.PodResourcesKind},
+		client:      client,
+		tables:      pluginclient.Records[pluginapi.PodResources]{Client: client, Kind: pluginapi.PodResourcesKind},
 		podsChanged: make(chan struct{}, 1),
 	}
 }
@@ -62,7 +52,7 @@ func (p *Publisher) PodsChanged() {
 // Run publishes the table after each change of the pods or the records, until ctx is canceled.
 func (p *Publisher) Run(ctx context.Context) {
 	for ctx.Err() == nil {
-		state := p.opts.Client.State()
+		state := p.client.State()
 		var podsChanged <-chan struct{}
 		if stored, exists := p.tables.Cached()[pluginapi.PodResourcesName]; state.Connected && (exists || state.PodResourcesRequested) {
 			if err := p.publish(ctx, stored, exists); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
@@ -87,8 +77,8 @@ func (p *Publisher) publish(ctx context.Context, stored pluginapi.PodResources, 
 	if !synced {
 		return nil
 	}
-	allocations := pluginclient.Records[deviceplugin.Allocation]{Client: p.opts.Client, Kind: deviceplugin.RecordKind}
-	claims := pluginclient.Records[dra.Claim]{Client: p.opts.Client, Kind: dra.RecordKind}
+	allocations := pluginclient.Records[deviceplugin.Allocation]{Client: p.client, Kind: deviceplugin.RecordKind}
+	claims := pluginclient.Records[dra.Claim]{Client: p.client, Kind: dra.RecordKind}
 	list, err := proto.MarshalOptions{Deterministic: true}.Marshal(table(pods, allocations.Cached(), claims.Cached()))
 	if err != nil || exists && bytes.Equal(list, stored.List) {
 		return err

@@ -83,7 +83,7 @@ func TestTableIsKeptFromTheFirstCallAndServedWithoutTheNode(t *testing.T) {
 	var reads atomic.Int32
 	startNode := func() (*Publisher, func()) {
 		client := r.NewClient()
-		p := New(Options{Client: client, Clock: r.Clock, Logger: r.Logger(), Pods: func() ([]*v1.Pod, bool) {
+		p := New(client, pluginclient.Options{Clock: r.Clock, Logger: r.Logger(), Pods: func() ([]*v1.Pod, bool) {
 			reads.Add(1)
 			return *pods.Load(), true
 		}})
@@ -101,7 +101,7 @@ func TestTableIsKeptFromTheFirstCallAndServedWithoutTheNode(t *testing.T) {
 	pods.Store(&[]*v1.Pod{newPod("a")})
 	p, stop := startNode()
 	p.PodsChanged()
-	allocations := pluginclient.Records[deviceplugin.Allocation]{Client: p.opts.Client, Kind: deviceplugin.RecordKind}
+	allocations := pluginclient.Records[deviceplugin.Allocation]{Client: p.client, Kind: deviceplugin.RecordKind}
 	r.Must(allocations.Put(t.Context(), "a", deviceplugin.Allocation{Assignments: []deviceplugin.Assignment{
 		{Container: "main", Resource: "example.com/gpu", IDs: []string{"1"}, Allocated: true},
 	}}))
