@@ -25,7 +25,7 @@ func TestPodsKeepTheOrderOfTheirIPs(t *testing.T) {
 	})
 	ipv6First := slices.Concat(f.NodeCommand, []string{"--offline", "--host-network-routes"})
 	f.NodeCommand = slices.Clone(ipv6First)
-	testnet.RunNode(f, "--host-ip", f.Host.Address().String())
+	testnet.RunNode(f, "--host-ip", f.Host.Address().String()+","+f.Host.Address6().String())
 	start := func(name string, wantIPv6 bool) *v1.Pod {
 		t.Helper()
 		pod := f.AwaitPodReady(f.CreatePod(boundServer(f, name)))
