@@ -158,7 +158,7 @@ linters:
               desc: the mirror works without the cluster network; their tunnel is in internal/protocol
         autoscale:
           list-mode: lax
-          files: ["**/internal/feature/autoscale/*.go", "!$test"]
+          files: ["**/internal/feature/autoscale/*.go", "**/internal/feature/autoscale/{decide,nodetemplate,state,uninstall}/*.go", "!$test"]
           deny:
             - pkg: github.com/tombolo-dev/tombolo/internal/feature
               desc: the autoscaler knows only the pool, whose Store it uses as tombolo token does
@@ -169,6 +169,12 @@ linters:
             - github.com/tombolo-dev/tombolo/internal/feature/pool/drain
             - github.com/tombolo-dev/tombolo/internal/feature/pool/store
             - github.com/tombolo-dev/tombolo/internal/feature/protection$
+        autoscale-decision:
+          list-mode: lax
+          files: ["**/internal/feature/autoscale/{decide,fit,nodetemplate,state}/*.go", "!$test"]
+          deny:
+            - pkg: k8s.io/client-go/kubernetes
+              desc: the decision is pure; package autoscale observes and executes
         host-side:
           list-mode: lax
           # provider/hostconn runs the host in the node's process for unix://.
