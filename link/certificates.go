@@ -211,9 +211,6 @@ func (f Files) read() (*identity, error) {
 // PeerCertificates returns the certificate chain of a tls:// host, leaf first, and the name that it must be valid for. The chain
 // is not verified and is for diagnostics only. No application data is sent.
 func PeerCertificates(ctx context.Context, target Target, files Files, serverName string) (chain []*x509.Certificate, name string, err error) {
-	if target.Scheme != SchemeTLS {
-		return nil, "", fmt.Errorf("target %s is not a tls:// target: %w", target, errdefs.ErrInvalidArgument)
-	}
 	certificates, err := LoadCertificates(files, nil)
 	if err != nil {
 		return nil, "", err

@@ -6,10 +6,13 @@ package link
 import (
 	"cmp"
 	"crypto/tls"
+	"log/slog"
 	"os"
 	"strings"
 	"testing"
 	"time"
+
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
@@ -26,7 +29,7 @@ func (a authority) poolHost() *pki.Pair {
 	}
 	request, _ := pki.NewRequest(key, "") // the key is valid
 	csr, _ := pki.ParseRequest(request)
-	cert, err := a.ca.SignPoolHost("edge-1", "edge", "claim", csr, valid())
+	cert, err := a.ca.SignPoolHost("edge-1", "edge", "claim", "", nil, csr, valid())
 	if err != nil {
 		a.t.Fatal(err)
 	}
@@ -68,16 +71,22 @@ func TestOnlyAPoolsHostIgnoresTheDates(t *testing.T) {
 					t.Fatal(err)
 				}
 				// The node shares the wrong clock, so it verifies nothing.
-				acceptor := reverse.Listen(reverse.Options{Listener: wss.Listen(network.node, nil), Name: "edge-1", TLS: &tls.Config{
-					MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{own}, ClientAuth: tls.RequireAnyClientCert,
-					NextProtos: []string{reverse.Protocol},
-				}})
+				acceptor := reverse.Listen(reverse.Options{
+					Listener: wss.Listen(network.node, nil), Name: "edge-1", TLS: &tls.Config{
+						MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{own}, ClientAuth: tls.RequireAnyClientCert,
+						NextProtos: []string{reverse.Protocol},
+					},
+					Explain: error.Error, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+				})
 				defer acceptor.Close()
 				certificates, err := LoadCertificates(a.files(host), nil)
 				if err != nil {
 					t.Fatal(err)
 				}
-				connector, err := NewConnector(ConnectorOptions{Address: cmp.Or(tc.address, "wss://pool"), Certificates: certificates})
+				connector, err := NewConnector(ConnectorOptions{
+					Address: cmp.Or(tc.address, "wss://pool"), Certificates: certificates,
+					Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+				})
 				if err != nil {
 					t.Fatal(err)
 				}

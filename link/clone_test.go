@@ -4,6 +4,7 @@
 package link
 
 import (
+	"log/slog"
 	"strings"
 	"testing"
 
@@ -33,7 +34,10 @@ func TestSingleNodeKeepsItsHostAndReportsAClone(t *testing.T) {
 	defer node.Close()
 	shared := load(a.files(a.host(valid())))
 	connector := func(machine hostid.Machine) *Connector {
-		c, err := NewConnector(ConnectorOptions{Address: node.reverse.(*reverse.Acceptor).Addr().String(), Certificates: shared, Machine: machine})
+		c, err := NewConnector(ConnectorOptions{
+			Address: node.reverse.(*reverse.Acceptor).Addr().String(), Certificates: shared, Machine: machine,
+			Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

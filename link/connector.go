@@ -4,7 +4,6 @@
 package link
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -72,9 +71,8 @@ type ConnectorOptions struct {
 	// which may be empty, and must not block. Both are optional.
 	Protocols func() []string
 	Notice    func(string)
-	// Clock defaults to the real clock.
-	Clock clock.Clock
-	// Logger logs link state changes and connection failures. Optional.
+	Clock     clock.Clock
+	// Logger logs link state changes and connection failures.
 	Logger *slog.Logger
 	// Registerer registers the metrics. Optional.
 	Registerer prometheus.Registerer
@@ -116,10 +114,6 @@ func NewConnector(o ConnectorOptions) (*Connector, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Clock == nil {
-		o.Clock = clock.RealClock{}
-	}
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	c := &Connector{
 		o: o, tracker: newTracker(o.Address, o.Clock, o.Logger), failures: map[string]error{},
 		free: make(chan struct{}, 1), backoff: reconnectBackoff(), growsAt: o.Clock.Now().Add(restartWindow),
@@ -199,8 +193,8 @@ func (c *Connector) accepted(d *dialer, secured *tls.Conn) net.Conn {
 	if c.o.Router != nil {
 		c.o.Router.Connected(d.Route)
 	}
-	tracked := &conn{Conn: &notifyingConn{Conn: secured, onClose: c.release(c.o.Clock.Now())}, tracker: c.tracker}
-	accepted := &acceptedConn{conn: tracked, state: secured.ConnectionState(), connector: c}
+	tracked := &conn{Conn: secured, tracker: c.tracker}
+	accepted := &acceptedConn{conn: tracked, state: secured.ConnectionState(), connector: c, release: c.release(c.o.Clock.Now())}
 	c.newest.Store(accepted)
 	if c.o.Notice != nil {
 		c.o.Notice(*c.notice.Load())
@@ -240,15 +234,15 @@ func (c *Connector) waitBackoff() bool {
 	return backoff.Sleep(c.ctx, c.o.Clock, c.backoff.Step())
 }
 
-// release returns the close callback for a connection that was established at begin.
+// release returns the close callback for a connection that was established at begin. Only its first call has an effect.
 func (c *Connector) release(begin time.Time) func() {
-	return func() {
+	return sync.OnceFunc(func() {
 		if c.o.Clock.Since(begin) >= stableAfter {
 			c.growsAt = c.o.Clock.Now().Add(restartWindow)
 		}
 		c.lanes.SetConnectedAt(time.Time{})
 		c.free <- struct{}{}
-	}
+	})
 }
 
 // connect is the routeDial for the link's main connection.
@@ -302,7 +296,7 @@ func (c *Connector) dialTLS(ctx context.Context, d *dialer, protocol string, com
 	if err != nil {
 		return nil, err
 	}
-	config := c.o.Certificates.hostConfig(protocol, d.serverName, c.o.Nodes)
+	config := c.o.Certificates.hostConfig(protocol, d.endpoint.Host, c.o.Nodes)
 	config.NextProtos = append(config.NextProtos, c.o.Machine.Protocols()...)
 	if c.o.Protocols != nil && protocol == reverse.Protocol {
 		config.NextProtos = append(config.NextProtos, c.o.Protocols()...)
@@ -331,7 +325,7 @@ func (c *Connector) awaitGreeting(ctx context.Context, secured *tls.Conn) error 
 	ctx, cancel := context.WithTimeout(ctx, greetingTimeout)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { _ = secured.NetConn().Close() })
-	notice, err := reverse.ReadNotice(secured)
+	notice, err := reverse.ReadGreeting(secured)
 	if !stop() {
 		return errors.Join(ctx.Err(), errors.New("no greeting received from the node"))
 	}
@@ -371,24 +365,17 @@ type acceptedConn struct {
 	*conn
 	state     tls.ConnectionState
 	connector *Connector
+	release   func()
+}
+
+// Close closes the connection, and lets Accept dial the next one.
+func (c *acceptedConn) Close() error {
+	defer c.release()
+	return c.conn.Close()
 }
 
 // FindPath implements liveness.PathFinder.
 func (c *acceptedConn) FindPath(ctx context.Context) error { return c.connector.findPath(ctx) }
-
-// notifyingConn calls onClose when it is first closed.
-type notifyingConn struct {
-	net.Conn
-	once    sync.Once
-	onClose func()
-}
-
-// Close closes the connection.
-func (c *notifyingConn) Close() error {
-	err := c.Conn.Close()
-	c.once.Do(c.onClose)
-	return err
-}
 
 // nodeAddr is a node's host:port as a net.Addr.
 type nodeAddr string

@@ -108,14 +108,9 @@ func subject(info credentials.AuthInfo) string {
 
 // Clone returns a copy that shares the limiter, logs and metrics.
 func (s *serverCredentials) Clone() credentials.TransportCredentials {
-	return &serverCredentials{
-		TransportCredentials: s.TransportCredentials.Clone(),
-		lanes:                s.lanes,
-		logger:               s.logger,
-		limiter:              s.limiter,
-		rejectLog:            s.rejectLog,
-		refused:              s.refused,
-	}
+	clone := *s
+	clone.TransportCredentials = s.TransportCredentials.Clone()
+	return &clone
 }
 
 // rejectionReason describes a handshake error for an operator. It is sanitized, because an unauthenticated peer controls part of it.

@@ -80,11 +80,13 @@ func startFakeLink(t *testing.T, routes ...Route) *fakeLink {
 	}
 	acceptor := reverse.Listen(reverse.Options{
 		Listener: wss.Listen(l.node, nil), Name: "edge-1", TLS: load(a.files(a.node(valid()))).acceptConfig(nil),
+		Explain: error.Error, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
 	})
 	t.Cleanup(acceptor.Close)
 	var err error
 	l.connector, err = NewConnector(ConnectorOptions{
 		Address: routes[0].Address, Router: fixedRoutes(routes), Certificates: load(a.files(a.host(valid()))), Logger: l.log.logger(),
+		Clock: clock.RealClock{},
 	})
 	if err != nil {
 		t.Fatal(err)

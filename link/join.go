@@ -10,10 +10,7 @@ import (
 	"net/url"
 
 	"github.com/tombolo-dev/tombolo/internal/link/join"
-	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
-	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
-	"github.com/tombolo-dev/tombolo/internal/util/truststore"
 )
 
 // Join requests a certificate from the node at address with a join token. proxy may be nil.
@@ -60,39 +57,17 @@ func (c *Certificates) inPool() bool { return c.current().poolCA != nil }
 
 // send makes one request of the join protocol to the node at address. anyDate is that of [wss.Trust].
 func send[T any](address string, proxy *url.URL, anyDate bool, request func(serverName string, dial join.Dial) (T, error)) (response T, err error) {
-	serverName, dial, err := nodeDialer(address, proxy)
+	d, err := newDialer(Route{Address: address, Proxy: proxy})
 	if err != nil {
 		return response, err
 	}
 	var conn net.Conn
-	response, err = request(serverName, func(ctx context.Context) (_ net.Conn, err error) {
-		conn, err = dial(ctx, anyDate)
+	response, err = request(d.endpoint.Host, func(ctx context.Context) (_ net.Conn, err error) {
+		conn, err = d.dial(ctx, anyDate)
 		return conn, err
 	})
 	if err == nil {
 		addresses.confirm(conn)
 	}
 	return response, err
-}
-
-// nodeDial opens a raw connection to a node. anyDate is that of [wss.Trust].
-type nodeDial func(ctx context.Context, anyDate bool) (net.Conn, error)
-
-// nodeDialer returns the TLS server name and the dial function for a node's address.
-func nodeDialer(address string, proxy *url.URL) (serverName string, dial nodeDial, err error) {
-	e, err := endpoint.Parse(address)
-	if err != nil {
-		return "", nil, err
-	}
-	dialAddress := reverse.Dialer(addresses.dial)
-	if proxy != nil {
-		dialAddress = reverse.Through(proxy, addresses.dial)
-	}
-	return e.Host, func(ctx context.Context, anyDate bool) (net.Conn, error) {
-		socket, err := dialAddress(ctx, e.Address())
-		if err != nil || !e.WebSocket {
-			return socket, err
-		}
-		return wss.Client(ctx, socket, e, wss.Trust{Roots: truststore.Roots(), AnyDate: anyDate})
-	}, nil
 }

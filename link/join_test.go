@@ -47,7 +47,7 @@ func newJoinNode(t *testing.T, validity time.Duration) *joinNode {
 	}
 	h.Link, err = New(Options{
 		Target: Target{Scheme: SchemeReverse, Address: "edge-1"}, Certificates: certificates, Listen: "127.0.0.1:0",
-		JoinServer: join.NewServer(join.ServerOptions{Store: ledger, Validity: validity, Logger: h.log.logger(), Registerer: h.metrics}),
+		JoinServer: join.NewServer(ledger, validity, h.log.logger(), h.metrics),
 		Clock:      clock.RealClock{}, Logger: h.log.logger(), Registerer: h.metrics,
 	})
 	if err != nil {

@@ -47,7 +47,7 @@ type Options struct {
 	Acceptor Acceptor
 	// Lanes holds the additional connections of the Acceptor's host. Optional.
 	Lanes *lanes.Hub
-	// Cloned is reverse.Options.Cloned, for a link that listens itself. Optional.
+	// Cloned is reverse.Options.Cloned, for a link that listens itself.
 	Cloned func(message string)
 	// Recognize receives the first bytes from the peer, at least MinRecognizeBytes, and returns an error if the peer is not the
 	// expected kind of server. By default, every peer is accepted.
@@ -76,28 +76,18 @@ type Link struct {
 // New returns a Link. It does not connect until Dial is called. For SchemeReverse, it listens until Close.
 func New(o Options) (*Link, error) {
 	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if (o.Target.Scheme == SchemeTLS || o.Target.Scheme == SchemeReverse && o.Acceptor == nil) && o.Certificates == nil {
-		return nil, fmt.Errorf("target %s requires certificates: %w", o.Target, errdefs.ErrInvalidArgument)
-	}
-	if o.Target.Scheme == SchemeTLS {
-		name, err := o.Target.serverName(o.ServerName)
-		if err != nil {
-			return nil, err
-		}
-		o.ServerName = name
-	}
 	l := &Link{
-		target:     o.Target,
-		certs:      o.Certificates,
-		serverName: o.ServerName,
-		tracker:    newTracker(o.Target.String(), o.Clock, o.Logger),
-		refused:    newRefused(),
-		joins:      o.JoinServer != nil || o.Acceptor != nil,
+		target:  o.Target,
+		certs:   o.Certificates,
+		tracker: newTracker(o.Target.String(), o.Clock, o.Logger),
+		joins:   o.JoinServer != nil || o.Acceptor != nil,
 	}
 	l.tracker.recognize, l.tracker.hint = o.Recognize, peerHint(o.Target.Scheme)
 	var err error
 	switch o.Target.Scheme {
 	case SchemeTLS:
+		l.serverName, err = o.Target.serverName(o.ServerName)
+		l.refused = newRefused(o.Registerer)
 		l.lanes = lanes.NewHub(func(ctx context.Context) (lanes.Conn, error) { return lanes.FromTLS(l.dialTLS(ctx, lanes.Protocol)) })
 	case SchemeSSH:
 		l.ssh, err = newSSH(o, l.tracker)
@@ -108,9 +98,6 @@ func New(o Options) (*Link, error) {
 		return nil, err
 	}
 	l.tracker.register(o.Registerer)
-	if o.Target.Scheme == SchemeTLS && o.Registerer != nil {
-		o.Registerer.MustRegister(l.refused)
-	}
 	if o.Certificates != nil && o.Registerer != nil {
 		o.Registerer.MustRegister(l.expirations())
 	}
@@ -118,9 +105,6 @@ func New(o Options) (*Link, error) {
 }
 
 func newSSH(o Options, t *tracker) (*sshdial.Dialer, error) {
-	if o.SSH == nil {
-		return nil, fmt.Errorf("target %s requires SSH credentials: %w", o.Target, errdefs.ErrInvalidArgument)
-	}
 	address, err := sshlink.ParseAddress(o.Target.Address)
 	if err != nil {
 		return nil, fmt.Errorf("target %s: %w", o.Target, err)

@@ -7,22 +7,20 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // newServerMetrics registers the metrics of a listening host, and returns its counter of rejected connections.
 func newServerMetrics(registerer prometheus.Registerer, certificates *Certificates) prometheus.Counter {
-	refused := prometheus.NewCounter(prometheus.CounterOpts{
+	registerExpiration(registerer, certificates)
+	return promauto.With(registerer).NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_host_connections_refused_total",
 		Help: "Number of connections rejected in the TLS handshake: a missing or invalid certificate, a node that is not allowed, or no TLS 1.3. Excludes peers that disconnected on their own.",
 	})
-	if registerer != nil {
-		registerer.MustRegister(refused, expiration(certificates))
-	}
-	return refused
 }
 
-func expiration(certificates *Certificates) prometheus.Collector {
-	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+func registerExpiration(registerer prometheus.Registerer, certificates *Certificates) {
+	promauto.With(registerer).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "tombolo_host_certificate_expiration_timestamp_seconds",
 		Help: "Expiration time of the host's certificate, in seconds since the Unix epoch.",
 	}, func() float64 { return float64(certificates.current().certificate.Leaf.NotAfter.Unix()) })
@@ -36,19 +34,18 @@ const (
 
 // newConnectorMetrics registers the metrics of a host that dials its node, and returns its counter of attempts.
 func newConnectorMetrics(registerer prometheus.Registerer, c *Connector) *prometheus.CounterVec {
-	attempts := prometheus.NewCounterVec(prometheus.CounterOpts{
+	attempts := promauto.With(registerer).NewCounterVec(prometheus.CounterOpts{
 		Name: "tombolo_host_connects_total",
 		Help: "Number of attempts to connect to the node, by result: welcome (accepted) or failed.",
 	}, []string{"result"})
 	for _, result := range []string{attemptWelcome, attemptFailed} {
 		attempts.WithLabelValues(result)
 	}
-	if registerer != nil {
-		registerer.MustRegister(attempts, expiration(c.o.Certificates), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "tombolo_host_link_up",
-			Help: "1 if the host's connection to the node is open and has received data within the last 15 seconds, 0 otherwise.",
-		}, c.tracker.up))
-	}
+	registerExpiration(registerer, c.o.Certificates)
+	promauto.With(registerer).NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "tombolo_host_link_up",
+		Help: "1 if the host's connection to the node is open and has received data within the last 15 seconds, 0 otherwise.",
+	}, c.tracker.up)
 	return attempts
 }
 
@@ -59,8 +56,8 @@ func newLosses() prometheus.Counter {
 	})
 }
 
-func newRefused() prometheus.Counter {
-	return prometheus.NewCounter(prometheus.CounterOpts{
+func newRefused(registerer prometheus.Registerer) prometheus.Counter {
+	return promauto.With(registerer).NewCounter(prometheus.CounterOpts{
 		Name: "tombolo_node_host_certificates_refused_total",
 		Help: "Number of rejected host certificates: unknown CA, wrong name or expired.",
 	})

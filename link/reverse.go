@@ -14,10 +14,11 @@ import (
 	"net"
 	"syscall"
 
+	"k8s.io/utils/clock"
+
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
-	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poolca"
@@ -49,7 +50,8 @@ func newReverse(o Options, t *tracker) (Acceptor, *lanes.Hub, error) {
 	t.setWaiting(fmt.Errorf("the host has not connected to %s yet (tombolo host --connect)", listener.Addr()))
 	options := reverse.Options{
 		Listener: wss.Listen(listener, nil), Name: o.Target.Address, TLS: o.Certificates.acceptConfig(o.JoinServer),
-		Explain: o.Certificates.explainHost, Refused: t.refused, Cloned: o.Cloned, Logger: o.Logger, Registerer: o.Registerer,
+		Explain: o.Certificates.explainHost, Refused: t.refused, Cloned: o.Cloned,
+		Clock: clock.RealClock{}, Logger: o.Logger, Registerer: o.Registerer,
 	}
 	if o.JoinServer != nil {
 		options.Check, options.Until = o.JoinServer.Check, o.JoinServer.Until
@@ -140,10 +142,4 @@ func isUnverified(err error) bool {
 func isOutOfDate(err error) bool {
 	invalid, ok := errors.AsType[x509.CertificateInvalidError](err)
 	return ok && invalid.Reason == x509.Expired
-}
-
-// CheckConnect validates a node's host:port or wss://host[:port][/path]. Errors are InvalidArgument.
-func CheckConnect(address string) error {
-	_, err := endpoint.Parse(address)
-	return err
 }

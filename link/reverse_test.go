@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"strings"
 	"sync"
@@ -91,6 +92,7 @@ func newReverseHost(t *testing.T, address string, files Files, nodes ...string) 
 	b.Connector, err = NewConnector(ConnectorOptions{
 		Address: address, Certificates: certificates, Nodes: nodes, Logger: b.log.logger(), Registerer: b.metrics,
 		Revoked: func(context.Context) { revoked() },
+		Clock:   clock.RealClock{},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -195,7 +197,7 @@ func TestReverseConnectionAuthenticatesBothEnds(t *testing.T) {
 	if n, err := testutil.GatherAndCount(b.metrics, "tombolo_host_link_up", "tombolo_host_certificate_expiration_timestamp_seconds"); n != 2 || err != nil {
 		t.Errorf("%d metrics, %v", n, err)
 	}
-	made := host.(*acceptedConn).conn.Conn.(*notifyingConn).Conn.(*tls.Conn).NetConn()
+	made := host.(*acceptedConn).conn.Conn.(*tls.Conn).NetConn()
 	type wrapper interface{ NetConn() net.Conn }
 	taken := node.(*conn).Conn.(wrapper).NetConn().(wrapper).NetConn()
 	for end, raw := range map[string]net.Conn{"host": made, "node": taken} {
@@ -478,7 +480,10 @@ func TestConnectorWaitsForTheNodeToListen(t *testing.T) {
 
 func TestConnectorRejectsInvalidAddresses(t *testing.T) {
 	for _, address := range []string{"", "node", "node:0", "node:x", ":8470", "https://node:1", "a@node:1"} {
-		if _, err := NewConnector(ConnectorOptions{Address: address}); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), fmt.Sprintf("%q", address)) {
+		if _, err := NewConnector(ConnectorOptions{
+			Address: address,
+			Clock:   clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+		}); !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), fmt.Sprintf("%q", address)) {
 			t.Errorf("%q: %v", address, err)
 		}
 	}

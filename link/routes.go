@@ -4,9 +4,16 @@
 package link
 
 import (
+	"context"
+	"net"
 	"net/url"
 	"slices"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/link/reverse"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
+	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
+	"github.com/tombolo-dev/tombolo/internal/util/truststore"
 )
 
 // fallbackTimeout bounds how long a round continues after the preferred route has failed. A former address that drops packets thus delays
@@ -36,13 +43,25 @@ type Router interface {
 // dialer is a route that is ready to be dialed.
 type dialer struct {
 	Route
-	serverName string
-	dial       nodeDial
+	endpoint endpoint.Endpoint
 }
 
 func newDialer(route Route) (*dialer, error) {
-	serverName, dial, err := nodeDialer(route.Address, route.Proxy)
-	return &dialer{Route: route, serverName: serverName, dial: dial}, err
+	parsed, err := endpoint.Parse(route.Address)
+	return &dialer{Route: route, endpoint: parsed}, err
+}
+
+// dial opens a raw connection to the node. anyDate is that of [wss.Trust].
+func (d *dialer) dial(ctx context.Context, anyDate bool) (net.Conn, error) {
+	dialAddress := reverse.Dialer(addresses.dial)
+	if d.Proxy != nil {
+		dialAddress = reverse.Through(d.Proxy, addresses.dial)
+	}
+	socket, err := dialAddress(ctx, d.endpoint.Address())
+	if err != nil || !d.endpoint.WebSocket {
+		return socket, err
+	}
+	return wss.Client(ctx, socket, d.endpoint, wss.Trust{Roots: truststore.Roots(), AnyDate: anyDate})
 }
 
 // roundDialers returns the valid routes in the order for a round. The fallbacks rotate, because a round may end before the last one starts.

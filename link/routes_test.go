@@ -5,9 +5,12 @@ package link
 
 import (
 	"context"
+	"log/slog"
 	"slices"
 	"testing"
 	"time"
+
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
 )
@@ -46,7 +49,10 @@ func (r *lastRoute) Connected(route Route) { r.address = route.Address }
 
 func TestRouterLearnsTheWorkingRouteBeforeAnExpiredCertificateIsRenewed(t *testing.T) {
 	router, renewedAt := &lastRoute{}, ""
-	c, err := NewConnector(ConnectorOptions{Address: "hangs:1", Router: router, Expired: func(context.Context) { renewedAt = router.address }})
+	c, err := NewConnector(ConnectorOptions{
+		Address: "hangs:1", Router: router, Expired: func(context.Context) { renewedAt = router.address },
+		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

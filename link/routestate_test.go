@@ -6,7 +6,10 @@ package link
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"testing"
+
+	"k8s.io/utils/clock"
 )
 
 type fixedRoutes []Route
@@ -16,7 +19,10 @@ func (fixedRoutes) Connected(Route)   {}
 
 func TestAFailedFallbackDoesNotHideTheErrorOfThePreferredRoute(t *testing.T) {
 	routes := fixedRoutes{{Address: "a:1"}, {Address: "b:1"}, {Address: "c:1"}}
-	c, err := NewConnector(ConnectorOptions{Address: "a:1", Router: routes})
+	c, err := NewConnector(ConnectorOptions{
+		Address: "a:1", Router: routes,
+		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

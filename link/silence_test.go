@@ -6,12 +6,14 @@ package link
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"net"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
@@ -55,7 +57,10 @@ func TestConnectorBacksOffOnlyAfterTheRestartWindow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := NewConnector(ConnectorOptions{Address: "node:1", Certificates: certificates})
+		c, err := NewConnector(ConnectorOptions{
+			Address: "node:1", Certificates: certificates,
+			Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,7 +69,9 @@ func TestConnectorBacksOffOnlyAfterTheRestartWindow(t *testing.T) {
 		c.release(time.Now().Add(-time.Hour))() // a stable connection is lost
 		lost, last := time.Now(), time.Now()
 		var longest time.Duration
-		c.current.Load().dial = func(context.Context, bool) (net.Conn, error) {
+		original := addresses.dialExcept
+		defer func() { addresses.dialExcept = original }()
+		addresses.dialExcept = func(context.Context, string, func(string) bool) (net.Conn, error) {
 			delay := time.Since(last)
 			if last, longest = time.Now(), max(longest, delay); time.Since(lost) < restartWindow && delay > time.Second {
 				t.Errorf("%s after the loss, the delay is %s", time.Since(lost), delay)

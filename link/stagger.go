@@ -54,11 +54,9 @@ func dialStaggered(ctx context.Context, dial committingDial) (*tls.Conn, error) 
 		if winner.Load() == 0 {
 			running.Go(func() { attempt(number) })
 		}
-		timer := clock.RealClock{}.NewTimer(staggerDelay) // like the deadline of ctx
 		select {
-		case <-timer.C():
+		case <-clock.RealClock{}.After(staggerDelay): // like the deadline of ctx
 		case r := <-done:
-			timer.Stop()
 			return r.conn, r.err
 		}
 	}

@@ -18,7 +18,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/node/identity"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
-	"github.com/tombolo-dev/tombolo/link"
 )
 
 // usage joins problems into a usageError, or returns nil if there are none.
@@ -90,6 +89,6 @@ func checkMetricsAddress(address string) []error {
 
 // checkEndpoint validates the host:port of a node or a pool, which is optional.
 func checkEndpoint(flag, address string) []error {
-	err := link.CheckConnect(address)
+	_, err := endpoint.Parse(address)
 	return errorIf(address != "" && err != nil, "--%s %w", flag, err)
 }

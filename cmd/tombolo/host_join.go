@@ -25,9 +25,9 @@ import (
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
+	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
 	"github.com/tombolo-dev/tombolo/internal/util/usertext"
-	"github.com/tombolo-dev/tombolo/link"
 )
 
 // maxInvitation is the maximum number of bytes of stdin that are searched for TOKEN@HOST:PORT.
@@ -128,13 +128,13 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 	if err := joinproto.CheckProviderID(o.providerID); err != nil && cmd.Flags().Changed("provider-id") {
 		problems = append(problems, fmt.Errorf("--provider-id %q: %w", o.providerID, err))
 	}
-	token, endpoint, err := join.ParseInvitation(invitation)
+	token, address, err := join.ParseInvitation(invitation)
 	if err != nil {
 		problems = append(problems, err)
-	} else if err := link.CheckConnect(endpoint); err != nil {
+	} else if _, err := endpoint.Parse(address); err != nil {
 		problems = append(problems, err)
 	}
-	o.invitation, o.address = invitation, endpoint
+	o.invitation, o.address = invitation, address
 	proxy, err := o.proxyURL(p.lookupEnv)
 	if err := usage(append(problems, err)); err != nil {
 		return none, err

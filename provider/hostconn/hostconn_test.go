@@ -166,7 +166,10 @@ func connectTo(t *testing.T, files link.Files, address string) (stop func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	connector, err := link.NewConnector(link.ConnectorOptions{Address: address, Certificates: certs})
+	connector, err := link.NewConnector(link.ConnectorOptions{
+		Address: address, Certificates: certs,
+		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -44,5 +44,5 @@ func (o *Options) openJoinServer(target link.Target) (*join.Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--join-dir: %w", err)
 	}
-	return join.NewServer(join.ServerOptions{Store: store, Validity: o.Join.Validity, Logger: o.Logger, Registerer: o.Registerer}), nil
+	return join.NewServer(store, o.Join.Validity, o.Logger, o.Registerer), nil
 }

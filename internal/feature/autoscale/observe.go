@@ -5,8 +5,6 @@ package autoscale
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,15 +18,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
-const (
-	// maxCalls limits the driver processes that run at once, and the machines that one step creates.
-	maxCalls     = 8
-	tokenIDBytes = 6
-)
+// maxCalls limits the driver processes that run at once, and the machines that one step creates.
+const maxCalls = 8
 
 // machineName returns the name of the machine that has the token with this ID. tokenID is its inverse.
 func (s *scaler) machineName(tokenID string) string { return s.driver.Pool + "-" + tokenID }
@@ -53,9 +49,7 @@ func (s *scaler) observe(ctx context.Context, stored state.State) (decide.Observ
 	}
 	o.Now = s.Clock.Now()
 	for range maxCalls {
-		id := make([]byte, tokenIDBytes)
-		_, _ = rand.Read(id) // crypto/rand.Read never fails
-		o.NewNames = append(o.NewNames, s.machineName(hex.EncodeToString(id)))
+		o.NewNames = append(o.NewNames, s.machineName(join.NewID()))
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()

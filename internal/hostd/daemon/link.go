@@ -214,7 +214,7 @@ func (o *Options) serveStdio(ctx context.Context, server *remote.Server, logger 
 	signal.Ignore(syscall.SIGPIPE)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	listener, err := stdio.Listen(o.Stdin, o.Stdout, stdio.Options{Version: o.Stack.Version, Ended: cancel})
+	listener, err := stdio.Listen(o.Stdin, o.Stdout, o.Stack.Version, cancel)
 	if err != nil {
 		return err
 	}

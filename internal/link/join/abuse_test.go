@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"strings"
 	"testing"
@@ -21,7 +22,7 @@ import (
 
 func TestLostJoinResponseIsReplayedOnlyForTheSameKey(t *testing.T) {
 	l, clk := testStore(t)
-	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+	d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 	token := create(t, l)
 	key := newKey(t)
 	ask := func(key []byte) (string, error) {
@@ -61,7 +62,7 @@ func TestLostJoinResponseIsReplayedOnlyForTheSameKey(t *testing.T) {
 
 func TestUnauthenticatedRequestsLeakNothingAndAreCheap(t *testing.T) {
 	l, _ := testStore(t)
-	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+	d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 	for name, asked := range map[string]joinproto.Request{
 		"another name":           {TokenID: "0123456789ab", Secret: []byte("x"), Request: request(t, "edge-2")},
 		"a request to parse":     {TokenID: "0123456789ab", Secret: []byte("x"), Request: []byte("x")},
@@ -82,7 +83,7 @@ func TestUnauthenticatedRequestsLeakNothingAndAreCheap(t *testing.T) {
 
 func TestRepeatedRenewalsKeepTheStoreBounded(t *testing.T) {
 	l, _ := testStore(t)
-	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+	d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)

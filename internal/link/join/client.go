@@ -7,7 +7,6 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -34,9 +33,8 @@ type Dial func(ctx context.Context) (net.Conn, error)
 // Identity holds the PEM-encoded credentials of a host that has joined.
 type Identity struct {
 	Authority, Certificate, Key []byte
-	// Name is the host's name. NotAfter is the certificate's expiry time.
-	Name     string
-	NotAfter time.Time
+	// Leaf is the parsed Certificate.
+	Leaf *x509.Certificate
 	// TokenID identifies the join token that was used. It is empty for a renewal.
 	TokenID string
 }
@@ -191,14 +189,11 @@ func roundTrip(ctx context.Context, dial Dial, config *tls.Config, message joinp
 
 // newIdentity verifies that the issued certificate matches the requested key and name, and chains to the returned CA.
 func newIdentity(response joinproto.Response, request Request) (*Identity, error) {
-	if _, err := tls.X509KeyPair(response.Certificate, request.Key); err != nil {
-		return nil, fmt.Errorf("invalid response from the node: %w", err)
-	}
-	block, _ := pem.Decode(response.Certificate)
-	cert, err := x509.ParseCertificate(block.Bytes)
+	pair, err := tls.X509KeyPair(response.Certificate, request.Key)
 	if err != nil {
 		return nil, fmt.Errorf("invalid response from the node: %w", err)
 	}
+	cert := pair.Leaf
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(response.Authority) {
 		return nil, errors.New("invalid response from the node: no CA certificate")
@@ -215,7 +210,6 @@ func newIdentity(response joinproto.Response, request Request) (*Identity, error
 		Authority:   response.Authority,
 		Certificate: response.Certificate,
 		Key:         request.Key,
-		Name:        cert.Subject.CommonName,
-		NotAfter:    cert.NotAfter,
+		Leaf:        cert,
 	}, nil
 }

@@ -35,10 +35,7 @@ func askStub(t *testing.T, caName string, request Request, response string) ([]s
 	if err != nil {
 		t.Fatal(err)
 	}
-	token, err := NewToken(ca.Certificate())
-	if err != nil {
-		t.Fatal(err)
-	}
+	token := NewToken(ca.Certificate())
 	host, node := net.Pipe()
 	received := make(chan []string, 1)
 	go func() {

@@ -200,11 +200,7 @@ func (f Files) IssuedBy(token Token) *x509.Certificate {
 	if err != nil || hashOf(ca) != token.caHash {
 		return nil
 	}
-	data, err := os.ReadFile(f.Pair())
-	if err != nil {
-		return nil
-	}
-	pair, err := tls.X509KeyPair(data, data)
+	pair, err := tls.LoadX509KeyPair(f.Pair(), f.Pair())
 	if err != nil {
 		return nil
 	}

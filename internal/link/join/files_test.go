@@ -154,7 +154,7 @@ func TestJoinResponseIsAcceptedWithASlowHostClock(t *testing.T) {
 		t.Fatal(err)
 	}
 	said := joinproto.Response{Certificate: pki.EncodeCertificate(cert), Authority: ca.Pair().CertificatePEM}
-	if id, err := newIdentity(said, Request{Name: "edge-1", Key: key}); err != nil || id.Name != "edge-1" {
+	if id, err := newIdentity(said, Request{Name: "edge-1", Key: key}); err != nil || id.Leaf.Subject.CommonName != "edge-1" {
 		t.Errorf("%v, %v", id, err)
 	}
 	if _, err := newIdentity(said, Request{Name: "edge-2", Key: key}); err == nil {
@@ -183,19 +183,10 @@ func TestUsedTokenCannotBeDeleted(t *testing.T) {
 
 func TestHostRecordsWhichTokenItJoinedWith(t *testing.T) {
 	files, ca := testFiles(t)
-	token, err := NewToken(ca.Certificate())
-	if err != nil {
-		t.Fatal(err)
-	}
-	another, err := NewToken(ca.Certificate())
-	if err != nil {
-		t.Fatal(err)
-	}
+	token := NewToken(ca.Certificate())
+	another := NewToken(ca.Certificate())
 	_, stranger := testFiles(t)
-	elsewhere, err := NewToken(stranger.Certificate())
-	if err != nil {
-		t.Fatal(err)
-	}
+	elsewhere := NewToken(stranger.Certificate())
 	expect := func(what string, token Token, joined, byToken bool) {
 		t.Helper()
 		if cert, by := files.Joined(token); (cert != nil) != joined || by != byToken {

@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // Values of the result label.
@@ -20,15 +21,12 @@ const (
 )
 
 func newMetrics(registerer prometheus.Registerer) *prometheus.CounterVec {
-	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
+	requests := promauto.With(registerer).NewCounterVec(prometheus.CounterOpts{
 		Name: "tombolo_node_joins_total",
 		Help: "Number of join and renewal requests from hosts, by result. Results that start with refused_ should be investigated.",
 	}, []string{"result"})
 	for _, result := range []string{resultJoined, resultRenewed, resultRefusedToken, resultRefusedName, resultRefusedCertificate, resultFailed} {
 		requests.WithLabelValues(result)
-	}
-	if registerer != nil {
-		registerer.MustRegister(requests)
 	}
 	return requests
 }

@@ -112,7 +112,7 @@ func (r *Renewer) renew(ctx context.Context, cert *x509.Certificate) bool {
 	id, err := r.o.Renew(ctx, cert.Subject.CommonName)
 	if err == nil {
 		if err = r.o.Files.Renew(ctx, id, cert); err != nil && r.keep(id, cert) {
-			r.o.Logger.Warn("Failed to store the renewed host certificate; using it from memory", "not_after", id.NotAfter, "error", err)
+			r.o.Logger.Warn("Failed to store the renewed host certificate; using it from memory", "not_after", id.Leaf.NotAfter, "error", err)
 			return false
 		}
 	}
@@ -123,7 +123,7 @@ func (r *Renewer) renew(ctx context.Context, cert *x509.Certificate) bool {
 		}
 		return false
 	}
-	r.o.Logger.Info("Renewed the host certificate", "not_after", id.NotAfter)
+	r.o.Logger.Info("Renewed the host certificate", "not_after", id.Leaf.NotAfter)
 	return true
 }
 
@@ -146,7 +146,7 @@ func (r *Renewer) storeAgain(ctx context.Context, cert *x509.Certificate) bool {
 		return false
 	}
 	if r.o.Files.Renew(ctx, renewal.id, cert) == nil { // renew has logged the failure
-		r.o.Logger.Info("Stored the renewed host certificate", "not_after", renewal.id.NotAfter)
+		r.o.Logger.Info("Stored the renewed host certificate", "not_after", renewal.id.Leaf.NotAfter)
 	}
 	return true
 }

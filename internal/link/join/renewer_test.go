@@ -42,7 +42,7 @@ func issuedAt(t *testing.T, ca *pki.CA, from time.Time, validity time.Duration) 
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Identity{Authority: ca.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key, Name: "edge-1", NotAfter: cert.NotAfter}
+	return &Identity{Authority: ca.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key, Leaf: cert}
 }
 
 func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {

@@ -4,7 +4,6 @@
 package join
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -24,40 +23,25 @@ import (
 
 var errNoCredential = errors.New("the host presented neither a token nor a certificate")
 
-// ServerOptions configures a Server.
-type ServerOptions struct {
-	// Store holds the CA, the tokens and the issued certificates.
-	Store *Store
-	// Validity is the lifetime of issued certificates.
-	Validity time.Duration
-	// Logger logs each issued certificate and, rate-limited, each rejected request. Optional.
-	Logger *slog.Logger
-	// Registerer registers the request counter. Optional.
-	Registerer prometheus.Registerer
-}
-
 // Server handles the join and renewal requests of hosts.
 type Server struct {
-	o         ServerOptions
+	*Store
+	validity  time.Duration
+	logger    *slog.Logger
 	requests  *prometheus.CounterVec
 	rejectLog *ratelog.Logger
 }
 
-// NewServer returns a Server.
-func NewServer(o ServerOptions) *Server {
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	return &Server{o: o, requests: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Store.clock)}
+// NewServer returns a Server whose certificates have this validity. It logs each issued certificate and, rate-limited, each rejected
+// request. registerer may be nil.
+func NewServer(store *Store, validity time.Duration, logger *slog.Logger, registerer prometheus.Registerer) *Server {
+	rejectLog := ratelog.New(logger, store.clock)
+	return &Server{Store: store, validity: validity, logger: logger, requests: newMetrics(registerer), rejectLog: rejectLog}
 }
-
-// Check calls Store.Check.
-func (s *Server) Check(cert *x509.Certificate) (string, error) { return s.o.Store.Check(cert) }
-
-// Until calls Store.Until.
-func (s *Server) Until(lineage string) (time.Time, error) { return s.o.Store.Until(lineage) }
 
 // Introduce appends the CA certificate to the node's chain, because a joining host knows only the CA's hash.
 func (s *Server) Introduce(own tls.Certificate) tls.Certificate {
-	own.Certificate = append(slices.Clip(own.Certificate), s.o.Store.ca.Certificate().Raw)
+	own.Certificate = append(slices.Clip(own.Certificate), s.ca.Certificate().Raw)
 	return own
 }
 
@@ -79,14 +63,14 @@ func (s *Server) Serve(ctx context.Context, conn *tls.Conn) {
 		return
 	}
 	s.requests.WithLabelValues(result).Inc()
-	s.o.Logger.Info("Issued host certificate", "result", result, "peer", conn.RemoteAddr().String(), "host", cert.Subject.CommonName,
+	s.logger.Info("Issued host certificate", "result", result, "peer", conn.RemoteAddr().String(), "host", cert.Subject.CommonName,
 		"token", message.TokenID, "serial", serialOf(cert), "not_after", cert.NotAfter)
-	ca := s.o.Store.ca.Certificate()
+	ca := s.ca.Certificate()
 	if err := joinproto.Send(conn, joinproto.Response{
 		Certificate: pki.EncodeCertificate(cert),
 		Authority:   pki.EncodeCertificate(ca),
 	}); err != nil {
-		s.o.Logger.Warn("Failed to send the certificate; the host can retry", "peer", conn.RemoteAddr().String(), "error", err)
+		s.logger.Warn("Failed to send the certificate; the host can retry", "peer", conn.RemoteAddr().String(), "error", err)
 	}
 }
 
@@ -96,7 +80,7 @@ func (s *Server) handle(ctx context.Context, message joinproto.Request, presente
 	if message.TokenID != "" {
 		result = resultJoined
 	}
-	cert, err = s.o.Store.issue(ctx, message, presented, s.o.Validity, peer)
+	cert, err = s.issue(ctx, message, presented, s.validity, peer)
 	return cert, result, err
 }
 

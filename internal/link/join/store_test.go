@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"errors"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,7 +61,7 @@ func newKey(t *testing.T) []byte {
 // join uses a token as a host would.
 func (l *Store) join(t *testing.T, token Token, name string) (*x509.Certificate, error) {
 	t.Helper()
-	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+	d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 	cert, _, err := d.handle(t.Context(), joinproto.Request{TokenID: token.ID, Secret: token.secret[:], Request: request(t, name)}, nil, "192.0.2.1:1")
 	return cert, err
 }
@@ -182,7 +183,7 @@ func TestConcurrentTokenUseSucceedsOnce(t *testing.T) {
 
 func TestCertificateIsRenewedUntilItIsRevoked(t *testing.T) {
 	l, clk := testStore(t)
-	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+	d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 	first, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
@@ -246,7 +247,7 @@ func TestRestoredStoreDoesNotReportARevocation(t *testing.T) {
 	}
 	backUp("before the renewal")
 	clk.Step(time.Minute)
-	server := NewServer(ServerOptions{Store: s, Validity: time.Hour})
+	server := NewServer(s, time.Hour, slog.New(slog.DiscardHandler), nil)
 	renewal := joinproto.Request{Request: request(t, "")}
 	renewed, _, err := server.handle(t.Context(), renewal, first, "")
 	if err != nil {
@@ -317,7 +318,7 @@ func TestRevocationInvalidatesExistingConnections(t *testing.T) {
 
 func TestRenewalRequiresACertificateAndKeepsTheName(t *testing.T) {
 	l, _ := testStore(t)
-	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+	d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 	cert, err := l.join(t, create(t, l), "")
 	if err != nil {
 		t.Fatal(err)
@@ -340,7 +341,7 @@ func TestCertificateOfAnotherHostIsNotRenewed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+	d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 	if _, _, err := d.handle(t.Context(), joinproto.Request{Request: request(t, "")}, other, ""); !errors.Is(err, errNameMismatch) || resultOf(err) != resultRefusedName {
 		t.Errorf("got %v", err)
 	}
@@ -350,7 +351,7 @@ func TestInvalidCSRsAreRejectedWithoutConsumingTheToken(t *testing.T) {
 	l, _ := testStore(t)
 	token := create(t, l)
 	for _, asked := range [][]byte{nil, []byte("x"), request(t, "")[:200]} {
-		d := NewServer(ServerOptions{Store: l, Validity: time.Hour})
+		d := NewServer(l, time.Hour, slog.New(slog.DiscardHandler), nil)
 		if _, _, err := d.handle(t.Context(), joinproto.Request{TokenID: token.ID, Secret: token.secret[:], Request: asked}, nil, ""); !errdefs.IsInvalidArgument(err) || resultOf(err) != resultFailed {
 			t.Errorf("%q: %v", asked, err)
 		}

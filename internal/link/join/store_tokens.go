@@ -26,10 +26,7 @@ var (
 
 // CreateToken creates a single-use join token that expires after validity.
 func (s *Store) CreateToken(ctx context.Context, validity time.Duration) (Token, error) {
-	token, err := NewToken(s.ca.Certificate())
-	if err != nil {
-		return Token{}, err
-	}
+	token := NewToken(s.ca.Certificate())
 	return token, s.update(ctx, func(c *Content, now time.Time) error {
 		c.Tokens = append(c.Tokens, TokenRecord{ID: token.ID, Hash: token.SecretHash(), Expires: now.Add(validity)})
 		return nil

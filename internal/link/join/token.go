@@ -36,16 +36,17 @@ type Token struct {
 }
 
 // NewToken generates a token that pins a CA. The token is valid only where the caller records its ID and SecretHash.
-func NewToken(ca *x509.Certificate) (Token, error) {
-	var id [idBytes]byte
-	t := Token{caHash: hashOf(ca)}
-	for _, b := range [][]byte{id[:], t.secret[:]} {
-		if _, err := rand.Read(b); err != nil {
-			return Token{}, fmt.Errorf("generating a token: %w", err)
-		}
-	}
-	t.ID = hex.EncodeToString(id[:]) // hex cannot start with "-" and be parsed as a flag
-	return t, nil
+func NewToken(ca *x509.Certificate) Token {
+	t := Token{ID: NewID(), caHash: hashOf(ca)}
+	_, _ = rand.Read(t.secret[:]) // crypto/rand.Read never fails
+	return t
+}
+
+// NewID generates the ID of a token. It is hex, which cannot start with "-" and be parsed as a flag.
+func NewID() string {
+	id := make([]byte, idBytes)
+	_, _ = rand.Read(id)
+	return hex.EncodeToString(id)
 }
 
 func hashOf(ca *x509.Certificate) [sha256.Size]byte {

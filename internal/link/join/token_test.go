@@ -23,10 +23,7 @@ func testToken(t testing.TB) Token {
 	if err != nil {
 		t.Fatal(err)
 	}
-	token, err := NewToken(ca.Certificate())
-	if err != nil {
-		t.Fatal(err)
-	}
+	token := NewToken(ca.Certificate())
 	return token
 }
 

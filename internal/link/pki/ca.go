@@ -37,7 +37,6 @@ const (
 type Pair struct {
 	CertificatePEM []byte
 	KeyPEM         []byte
-	NotAfter       time.Time
 }
 
 // CA is an immutable certificate authority.
@@ -96,7 +95,7 @@ func ParseCA(certPEM, keyPEM []byte) (*CA, error) {
 	if !key.PublicKey.Equal(cert.PublicKey) {
 		return nil, fmt.Errorf("the CA key does not match the CA certificate: %w", errdefs.ErrInvalidArgument)
 	}
-	return &CA{cert: cert, key: key, pair: Pair{CertificatePEM: certPEM, KeyPEM: keyPEM, NotAfter: cert.NotAfter}}, nil
+	return &CA{cert: cert, key: key, pair: Pair{CertificatePEM: certPEM, KeyPEM: keyPEM}}, nil
 }
 
 // Extend returns the CA with a certificate that ends at notAfter. The key and the name stay, so the issued certificates remain valid.
@@ -108,7 +107,7 @@ func (a *CA) Extend(notAfter time.Time) (*CA, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &CA{cert: cert, key: a.key, pair: Pair{CertificatePEM: EncodeCertificate(cert), KeyPEM: a.pair.KeyPEM, NotAfter: cert.NotAfter}}, nil
+	return &CA{cert: cert, key: a.key, pair: Pair{CertificatePEM: EncodeCertificate(cert), KeyPEM: a.pair.KeyPEM}}, nil
 }
 
 // Pair returns the CA's certificate and key. The caller must not modify the bytes.
@@ -201,7 +200,6 @@ func sign(template, parent *x509.Certificate, key, parentKey *ecdsa.PrivateKey) 
 	return cert, &Pair{
 		CertificatePEM: EncodeCertificate(cert),
 		KeyPEM:         keyPEM,
-		NotAfter:       cert.NotAfter,
 	}, nil
 }
 

@@ -73,13 +73,9 @@ func (a *CA) SignHost(name string, request *x509.CertificateRequest, life Lifeti
 	return a.signRequest(template, request)
 }
 
-// SignPoolHost is like SignHost, but the certificate also names a pool and the claim on one of its slots.
-func (a *CA) SignPoolHost(name, pool, claim string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
-	return a.SignPoolMachine(name, pool, claim, "", nil, request, life)
-}
-
-// SignPoolMachine is like SignPoolHost, but the certificate also has the provider ID and the labels of the machine's Node, if any.
-func (a *CA) SignPoolMachine(name, pool, claim, providerID string, labels map[string]string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
+// SignPoolHost is like SignHost, but the certificate also names a pool, the claim on one of its slots, and the provider ID and the labels
+// of the host's Node, if any.
+func (a *CA) SignPoolHost(name, pool, claim, providerID string, labels map[string]string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
 	template, err := hostTemplate(name, nil, life)
 	if err != nil {
 		return nil, err
@@ -99,7 +95,7 @@ const (
 	labelUnitPrefix      = "label "
 )
 
-// LabelsOf returns the labels that SignPoolMachine put into cert.
+// LabelsOf returns the labels that SignPoolHost put into cert.
 func LabelsOf(cert *x509.Certificate) map[string]string {
 	labels := map[string]string{}
 	for _, unit := range cert.Subject.OrganizationalUnit {
@@ -111,7 +107,7 @@ func LabelsOf(cert *x509.Certificate) map[string]string {
 	return labels
 }
 
-// ProviderIDOf returns the provider ID that SignPoolMachine put into cert, or "".
+// ProviderIDOf returns the provider ID that SignPoolHost put into cert, or "".
 func ProviderIDOf(cert *x509.Certificate) string {
 	for _, unit := range cert.Subject.OrganizationalUnit {
 		if id, ok := strings.CutPrefix(unit, providerIDUnitPrefix); ok {

@@ -108,8 +108,8 @@ func TestCertificateIsBackdatedForClockSkew(t *testing.T) {
 	if want := testTime.Add(-backdating); !cert.NotBefore.Equal(want) {
 		t.Errorf("not before %s, want %s", cert.NotBefore, want)
 	}
-	if want := testTime.Add(24 * time.Hour); !cert.NotAfter.Equal(want) || !pair.NotAfter.Equal(want) {
-		t.Errorf("not after %s and %s, want %s", cert.NotAfter, pair.NotAfter, want)
+	if want := testTime.Add(24 * time.Hour); !cert.NotAfter.Equal(want) {
+		t.Errorf("not after %s, want %s", cert.NotAfter, want)
 	}
 }
 

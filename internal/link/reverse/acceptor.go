@@ -27,6 +27,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/connlimit"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -60,15 +61,14 @@ type Options struct {
 	// Others maps additional ALPN protocols to handlers. A handler owns the connection until it returns, which it must do promptly
 	// and at the latest when ctx is done. Optional.
 	Others map[string]func(ctx context.Context, conn *tls.Conn)
-	// Explain describes a handshake error for an operator. The default is the error's message.
+	// Explain describes a handshake error for an operator.
 	Explain func(error) string
 	// Refused is called when a peer that presented a certificate is rejected. Optional.
 	Refused func(error)
-	// Cloned is called with both addresses and the remedy, at a limited rate, while two live machines present the same identity. Optional.
+	// Cloned is called with both addresses and the remedy, at a limited rate, while two live machines present the same identity.
 	Cloned func(message string)
-	// Clock defaults to the real clock.
-	Clock clock.Clock
-	// Logger logs each accepted connection and, rate-limited, each rejected one. Optional.
+	Clock  clock.Clock
+	// Logger logs each accepted connection and, rate-limited, each rejected one.
 	Logger *slog.Logger
 	// Registerer registers the counters of rejected and replaced connections. Optional.
 	Registerer prometheus.Registerer
@@ -100,22 +100,12 @@ type Acceptor struct {
 
 // Listen starts accepting connections.
 func Listen(o Options) *Acceptor {
-	if o.Explain == nil {
-		o.Explain = error.Error
-	}
 	if o.Refused == nil {
 		o.Refused = func(error) {}
 	}
 	if o.Notice == nil {
 		o.Notice = func(*x509.Certificate, []string) string { return "" }
 	}
-	if o.Cloned == nil {
-		o.Cloned = func(string) {}
-	}
-	if o.Clock == nil {
-		o.Clock = clock.RealClock{}
-	}
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	ctx, cancel := context.WithCancel(context.Background())
 	a := &Acceptor{
 		o: o, metrics: newMetrics(o.Registerer), rejectLog: ratelog.New(o.Logger, o.Clock), arrived: make(chan struct{}, 1),
@@ -300,7 +290,7 @@ func (a *Acceptor) admit(secured *tls.Conn, protocols []string) bool {
 	if err != nil {
 		a.reject(secured, reason, err)
 		a.o.Refused(fmt.Errorf("rejected %s: %w", secured.RemoteAddr(), err))
-		_ = greet(secured, err)
+		_ = refuse(secured, err)
 		return false
 	}
 	if old != nil {
@@ -398,10 +388,7 @@ func (a *Acceptor) offer(c *conn) bool {
 		return false
 	}
 	a.waiting = c
-	select {
-	case a.arrived <- struct{}{}:
-	default:
-	}
+	wakeup.Send(a.arrived)
 	a.o.Logger.Info("Host connected", "peer", c.RemoteAddr().String(), "host", cmp.Or(a.o.Name, c.ConnectionState().PeerCertificates[0].Subject.CommonName))
 	return true
 }

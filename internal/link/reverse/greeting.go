@@ -56,11 +56,8 @@ func welcome(w io.Writer, notice string) error {
 	return err
 }
 
-// greet accepts the host or, if refusal is not nil, rejects it with that reason.
-func greet(w io.Writer, refusal error) error {
-	if refusal == nil {
-		return welcome(w, "")
-	}
+// refuse rejects the host with a reason.
+func refuse(w io.Writer, refusal error) error {
 	text, end := greetingRejected+safetext.Printable(refusal.Error()), "\n"
 	if errors.Is(refusal, rejection.ErrRevoked) {
 		end = codeSeparator + codeRevoked + end
@@ -70,14 +67,9 @@ func greet(w io.Writer, refusal error) error {
 	return err
 }
 
-// ReadGreeting reads the node's greeting without consuming any later bytes. If the node rejects the host, the error has the reason.
-func ReadGreeting(r io.Reader) error {
-	_, err := ReadNotice(r)
-	return err
-}
-
-// ReadNotice is like ReadGreeting, and also returns the result of Options.Notice.
-func ReadNotice(r io.Reader) (string, error) {
+// ReadGreeting reads the node's greeting without consuming any later bytes, and returns the result of Options.Notice. If the node rejects
+// the host, the error has the reason.
+func ReadGreeting(r io.Reader) (string, error) {
 	line, err := readLine(r)
 	if err != nil {
 		return "", err

@@ -15,22 +15,22 @@ import (
 
 func TestGreetingReportsAcceptanceAndIsNotOverread(t *testing.T) {
 	var buf bytes.Buffer
-	if err := greet(&buf, nil); err != nil {
+	if err := welcome(&buf, ""); err != nil {
 		t.Fatal(err)
 	}
 	buf.WriteString("PRI * HTTP/2.0")
-	if err := ReadGreeting(&buf); err != nil || buf.String() != "PRI * HTTP/2.0" {
+	if _, err := ReadGreeting(&buf); err != nil || buf.String() != "PRI * HTTP/2.0" {
 		t.Errorf("%v, left: %q", err, buf.String())
 	}
 	for _, reason := range []string{"another host has this name", "two\nlines\x1b[31m", strings.Repeat("long ", 1000)} {
 		buf.Reset()
-		if err := greet(&buf, errors.New(reason)); err != nil {
+		if err := refuse(&buf, errors.New(reason)); err != nil {
 			t.Fatal(err)
 		}
 		if buf.Len() > maxGreeting {
 			t.Errorf("%d bytes", buf.Len())
 		}
-		err := ReadGreeting(&buf)
+		_, err := ReadGreeting(&buf)
 		if err == nil || !strings.Contains(err.Error(), "rejected this host: "+safetext.Printable(reason)[:9]) || strings.ContainsAny(err.Error(), "\n\x1b") || buf.Len() > 0 {
 			t.Errorf("%q: %v, left: %q", reason, err, buf.String())
 		}
@@ -45,7 +45,7 @@ func TestForeignGreetingIsAnError(t *testing.T) {
 		"SSH-2.0-OpenSSH_9.2\r\n":  "SSH-2.0",
 		strings.Repeat("x", maxGreeting*2) + "\n": "is not a tombolo node",
 	} {
-		if err := ReadGreeting(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadGreeting(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: %v, want %q", text, err, want)
 		}
 	}
@@ -57,7 +57,7 @@ func FuzzReadGreeting(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		r := bytes.NewReader(data)
-		err := ReadGreeting(r)
+		_, err := ReadGreeting(r)
 		rest, _ := io.ReadAll(r)
 		line, _, found := bytes.Cut(data, []byte("\n"))
 		if err == nil && (!bytes.HasPrefix(line, []byte(greetingPrefix)) || !found || len(rest) != len(data)-len(line)-1) {

@@ -60,6 +60,7 @@ func newReview(t *testing.T, until func(string) (time.Time, error)) *review {
 			MinVersion: tls.VersionTLS13, NextProtos: []string{Protocol}, ClientAuth: tls.RequireAnyClientCert,
 			Certificates: []tls.Certificate{pair(authority.IssueNode("edge-1", life))},
 		},
+		Explain: error.Error,
 	})
 	t.Cleanup(r.acceptor.Close)
 	host, err := tls.Dial("tcp", listener.Addr().String(), &tls.Config{
@@ -69,7 +70,7 @@ func newReview(t *testing.T, until func(string) (time.Time, error)) *review {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = host.Close() })
-	if err := ReadGreeting(host); err != nil {
+	if _, err := ReadGreeting(host); err != nil {
 		t.Fatal(err)
 	}
 	if r.node, err = r.acceptor.Dial(t.Context()); err != nil {

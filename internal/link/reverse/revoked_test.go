@@ -29,7 +29,7 @@ func TestReadGreetingClassifiesARejectionByItsCode(t *testing.T) {
 		"any wording\tcode=revoked":         nil, // the connection closed early
 		"the name code=revoked\n":           nil,
 	} {
-		err := ReadGreeting(strings.NewReader("tombolo-node 1 refused " + greeting))
+		_, err := ReadGreeting(strings.NewReader("tombolo-node 1 refused " + greeting))
 		if err == nil || !errors.Is(errors.Unwrap(err), want) || IsRevoked(err) != errors.Is(want, rejection.ErrRevoked) {
 			t.Errorf("%q: got %v of the kind %v, want %v", greeting, err, errors.Unwrap(err), want)
 		}
@@ -51,11 +51,12 @@ func TestGreetSendsTheCodeOfARevocationAndTheTextOfAnExpiry(t *testing.T) {
 		{errors.New("a quoted name\tcode=revoked"), regexp.MustCompile("refused a quoted name"), false},
 	} {
 		var sent bytes.Buffer
-		if err := greet(&sent, tc.refusal); err != nil {
+		if err := refuse(&sent, tc.refusal); err != nil {
 			t.Fatal(err)
 		}
 		line := strings.TrimSuffix(sent.String(), "\n")
-		if !tc.line.MatchString(line) || strings.HasSuffix(line, "\tcode=revoked") != tc.revoked || IsRevoked(ReadGreeting(&sent)) != tc.revoked {
+		_, err := ReadGreeting(&sent)
+		if !tc.line.MatchString(line) || strings.HasSuffix(line, "\tcode=revoked") != tc.revoked || IsRevoked(err) != tc.revoked {
 			t.Errorf("the node sent %q, want a match of %s and revoked = %t", line, tc.line, tc.revoked)
 		}
 	}

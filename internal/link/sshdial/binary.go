@@ -14,31 +14,18 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 )
 
-// Binaries locates the tombolo binaries to upload to hosts.
-type Binaries struct {
-	// Dir contains one binary per architecture, named tombolo-linux-GOARCH. For this process's own architecture, the running
-	// binary is the fallback.
-	Dir string
+// pathOf returns the path of a binary on the host.
+func (p platform) pathOf(bin *binaries.Binary) string { return path.Join(p.cache, bin.Sum, "tombolo") }
 
-	own    string // overrides the running binary in tests
-	finder binaries.Finder
-}
-
-// binary is a tombolo binary for one architecture.
-type binary binaries.Binary
-
-// file returns the binary's path on the host.
-func (b *binary) file(plat platform) string { return path.Join(plat.cache, b.Sum, "tombolo") }
-
-// find returns the binary for a host's platform.
-func (b *Binaries) find(plat platform) (*binary, error) {
-	found, err := b.finder.Find(b.Dir, cmp.Or(b.own, binaries.Own), plat.arch)
+// findBinary returns the binary for a host's platform.
+func (d *Dialer) findBinary(plat platform) (*binaries.Binary, error) {
+	found, err := d.finder.Find(d.o.BinaryDir, cmp.Or(d.o.own, binaries.Own), plat.arch)
 	switch {
 	case !errors.Is(err, binaries.ErrMissing):
-		return (*binary)(found), err
-	case b.Dir != "":
+		return found, err
+	case d.o.BinaryDir != "":
 		return nil, fmt.Errorf("the host is linux/%s but this binary is linux/%s: install tombolo for linux/%s as %s (GOOS=linux GOARCH=%s make build)",
-			plat.arch, runtime.GOARCH, plat.arch, filepath.Join(b.Dir, binaries.Name(plat.arch)), plat.arch)
+			plat.arch, runtime.GOARCH, plat.arch, filepath.Join(d.o.BinaryDir, binaries.Name(plat.arch)), plat.arch)
 	}
 	return nil, fmt.Errorf("the host is linux/%s but this binary is linux/%s: set --host-ssh-binary-dir to a directory that contains tombolo for linux/%s as tombolo-linux-%s "+
 		"(GOOS=linux GOARCH=%s make build)", plat.arch, runtime.GOARCH, plat.arch, plat.arch, plat.arch)

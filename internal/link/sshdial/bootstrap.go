@@ -12,6 +12,8 @@ import (
 	"strconv"
 
 	"golang.org/x/crypto/ssh"
+
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 )
 
 // maxUploadRetries is the number of extra uploads per connection, in case a concurrent upload evicts the binary from the cache.
@@ -60,7 +62,7 @@ echo; echo "tombolo: stored"`
 
 // detectPlatform runs detectScript on the host.
 func (a *attempt) detectPlatform(ctx context.Context) (plat platform, err error) {
-	output := newScriptOutput()
+	output := &scriptOutput{}
 	err = a.within(ctx, a.d.timeouts.step, "detecting the host's platform", func(ctx context.Context) error {
 		if err := a.runScript(ctx, output, detectScript, a.d.o.CacheDir); err != nil {
 			return err
@@ -75,7 +77,7 @@ func (a *attempt) detectPlatform(ctx context.Context) (plat platform, err error)
 }
 
 // upload copies the binary to the host. A Dialer runs one upload at a time.
-func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error {
+func (a *attempt) upload(ctx context.Context, bin *binaries.Binary, plat platform) error {
 	a.d.uploadMu.Lock()
 	defer a.d.uploadMu.Unlock()
 	action := fmt.Sprintf("uploading the binary to the host (%d MiB)", bin.Size>>20)
@@ -89,7 +91,7 @@ func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error 
 		return err
 	}
 	defer session.Close()
-	output := newScriptOutput()
+	output := &scriptOutput{}
 	session.Stdout, session.Stderr = &output.stdout, &output.stderr
 	input, err := session.StdinPipe()
 	if err != nil {
@@ -123,7 +125,7 @@ func (a *attempt) upload(ctx context.Context, bin *binary, plat platform) error 
 func kibibytes(size int64) int64 { return (size + 1<<10 - 1) >> 10 }
 
 // uploadResult converts the results of uploadScript to an error.
-func uploadResult(results []scriptResult, sendErr error, bin *binary, plat platform) error {
+func uploadResult(results []scriptResult, sendErr error, bin *binaries.Binary, plat platform) error {
 	for _, a := range results {
 		switch a.word {
 		case "stored":
@@ -140,7 +142,7 @@ func uploadResult(results []scriptResult, sendErr error, bin *binary, plat platf
 }
 
 // diskFullError reports how much space the host lacks. free is in KiB.
-func diskFullError(free string, bin *binary, plat platform) error {
+func diskFullError(free string, bin *binaries.Binary, plat platform) error {
 	available, err := strconv.ParseInt(free, 10, 64)
 	if err != nil {
 		return fmt.Errorf("the host reported an invalid amount of free space, %q KiB, in %s", printable(free), plat.cache)

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
@@ -28,12 +29,9 @@ const exitStatusTimeout = 2 * time.Second
 // channel cannot be canceled.
 type conn struct {
 	attempt *attempt
-	session *ssh.Session
 	input   io.WriteCloser
 	output  *bufio.Reader
 	log     *hostLog
-	// waited tracks the goroutine that waits for the remote process to exit.
-	waited  sync.WaitGroup
 	done    chan struct{} // closed when the session has ended
 	exitErr error         // valid once done is closed
 
@@ -48,12 +46,12 @@ type conn struct {
 var _ net.Conn = (*conn)(nil)
 
 // start runs the cached binary. If it must be uploaded first, start returns only missing, which is the reason.
-func (a *attempt) start(ctx context.Context, bin *binary, plat platform) (_ net.Conn, missing string, err error) {
+func (a *attempt) start(ctx context.Context, bin *binaries.Binary, plat platform) (_ net.Conn, missing string, err error) {
 	session, err := a.session(ctx)
 	if err != nil {
 		return nil, "", err
 	}
-	c := &conn{attempt: a, session: session, log: newHostLog(a.d.remoteLog), done: make(chan struct{})}
+	c := &conn{attempt: a, log: &hostLog{log: a.d.remoteLog}, done: make(chan struct{})}
 	session.Stderr = c.log
 	if c.input, err = session.StdinPipe(); err != nil {
 		return nil, "", err
@@ -63,7 +61,7 @@ func (a *attempt) start(ctx context.Context, bin *binary, plat platform) (_ net.
 		return nil, "", err
 	}
 	c.output = bufio.NewReader(output)
-	words := append([]string{bin.file(plat)}, a.d.o.Args...)
+	words := append([]string{plat.pathOf(bin)}, a.d.o.Args...)
 	if a.d.o.Sudo {
 		words = append([]string{"sudo", "-n", "--"}, words...)
 	}
@@ -90,10 +88,10 @@ func (a *attempt) start(ctx context.Context, bin *binary, plat platform) (_ net.
 	case Greeting(hello.version) != Greeting(a.d.o.Version):
 		return nil, "", fmt.Errorf("the binary for the host is tombolo %s but the node is %s: put the same version into --host-ssh-binary-dir", printable(hello.version), a.d.o.Version)
 	}
-	c.waited.Go(func() {
+	go func() {
 		c.exitErr = session.Wait()
 		close(c.done)
-	})
+	}()
 	// The remote process is serving, so a lack of data from here on means that its output does not reach the node.
 	c.arm(&c.read, a.d.o.Clock.Now().Add(a.d.timeouts.step))
 	return c, "", nil
@@ -193,15 +191,12 @@ func (c *conn) cause(err error) error {
 // Close closes the connection, which makes the remote process exit, and waits for the local goroutines.
 func (c *conn) Close() error {
 	c.mu.Lock()
-	first := !c.closed
 	c.closed = true
 	stopTimer(&c.read)
 	stopTimer(&c.write)
 	c.mu.Unlock()
-	if first {
-		c.attempt.abort()
-	}
-	c.waited.Wait()
+	c.attempt.abort()
+	<-c.done
 	_ = c.attempt.waitClosed()
 	return nil
 }

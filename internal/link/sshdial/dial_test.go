@@ -173,7 +173,7 @@ func (c countingConn) Write(p []byte) (int, error) {
 // sum is the checksum of the binary.
 func (d *Dialer) sum(t *testing.T) string {
 	t.Helper()
-	program, err := d.o.Binaries.find(platform{arch: runtime.GOARCH})
+	program, err := d.findBinary(platform{arch: runtime.GOARCH})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -234,7 +234,7 @@ func TestHostFailuresAreReportedWithARemedy(t *testing.T) {
 			[]string{"linux/riscv64", "--host-ssh-binary-dir", "tombolo-linux-riscv64"}},
 		"another architecture, not in the directory": {serving, func(m *machine, o *Options) {
 			m.command("uname", "echo Linux riscv64")
-			o.Binaries.Dir = m.dir
+			o.BinaryDir = m.dir
 		}, []string{filepath.Join("tombolo-linux-riscv64"), "GOARCH=riscv64"}},
 		"a file of the wrong architecture": {serving, func(m *machine, o *Options) {
 			m.command("uname", "echo Linux riscv64")
@@ -242,7 +242,7 @@ func TestHostFailuresAreReportedWithARemedy(t *testing.T) {
 			if err != nil {
 				m.t.Fatal(err)
 			}
-			o.Binaries.Dir = m.dir
+			o.BinaryDir = m.dir
 			write(m.t, filepath.Join(m.dir, "tombolo-linux-riscv64"), string(own), 0o755)
 		}, []string{"tombolo-linux-riscv64 is not a binary for linux/riscv64"}},
 		"an unknown architecture": {serving, func(m *machine, _ *Options) { m.command("uname", "echo Linux vax") }, []string{`"vax"`}},

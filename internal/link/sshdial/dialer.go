@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/binaries"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
@@ -51,9 +52,11 @@ type Options struct {
 	HostKeys sshlink.HostKeys
 	Identity sshlink.Identity
 
-	// Binaries provides the binaries to upload. CacheDir is their directory on the host, absolute or starting with ~/. It must be
-	// owned and writable only by the SSH user.
-	Binaries *Binaries
+	// BinaryDir contains the binaries to upload, named tombolo-linux-GOARCH. For this process's own architecture, the running binary is
+	// the fallback.
+	BinaryDir string
+	own       string // overrides the running binary in tests
+	// CacheDir is their directory on the host, absolute or starting with ~/. It must be owned and writable only by the SSH user.
 	CacheDir string
 	// Args are the arguments of the remote process, which must first write Greeting(Version) to stdout.
 	Args    []string
@@ -61,11 +64,10 @@ type Options struct {
 	// Sudo runs the binary as root. It requires passwordless sudo.
 	Sudo bool
 
-	// Clock defaults to the real clock.
 	Clock clock.WithDelayedExecution
-	// Logger receives progress messages and, rate-limited, the remote process's stderr. Optional.
+	// Logger receives progress messages and, rate-limited, the remote process's stderr.
 	Logger *slog.Logger
-	// Note is called with a description of each step that Dial may block on. Optional.
+	// Note is called with a description of each step that Dial may block on.
 	Note func(error)
 	// Registerer registers the counter of rejected host keys. Optional.
 	Registerer prometheus.Registerer
@@ -76,6 +78,7 @@ type Dialer struct {
 	o        Options
 	timeouts timeouts
 	pinned   []PinnedKey
+	finder   binaries.Finder
 	refused  prometheus.Counter
 	// dial connects to the first hop.
 	dial func(ctx context.Context, address string) (net.Conn, error)
@@ -88,14 +91,6 @@ type Dialer struct {
 // New validates the options and the files that they name. dial must open TCP connections that detect a vanished peer. The error
 // joins all problems; each is InvalidArgument unless a file is unreadable.
 func New(o Options, dial func(ctx context.Context, address string) (net.Conn, error)) (*Dialer, error) {
-	if o.Clock == nil {
-		o.Clock = clock.RealClock{}
-	}
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if o.Note == nil {
-		o.Note = func(error) {}
-	}
-	o.Binaries = cmp.Or(o.Binaries, &Binaries{})
 	o.CacheDir = cmp.Or(o.CacheDir, DefaultCacheDir)
 	d := &Dialer{
 		o:         o,

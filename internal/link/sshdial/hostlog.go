@@ -34,8 +34,6 @@ type hostLog struct {
 	latest string
 }
 
-func newHostLog(log *ratelog.Logger) *hostLog { return &hostLog{log: log} }
-
 // Write never fails.
 func (l *hostLog) Write(p []byte) (int, error) {
 	l.mu.Lock()

@@ -107,7 +107,7 @@ func FuzzReadGreeting(f *testing.F) {
 
 func TestHostLogKeepsLevelsAndFields(t *testing.T) {
 	var out lines
-	log := newHostLog(ratelog.NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{}))
+	log := &hostLog{log: ratelog.NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{})}
 	for _, part := range []string{
 		`{"time":"2026-01-02T03:04:05Z","level":"INFO","msg":"serving","pod":"a/b","n":3}` + "\n" + `{"level":"DEBUG","msg":"quiet"}` + "\n",
 		`{"level":"ERROR","msg":"bro`, `ken"}` + "\nplain\n\n", "Error: x",
@@ -134,7 +134,7 @@ func TestHostLogIsRateLimited(t *testing.T) {
 	says := ratelog.NewTrusted(slog.New(slog.NewTextHandler(&out, nil)), clock.RealClock{})
 	const connections, each = 20, 1000
 	for range connections {
-		log := newHostLog(says)
+		log := &hostLog{log: says}
 		for range each {
 			_, _ = log.Write([]byte("blah\n"))
 		}
@@ -151,7 +151,7 @@ func FuzzHostLog(f *testing.F) {
 	f.Add([]byte(`{"level":"INFO","msg":"x","a":{"b":[1]}}`+"\n"), 3)
 	f.Add([]byte("{\"level\":1}\n\xff\x00\n"), 1)
 	f.Fuzz(func(t *testing.T, text []byte, step int) {
-		log := newHostLog(ratelog.NewTrusted(slog.New(slog.DiscardHandler), clock.RealClock{}))
+		log := &hostLog{log: ratelog.NewTrusted(slog.New(slog.DiscardHandler), clock.RealClock{})}
 		for rest := text; len(rest) > 0; {
 			n := min(len(rest), max(1, step))
 			_, _ = log.Write(rest[:n])

@@ -92,10 +92,6 @@ func parsePlatform(results []scriptResult) (platform, error) {
 // scriptOutput collects the output of a remote command.
 type scriptOutput struct{ stdout, stderr limitedBuffer }
 
-func newScriptOutput() *scriptOutput {
-	return &scriptOutput{limitedBuffer{limit: maxOutput}, limitedBuffer{limit: maxOutput}}
-}
-
 func (o *scriptOutput) results() []scriptResult { return parseResults([]byte(o.stdout.text())) }
 
 // messages returns all output except blank lines and result lines. It includes stdout, where forced commands and nologin explain
@@ -118,10 +114,8 @@ func (o *scriptOutput) annotate(err error) error {
 	return err
 }
 
-// limitedBuffer keeps the first limit bytes written to it and discards the rest.
+// limitedBuffer keeps the first maxOutput bytes written to it and discards the rest.
 type limitedBuffer struct {
-	limit int
-
 	mu   sync.Mutex
 	data []byte
 }
@@ -130,7 +124,7 @@ type limitedBuffer struct {
 func (b *limitedBuffer) Write(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.data = append(b.data, p[:min(len(p), b.limit-len(b.data))]...)
+	b.data = append(b.data, p[:min(len(p), maxOutput-len(b.data))]...)
 	return len(p), nil
 }
 

@@ -26,6 +26,7 @@ import (
 
 	"go.uber.org/goleak"
 	"golang.org/x/crypto/ssh"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/link/sshlink"
 )
@@ -386,9 +387,10 @@ func (m *machine) options(program string) Options {
 		Address:  address,
 		HostKeys: sshlink.HostKeys{Pinned: []string{ssh.FingerprintSHA256(m.key.PublicKey())}},
 		Identity: sshlink.Identity{KeyFile: m.clientFile},
-		Binaries: &Binaries{own: write(m.t, filepath.Join(m.t.TempDir(), "tombolo"), "#!/bin/sh\n"+program+"\n", 0o755)},
+		own:      write(m.t, filepath.Join(m.t.TempDir(), "tombolo"), "#!/bin/sh\n"+program+"\n", 0o755),
 		Args:     []string{"host", "--stdio", "--root=/var/lib/it's here"},
 		Version:  testVersion,
+		Clock:    clock.RealClock{}, Logger: slog.New(slog.DiscardHandler), Note: func(error) {},
 	}
 }
 

@@ -27,16 +27,6 @@ type conn struct {
 
 var _ net.Conn = (*conn)(nil)
 
-func newConn(in io.Reader, out io.Writer, onClose func()) (_ *conn, err error) {
-	if in, err = interruptible(in); err != nil {
-		return nil, err
-	}
-	if out, err = interruptible(out); err != nil {
-		return nil, err
-	}
-	return &conn{in: in, out: out, onClose: onClose}, nil
-}
-
 // interruptible returns a non-blocking duplicate of an *os.File, so that Close interrupts pending I/O if the file is pollable.
 func interruptible[T any](stream T) (T, error) {
 	file, ok := any(stream).(*os.File)

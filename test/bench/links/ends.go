@@ -76,7 +76,10 @@ func ends(ctx context.Context, group *sync.WaitGroup, kind string, s shape, dir 
 		if err != nil {
 			return nil, err
 		}
-		if listener, err = link.NewConnector(link.ConnectorOptions{Address: address, Certificates: known}); err != nil {
+		if listener, err = link.NewConnector(link.ConnectorOptions{
+			Address: address, Certificates: known,
+			Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+		}); err != nil {
 			return nil, err
 		}
 	default:

@@ -29,7 +29,7 @@ const hostCommand = "host"
 func serveStdio(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	listener, err := stdio.Listen(os.Stdin, os.Stdout, stdio.Options{Version: version, Ended: cancel})
+	listener, err := stdio.Listen(os.Stdin, os.Stdout, version, cancel)
 	if err != nil {
 		return err
 	}

@@ -137,7 +137,7 @@ func (p *compromisedPool) renewAsFirstHost(ca *pki.CA) error {
 	csr, err := pki.ParseRequest(request)
 	framework.Must(p.T, err)
 	claim := p.slot(0).Claim
-	cert, err := ca.SignPoolHost(claim.Node, scaledPoolName, claim.ID, csr, pki.Lifetime{From: time.Now(), Validity: time.Hour})
+	cert, err := ca.SignPoolHost(claim.Node, scaledPoolName, claim.ID, "", nil, csr, pki.Lifetime{From: time.Now(), Validity: time.Hour})
 	framework.Must(p.T, err)
 	pair, err := tls.X509KeyPair(pki.EncodeCertificate(cert), key)
 	framework.Must(p.T, err)

@@ -62,8 +62,7 @@ func newTestPool(t *testing.T) *testPool {
 	p.identity, err = NewIdentity(ca)
 	must(t, err)
 	p.invitation.Pin = p.identity.Pin
-	p.invitation.Token, err = join.NewToken(ca.Certificate())
-	must(t, err)
+	p.invitation.Token = join.NewToken(ca.Certificate())
 	return p
 }
 

@@ -5,8 +5,6 @@ package host
 
 import (
 	"context"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io"
@@ -191,12 +189,7 @@ func (j Joiner) requestCertificate(ctx context.Context, wasMember bool) (*join.I
 }
 
 func (j Joiner) store(ctx context.Context, id *join.Identity) error {
-	block, _ := pem.Decode(id.Certificate) // link.Join has verified it
-	cert, err := x509.ParseCertificate(block.Bytes)
-	if err != nil {
-		return err
-	}
-	pool, claim := pki.PoolOf(cert)
+	pool, claim := pki.PoolOf(id.Leaf)
 	if pool != "" {
 		if err := j.Member.Write(j.Record()); err != nil {
 			return err

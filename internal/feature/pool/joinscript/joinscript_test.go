@@ -19,10 +19,7 @@ import (
 // The tests of package download run the line and the script against the real handler.
 
 func TestLine(t *testing.T) {
-	token, err := join.NewToken(&x509.Certificate{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	token := join.NewToken(&x509.Certificate{})
 	const pinned = "-k --pinnedpubkey sha256//AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA= "
 	for _, tc := range []struct {
 		endpoint         string

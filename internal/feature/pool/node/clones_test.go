@@ -51,6 +51,7 @@ func (p *testPool) connectAs(host *link.Certificates, machine hostid.Machine, th
 	}}
 	connector, err := link.NewConnector(link.ConnectorOptions{
 		Address: p.members[through].address, Certificates: host, Machine: machine, Logger: slog.New(slog.NewTextHandler(watcher, nil)),
+		Clock: clock.RealClock{},
 	})
 	p.must(err)
 	context.AfterFunc(ctx, func() { _ = connector.Close() })

@@ -279,6 +279,7 @@ func (p *testPool) connect(host *link.Certificates, through int) net.Conn {
 	var connector *link.Connector
 	connector, err := link.NewConnector(link.ConnectorOptions{
 		Address: p.members[through].address, Certificates: host, Revoked: func(context.Context) { _ = connector.Close() },
+		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
 	})
 	p.must(err)
 	defer connector.Close()

@@ -5,8 +5,11 @@ package node
 
 import (
 	"context"
+	"log/slog"
 	"testing"
 	"time"
+
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/link"
 )
@@ -14,7 +17,10 @@ import (
 // requireLink fails the test unless a host connects through the pod of a slot.
 func (p *testPool) requireLink(host *link.Certificates, through int) {
 	p.t.Helper()
-	connector, err := link.NewConnector(link.ConnectorOptions{Address: p.members[through].address, Certificates: host})
+	connector, err := link.NewConnector(link.ConnectorOptions{
+		Address: p.members[through].address, Certificates: host,
+		Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+	})
 	p.must(err)
 	ctx, cancel := context.WithTimeout(p.t.Context(), 20*time.Second)
 	defer cancel()

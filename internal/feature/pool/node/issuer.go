@@ -103,7 +103,7 @@ type subject struct {
 func (i *issuer) issue(ca *pki.CA, s subject, csr *x509.CertificateRequest) (joinproto.Response, *x509.Certificate, error) {
 	now := i.o.Clock.Now()
 	life := pki.Lifetime{From: now, Validity: min(i.o.Validity, ca.Certificate().NotAfter.Sub(now))}
-	cert, err := ca.SignPoolMachine(s.name, i.o.Pool, s.claimID, s.providerID, s.labels, csr, life)
+	cert, err := ca.SignPoolHost(s.name, i.o.Pool, s.claimID, s.providerID, s.labels, csr, life)
 	if err != nil {
 		return joinproto.Response{}, nil, err
 	}

@@ -159,7 +159,7 @@ func (m *Member) Run(ctx context.Context) error {
 	routes := newRouter(m.env, &m.rollout.contacted, downloads.handler)
 	acceptor := reverse.Listen(reverse.Options{
 		Listener: routes.links, TLS: m.issuer.tlsConfig(m.moves.trustedCA), Check: m.authorizer.checkLink, Until: m.slot.until,
-		Cloned: m.reportClone, Notice: m.moves.accepted,
+		Explain: error.Error, Cloned: m.reportClone, Notice: m.moves.accepted,
 		Others: map[string]func(context.Context, *tls.Conn){joinproto.Protocol: m.requests.serveRequest},
 		Clock:  m.o.Clock, Logger: m.o.Logger, Registerer: m.o.Registerer,
 	})

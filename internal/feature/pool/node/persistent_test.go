@@ -6,6 +6,7 @@ package node
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -42,7 +43,7 @@ func (p *testPool) hostIssuedAt(ca *pki.CA, issued time.Time) (*link.Certificate
 	csr, err := pki.ParseRequest(request)
 	p.must(err)
 	life := pki.Lifetime{From: issued, Validity: time.Hour}
-	cert, err := ca.SignPoolHost("burst-0", "burst", p.slot(0).Claim.ID, csr, life)
+	cert, err := ca.SignPoolHost("burst-0", "burst", p.slot(0).Claim.ID, "", nil, csr, life)
 	p.must(err)
 	files := join.Files{Dir: p.t.TempDir(), Clock: clock.RealClock{}}
 	p.must(files.Write(p.t.Context(), &join.Identity{Authority: p.members[0].issuer.current.Load().CA.Pair().CertificatePEM, Certificate: pki.EncodeCertificate(cert), Key: key}))
@@ -91,7 +92,10 @@ func TestHostReturnsWithAnExpiredCertificate(t *testing.T) {
 		renewer := join.NewRenewer(join.RenewerOptions{Files: files, Renew: func(ctx context.Context, name string) (*join.Identity, error) {
 			return host.Renew(ctx, address, nil, name)
 		}})
-		connector, err := link.NewConnector(link.ConnectorOptions{Address: address, Certificates: host, Expired: renewer.RenewNow})
+		connector, err := link.NewConnector(link.ConnectorOptions{
+			Address: address, Certificates: host, Expired: renewer.RenewNow,
+			Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
+		})
 		p.must(err)
 		conn, err := connector.Accept()
 		p.must(err)

@@ -46,7 +46,7 @@ func TestConcurrentJoinsGetDistinctSlots(t *testing.T) {
 				t.Error(err)
 				return
 			}
-			names[i] = id.Name
+			names[i] = id.Leaf.Subject.CommonName
 		})
 	}
 	joins.Wait()
@@ -64,7 +64,7 @@ func TestInterruptedJoinGetsTheSameSlot(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	request := p.request()
 	for _, m := range p.members {
-		if id, err := link.Join(t.Context(), m.address, nil, p.token, request); err != nil || id.Name != "burst-0" {
+		if id, err := link.Join(t.Context(), m.address, nil, p.token, request); err != nil || id.Leaf.Subject.CommonName != "burst-0" {
 			t.Fatalf("join = %+v, %v, want burst-0", id, err)
 		}
 	}
@@ -145,7 +145,7 @@ func TestConnectionReachesItsSlotThroughAnyPod(t *testing.T) {
 	check("after the slot's pod has moved")
 	p.apiDown.Store(true)
 	check("during an API outage")
-	if id, err := host.Renew(t.Context(), p.members[1].address, nil, "burst-0"); err != nil || id.Name != "burst-0" {
+	if id, err := host.Renew(t.Context(), p.members[1].address, nil, "burst-0"); err != nil || id.Leaf.Subject.CommonName != "burst-0" {
 		t.Errorf("renewal = %+v, %v", id, err)
 	}
 	if runs := p.members[1].runs.Load(); runs != 0 {
@@ -323,7 +323,7 @@ func TestJoinPrefersASlotWhosePodIsUp(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.members[0].stop()
 	for _, want := range []string{"burst-1", "burst-0"} {
-		if id, err := link.Join(t.Context(), p.members[1].address, nil, p.token, p.request()); err != nil || id.Name != want {
+		if id, err := link.Join(t.Context(), p.members[1].address, nil, p.token, p.request()); err != nil || id.Leaf.Subject.CommonName != want {
 			t.Fatalf("join = %+v, %v, want %s", id, err, want)
 		}
 	}

@@ -185,6 +185,7 @@ func (h *testHost) start() {
 	connector, err := link.NewConnector(link.ConnectorOptions{
 		Address: h.p.endpoint, Certificates: certificates, Protocols: mover.Protocols, Notice: mover.Notice, Clock: fastClock{},
 		Revoked: func(context.Context) { h.revoked.Store(true) }, Expired: renewer.RenewNow,
+		Logger: slog.New(slog.DiscardHandler),
 	})
 	h.p.must(err)
 	ctx, cancel := context.WithCancel(h.p.t.Context())
@@ -237,5 +238,6 @@ func (p *rotatingPool) connectBare(files join.Files) (net.Conn, error) {
 		return nil, err
 	}
 	p.t.Cleanup(func() { _ = conn.Close() })
-	return conn, reverse.ReadGreeting(conn)
+	_, err = reverse.ReadGreeting(conn)
+	return conn, err
 }

@@ -27,7 +27,7 @@ func TestSingleUseTokenAdmitsOneKey(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	token, request := p.singleUseToken(), p.request()
 	for _, m := range p.members {
-		if id, err := link.Join(t.Context(), m.address, nil, token, request); err != nil || id.Name != "burst-0" {
+		if id, err := link.Join(t.Context(), m.address, nil, token, request); err != nil || id.Leaf.Subject.CommonName != "burst-0" {
 			t.Fatalf("join = %+v, %v, want burst-0", id, err)
 		}
 	}

@@ -128,10 +128,7 @@ func (s *Store) createToken(ctx context.Context, record Token) (token join.Token
 			pinned = trust.Next
 			record.CA = IDOf(pinned)
 		}
-		token, err = join.NewToken(pinned.Certificate())
-		if err != nil {
-			return false, err
-		}
+		token = join.NewToken(pinned.Certificate())
 		for _, old := range TokensOf(secret) {
 			if s.clock.Since(old.Expires) > tokenRetention {
 				delete(secret.Data, tokenKeyPrefix+old.ID)
