@@ -11,12 +11,12 @@ import (
 	"strconv"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
@@ -55,17 +55,11 @@ func (s *scaler) executeDrains(ctx context.Context, p decide.Plan) {
 			return drain.Node{Client: s.Client, Name: name}.Uncordon(ctx, decide.AnnotationCordon)
 		})
 	}
-	var group errgroup.Group
-	group.SetLimit(maxCalls)
-	for _, e := range p.Evict {
-		group.Go(func() error {
-			request(func(ctx context.Context) error {
-				return s.evict(ctx, e)
-			})
-			return nil
+	workqueue.ParallelizeUntil(ctx, maxCalls, len(p.Evict), func(i int) {
+		request(func(ctx context.Context) error {
+			return s.evict(ctx, p.Evict[i])
 		})
-	}
-	_ = group.Wait() // no goroutine of the group returns an error
+	})
 }
 
 // evict evicts a pod through the Eviction API, and records a ScaleDown event on it, as cluster-autoscaler does.

@@ -23,6 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const unfinishedPods = "status.phase!=Succeeded,status.phase!=Failed"
@@ -112,10 +113,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 func (w *watches) podChanged(o Options, before, after any) {
 	old, _ := before.(*v1.Pod)
 	if pod, _ := after.(*v1.Pod); pod != nil && decide.IsPending(pod) && (old == nil || !decide.IsPending(old)) {
-		select {
-		case w.wake <- struct{}{}:
-		default:
-		}
+		wakeup.Send(w.wake)
 	}
 	if old == nil || !strings.HasPrefix(old.Spec.NodeName, o.Pool+"-") {
 		return

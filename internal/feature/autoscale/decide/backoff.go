@@ -35,10 +35,8 @@ func remainingBackoffs(groups map[string]state.Retry, pending []*v1.Pod, now tim
 
 // podBackoff keeps a pod on which the simulation and the scheduler disagree from starting one machine after another.
 type podBackoff struct {
-	in       *snapshot
-	machines *machineSet
-	plan     *Plan
-	sim      *fit.Cluster
+	*decision
+	sim *fit.Cluster
 	// settling names the new machines whose warm-up, in which the scheduler is expected to fill the node, has just ended.
 	settling map[string]bool
 }

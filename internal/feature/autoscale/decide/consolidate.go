@@ -16,10 +16,7 @@ import (
 
 // consolidator empties one busy machine at a time whose pods fit on other nodes. The idleRemover then deletes it.
 type consolidator struct {
-	in       *snapshot
-	machines *machineSet
-	verifier *verifier
-	plan     *Plan
+	*decision
 	// needed has the machines that pending pods wait for.
 	needed map[string]bool
 
@@ -97,12 +94,9 @@ func (c *consolidator) startBlocker() string {
 // foreignDrain returns the first Node that another pool's autoscaler is draining, or "". Two concurrent consolidations would rely on the
 // same free capacity, and might evict the replicas of one controller together.
 func (c *consolidator) foreignDrain() string {
-	own := map[string]bool{}
-	for _, name := range c.in.Cordoned {
-		own[name] = true
-	}
 	for _, node := range c.in.Cluster.Nodes {
-		if !own[node.Name] && node.Spec.Unschedulable && metav1.HasAnnotation(node.ObjectMeta, AnnotationCordon) &&
+		own := slices.Contains(c.in.Cordoned, node.Name)
+		if !own && node.Spec.Unschedulable && metav1.HasAnnotation(node.ObjectMeta, AnnotationCordon) &&
 			slices.ContainsFunc(c.in.Cluster.Pods, func(pod *v1.Pod) bool {
 				return pod.Spec.NodeName == node.Name && c.in.KeepsMachine(pod, c.in.Now) && !isTerminating(pod)
 			}) {
@@ -132,14 +126,14 @@ func (c *consolidator) proceed(m *poolMachine) {
 	denied := awaited != nil && awaited.DeletionTimestamp == nil
 	switch {
 	case c.needed[m.name]:
-		c.fail(m, "Pending pods need it")
+		c.abortConsolidation(m, "Pending pods need it")
 		return
 	case m.Move.Evicted.UID != "" && !denied, !m.view.busy():
 		return
 	}
 	pods, why := c.simulator.assess(m)
 	if why != "" {
-		c.fail(m, why)
+		c.abortConsolidation(m, why)
 		return
 	}
 	if len(pods) == 0 {
@@ -161,9 +155,9 @@ func (c *consolidator) proceed(m *poolMachine) {
 	why = cmp.Or(why, c.simulator.deferral(pods))
 	switch stalled := c.in.lasted(m.Move.Progress, stallTime); {
 	case stalled && why != "":
-		c.fail(m, why)
+		c.abortConsolidation(m, why)
 	case stalled && denied:
-		c.fail(m, "the eviction of pod "+PodName(awaited)+" is denied")
+		c.abortConsolidation(m, "the eviction of pod "+PodName(awaited)+" is denied")
 	case why != "":
 	case denied:
 		c.plan.Evict = append(c.plan.Evict, Eviction{Pod: awaited})
@@ -176,7 +170,7 @@ func (c *consolidator) proceed(m *poolMachine) {
 func (c *consolidator) awaitTermination(m *poolMachine) {
 	for _, pod := range m.view.workloads {
 		if c.in.lasted(pod.DeletionTimestamp.Time, stallTime) {
-			c.fail(m, "pod "+PodName(pod)+" does not terminate")
+			c.abortConsolidation(m, "pod "+PodName(pod)+" does not terminate")
 			return
 		}
 	}
@@ -194,10 +188,6 @@ func (c *consolidator) evict(m *poolMachine, pod *v1.Pod) {
 	m.Move.Evicted = e
 	m.Move.Progress = c.in.Now
 	c.plan.Evict = append(c.plan.Evict, Eviction{Pod: pod})
-}
-
-func (c *consolidator) fail(m *poolMachine, why string) {
-	abortConsolidation(c.plan, m, c.in.Now, why)
 }
 
 const (
@@ -223,9 +213,9 @@ func (m *poolMachine) emptied() bool {
 }
 
 // abortConsolidation fails a machine's consolidation, and reports why.
-func abortConsolidation(p *Plan, m *poolMachine, now time.Time, why string) {
-	m.FailConsolidation(now)
-	p.notify(v1.EventTypeWarning, "ConsolidationFailed", "Machine %s is kept, because %s", m.name, why)
+func (d *decision) abortConsolidation(m *poolMachine, why string) {
+	m.FailConsolidation(d.in.Now)
+	d.plan.notify(v1.EventTypeWarning, "ConsolidationFailed", "Machine %s is kept, because %s", m.name, why)
 }
 
 // evictedPod returns the pod that the machine's consolidation has last evicted, if it still exists.

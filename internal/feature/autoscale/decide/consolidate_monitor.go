@@ -17,9 +17,7 @@ import (
 // consolidationMonitor checks the progress of running consolidations. It runs before scale-up, and filters out the Pending pods that fit on
 // a draining node once that is uncordoned, so that they start no machine.
 type consolidationMonitor struct {
-	in       *snapshot
-	machines *machineSet
-	plan     *Plan
+	*decision
 	// pending holds the Pending pods that scale-up must still consider.
 	pending []*v1.Pod
 }
@@ -38,16 +36,16 @@ func (c *consolidationMonitor) follow() (pending []*v1.Pod) {
 		case m.Phase != state.Draining || c.in.ConsolidateAfter <= 0:
 			m.CancelConsolidation()
 		case !m.view.connected():
-			c.fail(m, "its node is no longer Ready")
+			c.abortConsolidation(m, "its node is no longer Ready")
 		case m.view.outdated():
-			c.fail(m, outdatedHost)
+			c.abortConsolidation(m, outdatedHost)
 		case c.plan.State.Pause.Active(c.in.Now):
-			c.fail(m, "most of the pool's hosts have failed")
+			c.abortConsolidation(m, "most of the pool's hosts have failed")
 		default:
 			c.followEviction(m)
 			reserved := c.reserve(m)
 			if reserved != nil && m.consolidating() {
-				c.fail(m, "the Pending pod "+PodName(reserved)+" needs it")
+				c.abortConsolidation(m, "the Pending pod "+PodName(reserved)+" needs it")
 			}
 		}
 	}
@@ -133,15 +131,11 @@ func (c *consolidationMonitor) onNewNode(pods []*v1.Pod, after time.Time) bool {
 	})
 }
 
-func (c *consolidationMonitor) fail(m *poolMachine, why string) {
-	abortConsolidation(c.plan, m, c.in.Now, why)
-}
-
 // failReplacement fails a consolidation because the evicted pod was not replaced properly, and starts an eviction
 // backoff for its controller.
 func (c *consolidationMonitor) failReplacement(m *poolMachine, why string) {
 	e := m.Move.Evicted
 	backoffs := c.plan.State.Moves
 	backoffs[e.Group] = backoffs[e.Group].Fail(c.in.Now, replicaBackoff, maxReplicaBackoff)
-	c.fail(m, "the replacement of pod "+e.Name+" "+why)
+	c.abortConsolidation(m, "the replacement of pod "+e.Name+" "+why)
 }

@@ -48,22 +48,31 @@ type Policy struct {
 	ShutdownAfter time.Duration
 }
 
+// decision is what the stages of a scaling decision share.
+type decision struct {
+	in       *snapshot
+	machines *machineSet
+	verifier *verifier
+	plan     *Plan
+}
+
 // Scaling returns the next state and the effects that lead to it. It is pure.
 func Scaling(policy Policy, o Observation) Plan {
 	in := newSnapshot(policy, o)
 	machines := newMachineSet(in)
 	verifier := newVerifier(in)
 	p := &Plan{State: o.State, Counts: map[string]int{}, Next: Period}
+	d := &decision{in: in, machines: machines, verifier: verifier, plan: p}
 	if o.Listed == nil {
 		for _, pod := range o.Pending {
 			p.reject(in.Pool, pod, "its driver fails to list the machines")
 		}
 	} else {
-		reconcile(in, machines, verifier, p)
+		reconcile(d)
 	}
-	p.Protections = changedProtections(in, machines)
+	p.Protections = changedProtections(d)
 	if o.Slots != nil {
-		slots := slotScaler{in: in, machines: machines, plan: p}
+		slots := slotScaler{decision: d}
 		slots.scale()
 	}
 	p.Offer = makeOffer(in, machines, p.Verdicts)
@@ -78,41 +87,41 @@ func Scaling(policy Policy, o Observation) Plan {
 
 // reconcile runs each stage of a scaling decision once. The order matters, because each stage sees the earlier stages' changes to the
 // machine records and the plan.
-func reconcile(in *snapshot, machines *machineSet, verifier *verifier, p *Plan) {
-	tracker := tracker{in: in, machines: machines, verifier: verifier, plan: p}
+func reconcile(d *decision) {
+	tracker := tracker{decision: d}
 	tracker.trackInstallation()
 	tracker.adopt()
 	listIncomplete := tracker.track()
 
-	outages := outageDetector{in: in, machines: machines, plan: p}
+	outages := outageDetector{decision: d}
 	outages.updatePause()
 
-	failures := failureHandler{in: in, verifier: verifier, plan: p, listIncomplete: listIncomplete}
-	for _, m := range machines.all {
+	failures := failureHandler{decision: d, listIncomplete: listIncomplete}
+	for _, m := range d.machines.all {
 		failures.handle(m)
 	}
 
-	monitor := consolidationMonitor{in: in, machines: machines, plan: p, pending: in.Pending}
+	monitor := consolidationMonitor{decision: d, pending: d.in.Pending}
 	pending := monitor.follow()
 
-	launcher := &launcher{in: in, machines: machines, verifier: verifier, plan: p}
-	provisioner := provisioner{in: in, machines: machines, launcher: launcher, plan: p}
+	launcher := &launcher{decision: d}
+	provisioner := provisioner{decision: d, launcher: launcher}
 	needed := provisioner.scaleUp(pending)
 
 	var obstacles map[string]string
-	remover := idleRemover{in: in, machines: machines, verifier: verifier, plan: p}
-	if p.State.Pause.Active(in.Now) {
+	remover := idleRemover{decision: d}
+	if d.plan.State.Pause.Active(d.in.Now) {
 		launcher.probe()
 		remover.cancelDrains()
 	} else {
-		consolidator := consolidator{in: in, machines: machines, verifier: verifier, plan: p, needed: needed}
+		consolidator := consolidator{decision: d, needed: needed}
 		obstacles = consolidator.consolidate()
 		remover.scaleDown(needed)
 	}
 
-	terminator := terminator{in: in, machines: machines, verifier: verifier, plan: p}
+	terminator := terminator{decision: d}
 	terminator.planEffects()
 
-	explainer := explainer{in: in, machines: machines, verifier: verifier, pause: p.State.Pause, needed: needed, obstacles: obstacles}
-	p.Stranded = explainer.explain()
+	explainer := explainer{decision: d, needed: needed, obstacles: obstacles}
+	d.plan.Stranded = explainer.explain()
 }

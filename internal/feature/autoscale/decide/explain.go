@@ -31,10 +31,7 @@ const (
 
 // explainer reports why each machine exists, once the decision is complete. It changes only the machines' status.
 type explainer struct {
-	in       *snapshot
-	machines *machineSet
-	verifier *verifier
-	pause    state.Pause
+	*decision
 	// needed has the machines that pending pods wait for, and obstacles the reasons for which the consolidator keeps a machine.
 	needed    map[string]bool
 	obstacles map[string]string
@@ -66,7 +63,7 @@ func (e *explainer) stranded(m *poolMachine) (_ StrandCause, reason string) {
 	case m.Phase == state.Deleting:
 	case view.outdated():
 		return strandedOutdated, outdatedHost + "; it counts toward autoscale.max, so upgrade the host, or remove its node"
-	case e.pause.Active(e.in.Now):
+	case e.plan.State.Pause.Active(e.in.Now):
 	case e.verifier.unverified(m) && !m.Stopped.IsZero() && m.protectionUnknown():
 		return strandedUnverified, "it is stopped, and its record is lost, so it may hold data; " + unverifiedRemedy
 	case e.verifier.unverified(m) && !m.Stopped.IsZero():
@@ -116,9 +113,9 @@ func (e *explainer) statusReason(m *poolMachine) string {
 		return "it has until " + timestamp(m.Created.Add(e.in.JoinTimeout)) + " to become Ready"
 	case view.ready() && view.busy() || m.consolidating():
 		return e.busyReason(m)
-	case e.pause.Active(e.in.Now):
+	case e.plan.State.Pause.Active(e.in.Now):
 		return "most of the pool's hosts have failed, so it stays until they return or a new one is Ready, at most until " +
-			timestamp(e.pause.Since.Add(state.MaxPause))
+			timestamp(e.plan.State.Pause.Since.Add(state.MaxPause))
 	case len(view.Claims) == 0:
 		return "it has no slot, and stays until " + timestamp(m.Unclaimed.Add(e.in.JoinTimeout))
 	case !view.ready():

@@ -13,9 +13,7 @@ const reasonNeverJoined = "MachineNeverJoined"
 
 // failureHandler deletes the machines that were not created, never joined, have vanished or have stopped working.
 type failureHandler struct {
-	in       *snapshot
-	verifier *verifier
-	plan     *Plan
+	*decision
 	// listIncomplete is true if the driver's list omits a machine whose host is connected. No machine then counts as gone for being unlisted.
 	listIncomplete bool
 }

@@ -13,10 +13,7 @@ import (
 
 // launcher adds new machines to the plan, within the pool's maximum size, its free slots and the backoff after a failed creation.
 type launcher struct {
-	in       *snapshot
-	machines *machineSet
-	verifier *verifier
-	plan     *Plan
+	*decision
 }
 
 // start plans the creation of a machine, and returns its record. The caller must not exceed the number that allowance returns.

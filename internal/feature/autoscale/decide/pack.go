@@ -28,10 +28,8 @@ type candidate struct {
 
 // packer places the pending pods in a simulation of the cluster, and starts a machine for those that find no room.
 type packer struct {
-	in       *snapshot
-	machines *machineSet
+	*decision
 	launcher *launcher
-	plan     *Plan
 	sim      *fit.Cluster
 	shape    shape
 	// configured is the node template from the configuration. It is set only if shape holds a template that was learned from real Nodes.

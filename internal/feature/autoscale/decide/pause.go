@@ -58,9 +58,7 @@ func (c hostCounts) cause() state.PauseCause {
 
 // outageDetector distinguishes an outage of the pool from failures of single machines.
 type outageDetector struct {
-	in       *snapshot
-	machines *machineSet
-	plan     *Plan
+	*decision
 }
 
 // updatePause pauses scaling when most of the pool's hosts have failed, and resumes it when they have recovered.

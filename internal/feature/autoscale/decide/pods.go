@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
 
 // DefaultPriorityCutoff is cluster-autoscaler's default for Policy.PriorityCutoff.
@@ -52,10 +53,8 @@ func isTerminating(pod *v1.Pod) bool { return pod.DeletionTimestamp != nil }
 
 // ScheduledAt returns when a pod got its node.
 func ScheduledAt(pod *v1.Pod) time.Time {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == v1.PodScheduled {
-			return c.LastTransitionTime.Time
-		}
+	if c := conditions.OfPod(pod, v1.PodScheduled); c.Type != "" {
+		return c.LastTransitionTime.Time
 	}
 	return pod.CreationTimestamp.Time
 }

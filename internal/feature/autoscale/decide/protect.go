@@ -98,9 +98,9 @@ func (l localVolumes) on(view Member) []string {
 
 // changedProtections returns the claims whose slots do not state the machine's protection, with the value to record. The host needs that
 // record before it loses its link, so this must also work in a step in which the driver's list has failed.
-func changedProtections(in *snapshot, machines *machineSet) (changed []Claim) {
-	tracker := tracker{in: in}
-	for _, stored := range machines.all {
+func changedProtections(d *decision) (changed []Claim) {
+	tracker := tracker{decision: d}
+	for _, stored := range d.machines.all {
 		m := *stored // such a step changes no record
 		tracker.trackProtection(&m)
 		for _, c := range m.view.Claims {

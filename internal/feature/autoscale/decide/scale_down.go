@@ -13,10 +13,7 @@ import (
 
 // idleRemover drains and deletes the machines without workloads, including those that a consolidation has emptied.
 type idleRemover struct {
-	in       *snapshot
-	machines *machineSet
-	verifier *verifier
-	plan     *Plan
+	*decision
 }
 
 // scaleDown removes the idle machines above the minimum, except those in needed, and cancels the drains of the others.

@@ -16,10 +16,8 @@ import (
 
 // provisioner finds machines for the pending pods.
 type provisioner struct {
-	in       *snapshot
-	machines *machineSet
+	*decision
 	launcher *launcher
-	plan     *Plan
 }
 
 // scaleUp packs the pending pods onto booting and new machines, keeps the minimum, and returns the machines that pods wait for.
@@ -37,7 +35,7 @@ func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
 	}
 	if candidates := p.candidates(pending); len(candidates) > 0 {
 		packer := p.newPacker(daemons, allowed, limit)
-		backoff := podBackoff{in: p.in, machines: p.machines, plan: p.plan, sim: packer.sim, settling: settling}
+		backoff := podBackoff{decision: p.decision, sim: packer.sim, settling: settling}
 		backoff.delayDeclined(candidates, packer.shape)
 		// A new node may just have changed the learned template. The pods that it was created for may fit only the previous
 		// template, and need a backoff too.
@@ -96,10 +94,8 @@ func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
 // DaemonSet, with the admission defaults applied.
 func (p *provisioner) newPacker(daemons []*v1.Pod, allowed int, limit string) *packer {
 	packer := &packer{
-		in:       p.in,
-		machines: p.machines,
+		decision: p.decision,
 		launcher: p.launcher,
-		plan:     p.plan,
 		sim:      newSimulation(p.in, p.machines),
 		shape:    newShape(p.in.Template, daemons),
 		allowed:  allowed,

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
@@ -24,10 +25,7 @@ type Eviction struct {
 }
 
 func gracePeriod(pod *v1.Pod, limit time.Duration) time.Duration {
-	seconds := int64(v1.DefaultTerminationGracePeriodSeconds)
-	if pod.Spec.TerminationGracePeriodSeconds != nil {
-		seconds = *pod.Spec.TerminationGracePeriodSeconds
-	}
+	seconds := ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, v1.DefaultTerminationGracePeriodSeconds)
 	return time.Duration(min(seconds, int64(limit/time.Second))) * time.Second
 }
 

@@ -89,9 +89,7 @@ func (s *snapshot) slotStalled(timers state.SlotTimers) bool {
 
 // slotScaler decides how many of the pool's slots have a pod.
 type slotScaler struct {
-	in       *snapshot
-	machines *machineSet
-	plan     *Plan
+	*decision
 }
 
 // scale must follow the stages that create and delete machines.

@@ -12,10 +12,7 @@ import (
 // terminator plans the cordons, evictions and deletions that the machines' stored phases require, so that interrupted actions are retried.
 // It changes no phase, and drops the record of a machine that is gone.
 type terminator struct {
-	in       *snapshot
-	machines *machineSet
-	verifier *verifier
-	plan     *Plan
+	*decision
 }
 
 // planEffects plans the cordon of draining machines and the removal of deleting ones. It also plans the removal of the

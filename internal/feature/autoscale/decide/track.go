@@ -20,10 +20,7 @@ const reasonListIncomplete = "DriverListIncomplete"
 
 // tracker updates the stored machine records from the observed state of the driver, the pool and the Nodes. It changes no machine's phase.
 type tracker struct {
-	in       *snapshot
-	machines *machineSet
-	verifier *verifier
-	plan     *Plan
+	*decision
 }
 
 // adopt adds a record for each unknown machine that the driver's list, a join token or a slot claim names. The machine's timeouts start
