@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -170,11 +169,9 @@ func (s *scaler) observeCluster(o *decide.Observation, owners map[string]string)
 // readNode reads a Node, which may be missing, and then its pods from the API server. If the Node is cordoned, the list of pods is
 // therefore newer than the cordon.
 func (s *scaler) readNode(ctx context.Context, name string) (node *v1.Node, pods []*v1.Pod, err error) {
-	node, err = s.Client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) {
-		node = nil
-	} else if err != nil {
-		return nil, nil, fmt.Errorf("reading Node %s: %w", name, apierr.Classify(err))
+	node, err = drain.Node{Client: s.Client, Name: name}.Get(ctx)
+	if err != nil {
+		return nil, nil, err
 	}
 	list, err := s.Client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, metav1.ListOptions{FieldSelector: "spec.nodeName=" + name + "," + unfinishedPods})
 	if err != nil {

@@ -23,7 +23,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
-// Options configure a Handler. Only Dir, SecretHash, JoinFlags and Registerer are optional.
+// Options configure a Handler. Only Dir and Registerer are optional.
 type Options struct {
 	Pool string
 	// Pin returns the pin of the current Identity.
@@ -71,7 +71,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Allow", "GET, HEAD")
 		http.Error(w, "method not allowed", http.StatusMethodNotAllowed)
 	case name == joinscript.ScriptFile:
-		h.serveText(w, r, h.script())
+		h.serveText(w, r, joinscript.Script(h.o.Pin(), h.o.JoinFlags()))
 	case name == joinscript.ChecksumsFile:
 		h.serveText(w, r, h.checksums())
 	case isBinary:
@@ -85,7 +85,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (h *Handler) classify(r *http.Request) (_ *queue, account string) {
 	proof := r.Header.Get(joinscript.ProofHeader)
 	id, _, ok := strings.Cut(proof, ".")
-	if !ok || h.o.SecretHash == nil {
+	if !ok {
 		return h.queue, anonymous
 	}
 	hash := h.o.SecretHash(id)
@@ -105,13 +105,6 @@ func (h *Handler) serveText(w http.ResponseWriter, r *http.Request, text string)
 	}
 	_ = http.NewResponseController(w).SetWriteDeadline(h.o.Clock.Now().Add(q.stall)) // fails only on a closed connection
 	serve(w, r, strings.NewReader(text))
-}
-
-func (h *Handler) script() string {
-	if h.o.JoinFlags == nil {
-		return joinscript.Script(h.o.Pin(), nil)
-	}
-	return joinscript.Script(h.o.Pin(), h.o.JoinFlags())
 }
 
 func (h *Handler) checksums() string {

@@ -78,6 +78,7 @@ func (p *testPool) pod(binary string) *Handler {
 			}
 			return p.invitation.Token.SecretHash()
 		},
+		JoinFlags: func() []string { return nil },
 	})
 }
 

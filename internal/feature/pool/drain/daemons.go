@@ -10,13 +10,9 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	corev1helpers "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/utils/ptr"
-
-	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 const (
@@ -80,14 +76,9 @@ type Daemons struct {
 // Step returns the pods that the current wave waits for, and none after the last wave. Each wave ends in bounded time. Nothing is
 // awaited if the host is absent and its Node is not ready.
 func (d *Daemons) Step(ctx context.Context, n Node, mode Mode, absent bool, now time.Time) (remaining []string, _ error) {
-	node, err := n.Client.CoreV1().Nodes().Get(ctx, n.Name, metav1.GetOptions{})
-	switch {
-	case apierrors.IsNotFound(err):
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("reading Node %s: %w", n.Name, apierr.Classify(err))
-	case absent && Readiness(node).Status != v1.ConditionTrue:
-		return nil, nil
+	node, err := n.Get(ctx)
+	if node == nil || absent && Readiness(node).Status != v1.ConditionTrue {
+		return nil, err
 	}
 	pods, err := n.Pods(ctx)
 	if err != nil {

@@ -61,6 +61,18 @@ func (n Node) patch(ctx context.Context, patch []byte) error {
 	return nil
 }
 
+// Get returns the Node, or nil if it does not exist.
+func (n Node) Get(ctx context.Context) (*v1.Node, error) {
+	node, err := n.Client.CoreV1().Nodes().Get(ctx, n.Name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("reading Node %s: %w", n.Name, apierr.Classify(err))
+	}
+	return node, nil
+}
+
 // Pods lists the pods that are bound to the Node.
 func (n Node) Pods(ctx context.Context) ([]*v1.Pod, error) {
 	options := metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("spec.nodeName", n.Name).String()}
@@ -102,12 +114,9 @@ func (n Node) Step(ctx context.Context, mode Mode, now time.Time) (remaining []s
 }
 
 func (n Node) volumes(ctx context.Context, pods []*v1.Pod) (names []string, _ error) {
-	node, err := n.Client.CoreV1().Nodes().Get(ctx, n.Name, metav1.GetOptions{})
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("reading Node %s: %w", n.Name, apierr.Classify(err))
+	node, err := n.Get(ctx)
+	if node == nil {
+		return nil, err
 	}
 	for _, name := range Volumes(node, pods) {
 		names = append(names, "volume "+string(name))

@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
 
@@ -128,12 +127,4 @@ func (m Membership) addresses(joined string) []string {
 		return b.addresses()
 	}
 	return []string{joined}
-}
-
-func (m Membership) storeAddressBook(b addressBook) error {
-	data, err := json.Marshal(b)
-	if err != nil {
-		return err
-	}
-	return pki.WriteFile(m.addressBookPath(), append(data, '\n'))
 }

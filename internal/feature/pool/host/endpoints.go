@@ -82,7 +82,7 @@ func (e *Endpoints) update(change func(addressBook) addressBook) error {
 	if !hasAnnouncement || reflect.DeepEqual(e.book, e.stored) {
 		return nil
 	}
-	if err := e.o.Member.storeAddressBook(e.book); err != nil {
+	if err := writeJSON(e.o.Member.addressBookPath(), e.book); err != nil {
 		e.o.Logger.Warn("Failed to store the addresses of the pool", "error", err)
 		return fmt.Errorf("storing the addresses of the pool: %w", err)
 	}

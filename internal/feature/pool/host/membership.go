@@ -95,11 +95,15 @@ func (m Membership) Write(r Record) error {
 	if current, err := m.Read(); err == nil && current == r {
 		return nil
 	}
-	data, err := json.Marshal(r)
+	return writeJSON(m.recordPath(), r)
+}
+
+func writeJSON(path string, value any) error {
+	data, err := json.Marshal(value)
 	if err != nil {
 		return err
 	}
-	return pki.WriteFile(m.recordPath(), append(data, '\n'))
+	return pki.WriteFile(path, append(data, '\n'))
 }
 
 // Forget removes the host's identity and the pods of its former node. It is idempotent. It keeps the key of a pending join, so that

@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/hostid"
 )
 
@@ -72,11 +71,7 @@ func (m Membership) storedOrigin() (o origin, ok bool) {
 }
 
 func (m Membership) storeOrigin(claim string) error {
-	data, err := json.Marshal(origin{Version: originVersion, Claim: claim, machineIDs: m.machineIDs()})
-	if err != nil {
-		return err
-	}
-	return pki.WriteFile(m.originPath(), append(data, '\n'))
+	return writeJSON(m.originPath(), origin{Version: originVersion, Claim: claim, machineIDs: m.machineIDs()})
 }
 
 // EnsureOrigin records this machine as the one that joined, unless one is recorded. A join by release 0.3 recorded none.

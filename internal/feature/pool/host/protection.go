@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
-	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
@@ -53,6 +52,5 @@ func (e *Endpoints) SetProtection(_ context.Context, req *poolpb.SetProtectionRe
 	if Protection(dir) == record.Reason {
 		return &poolpb.SetProtectionResponse{}, nil
 	}
-	data, _ := json.Marshal(record) // this type always encodes
-	return &poolpb.SetProtectionResponse{}, grpcutil.ToStatus(pki.WriteFile(filepath.Join(dir, protectionFile), append(data, '\n')))
+	return &poolpb.SetProtectionResponse{}, grpcutil.ToStatus(writeJSON(filepath.Join(dir, protectionFile), record))
 }

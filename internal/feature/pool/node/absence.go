@@ -72,7 +72,7 @@ func (a *absence) watchHost(ctx context.Context, claim *store.Claim) {
 		unpaused.elapsed += period
 		limit := a.releaseAfter()
 		switch gone, claimed, err := a.countAbsent(ctx, unpaused.elapsed >= limit); {
-		case err != nil, a.mayBePartitioned(ctx):
+		case err != nil, a.o.MayBePartitioned(ctx):
 			unpaused = count{}
 		case absent >= limit && a.isScaledDown(ctx, claim) && !a.autoscalerKeeps(ctx, claim):
 			a.freeAbsent(ctx, claim)
@@ -108,7 +108,7 @@ func (a *absence) presenceOf(claim *store.Claim, present, overdue bool) presence
 		absent:    !present,
 		overdue:   !present && overdue,
 		witnessed: !present && a.witnessed == claim.ID,
-		unready:   present && a.o.NodeReady != nil && a.o.NodeReady() != nil,
+		unready:   present && a.o.NodeReady() != nil,
 	}
 }
 
@@ -142,7 +142,7 @@ func (a *absence) joinedManually(claim *store.Claim) bool {
 	if claim.Peer != "" {
 		return true
 	}
-	tokens, _, _ := a.view.readTokens()
+	tokens, _ := a.view.readTokens()
 	return slices.ContainsFunc(tokens, func(token store.Token) bool { return token.ID == claim.Token && token.Machine() == "" })
 }
 
@@ -160,10 +160,6 @@ func (a *absence) mayBeNeeded(ctx context.Context) bool {
 	return err != nil || found[a.o.Slot] != ""
 }
 
-func (a *absence) mayBePartitioned(ctx context.Context) bool {
-	return a.o.MayBePartitioned != nil && a.o.MayBePartitioned(ctx)
-}
-
 func (a *absence) freeAbsent(ctx context.Context, claim *store.Claim) {
 	if err := a.slot.free(ctx, claim.ID, store.ReasonAbsent); err != nil && ctx.Err() == nil {
 		a.o.Logger.Warn("Failed to free the slot of an absent host", "node", a.node.name, "error", err)
@@ -172,8 +168,9 @@ func (a *absence) freeAbsent(ctx context.Context, claim *store.Claim) {
 
 // countAbsent returns the numbers of absent hosts, including this slot's, and of all hosts. Freeing a slot needs fresh data.
 func (a *absence) countAbsent(ctx context.Context, fresh bool) (absent, claimed int, err error) {
-	slots, state := a.view.readSlots()
-	if fresh || state != current {
+	watched := a.view.leasesWatched.Load()
+	slots := a.view.readSlots()
+	if fresh || !watched {
 		slots, err = a.o.Store.Slots(ctx)
 		if err != nil {
 			return 0, 0, err

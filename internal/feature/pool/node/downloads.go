@@ -36,7 +36,7 @@ type downloads struct {
 
 // secretHash returns the hash of the secret of a valid token, or nil. It makes no API request.
 func (e *env) secretHash(tokenID string) []byte {
-	tokens, _, _ := e.view.readTokens()
+	tokens, _ := e.view.readTokens()
 	return store.ValidHash(tokens, tokenID, e.o.Clock.Now())
 }
 

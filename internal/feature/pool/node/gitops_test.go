@@ -87,7 +87,7 @@ func TestLeasesLeftByAShrinkAreNoSlots(t *testing.T) {
 		t.Errorf("joining the smaller pool: %v", err)
 	}
 	p.requireWaiting(host, "burst-1", "restore the pool's size")
-	watched, _ := p.members[0].view.readSlots()
+	watched := p.members[0].view.readSlots()
 	if _, slots, err := p.store.Read(t.Context()); err != nil || len(slots) != 1 || len(watched) != 1 {
 		t.Errorf("the store has %d slots, and the view %d: %v", len(slots), len(watched), err)
 	}

@@ -181,6 +181,7 @@ func (p *testPool) start(slot int) *testMember {
 			}
 			return nil
 		},
+		Watcher: p.store.Client(),
 	})
 	ctx, cancel := context.WithCancel(p.t.Context())
 	done := make(chan error, 1)

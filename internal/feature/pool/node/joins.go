@@ -136,12 +136,13 @@ func (j *joins) screenToken(ctx context.Context, request joinproto.Request) erro
 	waiting, cancel := context.WithTimeout(ctx, tokenLag)
 	defer cancel()
 	for {
-		tokens, state, changed := j.view.readTokens()
+		watched := j.view.secretWatched.Load()
+		tokens, changed := j.view.readTokens()
 		_, err := store.CheckToken(tokens, request.TokenID, request.Secret, j.o.Clock.Now())
 		switch {
 		case !errors.Is(err, store.ErrUnknownToken):
 			return err
-		case waiting.Err() != nil && state == stale:
+		case waiting.Err() != nil && !watched:
 			return errors.New("the watch of the pool's Secret is interrupted")
 		case waiting.Err() != nil:
 			return err

@@ -34,15 +34,14 @@ const Never = time.Duration(math.MaxInt64)
 // DefaultReleaseAfter applies to a pool whose machines are replaced automatically: one with an autoscaler or a ProviderIDPrefix.
 const DefaultReleaseAfter = 10 * time.Minute
 
-// Options configure a Member. Only Watcher, ReleaseAfter, LinkTimeout, ProviderIDPrefix, MayBePartitioned, NodeReady and Registerer are
-// optional.
+// Options configure a Member. Only ReleaseAfter, LinkTimeout, ProviderIDPrefix and Registerer are optional.
 type Options struct {
 	Pool string
 	Slot int
 	// Store uses the pod's own credentials. AsNode acts as the slot's node. Both clients must have a request timeout.
 	Store  *store.Store
 	AsNode kubernetes.Interface
-	// Watcher has the credentials of Store, but no request timeout. It defaults to the client of Store.
+	// Watcher has the credentials of Store, but no request timeout.
 	Watcher kubernetes.Interface
 	// Listener accepts hosts. PeerListener accepts the pool's other pods, which reach it at PeerAddress. Run closes both.
 	Listener, PeerListener net.Listener
@@ -84,9 +83,6 @@ type Member struct {
 
 // New returns a Member. Call Run to start it.
 func New(o Options) *Member {
-	if o.Watcher == nil {
-		o.Watcher = o.Store.Client()
-	}
 	e := &env{
 		o: o,
 		node: node{
@@ -120,7 +116,7 @@ func New(o Options) *Member {
 		leaves:     m.leaves,
 		moves:      m.moves,
 	}
-	e.metrics = newMetrics(o.Registerer, o.Pool, func() bool { return m.slot.claim() != nil }, m.slot.connected, m.absence.paused.Load, e.view)
+	e.metrics = newMetrics(m)
 	registerCAExpiry(o.Registerer, m.issuer)
 	return m
 }

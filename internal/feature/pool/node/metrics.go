@@ -5,6 +5,7 @@ package node
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
@@ -27,25 +28,36 @@ type metrics struct {
 	requests, freed, forwarded *prometheus.CounterVec
 }
 
-// newMetrics registers the metrics of a Member. registerer may be nil.
-func newMetrics(registerer prometheus.Registerer, pool string, claimed, connected, paused func() bool, view *view) *metrics {
-	labels := prometheus.Labels{"pool": pool}
+// newMetrics registers the metrics of a Member.
+func newMetrics(member *Member) *metrics {
+	factory := promauto.With(member.o.Registerer)
+	labels := prometheus.Labels{"pool": member.o.Pool}
 	counter := func(name, help, label string, values ...string) *prometheus.CounterVec {
-		vec := prometheus.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, []string{label})
+		vec := factory.NewCounterVec(prometheus.CounterOpts{Name: name, Help: help, ConstLabels: labels}, []string{label})
 		for _, value := range values {
 			vec.WithLabelValues(value)
 		}
 		return vec
 	}
-	gauge := func(name, help string, is func() bool) prometheus.Collector {
-		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels}, func() float64 {
+	gauge := func(name, help string, is func() bool) {
+		factory.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help, ConstLabels: labels}, func() float64 {
 			if is() {
 				return 1
 			}
 			return 0
 		})
 	}
-	m := &metrics{
+	factory.NewGaugeFunc(
+		prometheus.GaugeOpts{Name: "tombolo_pool_size", Help: "Maximum number of hosts in the pool (its slots), including slots for which " +
+			"no node pod is running.", ConstLabels: labels},
+		func() float64 { return float64(member.view.poolSize()) })
+	gauge("tombolo_pool_slot_claimed", "1 if a host has joined the pool and is assigned to this node pod, 0 if the pod's slot is "+
+		"free for a new host.", func() bool { return member.slot.claim() != nil })
+	gauge("tombolo_pool_release_paused", "1 while the pool postpones the removal of this node pod's disconnected host because "+
+		"most of the pool's hosts are disconnected, 0 otherwise.", member.absence.paused.Load)
+	gauge("tombolo_pool_autoscaled", "1 if the pool has an autoscaler, 0 otherwise.", member.view.hasAutoscaler)
+	gauge("tombolo_pool_host_connected", "1 if the host that is assigned to this node pod is connected, 0 otherwise.", member.slot.connected)
+	return &metrics{
 		requests: counter("tombolo_pool_requests_total", "Number of join, renewal and leave requests from hosts, by result.", "result",
 			resultJoined, resultInspected, resultRenewed, resultLeaving,
 			resultRefusedToken, resultRefusedFull, resultRefusedCertificate, resultRefusedRequest, resultFailed),
@@ -56,20 +68,6 @@ func newMetrics(registerer prometheus.Registerer, pool string, claimed, connecte
 			"forward to the node pod that serves the host, by result.", "result",
 			resultForwarded, resultFailed),
 	}
-	size := prometheus.NewGaugeFunc(
-		prometheus.GaugeOpts{Name: "tombolo_pool_size", Help: "Maximum number of hosts in the pool (its slots), including slots for which " +
-			"no node pod is running.", ConstLabels: labels},
-		func() float64 { return float64(view.poolSize()) })
-	if registerer != nil {
-		registerer.MustRegister(m.requests, m.freed, m.forwarded, size,
-			gauge("tombolo_pool_slot_claimed", "1 if a host has joined the pool and is assigned to this node pod, 0 if the pod's slot is "+
-				"free for a new host.", claimed),
-			gauge("tombolo_pool_release_paused", "1 while the pool postpones the removal of this node pod's disconnected host because "+
-				"most of the pool's hosts are disconnected, 0 otherwise.", paused),
-			gauge("tombolo_pool_autoscaled", "1 if the pool has an autoscaler, 0 otherwise.", view.hasAutoscaler),
-			gauge("tombolo_pool_host_connected", "1 if the host that is assigned to this node pod is connected, 0 otherwise.", connected))
-	}
-	return m
 }
 
 // registerCAExpiry exports the end of the pool's CA in the metric that a named node has for its certificates, so that one alert covers

@@ -38,17 +38,12 @@ type node struct {
 
 // get returns the Node, or nil if it does not exist. A Node that is not this pool's is an error.
 func (n node) get(ctx context.Context) (*v1.Node, error) {
-	existing, err := n.own.CoreV1().Nodes().Get(ctx, n.name, metav1.GetOptions{})
-	switch {
-	case apierrors.IsNotFound(err):
-		return nil, nil
-	case err != nil:
-		return nil, fmt.Errorf("reading Node %s: %w", n.name, apierr.Classify(err))
-	case existing.Labels[store.LabelPoolID] != n.poolID:
+	existing, err := n.drainer().Get(ctx)
+	if existing != nil && existing.Labels[store.LabelPoolID] != n.poolID {
 		return nil, fmt.Errorf("the Node %s lacks the label %s=%s, so it is not this pool's: delete it, or rename the pool: %w",
 			n.name, store.LabelPoolID, n.poolID, errdefs.ErrAlreadyExists)
 	}
-	return existing, nil
+	return existing, err
 }
 
 // checkOwner returns an error if the name belongs to another node.

@@ -71,7 +71,7 @@ func (r *repairer) leaseSource() *source {
 		env:      r.env,
 		resource: "leases",
 		example:  &coordinationv1.Lease{},
-		state:    &r.view.leaseState,
+		watched:  &r.view.leasesWatched,
 		list: func(ctx context.Context) (runtime.Object, error) {
 			return r.o.Store.Client().CoordinationV1().Leases(name.Namespace).List(ctx, metav1.ListOptions{})
 		},
@@ -109,7 +109,7 @@ func (r *repairer) secretSource() *source {
 		env:      r.env,
 		resource: "secrets",
 		example:  &v1.Secret{},
-		state:    &r.view.secretState,
+		watched:  &r.view.secretWatched,
 		// RBAC allows no list of Secrets. A list without a resource version makes the watch start with the current Secret.
 		list: func(ctx context.Context) (runtime.Object, error) {
 			secret, err := r.o.Store.ReadSecret(ctx)

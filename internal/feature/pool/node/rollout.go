@@ -98,7 +98,7 @@ func (r *rollout) begin(ctx context.Context) error {
 		return err
 	}
 	r.inherited = condition.LastHeartbeatTime
-	slots, _ := r.view.readSlots()
+	slots := r.view.readSlots()
 	above, below := lostNeighbors(slots, r.o.Slot)
 	err = r.slot.refreshWith(ctx, func(slot *store.Slot) bool {
 		if !slot.Claim.Active(claim.ID) {
@@ -167,7 +167,7 @@ func (r *rollout) wait(ctx context.Context) {
 		if (works || hostFailed) && r.pass(ctx) {
 			return
 		}
-		slots, _ := r.view.readSlots()
+		slots := r.view.readSlots()
 		above, below := lostNeighbors(slots, r.o.Slot)
 		blocker := rolloutState{
 			connected: connected,

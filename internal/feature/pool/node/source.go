@@ -7,6 +7,7 @@ import (
 	"context"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,7 +34,7 @@ type source struct {
 	*env
 	resource string
 	example  runtime.Object
-	state    *watchState
+	watched  *atomic.Bool
 	list     func(context.Context) (runtime.Object, error)
 	watch    func(context.Context, metav1.ListOptions) (watch.Interface, error)
 	sink     cache.ReflectorStore
@@ -75,20 +76,20 @@ func (s *source) open(ctx context.Context, options metav1.ListOptions) (watch.In
 	if err != nil {
 		return nil, s.fail(ctx, err)
 	}
-	s.setState(current)
-	return stopHook{Interface: w, stopped: func() { s.setState(stale) }}, nil
+	s.setWatched(true)
+	return stopHook{Interface: w, stopped: func() { s.setWatched(false) }}, nil
 }
 
 func (s *source) fail(ctx context.Context, err error) error {
 	if ctx.Err() == nil {
 		s.rejectLog.Warn("Failed to watch the pool's state", "resource", s.resource, "error", err)
 	}
-	s.setState(stale)
+	s.setWatched(false)
 	return io.EOF
 }
 
-func (s *source) setState(to watchState) {
-	s.view.setState(s.state, to)
+func (s *source) setWatched(watched bool) {
+	s.watched.Store(watched)
 	s.started()
 }
 

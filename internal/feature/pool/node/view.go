@@ -16,19 +16,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
-// watchState is how far the copy of an object can be trusted.
-type watchState int
-
-const (
-	stale watchState = iota
-	current
-)
-
 // view is a Member's copy of the Secret and the Leases. It serves unauthenticated peers, so that they cause no API request.
 type view struct {
-	mu                      sync.Mutex
-	secretState, leaseState watchState
-	tokens                  []store.Token
+	// secretWatched and leasesWatched are true while a watch keeps the copy current.
+	secretWatched, leasesWatched atomic.Bool
+
+	mu     sync.Mutex
+	tokens []store.Token
 	// tokensChanged is closed and replaced with each version of the Secret.
 	tokensChanged chan struct{}
 	slots         map[int]store.Slot
@@ -129,10 +123,10 @@ func (v *view) setTokens(tokens []store.Token) {
 	v.tokens, v.tokensChanged = v.withdrawals.Apply(tokens), make(chan struct{})
 }
 
-func (v *view) readTokens() (_ []store.Token, _ watchState, changed <-chan struct{}) {
+func (v *view) readTokens() (_ []store.Token, changed <-chan struct{}) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return v.tokens, v.secretState, v.tokensChanged
+	return v.tokens, v.tokensChanged
 }
 
 // setSlots stores slots. If all is true, it forgets the others.
@@ -185,11 +179,11 @@ func (v *view) deleteSlot(index int) {
 	delete(v.slots, index)
 }
 
-func (v *view) readSlots() ([]store.Slot, watchState) {
+func (v *view) readSlots() []store.Slot {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	slots := slices.Collect(maps.Values(v.slots))
-	return slices.DeleteFunc(slots, func(slot store.Slot) bool { return slot.Index >= v.size }), v.leaseState
+	return slices.DeleteFunc(slots, func(slot store.Slot) bool { return slot.Index >= v.size })
 }
 
 // poolSize returns the number of slots, including those without a pod.
@@ -211,10 +205,4 @@ func (v *view) route(index int) (address string, exists bool) {
 	}
 	slot, exists := v.slots[index]
 	return v.addresses[index], exists && !slot.Dormant()
-}
-
-func (v *view) setState(state *watchState, to watchState) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	*state = to
 }

@@ -75,7 +75,7 @@ func TestSourceListsAgainAfterEachWatch(t *testing.T) {
 	s := &source{
 		env:     e,
 		example: &coordinationv1.Lease{},
-		state:   &e.view.leaseState,
+		watched: &e.view.leasesWatched,
 		list: func(context.Context) (runtime.Object, error) {
 			lists++
 			return &coordinationv1.LeaseList{ListMeta: metav1.ListMeta{ResourceVersion: strconv.Itoa(100 - lists)}}, nil
@@ -100,8 +100,8 @@ func TestSourceListsAgainAfterEachWatch(t *testing.T) {
 	if got := <-versions; got != "98" {
 		t.Errorf("the second watch starts at version %s, want that of the second list", got)
 	}
-	if _, state := e.view.readSlots(); state != stale {
-		t.Errorf("between two watches, the state is %d", state)
+	if e.view.leasesWatched.Load() {
+		t.Error("between two watches, the view counts as current")
 	}
 	<-watches
 }
