@@ -73,7 +73,8 @@ func (s *serverCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials
 	})
 	secured, info, err := s.TransportCredentials.ServerHandshake(raw)
 	release()
-	if tlsInfo, ok := info.(credentials.TLSInfo); ok && tlsInfo.State.NegotiatedProtocol == lanes.Protocol {
+	tlsInfo, _ := info.(credentials.TLSInfo) // zero after a failure
+	if tlsInfo.State.NegotiatedProtocol == lanes.Protocol {
 		// The server's handshake deadline limits this call.
 		if err := s.lanes.Serve(context.Background(), lanes.Conn{Conn: secured, Socket: raw}); err != nil {
 			s.logger.Debug("Rejected an additional connection", "peer", raw.RemoteAddr().String(), "error", err)
@@ -81,7 +82,7 @@ func (s *serverCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials
 		return nil, nil, credentials.ErrConnDispatched
 	}
 	if err == nil {
-		s.logger.Info("Accepted connection", "peer", raw.RemoteAddr().String(), "node", subject(info))
+		s.logger.Info("Accepted connection", "peer", raw.RemoteAddr().String(), "node", tlsInfo.State.PeerCertificates[0].Subject.CommonName)
 		return secured, info, nil
 	}
 	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) {
@@ -96,14 +97,6 @@ func (s *serverCredentials) ServerHandshake(raw net.Conn) (net.Conn, credentials
 	s.refused.Inc()
 	s.rejectLog.Warn("Rejected connection", "peer", raw.RemoteAddr().String(), "reason", reason)
 	return nil, nil, err
-}
-
-// subject returns the common name of the peer's certificate.
-func subject(info credentials.AuthInfo) string {
-	if secured, ok := info.(credentials.TLSInfo); ok && len(secured.State.PeerCertificates) > 0 {
-		return secured.State.PeerCertificates[0].Subject.CommonName
-	}
-	return ""
 }
 
 // Clone returns a copy that shares the limiter, logs and metrics.

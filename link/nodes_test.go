@@ -76,7 +76,7 @@ func TestReverseHostServerReceivesThePeerIdentity(t *testing.T) {
 		t.Fatal(err)
 	}
 	carries(t, dialled(t, s.Link), conn)
-	if got := subject(info); got != "node-1" {
+	if got := info.(credentials.TLSInfo).State.PeerCertificates[0].Subject.CommonName; got != "node-1" {
 		t.Errorf("it is %q", got)
 	}
 	if err := credentials.CheckSecurityLevel(info, credentials.PrivacyAndIntegrity); err != nil {

@@ -112,7 +112,8 @@ func (r *Renewer) renew(ctx context.Context, cert *x509.Certificate) bool {
 	id, err := r.o.Renew(ctx, cert.Subject.CommonName)
 	if err == nil {
 		if err = r.o.Files.Renew(ctx, id, cert); err != nil && r.keep(id, cert) {
-			r.o.Logger.Warn("Failed to store the renewed host certificate; using it from memory", "not_after", id.Leaf.NotAfter, "error", err)
+			r.o.Logger.Warn("Failed to store the renewed host certificate; using it from memory",
+				"not_after", id.Leaf.NotAfter, "error", err)
 			return false
 		}
 	}

@@ -75,7 +75,9 @@ func (a *CA) SignHost(name string, request *x509.CertificateRequest, life Lifeti
 
 // SignPoolHost is like SignHost, but the certificate also names a pool, the claim on one of its slots, and the provider ID and the labels
 // of the host's Node, if any.
-func (a *CA) SignPoolHost(name, pool, claim, providerID string, labels map[string]string, request *x509.CertificateRequest, life Lifetime) (*x509.Certificate, error) {
+func (a *CA) SignPoolHost(
+	name, pool, claim, providerID string, labels map[string]string, request *x509.CertificateRequest, life Lifetime,
+) (*x509.Certificate, error) {
 	template, err := hostTemplate(name, nil, life)
 	if err != nil {
 		return nil, err

@@ -48,12 +48,14 @@ func (a *attempt) run(ctx context.Context) (net.Conn, error) {
 		if err != nil || conn != nil {
 			return conn, err
 		}
-		a.d.o.Logger.Info("Uploading binary to the host", "reason", missing, "file", plat.pathOf(bin), "bytes", bin.Size, "gzip", plat.gzip, "zstd", plat.zstd)
+		a.d.o.Logger.Info("Uploading binary to the host", "reason", missing,
+			"file", plat.pathOf(bin), "bytes", bin.Size, "gzip", plat.gzip, "zstd", plat.zstd)
 		if err := a.upload(ctx, bin, plat); err != nil {
 			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("%s is still missing or modified after %d uploads: check whether something on the host removes or changes it", plat.pathOf(bin), maxUploadRetries+1)
+	return nil, fmt.Errorf("%s is still missing or modified after %d uploads: check whether something on the host removes or changes it",
+		plat.pathOf(bin), maxUploadRetries+1)
 }
 
 // login connects and authenticates to each jump host in turn, and then to the target.

@@ -113,7 +113,7 @@ func (q *query) placementError(n *node) error {
 	case v&cordoned != 0:
 		return errors.New("the node is cordoned")
 	case v&tainted != 0:
-		taint, _ := q.placement.untolerated(n.Node)
+		taint, _ := Untolerated(n.Spec.Taints, q.placement.tolerations)
 		return fmt.Errorf("the pod does not tolerate the taint %s", taint.ToString())
 	}
 	return errors.New("the pod's node selector or node affinity does not match the node's labels")

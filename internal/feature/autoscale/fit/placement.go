@@ -57,17 +57,13 @@ func (p *placement) evaluate(n *v1.Node) verdict {
 	if n.Spec.Unschedulable && !corev1helpers.TolerationsTolerateTaint(klog.Logger{}, p.tolerations, cordon, true) {
 		v |= cordoned
 	}
-	if _, found := p.untolerated(n); found {
+	if _, found := Untolerated(n.Spec.Taints, p.tolerations); found {
 		v |= tainted
 	}
 	if matches, _ := p.affinity.Match(n); !matches { // an invalid term matches no node
 		v |= unselected
 	}
 	return v
-}
-
-func (p *placement) untolerated(n *v1.Node) (v1.Taint, bool) {
-	return Untolerated(n.Spec.Taints, p.tolerations)
 }
 
 // Untolerated returns the first of a node's taints that repels a pod with these tolerations.

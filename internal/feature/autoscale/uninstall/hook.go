@@ -98,9 +98,7 @@ func (h Hook) await(ctx context.Context) error {
 	for {
 		var pools []poolProgress
 		for _, secret := range h.Secrets {
-			progress := poolProgress{secret: secret}
-			progress.machines, progress.response, progress.err = h.poll(ctx, secret, request)
-			pools = append(pools, progress)
+			pools = append(pools, h.poll(ctx, secret, request))
 		}
 		if done, err := result(pools, h.Clock.Since(begin), h.Timeout); done {
 			return err
@@ -112,9 +110,7 @@ func (h Hook) await(ctx context.Context) error {
 }
 
 // poll puts the uninstall request on a pool's ConfigMap if it is missing, and returns the remaining machines and the autoscaler's response.
-func (h Hook) poll(
-	ctx context.Context, secret types.NamespacedName, request state.UninstallRequest,
-) (machines []string, _ *state.UninstallResponse, _ error) {
+func (h Hook) poll(ctx context.Context, secret types.NamespacedName, request state.UninstallRequest) poolProgress {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var response *state.UninstallResponse
@@ -126,14 +122,14 @@ func (h Hook) poll(
 		return request.Annotate(object)
 	})
 	if err != nil {
-		return nil, nil, err
+		return poolProgress{secret: secret, err: err}
 	}
 	var gone []string
 	if response != nil {
 		gone = response.Deleted
 	}
-	machines, err = h.machinesOf(ctx, secret, object, gone)
-	return machines, response, err
+	machines, err := h.machinesOf(ctx, secret, object, gone)
+	return poolProgress{secret: secret, machines: machines, response: response, err: err}
 }
 
 // machinesOf returns the machines in a pool's ConfigMap, except those in gone. It adds the machines that hold a pool

@@ -54,9 +54,9 @@ func TestUninstallIgnoresTheClaimOfALeaseLeftByAShrink(t *testing.T) {
 			&v1.ConfigMap{ObjectMeta: meta("state-autoscaler", "tombolo.dev/pool-size", size)},
 		)
 		hook := Hook{Client: api, Clock: clock.RealClock{}}
-		machines, _, err := hook.poll(t.Context(), types.NamespacedName{Namespace: "ns", Name: "state"}, state.UninstallRequest{})
-		if err != nil || len(machines) != want {
-			t.Errorf("with the size %s, the uninstall waits for the machines %q: %v", size, machines, err)
+		pool := hook.poll(t.Context(), types.NamespacedName{Namespace: "ns", Name: "state"}, state.UninstallRequest{})
+		if pool.err != nil || len(pool.machines) != want {
+			t.Errorf("with the size %s, the uninstall waits for the machines %q: %v", size, pool.machines, pool.err)
 		}
 	}
 }

@@ -323,7 +323,8 @@ func TestJoinPrefersASlotWhosePodIsUp(t *testing.T) {
 	p := newTestPool(t, 2).published()
 	p.members[0].stop()
 	for _, want := range []string{"burst-1", "burst-0"} {
-		if id, err := link.Join(t.Context(), p.members[1].address, nil, p.token, p.request()); err != nil || id.Leaf.Subject.CommonName != want {
+		id, err := link.Join(t.Context(), p.members[1].address, nil, p.token, p.request())
+		if err != nil || id.Leaf.Subject.CommonName != want {
 			t.Fatalf("join = %+v, %v, want %s", id, err, want)
 		}
 	}

@@ -149,7 +149,8 @@ func TestOneUseKeepsOnlyOneSlot(t *testing.T) {
 	if _, err := link.Join(t.Context(), p.members[0].address, nil, p.token, request); err == nil || errors.Is(err, join.ErrRefused) {
 		t.Errorf("got %v, want a temporary error", err)
 	}
-	if id, err := link.Join(t.Context(), p.members[0].address, nil, p.token, request); err != nil || id.Leaf.Subject.CommonName != "burst-1" {
+	id, err := link.Join(t.Context(), p.members[0].address, nil, p.token, request)
+	if err != nil || id.Leaf.Subject.CommonName != "burst-1" {
 		t.Errorf("retry = %+v, %v, want burst-1", id, err)
 	}
 }

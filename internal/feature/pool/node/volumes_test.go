@@ -68,7 +68,8 @@ func TestSlotsNamedByAVolume(t *testing.T) {
 
 func (p *testPool) requireJoinAs(want string) {
 	p.t.Helper()
-	if id, err := link.Join(p.t.Context(), p.members[0].address, nil, p.token, p.request()); err != nil || id.Leaf.Subject.CommonName != want {
+	id, err := link.Join(p.t.Context(), p.members[0].address, nil, p.token, p.request())
+	if err != nil || id.Leaf.Subject.CommonName != want {
 		p.t.Fatalf("join = %+v, %v, want %s", id, err, want)
 	}
 }
