@@ -189,11 +189,7 @@ func (v relaxedList) Set(text string) error {
 	if len(items) == 0 { // an empty list turns some flags off, so validation decides whether "," means that
 		return v.listValue.Set(text)
 	}
-	record, err := settings.CSV(items)
-	if err != nil {
-		return err
-	}
-	return v.listValue.Set(record)
+	return v.listValue.Set(settings.CSV(items))
 }
 
 type relaxedMap struct {
@@ -208,10 +204,7 @@ func (v relaxedMap) Set(text string) error {
 		if !ok && !v.bareKeys {
 			return errors.New("must be comma-separated key=value pairs")
 		}
-		record, err := settings.CSV([]string{strings.TrimSpace(key) + "=" + strings.TrimSpace(value)})
-		if err != nil {
-			return err
-		}
+		record := settings.CSV([]string{strings.TrimSpace(key) + "=" + strings.TrimSpace(value)})
 		if err := v.Value.Set(record); err != nil {
 			return err
 		}

@@ -16,8 +16,8 @@ import (
 
 // failoverOptions are the flags of "tombolo failover".
 type failoverOptions struct {
-	kubeconfig, namespace, podName string
-	nodePods, replicas             string
+	failover.Options
+	kubeconfig, nodePods, replicas string
 	log                            logOptions
 }
 
@@ -31,35 +31,34 @@ pod's StatefulSet or Deployment then replaces it. The Helm chart runs two replic
 		Example: `  tombolo failover --namespace tombolo --selector app=node --replica-selector app=failover --pod-name "$HOSTNAME"`,
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			options, err := o.validate()
-			if err != nil {
+			if err := o.validate(); err != nil {
 				return err
 			}
-			return o.run(cmd.Context(), p, options)
+			return o.run(cmd.Context(), p)
 		},
 	}
 	fs := cmd.Flags()
 	fs.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig for the cluster; if unset, the command uses the service account of its "+
 		"pod")
-	fs.StringVar(&o.namespace, "namespace", "", "namespace of the pods that run 'tombolo node' and 'tombolo failover'")
+	fs.StringVar(&o.Namespace, "namespace", "", "namespace of the pods that run 'tombolo node' and 'tombolo failover'")
 	fs.StringVar(&o.nodePods, "selector", "", "label selector of the 'tombolo node' pods to replace after a failure")
 	fs.StringVar(&o.replicas, "replica-selector", "", "label selector of the 'tombolo failover' replicas, which the command keeps on "+
 		"different Nodes")
-	fs.StringVar(&o.podName, "pod-name", "", "name of the pod in which this command runs")
+	fs.StringVar(&o.PodName, "pod-name", "", "name of the pod in which this command runs")
 	o.log.addFlags(fs)
 	return cmd
 }
 
-// validate reports all invalid flags together.
-func (o *failoverOptions) validate() (failover.Options, error) {
+// validate completes the Options, and reports all invalid flags together.
+func (o *failoverOptions) validate() error {
 	nodePods, nodePodProblems := parseSelector("selector", o.nodePods)
 	replicas, replicaProblems := parseSelector("replica-selector", o.replicas)
-	problems := slices.Concat(
-		errorIf(len(validation.IsDNS1123Label(o.namespace)) > 0, "--namespace %q: must be the namespace of the node pods", o.namespace),
-		errorIf(len(validation.IsDNS1123Subdomain(o.podName)) > 0, "--pod-name %q: must be the name of this process's pod", o.podName),
+	o.NodePods, o.Replicas = nodePods, replicas
+	return usage(slices.Concat(
+		errorIf(len(validation.IsDNS1123Label(o.Namespace)) > 0, "--namespace %q: must be the namespace of the node pods", o.Namespace),
+		errorIf(len(validation.IsDNS1123Subdomain(o.PodName)) > 0, "--pod-name %q: must be the name of this process's pod", o.PodName),
 		nodePodProblems, replicaProblems, o.log.check(),
-	)
-	return failover.Options{Namespace: o.namespace, PodName: o.podName, NodePods: nodePods, Replicas: replicas}, usage(problems)
+	))
 }
 
 // parseSelector rejects an empty selector, which would select every pod.
@@ -69,14 +68,14 @@ func parseSelector(flag, text string) (labels.Selector, []error) {
 }
 
 // run runs the controller until ctx is canceled.
-func (o *failoverOptions) run(ctx context.Context, p *process, options failover.Options) (err error) {
-	options.Clock = p.clock
-	options.Logger = o.log.logger(p.stderr)
-	options.Client, err = newClient(o.kubeconfig, "failover", failover.ConfigureClient)
+func (o *failoverOptions) run(ctx context.Context, p *process) (err error) {
+	o.Clock = p.clock
+	o.Logger = o.log.logger(p.stderr)
+	o.Client, err = newClient(o.kubeconfig, "failover", failover.ConfigureClient)
 	if err != nil {
 		return err
 	}
-	options.Logger.Info("Starting failover controller", "version", buildVersion(), "namespace", o.namespace, "selector", o.nodePods)
-	failover.Run(ctx, options)
+	o.Logger.Info("Starting failover controller", "version", buildVersion(), "namespace", o.Namespace, "selector", o.nodePods)
+	failover.Run(ctx, o.Options)
 	return nil
 }

@@ -60,9 +60,8 @@ func applyHostConfig(cmd *cobra.Command, path string) (err error) {
 	if file.Kind() != kindHost {
 		return fmt.Errorf("the file has kind %q, but %s requires kind %s", file.Kind(), cmd.CommandPath(), kindHost)
 	}
-	hostFlags, merged := pflag.NewFlagSet("", pflag.ContinueOnError), pflag.NewFlagSet("", pflag.ContinueOnError)
-	new(hostOptions).addFlags(hostFlags)
-	hostFlags.VisitAll(func(f *pflag.Flag) {
+	merged := pflag.NewFlagSet("", pflag.ContinueOnError)
+	hostFlags("", nil).VisitAll(func(f *pflag.Flag) {
 		// A copy of an opt-in in the service's environment would outlast its removal from the file.
 		if own := cmd.Flags().Lookup(f.Name); own != nil && !slices.Contains(optInFlags, f.Name) {
 			f = own

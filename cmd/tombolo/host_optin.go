@@ -25,11 +25,7 @@ func (o *hostJoinOptions) resolveOptIns(flags *pflag.FlagSet, p *process) error 
 	if err != nil {
 		return err
 	}
-	config, inConfig := &hostOptions{}, pflag.NewFlagSet("", pflag.ContinueOnError)
-	config.addFlags(inConfig)
-	if file, err := settings.Read(o.config); err == nil { // applyHostConfig reports the file's errors
-		_, _ = settings.Apply(inConfig, settings.Sources{File: file, LookupEnv: func(string) (string, bool) { return "", false }})
-	}
+	inConfig := hostFlags(o.config, nil)
 	if keyFile := settings.EnvName("offline-key-file"); installed[keyFile] == "" { // derived below, and not a withdrawal
 		delete(installed, keyFile)
 	}
@@ -53,7 +49,7 @@ func (o *hostJoinOptions) resolveOptIns(flags *pflag.FlagSet, p *process) error 
 		o.optIns[settings.EnvName("offline-key-file")] = ""
 	case err == nil:
 		o.offline.max = limit
-	case inConfig.Changed("offline-max") && config.offline.max == 0:
+	case inConfig.Changed("offline-max") && inConfig.Lookup("offline-max").Value.String() == "0s":
 		delete(o.optIns, settings.EnvName("offline-key-file"))
 	}
 	return nil

@@ -127,15 +127,18 @@ func (p *process) serviceFlags(stored map[string]string, config string) (*pflag.
 		return nil, err
 	}
 	maps.Copy(environment, stored)
-	sources := settings.Sources{LookupEnv: func(name string) (string, bool) {
-		value, ok := environment[name]
-		return value, ok
-	}}
-	if file, err := settings.Read(cmp.Or(config, environment[settings.EnvName("config")])); err == nil {
-		sources.File = file
-	}
+	return hostFlags(cmp.Or(config, environment[settings.EnvName("config")]), environment), nil
+}
+
+// hostFlags returns the flags of "tombolo host" with the values from a config file and an environment, either of which may be empty.
+// It ignores their errors, which applyHostConfig or the service reports.
+func hostFlags(config string, environment map[string]string) *pflag.FlagSet {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	new(hostOptions).addFlags(flags)
-	_, _ = settings.Apply(flags, sources) // the service reports invalid settings
-	return flags, nil
+	file, _ := settings.Read(config)
+	_, _ = settings.Apply(flags, settings.Sources{File: file, LookupEnv: func(name string) (string, bool) {
+		value, ok := environment[name]
+		return value, ok
+	}})
+	return flags
 }

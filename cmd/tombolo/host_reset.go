@@ -20,14 +20,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/link/sshdial"
 )
 
-// hostResetOptions are the flags of "tombolo host reset".
-type hostResetOptions struct {
-	memberOptions
-	force bool
-}
-
 func newHostResetCommand(p *process) *cobra.Command {
-	o := &hostResetOptions{}
+	o := &memberOptions{}
+	var force bool
 	cmd := &cobra.Command{
 		Use:   "reset",
 		Short: "Remove Tombolo's pods, state and pod network from this machine",
@@ -49,7 +44,7 @@ Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead
 			if err := usage(o.complete(cmd, p)); err != nil {
 				return err
 			}
-			return o.run(cmd.Context(), p)
+			return o.reset(cmd.Context(), p, force)
 		},
 	}
 	fs := cmd.Flags()
@@ -59,13 +54,13 @@ Drain the node and stop 'tombolo host' first; with ssh://, stop the node instead
 	fs.StringVar(&o.podLogsDir, "pod-logs-dir", defaultPodLogsDir, "directory for pod logs; only the logs of Tombolo's pods are removed")
 	fs.StringVar(&o.config, "config", "",
 		"config file of 'tombolo host' (kind "+kindHost+"), which supplies the values for --containerd, --root and --pod-logs-dir")
-	fs.BoolVar(&o.force, "force", false, "kill running pods without a grace period, and continue if containerd is unreachable")
+	fs.BoolVar(&force, "force", false, "kill running pods without a grace period, and continue if containerd is unreachable")
 	return cmd
 }
 
-func (o *hostResetOptions) run(ctx context.Context, p *process) error {
+func (o *memberOptions) reset(ctx context.Context, p *process, force bool) error {
 	p.requireGracefulStop()
-	report, err := o.machine(p).Reset(ctx, sshCacheDirs(p), o.force)
+	report, err := o.machine(p).Reset(ctx, sshCacheDirs(p), force)
 	if err == nil {
 		err = removeUpgradeFiles(&report)
 	}

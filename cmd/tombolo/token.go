@@ -227,7 +227,11 @@ func newTokenListCommand(p *process) *cobra.Command {
 		Args:    noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if o.inPool() {
-				return o.listPool(cmd.Context(), p)
+				pool, err := o.openPool(p)
+				if err != nil {
+					return err
+				}
+				return pool.WriteTables(cmd.Context(), p.stdout)
 			}
 			store, err := o.openStore(p)
 			if err != nil {
@@ -365,14 +369,6 @@ func (o *tokenOptions) connectPool(p *process) (client kubernetes.Interface, sec
 	}
 	client, err = p.poolClient(o.kubeconfig)
 	return client, secret, err
-}
-
-func (o *tokenOptions) listPool(ctx context.Context, p *process) error {
-	store, err := o.openPool(p)
-	if err != nil {
-		return err
-	}
-	return store.WriteTables(ctx, p.stdout)
 }
 
 func (o *tokenOptions) revokeInPool(ctx context.Context, p *process, r poolstore.Revocation) (err error) {

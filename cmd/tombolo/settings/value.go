@@ -4,7 +4,6 @@
 package settings
 
 import (
-	"bytes"
 	"encoding/csv"
 	"errors"
 	"fmt"
@@ -126,7 +125,7 @@ func list(node *yaml.Node) (string, error) {
 		}
 		fields = append(fields, field)
 	}
-	return CSV(fields)
+	return CSV(fields), nil
 }
 
 func mapping(node *yaml.Node) (string, error) {
@@ -148,22 +147,15 @@ func mapping(node *yaml.Node) (string, error) {
 		seen[key] = true
 		fields = append(fields, key+"="+value)
 	}
-	return CSV(fields)
+	return CSV(fields), nil
 }
 
 // CSV encodes fields as one CSV record, the syntax of pflag's list and map flags.
-func CSV(fields []string) (string, error) {
-	if len(fields) == 0 {
-		return "", nil
-	}
+func CSV(fields []string) string {
 	if len(fields) == 1 && fields[0] == "" {
-		return `""`, nil // csv.Writer would write an empty line
+		return `""` // csv.Writer would write an empty line
 	}
-	var out bytes.Buffer
-	w := csv.NewWriter(&out)
-	if err := w.Write(fields); err != nil {
-		return "", err
-	}
-	w.Flush()
-	return strings.TrimSuffix(out.String(), "\n"), w.Error()
+	var out strings.Builder
+	_ = csv.NewWriter(&out).WriteAll([][]string{fields}) // writing to memory cannot fail
+	return strings.TrimSuffix(out.String(), "\n")
 }

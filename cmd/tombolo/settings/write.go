@@ -33,11 +33,7 @@ func Defaults(kind string, flags *pflag.FlagSet) (string, error) {
 			failed = err
 			return
 		}
-		line, err := yaml.Marshal(map[string]any{key: value})
-		if err != nil {
-			failed = err
-			return
-		}
+		line, _ := yaml.Marshal(map[string]any{key: value}) // the types of Default always encode
 		if _, differs := f.Annotations[DiffersIfSet]; differs {
 			line = append([]byte("# "), line...)
 		}
