@@ -49,17 +49,8 @@ var builtins = []struct {
 	{open: openDurability},
 	{open: openImageMirror, inspect: true},
 	{open: openPlugins, inspect: true},
-	{open: openResolvConf, inspect: true},
 	{open: openStreaming},
-	{open: openImageReclaim},
-	{open: openPrepull},
-	{open: openStats},
-	{open: openNFS},
-	{open: openNodeLogs},
 	{open: openShutdown},
-	{open: openUpgrade},
-	{open: openEndpoints},
-	{open: openFailover},
 	{open: openWatchdog},
 	{open: openPowerOff},
 }
@@ -180,10 +171,6 @@ func openPlugins(_ context.Context, s *Stack) (_ component, err error) {
 	}, err
 }
 
-func openResolvConf(context.Context, *Stack) (component, error) {
-	return component{service: func(*policy.Policy) remote.Extensions { return &resolvconfhost.Service{} }}, nil
-}
-
 func openStreaming(_ context.Context, s *Stack) (component, error) {
 	o := s.options
 	if o.Lanes == nil {
@@ -197,28 +184,6 @@ func openStreaming(_ context.Context, s *Stack) (component, error) {
 		Logger: o.Logger.With("part", "streaming"),
 	}
 	return component{service: func(*policy.Policy) remote.Extensions { return service }, close: infallible(service.Close)}, nil
-}
-
-func openImageReclaim(_ context.Context, s *Stack) (component, error) {
-	return component{service: func(p *policy.Policy) remote.Extensions { return imagereclaimhost.NewService(s.machine, p) }}, nil
-}
-
-func openPrepull(_ context.Context, s *Stack) (component, error) {
-	return component{service: func(*policy.Policy) remote.Extensions { return &prepullhost.Service{Images: s.machine} }}, nil
-}
-
-func openStats(_ context.Context, s *Stack) (component, error) {
-	return component{service: func(*policy.Policy) remote.Extensions { return s.machine.StatsService(s.runtime) }}, nil
-}
-
-func openNFS(_ context.Context, s *Stack) (component, error) {
-	return component{service: func(p *policy.Policy) remote.Extensions {
-		return &nfshost.Service{Dirs: s.machine, Policy: p, Logger: ratelog.New(s.options.Logger, s.options.Clock)}
-	}}, nil
-}
-
-func openNodeLogs(_ context.Context, s *Stack) (component, error) {
-	return component{service: func(p *policy.Policy) remote.Extensions { return nodelogshost.NewService(p, s.options.LogTail) }}, nil
 }
 
 func openShutdown(_ context.Context, s *Stack) (component, error) {
@@ -266,28 +231,6 @@ func openWatchdog(_ context.Context, s *Stack) (component, error) {
 	return component{interceptCRI: w.Conn, close: infallible(w.Close)}, nil
 }
 
-func openUpgrade(_ context.Context, s *Stack) (component, error) {
-	service := s.options.Upgrade
-	if service == nil {
-		return component{}, nil
-	}
-	service.RemoveStaleCandidate()
-	return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
-}
-
-func openEndpoints(_ context.Context, s *Stack) (component, error) {
-	service := s.options.Endpoints
-	if service == nil {
-		return component{}, nil
-	}
-	return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
-}
-
-func openFailover(_ context.Context, s *Stack) (component, error) {
-	service := &failoverhost.Service{Lanes: s.options.Lanes, RootDirAwaited: func() bool { return hasSuccessor(s.options.RootDir) }}
-	return component{service: func(*policy.Policy) remote.Extensions { return service }}, nil
-}
-
 // services are the gRPC services beside HostService and CRI.
 type services []remote.Extensions
 
@@ -298,12 +241,31 @@ func (list services) Register(server grpc.ServiceRegistrar) {
 	}
 }
 
-// services returns the stack's services for every link type. hostPolicy is nil if the host has no policy.
-func (s *Stack) services(hostPolicy *policy.Policy) (list services) {
+// services returns the stack's services for every link type: those of the components, and those that have nothing to open or close.
+// hostPolicy is nil if the host has no policy.
+func (s *Stack) services(hostPolicy *policy.Policy) services {
+	o := s.options
+	list := services{&resolvconfhost.Service{}}
 	for _, c := range s.components {
 		if c.service != nil {
 			list = append(list, c.service(hostPolicy))
 		}
 	}
-	return list
+	if o.Inspect {
+		return list
+	}
+	if o.Upgrade != nil {
+		list = append(list, o.Upgrade)
+	}
+	if o.Endpoints != nil {
+		list = append(list, o.Endpoints)
+	}
+	return append(list,
+		imagereclaimhost.NewService(s.machine, hostPolicy),
+		&prepullhost.Service{Images: s.machine},
+		s.machine.StatsService(s.runtime),
+		&nfshost.Service{Dirs: s.machine, Policy: hostPolicy, Logger: ratelog.New(o.Logger, o.Clock)},
+		nodelogshost.NewService(hostPolicy, o.LogTail),
+		&failoverhost.Service{Lanes: o.Lanes, RootDirAwaited: func() bool { return hasSuccessor(o.RootDir) }},
+	)
 }

@@ -158,6 +158,9 @@ func (s *Stack) start(ctx context.Context) error {
 	if s.options.Inspect {
 		return nil
 	}
+	if s.options.Upgrade != nil {
+		s.options.Upgrade.RemoveStaleCandidate()
+	}
 	s.CRI = s.holder.Conn(s.conn)
 	for _, c := range s.components {
 		if c.interceptCRI != nil {

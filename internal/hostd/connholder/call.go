@@ -41,7 +41,7 @@ func (h *Holder) invoke(ctx context.Context, response *os.File, method string, a
 		return err
 	}
 	defer h.end(c)
-	conn, err := remote.NewConn(remote.ConnOptions{Name: "containerd at " + h.socket, Dial: c.dial, Local: true})
+	conn, err := remote.NewConn(remote.ConnOptions{Name: "containerd at " + h.opts.Socket, Dial: c.dial, Local: true})
 	if err != nil {
 		return err
 	}
@@ -121,13 +121,13 @@ func (h *Holder) end(c *call) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	delete(h.calls, c.id)
-	h.lastEnd = h.clock.Now()
+	h.lastEnd = h.opts.Clock.Now()
 	h.handedOff = h.handedOff || handedOff
 }
 
 // dial succeeds at most once, so that gRPC cannot resend the call after its connection broke.
 func (c *call) dial(ctx context.Context) (net.Conn, error) {
-	conn, err := (&net.Dialer{}).DialUnix(ctx, "unix", nil, &net.UnixAddr{Net: "unix", Name: c.holder.socket})
+	conn, err := (&net.Dialer{}).DialUnix(ctx, "unix", nil, &net.UnixAddr{Net: "unix", Name: c.holder.opts.Socket})
 	if err != nil {
 		return nil, err
 	}

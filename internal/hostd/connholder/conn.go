@@ -75,14 +75,14 @@ func (c durableConn) isReady(ctx context.Context, id string) bool {
 // awaitName retries a create call while the name is reserved for an object that does not exist yet, or no longer exists. If the
 // object exists, awaitName returns its ID together with the call's error.
 func (c durableConn) awaitName(ctx context.Context, call func() error) (id string, err error) {
-	begin := c.holder.clock.Now()
+	begin := c.holder.opts.Clock.Now()
 	for {
 		err := call()
 		if err == nil {
 			return "", nil
 		}
 		match := reserved.FindStringSubmatch(err.Error())
-		if match == nil || c.holder.clock.Since(begin) > reservationTimeout {
+		if match == nil || c.holder.opts.Clock.Since(begin) > reservationTimeout {
 			return "", err
 		}
 		if exists, lookupErr := c.exists(ctx, match[1]); lookupErr != nil {
@@ -98,7 +98,7 @@ func (c durableConn) awaitName(ctx context.Context, call func() error) (id strin
 
 // sleep waits for pollInterval. If ctx is done first, it returns a gRPC status error.
 func (c durableConn) sleep(ctx context.Context) error {
-	if backoff.Sleep(ctx, c.holder.clock, pollInterval) {
+	if backoff.Sleep(ctx, c.holder.opts.Clock, pollInterval) {
 		return nil
 	}
 	if errors.Is(context.Cause(ctx), host.ErrStopping) {

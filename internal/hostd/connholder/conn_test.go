@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
@@ -73,7 +75,7 @@ func TestNameReservedByAnEarlierCallIsAwaited(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				r := &busyRuntime{free: time.Now().Add(tc.busy), exists: tc.exists}
 				begin := time.Now()
-				_, err := runtimeapi.NewRuntimeServiceClient(New(Options{}).Conn(r)).CreateContainer(t.Context(), &runtimeapi.CreateContainerRequest{})
+				_, err := runtimeapi.NewRuntimeServiceClient(newHolder(Options{}).Conn(r)).CreateContainer(t.Context(), &runtimeapi.CreateContainerRequest{})
 				if took := time.Since(begin); took != tc.takes || r.made != tc.made || (err == nil) != (tc.made == 1) || err != nil && !errors.Is(err, errTaken) {
 					t.Errorf("after %s: %v, %d created", took, err, r.made)
 				}
@@ -88,7 +90,7 @@ func TestSandboxCreatedByAnEarlierCallIsReturned(t *testing.T) {
 		runtimeapi.PodSandboxState_SANDBOX_NOTREADY: "",
 	} {
 		runtime := startRuntime(t)
-		h := New(Options{Socket: runtime.socket})
+		h := newHolder(Options{Socket: runtime.socket})
 		got, err := runtimeapi.NewRuntimeServiceClient(h.Conn(&busyRuntime{exists: true, sandbox: state})).RunPodSandbox(t.Context(), &runtimeapi.RunPodSandboxRequest{})
 		if got.GetPodSandboxId() != want || (err == nil) != (want != "") {
 			t.Errorf("%s: got %v, %v", state, got, err)
@@ -112,11 +114,20 @@ func TestInFlightStartIsAwaited(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				begin := time.Now()
 				r := &busyRuntime{free: begin.Add(time.Second), created: true, state: tc.becomes}
-				got := durableConn{ClientConnInterface: r, holder: New(Options{})}.awaitStart(t.Context(), "c", refusal)
+				got := durableConn{ClientConnInterface: r, holder: newHolder(Options{})}.awaitStart(t.Context(), "c", refusal)
 				if took := time.Since(begin); took != time.Second || !errors.Is(got, tc.want) {
 					t.Errorf("after %s: %v", took, got)
 				}
 			})
 		})
 	}
+}
+
+// newHolder discards the log, and uses the real clock unless o has another.
+func newHolder(o Options) *Holder {
+	o.Logger = slog.New(slog.DiscardHandler)
+	if o.Clock == nil {
+		o.Clock = clock.RealClock{}
+	}
+	return New(o)
 }

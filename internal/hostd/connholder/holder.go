@@ -41,17 +41,14 @@ type Options struct {
 	// Observer observes ExecSync calls. Optional.
 	Observer cri.Observer
 	Clock    clock.WithTicker
-	// Logger receives warnings about the holder process. Optional.
+	// Logger receives warnings about the holder process.
 	Logger *slog.Logger
 }
 
 // Holder manages the connection holder process. It starts the process for a call if none is running, and stops it when it is idle.
 type Holder struct {
-	socket  string
-	program string
-	observe cri.Observer
-	clock   clock.WithTicker
-	log     *ratelog.Logger
+	opts Options
+	log  *ratelog.Logger
 
 	inFlight sync.WaitGroup
 	watchers sync.WaitGroup // of stopWhenIdle
@@ -68,20 +65,7 @@ type Holder struct {
 
 // New returns a Holder. It does not start the holder process.
 func New(o Options) *Holder {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
-	if o.Clock == nil {
-		o.Clock = clock.RealClock{}
-	}
-	return &Holder{
-		socket:  o.Socket,
-		program: o.Program,
-		observe: o.Observer,
-		clock:   o.Clock,
-		log:     ratelog.New(o.Logger, o.Clock),
-		calls:   map[uint64]*call{},
-	}
+	return &Holder{opts: o, log: ratelog.New(o.Logger, o.Clock), calls: map[uint64]*call{}}
 }
 
 // ExecSync runs a command in a container. The command continues if this process exits, and the response file is final once no
@@ -90,7 +74,7 @@ func (h *Holder) ExecSync(ctx context.Context, id string, command []string, resp
 	resp, err := cri.NewClient(commandConn{
 		holder:   h,
 		response: response,
-	}, cri.ClientOptions{Observer: h.observe, Clock: h.clock}).ExecSync(ctx, id, command, 0)
+	}, cri.ClientOptions{Observer: h.opts.Observer, Clock: h.opts.Clock}).ExecSync(ctx, id, command, 0)
 	if err != nil || response == nil {
 		return resp, err
 	}
@@ -138,7 +122,7 @@ func (h *Holder) releaseChild(busy bool) {
 // stopWhenIdle frees the memory of the holder process c once it has held nothing for idleTimeout. It returns when c is released.
 func (h *Holder) stopWhenIdle(c *child) {
 	for wait := idleTimeout; wait > 0; wait = h.stopIfIdle(c) {
-		timer := h.clock.NewTimer(wait)
+		timer := h.opts.Clock.NewTimer(wait)
 		select {
 		case <-timer.C():
 		case <-c.released:
@@ -157,7 +141,7 @@ func (h *Holder) stopIfIdle(c *child) time.Duration {
 	if len(h.calls) > 0 || h.handedOff {
 		return idleTimeout
 	}
-	if left := idleTimeout - h.clock.Since(h.lastEnd); left > 0 {
+	if left := idleTimeout - h.opts.Clock.Since(h.lastEnd); left > 0 {
 		return left
 	}
 	h.releaseChild(false)
@@ -179,10 +163,10 @@ func (h *Holder) notify(p packet, fds ...int) {
 		}
 		h.releaseChild(false)
 	}
-	if p.Finished || h.program == "" {
+	if p.Finished || h.opts.Program == "" {
 		return
 	}
-	c, err := startChild(h.program)
+	c, err := startChild(h.opts.Program)
 	if err == nil {
 		h.child = c
 		h.watchers.Go(func() { h.stopWhenIdle(c) })

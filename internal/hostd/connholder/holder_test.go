@@ -49,7 +49,7 @@ func TestMain(m *testing.M) {
 }
 
 func callAndDie(socket, answer string) {
-	h := New(Options{Socket: socket, Program: Self})
+	h := newHolder(Options{Socket: socket, Program: Self})
 	if answer == "" {
 		_, _ = runtimeapi.NewRuntimeServiceClient(h.Conn(nil)).StartContainer(context.Background(), &runtimeapi.StartContainerRequest{})
 	} else if file, err := lockedFile(answer); err == nil {
@@ -226,7 +226,7 @@ func TestExecIsCancelledWhenItsResponseIsAbandoned(t *testing.T) {
 
 func TestCancelledCallsLeaveNoState(t *testing.T) {
 	r := startRuntime(t)
-	h := New(Options{Socket: r.socket, Program: Self})
+	h := newHolder(Options{Socket: r.socket, Program: Self})
 	defer h.Close()
 	for i := range 300 {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -276,7 +276,7 @@ func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := startRuntime(t)
-			h := New(Options{Socket: r.socket, Program: Self})
+			h := newHolder(Options{Socket: r.socket, Program: Self})
 			ctx, cancel := context.WithCancelCause(t.Context())
 			defer cancel(nil)
 			ended := execute(ctx, t, h)
@@ -303,7 +303,7 @@ func TestCallIsCancelledByItsCallerButNotByProcessExit(t *testing.T) {
 
 func TestCallUsesTheCallerDeadline(t *testing.T) {
 	r := startRuntime(t)
-	h := New(Options{Socket: r.socket, Program: Self})
+	h := newHolder(Options{Socket: r.socket, Program: Self})
 	defer h.Close()
 	for range 20 {
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
@@ -317,7 +317,7 @@ func TestCallUsesTheCallerDeadline(t *testing.T) {
 
 func TestKilledHolderIsReplaced(t *testing.T) {
 	r := startRuntime(t)
-	h := New(Options{Socket: r.socket, Program: Self})
+	h := newHolder(Options{Socket: r.socket, Program: Self})
 	for range 3 {
 		ended := execute(t.Context(), t, h)
 		<-r.called
@@ -342,7 +342,7 @@ func TestKilledHolderIsReplaced(t *testing.T) {
 func TestHolderProcessStopsOnlyWhenIdleAndProtectsTheNextCall(t *testing.T) {
 	r := startRuntime(t)
 	clock := clocktesting.NewFakeClock(time.Now())
-	h := New(Options{Socket: r.socket, Program: Self, Clock: clock})
+	h := newHolder(Options{Socket: r.socket, Program: Self, Clock: clock})
 	defer h.Close()
 	current := func() *child {
 		h.mu.Lock()
@@ -394,7 +394,7 @@ func TestCallsWorkWithoutAHolder(t *testing.T) {
 	for name, program := range map[string]string{"none is wanted": "", "it cannot be started": "/missing"} {
 		t.Run(name, func(t *testing.T) {
 			r := startRuntime(t)
-			h := New(Options{Socket: r.socket, Program: program})
+			h := newHolder(Options{Socket: r.socket, Program: program})
 			defer h.Close()
 			ended := execute(t.Context(), t, h)
 			<-r.called

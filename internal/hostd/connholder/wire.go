@@ -37,15 +37,12 @@ func (p packet) until() time.Time {
 
 // send never blocks, so a stalled holder process cannot delay a call.
 func (p packet) send(socket int, fds ...int) error {
-	var buf bytes.Buffer
-	if err := binary.Write(&buf, binary.BigEndian, p); err != nil {
-		return err
-	}
+	data, _ := binary.Append(nil, binary.BigEndian, p) // a packet has a fixed size, and so always encodes
 	var oob []byte
 	if len(fds) > 0 {
 		oob = unix.UnixRights(fds...)
 	}
-	return unix.Sendmsg(socket, buf.Bytes(), oob, nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL)
+	return unix.Sendmsg(socket, data, oob, nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL)
 }
 
 // receive waits for the next packet. It returns io.EOF once the parent has closed the socket.

@@ -24,7 +24,7 @@ type Cgroups interface {
 	RemoveParents() (bool, error)
 }
 
-// Options configures Run. All fields except KubeletDir, CacheDirs, Force and RemoveLeases are required.
+// Options configures Run. All fields except KubeletDir, CacheDirs and Force are required.
 type Options struct {
 	RootDir, PodLogsDir string
 	// KubeletDir may have links to the directories of DRA drivers.
@@ -83,8 +83,10 @@ func (r *reset) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if err := r.removeLeases(ctx, pods.unreachable == nil); err != nil {
-		return err
+	if pods.unreachable == nil { // with Force, the second listing may have failed
+		if err := r.RemoveLeases(ctx); err != nil {
+			return err
+		}
 	}
 	// The runtime needs the CNI plugin to stop a sandbox, so the network goes after the pods.
 	if err := r.removePods(ctx, machine, pods); err != nil {
@@ -117,13 +119,6 @@ func (r *reset) run(ctx context.Context) (err error) {
 	}
 	// The cache goes last, because it may hold the only binary that can repeat a failed run.
 	return r.removeCaches()
-}
-
-func (r *reset) removeLeases(ctx context.Context, runtimeReachable bool) error {
-	if r.RemoveLeases == nil || !runtimeReachable {
-		return nil
-	}
-	return r.RemoveLeases(ctx)
 }
 
 // openHost locks the root directory. local.New creates missing directories, so a temporary directory replaces each missing one.

@@ -66,6 +66,7 @@ func newFixture(t *testing.T) *fixture {
 	f.Options = Options{
 		RootDir: f.path("root"), PodLogsDir: f.path("log/pods"), CacheDirs: []string{f.path("cache")},
 		Runtime: f.runtime.Client(), Cgroups: f.cgroups,
+		RemoveLeases:  func(context.Context) error { return nil },
 		RemoveNetwork: func(context.Context) error { f.networkRemoved = true; return nil },
 	}
 	f.web = f.runtime.Seed(fakecri.Pod{UID: "web-uid", Name: "web", Containers: []string{"app"}})

@@ -40,10 +40,6 @@ type localMachine struct {
 	socketStamp string
 }
 
-func newLocalMachine(o Options) *localMachine {
-	return &localMachine{socket: o.Socket, version: versionapi.NewVersionClient(o.Containerd), locks: packageLocks}
-}
-
 // stamp returns a text that changes when a file is created, replaced, modified or removed.
 func stamp(path string) string {
 	var stat unix.Stat_t

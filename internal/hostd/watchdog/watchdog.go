@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	versionapi "github.com/containerd/containerd/api/services/version/v1"
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
@@ -49,7 +50,7 @@ func New(o Options) *Watchdog {
 	var outdated atomic.Pointer[string]
 	w.tester = newTester(o, &outdated)
 	w.follower = &follower{
-		machine:  newLocalMachine(o),
+		machine:  &localMachine{socket: o.Socket, version: versionapi.NewVersionClient(o.Containerd), locks: packageLocks},
 		starts:   &w.starts,
 		outdated: &outdated,
 		settled:  w.tester.retestNow,
