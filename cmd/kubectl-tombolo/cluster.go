@@ -67,15 +67,11 @@ func (p *process) connect(configure func(*rest.Config)) (kubernetes.Interface, c
 	return client, loader, nil
 }
 
-// findPools connects to the cluster, and returns the pools that match --namespace and --pool. There is at least one.
-func (p *process) findPools(ctx context.Context) (kubernetes.Interface, []poolstore.Pool, error) {
-	return p.findPoolsWith(ctx, poolstore.Find)
-}
-
 // poolFinder returns the pools in a namespace, or in all namespaces if it is empty.
 type poolFinder func(ctx context.Context, client kubernetes.Interface, namespace string) ([]poolstore.Pool, error)
 
-func (p *process) findPoolsWith(ctx context.Context, find poolFinder) (kubernetes.Interface, []poolstore.Pool, error) {
+// findPools connects to the cluster, and returns the pools that match --namespace and --pool. There is at least one.
+func (p *process) findPools(ctx context.Context, find poolFinder) (kubernetes.Interface, []poolstore.Pool, error) {
 	client, loader, err := p.connect(poolnode.ConfigureClient)
 	if err != nil {
 		return nil, nil, err
@@ -113,7 +109,7 @@ type selectedPool struct {
 
 // selectPool fails unless the flags select exactly one pool.
 func (p *process) selectPool(ctx context.Context) (*selectedPool, error) {
-	client, pools, err := p.findPools(ctx)
+	client, pools, err := p.findPools(ctx, poolstore.Find)
 	if err != nil {
 		return nil, err
 	}

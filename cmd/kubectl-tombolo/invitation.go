@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
@@ -66,15 +65,6 @@ func (o *invitationOptions) complete(cmd *cobra.Command, args []string) (_ []str
 }
 
 const leaveOnShutdownFlag = "--leave-on-shutdown"
-
-// openPool selects the pool, and finds its address unless --endpoint is set.
-func (o *invitationOptions) openPool(ctx context.Context, p *process) (*selectedPool, error) {
-	pool, err := p.selectInitializedPool(ctx)
-	if err == nil && o.endpoint == "" {
-		o.at, err = discovery.EndpointOrHint(ctx, pool.client, pool.Secret)
-	}
-	return pool, err
-}
 
 // record describes a token that is created now.
 func (o *invitationOptions) record(p *process) poolstore.Token {

@@ -44,7 +44,7 @@ the machines of a pool that a GitOps tool has pruned. Hosts that joined in anoth
 				return usagef("--output %q: must be text or json", output)
 			}
 			var finder orphanFinder
-			client, pools, err := p.findPoolsWith(cmd.Context(), finder.find)
+			client, pools, err := p.findPools(cmd.Context(), finder.find)
 			if err != nil {
 				return err
 			}

@@ -41,7 +41,7 @@ until you run 'tombolo host uninstall' there.`,
 			if r.Timeout < 0 {
 				return usagef("--timeout %s: must not be negative", r.Timeout)
 			}
-			client, pools, err := p.findPools(cmd.Context())
+			client, pools, err := p.findPools(cmd.Context(), poolstore.Find)
 			if err != nil {
 				return err
 			}

@@ -4,10 +4,12 @@
 package main
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/discovery"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
@@ -33,7 +35,6 @@ after -- are passed to 'tombolo host install'.`,
   kubectl tombolo token create --uses 3 --labels location=berlin
   kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			ctx, format := cmd.Context(), joinscript.Format(output)
 			args, err := o.complete(cmd, args)
 			switch {
 			case err != nil:
@@ -42,21 +43,10 @@ after -- are passed to 'tombolo host install'.`,
 				return usagef("unexpected argument %q: select a pool with --pool", args[0])
 			case output == outputToken && (len(o.installFlags) > 0 || o.endpoint != ""):
 				return usagef("--output %s prints only the token: omit --endpoint and the flags for the installation", outputToken)
-			case output == outputToken:
-				return p.printToken(cmd, o)
-			case format.Check() != nil:
+			case output != outputToken && joinscript.Format(output).Check() != nil:
 				return usagef("--output %q: must be %s, %s or %s", output, joinscript.Shell, joinscript.CloudInit, outputToken)
 			}
-			pool, err := o.openPool(ctx, p)
-			if err != nil {
-				return err
-			}
-			invitation, err := o.invite(ctx, p, pool)
-			if err != nil {
-				return err
-			}
-			_, err = fmt.Fprint(p.stdout, invitation.Render(format))
-			return err
+			return o.printToken(cmd.Context(), p, output)
 		},
 	}
 	o.addFlags(cmd.Flags())
@@ -66,16 +56,30 @@ after -- are passed to 'tombolo host install'.`,
 	return cmd
 }
 
-func (p *process) printToken(cmd *cobra.Command, o invitationOptions) error {
-	pool, err := p.selectInitializedPool(cmd.Context())
+// printToken creates a token, and prints it in the format of --output.
+func (o *invitationOptions) printToken(ctx context.Context, p *process, output string) error {
+	pool, err := p.selectInitializedPool(ctx)
 	if err != nil {
 		return err
 	}
-	token, err := pool.store.CreateToken(cmd.Context(), o.record(p))
+	if output == outputToken {
+		token, err := pool.store.CreateToken(ctx, o.record(p))
+		if err != nil {
+			return err
+		}
+		_, err = fmt.Fprintln(p.stdout, token.Text())
+		return err
+	}
+	if o.endpoint == "" {
+		if o.at, err = discovery.EndpointOrHint(ctx, pool.client, pool.Secret); err != nil {
+			return err
+		}
+	}
+	invitation, err := o.invite(ctx, p, pool)
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(p.stdout, token.Text())
+	_, err = fmt.Fprint(p.stdout, invitation.Render(joinscript.Format(output)))
 	return err
 }
 

@@ -6,7 +6,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -67,11 +66,6 @@ func (o *hostOptions) useJoined() []error {
 	}
 	o.Files = link.Files{CAFile: joined.Authority(), CertFile: joined.Pair(), KeyFile: joined.Pair()} // no Names: no flag sets these paths
 	return nil
-}
-
-// proxyURL returns the proxy from --proxy or the environment, or nil for a direct connection.
-func (o *connectOptions) proxyURL(lookupEnv func(string) (string, bool)) (*url.URL, error) {
-	return newProxySettings(o.proxy, lookupEnv).proxyFor(o.address)
 }
 
 var trustVariables = []string{"SSL_CERT_FILE", "SSL_CERT_DIR"}

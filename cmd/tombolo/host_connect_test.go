@@ -134,8 +134,8 @@ func TestProxyURL(t *testing.T) {
 		"at no port":         {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:99999"}, "HTTPS_PROXY: the port"},
 		"that is no URL":     {"", map[string]string{"HTTPS_PROXY": "http://u:secret@proxy:x"}, "HTTPS_PROXY: "},
 	} {
-		o := connectOptions{address: "node.example.com:8470", proxy: tc.flag}
-		u, err := o.proxyURL(func(name string) (string, bool) { v, ok := tc.env[name]; return v, ok })
+		lookupEnv := func(name string) (string, bool) { v, ok := tc.env[name]; return v, ok }
+		u, err := newProxySettings(tc.flag, lookupEnv).proxyFor("node.example.com:8470")
 		got := ""
 		switch {
 		case err != nil:
@@ -152,7 +152,7 @@ func TestProxyURL(t *testing.T) {
 func TestProxyURLMatchesTheHostOfAWebSocketEndpoint(t *testing.T) {
 	env := map[string]string{"HTTPS_PROXY": "http://proxy:3128", "NO_PROXY": "inside.example.com"}
 	for address, proxied := range map[string]bool{"wss://inside.example.com/burst": false, "wss://outside.example.com/burst": true} {
-		u, err := (&connectOptions{address: address}).proxyURL(func(name string) (string, bool) { v, ok := env[name]; return v, ok })
+		u, err := newProxySettings("", func(name string) (string, bool) { v, ok := env[name]; return v, ok }).proxyFor(address)
 		if err != nil || (u != nil) != proxied {
 			t.Errorf("%s has the proxy %v, %v", address, u, err)
 		}

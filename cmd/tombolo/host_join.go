@@ -135,7 +135,7 @@ func (o *hostJoinOptions) joiner(cmd *cobra.Command, p *process, invitation stri
 		problems = append(problems, err)
 	}
 	o.invitation, o.address = invitation, address
-	proxy, err := o.proxyURL(p.lookupEnv)
+	proxy, err := newProxySettings(o.proxy, p.lookupEnv).proxyFor(o.address)
 	if err := usage(append(problems, err)); err != nil {
 		return none, err
 	}

@@ -79,7 +79,7 @@ func (o *hostLeaveOptions) leaveOptions(p *process) poolhost.LeaveOptions {
 	return poolhost.LeaveOptions{
 		Address: o.address, Timeout: o.timeout, Force: o.force, Out: p.stdout,
 		Proxy: func(address, joinedThrough string) (*url.URL, error) {
-			return (&connectOptions{address: address, proxy: cmp.Or(o.proxy, joinedThrough)}).proxyURL(p.lookupEnv)
+			return newProxySettings(cmp.Or(o.proxy, joinedThrough), p.lookupEnv).proxyFor(address)
 		},
 		Warn: p.warn,
 	}

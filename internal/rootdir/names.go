@@ -22,7 +22,6 @@ const (
 )
 
 // The files in LinkDir.
-// The entries of the root directory.
 const (
 	LinkLockFile       = "lock"
 	LinkPairFile       = "host.pem"
