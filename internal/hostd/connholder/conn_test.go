@@ -75,7 +75,8 @@ func TestNameReservedByAnEarlierCallIsAwaited(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				r := &busyRuntime{free: time.Now().Add(tc.busy), exists: tc.exists}
 				begin := time.Now()
-				_, err := runtimeapi.NewRuntimeServiceClient(newHolder(Options{}).Conn(r)).CreateContainer(t.Context(), &runtimeapi.CreateContainerRequest{})
+				client := runtimeapi.NewRuntimeServiceClient(newHolder(Options{}).Conn(r))
+				_, err := client.CreateContainer(t.Context(), &runtimeapi.CreateContainerRequest{})
 				if took := time.Since(begin); took != tc.takes || r.made != tc.made || (err == nil) != (tc.made == 1) || err != nil && !errors.Is(err, errTaken) {
 					t.Errorf("after %s: %v, %d created", took, err, r.made)
 				}
