@@ -56,7 +56,7 @@ func (o *options) measurePodNetwork(ctx context.Context, group *sync.WaitGroup, 
 	podIPs.Store(new([]netip.Addr))
 	client, table := networkpb.NewNetworkServiceClient(conn.Extensions), services.Build(clusterState())
 	dialer := nodeflows.NewDialer(func() []netip.Addr { return *podIPs.Load() }, clock.RealClock{})
-	dialer.SetTable(table)
+	dialer.Table.Store(table)
 	tunnels := hosttunnel.Open(ctx, client, tunnel.Options{
 		Accept:  dialer.Serve,
 		Metrics: tunnel.NewMetrics(nil),

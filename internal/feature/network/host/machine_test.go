@@ -120,7 +120,7 @@ func (m *machine) connect(podCIDRs ...string) *networkpb.ConfigureResponse {
 func (m *machine) configure(podCIDRs ...string) *networkpb.ConfigureResponse {
 	m.Helper()
 	table := services.Build(m.cluster)
-	m.dialer.SetTable(table)
+	m.dialer.Table.Store(table)
 	resp, err := m.client.Configure(m.Context(), &networkpb.ConfigureRequest{PodCidrs: podCIDRs, Cluster: table.Cluster})
 	must(m.T, err)
 	return resp

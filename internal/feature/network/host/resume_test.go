@@ -23,6 +23,7 @@ import (
 
 	networkhost "github.com/tombolo-dev/tombolo/internal/feature/network/host"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -82,7 +83,7 @@ func awaitCondition(t *testing.T, what string, done func() bool) {
 // openTunnels returns tunnels that the host has accepted, and a function that counts their resumptions.
 func (h *resumableHost) openTunnels(t *testing.T) (*hosttunnel.Tunnels, func() float64) {
 	registry := prometheus.NewRegistry()
-	link := hosttunnel.Link{Lanes: lanes.NewHub(nil), LastSeen: time.Now, Timeout: time.Hour}
+	link := netconfig.Link{Lanes: lanes.NewHub(nil), LastSeen: time.Now, Timeout: time.Hour}
 	options := tunnel.Options{Metrics: tunnel.NewMetrics(registry), Clock: clock.RealClock{}}
 	tunnels := hosttunnel.OpenResumable(t.Context(), h.client, link, options, slog.New(slog.DiscardHandler))
 	t.Cleanup(tunnels.Close)

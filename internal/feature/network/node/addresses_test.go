@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -59,12 +60,13 @@ func (*reporter) Configure(context.Context, *networkpb.ConfigureRequest, ...grpc
 	return &networkpb.ConfigureResponse{}, nil
 }
 
-func newReporter(t *testing.T, settings netconfig.Settings, host *report, changes ...func(*Options)) *reporter {
+func newReporter(t *testing.T, settings netconfig.Settings, host *report, changes ...func(*netconfig.Env)) *reporter {
 	t.Helper()
 	r := &reporter{t: t, report: host, node: node("a", "1")}
 	settings.Mode = netconfig.Off
-	o := Options{
-		Settings: settings, NodeName: "a", Node: func() *v1.Node { return r.node }, Host: r, Client: cluster(),
+	o := &netconfig.Env{
+		Settings: &settings, NodeName: "a", Node: func() *v1.Node { return r.node }, Host: r,
+		Credentials: apiaccess.Credentials{Client: cluster()}, Lifetime: t.Context(),
 		Pods: r.listPods, PodsVersion: func() uint64 { return r.podsVersion },
 		HostIPs: func() []string { return r.hostIPs }, HostIPsChanged: func() { r.refreshes++ },
 		HostDown: func() (never time.Time) { return never }, Event: func(_, reason, _ string) { r.events = append(r.events, reason) },
@@ -72,17 +74,17 @@ func newReporter(t *testing.T, settings netconfig.Settings, host *report, change
 		Statuses: func() ([]*v1.Pod, bool) { return nil, true },
 	}
 	for _, change := range changes {
-		change(&o)
+		change(o)
 	}
-	o.Services = typedwatch.NewInformer(o.Client, o.Client.CoreV1().Services(metav1.NamespaceAll), &v1.Service{})
+	o.Services = typedwatch.NewInformer(o.Credentials.Client, o.Credentials.Client.CoreV1().Services(metav1.NamespaceAll), &v1.Service{})
 	typedwatch.SetTransform(o.Services, services.Trim)
 	var err error
-	r.Controller, err = New(o)
+	r.Controller, err = New(o, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.running.Go(func() { o.Services.RunWithContext(t.Context()) })
-	t.Cleanup(r.running.Wait)
+	o.Running.Go(func() { o.Services.RunWithContext(t.Context()) })
+	t.Cleanup(o.Running.Wait)
 	return r
 }
 
@@ -211,7 +213,7 @@ func TestHostIPsAreBounded(t *testing.T) {
 	r := newReporter(t, netconfig.Settings{Pool: smallPool, AllowedHostCIDRs: prefixes("10.0.0.0/8")}, builtInHost("10.251.2.0/24"))
 	expect := func(want ...string) {
 		t.Helper()
-		if got := r.Controller.hostIPs.Selected(); !slices.Equal(got, want) {
+		if got := r.scope.HostIPs(); !slices.Equal(got, want) {
 			t.Errorf("HostIPs() = %v, want %v", got, want)
 		}
 	}
@@ -223,7 +225,7 @@ func TestHostIPsAreBounded(t *testing.T) {
 	}
 	r.scope.SetOtherNodes(prefixes("10.251.1.0/24"), nil)
 	expect()
-	r.Controller.hostIPs.Configured = true
+	r.env.HostIPsConfigured = true
 	expect(r.hostIPs...)
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/component"
 	"github.com/tombolo-dev/tombolo/internal/engine"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hosttunnel"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -30,39 +30,38 @@ func Component(s netconfig.Settings, snapshots bool) component.Component {
 	}
 	var previous *Controller
 	return func(env *component.Env) (component.Run, error) {
-		o := options(s, env)
-		o.Previous, o.Lifetime = previous, env.Lifetime
+		own := newEnv(s, env)
 		if snapshots {
-			o.SnapshotChanged = env.Changed
+			own.SnapshotChanged = env.Changed
 		}
 		if s.Mode != netconfig.Off {
 			typedwatch.SetTransform(env.Services, services.Trim)
 		}
-		c, err := New(o)
+		c, err := New(own, previous)
 		if err != nil {
 			return nil, err
 		}
 		// The preStop handler is registered once, because a restarted Controller inherits the connection drainer.
 		if previous == nil {
-			prestop.Register(env.Lifetime, c.tunnels.Drainer().Drain)
+			prestop.Register(env.Lifetime, c.tunnels.Drainer.Drain)
 		}
 		previous = c
 		e := env.EngineOptions
 		e.DiscoverDNS, e.DiscoverHostDNS, e.AwaitNetwork, e.CheckPodIP = c.dns.ClusterDNS, c.dns.HostDNS, c.AwaitNetwork, c.scope.CheckPodIP
-		e.Machine = engine.WithHostIPs(env.Monitor, c.hostIPs.Selected)
+		e.Machine = engine.WithHostIPs(env.Monitor, c.scope.HostIPs)
 		e.Unreachable = c.status.Unreachable
 		e.Admit = admission.Handlers{agents.Handler(c.status.BuiltIn), agents.MultusHandler(c.status.BuiltIn, c.status.MetaPlugin)}
-		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.hostIPs.ReplacesHostIPs, Policy: s.NetworkPolicy}
+		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.scope.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		env.Network.Report = c.status.report.Load
 		env.Faults = append(env.Faults, c.Faults)
 		return component.Infallible(c.Run), nil
 	}
 }
 
-func options(s netconfig.Settings, env *component.Env) Options {
+func newEnv(s netconfig.Settings, env *component.Env) *netconfig.Env {
 	address, _, _ := net.SplitHostPort(env.Listen)
-	return Options{
-		Settings: s, NodeName: env.EngineOptions.Identity.Node, Node: env.Status.Node, NodeIP: env.NodeIP,
+	return &netconfig.Env{
+		Settings: &s, NodeName: env.EngineOptions.Identity.Node, Node: env.Status.Node, NodeIP: env.NodeIP, Lifetime: env.Lifetime,
 		Pods: env.Engine.Pods, Statuses: env.Engine.UnfinishedPods, LocalPods: env.Engine.PodsByIP, PodIPs: env.Engine.PodIPs,
 		PodsVersion: env.Engine.PodsVersion, HostIPs: env.Monitor.HostIPs, HostIPsConfigured: len(env.HostIPs) > 0,
 		HostIPsChanged: func() {
@@ -82,9 +81,9 @@ func options(s netconfig.Settings, env *component.Env) Options {
 			return time.Time{}
 		},
 		Host: networkpb.NewNetworkServiceClient(env.Host), Polls: env.Monitor.Schedule(), KubeletAPI: env.KubeletAPI, Address: address,
-		Link:   hosttunnel.Link{Lanes: env.Lanes, LastSeen: env.LastSeen, Timeout: env.LinkTimeout},
-		Client: env.Client, Account: env.Account, ClusterDNS: env.Settings.ClusterDNS, ClusterDomain: env.Settings.ClusterDomain,
-		Services: env.Services, DetectedDomain: clusterdomain.Detect(),
+		Link:        netconfig.Link{Lanes: env.Lanes, LastSeen: env.LastSeen, Timeout: env.LinkTimeout},
+		Credentials: apiaccess.Credentials{Client: env.Client, Account: env.Account}, Services: env.Services,
+		ClusterDNS: env.Settings.ClusterDNS, ClusterDomain: env.Settings.ClusterDomain, DetectedDomain: clusterdomain.Detect(),
 		HostResolvConf: func() string {
 			if facts := env.Monitor.Facts(); facts != nil {
 				return facts.ResolvConf

@@ -129,7 +129,7 @@
 // Controller holds the loop and the order of the steps, builds the Service table, and reports the network's status. Each other concern is a
 // subpackage whose types own their state, and assemble.go creates them. No subpackage imports this package.
 //
-//   - netconfig has the settings, decides which networks a host gets, and describes the host's network.
+//   - netconfig has the settings and the Env that all parts share, decides which networks a host gets, and describes its network.
 //   - apiaccess chooses the credentials for a request, and clusterwatch runs the informers.
 //   - podcidr claims the pod CIDRs, and ipscope validates the addresses that the host reports.
 //   - netpolicy evaluates NetworkPolicies. enforce compiles them, and holds back containers until they are in effect.

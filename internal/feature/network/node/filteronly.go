@@ -20,11 +20,11 @@ func (c *Controller) updateFilterOnly(ctx context.Context) error {
 		return nil
 	}
 	filter := c.rebuildFilter()
-	if !proto.Equal(filter, c.sender.Sent().GetFilter()) {
+	if !proto.Equal(filter, c.sender.Sent.GetFilter()) {
 		return c.send(ctx, &networkpb.ConfigureRequest{Filter: filter})
 	}
 	c.gate.Admit(c.policies)
-	c.snapshots.Take(c.tables.table, c.policies.LocalPods, c.network.ExternalCNI)
+	c.snapshots.Take(c.tables.table, c.policies.Owners, c.network.ExternalCNI)
 	return nil
 }
 

@@ -33,17 +33,17 @@ func (n *nameserverCheck) schedule(now time.Time) {
 // owner's CNI are unknown, so it skips a host that has one.
 func (c *Controller) checkNameservers(ctx context.Context) {
 	n := &c.nameservers
-	if n.due.IsZero() || c.opts.Clock.Now().Before(n.due) || c.sender.Sent() == nil || len(c.network.OwnCIDRs) == 0 {
+	if n.due.IsZero() || c.env.Clock.Now().Before(n.due) || c.sender.Sent == nil || len(c.network.OwnCIDRs) == 0 {
 		return
 	}
 	n.due = time.Time{}
 	paths := &warn.NameserverPaths{
-		Table: &services.Table{}, Confirmed: n.confirmed, Network: c.network, ResolvConf: c.opts.HostResolvConf(),
+		Table: &services.Table{}, Confirmed: n.confirmed, Network: c.network, ResolvConf: c.env.HostResolvConf(),
 	}
-	if c.sender.Sent().GetCluster() != nil {
+	if c.sender.Sent.GetCluster() != nil {
 		paths.Table = c.tables.table
 	}
-	c.warnings.ReportNameservers(paths, c.opts.ClusterDNS)
+	c.warnings.ReportNameservers(paths, c.env.ClusterDNS)
 	c.publishReport()
 	c.podWarner.WarnOfNameservers(ctx, paths)
 }

@@ -13,6 +13,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 )
 
 // offlinePeriod is how often the node reads the IPs of the offline engine's pods. It is below observationTimeout, so that the first flow
@@ -21,8 +23,7 @@ const offlinePeriod = time.Second
 
 // runningPods knows which pod has which IP. It is safe for concurrent use.
 type runningPods struct {
-	engineIPs  func() []netip.Addr
-	enginePods func() map[netip.Addr]*v1.Pod
+	env *netconfig.Env
 	// offline is set while the host's offline engine runs the pods. The node's engine cannot observe their new sandboxes meanwhile.
 	offline atomic.Pointer[map[netip.Addr]*v1.Pod]
 }
@@ -31,14 +32,14 @@ func (r *runningPods) ips() []netip.Addr {
 	if pods := r.offline.Load(); pods != nil {
 		return slices.Collect(maps.Keys(*pods))
 	}
-	return r.engineIPs()
+	return r.env.PodIPs()
 }
 
 func (r *runningPods) byIP() map[netip.Addr]*v1.Pod {
 	if pods := r.offline.Load(); pods != nil {
 		return *pods
 	}
-	return r.enginePods()
+	return r.env.LocalPods()
 }
 
 // followOfflineEngine carries the pods' traffic while the host rejects a reconciliation, because its offline engine runs the pods and
@@ -49,17 +50,17 @@ func (c *Controller) followOfflineEngine(ctx context.Context) {
 	}
 	host, err := c.host.InspectPods(ctx)
 	if err != nil {
-		c.opts.Logger.Debug("Failed to inspect the host's pods", "error", err)
+		c.env.Logger.Debug("Failed to inspect the host's pods", "error", err)
 		return
 	}
-	pods := acceptPods(host.GetPodUids(), c.opts.Pods(), c.scope.CheckPodIP)
+	pods := acceptPods(host.GetPodUids(), c.env.Pods(), c.scope.CheckPodIP)
 	if previous := c.runningPods.offline.Swap(&pods); previous == nil || !maps.Equal(*previous, pods) {
 		c.sender.Forget() // the host does not get this state, so a later one cannot be a difference
 		c.signal.podsChanged.Store(true)
 		c.rebuild(ctx)
 	}
 	// The tunnels open last, because until now the node may have had the IPs from before a reboot.
-	c.tunnels.Ensure(ctx, host.GetTunnelInstance())
+	c.tunnels.Ensure(host.GetTunnelInstance())
 }
 
 // acceptPods returns the desired pods by the IPs that the host reports for them and that pass check.

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/flows"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
@@ -55,11 +56,11 @@ func (n *fullNode) openFlowsOfTheSwappedPod() []*tunnel.Flow {
 func TestFirstFlowOfAnOfflinePodGetsItsOwnPolicies(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		n := newNodeBeforeASwap(t)
-		n.host.RPC = &offlineHost{uids: map[string]string{"10.251.2.6": "own"}}
+		n.env.Host = &offlineHost{NetworkServiceClient: n.env.Host, uids: map[string]string{"10.251.2.6": "own"}}
 		var opened []*tunnel.Flow
 		n.policies.SetPolicies = func(policies *netpolicy.Evaluator) {
 			opened = n.openFlowsOfTheSwappedPod()
-			n.dialer.SetPolicies(policies)
+			n.dialer.Policies.Store(policies)
 		}
 		n.followOfflineEngine(t.Context())
 		if len(opened) == 0 {
@@ -105,11 +106,11 @@ func TestOfflineHostCanReportOnlyValidIPsOfDesiredPods(t *testing.T) {
 }
 
 func TestControllerKeepsItsKeyAfterAHandBack(t *testing.T) {
-	first, err := New(Options{Clock: clock.RealClock{}})
+	first, err := New(&netconfig.Env{Settings: &netconfig.Settings{}, Clock: clock.RealClock{}}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	second, err := New(Options{Clock: clock.RealClock{}, Previous: first})
+	second, err := New(&netconfig.Env{Settings: &netconfig.Settings{}, Clock: clock.RealClock{}}, first)
 	if err != nil {
 		t.Fatal(err)
 	}

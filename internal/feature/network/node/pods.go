@@ -13,6 +13,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/warn"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
@@ -30,9 +31,7 @@ type podState struct {
 // podTracker detects the changes of the node's pods that require a rebuild of the Service table. Its methods' argument stale is true while
 // an EndpointSlice lags behind a local pod's readiness (services.Table.Stale).
 type podTracker struct {
-	pods        func() []*v1.Pod
-	podsVersion func() uint64
-	statuses    func() ([]*v1.Pod, bool)
+	env *netconfig.Env
 
 	// states holds the pods' states as of the last rebuild of the Service table.
 	states map[types.UID]podState
@@ -41,7 +40,7 @@ type podTracker struct {
 	confirmed        bool
 	confirmedVersion uint64
 	// static is set if a static pod uses the host network. Its status must be polled, because a status change alters
-	// neither the desired pod nor Options.PodsVersion.
+	// neither the desired pod nor Env.PodsVersion.
 	static bool
 }
 
@@ -54,7 +53,7 @@ func (p *podTracker) record(stale bool) {
 // changed reports whether the pods have changed since the last rebuild of the Service table. The pods' version does not cover readiness, so
 // every call compares it while an EndpointSlice lags (stale).
 func (p *podTracker) changed(stale bool) bool {
-	version := p.podsVersion() // read before the pods, so that the next call sees a concurrent change
+	version := p.env.PodsVersion() // read before the pods, so that the next call sees a concurrent change
 	if p.confirmed && version == p.confirmedVersion && !stale && !p.static {
 		return false
 	}
@@ -65,10 +64,10 @@ func (p *podTracker) changed(stale bool) bool {
 // describePods returns the states of the pods that use the host network, name their own nameservers or lack an additional network that
 // they request. While an EndpointSlice lags (stale), it returns those of all pods.
 func (p *podTracker) describePods(stale bool) map[types.UID]podState {
-	pods := p.pods()
+	pods := p.env.Pods()
 	p.static = slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return pod.Spec.HostNetwork && cri.Static(pod) })
 	if stale || p.static {
-		pods, _ = p.statuses()
+		pods, _ = p.env.Statuses()
 	}
 	states := map[types.UID]podState{}
 	for _, pod := range pods {

@@ -56,8 +56,8 @@ func newFilteringNode(t *testing.T, mode netconfig.Mode, host *report, denied ..
 		return err != nil, nil, err
 	})
 	settings := netconfig.Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1, NetworkPolicy: true, BuiltInPolicyOnly: true}
-	n.reporter = newReporter(t, settings, host, func(o *Options) {
-		o.Mode, o.Host, o.Client = mode, n, client
+	n.reporter = newReporter(t, settings, host, func(o *netconfig.Env) {
+		o.Settings.Mode, o.Host, o.Credentials.Client = mode, n, client
 		o.LocalPods = func() map[netip.Addr]*v1.Pod {
 			return map[netip.Addr]*v1.Pod{netip.MustParseAddr("10.251.2.5"): own, netip.MustParseAddr("10.251.2.6"): open}
 		}

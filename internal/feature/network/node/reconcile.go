@@ -29,7 +29,7 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	found := warn.Set{}
 	offReason, err := c.configure(ctx, found)
 	if hoststate.IsTransient(err) {
-		c.opts.Logger.Debug("Failed to configure the host's network", "error", err)
+		c.env.Logger.Debug("Failed to configure the host's network", "error", err)
 		return err
 	}
 	if err != nil {
@@ -47,9 +47,9 @@ func (c *Controller) reconcile(ctx context.Context) error {
 			c.gate.Fail("the node cannot enforce NetworkPolicy: " + offReason)
 		}
 	}
-	found.AddRejectedHostIPs(c.hostIPs.Rejected())
-	found.AddDomainMismatch(c.opts.ClusterDomain, c.opts.DetectedDomain)
-	c.nameservers.schedule(c.opts.Clock.Now())
+	found.AddRejectedHostIPs(c.scope.RejectedHostIPs())
+	found.AddDomainMismatch(c.env.ClusterDomain, c.env.DetectedDomain)
+	c.nameservers.schedule(c.env.Clock.Now())
 	c.warnings.ReportProblems(found)
 	c.status.logState(offReason, c.dns.Servers())
 	c.publishReport()
@@ -68,14 +68,14 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 		return "", err
 	}
 	c.runningPods.offline.Store(nil)
-	decision := c.opts.Decide(host)
+	decision := c.env.Settings.Decide(host)
 	c.status.metaPlugin.Store(host.MetaPlugin)
 	c.status.builtIn.Store(new(decision.BuiltIn))
 	c.policies.SetEnforced(decision.NetworkPolicy)
-	c.network.SiteNetwork = c.opts.SiteNetworkOf(host)
+	c.network.SiteNetwork = c.env.Settings.SiteNetworkOf(host)
 	c.network.Subnets, _ = networkpb.Parse(host.GetSubnets()[:min(len(host.GetSubnets()), maxHostSubnets)], netip.ParsePrefix)
 	c.network.IPv6 = host.GetIpv6()
-	c.dns.SetIPv6(host.GetIpv6())
+	c.dns.IPv6.Store(host.GetIpv6())
 	c.network.Routes, _ = networkpb.Parse(host.GetRoutes()[:min(len(host.GetRoutes()), maxHostSubnets)], netip.ParsePrefix)
 	found.AddDecision(host, decision)
 	c.network.ExternalCNI = host.GetPodNetwork() == networkpb.PodNetwork_POD_NETWORK_EXTERNAL
@@ -102,7 +102,7 @@ func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason s
 	c.network.ClaimPending = hoststate.IsTransient(err) && len(c.network.OwnCIDRs) == 0
 	c.scope.SetPodNetwork(c.network, host, decision.BuiltIn, err)
 	if !c.network.ClaimPending {
-		c.hostIPs.SetHostAddresses(c.network.OwnCIDRs, decision.NoClusterNetwork == "" && host.GetAcceptsHostInbound())
+		c.scope.SetHostAddresses(c.network.OwnCIDRs, decision.NoClusterNetwork == "" && host.GetAcceptsHostInbound())
 	}
 	c.network.FilterOnly = false
 	return c.configureCluster(ctx, req, host, decision, found)
@@ -134,7 +134,7 @@ func (c *Controller) startWatches(
 	}
 	err = c.cluster.Start(ctx, c.tunnels.Connected())
 	if apiaccess.IsDenied(err) {
-		remedy := "grant list and watch on " + strings.Join(c.opts.Watched(), ", ") + ", or set --cluster-network=off"
+		remedy := "grant list and watch on " + strings.Join(c.env.Settings.Watched(), ", ") + ", or set --cluster-network=off"
 		return denied(err, remedy), hasPolicies, nil
 	}
 	return "", hasPolicies, err
@@ -155,7 +155,7 @@ func (c *Controller) configureCluster(
 			return "", err
 		}
 		// Without the statuses of the node's own pods, stale EndpointSlices would remove the host's local Service backends.
-		if _, known := c.opts.Statuses(); !known {
+		if _, known := c.env.Statuses(); !known {
 			return "", fmt.Errorf("waiting for the first list of the node's pods: %w", errdefs.ErrUnavailable)
 		}
 	}
@@ -177,8 +177,8 @@ func (c *Controller) configureCluster(
 		c.signal.othersChanged.Store(true) // the inspection may have changed the pod CIDRs or the site network
 		state := c.rebuild(ctx)
 		req.Cluster, req.Filter = state.Cluster, state.Filter
-		found.AddUnmetSettings(&c.opts.Settings, host, state.GetCluster(), c.network.ExternalCNI)
-		c.tunnels.Ensure(ctx, host.GetTunnelInstance())
+		found.AddUnmetSettings(c.env.Settings, host, state.GetCluster(), c.network.ExternalCNI)
+		c.tunnels.Ensure(host.GetTunnelInstance())
 		if err := c.peerPort.Listen(ctx, c.network); err != nil {
 			found.Add(networkpb.ReasonClusterNetworkFailed, "The cluster cannot reach the pods on this host: %v", err)
 		}

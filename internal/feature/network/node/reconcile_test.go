@@ -20,13 +20,15 @@ func TestRestartedNodeSendsNoStateWithoutItsPeers(t *testing.T) {
 	if err := client.Tracker().Add(registered); err != nil {
 		t.Fatal(err)
 	}
-	r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"), func(o *Options) { o.Client = client })
-	r.opts.Mode = netconfig.On
+	r := newReporter(t, netconfig.Settings{Pool: smallPool}, builtInHost("10.251.2.0/24"), func(o *netconfig.Env) {
+		o.Credentials.Client = client
+	})
+	r.env.Settings.Mode = netconfig.On
 	r.node = nil // the process has reached its host, but not its Node
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	if err := r.reconcile(ctx); !errors.Is(err, ipscope.ErrUnknown) || r.sender.Sent() != nil {
-		t.Errorf("the node sent %v, with the error %v", r.sender.Sent(), err)
+	if err := r.reconcile(ctx); !errors.Is(err, ipscope.ErrUnknown) || r.sender.Sent != nil {
+		t.Errorf("the node sent %v, with the error %v", r.sender.Sent, err)
 	}
 }
 
@@ -34,11 +36,11 @@ func TestRestartedNodeSendsNoStateWithoutItsSite(t *testing.T) {
 	host := builtInHost("10.251.2.0/24")
 	host.SiteAddress = "192.168.1.2"
 	r := newReporter(t, netconfig.Settings{Pool: smallPool, PeerPort: -1}, host)
-	r.opts.Mode = netconfig.On
+	r.env.Settings.Mode = netconfig.On
 	r.node = nil // the process has reached its host, but not its Node
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	if err := r.reconcile(ctx); !errors.Is(err, ipscope.ErrUnknown) || r.sender.Sent() != nil {
-		t.Errorf("the node sent %v, with the error %v", r.sender.Sent(), err)
+	if err := r.reconcile(ctx); !errors.Is(err, ipscope.ErrUnknown) || r.sender.Sent != nil {
+		t.Errorf("the node sent %v, with the error %v", r.sender.Sent, err)
 	}
 }

@@ -26,19 +26,19 @@ func (c *Controller) publishReport() {
 		OwnCNI:             c.network.ExternalCNI,
 		Off:                *c.status.offReason,
 		Failed:             *c.status.offReason != "" && c.warnings.HasProblem(networkpb.ReasonClusterNetworkFailed),
-		Disabled:           c.opts.Mode == netconfig.Off,
+		Disabled:           c.env.Settings.Mode == netconfig.Off,
 		Warnings:           c.warnings.Messages(partIsOff...),
 		NoInbound:          c.podWarner.UnreachableRemedy(c.network),
 		NetworkPolicy:      c.policies.Enforced,
-		PodToPod:           c.opts.PodToPod,
-		HostNetworkRoutes:  c.opts.HostRoutes,
-		HostNetworkInbound: c.opts.HostInbound,
+		PodToPod:           c.env.Settings.PodToPod,
+		HostNetworkRoutes:  c.env.Settings.HostRoutes,
+		HostNetworkInbound: c.env.Settings.HostInbound,
 		PolicyProblems:     c.warnings.Messages(networkpb.ReasonNetworkPolicyFailed),
 		DNSProblems:        c.warnings.Messages(warn.ReasonDomainMismatch, warn.ReasonNameserverUnreachable),
 		TrafficProblems:    c.warnings.Messages(networkpb.ReasonClusterNetworkFailed, networkpb.ReasonPodNetworkFailed, networkpb.ReasonOverlap),
 	}
-	if c.opts.Gateway.Name != "" {
-		report.Gateway = c.opts.Gateway.String()
+	if c.env.Settings.Gateway.Name != "" {
+		report.Gateway = c.env.Settings.Gateway.String()
 	}
 	c.status.report.Store(report)
 }

@@ -19,13 +19,13 @@ func TestCheckpointGetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 		h := newVersionedHost(t)
 		h.tunnels.Close()
 		changes := 0
-		h.snapshots.Changed = func() { changes++ }
-		sent := h.sender.Sent()
+		h.env.SnapshotChanged = func() { changes++ }
+		sent := h.sender.Sent
 		for minute := 1; minute <= 61; minute++ {
 			time.Sleep(time.Minute)
 			sent.Cluster.PodCidrs = []string{fmt.Sprintf("198.51.100.%d/32", minute)}
 			sent.Cluster.NodeAddresses = []string{fmt.Sprintf("192.0.2.%d", minute)} // must cause no update
-			h.snapshots.Take(h.tables.table, h.policies.LocalPods, false)
+			h.snapshots.Take(h.tables.table, h.policies.Owners, false)
 		}
 		want := func(count int, prefixes string) {
 			t.Helper()
@@ -39,7 +39,7 @@ func TestCheckpointGetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 		}
 		want(1, "[198.51.100.60/32]")
 		sent.Filter = &networkpb.Filter{OpenEgress: []string{"10.251.2.5"}}
-		h.snapshots.Take(h.tables.table, h.policies.LocalPods, false)
+		h.snapshots.Take(h.tables.table, h.policies.Owners, false)
 		want(2, "[198.51.100.61/32]")
 	})
 }

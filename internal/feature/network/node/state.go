@@ -21,12 +21,12 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 		c.scope.SetOtherNodes(c.tables.topology.OtherPodCIDRs, c.tables.topology.Nodes)
 	}
 	if othersChanged && c.dialer.Preserver != nil {
-		c.dialer.Preserver.SetNodes(c.cluster.AllPods, c.tables.topology.Nodes, c.opts.NodeIP())
+		c.dialer.Preserver.SetNodes(c.cluster.AllPods, c.tables.topology.Nodes, c.env.NodeIP())
 	}
-	if c.opts.PodToPod && (othersChanged || podsChanged) {
+	if c.env.Settings.PodToPod && (othersChanged || podsChanged) {
 		c.tables.pods.current = c.cluster.Pods()
 	}
-	c.tables.pods.advance(c.opts.Clock.Now(), c.tables.table)
+	c.tables.pods.advance(c.env.Clock.Now(), c.tables.table)
 	previous := c.tables.table
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, c.cluster)
@@ -34,10 +34,10 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 		c.policies.Rebuild(table, c.network.OwnCIDRs)
 	}
 	req := &networkpb.ConfigureRequest{Cluster: table.Cluster, Filter: c.policies.Filter}
-	c.dialer.SetTable(table)
+	c.dialer.Table.Store(table)
 	c.listeners.Sync(ctx, table.Listeners)
 	c.podWarner.Warn(ctx, c.network, table)
-	c.nameservers.schedule(c.opts.Clock.Now())
+	c.nameservers.schedule(c.env.Clock.Now())
 	c.warnings.ReportLimits(table.OverLimit, c.policies.OverLimit)
 	return req
 }
@@ -46,7 +46,7 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 // policy in effect by stalling. The changes stay marked for the next rebuild.
 func (c *Controller) refreshPolicies() {
 	changed := c.signal.othersChanged.Load() || c.signal.podsChanged.Load()
-	if changed && c.dialer.Policies() != nil {
+	if changed && c.dialer.Policies.Load() != nil {
 		c.policies.Refresh(c.network.OwnCIDRs)
 	}
 }
@@ -63,11 +63,11 @@ func (c *Controller) update(ctx context.Context) error {
 	}
 	req := c.rebuild(ctx)
 	switch {
-	case c.sender.Sent().GetCluster() == nil:
+	case c.sender.Sent.GetCluster() == nil:
 		return nil
 	case !c.sender.Changes(req, c.tables.table):
 		c.gate.Admit(c.policies)
-		c.snapshots.Take(c.tables.table, c.policies.LocalPods, c.network.ExternalCNI)
+		c.snapshots.Take(c.tables.table, c.policies.Owners, c.network.ExternalCNI)
 		return nil
 	}
 	return c.send(ctx, req)
@@ -86,7 +86,7 @@ func (c *Controller) send(ctx context.Context, req *networkpb.ConfigureRequest) 
 		c.gate.Admit(c.policies)
 	}
 	c.nameservers.confirmed = resp
-	c.snapshots.Take(c.tables.table, c.policies.LocalPods, c.network.ExternalCNI)
+	c.snapshots.Take(c.tables.table, c.policies.Owners, c.network.ExternalCNI)
 	c.warnings.ReportResponse(req, resp)
 	return nil
 }

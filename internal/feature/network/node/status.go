@@ -4,14 +4,12 @@
 package node
 
 import (
-	"log/slog"
 	"net/netip"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -25,11 +23,7 @@ const unreachableAfter = 25 * time.Second
 
 // networkStatus states which networks the host has, as of the last reconciliation.
 type networkStatus struct {
-	settings *netconfig.Settings
-	pods     func() []*v1.Pod
-	hostDown func() time.Time
-	clock    clock.PassiveClock
-	logger   *slog.Logger
+	env *netconfig.Env
 
 	// builtIn is whether the host uses the built-in pod network, and enabled whether the cluster network is on. Both are nil until known.
 	builtIn, enabled atomic.Pointer[bool]
@@ -47,9 +41,9 @@ func (s *networkStatus) logState(offReason string, dnsServers []string) {
 	switch {
 	case s.offReason != nil && *s.offReason == offReason:
 	case offReason == "":
-		s.logger.Info("Cluster network is on", "cluster_dns", dnsServers)
+		s.env.Logger.Info("Cluster network is on", "cluster_dns", dnsServers)
 	default:
-		s.logger.Info("Cluster network is off", "reason", offReason)
+		s.env.Logger.Info("Cluster network is off", "reason", offReason)
 	}
 	s.offReason = &offReason
 	s.enabled.Store(new(offReason == ""))
@@ -69,15 +63,16 @@ func (s *networkStatus) MetaPlugin() (yes, known bool) {
 
 // Unreachable reports whether the cluster has lost its only path to the pods. It is safe for concurrent use.
 func (s *networkStatus) Unreachable() bool {
-	if since := s.hostDown(); since.IsZero() || s.clock.Since(since) < unreachableAfter {
+	if since := s.env.HostDown(); since.IsZero() || s.env.Clock.Since(since) < unreachableAfter {
 		return false
 	}
 	if enabled := s.enabled.Load(); enabled != nil {
 		return *enabled
 	}
 	// This process has never reached the host, so only the pods' addresses show whether it has the built-in pod network.
-	builtIn := slices.Concat(netconfig.WholePool(s.settings.Pool), s.settings.PodCIDRs)
-	return s.settings.Mode == netconfig.On || s.settings.Mode == netconfig.Auto && slices.ContainsFunc(s.pods(), func(pod *v1.Pod) bool {
+	settings := s.env.Settings
+	builtIn := slices.Concat(netconfig.WholePool(settings.Pool), settings.PodCIDRs)
+	return settings.Mode == netconfig.On || settings.Mode == netconfig.Auto && slices.ContainsFunc(s.env.Pods(), func(pod *v1.Pod) bool {
 		return slices.ContainsFunc(services.StatusAddresses(pod), func(addr netip.Addr) bool { return networkpb.Contains(builtIn, addr) })
 	})
 }

@@ -20,16 +20,8 @@ import (
 
 // tableBuilder computes the Service table.
 type tableBuilder struct {
-	settings   *netconfig.Settings
-	nodeName   string
-	node       func() *v1.Node
-	nodeIP     func() netip.Addr
-	statuses   func() ([]*v1.Pod, bool)
-	ownPods    func() []*v1.Pod
-	hostIPs    *ipscope.HostIPs
-	clusterDNS []string
-	domain     string
-	kubeletAPI netip.AddrPort
+	*netconfig.Env
+	scope *ipscope.Scope
 
 	index *services.Index
 	// table is the latest Service table, and topology and pods are the inputs from which it was built.
@@ -42,11 +34,11 @@ type tableBuilder struct {
 func (b *tableBuilder) rebuildTable(network netconfig.Host, cluster *clusterwatch.Watch) *services.Table {
 	in := services.Input{
 		ServiceCIDRs: b.topology.ServiceCIDRs, Machines: b.topology.Nodes, Peers: b.topology.Peers, Site: b.topology.SiteNetwork,
-		Node: b.nodeName, Own: append(interfaceAddresses(), b.nodeIP()), Pool: netconfig.WholePool(b.settings.Pool),
-		PodCIDRs: network.OwnCIDRs, Inbound: network.HostAccepts, HostRoutes: b.settings.HostRoutes, Expose: b.settings.Expose,
-		ClusterDNS: b.clusterDNS, Domain: b.domain, Egress: b.settings.Egress, KubeletAPI: b.kubeletAPI,
-		HostInbound: b.hostIPs.ReplacesHostIPs(), HostNodePorts: b.settings.HostNodePorts, DirectEndpoints: b.settings.DirectEndpoints,
-		HostCIDRs: b.topology.HostCIDRs, PodEndpoints: b.settings.NetworkPolicy || b.settings.PreserveSourceIP,
+		Node: b.NodeName, Own: append(interfaceAddresses(), b.NodeIP()), Pool: netconfig.WholePool(b.Settings.Pool),
+		PodCIDRs: network.OwnCIDRs, Inbound: network.HostAccepts, HostRoutes: b.Settings.HostRoutes, Expose: b.Settings.Expose,
+		ClusterDNS: b.ClusterDNS, Domain: b.Domain(), Egress: b.Settings.Egress, KubeletAPI: b.KubeletAPI,
+		HostInbound: b.scope.ReplacesHostIPs(), HostNodePorts: b.Settings.HostNodePorts, DirectEndpoints: b.Settings.DirectEndpoints,
+		HostCIDRs: b.topology.HostCIDRs, PodEndpoints: b.Settings.NetworkPolicy || b.Settings.PreserveSourceIP,
 	}
 	// Only subnets that overlap a Service CIDR matter. Other subnets change with the host's containers, and must not invalidate the table.
 	for _, subnet := range network.Subnets {
@@ -54,19 +46,19 @@ func (b *tableBuilder) rebuildTable(network netconfig.Host, cluster *clusterwatc
 			in.HostSubnets = append(in.HostSubnets, subnet)
 		}
 	}
-	in.OwnPods, _ = b.statuses()
-	in.DNSAliases = agents.DNSCacheAddresses(b.ownPods()...)
-	in.HostIPs, _ = networkpb.Parse(b.hostIPs.Selected(), netip.ParseAddr) // the host IPs are already validated
+	in.OwnPods, _ = b.Statuses()
+	in.DNSAliases = agents.DNSCacheAddresses(b.Pods()...)
+	in.HostIPs, _ = networkpb.Parse(b.scope.HostIPs(), netip.ParseAddr) // the host IPs are already validated
 	if in.KubeletAPI.Addr().IsUnspecified() {
-		in.KubeletAPI = netip.AddrPortFrom(b.nodeIP(), in.KubeletAPI.Port())
+		in.KubeletAPI = netip.AddrPortFrom(b.NodeIP(), in.KubeletAPI.Port())
 	}
-	if node := b.node(); node != nil {
+	if node := b.Node(); node != nil {
 		in.Zone = node.Labels[v1.LabelTopologyZone]
 	}
-	if b.settings.NodePorts {
-		in.NodeIP = b.nodeIP()
+	if b.Settings.NodePorts {
+		in.NodeIP = b.NodeIP()
 	}
-	if b.settings.PodToPod {
+	if b.Settings.PodToPod {
 		in.Pods = b.pods.current
 		in.CapturedPods = b.pods.captured
 		in.Nodes = in.Machines

@@ -65,11 +65,11 @@ func TestTickRecomputesTheScopeOnlyForChangedPods(t *testing.T) {
 func TestPodTrackerFollowsReadinessWhileTheTableIsStale(t *testing.T) {
 	pod := podAt("10.251.2.5")[0]
 	pod.Status.Conditions = []v1.PodCondition{{Type: v1.ContainersReady, Status: v1.ConditionTrue}}
-	p := &podTracker{
-		pods:        func() []*v1.Pod { return []*v1.Pod{pod} },
-		podsVersion: func() uint64 { return 1 },
-		statuses:    func() ([]*v1.Pod, bool) { return []*v1.Pod{pod}, true },
-	}
+	p := &podTracker{env: &netconfig.Env{
+		Pods:        func() []*v1.Pod { return []*v1.Pod{pod} },
+		PodsVersion: func() uint64 { return 1 },
+		Statuses:    func() ([]*v1.Pod, bool) { return []*v1.Pod{pod}, true },
+	}}
 	p.record(true)
 	if p.changed(true) {
 		t.Error("the tracker reports a change of an unchanged pod")

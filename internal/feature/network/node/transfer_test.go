@@ -64,16 +64,16 @@ func (*versionedHost) DatagramTunnel(context.Context, ...grpc.CallOption) (netwo
 func newVersionedHost(t *testing.T) *versionedHost {
 	h := &versionedHost{version: 7}
 	settings := netconfig.Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1}
-	h.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *Options) {
-		o.Mode, o.Host, o.NodeIP, o.SnapshotChanged = netconfig.On, h, func() (none netip.Addr) { return none }, func() {}
+	h.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *netconfig.Env) {
+		o.Settings.Mode, o.Host, o.NodeIP, o.SnapshotChanged = netconfig.On, h, func() (none netip.Addr) { return none }, func() {}
 		o.LocalPods = func() map[netip.Addr]*v1.Pod { return nil }
 	})
-	o := &h.opts
+	o := h.env
 	t.Cleanup(h.tunnels.Close)
 	synctest.Wait()
 	meta := metav1.ObjectMeta{Name: "db", Labels: map[string]string{discoveryv1.LabelServiceName: "db"}}
-	_, err := o.Client.CoreV1().Services("default").Create(t.Context(), &v1.Service{ObjectMeta: meta, Spec: v1.ServiceSpec{ClusterIP: "None"}}, metav1.CreateOptions{})
-	_, sliceErr := o.Client.DiscoveryV1().EndpointSlices("default").Create(t.Context(), &discoveryv1.EndpointSlice{
+	_, err := o.Credentials.Client.CoreV1().Services("default").Create(t.Context(), &v1.Service{ObjectMeta: meta, Spec: v1.ServiceSpec{ClusterIP: "None"}}, metav1.CreateOptions{})
+	_, sliceErr := o.Credentials.Client.DiscoveryV1().EndpointSlices("default").Create(t.Context(), &discoveryv1.EndpointSlice{
 		ObjectMeta: meta, Ports: []discoveryv1.EndpointPort{{Port: new(int32(80))}}, Endpoints: []discoveryv1.Endpoint{{Addresses: []string{"198.51.100.1"}}},
 	}, metav1.CreateOptions{})
 	if err != nil || sliceErr != nil {
@@ -88,7 +88,7 @@ func newVersionedHost(t *testing.T) *versionedHost {
 // patch changes db's slice, and lets the controller process that.
 func (h *versionedHost) patch(patch string) error {
 	synctest.Wait()
-	_, err := h.opts.Client.DiscoveryV1().EndpointSlices("default").Patch(h.t.Context(), "db", types.MergePatchType, []byte(patch), metav1.PatchOptions{})
+	_, err := h.env.Credentials.Client.DiscoveryV1().EndpointSlices("default").Patch(h.t.Context(), "db", types.MergePatchType, []byte(patch), metav1.PatchOptions{})
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -117,12 +117,12 @@ func (h *versionedHost) wantCalls(want ...string) {
 func TestNodeSendsOnlyTheDifference(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t)
-		h.snapshots.Changed = func() { t.Error("a remote endpoint changed the checkpoint") }
+		h.env.SnapshotChanged = func() { t.Error("a remote endpoint changed the checkpoint") }
 		h.expectPatch(endpointAt("198.51.100.2"), "update [198.51.100.2] [198.51.100.1] 0")
 		h.expectPatch(`{"endpoints": [{"addresses": ["198.51.100.2"], "conditions": {"ready": false}}]}`)
 		h.sync()
 		h.wantCalls("update [] [] 0")
-		h.snapshots.Changed = func() {}
+		h.env.SnapshotChanged = func() {}
 		h.expectPatch(endpointAt("10.251.2.5"), "update [] [198.51.100.2] 2")
 		h.expectPatch(endpointAt("198.51.100.3"), "update [198.51.100.3] [] 0")
 		h.expectPatch(`{"metadata": {"labels": {"kubernetes.io/service-name": "other"}}}`, "update [] [198.51.100.3] 0")

@@ -91,8 +91,8 @@ func newFullNode(t *testing.T, objects ...runtime.Object) *fullNode {
 	n.client = fake.NewSimpleClientset(append(objects, n.own, machineAt("worker", "203.0.113.1", "v1.37.0", "198.51.100.0/24"))...)
 	settings := netconfig.Settings{PodCIDRs: prefixes("10.251.2.0/24"), PeerPort: -1, PodToPod: true, NetworkPolicy: true, AllowedHostCIDRs: prefixes("10.88.0.0/16")}
 	n.ip = netip.MustParseAddr("10.251.2.5")
-	n.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *Options) {
-		o.Mode, o.Host, o.Client, o.NodeIP = netconfig.On, n, n.client, func() (none netip.Addr) { return none }
+	n.reporter = newReporter(t, settings, builtInHost("10.251.2.0/24"), func(o *netconfig.Env) {
+		o.Settings.Mode, o.Host, o.Credentials.Client, o.NodeIP = netconfig.On, n, n.client, func() (none netip.Addr) { return none }
 		o.LocalPods = func() map[netip.Addr]*v1.Pod { return map[netip.Addr]*v1.Pod{n.ip: n.own} }
 		o.PodIPs = func() []netip.Addr { return []netip.Addr{n.ip} }
 	})
@@ -128,7 +128,7 @@ func (n *fullNode) open(serve func(*tunnel.Flow), source, destination string) *t
 	caller := tunnel.NewSession(near, o)
 	o.Accept = serve
 	for _, session := range []*tunnel.Session{caller, tunnel.NewSession(far, o)} {
-		n.running.Go(func() { _ = session.Run(n.t.Context()) })
+		n.env.Running.Go(func() { _ = session.Run(n.t.Context()) })
 	}
 	flow, err := caller.Open(tunnel.Target{Protocol: tcp, Source: netip.MustParseAddrPort(source), Destination: netip.MustParseAddrPort(destination)})
 	if err != nil {
@@ -158,7 +158,7 @@ func TestPodIPOfAnotherHostCountsOnlyInItsCIDRs(t *testing.T) {
 		if _, dialed := table.Lookup(services.Destination{Protocol: tcp, Address: netip.MustParseAddrPort("192.0.2.1:22")}); dialed {
 			t.Error("the node dials an address that another host has made up")
 		}
-		if n.dialer.Policies().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
+		if n.dialer.Policies.Load().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
 			t.Error("another host's pod has displaced the policies of a pod on an ordinary node")
 		}
 	})
@@ -173,7 +173,7 @@ func TestNewPolicyAppliesWhileTheHostStallsAnUpdate(t *testing.T) {
 		time.Sleep(time.Second)
 		n.create(isolating("db"))
 		time.Sleep(time.Second)
-		if n.dialer.Policies().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
+		if n.dialer.Policies.Load().Allows(tcp, netip.MustParseAddr("10.251.2.5"), netip.MustParseAddrPort("198.51.100.7:80")) {
 			t.Error("the node still decides with the previous policies")
 		}
 	})

@@ -17,6 +17,7 @@ import (
 const Timeout = 5 * time.Second
 
 // Credentials holds two API clients: Client has the node's identity, and Account, which may be nil, the process's own credentials.
+// Account is preferred for the requests that the Node authorizer does not allow.
 type Credentials struct{ Client, Account kubernetes.Interface }
 
 // Try calls use with the process's own credentials, and with the node's identity if those are denied. It returns the client that the

@@ -4,8 +4,6 @@
 package clusterwatch
 
 import (
-	"sync"
-
 	v1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,32 +16,23 @@ import (
 // byService is the index of the EndpointSlices by the namespace/name of their Service.
 const byService = "service"
 
-// serviceChanges collects the Services whose own object or EndpointSlices have changed.
-type serviceChanges struct {
-	services, slices cache.SharedIndexInformer
-
-	mu sync.Mutex
-	// names holds the Services that have changed since the last call of take. It is nil before the first call, which returns all Services.
-	names map[types.NamespacedName]bool
-}
-
-// track registers event handlers that record each changed Service and call changed. It must be called before slices starts.
-func (s *serviceChanges) track(changed func()) {
+// trackServices records each Service whose own object or EndpointSlices change. It must be called before the slices' informer starts.
+func (w *Watch) trackServices() {
 	mark := func(objects ...any) {
-		s.mu.Lock()
-		defer s.mu.Unlock()
+		w.mu.Lock()
+		defer w.mu.Unlock()
 		for _, object := range objects {
-			if s.names != nil {
-				s.names[serviceOf(object)] = true
+			if w.changed != nil {
+				w.changed[serviceOf(object)] = true
 			}
 		}
-		changed()
+		w.ServicesChanged()
 	}
 	// AddIndexers and AddEventHandler fail only on an informer that has stopped.
-	_ = s.slices.AddIndexers(cache.Indexers{byService: func(slice any) ([]string, error) {
+	_ = w.slices.AddIndexers(cache.Indexers{byService: func(slice any) ([]string, error) {
 		return []string{serviceOf(slice).String()}, nil
 	}})
-	for _, informer := range []cache.SharedIndexInformer{s.services, s.slices} {
+	for _, informer := range []cache.SharedIndexInformer{w.Services, w.slices} {
 		_, _ = informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
 			AddFunc:    func(object any) { mark(object) },
 			UpdateFunc: func(before, after any) { mark(before, after) }, // a slice can move to another Service
@@ -64,25 +53,25 @@ func serviceOf(object any) types.NamespacedName {
 	return types.NamespacedName{}
 }
 
-// take adds the Services that have changed since the previous call to in, and returns the deleted ones. An informer updates its store
-// before it calls a handler, so a change that this call misses is marked for the next one.
-func (s *serviceChanges) take(in *services.Input) (deleted []types.NamespacedName) {
-	s.mu.Lock()
-	names := s.names
-	s.names = map[types.NamespacedName]bool{}
-	s.mu.Unlock()
+// TakeServices adds the Services that have changed since the previous call to in, and returns the deleted ones. Start must have succeeded.
+// An informer updates its store before it calls a handler, so a change that this call misses is marked for the next one.
+func (w *Watch) TakeServices(in *services.Input) (deleted []types.NamespacedName) {
+	w.mu.Lock()
+	names := w.changed
+	w.changed = map[types.NamespacedName]bool{}
+	w.mu.Unlock()
 	if names == nil {
-		in.Services, in.Slices = typedwatch.Cached[*v1.Service](s.services), typedwatch.Cached[*discoveryv1.EndpointSlice](s.slices)
+		in.Services, in.Slices = typedwatch.Cached[*v1.Service](w.Services), typedwatch.Cached[*discoveryv1.EndpointSlice](w.slices)
 	}
 	for name := range names {
-		object, _, _ := s.services.GetStore().GetByKey(name.String()) // an informer's store has no errors
+		object, _, _ := w.Services.GetStore().GetByKey(name.String()) // an informer's store has no errors
 		service, exists := object.(*v1.Service)
 		if !exists {
 			deleted = append(deleted, name)
 			continue
 		}
 		in.Services = append(in.Services, service)
-		own, _ := s.slices.GetIndexer().ByIndex(byService, name.String()) // ByIndex fails only for an unregistered index
+		own, _ := w.slices.GetIndexer().ByIndex(byService, name.String()) // ByIndex fails only for an unregistered index
 		for _, object := range own {
 			if slice, ok := object.(*discoveryv1.EndpointSlice); ok {
 				in.Slices = append(in.Slices, slice)

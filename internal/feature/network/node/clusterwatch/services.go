@@ -13,12 +13,10 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
@@ -36,12 +34,9 @@ func (w *Watch) startServices(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	w.changes = &serviceChanges{
-		services: w.Services,
-		slices:   objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{}),
-	}
-	w.changes.track(w.ServicesChanged)
-	w.start(ctx, func() {}, w.changes.slices)
+	w.slices = objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{})
+	w.trackServices()
+	w.start(ctx, func() {}, w.slices)
 	w.started = append(w.started, w.Services)
 	if len(cidrs) > 0 {
 		w.serviceCIDRs = objectcache.NewInformer(client, client.NetworkingV1().ServiceCIDRs(), &networkingv1.ServiceCIDR{})
@@ -65,11 +60,6 @@ func (w *Watch) checkLists(ctx context.Context, client kubernetes.Interface) err
 		return fmt.Errorf("listing pods: %w", apierr.Classify(err))
 	}
 	return nil
-}
-
-// TakeServices adds the Services that have changed since the previous call to in, and returns the deleted ones. Start must have succeeded.
-func (w *Watch) TakeServices(in *services.Input) (deleted []types.NamespacedName) {
-	return w.changes.take(in)
 }
 
 // ListServiceCIDRs returns the cluster's Service CIDRs, or none if that API is absent or not readable.

@@ -5,14 +5,13 @@ package clusterwatch
 
 import (
 	"context"
-	"log/slog"
 	"sync"
 	"sync/atomic"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -25,23 +24,15 @@ import (
 
 // Watch runs the informers, and derives from them the directory of the other Tombolo nodes.
 type Watch struct {
-	Settings    *netconfig.Settings
-	NodeName    string
-	Credentials apiaccess.Credentials
-	// Services is the informer of all Services, which the caller runs.
-	Services cache.SharedIndexInformer
+	*netconfig.Env
 	// PodClient returns the client with which Watch lists and watches all pods.
 	PodClient func(kubernetes.Interface) typedwatch.Client[*v1.PodList]
 	// These callbacks report a change of a Service or an EndpointSlice, of a pod, and of any other object. They must not block.
 	ServicesChanged, PodsChanged, OthersChanged func()
-	// Running tracks the informers' goroutines.
-	Running *sync.WaitGroup
-	Clock   clock.Clock
-	Logger  *slog.Logger
 
 	// started holds the informers that run. Each of the following fields is nil until it has started.
 	started              objectcache.Group
-	changes              *serviceChanges
+	slices               cache.SharedIndexInformer
 	policies, namespaces cache.SharedIndexInformer
 	// serviceCIDRs stays nil if that API is absent or not readable.
 	serviceCIDRs cache.SharedIndexInformer
@@ -56,11 +47,15 @@ type Watch struct {
 	// filtered is that index without the pod IPs that such a node reports outside its CIDRs.
 	hostCIDRs            services.HostCIDRs
 	unfiltered, filtered *podindex.Index
+
+	mu sync.Mutex
+	// changed holds the Services that have changed since the last call of TakeServices. It is nil before the first, which returns them all.
+	changed map[types.NamespacedName]bool
 }
 
 // Start starts the informers for the cluster network on first use. connected is whether the tunnels to the host are up.
 func (w *Watch) Start(ctx context.Context, connected bool) error {
-	if w.changes == nil {
+	if w.slices == nil {
 		if err := w.startServices(ctx); err != nil {
 			return err
 		}
@@ -95,7 +90,7 @@ func (w *Watch) startPeers(ctx context.Context) error {
 }
 
 func (w *Watch) start(ctx context.Context, changed func(), informers ...cache.SharedIndexInformer) {
-	objectcache.Group(informers).Start(ctx, w.Running, changed)
+	objectcache.Group(informers).Start(ctx, &w.Running, changed)
 	w.started = append(w.started, informers...)
 }
 
@@ -103,7 +98,7 @@ func (w *Watch) start(ctx context.Context, changed func(), informers ...cache.Sh
 func (w *Watch) startPods(ctx context.Context, client kubernetes.Interface) {
 	if w.allPods == nil {
 		w.allPods = objectcache.NewPods(w.PodClient(client), w.NodeName)
-		w.allPods.Start(ctx, w.Running, w.PodsChanged)
+		w.allPods.Start(ctx, &w.Running, w.PodsChanged)
 	}
 }
 

@@ -50,16 +50,16 @@ func TestContainersWaitForThePoliciesOfTheirOwnPod(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		gate := NewGate(true, func() {}, clock.RealClock{})
 		ips := []string{"10.251.1.2"}
-		gate.Admit(&Rules{Enforced: true, LocalPods: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"}})
+		gate.Admit(&Rules{Enforced: true, Owners: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"}})
 		if err := gate.Await(t.Context(), "new", ips); !errdefs.IsUnavailable(err) {
 			t.Errorf("with the policies of another pod: %v", err)
 		}
-		gate.Admit(&Rules{Enforced: true, LocalPods: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}})
+		gate.Admit(&Rules{Enforced: true, Owners: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}})
 		if err := gate.Await(t.Context(), "new", ips); err != nil {
 			t.Errorf("with its own policies: %v", err)
 		}
 		gate.Unfiltered = true
-		gate.Admit(&Rules{Enforced: true, LocalPods: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}})
+		gate.Admit(&Rules{Enforced: true, Owners: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "new"}})
 		if err := gate.Await(t.Context(), "new", ips); !errdefs.IsFailedPrecondition(err) {
 			t.Errorf("on a host that cannot filter: %v", err)
 		}

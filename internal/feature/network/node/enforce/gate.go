@@ -75,7 +75,7 @@ func (p *Gate) Admit(rules *Rules) {
 	case p.Unfiltered:
 		p.Fail("the host cannot enforce NetworkPolicy, because it lacks the built-in pod network")
 	default:
-		p.set(gateState{covered: rules.LocalPods})
+		p.set(gateState{covered: rules.Owners})
 	}
 }
 
@@ -85,8 +85,7 @@ func (p *Gate) Await(ctx context.Context, uid types.UID, ips []string) error {
 	if !p.enforced || err != nil {
 		return err
 	}
-	timer := p.clock.NewTimer(gateTimeout)
-	defer timer.Stop()
+	timeout := p.clock.After(gateTimeout)
 	for first := true; ; first = false {
 		g := p.state.Load()
 		if g.failure != "" {
@@ -100,7 +99,7 @@ func (p *Gate) Await(ctx context.Context, uid types.UID, ips []string) error {
 		}
 		select {
 		case <-g.replaced:
-		case <-timer.C():
+		case <-timeout:
 			return fmt.Errorf("the pod's NetworkPolicies are not in effect yet: %w", errdefs.ErrUnavailable)
 		case <-ctx.Done():
 			return ctx.Err()

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
@@ -20,20 +21,18 @@ import (
 
 // Rules compiles the NetworkPolicies for the dialer and for the host.
 type Rules struct {
-	Cluster  *clusterwatch.Watch
-	NodeName string
-	// Snapshots is set with offline operation, whose checkpoint needs LocalPods even without policies.
-	Snapshots   bool
+	*netconfig.Env
+	Cluster     *clusterwatch.Watch
 	RunningPods func() map[netip.Addr]*v1.Pod
 	// SetPolicies gives the dialer new policies.
 	SetPolicies func(*netpolicy.Evaluator)
 
 	// Enforced is the last argument of SetEnforced.
 	Enforced bool
-	// Filter is the host's packet filter as last compiled, or nil if the node enforces no policies. LocalPods maps the
+	// Filter is the host's packet filter as last compiled, or nil if the node enforces no policies. Owners maps the
 	// local pods' IPs to UIDs.
-	Filter    *networkpb.Filter
-	LocalPods map[netip.Addr]types.UID
+	Filter *networkpb.Filter
+	Owners map[netip.Addr]types.UID
 	// OverLimit holds the namespaces whose NetworkPolicies exceed the size limits, so that the filter omits some of their rules.
 	OverLimit []string
 }
@@ -50,17 +49,17 @@ func (b *Rules) SetEnforced(enforced bool) {
 // Rebuild gives the dialer the current policies, and computes the host's filter.
 func (b *Rules) Rebuild(table *services.Table, ownCIDRs []netip.Prefix) {
 	if !b.Enforced {
-		if b.Snapshots {
-			_, b.LocalPods = indexPods(podindex.New(), b.RunningPods(), b.NodeName, nil)
+		if b.SnapshotChanged != nil { // the offline checkpoint needs the pods even without policies
+			_, b.Owners = indexPods(podindex.New(), b.RunningPods(), b.NodeName, nil)
 		}
 		return
 	}
 	var policies *netpolicy.Evaluator
-	policies, b.LocalPods = b.evaluator(ownCIDRs)
+	policies, b.Owners = b.evaluator(ownCIDRs)
 	b.SetPolicies(policies)
 	site := networkpb.SiteCIDRs(table.Cluster.GetSitePeers())
 	dnsEndpoints := slices.Concat(table.DNSEndpoints, table.DNSAliases())
-	b.Filter, b.OverLimit = policies.Filter(slices.Collect(maps.Keys(b.LocalPods)), site, table.DNSAddresses(), dnsEndpoints)
+	b.Filter, b.OverLimit = policies.Filter(slices.Collect(maps.Keys(b.Owners)), site, table.DNSAddresses(), dnsEndpoints)
 }
 
 // Refresh gives the dialer the current policies, and leaves the host's filter as it is.

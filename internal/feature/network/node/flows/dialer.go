@@ -46,11 +46,12 @@ type Dialer struct {
 	RebuildPolicies func()
 	// Preserver is nil without --preserve-source-ip.
 	Preserver *SourcePreserver
+	// Table gives new flows their endpoints. Policies applies to them, and is nil if NetworkPolicy is not enforced.
+	Table    atomic.Pointer[services.Table]
+	Policies atomic.Pointer[netpolicy.Evaluator]
 
-	podIPs   func() []netip.Addr
-	clock    clock.WithDelayedExecution
-	table    atomic.Pointer[services.Table]
-	policies atomic.Pointer[netpolicy.Evaluator] // nil if NetworkPolicy is not enforced
+	podIPs func() []netip.Addr
+	clock  clock.WithDelayedExecution
 
 	// inheritedUntil ends the grace period after a restart, in which Prune keeps the flows of pods that have not been observed yet.
 	inheritedUntil time.Time
@@ -80,12 +81,12 @@ type stickiness struct {
 	expires  time.Time
 }
 
-// NewDialer returns a Dialer, which rejects flows with a retryable error until SetTable is called. podIPs returns the
+// NewDialer returns a Dialer, which rejects flows with a retryable error until it has a Table. podIPs returns the
 // IPs of the node's running pods.
 func NewDialer(podIPs func() []netip.Addr, clk clock.WithDelayedExecution) *Dialer {
 	d := &Dialer{podIPs: podIPs, clock: clk}
 	d.selections = &selections{sticky: map[client]stickiness{}, endpoints: map[*tunnel.Flow]netip.AddrPort{}, receivers: map[*tunnel.Flow]netip.Addr{}}
-	d.table.Store(&services.Table{})
+	d.Table.Store(&services.Table{})
 	return d
 }
 
@@ -93,15 +94,6 @@ func NewDialer(podIPs func() []netip.Addr, clk clock.WithDelayedExecution) *Dial
 func (d *Dialer) Inherit(from *Dialer) {
 	d.selections, d.inheritedUntil = from.selections, d.clock.Now().Add(inheritedGrace)
 }
-
-// SetTable sets the Service table from which new flows get their endpoints.
-func (d *Dialer) SetTable(table *services.Table) { d.table.Store(table) }
-
-// SetPolicies sets the NetworkPolicies for new flows.
-func (d *Dialer) SetPolicies(policies *netpolicy.Evaluator) { d.policies.Store(policies) }
-
-// Policies returns the NetworkPolicies for new flows, or nil if none are enforced.
-func (d *Dialer) Policies() *netpolicy.Evaluator { return d.policies.Load() }
 
 func destinationOf(flow *tunnel.Flow) services.Destination {
 	return services.Destination{Protocol: flow.Protocol, Address: flow.Destination}
@@ -156,7 +148,7 @@ func (d *Dialer) forget(flow *tunnel.Flow) {
 func (d *Dialer) Prune() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	table := d.table.Load()
+	table := d.Table.Load()
 	if len(d.endpoints)+len(d.sticky)+len(d.receivers) == 0 || !d.inheritedUntil.IsZero() && table.Cluster == nil {
 		return
 	}

@@ -22,7 +22,7 @@ import (
 func (d *Dialer) Serve(flow *tunnel.Flow) {
 	source := flow.Source.Addr()
 	switch {
-	case !d.await(flow.Context(), func() bool { return isHost(d.table.Load(), source) || d.isCoveredPod(source) }):
+	case !d.await(flow.Context(), func() bool { return isHost(d.Table.Load(), source) || d.isCoveredPod(source) }):
 		flow.Abort(d.unknown(source, networkpb.Reason_REASON_UNKNOWN_SOURCE))
 	case isListener(destinationOf(flow)):
 		flow.Abort(networkpb.Reason_REASON_UNKNOWN_DESTINATION)
@@ -33,7 +33,7 @@ func (d *Dialer) Serve(flow *tunnel.Flow) {
 
 // ServePeer handles a flow from a gateway or another node, whose source is already verified. It reaches only this node's pods.
 func (d *Dialer) ServePeer(flow *tunnel.Flow) {
-	if !networkpb.Contains(d.table.Load().PodCIDRs, flow.Destination.Addr()) {
+	if !networkpb.Contains(d.Table.Load().PodCIDRs, flow.Destination.Addr()) {
 		flow.Abort(d.unknown(flow.Destination.Addr(), networkpb.Reason_REASON_UNKNOWN_DESTINATION))
 		return
 	}
@@ -43,7 +43,7 @@ func (d *Dialer) ServePeer(flow *tunnel.Flow) {
 // unknown returns the abort reason for a flow whose pod is not known to run. A process that has just started may not have built its Service
 // table or observed the pod yet. In that case the result is LINK_DOWN instead of reason, so that the client retries.
 func (d *Dialer) unknown(pod netip.Addr, reason networkpb.Reason) networkpb.Reason {
-	if table := d.table.Load(); table.Cluster == nil || table.Reported(pod) {
+	if table := d.Table.Load(); table.Cluster == nil || table.Reported(pod) {
 		return networkpb.Reason_REASON_LINK_DOWN
 	}
 	return reason
@@ -70,12 +70,12 @@ func (d *Dialer) ServeService(flow *tunnel.Flow) {
 	var backends services.Backends
 	var known bool
 	d.await(flow.Context(), func() bool {
-		table := d.table.Load()
+		table := d.Table.Load()
 		backends, known = lookup(table, destinationOf(flow))
 		return known || !table.MayBecomeReachable(flow.Destination.Addr())
 	})
 	switch {
-	case !known && d.table.Load().MayBecomeReachable(flow.Destination.Addr()): // no pod has the address
+	case !known && d.Table.Load().MayBecomeReachable(flow.Destination.Addr()): // no pod has the address
 		flow.Abort(networkpb.Reason_REASON_UNREACHABLE)
 	case !known:
 		flow.Abort(d.unknown(netip.Addr{}, networkpb.Reason_REASON_UNKNOWN_DESTINATION))
@@ -89,7 +89,7 @@ func (d *Dialer) ServeService(flow *tunnel.Flow) {
 
 // forward applies the NetworkPolicies, and connects the flow to an endpoint: through the host, another node or a gateway, or directly.
 func (d *Dialer) forward(flow *tunnel.Flow, endpoint netip.AddrPort) {
-	table := d.table.Load()
+	table := d.Table.Load()
 	endpoint, known := d.translateHostPort(table, services.Destination{Protocol: flow.Protocol, Address: endpoint})
 	next := tunnel.Target{Protocol: flow.Protocol, Source: flow.Source, Destination: endpoint}
 	local, toHost := networkpb.Contains(table.PodCIDRs, endpoint.Addr()), table.IsHost(endpoint.Addr())
@@ -151,7 +151,7 @@ func (d *Dialer) forwardToHost(flow *tunnel.Flow, table *services.Table, next tu
 // another pod's from a change of addresses until the next rebuild, which this method then requests.
 func (d *Dialer) isCoveredPod(addr netip.Addr) bool {
 	pod, running := d.podAt(addr)
-	policies := d.policies.Load()
+	policies := d.Policies.Load()
 	if pod == nil || policies == nil {
 		return running && d.policyKnows(addr)
 	}
@@ -164,7 +164,7 @@ func (d *Dialer) isCoveredPod(addr netip.Addr) bool {
 
 // policyKnows reports whether the NetworkPolicy evaluator has the pod with this IP. It is always true if policies are not enforced.
 func (d *Dialer) policyKnows(pod netip.Addr) bool {
-	policies := d.policies.Load()
+	policies := d.Policies.Load()
 	return policies == nil || policies.Knows(pod)
 }
 
@@ -177,7 +177,7 @@ func (d *Dialer) awaitPod(ctx context.Context, pod netip.Addr) bool {
 // allowsDNSAlias reports whether a flow is a query to a node-local DNS cache that the NetworkPolicies allow. The policies of a cluster with
 // such a cache name its address, and not the DNS Service's pods.
 func (d *Dialer) allowsDNSAlias(table *services.Table, t tunnel.Target) bool {
-	policies := d.policies.Load()
+	policies := d.Policies.Load()
 	return policies != nil && table.IsDNSAlias(t.Destination) && policies.Allows(t.Protocol, t.Source.Addr(), t.Destination)
 }
 
@@ -186,7 +186,7 @@ func (d *Dialer) allowsDNSAlias(table *services.Table, t tunnel.Target) bool {
 func (d *Dialer) allowed(ctx context.Context, table *services.Table, t tunnel.Target) (allowed bool) {
 	source, destination := t.Source.Addr(), t.Destination.Addr()
 	d.awaitFor(ctx, newPodTimeout, func() bool {
-		policies := d.policies.Load()
+		policies := d.Policies.Load()
 		allowed = policies == nil || policies.Allows(t.Protocol, source, t.Destination)
 		if allowed {
 			return true

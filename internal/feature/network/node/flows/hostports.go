@@ -51,7 +51,7 @@ func (d *Dialer) ownPodsWithHostPorts(table *services.Table) (records []*podinde
 // podsOfPeer returns the pods on the other Tombolo host with this address, for hostPort translation. If this node enforces no
 // NetworkPolicies, it returns nil, and that host's node translates the port.
 func (d *Dialer) podsOfPeer(table *services.Table, host netip.Addr) []*podindex.Pod {
-	policies := d.policies.Load()
+	policies := d.Policies.Load()
 	if policies == nil {
 		return nil
 	}

@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/time/rate"
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -27,21 +27,17 @@ const sourceEventPeriod = 10 * time.Minute
 // SourcePreserver preserves the source IP of a flow to a pod on a kubelet node, by relaying it through that node's
 // gateway. It is safe for concurrent use.
 type SourcePreserver struct {
+	env      *netconfig.Env
 	gateways *peer.GatewayClient
-	pool     []netip.Prefix
+	pool     []netip.Prefix             // the CIDRs that the gateways route
 	locator  atomic.Pointer[podLocator] // nil while the Controller does not run
-	event    func(kind, reason, message string)
 	events   *rate.Limiter
-	clock    clock.WithDelayedExecution
 }
 
-// NewSourcePreserver returns a SourcePreserver that owns gateways. pool holds the CIDRs that the gateways route, and event records an
-// event on the Node.
-func NewSourcePreserver(
-	gateways *peer.GatewayClient, pool []netip.Prefix, event func(kind, reason, message string), clk clock.WithDelayedExecution,
-) *SourcePreserver {
+// NewSourcePreserver returns a SourcePreserver that owns gateways.
+func NewSourcePreserver(env *netconfig.Env, gateways *peer.GatewayClient) *SourcePreserver {
 	events := rate.NewLimiter(rate.Every(sourceEventPeriod), 1)
-	return &SourcePreserver{gateways: gateways, pool: pool, event: event, events: events, clock: clk}
+	return &SourcePreserver{env: env, gateways: gateways, pool: netconfig.WholePool(env.Settings.Pool), events: events}
 }
 
 // SetNodes sets the pods and Nodes among which flows find their gateway. own is the address of this process.
@@ -63,11 +59,11 @@ func (s *SourcePreserver) connect(flow *tunnel.Flow, next tunnel.Target, dns []n
 			return
 		}
 		s.report(m, cause)
-		connectDirectly(flow, next.Destination, s.clock)
+		connectDirectly(flow, next.Destination, s.env.Clock)
 	}
 	switch {
 	case !isPod:
-		connectDirectly(flow, next.Destination, s.clock)
+		connectDirectly(flow, next.Destination, s.env.Clock)
 	case !networkpb.Contains(s.pool, next.Source.Addr()):
 		direct(errors.New("the pod CIDR is outside --pod-network-pool"))
 	default:
@@ -86,10 +82,10 @@ func (s *SourcePreserver) awaits(pod netip.Addr) bool {
 
 func (s *SourcePreserver) report(m ordinaryNode, cause error) {
 	// ErrNotLocal needs no event: a gateway returns it for a pod that has just terminated, and in clusters with Cilium.
-	if errors.Is(cause, peer.ErrNotLocal) || !s.events.AllowN(s.clock.Now(), 1) {
+	if errors.Is(cause, peer.ErrNotLocal) || !s.events.AllowN(s.env.Clock.Now(), 1) {
 		return
 	}
-	s.event(v1.EventTypeWarning, networkpb.ReasonSourceIPNotPreserved, fmt.Sprintf(
+	s.env.Event(v1.EventTypeWarning, networkpb.ReasonSourceIPNotPreserved, fmt.Sprintf(
 		"Pods on node %s see the node pod as the source: %v. "+
 			"That node needs a gateway with --node-name, and TCP port %d open to the node pods",
 		m.name, cause, peer.GatewayPort))

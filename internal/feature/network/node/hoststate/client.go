@@ -11,8 +11,8 @@ import (
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
-	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 )
@@ -32,22 +32,19 @@ func IsTransient(err error) bool {
 
 // Client makes the unary calls of the host's NetworkService.
 type Client struct {
-	RPC networkpb.NetworkServiceClient
-	// HostDown returns since when the host has not responded, or the zero time.
-	HostDown func() time.Time
+	*netconfig.Env
 	// Waiting is called every waitingPeriod while an RPC is in flight, in the goroutine of the RPC's caller.
 	Waiting func()
-	Clock   clock.WithTicker
 }
 
 // Inspect calls NetworkService.Inspect.
 func (h *Client) Inspect(ctx context.Context) (*networkpb.InspectResponse, error) {
-	return call(ctx, h, h.RPC.Inspect, &networkpb.InspectRequest{})
+	return call(ctx, h, h.Host.Inspect, &networkpb.InspectRequest{})
 }
 
 // InspectPods calls NetworkService.InspectPods.
 func (h *Client) InspectPods(ctx context.Context) (*networkpb.InspectPodsResponse, error) {
-	return call(ctx, h, h.RPC.InspectPods, &networkpb.InspectPodsRequest{})
+	return call(ctx, h, h.Host.InspectPods, &networkpb.InspectPodsRequest{})
 }
 
 // call makes a unary RPC to the host. It cancels the RPC early while the host is down, because the blocked controller loop must keep

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
-	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -24,38 +24,32 @@ const dnsTimeout = 30 * time.Second
 
 // DNS holds the DNS settings that pods get. It is safe for concurrent use.
 type DNS struct {
-	domain string
-	// wantHostRoutes is set if hostNetwork pods should reach the cluster (--host-network-routes).
-	wantHostRoutes bool
-	clock          clock.Clock
+	// MarkDecided ends the wait of ClusterDNS and HostDNS.
+	MarkDecided func()
+	// IPv6 is whether the host's kernel supports IPv6.
+	IPv6 atomic.Bool
 
+	env *netconfig.Env
 	// decided is closed once a pod can get its final DNS settings.
-	decided     chan struct{}
-	markDecided func()
-	servers     atomic.Pointer[[]string]
-	// hostRoutes is whether the host has installed the routes for hostNetwork pods, and ipv6HostRoutes whether they can include IPv6.
-	hostRoutes, ipv6HostRoutes atomic.Bool
+	decided chan struct{}
+	servers atomic.Pointer[[]string]
+	// hostRoutes is whether the host has installed the routes for hostNetwork pods.
+	hostRoutes atomic.Bool
 }
 
 // NewDNS returns settings without servers.
-func NewDNS(domain string, wantHostRoutes bool, clk clock.Clock) *DNS {
-	d := &DNS{domain: domain, wantHostRoutes: wantHostRoutes, clock: clk, decided: make(chan struct{})}
-	d.markDecided = sync.OnceFunc(func() { close(d.decided) })
+func NewDNS(env *netconfig.Env) *DNS {
+	d := &DNS{env: env, decided: make(chan struct{})}
+	d.MarkDecided = sync.OnceFunc(func() { close(d.decided) })
 	d.ClearServers()
 	return d
 }
-
-// MarkDecided ends the wait of ClusterDNS and HostDNS.
-func (d *DNS) MarkDecided() { d.markDecided() }
 
 // Servers returns the addresses of the cluster DNS that the host has confirmed.
 func (d *DNS) Servers() []string { return *d.servers.Load() }
 
 // ClearServers makes new pods use the host's nameservers.
 func (d *DNS) ClearServers() { d.servers.Store(new([]string)) }
-
-// SetIPv6 records whether the host's kernel supports IPv6.
-func (d *DNS) SetIPv6(supported bool) { d.ipv6HostRoutes.Store(supported) }
 
 // Confirm stores the DNS server addresses that the node has sent and the host has confirmed. The host cannot add any, because they end
 // up in the pods' resolv.conf.
@@ -68,7 +62,7 @@ func (d *DNS) Confirm(sent *networkpb.Cluster, resp *networkpb.ConfigureResponse
 
 // HostDNS returns the cluster DNS addresses and domain for a hostNetwork pod. Both are empty unless the host has routes to the cluster.
 func (d *DNS) HostDNS(ctx context.Context) (servers []string, domain string, err error) {
-	if !d.wantHostRoutes {
+	if !d.env.Settings.HostRoutes {
 		return nil, "", nil
 	}
 	if _, _, err := d.ClusterDNS(ctx); err != nil {
@@ -81,10 +75,10 @@ func (d *DNS) HostDNS(ctx context.Context) (servers []string, domain string, err
 // current returns the current settings for the pods outside the host network, and for those on it.
 func (d *DNS) current() (pods, host snapshot.DNS) {
 	if servers := *d.servers.Load(); len(servers) > 0 {
-		pods = snapshot.DNS{Servers: servers, Domain: d.domain}
+		pods = snapshot.DNS{Servers: servers, Domain: d.env.Domain()}
 	}
-	if d.wantHostRoutes && d.hostRoutes.Load() {
-		unrouted := func(server string) bool { return strings.Contains(server, ":") && !d.ipv6HostRoutes.Load() }
+	if d.env.Settings.HostRoutes && d.hostRoutes.Load() {
+		unrouted := func(server string) bool { return strings.Contains(server, ":") && !d.IPv6.Load() }
 		host = snapshot.DNS{
 			Servers: slices.DeleteFunc(slices.Clone(pods.Servers), unrouted),
 			Domain:  pods.Domain,
@@ -96,11 +90,9 @@ func (d *DNS) current() (pods, host snapshot.DNS) {
 // ClusterDNS returns the cluster DNS addresses that pods reach through the cluster network, and the cluster domain. Both are empty
 // if that network is off. A sandbox keeps its resolv.conf, so the call waits for the first reconciliation.
 func (d *DNS) ClusterDNS(ctx context.Context) (servers []string, domain string, err error) {
-	timer := d.clock.NewTimer(dnsTimeout)
-	defer timer.Stop()
 	select {
 	case <-d.decided:
-	case <-timer.C():
+	case <-d.env.Clock.After(dnsTimeout):
 		return nil, "", fmt.Errorf("the cluster network is not set up yet: %w", errdefs.ErrUnavailable)
 	case <-ctx.Done():
 		return nil, "", ctx.Err()

@@ -5,7 +5,6 @@ package hoststate
 
 import (
 	"context"
-	"log/slog"
 
 	"google.golang.org/protobuf/proto"
 
@@ -15,15 +14,12 @@ import (
 
 // Sender transfers the network's state to the host, and remembers what the host has accepted.
 type Sender struct {
-	Host  *Client
+	*Client
 	Index *services.Index
-	// StoreLists makes the host store the headless endpoints and Service names for offline operation.
-	StoreLists bool
-	Logger     *slog.Logger
 
-	// sent is the configuration that the host last accepted, or nil after a failure or a reconnection. version is the host's number for it,
+	// Sent is the configuration that the host last accepted, or nil after a failure or a reconnection. version is the host's number for it,
 	// or zero if the host has not applied a cluster network.
-	sent      *networkpb.ConfigureRequest
+	Sent      *networkpb.ConfigureRequest
 	version   uint64
 	sentCIDRs []string // the pod CIDRs of the last accepted request that had any
 }
@@ -31,22 +27,19 @@ type Sender struct {
 // Send sends a configuration to the host, and records it as the base of the next incremental update. req must be built from table.
 func (s *Sender) Send(ctx context.Context, req *networkpb.ConfigureRequest, table *services.Table) (*networkpb.ConfigureResponse, error) {
 	resp, err := s.transfer(ctx, req, table)
-	s.sent, s.version = nil, resp.GetVersion()
+	s.Sent, s.version = nil, resp.GetVersion()
 	if err != nil {
 		return nil, err
 	}
-	s.sent = req
+	s.Sent = req
 	if len(req.GetPodCidrs()) > 0 {
 		s.sentCIDRs = req.GetPodCidrs()
 	}
 	return resp, nil
 }
 
-// Sent returns the configuration that the host last accepted, or nil.
-func (s *Sender) Sent() *networkpb.ConfigureRequest { return s.sent }
-
 // Forget makes the next Send transfer the full state.
-func (s *Sender) Forget() { s.sent = nil }
+func (s *Sender) Forget() { s.Sent = nil }
 
 // Changes reports whether req differs from the configuration that the host last accepted.
 func (s *Sender) Changes(req *networkpb.ConfigureRequest, table *services.Table) bool {
@@ -56,12 +49,12 @@ func (s *Sender) Changes(req *networkpb.ConfigureRequest, table *services.Table)
 // difference returns the incremental update from the configuration that the host last accepted to req.
 func (s *Sender) difference(req *networkpb.ConfigureRequest, table *services.Table) *networkpb.UpdateRequest {
 	update := &networkpb.UpdateRequest{BaseVersion: s.version, PodCidrs: req.GetPodCidrs(), Added: table.Added, Removed: table.Removed}
-	if before, after := s.sent.GetCluster(), req.GetCluster(); before != after {
+	if before, after := s.Sent.GetCluster(), req.GetCluster(); before != after {
 		update.Added, update.Removed = after.Without(before), before.Without(after)
 		proto.Merge(update.Added, table.Added)
 		proto.Merge(update.Removed, table.Removed)
 	}
-	if !proto.Equal(s.sent.GetFilter(), req.GetFilter()) {
+	if !proto.Equal(s.Sent.GetFilter(), req.GetFilter()) {
 		update.Filter = req.GetFilter()
 	}
 	return update
@@ -69,16 +62,17 @@ func (s *Sender) difference(req *networkpb.ConfigureRequest, table *services.Tab
 
 // transfer gives the host a state: as a difference if the host has confirmed the previous one, and otherwise in full.
 func (s *Sender) transfer(ctx context.Context, req *networkpb.ConfigureRequest, table *services.Table) (*networkpb.ConfigureResponse, error) {
-	if s.version != 0 && s.sent.GetCluster() != nil && req.GetCluster() != nil {
-		resp, err := call(ctx, s.Host, s.Host.RPC.Update, s.difference(req, table))
+	if s.version != 0 && s.Sent.GetCluster() != nil && req.GetCluster() != nil {
+		resp, err := call(ctx, s.Client, s.Host.Update, s.difference(req, table))
 		if err == nil || IsTransient(err) {
 			return resp, err
 		}
 		s.Logger.Debug("Failed to update the host's network; sending the full state", "error", err)
 	}
-	full := &networkpb.ConfigureRequest{PodCidrs: req.GetPodCidrs(), Filter: req.GetFilter(), StoreLists: s.StoreLists}
+	// For offline operation, the host stores the headless endpoints and Service names.
+	full := &networkpb.ConfigureRequest{PodCidrs: req.GetPodCidrs(), Filter: req.GetFilter(), StoreLists: s.SnapshotChanged != nil}
 	if req.GetCluster() != nil {
 		full.Cluster = s.Index.Complete(req.GetCluster())
 	}
-	return call(ctx, s.Host, s.Host.RPC.Configure, full)
+	return call(ctx, s.Client, s.Host.Configure, full)
 }

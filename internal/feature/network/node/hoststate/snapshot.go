@@ -4,7 +4,6 @@
 package hoststate
 
 import (
-	"log/slog"
 	"net/netip"
 	"reflect"
 	"sync/atomic"
@@ -12,8 +11,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -25,12 +24,9 @@ const podPrefixPeriod = time.Hour
 
 // Snapshotter records the network state for the checkpoint from which the host runs its pods while it is offline.
 type Snapshotter struct {
+	*netconfig.Env
 	Sender *Sender
 	DNS    *DNS
-	// Changed is called after each new snapshot. If it is nil, no snapshots are taken.
-	Changed func()
-	Clock   clock.PassiveClock
-	Logger  *slog.Logger
 
 	snapshot atomic.Pointer[snapshot.Network]
 	// podPrefixes holds the other nodes' pod prefixes in the current snapshot, which was taken at takenAt.
@@ -44,12 +40,12 @@ func (s *Snapshotter) Snapshot() *snapshot.Network { return s.snapshot.Load() }
 
 // Take records the network state for the offline checkpoint. The host must already have accepted the state in table.
 func (s *Snapshotter) Take(table *services.Table, localPods map[netip.Addr]types.UID, externalCNI bool) {
-	if s.Changed == nil {
+	if s.SnapshotChanged == nil {
 		return
 	}
-	req := &networkpb.ConfigureRequest{PodCidrs: s.Sender.sentCIDRs, Filter: s.Sender.sent.GetFilter()}
+	req := &networkpb.ConfigureRequest{PodCidrs: s.Sender.sentCIDRs, Filter: s.Sender.Sent.GetFilter()}
 	next := &snapshot.Network{ExternalCNI: externalCNI}
-	if cluster := s.Sender.sent.GetCluster(); cluster != nil {
+	if cluster := s.Sender.Sent.GetCluster(); cluster != nil {
 		// The host stores the headless endpoints and Service names itself. The checkpoint omits these large lists, so that it is not resent
 		// whenever they change.
 		req.UseStoredLists = true
@@ -86,7 +82,7 @@ func (s *Snapshotter) publish(next *snapshot.Network, req *networkpb.ConfigureRe
 	s.podPrefixes = current
 	s.takenAt = s.Clock.Now()
 	s.snapshot.Store(next)
-	s.Changed()
+	s.SnapshotChanged()
 	return nil
 }
 

@@ -6,28 +6,20 @@ package hosttunnel
 import (
 	"context"
 	"log/slog"
-	"time"
 
 	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
-	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
 
-// Link describes the connection to the host, for tunnels that survive a reconnection. If Lanes is nil, the tunnels
-// close with the connection.
-type Link struct {
-	Lanes *lanes.Hub
-	// LastSeen returns when the link last received data, and Timeout is how long the tunnels wait from then.
-	LastSeen func() time.Time
-	Timeout  time.Duration
-}
-
 // OpenResumable is like Open, but the tunnels outlive the link's connections.
-func OpenResumable(ctx context.Context, host networkpb.NetworkServiceClient, link Link, o tunnel.Options, logger *slog.Logger) *Tunnels {
+func OpenResumable(
+	ctx context.Context, host networkpb.NetworkServiceClient, link netconfig.Link, o tunnel.Options, logger *slog.Logger,
+) *Tunnels {
 	t := newTunnels(ctx)
 	for _, protocol := range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_TCP, networkpb.Protocol_PROTOCOL_UDP} {
 		o.Limits, o.EvenIDs = tunnel.LinkLimits(protocol), true

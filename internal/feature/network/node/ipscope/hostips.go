@@ -7,39 +7,22 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// HostIPs chooses the addresses for the pods' status.hostIPs.
-type HostIPs struct {
-	Scope *Scope
-	// Reported returns the host's IPs, and Configured is set if they are configured and not detected. Changed is called
-	// when the selected addresses change.
-	Reported   func() []string
-	Configured bool
-	Changed    func()
-	// Inbound is set if the cluster should reach hostNetwork pods (--host-network-inbound).
-	Inbound bool
-
-	// hostAddresses holds the host's own addresses in its pod CIDRs. If there are any, they replace the reported IPs. It is nil until
-	// known.
-	hostAddresses atomic.Pointer[[]netip.Addr]
-}
-
-// Selected returns the addresses for status.hostIPs. With Inbound, they are the host's addresses in its pod CIDRs, which
+// HostIPs returns the addresses for status.hostIPs. With HostInbound, they are the host's addresses in its pod CIDRs, which
 // are unique and routed, and there are none until those are known. It is safe for concurrent use.
-func (h *HostIPs) Selected() []string {
-	detected := h.Reported()
-	switch addresses := h.hostAddresses.Load(); {
-	case !h.Inbound:
-		return h.acceptedHostIPs()
+func (t *Scope) HostIPs() []string {
+	detected := t.env.HostIPs()
+	switch addresses := t.hostAddresses.Load(); {
+	case !t.env.Settings.HostInbound:
+		return t.acceptedHostIPs()
 	case addresses == nil || len(detected) == 0:
 		return nil
 	case len(*addresses) == 0:
-		return h.acceptedHostIPs()
+		return t.acceptedHostIPs()
 	default:
 		ips := networkpb.Strings(*addresses)
 		if (*addresses)[0].Is6() != strings.Contains(detected[0], ":") { // the first address selects the pods' primary IP family
@@ -51,15 +34,15 @@ func (h *HostIPs) Selected() []string {
 
 // ReplacesHostIPs reports whether status.hostIPs has the host's addresses in its pod CIDRs instead of its real IPs. It
 // is safe for concurrent use.
-func (h *HostIPs) ReplacesHostIPs() bool {
-	addresses := h.hostAddresses.Load()
+func (t *Scope) ReplacesHostIPs() bool {
+	addresses := t.hostAddresses.Load()
 	return addresses != nil && len(*addresses) > 0
 }
 
 // SetHostAddresses selects the host's addresses in ownCIDRs for status.hostIPs, if --host-network-inbound is set. It selects none unless
 // accepted is true, which means that the host accepts flows to those addresses.
-func (h *HostIPs) SetHostAddresses(ownCIDRs []netip.Prefix, accepted bool) {
-	if !h.Inbound {
+func (t *Scope) SetHostAddresses(ownCIDRs []netip.Prefix, accepted bool) {
+	if !t.env.Settings.HostInbound {
 		return
 	}
 	var addresses []netip.Addr
@@ -68,24 +51,24 @@ func (h *HostIPs) SetHostAddresses(ownCIDRs []netip.Prefix, accepted bool) {
 			addresses = append(addresses, router.HostAddress(cidr))
 		}
 	}
-	if previous := h.hostAddresses.Swap(&addresses); previous == nil || !slices.Equal(*previous, addresses) {
-		h.Changed()
+	if previous := t.hostAddresses.Swap(&addresses); previous == nil || !slices.Equal(*previous, addresses) {
+		t.env.HostIPsChanged()
 	}
 }
 
 // acceptedHostIPs returns the configured host IPs, or else the detected ones that pass validation.
-func (h *HostIPs) acceptedHostIPs() []string {
-	if h.Configured {
-		return h.Reported()
+func (t *Scope) acceptedHostIPs() []string {
+	if t.env.HostIPsConfigured {
+		return t.env.HostIPs()
 	}
-	return h.Scope.filterHostIPs(h.Reported())
+	return t.filterHostIPs(t.env.HostIPs())
 }
 
-// Rejected returns the reported IPs that the pods do not get, because they have failed validation.
-func (h *HostIPs) Rejected() []string {
-	if !h.Scope.Known() || h.ReplacesHostIPs() {
+// RejectedHostIPs returns the reported IPs that the pods do not get, because they have failed validation.
+func (t *Scope) RejectedHostIPs() []string {
+	if !t.Known() || t.ReplacesHostIPs() {
 		return nil
 	}
-	accepted := h.acceptedHostIPs()
-	return slices.DeleteFunc(slices.Clone(h.Reported()), func(ip string) bool { return slices.Contains(accepted, ip) })
+	accepted := t.acceptedHostIPs()
+	return slices.DeleteFunc(slices.Clone(t.env.HostIPs()), func(ip string) bool { return slices.Contains(accepted, ip) })
 }

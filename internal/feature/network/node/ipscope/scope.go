@@ -17,7 +17,6 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -47,34 +46,24 @@ type validCIDRs struct {
 	peers, ordinaryNodes []netip.Prefix
 }
 
-// Options configure a Scope.
-type Options struct {
-	Settings *netconfig.Settings
-	NodeName string
-	// Pods returns the node's desired pods, and PodsVersion a number that changes whenever they do.
-	Pods        func() []*v1.Pod
-	PodsVersion func() uint64
-	// Recheck requests a new validation of all pod IPs and host IPs.
-	Recheck func()
-	Clock   clock.Clock
-}
-
-// Scope validates the pod IPs and host IPs that the host reports, and keeps the CIDRs for that current.
+// Scope validates the pod IPs and host IPs that the host reports, keeps the CIDRs for that current, and chooses status.hostIPs.
 type Scope struct {
-	opts Options
+	env *netconfig.Env
 
 	// scope is the current set of valid CIDRs, and rejectedBy the last set that rejected an address. scoped is closed
 	// once the node knows its pod CIDRs.
 	scope, rejectedBy atomic.Pointer[validCIDRs]
 	scoped            chan struct{}
 	markScoped        func()
-	// refreshedVersion is the result of Options.PodsVersion at the last refresh.
+	// refreshedVersion is the result of Env.PodsVersion at the last refresh.
 	refreshedVersion uint64
+	// hostAddresses holds the host's own addresses in its pod CIDRs. If there are any, they replace the reported IPs. It is nil until known.
+	hostAddresses atomic.Pointer[[]netip.Addr]
 }
 
 // New returns a Scope that does not know the pod CIDRs yet.
-func New(o Options) *Scope {
-	t := &Scope{opts: o, scoped: make(chan struct{})}
+func New(env *netconfig.Env) *Scope {
+	t := &Scope{env: env, scoped: make(chan struct{})}
 	t.markScoped = sync.OnceFunc(func() { close(t.scoped) })
 	t.scope.Store(&validCIDRs{})
 	return t
@@ -84,11 +73,11 @@ func New(o Options) *Scope {
 func (t *Scope) Known() bool { return t.scope.Load().known }
 
 // CheckPodIP returns why the node rejects an IP that the host reports for a pod's sandbox, or nil. The error is Unavailable while the
-// node cannot decide; Options.Recheck is called when it can. It is safe for concurrent use and does not block.
+// node cannot decide; Env.HostIPsChanged is called when it can. It is safe for concurrent use and does not block.
 func (t *Scope) CheckPodIP(uid types.UID, addr netip.Addr) error {
 	scope := t.scope.Load()
-	err := scope.checkPodIP(t.opts.Settings, addr, func() bool {
-		return slices.ContainsFunc(t.opts.Pods(), func(pod *v1.Pod) bool {
+	err := scope.checkPodIP(t.env.Settings, addr, func() bool {
+		return slices.ContainsFunc(t.env.Pods(), func(pod *v1.Pod) bool {
 			return pod.UID == uid && slices.Contains(services.StatusAddresses(pod), addr)
 		})
 	})
@@ -130,7 +119,7 @@ func (s *validCIDRs) checkPodIP(settings *netconfig.Settings, addr netip.Addr, p
 // filterHostIPs returns the detected host IPs that pass validation. It accepts another Node's address, because a host may share its machine
 // with a kubelet or a node process.
 func (t *Scope) filterHostIPs(detected []string) []string {
-	scope, settings := t.scope.Load(), t.opts.Settings
+	scope, settings := t.scope.Load(), t.env.Settings
 	return slices.DeleteFunc(slices.Clone(detected), func(text string) bool {
 		addr, err := netip.ParseAddr(text)
 		if err == nil && settings.Allows(addr) && !networkpb.Contains(scope.peers, addr) && (scope.known || !settings.Reserves(addr)) {
@@ -161,7 +150,7 @@ func (t *Scope) changeScope(edit func(*validCIDRs)) {
 	previous := t.scope.Load()
 	next := *previous
 	edit(&next)
-	next.retained = next.retain(t.opts.Pods)
+	next.retained = next.retain(t.env.Pods)
 	if !reflect.DeepEqual(previous, &next) {
 		t.scope.Store(&next)
 	}
@@ -173,7 +162,7 @@ func (t *Scope) changeScope(edit func(*validCIDRs)) {
 
 // Refresh recomputes the valid CIDRs if the node's pods have changed.
 func (t *Scope) Refresh() {
-	if version := t.opts.PodsVersion(); version != t.refreshedVersion {
+	if version := t.env.PodsVersion(); version != t.refreshedVersion {
 		t.refreshedVersion = version
 		t.changeScope(func(*validCIDRs) {})
 		return
@@ -185,7 +174,7 @@ func (t *Scope) Refresh() {
 // recheckRejected requests a new validation if the valid CIDRs have changed since an address was rejected.
 func (t *Scope) recheckRejected() {
 	if stale := t.rejectedBy.Load(); stale != nil && stale != t.scope.Load() && t.rejectedBy.CompareAndSwap(stale, nil) {
-		t.opts.Recheck()
+		t.env.HostIPsChanged()
 	}
 }
 
@@ -218,7 +207,7 @@ func (s *validCIDRs) retain(pods func() []*v1.Pod) (retained []netip.Prefix) {
 func (t *Scope) SetOtherNodes(peers []netip.Prefix, nodes []*v1.Node) {
 	var ordinaryNodes []netip.Prefix
 	for _, node := range nodes {
-		if node.Name != t.opts.NodeName && !services.IsTombolo(node) {
+		if node.Name != t.env.NodeName && !services.IsTombolo(node) {
 			cidrs, _ := networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates spec.podCIDRs
 			ordinaryNodes = append(ordinaryNodes, cidrs...)
 		}
@@ -229,11 +218,9 @@ func (t *Scope) SetOtherNodes(peers []netip.Prefix, nodes []*v1.Node) {
 
 // Await waits until the node knows its pod CIDRs, for at most scopeTimeout. It fails only if ctx is canceled.
 func (t *Scope) Await(ctx context.Context) error {
-	timer := t.opts.Clock.NewTimer(scopeTimeout)
-	defer timer.Stop()
 	select {
 	case <-t.scoped:
-	case <-timer.C():
+	case <-t.env.Clock.After(scopeTimeout):
 	case <-ctx.Done():
 		return ctx.Err()
 	}

@@ -3,11 +3,15 @@
 
 package ipscope
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+)
 
 func TestRefreshRepeatsACheckThatRacedWithANewScope(t *testing.T) {
 	rechecks := 0
-	s := New(Options{PodsVersion: func() uint64 { return 0 }, Recheck: func() { rechecks++ }})
+	s := New(&netconfig.Env{PodsVersion: func() uint64 { return 0 }, HostIPsChanged: func() { rechecks++ }})
 	previous := s.scope.Load()
 	s.SetUnmanaged()
 	s.rejectedBy.Store(previous)

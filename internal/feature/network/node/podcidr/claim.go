@@ -20,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
-	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
@@ -49,11 +48,7 @@ type claim struct {
 
 // Claimer reserves the Node's pod CIDRs with Leases, and periodically verifies the reservation.
 type Claimer struct {
-	Settings *netconfig.Settings
-	// Node returns the Node object, or nil before it is registered.
-	Node        func() *v1.Node
-	Credentials apiaccess.Credentials
-	Clock       clock.PassiveClock
+	*netconfig.Env
 
 	claim     *claim
 	claimedAt time.Time

@@ -8,15 +8,13 @@ import (
 	"context"
 	"errors"
 	"io"
-	"log/slog"
 	"net"
 	"net/netip"
 	"strconv"
 	"sync"
 	"time"
 
-	"k8s.io/utils/clock"
-
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
@@ -34,13 +32,9 @@ const (
 // Listeners serves the NodePorts and the exposed ports. Their connections enter an in-memory tunnel, so that they have the same limits
 // and take the same paths as all other flows.
 type Listeners struct {
-	NodeIP  func() netip.Addr
+	*netconfig.Env
 	Accept  func(*tunnel.Flow)
 	Metrics *tunnel.Metrics
-	// Running tracks the goroutines of the sockets.
-	Running *sync.WaitGroup
-	Clock   clock.WithTickerAndDelayedExecution
-	Logger  *slog.Logger
 
 	// entries holds one in-memory tunnel per protocol, so that a UDP flood cannot exhaust the flow limit for TCP clients,
 	// such as webhook calls.

@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"net/netip"
-	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -16,6 +15,7 @@ import (
 
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
@@ -25,8 +25,8 @@ func TestListenerWaitsForTheLinkButNotForEndpoints(t *testing.T) {
 	for reason, want := range map[networkpb.Reason]error{networkpb.Reason_REASON_LINK_DOWN: nil, networkpb.Reason_REASON_NO_ENDPOINTS: syscall.ECONNRESET} {
 		var attempts atomic.Int32
 		l := &Listeners{
-			Clock: clock.RealClock{}, NodeIP: func() netip.Addr { return netip.MustParseAddr("127.0.0.1") },
-			Running: &sync.WaitGroup{}, Metrics: tunnel.NewMetrics(nil), entries: map[networkpb.Protocol]*tunnel.Session{},
+			Env:     &netconfig.Env{Clock: clock.RealClock{}, NodeIP: func() netip.Addr { return netip.MustParseAddr("127.0.0.1") }},
+			Metrics: tunnel.NewMetrics(nil), entries: map[networkpb.Protocol]*tunnel.Session{},
 			Accept: func(flow *tunnel.Flow) {
 				if attempts.Add(1) == 1 {
 					flow.Abort(reason)

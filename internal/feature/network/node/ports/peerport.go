@@ -7,18 +7,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/netip"
 	"strconv"
-	"sync"
 	"time"
 
-	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
@@ -33,20 +28,11 @@ const publishPeriod = time.Second
 
 // PeerPort accepts the flows of gateways and other nodes, and publishes its address on the Node.
 type PeerPort struct {
-	Settings *netconfig.Settings
-	// Address is the IP to listen on.
-	Address  string
-	Node     func() *v1.Node
-	NodeIP   func() netip.Addr
-	Client   kubernetes.Interface
+	*netconfig.Env
 	Identity *peer.Identity
 	Cluster  *clusterwatch.Watch
 	Accept   func(*tunnel.Flow)
 	Metrics  *tunnel.Metrics
-	// Running tracks the server's goroutine.
-	Running *sync.WaitGroup
-	Clock   clock.WithTickerAndDelayedExecution
-	Logger  *slog.Logger
 
 	port        uint16 // zero until the port is open
 	publishedAt time.Time
@@ -70,7 +56,7 @@ func (p *PeerPort) Listen(ctx context.Context, network netconfig.Host) error {
 		Identity:  p.Identity,
 		Directory: p.Cluster.Directory,
 		Gateway:   p.Settings.GatewayUser(),
-		Reviews:   p.Client.AuthenticationV1().TokenReviews(),
+		Reviews:   p.Credentials.Client.AuthenticationV1().TokenReviews(),
 		Pool:      netconfig.WholePool(p.Settings.Pool),
 		Accept:    p.Accept,
 		Metrics:   p.Metrics,
@@ -114,7 +100,8 @@ func (p *PeerPort) Publish(ctx context.Context, network netconfig.Host, clusterN
 	patch, _ := json.Marshal(map[string]map[string]map[string]*string{"metadata": {"annotations": {networkpb.AnnotationPeer: want}}})
 	ctx, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
 	defer cancel()
-	if _, err := p.Client.CoreV1().Nodes().Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}, "status"); err != nil {
+	nodes := p.Credentials.Client.CoreV1().Nodes()
+	if _, err := nodes.Patch(ctx, node.Name, types.MergePatchType, patch, metav1.PatchOptions{}, "status"); err != nil {
 		p.publishedAt = p.Clock.Now().Add(apiaccess.Timeout) // delays the retry, so that a slow API server cannot stall the controller
 		p.Logger.Warn("Failed to publish the node's peer address, will retry", "error", err)
 	}

@@ -73,7 +73,7 @@ func TestOnlyAContradictingDomainGetsAWarning(t *testing.T) {
 	} {
 		found := Set{}
 		found.AddDomainMismatch(tc.configured, tc.detected)
-		if found.has(ReasonDomainMismatch) != tc.want {
+		if (&Reporter{problems: found}).HasProblem(ReasonDomainMismatch) != tc.want {
 			t.Errorf("%+v: the warnings are %v", tc, found)
 		}
 	}

@@ -6,17 +6,13 @@ package warn
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"maps"
 	"net/netip"
 	"slices"
-	"sync"
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
-	"k8s.io/utils/clock"
 	utilnet "k8s.io/utils/net"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
@@ -46,14 +42,7 @@ var eventPrefixes = map[string]string{
 
 // Pods records events on the pods that the cluster cannot reach, that cannot reach the cluster, or that lack a network.
 type Pods struct {
-	Settings *netconfig.Settings
-	NodeName string
-	Pods     func() []*v1.Pod
-	Client   kubernetes.Interface
-	// Running tracks the goroutines that record the events.
-	Running *sync.WaitGroup
-	Clock   clock.PassiveClock
-	Logger  *slog.Logger
+	*netconfig.Env
 
 	// These hold the events that have been recorded and still apply.
 	warned, nameservers map[podWarning]string
@@ -150,7 +139,7 @@ func (p *Pods) createEvent(ctx context.Context, pod v1.ObjectReference, reason, 
 	ctx, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
 	defer cancel()
 	now := metav1.NewTime(p.Clock.Now())
-	_, err := p.Client.CoreV1().Events(pod.Namespace).Create(ctx, &v1.Event{
+	_, err := p.Credentials.Client.CoreV1().Events(pod.Namespace).Create(ctx, &v1.Event{
 		ObjectMeta: metav1.ObjectMeta{Name: eventPrefixes[reason] + string(pod.UID)}, InvolvedObject: pod,
 		Type: v1.EventTypeWarning, Reason: reason, Message: message, FirstTimestamp: now, LastTimestamp: now, Count: 1,
 		Source: v1.EventSource{Component: "kubelet", Host: p.NodeName},

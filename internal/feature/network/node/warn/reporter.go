@@ -4,14 +4,15 @@
 package warn
 
 import (
-	"log/slog"
 	"maps"
 	"slices"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
@@ -20,25 +21,37 @@ const maxHostWarnings = 16
 
 // Reporter logs each warning and records it on the Node, once for as long as it applies.
 type Reporter struct {
-	event       func(kind, reason, message string)
-	logger      *slog.Logger
-	siteMetrics siteMetrics
+	env *netconfig.Env
+	// These gauges describe the direct traffic within a site network, as of the host's last response.
+	sitePeers, siteBlocked prometheus.Gauge
 
 	// These hold the warnings that have been reported and still apply.
 	problems, hostWarnings, siteWarnings, limits, nameservers Set
 }
 
-// NewReporter returns a Reporter that records Node events with event. registerer may be nil.
-func NewReporter(event func(kind, reason, message string), logger *slog.Logger, registerer prometheus.Registerer) *Reporter {
-	return &Reporter{event: event, logger: logger, siteMetrics: newSiteMetrics(registerer)}
+// NewReporter returns a Reporter, and registers its metrics.
+func NewReporter(env *netconfig.Env) *Reporter {
+	metrics := promauto.With(env.Registerer)
+	return &Reporter{
+		env: env,
+		sitePeers: metrics.NewGauge(prometheus.GaugeOpts{
+			Name: "tombolo_network_site_peers", Help: "Number of other hosts in this host's site, which is the group of hosts that " +
+				"exchange pod traffic directly over a LAN.",
+		}),
+		siteBlocked: metrics.NewGauge(prometheus.GaugeOpts{
+			Name: "tombolo_network_site_blocked",
+			Help: "1 if pod traffic to another host of the same site (LAN) takes the detour through the cluster, because direct traffic " +
+				"between the two hosts is blocked.",
+		}),
+	}
 }
 
 // report logs and records the warnings that are not in previous, and returns current.
 func (r *Reporter) report(previous, current Set) Set {
 	for w := range current {
 		if !previous[w] {
-			r.logger.Warn("Found a problem with the pod network", "reason", w.reason, "message", w.message)
-			r.event(v1.EventTypeWarning, w.reason, w.message)
+			r.env.Logger.Warn("Found a problem with the pod network", "reason", w.reason, "message", w.message)
+			r.env.Event(v1.EventTypeWarning, w.reason, w.message)
 		}
 	}
 	return current
@@ -48,11 +61,18 @@ func (r *Reporter) report(previous, current Set) Set {
 func (r *Reporter) ReportProblems(found Set) { r.problems = r.report(r.problems, found) }
 
 // HasProblem reports whether the last reconciliation has found a warning with this reason.
-func (r *Reporter) HasProblem(reason string) bool { return r.problems.has(reason) }
+func (r *Reporter) HasProblem(reason string) bool {
+	for w := range r.problems {
+		if w.reason == reason {
+			return true
+		}
+	}
+	return false
+}
 
 // ReportResponse records the host's warnings as Node events. It replaces an unknown event reason, because alerts match on reasons.
 func (r *Reporter) ReportResponse(req *networkpb.ConfigureRequest, resp *networkpb.ConfigureResponse) {
-	r.siteMetrics.peers.Set(float64(len(req.GetCluster().GetSitePeers())))
+	r.sitePeers.Set(float64(len(req.GetCluster().GetSitePeers())))
 	all := resp.GetWarnings()
 	found, blocked := Set{}, 0.0
 	for _, w := range all[:min(len(all), maxHostWarnings)] {
@@ -64,7 +84,7 @@ func (r *Reporter) ReportResponse(req *networkpb.ConfigureRequest, resp *network
 		}
 		found.Add(reason, "%s", w.GetMessage())
 	}
-	r.siteMetrics.blocked.Set(blocked)
+	r.siteBlocked.Set(blocked)
 	r.hostWarnings = r.report(r.hostWarnings, found)
 }
 

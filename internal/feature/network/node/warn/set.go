@@ -33,15 +33,6 @@ func (w Set) Add(reason, format string, args ...any) {
 	w[warning{reason, safetext.Excerpt(fmt.Sprintf(format, args...))}] = true
 }
 
-func (w Set) has(reason string) bool {
-	for each := range w {
-		if each.reason == reason {
-			return true
-		}
-	}
-	return false
-}
-
 // AddDecision adds the warnings about a network that a host does not get, or whose traffic its firewall blocks.
 func (w Set) AddDecision(host *networkpb.InspectResponse, d netconfig.Decision) {
 	if d.NoPodNetwork != "" {
