@@ -10,6 +10,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 // The receive buffers of UDP sockets. The kernel doubles these sizes, and uses memory only for unread datagrams.
@@ -46,11 +48,9 @@ func NewReceiveBuffer(conn *net.UDPConn, metrics *Metrics) *ReceiveBuffer {
 func AllowBursts(raw syscall.RawConn) { setReceiveBuffer(raw, burstBuffer) }
 
 func setReceiveBuffer(raw syscall.RawConn, size int) {
-	_ = raw.Control(func(fd uintptr) { // errors are ignored: a smaller buffer only drops more datagrams of a burst
-		if unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, size) != nil {
-			_ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUF, size)
-		}
-	})
+	if sockopt.Set(raw, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, size) != nil {
+		_ = sockopt.Set(raw, unix.SOL_SOCKET, unix.SO_RCVBUF, size) // a smaller buffer only drops more datagrams of a burst
+	}
 }
 
 // IsEmpty reports whether a read would block or fail.

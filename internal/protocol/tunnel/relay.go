@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 const (
@@ -37,9 +38,7 @@ func (f *Flow) RelayTCP(conn *net.TCPConn) {
 	f.setWatch((&socketWatch{flow: f, conn: conn, raw: raw}).check)
 	// Failing to shrink the buffers only costs memory.
 	_ = conn.SetReadBuffer(socketBuffer)
-	_ = raw.Control(func(fd uintptr) {
-		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, chunkBytes)
-	})
+	_ = sockopt.Set(raw, unix.IPPROTO_TCP, unix.TCP_NOTSENT_LOWAT, chunkBytes)
 	defer context.AfterFunc(f.ctx, func() {
 		now := time.Now() //nolint:forbidigo // socket deadlines use the real clock
 		_, _ = conn.SetReadDeadline(now), conn.SetWriteDeadline(now.Add(drainTimeout))

@@ -10,6 +10,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 // SourcePorts lets the UDP flows that are dialed in one network namespace keep their source ports. The zero value is ready for
@@ -37,8 +39,7 @@ func (s *SourcePorts) Connect(f *Flow, dialer net.Dialer) {
 			return err
 		}
 		// SO_REUSEADDR is needed because the client's flows to other destinations bind the same address and port.
-		controlErr := raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEADDR, 1) })
-		return errors.Join(controlErr, err)
+		return sockopt.Set(raw, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
 	}
 	conn, err := f.dial(bound, f.Destination)
 	if errors.Is(err, unix.EADDRINUSE) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/rawio"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 // A TCP flow with high throughput is promoted to a "fast" flow, which reads several chunks per system call, and has a longer send queue and
@@ -49,7 +50,7 @@ func (f *Flow) upload(raw syscall.RawConn) error {
 		}
 		if chunks == 1 && len(payloads[0]) == chunkBytes && f.becomeFast() {
 			chunks = rawio.MaxBuffers
-			_ = raw.Control(func(fd uintptr) { _ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUF, fastSocketBuffer) })
+			_ = sockopt.Set(raw, unix.SOL_SOCKET, unix.SO_RCVBUF, fastSocketBuffer)
 		}
 		for _, data := range payloads {
 			if err := f.Send(data); err != nil {

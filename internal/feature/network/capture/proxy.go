@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 // errorDelay keeps a persistent socket error, such as a lack of file descriptors, from spinning a loop.
@@ -114,18 +115,16 @@ func (p *Proxy) listen(version string) error {
 }
 
 // transparent lets a socket use captured addresses as its own, and report each datagram's original destination.
-func transparent(network, _ string, raw syscall.RawConn) (err error) {
+func transparent(network, _ string, raw syscall.RawConn) error {
 	level, options := unix.SOL_IP, []int{unix.IP_TRANSPARENT, unix.IP_RECVORIGDSTADDR}
 	if network[len(network)-1] == '6' {
 		level, options = unix.SOL_IPV6, []int{unix.IPV6_TRANSPARENT, unix.IPV6_RECVORIGDSTADDR}
 	}
-	controlErr := raw.Control(func(fd uintptr) {
-		err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
-		for _, option := range options {
-			err = errors.Join(err, unix.SetsockoptInt(int(fd), level, option, 1))
-		}
-	})
-	return errors.Join(controlErr, err)
+	err := sockopt.Set(raw, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
+	for _, option := range options {
+		err = errors.Join(err, sockopt.Set(raw, level, option, 1))
+	}
+	return err
 }
 
 // open starts a flow that is closed with the proxy.

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 // socket is a raw socket that sends from any address, and reports the destination of each received message.
@@ -30,12 +31,10 @@ type option struct{ level, name, value int }
 func listen(network string, options ...option) (net.PacketConn, error) {
 	options = append(options, option{unix.SOL_SOCKET, unix.SO_MARK, router.MarkRelayedICMP})
 	config := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) (err error) {
-		controlErr := raw.Control(func(fd uintptr) {
-			for _, o := range options {
-				err = errors.Join(err, unix.SetsockoptInt(int(fd), o.level, o.name, o.value))
-			}
-		})
-		return errors.Join(controlErr, err)
+		for _, o := range options {
+			err = errors.Join(err, sockopt.Set(raw, o.level, o.name, o.value))
+		}
+		return err
 	}}
 	return config.ListenPacket(context.Background(), network, "")
 }

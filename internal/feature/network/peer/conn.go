@@ -26,6 +26,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 const (
@@ -47,16 +48,15 @@ var keepAlive = net.KeepAliveConfig{Enable: true, Idle: 2 * retryPeriod, Interva
 // setDeadTimeout configures a socket to fail once its peer has been unresponsive for deadTimeout. It is the Control function of all dialers
 // and listeners in this package.
 func setDeadTimeout(_, _ string, raw syscall.RawConn) error {
-	return raw.Control(func(fd uintptr) {
-		timeout := deadTimeout
-		if unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_RTO_MAX_MS, int(retryPeriod.Milliseconds())) != nil {
-			// Without TCP_RTO_MAX_MS, exponential backoff can delay the first retransmission after an outage by the outage's length, so the
-			// timeout is doubled.
-			timeout *= 2
-		}
-		// The error is ignored: without TCP_USER_TIMEOUT, the kernel only takes longer to detect a dead peer.
-		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds()))
-	})
+	timeout := deadTimeout
+	if sockopt.Set(raw, unix.IPPROTO_TCP, unix.TCP_RTO_MAX_MS, int(retryPeriod.Milliseconds())) != nil {
+		// Without TCP_RTO_MAX_MS, exponential backoff can delay the first retransmission after an outage by the outage's length, so the
+		// timeout is doubled.
+		timeout *= 2
+	}
+	// The error is ignored: without TCP_USER_TIMEOUT, the kernel only takes longer to detect a dead peer.
+	_ = sockopt.Set(raw, unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds()))
+	return nil
 }
 
 // Identity is the TLS key of one process.

@@ -18,18 +18,14 @@ const remoteKey = "remote"
 
 // affinitySet returns the set of the clients that stick to one backend of a Service. The name is stable, so the set survives rule updates.
 func affinitySet(s Service, backendKey string) *nftables.Set {
-	set := &nftables.Set{
+	return &nftables.Set{
 		Table:      inetTable(captureTable),
 		Name:       fmt.Sprintf("affinity-%.12x", sha256.Sum256(fmt.Appendf(nil, "%d %s %s %s", s.Protocol, s.Frontend, backendKey, s.Affinity))),
-		KeyType:    nftables.TypeIPAddr,
+		KeyType:    familyOf(s.Frontend.Addr()).addressType(),
 		Dynamic:    true,
 		HasTimeout: true,
 		Timeout:    s.Affinity,
 	}
-	if familyOf(s.Frontend.Addr()) == ipv6 {
-		set.KeyType = nftables.TypeIP6Addr
-	}
-	return set
 }
 
 // inheritAffinity keeps the recent clients of a Service with their remote backend when the host takes over the selection. Until a Service

@@ -153,14 +153,9 @@ func (r *Router) deliverMarked(marks ...uint32) error {
 		// packet's mark, as if it came from the loopback interface. That lookup must not find a local route.
 		source := netlink.NewRule()
 		source.Family, source.IifName, source.Table, source.Priority = f.af, loopback.Name, unix.RT_TABLE_MAIN, localTable-1
-		route := &netlink.Route{
-			Dst:       IPNet(f.all),
-			Table:     localTable,
-			LinkIndex: loopback.Index,
-			Type:      unix.RTN_LOCAL,
-			Scope:     netlink.SCOPE_HOST,
-		}
-		err := errors.Join(netlink.RouteReplace(route), addRule(source))
+		route := localRoute(f.all)
+		route.Table = localTable
+		err := errors.Join(netlink.RouteReplace(&route), addRule(source))
 		for _, mark := range marks {
 			rule := netlink.NewRule()
 			rule.Family, rule.Mark, rule.Table, rule.Priority = f.af, mark, localTable, localTable

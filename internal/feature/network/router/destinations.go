@@ -62,7 +62,7 @@ func setLocalRoutes(prefixes, peers []netip.Prefix) error {
 	for _, p := range prefixes {
 		local = append(local, networkpb.Subtract(p, peers)...)
 	}
-	return syncRoutes(unix.RT_TABLE_LOCAL, local, localRoute)
+	return syncRoutes(unix.RT_TABLE_LOCAL, 0, local, localRoute)
 }
 
 func localRoute(p netip.Prefix) netlink.Route {
@@ -99,9 +99,7 @@ func (r *Router) ChangeCapturedAddresses(added, removed []netip.Prefix) error {
 
 // ChangeCapturedPorts replaces the ports of SetCaptureRoutes. prefixes are its current ones, of which single addresses may be left out.
 func (r *Router) ChangeCapturedPorts(prefixes []netip.Prefix, ports []PortRange) error {
-	err := r.Do(func() error {
-		return applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports, true) })
-	})
+	err := r.applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports, true) })
 	if err != nil || r.config.Bridge == "" {
 		return err
 	}
@@ -134,7 +132,7 @@ func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) err
 			routed = append(routed, Single(addr))
 		}
 	}
-	return syncRoutes(bridgeTable, routed, bridgeRoute)
+	return syncRoutes(bridgeTable, 0, routed, bridgeRoute)
 }
 
 // destinationsInUse returns the destinations of the flows that the proxy has, or that the router returns to the host.
@@ -211,18 +209,12 @@ func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []P
 		f, set := familyOf(length.Addr()), prefixSet(length)
 		_ = conn.AddSet(set, nil) // Flush reports errors
 		addElements(conn, set, elements)
-		c.add(f.load(f.sourceOffset+f.size), term{masked(IPNet(length).Mask), &expr.Lookup{
-			SourceRegister: 1,
-			SetName:        set.Name,
-			SetID:          set.ID,
-		}}, capture)
+		c.add(f.load(f.sourceOffset+f.size), term{masked(IPNet(length).Mask), lookup(set)}, capture)
 	}
 
 	// A connection that left by the uplink stays there when its destination becomes a Service's.
 	c.add(protocolIs(TCP), not(isSYN()), accept)
 	for _, p := range ports {
-		port := &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2}
-		between := &expr.Range{Op: expr.CmpOpEq, Register: 1, FromData: bigEndian(p.Port), ToData: bigEndian(p.EndPort)}
-		c.add(protocolIs(p.Protocol), term{port, between}, destinationIn(p.CIDR), capture)
+		c.add(protocolIs(p.Protocol), portBetween(p.Port, p.EndPort), destinationIn(p.CIDR), capture)
 	}
 }

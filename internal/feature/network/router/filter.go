@@ -52,7 +52,7 @@ type Addresses struct {
 func (r *Router) SetFilter(f *Filter) error {
 	marker := filepath.Join(r.config.RootDir, FilterMarker)
 	if f == nil {
-		err := r.Do(func() error { return applyRules(func(conn *nftables.Conn) { deleteTable(conn, filterTable) }) })
+		err := r.applyRules(func(conn *nftables.Conn) { deleteTable(conn, filterTable) })
 		if err != nil {
 			return err
 		}
@@ -89,45 +89,43 @@ func (r *Router) writeFilter(f *Filter) error {
 	if err != nil {
 		return err
 	}
-	return r.Do(func() error {
-		return applyRules(func(conn *nftables.Conn) {
-			table := flushTable(conn, filterTable)
-			deleteExceptionChains(conn, table)
-			hostPorts.replaceRules(conn)
-			// Both chains follow DNAT, so they see a Service's backend. An accept in one chain continues in the next.
-			egress := addChain(conn, table, "egress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
-			ingress := addChain(conn, table, "ingress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter+1)
-			accept := verdict(expr.VerdictAccept)
-			egress.add(isEstablished(), accept)
-			ingress.add(isEstablished(), accept)
-			egress.add(inputIs(routerUplink), accept)
-			ingress.add(outputIs(routerUplink), accept)
-			// The peer's router applies the policies of its own pods.
-			egress.add(inputIs(siteLink), accept)
-			ingress.add(outputIs(siteLink), accept)
-			for _, cidr := range r.config.PodCIDRs { // probes and hooks come from the host
-				ingress.add(inputIs(routerUplink), sourceIn(Single(HostAddress(cidr))), accept)
-			}
-			r.addFilterRules(egress, append([]FilterRule{{Sources: &Addresses{Pods: f.OpenEgress}}}, f.Egress...))
-			r.addFilterRules(ingress, []FilterRule{{Destinations: &Addresses{Pods: f.OpenIngress}}})
-			for _, family := range r.families() { // the host has replaced the source of this hostPort's client, so no policy applies
-				ingress.refuse(sourceIn(Single(family.host.Addr())))
-			}
-			r.addFilterRules(ingress, f.Ingress)
-			if len(f.Ingress) > 0 {
-				r.dropUnknownSitePods(ingress, &Addresses{Pods: f.SitePods})
-			}
-			egress.refuse(nil)
-			ingress.refuse(nil)
+	return r.applyRules(func(conn *nftables.Conn) {
+		table := flushTable(conn, filterTable)
+		deleteExceptionChains(conn, table)
+		hostPorts.replaceRules(conn)
+		// Both chains follow DNAT, so they see a Service's backend. An accept in one chain continues in the next.
+		egress := addChain(conn, table, "egress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
+		ingress := addChain(conn, table, "ingress", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter+1)
+		accept := verdict(expr.VerdictAccept)
+		egress.add(isEstablished(), accept)
+		ingress.add(isEstablished(), accept)
+		egress.add(inputIs(routerUplink), accept)
+		ingress.add(outputIs(routerUplink), accept)
+		// The peer's router applies the policies of its own pods.
+		egress.add(inputIs(siteLink), accept)
+		ingress.add(outputIs(siteLink), accept)
+		for _, cidr := range r.config.PodCIDRs { // probes and hooks come from the host
+			ingress.add(inputIs(routerUplink), sourceIn(Single(HostAddress(cidr))), accept)
+		}
+		r.addFilterRules(egress, append([]FilterRule{{Sources: &Addresses{Pods: f.OpenEgress}}}, f.Egress...))
+		r.addFilterRules(ingress, []FilterRule{{Destinations: &Addresses{Pods: f.OpenIngress}}})
+		for _, family := range r.families() { // the host has replaced the source of this hostPort's client, so no policy applies
+			ingress.refuse(sourceIn(Single(family.host.Addr())))
+		}
+		r.addFilterRules(ingress, f.Ingress)
+		if len(f.Ingress) > 0 {
+			r.dropUnknownSitePods(ingress, &Addresses{Pods: f.SitePods})
+		}
+		egress.refuse(nil)
+		ingress.refuse(nil)
 
-			dns := addChain(conn, table, "dns", nftables.ChainTypeFilter, nftables.ChainHookInput, priorityFilter-1)
-			dns.add(inputIs(routerUplink), accept)
-			r.addFilterRules(dns, []FilterRule{{Sources: &Addresses{Pods: f.DNSClients}}})
-			for _, server := range f.DNSServers {
-				dns.add(destinationIn(Single(server)), portIs(UDP, DNSPort), reject(unix.NFT_REJECT_ICMPX_PORT_UNREACH))
-				dns.add(destinationIn(Single(server)), portIs(TCP, DNSPort), resetTCP())
-			}
-		})
+		dns := addChain(conn, table, "dns", nftables.ChainTypeFilter, nftables.ChainHookInput, priorityFilter-1)
+		dns.add(inputIs(routerUplink), accept)
+		r.addFilterRules(dns, []FilterRule{{Sources: &Addresses{Pods: f.DNSClients}}})
+		for _, server := range f.DNSServers {
+			dns.add(destinationIn(Single(server)), portIs(UDP, DNSPort), reject(unix.NFT_REJECT_ICMPX_PORT_UNREACH))
+			dns.add(destinationIn(Single(server)), portIs(TCP, DNSPort), resetTCP())
+		}
 	})
 }
 
@@ -164,8 +162,7 @@ func (r *Router) addFilterRules(c chain, rules []FilterRule) {
 			port = protocolIs(rule.Protocol)
 		}
 		if rule.Port != 0 {
-			port = append(port, &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: 2, Len: 2},
-				&expr.Range{Op: expr.CmpOpEq, Register: 1, FromData: bigEndian(rule.Port), ToData: bigEndian(max(rule.Port, rule.EndPort))})
+			port = append(port, portBetween(rule.Port, max(rule.Port, rule.EndPort))...)
 		}
 		for _, f := range r.families() {
 			if rule.Sources.includes(f) && rule.Destinations.includes(f) {
@@ -216,7 +213,7 @@ func (a *Addresses) match(c chain, f *family, offset uint32) term {
 		}
 	}
 	_ = c.conn.AddSet(set, elements) // Flush reports errors
-	return append(f.load(offset), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID})
+	return append(f.load(offset), lookup(set))
 }
 
 // excludes matches the packets of an IP family whose address at an offset is not in Pods.

@@ -20,7 +20,7 @@ const ruleComment = "tombolo"
 // ForwardChain is a firewall chain that drops or rejects the pods' forwarded packets.
 type ForwardChain struct {
 	Name string
-	// Managed is true if AllowForwarding adds accept rules to the chain.
+	// Managed is true if allowForwarding adds accept rules to the chain.
 	Managed bool
 }
 
@@ -79,12 +79,7 @@ func DroppingChains() (dropping []ForwardChain, err error) {
 	return dropping, err
 }
 
-// AllowForwarding adds the accept rules to each iptables FORWARD chain that denies by default, or moves them to where they are effective.
-func AllowForwarding() error {
-	_, err := allowForwarding()
-	return err
-}
-
+// allowForwarding adds the accept rules to each iptables FORWARD chain that denies by default, or moves them to where they are effective.
 func allowForwarding() (changed bool, err error) {
 	pods := podAddresses()
 	err = forEachFirewall(func(f *firewall, s *ruleset) (err error) {
@@ -126,7 +121,7 @@ func (f *firewall) removeOurs(s *ruleset, fromPods bool) (*ruleset, error) {
 	return f.load()
 }
 
-// RepairForwarding is AllowForwarding for a router that is in use, because other software may change the firewall at any time.
+// RepairForwarding is allowForwarding for a router that is in use, because other software may change the firewall at any time.
 func (r *Router) RepairForwarding() error {
 	unlock, err := lock()
 	if err != nil {

@@ -82,9 +82,7 @@ func (g *Gateway) setUp() error {
 		return err
 	}
 	for _, cidr := range g.pool {
-		existing, err := dump(func() ([]netlink.Route, error) {
-			return netlink.RouteListFiltered(familyOf(cidr.Addr()).af, &netlink.Route{Dst: IPNet(cidr)}, netlink.RT_FILTER_DST)
-		})
+		existing, err := listRoutes(familyOf(cidr.Addr()).af, netlink.Route{Dst: IPNet(cidr)}, netlink.RT_FILTER_DST)
 		if err != nil {
 			return fmt.Errorf("listing the node's routes: %w", err)
 		} else if len(existing) > 0 {
@@ -114,9 +112,7 @@ func (g *Gateway) findSources() {
 	g.sources = map[netip.Prefix]netip.Addr{}
 	for _, cidr := range g.pool {
 		options := &netlink.RouteGetOptions{}
-		defaults, _ := dump(func() ([]netlink.Route, error) {
-			return netlink.RouteListFiltered(familyOf(cidr.Addr()).af, &netlink.Route{}, netlink.RT_FILTER_DST)
-		})
+		defaults, _ := listRoutes(familyOf(cidr.Addr()).af, netlink.Route{}, netlink.RT_FILTER_DST)
 		if len(defaults) > 0 {
 			options.OifIndex = defaults[0].LinkIndex
 		}

@@ -36,7 +36,7 @@ func (g *Gateway) addHandOverRules() error {
 		// The set holds the IP families until its elements expire.
 		set := &nftables.Set{Table: table, Name: handOverChain, KeyType: nftables.TypeNFProto, HasTimeout: true, Timeout: handOverTimeout}
 		setErr = conn.AddSet(set, []nftables.SetElement{{Key: []byte{unix.NFPROTO_IPV4}}, {Key: []byte{unix.NFPROTO_IPV6}}})
-		unexpired := term{meta(expr.MetaKeyNFPROTO), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID}}
+		unexpired := term{meta(expr.MetaKeyNFPROTO), lookup(set)}
 		c := addChain(conn, table, handOverChain, nftables.ChainTypeFilter, nftables.ChainHookPostrouting, priorityFilter)
 		for _, cidr := range *g.routed.Load() {
 			c.add(destinationIn(cidr), not(outputIs(gatewayLink)), not(outputIs(loopback.Name)), unexpired, verdict(expr.VerdictDrop))

@@ -117,7 +117,7 @@ func (r *Router) setUpHost() error {
 	if err := configureLink(hostUplink, nil, pods); err != nil {
 		return err
 	}
-	if err := AllowForwarding(); err != nil {
+	if _, err := allowForwarding(); err != nil {
 		return err
 	}
 	return writeHostTable(r.config)
@@ -157,9 +157,7 @@ func read(path string) string {
 // hostMTU returns the smallest MTU of the interfaces with a default route, and at most that of Ethernet.
 func hostMTU() int {
 	mtu := defaultMTU
-	routes, _ := dump(func() ([]netlink.Route, error) {
-		return netlink.RouteListFiltered(netlink.FAMILY_ALL, &netlink.Route{}, netlink.RT_FILTER_DST)
-	})
+	routes, _ := listRoutes(netlink.FAMILY_ALL, netlink.Route{}, netlink.RT_FILTER_DST)
 	for _, route := range routes {
 		if link, err := netlink.LinkByIndex(route.LinkIndex); err == nil {
 			mtu = min(mtu, link.Attrs().MTU)
@@ -171,9 +169,7 @@ func hostMTU() int {
 // HostRoutes returns the destinations of the host's routes in all tables, except Tombolo's own. It omits routes that are broader than
 // a /16 or a /48, such as a VPN's route to 10.0.0.0/8, which would rule out every pod CIDR.
 func HostRoutes() ([]netip.Prefix, error) {
-	routes, err := dump(func() ([]netlink.Route, error) {
-		return netlink.RouteListFiltered(netlink.FAMILY_ALL, &netlink.Route{}, netlink.RT_FILTER_TABLE)
-	})
+	routes, err := listRoutes(netlink.FAMILY_ALL, netlink.Route{}, netlink.RT_FILTER_TABLE)
 	if err != nil {
 		return nil, fmt.Errorf("listing the host's routes: %w", err)
 	}

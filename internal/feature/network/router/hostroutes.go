@@ -31,7 +31,7 @@ func (r *Router) SetHostRoutes(prefixes []netip.Prefix) error {
 			rules = append(rules, ownTrafficRules(own[f])...)
 		}
 	}
-	err := syncRoutes(bridgeTable, prefixes, func(p netip.Prefix) netlink.Route {
+	err := syncRoutes(bridgeTable, 0, prefixes, func(p netip.Prefix) netlink.Route {
 		f := familyOf(p.Addr())
 		route := via(p, f.router)
 		route.Src = own[f].AsSlice()

@@ -4,7 +4,6 @@
 package router
 
 import (
-	"errors"
 	"net"
 	"net/netip"
 	"syscall"
@@ -14,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 // lastHopChain is in the gateway's table. It is a chain of its own, because the table may be that of a gateway without --node-name.
@@ -41,14 +41,10 @@ func (g *Gateway) LastHopDialer(network string, source, pod netip.Addr) net.Dial
 	// With an overlay, the pod's MTU is below the gateway's, and path MTU discovery would cost the first large datagram.
 	enter := dialer.Control
 	dialer.Control = func(network, address string, raw syscall.RawConn) error {
-		err := enter(network, address, raw)
-		if err != nil {
+		if err := enter(network, address, raw); err != nil {
 			return err
 		}
-		controlErr := raw.Control(func(fd uintptr) {
-			err = unix.SetsockoptInt(int(fd), unix.SOL_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_DONT)
-		})
-		return errors.Join(err, controlErr)
+		return sockopt.Set(raw, unix.SOL_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_DONT)
 	}
 	return dialer
 }
@@ -65,11 +61,8 @@ func addLastHopChain(conn *nftables.Conn) {
 // isRefusalFrom matches the reset with which the kernel answers a SYN to a closed port.
 func isRefusalFrom(port uint16) term {
 	const sequenceOffset, flagsOffset, rst = 4, 13, 0x04
-	field := func(offset, length uint32) expr.Any {
-		return &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: offset, Len: length}
-	}
 	return append(protocolIs(TCP),
-		field(0, 2), equal(bigEndian(port)),
-		field(sequenceOffset, 4), equal(native(0)),
-		field(flagsOffset, 1), masked([]byte{rst}), equal([]byte{rst}))
+		transport(0, 2), equal(bigEndian(port)),
+		transport(sequenceOffset, 4), equal(native(0)),
+		transport(flagsOffset, 1), masked([]byte{rst}), equal([]byte{rst}))
 }

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 
 	"github.com/google/nftables"
-	"github.com/google/nftables/expr"
 	"golang.org/x/sys/unix"
 )
 
@@ -52,12 +51,11 @@ func (b MetadataBlock) Apply() error {
 	} else if b.Bridge != "" {
 		inputs = append(inputs, inputIs(b.Bridge))
 	}
-	reset := term{&expr.Reject{Type: unix.NFT_REJECT_TCP_RST}}
 	return applyRules(func(conn *nftables.Conn) {
 		c := addChain(conn, flushTable(conn, b.table()), "forward", nftables.ChainTypeFilter, nftables.ChainHookForward, priorityFilter)
 		for _, input := range inputs {
 			for _, address := range b.Addresses {
-				c.add(input, destinationIn(Single(address)), not(portIs(unix.IPPROTO_TCP, DNSPort)), reset)
+				c.add(input, destinationIn(Single(address)), not(portIs(unix.IPPROTO_TCP, DNSPort)), resetTCP())
 			}
 		}
 	})

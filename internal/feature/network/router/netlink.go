@@ -8,13 +8,12 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
 	"net/netip"
-	"slices"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // family holds the constants of one IP family.
@@ -145,6 +144,11 @@ func dump[T any](list func() ([]T, error)) (items []T, err error) {
 	return items, err
 }
 
+// listRoutes returns the routes that equal filter in the fields of mask. Unless mask has RT_FILTER_TABLE, it reads only the main table.
+func listRoutes(af int, filter netlink.Route, mask uint64) ([]netlink.Route, error) {
+	return dump(func() ([]netlink.Route, error) { return netlink.RouteListFiltered(af, &filter, mask) })
+}
+
 // routeProtocol marks the routes that syncRoutes owns, and the ip rules on the host.
 const routeProtocol = 84
 
@@ -155,16 +159,9 @@ func isMarked(protocol netlink.RouteProtocol) bool {
 	return protocol == routeProtocol || protocol == ipv6HostRouteProtocol
 }
 
-// syncRoutes makes prefixes the only marked routes of a table. It adds before it deletes, so that no captured packet leaks.
-func syncRoutes(table int, prefixes []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
-	return syncLinkRoutes(table, 0, prefixes, build)
-}
-
 // markedRoutes returns the destinations of a table's marked routes through one interface, or through any if link is 0.
 func markedRoutes(table, link int) (destinations []netip.Prefix, _ error) {
-	routes, err := dump(func() ([]netlink.Route, error) {
-		return netlink.RouteListFiltered(netlink.FAMILY_ALL, &netlink.Route{Table: table}, netlink.RT_FILTER_TABLE)
-	})
+	routes, err := listRoutes(netlink.FAMILY_ALL, netlink.Route{Table: table}, netlink.RT_FILTER_TABLE)
 	if err != nil {
 		return nil, fmt.Errorf("listing routes: %w", err)
 	}
@@ -176,24 +173,22 @@ func markedRoutes(table, link int) (destinations []netip.Prefix, _ error) {
 	return destinations, nil
 }
 
-// syncLinkRoutes is syncRoutes for the routes through one interface, or for all routes if link is 0.
-func syncLinkRoutes(table, link int, prefixes []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
+// syncRoutes makes prefixes the only marked routes of a table through one interface, or through any if link is 0. It adds before it
+// deletes, so that no captured packet leaks.
+func syncRoutes(table, link int, prefixes []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
 	existing, err := markedRoutes(table, link)
 	if err != nil {
 		return err
 	}
-	stale := map[netip.Prefix]bool{}
-	for _, prefix := range existing {
-		stale[prefix] = true
-	}
+	stale := sets.New(existing...)
 	var missing []netip.Prefix
 	for _, prefix := range prefixes {
-		if !stale[prefix] {
+		if !stale.Has(prefix) {
 			missing = append(missing, prefix)
 		}
-		delete(stale, prefix)
+		stale.Delete(prefix)
 	}
-	return changeRoutes(table, missing, slices.Collect(maps.Keys(stale)), build)
+	return changeRoutes(table, missing, stale.UnsortedList(), build)
 }
 
 // changeRoutes adds marked routes and then deletes others. It is idempotent, and continues after a failure.

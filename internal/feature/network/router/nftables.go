@@ -43,6 +43,11 @@ func applyRules(build func(*nftables.Conn)) error {
 	return nil
 }
 
+// applyRules runs one nftables transaction in the namespace.
+func (n *Namespace) applyRules(build func(*nftables.Conn)) error {
+	return n.Do(func() error { return applyRules(build) })
+}
+
 // hasChain reports whether an inet table of the current namespace has a chain.
 func hasChain(table, name string) bool {
 	_, err := (&nftables.Conn{}).ListChain(inetTable(table), name)
@@ -141,20 +146,28 @@ func destinationIn(p netip.Prefix) term {
 	return append(f.load(f.sourceOffset+f.size), masked(IPNet(p).Mask), equal(p.Addr().AsSlice()))
 }
 
+// transport loads bytes of the transport header.
+func transport(offset, length uint32) expr.Any {
+	return &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: offset, Len: length}
+}
+
 func portIs(protocol uint8, port uint16) term {
-	return append(protocolIs(protocol), &expr.Payload{
-		DestRegister: 1,
-		Base:         expr.PayloadBaseTransportHeader,
-		Offset:       2,
-		Len:          2,
-	}, equal(bigEndian(port)))
+	return append(protocolIs(protocol), transport(2, 2), equal(bigEndian(port)))
+}
+
+func portBetween(first, last uint16) term {
+	return term{transport(2, 2), &expr.Range{Op: expr.CmpOpEq, Register: 1, FromData: bigEndian(first), ToData: bigEndian(last)}}
+}
+
+// lookup matches if the loaded value is in a set.
+func lookup(set *nftables.Set) *expr.Lookup {
+	return &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID}
 }
 
 // isSYN matches the first packet of a TCP connection.
 func isSYN() term {
 	const flagsOffset, syn, ack = 13, 0x02, 0x10
-	flags := &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1}
-	return append(protocolIs(unix.IPPROTO_TCP), flags, masked([]byte{syn | ack}), equal([]byte{syn}))
+	return append(protocolIs(unix.IPPROTO_TCP), transport(flagsOffset, 1), masked([]byte{syn | ack}), equal([]byte{syn}))
 }
 
 // clampMSS lowers the MSS of a forwarded SYN or SYN-ACK to what the routes to its destination and to its source can carry.
@@ -168,8 +181,7 @@ func clampMSS() term {
 // lowerMSS sets the MSS of a SYN or SYN-ACK to the value that load puts into register 1. The kernel never raises it.
 func lowerMSS(load term) term {
 	const flagsOffset, syn, mssOption = 13, 0x02, 2
-	flags := &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1}
-	return slices.Concat(protocolIs(unix.IPPROTO_TCP), term{flags, masked([]byte{syn}), equal([]byte{syn})},
+	return slices.Concat(protocolIs(unix.IPPROTO_TCP), term{transport(flagsOffset, 1), masked([]byte{syn}), equal([]byte{syn})},
 		load, term{&expr.Exthdr{SourceRegister: 1, Op: expr.ExthdrOpTcpopt, Type: mssOption, Offset: 2, Len: 2}})
 }
 

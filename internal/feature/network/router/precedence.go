@@ -35,7 +35,7 @@ func pinRoutes(name string, routes []netlink.Route) error {
 	for _, route := range routes {
 		prefixes, byPrefix[prefixOf(route.Dst)] = append(prefixes, prefixOf(route.Dst)), route
 	}
-	return syncLinkRoutes(unix.RT_TABLE_LOCAL, link.Attrs().Index, prefixes, func(p netip.Prefix) netlink.Route {
+	return syncRoutes(unix.RT_TABLE_LOCAL, link.Attrs().Index, prefixes, func(p netip.Prefix) netlink.Route {
 		route, wanted := byPrefix[p]
 		if !wanted {
 			route = netlink.Route{Dst: IPNet(p), Scope: netlink.SCOPE_NOWHERE} // a deletion with this scope matches any

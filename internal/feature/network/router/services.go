@@ -42,13 +42,11 @@ func remoteSet() *nftables.Set {
 
 // SetRemote enables remote backends for RemoteTimeout, or disables them. It needs the rules of SetCaptureRules.
 func (r *Router) SetRemote(enabled bool) error {
-	return r.Do(func() error {
-		return applyRules(func(conn *nftables.Conn) {
-			conn.FlushSet(remoteSet())
-			if enabled {
-				_ = conn.SetAddElements(remoteSet(), []nftables.SetElement{{Key: []byte{TCP}}, {Key: []byte{UDP}}}) // Flush reports errors
-			}
-		})
+	return r.applyRules(func(conn *nftables.Conn) {
+		conn.FlushSet(remoteSet())
+		if enabled {
+			_ = conn.SetAddElements(remoteSet(), []nftables.SetElement{{Key: []byte{TCP}}, {Key: []byte{UDP}}}) // Flush reports errors
+		}
 	})
 }
 
@@ -66,7 +64,7 @@ func (r *Router) addServices(conn *nftables.Conn, table *nftables.Table, service
 	hairpin := addChain(conn, table, "hairpin", nftables.ChainTypeNAT, nftables.ChainHookPostrouting, prioritySNAT)
 	remote := remoteSet()
 	_ = conn.AddSet(remote, nil) // Flush reports errors
-	linkIsUp := term{meta(expr.MetaKeyL4PROTO), &expr.Lookup{SourceRegister: 1, SetName: remote.Name, SetID: remote.ID}}
+	linkIsUp := term{meta(expr.MetaKeyL4PROTO), lookup(remote)}
 	sets, addresses := map[string]bool{remote.Name: true}, map[netip.Addr]bool{}
 	for _, s := range services {
 		// The backends that need the link come first, so that the others share their flows evenly while it is down.
@@ -122,7 +120,7 @@ func addService(c chain, s Service, backends []backend) (sets []string) {
 			SetID:     set.ID,
 			Operation: unix.NFT_DYNSET_OP_UPDATE,
 		})
-		known := append(f.loadSource(), &expr.Lookup{SourceRegister: 1, SetName: set.Name, SetID: set.ID})
+		known := append(f.loadSource(), lookup(set))
 		c.add(match, b.usable, known, remember[i], b.action)
 	}
 	left := s.Remote + uint32(len(s.Relayed)+len(s.Direct)+len(s.Backends)) //nolint:gosec // bounded by the message size

@@ -175,7 +175,7 @@ func routePeers(cidrs []netip.Prefix, link int) error {
 	if err != nil {
 		return err
 	}
-	return syncRoutes(unix.RT_TABLE_MAIN, cidrs, func(cidr netip.Prefix) netlink.Route {
+	return syncRoutes(unix.RT_TABLE_MAIN, 0, cidrs, func(cidr netip.Prefix) netlink.Route {
 		return netlink.Route{Dst: IPNet(cidr), Gw: cidr.Addr().AsSlice(), LinkIndex: link, Flags: unix.RTNH_F_ONLINK}
 	})
 }

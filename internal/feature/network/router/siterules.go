@@ -20,8 +20,7 @@ const (
 // isSiteVXLAN matches Tombolo's outer packets, and not those of other VXLAN users on the same port.
 func isSiteVXLAN() term {
 	const vniOffset = 12
-	vni := &expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: vniOffset, Len: 3}
-	return append(portIs(UDP, SitePort), vni, equal(binary.BigEndian.AppendUint32(nil, siteVNI)[1:]))
+	return append(portIs(UDP, SitePort), transport(vniOffset, 3), equal(binary.BigEndian.AppendUint32(nil, siteVNI)[1:]))
 }
 
 func deleteSiteTable() error {

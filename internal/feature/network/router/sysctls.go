@@ -76,9 +76,7 @@ func enableIPv4Forwarding(bridge string) error {
 
 // defaultInterfaces returns the interfaces that have an IPv4 default route in any table.
 func defaultInterfaces() (names []string) {
-	routes, _ := dump(func() ([]netlink.Route, error) {
-		return netlink.RouteListFiltered(unix.AF_INET, &netlink.Route{}, netlink.RT_FILTER_DST|netlink.RT_FILTER_TABLE)
-	})
+	routes, _ := listRoutes(unix.AF_INET, netlink.Route{}, netlink.RT_FILTER_DST|netlink.RT_FILTER_TABLE)
 	for _, route := range routes {
 		for _, hop := range append(route.MultiPath, &netlink.NexthopInfo{LinkIndex: route.LinkIndex}) {
 			if link, err := netlink.LinkByIndex(hop.LinkIndex); err == nil {

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
+	"github.com/tombolo-dev/tombolo/internal/util/sockopt"
 )
 
 // sockets are bound, so the kernel queues queries for them.
@@ -122,11 +123,10 @@ func inherit(first, n int) (*sockets, error) {
 }
 
 // shareWithFallback lets a specific address and the wildcard address be bound to the same port.
-func shareWithFallback(network, _ string, raw syscall.RawConn) (err error) {
+func shareWithFallback(network, _ string, raw syscall.RawConn) error {
 	option := unix.SO_REUSEADDR
 	if strings.HasPrefix(network, "tcp") {
 		option = unix.SO_REUSEPORT
 	}
-	controlErr := raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, option, 1) })
-	return errors.Join(controlErr, err)
+	return sockopt.Set(raw, unix.SOL_SOCKET, option, 1)
 }
