@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
@@ -56,7 +57,8 @@ func (t *Accepted) Caller() *caller.Info { return t.from.Load() }
 
 // Serve handles one tunnel RPC: it creates or resumes the requested tunnel, and uses the stream as its main connection. It returns when the
 // RPC or the tunnel terminates.
-func (a Acceptor) Serve(stream SegmentStream, from caller.Info) error {
+func (a Acceptor) Serve(stream grpc.BidiStreamingServer[networkpb.Segment, networkpb.Segment]) error {
+	from := caller.FromContext(stream.Context())
 	first, err := stream.Recv()
 	if err != nil {
 		return CallEnded(err)

@@ -10,10 +10,14 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"google.golang.org/grpc"
 
+	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // resumePeriod is the interval between attempts to resume a tunnel. While the link is down, an attempt fails without causing network
@@ -23,9 +27,7 @@ const resumePeriod = 200 * time.Millisecond
 // Calls describes the RPC with which a node creates and resumes a tunnel. Attempted and Detached are optional.
 type Calls struct {
 	Protocol networkpb.Protocol
-	Start    func(context.Context) (SegmentStream, error)
-	// Classify converts an error of the RPC to an errdefs class.
-	Classify func(context.Context, error) error
+	Start    func(context.Context, ...grpc.CallOption) (grpc.BidiStreamingClient[networkpb.Segment, networkpb.Segment], error)
 	// LastSeen returns when the link last received data.
 	LastSeen func() time.Time
 	// Attempted is called with the result of each handshake, unless the host no longer knows the tunnel. Detached is called when an RPC
@@ -91,9 +93,9 @@ func (h *handshaker) call(ctx context.Context) {
 
 // handshake starts a tunnel RPC, and requests that the host create or resume the tunnel.
 func (h *handshaker) handshake(ctx context.Context) (SegmentStream, error) {
-	stream, err := h.Start(ctx)
+	stream, err := h.Start(ctx, calllimit.SurviveSilence{})
 	if err != nil {
-		return nil, h.Classify(ctx, err)
+		return nil, safetext.ExcerptError(grpcutil.ToNative(ctx, err))
 	}
 	// The error of Send is ignored, because the following Recv returns the RPC's status.
 	_ = stream.Send(&networkpb.Segment{Greeting: &networkpb.Greeting{
@@ -104,7 +106,7 @@ func (h *handshaker) handshake(ctx context.Context) (SegmentStream, error) {
 	}})
 	response, err := stream.Recv()
 	if err != nil {
-		return nil, h.Classify(ctx, err)
+		return nil, safetext.ExcerptError(grpcutil.ToNative(ctx, err))
 	}
 	switch key := response.GetGreeting().GetKey(); {
 	case len(key) != len(lanes.Secret{}):

@@ -14,6 +14,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
+	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
@@ -64,6 +65,8 @@ func (s *service) Configure(ctx context.Context, request *imagemirrorpb.Configur
 	return &imagemirrorpb.ConfigureResponse{}, nil
 }
 
+// Tunnel makes a call the main carrier of a new tunnel or of the current one.
 func (s *service) Tunnel(stream imagemirrorpb.ImageMirrorService_TunnelServer) error {
-	return grpcutil.ToStatus(s.mirror.carry(stream))
+	acceptor := tunnel.Acceptor{Current: s.mirror.currentTunnel, Start: s.mirror.startSession}
+	return grpcutil.ToStatus(acceptor.Serve(stream))
 }

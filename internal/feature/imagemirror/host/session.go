@@ -13,8 +13,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
-	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
-	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -39,11 +37,6 @@ type session struct {
 	// ctx is canceled when the tunnel has ended.
 	ctx   context.Context
 	clock clock.Clock
-}
-
-// carry makes a call the main carrier of a new tunnel or of the current one.
-func (m *Mirror) carry(stream imagemirrorpb.ImageMirrorService_TunnelServer) error {
-	return tunnel.Acceptor{Current: m.currentTunnel, Start: m.startSession}.Serve(stream, caller.FromContext(stream.Context()))
 }
 
 func (m *Mirror) currentTunnel(networkpb.Protocol) *tunnel.Accepted {

@@ -4,7 +4,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -29,7 +28,6 @@ import (
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 )
 
@@ -134,15 +132,10 @@ func newPuller(o options) (*puller, error) {
 		}
 	}
 	p.link = &link{
-		host:          imagemirrorpb.NewImageMirrorServiceClient(o.host),
+		options:       o,
+		client:        imagemirrorpb.NewImageMirrorServiceClient(o.host),
 		configuration: configuration,
 		accept:        (&server{grants: p.grants, metrics: p.metrics}).serve,
-		hub:           cmp.Or(o.lanes, lanes.NewHub(nil)),
-		lastSeen:      o.lastSeen,
-		timeout:       liveness.ClampTimeout(o.linkTimeout),
-		warn:          o.warn,
-		clock:         o.clock,
-		logger:        o.logger,
 		demand:        make(chan struct{}, 1),
 		next:          newAttempt(),
 	}

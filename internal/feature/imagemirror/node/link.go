@@ -4,19 +4,16 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync"
-	"time"
-
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/imagemirror"
 	imagemirrorpb "github.com/tombolo-dev/tombolo/internal/feature/imagemirror/pb"
-	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
+	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
@@ -26,15 +23,10 @@ import (
 
 // link opens the mirror's tunnel when a call needs it, and resumes it until it ends.
 type link struct {
-	host          imagemirrorpb.ImageMirrorServiceClient
+	options
+	client        imagemirrorpb.ImageMirrorServiceClient
 	configuration *imagemirrorpb.ConfigureRequest
 	accept        func(*tunnel.Flow)
-	hub           *lanes.Hub
-	lastSeen      func() time.Time
-	timeout       time.Duration
-	warn          func(message string)
-	clock         clock.WithTickerAndDelayedExecution
-	logger        *slog.Logger
 	// demand makes run open a tunnel.
 	demand chan struct{}
 	// problem is the host's last reason for not serving the mirror. Only run uses it.
@@ -72,7 +64,7 @@ func (l *link) await(ctx context.Context) error {
 
 // ownerMirrors reports whether the host's owner has mirrors for a registry. It fails if the owner has ruled out the node's mirror.
 func (l *link) ownerMirrors(ctx context.Context, registry string) (bool, error) {
-	response, err := l.host.Inspect(ctx, &imagemirrorpb.InspectRequest{Registry: registry})
+	response, err := l.client.Inspect(ctx, &imagemirrorpb.InspectRequest{Registry: registry})
 	if err != nil {
 		return false, grpcutil.ToNative(ctx, err)
 	}
@@ -114,7 +106,7 @@ func (l *link) run(ctx context.Context) {
 }
 
 func (l *link) configure(ctx context.Context) error {
-	response, err := l.host.Configure(ctx, l.configuration)
+	response, err := l.client.Configure(ctx, l.configuration)
 	if err != nil {
 		return safetext.ExcerptError(grpcutil.ToNative(ctx, err))
 	}
@@ -134,17 +126,14 @@ func (l *link) configure(ctx context.Context) error {
 func (l *link) serve(ctx context.Context) {
 	t := tunnel.NewResumable(tunnel.ResumableOptions{
 		Options: tunnel.Options{Limits: imagemirror.Limits, EvenIDs: true, Accept: l.accept, Metrics: tunnel.NewMetrics(nil), Clock: l.clock},
-		Hub:     l.hub,
-		Timeout: l.timeout,
+		Hub:     cmp.Or(l.lanes, lanes.NewHub(nil)),
+		Timeout: liveness.ClampTimeout(l.linkTimeout),
 		Logger:  l.logger,
 	})
 	defer t.Wait()
 	err := t.RunCalls(ctx, tunnel.Calls{
 		Protocol: networkpb.Protocol_PROTOCOL_TCP,
-		Start: func(ctx context.Context) (tunnel.SegmentStream, error) {
-			return l.host.Tunnel(ctx, calllimit.SurviveSilence{})
-		},
-		Classify: func(ctx context.Context, err error) error { return safetext.ExcerptError(grpcutil.ToNative(ctx, err)) },
+		Start:    l.client.Tunnel,
 		LastSeen: l.lastSeen,
 		// After a restart of the host, the waiting calls get a new tunnel instead of an error.
 		Attempted: l.finish,

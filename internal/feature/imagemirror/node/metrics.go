@@ -3,7 +3,10 @@
 
 package node
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
 
 // The values of the labels "route" and "result".
 const (
@@ -21,26 +24,23 @@ type metrics struct {
 }
 
 func newMetrics(registerer prometheus.Registerer) *metrics {
-	m := &metrics{
-		bytes: prometheus.NewCounter(prometheus.CounterOpts{
+	factory := promauto.With(registerer)
+	return &metrics{
+		bytes: factory.NewCounter(prometheus.CounterOpts{
 			Name: "tombolo_image_mirror_bytes_total", Help: "Bytes of image manifests and blobs that the node process has sent to its " +
 				"host, for pulls from the registries in --images-via-cluster.",
 		}),
-		pulls: prometheus.NewCounterVec(prometheus.CounterOpts{
+		pulls: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_image_mirror_pulls_total",
 			Help: "Number of image pulls from the registries in --images-via-cluster, by route and result. The route is cluster for a " +
 				"pull through the node process, or direct if the host fell back to pulling from the registry itself.",
 		}, []string{"route", "result"}),
-		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
+		requests: factory.NewCounterVec(prometheus.CounterOpts{
 			Name: "tombolo_image_mirror_requests_total",
 			Help: "Number of requests for image manifests and blobs that the host sent to the node process, by result: ok, failed or " +
 				"denied. A request is denied if it does not belong to an image pull in progress.",
 		}, []string{"result"}),
 	}
-	if registerer != nil {
-		registerer.MustRegister(m.bytes, m.pulls, m.requests)
-	}
-	return m
 }
 
 func (m *metrics) sent(bytes int) { m.bytes.Add(float64(bytes)) }

@@ -90,7 +90,7 @@ func (a *Agent) serveResumable(stream networkpb.NetworkService_ResumableTunnelSe
 		Current: a.currentResumable,
 		Start:   func(request tunnel.Request) (*tunnel.Accepted, error) { return a.startResumable(request, policy), nil },
 	}
-	return acceptor.Serve(stream, caller.FromContext(stream.Context()))
+	return acceptor.Serve(stream)
 }
 
 func (a *Agent) currentResumable(protocol networkpb.Protocol) *tunnel.Accepted {

@@ -16,7 +16,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/streaming"
 	streamingpb "github.com/tombolo-dev/tombolo/internal/feature/streaming/pb"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
@@ -56,7 +55,7 @@ func (*Service) CallLimits() calllimit.Limits {
 // Tunnel starts a tunnel or resumes the current one.
 func (s *Service) Tunnel(stream streamingpb.StreamingService_TunnelServer) error {
 	acceptor := tunnel.Acceptor{Current: s.currentTunnel, Start: s.startTunnel}
-	return grpcutil.ToStatus(acceptor.Serve(stream, caller.FromContext(stream.Context())))
+	return grpcutil.ToStatus(acceptor.Serve(stream))
 }
 
 func (s *Service) currentTunnel(networkpb.Protocol) *tunnel.Accepted {

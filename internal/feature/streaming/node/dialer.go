@@ -21,13 +21,10 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/streaming"
 	streamingpb "github.com/tombolo-dev/tombolo/internal/feature/streaming/pb"
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
-	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
-	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
 // retryPeriod is the time between two attempts to open a flow while the link's connection is being replaced.
@@ -165,10 +162,7 @@ func (d *Dialer) run(t *tunnel.Resumable) {
 	defer t.Wait()
 	err := t.RunCalls(d.lifetime, tunnel.Calls{
 		Protocol: networkpb.Protocol_PROTOCOL_TCP,
-		Start: func(ctx context.Context) (tunnel.SegmentStream, error) {
-			return streamingpb.NewStreamingServiceClient(d.opts.Host).Tunnel(ctx, calllimit.SurviveSilence{})
-		},
-		Classify: func(ctx context.Context, err error) error { return safetext.ExcerptError(grpcutil.ToNative(ctx, err)) },
+		Start:    streamingpb.NewStreamingServiceClient(d.opts.Host).Tunnel,
 		LastSeen: d.opts.LastSeen,
 	})
 	d.opts.Logger.Debug("Tunnel ended", "reason", err)

@@ -8,10 +8,8 @@ import (
 	"log/slog"
 
 	"github.com/containerd/errdefs"
-	"github.com/containerd/errdefs/pkg/errgrpc"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
-	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
@@ -26,14 +24,7 @@ func OpenResumable(
 		r := tunnel.NewResumable(tunnel.ResumableOptions{Options: o, Hub: link.Lanes, Timeout: link.Timeout, Logger: logger})
 		t.sessions[protocol] = r.Session
 		t.running.Go(func() {
-			err := r.RunCalls(t.ctx, tunnel.Calls{
-				Protocol: protocol,
-				Start: func(ctx context.Context) (tunnel.SegmentStream, error) {
-					return host.ResumableTunnel(ctx, calllimit.SurviveSilence{})
-				},
-				Classify: func(_ context.Context, err error) error { return errgrpc.ToNative(err) },
-				LastSeen: link.LastSeen,
-			})
+			err := r.RunCalls(t.ctx, tunnel.Calls{Protocol: protocol, Start: host.ResumableTunnel, LastSeen: link.LastSeen})
 			level := slog.LevelDebug
 			if errdefs.IsInvalidArgument(err) { // a protocol violation, which has reset all flows
 				level = slog.LevelWarn
