@@ -89,7 +89,7 @@ func (m Machine) resetOptions(conn *grpc.ClientConn, guessCNI bool) hostreset.Op
 			if cni.ConfDir == "" && !guessCNI {
 				return nil
 			}
-			return networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: cni})
+			return networkhost.Remove(rootDir, cni)
 		},
 	}
 }

@@ -54,7 +54,9 @@ func (o *options) measurePodNetwork(ctx context.Context, group *sync.WaitGroup, 
 	}
 	var podIPs atomic.Pointer[[]netip.Addr]
 	podIPs.Store(new([]netip.Addr))
-	client, table := networkpb.NewNetworkServiceClient(conn.Extensions), services.Build(clusterState())
+	client, index := networkpb.NewNetworkServiceClient(conn.Extensions), services.NewIndex()
+	table := index.Update(clusterState(), nil)
+	table.Cluster = index.Complete(table.Cluster)
 	dialer := nodeflows.NewDialer(func() []netip.Addr { return *podIPs.Load() }, clock.RealClock{})
 	dialer.Table.Store(table)
 	tunnels := hosttunnel.Open(ctx, client, tunnel.Options{

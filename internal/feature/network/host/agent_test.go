@@ -127,9 +127,9 @@ func TestPodNetwork(t *testing.T) {
 	must(t, router.Remove())
 	m.expect(m.addPod("c", `{}`), "192.168.5.2:80", "lan 192.168.5.1")
 
-	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: "/another/root", CNI: m.cni}))
+	must(t, networkhost.Remove("/another/root", m.cni))
 	m.expect(m.addPod("d", `{}`), "192.168.5.2:80", "lan 192.168.5.1")
-	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
+	must(t, networkhost.Remove(rootDir, m.cni))
 	m.requireUntouched()
 	if rules, err := firewall.GetRules(forward.Table, forward); len(rules) > 0 || err != nil {
 		t.Errorf("FORWARD keeps %d rules (%v)", len(rules), err)
@@ -349,7 +349,7 @@ func TestLocalBackendsAndNamesOutliveTheHostProcess(t *testing.T) {
 	resolves("after the return", map[string]string{"example.test.": "192.0.2.1"})
 	m.stopAndResolve(c, "tcp")
 	m.requireFallback()
-	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
+	must(t, networkhost.Remove(rootDir, m.cni))
 	m.requireUntouched()
 	m.eventually(noFallback)
 }

@@ -252,21 +252,14 @@ func (a *Agent) repairRoutes() {
 	a.logFailure(err)
 }
 
-// RemoveOptions select what Remove removes.
-type RemoveOptions struct {
-	RootDir string
-	// CNI holds containerd's CNI directories. If they are unknown, the usual ones apply.
-	CNI cri.CNIConfig
-}
-
 // Remove deletes the built-in pod network and the cluster network of a root directory. It is idempotent. Pods that still run lose
-// their network, and no host process may be running.
-func Remove(o RemoveOptions) error {
-	if o.CNI.ConfDir == "" {
-		o.CNI = cri.CNIConfig{ConfDir: "/etc/cni/net.d", BinDirs: []string{"/opt/cni/bin", "/usr/lib/cni"}}
+// their network, and no host process may be running. If containerd's CNI directories are unknown, the usual ones apply.
+func Remove(rootDir string, dirs cri.CNIConfig) error {
+	if dirs.ConfDir == "" {
+		dirs = cri.CNIConfig{ConfDir: "/etc/cni/net.d", BinDirs: []string{"/opt/cni/bin", "/usr/lib/cni"}}
 	}
-	block := router.MetadataBlock{RootDir: o.RootDir}
-	return errors.Join(cni.Uninstall(o.CNI, o.RootDir), explainPermission(block.Remove()), explainPermission(removeRouter(o.RootDir)))
+	block := router.MetadataBlock{RootDir: rootDir}
+	return errors.Join(cni.Uninstall(dirs, rootDir), explainPermission(block.Remove()), explainPermission(removeRouter(rootDir)))
 }
 
 func removeRouter(rootDir string) error {

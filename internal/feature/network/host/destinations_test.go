@@ -422,7 +422,7 @@ func TestNodePortsAtTheHostsAddress(t *testing.T) {
 	m.connect()
 	closed("without a local backend", "192.168.5.1:30080")
 	m.stop()
-	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
+	must(t, networkhost.Remove(rootDir, m.cni))
 	if tables, err := (&nftables.Conn{}).ListTables(); len(tables) > 0 || err != nil {
 		t.Errorf("%d tables remain (%v)", len(tables), err)
 	}

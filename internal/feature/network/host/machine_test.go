@@ -119,7 +119,9 @@ func (m *machine) connect(podCIDRs ...string) *networkpb.ConfigureResponse {
 
 func (m *machine) configure(podCIDRs ...string) *networkpb.ConfigureResponse {
 	m.Helper()
-	table := services.Build(m.cluster)
+	index := services.NewIndex()
+	table := index.Update(m.cluster, nil)
+	table.Cluster = index.Complete(table.Cluster)
 	m.dialer.Table.Store(table)
 	resp, err := m.client.Configure(m.Context(), &networkpb.ConfigureRequest{PodCidrs: podCIDRs, Cluster: table.Cluster})
 	must(m.T, err)

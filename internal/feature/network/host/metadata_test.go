@@ -150,7 +150,7 @@ func TestMetadataBlockOnTheOwnersNetwork(t *testing.T) {
 	m.requireRejected(container, mock, true, "with a CNI whose interfaces are unknown")
 	m.requireRejected(nil, mock, false, "from the host's network")
 
-	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: m.cni}))
+	must(t, networkhost.Remove(rootDir, m.cni))
 	m.requireUntouched()
 	if tables := m.shell(nil, "nft list tables"); strings.Contains(tables, "tombolo") || !strings.Contains(tables, "nat") {
 		t.Errorf("after a reset, the tables are:\n%s", tables)

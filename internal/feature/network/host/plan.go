@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"github.com/miekg/dns"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
@@ -96,7 +97,7 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 
 func (p *plan) addZone(cluster *networkpb.Cluster, serviceCIDRs []netip.Prefix) error {
 	p.zone = dnsproxy.Zone{
-		Domain:       dnsproxy.Canonical(cluster.GetDomain()),
+		Domain:       dns.CanonicalName(cluster.GetDomain()),
 		Services:     p.lists.services,
 		ServiceCIDRs: serviceCIDRs,
 		Names:        map[string][]netip.Addr{},

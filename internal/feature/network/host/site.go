@@ -16,6 +16,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -159,13 +160,8 @@ func (s *site) warnings() (warnings []*networkpb.Warning) {
 
 // watchSite probes the peers until the agent is closed.
 func (a *Agent) watchSite() {
-	for {
-		select {
-		case <-a.ctx.Done():
-			return
-		case <-a.opts.Clock.After(probePeriod):
-			a.probeSite()
-		}
+	for backoff.Sleep(a.ctx, a.opts.Clock, probePeriod) {
+		a.probeSite()
 	}
 }
 

@@ -294,7 +294,7 @@ func TestSiteCarriesPodTrafficWithoutTheLink(t *testing.T) {
 	s.expect(s.pod, peers[0].address(testPort), "four")
 
 	s.stop()
-	must(t, networkhost.Remove(networkhost.RemoveOptions{RootDir: rootDir, CNI: s.cni}))
+	must(t, networkhost.Remove(rootDir, s.cni))
 	s.eventually(func() error {
 		if !sitePortIsFree() || hasSiteTable() {
 			return errors.New("the port or the table remains after Remove")

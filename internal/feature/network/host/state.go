@@ -70,7 +70,7 @@ func (s *state) change(update *networkpb.UpdateRequest) error {
 
 func (a *Agent) configure(ctx context.Context, req *networkpb.ConfigureRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
 	if a.opts.ReadOnly {
-		return nil, fmt.Errorf("the host process is read-only: %w", errdefs.ErrPermissionDenied)
+		return nil, errReadOnly
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -21,14 +21,22 @@ import (
 // The node's first failed poll, from which it counts, begins up to 5 s after the link has failed.
 const unreachableAfter = 25 * time.Second
 
+// fact is a boolean that is unknown until it is stored.
+type fact struct{ atomic.Pointer[bool] }
+
+func (f *fact) get() (yes, known bool) {
+	value := f.Load()
+	return value != nil && *value, value != nil
+}
+
 // networkStatus states which networks the host has, as of the last reconciliation.
 type networkStatus struct {
 	env *netconfig.Env
 
-	// builtIn is whether the host uses the built-in pod network, and enabled whether the cluster network is on. Both are nil until known.
-	builtIn, enabled atomic.Pointer[bool]
-	// metaPlugin is InspectResponse.MetaPlugin.
-	metaPlugin atomic.Pointer[bool]
+	// builtIn is whether the host has the built-in pod network or is about to get it, and enabled whether the cluster network is on.
+	builtIn, enabled fact
+	// metaPlugin is whether a plugin such as Multus calls the built-in pod network. A host may not report that.
+	metaPlugin fact
 	// offReason is why the cluster network is off, as last logged. It is "" if the network is on, and nil before the first reconciliation.
 	// Only the goroutine of Controller.Run uses it.
 	offReason *string
@@ -49,25 +57,13 @@ func (s *networkStatus) logState(offReason string, dnsServers []string) {
 	s.enabled.Store(new(offReason == ""))
 }
 
-// BuiltIn reports whether the host has the built-in pod network or is about to get it. known is false until the host has responded.
-func (s *networkStatus) BuiltIn() (yes, known bool) {
-	builtIn := s.builtIn.Load()
-	return builtIn != nil && *builtIn, builtIn != nil
-}
-
-// MetaPlugin reports whether a plugin such as Multus calls the built-in pod network. known is false if the host has not reported that.
-func (s *networkStatus) MetaPlugin() (yes, known bool) {
-	metaPlugin := s.metaPlugin.Load()
-	return metaPlugin != nil && *metaPlugin, metaPlugin != nil
-}
-
 // Unreachable reports whether the cluster has lost its only path to the pods. It is safe for concurrent use.
 func (s *networkStatus) Unreachable() bool {
 	if since := s.env.HostDown(); since.IsZero() || s.env.Clock.Since(since) < unreachableAfter {
 		return false
 	}
-	if enabled := s.enabled.Load(); enabled != nil {
-		return *enabled
+	if enabled, known := s.enabled.get(); known {
+		return enabled
 	}
 	// This process has never reached the host, so only the pods' addresses show whether it has the built-in pod network.
 	settings := s.env.Settings

@@ -27,64 +27,57 @@ const (
 // ServeNodes runs a gateway's server until ctx is canceled. Unlike Serve, it accepts only nodes, and authenticates itself to them with the
 // service account token that token returns. It needs neither o.Reviews nor o.Pool.
 func ServeNodes(ctx context.Context, listener net.Listener, token func() string, o ServerOptions) {
-	connections := &nodeQuota{limit: maxNodeConnections, used: map[string]int{}}
-	flows := &flowShares{byNode: map[string]int{}, bySource: map[netip.Addr]int{}}
+	limits := &nodeLimits{connections: map[string]int{}, byNode: map[string]int{}, bySource: map[netip.Addr]int{}}
 	s := newServer(o)
 	s.Gateway = ""
 	s.account = tunnel.NewAccount(tunnel.LastHopLimits)
 	s.greet = func(ctx context.Context, hello *networkpb.PeerHello) (*networkpb.PeerWelcome, error) {
-		if !connections.take(hello.GetNode()) {
+		if !limits.takeConnection(hello.GetNode()) {
 			return nil, errors.New("the node has too many connections")
 		}
-		context.AfterFunc(ctx, func() { connections.release(hello.GetNode()) })
+		context.AfterFunc(ctx, func() { limits.releaseConnection(hello.GetNode()) })
 		return &networkpb.PeerWelcome{Token: token()}, nil
 	}
 	s.Accept = func(flow *tunnel.Flow) {
 		switch owner := o.Directory().Owner(flow.Source.Addr()); {
 		case owner == nil: // the Node that owned the source address was just deleted
 			flow.Abort(networkpb.Reason_REASON_UNKNOWN_SOURCE)
-		case !flows.take(owner.Name, flow.Source.Addr()):
+		case !limits.takeFlow(owner.Name, flow.Source.Addr()):
 			flow.Abort(networkpb.Reason_REASON_FLOW_LIMIT)
 		default:
-			defer flows.release(owner.Name, flow.Source.Addr())
+			defer limits.releaseFlow(owner.Name, flow.Source.Addr())
 			o.Accept(flow)
 		}
 	}
 	s.run(ctx, listener)
 }
 
-// nodeQuota limits how many units of a resource, such as connections, each node may hold.
-type nodeQuota struct {
-	limit int
-
-	mu   sync.Mutex
-	used map[string]int
-}
-
-func (s *nodeQuota) take(node string) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.used[node] >= s.limit {
-		return false
-	}
-	s.used[node]++
-	return true
-}
-
-func (s *nodeQuota) release(node string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	decrement(s.used, node)
-}
-
-// flowShares limits the flows of each node, and shares them among its pods.
-type flowShares struct {
-	mu       sync.Mutex
+// nodeLimits limits the connections and the flows of each node, and shares the flows among its pods.
+type nodeLimits struct {
+	mu          sync.Mutex
+	connections map[string]int
+	// byNode and bySource count the flows.
 	byNode   map[string]int
 	bySource map[netip.Addr]int
 }
 
-func (s *flowShares) take(node string, source netip.Addr) bool {
+func (s *nodeLimits) takeConnection(node string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.connections[node] >= maxNodeConnections {
+		return false
+	}
+	s.connections[node]++
+	return true
+}
+
+func (s *nodeLimits) releaseConnection(node string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	decrement(s.connections, node)
+}
+
+func (s *nodeLimits) takeFlow(node string, source netip.Addr) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.bySource[source] >= sourceShare*(maxNodeFlows-s.byNode[node]) {
@@ -95,7 +88,7 @@ func (s *flowShares) take(node string, source netip.Addr) bool {
 	return true
 }
 
-func (s *flowShares) release(node string, source netip.Addr) {
+func (s *nodeLimits) releaseFlow(node string, source netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	decrement(s.byNode, node)

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
@@ -71,10 +72,8 @@ func pace(ctx context.Context, clock clock.Clock, pending <-chan struct{}, repor
 			return
 		case reports <- struct{}{}:
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, clock, removalInterval) {
 			return
-		case <-clock.After(removalInterval):
 		}
 	}
 }

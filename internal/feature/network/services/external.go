@@ -12,7 +12,6 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
@@ -46,10 +45,7 @@ func (b *builder) addExternalAddress(service *v1.Service, own []*discoveryv1.End
 		}
 		b.table = &Table{Cluster: &networkpb.Cluster{}, backends: map[Destination]Backends{}}
 		b.claims = append(b.claims, claim{frontend, b.table})
-		number := uint32(frontend.Address.Port())
-		b.table.Cluster.Ports = append(b.table.Cluster.Ports, &networkpb.PortRange{
-			Cidr: router.Single(addr).String(), Protocol: protocol, Port: number, EndPort: number,
-		})
+		b.table.Cluster.Ports = append(b.table.Cluster.Ports, frontend.portRange())
 		if proxy {
 			b.table.backends[frontend] = Backends{Addresses: []netip.AddrPort{frontend.Address}}
 			continue

@@ -31,14 +31,14 @@ func (b *builder) captureOwnPorts() {
 	for _, to := range b.ownPorts {
 		captured := t.ownPorts[to] || t.isNode(to.Address.Addr())
 		t.ownPorts[to] = true
-		if captured {
-			continue
+		if !captured {
+			t.Cluster.Ports = append(t.Cluster.Ports, to.portRange())
 		}
-		t.Cluster.Ports = append(t.Cluster.Ports, &networkpb.PortRange{
-			Cidr:     router.Single(to.Address.Addr()).String(),
-			Protocol: to.Protocol,
-			Port:     uint32(to.Address.Port()),
-			EndPort:  uint32(to.Address.Port()),
-		})
 	}
+}
+
+// portRange returns the range that consists of the destination.
+func (d Destination) portRange() *networkpb.PortRange {
+	port := uint32(d.Address.Port())
+	return &networkpb.PortRange{Cidr: router.Single(d.Address.Addr()).String(), Protocol: d.Protocol, Port: port, EndPort: port}
 }

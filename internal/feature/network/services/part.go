@@ -96,21 +96,18 @@ func (d *destinations) replace(old, next *part) {
 			delete(d.owners, to)
 		}
 	}
-	for _, to := range next.endpointPorts {
-		d.endpoints[to]++
+	recount(d.endpoints, next.endpointPorts, old.endpointPorts)
+	recount(d.pods, next.pods, old.pods)
+}
+
+func recount[K comparable](counts map[K]int, added, removed []K) {
+	for _, key := range added {
+		counts[key]++
 	}
-	for _, to := range old.endpointPorts {
-		if d.endpoints[to]--; d.endpoints[to] == 0 {
-			delete(d.endpoints, to)
-		}
-	}
-	for _, addr := range next.pods {
-		d.pods[addr]++
-	}
-	for _, addr := range old.pods {
-		d.pods[addr]--
-		if d.pods[addr] == 0 {
-			delete(d.pods, addr)
+	for _, key := range removed {
+		counts[key]--
+		if counts[key] == 0 {
+			delete(counts, key)
 		}
 	}
 }

@@ -83,7 +83,7 @@ type Backends struct {
 	Affinity time.Duration
 }
 
-// Table is the result of Build or Index.Update.
+// Table is the result of Index.Update.
 type Table struct {
 	// Cluster is the state for the host. Equal inputs give equal messages. Index.Update leaves out EndpointAddresses and ServiceNames,
 	// which grow with the cluster, and sets Added and Removed to their changes since its previous call.
@@ -177,14 +177,6 @@ type builder struct {
 	tombolo []netip.Addr
 	// ready holds the addresses of the OwnPods that are ready, by namespace/name. A static pod's endpoint has another UID.
 	ready map[string][]netip.Addr
-}
-
-// Build computes the table of a whole cluster.
-func Build(in Input) *Table {
-	index := NewIndex()
-	table := index.Update(in, nil)
-	table.Cluster = index.Complete(table.Cluster)
-	return table
 }
 
 // buildService computes the part of one Service.

@@ -233,3 +233,11 @@ func TestLocalHasUnreadyEndpoints(t *testing.T) {
 		t.Errorf("Local = %+v, want %+v", table.Local, want)
 	}
 }
+
+// Build computes the table of a whole cluster.
+func Build(in Input) *Table {
+	index := NewIndex()
+	table := index.Update(in, nil)
+	table.Cluster = index.Complete(table.Cluster)
+	return table
+}

@@ -38,7 +38,7 @@ type key struct {
 func keyOf(query *dns.Msg) key {
 	q, edns := query.Question[0], query.IsEdns0()
 	return key{
-		name:          Canonical(q.Name),
+		name:          dns.CanonicalName(q.Name),
 		qtype:         q.Qtype,
 		qclass:        q.Qclass,
 		dnssec:        edns != nil && edns.Do(),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -38,11 +39,11 @@ func (r *Resolver) askCluster(query *dns.Msg, target tunnel.Target) (*dns.Msg, e
 	answer := new(dns.Msg)
 	for _, target.Protocol = range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_UDP, networkpb.Protocol_PROTOCOL_TCP} {
 		data, err := r.exchange(session, target, packed)
-		switch reason, _ := errors.AsType[tunnel.AbortError](err); {
+		switch reason := tunnel.ReasonOf(err); {
 		case err == nil:
 			err = answer.Unpack(data)
 		case answer.Truncated: // the cluster DNS has an answer, so no other source may give one
-		case networkpb.Reason(reason) == networkpb.Reason_REASON_LINK_DOWN || networkpb.Reason(reason) == networkpb.Reason_REASON_NO_ENDPOINTS:
+		case reason == networkpb.Reason_REASON_LINK_DOWN || reason == networkpb.Reason_REASON_NO_ENDPOINTS:
 			return nil, errUnreachable
 		}
 		if err != nil {
@@ -88,14 +89,8 @@ func (r *Resolver) exchange(session *tunnel.Session, target tunnel.Target, query
 
 // watch aborts the flow when the link stops responding or the answer is overdue.
 func (r *Resolver) watch(session *tunnel.Session, flow *tunnel.Flow) {
-	start, ticker := r.opts.Clock.Now(), r.opts.Clock.NewTicker(checkPeriod)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-flow.Context().Done():
-			return
-		case <-ticker.C():
-		}
+	start := r.opts.Clock.Now()
+	for backoff.Sleep(flow.Context(), r.opts.Clock, checkPeriod) {
 		if !session.Responsive() {
 			flow.Abort(networkpb.Reason_REASON_LINK_DOWN)
 		} else if r.opts.Clock.Since(start) >= clusterTimeout {

@@ -118,5 +118,5 @@ func (z *Zone) isClusterIP(answer *dns.Msg) bool {
 
 func (z *Zone) isAliasOfClusterName(record dns.RR) bool {
 	alias, ok := record.(*dns.CNAME)
-	return ok && z.labels(Canonical(alias.Target)) != nil
+	return ok && z.labels(dns.CanonicalName(alias.Target)) != nil
 }

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/miekg/dns"
@@ -42,7 +41,7 @@ type Options struct {
 	// HostSearches returns the host's search domains, which follow the cluster's in a pod's search list.
 	HostSearches func() []string
 	Count        func(tunnel.DNSResult)
-	Clock        clock.WithTicker
+	Clock        clock.Clock
 }
 
 // Resolver is the dns.Handler for the cluster DNS addresses.
@@ -159,14 +158,12 @@ func (r *Resolver) fetch(k key, target tunnel.Target) response {
 func (r *Resolver) revalidate(k key, target tunnel.Target, cached *dns.Msg) (*dns.Msg, tunnel.DNSResult) {
 	done := make(chan response, 1)
 	go func() { done <- r.forward(k, target) }()
-	timer := r.opts.Clock.NewTimer(revalidationTimeout)
-	defer timer.Stop()
 	select {
 	case response := <-done:
 		if response.answer != nil {
 			return response.answer, response.result
 		}
-	case <-timer.C():
+	case <-r.opts.Clock.After(revalidationTimeout):
 	}
 	return cached, tunnel.DNSCached
 }
@@ -245,6 +242,3 @@ func HostSearches() []string {
 	}
 	return slices.DeleteFunc(config.Search, func(domain string) bool { return domain == "." }) // systemd-resolved's empty list
 }
-
-// Canonical returns a name in the form that Zone uses.
-func Canonical(name string) string { return strings.ToLower(dns.Fqdn(name)) }

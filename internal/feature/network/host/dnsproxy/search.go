@@ -38,7 +38,7 @@ func (z *Zone) restOfSearch(k key, hostSearches func() []string) (names []string
 		return names
 	}
 	if searches := hostSearches(); len(searches) > 0 {
-		name = Canonical(name + searches[0])
+		name = dns.CanonicalName(name + searches[0])
 	}
 	return append(names, name)
 }

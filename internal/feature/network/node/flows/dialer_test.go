@@ -35,7 +35,7 @@ func TestDialerPrunesAnInheritedClientOnlyOnceItsPodIsKnownToBeGone(t *testing.T
 	}
 	wantClients("before the first table", 2)
 	pod := &v1.Pod{Status: v1.PodStatus{Phase: v1.PodRunning, PodIP: "10.251.0.2", PodIPs: []v1.PodIP{{IP: "10.251.0.2"}}}}
-	d.Table.Store(services.Build(services.Input{OwnPods: []*v1.Pod{pod}}))
+	d.Table.Store(services.NewIndex().Update(services.Input{OwnPods: []*v1.Pod{pod}}, nil))
 	wantClients("with one pod that is reported but not observed", 1)
 	clk.Step(inheritedGrace)
 	wantClients("after the engine had time to observe it", 0)

@@ -24,7 +24,7 @@ func prefixes(texts ...string) []netip.Prefix {
 func TestOnlyUnreachableNameserversHaveAProblem(t *testing.T) {
 	const unknown = "neither the cluster network"
 	paths := NameserverPaths{
-		Table: services.Build(services.Input{
+		Table: services.NewIndex().Update(services.Input{
 			ServiceCIDRs: prefixes("198.51.100.0/24"),
 			ClusterDNS:   []string{"169.254.20.10"},
 			DNSAliases:   []netip.Addr{netip.MustParseAddr("169.254.20.10"), netip.MustParseAddr("169.254.20.11")},
@@ -32,7 +32,7 @@ func TestOnlyUnreachableNameserversHaveAProblem(t *testing.T) {
 				ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceSystem, Name: "kube-dns"},
 				Spec:       v1.ServiceSpec{ClusterIPs: []string{"198.51.100.10"}, Ports: []v1.ServicePort{{Port: 53, Protocol: v1.ProtocolUDP}}},
 			}},
-		}),
+		}, nil),
 		Confirmed:  &networkpb.ConfigureResponse{DnsServers: []string{"198.51.100.10", "169.254.20.10"}},
 		Network:    netconfig.Host{OwnCIDRs: prefixes("10.251.0.0/24"), Subnets: prefixes("192.168.1.0/24"), Routes: prefixes("10.8.0.0/16")},
 		ResolvConf: "nameserver 10.9.0.53\n",
