@@ -57,6 +57,11 @@ func Classify(err error) error {
 	return err
 }
 
+// IsDenied reports whether authorization, validation or admission has rejected a request, so that a repetition would fail too.
+func IsDenied(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
+}
+
 // isTransport reports whether the request failed without any response from the API server.
 func isTransport(err error) bool {
 	var urlErr *url.Error

@@ -62,15 +62,6 @@ func (p *puller) stop() {
 	}
 }
 
-func (p *puller) finished() bool {
-	select {
-	case <-p.done:
-		return true
-	default:
-		return false
-	}
-}
-
 // pull retries until the image is on the host, the disk is full or ctx is canceled.
 func (p *puller) pull(ctx context.Context, pod *v1.Pod, container *v1.Container) error {
 	for {

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -110,7 +111,7 @@ func (w *waiter) check(ctx context.Context) *ending {
 		return &ending{reasonInterrupted, "the Node is cordoned"}
 	}
 	// The wait must not end for the images of a template that has changed since it was read.
-	finished := w.puller != nil && w.puller.finished()
+	finished := w.puller != nil && wakeup.IsClosed(w.puller.done)
 	if finished || !w.clock.Now().Before(w.nextRead) {
 		previous := w.puller
 		end, err := w.follow(ctx, pod, node)

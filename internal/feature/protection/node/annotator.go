@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
@@ -126,7 +127,7 @@ func (a *Annotator) reportFailure(err error, protected bool) {
 }
 
 func retryDelay(err error) time.Duration {
-	if isDenied(err) {
+	if apierr.IsDenied(err) {
 		return deniedPeriod
 	}
 	return retryPeriod

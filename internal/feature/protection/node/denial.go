@@ -8,9 +8,10 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
+
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 const (
@@ -21,11 +22,6 @@ const (
 	chartDenial = "may change only its annotations"
 )
 
-// isDenied reports whether a repeated request would fail again until an administrator acts.
-func isDenied(err error) bool {
-	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
-}
-
 // remedyFor returns "" for an error that needs no administrator. Only the message distinguishes RBAC from admission, and a webhook may
 // choose any status code.
 func remedyFor(err error) string {
@@ -34,7 +30,7 @@ func remedyFor(err error) string {
 		return "exclude the node pod from the mutating admission policy or webhook that adds changes to each update"
 	case strings.Contains(message, "cannot patch resource"):
 		return "let the pool's service account patch this pod; see docs/rbac.md"
-	case isDenied(err), strings.Contains(message, "webhook"):
+	case apierr.IsDenied(err), strings.Contains(message, "webhook"):
 		return "exclude the node pod from the admission policy or webhook that rejects the update"
 	}
 	return ""

@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // Event reasons. ReasonShutdown is the kubelet's.
@@ -84,7 +85,7 @@ func (m *Manager) Run(ctx context.Context) {
 	for {
 		m.watch(ctx)
 		// A host that is off must not reject pods: their controllers would replace them in a loop. They stay Pending instead.
-		if m.terminated() {
+		if m.termination != nil && wakeup.IsClosed(m.termination.done) {
 			m.stopTermination()
 		}
 		if !backoff.Sleep(ctx, m.opts.Clock, retryPeriod) {
@@ -155,18 +156,6 @@ func (m *Manager) shutDown(ctx context.Context, delay time.Duration) <-chan stru
 		m.termination = &termination{done: done, stop: func() { cancel(); wg.Wait() }}
 	}
 	return m.termination.done
-}
-
-func (m *Manager) terminated() bool {
-	if m.termination == nil {
-		return false
-	}
-	select {
-	case <-m.termination.done:
-		return true
-	default:
-		return false
-	}
 }
 
 func (m *Manager) stopTermination() {
