@@ -49,8 +49,11 @@ type approver struct {
 // Run approves CSRs until ctx is canceled. It retries API errors indefinitely.
 func Run(ctx context.Context, o Options) {
 	changed := make(chan struct{}, 1)
+	csrs := o.Client.CertificatesV1().CertificateSigningRequests()
+	selector := fields.OneTermEqualSelector("spec.signerName", o.Policy.Signer).String()
 	store, informer := cache.NewInformerWithOptions(cache.InformerOptions{
-		ListerWatcher: o.listWatch(), ObjectType: &certificatesv1.CertificateSigningRequest{},
+		ListerWatcher: typedwatch.ListWatch(o.Client, typedwatch.WithFields(csrs, selector)),
+		ObjectType:    &certificatesv1.CertificateSigningRequest{},
 		Handler: cache.ResourceEventHandlerFuncs{AddFunc: func(any) {
 			wakeup.Send(changed)
 		}},
@@ -72,13 +75,6 @@ func Run(ctx context.Context, o Options) {
 			o.Logger.Error("Failed to review serving CSRs, will retry", "error", err)
 		}
 	}
-}
-
-// listWatch lists and watches the CSRs of the policy's signer.
-func (o *Options) listWatch() cache.ListerWatcher {
-	csrs := o.Client.CertificatesV1().CertificateSigningRequests()
-	selector := fields.OneTermEqualSelector("spec.signerName", o.Policy.Signer).String()
-	return typedwatch.ListWatch(o.Client, typedwatch.WithFields(csrs, selector))
 }
 
 // sync reviews the pending CSRs of the listed nodes. It reads the pods live, because a cached address may belong to another pod

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/cache"
 	"k8s.io/utils/clock"
 
+	imagecredspb "github.com/tombolo-dev/tombolo/internal/feature/imagecreds/pb"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/policy"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
@@ -40,6 +41,7 @@ type Options struct {
 
 // Providers holds the configured plugins and their cached credentials.
 type Providers struct {
+	imagecredspb.UnimplementedImageCredentialServiceServer
 	plugins []*plugin
 	clock   clock.Clock
 	log     *slog.Logger

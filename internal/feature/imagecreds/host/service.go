@@ -13,15 +13,11 @@ import (
 
 // Register adds ImageCredentialService to a server.
 func (p *Providers) Register(server grpc.ServiceRegistrar) {
-	imagecredspb.RegisterImageCredentialServiceServer(server, &service{providers: p})
+	imagecredspb.RegisterImageCredentialServiceServer(server, p)
 }
 
-type service struct {
-	imagecredspb.UnimplementedImageCredentialServiceServer
-	providers *Providers
-}
-
-func (s *service) MatchImage(_ context.Context, request *imagecredspb.MatchImageRequest) (*imagecredspb.MatchImageResponse, error) {
-	_, plugins := s.providers.matching(request.GetImage())
+// MatchImage implements ImageCredentialServiceServer.
+func (p *Providers) MatchImage(_ context.Context, request *imagecredspb.MatchImageRequest) (*imagecredspb.MatchImageResponse, error) {
+	_, plugins := p.matching(request.GetImage())
 	return &imagecredspb.MatchImageResponse{Matched: len(plugins) > 0}, nil
 }
