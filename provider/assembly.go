@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/record"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -52,8 +53,8 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 	if err := a.certificates.prepare(o, a.clients); err != nil {
 		return err
 	}
-	recorder := events.Start(ctx, a.clients.events.CoreV1(), o.Name, o.Logger.With("part", "events"))
-	defer recorder.Stop()
+	recorder, stopEvents := events.Start(ctx, a.clients.events.CoreV1(), o.Name, o.Logger.With("part", "events"))
+	defer stopEvents()
 	conn.Introduce(fmt.Sprintf("node %s of cluster %s", o.Name, o.ClusterID))
 
 	handle, hooks, settings := &engine.Handle{}, &component.Hooks{}, o.podSettings()
@@ -71,8 +72,7 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 		Event: func(pod *v1.Pod, reason, message string) { recorder.Event(pod, v1.EventTypeWarning, reason, message) },
 		Clock: o.Clock, Logger: o.Logger.With("part", "objects"), Registerer: a.metrics,
 	})
-	provider := New(sources)
-	provider.observer = hooks
+	provider := newProvider(sources, hooks.Changed)
 	options := &lifecycle.Options{
 		Source: provider, Sink: &staticpods.Sink{Base: o.frontend.statusSink(o, a.clients), Mux: sources},
 		Objects: referenced, RuntimeClasses: newRuntimeClasses(a.clients.general.NodeV1()), Node: status.Node, Recorder: recorder,
@@ -109,7 +109,7 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 	if err != nil {
 		return err
 	}
-	provider.SetView(built)
+	provider.view = built
 	api, err := a.kubeletAPI(env, built, host.Runtime, plugins)
 	if err != nil {
 		return err
@@ -141,7 +141,7 @@ func (a *assembly) bound() netip.AddrPort {
 }
 
 func (a *assembly) nodeStatus(
-	host *engine.Assembly, e *engine.Handle, sources *staticpods.Mux, hooks *component.Hooks, recorder *events.Recorder,
+	host *engine.Assembly, e *engine.Handle, sources *staticpods.Mux, hooks *component.Hooks, recorder record.EventRecorder,
 ) *nodestatus.Controller {
 	o := a.opts
 	return nodestatus.New(nodestatus.Options{
@@ -161,7 +161,7 @@ func (a *assembly) nodeStatus(
 	})
 }
 
-func (a *assembly) podSources(runtime *cri.Client, e *engine.Handle, node func() *v1.Node, recorder *events.Recorder) *staticpods.Mux {
+func (a *assembly) podSources(runtime *cri.Client, e *engine.Handle, node func() *v1.Node, recorder record.EventRecorder) *staticpods.Mux {
 	o := a.opts
 	return staticpods.New(staticpods.Options{
 		API: o.frontend.podSource(o, a.clients),
@@ -184,18 +184,13 @@ func (a *assembly) kubeletAPI(env *component.Env, e *lifecycle.Engine, runtime *
 	}
 	status := &statusHandler{opts: o, conn: a.conn, monitor: monitor, pods: e, node: env.Status.Node, network: env.Network.Report}
 	return kubeletserver.New(kubeletserver.Options{
-		NodeName: o.Name, Listener: a.listener, TLS: tls, Reviews: a.clients,
+		NodeName: o.Name, Listener: a.listener, TLS: tls,
+		Authentication: a.clients.tokens.AuthenticationV1(), Authorization: a.clients.general.AuthorizationV1(),
 		Pods: e, PodsKnown: e.Synced, Observed: e.Observed, SyncLoop: func(*http.Request) error { return e.Healthy() },
 		Runtime: runtime, Stats: runtime.ListStats, SandboxStats: runtime.ListSandboxStats, VolumeStats: plugins.VolumeStats,
 		Logs: a.conn.Host, Streams: a.streams, RunStream: a.streams.Go, HostServices: a.conn.Extensions,
 		FollowLog: a.streams.FollowLog, LinkExpected: a.linkExpected,
 		HostTime: monitor.HostTime, LinkDown: monitor.LinkDown, Facts: monitor.Facts,
-		PodLogsDir: func() string {
-			if facts := monitor.Facts(); facts != nil {
-				return facts.PodLogsDir
-			}
-			return ""
-		},
 		Config: o.configz(env), Version: nodestatus.KubeletVersion(o.Version), Debug: o.Debug,
 		Status:   status.ServeHTTP,
 		Checks:   o.checksHandler(a.conn),

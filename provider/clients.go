@@ -9,8 +9,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
-	authenticationv1 "k8s.io/client-go/kubernetes/typed/authentication/v1"
-	authorizationv1 "k8s.io/client-go/kubernetes/typed/authorization/v1"
 	"k8s.io/client-go/rest"
 )
 
@@ -29,7 +27,7 @@ const heartbeatTimeout = 10 * time.Second
 type clients struct {
 	// objects reads the ConfigMaps, Secrets and other objects that pods reference, which may start many watches at once.
 	objects kubernetes.Interface
-	// general handles pods, pod statuses, SubjectAccessReviews and watches.
+	// general handles pods, pod statuses, watches, and SubjectAccessReviews, which only authenticated callers can trigger.
 	general kubernetes.Interface
 	// tokens sends TokenReviews, which any unauthenticated peer of the kubelet API can trigger in unlimited numbers.
 	tokens kubernetes.Interface
@@ -73,16 +71,6 @@ func newClient(base *rest.Config, version, part string, set func(*rest.Config)) 
 		return nil, fmt.Errorf("creating a Kubernetes API client: %w", err)
 	}
 	return client, nil
-}
-
-// AuthenticationV1 returns the client for the kubelet API's TokenReviews.
-func (c *clients) AuthenticationV1() authenticationv1.AuthenticationV1Interface {
-	return c.tokens.AuthenticationV1()
-}
-
-// AuthorizationV1 returns the client for the kubelet API's SubjectAccessReviews, which only authenticated callers can trigger.
-func (c *clients) AuthorizationV1() authorizationv1.AuthorizationV1Interface {
-	return c.general.AuthorizationV1()
 }
 
 func userAgent(version, part string) string { return "tombolo-node/" + version + " " + part }

@@ -14,11 +14,11 @@ func TestTokenReviewsHaveSeparateRateLimit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for c.AuthenticationV1().RESTClient().GetRateLimiter().TryAccept() { // as for unauthenticated clients with invalid tokens
+	for c.tokens.AuthenticationV1().RESTClient().GetRateLimiter().TryAccept() { // as for unauthenticated clients with invalid tokens
 	}
 	for name, client := range map[string]rest.Interface{
 		"statuses of pods": c.general.CoreV1().RESTClient(), "objects that pods reference": c.objects.CoreV1().RESTClient(),
-		"access reviews": c.AuthorizationV1().RESTClient(),
+		"access reviews": c.general.AuthorizationV1().RESTClient(),
 	} {
 		if !client.GetRateLimiter().TryAccept() {
 			t.Errorf("%s have to wait", name)

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
 	"github.com/tombolo-dev/tombolo/internal/node/podsource"
 	"github.com/tombolo-dev/tombolo/internal/node/statussink"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // Embedded is a node that runs under virtual-kubelet's PodController, NodeController and HTTP routes. It implements
@@ -100,12 +101,10 @@ func (e *Embedded) Wait() error {
 // Ping fails only after the node has stopped. Host health is reported through conditions instead, because a failing Ping would
 // stop the status updates that explain the failure.
 func (e *Embedded) Ping(ctx context.Context) error {
-	select {
-	case <-e.stopped:
+	if wakeup.IsClosed(e.stopped) {
 		return fmt.Errorf("the provider has stopped: %w", e.reason)
-	default:
-		return ctx.Err()
 	}
+	return ctx.Err()
 }
 
 // NotifyNodeStatus sets the callback that receives the Node whenever its status changes. Only the first call has an effect.

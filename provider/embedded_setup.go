@@ -18,7 +18,6 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"google.golang.org/grpc/test/bufconn"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
@@ -26,6 +25,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/node/nodestatus"
 	"github.com/tombolo-dev/tombolo/internal/node/podsource"
 	"github.com/tombolo-dev/tombolo/internal/node/statussink"
+	"github.com/tombolo-dev/tombolo/internal/util/inbox"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 	"github.com/tombolo-dev/tombolo/link"
@@ -108,15 +108,8 @@ func (e *Embedded) listen(_ context.Context, o *Options) (net.Listener, error) {
 		return nil, fmt.Errorf("provider options: Listen is %q; set it to the kubelet API's address:port, with a port from 1 to 65535", o.Listen)
 	}
 	address := netip.AddrPortFrom(netip.IPv4Unspecified(), uint16(port))
-	return idleListener{Listener: bufconn.Listen(1), address: net.TCPAddrFromAddrPort(address)}, nil
+	return inbox.New(net.TCPAddrFromAddrPort(address)), nil
 }
-
-type idleListener struct {
-	net.Listener
-	address net.Addr
-}
-
-func (l idleListener) Addr() net.Addr { return l.address }
 
 func (e *Embedded) podSource(o *Options, clients *clients) lifecycle.PodSource {
 	e.source = podsource.NewControlled(o.podSourceOptions(clients), e.cache)

@@ -4,9 +4,11 @@
 package provider
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -20,56 +22,40 @@ type Health struct {
 	Assembled func()
 
 	notified    sync.Once // the node is assembled again after each hand-back from the host's offline engine
-	mu          sync.Mutex
-	live, ready func() error
+	live, ready atomic.Pointer[func() error]
 }
 
 // Live returns an error if the process is stuck and must be restarted.
 func (h *Health) Live() error {
-	h.mu.Lock()
-	live := h.live
-	h.mu.Unlock()
-	if live == nil {
-		return nil
+	if live := h.live.Load(); live != nil {
+		return (*live)()
 	}
-	return live()
+	return nil
 }
 
 // Ready returns nil while the Node is Ready in the API and has its link, and otherwise an error with the reason.
 func (h *Health) Ready() error {
-	h.mu.Lock()
-	ready := h.ready
-	h.mu.Unlock()
-	if ready == nil {
-		return errStarting
+	if ready := h.ready.Load(); ready != nil {
+		return (*ready)()
 	}
-	return ready()
+	return errStarting
 }
 
 var errStarting = errors.New("waiting for the API server")
 
 // setWaiting makes Ready report the error of missing, such as a pending client certificate, until the node is assembled.
 func (h *Health) setWaiting(missing func() error) {
-	h.set(nil, func() error {
-		if err := missing(); err != nil {
-			return err
-		}
-		return errStarting
-	})
+	h.live.Store(nil)
+	h.ready.Store(new(func() error { return cmp.Or(missing(), errStarting) }))
 }
 
 // assembled switches the liveness and readiness checks to the node's components.
 func (h *Health) assembled(live func() error, node func() *v1.Node) {
-	h.set(live, func() error { return readyError(node()) })
+	h.live.Store(&live)
+	h.ready.Store(new(func() error { return readyError(node()) }))
 	if h.Assembled != nil {
 		h.notified.Do(h.Assembled)
 	}
-}
-
-func (h *Health) set(live, ready func() error) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.live, h.ready = live, ready
 }
 
 // readyError returns why node is not Ready, or nil if it is. A Node that stays Ready without its link, to delay its taint, does not count.

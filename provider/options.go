@@ -19,7 +19,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/util/clusterdomain"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
-	"github.com/tombolo-dev/tombolo/lifecycle/podsync"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/provider/check"
 	"github.com/tombolo-dev/tombolo/provider/hostconn"
@@ -32,9 +31,6 @@ type StaticPods struct {
 	URL    string
 	Header http.Header
 }
-
-// DefaultParallelStarts is the default of Options.MaxParallelStarts for a small host without latency.
-const DefaultParallelStarts = podsync.DefaultParallelStarts
 
 // DefaultParallelPulls is the default of Options.MaxParallelPulls. It is high enough that a few unresponsive registries do not
 // block other pulls, and low enough that a burst of pods does not split a slow connection among all of its images.
@@ -58,8 +54,8 @@ type Options struct {
 	Capacity v1.ResourceList
 	// Eviction configures node-pressure eviction and reserved resources. Nil means evict.DefaultPolicy.
 	Eviction *evict.Policy
-	// MaxParallelStarts limits concurrent starts of new pods. Zero means at least DefaultParallelStarts,
-	// and more for a host with many CPUs or a long round trip.
+	// MaxParallelStarts limits concurrent starts of new pods. Zero means at least 8, and more for a host with many CPUs or a long
+	// round trip.
 	MaxParallelStarts int
 	// MaxParallelPulls limits concurrent image pulls. Zero means DefaultParallelPulls.
 	MaxParallelPulls int

@@ -30,10 +30,9 @@ type PodView interface {
 type Provider struct {
 	source lifecycle.PodSource
 	events chan lifecycle.PodEvent
-	// observer, if set, is notified after the engine has received an event.
-	observer interface{ Changed() }
-
-	mu   sync.RWMutex
+	// changed is called after the engine has received an event.
+	changed func()
+	// view serves the pod queries. It is the engine that consumes the events, so it is set once that is built, before Run.
 	view PodView
 }
 
@@ -42,16 +41,9 @@ var (
 	_ lifecycle.PodSource      = (*Provider)(nil)
 )
 
-// New returns a Provider that is driven by source once Run is called.
-func New(source lifecycle.PodSource) *Provider {
-	return &Provider{source: source, events: make(chan lifecycle.PodEvent)}
-}
-
-// SetView sets the view that serves pod queries, normally the engine that consumes this provider's events.
-func (p *Provider) SetView(view PodView) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.view = view
+// newProvider returns a Provider that is driven by source once Run is called.
+func newProvider(source lifecycle.PodSource, changed func()) *Provider {
+	return &Provider{source: source, events: make(chan lifecycle.PodEvent), changed: changed}
 }
 
 // Run runs the pod source and forwards its events until ctx is canceled.
@@ -90,9 +82,7 @@ func (p *Provider) dispatch(ctx context.Context, event lifecycle.PodEvent) error
 func (p *Provider) send(ctx context.Context, event lifecycle.PodEvent) error {
 	select {
 	case p.events <- event:
-		if p.observer != nil {
-			p.observer.Changed()
-		}
+		p.changed()
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -130,15 +120,11 @@ func (p *Provider) DeletePod(ctx context.Context, pod *v1.Pod) error {
 // GetPod returns a copy of the current pod with that name, with its latest status. A terminating pod is not returned once a
 // new pod has taken its name.
 func (p *Provider) GetPod(_ context.Context, namespace, name string) (*v1.Pod, error) {
-	view := p.currentView()
-	if view == nil {
-		return nil, notFound(namespace, name)
-	}
-	pod, ok := view.Pod(namespace, name)
+	pod, ok := p.view.Pod(namespace, name)
 	if !ok {
 		return nil, notFound(namespace, name)
 	}
-	return withStatus(view, pod), nil
+	return withStatus(p.view, pod), nil
 }
 
 // GetPodStatus returns a copy of the latest status of the current pod with that name.
@@ -152,11 +138,7 @@ func (p *Provider) GetPodStatus(ctx context.Context, namespace, name string) (*v
 
 // GetPods returns copies of all desired pods.
 func (p *Provider) GetPods(context.Context) ([]*v1.Pod, error) {
-	view := p.currentView()
-	if view == nil {
-		return nil, nil
-	}
-	return podsWithStatus(view), nil
+	return podsWithStatus(p.view), nil
 }
 
 func podsWithStatus(view PodView) []*v1.Pod {
@@ -166,12 +148,6 @@ func podsWithStatus(view PodView) []*v1.Pod {
 		out[i] = withStatus(view, pod)
 	}
 	return out
-}
-
-func (p *Provider) currentView() PodView {
-	p.mu.RLock()
-	defer p.mu.RUnlock()
-	return p.view
 }
 
 // withStatus returns a copy of the pod with the status that the engine computed for its UID, if there is one.

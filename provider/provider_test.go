@@ -39,7 +39,7 @@ func deleted(pod *v1.Pod) *v1.Pod {
 func TestProviderForwardsSourceUpdatesInOrder(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
-		p := New(source)
+		p := newProvider(source, func() {})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { defer close(done); p.Run(ctx) }()
@@ -65,7 +65,7 @@ func TestProviderForwardsSourceUpdatesInOrder(t *testing.T) {
 func TestProviderStopsWhileEngineIsBlocked(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
-		p := New(source)
+		p := newProvider(source, func() {})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { defer close(done); p.Run(ctx) }()
@@ -86,7 +86,7 @@ func TestDeletePodDistinguishesDeletionFromRemoval(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
-				p := New(&scriptedSource{})
+				p := newProvider(&scriptedSource{}, func() {})
 				done := make(chan error, 1)
 				go func() { done <- p.DeletePod(t.Context(), tc.pod) }()
 				if got := <-p.Events(); got.Type != tc.want || got.Pod != tc.pod {
@@ -114,13 +114,10 @@ func (engineView) Status(uid types.UID) (v1.PodStatus, bool) {
 }
 
 func TestGetPodReturnsCurrentUIDForName(t *testing.T) {
-	p := New(&scriptedSource{})
-	if _, err := p.GetPod(t.Context(), "shop", "web-0"); !vkerrdefs.IsNotFound(err) {
-		t.Errorf("before the engine is known: %v", err)
-	}
+	p := newProvider(&scriptedSource{}, func() {})
 	original := newPod("web-0", "new")
 	original.Status.Phase = v1.PodPending
-	p.SetView(engineView{original})
+	p.view = engineView{original}
 
 	pod, err := p.GetPod(t.Context(), "shop", "web-0")
 	if err != nil {
@@ -138,8 +135,8 @@ func TestGetPodReturnsCurrentUIDForName(t *testing.T) {
 }
 
 func TestGetPodsHasTheNewestStatusOfEachUID(t *testing.T) {
-	p := New(&scriptedSource{})
-	p.SetView(engineView{newPod("web-0", "new")})
+	p := newProvider(&scriptedSource{}, func() {})
+	p.view = engineView{newPod("web-0", "new")}
 	pods, err := p.GetPods(t.Context())
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ package scenario
 
 import (
 	"io"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -34,6 +35,7 @@ func TestRunningStaticPodOutlivesARestartWithABrokenManifest(t *testing.T) {
 			t.Parallel()
 			var text atomic.Value
 			o := staticpods.Options{
+				Logger:   slog.New(slog.DiscardHandler),
 				NodeName: identity.Node, Client: fake.NewClientset(), Recorder: record.NewFakeRecorder(1000), Clock: clock.RealClock{},
 				Node:   func() *v1.Node { return &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: identity.Node, UID: "n"}} },
 				MayRun: func(types.UID) bool { return true }, Phase: func(types.UID) v1.PodPhase { return "" },

@@ -17,25 +17,15 @@ import (
 // component is the kubelet's event source component.
 const component = "kubelet"
 
-// Recorder records events of one node until it is stopped.
-type Recorder struct {
-	record.EventRecorder
-	broadcaster record.EventBroadcaster
-}
-
-// Start returns a Recorder that writes events through client and logs them at debug level. The caller must call Stop.
-func Start(ctx context.Context, client corev1client.EventsGetter, node string, logger *slog.Logger) *Recorder {
+// Start returns a recorder that writes the events of one node through client and logs them at debug level. The caller must call stop.
+// Events recorded afterwards are dropped.
+func Start(ctx context.Context, client corev1client.EventsGetter, node string, logger *slog.Logger) (_ record.EventRecorder, stop func()) {
 	broadcaster := record.NewBroadcaster(record.WithContext(ctx))
 	broadcaster.StartEventWatcher(func(e *v1.Event) {
 		logger.Debug("Event", "kind", e.InvolvedObject.Kind, "namespace", e.InvolvedObject.Namespace,
 			"name", e.InvolvedObject.Name, "type", e.Type, "reason", e.Reason, "message", e.Message)
 	})
 	broadcaster.StartRecordingToSink(&corev1client.EventSinkImpl{Interface: client.Events(metav1.NamespaceAll)})
-	return &Recorder{
-		EventRecorder: bounded{broadcaster.NewRecorder(scheme.Scheme, v1.EventSource{Component: component, Host: node})},
-		broadcaster:   broadcaster,
-	}
+	recorder := broadcaster.NewRecorder(scheme.Scheme, v1.EventSource{Component: component, Host: node})
+	return bounded{recorder}, broadcaster.Shutdown
 }
-
-// Stop shuts the recorder down. Events recorded afterwards are dropped.
-func (r *Recorder) Stop() { r.broadcaster.Shutdown() }

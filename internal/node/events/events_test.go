@@ -22,12 +22,12 @@ import (
 func TestRecorderWritesKubeletEvents(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
-		recorder := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
+		recorder, stop := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
 		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0", UID: "u1"}}
 		recorder.Event(pod, v1.EventTypeWarning, "FailedMount", "no such volume")
 		recorder.Event(&v1.ObjectReference{APIVersion: "v1", Kind: "Node", Name: "edge-1", UID: "n1"}, v1.EventTypeNormal, "NodeReady", "Node edge-1 status is now: NodeReady")
 		synctest.Wait()
-		recorder.Stop()
+		stop()
 
 		list, err := client.CoreV1().Events("").List(t.Context(), metav1.ListOptions{})
 		if err != nil {
@@ -68,8 +68,8 @@ func TestRecorderWritesKubeletEvents(t *testing.T) {
 func TestRecorderDropsAfterStop(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
-		recorder := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
-		recorder.Stop()
+		recorder, stop := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
+		stop()
 		recorder.Event(&v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "a"}}, v1.EventTypeNormal, "Killing", "late")
 		synctest.Wait()
 		if n := len(client.Actions()); n != 0 {

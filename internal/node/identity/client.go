@@ -4,12 +4,10 @@
 package identity
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -34,7 +32,7 @@ const userPrefix = "system:node:"
 // probeTimeout is the timeout of one request that tests whether the API server accepts a stored certificate.
 const probeTimeout = 10 * time.Second
 
-// Options configure a Client or a Serving. Node and Clock are required.
+// Options configure a Client or a Serving. Node, Clock and Logger are required.
 type Options struct {
 	// Node is the node's name.
 	Node string
@@ -44,18 +42,9 @@ type Options struct {
 	// ServingSigner is the signer of the serving certificate. It defaults to kubernetes.io/kubelet-serving.
 	ServingSigner string
 	// UserAgent is the User-Agent header of API requests.
-	UserAgent string
-	// Logger and Registerer may be nil.
+	UserAgent  string
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
-}
-
-func (o *Options) complete() error {
-	if o.Node == "" || o.Clock == nil {
-		return errors.New("certificate options: Node and Clock are required")
-	}
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	return nil
 }
 
 // subject returns the subject of the node's client and serving certificates.
@@ -80,8 +69,9 @@ type Client struct {
 	transport *transport
 	metrics   *metrics
 
-	once  sync.Once
-	ready chan struct{} // closed once a usable certificate exists
+	// markReady closes ready once a usable certificate exists, which releases Await.
+	ready     chan struct{}
+	markReady func()
 
 	// unverified is a certificate stored by an earlier process that the API server has not accepted yet. Only Run accesses it.
 	unverified *tls.Certificate
@@ -91,10 +81,8 @@ type Client struct {
 
 // NewClient returns a Client that requests its first certificate with the bootstrap credentials. It is idle until Run is called.
 func NewClient(o Options, bootstrap *rest.Config) (*Client, error) {
-	if err := o.complete(); err != nil {
-		return nil, err
-	}
-	c := &Client{o: o, bootstrap: rest.CopyConfig(bootstrap), ready: make(chan struct{}), metrics: newClientMetrics()}
+	c := &Client{o: o, bootstrap: rest.CopyConfig(bootstrap), ready: make(chan struct{})}
+	c.markReady = sync.OnceFunc(func() { close(c.ready) })
 	c.bootstrap.UserAgent, c.bootstrap.Timeout = o.UserAgent, 0
 	c.requests = newRequests("tombolo-"+o.Node+"-client-", "client certificate", o.Clock, o.Logger)
 	c.store = openStore(o.Dir, "client", o.Logger, c.renewed)
@@ -107,7 +95,7 @@ func NewClient(o Options, bootstrap *rest.Config) (*Client, error) {
 	if c.transport, err = newTransport(bootstrap, c.store.get); err != nil {
 		return nil, err
 	}
-	c.metrics.register(o.Registerer, o.Clock, c.store.get)
+	c.metrics = newClientMetrics(&o, c.store)
 	return c, nil
 }
 
@@ -171,9 +159,6 @@ func (c *Client) renewed() {
 	c.o.Logger.Info("Obtained a new client certificate", "user", pair.Leaf.Subject.CommonName, "valid_until", pair.Leaf.NotAfter)
 	c.markReady()
 }
-
-// markReady releases Await.
-func (c *Client) markReady() { c.once.Do(func() { close(c.ready) }) }
 
 // state returns the current certificate and its status. A certificate that the API server rejected is unusable.
 func (c *Client) state() state {

@@ -22,6 +22,8 @@ import (
 	"k8s.io/utils/clock"
 )
 
+var discard = slog.New(slog.DiscardHandler)
+
 // server is an HTTPS server that requests client certificates from a CA and responds with the client's name.
 func server(t *testing.T, a *testCA, handle http.HandlerFunc) (*httptest.Server, *rest.Config) {
 	t.Helper()
@@ -110,7 +112,7 @@ func keeper(t *testing.T, config *rest.Config, certPEM, keyPEM []byte) *Client {
 	if _, err := openStore(dir, "client", slog.New(slog.DiscardHandler), func() {}).Update(certPEM, keyPEM); err != nil {
 		t.Fatal(err)
 	}
-	c, err := NewClient(Options{Node: "edge-1", Dir: dir, Clock: clock.RealClock{}}, config)
+	c, err := NewClient(Options{Node: "edge-1", Dir: dir, Clock: clock.RealClock{}, Logger: discard}, config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -214,7 +216,7 @@ func TestCSRUsesNodeIdentityOnceCertificateIsIssued(t *testing.T) {
 		requested = append(requested, caller(r)+" "+r.Header.Get("Authorization"))
 		w.WriteHeader(http.StatusNotFound)
 	})
-	c, err := NewClient(Options{Node: "edge-1", Clock: clock.RealClock{}}, config)
+	c, err := NewClient(Options{Node: "edge-1", Clock: clock.RealClock{}, Logger: discard}, config)
 	if err != nil {
 		t.Fatal(err)
 	}

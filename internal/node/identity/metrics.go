@@ -4,16 +4,15 @@
 package identity
 
 import (
-	"crypto/tls"
 	"math"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/utils/clock"
 )
 
 // metrics are the metrics of the client or the serving certificate. They use the kubelet's names where an equivalent exists.
 type metrics struct {
-	ttl      prometheus.GaugeOpts
 	age      prometheus.Histogram
 	failures prometheus.Counter
 }
@@ -21,49 +20,48 @@ type metrics struct {
 // ages are the kubelet's histogram buckets, in seconds, from one minute to four years.
 var ages = []float64{60, 3600, 14400, 86400, 604800, 2592000, 7776000, 15552000, 31104000, 124416000}
 
-func newClientMetrics() *metrics {
+func newClientMetrics(o *Options, s *store) *metrics {
+	factory := promauto.With(o.Registerer)
+	factory.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "kubelet_certificate_manager_client_ttl_seconds",
+		Help: "Seconds until the node's client certificate expires. Negative if it has expired, +Inf if there is none.",
+	}, ttl(s, o.Clock))
 	return &metrics{
-		ttl: prometheus.GaugeOpts{
-			Name: "kubelet_certificate_manager_client_ttl_seconds",
-			Help: "Seconds until the node's client certificate expires. Negative if it has expired, +Inf if there is none.",
-		},
-		age: prometheus.NewHistogram(prometheus.HistogramOpts{
+		age: factory.NewHistogram(prometheus.HistogramOpts{
 			Name: "tombolo_certificate_manager_client_rotation_seconds",
 			Help: "Age of a client certificate in seconds when it was rotated.", Buckets: ages,
 		}),
-		failures: prometheus.NewCounter(prometheus.CounterOpts{
+		failures: factory.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_certificate_manager_client_expiration_renew_errors",
 			Help: "Cumulative number of failed attempts to get a client certificate.",
 		}),
 	}
 }
 
-func newServingMetrics() *metrics {
+func newServingMetrics(o *Options, s *store) *metrics {
+	factory := promauto.With(o.Registerer)
+	factory.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "kubelet_certificate_manager_server_ttl_seconds",
+		Help: "Seconds until the kubelet API's serving certificate expires. Negative if it has expired, +Inf if there is none.",
+	}, ttl(s, o.Clock))
 	return &metrics{
-		ttl: prometheus.GaugeOpts{
-			Name: "kubelet_certificate_manager_server_ttl_seconds",
-			Help: "Seconds until the kubelet API's serving certificate expires. Negative if it has expired, +Inf if there is none.",
-		},
-		age: prometheus.NewHistogram(prometheus.HistogramOpts{
+		age: factory.NewHistogram(prometheus.HistogramOpts{
 			Name: "kubelet_certificate_manager_server_rotation_seconds",
 			Help: "Age of a serving certificate in seconds when it was rotated.", Buckets: ages,
 		}),
-		failures: prometheus.NewCounter(prometheus.CounterOpts{
+		failures: factory.NewCounter(prometheus.CounterOpts{
 			Name: "kubelet_server_expiration_renew_errors",
 			Help: "Cumulative number of failed attempts to get a serving certificate.",
 		}),
 	}
 }
 
-// register registers the metrics with r, unless r is nil. The TTL gauge reads the current certificate from pair.
-func (m *metrics) register(r prometheus.Registerer, clk clock.PassiveClock, pair func() *tls.Certificate) {
-	if r == nil {
-		return
-	}
-	r.MustRegister(m.age, m.failures, prometheus.NewGaugeFunc(m.ttl, func() float64 {
-		if p := pair(); p != nil && p.Leaf != nil {
+// ttl returns a function that returns the seconds until the store's current certificate expires.
+func ttl(s *store, clk clock.PassiveClock) func() float64 {
+	return func() float64 {
+		if p := s.get(); p != nil && p.Leaf != nil {
 			return math.Trunc(p.Leaf.NotAfter.Sub(clk.Now()).Seconds())
 		}
 		return math.Inf(1)
-	}))
+	}
 }

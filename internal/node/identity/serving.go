@@ -37,20 +37,17 @@ var _ dynamiccertificates.CertKeyContentProvider = (*Serving)(nil)
 // NewServing returns a Serving that uses client to request a certificate for the node's name and address, and a new one whenever
 // the address changes. It is idle until Run is called.
 func NewServing(o Options, client kubernetes.Interface, address func() netip.Addr) (*Serving, error) {
-	if err := o.complete(); err != nil {
-		return nil, err
-	}
 	o.ServingSigner = cmp.Or(o.ServingSigner, certificatesv1.KubeletServingSignerName)
 	if err := ValidateServingSigner(o.ServingSigner); err != nil {
 		return nil, fmt.Errorf("certificate options: ServingSigner %q: %w", o.ServingSigner, err)
 	}
-	s := &Serving{o: o, client: client, address: address, metrics: newServingMetrics()}
+	s := &Serving{o: o, client: client, address: address}
 	s.requests = newRequests("tombolo-"+o.Node+"-serving-", "serving certificate for the kubelet API", o.Clock, o.Logger)
 	s.store = openStore(o.Dir, servingStoreName(o.ServingSigner), o.Logger, s.renewed)
 	if pair := s.store.get(); pair != nil && o.Clock.Now().After(pair.Leaf.NotAfter) {
 		s.store.forget()
 	}
-	s.metrics.register(o.Registerer, o.Clock, s.store.get)
+	s.metrics = newServingMetrics(&o, s.store)
 	return s, nil
 }
 

@@ -40,7 +40,8 @@ func TestServingUsesTheConfiguredSigner(t *testing.T) {
 		signers <- csr.Spec.SignerName
 		return false, nil, nil
 	})
-	s, err := NewServing(Options{Node: "edge-1", Clock: clock.RealClock{}, ServingSigner: signer}, client, netip.IPv6Loopback)
+	o := Options{Node: "edge-1", Clock: clock.RealClock{}, Logger: discard, ServingSigner: signer}
+	s, err := NewServing(o, client, netip.IPv6Loopback)
 	if err != nil {
 		t.Fatal(err)
 	}

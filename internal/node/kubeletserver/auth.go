@@ -98,34 +98,36 @@ func verbOf(method string) string {
 	}
 }
 
-type auth struct {
-	authenticator.Request
-	authorizer.UnconditionalAuthorizer
-}
-
 // newAuth delegates authentication and authorization to the API server. If clientCA is nil, client certificates are ignored.
-func newAuth(reviews Reviewer, clientCA dynamiccertificates.CAContentProvider) (auth, error) {
+func newAuth(o *Options, clientCA dynamiccertificates.CAContentProvider) (*accessControl, error) {
 	var authenticators []authenticator.Request // anonymous authentication is deliberately absent
 	if clientCA != nil {
 		authenticators = append(authenticators, x509.NewDynamic(clientCA.VerifyOptions, x509.CommonNameUserConversion))
 	}
-	tokens := cache.New(tokenReviews{reviews}, false, tokenCacheTTL, tokenCacheTTL)
+	tokens := cache.New(tokenReviews{o.Authentication}, false, tokenCacheTTL, tokenCacheTTL)
 	authenticators = append(authenticators, bearertoken.New(tokens), websocket.NewProtocolAuthenticator(tokens))
 	authz, err := authorizerfactory.DelegatingAuthorizerConfig{
-		SubjectAccessReviewClient: reviews.AuthorizationV1(),
+		SubjectAccessReviewClient: o.Authorization,
 		AllowCacheTTL:             allowCacheTTL,
 		DenyCacheTTL:              denyCacheTTL,
 		WebhookRetryBackoff:       reviewBackoff(),
 	}.New()
 	if err != nil {
-		return auth{}, fmt.Errorf("setting up kubelet API authorization: %w", err)
+		return nil, fmt.Errorf("setting up kubelet API authorization: %w", err)
 	}
-	return auth{group.NewAuthenticatedGroupAdder(union.New(authenticators...)), authz}, nil
+	return &accessControl{
+		Request:                 group.NewAuthenticatedGroupAdder(union.New(authenticators...)),
+		UnconditionalAuthorizer: authz,
+		nodeName:                o.NodeName,
+		unauthenticatedLog:      ratelog.New(o.Logger, o.Clock),
+		authenticatedLog:        ratelog.New(o.Logger, o.Clock),
+	}, nil
 }
 
 // accessControl authenticates and authorizes the requests to one node.
 type accessControl struct {
-	auth
+	authenticator.Request
+	authorizer.UnconditionalAuthorizer
 	nodeName string
 	// Rejections are logged with separate rate limits, so that unauthenticated peers cannot crowd out authenticated callers.
 	unauthenticatedLog *ratelog.Logger

@@ -87,9 +87,9 @@ func TestRequestsAreAuthorizedByRoute(t *testing.T) {
 }
 
 // freshAuthorizer has cached nothing.
-func freshAuthorizer(t *testing.T, b *bed) auth {
+func freshAuthorizer(t *testing.T, b *bed) *accessControl {
 	t.Helper()
-	a, err := newAuth(b.reviews.client, nil)
+	a, err := newAuth(b.server.o, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -95,7 +95,7 @@ func (cc *cadvisorCollector) collectCadvisor(ctx context.Context, ch chan<- prom
 
 // collectMachine collects the host's capacity, and its usage as that of the root cgroup (id "/").
 func (cc *cadvisorCollector) collectMachine(ch chan<- prometheus.Metric) {
-	facts := cc.reader.facts()
+	facts := cc.reader.o.Facts()
 	if facts == nil {
 		return
 	}
@@ -113,23 +113,20 @@ func (cc *cadvisorCollector) collectContainer(ch chan<- prometheus.Metric, p *po
 	send(ch, cadvisorCPU, prometheus.CounterValue, coreSeconds(c.GetCpu()), at, append(slices.Clone(labels), "total")...)
 	send(ch, cadvisorStart, prometheus.GaugeValue, sinceEpoch(c.started), at, labels...)
 	send(ch, cadvisorLastSeen, prometheus.GaugeValue, float64(at.Unix()), at, labels...)
-	if images := cc.reader.facts().Filesystem(host.ImageFS); images != nil {
+	if images := cc.reader.o.Facts().Filesystem(host.ImageFS); images != nil {
 		send(ch, cadvisorFilesLimit, prometheus.GaugeValue, float64(images.CapacityBytes), at, labels...)
 	}
 	collectPageFaults(ch, c.GetMemory(), at, labels)
 	if counters != nil {
 		collectCgroup(ch, c, counters, at, labels)
 	}
-	for _, m := range []struct {
-		desc  *prometheus.Desc
-		value *runtimeapi.UInt64Value
-	}{
-		{cadvisorWorkingSet, c.GetMemory().GetWorkingSetBytes()}, {cadvisorMemory, c.GetMemory().GetUsageBytes()},
-		{cadvisorRSS, c.GetMemory().GetRssBytes()}, {cadvisorSwap, c.GetSwap().GetSwapUsageBytes()},
-		{cadvisorFiles, c.GetWritableLayer().GetUsedBytes()},
+	for desc, value := range map[*prometheus.Desc]*runtimeapi.UInt64Value{
+		cadvisorWorkingSet: c.GetMemory().GetWorkingSetBytes(), cadvisorMemory: c.GetMemory().GetUsageBytes(),
+		cadvisorRSS: c.GetMemory().GetRssBytes(), cadvisorSwap: c.GetSwap().GetSwapUsageBytes(),
+		cadvisorFiles: c.GetWritableLayer().GetUsedBytes(),
 	} {
-		if m.value != nil {
-			send(ch, m.desc, prometheus.GaugeValue, float64(m.value.GetValue()), at, labels...)
+		if value != nil {
+			send(ch, desc, prometheus.GaugeValue, float64(value.GetValue()), at, labels...)
 		}
 	}
 	for resource, psi := range map[string]*runtimeapi.PsiStats{"cpu": c.GetCpu().GetPsi(), "memory": c.GetMemory().GetPsi(), "io": c.GetIo().GetPsi()} {
@@ -171,14 +168,11 @@ func (cc *cadvisorCollector) collectNetwork(ch chan<- prometheus.Metric, p *podU
 	}
 	for _, i := range p.podLevel.GetNetwork().GetInterfaces() {
 		labels := append(slices.Clone(ofSandbox), i.GetName())
-		for _, m := range []struct {
-			desc  *prometheus.Desc
-			value *runtimeapi.UInt64Value
-		}{
-			{cadvisorReceived, i.GetRxBytes()}, {cadvisorReceiveErr, i.GetRxErrors()},
-			{cadvisorSent, i.GetTxBytes()}, {cadvisorSendErr, i.GetTxErrors()},
+		for desc, value := range map[*prometheus.Desc]*runtimeapi.UInt64Value{
+			cadvisorReceived: i.GetRxBytes(), cadvisorReceiveErr: i.GetRxErrors(),
+			cadvisorSent: i.GetTxBytes(), cadvisorSendErr: i.GetTxErrors(),
 		} {
-			send(ch, m.desc, prometheus.CounterValue, float64(m.value.GetValue()), at, labels...)
+			send(ch, desc, prometheus.CounterValue, float64(value.GetValue()), at, labels...)
 		}
 	}
 }

@@ -54,15 +54,12 @@ func cadvisorDisk(name, help string) *prometheus.Desc {
 
 // hostStats is the client of the host's StatsService.
 type hostStats struct {
-	conn     grpc.ClientConnInterface // nil without Options.HostServices
+	conn     grpc.ClientConnInterface
 	statsLog *ratelog.Logger
 }
 
 // counters reads the kernel counters of the host and of pods. It returns nil if they are unavailable.
 func (h *hostStats) counters(ctx context.Context, pods []*podUsage) *statspb.ReadCountersResponse {
-	if h.conn == nil {
-		return nil
-	}
 	req := &statspb.ReadCountersRequest{}
 	for _, p := range pods {
 		if p.substituted {

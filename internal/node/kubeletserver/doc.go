@@ -94,7 +94,7 @@
 // # Structure
 //
 // Server owns the listener and the requests in flight. It passes each request through accessControl to the router, whose routes
-// (routes.go) have one handler per concern. A handler gets only the options that it uses. The handlers share these types:
+// (routes.go) have one handler per concern. The handlers share these types:
 //
 //   - podFinder resolves a request's pod, and hostCaller bounds its wait for the host.
 //   - usageReader reads the runtime's stats, hostStats the host's counters, and storageCache the usage of volumes and logs.
@@ -102,7 +102,7 @@
 // # Concurrency
 //
 // A Server handles requests concurrently, and each request waits for the goroutines it starts. Canceling Run's context cancels
-// all requests, and Run returns after the last one finishes. Streams and followed logs belong to Options.RunStream instead, if it is
-// set. Storage measurements outlive the scrape that starts them, and Run cancels and waits for them too.
+// all requests, and Run returns after the last one finishes. Streams and followed logs belong to Options.RunStream instead.
+// Storage measurements outlive the scrape that starts them, and Run cancels and waits for them too.
 // Objects from a PodView are shared and never modified.
 package kubeletserver

@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"log/slog"
 	"net/http"
 	"net/url"
 	"strings"
@@ -16,13 +15,11 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 )
 
-// streamHandler serves /exec, /attach and /portForward.
+// streamHandler serves /exec, /attach and /portForward. It connects clients to the runtime's streaming server.
 type streamHandler struct {
-	pods    podFinder
-	caller  hostCaller
-	runtime Runtime
-	proxy   *streamProxy
-	log     *slog.Logger
+	o      *Options
+	pods   podFinder
+	caller hostCaller
 }
 
 type streamOptions struct {
@@ -58,7 +55,7 @@ func isSet(query url.Values, names ...string) bool {
 
 // serveExec runs a command in a container and proxies its streams to the client.
 func (h *streamHandler) serveExec(w http.ResponseWriter, r *http.Request) {
-	serveStream(h, w, r, "requesting exec from the runtime", h.execRequest, h.runtime.Exec)
+	serveStream(h, w, r, "requesting exec from the runtime", h.execRequest, h.o.Runtime.Exec)
 }
 
 func (h *streamHandler) execRequest(r *http.Request) (*runtimeapi.ExecRequest, error) {
@@ -89,7 +86,7 @@ func (h *streamHandler) execRequest(r *http.Request) (*runtimeapi.ExecRequest, e
 
 // serveAttach proxies the streams of a container's main process to the client.
 func (h *streamHandler) serveAttach(w http.ResponseWriter, r *http.Request) {
-	serveStream(h, w, r, "requesting attach from the runtime", h.attachRequest, h.runtime.Attach)
+	serveStream(h, w, r, "requesting attach from the runtime", h.attachRequest, h.o.Runtime.Attach)
 }
 
 func (h *streamHandler) attachRequest(r *http.Request) (*runtimeapi.AttachRequest, error) {
@@ -139,7 +136,7 @@ func serveStream[R any](h *streamHandler, w http.ResponseWriter, r *http.Request
 		return
 	}
 	if streamStatus(err) >= http.StatusInternalServerError && r.Context().Err() == nil {
-		h.log.Warn("Failed to open a stream", "path", r.URL.Path, "err", err)
+		h.o.Logger.Warn("Failed to open a stream", "path", r.URL.Path, "err", err)
 	}
 	if streamStatus(err) == http.StatusTooManyRequests {
 		// The runtime expires unused streaming URLs after a minute.
@@ -155,7 +152,7 @@ func serveStream[R any](h *streamHandler, w http.ResponseWriter, r *http.Request
 // connect proxies the client's connection to location. The failure of a WebSocket request is final, because the runtime may have started
 // the command with the upgrade. With SPDY, it waits for the client's streams.
 func (h *streamHandler) connect(w http.ResponseWriter, r *http.Request, location string) error {
-	err := h.proxy.tunnel(w, r, location)
+	err := h.tunnel(w, r, location)
 	if err != nil && !strings.HasPrefix(r.Header.Get("Upgrade"), "SPDY/") {
 		return statusErrorf(streamStatus(err), "%v", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"encoding/json"
 	"encoding/pem"
 	"io"
+	"log/slog"
 	"math/big"
 	"net"
 	"net/http"
@@ -25,7 +26,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
+	"google.golang.org/grpc"
 	authenticationv1 "k8s.io/api/authentication/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	v1 "k8s.io/api/core/v1"
@@ -35,9 +38,12 @@ import (
 	"k8s.io/client-go/rest"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/klog/v2"
+	kubeletconfig "k8s.io/kubelet/config/v1beta1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
 	"github.com/tombolo-dev/tombolo/provider/kubeletapi"
 )
 
@@ -236,10 +242,43 @@ func newBed(t *testing.T, change func(*bed, *Options)) *bed {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{
-		NodeName: nodeName, Listener: listener, Reviews: b.reviews.client,
+	ctx, cancel := context.WithCancel(context.Background())
+	var streams sync.WaitGroup
+	t.Cleanup(streams.Wait)
+	t.Cleanup(cancel)
+	var o Options
+	o = Options{
+		NodeName: nodeName, Listener: listener,
+		Authentication: b.reviews.client.AuthenticationV1(), Authorization: b.reviews.client.AuthorizationV1(),
 		TLS:  kubeletapi.TLSOptions{CertFile: certFile, KeyFile: keyFile, ClientCAFile: caFile},
 		Pods: b.view, Runtime: b.runtime, Logs: b.logs, Streams: fakeDialer(dialDirectly),
+		PodsKnown: func() bool { return true },
+		RunStream: func(run func(context.Context)) { streams.Go(func() { run(ctx) }) },
+		FollowLog: func(ctx context.Context, req host.LogRequest, out io.Writer) error {
+			return b.logs.ReadLog(ctx, req, out, out)
+		},
+		LinkDown:     func() error { return nil },
+		LinkExpected: func() bool { return false },
+		Observed: func() (uids []types.UID) {
+			for _, pod := range b.view.Pods() {
+				uids = append(uids, pod.UID)
+			}
+			return uids
+		},
+		HostTime:     func() time.Time { return o.Clock.Now() },
+		SyncLoop:     func(*http.Request) error { return nil },
+		Gatherer:     prometheus.NewRegistry(),
+		Stats:        func(context.Context) ([]*runtimeapi.ContainerStats, error) { return nil, nil },
+		SandboxStats: func(context.Context) ([]*runtimeapi.PodSandboxStats, error) { return nil, nil },
+		Facts:        func() *host.Facts { return nil },
+		HostServices: hostServices(t, func(grpc.ServiceRegistrar) {}),
+		VolumeStats:  func(context.Context, *v1.Pod) map[string]*statspb.Usage { return nil },
+		Config: func(context.Context) *kubeletconfig.KubeletConfiguration {
+			return &kubeletconfig.KubeletConfiguration{}
+		},
+		Status: http.NotFound,
+		Clock:  clock.RealClock{},
+		Logger: slog.New(slog.DiscardHandler),
 	}
 	if change != nil {
 		change(b, &o)
@@ -249,7 +288,6 @@ func newBed(t *testing.T, change func(*bed, *Options)) *bed {
 	}
 	b.url = "https://" + listener.Addr().String()
 	b.config = &rest.Config{Host: b.url, BearerToken: "admin", TLSClientConfig: rest.TLSClientConfig{Insecure: true}}
-	ctx, cancel := context.WithCancel(context.Background())
 	b.stop, b.done = cancel, make(chan error, 1)
 	go func() { b.done <- b.server.Run(ctx) }()
 	t.Cleanup(func() {

@@ -41,10 +41,10 @@ func (f *inFlight) finish() {
 	f.release()
 }
 
-// outliveServer passes a request to Options.RunStream, if that is set. It is the counterpart of hijacking for a plain response.
+// outliveServer passes a request to Options.RunStream. It is the counterpart of hijacking for a plain response.
 func outliveServer(r *http.Request) {
 	request, ok := r.Context().Value(inFlightKey{}).(*inFlight)
-	if !ok || request.server.o.RunStream == nil {
+	if !ok {
 		return
 	}
 	finished := make(chan struct{})

@@ -8,10 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
 	"path"
-	"time"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -23,13 +21,9 @@ import (
 
 // containerLogHandler serves /containerLogs.
 type containerLogHandler struct {
-	pods       podFinder
-	caller     hostCaller
-	logs       LogReader
-	follow     func(context.Context, host.LogRequest, io.Writer) error // optional
-	podLogsDir func() string
-	hostTime   func() time.Time
-	log        *slog.Logger
+	o      *Options
+	pods   podFinder
+	caller hostCaller
 }
 
 // serveLogs streams a container's log.
@@ -61,7 +55,7 @@ func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) 
 		writeText(w, logStatus(err), fmt.Sprintf("reading the log: %v", err))
 	default:
 		if r.Context().Err() == nil {
-			h.log.Warn("Container log stream was interrupted", "path", req.Path, "container", req.ContainerID, "err", err)
+			h.o.Logger.Warn("Container log stream was interrupted", "path", req.Path, "container", req.ContainerID, "err", err)
 		}
 		// The status is already sent, so abort the response to keep a truncated log from looking complete. The API server hides
 		// the abort from its own clients, so also append an error line.
@@ -71,10 +65,10 @@ func (h *containerLogHandler) serveLogs(w http.ResponseWriter, r *http.Request) 
 }
 
 func (h *containerLogHandler) readLog(ctx context.Context, req host.LogRequest, out io.Writer) error {
-	if req.Follow && h.follow != nil {
-		return h.follow(ctx, req, out)
+	if req.Follow {
+		return h.o.FollowLog(ctx, req, out)
 	}
-	return h.logs.ReadLog(ctx, req, out, out)
+	return h.o.Logs.ReadLog(ctx, req, out, out)
 }
 
 // findLog resolves a request to a log file and checks that the file is readable, so that an unreachable host or a deleted log
@@ -107,12 +101,12 @@ func (h *containerLogHandler) findLog(r *http.Request) (host.LogRequest, error) 
 	}
 	// Read a single byte to check that the host responds and the file exists.
 	_, err = callHost(r.Context(), h.caller, "reading the log", func(ctx context.Context) ([]byte, error) {
-		return h.logs.ReadTail(ctx, file, 1)
+		return h.o.Logs.ReadTail(ctx, file, 1)
 	})
 	if errdefs.IsNotFound(err) {
 		return none, errLogGone(source)
 	}
-	return logRequest(opts, file, source.containerID, h.hostTime()), err
+	return logRequest(opts, file, source.containerID, h.o.HostTime()), err
 }
 
 // logPath returns the log file of a container instance. The runtime reports the path until the container is removed. The file
@@ -126,8 +120,8 @@ func (h *containerLogHandler) logPath(pod *v1.Pod, container string, source logS
 			}
 		}
 	}
-	if dir := h.podLogsDir(); dir != "" {
-		return path.Join(cri.LogDirectory(dir, pod), cri.ContainerLogPath(container, source.restartCount)), nil
+	if facts := h.o.Facts(); facts != nil && facts.PodLogsDir != "" {
+		return path.Join(cri.LogDirectory(facts.PodLogsDir, pod), cri.ContainerLogPath(container, source.restartCount)), nil
 	}
 	if err == nil {
 		err = h.caller.notObserved(observed)

@@ -23,7 +23,7 @@ import (
 
 func TestLogsOfEveryKindOfContainer(t *testing.T) {
 	b := newBed(t, func(b *bed, o *Options) {
-		o.PodLogsDir = func() string { return "/pods" }
+		o.Facts = func() *host.Facts { return &host.Facts{PodLogsDir: "/pods"} }
 		o.HostTime = func() time.Time { return now }
 		b.logs.log = func(_ context.Context, req host.LogRequest, stdout, stderr io.Writer) error {
 			_, _ = fmt.Fprintf(stdout, "%s of %s", req.Path, req.ContainerID)

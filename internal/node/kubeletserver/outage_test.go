@@ -7,6 +7,7 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -93,22 +94,24 @@ func TestOnlySPDYIsRetriedAfterAFailedUpgrade(t *testing.T) {
 func TestInterruptedLogWithTimestampsHasOnlyWholeLines(t *testing.T) {
 	const whole, partial = "2026-05-01T12:00:00Z one\n", "2026-05-01T12:00:01Z t"
 	for end, want := range map[error]string{errdefs.ErrUnavailable: whole, nil: whole + partial} {
-		b := newBed(t, func(b *bed, _ *Options) {
-			b.logs.log = func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
-				_, _ = io.WriteString(stdout, whole[:5])
-				_, _ = io.WriteString(stdout, whole[5:]+partial)
-				return end
+		t.Run(fmt.Sprint(end), func(t *testing.T) {
+			b := newBed(t, func(b *bed, _ *Options) {
+				b.logs.log = func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
+					_, _ = io.WriteString(stdout, whole[:5])
+					_, _ = io.WriteString(stdout, whole[5:]+partial)
+					return end
+				}
+			})
+			resp, err := b.client(t, "admin", nil).Get(b.url + "/containerLogs/ns/web/app?follow=true&timestamps=true")
+			if err != nil {
+				t.Fatal(err)
+			}
+			body, err := io.ReadAll(resp.Body)
+			_ = resp.Body.Close()
+			if string(body) != want || (err == nil) != (end == nil) {
+				t.Errorf("a log that ends with %v: got %q, %v; want %q", end, body, err, want)
 			}
 		})
-		resp, err := b.client(t, "admin", nil).Get(b.url + "/containerLogs/ns/web/app?follow=true&timestamps=true")
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, err := io.ReadAll(resp.Body)
-		_ = resp.Body.Close()
-		if string(body) != want || (err == nil) != (end == nil) {
-			t.Errorf("a log that ends with %v: got %q, %v; want %q", end, body, err, want)
-		}
 	}
 }
 

@@ -111,12 +111,7 @@ func (p *pipe) run(ctx context.Context) error {
 // abort closes the backend and gives copyOut time to send the error status before the client connection is closed.
 func (p *pipe) abort(outDone <-chan struct{}) {
 	_ = p.backend.Close()
-	timer := p.clock.NewTimer(abortTimeout)
-	defer timer.Stop()
-	select {
-	case <-outDone:
-	case <-timer.C():
-	}
+	_ = wakeup.Wait(context.Background(), p.clock, outDone, abortTimeout)
 }
 
 func (p *pipe) linger(ctx context.Context, inDone <-chan error) error {

@@ -13,7 +13,7 @@ import (
 
 // servePortForward proxies a port-forward stream to the pod's sandbox.
 func (h *streamHandler) servePortForward(w http.ResponseWriter, r *http.Request) {
-	serveStream(h, w, r, "requesting port forwarding from the runtime", h.portForwardRequest, h.runtime.PortForward)
+	serveStream(h, w, r, "requesting port forwarding from the runtime", h.portForwardRequest, h.o.Runtime.PortForward)
 }
 
 func (h *streamHandler) portForwardRequest(r *http.Request) (*runtimeapi.PortForwardRequest, error) {

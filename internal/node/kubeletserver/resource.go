@@ -99,7 +99,7 @@ func (u *usageReader) collectScrapeError(ch chan<- prometheus.Metric, desc *prom
 	failed := 0.0
 	if err != nil {
 		failed = 1
-		u.log.Warn("Failed to get container stats", "error", err)
+		u.o.Logger.Warn("Failed to get container stats", "error", err)
 	}
 	ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, failed)
 }

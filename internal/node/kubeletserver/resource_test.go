@@ -53,7 +53,7 @@ func newUsageBed(t *testing.T, changes ...func(*bed, *Options)) (b *bed, broken 
 				{ID: "3", Name: "done", State: cri.ContainerExited},
 			},
 		}
-		o.Clock, o.HostTime = testingclock.NewFakeClock(noon), nil
+		o.Clock = testingclock.NewFakeClock(noon)
 		o.Facts = func() *host.Facts {
 			return &host.Facts{
 				Clock: noon, BootedAt: noon.Add(-24 * time.Hour), CPUs: 4, CPUTime: 90 * time.Second, MemoryBytes: 1000, MemoryAvailable: 400, PIDMax: 100, PIDsRunning: 9,

@@ -13,11 +13,14 @@ import (
 	"k8s.io/apiserver/pkg/authentication/authenticator"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/apiserver/pkg/util/webhook"
+	authenticationclient "k8s.io/client-go/kubernetes/typed/authentication/v1"
 )
 
 // tokenReviews authenticates bearer tokens with TokenReviews. It replaces the webhook authenticator of k8s.io/apiserver, which
 // logs every failed review and would let any unauthenticated peer flood the log.
-type tokenReviews struct{ Reviewer }
+type tokenReviews struct {
+	client authenticationclient.TokenReviewsGetter
+}
 
 var _ authenticator.Token = tokenReviews{}
 
@@ -28,7 +31,7 @@ func (t tokenReviews) AuthenticateToken(ctx context.Context, token string) (*aut
 	var review *authenticationv1.TokenReview
 	err := webhook.WithExponentialBackoff(ctx, *reviewBackoff(), func() (err error) {
 		request := &authenticationv1.TokenReview{Spec: authenticationv1.TokenReviewSpec{Token: token}}
-		review, err = t.AuthenticationV1().TokenReviews().Create(ctx, request, metav1.CreateOptions{})
+		review, err = t.client.TokenReviews().Create(ctx, request, metav1.CreateOptions{})
 		return err
 	}, webhook.DefaultShouldRetry)
 	switch {

@@ -27,11 +27,7 @@ type router struct {
 // newRouter creates the handlers, and registers every route together with the permission it requires.
 func newRouter(o *Options, host *hostStats, storage *storageCache) *router {
 	rt := &router{mux: http.NewServeMux(), access: map[string]access{}}
-	checks := []healthz.HealthChecker{healthz.PingHealthz}
-	if o.SyncLoop != nil {
-		checks = append(checks, healthz.NamedCheck("syncloop", o.SyncLoop))
-	}
-	healthz.InstallHandler(checksMux{rt, healthzAccess}, checks...)
+	healthz.InstallHandler(checksMux{rt, healthzAccess}, healthz.PingHealthz, healthz.NamedCheck("syncloop", o.SyncLoop))
 	slis.SLIMetricsWithReset{}.Install(checksMux{rt, metricsAccess}) // /metrics/slis: the health check results
 
 	pods := podFinder{view: o.Pods, known: o.PodsKnown}
@@ -40,9 +36,7 @@ func newRouter(o *Options, host *hostStats, storage *storageCache) *router {
 		rt.handle("GET "+path, podsAccess, lists.servePods)
 	}
 	rt.debugRoutes(o, pods, lists)
-	if o.Status != nil {
-		rt.handle("GET "+diagnostics.PathStatus, statsAccess, o.Status)
-	}
+	rt.handle("GET "+diagnostics.PathStatus, statsAccess, o.Status)
 	rt.statsRoutes(o, host, storage)
 	rt.zpageRoutes(o)
 	return rt
@@ -51,25 +45,9 @@ func newRouter(o *Options, host *hostStats, storage *storageCache) *router {
 // debugRoutes registers the routes that DebugOptions control.
 func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler) {
 	caller := hostCaller{linkDown: o.LinkDown, linkExpected: o.LinkExpected, timeout: o.CallTimeout, clock: o.Clock}
-	logs := &containerLogHandler{
-		pods:       pods,
-		caller:     caller,
-		logs:       o.Logs,
-		follow:     o.FollowLog,
-		podLogsDir: o.PodLogsDir,
-		hostTime:   o.HostTime,
-		log:        o.Logger,
-	}
+	logs := &containerLogHandler{o: o, pods: pods, caller: caller}
 	nodeLogs := &nodeLogHandler{conn: o.HostServices, caller: caller}
-	proxy := &streamProxy{
-		dialer:         o.Streams,
-		runStream:      o.RunStream,
-		connectTimeout: o.CallTimeout,
-		idleTimeout:    o.StreamIdleTimeout,
-		clock:          o.Clock,
-		log:            o.Logger,
-	}
-	streams := &streamHandler{pods: pods, caller: caller, runtime: o.Runtime, proxy: proxy, log: o.Logger}
+	streams := &streamHandler{o: o, pods: pods, caller: caller}
 
 	enabled := func(on bool, reason string, handler http.HandlerFunc) http.HandlerFunc {
 		if o.Debug.Disabled {
@@ -99,9 +77,7 @@ func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler)
 	for _, path := range []string{"/logs", "/logs/{path...}"} {
 		rt.handle("GET "+path, logAccess, enabled(o.Debug.SystemLogs, "logs endpoint is disabled.", nodeLogs.serveNodeLogs))
 	}
-	if o.HostServices != nil {
-		handle("GET "+diagnostics.PathHostLog, logAccess, nodeLogs.serveHostLog)
-	}
+	handle("GET "+diagnostics.PathHostLog, logAccess, nodeLogs.serveHostLog)
 	if o.Checks != nil {
 		handle("GET "+diagnostics.PathChecks, proxyAccess, o.Checks)
 	}
@@ -112,35 +88,15 @@ func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler)
 // statsRoutes registers /metrics, the routes below it and /stats/summary.
 func (rt *router) statsRoutes(o *Options, host *hostStats, storage *storageCache) {
 	scrape := scraper{timeout: o.CallTimeout, log: o.Logger}
-	if o.Gatherer != nil {
-		ofProbes := func(name string) bool { return strings.HasPrefix(name, "prober_") }
-		others := func(name string) bool { return !ofProbes(name) }
-		rt.handle("GET /metrics", metricsAccess, scrape.serveCollected(storage.collectStorage, withClientMetrics(filterMetrics(o.Gatherer, others))))
-		rt.handle("GET /metrics/probes", metricsAccess, scrape.metricsOf(filterMetrics(o.Gatherer, ofProbes)).ServeHTTP)
-	}
-	if o.Stats == nil {
-		return
-	}
-	reader := &usageReader{
-		pods:         o.Pods,
-		stats:        o.Stats,
-		sandboxStats: o.SandboxStats,
-		facts:        o.Facts,
-		hostTime:     o.HostTime,
-		clock:        o.Clock,
-		log:          o.Logger,
-	}
+	ofProbes := func(name string) bool { return strings.HasPrefix(name, "prober_") }
+	others := func(name string) bool { return !ofProbes(name) }
+	own := withClientMetrics(filterMetrics(o.Gatherer, others))
+	rt.handle("GET /metrics", metricsAccess, scrape.serveCollected(storage.collectStorage, own))
+	rt.handle("GET /metrics/probes", metricsAccess, scrape.metricsOf(filterMetrics(o.Gatherer, ofProbes)).ServeHTTP)
+
+	reader := &usageReader{o: o}
 	cadvisor := &cadvisorCollector{reader: reader, host: host, clock: o.Clock}
-	summary := &summaryHandler{
-		nodeName: o.NodeName,
-		reader:   reader,
-		host:     host,
-		cache:    storage,
-		timeout:  o.CallTimeout,
-		clock:    o.Clock,
-		log:      o.Logger,
-		started:  o.Clock.Now(),
-	}
+	summary := &summaryHandler{o: o, reader: reader, host: host, cache: storage, started: o.Clock.Now()}
 	rt.handle("GET /metrics/resource", metricsAccess, scrape.serveCollected(reader.collectResources))
 	rt.handle("GET /metrics/cadvisor", metricsAccess, scrape.serveCollected(cadvisor.collectCadvisor))
 	rt.handle("GET /stats/summary", statsAccess, summary.serveSummary)
@@ -148,17 +104,7 @@ func (rt *router) statsRoutes(o *Options, host *hostStats, storage *storageCache
 
 // zpageRoutes registers /configz, /flagz and /statusz. It must be called last, because /statusz lists the other routes.
 func (rt *router) zpageRoutes(o *Options) {
-	if o.Config != nil {
-		config := &configHandler{
-			config:            o.Config,
-			debug:             o.Debug,
-			tls:               o.TLS,
-			streamIdleTimeout: o.StreamIdleTimeout,
-			timeout:           o.CallTimeout,
-			log:               o.Logger,
-		}
-		rt.handle("GET /configz", configzAccess, config.serveConfig)
-	}
+	rt.handle("GET /configz", configzAccess, configHandler{o}.serveConfig)
 	if o.Debug.Flags != nil {
 		flagz.Install(checksMux{rt, flagzAccess}, component, flagValues(o.Debug.Flags))
 	}

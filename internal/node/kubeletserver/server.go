@@ -4,6 +4,7 @@
 package kubeletserver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,8 +30,7 @@ const (
 
 // Server serves the kubelet API of one node.
 type Server struct {
-	o   Options
-	log *slog.Logger
+	o *Options
 
 	auth         *accessControl
 	tls          *tlsState
@@ -51,14 +51,13 @@ var _ http.Handler = (*Server)(nil)
 // New returns a Server. The caller must call Run, which also releases the resources that New acquires. New fails if a
 // certificate file is missing or invalid, and panics if the server's metrics are already registered with o.Registerer.
 func New(o Options) (*Server, error) {
-	if err := o.complete(); err != nil {
-		return nil, err
-	}
+	o.StreamIdleTimeout = cmp.Or(o.StreamIdleTimeout, DefaultStreamIdleTimeout)
+	o.CallTimeout = cmp.Or(o.CallTimeout, DefaultCallTimeout)
 	tlsState, err := newTLS(o.TLS, o.NodeName)
 	if err != nil {
 		return nil, err
 	}
-	auth, err := newAuth(o.Reviews, tlsState.clientCA)
+	auth, err := newAuth(&o, tlsState.clientCA)
 	if err != nil {
 		tlsState.release()
 		return nil, err
@@ -67,14 +66,8 @@ func New(o Options) (*Server, error) {
 	storage := newStorageCache(&o, host)
 	running, stop := context.WithCancel(context.Background())
 	return &Server{
-		o:   o,
-		log: o.Logger,
-		auth: &accessControl{
-			auth:               auth,
-			nodeName:           o.NodeName,
-			unauthenticatedLog: ratelog.New(o.Logger, o.Clock),
-			authenticatedLog:   ratelog.New(o.Logger, o.Clock),
-		},
+		o:            &o,
+		auth:         auth,
 		tls:          tlsState,
 		metrics:      newMetrics(o.Registerer, o.NodeName),
 		router:       newRouter(&o, host, storage),
@@ -106,8 +99,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// Run serves HTTPS until ctx is canceled, which also cancels all streams and followed logs unless Options.RunStream is set. It returns
-// after all other requests have finished, with nil on cancellation. Run must be called only once.
+// Run serves HTTPS until ctx is canceled. Streams and followed logs then continue under Options.RunStream. Run returns after all other
+// requests have finished, with nil on cancellation. It must be called only once.
 func (s *Server) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer s.storageCache.close()
@@ -115,13 +108,9 @@ func (s *Server) Run(ctx context.Context) error {
 	defer background.Wait()
 	defer cancel()
 	background.Go(func() { s.tls.run(ctx) })
-	listener, err := s.listen(ctx)
-	if err != nil {
-		return err
-	}
 	// Wait for the client CA before accepting connections, or valid client certificates would be rejected right after startup.
 	if !s.tls.awaitClientCA(ctx, s.o.Clock) && ctx.Err() == nil {
-		s.log.Warn("Client CA is not available yet; accepting only bearer tokens until it is loaded")
+		s.o.Logger.Warn("Client CA is not available yet; accepting only bearer tokens until it is loaded")
 	}
 
 	server := &http.Server{
@@ -134,12 +123,13 @@ func (s *Server) Run(ctx context.Context) error {
 		ErrorLog:    log.New(httpErrorLog{s.auth.unauthenticatedLog}, "", 0),
 	}
 	served := make(chan error, 1)
-	background.Go(func() { served <- server.ServeTLS(listener, "", "") })
-	s.log.Info("Serving the kubelet API", "address", listener.Addr().String())
+	background.Go(func() { served <- server.ServeTLS(s.o.Listener, "", "") })
+	s.o.Logger.Info("Serving the kubelet API", "address", s.o.Listener.Addr().String())
 
+	var err error
 	select {
 	case err = <-served:
-		err = fmt.Errorf("serving the kubelet API on %s: %w", listener.Addr(), err)
+		err = fmt.Errorf("serving the kubelet API on %s: %w", s.o.Listener.Addr(), err)
 	case <-ctx.Done():
 	}
 	cancel()
@@ -147,28 +137,11 @@ func (s *Server) Run(ctx context.Context) error {
 	return err
 }
 
-func (s *Server) listen(ctx context.Context) (net.Listener, error) {
-	if s.o.Listener != nil {
-		return s.o.Listener, nil
-	}
-	var config net.ListenConfig
-	listener, err := config.Listen(ctx, "tcp", s.o.Address)
-	if err != nil {
-		return nil, fmt.Errorf("listening for the kubelet API on %q: %w", s.o.Address, err)
-	}
-	return listener, nil
-}
-
 // drain rejects new requests, and cancels and waits for those in flight. The connections of followed logs stay open under RunStream.
 func (s *Server) drain(ctx context.Context, server *http.Server) {
 	s.mu.Lock()
 	s.stop()
 	s.mu.Unlock()
-	if s.o.RunStream == nil {
-		s.closeConnections(ctx, server)
-		s.requests.Wait()
-		return
-	}
 	s.o.RunStream(func(ctx context.Context) {
 		_ = server.Shutdown(ctx) // closeConnections handles what remains
 		s.closeConnections(ctx, server)
@@ -184,7 +157,7 @@ func (s *Server) closeConnections(ctx context.Context, server *http.Server) {
 	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownGrace)
 	defer cancel()
 	if err := server.Shutdown(grace); err != nil && !errors.Is(err, context.DeadlineExceeded) {
-		s.log.Warn("Failed to shut down the kubelet API cleanly", "err", err)
+		s.o.Logger.Warn("Failed to shut down the kubelet API cleanly", "err", err)
 	}
 	// Any remaining request is blocked writing to a client that does not read.
 	_ = server.Close()

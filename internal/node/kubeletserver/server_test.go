@@ -8,7 +8,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -87,27 +86,18 @@ kubelet_http_requests_total{long_running="true",method="GET",path="exec",server_
 	}
 }
 
-func TestMissingOptionsAreNamed(t *testing.T) {
+func TestUnusableTLSFilesAreNamed(t *testing.T) {
 	checkLeaks(t)
-	b := newReviews(t)
-	good := Options{
-		NodeName: nodeName, Reviews: b.client, Pods: newView(), Runtime: &fakeRuntime{}, Logs: &fakeLogs{}, Streams: fakeDialer(dialDirectly),
-		TLS: kubeletapi.TLSOptions{CertFile: certFile, KeyFile: keyFile, ClientCAFile: caFile},
-	}
+	good := Options{TLS: kubeletapi.TLSOptions{CertFile: certFile, KeyFile: keyFile, ClientCAFile: caFile}}
 	tests := []struct {
 		desc   string
 		change func(*Options)
 		text   string
 	}{
-		{"no name", func(o *Options) { o.NodeName = "" }, "NodeName"},
-		{"no client", func(o *Options) { o.Reviews = nil }, "Reviews"},
-		{"no pods", func(o *Options) { o.Pods = nil }, "Pods"},
-		{"no runtime", func(o *Options) { o.Runtime = nil }, "Runtime"},
 		{"key without certificate", func(o *Options) { o.TLS.CertFile = "" }, "tls-cert-file"},
 		{"certificate without key", func(o *Options) { o.TLS.KeyFile = "" }, "tls-private-key-file"},
 		{"missing certificate", func(o *Options) { o.TLS.CertFile = "/nowhere" }, "/nowhere"},
 		{"missing CA", func(o *Options) { o.TLS.ClientCAFile = "/nowhere" }, "client-ca-file"},
-		{"negative time", func(o *Options) { o.CallTimeout = -1 }, "CallTimeout"},
 	}
 	for _, test := range tests {
 		t.Run(test.desc, func(t *testing.T) {
@@ -192,24 +182,6 @@ func TestOldTLSAndPlainHTTPAreRejected(t *testing.T) {
 	defer func() { _ = resp.Body.Close() }()
 	if resp.StatusCode != http.StatusBadRequest {
 		t.Errorf("plain HTTP: %s", resp.Status)
-	}
-}
-
-func TestRunReturnsWhenItCannotListen(t *testing.T) {
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = taken.Close() }()
-	b := newBed(t, nil)
-	o := b.server.o
-	o.Listener, o.Address = nil, taken.Addr().String()
-	second, err := New(o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := second.Run(t.Context()); err == nil || !strings.Contains(err.Error(), o.Address) {
-		t.Errorf("got %v", err)
 	}
 }
 

@@ -218,7 +218,7 @@ func TestFailedStatsServiceLeavesTheStatsOfCRI(t *testing.T) {
 
 func TestCSIVolumesAreMeasuredOnlyByTheirDrivers(t *testing.T) {
 	b := newStorageBed(t, (&fakeStats{}).register)
-	b.server.storageCache.volumeStats = func(context.Context, *v1.Pod) map[string]*statspb.Usage {
+	b.server.o.VolumeStats = func(context.Context, *v1.Pod) map[string]*statspb.Usage {
 		return map[string]*statspb.Usage{"claim": {UsedBytes: 42}, "scratch": nil}
 	}
 	used := map[string]uint64{}

@@ -14,7 +14,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/protocol/statspb"
@@ -40,12 +39,9 @@ type podStorage struct {
 
 // storageCache holds the latest measurement of each running pod. Only scrapes start measurements, so an unobserved host does no work.
 type storageCache struct {
-	view        PodView
-	host        *hostStats
-	volumeStats func(context.Context, *v1.Pod) map[string]*statspb.Usage // optional
-	linkDown    func() error
-	clock       clock.PassiveClock
-	wait        time.Duration
+	o    *Options
+	host *hostStats
+	wait time.Duration
 
 	ctx     context.Context // ends the measurements
 	cancel  context.CancelFunc
@@ -65,7 +61,7 @@ type storageEntry struct {
 }
 
 func newStorageCache(o *Options, host *hostStats) *storageCache {
-	c := &storageCache{view: o.Pods, host: host, volumeStats: o.VolumeStats, linkDown: o.LinkDown, clock: o.Clock, wait: storageWait}
+	c := &storageCache{o: o, host: host, wait: storageWait}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -80,7 +76,7 @@ func (c *storageCache) close() {
 
 // storage returns the cached measurements of the running pods, and refreshes the outdated ones in the background.
 func (c *storageCache) storage(ctx context.Context) map[types.UID]*podStorage {
-	if c.host.conn == nil || c.linkDown() != nil {
+	if c.o.LinkDown() != nil {
 		return nil
 	}
 	if awaited := c.refreshStorage(); len(awaited) > 0 {
@@ -107,13 +103,13 @@ func (c *storageCache) storage(ctx context.Context) map[types.UID]*podStorage {
 // refreshStorage starts the measurements that are due and forgets the pods that do not run. It returns the completion channels of
 // the measurements that are worth waiting for.
 func (c *storageCache) refreshStorage() (awaited []<-chan struct{}) {
-	now := c.clock.Now()
+	now := c.o.Clock.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	before := c.pods
 	c.pods = map[types.UID]*storageEntry{}
-	for _, pod := range c.view.Pods() {
-		status, err := c.view.RuntimeStatus(pod.UID)
+	for _, pod := range c.o.Pods.Pods() {
+		status, err := c.o.Pods.RuntimeStatus(pod.UID)
 		if err != nil || len(status.Running()) == 0 { // the volumes exist once a container runs
 			continue
 		}
@@ -152,10 +148,7 @@ func (c *storageCache) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry 
 	ctx, cancel := context.WithTimeout(c.ctx, storageTimeout)
 	defer cancel()
 	claims := claimMounts(pod, status)
-	var fromDrivers map[string]*statspb.Usage
-	if c.volumeStats != nil {
-		fromDrivers = c.volumeStats(ctx, pod)
-	}
+	fromDrivers := c.o.VolumeStats(ctx, pod)
 	for name := range fromDrivers {
 		delete(claims, name) // only the driver accesses a CSI volume
 	}
@@ -164,7 +157,7 @@ func (c *storageCache) measureStorage(pod *v1.Pod, status *cri.PodStatus, entry 
 	})
 	err = grpcutil.ToNative(ctx, err)
 	c.host.reportStatsError(err)
-	now := c.clock.Now()
+	now := c.o.Clock.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	entry.inFlight, entry.latest, entry.due = false, nil, now.Add(storagePeriod)

@@ -6,7 +6,6 @@ package kubeletserver
 import (
 	"context"
 	"encoding/json"
-	"log/slog"
 	"net/http"
 	"sync"
 	"time"
@@ -14,43 +13,38 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	stats "k8s.io/kubelet/pkg/apis/stats/v1alpha1"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 )
 
 // summaryHandler serves /stats/summary.
 type summaryHandler struct {
-	nodeName string
+	o        *Options
 	reader   *usageReader
 	host     *hostStats
 	cache    *storageCache
-	timeout  time.Duration
-	clock    clock.PassiveClock
-	log      *slog.Logger
-
 	started  time.Time
 	nodeRate nodeRate
 }
 
 // serveSummary serves the kubelet's Summary API (/stats/summary).
 func (h *summaryHandler) serveSummary(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), h.timeout)
+	ctx, cancel := context.WithTimeout(r.Context(), h.o.CallTimeout)
 	defer cancel()
 	pods, err := h.reader.usage(ctx)
 	if err != nil {
 		writeText(w, http.StatusInternalServerError, "getting container stats from the host: "+err.Error())
 		return
 	}
-	facts := h.reader.facts()
+	facts := h.o.Facts()
 	summary := stats.Summary{
-		Node: stats.NodeStats{NodeName: h.nodeName, StartTime: metav1.NewTime(h.nodeStart(facts))},
+		Node: stats.NodeStats{NodeName: h.o.NodeName, StartTime: metav1.NewTime(h.nodeStart(facts))},
 		Pods: []stats.PodStats{},
 	}
 	if facts != nil {
 		h.describeNode(&summary.Node, facts)
 	}
-	describeMachine(&summary.Node, h.host.counters(ctx, nil).GetMachine(), metav1.NewTime(h.clock.Now()))
+	describeMachine(&summary.Node, h.host.counters(ctx, nil).GetMachine(), metav1.NewTime(h.o.Clock.Now()))
 	for _, p := range pods {
 		summary.Pods = append(summary.Pods, h.podStats(p, facts.Filesystem(host.ImageFS)))
 	}
@@ -66,7 +60,7 @@ func (h *summaryHandler) serveSummary(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/json")
 	if err := json.NewEncoder(w).Encode(summary); err != nil {
-		h.log.Debug("Failed to write the stats summary", "error", err)
+		h.o.Logger.Debug("Failed to write the stats summary", "error", err)
 	}
 }
 

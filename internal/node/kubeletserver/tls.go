@@ -57,6 +57,10 @@ func newTLS(o kubeletapi.TLSOptions, nodeName string) (*tlsState, error) {
 }
 
 func (t *tlsState) load(o kubeletapi.TLSOptions, nodeName string) error {
+	if (o.CertFile == "") != (o.KeyFile == "") {
+		return fmt.Errorf("kubelet API: tls-cert-file %q and tls-private-key-file %q must be set together; set both or neither",
+			o.CertFile, o.KeyFile)
+	}
 	// Validate first, because the dynamic file loaders leak a goroutine if their initial read fails.
 	if err := o.Check(); err != nil {
 		return err

@@ -6,26 +6,11 @@ package kubeletserver
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/containerd/errdefs"
-	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/internal/host"
 )
-
-// streamProxy connects clients to the runtime's streaming server.
-type streamProxy struct {
-	dialer         host.Dialer
-	runStream      func(relay func(context.Context)) // optional
-	connectTimeout time.Duration
-	idleTimeout    time.Duration
-	clock          clock.Clock
-	log            *slog.Logger
-}
 
 // tunnel proxies the client's connection to the streaming server at location and returns when the stream ends. If it returns an
 // error, no response has been written yet.
@@ -33,14 +18,18 @@ type streamProxy struct {
 // k8s.io/apimachinery's UpgradeAwareHandler is unsuitable because it closes both connections as soon as either direction ends.
 // The runtime closes right after the exit status, when a slow client may still have megabytes to receive, and a ping from the
 // client would then truncate the output; see pipe.
-func (s *streamProxy) tunnel(w http.ResponseWriter, r *http.Request, location string) error {
+func (h *streamHandler) tunnel(w http.ResponseWriter, r *http.Request, location string) error {
 	target, err := parseLocation(location)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	upstream, err := s.connectWithTimeout(cancel, func() (*backend, error) { return s.connect(ctx, r, target) })
+	timeout := h.o.Clock.AfterFunc(h.o.CallTimeout, cancel)
+	upstream, err := h.upgrade(ctx, r, target)
+	if !timeout.Stop() {
+		return fmt.Errorf("%w: the runtime's streaming server did not respond within %s", errdefs.ErrUnavailable, h.o.CallTimeout)
+	}
 	if err != nil {
 		return err
 	}
@@ -53,7 +42,7 @@ func (s *streamProxy) tunnel(w http.ResponseWriter, r *http.Request, location st
 	}
 	p := &pipe{
 		client: client, fromClient: unread(buffered.Reader, client), backend: upstream.conn, fromBackend: upstream.from,
-		clock: s.clock, idle: s.idleTimeout, spdy: isSPDY(upstream.response),
+		clock: h.o.Clock, idle: h.o.StreamIdleTimeout, spdy: isSPDY(upstream.response),
 	}
 	if expectsExitStatus(upstream.response) {
 		p.exitStatus = &exitStatusWriter{client: (*clientWriter)(p)}
@@ -64,23 +53,18 @@ func (s *streamProxy) tunnel(w http.ResponseWriter, r *http.Request, location st
 		return nil
 	}
 	upstream.detach()
-	s.relay(ctx, p, r.URL.Path)
+	h.relay(ctx, p, r.URL.Path)
 	return nil
 }
 
-// relay runs a pipe. With runStream, the pipe continues when ctx is canceled, and only this call returns.
-func (s *streamProxy) relay(ctx context.Context, p *pipe, path string) {
+// relay runs a pipe under Options.RunStream. The pipe continues when ctx is canceled, and only this call returns.
+func (h *streamHandler) relay(ctx context.Context, p *pipe, path string) {
 	done := make(chan struct{})
-	run := func(ctx context.Context) {
+	h.o.RunStream(func(ctx context.Context) {
 		defer close(done)
 		reason := p.run(ctx)
-		s.log.Debug("Stream ended", "path", path, "reason", reason)
-	}
-	if s.runStream == nil {
-		run(ctx)
-		return
-	}
-	s.runStream(run)
+		h.o.Logger.Debug("Stream ended", "path", path, "reason", reason)
+	})
 	select {
 	case <-done:
 	case <-ctx.Done():
@@ -89,28 +73,4 @@ func (s *streamProxy) relay(ctx context.Context, p *pipe, path string) {
 
 func isSPDY(response *http.Response) bool {
 	return strings.HasPrefix(response.Header.Get("Upgrade"), "SPDY/")
-}
-
-// connectWithTimeout runs connect, and aborts it with cancel if it does not return within CallTimeout.
-func (s *streamProxy) connectWithTimeout(cancel context.CancelFunc, connect func() (*backend, error)) (*backend, error) {
-	type result struct {
-		upstream *backend
-		err      error
-	}
-	connected := make(chan result, 1)
-	go func() {
-		upstream, err := connect()
-		connected <- result{upstream, err}
-	}()
-	timer := s.clock.NewTimer(s.connectTimeout)
-	defer timer.Stop()
-	select {
-	case got := <-connected:
-		return got.upstream, got.err
-	case <-timer.C():
-		cancel()
-		<-connected
-		return nil, fmt.Errorf("%w: the runtime's streaming server did not respond within %s",
-			errdefs.ErrUnavailable, s.connectTimeout)
-	}
 }

@@ -36,14 +36,14 @@ type backend struct {
 	// from reads the data that follows the response headers.
 	from     io.Reader
 	response *http.Response
-	// detach keeps the connection open when the context of connect is canceled.
+	// detach keeps the connection open when the context of upgrade is canceled.
 	detach func() bool
 }
 
-// connect dials the streaming server through the host, forwards the client's upgrade request and reads the response. Canceling
+// upgrade dials the streaming server through the host, forwards the client's upgrade request and reads the response. Canceling
 // ctx closes the connection, until backend.detach is called.
-func (s *streamProxy) connect(ctx context.Context, r *http.Request, location *url.URL) (*backend, error) {
-	conn, err := s.dial(ctx, location)
+func (h *streamHandler) upgrade(ctx context.Context, r *http.Request, location *url.URL) (*backend, error) {
+	conn, err := h.dial(ctx, location)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to the runtime's streaming server: %w", err)
 	}
@@ -62,8 +62,8 @@ func (s *streamProxy) connect(ctx context.Context, r *http.Request, location *ur
 	return &backend{conn: conn, from: unread(buffered, conn), response: response, detach: detach}, nil
 }
 
-func (s *streamProxy) dial(ctx context.Context, location *url.URL) (net.Conn, error) {
-	conn, err := s.dialer.DialStreaming(ctx, location.Host)
+func (h *streamHandler) dial(ctx context.Context, location *url.URL) (net.Conn, error) {
+	conn, err := h.o.Streams.DialStreaming(ctx, location.Host)
 	if err != nil || location.Scheme == "http" {
 		return conn, err
 	}

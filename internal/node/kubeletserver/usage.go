@@ -6,7 +6,6 @@ package kubeletserver
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -14,10 +13,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -45,14 +42,7 @@ type containerUsage struct {
 
 // usageReader reads the CPU and memory usage of the node and its pods.
 type usageReader struct {
-	pods         PodView
-	stats        func(context.Context) ([]*runtimeapi.ContainerStats, error)
-	sandboxStats func(context.Context) ([]*runtimeapi.PodSandboxStats, error)
-	facts        func() *host.Facts
-	hostTime     func() time.Time
-	clock        clock.PassiveClock
-	log          *slog.Logger
-
+	o      *Options
 	starts startTimes
 }
 
@@ -62,8 +52,8 @@ func (u *usageReader) usage(ctx context.Context) ([]*podUsage, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, pod := range (podFinder{view: u.pods}).substitutedPods() {
-		pods = append(pods, substitutedUsage(pod, u.hostTime()))
+	for _, pod := range (podFinder{view: u.o.Pods}).substitutedPods() {
+		pods = append(pods, substitutedUsage(pod, u.o.HostTime()))
 	}
 	return pods, nil
 }
@@ -75,9 +65,9 @@ func (u *usageReader) runtimeUsage(ctx context.Context) ([]*podUsage, error) {
 	if err != nil || len(pods) == 0 {
 		return pods, err
 	}
-	sandboxes, err := u.sandboxStats(ctx)
+	sandboxes, err := u.o.SandboxStats(ctx)
 	if err != nil {
-		u.log.Debug("Failed to get pod sandbox stats", "error", err)
+		u.o.Logger.Debug("Failed to get pod sandbox stats", "error", err)
 		return pods, nil
 	}
 	podLevel := map[types.UID]*runtimeapi.LinuxPodSandboxStats{}
@@ -91,7 +81,7 @@ func (u *usageReader) runtimeUsage(ctx context.Context) ([]*podUsage, error) {
 }
 
 func (u *usageReader) runningContainerUsage(ctx context.Context) ([]*podUsage, error) {
-	stats, err := u.stats(ctx)
+	stats, err := u.o.Stats(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +90,7 @@ func (u *usageReader) runningContainerUsage(ctx context.Context) ([]*podUsage, e
 	for _, entry := range stats {
 		labels := entry.GetAttributes().GetLabels()
 		uid := types.UID(labels[cri.LabelPodUID])
-		status, err := u.pods.RuntimeStatus(uid)
+		status, err := u.o.Pods.RuntimeStatus(uid)
 		if err != nil || entry.GetCpu() == nil || entry.GetMemory() == nil {
 			continue
 		}
@@ -123,8 +113,8 @@ func (u *usageReader) runningContainerUsage(ctx context.Context) ([]*podUsage, e
 	}
 	u.starts.fill(pods, u.localTime)
 	for _, pod := range pods {
-		if status, ok := u.pods.Status(pod.uid); ok {
-			pod.correctStarts(&status, u.clock.Now())
+		if status, ok := u.o.Pods.Status(pod.uid); ok {
+			pod.correctStarts(&status, u.o.Clock.Now())
 		}
 	}
 	slices.SortFunc(pods, func(a, b *podUsage) int {
@@ -221,13 +211,13 @@ func (p *podUsage) correctStarts(status *v1.PodStatus, now time.Time) {
 // localTime converts a past time of the host to the local clock. The result is never in the future, although the measured offset is
 // outdated after a step of the host's clock: Prometheus would reject all samples up to that time.
 func (u *usageReader) localTime(t time.Time) time.Time {
-	age := max(u.hostTime().Sub(t), 0)
-	return u.clock.Now().Add(-age)
+	age := max(u.o.HostTime().Sub(t), 0)
+	return u.o.Clock.Now().Add(-age)
 }
 
 // nodeUsage returns the host's CPU time and working set from the latest poll. at is zero before the first poll.
 func (u *usageReader) nodeUsage() (cpu time.Duration, memory uint64, at time.Time) {
-	facts := u.facts()
+	facts := u.o.Facts()
 	if facts == nil {
 		return 0, 0, time.Time{}
 	}

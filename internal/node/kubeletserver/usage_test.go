@@ -31,16 +31,18 @@ func TestStatsHaveNoTimeInTheFutureBeforeAStepOfTheClockIsMeasured(t *testing.T)
 
 func TestStatsTakeStartTimesFromTheStatusAfterAStepOfTheClock(t *testing.T) {
 	for _, step := range []time.Duration{-3 * time.Hour, 3 * time.Hour} {
-		podStart, containerStart := metav1.NewTime(noon.Add(step-time.Hour)), metav1.NewTime(noon.Add(step-time.Minute))
-		b, _ := newUsageBed(t, func(b *bed, o *Options) {
-			o.Clock = testingclock.NewFakeClock(noon.Add(step))
-			b.view.statuses = map[types.UID]v1.PodStatus{"uid-used": {StartTime: &podStart, ContainerStatuses: []v1.ContainerStatus{
-				{Name: "app", ContainerID: "containerd://1", State: v1.ContainerState{Running: &v1.ContainerStateRunning{StartedAt: containerStart}}},
-			}}}
+		t.Run(step.String(), func(t *testing.T) {
+			podStart, containerStart := metav1.NewTime(noon.Add(step-time.Hour)), metav1.NewTime(noon.Add(step-time.Minute))
+			b, _ := newUsageBed(t, func(b *bed, o *Options) {
+				o.Clock = testingclock.NewFakeClock(noon.Add(step))
+				b.view.statuses = map[types.UID]v1.PodStatus{"uid-used": {StartTime: &podStart, ContainerStatuses: []v1.ContainerStatus{
+					{Name: "app", ContainerID: "containerd://1", State: v1.ContainerState{Running: &v1.ContainerStateRunning{StartedAt: containerStart}}},
+				}}}
+			})
+			pod := b.summary(t, "").Pods[0]
+			if got := pod.Containers[0].StartTime; !got.Equal(&containerStart) || !pod.StartTime.Equal(&podStart) {
+				t.Errorf("after a step of %s, the pod started at %s and its container at %s, want %s and %s", step, pod.StartTime, got, podStart, containerStart)
+			}
 		})
-		pod := b.summary(t, "").Pods[0]
-		if got := pod.Containers[0].StartTime; !got.Equal(&containerStart) || !pod.StartTime.Equal(&podStart) {
-			t.Errorf("after a step of %s, the pod started at %s and its container at %s, want %s and %s", step, pod.StartTime, got, podStart, containerStart)
-		}
 	}
 }

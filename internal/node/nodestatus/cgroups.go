@@ -37,9 +37,6 @@ func missingControllersMessage(s *machine.State) string {
 
 // reportMissingControllers records an event when the host comes to lack a controller that only some pods need.
 func (c *Controller) reportMissingControllers(s *machine.State) {
-	if c.sent == nil {
-		return // the node is not registered yet
-	}
 	missing := len(missingControllers(s)) > 0 && !c.opts.Config.lacksRequiredControllers(s)
 	if missing && !c.controllersMissing {
 		c.logger.Warn("The host lacks cgroup controllers", "node", c.opts.Config.Name, "controllers", missingControllers(s))

@@ -44,16 +44,17 @@ var pressureWordings = []struct {
 	},
 }
 
-// conditions returns the faults and the kubelet's conditions, with ready last. Pressure in prior is carried over until the host first
-// reports its facts.
+// conditions returns the faults and the kubelet's conditions, with ready last. active lists the pressure conditions that are true.
+// Pressure in prior is carried over until the host first reports its facts.
 func conditions(
-	s *machine.State, faults []v1.NodeCondition, ready v1.NodeCondition, p *pressures, prior []v1.NodeCondition, now time.Time,
+	s *machine.State, faults []v1.NodeCondition, ready v1.NodeCondition, active []v1.NodeConditionType,
+	prior []v1.NodeCondition, now time.Time,
 ) []v1.NodeCondition {
 	out := slices.Clone(faults)
 	for _, w := range pressureWordings {
 		status, text := v1.ConditionFalse, w.no
 		old := condition(prior, w.kind)
-		if p.active(w.kind, now) || (s.Facts == nil && old != nil && pressure.Active(*old)) {
+		if slices.Contains(active, w.kind) || (s.Facts == nil && old != nil && pressure.Active(*old)) {
 			status, text = v1.ConditionTrue, w.yes
 		}
 		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: text.reason, Message: text.message})

@@ -4,12 +4,12 @@
 package nodestatus
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -41,22 +41,21 @@ type Machine interface {
 	Changes() <-chan struct{}
 }
 
-// Options configure a Controller. All fields except AddressType, Faults, LinkTimeout, Pods, SetPodCIDRs, Devices, External and Logger are
-// required.
+// Options configure a Controller. All fields except AddressType and External are required.
 type Options struct {
 	Config  Config
 	Machine Machine
 	// Engine returns nil while the lifecycle engine is healthy. An error makes the node NotReady and appears in the condition.
 	Engine func() error
-	// Faults, if set, returns the conditions PodStartBlocked and ClusterNetworkUnavailable that are True, or still Unknown. It must not block.
+	// Faults returns the conditions PodStartBlocked and ClusterNetworkUnavailable that are True, or still Unknown. It must not block.
 	Faults func() []v1.NodeCondition
-	// LinkTimeout is how long the link is down before Ready turns Unknown. Unless it and Pods are set, Ready stays False.
+	// LinkTimeout is how long the link is down before Ready turns Unknown. If it is zero, Ready stays False.
 	LinkTimeout time.Duration
 	// Pods returns the pods that are bound to the Node, and whether that list is complete. It must not block.
 	Pods func() (pods []*v1.Pod, known bool)
 	// AddressType, if set, replaces Config.AddressType before each update. current is the type that the Node has, or "".
 	AddressType func(ctx context.Context, current v1.NodeAddressType) v1.NodeAddressType
-	// SetPodCIDRs, if set, passes the node's pod CIDRs to the container runtime.
+	// SetPodCIDRs passes the node's pod CIDRs to the container runtime.
 	SetPodCIDRs func(ctx context.Context, cidrs []string) error
 	// External, if set, replaces the Controller's own NodeController.
 	External *External
@@ -64,15 +63,14 @@ type Options struct {
 	Client kubernetes.Interface
 	// Watches is the client that watches the Node. It must not have a request timeout.
 	Watches kubernetes.Interface
-	// Pressure returns the pressure conditions that are true. If it is nil, the kubelet's default thresholds apply.
+	// Pressure returns the pressure conditions that are true.
 	Pressure func() []v1.NodeConditionType
-	// Devices, if set, returns the extended resources of device plugins, and whether the host has reported them. It must not block.
+	// Devices returns the extended resources of device plugins, and whether the host has reported them. It must not block.
 	Devices func() (capacity, allocatable v1.ResourceList, known bool)
 	// Recorder records Node events.
 	Recorder record.EventRecorder
 	Clock    clock.Clock
-	// Logger may be nil.
-	Logger *slog.Logger
+	Logger   *slog.Logger
 }
 
 // Controller registers one Node and keeps its status and Lease up to date.
@@ -82,7 +80,6 @@ type Controller struct {
 	logger *slog.Logger
 
 	// State of the sync loop, accessed only by its goroutine.
-	pressures    pressures
 	oomCursor    oomCursor
 	skew         skew
 	firstTest    firstTest
@@ -108,6 +105,9 @@ type Controller struct {
 	// devicesFailedAt is when publishDevices last failed.
 	devicesFailedAt time.Time
 
+	// registered is the current run of virtual-kubelet's NodeController, or nil until the node is registered.
+	registered atomic.Pointer[registration]
+
 	mu sync.Mutex
 	// newest is the most recently computed Node.
 	newest *v1.Node
@@ -115,16 +115,12 @@ type Controller struct {
 	seen *v1.Node
 	// preexisting is the Node that an earlier process left in the API, or nil.
 	preexisting *v1.Node
-	// registered is the current run of virtual-kubelet's NodeController, or nil until the node is registered.
-	registered *registration
 }
 
 // New returns a Controller that starts when Run is called.
 func New(o Options) *Controller {
-	logger := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return &Controller{
-		opts: o, logger: logger, view: newView(o.Watches, o.Config.Name, o.Clock),
-		pressures: pressures{source: o.Pressure},
+		opts: o, logger: o.Logger, view: newView(o.Watches, o.Config.Name, o.Clock),
 		waitingAt: o.Clock.Now(), // a short wait for registration is not logged
 	}
 }
@@ -174,16 +170,18 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 		wg.Go(func() { c.registerWith(ctx, c.opts.External) })
 	}
 	c.publish(ctx, node)
-	c.publishDevices(ctx)
-	c.publishImages(ctx, &state)
-	c.reportOutages(&state)
+	if c.sent != nil { // the node is registered
+		c.publishDevices(ctx)
+		c.publishImages(ctx, &state)
+		c.reportOutages(&state)
+		c.reportSkew(&state)
+		c.reportReservations(node)
+		c.reportResolvConf(&state)
+		c.reportOutdatedRuntime(&state)
+		c.reportMissingControllers(&state)
+	}
 	c.reportSchedulable()
-	c.reportSkew(&state)
 	c.reportOOMKills(&state)
-	c.reportReservations(node)
-	c.reportResolvConf(&state)
-	c.reportOutdatedRuntime(&state)
-	c.reportMissingControllers(&state)
 	c.syncPodCIDRs(ctx, &state)
 	if state.Link != nil || condition(node.Status.Conditions, v1.NodeReady).Status != v1.ConditionTrue {
 		return notReadyPeriod
@@ -207,7 +205,6 @@ func (c *Controller) refreshAddressType(ctx context.Context, api *v1.Node) {
 // exceptions that yield a NotReady Node: an outage when the Node already exists, and a reachable host whose runtime is down.
 func (c *Controller) compute(s *machine.State) *v1.Node {
 	now := c.opts.Clock.Now()
-	c.pressures.observe(s.Facts, now)
 	api, synced := c.view.get()
 	var node *v1.Node
 	switch {
@@ -235,7 +232,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	preexisting := c.preexisting != nil || !c.registering && api != nil
 	faults, unready := c.problems(s, preexisting, prior, now)
 	readyCondition := ready(s, node.Status.Capacity, unready, c.statusWithoutLink(s, prior, now))
-	node.Status.Conditions = conditions(s, faultConditions(faults, prior), readyCondition, &c.pressures, prior, now)
+	node.Status.Conditions = conditions(s, faultConditions(faults, prior), readyCondition, c.opts.Pressure(), prior, now)
 	labelWithholding(node, api != nil)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,10 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,6 +24,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 var update = flag.Bool("update", false, "update the golden files")
@@ -110,10 +114,9 @@ func TestDescribeReportsRemoteMachine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s, c := testState(), testConfig()
 			change(&s)
-			var p pressures
-			p.observe(s.Facts, epoch)
 			node := c.describe(&s)
-			node.Status.Conditions = conditions(&s, nil, ready(&s, node.Status.Capacity, []error{s.NetworkError()}, v1.ConditionFalse), &p, nil, epoch)
+			readiness := ready(&s, node.Status.Capacity, []error{s.NetworkError()}, v1.ConditionFalse)
+			node.Status.Conditions = conditions(&s, nil, readiness, defaultPressure(s.Facts), nil, epoch)
 			golden(t, name, node)
 		})
 	}
@@ -228,6 +231,16 @@ func TestImagesAreTheLargestFiftyWithFiveNames(t *testing.T) {
 	}
 }
 
+// defaultPressure returns the conditions that the engine derives from facts, which may be nil, under the default thresholds.
+func defaultPressure(f *host.Facts) []v1.NodeConditionType {
+	if f == nil {
+		return nil
+	}
+	tracker := pressure.NewTracker(evict.DefaultPolicy())
+	tracker.Observe(pressure.Read(f), epoch)
+	return tracker.Conditions(epoch)
+}
+
 func TestPressureFollowsKubeletThresholds(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*host.Facts)
@@ -249,15 +262,7 @@ func TestPressureFollowsKubeletThresholds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := testFacts()
 			tc.change(f)
-			var p pressures
-			p.observe(f, epoch)
-			var got []v1.NodeConditionType
-			for _, w := range pressureWordings {
-				if p.active(w.kind, epoch) {
-					got = append(got, w.kind)
-				}
-			}
-			if d := cmp.Diff(tc.want, got); d != "" {
+			if d := cmp.Diff(tc.want, defaultPressure(f), cmpopts.EquateEmpty()); d != "" {
 				t.Errorf("pressure (-want +got):\n%s", d)
 			}
 		})
@@ -267,14 +272,13 @@ func TestPressureFollowsKubeletThresholds(t *testing.T) {
 func TestPressureIsHeldFiveMinutesAfterItWasLastSeen(t *testing.T) {
 	low, high := testFacts(), testFacts()
 	low.MemoryAvailable = 1 << 20
-	var p pressures
-	p.observe(low, epoch)
-	p.observe(low, epoch.Add(time.Minute)) // a repeated response is not a new sample
-	p.observe(high, epoch.Add(2*time.Minute))
-	if !p.active(v1.NodeMemoryPressure, epoch.Add(5*time.Minute-time.Second)) {
+	tracker := pressure.NewTracker(evict.DefaultPolicy())
+	tracker.Observe(pressure.Read(low), epoch)
+	tracker.Observe(pressure.Read(high), epoch.Add(2*time.Minute))
+	if !slices.Contains(tracker.Conditions(epoch.Add(5*time.Minute-time.Second)), v1.NodeMemoryPressure) {
 		t.Error("pressure was dropped before five minutes")
 	}
-	if p.active(v1.NodeMemoryPressure, epoch.Add(5*time.Minute)) {
+	if slices.Contains(tracker.Conditions(epoch.Add(5*time.Minute)), v1.NodeMemoryPressure) {
 		t.Error("pressure is held for longer than five minutes")
 	}
 }
@@ -287,7 +291,7 @@ func TestConditionsKeepLastTransitionTime(t *testing.T) {
 		{Type: v1.NodeMemoryPressure, Status: v1.ConditionFalse, LastTransitionTime: old},
 	}
 	c := testConfig()
-	got := conditions(&s, nil, ready(&s, c.capacity(s.Facts), nil, v1.ConditionFalse), &pressures{}, prior, epoch)
+	got := conditions(&s, nil, ready(&s, c.capacity(s.Facts), nil, v1.ConditionFalse), nil, prior, epoch)
 	if at := condition(got, v1.NodeMemoryPressure).LastTransitionTime; !at.Equal(&old) {
 		t.Errorf("unchanged condition has its transition at %v", at)
 	}
@@ -299,7 +303,7 @@ func TestConditionsKeepLastTransitionTime(t *testing.T) {
 func TestConditionsKeepPressureWithoutStats(t *testing.T) {
 	s := machine.State{Link: &machine.Outage{Since: epoch, Err: errRefused}}
 	prior := []v1.NodeCondition{{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue}}
-	got := conditions(&s, nil, ready(&s, nil, nil, v1.ConditionFalse), &pressures{}, prior, epoch)
+	got := conditions(&s, nil, ready(&s, nil, nil, v1.ConditionFalse), nil, prior, epoch)
 	if is := condition(got, v1.NodeDiskPressure).Status; is != v1.ConditionTrue {
 		t.Errorf("DiskPressure = %s after a restart with the link down", is)
 	}

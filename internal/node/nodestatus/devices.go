@@ -24,9 +24,7 @@ type devices struct {
 }
 
 func (c *Controller) devices() (d devices) {
-	if c.opts.Devices != nil {
-		d.capacity, d.allocatable, d.known = c.opts.Devices()
-	}
+	d.capacity, d.allocatable, d.known = c.opts.Devices()
 	return d
 }
 
@@ -85,7 +83,7 @@ func (d devices) patch(api *v1.Node) *devicePatch {
 // and admission ignores the requests for a resource that the Node lacks.
 func (c *Controller) publishDevices(ctx context.Context) {
 	api, _ := c.view.get()
-	if c.sent == nil || api == nil || c.opts.Clock.Since(c.devicesFailedAt) < updatePeriod {
+	if api == nil || c.opts.Clock.Since(c.devicesFailedAt) < updatePeriod {
 		return
 	}
 	patch := c.devices().limited(api).patch(api)

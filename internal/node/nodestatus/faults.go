@@ -62,10 +62,7 @@ func (c *Controller) problems(s *machine.State, preexisting bool, prior []v1.Nod
 // faults returns all faults in the form of Options.Faults. A Node without a pod network is NotReady, and is not blocked as well, because
 // the pod of a CNI agent may have to provide that network.
 func (c *Controller) faults(s *machine.State) []v1.NodeCondition {
-	faults := c.opts.Config.hostFaults(s)
-	if c.opts.Faults != nil {
-		faults = append(faults, c.opts.Faults()...)
-	}
+	faults := append(c.opts.Config.hostFaults(s), c.opts.Faults()...)
 	if s.Known() && s.NetworkError() != nil {
 		return slices.DeleteFunc(faults, func(fault v1.NodeCondition) bool { return fault.Type == diagnostics.PodStartBlocked })
 	}
@@ -130,9 +127,6 @@ func (c *Controller) reportFaults(before, node *v1.Node) {
 
 // reportOutdatedRuntime records an event when containerd comes to need a restart by its owner.
 func (c *Controller) reportOutdatedRuntime(s *machine.State) {
-	if c.sent == nil {
-		return // the node is not registered yet
-	}
 	outdated := diagnostics.FalseCondition(s.Runtime, diagnostics.RuntimeCurrent)
 	if outdated != nil && !c.runtimeOutdated {
 		c.Event(v1.EventTypeWarning, "ContainerdOutdated", safetext.Excerpt(outdated.GetMessage()))

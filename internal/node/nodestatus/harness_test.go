@@ -111,6 +111,9 @@ func newCluster(t *testing.T, state machine.State, objects ...runtime.Object) *c
 			c.ranges = append(c.ranges, strings.Join(ranges, ","))
 			return nil
 		},
+		Faults:   func() []v1.NodeCondition { return nil },
+		Pressure: func() []v1.NodeConditionType { return defaultPressure(c.machine.State().Facts) },
+		Devices:  func() (capacity, allocatable v1.ResourceList, known bool) { return nil, nil, false },
 		Recorder: c.events, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(c.log, nil)),
 	})
 	c.controller, c.config = controller, &controller.opts.Config

@@ -114,7 +114,7 @@ func (l lostLink) skipsNotReady() bool {
 
 // statusWithoutLink returns the status that the Ready condition has if the link is down.
 func (c *Controller) statusWithoutLink(s *machine.State, prior []v1.NodeCondition, now time.Time) v1.ConditionStatus {
-	if s.Link == nil || c.opts.LinkTimeout == 0 || c.opts.Pods == nil {
+	if s.Link == nil || c.opts.LinkTimeout == 0 {
 		return v1.ConditionFalse
 	}
 	pods, known := c.opts.Pods()

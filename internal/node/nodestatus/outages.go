@@ -19,9 +19,6 @@ type outages struct{ link, runtime *machine.Outage }
 // reportOutages records an event when the link or the container runtime goes down or recovers. The generic NodeNotReady event
 // names neither the cause nor the start of an outage.
 func (c *Controller) reportOutages(s *machine.State) {
-	if c.sent == nil {
-		return // the node is not registered yet
-	}
 	was := c.outages
 	c.outages = outages{s.Link, s.RuntimeDown}
 	c.reportOutage(was.link, s.Link, diagnostics.ReasonHostLinkDown, s.LinkError, "HostLinkUp", "link to host "+s.Target+" is up again")

@@ -14,7 +14,7 @@ import (
 // network is not ready, because the runtime may be a new instance. containerd renders its CNI config template, if any, from them.
 func (c *Controller) syncPodCIDRs(ctx context.Context, s *machine.State) {
 	api, _ := c.view.get()
-	if c.opts.SetPodCIDRs == nil || api == nil || len(api.Spec.PodCIDRs) == 0 {
+	if api == nil || len(api.Spec.PodCIDRs) == 0 {
 		return
 	}
 	if s.Runtime == nil || s.Link != nil || s.RuntimeDown != nil || s.Outdated != nil {

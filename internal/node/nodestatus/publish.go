@@ -19,7 +19,7 @@ import (
 // publish submits the Node to virtual-kubelet's NodeController when an update is needed. A significant change is submitted
 // immediately. Other differences from the API object (a new message, a failed write, another writer) wait for updatePeriod.
 func (c *Controller) publish(ctx context.Context, node *v1.Node) {
-	r := c.current()
+	r := c.registered.Load()
 	if r == nil {
 		return
 	}
@@ -103,7 +103,7 @@ func (c *Controller) eventOn(node *v1.Node, kind, reason, message string) {
 // it writes into an annotation, so sending the list through it would double the size of the Node.
 func (c *Controller) publishImages(ctx context.Context, s *machine.State) {
 	api, _ := c.view.get()
-	if c.sent == nil || api == nil || s.Images == nil || c.opts.Clock.Since(c.imagesAt) < updatePeriod {
+	if api == nil || s.Images == nil || c.opts.Clock.Since(c.imagesAt) < updatePeriod {
 		return
 	}
 	list := images(s.Images)

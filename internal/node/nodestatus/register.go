@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
@@ -66,13 +67,6 @@ func (r *registration) submit(ctx context.Context, n *v1.Node) bool {
 	case <-ctx.Done():
 		return false
 	}
-}
-
-// current returns the active registration, or nil until the node is registered.
-func (c *Controller) current() *registration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.registered
 }
 
 func (c *Controller) newestNode() *v1.Node {
@@ -128,9 +122,7 @@ func (c *Controller) runNodeController(ctx context.Context) error {
 }
 
 func (c *Controller) setRegistered(r *registration) {
-	c.mu.Lock()
-	c.registered = r
-	c.mu.Unlock()
+	c.registered.Store(r)
 	c.SyncNow()
 }
 
@@ -150,7 +142,7 @@ func (c *Controller) recreate(ctx context.Context, err error) error {
 		lost = "the labels that a node may not set on itself: " + strings.Join(omitted, ", ")
 	}
 	// An admission webhook or policy may reject other metadata. Registration matters more, because the pods depend on it.
-	if isDenied(err) {
+	if apierr.IsDenied(err) {
 		lost = "its former labels and annotations: " + err.Error()
 		created, err = c.createReplacement(ctx, plain)
 	}
@@ -172,7 +164,7 @@ func (c *Controller) recreate(ctx context.Context, err error) error {
 func (c *Controller) createReplacement(ctx context.Context, node *v1.Node) (*v1.Node, error) {
 	nodes := c.opts.Client.CoreV1().Nodes()
 	created, denial := nodes.Create(ctx, node, metav1.CreateOptions{})
-	if !isDenied(denial) {
+	if !apierr.IsDenied(denial) {
 		return created, denial
 	}
 	node = node.DeepCopy()
@@ -193,11 +185,6 @@ func (c *Controller) createReplacement(ctx context.Context, node *v1.Node) (*v1.
 	c.eventOn(created, v1.EventTypeWarning, "TaintsRestored",
 		fmt.Sprintf("The Node was deleted, and is registered again with the configured taints %s: %v", strings.Join(restored, ", "), denial))
 	return created, nil
-}
-
-// isDenied reports whether admission rejected a request.
-func isDenied(err error) bool {
-	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err)
 }
 
 // replacement returns the Node to create after a deletion, and the deleted Node, which is empty if it was never observed. The

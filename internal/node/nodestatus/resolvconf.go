@@ -16,7 +16,7 @@ import (
 // reportResolvConf records an event if the host's resolv.conf exceeds the search domain limits for pods or lists only loopback
 // nameservers. It checks the file at startup, like the kubelet, and again whenever it changes.
 func (c *Controller) reportResolvConf(s *machine.State) {
-	if c.sent == nil || s.Facts == nil {
+	if s.Facts == nil {
 		return
 	}
 	if c.resolvConf != nil && *c.resolvConf == s.Facts.ResolvConf {

@@ -31,9 +31,6 @@ func (s skew) next(offset time.Duration) skew {
 
 // reportSkew records an event when the host's clock becomes skewed.
 func (c *Controller) reportSkew(s *machine.State) {
-	if c.sent == nil {
-		return // the node is not registered yet
-	}
 	was := c.skew
 	c.skew = was.next(s.ClockOffset)
 	if c.skew && !was {

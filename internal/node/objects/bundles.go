@@ -9,7 +9,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/containerd/errdefs"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,10 +19,11 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // errBundlesNotSynced uses the kubelet's text.
-var errBundlesNotSynced = &waitError{text: "ClusterTrustBundle informer has not yet synced", class: errdefs.ErrUnavailable}
+var errBundlesNotSynced = waitError("ClusterTrustBundle informer has not yet synced")
 
 // bundles caches all ClusterTrustBundles, which are few, public, and selected by signer and labels. The watch starts on first use.
 type bundles struct {
@@ -64,7 +64,8 @@ func (b *bundles) run(ctx context.Context) {
 	}
 }
 
-func (b *bundles) named(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error) {
+// TrustBundle returns the cached ClusterTrustBundle with that name. Errors are as for Objects.ConfigMap.
+func (b *bundles) TrustBundle(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error) {
 	if err := b.await(ctx, pod.UID); err != nil {
 		return nil, err
 	}
@@ -77,8 +78,10 @@ func (b *bundles) named(ctx context.Context, pod *v1.Pod, name string) (*certifi
 	return bundle, nil
 }
 
-// signedBy returns the signer's bundles that match the label selector, sorted by name.
-func (b *bundles) signedBy(ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector) ([]*certificatesv1.ClusterTrustBundle, error) {
+// TrustBundles returns the signer's ClusterTrustBundles that match the selector, sorted by name. An empty result is not an error.
+func (b *bundles) TrustBundles(
+	ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector,
+) ([]*certificatesv1.ClusterTrustBundle, error) {
 	if err := b.await(ctx, pod.UID); err != nil {
 		return nil, err
 	}
@@ -102,7 +105,7 @@ func (b *bundles) await(ctx context.Context, uid types.UID) error {
 	if err := await(ctx, b.clock, b.synced); err != nil {
 		return err
 	}
-	if !isClosed(b.synced) {
+	if !wakeup.IsClosed(b.synced) {
 		return errBundlesNotSynced
 	}
 	return nil

@@ -6,6 +6,7 @@ package objects
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -79,7 +80,10 @@ func inBubble(t *testing.T, objects []runtime.Object, body func(t *testing.T, a 
 		a.client.PrependReactor("list", "*", a.list)
 		a.client.PrependReactor("create", "serviceaccounts", a.token)
 		a.client.PrependWatchReactor("*", a.watch)
-		o := New(Options{Client: a.client, Node: "node", Changed: a.changed, Event: a.warn, Clock: clock.RealClock{}})
+		o := New(Options{
+			Client: a.client, Node: "node", Changed: a.changed, Event: a.warn, Clock: clock.RealClock{},
+			Logger: slog.New(slog.DiscardHandler),
+		})
 		o.tokens.jitter = func(time.Duration) time.Duration { return time.Second }
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})

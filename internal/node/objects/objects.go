@@ -4,22 +4,21 @@
 package objects
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"sync"
 	"time"
 
+	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
-	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -37,10 +36,9 @@ type Options struct {
 	// Changed is called with the pods for which a previously read object was created, updated or deleted, or a token or
 	// certificate was renewed. It must not block.
 	Changed func(pods []types.UID)
-	// Event, if set, records a Warning event for a pod. It must not block.
-	Event func(pod *v1.Pod, reason, message string)
-	Clock clock.WithTicker
-	// Logger may be nil.
+	// Event records a Warning event for a pod. It must not block.
+	Event  func(pod *v1.Pod, reason, message string)
+	Clock  clock.WithTicker
 	Logger *slog.Logger
 	// Registerer may be nil.
 	Registerer prometheus.Registerer
@@ -53,29 +51,25 @@ type Objects struct {
 	configMaps *watches[*v1.ConfigMap]
 	secrets    *watches[*v1.Secret]
 	services   cache.SharedIndexInformer
-	bundles    *bundles
-	tokens     *tokens
-	keys       *podCertificates
+	*bundles
+	*tokens
+	*podCertificates
 }
 
 var _ lifecycle.Objects = (*Objects)(nil)
 
 // New returns an Objects whose watches start when Run is called.
 func New(o Options) *Objects {
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	if o.Event == nil {
-		o.Event = func(*v1.Pod, string, string) {}
-	}
 	metrics := newMetrics(o.Registerer)
 	return &Objects{
-		client:     o.Client,
-		clock:      o.Clock,
-		configMaps: newWatches(o, configMapsOf(o.Client), metrics),
-		secrets:    newWatches(o, secretsOf(o.Client), metrics),
-		services:   newServiceInformer(o.Client),
-		bundles:    newBundles(o),
-		tokens:     newTokens(o, metrics),
-		keys:       newPodCertificates(o),
+		client:          o.Client,
+		clock:           o.Clock,
+		configMaps:      newWatches(o, configMapsOf(o.Client), metrics),
+		secrets:         newWatches(o, secretsOf(o.Client), metrics),
+		services:        newServiceInformer(o.Client),
+		bundles:         newBundles(o),
+		tokens:          newTokens(o, metrics),
+		podCertificates: newPodCertificates(o),
 	}
 }
 
@@ -84,7 +78,7 @@ func (o *Objects) Run(ctx context.Context) {
 	var parts sync.WaitGroup
 	defer parts.Wait()
 	parts.Go(func() { o.services.RunWithContext(ctx) })
-	for _, run := range []func(context.Context){o.configMaps.run, o.secrets.run, o.bundles.run, o.tokens.run, o.keys.run} {
+	for _, run := range []func(context.Context){o.configMaps.run, o.secrets.run, o.bundles.run, o.tokens.run, o.podCertificates.run} {
 		parts.Go(func() { run(ctx) })
 	}
 }
@@ -98,30 +92,6 @@ func (o *Objects) ConfigMap(ctx context.Context, pod *v1.Pod, name string) (*v1.
 // Secret returns the cached Secret from the pod's namespace. Errors are as for ConfigMap.
 func (o *Objects) Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error) {
 	return o.secrets.get(ctx, pod, name)
-}
-
-// Token returns a service account token bound to the pod. The audience defaults to the API server and the lifetime to one hour.
-// Tokens are cached until they expire and are renewed in the background. If a token expires because renewal keeps failing, Token
-// returns the last renewal error without blocking, and Options.Changed fires once renewal succeeds. Errors have an errdefs class.
-func (o *Objects) Token(ctx context.Context, pod *v1.Pod, audience string, expirationSeconds int64) (string, error) {
-	return o.tokens.get(ctx, pod, audience, expirationSeconds)
-}
-
-// PodCertificate returns the PEM private key and certificate chain for one source of a projected volume. The first call creates
-// a PodCertificateRequest. The certificate is renewed before it expires, and the old one is returned in the meantime. A denied
-// or failed request is permanent; any other error means that no certificate has been issued yet.
-func (o *Objects) PodCertificate(ctx context.Context, pod *v1.Pod, volume string, source int, want *v1.PodCertificateProjection) (key, chain []byte, err error) {
-	return o.keys.get(ctx, pod, volume, source, want)
-}
-
-// TrustBundle returns the cached ClusterTrustBundle with that name. Errors are as for ConfigMap.
-func (o *Objects) TrustBundle(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error) {
-	return o.bundles.named(ctx, pod, name)
-}
-
-// TrustBundles returns the signer's ClusterTrustBundles that match the selector, sorted by name. An empty result is not an error.
-func (o *Objects) TrustBundles(ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector) ([]*certificatesv1.ClusterTrustBundle, error) {
-	return o.bundles.signedBy(ctx, pod, signer, wanted)
 }
 
 // Expect starts watching the pod's image pull secrets and the ConfigMaps and Secrets that its environment variables reference,
@@ -157,48 +127,27 @@ func (o *Objects) Forget(uid types.UID) {
 	o.secrets.forget(uid)
 	o.bundles.forget(uid)
 	o.tokens.forget(uid)
-	o.keys.forget(uid)
+	o.podCertificates.forget(uid)
 }
 
-// waitError reports that data from the API server is not available yet. It pairs the kubelet's text with an errdefs class.
-type waitError struct {
-	text  string
-	class error
-}
+// waitError reports, with the kubelet's text, that data from the API server is not available yet. Its class is Unavailable.
+type waitError string
 
-func (e *waitError) Error() string { return e.text }
+func (e waitError) Error() string { return string(e) }
 
-func (e *waitError) Unwrap() error { return e.class }
+func (waitError) Unwrap() error { return errdefs.ErrUnavailable }
 
 // await waits until done is closed or syncTimeout elapses. A timeout is not an error: await fails only if ctx is done.
 func await(ctx context.Context, c clock.Clock, done <-chan struct{}) error {
-	if isClosed(done) {
+	if wakeup.IsClosed(done) {
 		return nil
 	}
-	timer := c.NewTimer(syncTimeout)
-	defer timer.Stop()
-	select {
-	case <-done:
-		return nil
-	case <-timer.C():
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func isClosed(ch <-chan struct{}) bool {
-	select {
-	case <-ch:
-		return true
-	default:
-		return false
-	}
+	return wakeup.Wait(ctx, c, done, syncTimeout)
 }
 
 // ensureClosed closes ch unless it is already closed. The caller must hold the lock that guards closing it.
 func ensureClosed(ch chan struct{}) {
-	if !isClosed(ch) {
+	if !wakeup.IsClosed(ch) {
 		close(ch)
 	}
 }

@@ -54,7 +54,6 @@ func (f *objectWatch[T]) get(ctx context.Context) (version string) {
 	if err != nil {
 		return ""
 	}
-	object.SetManagedFields(nil)
 	f.store(object, true)
 	return object.GetResourceVersion()
 }
@@ -65,13 +64,12 @@ func (f *objectWatch[T]) reflector(minVersion string) *cache.Reflector {
 	backoff := watchBackoff
 	store := typedwatch.Store[T]{
 		What:     k.name + " " + name.String(),
-		Prepare:  trimObject[T],
 		OnPut:    f.put,
 		OnDelete: f.remove,
 		OnList:   f.replace,
 	}
 	return cache.NewReflectorWithOptions(k.listWatch(name.Namespace, selector, minVersion, f.failed), k.example, store, cache.ReflectorOptions{
-		Name: k.name, Clock: f.watches.clock, MinWatchTimeout: minWatchTimeout, Backoff: &backoff,
+		Name: k.name, Clock: f.watches.Clock, MinWatchTimeout: minWatchTimeout, Backoff: &backoff,
 	})
 }
 
@@ -111,16 +109,11 @@ func (f *objectWatch[T]) replace(list []T) {
 	f.store(object, found)
 }
 
-// trimObject strips the managedFields, which are unused.
-//
-//nolint:unparam // typedwatch.Store.Prepare has this signature
-func trimObject[T metav1.Object](object T) (T, error) {
-	object.SetManagedFields(nil)
-	return object, nil
-}
-
 // store caches the latest version of the object. It notifies the referencing pods if the object changed or a read of it had failed.
 func (f *objectWatch[T]) store(object T, found bool) {
+	if found {
+		object.SetManagedFields(nil) // they are unused
+	}
 	w, e := f.watches, f.entry
 	w.mu.Lock()
 	if e.active != f {
@@ -141,7 +134,7 @@ func (f *objectWatch[T]) store(object T, found bool) {
 	}
 	w.mu.Unlock()
 	if changed {
-		w.log.Debug("Referenced object changed", "kind", w.kind.name, "object", e.name.String(), "exists", found, "pods", len(pods))
-		w.changed(pods)
+		w.Logger.Debug("Referenced object changed", "kind", w.kind.name, "object", e.name.String(), "exists", found, "pods", len(pods))
+		w.Changed(pods)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sync/semaphore"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -31,7 +32,7 @@ const (
 )
 
 // errNotIssued uses the kubelet's text.
-var errNotIssued = &waitError{text: "credential bundle is not issued yet", class: errdefs.ErrUnavailable}
+var errNotIssued = waitError("credential bundle is not issued yet")
 
 // certificateKey identifies one source of a pod's projected volume.
 type certificateKey struct {
@@ -44,8 +45,8 @@ type certificateKey struct {
 type certificate struct {
 	pod  *v1.Pod
 	want *v1.PodCertificateProjection
-	// requestLock is a one-slot semaphore, held while a PodCertificateRequest is being created.
-	requestLock chan struct{}
+	// requestLock is held while a PodCertificateRequest is being created.
+	requestLock *semaphore.Weighted
 
 	// private and chain are the current PEM key and certificate chain, nil until the first certificate is issued.
 	private, chain    []byte

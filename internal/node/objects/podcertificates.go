@@ -7,20 +7,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
-	"math/rand/v2"
 	"sync"
 	"time"
 
+	"golang.org/x/sync/semaphore"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
@@ -36,12 +33,7 @@ const (
 
 // podCertificates requests and renews pod certificates. Private keys are kept only in memory and are regenerated after a restart.
 type podCertificates struct {
-	client  kubernetes.Interface
-	node    string
-	changed func([]types.UID)
-	event   func(pod *v1.Pod, reason, message string)
-	clock   clock.Clock
-	log     *slog.Logger
+	Options
 	// jitter returns a random duration in [0, below).
 	jitter func(below time.Duration) time.Duration
 	// wanted is closed on first use. wakeup is signaled when the next deadline may have changed.
@@ -55,10 +47,7 @@ type podCertificates struct {
 
 func newPodCertificates(o Options) *podCertificates {
 	c := &podCertificates{
-		client: o.Client, node: o.Node, changed: o.Changed, event: o.Event, clock: o.Clock, log: o.Logger,
-		jitter: func(below time.Duration) time.Duration {
-			return rand.N(max(1, below)) //nolint:gosec // jitter does not need a secure random source
-		},
+		Options: o, jitter: randomDuration,
 		wanted: make(chan struct{}), wakeup: make(chan struct{}, 1), entries: map[certificateKey]*certificate{},
 	}
 	ours := fields.OneTermEqualSelector("spec.nodeName", o.Node).String()
@@ -82,17 +71,22 @@ func (c *podCertificates) run(ctx context.Context) {
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	watching.Go(func() { c.controller.RunWithContext(ctx) })
-	renewWhenDue(ctx, c.clock, c.wakeup, c.due, c.ensureRequest)
+	renewWhenDue(ctx, c.Clock, c.wakeup, c.due, c.ensureRequest)
 }
 
-// get returns the key and certificate chain for a volume source. Until the first is issued, it waits up to syncTimeout for the signer.
-func (c *podCertificates) get(ctx context.Context, pod *v1.Pod, volume string, source int, want *v1.PodCertificateProjection) (key, chain []byte, err error) {
+// PodCertificate returns the PEM private key and certificate chain for one source of a projected volume. The first call creates
+// a PodCertificateRequest. The certificate is renewed before it expires, and the old one is returned in the meantime. A denied
+// or failed request is permanent; any other error means that no certificate has been issued yet.
+// Until the first is issued, a call waits up to syncTimeout for the signer.
+func (c *podCertificates) PodCertificate(
+	ctx context.Context, pod *v1.Pod, volume string, source int, want *v1.PodCertificateProjection,
+) (key, chain []byte, err error) {
 	k := c.register(certificateKey{pod: pod.UID, volume: volume, source: source}, pod, want)
 	if key, chain, err = c.current(k); key != nil || !errors.Is(err, errNotIssued) {
 		return key, chain, err
 	}
 	c.ensureRequest(ctx, k)
-	if err := await(ctx, c.clock, k.completed); err != nil {
+	if err := await(ctx, c.Clock, k.completed); err != nil {
 		return nil, nil, err
 	}
 	c.mu.Lock()
@@ -109,7 +103,7 @@ func (c *podCertificates) register(key certificateKey, pod *v1.Pod, want *v1.Pod
 	ensureClosed(c.wanted)
 	k := c.entries[key]
 	if k == nil {
-		k = &certificate{requestLock: make(chan struct{}, 1), completed: make(chan struct{}), retryBackoff: newRetryBackoff()}
+		k = &certificate{requestLock: semaphore.NewWeighted(1), completed: make(chan struct{}), retryBackoff: newRetryBackoff()}
 		c.entries[key] = k
 	}
 	k.pod, k.want = pod, want
@@ -124,14 +118,12 @@ func (c *podCertificates) current(k *certificate) (key, chain []byte, err error)
 
 // ensureRequest creates a PodCertificateRequest unless one is pending, the signer has denied one, or a backoff is in effect.
 func (c *podCertificates) ensureRequest(ctx context.Context, k *certificate) {
-	select {
-	case k.requestLock <- struct{}{}:
-		defer func() { <-k.requestLock }()
-	case <-ctx.Done():
+	if k.requestLock.Acquire(ctx, 1) != nil {
 		return
 	}
+	defer k.requestLock.Release(1)
 	c.mu.Lock()
-	pod, want, skip := k.pod, k.want, k.pending != nil || k.denial != nil || c.clock.Now().Before(k.retryAt)
+	pod, want, skip := k.pod, k.want, k.pending != nil || k.denial != nil || c.Clock.Now().Before(k.retryAt)
 	c.mu.Unlock()
 	if skip {
 		return
@@ -145,12 +137,13 @@ func (c *podCertificates) ensureRequest(ctx context.Context, k *certificate) {
 	if err == nil {
 		k.retryBackoff, k.retryAt = newRetryBackoff(), time.Time{}
 	} else {
-		k.retryAt = c.clock.Now().Add(k.retryBackoff.Step())
+		k.retryAt = c.Clock.Now().Add(k.retryBackoff.Step())
 	}
 	c.mu.Unlock()
 	wakeup.Send(c.wakeup)
 	if err != nil {
-		c.log.Warn("Failed to request a pod certificate", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "signer", want.SignerName, "error", err)
+		c.Logger.Warn("Failed to request a pod certificate", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID,
+			"signer", want.SignerName, "error", err)
 		return
 	}
 	if obj, found, _ := c.requests.GetByKey(pending.name.String()); found {
@@ -162,11 +155,11 @@ func (c *podCertificates) ensureRequest(ctx context.Context, k *certificate) {
 func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.PodCertificateProjection) (*request, error) {
 	ctx, cancel := context.WithTimeout(ctx, certificateTimeout)
 	defer cancel()
-	account, err := c.client.CoreV1().ServiceAccounts(pod.Namespace).Get(ctx, pod.Spec.ServiceAccountName, metav1.GetOptions{})
+	account, err := c.Client.CoreV1().ServiceAccounts(pod.Namespace).Get(ctx, pod.Spec.ServiceAccountName, metav1.GetOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("while fetching service account: %w", apierr.Classify(err))
 	}
-	node, err := c.client.CoreV1().Nodes().Get(ctx, c.node, metav1.GetOptions{})
+	node, err := c.Client.CoreV1().Nodes().Get(ctx, c.Node, metav1.GetOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("while getting node: %w", apierr.Classify(err))
 	}
@@ -174,7 +167,7 @@ func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.Pod
 	if err != nil {
 		return nil, fmt.Errorf("while generating keypair: %w", err)
 	}
-	created, err := c.client.CertificatesV1().PodCertificateRequests(pod.Namespace).Create(ctx, &certificatesv1.PodCertificateRequest{
+	created, err := c.Client.CertificatesV1().PodCertificateRequests(pod.Namespace).Create(ctx, &certificatesv1.PodCertificateRequest{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: pod.Namespace, GenerateName: "req-",
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: pod.Name, UID: pod.UID}},
@@ -182,7 +175,7 @@ func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.Pod
 		Spec: certificatesv1.PodCertificateRequestSpec{
 			SignerName: want.SignerName, PodName: pod.Name, PodUID: pod.UID,
 			ServiceAccountName: pod.Spec.ServiceAccountName, ServiceAccountUID: account.UID,
-			NodeName: types.NodeName(c.node), NodeUID: node.UID, MaxExpirationSeconds: want.MaxExpirationSeconds,
+			NodeName: types.NodeName(c.Node), NodeUID: node.UID, MaxExpirationSeconds: want.MaxExpirationSeconds,
 			StubPKCS10Request: proof, UnverifiedUserAnnotations: want.UserAnnotations,
 		},
 	}, metav1.CreateOptions{})
@@ -192,7 +185,7 @@ func (c *podCertificates) request(ctx context.Context, pod *v1.Pod, want *v1.Pod
 	return &request{
 		name:      types.NamespacedName{Namespace: created.Namespace, Name: created.Name},
 		private:   private,
-		abandonAt: c.clock.Now().Add(abandonTime),
+		abandonAt: c.Clock.Now().Add(abandonTime),
 	}, nil
 }
 
@@ -204,16 +197,16 @@ func (c *podCertificates) onUpdate(obj any) {
 	}
 	c.mu.Lock()
 	k := c.findPending(types.NamespacedName{Namespace: pcr.Namespace, Name: pcr.Name})
-	if k == nil || !k.complete(pcr, c.clock.Now(), c.jitter) {
+	if k == nil || !k.complete(pcr, c.Clock.Now(), c.jitter) {
 		c.mu.Unlock()
 		return
 	}
 	pod, denial := k.pod, k.denial
 	c.mu.Unlock()
 	if denial != nil {
-		c.event(pod, denialReason(pcr), denial.Error())
+		c.Event(pod, denialReason(pcr), denial.Error())
 	}
-	c.changed([]types.UID{pod.UID})
+	c.Changed([]types.UID{pod.UID})
 	wakeup.Send(c.wakeup)
 }
 
@@ -242,7 +235,7 @@ func (c *podCertificates) abandon(name types.NamespacedName) {
 	c.mu.Lock()
 	k := c.findPending(name)
 	if k != nil {
-		k.pending, k.retryAt = nil, c.clock.Now().Add(initialRetryDelay)
+		k.pending, k.retryAt = nil, c.Clock.Now().Add(initialRetryDelay)
 	}
 	c.mu.Unlock()
 	if k != nil {
@@ -253,12 +246,12 @@ func (c *podCertificates) abandon(name types.NamespacedName) {
 // due returns the certificates that need a request now, and the time until the next deadline. It also records the events for
 // overdue and expired certificates.
 func (c *podCertificates) due() (due []*certificate, sleep time.Duration) {
-	now := c.clock.Now()
+	now := c.Clock.Now()
 	sleep = abandonTime
 	var events []func()
 	c.mu.Lock()
 	for _, k := range c.entries {
-		events = append(events, k.overdueEvents(now, c.event)...)
+		events = append(events, k.overdueEvents(now, c.Event)...)
 		if k.denial != nil {
 			continue
 		}
@@ -274,7 +267,7 @@ func (c *podCertificates) due() (due []*certificate, sleep time.Duration) {
 				k.pending, k.retryAt = nil, now
 			}
 		}
-		// get creates the first request; this loop handles only renewals and retries.
+		// PodCertificate creates the first request; this loop handles only renewals and retries.
 		wanted := !now.Before(k.renewAt) && !now.Before(k.retryAt)
 		if k.pending == nil && wanted && (k.private != nil || !k.retryAt.IsZero()) {
 			due = append(due, k)

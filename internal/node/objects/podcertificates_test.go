@@ -93,7 +93,7 @@ func certified(t *testing.T, body func(t *testing.T, a *api, s *signer, get func
 		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node", UID: "node-uid"}},
 	}
 	inBubble(t, objects, func(t *testing.T, a *api, o *Objects) {
-		o.keys.jitter = func(time.Duration) time.Duration { return time.Minute }
+		o.podCertificates.jitter = func(time.Duration) time.Duration { return time.Minute }
 		s := newSigner(t, a, o)
 		want := &v1.PodCertificateProjection{
 			SignerName: "x/y", KeyType: "ED25519", MaxExpirationSeconds: ptr.To[int32](7200), UserAnnotations: map[string]string{"x/a": "b"},

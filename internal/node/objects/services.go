@@ -8,19 +8,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // errServicesNotSynced uses the kubelet's text.
-var errServicesNotSynced = &waitError{
-	text: "services have not yet been read at least once, cannot construct envvars", class: errdefs.ErrUnavailable,
-}
+var errServicesNotSynced = waitError("services have not yet been read at least once, cannot construct envvars")
 
 // newServiceInformer caches the Services of all namespaces, because the ones needed for environment variables are unknown until a pod
 // starts.
@@ -44,7 +42,7 @@ func (o *Objects) Services(ctx context.Context, namespace string) ([]*v1.Service
 	if err := await(ctx, o.clock, synced); err != nil {
 		return nil, err
 	}
-	if !isClosed(synced) {
+	if !wakeup.IsClosed(synced) {
 		return nil, errServicesNotSynced
 	}
 	found := []*v1.Service{}

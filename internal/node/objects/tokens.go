@@ -8,19 +8,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
+	"golang.org/x/sync/semaphore"
 	authv1 "k8s.io/api/authentication/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
@@ -61,8 +60,8 @@ type token struct {
 	key tokenKey
 	// since is when the token was first requested.
 	since time.Time
-	// requestLock is a one-slot semaphore, held while a TokenRequest is in flight.
-	requestLock chan struct{}
+	// requestLock is held while a TokenRequest is in flight.
+	requestLock *semaphore.Weighted
 
 	value string
 	// expires and renewAt use the local clock. renewAt is zero until the first token is issued.
@@ -75,10 +74,7 @@ type token struct {
 
 // tokens caches and renews the service account tokens of pods.
 type tokens struct {
-	client  kubernetes.Interface
-	changed func([]types.UID)
-	clock   clock.Clock
-	log     *slog.Logger
+	Options
 	metrics *metrics
 	// jitter returns a random duration in [0, below).
 	jitter func(below time.Duration) time.Duration
@@ -90,17 +86,18 @@ type tokens struct {
 }
 
 func newTokens(o Options, m *metrics) *tokens {
-	return &tokens{
-		client: o.Client, changed: o.Changed, clock: o.Clock, log: o.Logger, metrics: m,
-		jitter: func(below time.Duration) time.Duration {
-			return rand.N(below) //nolint:gosec // jitter does not need a secure random source
-		},
-		wakeup: make(chan struct{}, 1), entries: map[tokenKey]*token{},
-	}
+	return &tokens{Options: o, metrics: m, jitter: randomDuration, wakeup: make(chan struct{}, 1), entries: map[tokenKey]*token{}}
 }
 
-// get returns an unexpired token, from the cache even if its renewal is due.
-func (t *tokens) get(ctx context.Context, pod *v1.Pod, audience string, seconds int64) (string, error) {
+func randomDuration(below time.Duration) time.Duration {
+	return rand.N(max(1, below)) //nolint:gosec // jitter does not need a secure random source
+}
+
+// Token returns a service account token bound to the pod. The audience defaults to the API server and the lifetime to one hour.
+// Tokens are cached until they expire and are renewed in the background. If a token expires because renewal keeps failing, Token
+// returns the last renewal error without blocking, and Options.Changed fires once renewal succeeds. Errors have an errdefs class.
+// An unexpired token comes from the cache even if its renewal is due.
+func (t *tokens) Token(ctx context.Context, pod *v1.Pod, audience string, seconds int64) (string, error) {
 	k := t.register(tokenKey{
 		pod: pod.UID, namespace: pod.Namespace, podName: pod.Name, account: pod.Spec.ServiceAccountName, audience: audience,
 		seconds: cmp.Or(seconds, defaultTokenSeconds),
@@ -108,12 +105,10 @@ func (t *tokens) get(ctx context.Context, pod *v1.Pod, audience string, seconds 
 	if value, ok, err := t.cached(k); ok {
 		return value, err
 	}
-	select {
-	case k.requestLock <- struct{}{}:
-		defer func() { <-k.requestLock }()
-	case <-ctx.Done():
-		return "", ctx.Err()
+	if err := k.requestLock.Acquire(ctx, 1); err != nil {
+		return "", err
 	}
+	defer k.requestLock.Release(1)
 	if value, ok, err := t.cached(k); ok {
 		return value, err
 	}
@@ -131,10 +126,10 @@ func (t *tokens) requestWithRetry(ctx context.Context, k *token) error {
 	for {
 		err := t.request(ctx, k)
 		unknownPod := errdefs.IsPermissionDenied(err) || errdefs.IsNotFound(err)
-		if !unknownPod || t.clock.Since(k.since) >= syncTimeout {
+		if !unknownPod || t.Clock.Since(k.since) >= syncTimeout {
 			return err
 		}
-		if !backoff.Sleep(ctx, t.clock, unknownPodRetryInterval) {
+		if !backoff.Sleep(ctx, t.Clock, unknownPodRetryInterval) {
 			return err
 		}
 	}
@@ -145,7 +140,7 @@ func (t *tokens) register(key tokenKey) *token {
 	defer t.mu.Unlock()
 	k := t.entries[key]
 	if k == nil {
-		k = &token{key: key, since: t.clock.Now(), requestLock: make(chan struct{}, 1), retryBackoff: newRetryBackoff()}
+		k = &token{key: key, since: t.Clock.Now(), requestLock: semaphore.NewWeighted(1), retryBackoff: newRetryBackoff()}
 		t.entries[key] = k
 	}
 	return k
@@ -157,7 +152,7 @@ func (t *tokens) cached(k *token) (value string, ok bool, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
-	case k.value == "" || !reached(k.expires, t.clock.Now()):
+	case k.value == "" || !reached(k.expires, t.Clock.Now()):
 		return k.value, k.value != "", nil
 	case k.failure != nil:
 		return "", true, fmt.Errorf("failed to fetch token: %w", k.failure)
@@ -178,8 +173,8 @@ func (t *tokens) request(caller context.Context, k *token) error {
 		want.Spec.Audiences = []string{k.key.audience}
 	}
 	// The lifetime is counted from before the request, by the local clock, because the API server's clock may differ.
-	began := t.clock.Now()
-	got, err := t.client.CoreV1().ServiceAccounts(k.key.namespace).CreateToken(ctx, k.key.account, want, metav1.CreateOptions{})
+	began := t.Clock.Now()
+	got, err := t.Client.CoreV1().ServiceAccounts(k.key.namespace).CreateToken(ctx, k.key.account, want, metav1.CreateOptions{})
 	if err == nil && got.Status.Token == "" {
 		err = errors.New("the API server returned an empty token")
 	}
@@ -213,11 +208,11 @@ func tokenLifetime(seconds int64) (life, age time.Duration) {
 	return life, min(life/10*8, maxTokenAge)
 }
 
-func (t *tokens) run(ctx context.Context) { renewWhenDue(ctx, t.clock, t.wakeup, t.due, t.renew) }
+func (t *tokens) run(ctx context.Context) { renewWhenDue(ctx, t.Clock, t.wakeup, t.due, t.renew) }
 
 // renewWhenDue calls renew for each item that due returns, until ctx is canceled. If nothing is due, it sleeps for the duration
-// that due returns or until wakeup is signaled.
-func renewWhenDue[T any](ctx context.Context, c clock.Clock, wakeup <-chan struct{}, due func() ([]T, time.Duration), renew func(context.Context, T)) {
+// that due returns or until wake is signaled.
+func renewWhenDue[T any](ctx context.Context, c clock.Clock, wake <-chan struct{}, due func() ([]T, time.Duration), renew func(context.Context, T)) {
 	for ctx.Err() == nil {
 		now, sleep := due()
 		for _, item := range now {
@@ -229,19 +224,13 @@ func renewWhenDue[T any](ctx context.Context, c clock.Clock, wakeup <-chan struc
 		if len(now) > 0 {
 			continue
 		}
-		timer := c.NewTimer(min(sleep, recheckPeriod))
-		select {
-		case <-timer.C():
-		case <-wakeup:
-		case <-ctx.Done():
-		}
-		timer.Stop()
+		_ = wakeup.Wait(ctx, c, wake, min(sleep, recheckPeriod)) // the loop checks ctx
 	}
 }
 
 // due returns the tokens to renew now, and the time until the next renewal.
 func (t *tokens) due() (due []*token, sleep time.Duration) {
-	now := t.clock.Now()
+	now := t.Clock.Now()
 	sleep = maxTokenAge
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -263,25 +252,24 @@ func reached(at, now time.Time) bool { return !now.Before(at) || !now.Round(0).B
 
 // renew requests a new token and notifies its pod. A failed renewal is rescheduled with exponential backoff.
 func (t *tokens) renew(ctx context.Context, k *token) {
-	select {
-	case k.requestLock <- struct{}{}:
-		defer func() { <-k.requestLock }()
-	case <-ctx.Done():
+	if k.requestLock.Acquire(ctx, 1) != nil {
 		return
 	}
+	defer k.requestLock.Release(1)
 	err := t.request(ctx, k)
 	if err == nil {
-		t.changed([]types.UID{k.key.pod})
+		t.Changed([]types.UID{k.key.pod})
 		return
 	}
 	if ctx.Err() != nil {
 		return
 	}
-	t.log.Warn("Failed to renew a service account token", "pod", k.key.namespace+"/"+k.key.podName, "uid", k.key.pod, "account", k.key.account, "error", err)
+	t.Logger.Warn("Failed to renew a service account token", "pod", k.key.namespace+"/"+k.key.podName, "uid", k.key.pod,
+		"account", k.key.account, "error", err)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delay := k.retryBackoff.Step()
-	k.renewAt = t.clock.Now().Add(delay + t.jitter(delay))
+	k.renewAt = t.Clock.Now().Add(delay + t.jitter(delay))
 }
 
 func (t *tokens) forget(uid types.UID) {

@@ -6,7 +6,6 @@ package objects
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"maps"
 	"slices"
 	"sync"
@@ -17,9 +16,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -33,10 +32,8 @@ const (
 
 // watches caches the ConfigMaps or the Secrets that pods reference, with one watch per object.
 type watches[T metav1.Object] struct {
+	Options
 	kind    kind[T]
-	changed func([]types.UID)
-	clock   clock.WithTicker
-	log     *slog.Logger
 	metrics *metrics
 
 	// reflectors tracks the goroutines of the watches.
@@ -74,9 +71,7 @@ type entry[T metav1.Object] struct {
 }
 
 func newWatches[T metav1.Object](o Options, k kind[T], m *metrics) *watches[T] {
-	return &watches[T]{
-		kind: k, changed: o.Changed, clock: o.Clock, log: o.Logger, metrics: m, entries: map[types.NamespacedName]*entry[T]{},
-	}
+	return &watches[T]{Options: o, kind: k, metrics: m, entries: map[types.NamespacedName]*entry[T]{}}
 }
 
 // run starts the pending watches and periodically stops idle ones, until ctx is canceled.
@@ -87,7 +82,7 @@ func (w *watches[T]) run(ctx context.Context) {
 		w.start(e, false)
 	}
 	w.mu.Unlock()
-	tick := w.clock.NewTicker(sweepPeriod)
+	tick := w.Clock.NewTicker(sweepPeriod)
 	defer tick.Stop()
 	for {
 		select {
@@ -115,7 +110,7 @@ func (w *watches[T]) get(ctx context.Context, pod *v1.Pod, name string) (T, erro
 		return none, fmt.Errorf("object %q/%q not registered: %w", pod.Namespace, name, errdefs.ErrInvalidArgument)
 	}
 	e, synced := w.register(pod, name)
-	if err := await(ctx, w.clock, synced); err != nil {
+	if err := await(ctx, w.Clock, synced); err != nil {
 		return none, err
 	}
 	return w.cached(e)
@@ -139,7 +134,7 @@ func (w *watches[T]) register(pod *v1.Pod, name string) (*entry[T], <-chan struc
 		w.entries[key] = e
 	}
 	e.pods[pod.UID] = w.kind.mounted(pod, name)
-	e.lastRead = w.clock.Now()
+	e.lastRead = w.Clock.Now()
 	w.start(e, pod.Status.Phase == v1.PodPending) // running pods would add a request per object to each start of the node process
 	return e, e.synced
 }
@@ -149,7 +144,7 @@ func (w *watches[T]) register(pod *v1.Pod, name string) (*entry[T], <-chan struc
 func (w *watches[T]) cached(e *entry[T]) (object T, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	current := isClosed(e.synced) || w.apiUnreachable(e)
+	current := wakeup.IsClosed(e.synced) || w.apiUnreachable(e)
 	switch {
 	case e.known && e.found && current:
 		return e.object, nil
@@ -159,7 +154,7 @@ func (w *watches[T]) cached(e *entry[T]) (object T, err error) {
 	e.missed = true
 	cause := e.failure
 	if cause == nil {
-		cause = &waitError{text: "timed out waiting for the condition", class: errdefs.ErrUnavailable}
+		cause = waitError("timed out waiting for the condition")
 	}
 	return object, fmt.Errorf("failed to sync %s cache: %w", w.kind.name, cause)
 }
@@ -171,7 +166,7 @@ func (w *watches[T]) apiUnreachable(e *entry[T]) bool {
 	case errdefs.IsUnavailable(e.failure), errdefs.IsUnauthorized(e.failure): // the client certificate may have expired during the outage
 		return true
 	case e.failure == nil, errdefs.IsDeadlineExceeded(e.failure):
-		return w.clock.Since(e.startedAt) >= unreachableAfter
+		return w.Clock.Since(e.startedAt) >= unreachableAfter
 	default:
 		return false
 	}
@@ -200,7 +195,7 @@ func (w *watches[T]) sweep() {
 	defer w.mu.Unlock()
 	for _, e := range w.entries {
 		mounted := slices.Contains(slices.Collect(maps.Values(e.pods)), true)
-		if e.active == nil || !e.known || mounted || w.clock.Since(e.lastRead) <= idleTime {
+		if e.active == nil || !e.known || mounted || w.Clock.Since(e.lastRead) <= idleTime {
 			continue
 		}
 		w.stop(e)
@@ -217,7 +212,7 @@ func (w *watches[T]) start(e *entry[T], urgent bool) {
 	}
 	ctx, cancel := context.WithCancel(w.ctx) //nolint:gosec // canceled by stop or when run returns
 	active := &objectWatch[T]{watches: w, entry: e, cancel: cancel}
-	e.active, e.failure, e.startedAt = active, nil, w.clock.Now()
+	e.active, e.failure, e.startedAt = active, nil, w.Clock.Now()
 	w.metrics.watches.WithLabelValues(w.kind.name).Inc()
 	w.reflectors.Go(func() { active.run(ctx, urgent) })
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -50,14 +52,7 @@ func (s *Source) checkMissing(ctx context.Context) {
 		if len(s.store.unconfirmedPods()) == 0 {
 			return
 		}
-		timer := s.clock.NewTimer(confirmPeriod)
-		select {
-		case <-ctx.Done():
-		case <-s.store.recheck: // another list omitted more pods
-		case <-timer.C():
-		}
-		timer.Stop()
-		if ctx.Err() != nil {
+		if wakeup.Wait(ctx, s.clock, s.store.recheck, confirmPeriod) != nil { // recheck means that another list omitted more pods
 			return
 		}
 	}

@@ -35,10 +35,10 @@ const (
 // Controlled is the pod source of a node under virtual-kubelet's PodController. The controller decides which pods start, but
 // their content comes from its informer cache, because the pods that it passes may have their environment variables replaced.
 type Controlled struct {
-	// source provides the store, delivery and confirmation. Its reflector does not run.
-	source *Source
-	cache  corev1listers.PodLister
-	wake   chan struct{}
+	// Source provides the store, delivery, confirmation and live reads. Its reflector does not run.
+	*Source
+	cache corev1listers.PodLister
+	wake  chan struct{}
 
 	mu sync.Mutex
 	// wanted holds the controller's last decision for each cached pod that it has passed.
@@ -49,15 +49,7 @@ var _ lifecycle.PodSource = (*Controlled)(nil)
 
 // NewControlled returns a source that reads pods from cache, the PodController's lister. It is idle until Run is called.
 func NewControlled(o Options, cache corev1listers.PodLister) *Controlled {
-	return &Controlled{source: New(o), cache: cache, wake: make(chan struct{}, 1), wanted: map[types.UID]bool{}}
-}
-
-// Events returns the channel of pod events. It is never closed.
-func (c *Controlled) Events() <-chan lifecycle.PodEvent { return c.source.events }
-
-// Live reads a pod directly from the API server, as Source.Live does.
-func (c *Controlled) Live(ctx context.Context, namespace, name string) (*v1.Pod, error) {
-	return c.source.Live(ctx, namespace, name)
+	return &Controlled{Source: New(o), cache: cache, wake: make(chan struct{}, 1), wanted: map[types.UID]bool{}}
 }
 
 // Accept makes the cached version of pod a desired pod. It returns NotFound if the cache has no such pod bound to the node.
@@ -66,7 +58,7 @@ func (c *Controlled) Accept(pod *v1.Pod) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.cached(pod) == nil {
-		return fmt.Errorf("pod %s/%s with UID %s: %w on node %s", pod.Namespace, pod.Name, pod.UID, errdefs.ErrNotFound, c.source.node)
+		return fmt.Errorf("pod %s/%s with UID %s: %w on node %s", pod.Namespace, pod.Name, pod.UID, errdefs.ErrNotFound, c.node)
 	}
 	c.wanted[pod.UID] = true
 	return nil
@@ -91,7 +83,7 @@ func (c *Controlled) Replaced(pod *v1.Pod) bool {
 // cached returns the cache's version of pod, or nil.
 func (c *Controlled) cached(pod *v1.Pod) *v1.Pod {
 	cached, err := c.cache.Pods(pod.Namespace).Get(pod.Name)
-	if err != nil || cached.UID != pod.UID || cached.Spec.NodeName != c.source.node {
+	if err != nil || cached.UID != pod.UID || cached.Spec.NodeName != c.node {
 		return nil
 	}
 	return cached
@@ -101,30 +93,17 @@ func (c *Controlled) cached(pod *v1.Pod) *v1.Pod {
 func (c *Controlled) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { c.source.confirm(ctx) })
-	wg.Go(func() { c.source.deliver(ctx) })
+	wg.Go(func() { c.confirm(ctx) })
+	wg.Go(func() { c.deliver(ctx) })
 	retry := backoff.Exponential(initialSyncBackoff, maxSyncBackoff)
 	for !c.cacheSynced(ctx) {
-		if !c.wait(ctx, retry.Step()) {
+		if wakeup.Wait(ctx, c.clock, c.wake, retry.Step()) != nil {
 			return
 		}
 	}
-	for previous := c.reread(nil); c.wait(ctx, rereadPeriod); {
+	for previous := c.reread(nil); wakeup.Wait(ctx, c.clock, c.wake, rereadPeriod) == nil; {
 		previous = c.reread(previous)
 	}
-}
-
-// wait waits for a call from the controller, for at most limit. It returns false if ctx is canceled.
-func (c *Controlled) wait(ctx context.Context, limit time.Duration) bool {
-	timer := c.source.clock.NewTimer(limit)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-c.wake:
-	case <-timer.C():
-	}
-	return true
 }
 
 // cacheSynced reports whether the cache has every pod that the API server lists. A lister cannot report that itself, and until
@@ -132,10 +111,10 @@ func (c *Controlled) wait(ctx context.Context, limit time.Duration) bool {
 func (c *Controlled) cacheSynced(ctx context.Context) bool {
 	listing, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
-	list, err := c.source.client.Pods(metav1.NamespaceAll).List(listing, metav1.ListOptions{FieldSelector: ofNode(c.source.node).String()})
+	list, err := c.client.Pods(metav1.NamespaceAll).List(listing, metav1.ListOptions{FieldSelector: ofNode(c.node).String()})
 	if err != nil {
 		if ctx.Err() == nil {
-			c.source.logger.Warn("Failed to list the node's pods, will retry", "error", err)
+			c.logger.Warn("Failed to list the node's pods, will retry", "error", err)
 		}
 		return false
 	}
@@ -153,13 +132,13 @@ func (c *Controlled) reread(previous snapshot) snapshot {
 		list = append(list, new(*pod)) // the store clears a field, and the cache's pods are shared
 	}
 	for _, uid := range withdrawn {
-		c.source.store.drop(uid) // the pod still exists, so a live read would never confirm its removal
+		c.store.drop(uid) // the pod still exists, so a live read would never confirm its removal
 	}
 	if err == nil {
-		err = c.source.store.Replace(list, "")
+		err = c.store.Replace(list, "")
 	}
 	if err != nil {
-		c.source.logger.Error("Failed to read the pod controller's cache", "error", err)
+		c.logger.Error("Failed to read the pod controller's cache", "error", err)
 		return previous
 	}
 	return desired
@@ -181,7 +160,7 @@ func (c *Controlled) read() (desired snapshot, withdrawn []types.UID, err error)
 			decisions[pod.UID] = wanted
 		}
 		switch {
-		case wanted, !decided && pod.Spec.NodeName == c.source.node && adopted(pod):
+		case wanted, !decided && pod.Spec.NodeName == c.node && adopted(pod):
 			desired[pod.UID] = pod
 		case decided:
 			withdrawn = append(withdrawn, pod.UID)

@@ -24,7 +24,8 @@ import (
 func startControlled(t *testing.T, live ...runtime.Object) (c *Controlled, put, remove func(*v1.Pod)) {
 	t.Helper()
 	indexer := cache.NewIndexer(cache.MetaNamespaceKeyFunc, cache.Indexers{})
-	c = NewControlled(Options{Client: fake.NewClientset(live...), Node: "n", Clock: clock.RealClock{}}, corev1listers.NewPodLister(indexer))
+	o := Options{Client: fake.NewClientset(live...), Node: "n", Clock: clock.RealClock{}, Logger: discard}
+	c = NewControlled(o, corev1listers.NewPodLister(indexer))
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	go func() { defer close(done); c.Run(ctx) }()
@@ -48,26 +49,26 @@ func TestControlledAdoptsStartedPodsOnceTheCacheIsComplete(t *testing.T) {
 		running.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}
 		c, put, remove := startControlled(t, running, pending)
 		put(running)
-		expect(t, "incomplete cache", c.source)
+		expect(t, "incomplete cache", c.Source)
 		put(pending)
-		expect(t, "complete cache", c.source, "added running", "synced")
+		expect(t, "complete cache", c.Source, "added running", "synced")
 		if running.ManagedFields == nil {
 			t.Error("the source modified a pod in the controller's cache")
 		}
 		put(newPod("c", "foreign", 0, started, func(p *v1.Pod) { p.Spec.NodeName = "other" }))
-		expect(t, "a pod of another node", c.source)
+		expect(t, "a pod of another node", c.Source)
 		remove(running)
-		expect(t, "a pod that only the cache has lost", c.source)
+		expect(t, "a pod that only the cache has lost", c.Source)
 	})
 }
 
 func TestControlledTakesAcceptedPodsFromTheCache(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		c, put, _ := startControlled(t)
-		expect(t, "no pods", c.source, "synced")
+		expect(t, "no pods", c.Source, "synced")
 		pod := newPod("a", "first", 0)
 		put(pod)
-		expect(t, "a pod that the controller has not passed", c.source)
+		expect(t, "a pod that the controller has not passed", c.Source)
 		resolved := newPod("a", "first", 0, func(p *v1.Pod) { p.Spec.Containers[0].Env = []v1.EnvVar{{Name: "RESOLVED"}} })
 		if err := c.Accept(resolved); err != nil {
 			t.Fatal(err)
@@ -76,10 +77,10 @@ func TestControlledTakesAcceptedPodsFromTheCache(t *testing.T) {
 			t.Errorf("got %+v, want the cache's pod", event.Pod)
 		}
 		put(newPod("a", "first", 0, started))
-		expect(t, "a status-only change", c.source, "reconciled first")
+		expect(t, "a status-only change", c.Source, "reconciled first")
 
 		put(newPod("a", "second", 0))
-		expect(t, "a replacement", c.source, "removed first")
+		expect(t, "a replacement", c.Source, "removed first")
 		if err := c.Accept(pod); !errdefs.IsNotFound(err) || !c.Replaced(pod) {
 			t.Errorf("the replaced pod: Accept returned %v, Replaced %v", err, c.Replaced(pod))
 		}
@@ -92,15 +93,15 @@ func TestControlledDelete(t *testing.T) {
 		c, put, _ := startControlled(t, graceful, forced)
 		put(graceful)
 		put(forced)
-		expect(t, "start", c.source, "added graceful", "added forced", "synced")
+		expect(t, "start", c.Source, "added graceful", "added forced", "synced")
 		put(newPod("a", "graceful", time.Hour, started, func(p *v1.Pod) { p.DeletionTimestamp = p.Status.StartTime }))
 		c.Delete(graceful)
-		expect(t, "a graceful deletion", c.source, "updated graceful")
+		expect(t, "a graceful deletion", c.Source, "updated graceful")
 		c.Delete(newPod("b", "predecessor", 0))
-		expect(t, "the deletion of an earlier pod of that name", c.source)
+		expect(t, "the deletion of an earlier pod of that name", c.Source)
 		c.Delete(forced)
-		expect(t, "the deletion of a pod that exists", c.source, "removed forced")
+		expect(t, "the deletion of a pod that exists", c.Source, "removed forced")
 		put(forced.DeepCopy())
-		expect(t, "a later version of the deleted pod", c.source)
+		expect(t, "a later version of the deleted pod", c.Source)
 	})
 }

@@ -4,7 +4,6 @@
 package podsource
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -31,8 +30,7 @@ type Options struct {
 	// Node is the name of the node whose pods are watched.
 	Node string
 	// Clock times the backoff after failed lists and watches.
-	Clock clock.Clock
-	// Logger may be nil.
+	Clock  clock.Clock
 	Logger *slog.Logger
 }
 
@@ -64,7 +62,7 @@ func New(o Options) *Source {
 		store:  s,
 		events: make(chan lifecycle.PodEvent),
 		clock:  o.Clock,
-		logger: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
+		logger: o.Logger,
 	}
 }
 

@@ -36,6 +36,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
+var discard = slog.New(slog.DiscardHandler)
+
 func TestMain(m *testing.M) {
 	// client-go's own handler waits on the real clock, which is in the far future inside a synctest bubble.
 	utilruntime.ErrorHandlers = nil
@@ -101,7 +103,7 @@ func (a *api) cut() {
 func start(t *testing.T, a *api, live ...runtime.Object) *Source {
 	t.Helper()
 	s := newStore()
-	source := New(Options{Client: fake.NewClientset(live...), Node: "n", Clock: clock.RealClock{}})
+	source := New(Options{Client: fake.NewClientset(live...), Node: "n", Clock: clock.RealClock{}, Logger: discard})
 	source.store = s
 	source.reflector = cache.NewReflectorWithOptions(struct {
 		*cache.ListWatch
@@ -212,7 +214,7 @@ func TestSourceKeepsUnconfirmedPodsDuringAPIOutage(t *testing.T) {
 			}
 			return false, nil, nil
 		})
-		s := New(Options{Client: client, Node: "n", Clock: clock.RealClock{}})
+		s := New(Options{Client: client, Node: "n", Clock: clock.RealClock{}, Logger: discard})
 		for _, list := range [][]any{{newPod("a", "u1", time.Hour), newPod("b", "u2", 0)}, {}} {
 			if err := s.store.Replace(list, "1"); err != nil {
 				t.Fatal(err)
@@ -373,7 +375,8 @@ func TestLiveDistinguishesAbsenceFromFailure(t *testing.T) {
 				}
 				return tc.err != nil, nil, tc.err
 			})
-			pod, err := New(Options{Client: client, Node: "n", Clock: clock.RealClock{}}).Live(t.Context(), "default", tc.pod)
+			source := New(Options{Client: client, Node: "n", Clock: clock.RealClock{}, Logger: discard})
+			pod, err := source.Live(t.Context(), "default", tc.pod)
 			if !tc.want(err) {
 				t.Fatalf("error = %v", err)
 			}

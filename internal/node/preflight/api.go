@@ -23,26 +23,19 @@ import (
 // requestTimeout is the timeout of each API server request.
 const requestTimeout = 10 * time.Second
 
-// observeSource determines the credential's user with a SelfSubjectReview, then reviews each permission that the user needs.
+// observeSource determines the credential's user, then reviews each permission that the user needs.
 func observeSource(ctx context.Context, o check.Options, s check.Source) Identity {
 	id := Identity{Source: s.What, Node: s.Node, Impersonated: s.Impersonated, Err: s.Err}
 	if s.Err != nil {
 		return id
 	}
-	config := rest.CopyConfig(s.Config)
-	config.Timeout, config.QPS, config.UserAgent = requestTimeout, -1, "tombolo-check/"+o.Host.Version
-	id.Server = config.Host
-	client, err := kubernetes.NewForConfig(config)
+	id.Server = s.Config.Host
+	client, err := authenticate(ctx, &o, s.Config, s.Config.Impersonate)
 	if err != nil {
 		id.Err = err
 		return id
 	}
-	review, err := client.AuthenticationV1().SelfSubjectReviews().Create(ctx, &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
-	if err != nil {
-		id.Err = apierr.Classify(err)
-		return id
-	}
-	id.User = review.Status.UserInfo.Username
+	id.User = client.user
 	if version, err := client.Discovery().ServerVersion(); err == nil {
 		id.ServerVersion = version.GitVersion
 	}
@@ -56,6 +49,21 @@ func observeSource(ctx context.Context, o check.Options, s check.Source) Identit
 		id.Answers = append(id.Answers, Answer{Right: permission, Allowed: allowed, Err: err})
 	}
 	return id
+}
+
+// authenticate creates a client that impersonates as, unless that is zero, and determines its user with a SelfSubjectReview.
+func authenticate(ctx context.Context, o *check.Options, config *rest.Config, as rest.ImpersonationConfig) (credential, error) {
+	config = rest.CopyConfig(config)
+	config.Timeout, config.QPS, config.UserAgent, config.Impersonate = requestTimeout, -1, "tombolo-check/"+o.Host.Version, as
+	client, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return credential{}, err
+	}
+	review, err := client.AuthenticationV1().SelfSubjectReviews().Create(ctx, &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{})
+	if err != nil {
+		return credential{}, apierr.Classify(err)
+	}
+	return credential{client, review.Status.UserInfo.Username}, nil
 }
 
 // reviewAccess reports whether the calling user has permission r, using a SelfSubjectAccessReview.

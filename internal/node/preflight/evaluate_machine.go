@@ -159,27 +159,17 @@ func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
 	return findings
 }
 
-// filesystems lists the checked filesystems and the fraction of free space below which the kubelet reports DiskPressure.
-var filesystems = []struct {
-	purpose string
-	what    string
-	free    float64
-}{
-	{host.NodeFS, "nodefs (pods and volumes)", host.EvictNodeFS},
-	{host.ImageFS, "imagefs (images)", host.EvictImageFS},
-}
-
 // headroom is the margin above a DiskPressure threshold within which the disk check warns.
 const headroom = 0.05
 
 func evaluateDisk(f *host.Facts) []diagnostics.Finding {
-	var findings []diagnostics.Finding
-	for _, each := range filesystems {
-		findings = append(findings, evaluateFilesystem(f.Filesystem(each.purpose), each.what, each.free)...)
-	}
-	return findings
+	return slices.Concat(
+		evaluateFilesystem(f.Filesystem(host.NodeFS), "nodefs (pods and volumes)", host.EvictNodeFS),
+		evaluateFilesystem(f.Filesystem(host.ImageFS), "imagefs (images)", host.EvictImageFS),
+	)
 }
 
+// evaluateFilesystem checks one filesystem. need is the fraction of free space below which the kubelet reports DiskPressure.
 func evaluateFilesystem(fs *host.Filesystem, what string, need float64) []diagnostics.Finding {
 	if fs == nil {
 		return checkDisk.Warn("no filesystem stats for "+what, "see the runtime check and the log of tombolo host")

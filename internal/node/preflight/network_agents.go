@@ -96,9 +96,7 @@ func evaluateAgents(o *Observed) (findings []diagnostics.Finding) {
 			ObjectMeta: metav1.ObjectMeta{Name: o.Node, Labels: map[string]string{v1.LabelHostname: o.Node, v1.LabelOSStable: "linux"}},
 			Spec:       v1.NodeSpec{Taints: o.cluster.Taints},
 		}
-		if o.Machine != nil {
-			node.Labels[v1.LabelArchStable] = o.Machine.Architecture
-		}
+		node.Labels[v1.LabelArchStable] = o.Machine.Architecture
 		maps.Copy(node.Labels, o.cluster.Labels)
 	}
 	for _, agent := range o.network.agents {

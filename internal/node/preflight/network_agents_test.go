@@ -17,6 +17,7 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/provider/check"
 )
 
@@ -55,6 +56,7 @@ func TestNetworkAgentsThatReachTheNodeAreListed(t *testing.T) {
 	} {
 		o := &Observed{
 			Node: "edge-1", network: observedNetwork{agents: findAgents(t.Context(), tc.credentials, "edge-1")},
+			Machine: &host.Facts{},
 			cluster: &observedCluster{Registration: check.Registration{Taints: []v1.Taint{{Key: "virtual", Effect: v1.TaintEffectNoSchedule}}}},
 		}
 		var got []string

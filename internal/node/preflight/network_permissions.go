@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	authenticationv1 "k8s.io/api/authentication/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
@@ -112,14 +110,8 @@ type credential struct {
 // drops errors, because the api check reports a broken credential.
 func networkCredentials(ctx context.Context, o *check.Options) (credentials []credential) {
 	add := func(config *rest.Config, impersonate rest.ImpersonationConfig) {
-		config = rest.CopyConfig(config)
-		config.Timeout, config.QPS, config.UserAgent, config.Impersonate = requestTimeout, -1, "tombolo-check/"+o.Host.Version, impersonate
-		client, err := kubernetes.NewForConfig(config)
-		if err != nil {
-			return
-		}
-		if review, err := client.AuthenticationV1().SelfSubjectReviews().Create(ctx, &authenticationv1.SelfSubjectReview{}, metav1.CreateOptions{}); err == nil {
-			credentials = append(credentials, credential{client, review.Status.UserInfo.Username})
+		if c, err := authenticate(ctx, o, config, impersonate); err == nil {
+			credentials = append(credentials, c)
 		}
 	}
 	for _, s := range o.Sources {

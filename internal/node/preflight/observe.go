@@ -37,15 +37,14 @@ func Observe(ctx context.Context, o check.Options) *Observed {
 	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	out := &Observed{Node: o.Node, Version: o.Host.Version, live: o.Live != nil}
-	identities := make([]Identity, len(o.Sources))
+	out.Identities = make([]Identity, len(o.Sources))
 	var wg sync.WaitGroup
 	wg.Go(func() { observeHost(ctx, &o, out) })
 	wg.Go(func() { out.cluster = observeCluster(ctx, &o) })
 	for i, source := range o.Sources {
-		wg.Go(func() { identities[i] = observeSource(ctx, o, source) })
+		wg.Go(func() { out.Identities[i] = observeSource(ctx, o, source) })
 	}
 	wg.Wait()
-	out.Identities = identities
 	for _, file := range o.Files {
 		out.Certificates = append(out.Certificates, readCertificateFile(file)...)
 	}

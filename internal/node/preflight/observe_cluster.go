@@ -41,7 +41,7 @@ func observeCluster(ctx context.Context, o *check.Options) *observedCluster {
 		config := rest.CopyConfig(s.Config)
 		config.Timeout, config.UserAgent = requestTimeout, "tombolo-check/"+o.Host.Version
 		if server, err := platform.ObserveServer(ctx, config); err == nil {
-			c := &observedCluster{Registration: o.Registration, version: server.Version, groups: server.Groups, serverNames: server.Names}
+			c := &observedCluster{Registration: o.Registration, server: server}
 			c.observeNode(ctx, config, o.Node)
 			c.observeTopology(ctx, config)
 			return c

@@ -36,20 +36,13 @@ var servingSigners = map[string]string{
 // observedCluster is what the platform and topology checks know about the cluster.
 type observedCluster struct {
 	check.Registration
-	// version, groups and serverNames are the API server's version, its API groups and the DNS names in its certificate.
-	version             string
-	groups, serverNames []string
+	server platforms.Server
 	// node is nil if the Node does not exist or cannot be read.
 	node *v1.Node
 	// servingCSR is the node's latest serving CSR, or nil.
 	servingCSR *certificatesv1.CertificateSigningRequest
 	// topologyUnused is set if the Services were read, and none uses Topology Aware Routing.
 	topologyUnused bool
-}
-
-// platform returns the detected platform, or "".
-func (c *observedCluster) platform() string {
-	return platforms.Server{Version: c.version, Groups: c.groups, Names: c.serverNames}.Platform()
 }
 
 // labels returns the Node's labels, and the configured ones that it does not have yet.
@@ -67,7 +60,7 @@ func evaluateCluster(o *Observed) []diagnostics.Finding {
 	if c == nil {
 		return nil // the api check reports the cause
 	}
-	platform := c.platform()
+	platform := c.server.Platform()
 	findings := checkPlatform.OK("the cluster's platform is " + cmp.Or(platform, "none of those with a preset"))
 	return slices.Concat(findings, c.evaluateServing(platform), c.evaluateProviderID(platform), c.evaluateQuirks(platform, o.Identities),
 		evaluateClusterAutoscaler(platform), c.evaluateTopology())

@@ -65,7 +65,7 @@ func TestPlatformIsDetected(t *testing.T) {
 			o := check.Options{Node: "edge-1", Sources: []check.Source{{Node: true, Config: &rest.Config{
 				Host: server.URL, TLSClientConfig: rest.TLSClientConfig{CAData: cert}, Impersonate: rest.ImpersonationConfig{UserName: "system:node:edge-1"},
 			}}}}
-			if c := observeCluster(t.Context(), &o); c == nil || c.platform() != tc.want {
+			if c := observeCluster(t.Context(), &o); c == nil || c.server.Platform() != tc.want {
 				t.Errorf("observed %+v, want the platform %q", c, tc.want)
 			}
 		})
@@ -73,8 +73,11 @@ func TestPlatformIsDetected(t *testing.T) {
 }
 
 func TestPlatformRequirements(t *testing.T) {
-	const eks, gke, builtIn = "v1.34.1-eks-1", "v1.34.1-gke.1", certificatesv1.KubeletServingSignerName
-	aks, kind := []string{"x.azmk8s.io"}, []string{"kind-control-plane", "localhost"}
+	const builtIn = certificatesv1.KubeletServingSignerName
+	eks, gke := platforms.Server{Version: "v1.34.1-eks-1"}, platforms.Server{Version: "v1.34.1-gke.1"}
+	aks := platforms.Server{Names: []string{"x.azmk8s.io"}}
+	kind := platforms.Server{Names: []string{"kind-control-plane", "localhost"}}
+	k3s := platforms.Server{Version: "v1.34.1+k3s1"}
 	pending := &certificatesv1.CertificateSigningRequest{ObjectMeta: metav1.ObjectMeta{Name: "csr-1"}}
 	approved := pending.DeepCopy()
 	approved.Status.Conditions = []certificatesv1.CertificateSigningRequestCondition{{Type: certificatesv1.CertificateApproved}}
@@ -84,29 +87,29 @@ func TestPlatformRequirements(t *testing.T) {
 		want    string // the only problem's status and part of its remedy
 	}{
 		"plain":             {},
-		"eks":               {cluster: observedCluster{version: eks}, want: "failed platform=eks"},
-		"eks, wrong signer": {cluster: observedCluster{version: eks, Registration: check.Registration{ServingSigner: builtIn}}, want: "failed " + eksSigner},
-		"eks, preset":       {cluster: observedCluster{version: eks, Registration: check.Registration{ServingSigner: eksSigner}}},
-		"eks, own file":     {cluster: observedCluster{version: eks, Registration: check.Registration{ServingFile: true}}},
-		"openshift":         {cluster: observedCluster{groups: []string{"config.openshift.io"}}, want: "failed platform=openshift"},
-		"k3s":               {cluster: observedCluster{version: "v1.34.1+k3s1", Registration: check.Registration{ServingSigner: builtIn}}},
+		"eks":               {cluster: observedCluster{server: eks}, want: "failed platform=eks"},
+		"eks, wrong signer": {cluster: observedCluster{server: eks, Registration: check.Registration{ServingSigner: builtIn}}, want: "failed " + eksSigner},
+		"eks, preset":       {cluster: observedCluster{server: eks, Registration: check.Registration{ServingSigner: eksSigner}}},
+		"eks, own file":     {cluster: observedCluster{server: eks, Registration: check.Registration{ServingFile: true}}},
+		"openshift":         {cluster: observedCluster{server: platforms.Server{Groups: []string{"config.openshift.io"}}}, want: "failed platform=openshift"},
+		"k3s":               {cluster: observedCluster{server: k3s, Registration: check.Registration{ServingSigner: builtIn}}},
 		"k3s, InternalIP": {
-			cluster: observedCluster{version: "v1.34.1+k3s1", Registration: check.Registration{ServingSigner: builtIn, AddressType: v1.NodeInternalIP}},
+			cluster: observedCluster{server: k3s, Registration: check.Registration{ServingSigner: builtIn, AddressType: v1.NodeInternalIP}},
 			want:    "warning omit --node-ip-type",
 		},
-		"gke":              {cluster: observedCluster{version: gke}},
-		"gke, serving CSR": {cluster: observedCluster{version: gke, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning omit --rotate-server-certificates"},
-		"gke, older Node":  {cluster: observedCluster{version: gke, node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1"}}}, want: "warning tombolo://edge-1"},
-		"gke, no ID":       {cluster: observedCluster{version: gke, Registration: check.Registration{ProviderID: "none"}}, want: "warning omit --provider-id"},
-		"autopilot":        {cluster: observedCluster{version: gke}, err: errors.New("[denied by user-impersonation-limitation]"), want: "failed GKE Standard"},
-		"aks":              {cluster: observedCluster{serverNames: aks}, want: "warning platform=aks"},
-		"aks, preset":      {cluster: observedCluster{serverNames: aks, Registration: check.Registration{Labels: map[string]string{labelAzureManaged: "false"}}}},
-		"kind":             {cluster: observedCluster{serverNames: kind}},
+		"gke":              {cluster: observedCluster{server: gke}},
+		"gke, serving CSR": {cluster: observedCluster{server: gke, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning omit --rotate-server-certificates"},
+		"gke, older Node":  {cluster: observedCluster{server: gke, node: &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "edge-1"}}}, want: "warning tombolo://edge-1"},
+		"gke, no ID":       {cluster: observedCluster{server: gke, Registration: check.Registration{ProviderID: "none"}}, want: "warning omit --provider-id"},
+		"autopilot":        {cluster: observedCluster{server: gke}, err: errors.New("[denied by user-impersonation-limitation]"), want: "failed GKE Standard"},
+		"aks":              {cluster: observedCluster{server: aks}, want: "warning platform=aks"},
+		"aks, preset":      {cluster: observedCluster{server: aks, Registration: check.Registration{Labels: map[string]string{labelAzureManaged: "false"}}}},
+		"kind":             {cluster: observedCluster{server: kind}},
 		"kind, InternalIP": {
-			cluster: observedCluster{serverNames: kind, Registration: check.Registration{AddressType: v1.NodeInternalIP}},
+			cluster: observedCluster{server: kind, Registration: check.Registration{AddressType: v1.NodeInternalIP}},
 			want:    "failed omit --node-ip-type",
 		},
-		"kind, preset": {cluster: observedCluster{serverNames: kind, Registration: check.Registration{AddressType: v1.NodeExternalIP}}},
+		"kind, preset": {cluster: observedCluster{server: kind, Registration: check.Registration{AddressType: v1.NodeExternalIP}}},
 		"pending CSR":  {cluster: observedCluster{servingCSR: pending, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning certificate approve csr-1"},
 		"unsigned CSR": {cluster: observedCluster{servingCSR: approved, Registration: check.Registration{ServingSigner: builtIn}}, want: "warning describe csr csr-1"},
 	} {
@@ -126,7 +129,7 @@ func isAboutScaleUps(f diagnostics.Finding) bool {
 
 func TestOnlyGKEWarnsOfStoppedScaleUps(t *testing.T) {
 	for version, want := range map[string]bool{"v1.34.1-gke.1": true, "v1.34.1-eks-1": false, "v1.34.1": false} {
-		findings := evaluateCluster(&Observed{cluster: &observedCluster{version: version}})
+		findings := evaluateCluster(&Observed{cluster: &observedCluster{server: platforms.Server{Version: version}}})
 		if got := slices.ContainsFunc(findings, func(f diagnostics.Finding) bool { return isAboutScaleUps(f) && f.Status == diagnostics.Warning }); got != want {
 			t.Errorf("%s: got %+v", version, findings)
 		}

@@ -31,12 +31,10 @@ func observeResolvConf(ctx context.Context, conn *hostconn.Connection, path *str
 }
 
 func evaluateResolvConf(file *resolvConf, facts *host.Facts) []diagnostics.Finding {
-	if file == nil && facts != nil {
+	if file == nil {
 		file = &resolvConf{path: resolvconfengine.DefaultPath, content: facts.ResolvConf}
 	}
 	switch {
-	case file == nil:
-		return nil
 	case file.err != nil:
 		return checkNetwork.Fail("no pod can start: "+file.err.Error(), "set --resolv-conf to a readable file on the host")
 	case cri.OnlyLoopback(file.content):

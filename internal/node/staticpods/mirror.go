@@ -15,8 +15,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
-	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -37,13 +35,8 @@ const (
 
 // mirrors keeps one mirror pod for each static pod.
 type mirrors struct {
-	client corev1client.PodsGetter
-	node   func() *v1.Node
-	mayRun func(types.UID) bool
-	phase  func(types.UID) v1.PodPhase
-	clock  clock.WithTicker
-	log    *slog.Logger
-	wake   chan struct{}
+	Options
+	wake chan struct{}
 
 	mu sync.Mutex
 	// static holds the static pods, and present holds the mirror pods that exist in the API.
@@ -129,7 +122,7 @@ func (m *mirrors) isStatic(name types.NamespacedName, uid types.UID) bool {
 
 // run reconciles mirror pods until ctx is canceled.
 func (m *mirrors) run(ctx context.Context) {
-	timer := m.clock.NewTimer(mirrorPeriod)
+	timer := m.Clock.NewTimer(mirrorPeriod)
 	defer timer.Stop()
 	for {
 		select {
@@ -164,26 +157,26 @@ func (m *mirrors) reconcile(ctx context.Context, name types.NamespacedName) bool
 		delete(m.removed, name)
 	}
 	m.mu.Unlock()
-	log := m.log.With("pod", name.String())
+	log := m.Logger.With("pod", name.String())
 	switch {
 	case mirror == nil:
 		return m.create(ctx, log, static)
 	case !isMirrorOf(mirror, static):
-		if m.mayRun(staticUID(mirror)) || !m.finalStatusReported(mirror, removed) {
+		if m.MayRun(staticUID(mirror)) || !m.finalStatusReported(mirror, removed) {
 			return false // keep the mirror pod until its static pod has stopped
 		}
 	case mirror.DeletionTimestamp == nil:
 		if !podrules.Terminal(mirror.Status.Phase) {
 			return true
 		}
-		if phase := m.phase(static.UID); phase == "" || podrules.Terminal(phase) {
+		if phase := m.Phase(static.UID); phase == "" || podrules.Terminal(phase) {
 			return phase != ""
 		}
 		// The static pod is active again but its mirror pod is terminal. A terminal phase is immutable, so replace the mirror.
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	err := apierr.Classify(m.client.Pods(name.Namespace).Delete(ctx, name.Name, metav1.DeleteOptions{
+	err := apierr.Classify(m.Client.CoreV1().Pods(name.Namespace).Delete(ctx, name.Name, metav1.DeleteOptions{
 		GracePeriodSeconds: new(int64(0)), Preconditions: metav1.NewUIDPreconditions(string(mirror.UID)),
 	}))
 	if err != nil && !errdefs.IsNotFound(err) && !errdefs.IsConflict(err) {
@@ -210,7 +203,7 @@ func (m *mirrors) finalStatusReported(mirror *v1.Pod, removed *removedPod) bool 
 	if removed == nil || removed.uid != staticUID(mirror) || podrules.Terminal(mirror.Status.Phase) {
 		return true
 	}
-	now := m.clock.Now()
+	now := m.Clock.Now()
 	if removed.stopped.IsZero() {
 		removed.stopped = now
 	}
@@ -219,7 +212,7 @@ func (m *mirrors) finalStatusReported(mirror *v1.Pod, removed *removedPod) bool 
 
 // create creates a mirror pod. The NodeRestriction admission plugin requires the Node to be its owner.
 func (m *mirrors) create(ctx context.Context, log *slog.Logger, static *v1.Pod) bool {
-	node := m.node()
+	node := m.Node()
 	if static == nil {
 		return true
 	}
@@ -228,7 +221,7 @@ func (m *mirrors) create(ctx context.Context, log *slog.Logger, static *v1.Pod) 
 	}
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	_, err := m.client.Pods(static.Namespace).Create(ctx, mirrorOf(static, node), metav1.CreateOptions{})
+	_, err := m.Client.CoreV1().Pods(static.Namespace).Create(ctx, mirrorOf(static, node), metav1.CreateOptions{})
 	switch err = apierr.Classify(err); {
 	case err == nil:
 		m.clearRemoved(nameOf(static), static.UID)
@@ -252,7 +245,7 @@ func (m *mirrors) create(ctx context.Context, log *slog.Logger, static *v1.Pod) 
 func (m *mirrors) backoffElapsed(name types.NamespacedName) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return !m.clock.Now().Before(m.createBackoff[name].until)
+	return !m.Clock.Now().Before(m.createBackoff[name].until)
 }
 
 // backOff extends the backoff after a failed attempt to create a mirror pod, and reports whether this was the first failure.
@@ -263,7 +256,7 @@ func (m *mirrors) backOff(name types.NamespacedName) (first bool) {
 	if !failedBefore {
 		state.delays = backoff.Exponential(retryPeriod, maxCreateBackoff)
 	}
-	state.until = m.clock.Now().Add(wait.Jitter(state.delays.Step(), 0.5))
+	state.until = m.Clock.Now().Add(wait.Jitter(state.delays.Step(), 0.5))
 	m.createBackoff[name] = state
 	return !failedBefore
 }

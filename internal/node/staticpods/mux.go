@@ -4,7 +4,6 @@
 package staticpods
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +29,7 @@ import (
 // resumeTimeout bounds the mirror pod lookups at startup. Static pods must start without them: the API server may depend on one.
 const resumeTimeout = 2 * time.Second
 
-// Options configures a Mux. All fields except Dir, URL, Header, Existing and Logger are required.
+// Options configures a Mux. All fields except Dir, URL, Header and Existing are required.
 type Options struct {
 	// API is the source of pods from the API server.
 	API lifecycle.PodSource
@@ -52,8 +51,7 @@ type Options struct {
 	Client   kubernetes.Interface
 	Recorder record.EventRecorder
 	Clock    clock.WithTicker
-	// Logger may be nil.
-	Logger *slog.Logger
+	Logger   *slog.Logger
 }
 
 // Mux is a pod source that merges API pods and static pods. It is synced once all of its sources are.
@@ -70,18 +68,12 @@ var _ lifecycle.PodSource = (*Mux)(nil)
 
 // New returns a Mux, which is idle until Run is called.
 func New(o Options) *Mux {
-	log := cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	m := &Mux{
 		api: o.API, events: make(chan lifecycle.PodEvent),
 		apiPods: apiPods{pods: map[types.UID]*v1.Pod{}},
 		mirrors: &mirrors{
+			Options:       o,
 			createBackoff: map[types.NamespacedName]createBackoff{},
-			client:        o.Client.CoreV1(),
-			node:          o.Node,
-			mayRun:        o.MayRun,
-			phase:         o.Phase,
-			clock:         o.Clock,
-			log:           log,
 			wake:          make(chan struct{}, 1),
 			static:        map[types.NamespacedName]*v1.Pod{},
 			present:       map[types.NamespacedName]*v1.Pod{},
@@ -91,7 +83,7 @@ func New(o Options) *Mux {
 	node := &v1.ObjectReference{Kind: "Node", Name: o.NodeName}
 	add := func(name string, from origin) {
 		m.feeds = append(m.feeds, &feed{
-			name: displayName(name), origin: from, node: o.NodeName, clock: o.Clock, log: log,
+			name: displayName(name), origin: from, node: o.NodeName, clock: o.Clock, log: o.Logger,
 			existing: o.Existing, reported: map[string]string{},
 			recordEvent: func(reason, message string) { o.Recorder.Event(node, v1.EventTypeWarning, reason, message) },
 		})

@@ -5,6 +5,7 @@ package staticpods
 
 import (
 	"context"
+	"log/slog"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -37,7 +38,7 @@ func TestStaticPodResumesTheStatusOfItsMirrorPod(t *testing.T) {
 		mirror.Status = v1.PodStatus{Phase: v1.PodRunning, StartTime: &started, ContainerStatuses: []v1.ContainerStatus{{Name: "web", Ready: true}}}
 		api := &liveSource{fakeSource{make(chan lifecycle.PodEvent)}, mirror}
 		m := New(Options{API: api, NodeName: "n", Client: fake.NewClientset(), Recorder: record.NewFakeRecorder(100), Clock: clock.RealClock{},
-			Node: func() *v1.Node { return nil }})
+			Node: func() *v1.Node { return nil }, Logger: slog.New(slog.DiscardHandler)})
 		f, _ := newFeed(t, "scripted")
 		f.origin = &scripted{text: web}
 		m.feeds = []*feed{f}

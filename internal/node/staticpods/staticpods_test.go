@@ -322,7 +322,7 @@ func inWorld(t *testing.T, body func(w *world)) {
 		w.mux = New(Options{
 			API: w.api, NodeName: "n", Node: func() *v1.Node { return node }, MayRun: func(types.UID) bool { return w.runs.Load() },
 			Phase:  func(types.UID) v1.PodPhase { phase, _ := w.phase.Load().(v1.PodPhase); return phase },
-			Client: w.client, Recorder: record.NewFakeRecorder(100), Clock: clock.RealClock{},
+			Client: w.client, Recorder: record.NewFakeRecorder(100), Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler),
 		})
 		f, _ := newFeed(t, "scripted")
 		f.origin = w.origin
