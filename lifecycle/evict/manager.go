@@ -4,7 +4,6 @@
 package evict
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -33,7 +32,7 @@ const (
 	maxCooldown    = 2 * time.Minute
 )
 
-// Options configure New. All fields except Polls, Logger and Registerer are required.
+// Options configure New. All fields except Polls and Registerer are required.
 type Options struct {
 	Usage host.UsageReader
 	// Pods returns the running pods with their allocated resources. The pods are shared and must not be modified.
@@ -60,7 +59,6 @@ type Manager struct {
 
 // New returns a Manager, which is idle until Run is called.
 func New(o Options) *Manager {
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return &Manager{opts: o, metrics: newMetrics(o.Registerer), slots: make(chan struct{}, parallel), next: map[types.UID]time.Time{}}
 }
 

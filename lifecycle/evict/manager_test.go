@@ -5,6 +5,7 @@ package evict
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"testing"
 	"time"
@@ -57,7 +58,7 @@ func TestHungMeasurementDoesNotBlockOtherEvictions(t *testing.T) {
 		var mu sync.Mutex
 		var evicted []types.UID
 		registry := prometheus.NewRegistry()
-		manager := New(Options{Usage: m, Clock: clock.RealClock{}, Registerer: registry, Pods: func() []*v1.Pod { return pods }, Evict: func(pod *v1.Pod, _ Verdict) bool {
+		manager := New(Options{Logger: slog.New(slog.DiscardHandler), Usage: m, Clock: clock.RealClock{}, Registerer: registry, Pods: func() []*v1.Pod { return pods }, Evict: func(pod *v1.Pod, _ Verdict) bool {
 			mu.Lock()
 			defer mu.Unlock()
 			evicted = append(evicted, pod.UID)
@@ -102,7 +103,7 @@ func (m *slowMeter) PodUsage(context.Context, host.Pod, bool) (*host.PodUsage, e
 func TestSlowMeasurementIsRepeatedLessOften(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		m, pods := &slowMeter{}, []*v1.Pod{limitedPod("big")}
-		manager := New(Options{Usage: m, Clock: clock.RealClock{}, Registerer: prometheus.NewRegistry(), Pods: func() []*v1.Pod { return pods }})
+		manager := New(Options{Logger: slog.New(slog.DiscardHandler), Usage: m, Clock: clock.RealClock{}, Registerer: prometheus.NewRegistry(), Pods: func() []*v1.Pod { return pods }})
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
 		manager.Run(ctx)

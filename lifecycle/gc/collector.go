@@ -4,12 +4,12 @@
 package gc
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -31,26 +31,16 @@ const Period = time.Minute
 // parallel limits how many pods one pass sweeps concurrently.
 const parallel = 8
 
-// Containers is the container part of CRI that a Collector uses. A successful list is complete and contains only this node's
-// objects; an empty UID selects all pods. Removing an object that does not exist succeeds.
-type Containers interface {
+// Runtime is the part of CRI that a Collector uses. A successful list is complete and contains only this node's objects; an empty UID
+// selects all pods. Removing an object that does not exist succeeds.
+type Runtime interface {
 	ListContainers(ctx context.Context, uid types.UID) ([]*runtimeapi.Container, error)
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 	StopContainer(ctx context.Context, id string, grace time.Duration) error
 	RemoveContainer(ctx context.Context, id string) error
-}
-
-// Sandboxes is the sandbox part of CRI, with the same contract as Containers. RemoveSandbox also removes the sandbox's containers
-// and tears down its network again, in case the stop was interrupted.
-type Sandboxes interface {
 	ListSandboxes(ctx context.Context, uid types.UID) ([]*runtimeapi.PodSandbox, error)
+	// RemoveSandbox also removes the sandbox's containers and tears down its network again, in case the stop was interrupted.
 	RemoveSandbox(ctx context.Context, id string) error
-}
-
-// Runtime is the part of CRI that a Collector uses.
-type Runtime interface {
-	Containers
-	Sandboxes
 }
 
 // Logs removes the log files of one container instance. Missing files are not an error.
@@ -69,7 +59,7 @@ type Dirs interface {
 // removed. known means that it exists or is terminating, so only older instances may be. If both are false, the pod is skipped.
 type PodState func(uid types.UID) (removable, known bool)
 
-// Options configure New. Runtime, Logs, Dirs, Pods and Clock are required.
+// Options configure New. Runtime, Logs, Dirs, Pods, Clock and Logger are required.
 type Options struct {
 	Runtime Runtime
 	Logs    Logs
@@ -96,7 +86,6 @@ type Collector struct {
 
 // New returns a Collector.
 func New(o Options) *Collector {
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return &Collector{opts: o, trigger: make(chan struct{}, 1)}
 }
 
@@ -178,19 +167,12 @@ func (c *Collector) pass(ctx context.Context) error {
 		return fmt.Errorf("listing pod directories: %w", err)
 	}
 	c.planDirs(plans, dirs)
-	var (
-		group errgroup.Group
-		mu    sync.Mutex
-		errs  []error
-	)
+	errs := make([]error, len(plans))
+	var group errgroup.Group
 	group.SetLimit(parallel)
-	for _, p := range plans {
+	for i, p := range slices.Collect(maps.Values(plans)) {
 		group.Go(func() error {
-			if err := c.sweep(ctx, p); err != nil {
-				mu.Lock()
-				defer mu.Unlock()
-				errs = append(errs, err)
-			}
+			errs[i] = c.sweep(ctx, p)
 			return nil // one pod's failure must not affect the others
 		})
 	}

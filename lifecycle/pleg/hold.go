@@ -11,6 +11,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // holdFor limits how long Hold defers an inspection, so that a long sync does not hide container changes from other readers.
@@ -36,7 +37,7 @@ func (p *PLEG) Hold(uid types.UID) (release func()) {
 		p.mu.Lock()
 		delete(p.held, uid)
 		p.mu.Unlock()
-		p.wakeLoop()
+		wakeup.Send(p.wake)
 	}
 }
 

@@ -55,8 +55,6 @@ type Runtime interface {
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 }
 
-var _ Runtime = (*cri.Client)(nil)
-
 // EventType is the kind of a pod lifecycle event.
 type EventType int
 
@@ -91,7 +89,7 @@ type PodRecord struct {
 	Static bool
 }
 
-// Options configure New. Runtime and Batches are required.
+// Options configure New. Runtime, Batches, Clock and Logger are required.
 type Options struct {
 	Runtime Runtime
 	Batches batch.Calls
@@ -99,10 +97,8 @@ type Options struct {
 	// select the same sandboxes and containers that Runtime lists.
 	Watcher host.PodWatcher
 	Labels  map[string]string
-	// Clock defaults to the real clock.
-	Clock clock.WithTicker
-	// Logger may be nil.
-	Logger *slog.Logger
+	Clock   clock.WithTicker
+	Logger  *slog.Logger
 	// DigestPeriod defaults to DefaultDigestPeriod.
 	DigestPeriod time.Duration
 	// Registerer may be nil.
@@ -131,10 +127,6 @@ type PLEG struct {
 
 // New returns a PLEG that has not observed anything yet.
 func New(o Options) *PLEG {
-	if o.Clock == nil {
-		o.Clock = clock.RealClock{}
-	}
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	o.DigestPeriod = cmp.Or(max(o.DigestPeriod, 0), DefaultDigestPeriod)
 	return &PLEG{
 		o:        o,
@@ -182,10 +174,6 @@ func (p *PLEG) request(uid types.UID, t time.Time) {
 		p.requests[uid] = t
 	}
 	p.mu.Unlock()
-	p.wakeLoop()
-}
-
-func (p *PLEG) wakeLoop() {
 	wakeup.Send(p.wake)
 }
 

@@ -6,6 +6,7 @@ package pleg
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -15,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -28,7 +30,7 @@ func observed(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime)) 
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
-		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client())})
+		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client())})
 		run(t, p)
 		f(t, p, rt)
 	})
@@ -334,7 +336,7 @@ func TestHealthy(t *testing.T) {
 			t.Errorf("Healthy = %v after lists succeed again", err)
 		}
 	})
-	p := New(Options{Clock: clocktesting.NewFakeClock(time.Unix(1, 0))})
+	p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clocktesting.NewFakeClock(time.Unix(1, 0))})
 	if err := p.Healthy(); err == nil || err.Error() != "pleg has yet to be successful" {
 		t.Errorf("Healthy = %v before the first relist", err)
 	}

@@ -4,8 +4,11 @@
 package pleg
 
 import (
+	"log/slog"
 	"testing"
 	"time"
+
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -15,7 +18,7 @@ import (
 func TestOverdueRetryIsNotPostponed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		runtime := fakecri.Start(t, fakecri.Options{}).Client()
-		p := New(Options{Runtime: runtime, Batches: batch.Unbatched(runtime)})
+		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: runtime, Batches: batch.Unbatched(runtime)})
 		l := newLoop(p)
 		l.retryDue = p.o.Clock.NewTimer(maxRetryDelay)
 		l.retries["a"] = &retry{at: time.Now()}

@@ -6,6 +6,7 @@ package pleg
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -15,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
@@ -135,7 +137,7 @@ func watched(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w 
 	bubble.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
-		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
+		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
 		run(t, p)
 		f(t, p, rt, w)
 	})
@@ -152,7 +154,7 @@ func TestIdlePodsCauseNoCallsWhileWatching(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		seed(rt, 100)
 		w := newFakeWatcher(rt)
-		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
+		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
 		run(t, p)
 		drain(p)
 		settled := len(rt.Calls())
@@ -240,7 +242,7 @@ func TestFailingWatchFallsBackToRelistAndIsRetried(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
 		w.watchErr = fmt.Errorf("watching: %w", errdefs.ErrUnavailable)
-		p := New(Options{Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
+		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
 		run(t, p)
 		before := len(rt.Calls("ListContainers"))
 		relists(10)

@@ -3,7 +3,10 @@
 
 package machine
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
 
 type metrics struct {
 	hostUp      prometheus.Gauge
@@ -13,17 +16,13 @@ type metrics struct {
 
 func newMetrics(r prometheus.Registerer) *metrics {
 	gauge := func(name, help string) prometheus.Gauge {
-		return prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "tombolo", Name: name, Help: help})
+		return promauto.With(r).NewGauge(prometheus.GaugeOpts{Namespace: "tombolo", Name: name, Help: help})
 	}
-	m := &metrics{
+	return &metrics{
 		hostUp:      gauge("host_up", "Whether the link to the host is up (1) or down (0)."),
 		runtimeUp:   gauge("runtime_up", "Whether the host's container runtime is responding (1) or not (0)."),
 		clockOffset: gauge("host_clock_offset_seconds", "Offset of the host's wall clock from the node process's, in seconds. Positive if the host is ahead."),
 	}
-	if r != nil {
-		r.MustRegister(m.hostUp, m.runtimeUp, m.clockOffset)
-	}
-	return m
 }
 
 func (m *metrics) observe(s State) {

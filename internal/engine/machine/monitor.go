@@ -65,8 +65,7 @@ type Options struct {
 	Facts    host.FactsReader
 	Runtime  Runtime
 	Clock    clock.WithTicker
-	// Logger may be nil.
-	Logger *slog.Logger
+	Logger   *slog.Logger
 	// Registerer, if set, receives the metrics.
 	Registerer prometheus.Registerer
 }
@@ -97,9 +96,6 @@ var _ lifecycle.Machine = (*Monitor)(nil)
 
 // New returns a Monitor that starts polling when Run is called.
 func New(o Options) *Monitor {
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
 	return &Monitor{
 		opts:        o,
 		metrics:     newMetrics(o.Registerer),

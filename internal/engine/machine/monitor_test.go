@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -141,7 +142,7 @@ func allWell() []*runtimeapi.RuntimeCondition {
 // watch runs a monitor of r in the test's synctest bubble until the test finishes.
 func watch(t *testing.T, r *remote, registry prometheus.Registerer) *Monitor {
 	t.Helper()
-	m := New(Options{Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, Registerer: registry})
+	m := New(Options{Logger: slog.New(slog.DiscardHandler), Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, Registerer: registry})
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	go func() { defer close(done); m.Run(ctx) }()
@@ -230,6 +231,7 @@ func TestMonitorReportsLinkErrorWithEarliestTime(t *testing.T) {
 				r := &remote{factsErr: refused(), runtimeErr: refused()}
 				since := time.Now().Add(tc.since)
 				m := New(Options{
+					Logger: slog.New(slog.DiscardHandler),
 					Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{},
 					Link: func() (time.Time, error) { return since, errors.New("certificate of the host has expired") },
 				})
@@ -277,7 +279,7 @@ func TestMonitorToleratesSaturatedLink(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const late = 12 * time.Second
 		r := &remote{conditions: allWell(), factsTake: late, versionTakes: late, statusTakes: late}
-		m := New(Options{Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, LastSeen: time.Now})
+		m := New(Options{Logger: slog.New(slog.DiscardHandler), Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, LastSeen: time.Now})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
 		go func() { defer close(done); m.Run(ctx) }()
@@ -391,6 +393,7 @@ func TestMonitorReportsDisconnectBeforeOutage(t *testing.T) {
 		var lost error
 		since := time.Now()
 		m := New(Options{
+			Logger: slog.New(slog.DiscardHandler),
 			Target: "tls://192.0.2.7:8470", Facts: &remote{}, Runtime: &remote{}, Clock: clock.RealClock{},
 			Link: func() (time.Time, error) { return since, lost },
 		})
