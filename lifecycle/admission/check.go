@@ -77,9 +77,6 @@ func (h Handlers) Admit(pod *v1.Pod, facts Facts) *Rejection {
 	return nil
 }
 
-// Check runs DefaultHandlers and returns nil if the pod may run. A pod is checked before anything is created for it.
-func Check(pod *v1.Pod, facts Facts) *Rejection { return DefaultHandlers().Admit(pod, facts) }
-
 // checkFields rejects a pod that sets unsupported fields, and lists as many of them as fit in maxMessage.
 func checkFields(pod *v1.Pod, facts Facts) *Rejection {
 	found := violations(pod, facts.Plugins)

@@ -90,7 +90,7 @@ spec:
 `
 
 func TestCheckAcceptsSupportedPodWithAPIDefaults(t *testing.T) {
-	if r := Check(parse(t, asStored), Facts{MaxPods: 110}); r != nil {
+	if r := check(parse(t, asStored), Facts{MaxPods: 110}); r != nil {
 		t.Errorf("rejected: %s: %s", r.Reason, r.Message)
 	}
 }
@@ -108,7 +108,7 @@ func TestCheckNamesTheFieldAndTheRemedy(t *testing.T) {
 		{`{resourceClaims: [{name: x}], containers: [{name: a}]}`, "spec.resourceClaims", "set --plugins"},
 	} {
 		pod := parse(t, "spec: "+tc.spec)
-		r := Check(pod, Facts{})
+		r := check(pod, Facts{})
 		if r == nil {
 			t.Errorf("%s was accepted", tc.spec)
 			continue
@@ -132,7 +132,7 @@ spec:
 		"spec.volumes[0].iscsi (mount it on the host and use a hostPath); " +
 		"spec.containers[0].resources.claims (needs plugins: set --plugins); " +
 		"spec.resourceClaims (needs plugins: set --plugins)"
-	r := Check(pod, Facts{})
+	r := check(pod, Facts{})
 	if r == nil {
 		t.Fatal("accepted")
 	}
@@ -147,7 +147,7 @@ func TestMessageIsTruncatedToFitAnEvent(t *testing.T) {
 		pod.Spec.Containers = append(pod.Spec.Containers, v1.Container{
 			Name: fmt.Sprint(i), Resources: v1.ResourceRequirements{Claims: []v1.ResourceClaim{{}}}})
 	}
-	message := Check(pod, Facts{}).Message
+	message := check(pod, Facts{}).Message
 	if len(message) > maxMessage {
 		t.Errorf("%d bytes, more than %d", len(message), maxMessage)
 	}
@@ -206,7 +206,7 @@ status: {allocatable: {cpu: "2", memory: 1Gi, ephemeral-storage: 10Gi, pods: "3"
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			pod := parse(t, fmt.Sprintf("metadata: {uid: u, labels: {%s}}\nspec: {%s}", tc.labels, tc.spec))
-			r := Check(pod, Facts{Node: node, ActivePods: tc.active, MaxPods: tc.maxPods})
+			r := check(pod, Facts{Node: node, ActivePods: tc.active, MaxPods: tc.maxPods})
 			if r == nil {
 				r = &Rejection{}
 			}
@@ -219,12 +219,12 @@ status: {allocatable: {cpu: "2", memory: 1Gi, ephemeral-storage: 10Gi, pods: "3"
 
 func TestCheckIgnoresUnknownNodeProperties(t *testing.T) {
 	pod := parse(t, `spec: {nodeSelector: {zone: land}, containers: [{name: a, resources: {requests: {cpu: 600m}}}]}`)
-	if r := Check(pod, Facts{}); r != nil {
+	if r := check(pod, Facts{}); r != nil {
 		t.Errorf("without a node object: %+v", *r)
 	}
 	node := &v1.Node{}
 	node.Labels = map[string]string{"zone": "land"}
-	if r := Check(pod, Facts{Node: node}); r != nil {
+	if r := check(pod, Facts{Node: node}); r != nil {
 		t.Errorf("with a node object that has no status yet: %+v", *r)
 	}
 }
@@ -242,9 +242,11 @@ func FuzzCheck(f *testing.F) {
 		if problems := CheckUpdate(pod, pod); len(problems) > 0 {
 			t.Errorf("no change, and yet: %v", problems)
 		}
-		r := Check(pod, Facts{MaxPods: 110})
+		r := check(pod, Facts{MaxPods: 110})
 		if r != nil && r.Reason == ReasonUnsupported && (r.Field == "" || !strings.Contains(r.Message, "(")) {
 			t.Errorf("%+v does not name a field", *r)
 		}
 	})
 }
+
+func check(pod *v1.Pod, facts Facts) *Rejection { return DefaultHandlers().Admit(pod, facts) }

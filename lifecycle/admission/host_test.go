@@ -32,7 +32,7 @@ func TestAppArmorRequiresHostSupport(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			for has, want := range map[bool]string{true: tc.with, false: tc.absent} {
-				r := Check(parse(t, tc.pod), Facts{Host: &host.Facts{AppArmor: has}})
+				r := check(parse(t, tc.pod), Facts{Host: &host.Facts{AppArmor: has}})
 				if r == nil {
 					r = &Rejection{}
 				}
@@ -40,7 +40,7 @@ func TestAppArmorRequiresHostSupport(t *testing.T) {
 					t.Errorf("with host support (%t): %s: %s, want %s", has, r.Reason, r.Message, want)
 				}
 			}
-			if r := Check(parse(t, tc.pod), Facts{}); r != nil {
+			if r := check(parse(t, tc.pod), Facts{}); r != nil {
 				t.Errorf("on a host that is not known yet: %+v", *r)
 			}
 		})
@@ -71,7 +71,7 @@ func TestHostPortConflictIsRejected(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			wants := pod("new", tc.wants)
 			for _, node := range []*v1.Node{nil, {}} {
-				r := Check(wants, Facts{Node: node, ActivePods: []*v1.Pod{pod("old", tc.has), wants}})
+				r := check(wants, Facts{Node: node, ActivePods: []*v1.Pod{pod("old", tc.has), wants}})
 				if r == nil {
 					r = &Rejection{}
 				}
@@ -86,16 +86,16 @@ func TestHostPortConflictIsRejected(t *testing.T) {
 func TestStrictSupplementalGroupsRequireRuntimeSupport(t *testing.T) {
 	strict := parse(t, `spec: {securityContext: {supplementalGroupsPolicy: Strict}, containers: [{name: a}]}`)
 	knows := &v1.Node{Status: v1.NodeStatus{Features: &v1.NodeFeatures{SupplementalGroupsPolicy: new(true)}}}
-	if r := Check(strict, Facts{Node: knows}); r != nil {
+	if r := check(strict, Facts{Node: knows}); r != nil {
 		t.Errorf("rejected: %+v", *r)
 	}
 	for _, node := range []*v1.Node{{}, {Status: v1.NodeStatus{Features: &v1.NodeFeatures{SupplementalGroupsPolicy: new(false)}}}} {
-		r := Check(strict, Facts{Node: node})
+		r := check(strict, Facts{Node: node})
 		if r == nil || r.Reason != "SupplementalGroupsPolicyNotSupported" || r.Message != "SupplementalGroupsPolicy=Strict is not supported in this node" {
 			t.Errorf("got %+v", r)
 		}
 		merge := parse(t, `spec: {securityContext: {supplementalGroupsPolicy: Merge}, containers: [{name: a}]}`)
-		if r := Check(merge, Facts{Node: node}); r != nil {
+		if r := check(merge, Facts{Node: node}); r != nil {
 			t.Errorf("Merge is rejected: %+v", *r)
 		}
 	}

@@ -244,7 +244,7 @@ var containerSecurityRules = []rule{
 	{path: "appArmorProfile", verdict: supported, note: appArmorOnHost},
 }
 
-// annotationRules cover the annotations that change how a pod runs; admission ignores all others. A path that ends in "/" is a prefix.
+// annotationRules cover the annotations that change how a pod runs; admission ignores all others.
 var annotationRules = []rule{
 	{
 		path:    "tombolo.dev/prestop-on-exit",

@@ -53,7 +53,7 @@ func TestSysctlsAreSafeOrAllowed(t *testing.T) {
 			if tc.kernel != "" {
 				facts.Host = &host.Facts{KernelVersion: tc.kernel}
 			}
-			r := Check(parse(t, "spec: {"+tc.spec+", containers: [{name: a}]}"), facts)
+			r := check(parse(t, "spec: {"+tc.spec+", containers: [{name: a}]}"), facts)
 			if r == nil {
 				r = &Rejection{}
 			}

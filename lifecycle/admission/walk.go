@@ -5,7 +5,6 @@ package admission
 
 import (
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -117,13 +116,8 @@ func (w *walker) entries(v reflect.Value, path, pattern string) {
 
 func (w *walker) annotations(annotations map[string]string) {
 	for _, r := range annotationRules {
-		for _, key := range slices.Sorted(maps.Keys(annotations)) {
-			if key != r.path && (!strings.HasSuffix(r.path, "/") || !strings.HasPrefix(key, r.path)) {
-				continue
-			}
-			if r.verdict != supported && !slices.Contains(r.values, annotations[key]) {
-				w.report(fmt.Sprintf("metadata.annotations[%s]", key), r.note, reflect.ValueOf(annotations[key]))
-			}
+		if value, set := annotations[r.path]; set && r.verdict != supported && !slices.Contains(r.values, value) {
+			w.report(fmt.Sprintf("metadata.annotations[%s]", r.path), r.note, reflect.ValueOf(value))
 		}
 	}
 }

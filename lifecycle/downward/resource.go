@@ -10,6 +10,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // Resource resolves a resourceFieldRef in multiples of its divisor, rounded up. If ref names no container, it refers to own.
@@ -35,12 +37,8 @@ func containerOf(pod *v1.Pod, own *v1.Container, name string) (*v1.Container, er
 	if name == "" && own != nil {
 		return own, nil
 	}
-	for _, containers := range [][]v1.Container{pod.Spec.Containers, pod.Spec.InitContainers} {
-		for i := range containers {
-			if containers[i].Name == name {
-				return &containers[i], nil
-			}
-		}
+	if c, kind := podrules.Find(pod, name); c != nil && kind != podrules.EphemeralContainer {
+		return c, nil
 	}
 	return nil, fmt.Errorf("container %s not found", name)
 }

@@ -3,7 +3,11 @@
 
 package podenv
 
-import "strings"
+import (
+	"strings"
+
+	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+)
 
 // Expand replaces each $(NAME) in s with the value from the first map that defines NAME. Undefined and malformed references are
 // left as is. $$ yields a single $, which escapes a reference. Inserted values are not expanded again.
@@ -29,6 +33,23 @@ func Expand(s string, values ...map[string]string) string {
 		out.WriteString(valueOf(name, values))
 		s = after
 	}
+}
+
+// ExpandAll applies Expand to each text. It returns nil if there are none.
+func ExpandAll(texts []string, values ...map[string]string) (expanded []string) {
+	for _, text := range texts {
+		expanded = append(expanded, Expand(text, values...))
+	}
+	return expanded
+}
+
+// Values returns the variables of a container config by name.
+func Values(env []*runtimeapi.KeyValue) map[string]string {
+	values := make(map[string]string, len(env))
+	for _, variable := range env {
+		values[variable.GetKey()] = string(variable.GetValue())
+	}
+	return values
 }
 
 // valueOf returns the value of name, or the unexpanded reference if name is undefined.

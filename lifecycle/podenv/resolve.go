@@ -51,7 +51,7 @@ func Resolve(ctx context.Context, in Input) (*Output, error) {
 	if err := r.env(ctx); err != nil {
 		return nil, err
 	}
-	out := &Output{Command: r.expandAll(in.Container.Command), Args: r.expandAll(in.Container.Args)}
+	out := &Output{Command: ExpandAll(in.Container.Command, r.values, links), Args: ExpandAll(in.Container.Args, r.values, links)}
 	for _, name := range slices.Sorted(maps.Keys(links)) {
 		if _, own := r.values[name]; !own {
 			r.set(name, links[name])
@@ -136,15 +136,4 @@ func (r *resolver) env(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-func (r *resolver) expandAll(in []string) []string {
-	if len(in) == 0 {
-		return nil
-	}
-	out := make([]string, len(in))
-	for i, s := range in {
-		out[i] = Expand(s, r.values, r.links)
-	}
-	return out
 }

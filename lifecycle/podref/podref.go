@@ -3,7 +3,11 @@
 
 package podref
 
-import v1 "k8s.io/api/core/v1"
+import (
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+)
 
 // Pod returns a reference to the pod.
 func Pod(pod *v1.Pod) *v1.ObjectReference {
@@ -15,25 +19,13 @@ func Pod(pod *v1.Pod) *v1.ObjectReference {
 // Container returns a reference to the named container, or to the pod if its spec has no such container.
 func Container(pod *v1.Pod, name string) *v1.ObjectReference {
 	ref := Pod(pod)
-	ref.FieldPath = fieldPath(&pod.Spec, name)
+	switch _, kind := podrules.Find(pod, name); kind {
+	case podrules.RegularContainer:
+		ref.FieldPath = "spec.containers{" + name + "}"
+	case podrules.InitContainer, podrules.Sidecar:
+		ref.FieldPath = "spec.initContainers{" + name + "}"
+	case podrules.EphemeralContainer:
+		ref.FieldPath = "spec.ephemeralContainers{" + name + "}"
+	}
 	return ref
-}
-
-func fieldPath(spec *v1.PodSpec, name string) string {
-	for i := range spec.Containers {
-		if spec.Containers[i].Name == name {
-			return "spec.containers{" + name + "}"
-		}
-	}
-	for i := range spec.InitContainers {
-		if spec.InitContainers[i].Name == name {
-			return "spec.initContainers{" + name + "}"
-		}
-	}
-	for i := range spec.EphemeralContainers {
-		if spec.EphemeralContainers[i].Name == name {
-			return "spec.ephemeralContainers{" + name + "}"
-		}
-	}
-	return ""
 }

@@ -21,6 +21,18 @@ const (
 	EphemeralContainer
 )
 
+// MetricLabel returns the value of the kubelet's container_type metric label.
+func (k ContainerKind) MetricLabel() string {
+	switch k {
+	case InitContainer, Sidecar:
+		return "init_container"
+	case EphemeralContainer:
+		return "ephemeral_container"
+	default:
+		return "container"
+	}
+}
+
 // Containers iterates over the pod's init (including sidecar), regular and ephemeral containers, in that order and each in spec
 // order. The pointers refer into the pod.
 func Containers(pod *v1.Pod) iter.Seq2[ContainerKind, *v1.Container] {

@@ -33,7 +33,7 @@ func HookRequest(pod *v1.Pod, container *v1.Container, kind, containerID, podIP 
 	case handler.Exec != nil:
 		req.Command = handler.Exec.Command
 	case handler.HTTPGet != nil:
-		request, err := hookHTTPRequest(pod, container, handler.HTTPGet, podIP)
+		request, err := httpRequest(pod, container, handler.HTTPGet, podIP, hookUserAgent)
 		if err != nil {
 			return req, err
 		}

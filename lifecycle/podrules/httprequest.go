@@ -28,11 +28,6 @@ const (
 
 var errNoPodIP = errors.New("the pod has no IP address and the action does not set host")
 
-// hookHTTPRequest builds the request of an httpGet hook as the kubelet does. Errors are as for ProbeHTTPRequest.
-func hookHTTPRequest(pod *v1.Pod, container *v1.Container, action *v1.HTTPGetAction, podIP string) (*host.HTTPRequest, error) {
-	return httpRequest(pod, container, action, podIP, hookUserAgent)
-}
-
 // ProbeHTTPRequest builds the request of an httpGet probe, which unlike a hook may use HTTP/2. An error names the field to fix
 // and is InvalidArgument, unless the cause is that the pod has no IP address yet.
 func ProbeHTTPRequest(pod *v1.Pod, container *v1.Container, action *v1.HTTPGetAction, podIP string) (*host.HTTPRequest, error) {

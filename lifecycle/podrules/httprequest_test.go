@@ -80,10 +80,13 @@ func TestHTTPRequestOfAProbe(t *testing.T) {
 }
 
 func TestHTTPRequestOfAHookNamesItself(t *testing.T) {
-	got, err := hookHTTPRequest(httpPod, httpContainer, &v1.HTTPGetAction{Port: intstr.FromInt32(80)}, "fd00::1")
+	c := httpContainer.DeepCopy()
+	c.Lifecycle = &v1.Lifecycle{PreStop: &v1.LifecycleHandler{HTTPGet: &v1.HTTPGetAction{Port: intstr.FromInt32(80)}}}
+	req, err := HookRequest(httpPod, c, host.HookPreStop, "id", "fd00::1")
 	if err != nil {
 		t.Fatal(err)
 	}
+	got := req.HTTPGet
 	if got.Host != "fd00::1" || got.Headers[0] != (host.Header{Name: "User-Agent", Value: "kube-lifecycle/1.37"}) {
 		t.Errorf("got %+v", got)
 	}

@@ -4,7 +4,6 @@
 package probe
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"math/rand/v2"
@@ -15,11 +14,11 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/protocol/execprobe"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -27,25 +26,17 @@ import (
 
 // Runtime runs exec probes. Its errors are classified with github.com/containerd/errdefs.
 type Runtime interface {
-	// ExecSync runs a command. If the timeout expires, it kills the command and returns cri.ErrCommandTimedOut.
-	ExecSync(ctx context.Context, id string, cmd []string, timeout time.Duration) (*runtimeapi.ExecSyncResponse, error)
-	// ContainerStatus is called when ExecSync is overdue, to check whether the runtime is still responsive.
-	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
+	execprobe.Runtime
 	// ObserveExecSync adds a call that the host has made to the metrics.
 	ObserveExecSync(took time.Duration)
 }
 
-// Cache returns the latest runtime status of a pod without blocking.
+// Cache returns the latest runtime status of a pod without blocking. The status is never nil.
 type Cache interface {
 	Get(uid types.UID) (*cri.PodStatus, error)
 }
 
-var (
-	_ Runtime               = (*cri.Client)(nil)
-	_ podrules.ProbeResults = (*Manager)(nil)
-)
-
-// Options configures a Manager. All fields except Repeater, Logger and Registerer are required.
+// Options configures a Manager. All fields except Repeater and Registerer are required.
 type Options struct {
 	Runtime  Runtime
 	Prober   host.Prober
@@ -64,7 +55,6 @@ type Options struct {
 // Manager probes the containers of pods.
 type Manager struct {
 	opts    Options
-	log     *slog.Logger
 	metrics *metrics
 	results results
 	updates chan Update
@@ -97,7 +87,6 @@ func New(o Options) *Manager {
 		opts: o, metrics: newMetrics(o.Registerer), updates: make(chan Update), started: o.Clock.Now(),
 		results: results{by: map[resultKey]podrules.ProbeResult{}}, pods: map[types.UID]*podProbes{},
 	}
-	m.log = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m
 }
@@ -177,7 +166,7 @@ func (m *Manager) ensure(
 // containers are spread over one period. All others have no delay.
 func (m *Manager) startupJitter(w *worker) time.Duration {
 	rs, err := m.opts.Cache.Get(w.pod.Load().UID)
-	if err != nil || rs == nil || m.opts.Clock.Since(m.started) >= w.period {
+	if err != nil || m.opts.Clock.Since(m.started) >= w.period {
 		return 0
 	}
 	if cs := rs.Newest(w.key.container); cs == nil || cs.State != cri.ContainerRunning {

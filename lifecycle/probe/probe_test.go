@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync"
 	"testing"
@@ -71,6 +72,7 @@ func inWorld(t *testing.T, body func(w *world)) {
 			registry: prometheus.NewRegistry(),
 		}
 		w.m = New(Options{
+			Logger:  slog.New(slog.DiscardHandler),
 			Runtime: w, Prober: w, Cache: w, Clock: clock.RealClock{}, Recorder: w.recorder, Registerer: w.registry,
 			Starting: func(*v1.Pod, *cri.ContainerStatus) bool { w.mu.Lock(); defer w.mu.Unlock(); return w.starting },
 			PodIP:    func(pod *v1.Pod, rs *cri.PodStatus) string { return podrules.PodIP(pod, rs.IPs, []string{"192.0.2.1"}) },

@@ -69,9 +69,5 @@ func (w *worker) command() []string {
 	for i := range w.container.Env {
 		values[w.container.Env[i].Name] = w.container.Env[i].Value
 	}
-	command := make([]string, len(w.spec.Exec.Command))
-	for i, word := range w.spec.Exec.Command {
-		command[i] = podenv.Expand(word, values)
-	}
-	return command
+	return podenv.ExpandAll(w.spec.Exec.Command, values)
 }

@@ -111,7 +111,7 @@ func (w *worker) interrupted(r repetition, woken bool) bool {
 func (w *worker) isCurrent(to target) bool {
 	pod := w.pod.Load()
 	rs, _ := w.m.opts.Cache.Get(pod.UID)
-	if rs == nil || w.ctx.Err() != nil || pod.DeletionTimestamp != nil && w.stopsOnTermination() {
+	if w.ctx.Err() != nil || pod.DeletionTimestamp != nil && w.stopsOnTermination() {
 		return false
 	}
 	cs := rs.Newest(w.key.container)

@@ -136,9 +136,6 @@ func (w *worker) run(wait time.Duration) {
 func (w *worker) tick(begin time.Time, woken bool) time.Duration {
 	pod := w.pod.Load()
 	rs, _ := w.m.opts.Cache.Get(pod.UID) // on error, Get returns the last known status, which is good enough
-	if rs == nil {
-		return w.period
-	}
 	cs := rs.Newest(w.key.container)
 	if cs == nil {
 		return w.period
@@ -151,7 +148,7 @@ func (w *worker) tick(begin time.Time, woken bool) time.Duration {
 	case cs.State == cri.ContainerExited && w.key.kind == podrules.ReadinessProbe:
 		w.publish(podrules.ProbeFailed)
 		return w.period
-	case cs.State != cri.ContainerRunning || w.hold || w.starting(pod, cs) || !w.due(cs.ID):
+	case cs.State != cri.ContainerRunning || w.hold || w.m.opts.Starting(pod, cs) || !w.due(cs.ID):
 		return w.period
 	case pod.DeletionTimestamp != nil && w.stopsOnTermination():
 		if w.key.kind == podrules.LivenessProbe {
@@ -194,10 +191,6 @@ func shownStarted(pod *v1.Pod, cs *cri.ContainerStatus) bool {
 	return st != nil && st.ContainerID == cri.APIContainerID(cs.ID) && st.State.Running != nil && st.Started != nil && *st.Started
 }
 
-func (w *worker) starting(pod *v1.Pod, cs *cri.ContainerStatus) bool {
-	return w.m.opts.Starting(pod, cs)
-}
-
 // due reports whether the probe may run. Liveness and readiness probes wait for the startup probe to succeed.
 func (w *worker) due(id string) bool {
 	return w.key.kind == podrules.StartupProbe || w.container.StartupProbe == nil ||
@@ -222,7 +215,7 @@ func (w *worker) record(r repetition, result *host.ProbeResult, err error, took 
 	case w.ctx.Err() != nil:
 		return
 	case err != nil && cri.OutcomeUnknown(err):
-		w.m.log.Debug("Probe got no response; ignoring the attempt", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID,
+		w.m.opts.Logger.Debug("Probe got no response; ignoring the attempt", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID,
 			"container", w.key.container, "probe", w.key.kind, "error", err)
 		return
 	case err != nil:

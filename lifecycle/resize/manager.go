@@ -12,8 +12,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
+	"k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/utils/clock"
-	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -230,7 +230,7 @@ func (m *Manager) waiting() []*state {
 	slices.SortFunc(out, func(a, b *state) int {
 		return cmp.Or(
 			cmp.Compare(boolToInt(increases(a.desired, a.allocated.apply(a.desired))), boolToInt(increases(b.desired, b.allocated.apply(b.desired)))),
-			cmp.Compare(priority(b.desired), priority(a.desired)),
+			cmp.Compare(corev1.PodPriority(b.desired), corev1.PodPriority(a.desired)),
 			cmp.Compare(boolToInt(!guaranteed(a.desired)), boolToInt(!guaranteed(b.desired))),
 			a.pending.LastTransitionTime.Compare(b.pending.LastTransitionTime.Time),
 			cmp.Compare(a.desired.UID, b.desired.UID),
@@ -245,8 +245,6 @@ func boolToInt(b bool) int {
 	}
 	return 0
 }
-
-func priority(pod *v1.Pod) int32 { return ptr.Deref(pod.Spec.Priority, 0) }
 
 func guaranteed(pod *v1.Pod) bool { return pod.Status.QOSClass == v1.PodQOSGuaranteed }
 

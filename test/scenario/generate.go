@@ -91,7 +91,7 @@ func (d generator) addPod(name string, generation int, at time.Duration) {
 			with := p.DeepCopy()
 			feature(d, with)
 			fillDefaults(with)
-			if admission.Check(with, admission.Facts{MaxPods: 1000}) == nil {
+			if admission.DefaultHandlers().Admit(with, admission.Facts{MaxPods: 1000}) == nil {
 				p = with
 			}
 		}
