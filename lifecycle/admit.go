@@ -122,14 +122,11 @@ func (a *admitter) reject(pod *v1.Pod, r *admission.Rejection) {
 	a.pods.MarkRejected(pod.UID)
 	a.metrics.rejections.WithLabelValues(r.Reason).Inc()
 	a.recorder.warn(pod, r.Reason, r.Message)
-	switch {
-	case r.Field != "" && metav1.GetControllerOfNoCopy(pod) != nil && !cri.Static(pod):
+	if r.Field != "" && metav1.GetControllerOfNoCopy(pod) != nil && !cri.Static(pod) {
 		a.status.Hold(pod, r.Reason, r.Message)
-	case r.Disruption != "":
-		a.status.RejectAsDisrupted(pod, r.Reason, r.Message, r.Disruption)
-	default:
-		a.status.Reject(pod, r.Reason, r.Message)
+		return
 	}
+	a.status.Reject(pod, status.Failure{Reason: r.Reason, Message: r.Message, Disruption: r.Disruption})
 }
 
 // wait defers a pod, and reports the reason unless its status has it already.

@@ -5,10 +5,10 @@ package lifecycle
 
 import (
 	"context"
-	"maps"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/pleg"
@@ -37,11 +37,8 @@ func (e *Engine) housekeep(ctx context.Context, wg *sync.WaitGroup) {
 	}
 	e.initialGC.Do(e.gc.Trigger)
 	e.workers.Forget(desired)
-	withStatus := maps.Clone(desired)
-	for _, uid := range e.pods.ListSeen(e.workers.Known) { // a removed pod keeps its status while it terminates
-		withStatus[uid] = struct{}{}
-	}
-	e.status.Retain(withStatus)
+	working := sets.New(e.pods.ListSeen(e.workers.Known)...) // a removed pod keeps its status while it terminates
+	e.status.Retain(desired.Union(working))
 	active := e.active()
 	e.metrics.setPods(e.Pods(), active)
 	e.qosCgroups.update(ctx, wg, active)
@@ -59,7 +56,7 @@ func (e *Engine) resetPod(uid types.UID) {
 
 // startMissingWorkers creates workers for desired pods that have none, for example because the pod's previous worker was
 // terminating an orphan, or because its admission was deferred.
-func (e *Engine) startMissingWorkers(desired map[types.UID]struct{}) {
+func (e *Engine) startMissingWorkers(desired sets.Set[types.UID]) {
 	for uid := range desired {
 		pod, ok := e.pods.Get(uid)
 		if ok && !e.workers.Known(uid) && !e.pods.Rejected(uid) && !e.waitsToStart(pod) && e.admitter.admitDeferred(pod) {
@@ -71,7 +68,7 @@ func (e *Engine) startMissingWorkers(desired map[types.UID]struct{}) {
 
 // killReplacedStaticPods kills the predecessors of static pods that have no worker yet. The new manifest proves that the old pod is
 // obsolete, so the API server, which may itself be one of these pods, is not queried.
-func (e *Engine) killReplacedStaticPods(desired map[types.UID]struct{}) {
+func (e *Engine) killReplacedStaticPods(desired sets.Set[types.UID]) {
 	for uid := range desired {
 		if pod, ok := e.pods.Get(uid); ok && cri.Static(pod) && !e.workers.Known(uid) {
 			for _, p := range e.orphans.ReplacedBy(pod) {
@@ -82,12 +79,12 @@ func (e *Engine) killReplacedStaticPods(desired map[types.UID]struct{}) {
 }
 
 // cleanUpRemovedPods runs the cleanup callbacks for pods that are not desired, not in the runtime and have no worker.
-func (e *Engine) cleanUpRemovedPods(runtimePods []pleg.PodRecord, desired map[types.UID]struct{}) {
-	keep := maps.Clone(desired)
+func (e *Engine) cleanUpRemovedPods(runtimePods []pleg.PodRecord, desired sets.Set[types.UID]) {
+	keep := desired.Clone()
 	for _, p := range runtimePods {
-		keep[p.UID] = struct{}{}
+		keep.Insert(p.UID)
 	}
-	removed := e.pods.PruneSeen(func(uid types.UID) bool { _, ok := keep[uid]; return !ok && !e.workers.Known(uid) })
+	removed := e.pods.PruneSeen(func(uid types.UID) bool { return !keep.Has(uid) && !e.workers.Known(uid) })
 	e.orphans.Retain(keep)
 	for _, uid := range removed {
 		for _, cleanUp := range e.podCleanups {

@@ -4,11 +4,10 @@
 package lifecycle
 
 import (
-	"maps"
-	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
@@ -19,17 +18,17 @@ type refreshes struct {
 	wanted chan struct{} // signals the sync loop that pods may be non-empty
 
 	mu   sync.Mutex
-	pods map[types.UID]struct{}
+	pods sets.Set[types.UID]
 }
 
 func newRefreshes() *refreshes {
-	return &refreshes{wanted: make(chan struct{}, 1), pods: map[types.UID]struct{}{}}
+	return &refreshes{wanted: make(chan struct{}, 1), pods: sets.Set[types.UID]{}}
 }
 
 func (r *refreshes) take() []types.UID {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	pods := slices.Collect(maps.Keys(r.pods))
+	pods := r.pods.UnsortedList()
 	clear(r.pods)
 	return pods
 }
@@ -37,9 +36,7 @@ func (r *refreshes) take() []types.UID {
 // Refresh wakes the workers of pods whose referenced objects or tokens have changed. It never blocks.
 func (e *Engine) Refresh(pods []types.UID) {
 	e.refresh.mu.Lock()
-	for _, uid := range pods {
-		e.refresh.pods[uid] = struct{}{}
-	}
+	e.refresh.pods.Insert(pods...)
 	e.refresh.mu.Unlock()
 	wakeup.Send(e.refresh.wanted)
 }

@@ -9,6 +9,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -64,7 +65,7 @@ func (e *Engine) substituteEarly(added []types.UID) {
 }
 
 // reviewSubstitutions repeats the admission of the substituted pods to which the reason no longer applies.
-func (e *Engine) reviewSubstitutions(desired map[types.UID]struct{}) {
+func (e *Engine) reviewSubstitutions(desired sets.Set[types.UID]) {
 	for uid := range desired {
 		pod, ok := e.pods.Get(uid)
 		if ok && e.admitter.substituted(uid) && !e.admitter.substitute(pod) {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // job is a snapshot of a worker's state for one step, taken under the lock.
@@ -53,18 +53,8 @@ func (w *Workers) run(wk *worker) {
 		if done {
 			return
 		}
-		resetTimer(timer, again)
+		timer.Reset(again)
 	}
-}
-
-func resetTimer(t clock.Timer, d time.Duration) {
-	if !t.Stop() {
-		select {
-		case <-t.C():
-		default:
-		}
-	}
-	t.Reset(d)
 }
 
 // take consumes the pending update and prepares the next step.
@@ -180,12 +170,12 @@ func (w *Workers) advance(wk *worker, j job, err error) (time.Duration, bool) {
 		return 0, true
 	case j.phase == PhaseTerminating:
 		wk.state.terminatedAt = now
-		wk.signal()
+		wakeup.Send(wk.wake)
 	case j.phase == PhaseTerminated:
 		wk.state.finished = true
 		return 0, true
 	case wk.state.phase() != PhaseSync:
-		wk.signal()
+		wakeup.Send(wk.wake)
 	}
 	return wk.state.untilDue(w.retryDelay(j.phase, nil, now), now), false
 }

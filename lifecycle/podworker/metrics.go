@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -65,7 +66,7 @@ func (m *metrics) observe(j job, took time.Duration) {
 type working struct{ lifecycle, config, static string }
 
 // setWorking updates kubelet_working_pods. Unused label sets are set to zero, so that their series do not disappear.
-func (m *metrics) setWorking(byUID map[types.UID]*worker, desired map[types.UID]struct{}) {
+func (m *metrics) setWorking(byUID map[types.UID]*worker, desired sets.Set[types.UID]) {
 	counts := map[working]int{}
 	for _, phase := range []Phase{PhaseSync, PhaseTerminating, PhaseTerminated} {
 		for _, config := range []string{"desired", "orphan"} {
@@ -80,7 +81,7 @@ func (m *metrics) setWorking(byUID map[types.UID]*worker, desired map[types.UID]
 		labels := working{lifecycle: phase.String(), config: "runtime_only", static: "unknown"}
 		if wk.pod != nil {
 			labels.config, labels.static = "orphan", podrules.StaticLabel(cri.Static(wk.pod))
-			if _, ok := desired[uid]; ok {
+			if desired.Has(uid) {
 				labels.config = "desired"
 			}
 		}

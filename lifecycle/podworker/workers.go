@@ -4,7 +4,6 @@
 package podworker
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -15,18 +14,18 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
-// Options configure New. Cache and Clock are required.
+// Options configure New. Cache, Clock and Logger are required.
 type Options struct {
 	Cache Cache
 	Clock clock.WithTicker
 	// Warn records the kubelet's FailedSync event when a pod's runtime status cannot be determined. It may be nil.
-	Warn func(pod *v1.Pod, reason, message string)
-	// Logger and Registerer may be nil.
+	Warn       func(pod *v1.Pod, reason, message string)
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 	// Jitter returns a number in [0,1) that is used to spread retries. It may be nil.
@@ -63,7 +62,6 @@ type worker struct {
 
 // New returns Workers with no pods. They may be queried at once, also by the steps, but Start must precede the first Update.
 func New(o Options) *Workers {
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	if o.Jitter == nil {
 		o.Jitter = rand.Float64
 	}
@@ -115,7 +113,7 @@ func (w *Workers) Update(u Update) {
 	if !known {
 		w.wg.Go(func() { w.run(wk) })
 	}
-	wk.signal()
+	wakeup.Send(wk.wake)
 }
 
 // mergeSpec stores the update's spec. If the update has none, it inherits the spec that the worker already knows.
@@ -130,29 +128,24 @@ func (wk *worker) mergeSpec(u *Update) {
 	}
 }
 
-func (wk *worker) signal() {
-	wakeup.Send(wk.wake)
-}
-
 // Forget drops the finished pods that are not in desired. It must only be called with a complete desired set.
-func (w *Workers) Forget(desired map[types.UID]struct{}) {
+func (w *Workers) Forget(desired sets.Set[types.UID]) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.synced = true
 	maps.DeleteFunc(w.byUID, func(uid types.UID, wk *worker) bool {
-		_, ok := desired[uid]
-		return !ok && wk.state.finished
+		return !desired.Has(uid) && wk.state.finished
 	})
 	w.metrics.setWorking(w.byUID, desired)
 }
 
 // TakeRestartable drops and returns the finished pods that are desired and were added again, with the same UID, while they were
 // terminating. The caller can then create new workers for them.
-func (w *Workers) TakeRestartable(desired map[types.UID]struct{}) (again []types.UID) {
+func (w *Workers) TakeRestartable(desired sets.Set[types.UID]) (again []types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for uid, wk := range w.byUID {
-		if _, ok := desired[uid]; ok && wk.restart && wk.state.finished {
+		if desired.Has(uid) && wk.restart && wk.state.finished {
 			delete(w.byUID, uid)
 			again = append(again, uid)
 		}

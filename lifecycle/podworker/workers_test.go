@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
@@ -106,7 +108,7 @@ func harness(t *testing.T, steps *fakeSteps, body func(w *Workers, cache *fakeCa
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{}
-		w := New(Options{Cache: cache, Clock: clock.RealClock{}, Jitter: func() float64 { return 0 }})
+		w := New(Options{Logger: slog.New(slog.DiscardHandler), Cache: cache, Clock: clock.RealClock{}, Jitter: func() float64 { return 0 }})
 		w.Start(ctx, steps)
 		body(w, cache)
 		cancel()
@@ -144,7 +146,7 @@ func TestDeletedPodGoesThroughEveryPhaseOnce(t *testing.T) {
 		if !w.Known("u1") {
 			t.Error("a finished pod that is still desired was forgotten")
 		}
-		w.Forget(map[types.UID]struct{}{"u1": {}})
+		w.Forget(sets.Set[types.UID]{"u1": {}})
 		if !w.Known("u1") {
 			t.Error("a finished pod that is still desired was forgotten by Forget")
 		}
@@ -248,7 +250,8 @@ func TestUnobservablePodIsReportedAndRetried(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		w := New(Options{
-			Cache: &fakeCache{err: errors.New("inspect")}, Clock: clock.RealClock{},
+			Logger: slog.New(slog.DiscardHandler),
+			Cache:  &fakeCache{err: errors.New("inspect")}, Clock: clock.RealClock{},
 			Warn: func(_ *v1.Pod, reason, msg string) { warned = append(warned, reason+": "+msg) },
 		})
 		w.Start(ctx, &fakeSteps{})
@@ -267,7 +270,8 @@ func TestLostLinkEmitsNoPodWarnings(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{err: fmt.Errorf("inspecting: %w", errdefs.ErrUnavailable)}
 		w := New(Options{
-			Cache: cache, Clock: clock.RealClock{},
+			Logger: slog.New(slog.DiscardHandler),
+			Cache:  cache, Clock: clock.RealClock{},
 			Warn: func(_ *v1.Pod, reason, msg string) { t.Errorf("warned: %s: %s", reason, msg) },
 		})
 		w.Start(ctx, &fakeSteps{})
@@ -388,7 +392,7 @@ func TestPodReaddedWithSameUIDStartsAfterFinishing(t *testing.T) {
 	steps := &fakeSteps{}
 	steps.terminating = func(context.Context, Grace) error { time.Sleep(5 * time.Second); return nil }
 	harness(t, steps, func(w *Workers, _ *fakeCache) {
-		desired := map[types.UID]struct{}{"u1": {}}
+		desired := sets.Set[types.UID]{"u1": {}}
 		w.Update(Update{Type: Create, Pod: pod(30)})
 		synctest.Wait()
 		w.Update(Update{Type: Change, Pod: deleted(30, 30, time.Now())})

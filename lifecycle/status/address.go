@@ -34,11 +34,9 @@ func (g *generator) setAddresses(status *v1.PodStatus) {
 // podIPs returns the sandbox's accepted IPs, or the previously reported ones if it has none.
 func (g *generator) podIPs() []v1.PodIP {
 	var ips []v1.PodIP
-	if g.in.Runtime != nil {
-		for _, ip := range g.in.Families.PodIPs(g.in.Pod, g.in.Runtime.IPs, g.in.HostIPs) {
-			if g.in.AcceptIP == nil || g.in.AcceptIP(netip.MustParseAddr(ip)) { // PodIPs returns only valid addresses
-				ips = append(ips, v1.PodIP{IP: ip})
-			}
+	for _, ip := range g.in.Families.PodIPs(g.in.Pod, g.in.Runtime.IPs, g.in.HostIPs) {
+		if g.in.AcceptIP(netip.MustParseAddr(ip)) { // PodIPs returns only valid addresses
+			ips = append(ips, v1.PodIP{IP: ip})
 		}
 	}
 	if len(ips) == 0 {

@@ -58,7 +58,7 @@ func (g *generator) conditions(status *v1.PodStatus) []v1.PodCondition {
 	ours := []v1.PodCondition{
 		g.readyToStart(),
 		g.initialized(status),
-		g.ready(containersReady, list),
+		readyCondition(g.in.Pod, containersReady, list),
 		containersReady,
 		{Type: v1.PodScheduled, Status: v1.ConditionTrue},
 	}
@@ -76,9 +76,9 @@ func (g *generator) conditions(status *v1.PodStatus) []v1.PodCondition {
 	return list
 }
 
-// readyToStart computes PodReadyToStartContainers. It keeps the previous condition if the runtime status is missing or stale.
+// readyToStart computes PodReadyToStartContainers. It keeps the previous condition if the runtime status is stale.
 func (g *generator) readyToStart() v1.PodCondition {
-	if known := condition(g.old.Conditions, v1.PodReadyToStartContainers); known != nil && (g.in.Runtime == nil || g.in.SandboxCreated) {
+	if known := condition(g.old.Conditions, v1.PodReadyToStartContainers); known != nil && g.in.SandboxCreated {
 		return *known
 	}
 	need := podrules.SandboxNeedOf(g.in.Pod, g.in.Runtime)
@@ -127,21 +127,14 @@ func (g *generator) containersReady(status *v1.PodStatus) v1.PodCondition {
 		return notTrue(v1.ContainersReady, reasonUnknownContainers, "")
 	}
 	var unknown, unready []string
-	check := func(c *v1.Container, statuses []v1.ContainerStatus) {
-		switch st := podrules.FindStatus(statuses, c.Name); {
+	for kind, c := range podrules.Containers(g.in.Pod) {
+		switch st := findStatus(status, kind, c.Name); {
+		case kind != podrules.Sidecar && kind != podrules.RegularContainer:
 		case st == nil:
 			unknown = append(unknown, c.Name)
 		case !st.Ready:
 			unready = append(unready, c.Name)
 		}
-	}
-	for i := range g.in.Pod.Spec.InitContainers {
-		if c := &g.in.Pod.Spec.InitContainers[i]; podrules.IsSidecar(c) {
-			check(c, status.InitContainerStatuses)
-		}
-	}
-	for i := range g.in.Pod.Spec.Containers {
-		check(&g.in.Pod.Spec.Containers[i], status.ContainerStatuses)
 	}
 	if message := namesMessage(unknown, unready, "unready"); message != "" {
 		return notTrue(v1.ContainersReady, reasonNotReady, message)
@@ -149,13 +142,13 @@ func (g *generator) containersReady(status *v1.PodStatus) v1.PodCondition {
 	return isTrue(v1.ContainersReady)
 }
 
-// ready computes the Ready condition from ContainersReady and the readiness gate conditions, which other components write.
-func (g *generator) ready(containersReady v1.PodCondition, others []v1.PodCondition) v1.PodCondition {
+// readyCondition computes the Ready condition from ContainersReady and the readiness gate conditions, which other components write.
+func readyCondition(pod *v1.Pod, containersReady v1.PodCondition, others []v1.PodCondition) v1.PodCondition {
 	if containersReady.Status != v1.ConditionTrue {
 		return notTrue(v1.PodReady, containersReady.Reason, containersReady.Message)
 	}
 	var messages []string
-	for _, gate := range g.in.Pod.Spec.ReadinessGates {
+	for _, gate := range pod.Spec.ReadinessGates {
 		switch c := condition(others, gate.ConditionType); {
 		case c == nil:
 			messages = append(messages, fmt.Sprintf("corresponding condition of pod readiness gate %q does not exist.", gate.ConditionType))
@@ -175,8 +168,7 @@ func ReadyIsStale(pod *v1.Pod) bool {
 	if containers == nil || len(pod.Spec.ReadinessGates) == 0 {
 		return false
 	}
-	g := generator{in: Input{Pod: pod}, old: &pod.Status}
-	want := g.ready(*containers, pod.Status.Conditions)
+	want := readyCondition(pod, *containers, pod.Status.Conditions)
 	return !sameCondition(&want, condition(pod.Status.Conditions, v1.PodReady))
 }
 

@@ -100,7 +100,7 @@ func TestConditionsOfContainers(t *testing.T) {
 				t.Errorf("ContainersReady -want +got:\n%s", d)
 			}
 			tt.ready.Type = v1.PodReady
-			if d := cmp.Diff(tt.ready, g.ready(containersReady, nil)); d != "" {
+			if d := cmp.Diff(tt.ready, readyCondition(pod, containersReady, nil)); d != "" {
 				t.Errorf("Ready -want +got:\n%s", d)
 			}
 		})
@@ -109,7 +109,6 @@ func TestConditionsOfContainers(t *testing.T) {
 
 func TestReadinessGatesBlockReady(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{ReadinessGates: []v1.PodReadinessGate{{ConditionType: "x/one"}, {ConditionType: "x/two"}}}}
-	g := generator{in: Input{Pod: pod}}
 	ready := v1.PodCondition{Type: v1.ContainersReady, Status: v1.ConditionTrue}
 	for _, tt := range []struct {
 		desc   string
@@ -130,7 +129,7 @@ func TestReadinessGatesBlockReady(t *testing.T) {
 		},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
-			if d := cmp.Diff(tt.want, g.ready(ready, tt.others)); d != "" {
+			if d := cmp.Diff(tt.want, readyCondition(pod, ready, tt.others)); d != "" {
 				t.Errorf("-want +got:\n%s", d)
 			}
 		})

@@ -5,6 +5,7 @@ package status
 
 import (
 	"cmp"
+	"iter"
 	"math"
 	"path"
 	"slices"
@@ -15,48 +16,60 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// kind identifies the pod spec's container list that a container belongs to.
-type kind int
-
-const (
-	regular kind = iota
-	initKind
-	ephemeral
-)
-
-// initContainers returns the init container statuses in spec order.
-func (g *generator) initContainers() []v1.ContainerStatus {
-	return g.each(initKind, g.in.Pod.Spec.InitContainers, g.old.InitContainerStatuses, g.in.Pod.Status.InitContainerStatuses)
-}
-
-// containers returns the regular container statuses sorted by name, as in the kubelet.
-func (g *generator) containers() []v1.ContainerStatus {
-	return g.each(regular, g.in.Pod.Spec.Containers, g.old.ContainerStatuses, g.in.Pod.Status.ContainerStatuses)
-}
-
-// ephemeralContainers returns the ephemeral container statuses sorted by name.
-func (g *generator) ephemeralContainers() []v1.ContainerStatus {
-	specs := make([]v1.Container, 0, len(g.in.Pod.Spec.EphemeralContainers))
-	for i := range g.in.Pod.Spec.EphemeralContainers {
-		specs = append(specs, v1.Container(g.in.Pod.Spec.EphemeralContainers[i].EphemeralContainerCommon))
-	}
-	return g.each(ephemeral, specs, g.old.EphemeralContainerStatuses, g.in.Pod.Status.EphemeralContainerStatuses)
-}
-
-func (g *generator) each(k kind, specs []v1.Container, old, api []v1.ContainerStatus) []v1.ContainerStatus {
-	var statuses []v1.ContainerStatus
-	for i := range specs {
-		st := g.container(k, &specs[i], podrules.FindStatus(old, specs[i].Name))
+// setContainers sets the container statuses in spec order.
+func (g *generator) setContainers(status *v1.PodStatus) {
+	for kind, c := range podrules.Containers(g.in.Pod) {
+		old := findStatus(g.old, kind, c.Name)
+		st := g.container(kind, c, old)
 		// Never lower the restart count in the API, even if another writer raised it.
-		if known := podrules.FindStatus(api, specs[i].Name); known != nil {
+		if known := findStatus(&g.in.Pod.Status, kind, c.Name); known != nil {
 			st.RestartCount = max(st.RestartCount, known.RestartCount)
 		}
-		statuses = append(statuses, st)
+		if kind != podrules.EphemeralContainer {
+			st.AllocatedResourcesStatus = g.deviceHealth(c, old)
+		}
+		list := statusesOf(status, kind)
+		*list = append(*list, st)
 	}
-	if k != initKind {
-		sortByName(statuses)
+}
+
+// deviceHealth returns a container's allocatedResourcesStatus, or the previous one if it is unknown.
+func (g *generator) deviceHealth(c *v1.Container, old *v1.ContainerStatus) []v1.ResourceStatus {
+	health, known := g.in.DeviceHealth(c)
+	if !known && old != nil {
+		return old.AllocatedResourcesStatus
 	}
-	return statuses
+	return health
+}
+
+// statusesOf returns the list that holds the statuses of a kind of container.
+func statusesOf(status *v1.PodStatus, kind podrules.ContainerKind) *[]v1.ContainerStatus {
+	switch kind {
+	case podrules.RegularContainer:
+		return &status.ContainerStatuses
+	case podrules.EphemeralContainer:
+		return &status.EphemeralContainerStatuses
+	default:
+		return &status.InitContainerStatuses
+	}
+}
+
+func findStatus(status *v1.PodStatus, kind podrules.ContainerKind, name string) *v1.ContainerStatus {
+	return podrules.FindStatus(*statusesOf(status, kind), name)
+}
+
+// allStatuses iterates over pointers to all container statuses. A sidecar has the kind InitContainer.
+func allStatuses(status *v1.PodStatus) iter.Seq2[podrules.ContainerKind, *v1.ContainerStatus] {
+	return func(yield func(podrules.ContainerKind, *v1.ContainerStatus) bool) {
+		for _, kind := range []podrules.ContainerKind{podrules.InitContainer, podrules.RegularContainer, podrules.EphemeralContainer} {
+			list := *statusesOf(status, kind)
+			for i := range list {
+				if !yield(kind, &list[i]) {
+					return
+				}
+			}
+		}
+	}
 }
 
 func sortByName(statuses []v1.ContainerStatus) {
@@ -64,9 +77,9 @@ func sortByName(statuses []v1.ContainerStatus) {
 }
 
 // container builds a container's status from its two newest instances and its previous status.
-func (g *generator) container(k kind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
+func (g *generator) container(k podrules.ContainerKind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
 	newest, second := g.instances(c.Name)
-	if k != ephemeral && newest == nil && g.removedToRestart(c, old) {
+	if k != podrules.EphemeralContainer && newest == nil && g.removedToRestart(c, old) {
 		st := g.restarted(c, old)
 		g.setStarted(k, c, nil, &st, old)
 		st.VolumeMounts = volumeMounts(c, nil)
@@ -83,13 +96,13 @@ func (g *generator) container(k kind, c *v1.Container, old *v1.ContainerStatus) 
 		st = g.withInstance(current, old)
 		setStopSignal(c, current, &st)
 	}
-	if current != nil || k != ephemeral && condition(g.in.Resize, v1.PodResizePending) != nil {
+	if current != nil || k != podrules.EphemeralContainer && condition(g.in.Resize, v1.PodResizePending) != nil {
 		g.setResources(c, current, &st)
 	}
 	st.LastTerminationState = v1.ContainerState{Terminated: g.lastTermination(&st, old, second)}
 
 	switch {
-	case g.inferredInit(k, c, newest, &st):
+	case g.inferredInit(k, newest, &st):
 		st.State = v1.ContainerState{Terminated: &v1.ContainerStateTerminated{
 			Reason: reasonCompleted, Message: messageInitInferred,
 		}}
@@ -105,9 +118,6 @@ func (g *generator) container(k kind, c *v1.Container, old *v1.ContainerStatus) 
 
 // instances returns the two newest instances of the named container. Either may be nil.
 func (g *generator) instances(name string) (newest, second *cri.ContainerStatus) {
-	if g.in.Runtime == nil {
-		return nil, nil
-	}
 	for i := range g.in.Runtime.Containers {
 		r := &g.in.Runtime.Containers[i]
 		switch {
@@ -123,15 +133,15 @@ func (g *generator) instances(name string) (newest, second *cri.ContainerStatus)
 
 // withoutInstance builds the status of a container that the runtime does not list. A known terminated state is kept. If the
 // container was running, its exit was missed.
-func (g *generator) withoutInstance(k kind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
+func (g *generator) withoutInstance(k podrules.ContainerKind, c *v1.Container, old *v1.ContainerStatus) v1.ContainerStatus {
 	st := v1.ContainerStatus{Name: c.Name, Image: c.Image}
 	if old != nil {
-		if old.State.Terminated != nil || g.in.Runtime == nil {
+		if old.State.Terminated != nil {
 			return *old.DeepCopy()
 		}
 		st.RestartCount = old.RestartCount
 		st.ContainerID, st.ImageID = old.ContainerID, old.ImageID
-		if k == ephemeral && old.State.Running != nil { // ephemeral containers are never recreated
+		if k == podrules.EphemeralContainer && old.State.Running != nil { // ephemeral containers are never recreated
 			st.Image, st.User = old.Image, old.User.DeepCopy()
 			st.State.Terminated = syntheticExit(messageNotFoundTerminated, old.ContainerID)
 			return st
@@ -162,7 +172,7 @@ func (g *generator) withInstance(r *cri.ContainerStatus, old *v1.ContainerStatus
 		Name:         r.Name,
 		Image:        r.Image,
 		ImageID:      r.ImageID,
-		ContainerID:  containerID(r),
+		ContainerID:  cri.APIContainerID(r.ID),
 		RestartCount: restartCount(r, old),
 		User:         user(r.User),
 	}
@@ -185,7 +195,7 @@ func (g *generator) withInstance(r *cri.ContainerStatus, old *v1.ContainerStatus
 
 // starting reports whether the container is running and its postStart hook is not known to have succeeded.
 func (g *generator) starting(r *cri.ContainerStatus) bool {
-	return r != nil && r.State == cri.ContainerRunning && g.in.Starting != nil && g.in.Starting(r)
+	return r != nil && r.State == cri.ContainerRunning && g.in.Starting(r)
 }
 
 // setStopSignal reports the stop signal only if the spec sets one. An API server that drops the spec field (feature gate off)
@@ -221,24 +231,24 @@ func restartCount(r *cri.ContainerStatus, old *v1.ContainerStatus) int32 {
 	ran := old.State.Running != nil || podrules.InstanceTermination(old) != nil
 	// A synthetic exit is already counted, even if the real exit code arrives later.
 	counted := isSynthetic(old.State.Terminated) || r.RestartCount == old.RestartCount
-	if ran && old.ContainerID != "" && old.ContainerID != containerID(r) && !counted {
+	if ran && old.ContainerID != "" && old.ContainerID != cri.APIContainerID(r.ID) && !counted {
 		before++
 	}
 	return max(r.RestartCount, before)
 }
 
 // mayStart reports whether the next sync is expected to start the container. Only then is its waiting reason shown.
-func (g *generator) mayStart(k kind, c *v1.Container, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
+func (g *generator) mayStart(k podrules.ContainerKind, c *v1.Container, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
 	switch {
-	case g.in.Runtime == nil || g.terminating():
+	case g.terminating():
 		return false
-	case k == ephemeral && (newest != nil && newest.State != cri.ContainerCreated || st.State.Terminated != nil):
+	case k == podrules.EphemeralContainer && (newest != nil && newest.State != cri.ContainerCreated || st.State.Terminated != nil):
 		return false // ephemeral containers start only once
 	case newest == nil && st.State.Terminated != nil:
 		return podrules.Restartable(g.in.Pod, c, st.State.Terminated.ExitCode)
 	case newest != nil && newest.State == cri.ContainerUnknown:
 		return podrules.MayRetry(g.in.Pod, c)
-	case k == initKind && !podrules.IsSidecar(c) && newest != nil && newest.State == cri.ContainerExited && !podrules.InitFailed(newest):
+	case k == podrules.InitContainer && newest != nil && newest.State == cri.ContainerExited && !podrules.InitFailed(newest):
 		return g.runsAgain(c, newest)
 	default:
 		return podrules.ShouldRestart(g.in.Pod, c, newest)
@@ -258,16 +268,13 @@ func (g *generator) terminating() bool {
 }
 
 // inferredInit reports whether an init container with no known state must have succeeded, because a regular container exists.
-func (g *generator) inferredInit(k kind, c *v1.Container, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
-	return k == initKind && !podrules.IsSidecar(c) && newest == nil && st.State.Waiting != nil &&
+func (g *generator) inferredInit(k podrules.ContainerKind, newest *cri.ContainerStatus, st *v1.ContainerStatus) bool {
+	return k == podrules.InitContainer && newest == nil && st.State.Waiting != nil &&
 		podrules.RegularEverCreated(g.in.Pod, g.in.Runtime)
 }
 
 // applyWaitingReason shows why the container is not starting. Without a known reason, the existing state is more informative.
 func (g *generator) applyWaitingReason(c *v1.Container, st *v1.ContainerStatus) {
-	if g.in.WaitingReason == nil {
-		return
-	}
 	reason, message, ok := g.in.WaitingReason(c.Name)
 	if !ok {
 		return
@@ -302,8 +309,4 @@ func user(u *v1.LinuxContainerUser) *v1.ContainerUser {
 		return nil
 	}
 	return &v1.ContainerUser{Linux: u.DeepCopy()}
-}
-
-func containerID(r *cri.ContainerStatus) string {
-	return cri.APIContainerID(r.ID)
 }

@@ -5,6 +5,7 @@ package status
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // at returns a timestamp for the tests.
@@ -241,7 +243,7 @@ func TestContainerHistory(t *testing.T) {
 			if tt.old != nil {
 				in.Cached = &v1.PodStatus{ContainerStatuses: list(*tt.old)}
 			}
-			status := Generate(in)
+			status := generate(in)
 			if got := brief(status.ContainerStatuses[0]); got != tt.want {
 				t.Errorf("got  %s\nwant %s", got, tt.want)
 			}
@@ -264,7 +266,7 @@ func TestSucceededInitContainerIsReportedImmediately(t *testing.T) {
 		t.Run(tt.desc, func(t *testing.T) {
 			record := exited(0, tt.code, 1)
 			record.Reason = tt.reason
-			status := Generate(Input{
+			status := generate(Input{
 				Pod: pod, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{record}},
 				WaitingReason: func(string) (string, string, bool) { return "CrashLoopBackOff", "", true },
 			})
@@ -281,7 +283,7 @@ func TestRestartCountNeverDropsBelowAPIStatus(t *testing.T) {
 		Status: v1.PodStatus{ContainerStatuses: list(*published(5, ran(1), v1.ContainerState{}))},
 	}
 	cached := &v1.PodStatus{ContainerStatuses: list(*published(2, ran(1), v1.ContainerState{}))}
-	status := Generate(Input{Pod: pod, Cached: cached, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{rec(2, cri.ContainerRunning, 1)}}})
+	status := generate(Input{Pod: pod, Cached: cached, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{rec(2, cri.ContainerRunning, 1)}}})
 	if got := status.ContainerStatuses[0].RestartCount; got != 5 {
 		t.Errorf("the restart count is %d, want the 5 of the API", got)
 	}
@@ -291,7 +293,7 @@ func TestEphemeralContainersAreNeverReady(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{EphemeralContainers: []v1.EphemeralContainer{
 		{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "a"}},
 	}}}
-	status := Generate(Input{Pod: pod, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{rec(0, cri.ContainerRunning, 1)}}})
+	status := generate(Input{Pod: pod, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{rec(0, cri.ContainerRunning, 1)}}})
 	st := status.EphemeralContainerStatuses[0]
 	if st.State.Running == nil || st.Ready || st.Started != nil {
 		t.Errorf("got %s, ready %v, started %v", brief(st), st.Ready, st.Started)
@@ -300,9 +302,47 @@ func TestEphemeralContainersAreNeverReady(t *testing.T) {
 
 // Without the kubelet's timestamp, the API would show an unset time as year one.
 func TestNeverStartedContainerHasKubeletTimestamp(t *testing.T) {
-	g := &generator{}
+	g := &generator{in: Input{TerminationMessage: func(*cri.ContainerStatus) string { return "" }}}
 	got := g.terminated(&cri.ContainerStatus{ID: "c", State: cri.ContainerExited, ExitCode: 128, Reason: "StartError", FinishedAt: at(5)}, nil)
 	if got.StartedAt.Unix() != 0 {
 		t.Errorf("started at %v, want 1970", got.StartedAt)
 	}
+}
+
+// generate calls Generate. Each input that in omits knows nothing.
+func generate(in Input) v1.PodStatus {
+	if in.Runtime == nil {
+		in.Runtime = &cri.PodStatus{}
+	}
+	if in.Probes == nil {
+		in.Probes = unknownProbes{}
+	}
+	if in.Exited == nil {
+		in.Exited = func(*cri.ContainerStatus) bool { return false }
+	}
+	if in.Starting == nil {
+		in.Starting = func(*cri.ContainerStatus) bool { return false }
+	}
+	if in.WaitingReason == nil {
+		in.WaitingReason = func(string) (string, string, bool) { return "", "", false }
+	}
+	if in.TerminationMessage == nil {
+		in.TerminationMessage = func(*cri.ContainerStatus) string { return "" }
+	}
+	if in.Actuated == nil {
+		in.Actuated = func(*cri.ContainerStatus) (v1.ResourceRequirements, bool) { return v1.ResourceRequirements{}, false }
+	}
+	if in.DeviceHealth == nil {
+		in.DeviceHealth = func(*v1.Container) ([]v1.ResourceStatus, bool) { return nil, false }
+	}
+	if in.AcceptIP == nil {
+		in.AcceptIP = func(netip.Addr) bool { return true }
+	}
+	return Generate(in)
+}
+
+type unknownProbes struct{}
+
+func (unknownProbes) ProbeResult(podrules.ProbeKind, string) podrules.ProbeResult {
+	return podrules.ProbeUnknown
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 func TestObjectIsDeletedLast(t *testing.T) {
@@ -215,7 +216,7 @@ func TestStatusSetAfterRetainSurvivesInFlightWrite(t *testing.T) {
 		b.api.failNext("delete web", fail{held: held})
 		b.Finish(pod)
 		pass(0)
-		b.Retain(map[types.UID]struct{}{})
+		b.Retain(sets.Set[types.UID]{})
 		b.Set(pod, inPhase(v1.PodFailed))
 		close(held)
 		pass(0)
@@ -291,7 +292,7 @@ func TestPodRecreatedDuringWriteIsNotModified(t *testing.T) {
 			again.UID = "uid-new"
 			api := newFakeAPI(old)
 			run(t, api, func(t *testing.T, b *bench) {
-				b.sink = &swapAPI{fakeAPI: api, verb: verb, pod: again}
+				b.opts.Sink = &swapAPI{fakeAPI: api, verb: verb, pod: again}
 				b.Finish(old)
 				pass(time.Minute)
 				expectPhase(t, b, "web", v1.PodPending)

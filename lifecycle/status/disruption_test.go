@@ -47,7 +47,7 @@ func TestPodThatAShutdownHasFailedIsADisruptionTarget(t *testing.T) {
 				Containers:     []v1.Container{{Name: "main"}},
 			}
 			runtime := &cri.PodStatus{Sandboxes: []cri.SandboxStatus{{ID: "sandbox"}}, Containers: c.exits}
-			status := Generate(Input{Pod: pod, Runtime: runtime, Terminal: c.terminated, Now: at(10)})
+			status := generate(Input{Pod: pod, Runtime: runtime, Terminal: c.terminated, Now: at(10)})
 			if got := condition(status.Conditions, v1.DisruptionTarget); (got != nil) != c.want {
 				t.Errorf("the pod has the phase %s and the condition %+v", status.Phase, got)
 			}

@@ -15,33 +15,33 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Input is the input of Generate, which neither modifies nor retains it.
+// Input is the input of Generate, which neither modifies nor retains it. Pod, Runtime, Probes and all functions are required.
 type Input struct {
 	// Pod is the latest version from the API server, including its status, with the allocated resources in its spec.
 	Pod *v1.Pod
-	// Runtime is the pod's complete runtime status. If nil, the previous container statuses are kept.
+	// Runtime is the pod's complete runtime status.
 	Runtime *cri.PodStatus
 	// SandboxCreated is set if a sandbox was created after Runtime was taken.
 	SandboxCreated bool
-	// Exited reports whether a container that Runtime shows as running has exited since. The next relist provides the details. Optional.
+	// Exited reports whether a container that Runtime shows as running has exited since. The next relist provides the details.
 	Exited func(*cri.ContainerStatus) bool
 	// Cached is the last generated status, or nil after a restart of the node process. It takes precedence over Pod.Status.
 	Cached *v1.PodStatus
-	// WaitingReason returns why a container's last start attempt failed or is in backoff. Optional.
+	// WaitingReason returns why a container's last start attempt failed or is in backoff.
 	WaitingReason func(container string) (reason, message string, ok bool)
 	// TerminationMessage returns an exited container's termination message (or log tail, with FallbackToLogsOnError), which may
-	// be any bytes. It is appended to the runtime's message. If it is "", a previously reported message is kept. Optional.
+	// be any bytes. It is appended to the runtime's message. If it is "", a previously reported message is kept.
 	TerminationMessage func(*cri.ContainerStatus) string
 	// Probes provides probe results. An unknown result keeps the instance's previous state, so that a restart of the node
-	// process does not make pods unready. Optional.
+	// process does not make pods unready.
 	Probes podrules.ProbeResults
-	// Starting reports whether a running container's postStart hook has yet to succeed; it is then shown as waiting. Optional.
+	// Starting reports whether a running container's postStart hook has yet to succeed; it is then shown as waiting.
 	Starting func(*cri.ContainerStatus) bool
 	// Resize is the complete set of the pod's resize conditions. Resize conditions that it omits are removed.
 	Resize []v1.PodCondition
-	// Actuated returns the resources last sent to the runtime for a running container; ok is false if they are unknown. Optional.
+	// Actuated returns the resources last sent to the runtime for a running container; ok is false if they are unknown.
 	Actuated func(*cri.ContainerStatus) (r v1.ResourceRequirements, ok bool)
-	// DeviceHealth returns a container's allocatedResourcesStatus. If ok is false, the previous one is kept. Optional.
+	// DeviceHealth returns a container's allocatedResourcesStatus. If ok is false, the previous one is kept.
 	DeviceHealth func(*v1.Container) (statuses []v1.ResourceStatus, ok bool)
 	// Completed is set if the pod is known to have completed on its own, so that activeDeadlineSeconds no longer applies.
 	Completed bool
@@ -53,9 +53,9 @@ type Input struct {
 	Terminal bool
 	// HostIPs are the node's IPs, primary first, at most one per family.
 	HostIPs []string
-	// Families order the pod's IPs and HostIPs. Optional.
+	// Families order the pod's IPs and HostIPs.
 	Families podrules.Families
-	// AcceptIP reports whether an IP of the sandbox may be published. Optional.
+	// AcceptIP reports whether an IP of the sandbox may be published.
 	AcceptIP func(netip.Addr) bool
 	// Now is used as the transition time of changed conditions, and as the start time of a pod that has none.
 	Now time.Time
@@ -75,16 +75,13 @@ type Failure struct {
 func Generate(in Input) v1.PodStatus {
 	g := generator{in: in, old: cmp.Or(in.Cached, &in.Pod.Status)}
 	status := v1.PodStatus{
-		ObservedGeneration:         max(in.Pod.Generation, g.old.ObservedGeneration),
-		QOSClass:                   podrules.QOSClass(in.Pod),
-		StartTime:                  g.startTime(),
-		InitContainerStatuses:      g.initContainers(),
-		ContainerStatuses:          g.containers(),
-		EphemeralContainerStatuses: g.ephemeralContainers(),
+		ObservedGeneration: max(in.Pod.Generation, g.old.ObservedGeneration),
+		QOSClass:           podrules.QOSClass(in.Pod),
+		StartTime:          g.startTime(),
 	}
+	g.setContainers(&status)
 	alignTimes(&status, g.old, g.timeline())
 	g.setPodResources(&status)
-	g.setDeviceHealth(&status)
 	g.setPhase(&status)
 	g.setAddresses(&status)
 	status.Conditions = g.conditions(&status)
@@ -147,7 +144,7 @@ func (g *generator) completedOnItsOwn(status *v1.PodStatus) bool {
 
 // restartsAll reports whether a RestartAllContainers rule is about to restart the pod's containers.
 func (g *generator) restartsAll() bool {
-	return !g.in.Terminal && g.in.Runtime != nil && podrules.RestartAllTriggered(g.in.Pod, g.in.Runtime)
+	return !g.in.Terminal && podrules.RestartAllTriggered(g.in.Pod, g.in.Runtime)
 }
 
 // PastDeadline reports whether a pod that started at the given time has exceeded its activeDeadlineSeconds.

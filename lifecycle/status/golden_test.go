@@ -100,7 +100,7 @@ func TestGenerateGolden(t *testing.T) {
 			}
 			in := s.input(t)
 			before := in.Pod.DeepCopy()
-			status := Generate(in)
+			status := generate(in)
 			if d := cmp.Diff(before, in.Pod); d != "" {
 				t.Errorf("Generate changed the pod:\n%s", d)
 			}
@@ -110,7 +110,7 @@ func TestGenerateGolden(t *testing.T) {
 			in.Cached = &status
 			in.Now = in.Now.Add(time.Hour)
 			if in.Pod.Spec.ActiveDeadlineSeconds == nil {
-				if d := cmp.Diff(status, Generate(in)); d != "" {
+				if d := cmp.Diff(status, generate(in)); d != "" {
 					t.Errorf("the second generation differs from the first:\n%s", d)
 				}
 			}

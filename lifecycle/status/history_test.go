@@ -168,7 +168,7 @@ func (h *history) exit(r *cri.ContainerStatus, code int32) {
 	}
 	h.last = "exit of " + r.ID
 	r.State, r.FinishedAt, r.ExitCode, r.Reason = cri.ContainerExited, h.now, code, "Error"
-	h.codes[containerID(r)] = code
+	h.codes[cri.APIContainerID(r.ID)] = code
 }
 
 // removeOf removes the newest record of a container, or the oldest of those that do not run.
@@ -229,7 +229,7 @@ func (h *history) observeAndCheck(t *testing.T, when string) {
 	// Every observation is a separate copy, as it is from the pod cache.
 	facts := h.facts
 	facts.Containers = slices.Clone(h.facts.Containers)
-	status := Generate(Input{
+	status := generate(Input{
 		Pod: h.pod, Runtime: &facts, Cached: h.cached, Now: h.now,
 		WaitingReason: func(name string) (string, string, bool) {
 			if h.restarting {

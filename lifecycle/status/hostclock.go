@@ -4,14 +4,12 @@
 package status
 
 import (
-	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/util/hostclock"
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // AlignRecorded converts the times of a status that an offline engine recorded to the clock of now, and keeps those that are in reported.
@@ -53,11 +51,8 @@ func alignTimes(status, reported *v1.PodStatus, line timeline) {
 	if reported.StartTime != nil {
 		line.pass(reported.StartTime.Time)
 	}
-	before := slices.Concat(reported.InitContainerStatuses, reported.ContainerStatuses, reported.EphemeralContainerStatuses)
-	for _, list := range [][]v1.ContainerStatus{status.InitContainerStatuses, status.ContainerStatuses, status.EphemeralContainerStatuses} {
-		for i := range list {
-			alignContainer(&list[i], podrules.FindStatus(before, list[i].Name), line)
-		}
+	for kind, st := range allStatuses(status) {
+		alignContainer(st, findStatus(reported, kind, st.Name), line)
 	}
 }
 

@@ -69,7 +69,7 @@ func TestContainerTimesAreByTheClusterClock(t *testing.T) {
 			runtime := &cri.PodStatus{Containers: []cri.ContainerStatus{
 				{ID: "1", Name: "main", State: cri.ContainerExited, ExitCode: 1, StartedAt: start.Add(tt.atStart), FinishedAt: finish.Add(tt.atFinish)},
 			}}
-			got := Generate(Input{Pod: pod, Runtime: runtime, Now: now, ClockOffset: &tt.measured})
+			got := generate(Input{Pod: pod, Runtime: runtime, Now: now, ClockOffset: &tt.measured})
 			expectRun(t, &got, tt.wantStart, tt.wantFinish)
 		})
 	}
@@ -80,7 +80,7 @@ func TestFailedStartKeepsTheEpochOnAWrongClock(t *testing.T) {
 	runtime := &cri.PodStatus{Containers: []cri.ContainerStatus{
 		{ID: "1", Name: "main", State: cri.ContainerExited, ExitCode: 128, FinishedAt: minute(20).Add(time.Hour)},
 	}}
-	got := Generate(Input{Pod: pod, Runtime: runtime, Now: minute(30), ClockOffset: new(time.Hour)})
+	got := generate(Input{Pod: pod, Runtime: runtime, Now: minute(30), ClockOffset: new(time.Hour)})
 	expectRun(t, &got, time.Unix(0, 0), minute(20))
 }
 

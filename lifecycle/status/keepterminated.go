@@ -19,24 +19,17 @@ func keepTerminated(api *v1.Pod, merged *v1.PodStatus) (more bool) {
 		c, kind := podrules.Find(api, published.Name)
 		return c != nil && kind != podrules.EphemeralContainer && (all || podrules.Restartable(api, c, published.State.Terminated.ExitCode))
 	}
-	for _, list := range []struct{ published, merged []v1.ContainerStatus }{
-		{api.Status.InitContainerStatuses, merged.InitContainerStatuses},
-		{api.Status.ContainerStatuses, merged.ContainerStatuses},
-		{api.Status.EphemeralContainerStatuses, merged.EphemeralContainerStatuses},
-	} {
-		for i := range list.merged {
-			next := &list.merged[i]
-			published := podrules.FindStatus(list.published, next.Name)
-			if published == nil || published.State.Terminated == nil || next.State.Terminated != nil || restartable(published) {
-				continue
-			}
-			if last := next.LastTerminationState.Terminated; last != nil && last.ContainerID != published.State.Terminated.ContainerID {
-				next.State, next.LastTerminationState = next.LastTerminationState, *published.State.DeepCopy()
-				next.Ready, more = false, true
-				continue
-			}
-			*next = *published.DeepCopy()
+	for kind, next := range allStatuses(merged) {
+		published := findStatus(&api.Status, kind, next.Name)
+		if published == nil || published.State.Terminated == nil || next.State.Terminated != nil || restartable(published) {
+			continue
 		}
+		if last := next.LastTerminationState.Terminated; last != nil && last.ContainerID != published.State.Terminated.ContainerID {
+			next.State, next.LastTerminationState = next.LastTerminationState, *published.State.DeepCopy()
+			next.Ready, more = false, true
+			continue
+		}
+		*next = *published.DeepCopy()
 	}
 	return more
 }

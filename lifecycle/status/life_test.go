@@ -23,11 +23,11 @@ func TestPlainPodLifeTakesAtMostSixWrites(t *testing.T) {
 			return &cri.PodStatus{Sandboxes: []cri.SandboxStatus{{ID: "sb", Ready: ready}}, Containers: records}
 		}
 		publish := func(pod *v1.Pod, rs *cri.PodStatus, terminal bool) {
-			in := Input{Pod: pod, Runtime: rs, Terminal: terminal, Now: b.clock.Now()}
+			in := Input{Pod: pod, Runtime: rs, Terminal: terminal, Now: b.opts.Clock.Now()}
 			if last, ok := b.Get(pod.UID); ok {
 				in.Cached = &last
 			}
-			b.Set(pod, Generate(in))
+			b.Set(pod, generate(in))
 			pass(0)
 			if now := b.api.read("web"); now != nil {
 				b.Observe(now)
@@ -37,7 +37,7 @@ func TestPlainPodLifeTakesAtMostSixWrites(t *testing.T) {
 		b.runs.Store(true)
 		publish(pod, &cri.PodStatus{}, false)
 		last, _ := b.Get(pod.UID)
-		b.SetSoon(pod, WithSandbox(pod, last, b.clock.Now()))
+		b.SetSoon(pod, WithSandbox(pod, last, b.opts.Clock.Now()))
 		pass(0)
 		publish(pod, facts(true, rec(0, cri.ContainerCreated, 1)), false)
 		publish(pod, facts(true, rec(0, cri.ContainerRunning, 1)), false)

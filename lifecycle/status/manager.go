@@ -4,7 +4,6 @@
 package status
 
 import (
-	"cmp"
 	"log/slog"
 	"maps"
 	"sync"
@@ -14,29 +13,27 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// Options configure NewManager. Sink and CouldHaveRunningContainers are required.
+// Options configure NewManager. All fields except Registerer are required.
 type Options struct {
 	Sink Sink
 	// CouldHaveRunningContainers reports whether any container of the pod may be running. It must not block.
 	CouldHaveRunningContainers func(types.UID) bool
-	// Clock defaults to the real clock.
-	Clock clock.WithTicker
-	// Logger defaults to discarding all output.
-	Logger *slog.Logger
-	// Registerer registers the metrics. Optional.
-	Registerer prometheus.Registerer
-	// Parallel limits how many pods are written concurrently. Zero means 16.
-	Parallel int
+	Clock                      clock.WithTicker
+	Logger                     *slog.Logger
+	Registerer                 prometheus.Registerer
 }
 
 const (
-	defaultParallel = 16
+	// parallel limits how many pods are written concurrently.
+	parallel = 16
 	// callTimeout bounds each call to the Sink.
 	callTimeout = 30 * time.Second
 	// resyncPeriod is the interval of the full pass over all pods, as in the kubelet.
@@ -54,12 +51,8 @@ const (
 
 // Manager caches the latest status of each pod and writes it to the API server, retrying until it is accepted.
 type Manager struct {
-	sink     Sink
-	couldRun func(types.UID) bool
-	clock    clock.WithTicker
-	log      *slog.Logger
-	metrics  *metrics
-	parallel int
+	opts    Options
+	metrics *metrics
 	// wake signals Run that there is work. Its capacity is one.
 	wake chan struct{}
 
@@ -110,12 +103,8 @@ type entry struct {
 // NewManager returns a Manager. It writes nothing until Run is called.
 func NewManager(o Options) *Manager {
 	return &Manager{
-		sink:         o.Sink,
-		couldRun:     o.CouldHaveRunningContainers,
-		clock:        cmp.Or[clock.WithTicker](o.Clock, clock.RealClock{}),
-		log:          cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
+		opts:         o,
 		metrics:      newMetrics(o.Registerer),
-		parallel:     cmp.Or(max(o.Parallel, 0), defaultParallel),
 		wake:         make(chan struct{}, 1),
 		pods:         map[types.UID]*entry{},
 		early:        map[types.UID]*v1.Pod{},
@@ -155,7 +144,7 @@ func (m *Manager) Set(pod *v1.Pod, st v1.PodStatus) {
 func (m *Manager) SetSoon(pod *v1.Pod, st v1.PodStatus) {
 	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus { return *st.DeepCopy() }, func(e *entry) {
 		m.schedule(e, batchDelay)
-		m.wakeUp()
+		wakeup.Send(m.wake)
 	})
 }
 
@@ -163,7 +152,7 @@ func (m *Manager) SetSoon(pod *v1.Pod, st v1.PodStatus) {
 // If the pod is being deleted, the Manager then deletes the Pod object once the API server has accepted the terminal phase.
 // Finish is idempotent and also applies to rejected pods.
 func (m *Manager) Finish(pod *v1.Pod) {
-	m.update(pod, true, func(last *v1.PodStatus) v1.PodStatus { return final(pod, last, m.clock.Now()) }, m.enqueue)
+	m.update(pod, true, func(last *v1.PodStatus) v1.PodStatus { return final(pod, last, m.opts.Clock.Now()) }, m.enqueue)
 }
 
 // update replaces the pod's status with the result of change, which must be a fresh copy, and calls enqueue to get it written.
@@ -175,7 +164,7 @@ func (m *Manager) update(pod *v1.Pod, finish bool, change func(last *v1.PodStatu
 	if e != nil {
 		last = &e.status
 	}
-	log := m.log.With("pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID)
+	log := m.opts.Logger.With("pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID)
 	next := change(last)
 	if m.dropInvalid(pod, last, &next) {
 		return
@@ -194,7 +183,7 @@ func (m *Manager) update(pod *v1.Pod, finish bool, change func(last *v1.PodStatu
 	e.status = next
 	e.version++
 	if e.changed.IsZero() {
-		e.changed = m.clock.Now()
+		e.changed = m.opts.Clock.Now()
 	}
 	enqueue(e)
 }
@@ -222,7 +211,7 @@ func (m *Manager) enforceInvariants(pod *v1.Pod, last, next *v1.PodStatus) {
 	if last.StartTime != nil && !last.StartTime.IsZero() {
 		next.StartTime = last.StartTime.DeepCopy()
 	}
-	keepTransitionTimes(next.Conditions, last.Conditions, m.clock.Now())
+	keepTransitionTimes(next.Conditions, last.Conditions, m.opts.Clock.Now())
 	normalize(pod, next)
 }
 
@@ -239,9 +228,9 @@ func (m *Manager) Observe(pod *v1.Pod) {
 		return
 	}
 	if isOlder(pod, e.api) { // usually the watch lags behind the Manager's writes, but an etcd restore also resets resource versions
-		e.behind = m.clock.Now()
+		e.behind = m.opts.Clock.Now()
 		m.schedule(e, maxWatchLag)
-		m.wakeUp()
+		wakeup.Send(m.wake)
 		return
 	}
 	e.api, e.behind = pod, time.Time{}
@@ -251,7 +240,7 @@ func (m *Manager) Observe(pod *v1.Pod) {
 		m.enqueue(e)
 	case e.version == e.sent && e.differs():
 		m.schedule(e, observeDelay)
-		m.wakeUp()
+		wakeup.Send(m.wake)
 	}
 }
 
@@ -265,23 +254,19 @@ func (m *Manager) Forget(uid types.UID) {
 }
 
 // Retain drops the state of all pods that are not in desired.
-func (m *Manager) Retain(desired map[types.UID]struct{}) {
+func (m *Manager) Retain(desired sets.Set[types.UID]) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	left := func(uid types.UID) bool {
-		_, ok := desired[uid]
-		return !ok
-	}
-	maps.DeleteFunc(m.pods, func(uid types.UID, _ *entry) bool { return left(uid) })
-	maps.DeleteFunc(m.invalidSince, func(uid types.UID, _ time.Time) bool { return left(uid) })
-	maps.DeleteFunc(m.early, func(uid types.UID, _ *v1.Pod) bool { return left(uid) })
+	maps.DeleteFunc(m.pods, func(uid types.UID, _ *entry) bool { return !desired.Has(uid) })
+	maps.DeleteFunc(m.invalidSince, func(uid types.UID, _ time.Time) bool { return !desired.Has(uid) })
+	maps.DeleteFunc(m.early, func(uid types.UID, _ *v1.Pod) bool { return !desired.Has(uid) })
 }
 
 // known returns the cached Pod to base the next patch on. It returns nil if the pod must be read first: the copy is not from the
 // API server, the last call failed with an unknown effect, or the watch has not caught up with the copy.
 func (e *entry) known(now time.Time) *v1.Pod {
 	lost := !e.behind.IsZero() && now.Sub(e.behind) >= maxWatchLag
-	if e.api == nil || e.api.ResourceVersion == "" || e.failures > 0 || lost {
+	if e.api.ResourceVersion == "" || e.failures > 0 || lost {
 		return nil
 	}
 	return e.api
@@ -289,12 +274,12 @@ func (e *entry) known(now time.Time) *v1.Pod {
 
 // differs reports whether another writer has changed the node's status fields since the last write.
 func (e *entry) differs() bool {
-	return e.api != nil && e.accepted != nil && !equal(&e.api.Status, e.accepted)
+	return e.accepted != nil && !equal(&e.api.Status, e.accepted)
 }
 
 // mayDelete reports whether the cached state allows deleting the Pod object.
 func (e *entry) mayDelete() bool {
-	return e.finished && e.api != nil && e.api.DeletionTimestamp != nil && podrules.Terminal(e.api.Status.Phase)
+	return e.finished && e.api.DeletionTimestamp != nil && podrules.Terminal(e.api.Status.Phase)
 }
 
 // isOlder reports whether a has an older resourceVersion than b. It returns false if the versions are not comparable.

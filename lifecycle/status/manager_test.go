@@ -6,6 +6,7 @@ package status
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,6 +19,8 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
@@ -37,7 +40,8 @@ func run(t *testing.T, api *fakeAPI, play func(t *testing.T, b *bench)) {
 	bubble.Test(t, func(t *testing.T) {
 		b := &bench{api: api, metrics: prometheus.NewRegistry()}
 		b.Manager = NewManager(Options{
-			Sink: api, CouldHaveRunningContainers: func(types.UID) bool { return b.runs.Load() }, Registerer: b.metrics, Parallel: 4,
+			Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{},
+			Sink: api, CouldHaveRunningContainers: func(types.UID) bool { return b.runs.Load() }, Registerer: b.metrics,
 		})
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan struct{})
@@ -151,7 +155,7 @@ func TestHangingCallDelaysNoOtherPod(t *testing.T) {
 
 func TestConcurrentWritesAreBounded(t *testing.T) {
 	var pods []*v1.Pod
-	for i := range 10 {
+	for i := range parallel + 6 {
 		pods = append(pods, podNamed(fmt.Sprintf("p%d", i)))
 	}
 	run(t, newFakeAPI(pods...), func(t *testing.T, b *bench) {
@@ -160,8 +164,8 @@ func TestConcurrentWritesAreBounded(t *testing.T) {
 			b.Set(p, inPhase(v1.PodRunning))
 		}
 		pass(0)
-		if calls := b.api.taken(); len(calls) != 4 {
-			t.Errorf("%d calls are in flight, want 4: %v", len(calls), calls)
+		if calls := b.api.taken(); len(calls) != parallel {
+			t.Errorf("%d calls are in flight, want %d: %v", len(calls), parallel, calls)
 		}
 		pass(10 * time.Minute)
 		for _, p := range pods {
@@ -264,7 +268,7 @@ func TestDeletedPodIsSkippedAndRemembered(t *testing.T) {
 		if st, ok := b.Get(pod.UID); !ok || st.Phase != v1.PodFailed {
 			t.Errorf("Get() = %s, %v, want the last status", st.Phase, ok)
 		}
-		b.Retain(map[types.UID]struct{}{})
+		b.Retain(sets.Set[types.UID]{})
 		if _, ok := b.Get(pod.UID); ok {
 			t.Error("Retain did not drop the pod")
 		}
@@ -279,7 +283,7 @@ func TestRetainKeepsDesiredPods(t *testing.T) {
 		b.Set(drop, inPhase(v1.PodRunning))
 		pass(0)
 		b.api.taken()
-		b.Retain(map[types.UID]struct{}{keep.UID: {}})
+		b.Retain(sets.Set[types.UID]{keep.UID: {}})
 		pass(time.Minute)
 		expectCalls(t, b)
 		if _, ok := b.Get(keep.UID); !ok {
@@ -468,7 +472,7 @@ func TestRejectedPodIsFailedAndCanBeDeleted(t *testing.T) {
 	pod.Generation = 1
 	pod.Status = v1.PodStatus{Phase: v1.PodPending, QOSClass: v1.PodQOSBurstable, Conditions: []v1.PodCondition{cond(v1.PodScheduled, v1.ConditionTrue, "", then)}}
 	run(t, newFakeAPI(pod), func(t *testing.T, b *bench) {
-		b.Reject(pod, "UnsupportedPodSpec", "spec.volumes[0] is not supported")
+		b.Reject(pod, Failure{Reason: "UnsupportedPodSpec", Message: "spec.volumes[0] is not supported"})
 		pass(0)
 		got := b.api.read("web").Status
 		start := metav1.Now().Rfc3339Copy()
@@ -530,7 +534,7 @@ func TestRunWaitsForInFlightCalls(t *testing.T) {
 		pod := podNamed("web")
 		api := newFakeAPI(pod)
 		api.failNext("get web", fail{hang: true})
-		m := NewManager(Options{Sink: api, CouldHaveRunningContainers: func(types.UID) bool { return false }})
+		m := NewManager(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Sink: api, CouldHaveRunningContainers: func(types.UID) bool { return false }})
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan struct{})
 		go func() { m.Run(ctx); close(ended) }()

@@ -9,15 +9,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 	v1 "k8s.io/api/core/v1"
-
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-)
-
-// Values of the kubelet's container_type metric label.
-const (
-	typeInit      = "init_container"
-	typeRegular   = "container"
-	typeEphemeral = "ephemeral_container"
 )
 
 type metrics struct {
@@ -57,23 +48,14 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 
 // countTerminations counts the containers that are terminated in status but not in old.
 func (m *metrics) countTerminations(old, status *v1.PodStatus) {
-	for _, lists := range []struct {
-		containerType string
-		old, status   []v1.ContainerStatus
-	}{
-		{typeInit, old.InitContainerStatuses, status.InitContainerStatuses},
-		{typeRegular, old.ContainerStatuses, status.ContainerStatuses},
-		{typeEphemeral, old.EphemeralContainerStatuses, status.EphemeralContainerStatuses},
-	} {
-		for i := range lists.status {
-			ended := lists.status[i].State.Terminated
-			if ended == nil {
-				continue
-			}
-			if before := podrules.FindStatus(lists.old, lists.status[i].Name); before != nil && before.State.Terminated != nil {
-				continue
-			}
-			m.terminated.WithLabelValues(lists.containerType, strconv.Itoa(int(ended.ExitCode)), ended.Reason).Inc()
+	for kind, st := range allStatuses(status) {
+		ended := st.State.Terminated
+		if ended == nil {
+			continue
 		}
+		if before := findStatus(old, kind, st.Name); before != nil && before.State.Terminated != nil {
+			continue
+		}
+		m.terminated.WithLabelValues(kind.MetricLabel(), strconv.Itoa(int(ended.ExitCode)), ended.Reason).Inc()
 	}
 }

@@ -26,16 +26,12 @@ func normalize(pod *v1.Pod, status *v1.PodStatus) {
 		truncate(&status.Conditions[i].LastProbeTime)
 		truncate(&status.Conditions[i].LastTransitionTime)
 	}
-	for _, list := range [][]v1.ContainerStatus{
-		status.InitContainerStatuses, status.ContainerStatuses, status.EphemeralContainerStatuses,
-	} {
-		for i := range list {
-			for _, text := range []*string{&list[i].ContainerID, &list[i].Image, &list[i].ImageID} {
-				*text = validMessage(*text, maxIdentifier)
-			}
-			normalizeState(&list[i].State, messageLimit)
-			normalizeState(&list[i].LastTerminationState, messageLimit)
+	for _, st := range allStatuses(status) {
+		for _, text := range []*string{&st.ContainerID, &st.Image, &st.ImageID} {
+			*text = validMessage(*text, maxIdentifier)
 		}
+		normalizeState(&st.State, messageLimit)
+		normalizeState(&st.LastTerminationState, messageLimit)
 	}
 	sortByName(status.ContainerStatuses)
 	sortByName(status.EphemeralContainerStatuses)

@@ -48,7 +48,7 @@ func TestRandomBytesDoNotBlockTheStatus(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{
 		RestartPolicy: v1.RestartPolicyNever, InitContainers: []v1.Container{{Name: "i"}}, Containers: []v1.Container{{Name: "a"}, {Name: "b"}},
 	}}
-	status := Generate(Input{
+	status := generate(Input{
 		Pod: pod,
 		Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{
 			{ID: "a1", Name: "a", State: cri.ContainerExited, ExitCode: 1}, {ID: "b1", Name: "b", State: cri.ContainerRunning},

@@ -182,7 +182,7 @@ func TestGeneratedPhaseIsFinal(t *testing.T) {
 		t.Run(tt.desc, func(t *testing.T) {
 			pod := pod.DeepCopy()
 			pod.Status = tt.api
-			got := Generate(Input{Pod: pod, Cached: &tt.cached})
+			got := generate(Input{Pod: pod, Cached: &tt.cached})
 			if got.Phase != tt.wantPhase || got.Reason != tt.wantReason || got.Message != tt.wantMessage {
 				t.Errorf("Generate() = %s %q %q, want %s %q %q", got.Phase, got.Reason, got.Message,
 					tt.wantPhase, tt.wantReason, tt.wantMessage)

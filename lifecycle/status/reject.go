@@ -14,23 +14,18 @@ import (
 
 // Reject sets the status of a pod that failed admission to Failed, with the kubelet's prefix on the message. It keeps existing
 // container statuses, because nothing ran on this node. When the pod is deleted, call Finish to allow removal of the Pod object.
-func (m *Manager) Reject(pod *v1.Pod, reason, message string) {
-	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus { return rejected(pod, reason, message, m.clock.Now()) }, m.enqueue)
-}
-
-// RejectAsDisrupted is like Reject, but adds the condition DisruptionTarget with the message disruption.
-func (m *Manager) RejectAsDisrupted(pod *v1.Pod, reason, message, disruption string) {
-	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus {
-		status := rejected(pod, reason, message, m.clock.Now())
-		status.Conditions = replaceCondition(status.Conditions, disruptionTarget(pod, disruption))
-		return status
-	}, m.enqueue)
+func (m *Manager) Reject(pod *v1.Pod, why Failure) {
+	status := rejected(pod, why.Reason, why.Message, m.opts.Clock.Now())
+	if why.Disruption != "" {
+		status.Conditions = replaceCondition(status.Conditions, disruptionTarget(pod, why.Disruption))
+	}
+	m.Set(pod, status)
 }
 
 // Hold is like Reject, but leaves the pod Pending and without a start time, so that it can be admitted later.
 func (m *Manager) Hold(pod *v1.Pod, reason, message string) {
 	m.update(pod, false, func(*v1.PodStatus) v1.PodStatus {
-		status := rejected(pod, reason, message, m.clock.Now())
+		status := rejected(pod, reason, message, m.opts.Clock.Now())
 		status.Phase, status.StartTime = v1.PodPending, nil
 		return status
 	}, m.enqueue)

@@ -67,13 +67,11 @@ func patchTo(ctx context.Context, sink Sink, api *v1.Pod, to *v1.PodStatus) (*v1
 
 // keepExitCodes restores the published exits that the other engine did not observe, and so reported with the fallback code.
 func keepExitCodes(api *v1.Pod, merged *v1.PodStatus) {
-	for _, list := range [][]v1.ContainerStatus{merged.InitContainerStatuses, merged.ContainerStatuses, merged.EphemeralContainerStatuses} {
-		for i := range list {
-			for _, state := range []*v1.ContainerState{&list[i].State, &list[i].LastTerminationState} {
-				if exit := state.Terminated; exit != nil && isSynthetic(exit) {
-					if known := knownTermination(podrules.Published(api, list[i].Name), exit.ContainerID); known != nil {
-						state.Terminated = known.DeepCopy()
-					}
+	for _, st := range allStatuses(merged) {
+		for _, state := range []*v1.ContainerState{&st.State, &st.LastTerminationState} {
+			if exit := state.Terminated; exit != nil && isSynthetic(exit) {
+				if known := knownTermination(podrules.Published(api, st.Name), exit.ContainerID); known != nil {
+					state.Terminated = known.DeepCopy()
 				}
 			}
 		}

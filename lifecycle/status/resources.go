@@ -21,10 +21,8 @@ func (g *generator) setResources(c *v1.Container, instance *cri.ContainerStatus,
 		return
 	}
 	requested := c.Resources
-	if g.in.Actuated != nil {
-		if actuated, ok := g.in.Actuated(instance); ok {
-			requested = withActuated(c.Resources, actuated)
-		}
+	if actuated, ok := g.in.Actuated(instance); ok {
+		requested = withActuated(c.Resources, actuated)
 	}
 	inEffect := instance.Resources.In(requested)
 	if c.Resources.Limits == nil { // any limits in effect are inherited from the pod level

@@ -47,7 +47,7 @@ func TestRunningContainerReportsActualResources(t *testing.T) {
 		"it has terminated":       {ended, &old, both("2", "2Gi")},
 	} {
 		t.Run(name, func(t *testing.T) {
-			st := Generate(Input{
+			st := generate(Input{
 				Pod: resizedPod(), Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{tc.record}}, Now: at(9),
 				Actuated: func(*cri.ContainerStatus) (v1.ResourceRequirements, bool) {
 					if tc.actuated == nil {
@@ -71,7 +71,7 @@ func TestInheritedPodLimitsAreNotReportedOnContainer(t *testing.T) {
 	pod := &v1.Pod{Spec: v1.PodSpec{Resources: &whole, Containers: []v1.Container{{Name: "a"}}}}
 	record := rec(1, cri.ContainerRunning, 1)
 	record.Resources = &cri.LinuxResources{CPUShares: 1024, CPUPeriod: 100000, CPUQuota: 100000, MemoryLimitBytes: 1 << 30}
-	st := Generate(Input{Pod: pod, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{record}}, Now: at(9)}).ContainerStatuses[0]
+	st := generate(Input{Pod: pod, Runtime: &cri.PodStatus{Containers: []cri.ContainerStatus{record}}, Now: at(9)}).ContainerStatuses[0]
 	if st.Resources == nil || st.Resources.Limits != nil || st.Resources.Requests != nil {
 		t.Errorf("resources %+v, want none", st.Resources)
 	}
@@ -79,11 +79,11 @@ func TestInheritedPodLimitsAreNotReportedOnContainer(t *testing.T) {
 
 func TestAllocatedResourcesAreReportedWhileResizeIsPending(t *testing.T) {
 	in := Input{Pod: resizedPod(), Runtime: &cri.PodStatus{}, Now: at(9)}
-	if st := Generate(in).ContainerStatuses[0]; st.Resources != nil {
+	if st := generate(in).ContainerStatuses[0]; st.Resources != nil {
 		t.Errorf("resources %+v of a container that was never created", st.Resources)
 	}
 	in.Resize = []v1.PodCondition{{Type: v1.PodResizePending, Status: v1.ConditionTrue}}
-	if st := Generate(in).ContainerStatuses[0]; st.Resources == nil || st.AllocatedResources == nil {
+	if st := generate(in).ContainerStatuses[0]; st.Resources == nil || st.AllocatedResources == nil {
 		t.Error("a restarted process could not recover the allocation")
 	}
 }
@@ -107,7 +107,7 @@ func TestResizeConditionsArePassedThrough(t *testing.T) {
 		}
 		return out
 	}
-	generated := Generate(in)
+	generated := generate(in)
 	if diff := cmp.Diff(in.Resize, shown(generated)); diff != "" {
 		t.Errorf("conditions (-want +got):\n%s", diff)
 	}
@@ -116,7 +116,7 @@ func TestResizeConditionsArePassedThrough(t *testing.T) {
 		t.Errorf("conditions sent (-want +got):\n%s", diff)
 	}
 	pod.Status.Phase = v1.PodFailed
-	if got := shown(Generate(in)); len(got) != 0 {
+	if got := shown(generate(in)); len(got) != 0 {
 		t.Errorf("a terminated pod has %+v", got)
 	}
 }
@@ -138,18 +138,18 @@ func TestPodLevelResourcesAreReportedIfSpecified(t *testing.T) {
 		{"nothing known", nil, v1.ResourceRequirements{Requests: list("2", "1Gi"), Limits: list("4", "4Gi")}},
 		{"less in effect", inEffect, v1.ResourceRequirements{Requests: list("1500m", "1Gi"), Limits: list("3", "2Gi")}},
 	} {
-		got := Generate(Input{Pod: pod, ActuatedPodResources: tt.whole})
+		got := generate(Input{Pod: pod, ActuatedPodResources: tt.whole})
 		if got.Resources == nil || !equality.Semantic.DeepEqual(*got.Resources, tt.want) || !equality.Semantic.DeepEqual(got.AllocatedResources, list("2", "1Gi")) {
 			t.Errorf("%s: resources %v, allocated %v", tt.desc, got.Resources, got.AllocatedResources)
 		}
 	}
 	pod.Spec.Resources = nil
-	got := Generate(Input{Pod: pod, ActuatedPodResources: &v1.ResourceRequirements{}})
+	got := generate(Input{Pod: pod, ActuatedPodResources: &v1.ResourceRequirements{}})
 	if got.Resources != nil || !equality.Semantic.DeepEqual(got.AllocatedResources, list("1", "1Gi")) {
 		t.Errorf("pod with only container-level resources: %v, %v", got.Resources, got.AllocatedResources)
 	}
 	pod.Spec.Containers = []v1.Container{{Name: "a"}}
-	if got := Generate(Input{Pod: pod}); got.Resources != nil || got.AllocatedResources != nil {
+	if got := generate(Input{Pod: pod}); got.Resources != nil || got.AllocatedResources != nil {
 		t.Errorf("pod without resources: %v, %v", got.Resources, got.AllocatedResources)
 	}
 	if inEffect.Requests.Memory().Value() != 0 {

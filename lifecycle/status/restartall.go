@@ -12,7 +12,7 @@ import (
 // removedToRestart reports whether a container without an instance was removed for a RestartAllContainers rule: the rule is
 // still triggered, the previous status has the AllContainersRestarting condition, or the container's waiting reason shows it.
 func (g *generator) removedToRestart(c *v1.Container, old *v1.ContainerStatus) bool {
-	if old == nil || g.in.Runtime == nil || g.terminating() || podrules.Terminal(g.old.Phase) || !podrules.HasRestartAllRule(g.in.Pod) {
+	if old == nil || g.terminating() || podrules.Terminal(g.old.Phase) || !podrules.HasRestartAllRule(g.in.Pod) {
 		return false
 	}
 	if podrules.RestartAllTriggered(g.in.Pod, g.in.Runtime) {
@@ -20,9 +20,6 @@ func (g *generator) removedToRestart(c *v1.Container, old *v1.ContainerStatus) b
 	}
 	if published := condition(g.old.Conditions, v1.AllContainersRestarting); published != nil && published.Status == v1.ConditionTrue {
 		return true
-	}
-	if g.in.WaitingReason == nil {
-		return false
 	}
 	reason, _, ok := g.in.WaitingReason(c.Name)
 	return ok && reason == podrules.ReasonRestartingAll
@@ -53,12 +50,9 @@ func (g *generator) restarted(c *v1.Container, old *v1.ContainerStatus) v1.Conta
 
 // allRestarting computes the AllContainersRestarting condition, which only pods with a RestartAllContainers rule have.
 func (g *generator) allRestarting(phase v1.PodPhase) v1.PodCondition {
-	known := condition(g.old.Conditions, v1.AllContainersRestarting)
 	switch {
 	case podrules.Terminal(phase):
 		return notTrue(v1.AllContainersRestarting, terminalReason(phase), "")
-	case g.in.Runtime == nil && known != nil:
-		return *known
 	case podrules.RestartAllTriggered(g.in.Pod, g.in.Runtime):
 		return v1.PodCondition{
 			Type: v1.AllContainersRestarting, Status: v1.ConditionTrue, Reason: reasonRestartAllStarted, Message: messageRestartAll,

@@ -15,17 +15,17 @@ import (
 func (m *Manager) Run(ctx context.Context) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
-	slots := make(chan struct{}, m.parallel)
-	resync := m.clock.NewTicker(resyncPeriod)
+	slots := make(chan struct{}, parallel)
+	resync := m.opts.Clock.NewTicker(resyncPeriod)
 	defer resync.Stop()
-	timer := m.clock.NewTimer(resyncPeriod)
+	timer := m.opts.Clock.NewTimer(resyncPeriod)
 	defer timer.Stop()
 	for {
 		for e := m.next(slots); e != nil; e = m.next(slots) {
 			calls.Go(func() {
 				m.sync(ctx, e)
 				<-slots
-				m.wakeUp()
+				wakeup.Send(m.wake)
 			})
 		}
 		timer.Reset(m.untilDue())
@@ -74,13 +74,13 @@ func (m *Manager) enqueue(e *entry) {
 	default:
 		e.queued, e.due = true, time.Time{}
 		m.ready = append(m.ready, e.uid)
-		m.wakeUp()
+		wakeup.Send(m.wake)
 	}
 }
 
 // schedule schedules a sync of the pod after a delay, unless an earlier one is pending.
 func (m *Manager) schedule(e *entry, after time.Duration) {
-	at := m.clock.Now().Add(after)
+	at := m.opts.Clock.Now().Add(after)
 	if e.queued || !e.due.IsZero() && e.due.Before(at) {
 		return
 	}
@@ -92,7 +92,7 @@ func (m *Manager) untilDue() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delay := resyncPeriod
-	now := m.clock.Now()
+	now := m.opts.Clock.Now()
 	for _, e := range m.pods {
 		if !e.due.IsZero() {
 			delay = min(delay, max(e.due.Sub(now), 0))
@@ -105,7 +105,7 @@ func (m *Manager) untilDue() time.Duration {
 func (m *Manager) enqueueDue() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := m.clock.Now()
+	now := m.opts.Clock.Now()
 	for _, e := range m.pods {
 		if !e.due.IsZero() && !e.due.After(now) {
 			e.due = time.Time{}
@@ -123,8 +123,4 @@ func (m *Manager) enqueueDiffering() {
 			m.enqueue(e)
 		}
 	}
-}
-
-func (m *Manager) wakeUp() {
-	wakeup.Send(m.wake)
 }

@@ -12,12 +12,12 @@ import (
 
 // setStarted sets the started and ready fields. A running container is started once its postStart hook and startup probe have
 // succeeded, and ready once its readiness probe has too. A non-sidecar init container is ready once it has succeeded.
-func (g *generator) setStarted(k kind, c *v1.Container, newest *cri.ContainerStatus, st, old *v1.ContainerStatus) {
+func (g *generator) setStarted(k podrules.ContainerKind, c *v1.Container, newest *cri.ContainerStatus, st, old *v1.ContainerStatus) {
 	running := st.State.Running != nil
 	switch {
-	case k == ephemeral:
+	case k == podrules.EphemeralContainer:
 		st.Started, st.Ready = nil, false
-	case k == initKind && !podrules.IsSidecar(c):
+	case k == podrules.InitContainer:
 		st.Started = &running
 		st.Ready = st.State.Terminated != nil && st.State.Terminated.ExitCode == 0
 	default:
@@ -30,7 +30,7 @@ func (g *generator) setStarted(k kind, c *v1.Container, newest *cri.ContainerSta
 
 // exitedSince reports whether a container that the runtime status shows as running is known to have exited since.
 func (g *generator) exitedSince(r *cri.ContainerStatus) bool {
-	return r != nil && g.in.Exited != nil && g.in.Exited(r)
+	return r != nil && g.in.Exited(r)
 }
 
 // previousFlags returns the started and ready fields of the previous status, if it showed the same instance as running.
@@ -43,11 +43,8 @@ func previousFlags(st, old *v1.ContainerStatus) (started, ready bool) {
 
 // passed reports whether a probe is undefined or has succeeded. While the result is unknown it returns before, the previous value.
 func (g *generator) passed(kind podrules.ProbeKind, probe *v1.Probe, st *v1.ContainerStatus, before bool) bool {
-	switch {
-	case probe == nil:
+	if probe == nil {
 		return true
-	case g.in.Probes == nil || g.in.Runtime == nil:
-		return before
 	}
 	r := g.in.Runtime.Newest(st.Name)
 	if r == nil {

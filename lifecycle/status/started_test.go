@@ -75,7 +75,7 @@ func TestStartedAndReadyFollowTheProbes(t *testing.T) {
 			if tt.old != nil {
 				in.Pod.Status.ContainerStatuses = list(*tt.old)
 			}
-			st := Generate(in).ContainerStatuses[0]
+			st := generate(in).ContainerStatuses[0]
 			got := fmt.Sprintf("started %t, ready %t", *st.Started, st.Ready)
 			if st.State.Waiting != nil {
 				got = "waiting " + st.State.Waiting.Reason + ", " + got
@@ -90,7 +90,7 @@ func TestStartedAndReadyFollowTheProbes(t *testing.T) {
 func TestSandboxIsReportedBeforeImagesArePulled(t *testing.T) {
 	pod := &v1.Pod{}
 	pod.Generation = 3
-	before := Generate(Input{Pod: pod, Runtime: &cri.PodStatus{}, Now: at(1)})
+	before := generate(Input{Pod: pod, Runtime: &cri.PodStatus{}, Now: at(1)})
 	after := WithSandbox(pod, before, at(2))
 	c := condition(after.Conditions, v1.PodReadyToStartContainers)
 	if c.Status != v1.ConditionTrue || c.Reason != "" || c.ObservedGeneration != 3 || !c.LastTransitionTime.Time.Equal(at(2)) {
@@ -110,7 +110,7 @@ func TestReadyIsStaleWhenAGateChanged(t *testing.T) {
 		Status: v1.PodStatus{Conditions: []v1.PodCondition{gate(v1.ConditionFalse)}},
 	}
 	running := &cri.PodStatus{Containers: []cri.ContainerStatus{rec(0, cri.ContainerRunning, 1)}}
-	pod.Status = Generate(Input{Pod: pod, Runtime: running, Now: at(1)})
+	pod.Status = generate(Input{Pod: pod, Runtime: running, Now: at(1)})
 	if ReadyIsStale(pod) {
 		t.Error("what was just generated is stale")
 	}
@@ -118,7 +118,7 @@ func TestReadyIsStaleWhenAGateChanged(t *testing.T) {
 	if !ReadyIsStale(pod) {
 		t.Error("the gate opened and Ready is not stale")
 	}
-	pod.Status = Generate(Input{Pod: pod, Runtime: running, Now: at(2)})
+	pod.Status = generate(Input{Pod: pod, Runtime: running, Now: at(2)})
 	if c := condition(pod.Status.Conditions, v1.PodReady); c.Status != v1.ConditionTrue || ReadyIsStale(pod) {
 		t.Errorf("got %+v", c)
 	}

@@ -45,7 +45,7 @@ type result struct {
 func (m *Manager) sync(ctx context.Context, e *entry) {
 	m.mu.Lock()
 	s := snapshot{
-		uid: e.uid, name: e.name, seen: e.api, known: e.known(m.clock.Now()), behind: e.behind,
+		uid: e.uid, name: e.name, seen: e.api, known: e.known(m.opts.Clock.Now()), behind: e.behind,
 		status: e.status, version: e.version, changed: e.changed, finished: e.finished,
 	}
 	if m.unreachable {
@@ -55,7 +55,7 @@ func (m *Manager) sync(ctx context.Context, e *entry) {
 	m.mu.Unlock()
 
 	r := m.write(ctx, s)
-	releasable := r.withheld && !m.couldRun(s.uid)
+	releasable := r.withheld && !m.opts.CouldHaveRunningContainers(s.uid)
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -63,7 +63,7 @@ func (m *Manager) sync(ctx context.Context, e *entry) {
 	if ctx.Err() != nil || m.pods[e.uid] != e {
 		return
 	}
-	log := m.log.With("pod", e.name.String(), "uid", e.uid)
+	log := m.opts.Logger.With("pod", e.name.String(), "uid", e.uid)
 	switch {
 	case r.deleted:
 		log.Info("Deleted pod from the API server")
@@ -92,7 +92,7 @@ func (m *Manager) sync(ctx context.Context, e *entry) {
 // accepted updates the entry after a successful write.
 func (m *Manager) accepted(e *entry, s snapshot, r result) {
 	if e.failures > 1 {
-		m.log.Info("Updated pod status after retries", "pod", e.name.String(), "uid", e.uid, "failures", e.failures)
+		m.opts.Logger.Info("Updated pod status after retries", "pod", e.name.String(), "uid", e.uid, "failures", e.failures)
 	}
 	e.failures = 0
 	if e.api == s.seen || !isOlder(r.api, e.api) { // a response supersedes the copy seen before the call, regardless of resourceVersion
@@ -105,7 +105,7 @@ func (m *Manager) accepted(e *entry, s snapshot, r result) {
 	e.withheld = r.withheld
 	e.sent = s.version
 	if !s.changed.IsZero() {
-		m.metrics.syncDuration.Observe(m.clock.Since(s.changed).Seconds())
+		m.metrics.syncDuration.Observe(m.opts.Clock.Since(s.changed).Seconds())
 	}
 	if r.more || e.differs() {
 		m.schedule(e, observeDelay)
@@ -119,13 +119,13 @@ func (m *Manager) retry(e *entry, err error) {
 	}
 	e.failures++
 	delay := e.backoff.Step()
-	log := m.log.With("pod", e.name.String(), "uid", e.uid, "failures", e.failures, "pause", delay, "error", err)
+	log := m.opts.Logger.With("pod", e.name.String(), "uid", e.uid, "failures", e.failures, "pause", delay, "error", err)
 	if e.failures == 1 && !errdefs.IsConflict(err) {
 		log.Warn("Failed to update pod status, retrying")
 	} else {
 		log.Debug("Failed to update pod status, retrying")
 	}
-	e.due = m.clock.Now().Add(delay)
+	e.due = m.opts.Clock.Now().Add(delay)
 }
 
 // write patches the status based on the cached Pod. It reads the pod only if there is no usable copy or the copy is stale.
@@ -150,13 +150,14 @@ func (m *Manager) write(ctx context.Context, s snapshot) result {
 // send patches the status and then deletes the Pod object if it may be deleted. The patch is conditional on api's
 // resourceVersion; otherwise a concurrent change by another writer would be mistaken for the node's own.
 func (m *Manager) send(ctx context.Context, s snapshot, api *v1.Pod) result {
-	couldRun := m.couldRun(s.uid)
-	merged, withheld := merge(&api.Status, &s.status, couldRun, m.clock.Now())
+	couldRun := m.opts.CouldHaveRunningContainers(s.uid)
+	merged, withheld := merge(&api.Status, &s.status, couldRun, m.opts.Clock.Now())
 	more := keepTerminated(api, merged)
 	patched, err := m.patch(ctx, api, merged)
 	if errdefs.IsInvalidArgument(err) && s.finished && podrules.Terminal(merged.Phase) {
 		// A rejected status must not block the pod's deletion or a Job's completion forever.
-		m.log.Warn("API server rejected the status of a finished pod, sending only the phase", "pod", s.name.String(), "uid", s.uid, "error", err)
+		m.opts.Logger.Warn("API server rejected the status of a finished pod, sending only the phase",
+			"pod", s.name.String(), "uid", s.uid, "error", err)
 		patched, err = m.patch(ctx, api, onlyPhase(&api.Status, merged))
 	}
 	if err != nil {
@@ -185,18 +186,18 @@ func (m *Manager) failed(operation string, err error) result {
 func (m *Manager) get(ctx context.Context, s snapshot) (*v1.Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	return m.sink.GetPod(ctx, s.name.Namespace, s.name.Name)
+	return m.opts.Sink.GetPod(ctx, s.name.Namespace, s.name.Name)
 }
 
 // patch sets the pod's status, conditional on api's resourceVersion, and returns the updated pod.
 func (m *Manager) patch(ctx context.Context, api *v1.Pod, to *v1.PodStatus) (*v1.Pod, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	return patchTo(ctx, m.sink, api, to)
+	return patchTo(ctx, m.opts.Sink, api, to)
 }
 
 func (m *Manager) delete(ctx context.Context, s snapshot) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	return m.sink.DeletePod(ctx, s.name, s.uid)
+	return m.opts.Sink.DeletePod(ctx, s.name, s.uid)
 }

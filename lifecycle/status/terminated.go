@@ -22,15 +22,12 @@ func (g *generator) terminated(r *cri.ContainerStatus, known *v1.ContainerStateT
 		Message:     r.Message,
 		StartedAt:   startTime(r),
 		FinishedAt:  apiTime(r.FinishedAt),
-		ContainerID: containerID(r),
+		ContainerID: cri.APIContainerID(r.ID),
 	}
 	if known != nil && isSynthetic(t) && !isSynthetic(known) {
 		return known.DeepCopy()
 	}
-	var fromContainer string
-	if g.in.TerminationMessage != nil {
-		fromContainer = g.in.TerminationMessage(r)
-	}
+	fromContainer := g.in.TerminationMessage(r)
 	t.Message = joinMessages(r.Message, fromContainer)
 	// The previously reported message is already complete, and is the only source once the file is gone.
 	if known != nil && known.Message != "" && !isSynthetic(known) && (fromContainer == "" || fromContainer == known.Message) {
@@ -47,7 +44,7 @@ func (g *generator) lastTermination(st, old *v1.ContainerStatus, second *cri.Con
 	var recorded *v1.ContainerStateTerminated
 	follows := old == nil || old.ContainerID != st.ContainerID
 	if second != nil && second.State == cri.ContainerExited {
-		if known := knownTermination(old, containerID(second)); known != nil || follows {
+		if known := knownTermination(old, cri.APIContainerID(second.ID)); known != nil || follows {
 			recorded = g.terminated(second, known)
 		}
 	}
@@ -55,7 +52,7 @@ func (g *generator) lastTermination(st, old *v1.ContainerStatus, second *cri.Con
 		return recorded
 	}
 	var exits []*v1.ContainerStateTerminated // newest first
-	if follows && second != nil && (second.RestartCount >= old.RestartCount || containerID(second) == old.ContainerID) {
+	if follows && second != nil && (second.RestartCount >= old.RestartCount || cri.APIContainerID(second.ID) == old.ContainerID) {
 		exits = append(exits, recorded)
 	}
 	if follows {

@@ -24,15 +24,15 @@ func (m *Manager) dropInvalid(pod *v1.Pod, last, next *v1.PodStatus) bool {
 		delete(m.invalidSince, pod.UID)
 		return false
 	}
-	log := m.log.With("pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
+	log := m.opts.Logger.With("pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 	since, again := m.invalidSince[pod.UID]
-	if again && m.clock.Since(since) >= maxDropDuration {
+	if again && m.opts.Clock.Since(since) >= maxDropDuration {
 		delete(m.invalidSince, pod.UID)
 		log.Error("Accepted pod status with a persistent invalid container state transition")
 		return false
 	}
 	if !again {
-		m.invalidSince[pod.UID] = m.clock.Now()
+		m.invalidSince[pod.UID] = m.opts.Clock.Now()
 	}
 	m.metrics.dropped.Inc()
 	log.Error("Dropped pod status with an invalid container state transition")
@@ -46,31 +46,17 @@ func checkTransition(pod *v1.Pod, old, status *v1.PodStatus) error {
 	if podrules.HasRestartAllRule(pod) && !podrules.Terminal(old.Phase) {
 		return nil
 	}
-	check := func(kind podrules.ContainerKind, c *v1.Container, old, status []v1.ContainerStatus) error {
-		before, after := podrules.FindStatus(old, c.Name), podrules.FindStatus(status, c.Name)
+	for kind, c := range podrules.Containers(pod) {
+		before, after := findStatus(old, kind, c.Name), findStatus(status, kind, c.Name)
 		if before == nil || before.State.Terminated == nil || after == nil || after.State.Terminated != nil {
-			return nil
+			continue
 		}
 		another := after.State.Running != nil && after.ContainerID != before.ContainerID
 		if another || isSynthetic(before.State.Terminated) || mayStartAgain(pod, kind, c, before.State.Terminated) {
-			return nil
+			continue
 		}
 		return fmt.Errorf("container %q exited with code %d and cannot restart, but the new status is not terminated",
 			c.Name, before.State.Terminated.ExitCode)
-	}
-	for kind, c := range podrules.Containers(pod) {
-		var err error
-		switch kind {
-		case podrules.RegularContainer:
-			err = check(kind, c, old.ContainerStatuses, status.ContainerStatuses)
-		case podrules.EphemeralContainer:
-			err = check(kind, c, old.EphemeralContainerStatuses, status.EphemeralContainerStatuses)
-		default:
-			err = check(kind, c, old.InitContainerStatuses, status.InitContainerStatuses)
-		}
-		if err != nil {
-			return err
-		}
 	}
 	return nil
 }

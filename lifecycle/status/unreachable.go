@@ -46,7 +46,7 @@ func (m *Manager) setUnreachable(unreachable bool) {
 		if dependsOnHost(&e.status) {
 			// Controllers count minReadySeconds from this time.
 			e.status = *e.status.DeepCopy()
-			condition(e.status.Conditions, v1.PodReady).LastTransitionTime = metav1.NewTime(m.clock.Now()).Rfc3339Copy()
+			condition(e.status.Conditions, v1.PodReady).LastTransitionTime = metav1.NewTime(m.opts.Clock.Now()).Rfc3339Copy()
 			e.version++
 			m.enqueue(e)
 		}

@@ -13,8 +13,10 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/semaphore"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
@@ -54,7 +56,7 @@ type Options struct {
 type Manager struct {
 	opts                       Options
 	removal                    Removal
-	confirmSlots, collectSlots chan struct{} // semaphores of size maxConcurrent
+	confirmSlots, collectSlots *semaphore.Weighted
 
 	mu       sync.Mutex
 	inFlight map[types.UID]bool
@@ -75,29 +77,28 @@ func (r retry) due(running bool, now time.Time) bool {
 // New returns a Manager.
 func New(o Options) *Manager {
 	return &Manager{
-		opts: o, confirmSlots: make(chan struct{}, maxConcurrent), collectSlots: make(chan struct{}, maxConcurrent),
+		opts: o, confirmSlots: semaphore.NewWeighted(maxConcurrent), collectSlots: semaphore.NewWeighted(maxConcurrent),
 		removal: Removal{Pods: o.Pods, Workers: o.Workers, PLEG: o.PLEG}, inFlight: map[types.UID]bool{}, retries: map[types.UID]retry{},
 	}
 }
 
 // Sync starts, in wg, the cleanup of every orphan and stray among the runtime's pods. The desired set must be complete.
-func (m *Manager) Sync(ctx context.Context, wg *sync.WaitGroup, pods []pleg.PodRecord, desired map[types.UID]struct{}) {
+func (m *Manager) Sync(ctx context.Context, wg *sync.WaitGroup, pods []pleg.PodRecord, desired sets.Set[types.UID]) {
 	for _, p := range pods {
-		_, isDesired := desired[p.UID]
 		switch {
 		case p.Running && m.opts.Workers.Finished(p.UID):
 			m.start(wg, p, func() { m.stopStray(ctx, p) })
-		case !isDesired && !m.opts.Workers.Known(p.UID):
+		case !desired.Has(p.UID) && !m.opts.Workers.Known(p.UID):
 			m.start(wg, p, func() { m.cleanUpOrphan(ctx, p) })
 		}
 	}
 }
 
 // Retain drops the retry state of all pods that are not in keep.
-func (m *Manager) Retain(keep map[types.UID]struct{}) {
+func (m *Manager) Retain(keep sets.Set[types.UID]) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.DeleteFunc(m.retries, func(uid types.UID, _ retry) bool { _, ok := keep[uid]; return !ok })
+	maps.DeleteFunc(m.retries, func(uid types.UID, _ retry) bool { return !keep.Has(uid) })
 }
 
 // InFlight reports whether a cleanup of the pod is in progress.
@@ -213,12 +214,10 @@ func (m *Manager) cleanUpOrphan(ctx context.Context, p pleg.PodRecord) {
 
 // confirmDeleted reports whether a live read shows that the API server has no pod with this UID.
 func (m *Manager) confirmDeleted(ctx context.Context, p pleg.PodRecord) bool {
-	select {
-	case m.confirmSlots <- struct{}{}:
-		defer func() { <-m.confirmSlots }()
-	case <-ctx.Done():
+	if m.confirmSlots.Acquire(ctx, 1) != nil {
 		return false
 	}
+	defer m.confirmSlots.Release(1)
 	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
 	pod, err := m.opts.GetLive(ctx, p.Namespace, p.Name)
@@ -231,12 +230,10 @@ func (m *Manager) confirmDeleted(ctx context.Context, p pleg.PodRecord) bool {
 }
 
 func (m *Manager) collect(ctx context.Context, p pleg.PodRecord) {
-	select {
-	case m.collectSlots <- struct{}{}:
-		defer func() { <-m.collectSlots }()
-	case <-ctx.Done():
+	if m.collectSlots.Acquire(ctx, 1) != nil {
 		return
 	}
+	defer m.collectSlots.Release(1)
 	if removable, _ := m.removal.Removable(p.UID); !removable {
 		return
 	}

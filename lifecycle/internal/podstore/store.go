@@ -108,14 +108,10 @@ func (s *Store) List(match func(*v1.Pod) bool) []*v1.Pod {
 }
 
 // UIDs returns a snapshot of the desired UIDs, and whether the store was synced when the snapshot was taken.
-func (s *Store) UIDs() (uids map[types.UID]struct{}, synced bool) {
+func (s *Store) UIDs() (uids sets.Set[types.UID], synced bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	uids = make(map[types.UID]struct{}, len(s.desired))
-	for uid := range s.desired {
-		uids[uid] = struct{}{}
-	}
-	return uids, s.synced
+	return sets.KeySet(s.desired), s.synced
 }
 
 // MarkRejected records that admission rejected a pod. A rejected pod has no worker.
