@@ -46,15 +46,9 @@ const quietDigestPeriod = time.Minute
 //   - The pod workers run the steps, which query the workers. Run passes the steps to Workers.Start.
 //   - The syncer reads probe results, and probes wait for the syncer's postStart hooks.
 //   - The pressure manager collects pods, and the collector checks for disk pressure.
-type (
-	lateProbeResults struct{ podrules.ProbeResults }
-	lateCollector    struct{ podCollector }
-)
 
-// podCollector removes the dead containers of one pod.
-type podCollector interface {
-	Collect(ctx context.Context, uid types.UID) error
-}
+// lateProbeResults lets the syncer exist before the probe manager.
+type lateProbeResults struct{ podrules.ProbeResults }
 
 // assemble creates the engine's components in dependency order. Each function gets the components that it needs as arguments.
 func assemble(o Options) *Engine {
@@ -64,7 +58,7 @@ func assemble(o Options) *Engine {
 		Sink: o.Sink, CouldHaveRunningContainers: view.couldHaveRunningContainers, Clock: o.Clock,
 		Logger: part(o.Logger, "status"), Registerer: o.Registerer,
 	})
-	killer := &podKiller{podView: view, log: o.Logger}
+	killer := &podKiller{podView: view, recorder: recorder, log: o.Logger}
 	dirs := &substitutedDirs{PodDirs: o.Host, clock: o.Clock, log: o.Logger, requested: sets.New[types.UID]()}
 	limits, nodePressure, collector := newReclaimers(o, view, killer, dirs)
 	images := image.New(image.Options{
@@ -131,17 +125,14 @@ func newPodView(o Options) *podView {
 // newReclaimers creates the components that free the host's resources. The pressure manager is nil without Options.NodePressure.
 func newReclaimers(o Options, view *podView, killer *podKiller, dirs gc.Dirs) (*evict.Manager, *pressure.Manager, *gc.Collector) {
 	recorder, log := eventRecorder{o.Recorder}, part(o.Logger, "evict")
-	overLimit := &limitEvictor{workers: view.workers, killer: killer, recorder: recorder}
 	limits := evict.New(evict.Options{
-		Usage: o.Host, Pods: view.evictable, Evict: overLimit.evict, Polls: o.Polls, Clock: o.Clock, Logger: log, Registerer: o.Registerer,
+		Usage: o.Host, Pods: view.evictable, Evict: killer.evictOverLimit, Polls: o.Polls,
+		Clock: o.Clock, Logger: log, Registerer: o.Registerer,
 	})
-	late := &lateCollector{}
+	evictor := &pressureEvictor{podView: view, killer: killer, limits: limits, recorder: recorder, clock: o.Clock}
 	var nodePressure *pressure.Manager
 	if p := o.NodePressure; p != nil {
-		evictor := &pressureEvictor{
-			podView: view, killer: killer, gc: late, reclaimImages: p.ReclaimImages,
-			limits: limits, recorder: recorder, clock: o.Clock,
-		}
+		evictor.reclaimImages = p.ReclaimImages
 		nodePressure = pressure.New(pressure.Options{
 			Policy: p.Policy, Facts: o.Machine.Facts, Host: o.Host, Stats: p.Stats, Pods: view.rankable,
 			ReclaimDisk: evictor.reclaimDisk, Evict: evictor.evict, Warn: p.Warn, Clock: o.Clock, Logger: log,
@@ -154,7 +145,7 @@ func newReclaimers(o Options, view *podView, killer *podKiller, dirs gc.Dirs) (*
 		Pods: removal.Removable, Recorder: o.Recorder, Clock: o.Clock,
 		Node: &v1.ObjectReference{Kind: "Node", Name: o.Identity.Node}, Polls: o.Polls, Logger: part(o.Logger, "gc"),
 	})
-	late.podCollector = collector
+	evictor.gc = collector
 	return limits, nodePressure, collector
 }
 
@@ -162,7 +153,7 @@ func newReclaimers(o Options, view *podView, killer *podKiller, dirs gc.Dirs) (*
 func newPodSteps(
 	o Options, view *podView, statuses *status.Manager, killer *podKiller, images *image.Manager, collector *gc.Collector, metrics *metrics,
 ) *podSteps {
-	recorder, node, messages := eventRecorder{o.Recorder}, nodeCache(o.Node), newMessages(o.Host)
+	recorder, node, messages := eventRecorder{o.Recorder}, nodeCache(o.Node), &messages{logs: o.Host}
 	ips := &podIPs{pleg: view.pleg, check: o.CheckPodIP, recorder: recorder, clock: o.Clock, byPod: map[types.UID]observedIPs{}}
 	last := &published{status: statuses, clock: o.Clock, last: map[types.UID]*cri.PodStatus{}, newSandbox: map[types.UID]bool{}}
 	// podIP returns the address that probes and HTTP hooks connect to.
@@ -174,9 +165,9 @@ func newPodSteps(
 		Logger: part(o.Logger, "termination"), Registerer: o.Registerer,
 	})
 	volumes := volume.New(volume.Options{
-		Dirs: o.Host, Files: o.Host, Objects: o.Objects, Claims: o.Objects, Bundles: o.Objects, Keys: o.Objects, NodeLabels: node.labels,
+		Dirs: o.Host, Files: o.Host, Objects: o.Objects, NodeLabels: node.labels,
 		CSI: o.Plugins.Volumes, Parallel: parallelVolumes, Allocatable: node.allocatable, Recorder: o.Recorder, Clock: o.Clock,
-		NFS: o.NFS, Services: o.Objects, ClusterDomain: o.Settings.ClusterDomain,
+		NFS: o.NFS, ClusterDomain: o.Settings.ClusterDomain,
 	})
 	var cgroups podsync.Cgroups
 	if !o.Settings.NoPodCgroups {
@@ -251,7 +242,7 @@ func admissionFacts(o Options, view *podView, nodePressure *pressure.Manager) fu
 			MaxPods:       o.Settings.MaxPods,
 			Host:          o.Machine.Facts(),
 			UnsafeSysctls: o.Settings.UnsafeSysctls,
-			Node:          nodeCache(o.Node).get(),
+			Node:          o.Node(),
 			ActivePods:    view.active(),
 			Pressure:      pressureConditions(nodePressure),
 			Plugins:       o.Plugins.supported(),

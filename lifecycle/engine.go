@@ -4,7 +4,6 @@
 package lifecycle
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -51,7 +50,7 @@ type Runtime interface {
 	exithook.Runtime
 }
 
-// Options configure New. Source, Runtime, Batches, Host, Machine, Objects, Sink, Recorder, Identity and Clock are required.
+// Options configure New. Source, Runtime, Batches, Host, Machine, Objects, Sink, Recorder, Identity, Node, Clock and Logger are required.
 type Options struct {
 	Source  PodSource
 	Runtime Runtime
@@ -107,26 +106,11 @@ type Options struct {
 	RuntimeClasses podsync.RuntimeClasses
 	// Admit lists the admission checks that precede the built-in ones.
 	Admit admission.Handlers
-	// Node, if set, returns the cached Node object, or nil if there is none yet. Admission checks pods against it.
+	// Node returns the cached Node object, or nil if there is none yet. Admission checks pods against it.
 	Node       func() *v1.Node
 	Clock      clock.WithTicker
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
-}
-
-func (o *Options) validate() error {
-	var errs []error
-	for name, missing := range map[string]bool{
-		"Source": o.Source == nil, "Runtime": o.Runtime == nil, "Host": o.Host == nil, "Machine": o.Machine == nil,
-		"Batches": o.Batches == nil, "Objects": o.Objects == nil, "Sink": o.Sink == nil,
-		"Recorder": o.Recorder == nil, "Clock": o.Clock == nil,
-		"Identity": o.Identity.Cluster == "" || o.Identity.Node == "",
-	} {
-		if missing {
-			errs = append(errs, errors.New("lifecycle options: "+name+" is required"))
-		}
-	}
-	return errors.Join(errs...)
 }
 
 // Engine runs the pods of one node.
@@ -168,10 +152,9 @@ type Engine struct {
 
 // New returns an Engine, which is idle until Run is called.
 func New(o Options) (*Engine, error) {
-	if err := o.validate(); err != nil {
-		return nil, err
+	if o.Identity.Cluster == "" || o.Identity.Node == "" {
+		return nil, errors.New("lifecycle options: Identity is required")
 	}
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	return assemble(o), nil
 }
 

@@ -74,13 +74,17 @@ func inWorld(t *testing.T, body func(w *world)) {
 func (w *world) start() {
 	ctx, cancel := context.WithCancel(w.t.Context())
 	w.metrics = prometheus.NewRegistry()
+	node := w.node
+	if node == nil {
+		node = noNode
+	}
 	e, err := New(Options{
 		Registerer: w.metrics, Plugins: w.plugins, Unreachable: w.unreachable, Admit: w.admit, CheckPodIP: w.checkPodIP,
 		Runtime: w.cri.Client(), Batches: batch.Unbatched(w.cri.Client()),
 		Source: w.api.source(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 		Recorder: w.recorder, Identity: testIdentity,
 		Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: w.maxPods}, PartialSource: w.partialSource,
-		Node: w.node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),
+		Node: node, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(w.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 	if err != nil {
 		w.t.Fatal(err)
@@ -454,3 +458,5 @@ func TestExitDuringDowntimeIsReportedByTheClusterClock(t *testing.T) {
 		}
 	})
 }
+
+func noNode() *v1.Node { return nil }

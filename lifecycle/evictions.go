@@ -12,26 +12,16 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/lifecycle/podworker"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
 
-// limitEvictor evicts the pods that exceed an ephemeral storage limit.
-type limitEvictor struct {
-	workers  *podworker.Workers
-	killer   *podKiller
-	recorder eventRecorder
-}
-
-// evict fails a pod that exceeded an ephemeral storage limit and terminates it with the kubelet's eviction grace period.
-func (l *limitEvictor) evict(pod *v1.Pod, why evict.Verdict) bool {
-	if l.workers.TerminationRequested(pod.UID) || !l.killer.kill(pod, &status.Failure{
-		Reason:  evict.Reason,
-		Message: why.Message,
-	}, evict.Grace) {
+// evictOverLimit fails a pod that exceeded an ephemeral storage limit and terminates it with the kubelet's eviction grace period.
+func (k *podKiller) evictOverLimit(pod *v1.Pod, why evict.Verdict) bool {
+	failure := &status.Failure{Reason: evict.Reason, Message: why.Message}
+	if k.workers.TerminationRequested(pod.UID) || !k.kill(pod, failure, evict.Grace) {
 		return false
 	}
-	l.recorder.warn(pod, evict.Reason, why.Message)
+	k.recorder.warn(pod, evict.Reason, why.Message)
 	return true
 }
 

@@ -21,7 +21,8 @@ import (
 // podKiller terminates the pods that the node fails, as for an eviction, a preemption or a shutdown, and records the reasons.
 type podKiller struct {
 	*podView
-	log *slog.Logger
+	recorder eventRecorder
+	log      *slog.Logger
 
 	failures podmap.Map[*status.Failure]
 }

@@ -46,17 +46,13 @@ const (
 // status generation can be a pure function.
 type messages struct {
 	logs host.LogReader
-	byID *containermap.Map[message]
+	byID containermap.Map[message]
 }
 
 type message struct {
 	text     string
 	final    bool // text is not read again
 	timeouts int
-}
-
-func newMessages(logs host.LogReader) *messages {
-	return &messages{logs: logs, byID: containermap.New[message]()}
 }
 
 // collect reads the messages of newly exited containers and drops those of removed containers. It only returns link errors, after

@@ -51,7 +51,7 @@ func TestTerminationMessageReadTimesOut(t *testing.T) {
 		{"there is no file", errdefs.ErrNotFound, 0},
 	} {
 		t.Run(tt.desc, func(t *testing.T) {
-			m := newMessages(&slowLogs{late: "bad", err: tt.err})
+			m := &messages{logs: &slowLogs{late: "bad", err: tt.err}}
 			for i := range 3 * messageAttempts {
 				err := m.collect(t.Context(), pod, rs)
 				if wantErr := tt.tries < 0 || i < tt.tries; (err != nil) != wantErr {
@@ -71,7 +71,7 @@ func TestInferredExitDoesNotReplaceTerminationMessage(t *testing.T) {
 	pod.Status.ContainerStatuses = []v1.ContainerStatus{{State: v1.ContainerState{Terminated: &v1.ContainerStateTerminated{
 		ContainerID: cri.APIContainerID("good"), Reason: status.ReasonStatusUnknown, Message: "nobody saw it",
 	}}}}
-	m := newMessages(&slowLogs{})
+	m := &messages{logs: &slowLogs{}}
 	if err := m.collect(t.Context(), pod, &cri.PodStatus{Containers: []cri.ContainerStatus{endedContainer("good")}}); err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func TestInferredExitDoesNotReplaceTerminationMessage(t *testing.T) {
 func TestCanceledMessageReadIsNotATimeout(t *testing.T) {
 	pod := &v1.Pod{}
 	rs := &cri.PodStatus{Containers: []cri.ContainerStatus{endedContainer("bad")}}
-	m := newMessages(&slowLogs{late: "bad", err: context.DeadlineExceeded})
+	m := &messages{logs: &slowLogs{late: "bad", err: context.DeadlineExceeded}}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	for range 3 * messageAttempts {
@@ -133,7 +133,7 @@ func (f *logFile) read(t *testing.T) string {
 	cs.Annotations = map[string]string{
 		cri.AnnotationTerminationMessagePolicy: string(v1.TerminationMessageFallbackToLogsOnError),
 	}
-	got, err := newMessages(f).read(t.Context(), &v1.Pod{}, &cs)
+	got, err := (&messages{logs: f}).read(t.Context(), &v1.Pod{}, &cs)
 	if err != nil {
 		t.Fatal(err)
 	}

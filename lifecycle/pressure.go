@@ -10,11 +10,12 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
+	"github.com/tombolo-dev/tombolo/lifecycle/gc"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
@@ -26,16 +27,10 @@ const (
 	terminationPoll = 100 * time.Millisecond
 )
 
-// Stats lists the resource usage of this node's containers and pods.
-type Stats interface {
-	ListStats(ctx context.Context) ([]*runtimeapi.ContainerStats, error)
-	ListSandboxStats(ctx context.Context) ([]*runtimeapi.PodSandboxStats, error)
-}
-
 // NodePressure configures node-pressure eviction. All fields are required.
 type NodePressure struct {
 	Policy *evict.Policy
-	Stats  Stats
+	Stats  pressure.Stats
 	// ReclaimImages makes the host remove unused images.
 	ReclaimImages func(ctx context.Context) error
 	// Warn records a Warning event on the Node.
@@ -56,7 +51,7 @@ func pressureConditions(m *pressure.Manager) []v1.NodeConditionType {
 type pressureEvictor struct {
 	*podView
 	killer        *podKiller
-	gc            podCollector
+	gc            *gc.Collector
 	reclaimImages func(context.Context) error
 	// limits owns the eviction metric.
 	limits   *evict.Manager
@@ -93,13 +88,9 @@ func (p *pressureEvictor) evict(ctx context.Context, ev pressure.Eviction) {
 
 // awaitCleanup waits until a pod's resources are released, or until ctx is done.
 func (p *pressureEvictor) awaitCleanup(ctx context.Context, uid types.UID) error {
-	tick := p.clock.NewTicker(terminationPoll)
-	defer tick.Stop()
 	for p.workers.Known(uid) && !p.workers.Finished(uid) {
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, p.clock, terminationPoll) {
 			return ctx.Err()
-		case <-tick.C():
 		}
 	}
 	return nil

@@ -11,8 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/lifecycle/image"
-	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
 
@@ -54,12 +52,7 @@ type PodSource interface {
 // Objects reads the API objects that pods reference. The implementation must call Engine.Refresh when an object that was read for
 // a pod changes.
 type Objects interface {
-	image.Secrets
-	podenv.Objects
 	volume.Objects
-	volume.Claims
-	volume.TrustBundles
-	volume.PodCertificates
 	// Expect starts fetching the objects that a pod needs for its environment variables and image pulls, ahead of their first read.
 	Expect(pod *v1.Pod)
 	// Forget drops the objects cached for a terminated pod.

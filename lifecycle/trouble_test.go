@@ -100,7 +100,7 @@ func TestPodFailedByAnotherWriterIsStopped(t *testing.T) {
 }
 
 func TestMessagesOfRemovedContainersAreForgotten(t *testing.T) {
-	m := newMessages(newFakeHost())
+	m := &messages{logs: newFakeHost()}
 	pod := testPod("a")
 	ended := func(ids ...string) *cri.PodStatus {
 		rs := &cri.PodStatus{UID: pod.UID}

@@ -41,7 +41,7 @@ func TestUnfinishedPods(t *testing.T) {
 			Runtime: w.cri.Client(), Batches: batch.Unbatched(w.cri.Client()),
 			Source: w.api.source(), Host: w.host, Machine: w.machine, Objects: w.objects, Sink: w.api,
 			Recorder: w.recorder, Identity: testIdentity, Settings: settings.Pods{MaxPods: w.maxPods},
-			Clock: w.engine.opts.Clock, Logger: w.engine.opts.Logger,
+			Node: noNode, Clock: w.engine.opts.Clock, Logger: w.engine.opts.Logger,
 		})
 		if err != nil {
 			t.Fatal(err)

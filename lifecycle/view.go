@@ -78,26 +78,18 @@ func observedUIDs(p *pleg.PLEG) []types.UID {
 	return uids
 }
 
-// nodeCache is Options.Node, which may be nil.
+// nodeCache is Options.Node. The Node is shared and must not be modified.
 type nodeCache func() *v1.Node
 
-// get returns the cached Node, or nil if there is none yet. The object is shared and must not be modified.
-func (n nodeCache) get() *v1.Node {
-	if n == nil {
-		return nil
-	}
-	return n()
-}
-
 func (n nodeCache) labels() map[string]string {
-	if node := n.get(); node != nil {
+	if node := n(); node != nil {
 		return node.Labels
 	}
 	return nil
 }
 
 func (n nodeCache) allocatable() v1.ResourceList {
-	if node := n.get(); node != nil {
+	if node := n(); node != nil {
 		return node.Status.Allocatable
 	}
 	return nil

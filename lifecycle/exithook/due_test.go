@@ -145,10 +145,10 @@ func TestOnlyPermanentlyTerminatedPodIsComplete(t *testing.T) {
 			pod, st := somePod(), allEnded()
 			tc.change(pod, st)
 			r := New(Options{ClockOffset: func() time.Duration { return 0 }})
-			if got := r.Complete(pod, st); got != tc.want || r.tracker.completed(pod.UID) != tc.want {
-				t.Errorf("complete %t and remembered %t, want %t", got, r.tracker.completed(pod.UID), tc.want)
+			if got := r.Complete(pod, st); got != tc.want || r.Completed(pod, &cri.PodStatus{}) != tc.want {
+				t.Errorf("complete %t and remembered %t, want %t", got, r.Completed(pod, &cri.PodStatus{}), tc.want)
 			}
-			if r.Forget(pod.UID); r.tracker.completed(pod.UID) {
+			if r.Forget(pod.UID); r.Completed(pod, &cri.PodStatus{}) {
 				t.Error("not forgotten")
 			}
 		})

@@ -55,7 +55,7 @@ func (j *job) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("running the preStop hook of finished container %q: %w", j.Container.Name, err)
 	}
-	if !j.tracker.markDone(j.pod.UID, j.Record.ID) {
+	if before := j.update(func(p *progress) { p.done = true }); before.done {
 		return nil
 	}
 	j.hooks.WithLabelValues(string(res.outcome)).Inc()
@@ -140,7 +140,8 @@ func (j *job) retry(ctx context.Context, err error) (result, error) {
 	if ctx.Err() != nil || errdefs.IsUnavailable(err) {
 		return result{}, err
 	}
-	if j.tracker.fail(j.pod.UID, j.Record.ID) < maxFailures && j.opts.Clock.Now().Before(j.deadline) {
+	before := j.update(func(p *progress) { p.failures++ })
+	if before.failures+1 < maxFailures && j.opts.Clock.Now().Before(j.deadline) {
 		return result{}, err
 	}
 	return result{notStarted, err}, nil
@@ -152,11 +153,16 @@ func (j *job) remaining() time.Duration {
 
 // announce records the PreStopOnExit event once per hook.
 func (j *job) announce() {
-	if j.tracker.announce(j.pod.UID, j.Record.ID) {
+	if before := j.update(func(p *progress) { p.announced = true }); !before.announced {
 		j.event(v1.EventTypeNormal, "PreStopOnExit", "Running preStop hook of finished container "+j.Container.Name)
 	}
 }
 
 func (j *job) event(eventType, reason, message string) {
 	j.opts.Recorder.Event(podref.Container(j.pod, j.Container.Name), eventType, reason, message)
+}
+
+// update changes the hook's progress and returns the previous one.
+func (j *job) update(change func(*progress)) progress {
+	return j.progress.Update(j.pod.UID, j.Record.ID, change)
 }

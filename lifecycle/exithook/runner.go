@@ -4,7 +4,6 @@
 package exithook
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -20,6 +19,8 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -52,9 +53,7 @@ type Configure func(
 	ctx context.Context, pod *v1.Pod, status *cri.PodStatus, c *v1.Container, record *cri.ContainerStatus, command []string,
 ) (*runtimeapi.ContainerConfig, *runtimeapi.PodSandboxConfig, error)
 
-var _ Runtime = (*cri.Client)(nil)
-
-// Options configure New. All fields are required except Logger and Registerer.
+// Options configure New. All fields are required except Registerer.
 type Options struct {
 	Runtime   Runtime
 	Hooks     host.HookRunner
@@ -72,15 +71,23 @@ type Options struct {
 
 // Runner runs the preStop hooks of containers that exited on their own.
 type Runner struct {
-	opts    Options
-	hooks   *prometheus.CounterVec
-	tracker *tracker
+	opts  Options
+	hooks *prometheus.CounterVec
+	// completed holds the pods for which Complete returned true. progress is keyed by the ID of the exited container. The runtime and
+	// the host keep the durable state, so a restart at most repeats an event.
+	completed podmap.Map[bool]
+	progress  containermap.Map[progress]
+}
+
+// progress is the state of one hook. done is set once it has finished, with any outcome. failures counts the failed attempts to start it.
+type progress struct {
+	announced, done bool
+	failures        int
 }
 
 // New returns a Runner.
 func New(o Options) *Runner {
-	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
-	return &Runner{opts: o, hooks: newHookCounter(o.Registerer), tracker: newTracker()}
+	return &Runner{opts: o, hooks: newHookCounter(o.Registerer)}
 }
 
 // Complete reports whether an opted-in pod that is not terminating has completed on its own and must be terminated with its exit
@@ -89,23 +96,28 @@ func (r *Runner) Complete(pod *v1.Pod, status *cri.PodStatus) bool {
 	if !optedIn(pod) || podrules.Terminal(pod.Status.Phase) || !podrules.RegularFinished(pod, status) {
 		return false
 	}
-	r.tracker.complete(pod.UID)
+	r.completed.Set(pod.UID, true)
 	return true
 }
 
 // Completed reports whether Complete returned true for the pod, in this process or (as a hook container proves) in a previous one.
 func (r *Runner) Completed(pod *v1.Pod, status *cri.PodStatus) bool {
-	return r.tracker.completed(pod.UID) || optedIn(pod) && status != nil && len(status.ExitHooks) > 0
+	completed, _ := r.completed.Get(pod.UID)
+	return completed || optedIn(pod) && status != nil && len(status.ExitHooks) > 0
 }
 
 // Forget drops the cached state of a finished pod.
-func (r *Runner) Forget(uid types.UID) { r.tracker.forget(uid) }
+func (r *Runner) Forget(uid types.UID) {
+	r.completed.Forget(uid)
+	r.progress.Forget(uid)
+}
 
 // Run runs the due hooks in parallel, killing those that time out, and then returns the latest runtime status. A hook failure
 // does not block termination. An error is the context's, or means that the caller must retry with a fresh runtime status.
 func (r *Runner) Run(ctx context.Context, pod *v1.Pod, status *cri.PodStatus, deadline time.Time) (*cri.PodStatus, error) {
+	completed, _ := r.completed.Get(pod.UID)
 	due := Due(Input{
-		Pod: pod, Status: status, Completed: r.tracker.completed(pod.UID), ClockOffset: r.opts.ClockOffset(),
+		Pod: pod, Status: status, Completed: completed, ClockOffset: r.opts.ClockOffset(),
 	})
 	var (
 		wg    sync.WaitGroup
@@ -113,7 +125,7 @@ func (r *Runner) Run(ctx context.Context, pod *v1.Pod, status *cri.PodStatus, de
 		acted bool
 	)
 	for i, hook := range due {
-		if r.tracker.isDone(pod.UID, hook.Record.ID) {
+		if r.progress.Get(pod.UID, hook.Record.ID).done {
 			continue
 		}
 		acted = true

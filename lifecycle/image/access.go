@@ -20,16 +20,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/image/keyring"
 )
 
-// Records stores image pull records on the host, where they survive restarts of the node process. Errors have errdefs classes;
-// Unavailable means that the host did not respond.
-type Records interface {
-	ListImageRecords(ctx context.Context) ([]host.ImageRecord, error)
-	// PutImageRecord replaces the record with the same key. Empty content deletes the record.
-	PutImageRecord(ctx context.Context, record host.ImageRecord) error
-}
-
-var _ Records = host.ImageRecords(nil)
-
 // lateArrivalWindow is how long an image may still arrive after its pull was interrupted: the host detects a dead node within
 // 15 s and then continues the pull for host.PullLinger.
 const lateArrivalWindow = host.PullLinger + time.Minute
@@ -185,7 +175,7 @@ func (m *Manager) mayUse(ctx context.Context, r *request, image *runtimeapi.Imag
 	if known.Anyone || len(known.Secrets) == 0 {
 		return known.Anyone, nil
 	}
-	if m.byName {
+	if m.opts.SecretsByName {
 		return slices.ContainsFunc(known.Secrets, func(s keyring.Source) bool {
 			return s.Namespace == r.pod.Namespace && slices.Contains(r.pod.Spec.ImagePullSecrets, v1.LocalObjectReference{Name: s.Name})
 		}), nil
@@ -235,10 +225,10 @@ func (m *Manager) recordIntent(ctx context.Context, r *request) error {
 	defer m.intentMu.RUnlock()
 	m.access.begin(name)
 	record := host.ImageRecord{Key: pullingPrefix + name, Content: []byte("{}")}
-	err := m.records.PutImageRecord(ctx, record)
+	err := m.opts.Records.PutImageRecord(ctx, record)
 	if errdefs.IsResourceExhausted(err) {
 		m.pruneRecords(ctx)
-		err = m.records.PutImageRecord(ctx, record)
+		err = m.opts.Records.PutImageRecord(ctx, record)
 	}
 	if err != nil {
 		m.access.end(name)
@@ -257,9 +247,9 @@ func (m *Manager) finishIntent(ctx context.Context, r *request) {
 
 // removeRecord deletes a record and reports whether it succeeded.
 func (m *Manager) removeRecord(ctx context.Context, key string) bool {
-	err := m.records.PutImageRecord(ctx, host.ImageRecord{Key: key})
+	err := m.opts.Records.PutImageRecord(ctx, host.ImageRecord{Key: key})
 	if err != nil {
-		m.log.Warn("Failed to remove image pull record; pods may have to pull the image again", "key", key, "error", err)
+		m.opts.Logger.Warn("Failed to remove image pull record; pods may have to pull the image again", "key", key, "error", err)
 	}
 	return err == nil
 }
@@ -274,13 +264,13 @@ func (m *Manager) recordPull(ctx context.Context, r *request, imageRef string, u
 	defer m.access.recordMu.Unlock()
 	err := m.addRecord(ctx, r, imageRef, repository, used)
 	if err != nil {
-		m.log.Warn("Failed to write image pull record; pods will have to pull the image again", "image", r.named, "error", err)
+		m.opts.Logger.Warn("Failed to write image pull record; pods will have to pull the image again", "image", r.named, "error", err)
 	}
 	return err == nil
 }
 
 func (m *Manager) addRecord(ctx context.Context, r *request, imageRef, repository string, used *keyring.Credential) error {
-	all, err := m.records.ListImageRecords(ctx)
+	all, err := m.opts.Records.ListImageRecords(ctx)
 	if err != nil {
 		return err
 	}
@@ -306,26 +296,26 @@ func (m *Manager) addRecord(ctx context.Context, r *request, imageRef, repositor
 	if err != nil {
 		return err
 	}
-	return m.records.PutImageRecord(ctx, record)
+	return m.opts.Records.PutImageRecord(ctx, record)
 }
 
 // pruneRecords removes stale records when the host's record limit is reached.
 func (m *Manager) pruneRecords(ctx context.Context) {
 	m.access.recordMu.Lock()
 	defer m.access.recordMu.Unlock()
-	if all, err := m.records.ListImageRecords(ctx); err == nil {
+	if all, err := m.opts.Records.ListImageRecords(ctx); err == nil {
 		m.removeStale(ctx, all)
 	}
 }
 
 // removeStale removes, best effort, the records of deleted images and of pulls that delivered nothing. The caller holds recordMu.
 func (m *Manager) removeStale(ctx context.Context, all []host.ImageRecord) {
-	images, err := m.images.ListImages(ctx)
+	images, err := m.opts.Images.ListImages(ctx)
 	if err != nil {
 		return
 	}
-	m.access.restore(all, m.clock.Now())
-	expired := func(name string) bool { return m.access.expired(name, m.clock.Now()) }
+	m.access.restore(all, m.opts.Clock.Now())
+	expired := func(name string) bool { return m.access.expired(name, m.opts.Clock.Now()) }
 	present := names(images)
 	m.access.pruneHashes(present)
 	for key := range stale(all, present, expired) {

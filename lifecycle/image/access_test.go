@@ -156,7 +156,7 @@ func (i *accessEnv) restart() {
 		},
 	}
 	i.bench = newBench(images, 0)
-	i.Manager.records, i.Manager.secrets = i.records, i.secrets
+	i.opts.Records, i.opts.Secrets = i.records, i.secrets
 }
 
 // use runs the image in a new pod with these pull secrets. It returns "" or the failure reason, and discards the events.
@@ -266,7 +266,7 @@ func TestKnownSecretNameGrantsAccessWithoutRead(t *testing.T) {
 	i.secrets.put("mine", "1", "r.example.com", "me:good")
 	i.want(t, i.use(t, privateImage, v1.PullIfNotPresent, "mine"), "", "me:good")
 	i.restart()
-	i.byName, i.Manager.secrets = true, nil
+	i.opts.SecretsByName, i.opts.Secrets = true, nil
 	const never = `ErrImageNeverPull: Container image "r.example.com/team/app:v1" is not present with pull policy of Never`
 	i.want(t, i.use(t, privateImage, v1.PullNever, "other", "mine"), "")
 	i.want(t, i.use(t, privateImage, v1.PullNever, "other"), never)

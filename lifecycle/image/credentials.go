@@ -48,7 +48,7 @@ func (m *Manager) credentials(ctx context.Context, r *request) ([]keyring.Creden
 // service accounts often reference a missing secret while their images are public.
 func (m *Manager) warnUnreadSecrets(r *request) {
 	if len(r.unread) > 0 {
-		m.recorder.Event(podref.Pod(r.pod), v1.EventTypeWarning, eventNoSecret, fmt.Sprintf(
+		m.opts.Recorder.Event(podref.Pod(r.pod), v1.EventTypeWarning, eventNoSecret, fmt.Sprintf(
 			"Unable to retrieve some image pull secrets (%s); attempting to pull the image may not succeed.", strings.Join(r.unread, ", ")))
 	}
 }
@@ -60,25 +60,19 @@ func (m *Manager) pullSecrets(ctx context.Context, pod *v1.Pod) (secrets []*v1.S
 		if ref.Name == "" || slices.ContainsFunc(secrets, func(s *v1.Secret) bool { return s.Name == ref.Name }) {
 			continue
 		}
-		secret, err := m.secret(ctx, pod, ref.Name)
+		secret, err := m.opts.Secrets.Secret(ctx, pod, ref.Name)
 		switch {
 		case err != nil && ctx.Err() != nil:
 			return nil, nil, ctx.Err()
 		case err != nil:
-			m.log.Warn("Failed to get image pull secret", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "secret", ref.Name, "error", err)
+			m.opts.Logger.Warn("Failed to get image pull secret", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID,
+				"secret", ref.Name, "error", err)
 			failed = append(failed, ref.Name)
 		default:
 			secrets = append(secrets, secret)
 		}
 	}
 	return secrets, failed, nil
-}
-
-func (m *Manager) secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error) {
-	if m.secrets == nil {
-		return nil, errNoSecrets
-	}
-	return m.secrets.Secret(ctx, pod, name)
 }
 
 // repositoryOf returns the fully qualified name, without tag or digest, of an image name that was already validated.

@@ -4,7 +4,6 @@
 package image
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 )
@@ -19,9 +18,6 @@ const (
 	ReasonRegistryUnavailable       = "RegistryUnavailable"
 	ReasonSignatureValidationFailed = "SignatureValidationFailed"
 )
-
-// errNoSecrets is the error for every pull secret if Options.Secrets is nil.
-var errNoSecrets = errors.New("secret access is not configured on this node")
 
 // Error explains why a container's image is unavailable. Its text is the container's state.waiting.message. The kubelet's
 // event for a failed start contains only "Error: " and the reason.

@@ -4,10 +4,11 @@
 package image
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
+	"strings"
 	"sync"
 	"time"
 
@@ -51,11 +52,11 @@ type Runtime interface {
 	ListImages(ctx context.Context) ([]*runtimeapi.Image, error)
 }
 
-// Options configures a Manager. Images, Records, Clock and Recorder are required.
+// Options configures a Manager. Images, Records, Secrets, Clock, Recorder and Logger are required.
 type Options struct {
-	Images  Runtime
-	Records Records
-	// Secrets reads pull secrets. If it is nil, all pull secrets count as missing.
+	Images Runtime
+	// Records stores the pull records on the host, where they survive restarts of the node process.
+	Records host.ImageRecords
 	Secrets Secrets
 	// SecretsByName is for a Manager that cannot read pull secrets. It lets a pod use a present image if the pod names a Secret that
 	// the registry has accepted for it.
@@ -73,18 +74,11 @@ type Options struct {
 
 // Manager pulls container images. It is safe for concurrent use.
 type Manager struct {
-	images    Runtime
-	records   Records
-	secrets   Secrets
-	byName    bool // Options.SecretsByName
-	providers CredentialProviders
-	access    *accessTracker
-	clock     clock.Clock
-	recorder  record.EventRecorder
-	log       *slog.Logger
-	metrics   *metrics
-	backoff   *pullBackoff
-	slots     *semaphore.Weighted // enforces MaxParallelPulls; nil if unlimited
+	opts    Options
+	access  *accessTracker
+	metrics *metrics
+	backoff *pullBackoff
+	slots   *semaphore.Weighted // enforces MaxParallelPulls
 
 	// intentMu is write-locked to remove an expired intent record and read-locked to write a new one.
 	intentMu sync.RWMutex
@@ -92,23 +86,17 @@ type Manager struct {
 
 // New returns a Manager.
 func New(o Options) *Manager {
-	m := &Manager{
-		images:    o.Images,
-		records:   o.Records,
-		secrets:   o.Secrets,
-		byName:    o.SecretsByName,
-		providers: o.Providers,
-		access:    newAccessTracker(),
-		clock:     o.Clock,
-		recorder:  o.Recorder,
-		log:       cmp.Or(o.Logger, slog.New(slog.DiscardHandler)),
-		metrics:   newMetrics(o.Registerer),
-		backoff:   newPullBackoff(o.Clock),
-	}
+	slots := int64(math.MaxInt64)
 	if o.MaxParallelPulls > 0 {
-		m.slots = semaphore.NewWeighted(int64(o.MaxParallelPulls))
+		slots = int64(o.MaxParallelPulls)
 	}
-	return m
+	return &Manager{
+		opts:    o,
+		access:  newAccessTracker(),
+		metrics: newMetrics(o.Registerer),
+		backoff: newPullBackoff(o.Clock),
+		slots:   semaphore.NewWeighted(slots),
+	}
 }
 
 // EnsureImage returns the image reference to create the container from, pulling the image if the pull policy requires it.
@@ -125,7 +113,7 @@ func (m *Manager) EnsureImage(
 		object: podref.Container(pod, container.Name), present: labelUnknown, required: labelUnknown,
 	}
 	ref, err := m.ensure(ctx, r, container)
-	m.metrics.requested(r.policy, r.present, r.required)
+	m.metrics.requests.WithLabelValues(strings.ToLower(string(r.policy)), r.present, r.required).Inc()
 	return ref, err
 }
 
@@ -204,8 +192,8 @@ func (m *Manager) lookUp(ctx context.Context, r *request) (string, error) {
 // fetch concurrently fetches the image's status (nil if it is not present) and the pull records.
 func (m *Manager) fetch(ctx context.Context, image string) (found Found, statusErr, recordsErr error) {
 	var wg sync.WaitGroup
-	wg.Go(func() { found.records, recordsErr = m.records.ListImageRecords(ctx) })
-	found.status, statusErr = m.images.ImageStatus(ctx, image)
+	wg.Go(func() { found.records, recordsErr = m.opts.Records.ListImageRecords(ctx) })
+	found.status, statusErr = m.opts.Images.ImageStatus(ctx, image)
 	wg.Wait()
 	return found, statusErr, recordsErr
 }
@@ -219,7 +207,7 @@ func (m *Manager) inspect(ctx context.Context, r *request) (*runtimeapi.Image, [
 	found, err, recordsErr := m.fetch(ctx, r.image)
 	status, records := found.status, found.records
 	if status != nil && m.access.pulls() != pulls { // the image may come from a pull that started after the records were listed
-		records, recordsErr = m.records.ListImageRecords(ctx)
+		records, recordsErr = m.opts.Records.ListImageRecords(ctx)
 	}
 	switch {
 	case err != nil && (ctx.Err() != nil || cri.OutcomeUnknown(err)):
@@ -243,6 +231,7 @@ func (m *Manager) fail(r *request, reason string, err *Error) error {
 }
 
 func (m *Manager) event(r *request, eventType, reason, message string) {
-	m.recorder.Event(r.object, eventType, reason, message)
-	m.log.Debug("Recorded image event", "pod", r.pod.Namespace+"/"+r.pod.Name, "uid", r.pod.UID, "image", r.named, "reason", reason, "message", message)
+	m.opts.Recorder.Event(r.object, eventType, reason, message)
+	m.opts.Logger.Debug("Recorded image event", "pod", r.pod.Namespace+"/"+r.pod.Name, "uid", r.pod.UID,
+		"image", r.named, "reason", reason, "message", message)
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"testing"
 	"time"
@@ -105,7 +106,7 @@ type bench struct {
 
 func newBench(images *fakeImages, maxParallel int) *bench {
 	b := &bench{images: images, clock: clocktesting.NewFakeClock(time.Unix(1700000000, 0)), events: &events{}}
-	b.Manager = New(Options{Images: images, Records: newFakeRecords(), Clock: b.clock, Recorder: b.events, MaxParallelPulls: maxParallel, Registerer: prometheus.NewRegistry()})
+	b.Manager = New(Options{Logger: slog.New(slog.DiscardHandler), Images: images, Records: newFakeRecords(), Clock: b.clock, Recorder: b.events, MaxParallelPulls: maxParallel, Registerer: prometheus.NewRegistry()})
 	return b
 }
 

@@ -4,12 +4,8 @@
 package image
 
 import (
-	"strings"
-	"time"
-
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
-	v1 "k8s.io/api/core/v1"
 )
 
 // Values of the present_locally and pull_required labels. "unknown" means that the request did not check.
@@ -66,12 +62,4 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			Help: "Number of requests to ensure a container's image, by pull policy, local presence and whether a pull was required.",
 		}, []string{"pull_policy", "present_locally", "pull_required"}),
 	}
-}
-
-func (m *metrics) pulled(size uint64, took time.Duration) {
-	m.pullDuration.WithLabelValues(sizeBucket(size)).Observe(took.Seconds())
-}
-
-func (m *metrics) requested(policy v1.PullPolicy, present, required string) {
-	m.requests.WithLabelValues(strings.ToLower(string(policy)), present, required).Inc()
 }

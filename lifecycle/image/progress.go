@@ -4,36 +4,22 @@
 package image
 
 import (
+	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // progressInterval is the interval between "Still pulling" events.
 const progressInterval = time.Minute
 
-// withProgressEvents calls pull and emits periodic events until it returns. They show only elapsed time: CRI reports no progress.
-func (m *Manager) withProgressEvents(r *request, began time.Time, pull func()) {
-	done := make(chan struct{})
-	var wg sync.WaitGroup
-	wg.Go(func() { m.reportProgress(r, began, done) })
-	defer wg.Wait()
-	defer close(done)
-	pull()
-}
-
-func (m *Manager) reportProgress(r *request, began time.Time, done <-chan struct{}) {
-	timer := m.clock.NewTimer(progressInterval)
-	defer timer.Stop()
-	for {
-		select {
-		case <-done:
-			return
-		case <-timer.C():
-			m.event(r, v1.EventTypeNormal, eventPulling, fmt.Sprintf("Still pulling image %q after %v", r.named, m.clock.Since(began).Truncate(time.Second)))
-			timer.Reset(progressInterval)
-		}
-	}
+// reportProgress emits periodic events about a pull until stop is called. They show only elapsed time: CRI reports no progress.
+func (m *Manager) reportProgress(ctx context.Context, r *request, began time.Time) (stop func()) {
+	return backoff.Repeat(ctx, m.opts.Clock, progressInterval, progressInterval, func() {
+		elapsed := m.opts.Clock.Since(began).Truncate(time.Second)
+		m.event(r, v1.EventTypeNormal, eventPulling, fmt.Sprintf("Still pulling image %q after %v", r.named, elapsed))
+	})
 }

@@ -5,6 +5,7 @@ package image
 
 import (
 	"context"
+	"log/slog"
 	"testing"
 	"time"
 
@@ -29,7 +30,7 @@ func TestLongPullReportsProgress(t *testing.T) {
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			recorder := &events{}
-			m := New(Options{Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder, Images: &fakeImages{
+			m := New(Options{Logger: slog.New(slog.DiscardHandler), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder, Images: &fakeImages{
 				pull: func(context.Context, *runtimeapi.PullImageRequest) (string, error) {
 					time.Sleep(tc.takes)
 					return "sha256:app", nil

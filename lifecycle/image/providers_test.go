@@ -35,7 +35,7 @@ func TestProvidersFollowPullSecrets(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			i := newAccessEnv("", "u:right")
-			i.providers = fakeProviders{matched: c.matched}
+			i.opts.Providers = fakeProviders{matched: c.matched}
 			i.secrets.put("wrong", "1", "r.example.com", "u:wrong")
 			i.secrets.put("right", "2", "r.example.com", "u:right")
 			if failure := i.use(t, privateImage, v1.PullIfNotPresent, c.secrets...); (failure == "") != c.pulled || !slices.Equal(i.tried, c.tried) {
@@ -51,7 +51,7 @@ func TestProvidersFollowPullSecrets(t *testing.T) {
 
 func TestProviderPullGrantsAccessToPrivateImage(t *testing.T) {
 	i := newAccessEnv("", "u:right")
-	i.providers = fakeProviders{matched: true}
+	i.opts.Providers = fakeProviders{matched: true}
 	i.secrets.put("wrong", "1", "r.example.com", "u:wrong")
 	i.secrets.put("right", "2", "r.example.com", "u:right")
 	got := []string{i.use(t, privateImage, v1.PullIfNotPresent, "right"), i.use(t, privateImage, v1.PullIfNotPresent, "wrong"), i.use(t, privateImage, v1.PullNever)}
@@ -62,7 +62,7 @@ func TestProviderPullGrantsAccessToPrivateImage(t *testing.T) {
 
 func TestUnreachableProvidersAreNotAPullFailure(t *testing.T) {
 	i := newAccessEnv()
-	i.providers = fakeProviders{err: errdefs.ErrUnavailable}
+	i.opts.Providers = fakeProviders{err: errdefs.ErrUnavailable}
 	i.secrets.put("wrong", "1", "r.example.com", "u:wrong")
 	pod := testPod("uid", privateImage, v1.PullAlways)
 	pod.Spec.ImagePullSecrets = []v1.LocalObjectReference{{Name: "wrong"}}

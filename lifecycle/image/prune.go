@@ -6,6 +6,8 @@ package image
 import (
 	"context"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // pruneInterval is the interval between checks for expired intent records.
@@ -14,16 +16,8 @@ const pruneInterval = time.Minute
 // Run periodically removes the intent records of interrupted pulls that never delivered their image, so that pods can use the
 // image if it is later loaded by other means. It returns when ctx is canceled.
 func (m *Manager) Run(ctx context.Context) {
-	timer := m.clock.NewTimer(0)
-	defer timer.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C():
-			m.pruneIntents(ctx)
-			timer.Reset(pruneInterval)
-		}
+	for delay := time.Duration(0); backoff.Sleep(ctx, m.opts.Clock, delay); delay = pruneInterval {
+		m.pruneIntents(ctx)
 	}
 }
 
@@ -32,8 +26,8 @@ func (m *Manager) pruneIntents(ctx context.Context) {
 	if m.restore(ctx) != nil {
 		return // the host is unreachable; retry at the next interval
 	}
-	for _, name := range m.access.expiredPulls(m.clock.Now()) {
-		if image, err := m.images.ImageStatus(ctx, name); err == nil && image == nil {
+	for _, name := range m.access.expiredPulls(m.opts.Clock.Now()) {
+		if image, err := m.opts.Images.ImageStatus(ctx, name); err == nil && image == nil {
 			m.removeIntent(ctx, name)
 		}
 	}
@@ -43,7 +37,7 @@ func (m *Manager) pruneIntents(ctx context.Context) {
 func (m *Manager) removeIntent(ctx context.Context, name string) {
 	m.intentMu.Lock()
 	defer m.intentMu.Unlock()
-	if m.access.expired(name, m.clock.Now()) && m.removeRecord(ctx, pullingPrefix+name) {
+	if m.access.expired(name, m.opts.Clock.Now()) && m.removeRecord(ctx, pullingPrefix+name) {
 		m.access.confirm(name)
 	}
 }
@@ -53,9 +47,9 @@ func (m *Manager) restore(ctx context.Context) error {
 	if m.access.isRestored() {
 		return nil
 	}
-	all, err := m.records.ListImageRecords(ctx)
+	all, err := m.opts.Records.ListImageRecords(ctx)
 	if err == nil {
-		m.access.restore(all, m.clock.Now())
+		m.access.restore(all, m.opts.Clock.Now())
 	}
 	return err
 }

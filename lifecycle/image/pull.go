@@ -31,15 +31,15 @@ func (m *Manager) pull(ctx context.Context, r *request) (string, error) {
 		return "", fmt.Errorf("resolving credentials for image %q: %w", r.named, err)
 	}
 	m.event(r, v1.EventTypeNormal, eventPulling, fmt.Sprintf("Pulling image %q", r.named))
-	queued := m.clock.Now()
-	release, err := m.acquireSlot(ctx)
-	if err != nil {
+	queued := m.opts.Clock.Now()
+	if err := m.slots.Acquire(ctx, 1); err != nil {
 		return "", fmt.Errorf("waiting to pull image %q: %w", r.named, err)
 	}
-	defer release()
-	began := m.clock.Now()
-	var ref string
-	m.withProgressEvents(r, began, func() { ref, err = m.pullWith(ctx, r, credentials) })
+	defer m.slots.Release(1)
+	began := m.opts.Clock.Now()
+	stop := m.reportProgress(ctx, r, began)
+	ref, err := m.pullWith(ctx, r, credentials)
+	stop()
 	switch {
 	case err != nil && interrupted(ctx, err):
 		return "", fmt.Errorf("pulling image %q: %w", r.named, err)
@@ -75,7 +75,7 @@ func (m *Manager) pullWith(ctx context.Context, r *request, credentials []keyrin
 	case err == nil && m.recordPull(recordCtx, r, ref, used):
 		m.access.confirm(normalized(r.image))
 	case err == nil, interrupted(ctx, err):
-		m.access.markUnconfirmed(normalized(r.image), m.clock.Now())
+		m.access.markUnconfirmed(normalized(r.image), m.opts.Clock.Now())
 	}
 	m.finishIntent(recordCtx, r)
 	return ref, err
@@ -104,10 +104,10 @@ func (m *Manager) tryAll(ctx context.Context, r *request, credentials []keyring.
 
 // tryProviders pulls with the host's credentials. It returns "" and no error if the host has no provider for the image.
 func (m *Manager) tryProviders(ctx context.Context, r *request) (string, error) {
-	if m.providers == nil {
+	if m.opts.Providers == nil {
 		return "", nil
 	}
-	matched, err := m.providers.MatchImage(ctx, r.image)
+	matched, err := m.opts.Providers.MatchImage(ctx, r.image)
 	if err != nil {
 		return "", fmt.Errorf("looking up the host's credential providers: %w", err)
 	}
@@ -124,7 +124,7 @@ func (m *Manager) pullAs(ctx context.Context, r *request, c *keyring.Credential)
 	if c != nil {
 		req.Auth = &runtimeapi.AuthConfig{Username: c.Username, Password: c.Password}
 	}
-	return m.images.PullImage(ctx, req)
+	return m.opts.Images.PullImage(ctx, req)
 }
 
 // interrupted reports whether a pull failed without a response from the registry: it was canceled, or the runtime was
@@ -133,26 +133,15 @@ func interrupted(ctx context.Context, err error) bool {
 	return ctx.Err() != nil || errdefs.IsUnavailable(err) || errdefs.IsCanceled(err)
 }
 
-// acquireSlot blocks until MaxParallelPulls allows another pull. The caller must call release afterwards.
-func (m *Manager) acquireSlot(ctx context.Context) (release func(), err error) {
-	if m.slots == nil {
-		return func() {}, nil
-	}
-	if err := m.slots.Acquire(ctx, 1); err != nil {
-		return nil, err
-	}
-	return func() { m.slots.Release(1) }, nil
-}
-
 // pulled records the event and metric for a successful pull. The image size is informational, so a failed lookup is ignored.
 func (m *Manager) pulled(ctx context.Context, r *request, queued, began time.Time) {
-	now := m.clock.Now()
+	now := m.opts.Clock.Now()
 	took, all := now.Sub(began).Truncate(time.Millisecond), now.Sub(queued).Truncate(time.Millisecond)
 	var size uint64
-	if status, err := m.images.ImageStatus(ctx, r.image); err == nil {
+	if status, err := m.opts.Images.ImageStatus(ctx, r.image); err == nil {
 		size = status.GetSize()
 	}
 	m.event(r, v1.EventTypeNormal, eventPulled, fmt.Sprintf("Successfully pulled image %q in %v (%v including waiting). Image size: %d bytes.", r.named, took, all, size))
-	m.metrics.pulled(size, all)
+	m.metrics.pullDuration.WithLabelValues(sizeBucket(size)).Observe(all.Seconds())
 	m.backoff.delays.GC()
 }

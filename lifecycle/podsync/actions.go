@@ -61,23 +61,21 @@ func (a *Actions) starts() bool {
 	return a.CreateSandbox || len(a.EphemeralToStart) > 0 || len(a.InitToStart) > 0 || len(a.ToStart) > 0
 }
 
-// Input is the input for computing Actions. Only Pod is required.
+// Input is the input for computing Actions.
 type Input struct {
-	Pod *v1.Pod
-	// Status is the pod's runtime status. Nil is equivalent to an empty status.
+	Pod    *v1.Pod
 	Status *cri.PodStatus
-	// Probes provides probe results. If nil, every result is unknown.
 	Probes podrules.ProbeResults
-	// AwaitsPostStart reports whether a running container's postStart hook has yet to succeed. If nil, no hook is awaited.
+	// AwaitsPostStart reports whether a running container's postStart hook has yet to succeed.
 	AwaitsPostStart func(cs *cri.ContainerStatus) bool
-	// ResizeRestarts reports whether a resize requires a restart of the running container. If nil, none does.
+	// ResizeRestarts reports whether a resize requires a restart of the running container.
 	ResizeRestarts func(c *v1.Container, cs *cri.ContainerStatus) bool
 	// Killing returns the reason of a kill that an earlier sync began, or "". Such a kill is completed even if its reason no
-	// longer applies. Optional.
+	// longer applies.
 	Killing func(id string) termination.KillReason
-	// StartedBefore reports whether this process started the named container. The API status covers earlier starts. Optional.
+	// StartedBefore reports whether this process started the named container. The API status covers earlier starts.
 	StartedBefore func(container string) bool
-	// Known holds the latest generated container statuses, which may be newer than Pod.Status. Optional.
+	// Known holds the latest generated container statuses, which may be newer than Pod.Status.
 	Known []v1.ContainerStatus
 }
 
@@ -95,9 +93,6 @@ func (in *Input) isNew() bool {
 // A pod that is being deleted gets no actions, because package termination stops it. A container is started only if the same
 // actions kill every other instance of it that may be running.
 func computeActions(in Input) Actions {
-	if in.Status == nil {
-		in.Status = &cri.PodStatus{UID: in.Pod.UID}
-	}
 	if in.Pod.DeletionTimestamp != nil {
 		return Actions{}
 	}

@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 )
 
 // testPod builds a pod; names before "|" are init containers: "setup|web,side".
@@ -204,12 +205,12 @@ func TestComputeActions(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			pod := testPod(tc.policy, tc.containers)
 			status := testStatus(t, pod, tc.sandboxes, tc.records...)
-			if got := summary(pod, computeActions(Input{Pod: pod, Status: status})); got != tc.want {
+			if got := summary(pod, actionsFor(Input{Pod: pod, Status: status})); got != tc.want {
 				t.Errorf("got  %q\nwant %q", got, tc.want)
 			}
 			deleted := pod.DeepCopy()
 			deleted.DeletionTimestamp = &metav1.Time{Time: time.Unix(1, 0)}
-			if got := summary(deleted, computeActions(Input{Pod: deleted, Status: status})); got != "" {
+			if got := summary(deleted, actionsFor(Input{Pod: deleted, Status: status})); got != "" {
 				t.Errorf("a pod that is being deleted gets %q", got)
 			}
 		})
@@ -227,13 +228,13 @@ func TestComputeActionsNamesTheSandboxToUse(t *testing.T) {
 		{"not ready", "3-", "", 4},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			a := computeActions(Input{Pod: pod, Status: testStatus(t, pod, tc.sandboxes)})
+			a := actionsFor(Input{Pod: pod, Status: testStatus(t, pod, tc.sandboxes)})
 			if a.SandboxID != tc.wantID || a.Attempt != tc.wantAttempt {
 				t.Errorf("sandbox %q attempt %d, want %q attempt %d", a.SandboxID, a.Attempt, tc.wantID, tc.wantAttempt)
 			}
 		})
 	}
-	if a := computeActions(Input{Pod: pod}); !a.CreateSandbox || a.KillPod {
+	if a := actionsFor(Input{Pod: pod}); !a.CreateSandbox || a.KillPod {
 		t.Errorf("without an observation: %+v, want a sandbox and no kill", a)
 	}
 }
@@ -245,7 +246,7 @@ func TestKillMessages(t *testing.T) {
 		"web@0 unknown":   `Container is in "unknown" state, try killing it before restart`,
 		"setup@0 unknown": `Init container is in "unknown" state, try killing it before restart`,
 	} {
-		a := computeActions(Input{Pod: pod, Status: testStatus(t, pod, "0+", record)})
+		a := actionsFor(Input{Pod: pod, Status: testStatus(t, pod, "0+", record)})
 		var got []string
 		for _, k := range a.ToKill {
 			got = append(got, k.Message)
@@ -260,7 +261,30 @@ func TestEphemeralContainersOutsideTheSandboxAreStrays(t *testing.T) {
 	pod := testPod(v1.RestartPolicyAlways, "web")
 	pod.Spec.EphemeralContainers = []v1.EphemeralContainer{{EphemeralContainerCommon: v1.EphemeralContainerCommon{Name: "debug"}}}
 	status := testStatus(t, pod, "1+ 0-", "web@1 running", "debug@0 running")
-	if got := summary(pod, computeActions(Input{Pod: pod, Status: status})); got != "kill debug#1 (Stray)" {
+	if got := summary(pod, actionsFor(Input{Pod: pod, Status: status})); got != "kill debug#1 (Stray)" {
 		t.Errorf("got %q, want only a kill of the stray container", got)
 	}
+}
+
+// actionsFor calls computeActions. Each input that in omits knows nothing.
+func actionsFor(in Input) Actions {
+	if in.Status == nil {
+		in.Status = &cri.PodStatus{UID: in.Pod.UID}
+	}
+	if in.Probes == nil {
+		in.Probes = fakeProbes{}
+	}
+	if in.AwaitsPostStart == nil {
+		in.AwaitsPostStart = func(*cri.ContainerStatus) bool { return false }
+	}
+	if in.ResizeRestarts == nil {
+		in.ResizeRestarts = func(*v1.Container, *cri.ContainerStatus) bool { return false }
+	}
+	if in.Killing == nil {
+		in.Killing = func(string) termination.KillReason { return "" }
+	}
+	if in.StartedBefore == nil {
+		in.StartedBefore = func(string) bool { return false }
+	}
+	return computeActions(in)
 }

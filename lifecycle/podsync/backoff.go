@@ -6,7 +6,6 @@ package podsync
 import (
 	"encoding/json"
 	"fmt"
-	"sync"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -15,6 +14,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 )
 
 // The kubelet's CrashLoopBackOff: the delay doubles with each restart, and resets after a container ran for twice maxBackoff.
@@ -31,14 +31,8 @@ type crashLoop struct {
 	offset func() time.Duration
 	delay  *flowcontrol.Backoff
 
-	mu   sync.Mutex
-	pods map[types.UID]*podLoop
-}
-
-type podLoop struct {
-	// keys are the pod's entries in crashLoop.delay.
-	keys map[string]bool
-	runs map[string]*lastRun // by container name
+	keys containermap.Map[struct{}] // each pod's entries in delay
+	runs containermap.Map[lastRun]  // by container name
 }
 
 // lastRun holds a container's last start by this process and its last exit, on the node's clock. The two IDs may differ.
@@ -52,7 +46,7 @@ type lastRun struct {
 func newCrashLoop(c clock.Clock, offset func() time.Duration) *crashLoop {
 	delay := flowcontrol.NewBackOff(initialBackoff, maxBackoff)
 	delay.Clock = c
-	return &crashLoop{clock: c, offset: offset, delay: delay, pods: map[types.UID]*podLoop{}}
+	return &crashLoop{clock: c, offset: offset, delay: delay}
 }
 
 // admit reports whether the container may restart, given its newest exited instance (nil never delays). If it may not, admit
@@ -62,10 +56,7 @@ func (l *crashLoop) admit(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStat
 		return time.Time{}, 0, true
 	}
 	key := backoffKey(pod, c)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	p := l.pod(pod.UID)
-	at := p.run(c.Name).exitTime(ended, l.clock.Now(), l.offset())
+	at := l.exitTime(pod.UID, ended)
 	if l.delay.IsInBackOffSince(key, at) {
 		delay = l.delay.Get(key)
 		return at.Add(delay), delay, false
@@ -80,79 +71,47 @@ func (l *crashLoop) tried(pod *v1.Pod, c *v1.Container, ended *cri.ContainerStat
 		return
 	}
 	key := backoffKey(pod, c)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	p := l.pod(pod.UID)
-	p.keys[key] = true
-	l.delay.Next(key, p.run(c.Name).exitTime(ended, l.clock.Now(), l.offset()))
+	l.keys.Set(pod.UID, key, struct{}{})
+	l.delay.Next(key, l.exitTime(pod.UID, ended))
 }
 
 func (l *crashLoop) started(uid types.UID, name, id string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	run := l.pod(uid).run(name)
-	run.startedID, run.startedAt = id, l.clock.Now()
+	l.runs.Update(uid, name, func(run *lastRun) {
+		run.startedID, run.startedAt = id, l.clock.Now()
+	})
 }
 
 // startRequested reports whether id is the instance for which this process last called StartContainer.
 func (l *crashLoop) startRequested(uid types.UID, name, id string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.pod(uid).run(name).startedID == id
+	return l.runs.Get(uid, name).startedID == id
 }
 
-// exitTime returns when the instance exited, on the node's clock.
+// exitTime returns when the instance exited, on the node's clock. It caches the result, so that repeated calls agree.
 func (l *crashLoop) exitTime(uid types.UID, ended *cri.ContainerStatus) time.Time {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.pod(uid).run(ended.Name).exitTime(ended, l.clock.Now(), l.offset())
+	run := l.runs.Get(uid, ended.Name)
+	if run.endedID == ended.ID {
+		return run.endedAt
+	}
+	var started time.Time
+	if run.startedID == ended.ID {
+		started = run.startedAt
+	}
+	run.endedID, run.endedAt = ended.ID, endedAt(ended, started, l.clock.Now(), l.offset())
+	l.runs.Set(uid, ended.Name, run)
+	return run.endedAt
 }
 
 // everStarted reports whether this process started the named container.
 func (l *crashLoop) everStarted(uid types.UID, name string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	p := l.pods[uid]
-	return p != nil && p.runs[name] != nil && p.runs[name].startedID != ""
+	return l.runs.Get(uid, name).startedID != ""
 }
 
 func (l *crashLoop) forget(uid types.UID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if p := l.pods[uid]; p != nil {
-		for key := range p.keys {
-			l.delay.DeleteEntry(key)
-		}
-		delete(l.pods, uid)
+	for _, key := range l.keys.Keys(uid) {
+		l.delay.DeleteEntry(key)
 	}
-}
-
-// pod returns the pod's entry, creating it if needed. The caller must hold l.mu.
-func (l *crashLoop) pod(uid types.UID) *podLoop {
-	if l.pods[uid] == nil {
-		l.pods[uid] = &podLoop{keys: map[string]bool{}, runs: map[string]*lastRun{}}
-	}
-	return l.pods[uid]
-}
-
-func (p *podLoop) run(name string) *lastRun {
-	if p.runs[name] == nil {
-		p.runs[name] = &lastRun{}
-	}
-	return p.runs[name]
-}
-
-// exitTime returns when the instance exited. It caches the result, so that repeated calls agree.
-func (r *lastRun) exitTime(instance *cri.ContainerStatus, now time.Time, offset time.Duration) time.Time {
-	if r.endedID == instance.ID {
-		return r.endedAt
-	}
-	var started time.Time
-	if r.startedID == instance.ID {
-		started = r.startedAt
-	}
-	r.endedID, r.endedAt = instance.ID, endedAt(instance, started, now, offset)
-	return r.endedAt
+	l.keys.Forget(uid)
+	l.runs.Forget(uid)
 }
 
 // endedAt converts a container's exit time to the node's clock, capped at now. started is when this process started the

@@ -4,6 +4,7 @@
 package podsync
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -29,7 +30,7 @@ func TestRestartCountIsHighestPublished(t *testing.T) {
 }
 
 func ended(id string, started, finished time.Time) *cri.ContainerStatus {
-	return &cri.ContainerStatus{ID: id, State: cri.ContainerExited, StartedAt: started, FinishedAt: finished}
+	return &cri.ContainerStatus{Name: "web", ID: id, State: cri.ContainerExited, StartedAt: started, FinishedAt: finished}
 }
 
 func TestEndedAtUsesNodeClock(t *testing.T) {
@@ -206,11 +207,11 @@ func TestBackoffIsPerPodAndContainer(t *testing.T) {
 		t.Error("another container of the pod has to wait")
 	}
 	l.loop.forget(l.pod.UID)
+	if left := slices.Concat(l.loop.keys.Keys(l.pod.UID), l.loop.runs.Keys(l.pod.UID)); len(left) != 0 {
+		t.Errorf("%v is remembered of a forgotten pod", left)
+	}
 	if _, _, ok := l.loop.admit(l.pod, l.container(), l.last); !ok {
 		t.Error("a forgotten pod has to wait")
-	}
-	if len(l.loop.pods) != 2 { // the other pod, and this one again
-		t.Errorf("%d pods are remembered, want 2", len(l.loop.pods))
 	}
 }
 

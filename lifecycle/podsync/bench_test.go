@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strconv"
 	"strings"
@@ -75,9 +76,11 @@ func newBench(rt *fakecri.Runtime, policy v1.RestartPolicy, containers string) *
 func (b *bench) restart() {
 	client := cri.NewClient(recordingConn{b.rt.Conn(), b}, cri.ClientOptions{Identity: fakecri.DefaultIdentity})
 	b.syncer = New(Options{
+		Logger:  slog.New(slog.DiscardHandler),
 		Runtime: client, Batches: batch.Unbatched(client),
 		Images: b.images, Volumes: b.volumes, Files: b.files, Logs: b.logs, Hooks: b.hooks, Probes: b.probes, Objects: b.objects,
 		Killer: termination.New(termination.Options{
+			Logger:  slog.New(slog.DiscardHandler),
 			Runtime: client, Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events,
 		}),
 		Identity: fakecri.DefaultIdentity, Facts: func() *host.Facts { return b.facts },

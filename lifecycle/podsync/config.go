@@ -133,7 +133,7 @@ func (b *configBuilder) containerInput(ctx context.Context, c *v1.Container, num
 		RestartCount:      number,
 		Env:               env.Env,
 		Images:            b.images.volumeRefs,
-		WholeImages:       ignoresImageSubPath(b.node()),
+		WholeImages:       ignoresImageSubPath(b.opts.Node()),
 		RecursiveReadOnly: recursive,
 	}
 	if number == b.ahead.restartCount {
@@ -195,7 +195,7 @@ func (b *configBuilder) environment(ctx context.Context, c *v1.Container) (*pode
 	families, hostIPs := b.opts.Families(), b.opts.HostIPs()
 	in.HostIPs = families.HostIPs(b.pod, hostIPs)
 	in.PodIPs = families.PodIPs(b.pod, b.ips, hostIPs)
-	in.Node = b.node()
+	in.Node = b.opts.Node()
 	out, err := podenv.Resolve(ctx, in)
 	var hostErr *podenv.HostError
 	if err != nil && ctx.Err() == nil && !errors.As(err, &hostErr) {

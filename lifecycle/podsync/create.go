@@ -22,18 +22,16 @@ type creation struct {
 }
 
 // create creates the next instance of the container. The host may start a first instance in the same round trip.
-func (s *starter) create(
-	ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, ref, containerType string,
-) (created creation, err error) {
+func (s *starter) create(ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, ref string) (created creation, err error) {
 	if newest != nil && newest.State == cri.ContainerCreated {
 		// Remove the stale created instance: it occupies the next attempt number, and an in-flight call could still start it.
 		if err := s.opts.Runtime.RemoveContainer(ctx, newest.ID); err != nil {
-			return created, s.failed(ctx, c, containerType, reasonCreate, withoutID(err, newest.ID, c.Name))
+			return created, s.failed(ctx, c, reasonCreate, withoutID(err, newest.ID, c.Name))
 		}
 	}
 	cfg, err := s.config.containerConfig(ctx, c, newest, ref)
 	if err != nil {
-		return created, s.failed(ctx, c, containerType, reasonConfig, timeoutAsUnavailable(err))
+		return created, s.failed(ctx, c, reasonConfig, timeoutAsUnavailable(err))
 	}
 	if err := ctx.Err(); err != nil {
 		return created, err
@@ -47,14 +45,14 @@ func (s *starter) create(
 		if s.sandboxStopped(ctx, c, err) {
 			err = errSandboxStopped
 		}
-		return created, s.failed(ctx, c, containerType, reasonCreate, err)
+		return created, s.failed(ctx, c, reasonCreate, err)
 	}
 	s.result.Acted = true
 	s.opts.Resizer.Created(s.pod, c, created.ID)
 	s.containerEvent(c, v1.EventTypeNormal, "Created", "Container created")
 	if created.hostsErr != nil {
 		s.syncer.unstarted.Set(s.pod.UID, created.ID)
-		return created, s.failed(ctx, c, containerType, reasonConfig, timeoutAsUnavailable(created.hostsErr))
+		return created, s.failed(ctx, c, reasonConfig, timeoutAsUnavailable(created.hostsErr))
 	}
 	return created, nil
 }

@@ -43,18 +43,8 @@ func (b *configBuilder) addDevices(ctx context.Context, c *v1.Container, config 
 		}
 	}
 	if len(config.GetEnvs()) > own {
-		config.Command, config.Args = expandAll(c.Command, config.GetEnvs()), expandAll(c.Args, config.GetEnvs())
+		values := podenv.Values(config.GetEnvs())
+		config.Command, config.Args = podenv.ExpandAll(c.Command, values), podenv.ExpandAll(c.Args, values)
 	}
 	return nil
-}
-
-func expandAll(texts []string, env []*runtimeapi.KeyValue) (expanded []string) {
-	values := make(map[string]string, len(env))
-	for _, variable := range env {
-		values[variable.GetKey()] = string(variable.GetValue())
-	}
-	for _, text := range texts {
-		expanded = append(expanded, podenv.Expand(text, values))
-	}
-	return expanded
 }

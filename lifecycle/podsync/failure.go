@@ -11,26 +11,26 @@ import (
 )
 
 // imageFailed reports a start that failed for a missing image. Images has already recorded an event with the details.
-func (s *starter) imageFailed(ctx context.Context, c *v1.Container, containerType string, err error) error {
+func (s *starter) imageFailed(ctx context.Context, c *v1.Container, err error) error {
 	reason, isImageErr := imageReason(err)
 	if ctx.Err() != nil || !isImageErr {
 		return fmt.Errorf("starting container %q: %w", c.Name, err)
 	}
-	return s.reportFailure(c, containerType, waiting{reason, err.Error()}, reason, err)
+	return s.reportFailure(c, waiting{reason, err.Error()}, reason, err)
 }
 
 // failed reports a failed start to the user, unless err is unreportable.
-func (s *starter) failed(ctx context.Context, c *v1.Container, containerType, reason string, err error) error {
+func (s *starter) failed(ctx context.Context, c *v1.Container, reason string, err error) error {
 	if unreportable(ctx, err) {
 		return fmt.Errorf("starting container %q: %w", c.Name, err)
 	}
-	return s.reportFailure(c, containerType, waiting{reason, err.Error()}, err.Error(), err)
+	return s.reportFailure(c, waiting{reason, err.Error()}, err.Error(), err)
 }
 
 // reportFailure records the event, metric and waiting reason of a failed start.
-func (s *starter) reportFailure(c *v1.Container, containerType string, w waiting, text string, cause error) error {
+func (s *starter) reportFailure(c *v1.Container, w waiting, text string, cause error) error {
 	s.containerEvent(c, v1.EventTypeWarning, "Failed", "Error: "+text)
-	s.syncer.metrics.failed.WithLabelValues(containerType, w.reason).Inc()
+	s.syncer.metrics.failed.WithLabelValues(kindOf(s.pod, c.Name).MetricLabel(), w.reason).Inc()
 	return s.setWaiting(c, w, cause)
 }
 

@@ -67,7 +67,7 @@ func (b *configBuilder) recursiveReadOnly(ctx context.Context, c *v1.Container) 
 	requested := func(m v1.VolumeMount) bool {
 		return ptr.Deref(m.RecursiveReadOnly, v1.RecursiveReadOnlyDisabled) != v1.RecursiveReadOnlyDisabled
 	}
-	if b.opts.Node == nil || !slices.ContainsFunc(c.VolumeMounts, requested) {
+	if !slices.ContainsFunc(c.VolumeMounts, requested) {
 		return false, nil
 	}
 	_, features, err := b.handlerFeatures(ctx)

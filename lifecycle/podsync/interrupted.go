@@ -49,9 +49,6 @@ func (s *Syncer) Interrupts(pod *v1.Pod) termination.Notice {
 // processes exit with code 0 on the stop signal. If the node stopped such a container in a pod that was not deleted, the exit code
 // must not count as success, or a Job would complete without having done its work.
 func (s *Syncer) Interpret(pod *v1.Pod, status *cri.PodStatus) *cri.PodStatus {
-	if status == nil {
-		return nil
-	}
 	out := status
 	for i := range status.Containers {
 		if !s.wasInterrupted(pod, &status.Containers[i]) {

@@ -8,27 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
-
-	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
-
-// Values of the kubelet's container_type metric label.
-const (
-	typeRegular   = "container"
-	typeInit      = "init_container"
-	typeEphemeral = "ephemeral_container"
-)
-
-func typeOf(kind podrules.ContainerKind) string {
-	switch kind {
-	case podrules.InitContainer, podrules.Sidecar:
-		return typeInit
-	case podrules.EphemeralContainer:
-		return typeEphemeral
-	default:
-		return typeRegular
-	}
-}
 
 const (
 	labelHandler       = "runtime_handler"

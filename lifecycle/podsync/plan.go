@@ -25,18 +25,16 @@ const needsRestart = "resize requires restart"
 type plan struct {
 	Input
 	actions Actions
-	// killed indexes actions.ToKill by container ID.
-	killed map[string]bool
+}
+
+func (p *plan) killed(instance *cri.ContainerStatus) bool {
+	return slices.ContainsFunc(p.actions.ToKill, func(k ContainerKill) bool { return k.Container.ID == instance.ID })
 }
 
 func (p *plan) kill(instance *cri.ContainerStatus, reason termination.KillReason, message string) {
-	if p.killed[instance.ID] {
+	if p.killed(instance) {
 		return
 	}
-	if p.killed == nil {
-		p.killed = map[string]bool{}
-	}
-	p.killed[instance.ID] = true
 	p.actions.ToKill = append(p.actions.ToKill, ContainerKill{Container: instance, Reason: reason, Message: message})
 }
 
@@ -108,7 +106,7 @@ func (p *plan) replaceUnknown(i int, c *v1.Container, instance *cri.ContainerSta
 // keepRunning reports whether the i-th regular container keeps running. Otherwise it plans a kill and, if the restart policy
 // allows, a restart. Exit code rules are not consulted, because the exit code will come from the kill.
 func (p *plan) keepRunning(i int, c *v1.Container, instance *cri.ContainerStatus) bool {
-	if p.killed[instance.ID] {
+	if p.killed(instance) {
 		return true // a stray container: the next sync acts on its exit
 	}
 	reason, what := p.shouldKill(c, instance)
@@ -145,7 +143,7 @@ func (p *plan) shouldKill(c *v1.Container, instance *cri.ContainerStatus) (reaso
 		return termination.KillLivenessFailed, "failed liveness probe"
 	case p.probe(podrules.StartupProbe, c.StartupProbe, instance) == podrules.ProbeFailed:
 		return termination.KillStartupFailed, "failed startup probe"
-	case p.resizeRestarts(c, instance):
+	case p.ResizeRestarts(c, instance):
 		return KillResize, needsRestart
 	default:
 		return p.beingKilled(instance), "is being stopped"
@@ -154,9 +152,6 @@ func (p *plan) shouldKill(c *v1.Container, instance *cri.ContainerStatus) (reaso
 
 // beingKilled returns the reason of a kill that an earlier sync began, or "". awaitHooks handles kills after a postStart failure.
 func (p *plan) beingKilled(instance *cri.ContainerStatus) termination.KillReason {
-	if p.Killing == nil {
-		return ""
-	}
 	why := p.Killing(instance.ID)
 	if why == KillPostStartFailed {
 		return ""
@@ -164,25 +159,17 @@ func (p *plan) beingKilled(instance *cri.ContainerStatus) termination.KillReason
 	return why
 }
 
-func (p *plan) resizeRestarts(c *v1.Container, instance *cri.ContainerStatus) bool {
-	return p.ResizeRestarts != nil && p.ResizeRestarts(c, instance)
-}
-
 // probe returns the probe result of a running container. A probe that is not defined counts as succeeded.
 func (p *plan) probe(kind podrules.ProbeKind, probe *v1.Probe, instance *cri.ContainerStatus) podrules.ProbeResult {
-	switch {
-	case probe == nil:
+	if probe == nil {
 		return podrules.ProbeSucceeded
-	case p.Probes == nil:
-		return podrules.ProbeUnknown
-	default:
-		return p.Probes.ProbeResult(kind, instance.ID)
 	}
+	return p.Probes.ProbeResult(kind, instance.ID)
 }
 
 // hook adds the running container to ToHook if its postStart hook is pending, and reports whether it did.
 func (p *plan) hook(c *v1.Container, instance *cri.ContainerStatus) bool {
-	if postStartOf(c) == nil || p.AwaitsPostStart == nil || !p.AwaitsPostStart(instance) {
+	if postStartOf(c) == nil || !p.AwaitsPostStart(instance) {
 		return false
 	}
 	p.actions.ToHook = append(p.actions.ToHook, instance)
@@ -203,7 +190,7 @@ func (p *plan) ephemeral() {
 
 // ranEphemeral reports whether this process or the API status knows that the ephemeral container was started.
 func (p *plan) ranEphemeral(name string) bool {
-	if p.StartedBefore != nil && p.StartedBefore(name) {
+	if p.StartedBefore(name) {
 		return true
 	}
 	return ran(podrules.FindStatus(p.Known, name)) || ran(podrules.FindStatus(p.Pod.Status.EphemeralContainerStatuses, name))

@@ -54,7 +54,7 @@ func (w *initWalk) visit(i int, c *v1.Container) {
 		return
 	case instance == nil:
 		return
-	case w.killed[instance.ID]:
+	case w.killed(instance):
 		// A stray container: the next sync acts on its exit.
 	case instance.State == cri.ContainerCreated:
 		w.start(i)
@@ -70,7 +70,7 @@ func (w *initWalk) visit(i int, c *v1.Container) {
 func (w *initWalk) initContainer(i int, c *v1.Container, instance *cri.ContainerStatus) {
 	switch {
 	case instance.State == cri.ContainerRunning:
-		if w.resizeRestarts(c, instance) {
+		if w.ResizeRestarts(c, instance) {
 			w.kill(instance, KillResize, killMessage("Init container", c, KillResize, needsRestart))
 			w.start(i)
 		}

@@ -81,7 +81,7 @@ func (tc planCase) run(t *testing.T) {
 	pod := testPod(tc.policy, tc.containers)
 	mark(t, pod, tc.containerFlags)
 	status := testStatus(t, pod, "0+", tc.records...)
-	got := summary(pod, computeActions(Input{
+	got := summary(pod, actionsFor(Input{
 		Pod: pod, Status: status, Probes: results(t, tc.probes),
 		AwaitsPostStart: func(cs *cri.ContainerStatus) bool { return cs.State == cri.ContainerRunning },
 	}))
@@ -228,7 +228,7 @@ func TestEphemeralContainersStartOnce(t *testing.T) {
 				pod.Spec.Containers[0].RestartPolicy = new(v1.ContainerRestartPolicyNever)
 			}
 			status := testStatus(t, pod, "0+", tc.records...)
-			if got := summary(pod, computeActions(Input{Pod: pod, Status: status})); got != tc.want {
+			if got := summary(pod, actionsFor(Input{Pod: pod, Status: status})); got != tc.want {
 				t.Errorf("got  %q\nwant %q", got, tc.want)
 			}
 		})
@@ -261,7 +261,7 @@ func TestContainerCompletedInAPIStatusIsNotRerun(t *testing.T) {
 			}
 			pod.Status.ContainerStatuses = tc.statuses
 			status := testStatus(t, pod, "0+", "log@0 running")
-			if got := summary(pod, computeActions(Input{Pod: pod, Status: status})); got != tc.want {
+			if got := summary(pod, actionsFor(Input{Pod: pod, Status: status})); got != tc.want {
 				t.Errorf("got  %q\nwant %q", got, tc.want)
 			}
 		})
@@ -275,7 +275,7 @@ func TestSucceededContainerIsNotRerunForOlderFailedRecord(t *testing.T) {
 		Name: "web", ContainerID: "containerd://later", RestartCount: 1, State: v1.ContainerState{Terminated: &v1.ContainerStateTerminated{ExitCode: 0}},
 	}}
 	status := testStatus(t, pod, "0+", "web@0 exit1", "log@0 running")
-	if got := summary(pod, computeActions(Input{Pod: pod, Status: status, Known: known})); got != "" {
+	if got := summary(pod, actionsFor(Input{Pod: pod, Status: status, Known: known})); got != "" {
 		t.Errorf("got %q, want nothing", got)
 	}
 }
@@ -300,7 +300,7 @@ func TestKillMessagesOfProbesAndSidecars(t *testing.T) {
 		t.Run(tc.want, func(t *testing.T) {
 			pod := testPod(tc.policy, "proxy|web,side")
 			mark(t, pod, "proxy:sidecar "+tc.containerFlags)
-			a := computeActions(Input{Pod: pod, Status: testStatus(t, pod, "0+", tc.records, "side@0 running"), Probes: results(t, tc.probes)})
+			a := actionsFor(Input{Pod: pod, Status: testStatus(t, pod, "0+", tc.records, "side@0 running"), Probes: results(t, tc.probes)})
 			var got []string
 			for _, k := range a.ToKill {
 				got = append(got, k.Message)

@@ -18,15 +18,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
-// HookRunner runs lifecycle hooks on the host. A repeated request joins the running hook or returns its recorded result.
-// FailedPrecondition and NotFound mean that the container is no longer running and the hook was not started. Unavailable means
-// that no response arrived.
-type HookRunner interface {
-	RunHook(ctx context.Context, req host.HookRequest) (*host.HookResult, error)
-}
-
-var _ HookRunner = host.HookRunner(nil)
-
 // AwaitsPostStart reports whether the running container's postStart hook is not yet known to have succeeded. Such a container
 // must be reported as waiting and must not be probed. A Running state in the API therefore implies that the hook succeeded.
 func (s *Syncer) AwaitsPostStart(pod *v1.Pod, cs *cri.ContainerStatus) bool {
@@ -56,8 +47,8 @@ func (s *starter) awaitHooks(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		c, kind := podrules.Find(s.pod, instance.Name)
-		err := s.postStart(ctx, c, instance, typeOf(kind))
+		c, _ := podrules.Find(s.pod, instance.Name)
+		err := s.postStart(ctx, c, instance)
 		if err == nil {
 			// The hook causes no runtime event, so request another sync to update the pod status.
 			err = &retryError{until: s.opts.Clock.Now(), why: fmt.Sprintf("the postStart hook of container %q completed", c.Name)}
@@ -68,25 +59,25 @@ func (s *starter) awaitHooks(ctx context.Context) error {
 }
 
 // postStart runs the container's postStart hook, if any, and kills the container if the hook fails. Canceling ctx stops the
-// wait but not the hook.
-func (s *starter) postStart(ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string) error {
+// wait but not the hook, and a repeated request joins the running hook or returns its recorded result.
+func (s *starter) postStart(ctx context.Context, c *v1.Container, instance *cri.ContainerStatus) error {
 	if postStartOf(c) == nil {
 		return nil
 	}
 	s.result.Acted = true // the runtime state may change while the hook runs
 	req, err := podrules.HookRequest(s.pod, c, host.HookPostStart, instance.ID, s.podIP())
 	if err != nil {
-		return s.postStartFailed(ctx, c, instance, containerType, err)
+		return s.postStartFailed(ctx, c, instance, err)
 	}
 	result, err := s.opts.Hooks.RunHook(ctx, req)
 	switch {
 	case err != nil && unreportable(ctx, err):
 		return fmt.Errorf("running the postStart hook of container %q: %w", c.Name, err)
 	case err != nil:
-		return s.postStartFailed(ctx, c, instance, containerType, err)
+		return s.postStartFailed(ctx, c, instance, err)
 	}
 	if err := hookFailure(postStartOf(c), result); err != nil {
-		return s.postStartFailed(ctx, c, instance, containerType, err)
+		return s.postStartFailed(ctx, c, instance, err)
 	}
 	if s.syncer.hooks.Set(s.pod.UID, instance.ID, true) && result.HTTPFallback {
 		reason, message := podrules.HTTPFallback(req.HTTPGet)
@@ -139,15 +130,13 @@ func hookMessage(pod *v1.Pod, c *v1.Container, cause error) string {
 }
 
 // postStartFailed reports the hook failure once and kills the container, unless it has already exited.
-func (s *starter) postStartFailed(
-	ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, containerType string, cause error,
-) error {
+func (s *starter) postStartFailed(ctx context.Context, c *v1.Container, instance *cri.ContainerStatus, cause error) error {
 	if s.syncer.hooks.Set(s.pod.UID, instance.ID, false) {
 		s.containerEvent(c, v1.EventTypeWarning, "FailedPostStartHook", podrules.HookFailed("PostStartHook", cause))
-		s.syncer.metrics.failed.WithLabelValues(containerType, reasonPostStart).Inc()
+		s.syncer.metrics.failed.WithLabelValues(kindOf(s.pod, c.Name).MetricLabel(), reasonPostStart).Inc()
 	}
 	err := s.setWaiting(c, waiting{reasonPostStart, hookMessage(s.pod, c, withoutID(cause, instance.ID, c.Name))}, cause)
-	if errdefs.IsNotFound(cause) || errdefs.IsFailedPrecondition(cause) {
+	if errdefs.IsNotFound(cause) || errdefs.IsFailedPrecondition(cause) { // the container no longer runs, and the hook was not started
 		return err
 	}
 	return errors.Join(err, s.killOne(ctx, ContainerKill{

@@ -63,7 +63,7 @@ type prefetcher struct {
 // newPrefetcher returns a prefetcher that continues with the results that the pod's previous sync has left.
 func (s *Syncer) newPrefetcher(sc *scope) *prefetcher {
 	current, _ := s.prefetches.Get(sc.pod.UID)
-	return &prefetcher{scope: sc, reasons: s.reasons, kept: &s.prefetches, current: current}
+	return &prefetcher{scope: sc, reasons: &s.reasons, kept: &s.prefetches, current: current}
 }
 
 // toStart returns the init and regular containers that a sync starts, in their order.

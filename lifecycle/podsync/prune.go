@@ -19,7 +19,7 @@ func (p *pass) prune(ctx context.Context) error {
 	}
 	for _, instance := range prunable(p.pod, p.status) {
 		if err := p.remove(ctx, instance); err != nil {
-			p.syncer.log.Warn("Failed to remove old init container", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
+			p.opts.Logger.Warn("Failed to remove old init container", "pod", p.pod.Namespace+"/"+p.pod.Name, "uid", p.pod.UID,
 				"container", instance.Name, "id", instance.ID, "error", err)
 			continue
 		}

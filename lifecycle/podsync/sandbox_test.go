@@ -11,6 +11,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -141,7 +142,7 @@ func TestDNSProblemsAreReportedOncePerSandbox(t *testing.T) {
 func TestSyncWithoutObservationCreatesSandbox(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, v1.RestartPolicyAlways, "web")
-		if r := b.syncer.Sync(t.Context(), b.pod, nil); r.Err != nil {
+		if r := b.syncer.Sync(t.Context(), b.pod, &cri.PodStatus{UID: b.pod.UID}); r.Err != nil {
 			t.Fatal(r.Err)
 		}
 		if got := rt.Running(b.pod.UID); !slices.Equal(got, []string{"web"}) {

@@ -54,7 +54,7 @@ func (s *starter) removeUnstarted(ctx context.Context, id string) {
 		err = s.remove(ctx, &cri.ContainerStatus{ID: id, LogPath: status.GetLogPath()})
 	}
 	if err != nil && !errdefs.IsNotFound(err) {
-		s.syncer.log.Warn("Failed to remove unstarted container of a stopped sandbox", "pod", s.pod.Namespace+"/"+s.pod.Name, "uid", s.pod.UID,
-			"id", id, "error", err)
+		s.opts.Logger.Warn("Failed to remove unstarted container of a stopped sandbox", "pod", s.pod.Namespace+"/"+s.pod.Name,
+			"uid", s.pod.UID, "id", id, "error", err)
 	}
 }

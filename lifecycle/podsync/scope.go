@@ -46,14 +46,6 @@ func (sc *scope) hostPod() host.Pod {
 // podIP returns the primary IP of the pod's current sandbox, the default target of httpGet hooks.
 func (sc *scope) podIP() string { return sc.opts.Families().PodIP(sc.pod, sc.ips, sc.opts.HostIPs()) }
 
-// node returns the last known Node, or nil.
-func (sc *scope) node() *v1.Node {
-	if sc.opts.Node == nil {
-		return nil
-	}
-	return sc.opts.Node()
-}
-
 func (sc *scope) publishedRestarts(c *v1.Container) int32 {
 	cached, _ := sc.opts.Status(sc.pod.UID)
 	return publishedRestarts(sc.pod, cached, c.Name)

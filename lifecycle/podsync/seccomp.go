@@ -11,7 +11,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
@@ -35,12 +34,6 @@ const profileMode = 0o600
 type Profiles interface {
 	// Seccomp returns the profile at the given path, or NotFound.
 	Seccomp(name string) ([]byte, error)
-}
-
-// FileSets writes pod files on the host.
-type FileSets interface {
-	// WriteFiles is the method of host.Volumes. It is idempotent.
-	WriteFiles(ctx context.Context, uid types.UID, set host.FileSet) (path string, err error)
 }
 
 // seccompDir returns the host directory that the container's Localhost profile is relative to. If the node side has the profile,

@@ -31,7 +31,10 @@ func (f fakeProfiles) Seccomp(name string) ([]byte, error) {
 }
 
 // fakeSets keeps what was written last.
-type fakeSets struct{ last *host.FileSet }
+type fakeSets struct {
+	host.Volumes
+	last *host.FileSet
+}
 
 func (f *fakeSets) WriteFiles(_ context.Context, uid types.UID, set host.FileSet) (string, error) {
 	f.last = &set

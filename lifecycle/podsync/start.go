@@ -11,6 +11,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
 // starter creates and starts the containers of one sync, runs their postStart hooks and reports their failures.
@@ -30,10 +31,11 @@ type starter struct {
 }
 
 // start starts the container and runs its postStart hook, or returns why the container is waiting.
-func (s *starter) start(ctx context.Context, c *v1.Container, containerType string) error {
+func (s *starter) start(ctx context.Context, c *v1.Container) error {
 	newest := s.status.Newest(c.Name)
 	ended := newestExited(s.status, c.Name)
-	if containerType == typeInit && ended != nil && ended.SandboxID != s.sandboxID {
+	kind := kindOf(s.pod, c.Name)
+	if (kind == podrules.InitContainer || kind == podrules.Sidecar) && ended != nil && ended.SandboxID != s.sandboxID {
 		ended = nil // a rerun in a new sandbox is not a crash restart
 	}
 	if newest != nil && newest.State == cri.ContainerCreated && s.syncer.loops.startRequested(s.pod.UID, c.Name, newest.ID) {
@@ -41,23 +43,23 @@ func (s *starter) start(ctx context.Context, c *v1.Container, containerType stri
 	}
 	if adoptable(c, newest, s.sandboxID) {
 		s.syncer.loops.tried(s.pod, c, ended)
-		if err := s.adopt(ctx, c, newest.ID, containerType); err != nil {
+		if err := s.adopt(ctx, c, newest.ID); err != nil {
 			return err
 		}
-		return s.postStart(ctx, c, justStarted(c, newest.ID, s.sandboxID), containerType)
+		return s.postStart(ctx, c, justStarted(c, newest.ID, s.sandboxID))
 	}
 	if err := s.crashLoop(c, ended); err != nil {
 		return err
 	}
-	s.syncer.metrics.started.WithLabelValues(containerType).Inc()
-	id, err := s.createAndStart(ctx, c, newest, containerType)
+	s.syncer.metrics.started.WithLabelValues(kind.MetricLabel()).Inc()
+	id, err := s.createAndStart(ctx, c, newest)
 	if id != "" || !unreportable(ctx, err) {
 		s.syncer.loops.tried(s.pod, c, ended)
 	}
 	if err != nil {
 		return err
 	}
-	return s.postStart(ctx, c, justStarted(c, id, s.sandboxID), containerType)
+	return s.postStart(ctx, c, justStarted(c, id, s.sandboxID))
 }
 
 // justStarted synthesizes the status of a container that was just started.
@@ -67,28 +69,28 @@ func justStarted(c *v1.Container, id, sandboxID string) *cri.ContainerStatus {
 
 // createAndStart pulls the image, then creates and starts the container; a new pod acquires a start slot after the pull. The
 // container ID is returned with an error if StartContainer was called and the container was not removed.
-func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, containerType string) (string, error) {
+func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *cri.ContainerStatus) (string, error) {
 	s.config.ahead = s.prefetch.await(ctx, c)
 	ref, err := s.images.ensure(ctx, c, newest, s.config.ahead.image)
 	if err != nil {
-		return "", s.imageFailed(ctx, c, containerType, err)
+		return "", s.imageFailed(ctx, c, err)
 	}
 	if err := s.images.ensureVolumes(ctx, c); err != nil {
-		return "", s.imageFailed(ctx, c, containerType, err)
+		return "", s.imageFailed(ctx, c, err)
 	}
 	if err := s.config.prefetchEnv(ctx, c); err != nil {
-		return "", s.failed(ctx, c, containerType, reasonConfig, err)
+		return "", s.failed(ctx, c, reasonConfig, err)
 	}
 	if await := s.opts.AwaitNetwork; await != nil && !s.pod.Spec.HostNetwork {
 		if err := await(ctx, s.pod.UID, s.ips); err != nil {
-			return "", s.failed(ctx, c, containerType, reasonConfig, err)
+			return "", s.failed(ctx, c, reasonConfig, err)
 		}
 	}
 	if err := s.ticket.acquire(ctx); err != nil {
 		return "", err
 	}
 	defer s.ticket.release()
-	created, err := s.create(ctx, c, newest, ref, containerType)
+	created, err := s.create(ctx, c, newest, ref)
 	if err != nil {
 		return "", err
 	}
@@ -106,19 +108,19 @@ func (s *starter) createAndStart(ctx context.Context, c *v1.Container, newest *c
 	if err != nil {
 		if s.sandboxStopped(ctx, c, err) {
 			s.removeUnstarted(ctx, id)
-			return "", s.failed(ctx, c, containerType, reasonRun, errSandboxStopped)
+			return "", s.failed(ctx, c, reasonRun, errSandboxStopped)
 		}
-		return id, s.failed(ctx, c, containerType, reasonRun, withoutID(err, id, c.Name))
+		return id, s.failed(ctx, c, reasonRun, withoutID(err, id, c.Name))
 	}
 	return id, nil
 }
 
 // adopt starts a container that was created but not started because the node process or the link failed in between. A failed
 // start causes no event: the interrupted start may have completed on the host, which the next relist shows.
-func (s *starter) adopt(ctx context.Context, c *v1.Container, id, containerType string) error {
+func (s *starter) adopt(ctx context.Context, c *v1.Container, id string) error {
 	if cri.NeedsHostsFile(s.pod, c, s.ips) { // the write that accompanied the creation may have failed
 		if _, err := s.config.writeHostsFile(ctx, c); err != nil {
-			return s.failed(ctx, c, containerType, reasonConfig, timeoutAsUnavailable(err))
+			return s.failed(ctx, c, reasonConfig, timeoutAsUnavailable(err))
 		}
 	}
 	if err := s.startCreated(ctx, c, id); err != nil {

@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
@@ -211,7 +212,7 @@ func TestQueuedNewPodsAreCanceledOnDeletion(t *testing.T) {
 		b.fill(t)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if r := b.syncer.Sync(ctx, b.pod, nil); !errors.Is(r.Err, context.DeadlineExceeded) || r.Acted {
+		if r := b.syncer.Sync(ctx, b.pod, &cri.PodStatus{UID: b.pod.UID}); !errors.Is(r.Err, context.DeadlineExceeded) || r.Acted {
 			t.Errorf("result %+v", r)
 		}
 		if n := len(rt.Calls("RunPodSandbox")); n != 0 {
@@ -236,7 +237,7 @@ func TestStartSlotIsReleasedDuringPullsAndHooks(t *testing.T) {
 				hang(b)
 				ctx, cancel := context.WithCancel(t.Context())
 				done := make(chan Result)
-				go func() { done <- b.syncer.Sync(ctx, b.pod, nil) }()
+				go func() { done <- b.syncer.Sync(ctx, b.pod, &cri.PodStatus{UID: b.pod.UID}) }()
 				synctest.Wait()
 				time.Sleep(time.Second)
 				b.syncer.startLimiter.mu.Lock()

@@ -36,7 +36,7 @@ type pass struct {
 }
 
 func (s *Syncer) newPass(sc *scope, t *ticket) *pass {
-	cgroup := &cgroupSync{scope: sc, cache: s.cgroups}
+	cgroup := &cgroupSync{scope: sc, cache: &s.cgroups}
 	if s.opts.Cgroups != nil {
 		cgroup.desired = cgroupFor(sc.pod, s.opts.Settings.MaxPIDs)
 	}
@@ -47,9 +47,6 @@ func (s *Syncer) newPass(sc *scope, t *ticket) *pass {
 
 // Sync reconciles the pod with its spec. status must have been taken after the previous call for this pod returned.
 func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) Result {
-	if status == nil {
-		status = &cri.PodStatus{UID: pod.UID, Name: pod.Name, Namespace: pod.Namespace}
-	}
 	s.hooks.Retain(pod.UID, status)
 	s.interrupted.Retain(pod.UID, status)
 	in := s.input(pod, status)
@@ -144,7 +141,7 @@ func (p *pass) startEphemeral(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		p.result.add(p.starter.start(ctx, podrules.AsContainer(&p.pod.Spec.EphemeralContainers[i]), typeEphemeral))
+		p.result.add(p.starter.start(ctx, podrules.AsContainer(&p.pod.Spec.EphemeralContainers[i])))
 	}
 	return nil
 }
@@ -156,7 +153,7 @@ func (p *pass) startInit(ctx context.Context) error {
 			return err
 		}
 		c := &p.pod.Spec.InitContainers[i]
-		err := p.starter.start(ctx, c, typeInit)
+		err := p.starter.start(ctx, c)
 		if err != nil && !podrules.IsSidecar(c) {
 			return err
 		}
@@ -171,7 +168,7 @@ func (p *pass) startRegular(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		p.result.add(p.starter.start(ctx, &p.pod.Spec.Containers[i], typeRegular))
+		p.result.add(p.starter.start(ctx, &p.pod.Spec.Containers[i]))
 	}
 	return nil
 }

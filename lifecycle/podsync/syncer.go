@@ -4,7 +4,6 @@
 package podsync
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -26,7 +25,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/lifecycle/resize"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
@@ -35,20 +33,10 @@ import (
 // Runtime is the part of the container runtime that a sync uses. Each method applies its own timeout and returns
 // github.com/containerd/errdefs error classes. Unavailable means that no response arrived, not that the pod has a problem.
 type Runtime interface {
-	Sandboxes
-	Containers
-}
-
-// Sandboxes inspects and updates pod sandboxes.
-type Sandboxes interface {
 	SandboxStatus(ctx context.Context, id string) (*runtimeapi.PodSandboxStatus, error)
 	// UpdateSandboxResources passes the sum of the containers' resources and the pod overhead (nil for none) to the runtime.
 	// It is idempotent, and succeeds if the runtime does not implement the call.
 	UpdateSandboxResources(ctx context.Context, id string, overhead, resources *runtimeapi.LinuxContainerResources) error
-}
-
-// Containers creates, starts and removes containers.
-type Containers interface {
 	// CreateContainer creates a container. It rejects a duplicate for the same pod, name and attempt.
 	CreateContainer(ctx context.Context, sandboxID string, cfg *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig) (id string, err error)
 	// StartContainer starts a container. It fails unless the container is in the created state.
@@ -89,12 +77,6 @@ type Volumes interface {
 	SupplementalGroups(pod *v1.Pod) []int64
 }
 
-// Files writes files that are mounted into containers.
-type Files interface {
-	// EnsureHostsFile writes the pod's /etc/hosts file and returns its path on the host. It is idempotent.
-	EnsureHostsFile(ctx context.Context, uid types.UID, content []byte) (path string, err error)
-}
-
 // RuntimeClasses resolves the cluster's RuntimeClasses.
 type RuntimeClasses interface {
 	// RuntimeHandler returns the handler of the class. An error appears in a pod event, and a later sync retries the lookup.
@@ -132,31 +114,21 @@ type Logs interface {
 	RemoveLogs(ctx context.Context, path string) error
 }
 
-var (
-	_ Runtime = (*cri.Client)(nil)
-	_ Killer  = (*termination.Terminator)(nil)
-	_ Logs    = host.LogReader(nil)
-	_ Files   = host.PodFiles(nil)
-	_ Resizer = (*resize.Manager)(nil)
-	_ Cgroups = host.PodCgroups(nil)
-	_ Volumes = (*volume.Manager)(nil)
-)
-
-// Options configure New. All fields are required except Settings, Profiles, Cgroups, RuntimeClasses, Node, DiscoverDNS, ResolvConf,
-// DiscoverHostDNS, AwaitNetwork, Devices, Logger and Registerer.
+// Options configure New. All fields are required except Settings, Profiles, Cgroups, RuntimeClasses, DiscoverDNS, ResolvConf,
+// DiscoverHostDNS, AwaitNetwork, Devices and Registerer.
 type Options struct {
 	Runtime Runtime
 	Batches batch.Calls
 	Images  Images
 	Volumes Volumes
-	Files   Files
+	Files   host.PodFiles
 	// Profiles provides node-side seccomp profiles, which FileSets copies to the host. If nil, only the host's profiles are used.
 	Profiles Profiles
-	FileSets FileSets
-	Users    Users
+	FileSets host.Volumes
+	Users    host.UserNamespaces
 	Killer   Killer
 	Logs     Logs
-	Hooks    HookRunner
+	Hooks    host.HookRunner
 	// Objects provides the API objects that container environment variables refer to.
 	Objects  podenv.Objects
 	Identity cri.Identity
@@ -216,15 +188,14 @@ type ResolvConf struct {
 // Syncer syncs pods.
 type Syncer struct {
 	opts    Options
-	log     *slog.Logger
 	metrics *metrics
-	reasons *containermap.Map[waiting] // by container name; kept until the container starts
+	reasons containermap.Map[waiting] // by container name; kept until the container starts
 	loops   *crashLoop
 	// hooks records whether each postStart hook succeeded. It is a cache: the API status and the host's hook records back it.
-	hooks *containermap.Map[bool]
+	hooks containermap.Map[bool]
 	// interrupted flags containers that were stopped before completion although their pod was not deleted.
-	interrupted  *containermap.Map[bool]
-	cgroups      *cgroupCache
+	interrupted  containermap.Map[bool]
+	cgroups      cgroupCache
 	startLimiter *startLimiter
 	unstarted    podmap.Map[string] // container IDs; see Unstarted
 	prefetches   podmap.Map[*prefetch]
@@ -233,10 +204,10 @@ type Syncer struct {
 // New returns a Syncer.
 func New(o Options) *Syncer {
 	return &Syncer{
-		opts: o, log: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)), metrics: newMetrics(o.Registerer),
-		loops:   newCrashLoop(o.Clock, o.ClockOffset),
-		reasons: containermap.New[waiting](), hooks: containermap.New[bool](), interrupted: containermap.New[bool](),
-		cgroups: &cgroupCache{}, startLimiter: newStartLimiter(o.Clock, o.parallelStarts),
+		opts:         o,
+		metrics:      newMetrics(o.Registerer),
+		loops:        newCrashLoop(o.Clock, o.ClockOffset),
+		startLimiter: newStartLimiter(o.Clock, o.parallelStarts),
 	}
 }
 

@@ -10,21 +10,11 @@ import (
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/internal/host"
 )
-
-// Users allocates host UID and GID ranges for pods with user namespaces.
-type Users interface {
-	// EnsureIDRange returns the pod's ID range, which is unique on the host. It is idempotent.
-	EnsureIDRange(ctx context.Context, uid types.UID) (host.IDRange, error)
-}
-
-var _ Users = host.UserNamespaces(nil)
 
 // ensureIDs sets the ID mapping of a pod with hostUsers=false. An existing sandbox proves runtime support, so only a new one is checked.
 func (b *configBuilder) ensureIDs(ctx context.Context) error {
@@ -65,7 +55,7 @@ func (b *configBuilder) handlerFeatures(ctx context.Context) (handler string, fe
 	if err != nil {
 		return "", features, err
 	}
-	node := b.node()
+	node := b.opts.Node()
 	if node == nil {
 		return "", features, fmt.Errorf("the node's runtime handlers are not known yet: %w", errdefs.ErrUnavailable)
 	}

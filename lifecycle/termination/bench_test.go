@@ -6,6 +6,7 @@ package termination
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -61,7 +62,7 @@ func newBench(rt *fakecri.Runtime, graceSeconds int64, withHook map[string]bool,
 
 // restart simulates a process crash for the Terminator.
 func (b *bench) restart() {
-	b.term = New(Options{Runtime: b.rt.Client(), Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events})
+	b.term = New(Options{Logger: slog.New(slog.DiscardHandler), Runtime: b.rt.Client(), Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events})
 }
 
 // killPod observes and kills, as a pod worker does.

@@ -80,21 +80,21 @@ func (t *Terminator) KillContainer(ctx context.Context, k ContainerKill) error {
 	if grace == 0 {
 		v.preStop = nil
 	}
-	t.log.Info("Killing container", "pod", k.Pod.Namespace+"/"+k.Pod.Name, "uid", k.Pod.UID, "container", k.Container.Name,
+	t.opts.Logger.Info("Killing container", "pod", k.Pod.Namespace+"/"+k.Pod.Name, "uid", k.Pod.UID, "container", k.Container.Name,
 		"id", k.Container.ID, "reason", string(k.Why))
-	v.budget = t.tracker.begin(v.uid, k.Container.ID, grace, time.Time{}, t.clock.Now())
+	v.budget = t.begin(v.uid, k.Container.ID, grace, time.Time{})
 	if err := t.stopInRound(ctx, v); err != nil {
-		t.tracker.setWhy(v.uid, k.Container.ID, k.Why)
+		t.update(v, func(state *killState) { state.why = k.Why })
 		return err
 	}
-	t.tracker.forgetContainer(v.uid, k.Container.ID)
+	t.kills.Clear(v.uid, k.Container.ID)
 	return nil
 }
 
 // Killing returns the reason of an unfinished KillContainer call for the container, or "". The caller must retry that kill even
 // if the reason no longer applies, because the container may already have been signaled.
 func (t *Terminator) Killing(uid types.UID, containerID string) KillReason {
-	return t.tracker.why(uid, containerID)
+	return t.kills.Get(uid, containerID).why
 }
 
 // attempt makes one attempt to stop a container. The order of its steps is this package's contract: a sidecar waits for other
@@ -105,8 +105,8 @@ func (t *Terminator) attempt(ctx context.Context, v target) (err error) {
 			return err
 		}
 	}
-	if t.tracker.announce(v.uid, v.container.ID) {
-		t.recorder.Event(v.object, v1.EventTypeNormal, "Killing", v.message)
+	if before := t.update(v, func(k *killState) { k.announced = true }); !before.announced {
+		t.opts.Recorder.Event(v.object, v1.EventTypeNormal, "Killing", v.message)
 	}
 	if err := t.runPreStop(ctx, v); err != nil {
 		return err
@@ -134,9 +134,9 @@ func (t *Terminator) stop(ctx context.Context, v target, deadline time.Time) err
 		if t.exited(ctx, id) {
 			return nil
 		}
-		if t.tracker.rejected(v.uid, id, t.clock.Now(), deadline) {
-			t.log.Warn("Failed to stop container gracefully, killing it", "id", id, "error", err)
-			err = t.runtime.StopContainer(ctx, id, 0)
+		if t.rejected(v, deadline) {
+			t.opts.Logger.Warn("Failed to stop container gracefully, killing it", "id", id, "error", err)
+			err = t.opts.Runtime.StopContainer(ctx, id, 0)
 		}
 	}
 	if err == nil {
@@ -151,22 +151,22 @@ func (t *Terminator) stopWithRetry(ctx context.Context, id string, deadline time
 	margins := backoff.Exponential(initialStopMargin, maxStopMargin)
 	for margin := time.Duration(0); margin < maxStopMargin; {
 		margin = margins.Step()
-		grace := stopGrace(deadline, t.clock.Now())
+		grace := stopGrace(deadline, t.opts.Clock.Now())
 		timed, cancel := context.WithTimeout(ctx, grace+margin)
-		err := t.runtime.StopContainer(timed, id, grace)
+		err := t.opts.Runtime.StopContainer(timed, id, grace)
 		expired := timed.Err() != nil && ctx.Err() == nil
 		cancel()
 		if err == nil || !expired {
 			return err
 		}
-		t.log.Warn("Timed out waiting for the runtime to stop container, retrying", "id", id, "grace", grace, "patience", margin)
+		t.opts.Logger.Warn("Timed out waiting for the runtime to stop container, retrying", "id", id, "grace", grace, "patience", margin)
 	}
-	return t.runtime.StopContainer(ctx, id, stopGrace(deadline, t.clock.Now()))
+	return t.opts.Runtime.StopContainer(ctx, id, stopGrace(deadline, t.opts.Clock.Now()))
 }
 
 // exited reports whether the runtime confirms that the container has exited or no longer exists.
 func (t *Terminator) exited(ctx context.Context, id string) bool {
-	status, err := t.runtime.ContainerStatus(ctx, id)
+	status, err := t.opts.Runtime.ContainerStatus(ctx, id)
 	if err != nil {
 		return errdefs.IsNotFound(err)
 	}

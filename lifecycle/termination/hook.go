@@ -47,16 +47,16 @@ func preStopOf(pod *v1.Pod, container string) *v1.LifecycleHandler {
 func (t *Terminator) runPreStop(ctx context.Context, v target) error {
 	id := v.container.ID
 	// Only a container that is known to be running gets its preStop hook.
-	if v.preStop == nil || v.container.State != cri.ContainerRunning || t.tracker.hookDone(v.uid, id) {
+	if v.preStop == nil || v.container.State != cri.ContainerRunning || t.kills.Get(v.uid, id).hookDone {
 		return nil
 	}
-	begun := t.clock.Now()
+	begun := t.opts.Clock.Now()
 	result, err := t.runHook(ctx, v)
 	if errors.Is(err, errNoHookResult) {
 		if err := t.checkLink(ctx, v, begun); err != nil {
 			return err
 		}
-		if t.clock.Now().Before(t.deadline(v)) { // the call timed out because the link stalled or this process was frozen
+		if t.opts.Clock.Now().Before(t.deadline(v)) { // the call timed out because the link stalled or this process was frozen
 			result, err = t.runHook(ctx, v)
 		}
 	}
@@ -68,7 +68,7 @@ func (t *Terminator) runPreStop(ctx context.Context, v target) error {
 	if err != nil {
 		return err
 	}
-	t.tracker.setHookDone(v.uid, id)
+	t.update(v, func(k *killState) { k.hookDone = true })
 	t.metrics.hooks.WithLabelValues(string(result.outcome)).Inc()
 	if result.outcome == hookCutShort {
 		t.metrics.cutShort.Inc()
@@ -81,11 +81,11 @@ func (t *Terminator) runPreStop(ctx context.Context, v target) error {
 
 // warnHook reports a hook failure once per container.
 func (t *Terminator) warnHook(v target, result hookResult) {
-	if !t.tracker.warnHook(v.uid, v.container.ID) {
+	if before := t.update(v, func(k *killState) { k.hookWarned = true }); before.hookWarned {
 		return
 	}
-	t.recorder.Event(v.object, v1.EventTypeWarning, "FailedPreStopHook", podrules.HookFailed("PreStopHook", result.detail))
-	t.log.Warn("Failed to run preStop hook", "uid", v.uid, "container", v.container.Name, "id", v.container.ID,
+	t.opts.Recorder.Event(v.object, v1.EventTypeWarning, "FailedPreStopHook", podrules.HookFailed("PreStopHook", result.detail))
+	t.opts.Logger.Warn("Failed to run preStop hook", "uid", v.uid, "container", v.container.Name, "id", v.container.ID,
 		"outcome", string(result.outcome), "error", result.detail)
 }
 
@@ -103,20 +103,20 @@ func (t *Terminator) runHook(ctx context.Context, v target) (hookResult, error) 
 	if err != nil {
 		return hookResult{hookUnsupported, err}, nil
 	}
-	now := t.clock.Now()
+	now := t.opts.Clock.Now()
 	v.budget.hookSent(now)
 	req.Timeout = hookTime(v.budget.deadline(now), now)
 	callCtx, cancel := context.WithTimeout(ctx, req.Timeout+podrules.HookResponseTimeout)
 	defer cancel()
-	got, err := t.hooks.RunHook(callCtx, req)
+	got, err := t.opts.Hooks.RunHook(callCtx, req)
 	switch {
 	case err == nil:
 		if got.HTTPFallback {
 			reason, message := podrules.HTTPFallback(req.HTTPGet)
-			t.recorder.Event(v.object, v1.EventTypeWarning, reason, message)
+			t.opts.Recorder.Event(v.object, v1.EventTypeWarning, reason, message)
 		}
 		if duration, known := hookDuration(got); known {
-			v.budget.hookRan(duration, t.clock.Now())
+			v.budget.hookRan(duration, t.opts.Clock.Now())
 		}
 		return classify(req, got), nil
 	case ctx.Err() != nil:

@@ -46,15 +46,15 @@ func (r *Request) period() time.Duration {
 	return unlimited
 }
 
-// prepareID is the tracker's key for the budget of Prepare. No container has this ID.
+// prepareID is the key for the budget of Prepare. No container has this ID.
 const prepareID = ""
 
 // Prepare runs a step that precedes KillPod and shares its grace period, and returns req with the part that is left. Like KillPod, it is
 // retried after an error. req.Pod must be set.
 func (t *Terminator) Prepare(ctx context.Context, req Request, step func(deadline time.Time) error) (Request, error) {
-	b := t.tracker.begin(req.Pod.UID, prepareID, req.period(), req.Deadline, t.clock.Now())
-	err := t.spend(ctx, b, func() error { return step(b.deadline(t.clock.Now())) })
-	now := t.clock.Now()
+	b := t.begin(req.Pod.UID, prepareID, req.period(), req.Deadline)
+	err := t.spend(ctx, b, func() error { return step(b.deadline(t.opts.Clock.Now())) })
+	now := t.opts.Clock.Now()
 	req.Grace = max(b.deadline(now).Sub(now), podrules.MinHook)
 	return req, err
 }
@@ -66,7 +66,7 @@ func (t *Terminator) KillPod(ctx context.Context, req Request) error {
 	if err := t.StopContainers(ctx, req); err != nil {
 		return err
 	}
-	return StopSandboxes(req.Status, func(id string) error { return t.runtime.StopSandbox(ctx, id) })
+	return StopSandboxes(req.Status, func(id string) error { return t.opts.Runtime.StopSandbox(ctx, id) })
 }
 
 // StopContainers is the first half of KillPod.
@@ -74,7 +74,8 @@ func (t *Terminator) StopContainers(ctx context.Context, req Request) error {
 	if req.Pod == nil {
 		pod, err := cri.RestorePod(req.Status)
 		if err != nil {
-			t.log.Warn("Failed to fully restore the spec of an orphaned pod", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
+			t.opts.Logger.Warn("Failed to fully restore the spec of an orphaned pod",
+				"pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID, "error", err)
 		}
 		req.Pod = pod
 	}
@@ -107,13 +108,14 @@ func (t *Terminator) stopInParallel(ctx context.Context, req Request) error {
 	alive := append(aliveContainers(req.Status), startingContainers(req)...)
 	results := make([]*stopResult, len(alive))
 	for i, cs := range alive {
-		results[i] = newStopResult(cs.Name, t.tracker.begin(req.Pod.UID, cs.ID, req.period(), req.Deadline, t.clock.Now()))
+		results[i] = newStopResult(cs.Name, t.begin(req.Pod.UID, cs.ID, req.period(), req.Deadline))
 	}
 	before := predecessors(req.Pod, alive)
 	r := newRound(len(alive))
+	errs := make([]error, len(alive))
 	var wg sync.WaitGroup
 	for i, cs := range alive {
-		v := newTarget(req.Pod, cs, "Stopping container "+cs.Name, t.podIP(req.Pod, req.Status))
+		v := newTarget(req.Pod, cs, "Stopping container "+cs.Name, t.opts.PodIP(req.Pod, req.Status))
 		v.notice, v.round, v.budget = req.Notice, r, results[i].budget
 		if req.period() == 0 {
 			v.preStop = nil
@@ -121,13 +123,12 @@ func (t *Terminator) stopInParallel(ctx context.Context, req Request) error {
 		for _, j := range before[i] {
 			v.after = append(v.after, results[j])
 		}
-		wg.Go(func() { results[i].set(t.stopInRound(ctx, v)) })
+		wg.Go(func() {
+			errs[i] = t.stopInRound(ctx, v)
+			results[i].set(errs[i])
+		})
 	}
 	wg.Wait()
-	errs := make([]error, len(results))
-	for i, result := range results {
-		errs[i] = result.err
-	}
 	return errors.Join(errs...)
 }
 

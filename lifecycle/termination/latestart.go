@@ -41,14 +41,14 @@ func startingContainers(req Request) []*cri.ContainerStatus {
 // awaitStart polls until the container leaves the created state, or startTimeout or the deadline passes, and returns its status.
 func (t *Terminator) awaitStart(ctx context.Context, v target, deadline time.Time) (*cri.ContainerStatus, error) {
 	cs := *v.container
-	until := earlier(deadline, t.tracker.startedAt(v.uid, cs.ID).Add(startTimeout))
+	until := earlier(deadline, t.kills.Get(v.uid, cs.ID).startedAt.Add(startTimeout))
 	for {
 		err := t.refresh(ctx, &cs)
-		left := until.Sub(t.clock.Now())
+		left := until.Sub(t.opts.Clock.Now())
 		if err != nil || cs.State != cri.ContainerCreated || left <= 0 {
 			return &cs, err
 		}
-		if !backoff.Sleep(ctx, t.clock, min(left, startPollInterval)) {
+		if !backoff.Sleep(ctx, t.opts.Clock, min(left, startPollInterval)) {
 			return nil, ctx.Err()
 		}
 	}
@@ -77,7 +77,7 @@ func (t *Terminator) startedLate(ctx context.Context, status *cri.PodStatus) (*c
 
 // refresh updates cs.State from the runtime. A container that no longer exists counts as exited.
 func (t *Terminator) refresh(ctx context.Context, cs *cri.ContainerStatus) error {
-	switch seen, err := t.runtime.ContainerStatus(ctx, cs.ID); {
+	switch seen, err := t.opts.Runtime.ContainerStatus(ctx, cs.ID); {
 	case errdefs.IsNotFound(err):
 		cs.State = cri.ContainerExited
 	case err != nil:

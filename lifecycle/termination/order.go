@@ -77,7 +77,7 @@ func (t *Terminator) awaitPredecessors(ctx context.Context, v target) error {
 	if len(v.after) == 0 {
 		return nil
 	}
-	begun := t.clock.Now()
+	begun := t.opts.Clock.Now()
 	v.round.end()
 	defer v.round.begin()
 	for _, other := range v.after {
@@ -98,11 +98,11 @@ func (t *Terminator) awaitPredecessors(ctx context.Context, v target) error {
 // awaitExit waits for a predecessor until its deadline and the target's have passed. They differ if their steps were delayed differently.
 func (t *Terminator) awaitExit(ctx context.Context, v target, other *stopResult) (exited bool, err error) {
 	left := func() time.Duration {
-		now := t.clock.Now()
+		now := t.opts.Clock.Now()
 		return later(v.budget.deadline(now), other.budget.deadline(now)).Sub(now)
 	}
 	for left() > 0 {
-		timer := t.clock.NewTimer(max(left(), minWait))
+		timer := t.opts.Clock.NewTimer(max(left(), minWait))
 		select {
 		case <-timer.C():
 		case <-ctx.Done():

@@ -6,7 +6,6 @@ package termination
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -23,19 +22,12 @@ const (
 
 // spend runs a step on a budget. If the step fails because the host is unreachable, the time until the next one is refunded.
 func (t *Terminator) spend(ctx context.Context, b *budget, step func() error) error {
-	begun := t.clock.Now()
+	begun := t.opts.Clock.Now()
 	b.renew(begun)
-	renewing, stop := context.WithCancel(ctx)
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		for backoff.Sleep(renewing, t.clock, leaseTime/2) {
-			b.renew(t.clock.Now())
-		}
-	})
+	stop := backoff.Repeat(ctx, t.opts.Clock, leaseTime/2, leaseTime/2, func() { b.renew(t.opts.Clock.Now()) })
 	err := step()
 	stop()
-	wg.Wait()
-	now := t.clock.Now()
+	now := t.opts.Clock.Now()
 	switch {
 	case err == nil:
 		b.suspend(now, now, 0)
@@ -52,29 +44,29 @@ func (t *Terminator) spend(ctx context.Context, b *budget, step func() error) er
 
 // silentSince returns when the host was last seen, but no time before begun. A link can stall for a while before calls fail.
 func (t *Terminator) silentSince(begun time.Time) time.Time {
-	now := t.clock.Now()
-	if t.lastSeen == nil {
+	now := t.opts.Clock.Now()
+	if t.opts.LastSeen == nil {
 		return now
 	}
-	return earlier(later(t.lastSeen(), begun), now)
+	return earlier(later(t.opts.LastSeen(), begun), now)
 }
 
 // checkLink must precede a stop signal that only a timer has triggered, because a short grace period can expire before a call fails on a
 // silent link. It returns Unavailable if the link is down. If the link had stalled, it refunds that time, but none before begun.
 func (t *Terminator) checkLink(ctx context.Context, v target, begun time.Time) error {
 	silentSince := t.silentSince(begun)
-	sentAt := t.clock.Now()
+	sentAt := t.opts.Clock.Now()
 	timed, cancel := context.WithTimeout(ctx, linkCheckTimeout)
 	defer cancel()
-	_, err := t.runtime.ContainerStatus(timed, v.container.ID)
+	_, err := t.opts.Runtime.ContainerStatus(timed, v.container.ID)
 	if errdefs.IsUnavailable(err) || ctx.Err() != nil && err != nil {
 		return fmt.Errorf("checking container %q: %w", v.container.Name, err)
 	}
-	if now := t.clock.Now(); err == nil && now.Sub(sentAt) > leaseTime {
+	if now := t.opts.Clock.Now(); err == nil && now.Sub(sentAt) > leaseTime {
 		v.budget.suspend(silentSince, now, 0)
 	}
 	return nil
 }
 
 // deadline returns when the target must be killed, if no further time is lost.
-func (t *Terminator) deadline(v target) time.Time { return v.budget.deadline(t.clock.Now()) }
+func (t *Terminator) deadline(v target) time.Time { return v.budget.deadline(t.opts.Clock.Now()) }

@@ -68,7 +68,7 @@ func (t *Terminator) stopInRound(ctx context.Context, v target) error {
 
 // awaitRetry waits for retryInterval. It returns false if the round ends or ctx is done first.
 func (t *Terminator) awaitRetry(ctx context.Context, r *round) bool {
-	timer := t.clock.NewTimer(retryInterval)
+	timer := t.opts.Clock.NewTimer(retryInterval)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():

@@ -6,6 +6,7 @@ package termination
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -299,7 +300,7 @@ func TestHookIsCountedOnceAcrossStopRetries(t *testing.T) {
 		b := newBench(rt, 60, map[string]bool{"main": true}, "main")
 		b.hooks.plan[b.seeded.Containers["main"]] = hookPlan{code: 1}
 		registry := prometheus.NewPedanticRegistry()
-		b.term = New(Options{Runtime: rt.Client(), Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events, Registerer: registry})
+		b.term = New(Options{Logger: slog.New(slog.DiscardHandler), Runtime: rt.Client(), Hooks: b.hooks, PodIP: podIP, Clock: clock.RealClock{}, Recorder: b.events, Registerer: registry})
 		rt.Inject(fakecri.Fault{Method: "StopContainer", Err: errdefs.ErrInternal, Times: 2})
 		for range 2 {
 			if err := b.killPod(t.Context(), time.Now().Add(time.Minute)); err == nil {
@@ -519,7 +520,7 @@ func TestSidecarWaitsForAStopThatAStalledLinkDelayed(t *testing.T) {
 		b.pod.Spec.InitContainers = []v1.Container{{Name: "side", RestartPolicy: new(v1.ContainerRestartPolicyAlways)}}
 		b.pod.Spec.Containers = b.pod.Spec.Containers[1:]
 		start := time.Now()
-		b.term.lastSeen = func() time.Time { return start }
+		b.term.opts.LastSeen = func() time.Time { return start }
 		// The link delivers nothing for 8 s.
 		rt.Inject(fakecri.Fault{Method: "StopContainer", Delay: 8 * time.Second, Times: 1})
 		rt.Inject(fakecri.Fault{Method: "ContainerStatus", Delay: 4 * time.Second, Times: 1})
@@ -649,8 +650,8 @@ func TestKillContainerUsesPodGracePeriodAcrossAttempts(t *testing.T) {
 			t.Errorf("running %v, want the other container untouched", got)
 		}
 		wantEvents(t, b, "Killing default/shop spec.containers{main}: Container main definition changed, will be restarted")
-		if len(b.term.tracker.pods) != 0 {
-			t.Errorf("%d pods are still tracked after the container exited", len(b.term.tracker.pods))
+		if len(b.term.kills.Keys(podUID)) != 0 {
+			t.Errorf("%d containers are still tracked after the container exited", len(b.term.kills.Keys(podUID)))
 		}
 	})
 }
@@ -720,11 +721,11 @@ func TestForgetDropsAllPodState(t *testing.T) {
 	scenario(t, func(t *testing.T, rt *fakecri.Runtime) {
 		b := newBench(rt, 5, map[string]bool{"main": true}, "main", "other")
 		mustStop(t, b, time.Now().Add(5*time.Second))
-		if len(b.term.tracker.pods[podUID]) == 0 {
+		if len(b.term.kills.Keys(podUID)) == 0 {
 			t.Fatal("no state is tracked, so the test proves nothing")
 		}
 		b.term.Forget(podUID)
-		if len(b.term.tracker.pods) != 0 {
+		if len(b.term.kills.Keys(podUID)) != 0 {
 			t.Error("the pod is still remembered")
 		}
 	})

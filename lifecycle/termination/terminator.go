@@ -4,7 +4,6 @@
 package termination
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"time"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 )
 
 // Runtime stops containers and sandboxes. Each method applies its own timeout, is idempotent, and returns
@@ -32,7 +32,7 @@ type Runtime interface {
 	ContainerStatus(ctx context.Context, id string) (*runtimeapi.ContainerStatus, error)
 }
 
-// Options configure New. Runtime, Hooks, PodIP, Clock and Recorder are required.
+// Options configure New. Runtime, Hooks, PodIP, Clock, Recorder and Logger are required.
 type Options struct {
 	Runtime Runtime
 	Hooks   host.HookRunner
@@ -43,32 +43,22 @@ type Options struct {
 	// Clock measures deadlines.
 	Clock    clock.Clock
 	Recorder record.EventRecorder
-	// Logger may be nil.
-	Logger *slog.Logger
+	Logger   *slog.Logger
 	// Registerer may be nil.
 	Registerer prometheus.Registerer
 }
 
 // Terminator stops containers and pods.
 type Terminator struct {
-	runtime  Runtime
-	hooks    host.HookRunner
-	podIP    func(*v1.Pod, *cri.PodStatus) string
-	clock    clock.Clock
-	lastSeen func() time.Time
-	recorder record.EventRecorder
-	log      *slog.Logger
-	metrics  *metrics
-	tracker  *tracker
+	opts    Options
+	metrics *metrics
+	kills   containermap.Map[killState] // by container ID
 }
 
 // New returns a Terminator.
 func New(o Options) *Terminator {
-	return &Terminator{
-		runtime: o.Runtime, hooks: o.Hooks, podIP: o.PodIP, clock: o.Clock, lastSeen: o.LastSeen, recorder: o.Recorder,
-		log: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)), metrics: newMetrics(o.Registerer), tracker: newTracker(),
-	}
+	return &Terminator{opts: o, metrics: newMetrics(o.Registerer)}
 }
 
 // Forget drops the cached state of a pod whose containers have all stopped.
-func (t *Terminator) Forget(uid types.UID) { t.tracker.forgetPod(uid) }
+func (t *Terminator) Forget(uid types.UID) { t.kills.Forget(uid) }

@@ -10,15 +10,9 @@ import (
 	v1 "k8s.io/api/core/v1"
 )
 
-// PodCertificates obtains keys and certificates for podCertificate projections. Errors follow the contract of Objects.
-type PodCertificates interface {
-	// PodCertificate returns the PEM-encoded private key and certificate chain for one source of a projected volume.
-	PodCertificate(ctx context.Context, pod *v1.Pod, volume string, source int, want *v1.PodCertificateProjection) (key, chain []byte, err error)
-}
-
 // certificate collects the files of a podCertificate projection: a credential bundle, or a separate key and chain.
 func (c *collector) certificate(ctx context.Context, source int, want *v1.PodCertificateProjection) error {
-	key, chain, err := c.opts.Keys.PodCertificate(ctx, c.pod, c.volume, source, want)
+	key, chain, err := c.opts.Objects.PodCertificate(ctx, c.pod, c.volume, source, want)
 	if err != nil {
 		return err
 	}

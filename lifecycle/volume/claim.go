@@ -18,14 +18,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
-// Claims reads PersistentVolumeClaims and PersistentVolumes without caching. Errors follow the contract of Objects.
-type Claims interface {
-	// Claim returns a PersistentVolumeClaim in the pod's namespace.
-	Claim(ctx context.Context, pod *v1.Pod, name string) (*v1.PersistentVolumeClaim, error)
-	// PersistentVolume returns the PersistentVolume that one of the pod's claims is bound to.
-	PersistentVolume(ctx context.Context, name string) (*v1.PersistentVolume, error)
-}
-
 // setUpClaim sets up a PVC-backed volume. A problem with the PVC or its binding is an *unprocessedError with the kubelet's text.
 func (s *setUp) setUpClaim(ctx context.Context, v *v1.Volume) (location, error) {
 	pv := s.locations[v.Name].bound // reuse the pod's PV, so that setup works while the API server is unreachable
@@ -52,11 +44,8 @@ func (s *setUp) setUpClaim(ctx context.Context, v *v1.Volume) (location, error) 
 			err: errors.New("mount options are not supported for this volume type")}
 	}
 	readOnly := v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ReadOnly
-	for _, plugin := range s.plugins {
-		if !plugin.Supports(pv) {
-			continue
-		}
-		path, err := plugin.SetUp(ctx, s.pod, v.Name, pv, readOnly)
+	if pv.Spec.HostPath != nil || pv.Spec.Local != nil {
+		path, err := s.setUpLocal(ctx, s.pod, v.Name, pv, readOnly)
 		if err != nil {
 			return location{}, &operationError{operation: operationFor(block, "SetUp"), volume: pv.Name, block: block, err: err}
 		}
@@ -87,7 +76,7 @@ func operationFor(block bool, what string) string {
 // bound returns the PV that the volume's PVC is bound to, after validating the binding and the volume mode.
 func (s *setUp) bound(ctx context.Context, v *v1.Volume) (*v1.PersistentVolume, error) {
 	name := podvolume.ClaimName(s.pod, v)
-	claim, err := s.opts.Claims.Claim(ctx, s.pod, name)
+	claim, err := s.opts.Objects.Claim(ctx, s.pod, name)
 	if err == nil {
 		err = usable(claim, s.pod)
 	} else {
@@ -101,7 +90,7 @@ func (s *setUp) bound(ctx context.Context, v *v1.Volume) (*v1.PersistentVolume, 
 			return nil, err
 		}
 	}
-	pv, err := s.opts.Claims.PersistentVolume(ctx, claim.Spec.VolumeName)
+	pv, err := s.opts.Objects.PersistentVolume(ctx, claim.Spec.VolumeName)
 	if err != nil {
 		err = fmt.Errorf("failed to fetch PV %s from API server: %w", claim.Spec.VolumeName, err)
 	} else {

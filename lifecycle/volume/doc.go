@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package volume sets up a pod's volumes on the host, keeps their contents current, and computes container mounts. It supports
-// emptyDir, hostPath, configMap, secret, downwardAPI, projected, NFS and CSI volumes, and PVCs bound to an NFS or CSI PV, or to one
-// that a Plugin supports. Package admission rejects pods with other volume types.
+// emptyDir, hostPath, configMap, secret, downwardAPI, projected, NFS and CSI volumes, and PVCs bound to a hostPath, local, NFS or
+// CSI PV. Package admission rejects pods with other volume types.
 //
 // All file operations are delegated to the host. The caller drives the lifecycle: Prepare before creating containers, Refresh
 // when a volume's source changes, and Cleanup after the last container has stopped. Volume contents are never retained or

@@ -12,10 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
-
-var _ podenv.Files = (*Manager)(nil)
 
 // ReadFile reads a file from one of the pod's volumes. It returns InvalidArgument if the pod has no such volume or the volume
 // is not stored in the pod directory.

@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"slices"
 
+	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
@@ -16,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
+	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -30,31 +33,34 @@ type Dirs interface {
 // Objects reads the API objects that volumes reference. Results are shared and must not be modified. NotFound means that the
 // object does not exist. Any other error except ctx's means that the read failed, regardless of its class.
 type Objects interface {
-	// ConfigMap returns a ConfigMap in the pod's namespace.
-	ConfigMap(ctx context.Context, pod *v1.Pod, name string) (*v1.ConfigMap, error)
-	// Secret returns a Secret in the pod's namespace.
-	Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Secret, error)
+	podenv.Objects
 	// Token returns a service account token for the pod. An empty audience means the API server, and zero expirationSeconds
 	// means one hour.
 	Token(ctx context.Context, pod *v1.Pod, audience string, expirationSeconds int64) (string, error)
+	// Claim returns a PersistentVolumeClaim in the pod's namespace, without caching.
+	Claim(ctx context.Context, pod *v1.Pod, name string) (*v1.PersistentVolumeClaim, error)
+	// PersistentVolume returns the PersistentVolume that one of the pod's claims is bound to, without caching.
+	PersistentVolume(ctx context.Context, name string) (*v1.PersistentVolume, error)
+	// TrustBundle returns a ClusterTrustBundle.
+	TrustBundle(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error)
+	// TrustBundles returns the signer's ClusterTrustBundles that match the selector. An empty result is not an error.
+	TrustBundles(ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector) ([]*certificatesv1.ClusterTrustBundle, error)
+	// PodCertificate returns the PEM-encoded private key and certificate chain for one source of a projected volume.
+	PodCertificate(
+		ctx context.Context, pod *v1.Pod, volume string, source int, want *v1.PodCertificateProjection,
+	) (key, chain []byte, err error)
 }
 
-// Options configures a Manager. All fields except Plugins, CSI, NFS, Services, ClusterDomain and Parallel are required.
+// Options configures a Manager. All fields except CSI, NFS, ClusterDomain and Parallel are required.
 type Options struct {
 	Dirs    Dirs
 	Files   host.Volumes
 	Objects Objects
-	Claims  Claims
-	Bundles TrustBundles
-	Keys    PodCertificates
-	// Plugins add PersistentVolume types beyond the built-in hostPath and local.
-	Plugins []Plugin
-	// CSI sets up inline CSI volumes, and the CSI PersistentVolumes that no Plugin supports.
+	// CSI sets up inline CSI volumes and CSI PersistentVolumes.
 	CSI pluginapi.VolumeManager
 	// NFS mounts nfs volumes and PersistentVolumes.
 	NFS NFSMounter
-	// Services and ClusterDomain resolve an NFS server that is named as a Service.
-	Services      Services
+	// ClusterDomain may end the name of an NFS server that is a Service.
 	ClusterDomain string
 	// Parallel limits the concurrent host calls of one Prepare. Zero means one.
 	Parallel int
@@ -69,9 +75,7 @@ type Options struct {
 
 // Manager sets up and tears down pod volumes. See the package documentation for its concurrency rules.
 type Manager struct {
-	opts    Options
-	plugins []Plugin
-
+	opts Options
 	pods podmap.Map[state]
 }
 
@@ -101,7 +105,7 @@ type location struct {
 
 // New returns a Manager.
 func New(o Options) *Manager {
-	return &Manager{opts: o, plugins: append([]Plugin{localPlugin{o.Dirs, o.Recorder, o.Clock}}, o.Plugins...)}
+	return &Manager{opts: o}
 }
 
 // Prepare creates the pod's directories and sets up every volume that its containers use. Call it on every sync: it retries

@@ -44,7 +44,7 @@ var (
 // newManager returns a Manager on a node with 8 GiB of allocatable memory.
 func newManager(dirs *fakeDirs, objects *fakeObjects) *Manager {
 	return New(Options{
-		Dirs: dirs, Files: dirs, Objects: objects, Claims: objects, Bundles: objects, Keys: objects, Recorder: &record.FakeRecorder{}, Clock: clock.RealClock{}, NodeLabels: func() map[string]string { return map[string]string{v1.LabelHostname: "here"} },
+		Dirs: dirs, Files: dirs, Objects: objects, Recorder: &record.FakeRecorder{}, Clock: clock.RealClock{}, NodeLabels: func() map[string]string { return map[string]string{v1.LabelHostname: "here"} },
 		Allocatable: func() v1.ResourceList { return v1.ResourceList{v1.ResourceMemory: resource.MustParse("8Gi")} },
 	})
 }

@@ -28,15 +28,9 @@ type NFSShare struct {
 
 // NFSMounter mounts NFS shares on the host.
 type NFSMounter interface {
-	// Mount mounts a share in the pod's directory, and returns its host path. It is idempotent, and its errors follow the contract of
-	// Plugin.SetUp. Dirs.RemovePod unmounts the share.
+	// Mount mounts a share in the pod's directory, and returns its host path. It is idempotent. An error caused by an unreachable
+	// host must keep its errdefs class, and the text of any other is shown to the pod's user. Dirs.RemovePod unmounts the share.
 	Mount(ctx context.Context, uid types.UID, share NFSShare) (path string, err error)
-}
-
-// Services lists Services. Results are shared and must not be modified.
-type Services interface {
-	// Services returns the Services in a namespace.
-	Services(ctx context.Context, namespace string) ([]*v1.Service, error)
 }
 
 // mountNFS mounts a share. No other volume lies inside it, so none waits for its server.
@@ -44,9 +38,7 @@ func (s *setUp) mountNFS(ctx context.Context, name string, source *v1.NFSVolumeS
 	if s.opts.NFS == nil {
 		return location{}, errors.New("nfs volumes are not supported by this node")
 	}
-	if s.yield != nil {
-		s.yield()
-	}
+	s.yield()
 	readOnly = readOnly || source.ReadOnly
 	if readOnly {
 		options = append(options, "ro")
@@ -108,10 +100,10 @@ func nfsMountName(pod *v1.Pod, v *v1.Volume, pv *v1.PersistentVolume) string {
 // does not use the cluster's DNS. It returns any other server unchanged, and also a Service that is unknown, whose share may be mounted.
 func (m *Manager) resolveService(ctx context.Context, server string) string {
 	labels := strings.Split(strings.TrimSuffix(dnsname.Normalize(server), "."+dnsname.Normalize(m.opts.ClusterDomain)), ".")
-	if len(labels) != 3 || labels[2] != "svc" || m.opts.Services == nil {
+	if len(labels) != 3 || labels[2] != "svc" {
 		return server
 	}
-	services, _ := m.opts.Services.Services(ctx, labels[1])
+	services, _ := m.opts.Objects.Services(ctx, labels[1])
 	for _, service := range services {
 		if _, err := netip.ParseAddr(service.Spec.ClusterIP); err == nil && service.Name == labels[0] {
 			return service.Spec.ClusterIP

@@ -30,7 +30,7 @@ func (f *fakeNFS) Mount(_ context.Context, _ types.UID, share NFSShare) (string,
 }
 
 // storageServices has a Service with a ClusterIP and a headless one, both in the namespace storage.
-type storageServices struct{}
+type storageServices struct{ Objects }
 
 func (storageServices) Services(_ context.Context, namespace string) ([]*v1.Service, error) {
 	if namespace != "storage" {
@@ -108,7 +108,7 @@ func TestNFSFailureHasTheKubeletsText(t *testing.T) {
 }
 
 func TestNFSServerThatNamesAServiceBecomesItsClusterIP(t *testing.T) {
-	s := &setUp{Manager: &Manager{opts: Options{Services: storageServices{}, ClusterDomain: "cluster.local"}}}
+	s := &setUp{Manager: &Manager{opts: Options{Objects: storageServices{}, ClusterDomain: "cluster.local"}}}
 	for _, server := range []string{"nfs.storage.svc", "nfs.storage.svc.cluster.local", "NFS.storage.svc.cluster.local."} {
 		if got := s.resolveService(t.Context(), server); got != "10.96.0.7" {
 			t.Errorf("%s became %s", server, got)

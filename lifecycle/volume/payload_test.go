@@ -458,3 +458,5 @@ func contents(set host.FileSet) []string {
 	}
 	return out
 }
+
+func (*fakeObjects) Services(context.Context, string) ([]*v1.Service, error) { return nil, nil }

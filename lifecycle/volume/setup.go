@@ -30,7 +30,7 @@ type setUp struct {
 	causes   []*SetUpError
 	// missing is true if a volume failed and has no earlier version to fall back on.
 	missing bool
-	// yield, if set, lets the next volume begin before this one is set up.
+	// yield lets the next volume begin before this one is set up. It is nil in a refresh, which only sets up file sets.
 	yield func()
 }
 
@@ -140,9 +140,7 @@ func (s *setUp) setUpVolume(ctx context.Context, v *v1.Volume) (err error) {
 
 // publish sets up a CSI volume. No other volume lies inside it, so none waits for its driver.
 func (s *setUp) publish(ctx context.Context, v *v1.Volume, pv *v1.PersistentVolume) (pluginapi.PublishedVolume, error) {
-	if s.yield != nil {
-		s.yield()
-	}
+	s.yield()
 	return s.opts.CSI.Publish(ctx, s.pod, v, pv)
 }
 

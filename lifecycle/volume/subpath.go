@@ -41,10 +41,7 @@ func subPath(mount *v1.VolumeMount, env []*runtimeapi.KeyValue) (string, error) 
 
 // expand expands $(NAME) references. A missing or empty variable is an error.
 func expand(expr string, env []*runtimeapi.KeyValue) (string, error) {
-	values := make(map[string]string, len(env))
-	for _, e := range env {
-		values[e.GetKey()] = string(e.GetValue())
-	}
+	values := podenv.Values(env)
 	var missing []string
 	for _, name := range podenv.References(expr) {
 		if values[name] == "" {

@@ -15,17 +15,8 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 )
-
-// TrustBundles reads ClusterTrustBundles. Errors follow the contract of Objects.
-type TrustBundles interface {
-	// TrustBundle returns a ClusterTrustBundle.
-	TrustBundle(ctx context.Context, pod *v1.Pod, name string) (*certificatesv1.ClusterTrustBundle, error)
-	// TrustBundles returns the signer's ClusterTrustBundles that match the selector. An empty result is not an error.
-	TrustBundles(ctx context.Context, pod *v1.Pod, signer string, wanted labels.Selector) ([]*certificatesv1.ClusterTrustBundle, error)
-}
 
 // trust collects the file of a clusterTrustBundle projection. Error messages match the kubelet's.
 func (c *collector) trust(ctx context.Context, source *v1.ClusterTrustBundleProjection) error {
@@ -43,7 +34,7 @@ func (c *collector) bundles(ctx context.Context, source *v1.ClusterTrustBundlePr
 	optional := ptr.Deref(source.Optional, false)
 	switch {
 	case source.Name != nil:
-		bundle, err := c.opts.Bundles.TrustBundle(ctx, c.pod, *source.Name)
+		bundle, err := c.opts.Objects.TrustBundle(ctx, c.pod, *source.Name)
 		if errdefs.IsNotFound(err) && optional {
 			return nil, nil
 		}
@@ -56,7 +47,7 @@ func (c *collector) bundles(ctx context.Context, source *v1.ClusterTrustBundlePr
 		if err != nil {
 			return nil, fmt.Errorf("while parsing label selector: %w", err)
 		}
-		bundles, err := c.opts.Bundles.TrustBundles(ctx, c.pod, *source.SignerName, wanted)
+		bundles, err := c.opts.Objects.TrustBundles(ctx, c.pod, *source.SignerName, wanted)
 		if err == nil && len(bundles) == 0 && !optional {
 			err = errors.New("combination of signerName and labelSelector matched zero ClusterTrustBundles")
 		}

@@ -225,7 +225,7 @@ func (w *World) StartNode() {
 	client := cri.NewClient(nodeConn{w.Runtime.Conn(), w, n}, cri.ClientOptions{Identity: identity})
 	o := lifecycle.Options{
 		Source: w.API.source(), Runtime: client, Host: nodeHost{w.Host, w, n}, Machine: Machine{}, LastSeen: w.LastSeen, Objects: Objects{},
-		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity,
+		Sink: nodeSink{w.API, w, n}, Recorder: recorder{w, n}, Identity: identity, Node: noNode,
 		Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110}, Clock: clock.RealClock{}, Logger: w.logger,
 	}
 	o.Batches = batch.Unbatched(client)
@@ -268,3 +268,5 @@ func (w *World) KillNode() {
 
 // discard is the logger of worlds whose logs are not needed.
 var discard = slog.New(slog.DiscardHandler)
+
+func noNode() *v1.Node { return nil }

@@ -558,7 +558,7 @@ func (e *edge) runAssembly(ctx context.Context, agent *offlinenode.Agent) error 
 	engine, err := lifecycle.New(e.engineOptions(engineCtx, lifecycle.Options{
 		Source: notifyingSource{e.API.source(), make(chan lifecycle.PodEvent), agent}, Sink: e.API, Objects: objects, Recorder: events,
 		LastSeen: e.LastSeen, Identity: identity, Settings: settings.Pods{ClusterDomain: "cluster.local", MaxPods: 110},
-		Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
+		Node: noNode, Clock: clock.RealClock{}, Logger: e.logger.With("process", "node"),
 	}))
 	if err != nil {
 		e.t.Error(err)

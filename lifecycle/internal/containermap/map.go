@@ -13,27 +13,48 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 )
 
-// Map stores one value per container, grouped by pod and keyed by container name or ID. It is safe for concurrent use.
+// Map stores one value per container, grouped by pod and keyed by container name or ID. It is safe for concurrent use. The zero value
+// is ready to use.
 type Map[T any] struct {
 	mu   sync.RWMutex
 	pods map[types.UID]map[string]T
-}
-
-// New returns an empty Map.
-func New[T any]() *Map[T] {
-	return &Map[T]{pods: map[types.UID]map[string]T{}}
 }
 
 // Set stores the value and reports whether the container had none before.
 func (m *Map[T]) Set(uid types.UID, key string, value T) (first bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	_, known := m.pods[uid][key]
+	m.setLocked(uid, key, value)
+	return !known
+}
+
+// Update calls change under the lock with the container's value, which starts as the zero value. It returns the previous value.
+func (m *Map[T]) Update(uid types.UID, key string, change func(*T)) (before T) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	before = m.pods[uid][key]
+	after := before
+	change(&after)
+	m.setLocked(uid, key, after)
+	return before
+}
+
+func (m *Map[T]) setLocked(uid types.UID, key string, value T) {
+	if m.pods == nil {
+		m.pods = map[types.UID]map[string]T{}
+	}
 	if m.pods[uid] == nil {
 		m.pods[uid] = map[string]T{}
 	}
-	_, known := m.pods[uid][key]
 	m.pods[uid][key] = value
-	return !known
+}
+
+// Keys returns the keys of the pod's values.
+func (m *Map[T]) Keys(uid types.UID) []string {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return slices.Collect(maps.Keys(m.pods[uid]))
 }
 
 // Get returns the container's value, or the zero value if it has none.

@@ -9,45 +9,19 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/tools/record"
-	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
 )
 
-// Plugin sets up PersistentVolumes of certain types on the host. The built-in plugin handles hostPath and local volumes. CSI
-// volumes also need a teardown, and go through Options.CSI.
-type Plugin interface {
-	// Supports reports whether the plugin handles pv.
-	Supports(pv *v1.PersistentVolume) bool
-	// SetUp sets up pv as the pod's volume called name and returns its host path. It is retried until it succeeds, and called
-	// again after a restart of the node process or whenever the host may have lost the volume. An error caused by an unreachable
-	// host must keep its errdefs class. The text of any other error is shown to the pod's user.
-	SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1.PersistentVolume, readOnly bool) (path string, err error)
-}
-
-// localPlugin handles hostPath and local PersistentVolumes, which refer to paths that already exist on the host.
-type localPlugin struct {
-	dirs     Dirs
-	recorder record.EventRecorder
-	clock    clock.Clock
-}
-
-var _ Plugin = localPlugin{}
-
-// Supports reports whether pv is a hostPath or local volume.
-func (localPlugin) Supports(pv *v1.PersistentVolume) bool {
-	return pv.Spec.HostPath != nil || pv.Spec.Local != nil
-}
-
-// SetUp validates the path. For a local volume, it also applies fsGroup and has the host mount it if it has mount options.
-func (e localPlugin) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1.PersistentVolume, readOnly bool) (string, error) {
+// setUpLocal validates the path of a hostPath or local PersistentVolume, which already exists on the host, and returns it. For a local
+// volume, it also applies fsGroup and has the host mount it if it has mount options.
+func (m *Manager) setUpLocal(ctx context.Context, pod *v1.Pod, name string, pv *v1.PersistentVolume, readOnly bool) (string, error) {
 	want := host.Volume{Name: name}
 	switch block := ptr.Deref(pv.Spec.VolumeMode, v1.PersistentVolumeFilesystem) == v1.PersistentVolumeBlock; {
 	case pv.Spec.Local != nil:
@@ -68,9 +42,9 @@ func (e localPlugin) SetUp(ctx context.Context, pod *v1.Pod, name string, pv *v1
 	var result host.ReadyVolume
 	var err error
 	if want.Local == nil || want.Local.FSGroup == nil {
-		result, err = e.dirs.EnsureVolume(ctx, pod.UID, want)
+		result, err = m.opts.Dirs.EnsureVolume(ctx, pod.UID, want)
 	} else {
-		result, err = e.ensureWithFSGroup(ctx, pod, pv.Name, want)
+		result, err = m.ensureWithFSGroup(ctx, pod, pv.Name, want)
 	}
 	return result.Path, err
 }
@@ -106,35 +80,23 @@ const (
 )
 
 // ensureWithFSGroup sets up a local volume with an fsGroup, and records the kubelet's events about the ownership change.
-func (e localPlugin) ensureWithFSGroup(ctx context.Context, pod *v1.Pod, pv string, want host.Volume) (host.ReadyVolume, error) {
-	done := make(chan struct{})
-	var wg sync.WaitGroup
-	wg.Go(func() { e.warnSlowOwnershipChange(pod, pv, done) })
-	result, err := e.dirs.EnsureVolume(ctx, pod.UID, want)
-	close(done)
-	wg.Wait()
+func (m *Manager) ensureWithFSGroup(ctx context.Context, pod *v1.Pod, pv string, want host.Volume) (host.ReadyVolume, error) {
+	stop := backoff.Repeat(ctx, m.opts.Clock, ownershipWarningDelay, ownershipWarningInterval, func() { m.warnSlowOwnershipChange(pod, pv) })
+	result, err := m.opts.Dirs.EnsureVolume(ctx, pod.UID, want)
+	stop()
 	if result.OtherGroup != nil {
-		e.recorder.Eventf(pod, v1.EventTypeWarning, "AlreadyMountedVolume",
+		m.opts.Recorder.Eventf(pod, v1.EventTypeWarning, "AlreadyMountedVolume",
 			"The requested fsGroup is %d, but the volume %s has GID %d. The volume may not be shareable.", *want.Local.FSGroup, pv, *result.OtherGroup)
 	}
 	return result, err
 }
 
-// warnSlowOwnershipChange periodically records a VolumePermissionChangeInProgress event until done is closed.
-func (e localPlugin) warnSlowOwnershipChange(pod *v1.Pod, pv string, done <-chan struct{}) {
-	timer := e.clock.NewTimer(ownershipWarningDelay)
-	defer timer.Stop()
-	for {
-		select {
-		case <-done:
-			return
-		case <-timer.C():
-		}
-		e.recorder.Eventf(pod, v1.EventTypeWarning, "VolumePermissionChangeInProgress", "Setting volume ownership for %s/volumes/kubernetes.io~local-volume/%s "+
+func (m *Manager) warnSlowOwnershipChange(pod *v1.Pod, pv string) {
+	m.opts.Recorder.Eventf(pod, v1.EventTypeWarning, "VolumePermissionChangeInProgress",
+		"Setting volume ownership for %s/volumes/kubernetes.io~local-volume/%s "+
 			"is taking longer than expected, consider using OnRootMismatch - "+
-			"https://kubernetes.io/docs/tasks/configure-pod-container/security-context/#configure-volume-permission-and-ownership-change-policy-for-pods", pod.UID, pv)
-		timer.Reset(ownershipWarningInterval)
-	}
+			"https://kubernetes.io/docs/tasks/configure-pod-container/security-context/"+
+			"#configure-volume-permission-and-ownership-change-policy-for-pods", pod.UID, pv)
 }
 
 // sourceName returns the API field name of pv's volume source, such as "iscsi".

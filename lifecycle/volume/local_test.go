@@ -34,7 +34,7 @@ func TestFSGroupOutcomeIsReported(t *testing.T) {
 				pod, objects := claimed(withGroup)
 				m := newManager(&fakeDirs{busy: func() { time.Sleep(tt.takes) }, otherGroup: tt.other}, objects)
 				recorder := record.NewFakeRecorder(10)
-				m.plugins[0] = localPlugin{m.opts.Dirs, recorder, m.opts.Clock}
+				m.opts.Recorder = recorder
 				if err := m.Prepare(t.Context(), pod, false); err != nil {
 					t.Fatal(err)
 				}
