@@ -172,10 +172,7 @@ func namespaceOptions(pod *v1.Pod, ids *runtimeapi.IDMapping) (*runtimeapi.Names
 
 // supplementalGroups returns the pod's fsGroup followed by its supplementalGroups.
 func supplementalGroups(pod *v1.Pod) []int64 {
-	sc := pod.Spec.SecurityContext
-	if sc == nil {
-		return nil
-	}
+	sc := ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{})
 	var out []int64
 	if sc.FSGroup != nil {
 		out = append(out, *sc.FSGroup)
@@ -214,12 +211,10 @@ func LocalhostSeccomp(pod *v1.Pod, c *v1.Container) string {
 }
 
 func seccompProfile(in ContainerInput, p *v1.SeccompProfile) (*runtimeapi.SecurityProfile, error) {
-	if p == nil {
+	if p == nil || p.Type == v1.SeccompProfileTypeUnconfined {
 		return &runtimeapi.SecurityProfile{ProfileType: runtimeapi.SecurityProfile_Unconfined}, nil
 	}
 	switch p.Type {
-	case v1.SeccompProfileTypeUnconfined:
-		return &runtimeapi.SecurityProfile{ProfileType: runtimeapi.SecurityProfile_Unconfined}, nil
 	case v1.SeccompProfileTypeRuntimeDefault:
 		return &runtimeapi.SecurityProfile{ProfileType: runtimeapi.SecurityProfile_RuntimeDefault}, nil
 	case v1.SeccompProfileTypeLocalhost:

@@ -1,7 +1,7 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package local implements host.Host for the machine that the process runs on. Host is a facade over the packages in internal,
+// Package local implements host.Host for the machine that the process runs on. Host combines the packages in internal,
 // one per concern: pod directories, volumes, lifecycle hooks, machine info, disk usage, pod watch, container logs, user
 // namespaces, image records and streaming. Pod directories and logs are accessed through os.Root, so neither a name nor a
 // symlink can escape them.

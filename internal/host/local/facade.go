@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 
 	"github.com/containerd/errdefs"
@@ -60,16 +59,6 @@ func (h *Host) EnsureNFSMount(ctx context.Context, uid types.UID, name string, m
 // PinPath bind-mounts a host path at a location that the pod cannot redirect, and returns that location.
 func (h *Host) PinPath(ctx context.Context, uid types.UID, p host.PinnedPath) (string, error) {
 	return h.volumes.PinPath(ctx, uid, p)
-}
-
-// ObserveStreaming wraps a CRI connection and records the streaming URLs that the runtime returns on it.
-func (h *Host) ObserveStreaming(conn grpc.ClientConnInterface) grpc.ClientConnInterface {
-	return h.streaming.Observe(conn)
-}
-
-// DialStreaming connects to the runtime's streaming server. Only the latest address that ObserveStreaming recorded is allowed.
-func (h *Host) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
-	return h.streaming.Dial(ctx, address)
 }
 
 // Probe performs one probe attempt from this machine.

@@ -51,7 +51,7 @@ type Options struct {
 	// Disk configures StartDiskMaintenance.
 	Disk    publiclocal.Disk
 	Runtime host.Runtime
-	// DiscardDownloads, if set, removes the data of failed pulls when image garbage collection needs the space.
+	// DiscardDownloads removes the data of failed pulls when image garbage collection needs the space. StartDiskMaintenance requires it.
 	DiscardDownloads func(context.Context) error
 	// Commands runs exec hooks. If nil, Runtime runs them, and they are killed when this process exits.
 	Commands hooks.Commands
@@ -76,15 +76,15 @@ type Host struct {
 	host.LogReader
 	host.HookRunner
 	host.PodWatcher
+	*streaming.Dialer
 
-	opts      Options
-	dirs      *poddir.Manager
-	machine   *machine.Reader
-	oomKills  *oomlog.Reader
-	cgroups   *podCgroups
-	volumes   *volumes.Manager
-	hooks     *hooks.Runner
-	streaming *streaming.Dialer
+	opts     Options
+	dirs     *poddir.Manager
+	machine  *machine.Reader
+	oomKills *oomlog.Reader
+	cgroups  *podCgroups
+	volumes  *volumes.Manager
+	hooks    *hooks.Runner
 
 	maintenance     sync.WaitGroup // the goroutines of StartDiskMaintenance
 	stopMaintenance context.CancelFunc
@@ -126,6 +126,7 @@ func New(o Options) (*Host, error) {
 		LogReader:      &containerlogs.Store{Dirs: dirs, Runtime: o.Runtime, Clock: o.Clock},
 		HookRunner:     hookRunner,
 		PodWatcher:     &watch.Watcher{Runtime: o.Runtime, Clock: o.Clock, Logger: o.Logger},
+		Dialer:         &streaming.Dialer{IsLocal: info.HasAddress, Logger: o.Logger},
 		opts:           o,
 		dirs:           dirs,
 		machine:        info,
@@ -133,7 +134,6 @@ func New(o Options) (*Host, error) {
 		cgroups:        cgroups,
 		volumes:        volumeManager,
 		hooks:          hookRunner,
-		streaming:      &streaming.Dialer{IsLocal: info.HasAddress, Logger: o.Logger},
 	}, nil
 }
 

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // deadline implements a resettable net.Conn deadline as a channel that is closed on expiry.
@@ -34,7 +36,7 @@ func (d *deadline) set(t time.Time) {
 		d.timer = nil
 	}
 	d.serial++
-	if isClosed(d.expire) {
+	if wakeup.IsClosed(d.expire) {
 		d.expire = make(chan struct{})
 	}
 	if t.IsZero() {
@@ -68,14 +70,14 @@ func (d *deadline) watch(do func()) (stop func() (passed bool)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.hook = do
-	if isClosed(d.expire) {
+	if wakeup.IsClosed(d.expire) {
 		do()
 	}
 	return func() bool {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		d.hook = nil
-		return isClosed(d.expire)
+		return wakeup.IsClosed(d.expire)
 	}
 }
 
@@ -86,13 +88,4 @@ func (d *deadline) wait() <-chan struct{} {
 	return d.expire
 }
 
-func (d *deadline) passed() bool { return isClosed(d.wait()) }
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}
+func (d *deadline) passed() bool { return wakeup.IsClosed(d.wait()) }

@@ -19,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // chunkSize is the payload limit of one Dial or ReadLog message.
@@ -134,7 +135,7 @@ func (c *streamConn) receive() {
 		case c.received <- p:
 		case <-c.closed:
 		}
-		if p.err == nil && !isClosed(c.closed) {
+		if p.err == nil && !wakeup.IsClosed(c.closed) {
 			continue
 		}
 		for open {
@@ -215,7 +216,7 @@ func (c *streamConn) Write(b []byte) (int, error) {
 
 func (c *streamConn) writable() error {
 	switch {
-	case isClosed(c.closed):
+	case wakeup.IsClosed(c.closed):
 		return net.ErrClosed
 	case c.writeEnded:
 		return fmt.Errorf("writing after CloseWrite: %w", net.ErrClosed)
@@ -234,7 +235,7 @@ func (c *streamConn) send(message *hostpb.DialRequest) error {
 	switch {
 	case err == nil:
 		return nil
-	case isClosed(c.closed):
+	case wakeup.IsClosed(c.closed):
 		return net.ErrClosed
 	case passed:
 		return os.ErrDeadlineExceeded

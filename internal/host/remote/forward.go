@@ -215,8 +215,12 @@ func (f *imageForwarder) ImageStatus(ctx context.Context, r *runtimeapi.ImageSta
 	return f.to.ImageStatus(ctx, r)
 }
 
+// PullImage is like the calls through perform, but the pull is canceled host.PullLinger after its last caller has left.
 func (f *imageForwarder) PullImage(ctx context.Context, r *runtimeapi.PullImageRequest) (*runtimeapi.PullImageResponse, error) {
-	return performLingering(ctx, f.mutations, pullKey(r), r, f.to.PullImage)
+	running := f.mutations.begin(ctx, pullKey(r), func(ctx context.Context) (any, error) { return f.to.PullImage(ctx, r) })
+	f.mutations.join(running)
+	defer f.mutations.leave(running)
+	return await[runtimeapi.PullImageResponse](ctx, running)
 }
 
 func (f *imageForwarder) RemoveImage(ctx context.Context, r *runtimeapi.RemoveImageRequest) (*runtimeapi.RemoveImageResponse, error) {

@@ -86,8 +86,7 @@ func hookFromWire(r *hostpb.RunHookRequest) host.HookRequest {
 		JoinOnly:    r.GetJoinOnly(),
 	}
 	if r.Sleep != nil {
-		sleep := r.GetSleep().AsDuration()
-		out.Sleep = &sleep
+		out.Sleep = new(r.GetSleep().AsDuration())
 	}
 	return out
 }

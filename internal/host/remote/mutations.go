@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // mutations runs mutating CRI calls detached from their callers, keeping only the deadline. The runtime rolls back a canceled
@@ -73,17 +74,6 @@ func perform[Req, Resp any](
 	return await[Resp](ctx, m.begin(ctx, key, func(ctx context.Context) (any, error) { return call(ctx, req) }))
 }
 
-// performLingering is like perform, but cancels the call host.PullLinger after its last caller has left.
-func performLingering[Req, Resp any](
-	ctx context.Context, m *mutations, key string, req *Req,
-	call func(context.Context, *Req, ...grpc.CallOption) (*Resp, error),
-) (*Resp, error) {
-	running := m.begin(ctx, key, func(ctx context.Context) (any, error) { return call(ctx, req) })
-	m.join(running)
-	defer m.leave(running)
-	return await[Resp](ctx, running)
-}
-
 func await[Resp any](ctx context.Context, running *mutation) (*Resp, error) {
 	select {
 	case <-running.done:
@@ -107,7 +97,7 @@ func (m *mutations) leave(running *mutation) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	running.callers--
-	if running.callers == 0 && !isClosed(running.done) {
+	if running.callers == 0 && !wakeup.IsClosed(running.done) {
 		running.idle = m.clock.AfterFunc(host.PullLinger, running.cancel)
 	}
 }

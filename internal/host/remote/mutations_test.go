@@ -258,7 +258,7 @@ func TestPullContinuesForAGracePeriodWithoutCallers(t *testing.T) {
 			r := &runtimeapi.PullImageRequest{
 				Image: &runtimeapi.ImageSpec{Image: "large"}, SandboxConfig: &runtimeapi.PodSandboxConfig{Hostname: fmt.Sprint("pod-", asked)},
 			}
-			resp, err := performLingering(ctx, e, pullKey(r), r, pull)
+			resp, err := (&imageForwarder{to: pullingRuntime{pull: pull}, mutations: e}).PullImage(ctx, r)
 			return resp.GetImageRef(), err
 		}
 		for range 3 { // the link breaks every minute and returns a minute later
@@ -280,4 +280,16 @@ func TestPullContinuesForAGracePeriodWithoutCallers(t *testing.T) {
 		}
 		e.stop(t.Context())
 	})
+}
+
+// pullingRuntime is an image service that has only PullImage.
+type pullingRuntime struct {
+	runtimeapi.ImageServiceClient
+	pull func(context.Context, *runtimeapi.PullImageRequest, ...grpc.CallOption) (*runtimeapi.PullImageResponse, error)
+}
+
+func (p pullingRuntime) PullImage(
+	ctx context.Context, r *runtimeapi.PullImageRequest, options ...grpc.CallOption,
+) (*runtimeapi.PullImageResponse, error) {
+	return p.pull(ctx, r, options...)
 }

@@ -18,6 +18,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // The kubelet's defaults for the GC period and for the disk usage, in percent, at which GC starts and stops.
@@ -31,7 +32,7 @@ const (
 	maxHigh = 100 * (1 - host.EvictImageFS)
 )
 
-// Options configures a Collector. All fields but DiscardDownloads are required.
+// Options configures a Collector. All fields are required.
 type Options struct {
 	Runtime host.Runtime
 	// Disk returns the stats of the image filesystem.
@@ -63,16 +64,12 @@ func New(o Options) *Collector { return &Collector{o: o} }
 
 // Run collects garbage every Period until ctx is done.
 func (c *Collector) Run(ctx context.Context) {
-	ticker := c.o.Clock.NewTicker(Period)
-	defer ticker.Stop()
 	for {
 		if err := c.Collect(ctx, false); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
 			c.o.Logger.Warn("Failed to garbage collect images", "error", err)
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, c.o.Clock, Period) {
 			return
-		case <-ticker.C():
 		}
 	}
 }
@@ -210,9 +207,6 @@ func (c *Collector) free(ctx context.Context, goal uint64, images []*runtimeapi.
 }
 
 func (c *Collector) discardDownloads(ctx context.Context) {
-	if c.o.DiscardDownloads == nil {
-		return
-	}
 	if err := c.o.DiscardDownloads(ctx); err != nil {
 		c.o.Logger.Warn("Failed to discard the data of failed image pulls", "error", err)
 	}

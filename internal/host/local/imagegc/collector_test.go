@@ -38,6 +38,7 @@ func newDisk(other uint64, images ...string) *disk {
 	d.add(images...)
 	d.collector = New(Options{
 		Runtime: d, High: DefaultHigh, Low: DefaultLow, Clock: d.clock, Logger: slog.New(slog.DiscardHandler),
+		DiscardDownloads: func(context.Context) error { return nil },
 		Disk: func(context.Context) (host.Filesystem, error) {
 			return host.Filesystem{
 				CapacityBytes: 1000, AvailableBytes: 1000 - d.other - 50*uint64(len(d.images)),

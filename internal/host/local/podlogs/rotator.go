@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/fsutil"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 // The kubelet's defaults for containerLogMonitorInterval, containerLogMaxSize (in bytes) and containerLogMaxFiles.
@@ -66,15 +67,8 @@ func (r *Rotator) Run(ctx context.Context) {
 			r.o.Logger.Warn("Failed to remove dangling container log symlinks", "error", err)
 		}
 	}()
-	ticker := r.o.Clock.NewTicker(Period)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C():
-			r.logError(ctx, r.sync(ctx))
-		}
+	for backoff.Sleep(ctx, r.o.Clock, Period) {
+		r.logError(ctx, r.sync(ctx))
 	}
 }
 

@@ -128,14 +128,7 @@ const (
 
 // awaitOrphans waits for the exec processes that survived a runtime restart to exit. If none survived, it waits for the runtime.
 func (r *Runner) awaitOrphans(containerID string, commands []int, run *hookRun) commandOutcome {
-	ticker := r.Clock.NewTicker(checkPeriod)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-r.ctx.Done():
-			return commandUnknown
-		case <-ticker.C():
-		}
+	for backoff.Sleep(r.ctx, r.Clock, checkPeriod) {
 		if left, limited := run.left(r.Clock); limited && left <= 0 {
 			return commandUnknown
 		}
@@ -152,6 +145,7 @@ func (r *Runner) awaitOrphans(containerID string, commands []int, run *hookRun) 
 			return commandUnknown
 		}
 	}
+	return commandUnknown
 }
 
 // supervise runs action until it finishes, the hook times out, the container exits or the Runner is closed.
@@ -195,17 +189,10 @@ func (r *Runner) await(results <-chan *host.HookResult, run *hookRun) (result *h
 
 // cancelOnExit polls the container until ctx is done, and calls cancel once the container has exited. Runtime errors are ignored.
 func (r *Runner) cancelOnExit(ctx context.Context, containerID string, cancel context.CancelCauseFunc) {
-	ticker := r.Clock.NewTicker(checkPeriod)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
+	for backoff.Sleep(ctx, r.Clock, checkPeriod) {
+		if r.hasExited(ctx, containerID) {
+			cancel(errContainerExited)
 			return
-		case <-ticker.C():
-			if r.hasExited(ctx, containerID) {
-				cancel(errContainerExited)
-				return
-			}
 		}
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/poddir"
 	"github.com/tombolo-dev/tombolo/internal/hostd/connholder"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 )
 
 const (
@@ -65,8 +66,6 @@ func (r *Runner) resume(key hookKey, record *hookRecord, run *hookRun, logger *s
 // awaitResponse returns the result of a command that a previous process started. The result is Interrupted if no response
 // arrives and no process of the command is visible.
 func (r *Runner) awaitResponse(ctx context.Context, key hookKey, since time.Duration) *host.HookResult {
-	ticker := r.Clock.NewTicker(ResponsePollPeriod)
-	defer ticker.Stop()
 	w := &commandWatch{runner: r, containerID: key.containerID, since: since, seenAt: r.Clock.Now()}
 	for {
 		response, state, err := r.readResponse(key)
@@ -79,10 +78,8 @@ func (r *Runner) awaitResponse(ctx context.Context, key hookKey, since time.Dura
 			}
 			return (&hookRecord{}).result()
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, r.Clock, ResponsePollPeriod) {
 			return hookResult(ctx, nil, ctx.Err())
-		case <-ticker.C():
 		}
 	}
 }

@@ -271,12 +271,7 @@ func (r *Runner) Running(uid types.UID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for key, run := range r.table {
-		if key.uid != uid {
-			continue
-		}
-		select {
-		case <-run.done: // finished; the entry only holds the result
-		default:
+		if key.uid == uid && !wakeup.IsClosed(run.done) { // the entry of a finished run only holds the result
 			return true
 		}
 	}

@@ -25,8 +25,8 @@ type Dialer struct {
 	address atomic.Value // string: the host:port of the latest streaming URL
 }
 
-// Observe wraps a CRI connection and records the address in each streaming URL that the runtime returns.
-func (d *Dialer) Observe(conn grpc.ClientConnInterface) grpc.ClientConnInterface {
+// ObserveStreaming wraps a CRI connection and records the address in each streaming URL that the runtime returns.
+func (d *Dialer) ObserveStreaming(conn grpc.ClientConnInterface) grpc.ClientConnInterface {
 	return observedConn{ClientConnInterface: conn, dialer: d}
 }
 
@@ -55,8 +55,8 @@ func (d *Dialer) record(streamingURL string) {
 	d.address.Store(parsed.Host)
 }
 
-// Dial connects to address. It returns PermissionDenied unless address is the latest one that the runtime returned.
-func (d *Dialer) Dial(ctx context.Context, address string) (net.Conn, error) {
+// DialStreaming connects to address. It returns PermissionDenied unless address is the latest one that the runtime returned.
+func (d *Dialer) DialStreaming(ctx context.Context, address string) (net.Conn, error) {
 	if d.address.Load() != address {
 		return nil, fmt.Errorf("%q is not the address of the runtime's streaming server: %w", address, errdefs.ErrPermissionDenied)
 	}

@@ -33,7 +33,7 @@ func (m *Manager) WriteFiles(_ context.Context, uid types.UID, set host.FileSet)
 		return "", err
 	}
 	defer m.Dirs.Lock(uid)()
-	at := directory{path: poddir.VolumePath(uid, set.Kind, set.Volume), mode: emptyDirMode, gid: int(ptr.Deref(set.FSGroup, keepID))}
+	at := directory{path: poddir.VolumePath(uid, set.Kind, set.Volume), mode: emptyDirMode, gid: int(ptr.Deref(set.FSGroup, fileset.Keep))}
 	if set.FSGroup != nil {
 		at.mode |= groupWrite
 	}

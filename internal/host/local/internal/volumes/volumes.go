@@ -85,7 +85,7 @@ func (m *Manager) findWritten(uid types.UID, volume host.Volume) (host.ReadyVolu
 
 func (m *Manager) ensureEmptyDir(uid types.UID, volume host.Volume) error {
 	defer m.Dirs.Lock(uid)()
-	dir := directory{path: poddir.VolumePath(uid, host.EmptyDirVolume, volume.Name), mode: emptyDirMode, gid: keepID}
+	dir := directory{path: poddir.VolumePath(uid, host.EmptyDirVolume, volume.Name), mode: emptyDirMode, gid: fileset.Keep}
 	if volume.Memory {
 		dir.mode = memoryMode
 	}
@@ -138,9 +138,6 @@ func checkID(what string, id *int64) error {
 // Filesystem types for mount(2).
 const tmpfs, hugetlbfs = "tmpfs", "hugetlbfs"
 
-// keepID leaves the owner or group unchanged, as in chown(2).
-const keepID = -1
-
 // directory describes a volume directory to create. Its path is relative to the root directory.
 type directory struct {
 	path string
@@ -168,7 +165,7 @@ func (m *Manager) ensureDirectory(d directory) error {
 	if err := fsutil.EnsureDir(m.Dirs.Root, temp, fsutil.PrivateDirMode); err != nil {
 		return err
 	}
-	err = m.Dirs.Root.Lchown(temp, keepID, d.gid)
+	err = m.Dirs.Root.Lchown(temp, fileset.Keep, d.gid)
 	if err == nil {
 		err = m.Dirs.Root.Chmod(temp, toFileMode(d.mode))
 	}
@@ -201,7 +198,7 @@ func (m *Manager) ensureMemory(d directory, size int64) error {
 
 // ensureMounted creates a directory and mounts a filesystem on it. Mode, group and size are mount options, so they apply atomically.
 func (m *Manager) ensureMounted(d directory, size int64, options []string, mount func(target *os.File, options []string) error) error {
-	if err := m.ensureDirectory(directory{path: d.path, mode: fsutil.PrivateDirMode, gid: keepID}); err != nil {
+	if err := m.ensureDirectory(directory{path: d.path, mode: fsutil.PrivateDirMode, gid: fileset.Keep}); err != nil {
 		return err
 	}
 	target, err := m.Dirs.Root.Open(d.path)
@@ -217,7 +214,7 @@ func (m *Manager) ensureMounted(d directory, size int64, options []string, mount
 	if size > 0 {
 		options = append(options, fmt.Sprintf("size=%d", size))
 	}
-	if d.gid != keepID {
+	if d.gid != fileset.Keep {
 		options = append(options, fmt.Sprintf("gid=%d", d.gid))
 	}
 	if err := mount(target, options); err != nil {

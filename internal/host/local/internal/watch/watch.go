@@ -22,6 +22,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
@@ -146,8 +147,8 @@ func relistError(ctx context.Context, err error) error {
 // awaitNextRelist waits until the next relist is due. took is the duration of the last relist.
 func (w *podWatch) awaitNextRelist(ctx context.Context, took time.Duration) error {
 	gap := min(max(relistFactor*took, MinRelistGap), maxRelistGap)
-	if err := w.wait(ctx, gap, nil); err != nil {
-		return err
+	if !backoff.Sleep(ctx, w.Clock, gap) {
+		return ctx.Err()
 	}
 	period := RelistPeriod
 	if w.evented.Load() {
@@ -156,19 +157,7 @@ func (w *podWatch) awaitNextRelist(ctx context.Context, took time.Duration) erro
 	if gap >= period {
 		return nil
 	}
-	return w.wait(ctx, period-gap, w.wake)
-}
-
-func (w *podWatch) wait(ctx context.Context, d time.Duration, wake <-chan struct{}) error {
-	timer := w.Clock.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C():
-	case <-wake:
-	}
-	return nil
+	return wakeup.Wait(ctx, w.Clock, w.wake, period-gap)
 }
 
 // changes returns the sorted UIDs of the pods that differ between p and now.
@@ -242,7 +231,7 @@ func (w *podWatch) followEvents(ctx context.Context) {
 		}
 		delay := delays.Step()
 		w.Logger.Debug("Failed to receive runtime events", "retry_in", delay.String(), "error", err)
-		if w.wait(ctx, delay, nil) != nil {
+		if !backoff.Sleep(ctx, w.Clock, delay) {
 			return
 		}
 	}
