@@ -87,7 +87,7 @@ func TestCheckKeepsTheCheckpoint(t *testing.T) {
 
 	requireFindings(t, find(observe(t, check.Options{Host: host}), checkOffline), "warning offline operation is off, because the node does not enable it")
 	requireFindings(t, find(observe(t, check.Options{Host: host, Offline: check.Offline{Enabled: true}}), checkOffline), "ok the host runs the pods for up to 1h0m0s")
-	if report, err := supervisor.Report(t.Context()); err != nil || report.Node == "" || report.Entries[checkpoint.NodeKey] == "" {
+	if report, err := supervisor.Report(t.Context()); err != nil || report.Node == "" || !store.Has(checkpoint.NodeKey) {
 		t.Errorf("after the checks, the host reports %+v, %v; want the node's checkpoint", report, err)
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/snapshot"
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
@@ -80,16 +81,12 @@ func fixedDNS(dns snapshot.DNS) func(context.Context) ([]string, string, error) 
 // run keeps the network configured until ctx is canceled. The host keeps its state afterwards.
 func (n *network) run(ctx context.Context) {
 	warnings := ratelog.New(n.session.Logger, n.session.Clock)
-	tick := n.session.Clock.NewTicker(networkPeriod)
-	defer tick.Stop()
 	for n.stored != nil {
 		if _, err := n.configure(ctx); err != nil && ctx.Err() == nil {
 			warnings.Warn("Failed to configure the pod network", "error", err)
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, n.session.Clock, networkPeriod) {
 			return
-		case <-tick.C():
 		}
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/offline/checkpoint"
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/backoff"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
 )
 
@@ -88,15 +89,10 @@ func New(o Options) *Supervisor {
 
 // Run supervises until ctx is canceled, and then stops the engine. Containers keep running.
 func (s *Supervisor) Run(ctx context.Context) {
-	tick := s.opts.Clock.NewTicker(checkPeriod)
-	defer tick.Stop()
 	for s.work.Acquire(ctx, 1) == nil {
 		s.check(ctx)
 		s.work.Release(1)
-		select {
-		case <-ctx.Done():
-		case <-tick.C():
-		}
+		backoff.Sleep(ctx, s.opts.Clock, checkPeriod)
 	}
 	_ = s.work.Acquire(context.WithoutCancel(ctx), 1) // fails only if the context is done
 	defer s.work.Release(1)
@@ -264,8 +260,6 @@ type Report struct {
 	Running bool
 	// SinceCheckpoint is the time since the node's last checkpoint, and Max its limit.
 	SinceCheckpoint, Max time.Duration
-	// Entries is the index of the checkpoint. It is empty if there is none.
-	Entries checkpoint.Index
 	// Problems explains the pods that are not ready, while the offline engine runs.
 	Problems map[types.UID]string
 }
@@ -276,7 +270,7 @@ func (s *Supervisor) Report(ctx context.Context) (Report, error) {
 		return Report{}, err
 	}
 	defer s.work.Release(1)
-	r := Report{Node: s.state.Owner, Running: s.session != nil, Max: s.opts.Max, Entries: s.opts.Store.Index()}
+	r := Report{Node: s.state.Owner, Running: s.session != nil, Max: s.opts.Max}
 	if r.Node != "" {
 		r.SinceCheckpoint = s.state.Stopwatch.advance(s.opts.Clocks()).Elapsed
 	}

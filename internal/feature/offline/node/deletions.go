@@ -62,10 +62,10 @@ func (d *deletions) apply(pods []*v1.Pod) (applied []*v1.Pod, markStored func())
 			deleted.DeletionTimestamp = deletion.pod.DeletionTimestamp
 			deleted.DeletionGracePeriodSeconds = deletion.pod.DeletionGracePeriodSeconds
 			applied[i] = &deleted
-		} else if deletion.isStored() { // the engine's own pods suffice from now on
+		} else if wakeup.IsClosed(deletion.stored) { // the engine's own pods suffice from now on
 			delete(d.byUID, uid)
 		}
-		if !deletion.isStored() {
+		if !wakeup.IsClosed(deletion.stored) {
 			pending = append(pending, deletion)
 		}
 	}
@@ -73,14 +73,5 @@ func (d *deletions) apply(pods []*v1.Pod) (applied []*v1.Pod, markStored func())
 		for _, deletion := range pending {
 			close(deletion.stored)
 		}
-	}
-}
-
-func (d *deletion) isStored() bool {
-	select {
-	case <-d.stored:
-		return true
-	default:
-		return false
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 func TestCheckpointKeepsADeletionUntilTheEngineHasIt(t *testing.T) {
@@ -17,13 +19,13 @@ func TestCheckpointKeepsADeletionUntilTheEngineHasIt(t *testing.T) {
 	_, markEarlier := d.apply([]*v1.Pod{running})
 	d.add(deleted)
 	markEarlier()
-	if d.byUID["shop"].isStored() {
+	if wakeup.IsClosed(d.byUID["shop"].stored) {
 		t.Fatal("a checkpoint without the deletion counts as stored")
 	}
 	for range 2 {
 		pods, markStored := d.apply([]*v1.Pod{running})
 		markStored()
-		if pods[0].DeletionTimestamp == nil || running.DeletionTimestamp != nil || !d.byUID["shop"].isStored() {
+		if pods[0].DeletionTimestamp == nil || running.DeletionTimestamp != nil || !wakeup.IsClosed(d.byUID["shop"].stored) {
 			t.Fatalf("the checkpoint has %+v and the engine %+v, want only the former deleted", pods[0].ObjectMeta, running.ObjectMeta)
 		}
 	}

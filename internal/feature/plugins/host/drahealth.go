@@ -52,16 +52,13 @@ func (h *Host) followHealth(ctx context.Context, in *instance, method string) er
 	for {
 		devices, validFor := table.current(h.opts.Clock.Now())
 		h.update(in, func(p *pluginspb.Plugin) { p.Devices = devices })
-		timer := h.opts.Clock.NewTimer(validFor)
 		select {
 		case err := <-failed:
-			timer.Stop()
 			return err
 		case report := <-reports:
 			table.record(report, h.opts.Clock.Now())
-		case <-timer.C():
+		case <-h.opts.Clock.After(validFor):
 		}
-		timer.Stop()
 	}
 }
 

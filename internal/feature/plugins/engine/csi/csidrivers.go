@@ -17,6 +17,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // syncTimeout bounds the wait for the first list of CSIDrivers.
@@ -68,18 +69,12 @@ func (d *csiDrivers) get(ctx context.Context, name string) (spec storagev1.CSIDr
 }
 
 func (d *csiDrivers) awaitSync(ctx context.Context) error {
-	timer := d.clock.NewTimer(syncTimeout)
-	defer timer.Stop()
-	select {
-	case <-d.informer.HasSyncedChecker().Done():
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C():
-		err := errors.New("the API server has not responded")
-		if failure := d.failure.Load(); failure != nil && *failure != nil {
-			err = *failure
-		}
-		return fmt.Errorf("watching CSIDrivers: %w", err)
+	if err := wakeup.Wait(ctx, d.clock, d.informer.HasSyncedChecker().Done(), syncTimeout); err != nil || d.informer.HasSynced() {
+		return err
 	}
+	err := errors.New("the API server has not responded")
+	if failure := d.failure.Load(); failure != nil && *failure != nil {
+		err = *failure
+	}
+	return fmt.Errorf("watching CSIDrivers: %w", err)
 }

@@ -52,10 +52,9 @@ func (c *Client) Call(ctx context.Context, call Call, request, response proto.Me
 	if err != nil {
 		return fmt.Errorf("encoding the request of %s: %w", path.Base(call.Method), err)
 	}
-	timed, cancel := context.WithTimeout(ctx, 2*call.Timeout+requestTimeout) // the call may wait for another one
-	defer cancel()
+	timeout := 2*call.Timeout + requestTimeout // the call may wait for another one
 	begin := c.opts.Clock.Now()
-	result, err := c.host.CallPlugin(timed, &pluginspb.CallPluginRequest{
+	result, err := grpcutil.Call(ctx, timeout, c.host.CallPlugin, &pluginspb.CallPluginRequest{
 		Session:  session,
 		Instance: call.Plugin.GetInstance(),
 		Method:   call.Method,
@@ -75,9 +74,9 @@ func (c *Client) Call(ctx context.Context, call Call, request, response proto.Me
 	return proto.Unmarshal(result.GetResponse(), response)
 }
 
-// hostError classifies the error of a request to the host. A timeout is Unavailable, because the host did not respond.
+// hostError makes the timeout of a request to the host Unavailable, because the host did not respond.
 func hostError(ctx context.Context, err error) error {
-	if err = grpcutil.ToNative(ctx, err); errdefs.IsDeadlineExceeded(err) && ctx.Err() == nil {
+	if errdefs.IsDeadlineExceeded(err) && ctx.Err() == nil {
 		return fmt.Errorf("%w: %w", errdefs.ErrUnavailable, err)
 	}
 	return err

@@ -24,6 +24,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/ratelog"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -119,13 +120,7 @@ func (c *Client) Run(ctx context.Context, registrars map[string]Registrar) {
 		case errdefs.IsInternal(err):
 			log.Warn("Failed to watch the host's plugins, will retry", "error", err)
 		}
-		timer := c.opts.Clock.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-		case <-c.retryNow:
-		case <-timer.C():
-		}
-		timer.Stop()
+		_ = wakeup.Wait(ctx, c.opts.Clock, c.retryNow, wait) // the next watch fails if ctx is done
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"maps"
 
 	pluginspb "github.com/tombolo-dev/tombolo/internal/feature/plugins/pb"
+	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
 // Records are the records of one kind, which the host stores as JSON. T is a stored format: fields may be added, but not changed. The
@@ -88,9 +89,7 @@ func (c *Client) put(ctx context.Context, record *pluginspb.Record) error {
 		return err
 	}
 	detached := context.WithoutCancel(ctx)
-	timed, cancel := context.WithTimeout(detached, requestTimeout)
-	defer cancel()
-	_, err = c.host.PutRecord(timed, &pluginspb.PutRecordRequest{Session: session, Record: record})
+	_, err = grpcutil.Call(detached, requestTimeout, c.host.PutRecord, &pluginspb.PutRecordRequest{Session: session, Record: record})
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err == nil {

@@ -101,18 +101,16 @@ func (c *Client) notify(ctx context.Context, plugin *pluginspb.Plugin, rejection
 	for {
 		session, err := c.currentSession(ctx)
 		if err == nil {
-			timed, cancel := context.WithTimeout(ctx, requestTimeout)
-			_, err = c.host.NotifyRegistration(timed, &pluginspb.NotifyRegistrationRequest{
+			_, err = grpcutil.Call(ctx, requestTimeout, c.host.NotifyRegistration, &pluginspb.NotifyRegistrationRequest{
 				Session:  session,
 				Instance: plugin.GetInstance(),
 				Error:    rejection,
 			})
-			cancel()
 		}
 		if err == nil {
 			return
 		}
-		c.opts.Logger.Debug("Failed to report a plugin's registration status, will retry", "name", plugin.GetName(), "error", grpcutil.ToNative(ctx, err))
+		c.opts.Logger.Debug("Failed to report a plugin's registration status, will retry", "name", plugin.GetName(), "error", err)
 		if !backoff.Sleep(ctx, c.opts.Clock, retryPeriod) {
 			return
 		}

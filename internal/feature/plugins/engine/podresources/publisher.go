@@ -44,7 +44,7 @@ func New(client *pluginclient.Client, o pluginclient.Options) *Publisher {
 	}
 }
 
-// PodsChanged reports that the result of Options.Pods may have changed. It does not block.
+// PodsChanged reports that the result of pluginclient.Options.Pods may have changed. It does not block.
 func (p *Publisher) PodsChanged() {
 	wakeup.Send(p.podsChanged)
 }
