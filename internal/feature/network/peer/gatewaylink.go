@@ -14,6 +14,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -173,11 +174,5 @@ func (l *gatewayLink) awaitChange(ctx context.Context, timeout time.Duration) {
 	changed := l.changed
 	l.mu.Unlock()
 	defer l.mu.Lock()
-	timer := l.clock.NewTimer(timeout)
-	defer timer.Stop()
-	select {
-	case <-changed:
-	case <-timer.C():
-	case <-ctx.Done():
-	}
+	_ = wakeup.Wait(ctx, l.clock, changed, timeout) // the caller checks ctx
 }

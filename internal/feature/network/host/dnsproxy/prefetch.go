@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 const (
@@ -41,12 +42,10 @@ type prefetch struct {
 
 // isUsable reports whether a prefetch is in flight or has a recent answer.
 func (p *prefetch) isUsable(now time.Time) bool {
-	select {
-	case <-p.done:
-		return p.response.answer != nil && now.Sub(p.finished) < volatileTTL
-	default:
+	if !wakeup.IsClosed(p.done) {
 		return true
 	}
+	return p.response.answer != nil && now.Sub(p.finished) < volatileTTL
 }
 
 // prefetches holds each prefetch until its pod has used it, because the cache does not keep every answer. It is safe for concurrent use.

@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // scopeTimeout bounds a container's wait for the node's pod CIDRs, without which its pod's status would have no IP.
@@ -218,11 +219,5 @@ func (t *Scope) SetOtherNodes(peers []netip.Prefix, nodes []*v1.Node) {
 
 // Await waits until the node knows its pod CIDRs, for at most scopeTimeout. It fails only if ctx is canceled.
 func (t *Scope) Await(ctx context.Context) error {
-	select {
-	case <-t.scoped:
-	case <-t.env.Clock.After(scopeTimeout):
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	return nil
+	return wakeup.Wait(ctx, t.env.Clock, t.scoped, scopeTimeout)
 }
