@@ -22,7 +22,7 @@
 //     pod.
 //   - Round trips are the extra time of one start or deletion at a 1 s round trip over one at 50 ms, divided by 950 ms. The emulated WAN
 //     delays only the link. Each single deletion follows a crash of the container, which can add up to two round trips. Image
-//     pulls, hooks, subPaths and a host of an older release would add more.
+//     pulls, hooks and subPaths would add more.
 //   - After the rounds, the kubelet and one further Tombolo node with "profile: full" take turns with two workloads. That node stands for
 //     each target over TLS, at its distance. The typical pod adds a ConfigMap, an init container, and an HTTP server with a readiness
 //     probe. A Job's pod has one container that exits at once, and lasts until a watcher sees the phase Succeeded.

@@ -184,7 +184,7 @@ func (d Downloads) delete(ctx context.Context, downloads ...download) error {
 	return nil
 }
 
-// labels returns those of a pull that has added no image, so that an older host deletes the lease and rolls nothing back.
+// labels returns those of a pull that has added no image, which is the lease's stored format.
 func (d download) labels(rootDir string) map[string]string {
 	record := pullRecord{rootDir: rootDir, image: d.image, present: sets.New[string]()}
 	for b := range d.blobs {

@@ -16,8 +16,8 @@
 // nothing, and a new token gets the host a new certificate.
 //
 // "tombolo host join" retries an unreachable node until its --timeout, but never a rejection. On stdin, it finds TOKEN@HOST:PORT anywhere
-// in UTF-8 or UTF-16 text, so a file may have quotes or hold the whole printed command. It ignores flags in that text, and rejects two
-// different tokens.
+// in the text, so a file may have quotes or hold the whole printed command. It ignores flags in that text, and rejects two different
+// tokens.
 //
 // The host stores its certificate and key in link/host.pem in its root directory. It renews them at two thirds of the lifetime, even if its
 // clock is wrong, and without interrupting the connection. The node accepts only certificates that its Store records, at most 32 at a time.

@@ -24,7 +24,7 @@ const (
 	// codeSeparator precedes a code at the end of a rejection. A reason contains no tab, so a name that it quotes cannot add a code.
 	codeSeparator = "\tcode="
 	codeRevoked   = "revoked"
-	// noticeSeparator precedes Options.Notice in an acceptance. Older hosts ignore the rest of that line.
+	// noticeSeparator precedes Options.Notice in an acceptance.
 	noticeSeparator = "\tnotice="
 	// maxGreeting is the size limit of a greeting in bytes, including the newline.
 	maxGreeting = 1024

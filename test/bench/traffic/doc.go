@@ -19,6 +19,5 @@
 //   - Failing probes, and the check every 10 s of each pod with an ephemeral storage limit.
 //   - The framing of WebSocket or SSH, IPv6's larger headers, and retransmissions.
 //
-// A busy CPU adds packets, because calls and responses that are late travel alone. If either end runs release 0.2 or earlier, every poll
-// and probe crosses the link in full.
+// A busy CPU adds packets, because calls and responses that are late travel alone.
 package main

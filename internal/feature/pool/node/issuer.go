@@ -51,7 +51,7 @@ func newCredentials(pool string, trust store.Trust) (_ *credentials, err error) 
 	return c, err
 }
 
-// issueOwn issues a pod's certificate. It is valid for as long as the CA, so an older host with a slow clock accepts a new pod.
+// issueOwn issues a pod's certificate. It is valid for as long as the CA, so an outdated host with a slow clock accepts a new pod.
 func issueOwn(pool string, ca *pki.CA) (tls.Certificate, error) {
 	root := ca.Certificate()
 	pair, err := ca.IssueNode(pool, pki.Lifetime{From: root.NotBefore, Validity: root.NotAfter.Sub(root.NotBefore)})

@@ -27,7 +27,7 @@
 // in its ClientHello, and the pod presents the matching chain (package poolca). The host never uses a certificate of step 5 that it could
 // not store, so a link with such a certificate proves step 7.
 //
-// Step 5 is a renewal with the field Move. An ordinary renewal keeps the CA, because older hosts and the tests of an address discard or
+// Step 5 is a renewal with the field Move. An ordinary renewal keeps the CA, because outdated hosts and the tests of an address discard or
 // replace its key. A join also gets the CA that its token pins, and from step 3 on, new tokens pin NEW.
 //
 // The holder of the old key can forge a host's certificate until step 12, and request step 5 with it. A pod therefore signs one key per
