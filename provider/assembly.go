@@ -59,10 +59,25 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 
 	handle, hooks, settings := &engine.Handle{}, &component.Hooks{}, o.podSettings()
 	host := engine.New(engine.Options{
-		Handle: handle, Settings: settings, Identity: cri.Identity{Cluster: o.ClusterID, Node: o.Name},
-		CRI: conn.CRI, Extensions: conn.Extensions, Host: conn.Host, Remote: conn.Remote, Target: conn.Target, HostIPs: o.HostIPs,
-		Link: func() (time.Time, error) { state := conn.State(); return state.Since, state.Err }, LastSeen: conn.LastSeen,
-		Outdated: conn.Outdated, Observer: cri.NewMetrics(a.metrics), Clock: o.Clock, Logger: o.Logger, Registerer: a.metrics,
+		Handle:     handle,
+		Settings:   settings,
+		Identity:   cri.Identity{Cluster: o.ClusterID, Node: o.Name},
+		CRI:        conn.CRI,
+		Extensions: conn.Extensions,
+		Host:       conn.Host,
+		Remote:     conn.Remote,
+		Target:     conn.Target,
+		HostIPs:    o.HostIPs,
+		Link: func() (time.Time, error) {
+			state := conn.State()
+			return state.Since, state.Err
+		},
+		LastSeen:   conn.LastSeen,
+		Outdated:   conn.Outdated,
+		Observer:   cri.NewMetrics(a.metrics),
+		Clock:      o.Clock,
+		Logger:     o.Logger,
+		Registerer: a.metrics,
 	})
 	var status *nodestatus.Controller // it and the sources refer to each other, but only once they run
 	sources := a.podSources(host.Runtime, handle, func() *v1.Node { return status.Node() }, recorder)

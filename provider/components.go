@@ -22,7 +22,7 @@ import (
 // components lists the features that join the node as a component.Component, in the order in which they are created. The other features
 // are wired elsewhere:
 //
-//   - internal/engine creates those that the offline engine also needs: eviction, imagecreds, plugins and resolvconf.
+//   - internal/engine creates those that the offline engine also needs: imagecreds, imagereclaim, nfs, plugins and resolvconf.
 //   - Package kubeletserver serves diagnostics and nodelogs.
 //   - Run creates streaming, which outlives the components.
 //   - cmd/tombolo runs approver, autoscale, failover and the pool's slot, which starts the node.

@@ -73,6 +73,7 @@ groups:
             (time() - kubelet_pleg_last_seen_seconds and tombolo_runtime_up == 1)
             * on (job, instance, pod) group_left (node) kubelet_node_name
           ) > 180
+          unless on (node) kube_node_status_condition{condition="HostOutdated", status="true"} == 1
         for: 2m
         labels: {severity: warning}
         annotations:

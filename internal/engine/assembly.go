@@ -76,8 +76,16 @@ func New(o Options) *Assembly {
 	runtime := cri.NewClient(o.CRI, cri.ClientOptions{Identity: o.Identity, Observer: o.Observer, Clock: o.Clock})
 	resolv := resolvconfengine.NewSource(o.Extensions, o.Settings.ResolvConf)
 	return &Assembly{opts: o, Runtime: runtime, ResolvConf: resolv, Monitor: machine.New(machine.Options{
-		Target: o.Target, HostIPs: o.HostIPs, Link: o.Link, Outdated: o.Outdated, LastSeen: o.LastSeen, Facts: resolv.Facts(o.Host),
-		Runtime: runtime, Clock: o.Clock, Logger: o.Logger.With("part", "machine"), Registerer: o.Registerer,
+		Target:     o.Target,
+		HostIPs:    o.HostIPs,
+		Link:       o.Link,
+		Outdated:   o.Outdated,
+		LastSeen:   o.LastSeen,
+		Facts:      resolv.Facts(o.Host),
+		Runtime:    runtime,
+		Clock:      o.Clock,
+		Logger:     o.Logger.With("part", "machine"),
+		Registerer: o.Registerer,
 	})}
 }
 

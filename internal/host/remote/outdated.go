@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -18,8 +19,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/version"
 )
 
-// The only calls that a node makes to an outdated host, apart from Hello. Its reads describe the Node and prepare the upgrade, and its
-// writes take the pods back from the offline engine and send the binary.
+// The only calls that a node makes to an outdated host, apart from Hello. The reads describe the Node and prepare the upgrade. The others
+// pause the offline engine, send the binary, end a replaced node process, and report a protection that the host cannot store.
 var (
 	outdatedReads = []string{
 		hostpb.HostService_Facts_FullMethodName,
@@ -27,12 +28,17 @@ var (
 		runtimeapi.RuntimeService_Status_FullMethodName,
 		"/tombolo.upgrade.v1.UpgradeService/GetState",
 	}
-	outdatedWrites = []string{
+	outdatedOthers = []string{
 		"/tombolo.offline.v1.OfflineService/Resume",
 		"/tombolo.offline.v1.OfflineService/Confirm",
 		"/tombolo.upgrade.v1.UpgradeService/Upload",
+		"/tombolo.failover.v1.FailoverService/FindSuccessor",
+		"/tombolo.pool.v1.EndpointService/SetProtection",
 	}
 )
+
+// ranOffline starts the error with which a host of any release rejects its node while the offline engine has the pods.
+const ranOffline = "the host has run the pods offline"
 
 // OutdatedError reports that a host's release is too old for the node to run pods on it. The node can still upgrade it.
 type OutdatedError struct {
@@ -64,7 +70,7 @@ func isOutdated(ctx context.Context, host hostpb.HostServiceClient, hello *hostp
 // admitOutdated returns the error of a call to an outdated host, or nil if the call may be made. The error is Unavailable, so the engine
 // and the features wait as in an outage of the link.
 func admitOutdated(outdated *OutdatedError, method string) error {
-	if slices.Contains(outdatedReads, method) || slices.Contains(outdatedWrites, method) {
+	if slices.Contains(outdatedReads, method) || slices.Contains(outdatedOthers, method) {
 		return nil
 	}
 	return status.Error(codes.Unavailable, outdated.Error())
@@ -77,7 +83,10 @@ func (n *negotiation) rereadAnonymously(
 ) error {
 	err := invoke(ctx, method, req, reply, cc, opts...)
 	done := n.done.Load()
-	if status.Code(err) != codes.Unavailable || done == nil || done.outdated == nil || !slices.Contains(outdatedReads, method) {
+	if err == nil || done == nil || done.outdated == nil || !slices.Contains(outdatedReads, method) {
+		return err
+	}
+	if !strings.HasPrefix(status.Convert(err).Message(), ranOffline) { // a rejection by fencing stands
 		return err
 	}
 	return invoke(fencing.Anonymous(ctx), method, req, reply, cc, opts...)

@@ -4,6 +4,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -17,7 +18,9 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
+	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
+	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/version"
@@ -29,6 +32,8 @@ type releasedHost struct {
 	hostpb.UnimplementedHostServiceServer
 	release, congestionControl string
 	ipv6Loopback               *bool
+	// rejection replaces the offline engine's reason.
+	rejection string
 	// rejected counts the node's requests for the facts.
 	rejected atomic.Int32
 }
@@ -46,7 +51,7 @@ func (h *releasedHost) Hello(context.Context, *hostpb.HelloRequest) (*hostpb.Hel
 func (h *releasedHost) Facts(ctx context.Context, _ *hostpb.FactsRequest) (*hostpb.FactsResponse, error) {
 	if CallerOf(ctx).Node != "" {
 		h.rejected.Add(1)
-		return nil, status.Error(codes.Unavailable, "the host has run the pods offline")
+		return nil, status.Error(codes.Unavailable, cmp.Or(h.rejection, "the host has run the pods offline, and accepts the node later"))
 	}
 	return &hostpb.FactsResponse{MachineId: "m", Ipv6Loopback: h.ipv6Loopback}, nil
 }
@@ -105,14 +110,25 @@ func TestOutdatedHostGetsNoCallAboutPodsUntilItsUpgrade(t *testing.T) {
 	})
 }
 
-func TestOutdatedHostGetsTheCallsOfItsUpgrade(t *testing.T) {
+func TestOutdatedHostOfAnotherNodeIsNotRead(t *testing.T) {
+	h := &replaceableHost{}
+	h.serveReleased(t, &releasedHost{rejection: "this host is owned by another node"})
+	node, _ := h.node(t, supportedProtocols("v1"))
+	if _, err := node.Facts(t.Context()); err == nil || !strings.Contains(err.Error(), "owned by another node") {
+		t.Errorf("reading the facts returned %v", err)
+	}
+}
+
+func TestMethodsForAnOutdatedHostExist(t *testing.T) {
 	for _, method := range []string{
 		upgradepb.UpgradeService_GetState_FullMethodName,
 		upgradepb.UpgradeService_Upload_FullMethodName,
 		offlinepb.OfflineService_Resume_FullMethodName,
 		offlinepb.OfflineService_Confirm_FullMethodName,
+		failoverpb.FailoverService_FindSuccessor_FullMethodName,
+		poolpb.EndpointService_SetProtection_FullMethodName,
 	} {
-		if !slices.Contains(slices.Concat(outdatedReads, outdatedWrites), method) {
+		if !slices.Contains(slices.Concat(outdatedReads, outdatedOthers), method) {
 			t.Errorf("%s is not permitted", method)
 		}
 	}

@@ -144,7 +144,8 @@ func evaluateCgroups(f *host.Facts) []diagnostics.Finding {
 	}
 	switch useful := missingControllers(f, usefulControllers); {
 	case len(f.Controllers) == 0:
-		findings = append(findings, checkCgroups.Warn("the host does not report its cgroup controllers", "check that /sys/fs/cgroup is mounted on the host")...)
+		findings = append(findings, checkCgroups.Warn("the host does not report its cgroup controllers",
+			"check that /sys/fs/cgroup is mounted on the host")...)
 	case len(needed) > 0:
 		findings = append(findings, checkCgroups.Fail(
 			"missing cgroup controllers "+strings.Join(needed, ", ")+": pod limits cannot be enforced", remedy)...)

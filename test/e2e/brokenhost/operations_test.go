@@ -23,7 +23,7 @@ type operation struct {
 	run  func(*cluster)
 }
 
-// operations end with the hosts' upgrades, because those end the state previous-release.
+// operations end with the hosts' upgrades, because those end the states outdated and previous-release.
 var operations = []operation{
 	{"kube-proxy", func(c *cluster) { c.rollOutReplacedAgent(kubeProxy) }},
 	{"replaced-cni-agent", func(c *cluster) { c.rollOutReplacedAgent(flannel) }},

@@ -74,8 +74,16 @@ var hostStates = []hostState{
 		statusLine: `: .*node is shutting down`,
 	},
 	{
+		name:  "outdated",
+		enter: downgradeTo("0.8"),
+		shownBy: func(n *v1.Node) bool {
+			return isReady(n) && diagnostics.Fault(n, diagnostics.ConditionHostOutdated) != ""
+		},
+		statusLine: `: .*this node needs`,
+	},
+	{
 		name:  "previous-release",
-		enter: downgrade,
+		enter: downgradeTo(framework.LastRelease),
 		shownBy: func(n *v1.Node) bool {
 			return isWorking(n) && strings.Contains(n.Annotations[upgrade.AnnotationVersion], released.Last().Commit)
 		},
@@ -191,7 +199,9 @@ func beginShutdown(c *cluster) {
 	c.restartSubject()
 }
 
-func downgrade(c *cluster) {
-	c.onSubject(`install "$1" "$2"`, framework.RequireRelease(c.T, framework.LastRelease), c.machine.HostBinary)
-	c.restartSubject()
+func downgradeTo(release string) func(*cluster) {
+	return func(c *cluster) {
+		c.onSubject(`install "$1" "$2"`, framework.RequireRelease(c.T, release), c.machine.HostBinary)
+		c.restartSubject()
+	}
 }

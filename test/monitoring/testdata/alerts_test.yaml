@@ -157,6 +157,10 @@ tests:
       - {series: 'kubelet_pleg_last_seen_seconds{job="tombolo", instance="bad"}', values: 0x9 600+60x5}
       - {series: 'kubelet_pleg_last_seen_seconds{job="tombolo", instance="good"}', values: 0+60x30}
       - {series: 'kubelet_pleg_last_seen_seconds{job="tombolo", instance="kubelet"}', values: 0x30}
+      - {series: 'kubelet_node_name{job="tombolo", instance="old", node="old"}', values: 1x30}
+      - {series: 'tombolo_runtime_up{job="tombolo", instance="old"}', values: 1x30}
+      - {series: 'kubelet_pleg_last_seen_seconds{job="tombolo", instance="old"}', values: 0x30}
+      - {series: 'kube_node_status_condition{node="old", condition="HostOutdated", status="true"}', values: 1x30}
     promql_expr_test:
       - expr: ALERTS{alertstate="firing"}
         eval_time: 5m

@@ -9,7 +9,13 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 )
+
+// maxJoinedOutdated is how many machines may join with an outdated host. They are neither capacity nor deleted, so an image with an old
+// binary would otherwise fill the pool.
+const maxJoinedOutdated = 2
 
 // launcher adds new machines to the plan, within the pool's maximum size, its free slots and the backoff after a failed creation.
 type launcher struct {
@@ -43,6 +49,9 @@ func (l *launcher) allowance() (allowed int, limit string) {
 	} else if r.Failures > 0 {
 		bound(1-l.machines.count(l.starting), "after a failure, it starts one machine at a time")
 	}
+	if l.machines.count(l.joinedOutdated) >= maxJoinedOutdated {
+		bound(0, "its new machines join with an outdated host: update their image, and upgrade or remove them")
+	}
 	bound(l.in.Max-len(l.machines.all), fmt.Sprintf("it has reached its maximum of %d machines", l.in.Max))
 	free, why := l.in.usableSlots()
 	bound(free-l.machines.count(l.in.needsSlot), why)
@@ -52,6 +61,15 @@ func (l *launcher) allowance() (allowed int, limit string) {
 // starting reports whether a machine that the autoscaler has created may still become Ready for the first time.
 func (l *launcher) starting(m *poolMachine) bool {
 	return m.Phase == state.Running && m.Ready.IsZero() && !m.Adopted && !l.in.lasted(m.Created, l.in.JoinTimeout)
+}
+
+// joinedOutdated reports whether the host of a machine that the autoscaler has created has been outdated from the start.
+func (l *launcher) joinedOutdated(m *poolMachine) bool {
+	if m.Adopted || !m.view.outdated() {
+		return false
+	}
+	since := conditions.OfNode(m.view.Node, diagnostics.ConditionHostOutdated).LastTransitionTime
+	return since.Sub(m.Created) < l.in.JoinTimeout
 }
 
 // keepMinimum plans new machines until the pool has its minimum size, or the plan creates allowed machines.

@@ -4,6 +4,7 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -88,6 +89,21 @@ func TestNewMachineWithAnOutdatedHostIsNoUpcomingCapacity(t *testing.T) {
 	w.expect("within the join timeout", 2, 0)
 	w.run(time.Hour)
 	w.expectCalls("after the join timeout", 2, 0)
+}
+
+func TestImageWithAnOutdatedHostDoesNotFillThePool(t *testing.T) {
+	w := newWorld(t, 1)
+	w.Min = 1
+	for end := w.now.Add(time.Hour); w.now.Before(end); w.run(time.Second) {
+		for _, m := range w.vms {
+			m.outdated, m.outdatedSince = true, cmp.Or(m.outdatedSince, w.now)
+		}
+	}
+	w.expectCalls("with an old image", maxJoinedOutdated, 0)
+	w.vms[w.alive()[0]].outdated = false
+	w.addPods(2, "3")
+	w.run(5 * time.Minute)
+	w.expectCalls("after an upgrade", maxJoinedOutdated+1, 0)
 }
 
 func TestIdleOutdatedMachineOutlastsTheRestartOfItsUpgrade(t *testing.T) {

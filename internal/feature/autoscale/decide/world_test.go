@@ -4,6 +4,7 @@
 package decide
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -82,7 +83,8 @@ type vm struct {
 	// blocked is true if the Node is Ready, but no pod can start. pressured is true under disk pressure.
 	blocked, pressured bool
 	// outdated is true if the host is too old for its node. The Node is Ready and tainted, and no pod starts or terminates there.
-	outdated bool
+	outdated      bool
+	outdatedSince time.Time
 	// staysReady is true if the Node is Ready while the host is disconnected.
 	staysReady bool
 	// awaited is true if a new pod of the slot waits for the node.
@@ -312,6 +314,7 @@ func (w *world) nodeOf(name string) *v1.Node {
 	}
 	if m.outdated {
 		fault := v1.NodeCondition{Type: diagnostics.ConditionHostOutdated, Status: v1.ConditionTrue, Message: "upgrade the host"}
+		fault.LastTransitionTime.Time = cmp.Or(m.outdatedSince, w.now.Add(24*time.Hour)) // by default, long after the machine's creation
 		node.Status.Conditions = append(node.Status.Conditions, fault)
 	}
 	readyWithoutLink := m.staysReady && !w.connected(m)

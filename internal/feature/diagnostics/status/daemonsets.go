@@ -96,9 +96,6 @@ func (v *clusterView) blocked(ds *appsv1.DaemonSet, pod *v1.Pod) []diagnostics.F
 	}
 	keepAway := "to keep it off " + scope + ", " + patchRemedy(ds, keepAwayPatch(&ds.Spec.Template.Spec, v.node))
 	switch denial := v.denialOf(pod); {
-	case pod.Status.Reason == agents.Reason:
-		return checkDaemonSets.Warn(subject+" is a networking agent, which the built-in pod network replaces ("+agents.Reason+")",
-			"its Pending pod can stall a rollout: upgrade the node, which then reports that pod as available")
 	case denial != "":
 		return checkDaemonSets.Warn(subject+" is blocked: "+denial, "ask the host's owner to allow this (docs/host-policy.md); or, "+keepAway)
 	case pod.Status.Reason != "" && pod.Status.Phase != v1.PodRunning:

@@ -45,7 +45,7 @@ func trustFindings(pool poolstore.Pool, trust poolstore.Trust, now time.Time) (f
 	if end := trust.CA.Certificate().NotAfter; end.Sub(now) < caWarningTime {
 		findings = append(findings, checkPoolCA.Warn(
 			fmt.Sprintf("the CA of pool %s is valid only until %s, after which its hosts cannot renew their certificates", pool.Name, end.Format(time.DateOnly)),
-			"upgrade the node pods, which extend the CA since 0.10, or find the cause in their log")...)
+			"the node pods extend the CA, so find the cause in their log")...)
 	}
 	if trust.Next != nil {
 		findings = append(findings, checkPoolCA.Warn(

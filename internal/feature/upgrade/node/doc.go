@@ -25,7 +25,8 @@
 // # Outdated hosts
 //
 // An outdated host (internal/version) takes its turn like any other. It rejects the transfer while its offline engine runs, so the node
-// pauses that engine once it holds the upgrade lock. A protected pod does not postpone the upgrade, and a failure stops no other host's.
+// pauses that engine once it holds the upgrade lock. A protected pod does not postpone the upgrade, and a rejected or reverted binary stops no
+// other host's. Once the host runs the new binary, it is monitored like any other.
 //
 // # Failures
 //
