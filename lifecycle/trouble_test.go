@@ -115,6 +115,6 @@ func TestMessagesOfRemovedContainersAreForgotten(t *testing.T) {
 		}
 	}
 	if m.byID.Get(pod.UID, "1").final || !m.byID.Get(pod.UID, "2").final || !m.byID.Get(pod.UID, "3").final {
-		t.Errorf("kept %v, want those of the containers that are still there", m.byID)
+		t.Errorf("kept %v, want those of the containers that are still there", m.byID.Keys(pod.UID))
 	}
 }

@@ -180,20 +180,18 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, argument string) e
 
 // connectCommand returns the command line that connects the joined host to its node.
 func (o *hostJoinOptions) connectCommand() string {
-	command := "tombolo host --connect " + o.address
+	args := []string{"--connect", o.address}
 	if o.rootDir != defaultRootDir {
-		command += " --root " + o.rootDir
+		args = append(args, "--root", o.rootDir)
 	}
 	if o.allowUpgrades {
-		command += " --" + allowUpgradesFlag
+		args = append(args, "--"+allowUpgradesFlag)
 	}
 	if o.blockMetadata {
-		command += " --" + blockMetadataFlag
+		args = append(args, "--"+blockMetadataFlag)
 	}
-	for _, arg := range o.settings.Args() {
-		command += " " + arg
-	}
-	return command
+	args = append(args, o.settings.Args()...)
+	return "tombolo host " + strings.Join(args, " ")
 }
 
 // invitationInText matches a token, even a truncated one, with an optional address. The address ends at a quote, a shell operator, or

@@ -17,7 +17,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	gocmp "github.com/google/go-cmp/cmp"
-	"google.golang.org/grpc"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -74,7 +73,7 @@ func newBench(rt *fakecri.Runtime, policy v1.RestartPolicy, containers string) *
 
 // restart simulates a process crash, which loses all in-memory state.
 func (b *bench) restart() {
-	client := cri.NewClient(recordingConn{b.rt.Conn(), b}, cri.ClientOptions{Identity: fakecri.DefaultIdentity})
+	client := b.rt.ObservedClient(b.record)
 	b.syncer = New(Options{
 		Logger:  slog.New(slog.DiscardHandler),
 		Runtime: client, Batches: batch.Unbatched(client),
@@ -98,24 +97,17 @@ func (b *bench) restart() {
 
 func zeroDuration() time.Duration { return 0 }
 
-// recordingConn records the requests that create sandboxes and containers, and gives the fake hooks the name of each container.
-type recordingConn struct {
-	grpc.ClientConnInterface
-	b *bench
-}
-
-func (c recordingConn) Invoke(ctx context.Context, method string, args, reply any, o ...grpc.CallOption) error {
-	err := c.ClientConnInterface.Invoke(ctx, method, args, reply, o...)
-	c.b.hooks.mu.Lock()
-	defer c.b.hooks.mu.Unlock()
-	switch request := args.(type) {
+// record keeps the requests that create sandboxes and containers, and gives the fake hooks the name of each container.
+func (b *bench) record(request, reply any) {
+	b.hooks.mu.Lock()
+	defer b.hooks.mu.Unlock()
+	switch request := request.(type) {
 	case *runtimeapi.RunPodSandboxRequest:
-		c.b.sandboxRequests = append(c.b.sandboxRequests, request)
+		b.sandboxRequests = append(b.sandboxRequests, request)
 	case *runtimeapi.CreateContainerRequest:
-		c.b.containerRequests = append(c.b.containerRequests, request)
-		c.b.hooks.names[reply.(*runtimeapi.CreateContainerResponse).GetContainerId()] = request.GetConfig().GetMetadata().GetName()
+		b.containerRequests = append(b.containerRequests, request)
+		b.hooks.names[reply.(*runtimeapi.CreateContainerResponse).GetContainerId()] = request.GetConfig().GetMetadata().GetName()
 	}
-	return err
 }
 
 // sync observes and syncs once, as a pod worker does.

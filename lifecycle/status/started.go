@@ -14,10 +14,10 @@ import (
 // succeeded, and ready once its readiness probe has too. A non-sidecar init container is ready once it has succeeded.
 func (g *generator) setStarted(k podrules.ContainerKind, c *v1.Container, newest *cri.ContainerStatus, st, old *v1.ContainerStatus) {
 	running := st.State.Running != nil
-	switch {
-	case k == podrules.EphemeralContainer:
+	switch k {
+	case podrules.EphemeralContainer:
 		st.Started, st.Ready = nil, false
-	case k == podrules.InitContainer:
+	case podrules.InitContainer:
 		st.Started = &running
 		st.Ready = st.State.Terminated != nil && st.State.Terminated.ExitCode == 0
 	default:

@@ -45,7 +45,7 @@ func documentedMetricNames(t *testing.T, tree string) sets.Set[string] {
 }
 
 // metricNames returns the snake_case string literals in the product files that import the Prometheus client, each prefixed with
-// the Namespace that its file sets.
+// the Namespace that its file sets. Of the other files, it returns the constants, because a pure package may define a label's values.
 func metricNames(t *testing.T, tree string) sets.Set[string] {
 	t.Helper()
 	names := sets.New[string]()
@@ -54,14 +54,20 @@ func metricNames(t *testing.T, tree string) sets.Set[string] {
 			return stringValue(i.Path) == "github.com/prometheus/client_golang/prometheus"
 		}) {
 			names.Insert(metricNamesIn(file)...)
+			continue
+		}
+		for _, declaration := range file.Decls {
+			if constants, ok := declaration.(*ast.GenDecl); ok && constants.Tok == token.CONST {
+				names.Insert(metricNamesIn(constants)...)
+			}
 		}
 	}
 	return names
 }
 
-func metricNamesIn(file *ast.File) (names []string) {
+func metricNamesIn(root ast.Node) (names []string) {
 	prefix := ""
-	ast.Inspect(file, func(node ast.Node) bool {
+	ast.Inspect(root, func(node ast.Node) bool {
 		if field, ok := node.(*ast.KeyValueExpr); ok {
 			if key, ok := field.Key.(*ast.Ident); ok && key.Name == "Namespace" && stringValue(field.Value) != "" {
 				prefix = stringValue(field.Value) + "_"

@@ -25,6 +25,21 @@ func (r *Runtime) Client() *cri.Client {
 	return cri.NewClient(r.Conn(), cri.ClientOptions{Identity: r.identity})
 }
 
+// ObservedClient is like Client, and passes the messages of each unary call to observe when it has returned.
+func (r *Runtime) ObservedClient(observe func(request, reply any)) *cri.Client {
+	return cri.NewClient(observedConn{r.Conn(), observe}, cri.ClientOptions{Identity: r.identity})
+}
+
+type observedConn struct {
+	grpc.ClientConnInterface
+	observe func(request, reply any)
+}
+
+func (c observedConn) Invoke(ctx context.Context, method string, request, reply any, o ...grpc.CallOption) error {
+	defer c.observe(request, reply)
+	return c.ClientConnInterface.Invoke(ctx, method, request, reply, o...)
+}
+
 // Conn returns a connection that carries messages (encoded and decoded, as on a wire) in the caller's goroutine.
 func (r *Runtime) Conn() grpc.ClientConnInterface { return conn{r} }
 

@@ -39,10 +39,11 @@ func TestRelease03StateKeepsEveryField(t *testing.T) {
 	got, _, err := r.readState(t.Context())
 	r.must(err)
 	at := func(minute int) time.Time { return time.Date(2026, 12, 1, 0, minute, 0, 0, time.UTC) }
-	want := state.State{Version: inventory.StateVersion, Create: state.Retry{2, at(12)}, Groups: map[string]state.Retry{"g": {3, at(13)}}, Machines: map[string]state.Machine{
+	retry := func(failures, until int) state.Retry { return state.Retry{Failures: failures, Until: at(until)} }
+	want := state.State{Version: inventory.StateVersion, Create: retry(2, 12), Groups: map[string]state.Retry{"g": retry(3, 13)}, Machines: map[string]state.Machine{
 		"a": {Phase: state.Running, Created: at(1), Appears: at(2), Ready: at(3), Settled: true, Missing: at(4), Unclaimed: at(5), NotReady: at(6)},
 		"b": {Phase: state.Draining, Created: at(7), Idle: at(8), Cordoned: at(9)},
-		"c": {Phase: state.Deleting, Created: at(10), Unlisted: true, Deleted: true, Delete: state.Retry{1, at(11)}},
+		"c": {Phase: state.Deleting, Created: at(10), Unlisted: true, Deleted: true, Delete: retry(1, 11)},
 	}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("state (-want +got):\n%s", diff)

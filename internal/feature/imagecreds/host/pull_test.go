@@ -112,7 +112,7 @@ func TestOnlyMatchingImagesRunThePlugin(t *testing.T) {
 		"r.test/team/app": false, "r.test:5000/app": false, "--not an image": false,
 	} {
 		f := newFixture(t, config, "")
-		response, err := f.Providers.MatchImage(t.Context(), &imagecredspb.MatchImageRequest{Image: image})
+		response, err := f.MatchImage(t.Context(), &imagecredspb.MatchImageRequest{Image: image})
 		must(t, err)
 		_ = f.pullImage(t.Context(), image, nil)
 		if ran := f.executions() == 1; ran != want || response.GetMatched() != want || !slices.Equal(f.tried, []string{""}) {

@@ -126,7 +126,7 @@ func FuzzParsers(f *testing.F) {
 	for _, seed := range []string{testMeminfo, testRoute, testRoute6, "0.20 0.18 0.12 1/812 11206", `PRETTY_NAME="a"`, "'", `"`} {
 		f.Add([]byte(seed))
 	}
-	f.Fuzz(func(t *testing.T, data []byte) {
+	f.Fuzz(func(_ *testing.T, data []byte) { // no parser may panic
 		parseMeminfo(data)
 		parseLoadavg(data)
 		parseOSRelease(data)
