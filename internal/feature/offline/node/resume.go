@@ -56,9 +56,9 @@ func (a *Agent) Resume(ctx context.Context, clockOffset time.Duration) {
 }
 
 func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses int, err error) {
-	resp, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
+	resp, err := a.stopEngine(ctx)
 	if err != nil {
-		return 0, fmt.Errorf("stopping the offline engine: %w", err)
+		return 0, err
 	}
 	recorded := map[types.UID]*v1.PodStatus{}
 	for _, record := range resp.GetJournal() {
@@ -87,8 +87,8 @@ func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses
 	if err := writes.Wait(); err != nil {
 		return 0, err
 	}
-	if _, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: resp.GetToken()}); err != nil {
-		return 0, fmt.Errorf("confirming the hand-back: %w", err)
+	if err := a.confirm(ctx, resp.GetToken()); err != nil {
+		return 0, err
 	}
 	return statuses, nil
 }
@@ -96,14 +96,26 @@ func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses
 // Pause stops the offline engine and gets this process admitted, but leaves the journal on the host for a later Resume. Only a checkpoint
 // ends the offline engine's epoch, so without one that engine takes over again after its usual delay.
 func (a *Agent) Pause(ctx context.Context) error {
-	resp, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
+	resp, err := a.stopEngine(ctx)
 	if errdefs.IsNotImplemented(err) { // the host runs without --offline-max
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("stopping the offline engine: %w", err)
+		return err
 	}
-	if _, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: resp.GetToken()}); err != nil {
+	return a.confirm(ctx, resp.GetToken())
+}
+
+func (a *Agent) stopEngine(ctx context.Context) (*offlinepb.ResumeResponse, error) {
+	resp, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Resume, &offlinepb.ResumeRequest{})
+	if err != nil {
+		return nil, fmt.Errorf("stopping the offline engine: %w", err)
+	}
+	return resp, nil
+}
+
+func (a *Agent) confirm(ctx context.Context, token string) error {
+	if _, err := grpcutil.Call(ctx, callTimeout, a.opts.Host.Confirm, &offlinepb.ConfirmRequest{Token: token}); err != nil {
 		return fmt.Errorf("confirming the hand-back: %w", err)
 	}
 	return nil

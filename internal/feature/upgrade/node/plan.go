@@ -118,7 +118,7 @@ func planFailure(o observation, cause string, conclusive bool) (action, status) 
 	// Only a new failure is recorded, so the same failure does not stop a rollout that an operator has resumed.
 	isNew := o.reverted || (o.lock != (upgradeLock{}) && o.lock.Phase != failed)
 	switch {
-	case o.outdated: // its old release or configuration may be the cause, which tells nothing about the other hosts
+	case o.outdated: // the cause may be the host's old release or configuration, so the rollout continues
 		next = release
 	case !isNew:
 		next = none
