@@ -22,6 +22,7 @@ type Facts struct {
 	SystemUUID    string
 	BootID        string
 	Hostname      string
+	SerialNumber  string
 	OS            string // GOOS of the host, "linux"
 	Architecture  string // GOARCH of the host
 	KernelVersion string

@@ -443,7 +443,9 @@ type FactsResponse struct {
 	// Most recent kills of the global OOM killer in this boot, oldest first.
 	OomKills []*OOMKill `protobuf:"bytes,32,rep,name=oom_kills,json=oomKills,proto3" json:"oom_kills,omitempty"`
 	// Whether the loopback interface has IPv6. Always set: a node recognizes a host of release 0.10 or later by it.
-	Ipv6Loopback  *bool `protobuf:"varint,33,opt,name=ipv6_loopback,json=ipv6Loopback,proto3,oneof" json:"ipv6_loopback,omitempty"`
+	Ipv6Loopback *bool `protobuf:"varint,33,opt,name=ipv6_loopback,json=ipv6Loopback,proto3,oneof" json:"ipv6_loopback,omitempty"`
+	// Serial number from the firmware, if available.
+	SerialNumber  string `protobuf:"bytes,34,opt,name=serial_number,json=serialNumber,proto3" json:"serial_number,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -707,6 +709,13 @@ func (x *FactsResponse) GetIpv6Loopback() bool {
 		return *x.Ipv6Loopback
 	}
 	return false
+}
+
+func (x *FactsResponse) GetSerialNumber() string {
+	if x != nil {
+		return x.SerialNumber
+	}
+	return ""
 }
 
 // OOMKill is a process that the kernel killed because the machine was out of memory.
@@ -4717,7 +4726,7 @@ const file_host_proto_rawDesc = "" +
 	"\x0fnewest_protocol\x18\x04 \x01(\rR\x0enewestProtocol\x12-\n" +
 	"\x12congestion_control\x18\x05 \x01(\tR\x11congestionControl\x12\x18\n" +
 	"\arelease\x18\x06 \x01(\tR\arelease\"\x0e\n" +
-	"\fFactsRequest\"\xc3\t\n" +
+	"\fFactsRequest\"\xe8\t\n" +
 	"\rFactsResponse\x12\x1d\n" +
 	"\n" +
 	"machine_id\x18\x01 \x01(\tR\tmachineId\x12\x1f\n" +
@@ -4758,7 +4767,8 @@ const file_host_proto_rawDesc = "" +
 	"\tbooted_at\x18\x1e \x01(\v2\x1a.google.protobuf.TimestampR\bbootedAt\x12\x17\n" +
 	"\acpu_ids\x18\x1f \x01(\x05R\x06cpuIds\x125\n" +
 	"\toom_kills\x18  \x03(\v2\x18.tombolo.host.v1.OOMKillR\boomKills\x12(\n" +
-	"\ripv6_loopback\x18! \x01(\bH\x00R\fipv6Loopback\x88\x01\x01B\x10\n" +
+	"\ripv6_loopback\x18! \x01(\bH\x00R\fipv6Loopback\x88\x01\x01\x12#\n" +
+	"\rserial_number\x18\" \x01(\tR\fserialNumberB\x10\n" +
 	"\x0e_ipv6_loopback\"Q\n" +
 	"\aOOMKill\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x04R\bsequence\x12\x10\n" +

@@ -79,6 +79,7 @@ var resources = []v1.ResourceName{v1.ResourceCPU, v1.ResourceMemory, v1.Resource
 // describe builds the Node, without conditions, from the host's facts. Fields that the runtime has not reported yet are omitted.
 func (c *Config) describe(s *machine.State) *v1.Node {
 	node := c.skeleton(labelValue(s.Facts.OS), labelValue(s.Facts.Architecture))
+	identify(node, s.Facts.Hostname, s.Facts.SerialNumber)
 	node.Status.Capacity = c.capacity(s.Facts)
 	node.Status.Allocatable = pressure.Allocatable(cmp.Or(c.Eviction, evict.DefaultPolicy()), node.Status.Capacity)
 	node.Status.NodeInfo = c.nodeInfo(s)
@@ -91,6 +92,7 @@ func (c *Config) describe(s *machine.State) *v1.Node {
 // package owns: virtual-kubelet's NodeController would take ownership of any others and remove them later.
 func (c *Config) inherit(existing *v1.Node) *v1.Node {
 	node := c.skeleton(existing.Labels[v1.LabelOSStable], existing.Labels[v1.LabelArchStable])
+	identify(node, existing.Annotations[nodelabel.HostnameAnnotation], existing.Annotations[nodelabel.SerialNumberAnnotation])
 	old := existing.DeepCopy().Status
 	node.Status.Capacity = ownedResources(old.Capacity)
 	node.Status.Allocatable = ownedResources(old.Allocatable)
@@ -102,6 +104,16 @@ func (c *Config) inherit(existing *v1.Node) *v1.Node {
 	node.Status.RuntimeHandlers = old.RuntimeHandlers
 	node.Status.Features = old.Features
 	return node
+}
+
+// identify sets the annotations by which a person finds the machine. Their values come from the host, and may be empty.
+func identify(node *v1.Node, hostname, serialNumber string) {
+	if hostname != "" {
+		node.Annotations[nodelabel.HostnameAnnotation] = safetext.Short(hostname)
+	}
+	if serialNumber != "" {
+		node.Annotations[nodelabel.SerialNumberAnnotation] = safetext.Short(serialNumber)
+	}
 }
 
 func ownedResources(list v1.ResourceList) v1.ResourceList {

@@ -22,6 +22,7 @@ func TestNodeSizeIsBounded(t *testing.T) {
 	long, s, config := strings.Repeat("x", 100_000), testState(), testConfig()
 	f := s.Facts
 	f.MachineID, f.SystemUUID, f.BootID, f.KernelVersion, f.OSImage, f.OS, f.Architecture = long, long, long, long, long, long, long
+	f.Hostname, f.SerialNumber = long, long
 	s.Version.RuntimeVersion, s.FactsDown = long, &machine.Outage{Err: errors.New(long)}
 	for i := range uint64(5000) {
 		f.HugePages = append(f.HugePages, host.HugePages{PageBytes: (i + 1) << 20})

@@ -17,6 +17,8 @@ import (
 	fakediscovery "k8s.io/client-go/discovery/fake"
 	clientgotesting "k8s.io/client-go/testing"
 
+	"github.com/tombolo-dev/tombolo/internal/engine/machine"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
@@ -180,5 +182,30 @@ func TestKubeletVersionFollowsAnOlderAPIServer(t *testing.T) {
 				c.after(reportPeriod + 2*updatePeriod)
 			}
 		}
+	})
+}
+
+func TestAnnotationsIdentifyTheCurrentMachine(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		on := func(hostname, serial string) machine.State {
+			state := testState()
+			state.Facts.Hostname, state.Facts.SerialNumber = hostname, serial
+			return state
+		}
+		c := run(t, on("till-7", "PF3\x1b[2J\nABC"))
+		expect := func(when, hostname, serial string) {
+			t.Helper()
+			c.after(time.Minute)
+			annotations := c.node().Annotations
+			got, present := annotations[nodelabel.SerialNumberAnnotation]
+			if annotations[nodelabel.HostnameAnnotation] != hostname || got != serial || present != (serial != "") {
+				t.Errorf("%s: the annotations are %q, want the hostname %q and the serial number %q", when, annotations, hostname, serial)
+			}
+		}
+		expect("at first", "till-7", "PF3 [2J ABC")
+		c.machine.set(downState())
+		expect("without a link", "till-7", "PF3 [2J ABC")
+		c.machine.set(on("spare", ""))
+		expect("on a machine without a serial number", "spare", "")
 	})
 }

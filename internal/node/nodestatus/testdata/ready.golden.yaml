@@ -1,6 +1,7 @@
 metadata:
   annotations:
     tombolo.dev/cluster: c0
+    tombolo.dev/hostname: far
     volumes.kubernetes.io/controller-managed-attach-detach: "true"
   labels:
     beta.kubernetes.io/arch: arm64

@@ -58,6 +58,7 @@ func (r *Reader) Facts(ctx context.Context) (*host.Facts, error) {
 		SystemUUID:    r.readFirst("sys/class/dmi/id/product_uuid", "proc/device-tree/vm,uuid"),
 		BootID:        r.readFirst("proc/sys/kernel/random/boot_id"),
 		Hostname:      r.readFirst("proc/sys/kernel/hostname"),
+		SerialNumber:  r.serialNumber(),
 		OS:            runtime.GOOS,
 		Architecture:  runtime.GOARCH,
 		KernelVersion: r.readFirst("proc/sys/kernel/osrelease"),

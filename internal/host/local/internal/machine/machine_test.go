@@ -144,3 +144,21 @@ func TestCgroupV1ListsOnlyEnabledControllers(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestSerialNumberSkipsPlaceholders(t *testing.T) {
+	const product, board, tree = "sys/class/dmi/id/product_serial", "sys/class/dmi/id/board_serial", "proc/device-tree/serial-number"
+	for want, files := range map[string]map[string]string{
+		"PF3ABC12":         {product: "PF3ABC12\n", board: "L1HF0001\n"},
+		"L1HF0001":         {product: "To Be Filled By O.E.M.\n", board: "L1HF0001\n"},
+		"10000000a1b2c3d4": {tree: "10000000a1b2c3d4\x00"},
+		"":                 {product: "Default string\n", board: " \n", tree: "0000000000000000\x00"},
+	} {
+		r := &Reader{SystemRoot: t.TempDir(), Logger: slog.New(slog.DiscardHandler)}
+		for path, text := range files {
+			put(t, filepath.Join(r.SystemRoot, path), text)
+		}
+		if got := r.serialNumber(); got != want {
+			t.Errorf("the serial number is %q with the files %q, want %q", got, files, want)
+		}
+	}
+}
