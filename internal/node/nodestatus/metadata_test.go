@@ -198,13 +198,13 @@ func TestAnnotationsIdentifyTheCurrentMachine(t *testing.T) {
 			c.after(time.Minute)
 			annotations := c.node().Annotations
 			got, present := annotations[nodelabel.SerialNumberAnnotation]
-			if annotations[nodelabel.HostnameAnnotation] != hostname || got != serial || present != (serial != "") {
-				t.Errorf("%s: the annotations are %q, want the hostname %q and the serial number %q", when, annotations, hostname, serial)
+			if name := annotations[nodelabel.HostnameAnnotation]; name != hostname || got != serial || present != (serial != "") {
+				t.Errorf("%s: the hostname is %q and the serial number %q, want %q and %q", when, name, got, hostname, serial)
 			}
 		}
 		expect("at first", "till-7", "PF3 [2J ABC")
-		c.machine.set(downState())
-		expect("without a link", "till-7", "PF3 [2J ABC")
+		c.machine.set(machine.State{Link: downState().Link})
+		expect("while the facts are unknown", "till-7", "PF3 [2J ABC")
 		c.machine.set(on("spare", ""))
 		expect("on a machine without a serial number", "spare", "")
 	})
