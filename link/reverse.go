@@ -115,6 +115,9 @@ func (c *Certificates) explainHost(err error) string {
 func (c *Certificates) explainNode(err error) error {
 	switch {
 	case isOutOfDate(err): // rejectionReason has the remedy
+	case isUnverified(err) && c.inPool():
+		return fmt.Errorf("%s (the node needs a certificate from the CA in %s; if the pool has finished a rotation of its CA without this "+
+			"host, run tombolo host leave --force, and join with a new token)", rejectionReason(err), cmp.Or(c.files.Names.CA, c.files.CAFile))
 	case isUnverified(err):
 		return fmt.Errorf("%s (the node needs a certificate from the CA in %s, issued with tombolo pki node)", rejectionReason(err), cmp.Or(c.files.Names.CA, c.files.CAFile))
 	case isAlert(err):

@@ -29,8 +29,8 @@ func (o *Options) serveStatus(ctx context.Context, server *remote.Server, superv
 }
 
 // serveStatusWithoutSlot reports the link as down, because the self-shutdown timer does not count while its state is unknown.
-func (o *Options) serveStatusWithoutSlot(ctx context.Context) (stop func() error) {
-	return o.listenForStatus(ctx, hoststatus.ServerOptions{RootDir: o.Stack.RootDir, Waiting: true, Clock: o.Stack.Clock})
+func (o *Options) serveStatusWithoutSlot(ctx context.Context, problem string) (stop func() error) {
+	return o.listenForStatus(ctx, hoststatus.ServerOptions{RootDir: o.Stack.RootDir, Waiting: problem, Clock: o.Stack.Clock})
 }
 
 // listenForStatus retries in the background, so that a failure, as on a full disk, does not keep the host from starting.

@@ -56,7 +56,7 @@ type response struct {
 	OfflineEngine OfflineEngine        `json:"standby"`
 	Problems      map[types.UID]string `json:"problems,omitempty"`
 	Policy        string               `json:"policy,omitempty"`
-	// Waiting is ServerOptions.Waiting.
+	// Waiting is true if ServerOptions.Waiting is set.
 	Waiting bool `json:"waiting,omitempty"`
 }
 
@@ -69,8 +69,8 @@ type Supervisor interface {
 // ServerOptions configure a Server. RootDir and Clock are required.
 type ServerOptions struct {
 	RootDir string
-	// Waiting is set for a process that waits for a certificate. It has no link, and has not locked the root directory.
-	Waiting bool
+	// Waiting is why the process waits for a certificate, or "". Such a process has no link, and has not locked the root directory.
+	Waiting string
 	// Owner is required unless Waiting is set.
 	Owner func() remote.Owner
 	// Policy is the file of the host policy in force, or "".
@@ -160,8 +160,9 @@ func (s *Server) handle(ctx context.Context, req request) (response, error) {
 	if req.Command != commandStatus && req.Command != commandClear {
 		return response{}, fmt.Errorf("unknown command %q: use the binary that the host process runs", req.Command)
 	}
-	if s.opts.Waiting {
-		return response{Link: Link{State: LinkDisconnected}, OfflineEngine: OfflineEngine{State: Unknown}, Waiting: true}, nil
+	if s.opts.Waiting != "" {
+		down := Link{State: LinkDisconnected, Error: safetext.Printable(s.opts.Waiting)}
+		return response{Link: down, OfflineEngine: OfflineEngine{State: Unknown}, Waiting: true}, nil
 	}
 	if s.opts.Supervisor == nil {
 		return describe(s.opts.Owner(), offlinehost.Report{}, s.opts.Clock.Now()), nil

@@ -70,6 +70,8 @@ type Link struct {
 	LastSeen time.Time `json:"lastSeen,omitzero"`
 	// OfflineSeconds is nil if it is unknown.
 	OfflineSeconds *int64 `json:"offlineSeconds,omitempty"`
+	// Error is why a pool's host does not try to connect, with the remedy.
+	Error string `json:"error,omitempty"`
 	// Addresses are those that the host dials, the preferred one first.
 	Addresses []Address `json:"addresses,omitempty"`
 }

@@ -18,6 +18,8 @@ func (s *Status) WriteText(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "Link:\t%s\nNode:\t%s\n", s.Link.State, cmp.Or(s.Link.Node, Unknown))
 	switch {
+	case s.Link.Error != "":
+		fmt.Fprintf(w, "Error:\t%s\n", s.Link.Error)
 	case !s.Link.LastSeen.IsZero():
 		fmt.Fprintf(w, "Last seen:\t%s\n", s.Link.LastSeen.Format(time.RFC3339))
 	case s.Link.State == LinkDisconnected:

@@ -46,7 +46,9 @@ var ErrRefused = errors.New("the node rejected the request")
 var ErrRevoked = fmt.Errorf("%w", ErrRefused)
 
 // ErrWrongPeer means that the peer did not issue the token.
-var ErrWrongPeer = errors.New("the peer's CA does not match the token, so the token was not sent: check the address, and check for a TLS-intercepting proxy or a man-in-the-middle attack")
+var ErrWrongPeer = errors.New("the peer's CA does not match the token, so the token was not sent: " +
+	"the token is probably from before a rotation of the pool's CA or a reinstallation, so create a new token; " +
+	"if that fails too, check the address, and whether a proxy intercepts TLS")
 
 // Request describes the certificate that a host requests.
 type Request struct {

@@ -95,6 +95,16 @@ func TestLineRejectsUnsupportedMachines(t *testing.T) {
 	}
 }
 
+// rejectsPin checks that the remedy follows curl's message.
+func (m *machine) rejectsPin(line string) {
+	m.Helper()
+	_, stderr, status := m.run(line)
+	explained := strings.Contains(stderr, "does not match pinned public key") && strings.HasSuffix(stderr, "rotation of its CA: create a new token\n")
+	if status == 0 || !explained || m.read("arguments") != "" {
+		m.Errorf("exit %d, want the cause, the remedy and no installation: %s", status, stderr)
+	}
+}
+
 func TestLineFailsWithItsDownload(t *testing.T) {
 	t.Run("wrong checksum", func(t *testing.T) {
 		p := newTestPool(t)
@@ -111,11 +121,11 @@ func TestLineFailsWithItsDownload(t *testing.T) {
 	t.Run("another pool", func(t *testing.T) {
 		p := servingPool(t)
 		p.invitation.Pin = newTestPool(t).identity.Pin
-		newMachine(t, "sh").fails(p.invitation.Line(), "does not match pinned public key")
+		newMachine(t, "sh").rejectsPin(p.invitation.Line())
 	})
 	t.Run("another pool after the script", func(t *testing.T) {
 		p, other := newTestPool(t), newTestPool(t)
-		newMachine(t, "sh").fails(p.serve(other.pod(stubBinary("v1", 0))).invitation.Line(), "did not authenticate")
+		newMachine(t, "sh").fails(p.serve(other.pod(stubBinary("v1", 0))).invitation.Line(), "a rotation of its CA: create a new token")
 	})
 	t.Run("no script", func(t *testing.T) {
 		newMachine(t, "sh").fails(newTestPool(t).serve(http.NotFoundHandler()).invitation.Line(), "404")
@@ -291,7 +301,7 @@ func TestLineTrustsAnHTTPSProxyLikeTheHost(t *testing.T) {
 			m.env = append(m.env, "SSL_CERT_FILE="+caFile)
 			otherPool := p.invitation
 			otherPool.Pin = newTestPool(t).identity.Pin
-			m.fails(otherPool.Line(), "does not match pinned public key")
+			m.rejectsPin(otherPool.Line())
 
 			clients.Store(0)
 			m.joins(p.invitation.Line(), "v1")

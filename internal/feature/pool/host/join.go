@@ -101,14 +101,15 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 	pool, _ := pki.PoolOf(cert)
 	certificates, err := joinedCertificates(files)
 	if !issued || err != nil {
+		if err := j.checkTokenCA(ctx); err != nil {
+			return false, fmt.Errorf("this host stays node %s of pool %s: %w", cert.Subject.CommonName, pool, err)
+		}
 		return false, fmt.Errorf("this host is node %s of pool %s, but the token is from another CA or the files in %s are corrupt: "+
 			"run tombolo host leave first, with --force if that pool cannot be reached or rejects the host", cert.Subject.CommonName, pool, files.Dir)
 	}
 	// The renewal only tests a valid certificate, which the host process renews when it is due.
 	id, err := j.Retrier.Do(ctx, func() (*join.Identity, error) {
-		return j.atIssuer(ctx, func(address string) (*join.Identity, error) {
-			return certificates.Renew(ctx, address, j.Proxy, cert.Subject.CommonName)
-		})
+		return j.renewAtIssuer(ctx, certificates, cert.Subject.CommonName)
 	})
 	if errors.Is(err, join.ErrRevoked) {
 		return false, nil

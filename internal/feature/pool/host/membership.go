@@ -43,8 +43,8 @@ type Membership struct {
 	SystemRoot string
 	// RemoveNode removes the pods of the former node. It must be idempotent, and fail while a host process holds the root directory.
 	RemoveNode func(context.Context) error
-	// WhileWaiting, if set, starts work that lasts while Serve waits for a certificate.
-	WhileWaiting func(context.Context) (stop func() error)
+	// WhileWaiting, if set, starts work that lasts while Serve waits for a certificate. problem has the cause and the remedy.
+	WhileWaiting func(ctx context.Context, problem string) (stop func() error)
 }
 
 func (m Membership) recordPath() string { return filepath.Join(m.Files.Dir, "pool.json") }

@@ -20,6 +20,8 @@ var (
 	errCertificateGone = errors.New("the host's certificate was removed or replaced")
 )
 
+const certificateRemedy = "restore the file, or run tombolo host leave or tombolo host join, which remove the pods"
+
 // ServeFunc serves the node until ctx is canceled, and then unlocks the root directory. It calls revoked if the pool reports that the
 // host's certificate was revoked.
 type ServeFunc func(ctx context.Context, revoked func()) error
@@ -32,20 +34,20 @@ func (m Membership) Serve(ctx context.Context, logger *slog.Logger, serve ServeF
 		if pool == "" {
 			return serve(ctx, func() {})
 		}
-		await := m.awaitJoin
+		await, problem := m.awaitJoin, m.describeRemoval(pool)
 		switch err := m.serveClaim(ctx, claim, serve); {
 		case errors.Is(err, errSlotGone):
 			logger.Warn("The host no longer holds its slot in the pool; removing its pods", "pool", pool)
 		case errors.Is(err, errCertificateGone):
 			logger.Warn("The host's certificate is gone; waiting for a certificate", "pool", pool, "path", m.Files.Pair(),
-				"remedy", "restore the file, or run tombolo host leave or tombolo host join, which remove the pods")
-			await = m.awaitCertificate
+				"remedy", certificateRemedy)
+			await, problem = m.awaitCertificate, "The certificate "+m.Files.Pair()+" is gone: "+certificateRemedy
 		default:
 			return err
 		}
 		stop := func() error { return nil }
 		if m.WhileWaiting != nil {
-			stop = m.WhileWaiting(ctx)
+			stop = m.WhileWaiting(ctx, problem)
 		}
 		resumes := await(ctx, claim, logger)
 		_ = stop() // a failure must not keep the host from serving its next slot
@@ -53,6 +55,17 @@ func (m Membership) Serve(ctx context.Context, logger *slog.Logger, serve ServeF
 			return nil
 		}
 	}
+}
+
+// describeRemoval lists the possible causes, because the pool reports each of them as a revocation.
+func (m Membership) describeRemoval(pool string) string {
+	role := "a host"
+	if cert, err := m.Files.Leaf(); err == nil {
+		role = "node " + cert.Subject.CommonName
+	}
+	return "This machine is no longer " + role + " of pool " + pool + ": it was removed, revoked, replaced by another machine, or " +
+		"disconnected for longer than the pool's releaseAfter. To add it again, run kubectl tombolo add or a new join line. " +
+		"Otherwise, run tombolo host uninstall."
 }
 
 // serveClaim returns errSlotGone after the certificate for claim was revoked, and errCertificateGone after it was removed or replaced.

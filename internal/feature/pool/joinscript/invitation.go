@@ -88,9 +88,11 @@ func (i Invitation) Line() string {
 // variable only to the server. Newer versions of curl reject a missing file, even without a proxy.
 const setProxyCA = `set -- --proxy-cacert "${SSL_CERT_FILE-}"; [ -f "$2" ] || set --`
 
-// printRemedy follows curl's own message if the name does not resolve (6), or the connection fails (7) or times out (28).
+// printRemedy follows curl's own message if the name does not resolve (6), the connection fails (7) or times out (28), or the server
+// has another key than the pinned one (90).
 const printRemedy = `case $? in (6|7|28) echo 'Error: cannot reach the pool: open the firewalls, wait for a new load balancer, ` +
-	`or set another --endpoint' >&2;; esac`
+	`or set another --endpoint' >&2;; ` +
+	`(90) echo 'Error: the pool has another key, probably after a rotation of its CA: create a new token' >&2;; esac`
 
 // connectionFlags returns the flags with which curl reaches and authenticates the pool.
 func (i Invitation) connectionFlags() (flags []string) {

@@ -78,7 +78,8 @@ get() {
 	23) fail "the download does not fit into ${dir%/*} ($why): free up space there, or set TMPDIR" ;;
 	33) rm -f "$file" ;; # a proxy does not support resuming
 	47) fail "$url responds with a redirect ($why): let the ingress pass this path to the pool without a login" ;;
-	60 | 90) fail "$url did not authenticate ($why): check the address and the proxy, and set this machine's clock if it is wrong" ;;
+	60) fail "$url did not authenticate ($why): check the address and the proxy, and set this machine's clock if it is wrong" ;;
+	90) fail "$url did not authenticate ($why), probably after a rotation of its CA: create a new token" ;;
 	esac
 	# This message of curl quotes the password.
 	case $why in *'Unsupported proxy'*)
