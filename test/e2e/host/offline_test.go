@@ -98,6 +98,13 @@ func TestOfflineHostManagesPods(t *testing.T) {
 	if events := f.EventsOf(app, "EvictedWhenOffline"); len(events) != 0 {
 		t.Errorf("want no EvictedWhenOffline event for unlimited tolerations, got %+v", events)
 	}
+	events := f.EventsOf(app, "CannotStartOffline")
+	if len(events) != 1 || events[0].Count != 1 || !strings.Contains(events[0].Message, `the Secret "credentials"`) {
+		t.Errorf("want one CannotStartOffline event for a Secret in memory, got %+v", events)
+	}
+	if events := f.EventsOf(late, "CannotStartOffline"); len(events) != 0 {
+		t.Errorf("want no CannotStartOffline event without a Secret, got %+v", events)
+	}
 }
 
 // runJob creates a Job from the template, and returns the Job's pod.

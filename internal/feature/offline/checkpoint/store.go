@@ -99,7 +99,7 @@ func (s *Store) locations(key string, storage offlinepb.Storage) (file, other st
 	if uid, ok := podOf(key); ok {
 		disk = fmt.Sprintf(podFile, uid)
 	}
-	if storage == offlinepb.Storage_STORAGE_DISK || storage == offlinepb.Storage_STORAGE_ENCRYPTED && s.key != nil {
+	if SurvivesReboot(storage, s.HasKey()) {
 		return disk, memory
 	}
 	return memory, disk

@@ -58,7 +58,7 @@ func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*S
 	}
 	rebooted := o.Store.Rebooted()
 	s.pods = newPods(slices.DeleteFunc(all, func(pod *v1.Pod) bool {
-		held := rebooted && !returnsAfterReboot(pod)
+		held := rebooted && !checkpoint.ReturnsAfterReboot(pod)
 		if held {
 			s.held = append(s.held, pod.UID)
 			s.Logger.Warn("Not starting a StatefulSet pod after a reboot, because the cluster may have replaced it",
@@ -92,13 +92,6 @@ func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*S
 		backend.Wait()
 	}
 	return s, nil
-}
-
-// returnsAfterReboot reports whether a pod may start on a host that lost power. Administrators rely on a power cycle to fence a
-// StatefulSet's pod before they force its replacement.
-func returnsAfterReboot(pod *v1.Pod) bool {
-	owner := metav1.GetControllerOfNoCopy(pod)
-	return owner == nil || owner.Kind != "StatefulSet" || pod.Annotations[checkpoint.Annotation] == checkpoint.Always
 }
 
 func (s *Session) engineOptions(stored objects) lifecycle.Options {

@@ -98,6 +98,8 @@ type Agent struct {
 	index checkpoint.Index
 	// checked holds the pods whose tolerations and annotation were checked.
 	checked map[types.UID]bool
+	// obstacles holds the causes that were recorded as each pod's ReasonCannotStart events.
+	obstacles map[types.UID][]string
 	// reported holds the problems that were already recorded as events.
 	reported map[string]bool
 	// resumeBackoff and resumeAfter leave the offline engine time to run while the hand-back keeps failing.
@@ -212,6 +214,7 @@ func (a *Agent) checkpoint(
 			problem = "Failed to update the host's checkpoint: " + safetext.Excerpt(resp.GetProblem())
 		}
 	}
+	a.warnOfObstacles(from, pods, storedData{entries: desired, persistSecrets: a.opts.PersistSecrets, hasKey: host.GetHasKey()})
 	return host, problem, nil
 }
 

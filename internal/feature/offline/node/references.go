@@ -42,24 +42,34 @@ func references(pods []*v1.Pod) referenceSet {
 			refs.add(checkpoint.Services, pod, pod.Namespace)
 		}
 		refs.add(checkpoint.RuntimeClass, pod, ptr.Deref(pod.Spec.RuntimeClassName, ""))
-		used := sets.New[string]()
 		for _, c := range podrules.Containers(pod) {
 			refs.add(checkpoint.SeccompProfile, pod, cri.LocalhostSeccomp(pod, c))
 			refs.addEnvironment(pod, c)
-			for _, mount := range c.VolumeMounts {
-				used.Insert(mount.Name)
-			}
-			for _, device := range c.VolumeDevices {
-				used.Insert(device.Name)
-			}
 		}
-		for i := range pod.Spec.Volumes {
-			if volume := &pod.Spec.Volumes[i]; used.Has(volume.Name) {
-				refs.addVolume(pod, volume)
-			}
+		for _, volume := range usedVolumes(pod) {
+			refs.addVolume(pod, volume)
 		}
 	}
 	return refs
+}
+
+// usedVolumes returns the volumes that a container uses. The engine sets up no others.
+func usedVolumes(pod *v1.Pod) (volumes []*v1.Volume) {
+	used := sets.New[string]()
+	for _, c := range podrules.Containers(pod) {
+		for _, mount := range c.VolumeMounts {
+			used.Insert(mount.Name)
+		}
+		for _, device := range c.VolumeDevices {
+			used.Insert(device.Name)
+		}
+	}
+	for i := range pod.Spec.Volumes {
+		if volume := &pod.Spec.Volumes[i]; used.Has(volume.Name) {
+			volumes = append(volumes, volume)
+		}
+	}
+	return volumes
 }
 
 // add adds an object that only its name identifies, unless the name is empty.

@@ -87,7 +87,7 @@ func (r *resolver) refresh(ctx context.Context, key string, ref *reference, prev
 	found := entries{key: previous[key]}
 	if !settled(ref.kind, previous[key]) {
 		if data, err := r.fetch(ctx, ref); err == nil {
-			found[key] = &offlinepb.Entry{Key: key, Storage: r.storage(ref.kind), Data: data}
+			found[key] = &offlinepb.Entry{Key: key, Storage: storageOf(ref.kind, r.persistSecrets), Data: data}
 		}
 	}
 	if ref.kind != checkpoint.Claim || boundVolume(found[key]) == "" {
@@ -121,9 +121,9 @@ func boundVolume(e *offlinepb.Entry) string {
 	return claim.Spec.VolumeName
 }
 
-func (r *resolver) storage(kind checkpoint.Kind) offlinepb.Storage {
+func storageOf(kind checkpoint.Kind, persistSecrets bool) offlinepb.Storage {
 	switch {
-	case kind == checkpoint.Secret && r.persistSecrets:
+	case kind == checkpoint.Secret && persistSecrets:
 		return offlinepb.Storage_STORAGE_ENCRYPTED
 	case kind == checkpoint.Secret, kind == checkpoint.Token, kind == checkpoint.Certificate:
 		return offlinepb.Storage_STORAGE_UNSPECIFIED

@@ -17,8 +17,9 @@ import (
 
 // Reasons of pod events.
 const (
-	ReasonEviction   = "EvictedWhenOffline"
-	ReasonAnnotation = "InvalidOfflineAnnotation"
+	ReasonEviction    = "EvictedWhenOffline"
+	ReasonCannotStart = "CannotStartOffline"
+	ReasonAnnotation  = "InvalidOfflineAnnotation"
 )
 
 // checkPods warns once about each new pod that would not stay on an offline host. A pod that is already in the host's checkpoint
