@@ -459,4 +459,31 @@ func TestExitDuringDowntimeIsReportedByTheClusterClock(t *testing.T) {
 	})
 }
 
+// rebootedMachine has the offset from before an outage, and a measurement that never arrives.
+type rebootedMachine struct{ fakeMachine }
+
+func (rebootedMachine) ClockOffsetKnown() bool               { return false }
+func (rebootedMachine) AwaitClockOffset(ctx context.Context) { <-ctx.Done() }
+
+func TestTerminationNeitherWaitsForTheClockOffsetNorUsesAnOldOne(t *testing.T) {
+	const outage = 24 * time.Hour
+	inWorld(t, func(w *world) {
+		w.api.create(testPod("a", func(p *v1.Pod) { p.Spec.ActiveDeadlineSeconds = new(int64(outage.Seconds())) }))
+		w.eventually("running", 15*time.Second, w.running("a"))
+		w.stop()
+		time.Sleep(outage)
+		w.cri.SetSkew(-2 * time.Hour)
+		w.machine = rebootedMachine{}
+		w.start()
+		var exit *v1.ContainerStateTerminated
+		w.eventually("terminated", time.Minute, func() bool {
+			exit = w.api.get("a").Status.ContainerStatuses[0].State.Terminated
+			return exit != nil
+		})
+		if age := time.Since(exit.FinishedAt.Time); age.Abs() > time.Minute {
+			t.Errorf("the exit is reported as %s ago", age)
+		}
+	})
+}
+
 func noNode() *v1.Node { return nil }

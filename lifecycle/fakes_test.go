@@ -188,6 +188,7 @@ func (fakeMachine) RuntimeReady() error              { return nil }
 func (fakeMachine) NetworkReady() error              { return nil }
 func (fakeMachine) HostIPs() []string                { return []string{"192.0.2.1"} }
 func (fakeMachine) ClockOffset() time.Duration       { return 0 }
+func (fakeMachine) ClockOffsetKnown() bool           { return true }
 func (fakeMachine) AwaitClockOffset(context.Context) {}
 func (fakeMachine) RoundTrip() time.Duration         { return 0 }
 

@@ -137,6 +137,7 @@ func (p *publisher) statusInput(pod *v1.Pod, rs *cri.PodStatus, terminal bool) s
 			return p.resizes.Actuated(pod, cs.ID)
 		},
 	}
+	in.ClockUnknown = !p.machine.ClockOffsetKnown() // read first, so that the offset is not older than this result
 	if offset := p.machine.ClockOffset(); offset <= 0 || !p.clockMayLag {
 		in.ClockOffset = &offset
 	}

@@ -71,7 +71,9 @@ type Machine interface {
 	HostIPs() []string
 	// ClockOffset returns how far the host's clock is ahead of the local clock.
 	ClockOffset() time.Duration
-	// AwaitClockOffset waits briefly for a new measurement if ClockOffset may be outdated.
+	// ClockOffsetKnown reports whether ClockOffset was measured since the last outage.
+	ClockOffsetKnown() bool
+	// AwaitClockOffset waits for a limited time until ClockOffsetKnown is true.
 	AwaitClockOffset(ctx context.Context)
 	// RoundTrip returns the round-trip time to the host, or zero if it is unknown.
 	RoundTrip() time.Duration

@@ -58,7 +58,7 @@ func (s *podSteps) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.
 		}
 		rs = fresh
 	}
-	s.machine.AwaitClockOffset(ctx) // a reported time is final
+	s.awaitClockOffset(ctx, pod)
 	rs = s.sync.Interpret(pod, rs)
 	s.resizes.Observe(pod, rs)
 	st, err := s.publisher.publish(ctx, pod, rs, false)
@@ -94,6 +94,16 @@ func (s *podSteps) SyncPod(ctx context.Context, _ podworker.UpdateType, pod *v1.
 		return out, nil
 	}
 	return out, err
+}
+
+// awaitClockOffset precedes a status, because a reported time is final. The pod's deletion or its active deadline ends the wait.
+func (s *podSteps) awaitClockOffset(ctx context.Context, pod *v1.Pod) {
+	if deadline, limited := status.Deadline(pod, pod.Status.StartTime); limited {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, deadline.Sub(s.clock.Now()))
+		defer cancel()
+	}
+	s.machine.AwaitClockOffset(ctx)
 }
 
 // syncActive reconciles a pod that is not terminal and has not exceeded its active deadline.

@@ -16,6 +16,9 @@
 // of the host's clock, the offset can be wrong for a time. A result in the future or before the preceding event is replaced: an exit's by
 // the reported start plus the length of the run if that is possible, and otherwise by the present.
 //
+// A host may return from an outage with another clock. A sync waits for a new measurement, and a termination does not. Without one, a new
+// time is the present.
+//
 // # Kubelet source
 //
 // This package follows these files in k8s.io/kubernetes:

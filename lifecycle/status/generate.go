@@ -61,6 +61,8 @@ type Input struct {
 	Now time.Time
 	// ClockOffset is how far the clock of Runtime's times is ahead of Now's. If it is nil, new times are reported as they are.
 	ClockOffset *time.Duration
+	// ClockUnknown is set if the host's clock may have changed since ClockOffset was measured. New times are then reported as Now.
+	ClockUnknown bool
 }
 
 // Failure is the status reason and message of a pod that the node fails.

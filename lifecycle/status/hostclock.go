@@ -39,7 +39,7 @@ func correction(offset time.Duration) time.Duration {
 }
 
 func (g *generator) timeline() timeline {
-	line := timeline{now: g.in.Now}
+	line := timeline{now: g.in.Now, unknown: g.in.ClockUnknown}
 	if g.in.ClockOffset != nil {
 		line.offsets = []time.Duration{correction(*g.in.ClockOffset)}
 	}
@@ -91,6 +91,8 @@ type timeline struct {
 	previous, now time.Time
 	// offsets are the possible errors of the host's clock, the most likely first. Without any, a new time is not converted.
 	offsets []time.Duration
+	// unknown is set if no time of the host can be converted.
+	unknown bool
 }
 
 // place returns the time to report for hostTime, which is the reported one if there is one. The estimates apply if no offset fits.
@@ -100,7 +102,10 @@ func (l *timeline) place(hostTime, reported metav1.Time, estimates ...time.Time)
 	case hostTime.IsZero(): // a synthetic exit has no times
 	case !reported.IsZero():
 		result = reported
-	case hostTime.Unix() != 0 && len(l.offsets) > 0: // the epoch marks a failed start
+	case hostTime.Unix() == 0: // the epoch marks a failed start
+	case l.unknown:
+		result = apiTime(l.now)
+	case len(l.offsets) > 0:
 		result = apiTime(l.convert(hostTime.Time, estimates))
 	}
 	l.pass(result.Time)

@@ -359,6 +359,9 @@ func (Machine) HostIPs() []string { return []string{"192.0.2.1"} }
 // ClockOffset returns the offset of a host that shares the node's clock.
 func (Machine) ClockOffset() time.Duration { return 0 }
 
+// ClockOffsetKnown returns true.
+func (Machine) ClockOffsetKnown() bool { return true }
+
 // AwaitClockOffset returns at once.
 func (Machine) AwaitClockOffset(context.Context) {}
 

@@ -309,8 +309,11 @@ func (e *edge) serveOffline(ctx context.Context, method string, req, reply proto
 		if err == nil {
 			proto.Merge(reply, resp.(proto.Message))
 		}
-		if resumed, ok := reply.(*offlinepb.ResumeResponse); ok && e.skipReplay {
-			resumed.Journal = nil
+		if resumed, ok := reply.(*offlinepb.ResumeResponse); ok {
+			resumed.HostTime += int64(e.skew) // the Supervisor has the node's clock
+			if e.skipReplay {
+				resumed.Journal = nil
+			}
 		}
 		return err
 	}
@@ -530,7 +533,7 @@ func (e *edge) startNode() {
 	}
 	e.pending.Go(func() {
 		for errors.Is(e.runAssembly(p.ctx, agent), offlinenode.ErrTakeover) {
-			agent.Resume(p.ctx, e.skew)
+			agent.Resume(p.ctx)
 		}
 	})
 }

@@ -86,8 +86,9 @@ type Monitor struct {
 	measured                   bool // whether the clock offset has been measured at least once
 	tasks                      sync.WaitGroup
 
-	mu    sync.RWMutex
-	state State
+	mu     sync.RWMutex
+	state  State
+	offset offsetState
 	// polled is closed and replaced after each poll.
 	polled chan struct{}
 }
@@ -108,6 +109,7 @@ func New(o Options) *Monitor {
 		status:      request[*runtimeapi.StatusResponse]{call: o.Runtime.Status},
 		images:      request[[]*runtimeapi.Image]{call: o.Runtime.ListImages},
 		state:       State{Target: o.Target, Given: o.HostIPs},
+		offset:      offsetState{lostAt: o.Clock.Now()},
 		polled:      make(chan struct{}),
 	}
 }
@@ -176,14 +178,22 @@ func (m *Monitor) RoundTrip() time.Duration { return m.State().RoundTrip }
 // ClockOffset returns how far the host's wall clock was ahead of the local one when last measured.
 func (m *Monitor) ClockOffset() time.Duration { return m.State().ClockOffset }
 
-// AwaitClockOffset waits for a measurement if there is none since the start or since the link went down, when the host may have booted
-// with another clock. It gives up after two polls, of which the first may have begun before the host was back.
+// ClockOffsetKnown reports whether ClockOffset was measured since the link last failed, when the host may have booted with another clock.
+func (m *Monitor) ClockOffsetKnown() bool {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return m.offset.known
+}
+
+// AwaitClockOffset waits until ClockOffsetKnown is true. It gives up once a reachable host has had the time for its slowest reply. While
+// the link fails, it gives up after two polls, of which the first may have begun before the host was back.
 func (m *Monitor) AwaitClockOffset(ctx context.Context) {
-	for range 2 {
+	for polls := 0; ; polls++ {
 		m.mu.RLock()
-		current, polled := m.state.Facts != nil && m.state.Link == nil, m.polled
+		offset, polled := m.offset, m.polled
 		m.mu.RUnlock()
-		if current {
+		overdue := m.opts.Clock.Since(offset.lostAt) > retryPeriod+requestTimeout
+		if offset.known || overdue || offset.linkFails && polls >= 2 {
 			return
 		}
 		select {

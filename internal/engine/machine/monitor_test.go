@@ -548,3 +548,52 @@ func TestClockOffsetIsAwaitedAfterAnOutage(t *testing.T) {
 		}
 	})
 }
+
+func TestSlowFirstReplyAfterARebootSetsTheClockOffset(t *testing.T) {
+	for _, takes := range []time.Duration{pollTimeout + 2*time.Second, requestTimeout - 2*time.Second} {
+		for _, outage := range []time.Duration{pollPeriod + time.Second, time.Minute} {
+			bubble.Test(t, func(t *testing.T) {
+				r := &remote{conditions: allWell()}
+				m := watch(t, r, nil)
+				r.set(func(r *remote) { r.factsErr, r.runtimeErr = refused(), refused() })
+				time.Sleep(outage)
+				r.set(func(r *remote) { r.factsErr, r.runtimeErr, r.skew, r.factsTake = nil, nil, -2*time.Hour, takes })
+				time.Sleep(2 * retryPeriod)
+				m.AwaitClockOffset(t.Context())
+				if got := m.ClockOffset(); (got + 2*time.Hour).Abs() > takes/2 {
+					t.Errorf("after an outage of %s and a reply in %s, the offset is %s, want about -2h", outage, takes, got)
+				}
+			})
+		}
+	}
+}
+
+func TestSlowReplyKeepsAnOffsetThatItConfirms(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := &remote{conditions: allWell(), skew: time.Hour}
+		m := watch(t, r, nil)
+		r.set(func(r *remote) { r.silent = true })
+		time.Sleep(time.Minute)
+		if m.ClockOffsetKnown() {
+			t.Error("the offset counts as known during an outage")
+		}
+		r.set(func(r *remote) { r.silent, r.factsTake = false, 25*time.Second })
+		m.AwaitClockOffset(t.Context())
+		if got := m.ClockOffset(); got != time.Hour || !m.ClockOffsetKnown() {
+			t.Errorf("the offset is %s with known=%t, want 1h", got, m.ClockOffsetKnown())
+		}
+	})
+}
+
+func TestHostWithoutFactsDelaysOnlyTheFirstWaitForItsClock(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		m := watch(t, &remote{conditions: allWell(), hung: true}, nil)
+		for _, limit := range []time.Duration{requestTimeout + 2*pollPeriod, 0} {
+			begin := time.Now()
+			m.AwaitClockOffset(t.Context())
+			if took := time.Since(begin); took > limit || m.ClockOffsetKnown() {
+				t.Errorf("the wait took %s with known=%t, want at most %s", took, m.ClockOffsetKnown(), limit)
+			}
+		}
+	})
+}

@@ -122,6 +122,7 @@ func (m *Monitor) updateState(a *pollResult) (before, after State) {
 		s.Facts = a.facts.value
 		m.measureClock(&a.facts)
 	}
+	m.offset = m.offset.next(a)
 	if a.version.err == nil {
 		s.Version = a.version.value
 	}
@@ -154,23 +155,6 @@ func (m *Monitor) outdated() *Outage {
 		return nil
 	}
 	return &Outage{Since: since, Err: err}
-}
-
-// roundTripRise is the most that one poll adds to State.RoundTrip.
-const roundTripRise = 5 * time.Millisecond
-
-// measureClock compares the host's timestamp with the midpoint of the facts request. Slow requests are too imprecise and are
-// skipped, unless there is no measurement yet.
-func (m *Monitor) measureClock(r *reply[*host.Facts]) {
-	if took := r.received.Sub(r.sent); (took <= pollTimeout || !m.measured) && !r.value.Clock.IsZero() {
-		if m.measured {
-			m.state.RoundTrip = min(took, m.state.RoundTrip+roundTripRise)
-		} else {
-			m.state.RoundTrip = took
-		}
-		m.measured = true
-		m.state.ClockOffset = r.value.Clock.Sub(r.sent.Add(took / 2))
-	}
 }
 
 // withLinkError replaces the error of o with the connection's own, if there is one, and keeps the earlier start time: the

@@ -174,7 +174,7 @@ func (s *service) Resume(ctx context.Context, _ *offlinepb.ResumeRequest) (*offl
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.resumeToken, s.admitted, s.attending, s.lastContact = rand.Text(), "", "", s.opts.Clock.Now()
-	return &offlinepb.ResumeResponse{Token: s.resumeToken, Journal: s.journal.all()}, nil
+	return &offlinepb.ResumeResponse{Token: s.resumeToken, Journal: s.journal.all(), HostTime: s.opts.Clock.Now().UnixNano()}, nil
 }
 
 // Confirm implements offlinepb.OfflineServiceServer.

@@ -24,12 +24,11 @@ func Component(o Options) component.Component {
 		env.Observers = append(env.Observers, a.Changed)
 		env.CheckpointDeletion = a.CheckpointDeletion
 		env.PauseOffline = a.Pause
-		resume := func(ctx context.Context) { a.Resume(ctx, env.Monitor.ClockOffset()) }
 		return func(ctx context.Context) error {
 			if err := a.Run(ctx, from); !errors.Is(err, ErrTakeover) {
 				return err
 			}
-			return &component.Restart{Reason: ErrTakeover, Prepare: resume}
+			return &component.Restart{Reason: ErrTakeover, Prepare: a.Resume}
 		}, nil
 	}
 }

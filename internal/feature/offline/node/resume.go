@@ -42,9 +42,9 @@ func (a *Agent) listPods(ctx context.Context) ([]v1.Pod, error) {
 }
 
 // Resume stops the offline engine, writes its statuses to the API, and gets this process admitted. No engine of the node may be running.
-// After a failure, the host keeps rejecting the node, and Run returns ErrTakeover again. clockOffset is how far the host's clock is ahead.
-func (a *Agent) Resume(ctx context.Context, clockOffset time.Duration) {
-	switch pods, err := a.resume(ctx, clockOffset); {
+// After a failure, the host keeps rejecting the node, and Run returns ErrTakeover again.
+func (a *Agent) Resume(ctx context.Context) {
+	switch pods, err := a.resume(ctx); {
 	case err == nil:
 		a.resumeBackoff = newResumeBackoff()
 		a.opts.Logger.Info("Took the pods back from the host's offline engine", "statuses", pods)
@@ -55,10 +55,14 @@ func (a *Agent) Resume(ctx context.Context, clockOffset time.Duration) {
 	}
 }
 
-func (a *Agent) resume(ctx context.Context, clockOffset time.Duration) (statuses int, err error) {
+func (a *Agent) resume(ctx context.Context) (statuses int, err error) {
 	resp, err := a.stopEngine(ctx)
 	if err != nil {
 		return 0, err
+	}
+	var clockOffset time.Duration
+	if resp.GetHostTime() != 0 {
+		clockOffset = time.Unix(0, resp.GetHostTime()).Sub(a.opts.Clock.Now())
 	}
 	recorded := map[types.UID]*v1.PodStatus{}
 	for _, record := range resp.GetJournal() {

@@ -495,7 +495,9 @@ type ResumeResponse struct {
 	// The value to pass to Confirm.
 	Token string `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
 	// The pods whose status changed, encoded like pod entries.
-	Journal       [][]byte `protobuf:"bytes,2,rep,name=journal,proto3" json:"journal,omitempty"`
+	Journal [][]byte `protobuf:"bytes,2,rep,name=journal,proto3" json:"journal,omitempty"`
+	// The host's wall clock, in nanoseconds since 1970. The node cannot measure it before the hand-back. A host of 0.10 sends 0.
+	HostTime      int64 `protobuf:"varint,3,opt,name=host_time,json=hostTime,proto3" json:"host_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -542,6 +544,13 @@ func (x *ResumeResponse) GetJournal() [][]byte {
 		return x.Journal
 	}
 	return nil
+}
+
+func (x *ResumeResponse) GetHostTime() int64 {
+	if x != nil {
+		return x.HostTime
+	}
+	return 0
 }
 
 // ConfirmRequest completes a Resume.
@@ -660,10 +669,11 @@ const file_offline_proto_rawDesc = "" +
 	"\fDigestsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x0f\n" +
-	"\rResumeRequest\"@\n" +
+	"\rResumeRequest\"]\n" +
 	"\x0eResumeResponse\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\x12\x18\n" +
-	"\ajournal\x18\x02 \x03(\fR\ajournal\"&\n" +
+	"\ajournal\x18\x02 \x03(\fR\ajournal\x12\x1b\n" +
+	"\thost_time\x18\x03 \x01(\x03R\bhostTime\"&\n" +
 	"\x0eConfirmRequest\x12\x14\n" +
 	"\x05token\x18\x01 \x01(\tR\x05token\"\x11\n" +
 	"\x0fConfirmResponse*K\n" +
