@@ -135,7 +135,8 @@ func newReclaimers(o Options, view *podView, killer *podKiller, dirs gc.Dirs) (*
 		evictor.reclaimImages = p.ReclaimImages
 		nodePressure = pressure.New(pressure.Options{
 			Policy: p.Policy, Facts: o.Machine.Facts, Host: o.Host, Stats: p.Stats, Pods: view.rankable,
-			ReclaimDisk: evictor.reclaimDisk, Evict: evictor.evict, Warn: p.Warn, Clock: o.Clock, Logger: log,
+			ReclaimDisk: evictor.reclaimDisk, ReclaimAwaited: evictor.reclaimAwaited, Evict: evictor.evict,
+			Warn: p.Warn, Clock: o.Clock, Logger: log,
 		})
 	}
 	policy := &reclaimPolicy{podView: view, killer: killer, machine: o.Machine, pressure: nodePressure}

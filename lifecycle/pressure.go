@@ -31,8 +31,8 @@ const (
 type NodePressure struct {
 	Policy *evict.Policy
 	Stats  pressure.Stats
-	// ReclaimImages makes the host remove unused images.
-	ReclaimImages func(ctx context.Context) error
+	// ReclaimImages makes the host remove unused images. awaited includes those that were pulled ahead, and partial downloads.
+	ReclaimImages func(ctx context.Context, awaited bool) error
 	// Warn records a Warning event on the Node.
 	Warn func(reason, message string)
 }
@@ -52,7 +52,7 @@ type pressureEvictor struct {
 	*podView
 	killer        *podKiller
 	gc            *gc.Collector
-	reclaimImages func(context.Context) error
+	reclaimImages func(ctx context.Context, awaited bool) error
 	// limits owns the eviction metric.
 	limits   *evict.Manager
 	recorder eventRecorder
@@ -68,9 +68,13 @@ func (p *pressureEvictor) reclaimDisk(ctx context.Context, images bool) error {
 		}
 	}
 	if images {
-		errs = append(errs, p.reclaimImages(ctx))
+		errs = append(errs, p.reclaimImages(ctx, false))
 	}
 	return errors.Join(errs...)
+}
+
+func (p *pressureEvictor) reclaimAwaited(ctx context.Context) error {
+	return p.reclaimImages(ctx, true)
 }
 
 // evict kills a pod and waits until its resources are released.

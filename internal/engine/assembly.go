@@ -113,7 +113,9 @@ func (a *Assembly) Configure(e *lifecycle.Options, c Cluster) (plugins *pluginse
 	if o.Settings.Eviction != nil {
 		e.NodePressure = &lifecycle.NodePressure{
 			Policy: o.Settings.Eviction, Stats: a.Runtime, Warn: c.Warn,
-			ReclaimImages: func(ctx context.Context) error { return imagereclaimengine.ReclaimImages(ctx, o.Extensions) },
+			ReclaimImages: func(ctx context.Context, awaited bool) error {
+				return imagereclaimengine.ReclaimImages(ctx, o.Extensions, awaited)
+			},
 		}
 	}
 	return plugins, func(ctx context.Context) {

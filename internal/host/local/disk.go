@@ -6,6 +6,7 @@ package local
 import (
 	"cmp"
 	"context"
+	"errors"
 	"path/filepath"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -26,7 +27,7 @@ func (h *Host) StartDiskMaintenance() {
 		Clock: o.Clock, Logger: o.Logger,
 	})
 	images := imagegc.New(imagegc.Options{
-		Runtime: o.Runtime, Disk: h.machine.ImageFS, DiscardDownloads: o.DiscardDownloads,
+		Runtime: o.Runtime, Disk: h.machine.ImageFS,
 		High: cmp.Or(o.Disk.ImageHigh, imagegc.DefaultHigh), Low: max(cmp.Or(o.Disk.ImageLow, imagegc.DefaultLow), 0),
 		Clock: o.Clock, Logger: o.Logger,
 	})
@@ -44,10 +45,20 @@ func (h *Host) ReclaimImages(ctx context.Context, all bool) error {
 	if h.imageGC == nil {
 		return nil
 	}
-	return h.imageGC.Collect(ctx, all)
+	return h.imageGC.Collect(ctx, imagegc.Scope{All: all})
 }
 
-// SpareImages keeps the images with these IDs from garbage collection for a day, unless the disk is under pressure.
+// ReclaimAwaitedImages is ReclaimImages for the step before an eviction. It also removes spared images and partial downloads, the latter
+// even if garbage collection is disabled.
+func (h *Host) ReclaimAwaitedImages(ctx context.Context, all bool) error {
+	err := h.opts.DiscardDownloads(ctx)
+	if h.imageGC == nil {
+		return err
+	}
+	return errors.Join(err, h.imageGC.Collect(ctx, imagegc.Scope{All: all, Spared: true}))
+}
+
+// SpareImages keeps the images with these IDs from garbage collection for a day, or until ReclaimAwaitedImages.
 func (h *Host) SpareImages(ctx context.Context, ids []string) error {
 	if h.imageGC == nil {
 		return nil

@@ -51,7 +51,7 @@ type Options struct {
 	// Disk configures StartDiskMaintenance.
 	Disk    publiclocal.Disk
 	Runtime host.Runtime
-	// DiscardDownloads removes the data of failed pulls when image garbage collection needs the space. StartDiskMaintenance requires it.
+	// DiscardDownloads removes the data of failed pulls that is kept for their next attempt. ReclaimAwaitedImages requires it.
 	DiscardDownloads func(context.Context) error
 	// Commands runs exec hooks. If nil, Runtime runs them, and they are killed when this process exits.
 	Commands hooks.Commands

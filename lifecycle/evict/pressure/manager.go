@@ -57,6 +57,8 @@ type Options struct {
 	Pods func() []*v1.Pod
 	// ReclaimDisk removes dead containers and, if images is set, unused images.
 	ReclaimDisk func(ctx context.Context, images bool) error
+	// ReclaimAwaited removes what pods are waiting for: images that were pulled ahead, and partial downloads.
+	ReclaimAwaited func(ctx context.Context) error
 	// Evict terminates a pod, and returns when its resources are released or it has waited long enough.
 	Evict func(ctx context.Context, e Eviction)
 	// Warn records a Warning event on the Node.
@@ -164,7 +166,7 @@ func (m *Manager) relieve(ctx context.Context, condition v1.NodeConditionType) (
 	kind := signalKinds[signal]
 	m.opts.Warn("EvictionThresholdMet", fmt.Sprintf("Attempting to reclaim %s", kind.resource))
 	if kind.filesystem != "" {
-		if err := m.opts.ReclaimDisk(ctx, shared || kind.filesystem == host.ImageFS); err != nil && !interrupted(ctx, err) {
+		if err := m.reclaimDisk(ctx, holdsImages(signal, shared)); err != nil && !interrupted(ctx, err) {
 			m.opts.Logger.Warn("Failed to reclaim disk space", "error", err)
 		}
 	}
@@ -189,6 +191,21 @@ func (m *Manager) relieve(ctx context.Context, condition v1.NodeConditionType) (
 	victim := firstToEvict(pods, kind.resource, usage)
 	m.opts.Evict(ctx, evictionOf(victim, *breach, usage[victim.UID], m.opts.Policy.MaxPodGracePeriod))
 	return true, nil
+}
+
+// holdsImages reports whether a signal is that of the filesystem with the images.
+func holdsImages(signal evict.Signal, shared bool) bool {
+	return shared || signalKinds[signal].filesystem == host.ImageFS
+}
+
+// reclaimDisk frees what it can without an eviction. What pods are waiting for goes last, and only if the pressure remains.
+func (m *Manager) reclaimDisk(ctx context.Context, images bool) error {
+	reclaimErr := m.opts.ReclaimDisk(ctx, images)
+	breach, facts, err := m.confirm(ctx, v1.NodeDiskPressure)
+	if breach != nil && holdsImages(breach.Signal, sharedFilesystem(facts)) {
+		err = m.opts.ReclaimAwaited(ctx)
+	}
+	return errors.Join(reclaimErr, err)
 }
 
 // candidates returns the pods that may be evicted.

@@ -41,6 +41,8 @@ type machine struct {
 	loads []load
 	// images is the size of the unused images. imageFS, if not zero, is the size of a separate image filesystem.
 	images, imageFS int64
+	// awaited is the size of the spared images and partial downloads.
+	awaited int64
 	// polled, if set, is returned as the last poll result. down fails all calls.
 	polled *host.Facts
 	down   bool
@@ -58,9 +60,9 @@ func (m *machine) facts() *host.Facts {
 	node := host.Filesystem{
 		Purpose: host.NodeFS, CapacityBytes: 1000 * mi, AvailableBytes: uint64(1000-sum.volume) * mi, Inodes: 1000, InodesAvailable: uint64(1000 - sum.inodes),
 	}
-	images := host.Filesystem{CapacityBytes: uint64(m.imageFS) * mi, AvailableBytes: uint64(m.imageFS-sum.layer-m.images) * mi}
+	images := host.Filesystem{CapacityBytes: uint64(m.imageFS) * mi, AvailableBytes: uint64(m.imageFS-sum.layer-m.images-m.awaited) * mi}
 	if m.imageFS == 0 {
-		node.AvailableBytes -= uint64(sum.layer+m.images) * mi
+		node.AvailableBytes -= uint64(sum.layer+m.images+m.awaited) * mi
 		images = node
 	}
 	images.Purpose = host.ImageFS
@@ -154,6 +156,12 @@ func (m *machine) run(t *testing.T, policy *evict.Policy) (evicted []string) {
 				}
 				return nil
 			},
+			ReclaimAwaited: func(context.Context) error {
+				m.mu.Lock()
+				defer m.mu.Unlock()
+				m.awaited = 0
+				return nil
+			},
 			Evict: func(_ context.Context, e Eviction) {
 				m.mu.Lock()
 				defer m.mu.Unlock()
@@ -202,6 +210,28 @@ func TestPodsAreEvictedInTheKubeletsOrderUntilTheSignalRecovers(t *testing.T) {
 				t.Errorf("evicted pods (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestAwaitedImagesGoAfterUnusedOnesAndBeforeAnyPod(t *testing.T) {
+	policy := &evict.Policy{Thresholds: slices.Concat(
+		hardPolicy(evict.NodeFSAvailable, "250Mi").Thresholds, hardPolicy(evict.ImageFSAvailable, "250Mi").Thresholds,
+	)}
+	for name, c := range map[string]struct {
+		machine       *machine
+		kept, evicted bool
+	}{
+		"there is no pressure":       {&machine{loads: []load{{name: "a", volume: 640}}}, true, false},
+		"unused images are enough":   {&machine{images: 100, loads: []load{{name: "a", volume: 600}}}, true, false},
+		"they are not":               {&machine{images: 100, loads: []load{{name: "a", volume: 700}}}, false, false},
+		"nothing is enough":          {&machine{loads: []load{{name: "a", volume: 800}}}, false, true},
+		"another filesystem is full": {&machine{imageFS: 9000, loads: []load{{name: "a", volume: 800}}}, true, true},
+	} {
+		c.machine.awaited = 100
+		evicted := c.machine.run(t, policy)
+		if c.machine.awaited > 0 != c.kept || len(evicted) > 0 != c.evicted {
+			t.Errorf("%s: %d MiB of awaited images are left, and %v are evicted", name, c.machine.awaited, evicted)
+		}
 	}
 }
 

@@ -307,9 +307,15 @@ func TestDownloadFromASlowServerThatIgnoresRange(t *testing.T) {
 func TestDownloadIsDiscarded(t *testing.T) {
 	t.Parallel()
 	for name, discard := range map[string]func(*downloadSite){
-		"by image garbage collection": func(s *downloadSite) {
+		"by disk pressure, and not by image garbage collection": func(s *downloadSite) {
 			s.HostArgs = []string{"--image-gc-high-threshold=1", "--image-gc-low-threshold=0"}
 			framework.Must(s.T, s.StartHostProcess())
+			framework.AwaitLog(s.T, s.HostProcess, "Failed to free enough disk space")
+			s.collectGarbage()
+			if s.partialLayer() == "" {
+				s.Fatal("the host has discarded the data without disk pressure")
+			}
+			framework.RestartNodeWith(s.Fixture, "--eviction-hard=imagefs.available<99%")
 		},
 		"by host reset": func(s *downloadSite) {
 			// The command removes the ssh:// cache below $HOME, and hosts share /root with this machine.

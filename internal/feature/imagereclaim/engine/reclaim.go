@@ -12,8 +12,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 )
 
-// ReclaimImages makes the host remove unused images, and waits for it.
-func ReclaimImages(ctx context.Context, conn grpc.ClientConnInterface) error {
-	_, err := imagereclaimpb.NewImageReclaimServiceClient(conn).ReclaimImages(ctx, &imagereclaimpb.ReclaimImagesRequest{})
+// ReclaimImages makes the host remove unused images, and waits for it. awaited includes spared images and partial downloads.
+func ReclaimImages(ctx context.Context, conn grpc.ClientConnInterface, awaited bool) error {
+	_, err := imagereclaimpb.NewImageReclaimServiceClient(conn).ReclaimImages(ctx, &imagereclaimpb.ReclaimImagesRequest{KeepAwaited: !awaited})
 	return grpcutil.ToNative(ctx, err)
 }

@@ -16,6 +16,8 @@ import (
 // Images removes unused images. If all is set, it ignores the host's thresholds. local.Host implements it.
 type Images interface {
 	ReclaimImages(ctx context.Context, all bool) error
+	// ReclaimAwaitedImages also removes spared images and partial downloads.
+	ReclaimAwaitedImages(ctx context.Context, all bool) error
 }
 
 // Service serves ImageReclaimService.
@@ -37,7 +39,11 @@ func (s *Service) Register(server grpc.ServiceRegistrar) {
 
 // ReclaimImages implements ImageReclaimServiceServer.
 func (s *Service) ReclaimImages(
-	ctx context.Context, _ *imagereclaimpb.ReclaimImagesRequest,
+	ctx context.Context, req *imagereclaimpb.ReclaimImagesRequest,
 ) (*imagereclaimpb.ReclaimImagesResponse, error) {
-	return &imagereclaimpb.ReclaimImagesResponse{}, grpcutil.ToStatus(s.images.ReclaimImages(ctx, s.all))
+	reclaim := s.images.ReclaimAwaitedImages
+	if req.GetKeepAwaited() {
+		reclaim = s.images.ReclaimImages
+	}
+	return &imagereclaimpb.ReclaimImagesResponse{}, grpcutil.ToStatus(reclaim(ctx, s.all))
 }

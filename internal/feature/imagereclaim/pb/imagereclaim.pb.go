@@ -24,9 +24,11 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// ReclaimImagesRequest is empty.
+// ReclaimImagesRequest selects what may be removed.
 type ReclaimImagesRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Keeps what pods are waiting for: spared images and partial downloads. A host of 0.10 ignores it.
+	KeepAwaited   bool `protobuf:"varint,1,opt,name=keep_awaited,json=keepAwaited,proto3" json:"keep_awaited,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -59,6 +61,13 @@ func (x *ReclaimImagesRequest) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ReclaimImagesRequest.ProtoReflect.Descriptor instead.
 func (*ReclaimImagesRequest) Descriptor() ([]byte, []int) {
 	return file_imagereclaim_proto_rawDescGZIP(), []int{0}
+}
+
+func (x *ReclaimImagesRequest) GetKeepAwaited() bool {
+	if x != nil {
+		return x.KeepAwaited
+	}
+	return false
 }
 
 // ReclaimImagesResponse is empty.
@@ -102,8 +111,9 @@ var File_imagereclaim_proto protoreflect.FileDescriptor
 
 const file_imagereclaim_proto_rawDesc = "" +
 	"\n" +
-	"\x12imagereclaim.proto\x12\x17tombolo.imagereclaim.v1\"\x16\n" +
-	"\x14ReclaimImagesRequest\"\x17\n" +
+	"\x12imagereclaim.proto\x12\x17tombolo.imagereclaim.v1\"9\n" +
+	"\x14ReclaimImagesRequest\x12!\n" +
+	"\fkeep_awaited\x18\x01 \x01(\bR\vkeepAwaited\"\x17\n" +
 	"\x15ReclaimImagesResponse2\x85\x01\n" +
 	"\x13ImageReclaimService\x12n\n" +
 	"\rReclaimImages\x12-.tombolo.imagereclaim.v1.ReclaimImagesRequest\x1a..tombolo.imagereclaim.v1.ReclaimImagesResponseBAZ?github.com/tombolo-dev/tombolo/internal/feature/imagereclaim/pbb\x06proto3"

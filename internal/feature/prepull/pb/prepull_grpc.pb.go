@@ -31,7 +31,7 @@ const (
 //
 // PrepullService protects the images of pods that do not exist yet.
 type PrepullServiceClient interface {
-	// SpareImages makes image garbage collection remove the images last, and only under disk pressure. That lasts for a day, or until the
+	// SpareImages makes image garbage collection keep the images unless a pod is about to be evicted. That lasts for a day, or until the
 	// host process exits.
 	SpareImages(ctx context.Context, in *SpareImagesRequest, opts ...grpc.CallOption) (*SpareImagesResponse, error)
 }
@@ -60,7 +60,7 @@ func (c *prepullServiceClient) SpareImages(ctx context.Context, in *SpareImagesR
 //
 // PrepullService protects the images of pods that do not exist yet.
 type PrepullServiceServer interface {
-	// SpareImages makes image garbage collection remove the images last, and only under disk pressure. That lasts for a day, or until the
+	// SpareImages makes image garbage collection keep the images unless a pod is about to be evicted. That lasts for a day, or until the
 	// host process exits.
 	SpareImages(context.Context, *SpareImagesRequest) (*SpareImagesResponse, error)
 	mustEmbedUnimplementedPrepullServiceServer()

@@ -37,8 +37,6 @@ type Options struct {
 	Runtime host.Runtime
 	// Disk returns the stats of the image filesystem.
 	Disk func(ctx context.Context) (host.Filesystem, error)
-	// DiscardDownloads removes the data that failed pulls have kept for their next attempt.
-	DiscardDownloads func(ctx context.Context) error
 	// High and Low are the disk usage, in percent, at which GC starts and stops.
 	High, Low int
 	Clock     clock.WithTicker
@@ -65,7 +63,7 @@ func New(o Options) *Collector { return &Collector{o: o} }
 // Run collects garbage every Period until ctx is done.
 func (c *Collector) Run(ctx context.Context) {
 	for {
-		if err := c.Collect(ctx, false); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
+		if err := c.Collect(ctx, Scope{}); err != nil && ctx.Err() == nil && !errdefs.IsUnavailable(err) {
 			c.o.Logger.Warn("Failed to garbage collect images", "error", err)
 		}
 		if !backoff.Sleep(ctx, c.o.Clock, Period) {
@@ -74,9 +72,17 @@ func (c *Collector) Run(ctx context.Context) {
 	}
 }
 
-// Collect records image use, and frees space if the disk is above the high threshold or low on inodes. If all is set, it removes all
-// unused images regardless. It may be called while Run is running.
-func (c *Collector) Collect(ctx context.Context, all bool) error {
+// Scope widens a collection.
+type Scope struct {
+	// All removes the unused images regardless of the thresholds.
+	All bool
+	// Spared includes the spared images, after all others. It is for the step before an eviction.
+	Spared bool
+}
+
+// Collect records image use, and frees space if the disk is above the high threshold or low on inodes. It may be called while Run is
+// running.
+func (c *Collector) Collect(ctx context.Context, scope Scope) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	images, err := c.o.Runtime.ListImages(ctx)
@@ -101,16 +107,18 @@ func (c *Collector) Collect(ctx context.Context, all bool) error {
 		low = DefaultLow
 	}
 	full := usage(disk) >= uint64(high) //nolint:gosec // high is a percentage
-	if !all && !full && !disk.FewInodes() {
+	if !scope.All && !full && !disk.FewInodes() {
 		return nil
 	}
 	if err := c.addMounted(ctx, containers, used); err != nil {
 		return err
 	}
 	unused, spared := c.splitSpared(c.unused(images, used))
+	if scope.Spared {
+		unused = append(unused, spared...)
+	}
 	var goal uint64
-	if all {
-		c.discardDownloads(ctx)
+	if scope.All {
 		for _, image := range unused {
 			goal += image.GetSize()
 		}
@@ -118,8 +126,7 @@ func (c *Collector) Collect(ctx context.Context, all bool) error {
 		goal = disk.CapacityBytes * uint64(100-low) / 100
 		goal -= min(goal, disk.AvailableBytes)
 	}
-	err = c.free(ctx, goal, unused)
-	return errors.Join(err, c.freeSpared(ctx, spared))
+	return c.free(ctx, goal, unused)
 }
 
 // usage returns the used part of a disk in percent.
@@ -173,7 +180,9 @@ func (c *Collector) addMounted(ctx context.Context, containers []*runtimeapi.Con
 func (c *Collector) unused(images []*runtimeapi.Image, used map[string]bool) []*runtimeapi.Image {
 	now := c.o.Clock.Now()
 	unused := slices.DeleteFunc(slices.Clone(images), func(i *runtimeapi.Image) bool {
-		return i.GetPinned() || isUsed(i, used) || now.Sub(c.known[i.GetId()].first) < minAge
+		// No container is about to use a spared image, and its pull may be what has filled the disk.
+		young := now.Sub(c.known[i.GetId()].first) < minAge && !c.isSpared(i)
+		return i.GetPinned() || isUsed(i, used) || young
 	})
 	slices.SortStableFunc(unused, func(a, b *runtimeapi.Image) int {
 		x, y := c.known[a.GetId()], c.known[b.GetId()]
@@ -201,15 +210,8 @@ func (c *Collector) free(ctx context.Context, goal uint64, images []*runtimeapi.
 	}
 	if freed < goal || c.fewInodes(ctx) {
 		c.o.Logger.Warn("Failed to free enough disk space by removing unused images", "wanted", goal, "freed", freed)
-		c.discardDownloads(ctx) // last, because a pod probably waits for them
 	}
 	return errors.Join(errs...)
-}
-
-func (c *Collector) discardDownloads(ctx context.Context) {
-	if err := c.o.DiscardDownloads(ctx); err != nil {
-		c.o.Logger.Warn("Failed to discard the data of failed image pulls", "error", err)
-	}
 }
 
 // fewInodes rereads the filesystem stats, because the runtime does not report an image's inode count.

@@ -38,7 +38,6 @@ func newDisk(other uint64, images ...string) *disk {
 	d.add(images...)
 	d.collector = New(Options{
 		Runtime: d, High: DefaultHigh, Low: DefaultLow, Clock: d.clock, Logger: slog.New(slog.DiscardHandler),
-		DiscardDownloads: func(context.Context) error { return nil },
 		Disk: func(context.Context) (host.Filesystem, error) {
 			return host.Filesystem{
 				CapacityBytes: 1000, AvailableBytes: 1000 - d.other - 50*uint64(len(d.images)),
@@ -92,7 +91,7 @@ func (d *disk) collect(t *testing.T, after time.Duration) []string {
 	t.Helper()
 	d.clock.Step(after)
 	d.removed = nil
-	if err := d.collector.Collect(t.Context(), false); err != nil {
+	if err := d.collector.Collect(t.Context(), Scope{}); err != nil {
 		t.Fatal(err)
 	}
 	return d.removed
@@ -130,7 +129,7 @@ func TestImageGCKeepsUsedPinnedMountedAndNewImages(t *testing.T) {
 	d.collect(t, 0) // so that images added from here on are new
 	d.other = 700
 	d.add("came")
-	if err := d.collector.Collect(t.Context(), false); !errdefs.IsInternal(err) {
+	if err := d.collector.Collect(t.Context(), Scope{}); !errdefs.IsInternal(err) {
 		t.Errorf("got %v, want the error about the image that is stuck", err)
 	}
 	expect(t, "at once", d.removed, "old")
@@ -156,7 +155,7 @@ func TestImageGCRemovesNothingWithAnIncompleteView(t *testing.T) {
 	} {
 		d := newDisk(900, "a")
 		broken(d)
-		if err := d.collector.Collect(t.Context(), false); !errdefs.IsUnavailable(err) || len(d.removed) > 0 {
+		if err := d.collector.Collect(t.Context(), Scope{}); !errdefs.IsUnavailable(err) || len(d.removed) > 0 {
 			t.Errorf("%s: got %v and removed %q", name, err, d.removed)
 		}
 	}
@@ -166,26 +165,4 @@ type blind struct{ *disk }
 
 func (blind) SelectContainers(context.Context, map[string]string) ([]*runtimeapi.Container, error) {
 	return nil, fmt.Errorf("listing: %w", errdefs.ErrUnavailable)
-}
-
-func TestImageGCDiscardsDownloadsOnlyIfUnusedImagesAreNotEnough(t *testing.T) {
-	for name, c := range map[string]struct {
-		other     uint64
-		all, want bool
-	}{
-		"below the threshold":    {other: 500},
-		"the images are enough":  {other: 760},
-		"the images are too few": {other: 850, want: true},
-		"before an eviction":     {other: 500, all: true, want: true},
-	} {
-		d := newDisk(c.other, "a", "b")
-		discarded := false
-		d.collector.o.DiscardDownloads = func(context.Context) error {
-			discarded = true
-			return nil
-		}
-		if err := d.collector.Collect(t.Context(), c.all); err != nil || discarded != c.want {
-			t.Errorf("%s: discarded = %t (%v)", name, discarded, err)
-		}
-	}
 }

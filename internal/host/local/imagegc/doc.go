@@ -5,8 +5,9 @@
 // recently used first, with the kubelet's thresholds and periods.
 //
 // It keeps images that any container uses (running or not, Tombolo's or not), pinned images, and recently pulled images, whose
-// container may not exist yet. It also spares the images that the node has pulled for a pod's replacement, unless the disk stays under
-// pressure. It knows nothing else about the images that pods will need: a missing image is pulled again.
+// container may not exist yet. It also spares the images that the node has pulled for a pod's replacement, until the engine is about to
+// evict a pod: only the engine has the eviction thresholds. The collector knows nothing else about the images that pods will need: a
+// missing image is pulled again.
 //
 // # Concurrency
 //

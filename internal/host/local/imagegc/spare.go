@@ -13,7 +13,7 @@ import (
 // spareTime bounds how long an image stays for a rollout that was undone.
 const spareTime = 24 * time.Hour
 
-// Spare keeps the present images with these IDs for spareTime, or until a container uses them. Only disk pressure removes them earlier.
+// Spare keeps the present images with these IDs for spareTime, or until a container uses them. Only Scope.Spared removes them earlier.
 func (c *Collector) Spare(ctx context.Context, ids []string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -30,27 +30,17 @@ func (c *Collector) Spare(ctx context.Context, ids []string) error {
 	return nil
 }
 
+func (c *Collector) isSpared(image *runtimeapi.Image) bool {
+	return c.o.Clock.Now().Before(c.known[image.GetId()].sparedUntil)
+}
+
 func (c *Collector) splitSpared(images []*runtimeapi.Image) (others, spared []*runtimeapi.Image) {
 	for _, image := range images {
-		if c.o.Clock.Now().Before(c.known[image.GetId()].sparedUntil) {
+		if c.isSpared(image) {
 			spared = append(spared, image)
 		} else {
 			others = append(others, image)
 		}
 	}
 	return others, spared
-}
-
-// freeSpared removes spared images while the disk is under pressure, because the node would evict running pods next.
-func (c *Collector) freeSpared(ctx context.Context, spared []*runtimeapi.Image) error {
-	for _, image := range spared {
-		disk, err := c.o.Disk(ctx)
-		if err != nil || disk.CapacityBytes == 0 || usage(disk) < maxHigh && !disk.FewInodes() {
-			return err
-		}
-		if err := c.free(ctx, image.GetSize(), []*runtimeapi.Image{image}); err != nil {
-			return err
-		}
-	}
-	return nil
 }
