@@ -43,11 +43,12 @@ rules:
     resources: [pods]
     verbs: [list, watch]
   # For tombolo.dev/pull-before-stop. A template reveals as much as its pods, which the nodes may already read.
+  # A ServiceAccount has the names of the replacement's pull secrets, and no credentials.
   - apiGroups: [apps]
     resources: [controllerrevisions, daemonsets, deployments, replicasets, statefulsets]
     verbs: [get]
   - apiGroups: [""]
-    resources: [namespaces]
+    resources: [namespaces, serviceaccounts]
     verbs: [get]
   {{- end }}
   {{- if $switches.enforceNetworkPolicy }}

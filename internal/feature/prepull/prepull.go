@@ -21,6 +21,7 @@ const (
 	ReasonWaiting    = "WaitingForImages"
 	ReasonEnded      = "WaitForImagesEnded"
 	ReasonCannotWait = "CannotWaitForImages"
+	ReasonReadFailed = "FailedToReadController"
 )
 
 // Requested reports whether a pod has the annotation.

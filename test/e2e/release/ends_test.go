@@ -5,6 +5,7 @@ package release
 
 import (
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -14,6 +15,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/framework/testapp"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // startWaiting returns an application whose pod waits for an image that never arrives.
@@ -88,6 +90,9 @@ func TestGracefulShutdownEndsTheWait(t *testing.T) {
 	framework.RequireRuns(site.Fixture, map[string]int{app.Mark("hooks"): 1})
 }
 
+// otherAccount is a patch that sets a ServiceAccount and an image.
+const otherAccount = `{"spec": {"template": {"spec": {"serviceAccountName": %q, "containers": [{"name": "main", "image": %q}]}}}}`
+
 // TestWhatDoesNotWait releases an image that never arrives.
 func TestWhatDoesNotWait(t *testing.T) {
 	site := startSite(t)
@@ -118,6 +123,12 @@ func TestWhatDoesNotWait(t *testing.T) {
 			a.Kubectl("create", "secret", "docker-registry", "new", "--docker-server", a.Registry.Address, "--docker-username=u", "--docker-password=p")
 			a.Patch(`{"spec": {"template": {"spec": {"imagePullSecrets": [{"name": "new"}], "containers": [{"name": "main", "image": %q}]}}}}`, image)
 		}},
+		{name: "other-account", kind: testapp.DaemonSet, warns: true, release: func(a *testapp.App, image string) {
+			a.Kubectl("create", "serviceaccount", "other")
+			a.Kubectl("patch", "serviceaccount", "other", "--patch", `{"imagePullSecrets": [{"name": "other"}]}`)
+			a.Patch(otherAccount, "other", image)
+		}},
+		{name: "one-second", kind: testapp.DaemonSet, warns: true, pod: framework.WithGracePeriod(1), release: (*testapp.App).SetImage},
 		{name: "rewritten-image", kind: testapp.Deployment, warns: true, release: func(a *testapp.App, image string) {
 			// As behind a webhook, the pod then has another image than its ReplicaSet.
 			a.Kubectl("set", "image", "pod/"+a.Old.Name, "main=docker.io/library/busybox:1.37")
@@ -158,6 +169,21 @@ func TestFullDiskEndsTheWait(t *testing.T) {
 	awaitStopped(app)
 }
 
+// The pressure begins far below the host's own thresholds, and just after the pull of the first of two images.
+func TestDiskPressureRemovesASparedImage(t *testing.T) {
+	site := startSite(t)
+	app := site.Start(testapp.DaemonSet, "app")
+	spared, stalled := site.Publish("spared:2"), site.Publish("stalled:2")
+	spared.Release()
+	app.Patch(`{"spec": {"template": {"spec": {
+		"initContainers": [{"name": "init", "image": %q}], "containers": [{"name": "main", "image": %q}]}}}}`, spared.Name, stalled.Name)
+	site.AwaitStalled(stalled)
+	framework.RestartNodeWith(site.Fixture, "--eviction-hard=imagefs.available<99%")
+	poll.Until(t, framework.Timeout, "the host has removed "+spared.Name, func() bool {
+		return regexp.MustCompile(`Removed unused image.*` + regexp.QuoteMeta(spared.Name)).MatchString(site.HostLog(t))
+	})
+}
+
 func TestWithoutPermissions(t *testing.T) {
 	site := startSite(t)
 	site.Kubectl("delete", "rolebinding", "controllers")
@@ -168,4 +194,43 @@ func TestWithoutPermissions(t *testing.T) {
 	}
 	app.SetImage(site.Publish("app:2").Name)
 	awaitStopped(app)
+}
+
+func TestAccountWithoutPullSecretsKeepsTheWait(t *testing.T) {
+	site := startSite(t)
+	app := site.Start(testapp.DaemonSet, "app")
+	image := site.Publish("app:2")
+	site.Kubectl("create", "serviceaccount", "other")
+	app.Patch(otherAccount, "other", image.Name)
+	site.AwaitStalled(image)
+	app.RequireUntouched()
+	image.Release()
+	app.AwaitReplaced(image.Name)
+}
+
+// A token whose ServiceAccount is deleted gets the same response as an expired one.
+func TestRejectedBootstrapTokenEndsTheWait(t *testing.T) {
+	site := startSite(t, func(node *framework.Node) { node.Bootstrap = true })
+	site.Kubectl("delete", "serviceaccount", "--namespace", site.AccountNamespace, site.ServiceAccount)
+	app := startWaiting(site, testapp.DaemonSet, "app") // the node's user has the permissions
+	site.Kubectl("delete", "rolebinding", "controllers")
+	site.AwaitEvent(app.Old, prepull.ReasonCannotWait, "expired bootstrap token")
+	awaitStopped(app)
+}
+
+// Without rollingUpdate, the controller recreates a pod below status.currentReplicas from the current revision.
+func TestStatefulSetWithoutRollingUpdate(t *testing.T) {
+	site := startSite(t)
+	app := site.Start(testapp.StatefulSet, "app")
+	app.Patch(`{"spec": {"replicas": 3, "updateStrategy": {"type": "RollingUpdate", "rollingUpdate": null}}}`)
+	site.Kubectl("wait", app.Ref(), "--for=jsonpath={.status.readyReplicas}=3", "--timeout="+framework.Timeout.String())
+	image := site.Publish("app:2")
+	app.SetImage(image.Name)
+	site.AwaitStalled(image) // for app-2
+	site.DeletePod(app.Old)
+	awaitStopped(app)
+	site.Kubectl("wait", "pod/app-0", "--for=create", "--timeout="+framework.Timeout.String())
+	if got := site.Kubectl("get", "pod/app-0", "-o=jsonpath={.spec.containers[0].image}"); got != app.Old.Spec.Containers[0].Image {
+		t.Errorf("the replacement has the image %s, want that of the old pod", got)
+	}
 }

@@ -38,7 +38,7 @@ func (s *Site) Subtest(t *testing.T) *Site {
 func (s *Site) AllowControllers() {
 	s.Helper()
 	s.Kubectl("create", "role", "controllers", "--verb=get",
-		"--resource=daemonsets.apps,statefulsets.apps,deployments.apps,replicasets.apps,controllerrevisions.apps")
+		"--resource=daemonsets.apps,statefulsets.apps,deployments.apps,replicasets.apps,controllerrevisions.apps,serviceaccounts")
 	s.Kubectl("create", "rolebinding", "controllers", "--role=controllers", "--user=system:node:"+s.NodeName)
 }
 

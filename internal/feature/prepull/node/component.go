@@ -4,17 +4,16 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	prepullpb "github.com/tombolo-dev/tombolo/internal/feature/prepull/pb"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
 )
@@ -32,8 +31,8 @@ type imageRuntime interface {
 
 // services are what the gate and its waiters use. All fields are required.
 type services struct {
-	// account reads the controllers, which the Node authorizer does not allow.
-	account  kubernetes.Interface
+	// api reads the controllers, which the Node authorizer does not allow.
+	api      apiaccess.Credentials
 	sink     status.Sink
 	recorder record.EventRecorder
 	// node returns nil until the Node is known.
@@ -56,7 +55,7 @@ func Component(enabled bool) component.Component {
 	return func(env *component.Env) (component.Run, error) {
 		e := env.EngineOptions
 		e.Source = newGate(e.Source, &services{
-			account:  cmp.Or(env.Account, env.Client),
+			api:      apiaccess.Credentials{Client: env.Client, Account: env.Account},
 			sink:     e.Sink,
 			recorder: e.Recorder,
 			node:     env.Status.Node,

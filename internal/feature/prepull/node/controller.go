@@ -13,6 +13,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
+	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
 const (
@@ -24,10 +27,14 @@ const (
 
 // controllerReader reads the controller of one pod.
 type controllerReader struct {
-	api kubernetes.Interface
+	api apiaccess.Credentials
 	pod *v1.Pod
-	// own is the template of the pod's ControllerRevision, which never changes, once it has been read.
-	own *v1.PodTemplateSpec
+	// revisions has the templates of the ControllerRevisions that have been read, which never change.
+	revisions map[string]*v1.PodTemplateSpec
+}
+
+func newControllerReader(api apiaccess.Credentials, pod *v1.Pod) *controllerReader {
+	return &controllerReader{api: api, pod: pod, revisions: map[string]*v1.PodTemplateSpec{}}
 }
 
 // controller is a DaemonSet, a StatefulSet or a Deployment.
@@ -48,14 +55,16 @@ func appsController(object metav1.Object) *metav1.OwnerReference {
 	return &metav1.OwnerReference{}
 }
 
-// read returns the release that the pod is part of, or why there is none. An error means that the API server has not responded.
+// read returns the release that the pod is part of, or why there is none. After an error, neither is known.
 func (r *controllerReader) read(ctx context.Context) (release, *ending, error) {
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	c, err := r.readController(ctx)
+	var c *controller
+	client, err := r.api.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
+		c, err = r.readController(ctx, client)
+		return apierr.Classify(err)
+	})
 	switch {
-	case apierrors.IsForbidden(err):
-		return release{}, cannotWait("%s", missingPermission), nil
+	case apiaccess.IsDenied(err):
+		return release{}, cannotWait("%s", explainDenial(err)), nil
 	case apierrors.IsNotFound(err):
 		return release{}, noRelease("the pod's controller is deleted"), nil
 	case err != nil:
@@ -69,45 +78,86 @@ func (r *controllerReader) read(ctx context.Context) (release, *ending, error) {
 		return release{}, noRelease("%s is deleted", name), nil
 	case c.obstacle != "":
 		return release{}, noRelease("%s %s", name, c.obstacle), nil
-	case r.namespaceIsDeleted(ctx):
+	case r.namespaceIsDeleted(ctx, client):
 		return release{}, noRelease("its namespace is being deleted"), nil
 	}
-	return release{controller: name, next: c.next, own: c.own}, nil, nil
+	secrets, known, err := r.readPullSecrets(ctx, &c.next.Spec)
+	return release{controller: name, next: c.next, own: c.own, pullSecrets: secrets, pullSecretsKnown: known}, nil, err
 }
 
 // namespaceIsDeleted is needed because Kubernetes deletes a namespace's controllers only after its pods. It is false after an error.
-func (r *controllerReader) namespaceIsDeleted(ctx context.Context) bool {
-	namespace, err := r.api.CoreV1().Namespaces().Get(ctx, r.pod.Namespace, metav1.GetOptions{})
+func (r *controllerReader) namespaceIsDeleted(ctx context.Context, client kubernetes.Interface) bool {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	namespace, err := client.CoreV1().Namespaces().Get(ctx, r.pod.Namespace, metav1.GetOptions{})
 	return err == nil && namespace.DeletionTimestamp != nil
 }
 
+// readPullSecrets returns those of a pod that is created from spec. Admission gives a pod without any those of its ServiceAccount.
+// known is false if the node may not get that.
+func (r *controllerReader) readPullSecrets(ctx context.Context, spec *v1.PodSpec) (secrets []v1.LocalObjectReference, known bool, _ error) {
+	if len(spec.ImagePullSecrets) > 0 {
+		return spec.ImagePullSecrets, true, nil
+	}
+	_, err := r.api.Try(ctx, func(ctx context.Context, client kubernetes.Interface) error {
+		account, err := client.CoreV1().ServiceAccounts(r.pod.Namespace).Get(ctx, accountOf(spec), metav1.GetOptions{})
+		if err == nil {
+			secrets = account.ImagePullSecrets
+		}
+		return apierr.Classify(err)
+	})
+	switch {
+	case apiaccess.IsDenied(err):
+		return nil, false, nil
+	case err != nil && !apierrors.IsNotFound(err): // the ServiceAccount may be applied after its controller
+		return nil, false, fmt.Errorf("reading the replacement's ServiceAccount: %w", err)
+	}
+	return secrets, true, nil
+}
+
 // readController returns nil for a pod with another kind of controller.
-func (r *controllerReader) readController(ctx context.Context) (*controller, error) {
-	owner := appsController(r.pod)
-	revision := r.pod.Labels[appsv1.ControllerRevisionHashLabelKey]
-	switch owner.Kind {
+func (r *controllerReader) readController(ctx context.Context, client kubernetes.Interface) (*controller, error) {
+	switch owner := appsController(r.pod); owner.Kind {
 	case kindDaemonSet:
-		set, err := r.api.AppsV1().DaemonSets(r.pod.Namespace).Get(ctx, owner.Name, metav1.GetOptions{})
-		if err != nil {
-			return nil, err
-		}
-		own, err := r.readRevision(ctx, owner.Name+"-"+revision)
-		return &controller{Object: set, reference: owner, next: &set.Spec.Template, own: own, obstacle: daemonSetObstacle(set)}, err
+		return r.readDaemonSet(ctx, client)
 	case kindStatefulSet:
-		set, err := r.api.AppsV1().StatefulSets(r.pod.Namespace).Get(ctx, owner.Name, metav1.GetOptions{})
-		if err != nil {
-			return nil, err
-		}
-		own, err := r.readRevision(ctx, revision)
-		return &controller{Object: set, reference: owner, next: &set.Spec.Template, own: own, obstacle: statefulSetObstacle(set, r.pod)}, err
+		return r.readStatefulSet(ctx, client)
 	case kindReplicaSet:
-		return r.readDeployment(ctx, owner.Name)
+		return r.readDeployment(ctx, client, owner.Name)
 	}
 	return nil, nil
 }
 
-func (r *controllerReader) readDeployment(ctx context.Context, replicaSet string) (*controller, error) {
-	set, err := r.api.AppsV1().ReplicaSets(r.pod.Namespace).Get(ctx, replicaSet, metav1.GetOptions{})
+func (r *controllerReader) readDaemonSet(ctx context.Context, client kubernetes.Interface) (*controller, error) {
+	owner := appsController(r.pod)
+	set, err := client.AppsV1().DaemonSets(r.pod.Namespace).Get(ctx, owner.Name, metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
+	own, err := r.readRevision(ctx, client, owner.Name+"-"+revisionOf(r.pod))
+	return &controller{Object: set, reference: owner, next: &set.Spec.Template, own: own, obstacle: daemonSetObstacle(set)}, err
+}
+
+func (r *controllerReader) readStatefulSet(ctx context.Context, client kubernetes.Interface) (*controller, error) {
+	owner := appsController(r.pod)
+	set, err := client.AppsV1().StatefulSets(r.pod.Namespace).Get(ctx, owner.Name, metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
+	own, err := r.readRevision(ctx, client, revisionOf(r.pod))
+	c := &controller{Object: set, reference: owner, next: &set.Spec.Template, own: own, obstacle: statefulSetObstacle(set, r.pod)}
+	if err != nil || c.obstacle != "" || !getsCurrentRevision(set, r.pod) {
+		return c, err
+	}
+	c.next, err = r.readRevision(ctx, client, set.Status.CurrentRevision)
+	if c.next == nil || revisionOf(r.pod) == set.Status.CurrentRevision {
+		c.obstacle = "keeps the pod's ordinal at the current revision"
+	}
+	return c, err
+}
+
+func (r *controllerReader) readDeployment(ctx context.Context, client kubernetes.Interface, replicaSet string) (*controller, error) {
+	set, err := client.AppsV1().ReplicaSets(r.pod.Namespace).Get(ctx, replicaSet, metav1.GetOptions{})
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +165,7 @@ func (r *controllerReader) readDeployment(ctx context.Context, replicaSet string
 	if owner.Kind != kindDeployment {
 		return nil, nil
 	}
-	deployment, err := r.api.AppsV1().Deployments(r.pod.Namespace).Get(ctx, owner.Name, metav1.GetOptions{})
+	deployment, err := client.AppsV1().Deployments(r.pod.Namespace).Get(ctx, owner.Name, metav1.GetOptions{})
 	if err != nil {
 		return nil, err
 	}
@@ -125,11 +175,11 @@ func (r *controllerReader) readDeployment(ctx context.Context, replicaSet string
 }
 
 // readRevision returns the template in a ControllerRevision, or nil if that is gone or has another format.
-func (r *controllerReader) readRevision(ctx context.Context, name string) (*v1.PodTemplateSpec, error) {
-	if r.own != nil || name == "" {
-		return r.own, nil
+func (r *controllerReader) readRevision(ctx context.Context, client kubernetes.Interface, name string) (*v1.PodTemplateSpec, error) {
+	if template := r.revisions[name]; template != nil || name == "" {
+		return template, nil
 	}
-	revision, err := r.api.AppsV1().ControllerRevisions(r.pod.Namespace).Get(ctx, name, metav1.GetOptions{})
+	revision, err := client.AppsV1().ControllerRevisions(r.pod.Namespace).Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -142,7 +192,7 @@ func (r *controllerReader) readRevision(ctx context.Context, name string) (*v1.P
 		} `json:"spec"`
 	}
 	if json.Unmarshal(revision.Data.Raw, &patch) == nil {
-		r.own = patch.Spec.Template
+		r.revisions[name] = patch.Spec.Template
 	}
-	return r.own, nil
+	return r.revisions[name], nil
 }

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,6 +30,9 @@ const (
 
 // conditionTaintPrefix starts the keys of the taints that follow the Node's conditions, which an outage of the link sets.
 const conditionTaintPrefix = "node.kubernetes.io/"
+
+// minGracePeriod is the shortest grace period, in seconds, that kubectl delete --now can shorten, and so end a wait.
+const minGracePeriod = 2
 
 // ending is why a pod does not wait, or waits no longer. The reason prepull.ReasonCannotWait is recorded as a Warning.
 type ending struct{ reason, message string }
@@ -60,7 +64,9 @@ func interruption(pod *v1.Pod) *ending {
 		return &ending{reasonInterrupted, "the pod is the target of a disruption"}
 	case podrules.Terminal(pod.Status.Phase):
 		return &ending{reasonInterrupted, "the pod has stopped"}
-	case requested < own || requested == 0:
+	case own < minGracePeriod:
+		return &ending{reasonInterrupted, "its grace period is too short"}
+	case requested < own:
 		return &ending{reasonInterrupted, "the grace period was shortened"}
 	}
 	return nil
@@ -70,8 +76,11 @@ func interruption(pod *v1.Pod) *ending {
 type release struct {
 	// controller is its kind and name.
 	controller string
-	// next is the controller's template, and own that of the pod's revision, or nil if that revision is gone.
+	// next is the replacement's template, and own that of the pod's revision, or nil if that revision is gone.
 	next, own *v1.PodTemplateSpec
+	// pullSecrets are the replacement's. They are unknown if they come from a ServiceAccount that the node may not get.
+	pullSecrets      []v1.LocalObjectReference
+	pullSecretsKnown bool
 }
 
 // decide returns the containers whose images a pod waits for, or why it does not wait. It is pure.
@@ -88,15 +97,30 @@ func decide(pod *v1.Pod, node *v1.Node, r release) ([]v1.Container, *ending) {
 				"if a webhook rewrites images, put the rewritten names into the template", container, r.controller)
 		}
 	}
-	for _, secret := range r.next.Spec.ImagePullSecrets {
-		if secret.Name != "" && !slices.Contains(pod.Spec.ImagePullSecrets, secret) {
-			return nil, cannotWait("the node may not read the pull secret %q before a pod names it; "+
-				"add a pull secret in one release, and change the image in the next", secret.Name)
-		}
+	if why := whyOtherCredentials(pod, r); why != "" {
+		return nil, cannotWait("%s", why)
 	}
 	pulled := slices.DeleteFunc(imageUsers(&r.next.Spec), func(c v1.Container) bool { return c.ImagePullPolicy == v1.PullNever })
 	return pulled, nil
 }
+
+// whyOtherCredentials returns why the pod's pull secrets may not suffice for the replacement's images, or "".
+func whyOtherCredentials(pod *v1.Pod, r release) string {
+	account := accountOf(&r.next.Spec)
+	inheritsLikePod := account == accountOf(&pod.Spec) && (r.own == nil || len(r.own.Spec.ImagePullSecrets) == 0)
+	if !r.pullSecretsKnown && !inheritsLikePod {
+		return fmt.Sprintf("the node may not get the ServiceAccount %q, which has the replacement's pull secrets; %s", account, grantPermissions)
+	}
+	for _, secret := range r.pullSecrets {
+		if secret.Name != "" && !slices.Contains(pod.Spec.ImagePullSecrets, secret) {
+			return fmt.Sprintf("the node may not read the pull secret %q before a pod names it; "+
+				"add a pull secret in one rollout, and change the image in the next", secret.Name)
+		}
+	}
+	return ""
+}
+
+func accountOf(spec *v1.PodSpec) string { return cmp.Or(spec.ServiceAccountName, "default") }
 
 // whyMisplaced returns why the replacement cannot run on the Node, or "".
 func whyMisplaced(pod *v1.Pod, node *v1.Node, r release) string {

@@ -11,9 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
-	"k8s.io/client-go/kubernetes/fake"
 )
 
 func wantEnding(t *testing.T, end *ending, want string) {
@@ -83,7 +81,7 @@ func TestDecide(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pod, own, next, node := runningPod(), templateWith(oldImage), templateWith(newImage), &v1.Node{}
 			c.edit(input{&pod.Spec, &own.Spec, &next.Spec, node})
-			containers, end := decide(pod, node, release{own: &own, next: &next})
+			containers, end := decide(pod, node, release{own: &own, next: &next, pullSecrets: next.Spec.ImagePullSecrets, pullSecretsKnown: true})
 			wantEnding(t, end, c.end)
 			if !slices.EqualFunc(containers, c.images, func(c v1.Container, image string) bool { return c.Image == image }) {
 				t.Errorf("the pod waits for %v, want %v", containers, c.images)
@@ -145,9 +143,7 @@ func TestOnlyAControllerThatReplacesAPodAfterwardHasARelease(t *testing.T) {
 				pod.Labels[appsv1.ControllerRevisionHashLabelKey] = "shop-old"
 			}
 
-			objects := []runtime.Object{daemonSet, statefulSet, deployment, replicaSet, oldRevision(t)}
-			reader := controllerReader{api: fake.NewClientset(objects...), pod: pod}
-			r, end, err := reader.read(t.Context())
+			r, end, err := readerOf(pod, daemonSet, statefulSet, deployment, replicaSet, oldRevision(t)).read(t.Context())
 			must(t, err)
 			wantEnding(t, end, c.end)
 			if end != nil {

@@ -13,6 +13,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes/fake"
 	k8stesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
@@ -80,6 +81,8 @@ func TestGateLeavesAloneAPodThatCannotWait(t *testing.T) {
 		"it has no annotation": func(pod *v1.Pod) { pod.Annotations = nil },
 		"it is Pending":        func(pod *v1.Pod) { pod.Status.Phase = v1.PodPending },
 		"it is evicted":        disrupt,
+		// kubectl delete --now could not shorten it.
+		"its grace period is 1 s": func(pod *v1.Pod) { pod.Spec.TerminationGracePeriodSeconds = new(int64(1)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(r *rig) {
@@ -133,7 +136,11 @@ func TestWaitEndsEarly(t *testing.T) {
 			func(r *rig) { r.set(func() { r.pullErr = errors.New("write: no space left on device") }) }, downloadTime, "Warning CannotWaitForImages",
 		},
 		"a lost permission": {
-			func(r *rig) { r.set(func() { r.forbidden = true }) }, readPeriod, "Warning CannotWaitForImages",
+			func(r *rig) { r.set(func() { r.accountErrs = forbiddenButVersion }) }, readPeriod, "Warning CannotWaitForImages",
+		},
+		"an expired token": {
+			func(r *rig) { r.set(func() { r.accountErrs = map[string]error{"*": errUnauthorized} }) }, readPeriod,
+			"Warning CannotWaitForImages The pod terminates, because the API server rejects",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -258,6 +265,13 @@ func TestImageThatTheHostRemovesIsPulledOnceMore(t *testing.T) {
 	}
 }
 
+// review sets the response to a SelfSubjectAccessReview.
+func review(api *fake.Clientset, allowed bool, err error) {
+	api.PrependReactor("create", "selfsubjectaccessreviews", func(k8stesting.Action) (bool, runtime.Object, error) {
+		return true, &authorizationv1.SelfSubjectAccessReview{Status: authorizationv1.SubjectAccessReviewStatus{Allowed: allowed}}, err
+	})
+}
+
 func TestNewPodIsWarnedIfItCannotWait(t *testing.T) {
 	for name, c := range map[string]struct {
 		value   string
@@ -270,13 +284,14 @@ func TestNewPodIsWarnedIfItCannotWait(t *testing.T) {
 		"the node lacks permissions": {"true", 30, false, "set the chart's profile to full"},
 		"the value is mistyped":      {"True", 30, true, `is "True", and must be`},
 		"it has no grace period":     {"true", 0, true, "terminationGracePeriodSeconds is 0"},
+		"its grace period is 1 s":    {"true", 1, true, "terminationGracePeriodSeconds is 1"},
+		"its grace period is 2 s":    {"true", 2, true, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(r *rig) {
 				r.stop()
-				r.api.PrependReactor("create", "selfsubjectaccessreviews", func(k8stesting.Action) (bool, runtime.Object, error) {
-					return true, &authorizationv1.SelfSubjectAccessReview{Status: authorizationv1.SubjectAccessReviewStatus{Allowed: c.allowed}}, nil
-				})
+				review(r.api, c.allowed, nil)
+				review(r.asNode, false, nil)
 				r.pod.Status = v1.PodStatus{Phase: v1.PodPending}
 				r.pod.Annotations[prepull.Annotation] = c.value
 				r.pod.Spec.TerminationGracePeriodSeconds = &c.grace

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// The functions in this file return why a controller does not replace a pod from its template once the pod has gone, or "".
+// An obstacle is why a controller does not replace a pod once the pod has gone, or "".
 
 const replacesAtOnce = "starts a replacement at once"
 
@@ -41,13 +41,41 @@ func deploymentObstacle(deployment *appsv1.Deployment) string {
 }
 
 func statefulSetObstacle(set *appsv1.StatefulSet, pod *v1.Pod) string {
-	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, set.Name+"-"))
-	index := ordinal - int(ptr.Deref(set.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start)
-	if err != nil || index < 0 || index >= int(ptr.Deref(set.Spec.Replicas, 1)) {
+	if index := ordinalIndex(set, pod); index < 0 || index >= int(ptr.Deref(set.Spec.Replicas, 1)) {
 		return "no longer has the pod's ordinal"
-	}
-	if rolling := set.Spec.UpdateStrategy.RollingUpdate; rolling != nil && index < int(ptr.Deref(rolling.Partition, 0)) {
-		return "keeps the pod's ordinal at the current revision"
 	}
 	return ""
 }
+
+// ordinalIndex returns a pod's position in its StatefulSet, which is negative if its name has no ordinal.
+func ordinalIndex(set *appsv1.StatefulSet, pod *v1.Pod) int {
+	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, set.Name+"-"))
+	if err != nil {
+		return -1
+	}
+	return ordinal - int(ptr.Deref(set.Spec.Ordinals, appsv1.StatefulSetOrdinals{}).Start)
+}
+
+// getsCurrentRevision reports whether a pod's replacement is created from status.currentRevision instead of the template. It follows
+// newVersionedStatefulSetPod in Kubernetes' pkg/controller/statefulset.
+func getsCurrentRevision(set *appsv1.StatefulSet, pod *v1.Pod) bool {
+	switch strategy := set.Spec.UpdateStrategy; {
+	case strategy.RollingUpdate != nil:
+		return ordinalIndex(set, pod) < int(ptr.Deref(strategy.RollingUpdate.Partition, 0))
+	case strategy.Type == appsv1.RollingUpdateStatefulSetStrategyType: // the API server defaults rollingUpdate only along with the type
+		return ordinalIndex(set, pod) < currentReplicasWithout(&set.Status, pod)
+	}
+	return false // OnDelete and Recreate
+}
+
+// currentReplicasWithout returns status.currentReplicas as it will be when a deleted pod has gone. The controller updates the status only
+// after the deletion, and from then on counts the pod in replicas, but neither as current nor as updated.
+func currentReplicasWithout(status *appsv1.StatefulSetStatus, pod *v1.Pod) int {
+	predatesDeletion := status.CurrentReplicas+status.UpdatedReplicas >= status.Replicas
+	if predatesDeletion && revisionOf(pod) == status.CurrentRevision {
+		return int(status.CurrentReplicas) - 1
+	}
+	return int(status.CurrentReplicas)
+}
+
+func revisionOf(pod *v1.Pod) string { return pod.Labels[appsv1.ControllerRevisionHashLabelKey] }

@@ -29,6 +29,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
 	prepullpb "github.com/tombolo-dev/tombolo/internal/feature/prepull/pb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
@@ -75,6 +76,11 @@ func oldRevision(t *testing.T) *appsv1.ControllerRevision {
 	return &appsv1.ControllerRevision{ObjectMeta: objectMeta("shop-old"), Data: runtime.RawExtension{Raw: []byte(data)}}
 }
 
+// readerOf returns a reader of the pod's controller, which is among the objects.
+func readerOf(pod *v1.Pod, objects ...runtime.Object) *controllerReader {
+	return newControllerReader(apiaccess.Credentials{Client: fake.NewClientset(objects...)}, pod)
+}
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -88,6 +94,7 @@ type rig struct {
 	lifecycle.PodSource
 	status.Sink
 	api      *fake.Clientset
+	asNode   *fake.Clientset
 	recorder *record.FakeRecorder
 	source   chan lifecycle.PodEvent
 	stop     func()
@@ -102,8 +109,8 @@ type rig struct {
 	// pullErr fails each download at its end.
 	pullErr           error
 	apiDown, linkDown bool
-	// forbidden makes the API server deny every get.
-	forbidden bool
+	// accountErrs and nodeErrs fail the requests with the process's own credentials and with the node's identity, by resource or for "*".
+	accountErrs, nodeErrs map[string]error
 	// steps has the writes of the condition, the checkpoint and the deletion in the engine, in their order.
 	steps []string
 }
@@ -114,23 +121,42 @@ func inRig(t *testing.T, test func(*rig)) {
 		r := &rig{
 			T:        t,
 			api:      fake.NewClientset(set, oldRevision(t)),
+			asNode:   fake.NewClientset(),
 			recorder: record.NewFakeRecorder(100),
 			pod:      runningPod(),
 			node:     &v1.Node{},
 			images:   map[string]bool{oldImage: true},
+			nodeErrs: forbiddenButVersion,
 		}
-		r.api.PrependReactor("get", "*", func(a k8stesting.Action) (bool, runtime.Object, error) {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			if r.forbidden {
-				return true, nil, apierrors.NewForbidden(a.GetResource().GroupResource(), "shop", nil)
-			}
-			return r.apiDown, nil, errors.New("connection refused")
-		})
+		r.asNode.PrependReactor("*", "*", k8stesting.ObjectReaction(r.api.Tracker()))
+		r.asNode.PrependReactor("get", "*", r.failWith(&r.nodeErrs))
+		r.api.PrependReactor("get", "*", r.failWith(&r.accountErrs))
 		r.start()
 		defer func() { r.stop() }()
 		test(r)
 	})
+}
+
+var (
+	errForbidden    = apierrors.NewForbidden(appsv1.Resource("daemonsets"), "shop", nil)
+	errUnauthorized = apierrors.NewUnauthorized("Unauthorized")
+	// forbiddenButVersion are the responses to a user without permissions.
+	forbiddenButVersion = map[string]error{"*": errForbidden, "version": nil}
+)
+
+// failWith returns a reactor that fails the requests in errs, and all requests while the API server is down.
+func (r *rig) failWith(errs *map[string]error) k8stesting.ReactionFunc {
+	return func(a k8stesting.Action) (bool, runtime.Object, error) {
+		if read(r, &r.apiDown) {
+			return true, nil, errors.New("connection refused")
+		}
+		byResource := read(r, errs)
+		err, listed := byResource[a.GetResource().Resource]
+		if !listed {
+			err = byResource["*"]
+		}
+		return err != nil, nil, err
+	}
 }
 
 // start starts a node process.
@@ -138,7 +164,7 @@ func (r *rig) start() {
 	r.source = make(chan lifecycle.PodEvent, 100)
 	r.source <- lifecycle.PodEvent{Type: lifecycle.PodAdded, Pod: r.pod}
 	g := newGate(r, &services{
-		account:            r.api,
+		api:                apiaccess.Credentials{Client: r.asNode, Account: r.api},
 		sink:               r,
 		recorder:           r.recorder,
 		node:               func() *v1.Node { return read(r, &r.node) },

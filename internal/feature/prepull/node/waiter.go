@@ -28,6 +28,9 @@ const (
 	// readPeriod is the period at which a waiter gets its pod's controller.
 	readPeriod = 10 * time.Second
 	apiTimeout = 10 * time.Second
+	// Reads that fail for warningDelay are reported, and again every warningPeriod, because events expire.
+	warningDelay  = time.Minute
+	warningPeriod = 10 * time.Minute
 	// maxLosses is how often the host may remove the pulled images before its disk counts as too small for them.
 	maxLosses = 2
 )
@@ -39,8 +42,10 @@ type waiter struct {
 	// pod is the latest version from the source. Only that field is safe for concurrent use.
 	pod atomic.Pointer[v1.Pod]
 
-	reader   controllerReader
+	reader   *controllerReader
 	nextRead time.Time
+	// nextWarning is when to report that the reads fail, or zero if the last one has succeeded.
+	nextWarning time.Time
 	// puller is nil unless the controller has a release. losses counts how often an image was gone after it had finished.
 	puller *puller
 	losses int
@@ -54,7 +59,7 @@ func newWaiter(s *services, pod *v1.Pod) *waiter {
 	w := &waiter{
 		services:  s,
 		log:       s.logger.With("pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID),
-		reader:    controllerReader{api: s.account, pod: pod},
+		reader:    newControllerReader(s.api, pod),
 		announced: prepull.Condition(pod).Message,
 	}
 	w.update(pod)
@@ -130,12 +135,13 @@ func (w *waiter) check(ctx context.Context) *ending {
 func (w *waiter) follow(ctx context.Context, pod *v1.Pod, node *v1.Node) (*ending, error) {
 	release, end, err := w.reader.read(ctx)
 	if err != nil {
-		w.log.Debug("Failed to read the controller of a deleted pod", "error", err)
+		w.reportFailedRead(pod, err)
 		if !w.nextRead.IsZero() { // only the first decision is urgent
 			w.nextRead = w.clock.Now().Add(readPeriod)
 		}
 		return nil, err
 	}
+	w.nextWarning = time.Time{}
 	w.nextRead = w.clock.Now().Add(readPeriod)
 	var containers []v1.Container
 	if end == nil {
@@ -155,6 +161,24 @@ func (w *waiter) follow(ctx context.Context, pod *v1.Pod, node *v1.Node) (*endin
 		w.losses = 0
 	}
 	return nil, nil
+}
+
+func (w *waiter) reportFailedRead(pod *v1.Pod, err error) {
+	now := w.clock.Now()
+	if w.nextWarning.IsZero() {
+		w.nextWarning = now.Add(warningDelay)
+	}
+	if now.Before(w.nextWarning) {
+		return
+	}
+	w.nextWarning = now.Add(warningPeriod)
+	w.log.Warn("Failed to read the controller of a deleted pod", "error", err)
+	w.recorder.Eventf(pod, v1.EventTypeWarning, prepull.ReasonReadFailed,
+		"The pod keeps running, because its replacement is unknown: %v. %s", err, howToStop(pod))
+}
+
+func howToStop(pod *v1.Pod) string {
+	return fmt.Sprintf("To stop it now, run: kubectl delete pod --now --namespace %s %s", pod.Namespace, pod.Name)
 }
 
 // pull replaces the puller.
@@ -203,8 +227,7 @@ func (w *waiter) checkFinished(ctx context.Context, pod *v1.Pod) *ending {
 
 func (w *waiter) announce(ctx context.Context, image string) {
 	pod := w.pod.Load()
-	message := fmt.Sprintf("The pod keeps running until the host has the image %q for its replacement. "+
-		"To stop it now, run: kubectl delete pod --now --namespace %s %s", image, pod.Namespace, pod.Name)
+	message := fmt.Sprintf("The pod keeps running until the host has the image %q for its replacement. %s", image, howToStop(pod))
 	if message == w.announced {
 		return
 	}
