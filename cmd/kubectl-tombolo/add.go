@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics/redact"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
@@ -95,6 +96,10 @@ func (o *addOptions) check(destinations []string) error {
 	}
 	if o.timeout <= 0 {
 		return usagef("--timeout %s: must be positive", o.timeout)
+	}
+	if joinscript.JoinsAtBoot(o.installFlags) {
+		return usagef("--%s stops before the join, which add waits for: prepare an image with the line from kubectl tombolo token create",
+			joinscript.JoinAtBootFlag)
 	}
 	for _, destination := range destinations {
 		if err := rootshell.CheckDestination(destination); err != nil {

@@ -95,10 +95,10 @@ func TestAddKeepsSecretsOutOfArgumentsAndOutput(t *testing.T) {
 		t.Run(user, func(t *testing.T) {
 			m := newMachines(t)
 			m.stdin = "pass word\n"
-			got := m.run("add", user+"@burst-0", "-o", "Port=2222", "-i", "key", "-F", "config", "--", "--timeout", "5 m").
+			got := m.run("add", user+"@burst-0", "-o", "Port=2222", "-i", "key", "-F", "config", "--", "--root", "/a b").
 				expect(0, user+"@burst-0 burst-0 Ready", user+"@burst-0: Joining with")
 			token, endpoint, err := join.ParseInvitation(m.record("invitation"))
-			if err != nil || endpoint != testEndpoint || m.record("flags") != "--timeout 5 m" {
+			if err != nil || endpoint != testEndpoint || m.record("flags") != "--root /a b" {
 				t.Fatalf("the installer got the endpoint %q and the flags %q: %v", endpoint, m.record("flags"), err)
 			}
 			arguments := m.record("arguments")

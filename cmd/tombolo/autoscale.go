@@ -149,6 +149,7 @@ func (o *autoscaleOptions) validate(hasMax bool) error {
 			"--shutdown-after %s: must be at least 1h; omit it to keep machines running without a link", o.ShutdownAfter),
 		errorIf(o.DriverTimeout <= 0, "--driver-timeout %s: must be positive", o.DriverTimeout),
 		capacityProblems, systemProblems, kubeProblems, nodelabel.Check("node-labels", o.labels), taintProblems, checkEndpoint("endpoint", o.Endpoint),
+		errorIf(joinscript.JoinsAtBoot(o.InstallFlags), "--install-flag --%s: a new machine would not join: omit it", joinscript.JoinAtBootFlag),
 		errorIf(flagsErr != nil, "--install-flag %v", flagsErr), checkMetricsAddress(o.metricsAddress), o.log.check(),
 	))
 }

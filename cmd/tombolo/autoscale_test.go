@@ -34,6 +34,7 @@ func TestAutoscaleRejectsBadFlags(t *testing.T) {
 		valid + "--shutdown-after 1h":           "--kubeconfig is required",
 		valid + "--idle-time 0s":                "--idle-time 0s: must be positive",
 		valid + "--register-with-taints a":      "key=value:effect",
+		valid + "--install-flag=--join-at-boot": "would not join",
 		valid + "--install-flag word":           "must be a flag of tombolo host install",
 	} {
 		var out bytes.Buffer

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/cmd/tombolo/settings"
 	poolhost "github.com/tombolo-dev/tombolo/internal/feature/pool/host"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	hostinstall "github.com/tombolo-dev/tombolo/internal/hostd/install"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/internal/link/join"
@@ -17,6 +18,7 @@ import (
 
 func newHostInstallCommand(p *process) *cobra.Command {
 	o := &hostJoinOptions{service: serviceOptions{install: true}}
+	var joinAtBoot bool
 	cmd := &cobra.Command{
 		Use:   "install TOKEN@ENDPOINT",
 		Short: "Make this machine a Node: set up containerd, join the cluster, and start 'tombolo host' as a service",
@@ -26,7 +28,10 @@ is connected. It needs root and systemd. Pass '-' to read the token from stdin, 
 A containerd that serves CRI is used unchanged. Otherwise the command runs a separate instance, tombolo-containerd.service, and
 first installs the containerd package with apt-get, dnf or zypper if the machine has none. Docker is not affected.
 
-The command can be repeated, and restarts no container. A newer binary upgrades the service. 'tombolo host uninstall' undoes it.`,
+The command can be repeated, and restarts no container. A newer binary upgrades the service. 'tombolo host uninstall' undoes it.
+
+--join-at-boot prepares a disk image. The command then creates no key and does not join. Each copy of the disk joins at its first
+boot, and keeps trying until it has joined or the pool rejects the token.`,
 		Example: `  tombolo host install - < token
 
   # an edge site that keeps its pods running for 30 days without the cluster
@@ -59,15 +64,24 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
 			if err := o.reportRestrictions(cmd.Flags(), p); err != nil {
 				return err
 			}
-			p.requireGracefulStop()
-			return explainInterruption(cmd.Context(), o.installer(p).Install(cmd.Context(), hostinstall.Options{
-				Joiner: j, Timeout: o.timeout, ChosenSocket: isSet(cmd.Flags().Lookup("containerd")) && o.containerd != hostinstall.Socket,
-				ChosenProxy: chosenProxy, LookupEnv: p.lookupEnv,
+			_, unattended := p.lookupEnv(joinscript.UnattendedVariable)
+			options := hostinstall.Options{
+				Joiner:       j,
+				Timeout:      o.timeout,
+				ChosenSocket: isSet(cmd.Flags().Lookup("containerd")) && o.containerd != hostinstall.Socket,
+				ChosenProxy:  chosenProxy,
+				LookupEnv:    p.lookupEnv,
+				Unattended:   unattended,
 				Service: func(socket string) (hostservice.Service, error) {
 					o.containerd = socket
 					return o.newService(p, j)
 				},
-			}))
+			}
+			p.requireGracefulStop()
+			if joinAtBoot {
+				return explainInterruption(cmd.Context(), o.prepareImage(cmd, p, options))
+			}
+			return explainInterruption(cmd.Context(), o.installer(p).Install(cmd.Context(), options))
 		},
 	}
 	o.addFlags(cmd.Flags())
@@ -78,6 +92,8 @@ The command can be repeated, and restarts no container. A newer binary upgrades 
 		"sets one up"
 	cmd.Flags().BoolVar(&o.service.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool when the machine shuts down, and join "+
 		"again at boot; this stores the join token in /etc/tombolo")
+	cmd.Flags().BoolVar(&joinAtBoot, joinscript.JoinAtBootFlag, false, "stop before the join, and join at the next boot, so that this "+
+		"machine's disk can be copied; this stores the join token in /etc/tombolo until then")
 	return cmd
 }
 

@@ -171,6 +171,9 @@ func (o *hostJoinOptions) run(cmd *cobra.Command, p *process, argument string) e
 	if err := j.Join(ctx); err != nil {
 		return explainInterruption(ctx, err)
 	}
+	if err := o.endPendingJoin(p); err != nil {
+		return err
+	}
 	if o.service.install {
 		return explainInterruption(ctx, o.installService(ctx, p, j))
 	}

@@ -49,8 +49,14 @@ Run it while 'tombolo host' and containerd are running, because they terminate t
 			if err := o.validate(cmd, p); err != nil {
 				return err
 			}
+			member := o.machine(p).Membership()
+			if member.Exists() { // an installation that failed after its join is still pending
+				if err := o.endPendingJoin(p); err != nil {
+					return err
+				}
+			}
 			p.requireGracefulStop()
-			return explainInterruption(cmd.Context(), o.machine(p).Membership().Leave(cmd.Context(), o.leaveOptions(p)))
+			return explainInterruption(cmd.Context(), member.Leave(cmd.Context(), o.leaveOptions(p)))
 		},
 	}
 	o.addFlags(cmd.Flags())

@@ -20,6 +20,7 @@ func TestTokenCreateOutput(t *testing.T) {
 	create(exitUsage, `--output "yaml": must be shell or cloud-init`, "-o", "yaml")
 	create(exitUsage, "--output applies only to a pool", "-o", "shell", "--pool-secret=", "--join-dir", t.TempDir())
 	create(exitUsage, "must be a flag of tombolo host install", "-o", "shell", "--", "spot")
+	create(exitUsage, "did you mean --offline-max?", "-o", "shell", "--endpoint", c.address, "--", "--ofline-max=1h")
 	create(exitUsage, "leave-on-shutdown", "--", "--leave-on-shutdown")
 	create(exitFailure, "set --endpoint", "-o", "shell")
 	if tokens, err := c.store.Tokens(t.Context()); err != nil || len(tokens) > 0 {
@@ -37,7 +38,7 @@ func TestTokenCreateOutput(t *testing.T) {
 		Namespace: "tombolo", Name: "state-link", Annotations: map[string]string{"tombolo.dev/endpoint": "wss://example.com/burst"},
 	}}))
 	data := create(exitSuccess, "#cloud-config\n", "--output", "cloud-init", "--", "--leave-on-shutdown")
-	if !regexp.MustCompile(` https://example.com/burst/join.sh.* sh --leave-on-shutdown;`).MatchString(data) {
+	if !regexp.MustCompile(` https://example.com/burst/join.sh.* sh --leave-on-shutdown &&`).MatchString(data) {
 		t.Errorf("the user data lacks the Service's address or the flag:\n%s", data)
 	}
 }

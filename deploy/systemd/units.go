@@ -24,3 +24,8 @@ var PoolUnit string
 //
 //go:embed tombolo-containerd.service
 var ContainerdUnit string
+
+// JoinUnit is tombolo-join.service, which runs a pending join at each boot until it has ended.
+//
+//go:embed tombolo-join.service
+var JoinUnit string

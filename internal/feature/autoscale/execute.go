@@ -84,7 +84,7 @@ func (s *scaler) create(ctx context.Context, o decide.Observation, name string) 
 	if err != nil {
 		return decide.CreateFailed, fmt.Errorf("creating the token of machine %s: %w", name, err)
 	}
-	userData := invitation.UserData(selfshutdown.Commands(s.ShutdownAfter)...)
+	userData := invitation.LimitedUserData(selfshutdown.Commands(s.ShutdownAfter)...)
 	if !s.recordCall(ctx, verbCreate, s.driver.Create(ctx, name, userData)) {
 		return decide.CreateFailed, nil
 	}

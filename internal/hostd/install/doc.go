@@ -32,4 +32,14 @@
 //
 // If a first installation fails before it waits for the connection, it frees the slot and undoes all but the packages. If the token has no
 // use left, the host keeps its slot for the next attempt.
+//
+// # Pending joins
+//
+// A pending join is a script with a token, which tombolo-join.service runs at each boot. The script of cloud-init's user data is a join
+// line. That of Prepare runs the installed binary. There the installer repeats all of its steps until the host's service is installed,
+// or until the pool itself reports the token as unknown, expired or used up. It then deletes the script. A full pool, a peer with another
+// CA and a failure on the machine prove nothing about the token.
+//
+// A pending join claims at most one slot: a failure keeps that slot, and the next attempt does not join again. A host that the pool has
+// removed therefore stays removed. A person's install, join, leave or uninstall also ends the pending join.
 package install

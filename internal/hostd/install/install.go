@@ -23,7 +23,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
-	"github.com/tombolo-dev/tombolo/link"
 )
 
 const (
@@ -63,11 +62,25 @@ type Options struct {
 	LookupEnv func(name string) (string, bool)
 	// Timeout is how long an unreachable pool is retried.
 	Timeout time.Duration
+	// Unattended is set if the machine's pending join runs the installer.
+	Unattended bool
 }
 
 // Install makes the machine a node, and returns once the host is connected. If the first installation of a pool's host fails, Install
-// frees the slot and undoes its changes, unless the token would not admit the host again.
+// frees the slot and undoes its changes, unless the token would not admit the host again, or a pending join continues it.
 func (i *Installer) Install(ctx context.Context, o Options) error {
+	if o.Unattended {
+		return i.keepInstalling(ctx, o)
+	}
+	paused, err := i.pausePendingJoin(ctx)
+	if err != nil {
+		return err
+	}
+	err = i.install(ctx, o)
+	return errors.Join(err, i.resumePendingJoin(ctx, paused))
+}
+
+func (i *Installer) install(ctx context.Context, o Options) error {
 	facts := i.Effects.Facts()
 	unlock, err := i.begin(facts)
 	if err != nil {
@@ -96,10 +109,14 @@ func (i *Installer) Install(ctx context.Context, o Options) error {
 		}
 	}
 	if err := i.setUp(ctx, o, joined); err != nil {
-		if first && !wasMember && i.canJoinAgain(ctx, o.Joiner) {
+		// A pending join would spend another use of the token after each rollback.
+		if first && !wasMember && !i.System.HasPendingJoin() && i.canJoinAgain(ctx, o.Joiner) {
 			return i.rollBack(ctx, o, err)
 		}
 		return incomplete(err)
+	}
+	if err := i.System.EndPendingJoin(); err != nil {
+		return err
 	}
 	cert, err := member.Files.Leaf()
 	if err != nil {
@@ -217,6 +234,9 @@ func (i *Installer) observeRuntime(ctx context.Context, chosenSocket bool) runti
 // join is idempotent. If a new host is rejected, it removes the key that it generated.
 func (i *Installer) join(ctx context.Context, o Options) error {
 	j := o.Joiner
+	if _, byToken := i.Machine.Membership().Files.Joined(j.Token); byToken && o.Unattended {
+		return nil // the pool may have removed this host since, and only a person may undo that
+	}
 	i.progress("Joining %s.", j.Address)
 	j.Member, j.Out, j.Retrier.Deadline = i.Machine.Membership(), io.Discard, i.Machine.Clock.Now().Add(o.Timeout)
 	hadKey := exists(j.Member.Files.Dir)
@@ -265,11 +285,7 @@ func (i *Installer) setUp(ctx context.Context, o Options, joined bool) error {
 // canJoinAgain reports whether a repetition could succeed after a rollback, which deletes the host's key. A single node's token has one
 // use.
 func (i *Installer) canJoinAgain(ctx context.Context, j poolhost.Joiner) bool {
-	if !i.Machine.Membership().Exists() {
-		return false
-	}
-	token, err := link.InspectToken(ctx, j.Address, j.Proxy, j.Token)
-	return err == nil && !token.UsedUp
+	return i.Machine.Membership().Exists() && inspectToken(ctx, j) == nil
 }
 
 // rollBack undoes a first installation that failed with cause. The binary may be a temporary download, so the user could not do it.

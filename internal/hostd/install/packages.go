@@ -118,6 +118,7 @@ func (i *Installer) installPackage(ctx context.Context, proxy *url.URL) error {
 		i.proxyEnv = []string{"http_proxy=" + text, "https_proxy=" + text}
 	}
 	err := i.runPackageManager(ctx, manager, interrupted)
+	stopped := ctx.Err() != nil      // a shutdown also terminates the package manager, perhaps before it has unpacked containerd
 	ctx = context.WithoutCancel(ctx) // an interruption must not leave the mask
 	if err != nil && i.checkContainerd(ctx) == nil {
 		i.Warn(fmt.Errorf("containerd works, although the package manager reported an error: %w", err))
@@ -126,7 +127,7 @@ func (i *Installer) installPackage(ctx context.Context, proxy *url.URL) error {
 	if err != nil {
 		err = fmt.Errorf("installing the containerd package: %w: repair the package manager's sources, or %s", err, installByHand)
 	}
-	partial := err != nil && i.find("containerd") != ""
+	partial := err != nil && (stopped || i.find("containerd") != "")
 	return errors.Join(err, i.finishPackage(ctx, partial))
 }
 

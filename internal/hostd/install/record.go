@@ -73,7 +73,7 @@ func (i *Installer) newRecord() *Record {
 	}
 	for _, dir := range []string{
 		m.PodLogsDir, "/var/log/containers", "/var/lib/cni/results", "/var/lib/cni", "/usr/lib/cni", "/opt/cni/bin", "/opt/cni",
-		"/opt/bin", "/opt", "/usr/local/bin",
+		"/opt/bin", "/opt", "/usr/local/bin", hostservice.PresetDir,
 	} {
 		if !i.System.Exists(dir) {
 			r.NewDirs = append(r.NewDirs, dir)

@@ -23,7 +23,17 @@ import (
 // Uninstall leaves the pool and removes what Install or "tombolo host join --install-service" put on the machine, except for the
 // containerd package. It can be repeated. leave needs no Out and Warn; its Force also kills running pods and continues without containerd.
 func (i *Installer) Uninstall(ctx context.Context, leave poolhost.LeaveOptions) error {
-	unlock, err := i.begin(i.Effects.Facts())
+	facts := i.Effects.Facts()
+	if err := facts.checkAccess(); err != nil {
+		return err
+	}
+	if i.System.HasPendingJoin() {
+		i.progress("Canceling the pending join.")
+	}
+	if err := i.System.RemovePendingJoin(ctx); err != nil { // a running one holds the lock
+		return err
+	}
+	unlock, err := i.begin(facts)
 	if err != nil {
 		return err
 	}

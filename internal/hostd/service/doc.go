@@ -23,4 +23,9 @@
 //     host join" when it starts. Restarting tombolo-host does not affect it.
 //   - /etc/systemd/system/cri-containerd-.scope.d/tombolo-pool.conf keeps systemd from stopping the containers before the drain has ended.
 //   - /etc/tombolo/pool-token is the token for the join at the next boot.
+//
+// A pending join has these. Its end removes only the script, without which the unit does nothing.
+//
+//   - /etc/systemd/system/tombolo-join.service runs /etc/tombolo/pending-join.sh, which has the token and is private to root.
+//   - /etc/systemd/system-preset/10-tombolo-join.preset, only with --join-at-boot.
 package service

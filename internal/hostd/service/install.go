@@ -36,15 +36,11 @@ func Local() System { return System{Root: "/", Binary: "/proc/self/exe", Systemc
 // Install installs the binary and the units, and enables and starts them. It is idempotent, and restarts a running host process only
 // if the binary or its settings have changed. Pods keep running.
 func (m System) Install(ctx context.Context, s Service) error {
-	binary, err := os.ReadFile(m.Binary)
-	if err != nil {
-		return fmt.Errorf("reading the binary: %w", err)
-	}
-	path, err := m.chooseBinaryPath()
+	binary, err := m.binaryFile()
 	if err != nil {
 		return err
 	}
-	files := append([]file{{path, binary, 0o755}}, s.hostFiles(path)...)
+	files := append([]file{binary}, s.hostFiles(binary.path)...)
 	if slices.ContainsFunc(files, func(f file) bool { return !isCurrent(filepath.Join(m.Root, f.path), f) }) {
 		if err := m.writeAll(slices.Insert(files, 0, file{restartMarkerPath, nil, 0o600})); err != nil {
 			return err
@@ -57,7 +53,7 @@ func (m System) Install(ctx context.Context, s Service) error {
 	if s.Invitation == "" {
 		err = m.removePoolUnit(ctx)
 	} else {
-		err = m.writeAll(s.poolFiles(path))
+		err = m.writeAll(s.poolFiles(binary.path))
 		commands = append(commands, []string{"enable", "--now", PoolUnit}) // a restart would drain the node
 	}
 	if err != nil {
@@ -69,6 +65,16 @@ func (m System) Install(ctx context.Context, s Service) error {
 		}
 	}
 	return m.Remove(restartMarkerPath)
+}
+
+// binaryFile returns the binary at the path where it is installed.
+func (m System) binaryFile() (file, error) {
+	content, err := os.ReadFile(m.Binary)
+	if err != nil {
+		return file{}, fmt.Errorf("reading the binary: %w", err)
+	}
+	path, err := m.chooseBinaryPath()
+	return file{path, content, 0o755}, err
 }
 
 // removePoolUnit removes what an earlier installation with an Invitation left. It does not stop the unit, which would leave the pool.

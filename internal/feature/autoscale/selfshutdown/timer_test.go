@@ -104,7 +104,7 @@ func (m machine) bootScript() string {
 	}
 	m.write("instance-id", "first")
 	var config userData
-	m.must(yaml.UnmarshalStrict([]byte(joinscript.Invitation{}.UserData(Commands(24*time.Hour)...)), &config))
+	m.must(yaml.UnmarshalStrict([]byte(joinscript.Invitation{}.LimitedUserData(Commands(24*time.Hour)...)), &config))
 	return strings.NewReplacer(
 		"/var/lib/cloud/instance/", "./", "/var/lib/cloud/scripts/per-boot/", "./per-boot-",
 		"period=60\n", "period=21600\n", "lapse=10\n", "lapse=2\n",

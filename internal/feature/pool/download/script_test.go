@@ -17,8 +17,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
@@ -344,50 +342,4 @@ func TestLineWorksWithANoexecTemporaryDirectory(t *testing.T) {
 `+mount+` -t tmpfs tmpfs /usr/local/bin
 `+servingPool(t).invitation.Line()+`
 `+lookPath(t, "ls")+` -A /usr/local/bin >&2`, "v1")
-}
-
-func TestSharedUserDataBlocksTheMetadataService(t *testing.T) {
-	p, m := newTestPool(t), newMachine(t, "sh")
-	p.serve(p.pod(strings.Replace(stubBinary("v1", 0), "export -p", `echo "$TOMBOLO_BLOCK_METADATA"`, 1)))
-	m.stub("id", "echo 1000")
-	for shared, want := range map[bool]string{true: "true\n", false: "\n"} {
-		var config struct {
-			Commands []string `json:"runcmd"`
-		}
-		p.invitation.Shared = shared
-		if err := yaml.UnmarshalStrict([]byte(p.invitation.UserData()), &config); err != nil {
-			t.Fatal(err)
-		}
-		if _, stderr, status := m.run(strings.Join(config.Commands, "\n")); status != 0 || m.read("environment") != want {
-			t.Errorf("shared is %t: exit %d with the variable %q: %s", shared, status, m.read("environment"), stderr)
-		}
-	}
-}
-
-func TestUserDataRetriesTheLine(t *testing.T) {
-	p := newTestPool(t)
-	pod := p.pod(stubBinary("v1", 0))
-	var requests atomic.Int64
-	p.serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if requests.Add(1) <= 2 {
-			panic(http.ErrAbortHandler)
-		}
-		pod.ServeHTTP(w, r)
-	}))
-	p.invitation.Flags = []string{"--root", "/a: #b"}
-	var config struct {
-		Commands []string `json:"runcmd"`
-	}
-	text := p.invitation.UserData()
-	if err := yaml.UnmarshalStrict([]byte(text), &config); err != nil || !strings.HasPrefix(text, "#cloud-config\n") {
-		t.Fatalf("%v:\n%s", err, text)
-	}
-	m := newMachine(t, "sh")
-	if _, stderr, status := m.run(strings.Join(config.Commands, "\n")); status != 0 || !strings.HasSuffix(m.read("arguments"), "\n/a: #b\n") {
-		t.Errorf("exit %d with the arguments %q: %s", status, m.read("arguments"), stderr)
-	}
-	m.stub("curl", "exit 7")
-	if _, _, status := m.run(strings.Join(config.Commands, "\n")); status == 0 {
-		t.Error("the user data succeeded without a pool")
-	}
 }

@@ -8,5 +8,13 @@
 // hash. On the link port, curl pins a key that is derived from the pool's CA. Behind a wss:// endpoint, curl verifies the route's
 // certificate with the machine's trust store.
 //
+// The line fails if the pool is unreachable, because a person or a script waits for its result. The user data has nobody to report to, so
+// it stores the line as the machine's pending join, which package hostd/install describes.
+//
+// # Stored formats
+//
+// /etc/tombolo/pending-join.sh is a POSIX shell script whose first line names its version. Only sh reads it, and it runs an installer of
+// any later release, so its path, the unit's name and TOMBOLO_JOIN_UNATTENDED may not change.
+//
 // The package has no effects, and builds for every operating system.
 package joinscript

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"unicode"
 
 	"github.com/containerd/errdefs"
 
@@ -43,20 +42,6 @@ type Invitation struct {
 	Flags []string
 	// Shared is set if more than one machine can join with the token.
 	Shared bool
-}
-
-// CheckFlags returns an InvalidArgument error unless flags can be part of a single line, and their proxy is valid.
-func CheckFlags(flags []string) error {
-	flags, err := normalizeProxy(flags)
-	if err != nil {
-		return err
-	}
-	for i, flag := range flags {
-		if i == 0 && !strings.HasPrefix(flag, "-") || strings.ContainsFunc(flag, func(r rune) bool { return !unicode.IsPrint(r) }) {
-			return fmt.Errorf("%q: must be a flag of tombolo host install, without control characters: %w", flag, errdefs.ErrInvalidArgument)
-		}
-	}
-	return nil
 }
 
 // Render returns the invitation in a format that has passed Check. The text ends with a newline.
@@ -107,38 +92,6 @@ func (i Invitation) connectionFlags() (flags []string) {
 		flags = append(flags, "--noproxy", "", "-x", CurlProxy(proxy))
 	}
 	return flags
-}
-
-// blockMetadata sets --block-metadata of the installer. It uses the flag's variable, which a flag overrides, and which the installer of
-// release 0.10 ignores, while it would reject the flag.
-const blockMetadata = `    # Pods must not read this token from the metadata service. The variable sets the installer's --block-metadata.
-    export TOMBOLO_BLOCK_METADATA=true
-`
-
-// UserData returns a cloud-config that runs the given shell commands and then the line at the first boot. cloud-init runs runcmd as a
-// script that only root can read.
-// If --provider-id contains a Jinja expression, the user data is a template, which cloud-init fills in with the machine's instance data.
-func (i Invitation) UserData(first ...string) string {
-	header := ""
-	if strings.Contains(valueOf("--provider-id", i.Flags), "{{") {
-		header = "## template: jinja\n"
-	}
-	block := ""
-	if i.Shared {
-		block = blockMetadata
-	}
-	var items strings.Builder
-	for _, command := range first {
-		items.WriteString("  - |\n    " + strings.ReplaceAll(command, "\n", "\n    ") + "\n")
-	}
-	return header + "#cloud-config\nruncmd:\n" + items.String() + "  - |\n" + block +
-		`    # The retries outlast a network that is still coming up, and a pool that is briefly full.
-    attempt=1
-    until ` + i.Line() + `; do
-      [ $((attempt += 1)) -le 60 ] || exit 1
-      sleep 10
-    done
-`
 }
 
 // valueOf returns the last value of a flag, or "".

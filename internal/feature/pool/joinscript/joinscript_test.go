@@ -68,6 +68,30 @@ func TestCheckFlags(t *testing.T) {
 	}
 }
 
+func TestMistypedFlagIsNamedWithItsRemedy(t *testing.T) {
+	for line, want := range map[string]string{
+		"--ofline-max=1h":                "unknown flag --ofline-max for tombolo host install; did you mean --offline-max?",
+		"-offline-max=1h":                "unknown flag -offline-max for tombolo host install; did you mean --offline-max?",
+		"--proxi=http://u:secret@p":      "did you mean --proxy?",
+		"--timeout 1m --uses 3":          "unknown flag --uses for tombolo host install: use one of --allow-upgrades, ",
+		"--help":                         "use one of --allow-upgrades, ",
+		"--offline-max 30d":              `--offline-max "30d" of tombolo host install: must be a duration`,
+		"--allow-upgrades=yes":           "must be true or false",
+		"--allow-upgrades false":         `"false": must be a flag of tombolo host install, in the form --NAME or --NAME=VALUE`,
+		"--offline-max":                  "--offline-max of tombolo host install requires a value",
+		"--site-cidr --block-metadata":   "--site-cidr of tombolo host install requires a value",
+		"--join-at-boot --provider-id=a": "--provider-id names one machine",
+	} {
+		err := CheckFlags(strings.Fields(line))
+		if !errdefs.IsInvalidArgument(err) || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
+			t.Errorf("%s: the error is %v, want %q", line, err, want)
+		}
+	}
+	if err := CheckFlags([]string{"--offline_max", "720h", "--allow-upgrades=false", "--proxy=", "--join-at-boot"}); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestInvalidProxyIsRejectedWithoutItsPassword(t *testing.T) {
 	for _, proxy := range []string{"http://u:secret@p:99999", "socks4://u:secret@p", "u:secret@p:1", "http://u:secret@p:1\r"} {
 		err := CheckFlags([]string{"--proxy", proxy})

@@ -1,0 +1,78 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package joinscript
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tombolo-dev/tombolo/deploy/systemd"
+)
+
+// blockMetadata sets --block-metadata of the installer. It uses the flag's variable, which a flag overrides, and which the installer of
+// release 0.10 ignores, while it would reject the flag.
+const blockMetadata = `# Pods must not read this token from the metadata service. The variable sets the installer's --block-metadata.
+export TOMBOLO_BLOCK_METADATA=true
+`
+
+// pendingJoin is a format with the unit's name and text, the script's path and header, and the line. The first attempt runs in the
+// foreground, so that the commands after it usually find a host. The installer of release 0.10 does not remove the script.
+const pendingJoin = `cat >/etc/systemd/system/%[1]s <<'END'
+%[2]sEND
+systemctl enable --quiet %[1]s
+systemctl stop %[1]s # the machine's image may have a pending join of its own
+mkdir -p /etc/tombolo
+install -m 600 /dev/null %[3]s
+{
+  echo '%[4]s'
+  export -p
+  cat <<'END'
+%[5]s && rm -f %[3]s
+END
+} >%[3]s
+sync
+sh %[3]s || {
+  echo 'The machine keeps trying to join: see journalctl -u tombolo-join'
+  systemctl start --no-block %[1]s
+}`
+
+// limitedJoin is a format with the line.
+const limitedJoin = `# The retries outlast a network that is still coming up, and a pool that is briefly full.
+attempt=1
+until %s; do
+  [ $((attempt += 1)) -le 60 ] || exit 1
+  sleep 10
+done`
+
+// UserData returns a cloud-config that stores the line as the machine's pending join, because cloud-init runs runcmd only once. The user
+// data of an image's build gives up instead: the image must not get a join that only prepares it.
+func (i Invitation) UserData() string {
+	if JoinsAtBoot(i.Flags) {
+		return i.LimitedUserData()
+	}
+	return i.cloudConfig(nil, fmt.Sprintf(pendingJoin, PendingUnit, systemd.JoinUnit, PendingPath, pendingHeader, i.Line()))
+}
+
+// LimitedUserData returns a cloud-config that runs the given shell commands, and then tries the line 60 times at the first boot.
+func (i Invitation) LimitedUserData(first ...string) string {
+	return i.cloudConfig(first, fmt.Sprintf(limitedJoin, i.Line()))
+}
+
+// cloudConfig returns user data that runs first and then join. cloud-init runs runcmd as a script that only root can read.
+// If --provider-id contains a Jinja expression, the user data is a template, which cloud-init fills in with the machine's instance data.
+func (i Invitation) cloudConfig(first []string, join string) string {
+	var config strings.Builder
+	if strings.Contains(valueOf("--provider-id", i.Flags), "{{") {
+		config.WriteString("## template: jinja\n")
+	}
+	if i.Shared {
+		join = blockMetadata + join
+	}
+	config.WriteString("#cloud-config\nruncmd:\n")
+	for _, command := range slices.Concat(first, []string{join}) {
+		config.WriteString("  - |\n    " + strings.ReplaceAll(command, "\n", "\n    ") + "\n")
+	}
+	return config.String()
+}
