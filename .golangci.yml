@@ -190,6 +190,7 @@ linters:
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/plugins/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/pool/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/prepull/host, desc: *host}
+            - {pkg: github.com/tombolo-dev/tombolo/internal/feature/repair/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/shutdown/host, desc: *host}
             - {pkg: github.com/tombolo-dev/tombolo/internal/feature/streaming/host, desc: *host}

@@ -16,6 +16,7 @@ modules:
   - path: internal/feature/plugins/pb
   - path: internal/feature/pool/pb
   - path: internal/feature/prepull/pb
+  - path: internal/feature/repair/pb
   - path: internal/feature/shutdown/pb
   - path: internal/feature/resolvconf/pb
   - path: internal/feature/nfs/pb

@@ -51,6 +51,7 @@ func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s := diagnostics.Status{NodeVersion: h.opts.Version, Pods: countPods(h.pods), Link: diagnostics.LinkUp}
 	if facts := h.monitor.Facts(); facts != nil {
 		s.HostVersion = safetext.Short(facts.Version)
+		s.BootID = safetext.Short(facts.BootID)
 	}
 	node, host := h.conn.Leaves()
 	if node != nil {

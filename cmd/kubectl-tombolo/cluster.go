@@ -46,6 +46,11 @@ func (o *clusterOptions) addFlags(fs *pflag.FlagSet) {
 
 // connect returns a client with the rate limit that configure sets, and the kubeconfig.
 func (p *process) connect(configure func(*rest.Config)) (kubernetes.Interface, clientcmd.ClientConfig, error) {
+	return p.connectWithTimeout(defaultRequestTimeout, configure)
+}
+
+// connectWithTimeout is like connect, with another default of --request-timeout.
+func (p *process) connectWithTimeout(fallback time.Duration, configure func(*rest.Config)) (kubernetes.Interface, clientcmd.ClientConfig, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = p.cluster.kubeconfig
 	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &p.cluster.overrides)
@@ -57,7 +62,7 @@ func (p *process) connect(configure func(*rest.Config)) (kubernetes.Interface, c
 		return nil, nil, fmt.Errorf("loading the kubeconfig: %w", err)
 	}
 	p.cluster.server = config.Host
-	timeout := cmp.Or(config.Timeout, defaultRequestTimeout)
+	timeout := cmp.Or(config.Timeout, fallback)
 	configure(config)
 	config.Timeout, config.UserAgent = timeout, "kubectl-tombolo/"+buildVersion()
 	client, err := p.newClient(config)

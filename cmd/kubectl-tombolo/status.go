@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/kubernetes"
@@ -35,8 +36,8 @@ func newStatusCommand(p *process) *cobra.Command {
 It warns about DaemonSet rollouts that offline nodes stall, machines that have no autoscaler, unfinished uninstall hooks,
 chart values that do not suit the cluster, and the Calico, Cilium and Admin network policies that the hosts ignore.
 
-With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the
-host's recent log if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
+With a node name, it also runs the checks of 'tombolo check' over the node's link, and prints the ends of the host's log and of
+containerd's journal if the host policy allows that. The exit status is then 3 if a check failed, and 1 if the checks could not run.
 It also warns about unenforced NetworkPolicies, unreachable pod IPs, missing resource metrics, and absent or blocked DaemonSets.
 
 The command needs permission to list or get nodes, and to get nodes/proxy. A bundle also needs permission to list pods and events.
@@ -62,7 +63,7 @@ The warnings about a pool's CA need permission to list Leases, and to get the po
 	}
 	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text or json")
 	cmd.Flags().StringVarP(&o.selector, "selector", "l", "", "label selector for the nodes, such as location=berlin")
-	cmd.Flags().StringVar(&o.bundle, "bundle", "", "also save the status, checks, log, Node, pods and events as this new .tar.gz file, without Secrets or env values")
+	cmd.Flags().StringVar(&o.bundle, "bundle", "", "also save the status, checks, logs, Node, pods and events as this new .tar.gz file, without Secrets or env values")
 	return cmd
 }
 
@@ -101,13 +102,21 @@ func (o *statusOptions) showNodes(ctx context.Context, p *process, client kubern
 	return err
 }
 
-func (o *statusOptions) showNode(ctx context.Context, p *process, client kubernetes.Interface, name string) error {
+func getTomboloNode(ctx context.Context, client kubernetes.Interface, name string) (*v1.Node, error) {
 	node, err := client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
-		return fmt.Errorf("reading Node %s: %w", name, err)
+		return nil, fmt.Errorf("reading Node %s: %w", name, err)
 	}
 	if !status.IsTombolo(node) {
-		return fmt.Errorf("node %s is not a Tombolo node: see kubectl tombolo status", name)
+		return nil, fmt.Errorf("node %s is not a Tombolo node: see kubectl tombolo status", name)
+	}
+	return node, nil
+}
+
+func (o *statusOptions) showNode(ctx context.Context, p *process, client kubernetes.Interface, name string) error {
+	node, err := getTomboloNode(ctx, client, name)
+	if err != nil {
+		return err
 	}
 	details := status.QueryDetails(ctx, client, node)
 	switch {

@@ -18,7 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics/status"
 )
 
-// printedLogLines is the part of the host's log that the text output shows.
+// printedLogLines is the part of each log that the text output shows.
 const printedLogLines = 30
 
 // printRows prints the table, and on stderr each distinct problem once.
@@ -77,7 +77,7 @@ func congestionControlOf(r *status.Row) string {
 	return strings.Join(ends, ", ")
 }
 
-// printDetails prints the checks in the format of tombolo check. Their warnings and failures follow the host's log, so that they
+// printDetails prints the checks in the format of tombolo check. Their warnings and failures follow the logs, so that they
 // stay on the screen.
 func (p *process) printDetails(d status.Details) error {
 	row := d.Row
@@ -96,12 +96,12 @@ func (p *process) printDetails(d status.Details) error {
 		}
 	}
 	overview, problems := diagnostics.FormatFindings(slices.Concat(d.Checks, d.ClusterChecks))
-	var log []string
+	var hostLog, journal []string
 	if d.Error == "" {
-		log = append(log, strings.TrimSpace("Host log: "+d.HostLogError))
+		hostLog = logParagraph("Host log", d.HostLog, d.HostLogError)
+		journal = logParagraph("containerd's journal", d.ContainerdLog, d.ContainerdLogError)
 	}
-	log = append(log, d.HostLog[max(0, len(d.HostLog)-printedLogLines):]...)
-	for _, paragraph := range [][]string{overview, log, problems} {
+	for _, paragraph := range [][]string{overview, hostLog, journal, problems} {
 		if len(paragraph) > 0 {
 			lines = slices.Concat(lines, []string{""}, paragraph)
 		}
@@ -112,4 +112,8 @@ func (p *process) printDetails(d status.Details) error {
 		}
 	}
 	return nil
+}
+
+func logParagraph(title string, lines []string, problem string) []string {
+	return append([]string{strings.TrimSpace(title + ": " + problem)}, lines[max(0, len(lines)-printedLogLines):]...)
 }

@@ -48,6 +48,8 @@ func (a statusAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch response := a[strings.TrimPrefix(r.URL.Path, "/api/v1")].(type) {
 	case nil:
 		http.NotFound(w, r)
+	case http.HandlerFunc:
+		response(w, r)
 	case plainError:
 		http.Error(w, response.text, response.code)
 	case string:
@@ -66,6 +68,11 @@ func (a statusAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (a statusAPI) run(t *testing.T, args ...string) result {
 	t.Helper()
+	return a.runCommand(t, "status", args...)
+}
+
+func (a statusAPI) runCommand(t *testing.T, command string, args ...string) result {
+	t.Helper()
 	newCluster(t) // for its kubeconfig
 	server := httptest.NewServer(a)
 	defer server.Close()
@@ -77,7 +84,7 @@ func (a statusAPI) run(t *testing.T, args ...string) result {
 			return kubernetes.NewForConfig(config)
 		},
 	}
-	code := p.run(t.Context(), append([]string{"status", "--server", server.URL}, args...))
+	code := p.run(t.Context(), append([]string{command, "--server", server.URL}, args...))
 	return result{t: t, code: code, stdout: stdout.String(), stderr: stderr.String()}
 }
 
@@ -208,6 +215,7 @@ func TestStatusOfOneNodeFoldsPermissionsAndEndsWithFailures(t *testing.T) {
 		{"check": "rights", "status": "warning", "message": "u cannot list nodes"},
 		{"check": "rights", "status": "ok", "message": "u can list pods"}]}`
 	a["/nodes/burst-0/proxy"+diagnostics.PathHostLog] = "newest\n"
+	a["/nodes/burst-0/proxy"+diagnostics.PathContainerdLog] = "started\n"
 	a[metricsAPI+"/nodes/burst-0"] = struct{}{}
 	a["/apis/apps/v1/daemonsets"] = forbidden("daemonsets")
 	a["/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"] = forbidden("validatingwebhookconfigurations")
@@ -226,6 +234,9 @@ skipped  system-pods   you lack the permission to list daemonsets in all namespa
 
 Host log:
 newest
+
+containerd's journal:
+started
 
 WARNING  rights        u cannot list nodes
 FAILED   disk          the disk is full

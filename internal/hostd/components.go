@@ -21,6 +21,7 @@ import (
 	nodelogshost "github.com/tombolo-dev/tombolo/internal/feature/nodelogs/host"
 	pluginshost "github.com/tombolo-dev/tombolo/internal/feature/plugins/host"
 	prepullhost "github.com/tombolo-dev/tombolo/internal/feature/prepull/host"
+	repairhost "github.com/tombolo-dev/tombolo/internal/feature/repair/host"
 	resolvconfhost "github.com/tombolo-dev/tombolo/internal/feature/resolvconf/host"
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
 	streaminghost "github.com/tombolo-dev/tombolo/internal/feature/streaming/host"
@@ -29,6 +30,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/remote"
 	"github.com/tombolo-dev/tombolo/internal/hostd/durability"
 	"github.com/tombolo-dev/tombolo/internal/hostd/poweroff"
+	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
 	"github.com/tombolo-dev/tombolo/internal/hostd/watchdog"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/bootid"
@@ -260,12 +262,29 @@ func (s *Stack) services(hostPolicy *policy.Policy) services {
 	if o.Endpoints != nil {
 		list = append(list, o.Endpoints)
 	}
+	logs := nodelogshost.NewService(hostPolicy, o.LogTail)
 	return append(list,
 		imagereclaimhost.NewService(s.machine, hostPolicy),
 		&prepullhost.Service{Images: s.machine},
 		s.machine.StatsService(s.runtime),
 		&nfshost.Service{Dirs: s.machine, Policy: hostPolicy, Logger: ratelog.New(o.Logger, o.Clock)},
-		nodelogshost.NewService(hostPolicy, o.LogTail),
+		logs,
+		&repairhost.Service{
+			System:     hostservice.Local(),
+			Journalctl: "journalctl",
+			Socket:     o.Socket,
+			BootID:     bootid.Read(),
+			LogsDenial: logs.Denial(),
+			Consent:    s.consentToUpgrades,
+			Logger:     o.Logger,
+		},
 		&failoverhost.Service{Lanes: o.Lanes, RootDirAwaited: func() bool { return hasSuccessor(o.RootDir) }},
 	)
+}
+
+func (s *Stack) consentToUpgrades() error {
+	if s.options.Upgrade == nil {
+		return errors.New("an ssh:// or unix:// host has no --allow-upgrades: log in to it, and use systemctl")
+	}
+	return s.options.Upgrade.Consent()
 }

@@ -103,10 +103,15 @@ func startCluster(t *testing.T, o testbed.Options) *edge {
 func (e *edge) buildBinary() {
 	e.Helper()
 	e.binary = filepath.Join(e.cluster.StateDir(), "tombolo")
-	build := e.cluster.Command(e.Context(), "go", "build", "-trimpath", "-ldflags=-s -w", "-o", e.binary, "../../cmd/tombolo")
+	e.compile(e.binary, "../../cmd/tombolo")
+}
+
+func (e *edge) compile(binary, source string) {
+	e.Helper()
+	build := e.cluster.Command(e.Context(), "go", "build", "-trimpath", "-ldflags=-s -w", "-o", binary, source)
 	build.Env = append(build.Env, "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
-		e.Fatalf("building tombolo: %v\n%s", err, out)
+		e.Fatalf("building %s: %v\n%s", source, err, out)
 	}
 }
 

@@ -55,7 +55,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: containerd is not responding.
-          description: The link of node {{ $labels.node }} is up, but containerd is not responding. Run "systemctl status containerd" on the host.
+          description: The link of node {{ $labels.node }} is up, but containerd is not responding. Run "kubectl tombolo status {{ $labels.node }}" to read its journal.
       # Needs kube-state-metrics. Such a Node stays Ready, so no other alert reports it.
       - alert: TomboloPodStartBlocked
         expr: |

@@ -5,11 +5,21 @@ package diagnostics
 
 import "time"
 
-// The routes respond with a Status, with the report of tombolo check, and with the host's recent log as text.
+// The routes respond with a Status, with the report of tombolo check, and with the ends of the host's log and containerd's journal as text.
 const (
-	PathStatus  = "/tombolo/status"
-	PathChecks  = "/tombolo/checks"
-	PathHostLog = "/tombolo/hostlog"
+	PathStatus        = "/tombolo/status"
+	PathChecks        = "/tombolo/checks"
+	PathHostLog       = "/tombolo/hostlog"
+	PathContainerdLog = "/tombolo/containerdlog"
+)
+
+// A POST to these routes restarts containerd, or reboots the machine if ParamBootID is the ID of its current boot.
+const (
+	PathRestart = "/tombolo/restart"
+	PathReboot  = "/tombolo/reboot"
+	ParamBootID = "bootID"
+	// RestartTimeout exceeds the host's limit of 3 minutes, which are systemd's default timeouts for the stop and the start of a unit.
+	RestartTimeout = 3*time.Minute + 10*time.Second
 )
 
 // Values of Status.Link.
@@ -38,6 +48,7 @@ type Status struct {
 	RoundTripSeconds float64 `json:"roundTripSeconds,omitempty"`
 	NodeVersion      string  `json:"nodeVersion,omitempty"`
 	HostVersion      string  `json:"hostVersion,omitempty"`
+	BootID           string  `json:"bootID,omitempty"`
 	Pods             *Pods   `json:"pods,omitempty"`
 	Offline          string  `json:"offline,omitempty"`
 	// These are the TCP congestion control algorithms of the two ends of the link's main connection.

@@ -60,8 +60,8 @@ var (
 	configzAccess = access{subresources: []string{"configz", "proxy"}}
 	flagzAccess   = access{subresources: []string{"configz"}}
 	statuszAccess = access{subresources: []string{"statusz"}}
-	// streamAccess guards exec, attach and portForward. They require "create" for every method: a WebSocket upgrade is a GET,
-	// and "get" on nodes/proxy must not allow running commands in every pod on the node.
+	// streamAccess guards exec, attach, portForward and the restarts. They require "create" for every method: a WebSocket upgrade is
+	// a GET, and "get" on nodes/proxy must not allow running commands in every pod on the node.
 	streamAccess = access{verb: "create", subresources: []string{"proxy"}}
 )
 

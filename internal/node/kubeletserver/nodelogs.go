@@ -39,7 +39,7 @@ func (h *nodeLogHandler) serveNodeLogs(w http.ResponseWriter, r *http.Request) {
 	})
 	switch {
 	case err != nil:
-		writeLogsError(w, err)
+		writeHostError(w, err)
 	case !info.GetDirectory():
 		serveHostFile(w, r, &hostFile{client: client, name: name, size: info.GetSize()}, time.Unix(info.GetModified(), 0))
 	case !strings.HasSuffix(r.URL.Path, "/"):
@@ -59,13 +59,13 @@ func (h *nodeLogHandler) serveHostLog(w http.ResponseWriter, r *http.Request) {
 		return resp.GetData(), grpcutil.ToNative(ctx, err)
 	})
 	if err != nil {
-		writeLogsError(w, err)
+		writeHostError(w, err)
 		return
 	}
 	writeText(w, http.StatusOK, string(data))
 }
 
-func writeLogsError(w http.ResponseWriter, err error) {
+func writeHostError(w http.ResponseWriter, err error) {
 	if errdefs.IsPermissionDenied(err) {
 		writeText(w, http.StatusForbidden, err.Error())
 		return

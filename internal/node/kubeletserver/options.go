@@ -105,7 +105,7 @@ type Options struct {
 	Stats        func(context.Context) ([]*runtimeapi.ContainerStats, error)
 	SandboxStats func(context.Context) ([]*runtimeapi.PodSandboxStats, error)
 	Facts        func() *host.Facts
-	// HostServices reaches the host's gRPC services, which provide /logs/ and the stats that CRI lacks.
+	// HostServices reaches the host's gRPC services, which provide /logs/, the restarts and the stats that CRI lacks.
 	HostServices grpc.ClientConnInterface
 	// VolumeStats returns the usage of a pod's CSI volumes by name, which is nil where the driver reports none.
 	VolumeStats func(context.Context, *v1.Pod) map[string]*statspb.Usage

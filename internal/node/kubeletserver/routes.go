@@ -15,6 +15,7 @@ import (
 	"k8s.io/component-base/metrics/prometheus/slis"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
+	repairpb "github.com/tombolo-dev/tombolo/internal/feature/repair/pb"
 )
 
 // router holds the routes and the permission that each requires. It does not change after newRouter.
@@ -47,6 +48,7 @@ func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler)
 	caller := hostCaller{linkDown: o.LinkDown, linkExpected: o.LinkExpected, timeout: o.CallTimeout, clock: o.Clock}
 	logs := &containerLogHandler{o: o, pods: pods, caller: caller}
 	nodeLogs := &nodeLogHandler{conn: o.HostServices, caller: caller}
+	repair := &repairHandler{host: repairpb.NewRepairServiceClient(o.HostServices), caller: caller}
 	streams := &streamHandler{o: o, pods: pods, caller: caller}
 
 	enabled := func(on bool, reason string, handler http.HandlerFunc) http.HandlerFunc {
@@ -78,6 +80,10 @@ func (rt *router) debugRoutes(o *Options, pods podFinder, lists *podListHandler)
 		rt.handle("GET "+path, logAccess, enabled(o.Debug.SystemLogs, "logs endpoint is disabled.", nodeLogs.serveNodeLogs))
 	}
 	handle("GET "+diagnostics.PathHostLog, logAccess, nodeLogs.serveHostLog)
+	handle("GET "+diagnostics.PathContainerdLog, logAccess, repair.serveJournal)
+	// Only POST, because the API server's proxy authorizes its caller by the method, and then sends its own credentials.
+	handle("POST "+diagnostics.PathRestart, streamAccess, repair.serveRestart)
+	handle("POST "+diagnostics.PathReboot, streamAccess, repair.serveReboot)
 	if o.Checks != nil {
 		handle("GET "+diagnostics.PathChecks, proxyAccess, o.Checks)
 	}

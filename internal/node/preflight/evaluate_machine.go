@@ -16,13 +16,19 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 )
 
-const (
-	runtimeRemedy = "check systemctl status containerd and journalctl -u containerd on the host"
-	networkRemedy = "install a CNI configuration in /etc/cni/net.d and its plugins in /opt/cni/bin on the host; until then only hostNetwork pods can run"
-)
+const networkRemedy = "install a CNI configuration in /etc/cni/net.d and its plugins in /opt/cni/bin on the host; until then only hostNetwork pods can run"
 
 // testedRuntime is the container runtime that Tombolo is tested with.
 const testedRuntime = "containerd"
+
+// runtimeRemedy needs no login to the host if a node is running.
+func (o *Observed) runtimeRemedy() string {
+	if !o.live {
+		return "check systemctl status containerd and journalctl -u containerd on the host"
+	}
+	return "read containerd's journal, which kubectl tombolo status prints for this node; " +
+		"to restart containerd, run: kubectl tombolo restart " + o.Node
+}
 
 func evaluateRuntime(o *Observed) []diagnostics.Finding {
 	if o.LinkErr != nil {
@@ -30,7 +36,7 @@ func evaluateRuntime(o *Observed) []diagnostics.Finding {
 		return slices.Concat(checkRuntime.Skip(why), checkImages.Skip(why), checkNetwork.Skip(why))
 	}
 	if o.RuntimeErr != nil {
-		remedy := runtimeRemedy
+		remedy := o.runtimeRemedy()
 		if errdefs.IsNotImplemented(o.RuntimeErr) {
 			remedy = diagnostics.EnableCRI
 		}
@@ -40,13 +46,13 @@ func evaluateRuntime(o *Observed) []diagnostics.Finding {
 	findings := evaluateRuntimeVersion(o.Runtime)
 	if o.StatusErr != nil {
 		findings = append(findings, checkRuntime.Fail(
-			fmt.Sprintf("failed to get the container runtime status: %v", o.StatusErr), runtimeRemedy)...)
+			fmt.Sprintf("failed to get the container runtime status: %v", o.StatusErr), o.runtimeRemedy())...)
 	} else if problem := condition(o.Status, runtimeapi.RuntimeReady); problem != "" {
-		findings = append(findings, checkRuntime.Fail("the container runtime is not ready: "+problem, runtimeRemedy)...)
+		findings = append(findings, checkRuntime.Fail("the container runtime is not ready: "+problem, o.runtimeRemedy())...)
 	}
 	findings = append(findings, evaluateWatchdog(o.Status)...)
 	if o.ImagesErr != nil {
-		findings = append(findings, checkImages.Fail(fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), runtimeRemedy)...)
+		findings = append(findings, checkImages.Fail(fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), o.runtimeRemedy())...)
 	} else {
 		findings = append(findings, checkImages.OK("the image service is responding")...)
 	}

@@ -107,6 +107,7 @@ func TestEachProblemIsOneFindingWithARemedy(t *testing.T) {
 		"clock behind":    {func(o *Observed) { o.Machine.Clock = now.Add(-time.Minute) }, checkClock, diagnostics.Failed, "1 minute behind this machine's", "timedatectl"},
 		"clock ahead":     {func(o *Observed) { o.Machine.Clock = now.Add(3 * time.Second) }, checkClock, diagnostics.Warning, "3s ahead of", "timedatectl"},
 		"runtime silent":  {func(o *Observed) { o.RuntimeErr = errors.New("oops") }, checkRuntime, diagnostics.Failed, "is not responding: oops", "systemctl status containerd"},
+		"runtime of node": {func(o *Observed) { o.RuntimeErr, o.live = errors.New("oops"), true }, checkRuntime, diagnostics.Failed, "oops", "kubectl tombolo restart"},
 		"CRI turned off":  {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, diagnostics.Failed, "is not responding", "disabled_plugins"},
 		"CRI not started": {func(o *Observed) { o.RuntimeErr = errdefs.ErrNotImplemented }, checkRuntime, diagnostics.Failed, "is not responding", "fs.inotify.max_user_instances"},
 		"other runtime":   {func(o *Observed) { o.Runtime.RuntimeName = "cri-o" }, checkRuntime, diagnostics.Warning, "cri-o v2.3.0", "containerd 2.x"},

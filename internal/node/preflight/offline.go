@@ -57,7 +57,7 @@ func (o observedOffline) evaluate() (findings []diagnostics.Finding) {
 			"start tombolo node with --offline (chart: offline.enabled of the node or pool); without it, the node erases the host's checkpoint")
 	case o.err != nil:
 		return checkOffline.Fail(fmt.Sprintf("failed to get the host's offline settings: %v", o.err),
-			"check the log of tombolo host (journalctl -u tombolo-host)")
+			"check the log of tombolo host, which kubectl tombolo status NODE prints")
 	case o.host == nil:
 		return mismatchFinding(checkOffline.Fail, offlinenode.NotOffered())
 	}

@@ -7,14 +7,12 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/util/workqueue"
@@ -67,7 +65,7 @@ type Row struct {
 	Error string `json:"error,omitempty"`
 }
 
-// Details is the status of a node with its checks and its host's log.
+// Details is the status of a node with its checks and its host's logs.
 type Details struct {
 	metav1.TypeMeta
 	Row
@@ -75,6 +73,9 @@ type Details struct {
 	ChecksError  string                `json:"checksError,omitempty"`
 	HostLog      []string              `json:"hostLog,omitempty"`
 	HostLogError string                `json:"hostLogError,omitempty"`
+	// ContainerdLog is the end of containerd's journal.
+	ContainerdLog      []string `json:"containerdLog,omitempty"`
+	ContainerdLogError string   `json:"containerdLogError,omitempty"`
 	// ClusterChecks are the plugin's own findings. None has the status failed.
 	ClusterChecks []diagnostics.Finding `json:"clusterChecks,omitempty"`
 }
@@ -93,6 +94,7 @@ func RowOf(node *v1.Node) Row {
 	row := Row{Name: node.Name, Pool: node.Labels[poolstore.LabelPool]}
 	row.Upgrade, row.UpgradeMessage = node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationMessage]
 	row.HostVersion = node.Annotations[upgrade.AnnotationVersion]
+	row.BootID = node.Status.NodeInfo.BootID
 	row.NetworkUnavailable = conditions.NodeIs(node, v1.NodeNetworkUnavailable)
 	row.HostOutdated = diagnostics.Fault(node, diagnostics.ConditionHostOutdated)
 	row.PodStartBlocked = diagnostics.Fault(node, diagnostics.PodStartBlocked)
@@ -155,11 +157,12 @@ func QueryNode(ctx context.Context, client kubernetes.Interface, node *v1.Node) 
 		return row
 	}
 	live.HostVersion = cmp.Or(live.HostVersion, row.HostVersion)
+	live.BootID = cmp.Or(live.BootID, row.BootID)
 	row.Status = live
 	return row
 }
 
-// QueryDetails also runs the node's checks and the cluster checks, and reads the host's log.
+// QueryDetails also runs the node's checks and the cluster checks, and reads the host's log and containerd's journal.
 func QueryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Node) Details {
 	d := Details{TypeMeta: typeMeta("NodeStatus"), Row: QueryNode(ctx, client, node)}
 	discover := discoverOnce(ctx, client)
@@ -171,7 +174,7 @@ func QueryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 	d.ClusterChecks = append(d.ClusterChecks, systemPodFindings(ctx, client)...)
 	d.ClusterChecks = append(d.ClusterChecks, poolCAFindings(ctx, client, func(p poolstore.Pool) bool { return p.Owns(node) })...)
 	if d.Error != "" {
-		d.ChecksError, d.HostLogError = d.Error, d.Error
+		d.ChecksError, d.HostLogError, d.ContainerdLogError = d.Error, d.Error, d.Error
 		return d
 	}
 	var report struct {
@@ -185,34 +188,19 @@ func QueryDetails(ctx context.Context, client kubernetes.Interface, node *v1.Nod
 		d.ChecksError = err.Error()
 	}
 	if d.HostOutdated != "" {
-		d.HostLogError = hostTooOld
+		d.HostLogError, d.ContainerdLogError = hostTooOld, hostTooOld
 		return d
 	}
-	if body, err = getFromNode(ctx, client, node.Name, diagnostics.PathHostLog, detailsTimeout); err != nil {
-		d.HostLogError = err.Error()
-	}
-	d.HostLog = strings.FieldsFunc(string(body), func(r rune) bool { return r == '\n' })
+	d.HostLog, d.HostLogError = queryLog(ctx, client, node.Name, diagnostics.PathHostLog)
+	d.ContainerdLog, d.ContainerdLogError = queryLog(ctx, client, node.Name, diagnostics.PathContainerdLog)
 	return d
 }
 
-// getFromNode requests a route of the kubelet API through the API server. Errors that many nodes can share do not name the node.
-func getFromNode(ctx context.Context, client kubernetes.Interface, node, path string, timeout time.Duration) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	result := client.CoreV1().RESTClient().Get().Resource("nodes").Name(node).SubResource("proxy").Suffix(path).MaxRetries(0).Do(ctx)
-	err := result.Error()
-	response, fromNode := apierrors.StatusCause(err, metav1.CauseTypeUnexpectedServerResponse) // the API server responds with a Status
-	switch {
-	case err == nil:
-		return result.Raw()
-	case fromNode && apierrors.IsNotFound(err):
-		return nil, errors.New("the node's process does not serve its status")
-	case fromNode:
-		return nil, errors.New(response.Message)
-	case apierrors.IsForbidden(err):
-		return nil, errors.New("you lack the permission to get nodes/proxy")
-	case ctx.Err() != nil:
-		return nil, fmt.Errorf("the node's process did not respond within %s: check its pod", timeout)
+// queryLog returns the lines of a log, or why they are missing.
+func queryLog(ctx context.Context, client kubernetes.Interface, node, path string) (lines []string, problem string) {
+	body, err := getFromNode(ctx, client, node, path, detailsTimeout)
+	if err != nil {
+		return nil, err.Error()
 	}
-	return nil, fmt.Errorf("reaching the node's process: %w", err)
+	return strings.FieldsFunc(string(body), func(r rune) bool { return r == '\n' }), ""
 }

@@ -52,6 +52,14 @@ func NewService(p *policy.Policy, hostLog *logtail.Buffer) *Service {
 	return &Service{Dir: Dir, Allowed: p == nil || p.AllowsNodeLogs(), HostLog: hostLog}
 }
 
+// Denial returns why the host policy does not allow reading the machine's logs, or nil.
+func (s *Service) Denial() error {
+	if s.Allowed {
+		return nil
+	}
+	return errPolicy
+}
+
 // Register adds the service to a server.
 func (s *Service) Register(server grpc.ServiceRegistrar) {
 	nodelogspb.RegisterNodeLogsServiceServer(server, s)

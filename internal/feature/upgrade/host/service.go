@@ -65,10 +65,20 @@ func (s *Service) RemoveStaleCandidate() {
 	}
 }
 
+var errNotAllowed = errors.New("the host's owner has not allowed upgrades: set --allow-upgrades on the host")
+
+// Consent returns why the host's owner does not allow upgrades, or nil. It also holds during a trial, and on a read-only disk.
+func (s *Service) Consent() error {
+	if !s.options.Allowed {
+		return errNotAllowed
+	}
+	return s.options.Settings.Objection()
+}
+
 // denial returns why the binary must not or cannot be replaced, or nil.
 func (s *Service) denial() error {
 	if !s.options.Allowed {
-		return errors.New("the host's owner has not allowed upgrades: set --allow-upgrades on the host")
+		return errNotAllowed
 	}
 	if s.step.Binary == "" {
 		return errors.New("the path of the host's binary is unknown: mount /proc")
