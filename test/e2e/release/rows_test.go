@@ -4,6 +4,8 @@
 package release
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -140,12 +142,24 @@ func TestTypoAndUndo(t *testing.T) {
 		r.RequireUntouched()
 	})
 	forEachKind(t, "is undone", all, func(r release) {
-		undo := []string{"rollout", "undo", r.Ref()}
-		if r.Kind == testapp.Deployment { // its new revision does not exist before the old pod has gone
-			undo = append(undo, "--to-revision=1")
-		}
-		r.Kubectl(undo...)
+		r.Kubectl(awaitSuggestedUndo(r)...)
 		r.AwaitReplaced(images.Busybox)
 		requireShortPause(r.App)
 	})
+}
+
+// awaitSuggestedUndo returns the arguments of kubectl that the status suggests after the error of the pod's pull.
+func awaitSuggestedUndo(r release) (args []string) {
+	r.Helper()
+	warning := regexp.MustCompile(`pod ` + r.Old.Namespace + "/" + r.Old.Name + `: .*The last pull failed: .*not found.*: kubectl (rollout undo .*)`)
+	poll.Until(r.T, framework.Timeout, "the pull's error and the undo in the status", func() bool {
+		out, err := r.Plugin("status")
+		match := warning.FindStringSubmatch(out)
+		if err != nil || match == nil || strings.Contains(match[0], "--now") {
+			return false
+		}
+		args = strings.Fields(match[1])
+		return true
+	})
+	return args
 }

@@ -25,12 +25,17 @@ const (
 	kindDeployment  = "Deployment"
 )
 
+// annotationRevision numbers the ReplicaSets of a Deployment.
+const annotationRevision = "deployment.kubernetes.io/revision"
+
 // controllerReader reads the controller of one pod.
 type controllerReader struct {
 	api apiaccess.Credentials
 	pod *v1.Pod
 	// revisions has the templates of the ControllerRevisions that have been read, which never change.
 	revisions map[string]*v1.PodTemplateSpec
+	// deploymentRevision is the revision of the pod's ReplicaSet, once that has been read.
+	deploymentRevision string
 }
 
 func newControllerReader(api apiaccess.Credentials, pod *v1.Pod) *controllerReader {
@@ -169,6 +174,7 @@ func (r *controllerReader) readDeployment(ctx context.Context, client kubernetes
 	if err != nil {
 		return nil, err
 	}
+	r.deploymentRevision = set.Annotations[annotationRevision]
 	own := &set.Spec.Template
 	delete(own.Labels, appsv1.DefaultDeploymentUniqueLabelKey)
 	return &controller{Object: deployment, reference: owner, next: &deployment.Spec.Template, own: own, obstacle: deploymentObstacle(deployment)}, nil

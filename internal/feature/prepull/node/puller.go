@@ -16,6 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	prepullpb "github.com/tombolo-dev/tombolo/internal/feature/prepull/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/backoff"
+	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
 )
 
@@ -29,12 +30,20 @@ const (
 
 var errDiskFull = errors.New("the host's disk is full")
 
+// pullFailure is an image.Error. Any other error is no fault of the image.
+type pullFailure interface {
+	error
+	WaitingReason() string
+}
+
 // puller brings a list of images onto the host, one at a time.
 type puller struct {
 	*services
 	containers []v1.Container
 	// missing is the image that the puller waits for, or nil while it has found them all on the host.
 	missing atomic.Pointer[string]
+	// failure is the error of that image's last pull, or nil if none has failed.
+	failure atomic.Pointer[string]
 	cancel  context.CancelFunc
 	// done is closed when the puller has exited, and err is then its result.
 	done chan struct{}
@@ -67,6 +76,7 @@ func (p *puller) pull(ctx context.Context, pod *v1.Pod, container *v1.Container)
 	for {
 		err := p.pullOnce(ctx, pod, container)
 		if err == nil {
+			p.failure.Store(nil)
 			return nil
 		}
 		p.missing.Store(&container.Image)
@@ -74,12 +84,20 @@ func (p *puller) pull(ctx context.Context, pod *v1.Pod, container *v1.Container)
 			return errDiskFull
 		}
 		delay := unreachableRetryPeriod
-		if _, failed := errors.AsType[*image.Error](err); failed {
+		if failure, failed := errors.AsType[pullFailure](err); failed {
+			p.recordFailure(failure)
 			delay = failedRetryPeriod
 		}
 		if !backoff.Sleep(ctx, p.clock, delay) {
 			return ctx.Err()
 		}
+	}
+}
+
+// recordFailure prefers a pull's own error to that of the backoff, so that the pod's condition does not alternate between them.
+func (p *puller) recordFailure(failure pullFailure) {
+	if failure.WaitingReason() != image.ReasonImagePullBackOff || p.failure.Load() == nil {
+		p.failure.Store(new(safetext.Excerpt(failure.Error())))
 	}
 }
 

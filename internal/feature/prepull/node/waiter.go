@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -227,7 +228,7 @@ func (w *waiter) checkFinished(ctx context.Context, pod *v1.Pod) *ending {
 
 func (w *waiter) announce(ctx context.Context, image string) {
 	pod := w.pod.Load()
-	message := fmt.Sprintf("The pod keeps running until the host has the image %q for its replacement. %s", image, howToStop(pod))
+	message := fmt.Sprintf("The pod keeps running until the host has the image %q for its replacement. %s", image, w.advice(pod))
 	if message == w.announced {
 		return
 	}
@@ -243,6 +244,19 @@ func (w *waiter) announce(ctx context.Context, image string) {
 	w.announced = message
 	w.log.Info("Pod waits for the images of its replacement", "image", image)
 	w.recorder.Event(pod, v1.EventTypeNormal, prepull.ReasonWaiting, message)
+}
+
+// advice ends with a command. After a failed pull that is the undo, because a deletion would leave the site with neither pod.
+func (w *waiter) advice(pod *v1.Pod) string {
+	failure := w.puller.failure.Load()
+	if failure == nil {
+		return howToStop(pod)
+	}
+	advice := "The last pull failed: " + *failure + "; " + diagnostics.UndoAdvice(pod)
+	if revision := w.reader.deploymentRevision; revision != "" { // with Recreate, the new revision does not exist yet
+		advice += " --to-revision=" + revision
+	}
+	return advice
 }
 
 // recordEnd reports whether the API server has stored the end of the wait.
