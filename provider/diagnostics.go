@@ -22,6 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host/hostpb"
 	"github.com/tombolo-dev/tombolo/internal/node/preflight"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
+	"github.com/tombolo-dev/tombolo/internal/util/conditions"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/internal/util/safetext"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -52,6 +53,7 @@ func (h *statusHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if facts := h.monitor.Facts(); facts != nil {
 		s.HostVersion = safetext.Short(facts.Version)
 		s.BootID = safetext.Short(facts.BootID)
+		s.HostIPs = h.monitor.HostIPs()
 	}
 	node, host := h.conn.Leaves()
 	if node != nil {
@@ -133,7 +135,12 @@ func (h *statusHandler) offlineState(ctx context.Context, link string) string {
 }
 
 func countPods(view PodView) *diagnostics.Pods {
-	count := &diagnostics.Pods{NotReady: map[string]string{}, WaitingForImages: map[string]string{}}
+	count := &diagnostics.Pods{
+		Ready:            new(0),
+		NotReady:         map[string]string{},
+		WaitingForImages: map[string]string{},
+		PullFailures:     map[string]string{},
+	}
 	for _, pod := range podsWithStatus(view) {
 		if podrules.Substituted(&pod.Status) {
 			continue
@@ -145,8 +152,17 @@ func countPods(view PodView) *diagnostics.Pods {
 		if unfinished {
 			count.Total++
 		}
-		if problem := diagnostics.ProblemOf(pod); problem != nil && (unfinished || pod.DeletionTimestamp != nil) {
-			count.NotReady[pod.Namespace+"/"+pod.Name] = safetext.Short(problem.Reason)
+		if unfinished && conditions.PodIs(pod, v1.PodReady) {
+			*count.Ready++
+		}
+		problem := diagnostics.ProblemOf(pod)
+		if problem == nil || !unfinished && pod.DeletionTimestamp == nil {
+			continue
+		}
+		name := pod.Namespace + "/" + pod.Name
+		count.NotReady[name] = safetext.Short(problem.Reason)
+		if problem.FailsToPull() {
+			count.PullFailures[name] = describePullFailure(pod, problem)
 		}
 	}
 	for _, pod := range view.Pods() { // the engine's status gets this condition only with the pod's next sync
@@ -155,6 +171,14 @@ func countPods(view PodView) *diagnostics.Pods {
 		}
 	}
 	return count
+}
+
+func describePullFailure(pod *v1.Pod, problem *diagnostics.PodProblem) string {
+	text := safetext.Excerpt(problem.Explain(""))
+	if advice := diagnostics.UndoAdvice(pod); advice != "" {
+		text += "; " + advice
+	}
+	return text
 }
 
 // checksHandler runs the checks of tombolo check over the node's connection. It returns nil without Options.Checks.

@@ -53,7 +53,7 @@ func TestRestartExplainsAFailureAndDoesNotRetry(t *testing.T) {
 	for want, response := range map[string]any{
 		"you lack the permission to create nodes/proxy": forbidden("nodes"),
 		"the node's process is older than 0.11":         nil,
-		"Error: set --allow-upgrades [2J":               plainError{http.StatusForbidden, "set --allow-upgrades\x1b[2J"},
+		"edge: set --allow-upgrades [2J":                plainError{http.StatusForbidden, "set --allow-upgrades\x1b[2J"},
 	} {
 		a[restartRoute] = response
 		a.runCommand(t, "restart", "edge").expect(exitFailure, want)

@@ -25,7 +25,14 @@ import (
 // errFindings means that a check failed, which the output has already reported.
 var errFindings = errors.New("a check failed")
 
-type statusOptions struct{ output, selector, bundle string }
+type statusOptions struct {
+	output, selector, bundle string
+	labelColumns             []string
+}
+
+func (o *statusOptions) table() statusTable {
+	return statusTable{wide: o.output == "wide", labels: o.labelColumns}
+}
 
 func newStatusCommand(p *process) *cobra.Command {
 	var o statusOptions
@@ -45,6 +52,7 @@ The warnings need those too, and permission to list DaemonSets, StatefulSets, De
 Services, Ingresses, network policies of each kind and ConfigMaps, and to get Deployments, ConfigMaps and nodes.metrics.k8s.io.
 The warnings about a pool's CA need permission to list Leases, and to get the pool's Secret.`,
 		Example: `  kubectl tombolo status -l location=berlin
+  kubectl tombolo status -L location -o wide
   kubectl tombolo status edge-3 --bundle edge-3.tar.gz`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := o.validate(args); err != nil {
@@ -61,7 +69,8 @@ The warnings about a pool's CA need permission to list Leases, and to get the po
 			return o.showNodes(cmd.Context(), p, client)
 		},
 	}
-	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text or json")
+	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text, wide or json; wide adds what identifies each machine")
+	cmd.Flags().StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "comma-separated keys of Node labels to show as columns; can be repeated")
 	cmd.Flags().StringVarP(&o.selector, "selector", "l", "", "label selector for the nodes, such as location=berlin")
 	cmd.Flags().StringVar(&o.bundle, "bundle", "", "also save the status, checks, logs, Node, pods and events as this new .tar.gz file, without Secrets or env values")
 	return cmd
@@ -71,8 +80,8 @@ func (o *statusOptions) validate(args []string) error {
 	switch _, err := labels.Parse(o.selector); {
 	case len(args) > 1:
 		return usagef("expected at most one node name")
-	case o.output != "text" && o.output != "json":
-		return usagef("--output %q: must be text or json", o.output)
+	case !slices.Contains([]string{"text", "wide", "json"}, o.output):
+		return usagef("--output %q: must be text, wide or json", o.output)
 	case err != nil:
 		return usagef("--selector %q: %w", o.selector, err)
 	case len(args) == 1 && o.selector != "":
@@ -96,7 +105,7 @@ func (o *statusOptions) showNodes(ctx context.Context, p *process, client kubern
 	case len(list.Items) == 0:
 		fmt.Fprintln(p.stderr, "No Tombolo nodes found")
 	default:
-		err = p.printRows(list.Items)
+		err = p.printRows(o.table(), list.Items)
 	}
 	p.printWarnings(list.ClusterChecks)
 	return err
@@ -125,7 +134,7 @@ func (o *statusOptions) showNode(ctx context.Context, p *process, client kuberne
 	case o.output == "json":
 		err = redact.WriteJSON(p.stdout, details)
 	default:
-		err = p.printDetails(details)
+		err = p.printDetails(o.table(), details)
 	}
 	if err == nil && o.bundle != "" {
 		err = p.saveBundle(ctx, client, o.bundle, node, details)

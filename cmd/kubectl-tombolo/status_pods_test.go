@@ -59,3 +59,27 @@ func TestStatusNamesTheImageThatAPodWaitsFor(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusSuggestsTheUndoForAPodThatCannotPull(t *testing.T) {
+	a := statusAPI{"/nodes/edge/proxy" + diagnostics.PathChecks: "{}", "/namespaces/a/events": v1.EventList{}}
+	a.addNode("edge", v1.ConditionTrue, `{"pods": {"pullFailures": {"a/till-0": "tag not found"}}}`)
+	a.run(t).expect(0, "Warning: edge: pod a/till-0: tag not found")
+
+	a["/pods"] = fromYAML[v1.PodList](t, `items:
+- metadata: {namespace: a, name: till-0, ownerReferences: [{apiVersion: apps/v1, kind: StatefulSet, name: till, controller: true}]}
+  status: {containerStatuses: [{name: app, state: {waiting: {reason: ImagePullBackOff, message: tag not found}}}]}
+- metadata:
+    namespace: a
+    name: web-5d-x
+    labels: {pod-template-hash: 5d}
+    ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: web-5d, controller: true}]
+  status: {initContainerStatuses: [{name: app, state: {waiting: {reason: InvalidImageName}}}]}
+- metadata: {namespace: a, name: job-x, ownerReferences: [{apiVersion: batch/v1, kind: Job, name: job, controller: true}]}
+  status: {containerStatuses: [{name: app, state: {waiting: {reason: ErrImagePull}}}]}
+- metadata: {namespace: a, name: other-0, ownerReferences: [{apiVersion: example.com/v1, kind: StatefulSet, name: other, controller: true}]}
+  status: {containerStatuses: [{name: app, state: {waiting: {reason: ErrImagePull}}}]}`)
+	a.run(t, "edge").expect(0,
+		"tag not found -> if the image is wrong, undo the rollout: kubectl rollout undo --namespace a statefulset/till",
+		"kubectl rollout undo --namespace a deployment/web ",
+		"-> run: kubectl -n a describe pod job-x", "-> run: kubectl -n a describe pod other-0")
+}

@@ -4,14 +4,9 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
-	"time"
-
-	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics/redact"
@@ -22,17 +17,8 @@ import (
 const printedLogLines = 30
 
 // printRows prints the table, and on stderr each distinct problem once.
-func (p *process) printRows(rows []status.Row) error {
-	table := tabwriter.NewWriter(p.stdout, 0, 0, 3, ' ', 0)
-	fmt.Fprintln(table, "NAME\tPOOL\tREADY\tLINK\tRTT\tNODE-VERSION\tHOST-VERSION\tUPGRADE\tPODS\tOFFLINE\tCERT-EXPIRES")
-	for _, row := range rows {
-		cells := cellsOf(&row, p.clock.Now())
-		for i, cell := range cells {
-			cells[i] = redact.Line(cmp.Or(cell, "-"))
-		}
-		fmt.Fprintln(table, strings.Join(cells, "\t"))
-	}
-	err := table.Flush()
+func (p *process) printRows(table statusTable, rows []status.Row) error {
+	err := table.write(p.stdout, rows, p.clock.Now())
 	for _, warning := range status.Warnings(rows) {
 		fmt.Fprintln(p.stderr, redact.Line("Warning: "+warning))
 	}
@@ -46,23 +32,6 @@ func (p *process) printWarnings(findings []diagnostics.Finding) {
 			fmt.Fprintln(p.stderr, redact.Line("Warning: "+f.Message+"; "+f.Remedy))
 		}
 	}
-}
-
-func cellsOf(r *status.Row, now time.Time) []string {
-	var roundTrip, pods, expires string
-	if r.RoundTripSeconds > 0 {
-		roundTrip = fmt.Sprintf("%.1fms", r.RoundTripSeconds*1000)
-	}
-	if r.Pods != nil {
-		pods = fmt.Sprintf("%d/%d", r.Pods.Running, r.Pods.Total)
-	}
-	if times := slices.DeleteFunc([]time.Time{r.NodeCertificateExpires, r.HostCertificateExpires}, time.Time.IsZero); len(times) > 0 {
-		expires = "expired"
-		if left := slices.MinFunc(times, time.Time.Compare).Sub(now); left > 0 {
-			expires = duration.HumanDuration(left)
-		}
-	}
-	return []string{r.Name, r.Pool, string(r.Ready), r.Link, roundTrip, r.NodeVersion, r.HostVersion, r.Upgrade, pods, r.Offline, expires}
 }
 
 // congestionControlOf names the algorithm of each end of the link that reports one.
@@ -79,13 +48,13 @@ func congestionControlOf(r *status.Row) string {
 
 // printDetails prints the checks in the format of tombolo check. Their warnings and failures follow the logs, so that they
 // stay on the screen.
-func (p *process) printDetails(d status.Details) error {
+func (p *process) printDetails(table statusTable, d status.Details) error {
 	row := d.Row
 	row.Error = "" // the command's error reports it
 	if len(d.Checks) > 0 {
 		row.HostOutdated = "" // the check versions reports it
 	}
-	if err := p.printRows([]status.Row{row}); err != nil {
+	if err := p.printRows(table, []status.Row{row}); err != nil {
 		return err
 	}
 	var lines []string

@@ -113,7 +113,7 @@ func newFleetAPI() statusAPI {
 	}
 	up := a.addNode("burst-0", v1.ConditionTrue, diagnostics.Status{
 		Link: diagnostics.LinkUp, RoundTripSeconds: 0.0423, NodeVersion: "v0.2.0", HostVersion: "v0\x1b[2J\u009b\t1", Offline: diagnostics.OfflineStandby,
-		Pods: &diagnostics.Pods{Running: 3, Total: 4}, NodeCertificateExpires: statusTime.AddDate(1, 0, 0), HostCertificateExpires: statusTime.AddDate(0, 0, 20),
+		Pods: &diagnostics.Pods{Ready: new(3), Running: 3, Total: 4}, NodeCertificateExpires: statusTime.AddDate(1, 0, 0), HostCertificateExpires: statusTime.AddDate(0, 0, 20),
 	})
 	up.Labels = poolNode("", "").Labels
 	up.Annotations[upgrade.AnnotationState], up.Annotations[upgrade.AnnotationMessage] = string(upgrade.Failed), "the host reverted the binary"
@@ -144,14 +144,14 @@ func TestStatusQueriesTheNodeOfALostHostWhileItReports(t *testing.T) {
 
 func TestStatusTableHasARowForEveryKindOfNode(t *testing.T) {
 	r := newFleetAPI().run(t).expect(0)
-	const table = `NAME      POOL    READY     LINK   RTT      NODE-VERSION   HOST-VERSION   UPGRADE   PODS   OFFLINE   CERT-EXPIRES
-burst-0   burst   True      Up     42.3ms   v0.2.0         v0 [2J  1      Failed    3/4    Standby   20d
-cut       -       False     Down   -        v0.2.0         v0.1.0         -         0/0    Off       expired
-dead      -       Unknown   -      -        v0.1.5         v0.1.0         -         -      -         -
-hidden    -       True      -      -        v0.1.5         v0.1.0         -         -      -         -
-killed    -       True      -      -        v0.1.5         v0.1.0         -         -      -         -
-old       -       False     Down   -        v0.1.5         v0.1.0         -         -      -         -
-wary      -       True      -      -        v0.1.5         v0.1.0         -         -      -         -
+	const table = `NAME      POOL    READY     LINK   RTT      NODE-VERSION   HOST-VERSION   UPGRADE   PODS   OFFLINE   CERT-EXPIRES   DOWN-FOR
+burst-0   burst   True      Up     42.3ms   v0.2.0         v0 [2J  1      Failed    3/4    Standby   20d            -
+cut       -       False     Down   -        v0.2.0         v0.1.0         -         0/0    Off       expired        -
+dead      -       Unknown   -      -        v0.1.5         v0.1.0         -         -      -         -              -
+hidden    -       True      -      -        v0.1.5         v0.1.0         -         -      -         -              -
+killed    -       True      -      -        v0.1.5         v0.1.0         -         -      -         -              -
+old       -       False     Down   -        v0.1.5         v0.1.0         -         -      -         -              -
+wary      -       True      -      -        v0.1.5         v0.1.0         -         -      -         -              -
 `
 	const warnings = `Warning: dead: the node's process has stopped reporting to the API server: check its pod
 Warning: hidden: you lack the permission to get nodes/proxy
@@ -169,7 +169,7 @@ func TestStatusJSONIsSanitizedAndFilteredByPool(t *testing.T) {
 	must(t, json.Compact(&got, []byte(newFleetAPI().run(t, "-o", "json", "--pool", "burst").expect(0).stdout)))
 	const want = `{"apiVersion":"tombolo.dev/v1alpha1","items":[{"hostCertificateExpires":"2026-05-21T12:00:00Z","hostVersion":"v0 [2J  1",` +
 		`"link":"Up","name":"burst-0","nodeCertificateExpires":"2027-05-01T12:00:00Z","nodeVersion":"v0.2.0","offline":"Standby",` +
-		`"pods":{"running":3,"total":4},"pool":"burst","ready":"True","roundTripSeconds":0.0423,"upgrade":"Failed",` +
+		`"pods":{"ready":3,"running":3,"total":4},"pool":"burst","ready":"True","roundTripSeconds":0.0423,"upgrade":"Failed",` +
 		`"upgradeMessage":"the host reverted the binary"}],"kind":"NodeStatusList"}`
 	if got.String() != want {
 		t.Errorf("got %s", &got)
@@ -251,7 +251,7 @@ FAILED   disk          the disk is full
 func TestStatusRejectsBadInput(t *testing.T) {
 	a := newFleetAPI()
 	a.run(t, "a", "b").expect(exitUsage, "at most one node")
-	a.run(t, "-o", "yaml").expect(exitUsage, "must be text or json")
+	a.run(t, "-o", "yaml").expect(exitUsage, "must be text, wide or json")
 	a.run(t, "-l", "a b").expect(exitUsage, "--selector")
 	a.run(t, "cut", "-l", "a").expect(exitUsage, "mutually exclusive")
 	a.run(t, "--bundle", "x").expect(exitUsage, "needs a node name")

@@ -55,7 +55,7 @@ func (s *State) LinkError() error {
 	if s.Link == nil {
 		return nil
 	}
-	return unavailable(fmt.Errorf("link to host %s is down since %s: %w",
+	return unavailable(fmt.Errorf("link to host %s"+diagnostics.DownSince+"%s: %w",
 		s.Target, s.Link.Since.UTC().Format(time.RFC3339), s.Link.Err))
 }
 

@@ -4,6 +4,9 @@
 package diagnostics
 
 import (
+	"strings"
+	"time"
+
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
@@ -12,6 +15,17 @@ import (
 
 // ReasonHostLinkDown is the reason of a Node's Ready condition while its host is unreachable, whatever that condition's status is.
 const ReasonHostLinkDown = "HostLinkDown"
+
+// DownSince precedes the start of the outage, in RFC 3339, in the message of ReasonHostLinkDown.
+const DownSince = " is down since "
+
+// OutageStart returns the time in a message of ReasonHostLinkDown, or zero if it has none.
+func OutageStart(message string) time.Time {
+	_, rest, _ := strings.Cut(message, DownSince)
+	text, _, _ := strings.Cut(rest, ": ")
+	since, _ := time.Parse(time.RFC3339, text)
+	return since
+}
 
 // The Node conditions for a fault of the machine that must not evict pods. A Node gets each of them when it is first true.
 const (

@@ -3,7 +3,11 @@
 
 package diagnostics
 
-import "time"
+import (
+	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/prepull"
+)
 
 // The routes respond with a Status, with the report of tombolo check, and with the ends of the host's log and containerd's journal as text.
 const (
@@ -44,13 +48,14 @@ const (
 type Status struct {
 	Link string `json:"link,omitempty"`
 	// LinkMessage explains a Link other than LinkUp.
-	LinkMessage      string  `json:"linkMessage,omitempty"`
-	RoundTripSeconds float64 `json:"roundTripSeconds,omitempty"`
-	NodeVersion      string  `json:"nodeVersion,omitempty"`
-	HostVersion      string  `json:"hostVersion,omitempty"`
-	BootID           string  `json:"bootID,omitempty"`
-	Pods             *Pods   `json:"pods,omitempty"`
-	Offline          string  `json:"offline,omitempty"`
+	LinkMessage      string   `json:"linkMessage,omitempty"`
+	RoundTripSeconds float64  `json:"roundTripSeconds,omitempty"`
+	NodeVersion      string   `json:"nodeVersion,omitempty"`
+	HostVersion      string   `json:"hostVersion,omitempty"`
+	BootID           string   `json:"bootID,omitempty"`
+	HostIPs          []string `json:"hostIPs,omitempty"`
+	Pods             *Pods    `json:"pods,omitempty"`
+	Offline          string   `json:"offline,omitempty"`
 	// These are the TCP congestion control algorithms of the two ends of the link's main connection.
 	NodeCongestionControl string `json:"nodeCongestionControl,omitempty"`
 	HostCongestionControl string `json:"hostCongestionControl,omitempty"`
@@ -97,10 +102,28 @@ type Network struct {
 
 // Pods counts the pods that have not finished, as the node last observed them.
 type Pods struct {
-	Running int `json:"running"`
-	Total   int `json:"total"`
+	// Ready is nil if the node is of release 0.10.
+	Ready   *int `json:"ready,omitempty"`
+	Running int  `json:"running"`
+	Total   int  `json:"total"`
 	// NotReady has PodProblem.Reason by namespace/name, also for a finished pod that is still terminating.
 	NotReady map[string]string `json:"notReady,omitempty"`
 	// WaitingForImages has the message of each pod that waits for the images of its replacement, by namespace/name.
 	WaitingForImages map[string]string `json:"waitingForImages,omitempty"`
+	// PullFailures has the error and the remedy for each pod that cannot pull an image of its own, by namespace/name.
+	PullFailures map[string]string `json:"pullFailures,omitempty"`
+}
+
+// CountReady returns Ready or, for a node of release 0.10, the number of pods that it reports no problem for.
+func (p *Pods) CountReady() int {
+	if p.Ready != nil {
+		return *p.Ready
+	}
+	ready := p.Total
+	for _, reason := range p.NotReady {
+		if reason != prepull.ReasonWaiting {
+			ready--
+		}
+	}
+	return max(0, ready)
 }

@@ -100,6 +100,22 @@ func ready(s *machine.State, capacity v1.ResourceList, unready []error, withoutL
 	}
 }
 
+// withReportedOutage returns s with the start of the link's outage that an earlier process has reported, unless this process has reached
+// the host since.
+func withReportedOutage(s *machine.State, prior []v1.NodeCondition) *machine.State {
+	reported := condition(prior, v1.NodeReady)
+	if s.Link == nil || s.Facts != nil || reported == nil || reported.Reason != diagnostics.ReasonHostLinkDown {
+		return s
+	}
+	since := diagnostics.OutageStart(reported.Message)
+	if since.IsZero() {
+		return s
+	}
+	continued := *s
+	continued.Link = &machine.Outage{Since: since, Err: s.Link.Err}
+	return &continued
+}
+
 // missingCapacity returns an error that lists the required resources that capacity lacks, or nil.
 func missingCapacity(capacity v1.ResourceList) error {
 	var names []string

@@ -231,7 +231,7 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	}
 	preexisting := c.preexisting != nil || !c.registering && api != nil
 	faults, unready := c.problems(s, preexisting, prior, now)
-	readyCondition := ready(s, node.Status.Capacity, unready, c.statusWithoutLink(s, prior, now))
+	readyCondition := ready(withReportedOutage(s, prior), node.Status.Capacity, unready, c.statusWithoutLink(s, prior, now))
 	node.Status.Conditions = conditions(s, faultConditions(faults, prior), readyCondition, c.opts.Pressure(), prior, now)
 	labelWithholding(node, api != nil)
 	c.mu.Lock()

@@ -33,13 +33,16 @@ func (r *Row) podWarning() string {
 	return "these pods are not ready: " + abbreviate(pods)
 }
 
-// waitWarnings returns the table's warning about each pod that waits for the images of its replacement.
-func (r *Row) waitWarnings() (warnings []string) {
+// imageWarnings returns the table's warning about each pod that waits for the images of its replacement, or cannot pull its own.
+func (r *Row) imageWarnings() (warnings []string) {
 	if r.Pods == nil {
 		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Pods.WaitingForImages)) {
 		warnings = append(warnings, describeWait(name, r.Pods.WaitingForImages[name]))
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Pods.PullFailures)) {
+		warnings = append(warnings, "pod "+name+": "+r.Pods.PullFailures[name])
 	}
 	return warnings
 }
@@ -70,7 +73,7 @@ func (v *clusterView) podFindings() (findings []diagnostics.Finding) {
 			findings = append(findings, checkPods.Warn(describeWait(qualifiedName(pod), problem.Detail), remedy)...)
 		default:
 			message := "pod " + qualifiedName(pod) + ": " + problem.Explain(v.lastWarning(pod))
-			findings = append(findings, checkPods.Warn(message, "run: "+kubectlFor("describe pod", pod))...)
+			findings = append(findings, checkPods.Warn(message, podRemedy(pod, problem))...)
 		}
 	}
 	if len(failed) > 0 {
@@ -84,6 +87,13 @@ func (v *clusterView) podFindings() (findings []diagnostics.Finding) {
 		return checkPods.OK("every pod on this node is ready or has succeeded")
 	}
 	return findings
+}
+
+func podRemedy(pod *v1.Pod, problem *diagnostics.PodProblem) string {
+	if advice := diagnostics.UndoAdvice(pod); advice != "" && problem.FailsToPull() {
+		return advice
+	}
+	return "run: " + kubectlFor("describe pod", pod)
 }
 
 // hasFailed is false for a terminating pod, whose cleanup can still be stuck.

@@ -21,6 +21,7 @@ import (
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	"github.com/tombolo-dev/tombolo/internal/util/conditions"
+	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
 )
 
 const (
@@ -49,6 +50,17 @@ type Row struct {
 	Pool  string             `json:"pool,omitempty"`
 	Ready v1.ConditionStatus `json:"ready"`
 	diagnostics.Status
+	// LinkDownSince is the start of the link's outage, by the cluster's clock.
+	LinkDownSince time.Time `json:"linkDownSince,omitzero"`
+	// These describe the machine, as its host reports it.
+	Hostname         string `json:"hostname,omitempty"`
+	SerialNumber     string `json:"serialNumber,omitempty"`
+	OSImage          string `json:"osImage,omitempty"`
+	KernelVersion    string `json:"kernelVersion,omitempty"`
+	ContainerRuntime string `json:"containerRuntime,omitempty"`
+	// Labels are those of the Node.
+	Labels map[string]string `json:"-"`
+
 	Upgrade        string `json:"upgrade,omitempty"`
 	UpgradeMessage string `json:"upgradeMessage,omitempty"`
 	// NetworkUnavailable is true if the Node has that condition.
@@ -91,20 +103,27 @@ func IsTombolo(node *v1.Node) bool {
 
 // RowOf returns what the Node object shows.
 func RowOf(node *v1.Node) Row {
-	row := Row{Name: node.Name, Pool: node.Labels[poolstore.LabelPool]}
+	row := Row{Name: node.Name, Pool: node.Labels[poolstore.LabelPool], Labels: node.Labels}
 	row.Upgrade, row.UpgradeMessage = node.Annotations[upgrade.AnnotationState], node.Annotations[upgrade.AnnotationMessage]
 	row.HostVersion = node.Annotations[upgrade.AnnotationVersion]
-	row.BootID = node.Status.NodeInfo.BootID
+	row.Hostname = node.Annotations[nodelabel.HostnameAnnotation]
+	row.SerialNumber = node.Annotations[nodelabel.SerialNumberAnnotation]
+	info := &node.Status.NodeInfo
+	row.BootID = info.BootID
+	row.OSImage = info.OSImage
+	row.KernelVersion = info.KernelVersion
+	row.ContainerRuntime = info.ContainerRuntimeVersion
 	row.NetworkUnavailable = conditions.NodeIs(node, v1.NodeNetworkUnavailable)
 	row.HostOutdated = diagnostics.Fault(node, diagnostics.ConditionHostOutdated)
 	row.PodStartBlocked = diagnostics.Fault(node, diagnostics.PodStartBlocked)
 	row.ClusterNetworkUnavailable = diagnostics.Fault(node, diagnostics.ClusterNetworkUnavailable)
 	row.Pressure = pressuresOf(node)
-	_, row.NodeVersion, _ = strings.Cut(node.Status.NodeInfo.KubeletVersion, versionMark+".")
+	_, row.NodeVersion, _ = strings.Cut(info.KubeletVersion, versionMark+".")
 	ready := conditions.OfNode(node, v1.NodeReady)
 	row.Ready = cmp.Or(ready.Status, v1.ConditionUnknown)
 	if ready.Reason == diagnostics.ReasonHostLinkDown {
 		row.Link, row.LinkMessage = diagnostics.LinkDown, ready.Message
+		row.LinkDownSince = diagnostics.OutageStart(ready.Message)
 	} else if ready.Status == v1.ConditionFalse {
 		row.NotReadyMessage = ready.Message
 	}
@@ -158,6 +177,14 @@ func QueryNode(ctx context.Context, client kubernetes.Interface, node *v1.Node) 
 	}
 	live.HostVersion = cmp.Or(live.HostVersion, row.HostVersion)
 	live.BootID = cmp.Or(live.BootID, row.BootID)
+	switch {
+	case live.Link != diagnostics.LinkDown:
+		row.LinkDownSince = time.Time{}
+	case row.LinkDownSince.IsZero():
+		row.LinkDownSince = diagnostics.OutageStart(live.LinkMessage)
+	default: // only the Node remembers an outage that is older than the node's process
+		live.LinkMessage = row.LinkMessage
+	}
 	row.Status = live
 	return row
 }

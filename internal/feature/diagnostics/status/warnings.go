@@ -27,7 +27,7 @@ func Warnings(rows []Row) (warnings []string) {
 		if row.Network != nil {
 			own = append(own, row.Network.DNSProblems...)
 		}
-		for _, problem := range append(own, row.waitWarnings()...) {
+		for _, problem := range append(own, row.imageWarnings()...) {
 			if problem != "" && affected[problem] == nil {
 				problems = append(problems, problem)
 			}
