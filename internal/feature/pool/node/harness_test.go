@@ -155,6 +155,14 @@ func (p *testPool) compareAndSwap(action clienttesting.Action) (bool, runtime.Ob
 	return true, updated, p.api.Tracker().Update(action.GetResource(), updated, action.GetNamespace())
 }
 
+// registeredNode returns a slot's Node as its node process creates it.
+func registeredNode(slot int) *v1.Node {
+	return &v1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: store.NodeName("burst", slot), Labels: store.NodeLabels("burst", testSecret)},
+		Status:     v1.NodeStatus{NodeInfo: v1.NodeSystemInfo{KubeletVersion: "v1.37.0"}},
+	}
+}
+
 // start starts the pod of a slot on new ports. Its node registers a Node and drains each connection, like a gRPC client.
 func (p *testPool) start(slot int) *testMember {
 	hosts, peers := p.listen(), p.listen()
@@ -170,7 +178,9 @@ func (p *testPool) start(slot int) *testMember {
 			return nil
 		},
 		RunNode: func(ctx context.Context, host ClaimConns, claim *store.Claim) error {
-			_ = p.api.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: store.NodeName("burst", slot), Labels: labels.Merge(claim.Labels, store.NodeLabels("burst", testSecret))}, Spec: v1.NodeSpec{ProviderID: claim.ProviderID}})
+			node := registeredNode(slot)
+			node.Labels, node.Spec.ProviderID = labels.Merge(claim.Labels, node.Labels), claim.ProviderID
+			_ = p.api.Tracker().Add(node)
 			m.runs.Add(1)
 			for conn, err := host.Dial(ctx); err == nil; conn, err = host.Dial(ctx) {
 				stop := context.AfterFunc(ctx, func() { _ = conn.Close() })

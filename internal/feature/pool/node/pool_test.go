@@ -292,7 +292,7 @@ func TestLeaveWaitsUntilVolumesAreUnpublishedAndUnstaged(t *testing.T) {
 func TestLeftoverNodes(t *testing.T) {
 	p := newTestPool(t, 2,
 		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-0", Labels: store.NodeLabels("burst", types.NamespacedName{Namespace: "other", Name: "state"})}},
-		&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: "burst-1", Labels: store.NodeLabels("burst", testSecret)}})
+		registeredNode(1))
 	p.eventually("the second slot has an address", func() bool { return p.slot(1).Address != "" })
 	p.join(0)
 	if !p.exists("nodes", "", "burst-0") || p.slot(0).Claim != nil {

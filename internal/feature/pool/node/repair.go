@@ -235,9 +235,9 @@ func (r *repairer) noteUpgrade(ctx context.Context) error {
 	return r.o.Store.Record(ctx, store.OfSlot(r.o.Slot, note))
 }
 
-// inspectFreeSlot handles a Node that exists although the slot has no claim. If the Node has pods or a protecting annotation, or the
-// pool is persistent, a placeholder reserves the slot until the host returns or the slot is freed. Otherwise the Node is removed, so that
-// the next host inherits nothing.
+// inspectFreeSlot handles a Node that exists although the slot has no claim. If the Node has pods or a protecting annotation, comes from
+// a backup, or the pool is persistent, a placeholder reserves the slot until the host returns or the slot is freed. Otherwise the Node is
+// removed, so that the next host inherits nothing.
 func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 	if r.slot.claim() != nil {
 		return nil
@@ -250,7 +250,7 @@ func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	keep := existing != nil && (r.persistent() || store.ProtectingAnnotation(existing) != "")
+	keep := existing != nil && (r.persistent() || isFromBackup(existing) || store.ProtectingAnnotation(existing) != "")
 	if !keep && !slices.ContainsFunc(pods, func(pod *v1.Pod) bool { return !drain.IsTerminal(pod) }) {
 		return r.node.remove(ctx)
 	}
@@ -263,3 +263,7 @@ func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 		return true
 	})
 }
+
+// isFromBackup reports whether an administrator has created the Node for a host that is to return, as docs/backup.md describes. A node
+// process registers its Node with a status.
+func isFromBackup(existing *v1.Node) bool { return existing.Status.NodeInfo.KubeletVersion == "" }

@@ -278,6 +278,29 @@ func TestProtectedNodeWithoutPodsOutlastsItsLostClaim(t *testing.T) {
 	}
 }
 
+func TestNodeFromABackupWaitsForItsHost(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.join(0)
+	p.connect(host, 0)
+	<-p.members[0].conns
+	restored := p.firstNode()
+	restored.Labels["location"] = "berlin"
+	restored.Status = v1.NodeStatus{}
+	_, err := p.api.CoreV1().Nodes().Update(t.Context(), restored, metav1.UpdateOptions{})
+	p.must(err)
+	p.loseClaimAndPod()
+	if claim := p.slot(0).Claim; claim == nil || !claim.Lost {
+		t.Errorf("the slot is not reserved: %+v", claim)
+	}
+	if p.connect(host, 0) == nil {
+		t.Fatal("the pool reported the host as revoked")
+	}
+	<-p.members[0].conns
+	if got := p.firstNode().Labels; got["location"] != "berlin" {
+		t.Errorf("the Node has lost its label: %v", got)
+	}
+}
+
 func TestClockThatStepsBackBeforeARevocationRevokesNoLaterHost(t *testing.T) {
 	for name, revoke := range map[string]func(*testPool){
 		"of a reserved slot": func(p *testPool) {
