@@ -60,6 +60,7 @@ func Run() map[Key]string {
 
 		{backup, "umask 077"}: taskPages,
 		{backup, "kubectl -n tombolo scale statefulset,deployment -l tombolo.dev/pool=burst --replicas 0"}: taskPages,
+		{backup, "kubectl patch --local --filename nodes.json --type merge -o json --patch '{"}:            taskPages,
 		{backup, "kubectl create namespace tombolo"}:                                                       taskPages,
 		{backup, "kubectl tombolo token list"}:                                                             taskPages,
 		{backup, helmLine("upgrade")}:                                                                      taskPages,
@@ -71,16 +72,15 @@ func Run() map[Key]string {
 		{uninstall, "kubectl delete namespace tombolo"}:                                                     taskPages,
 		{uninstall, "tombolo host reset --force"}:                                                           taskPages,
 
-		{releases, "kubectl label nodes -l tombolo.dev/pool=edge wave=main"}:                                fleet,
-		{releases, `for wave in canary main; do sed "s/WAVE/$wave/" shop.yaml | kubectl create -f -; done`}: fleet,
-		{releases, "kubectl set image daemonset/shop-canary shop=registry.example.com/team/shop:1.1"}:       fleet,
-		{releases, "kubectl rollout status daemonset/shop-canary &&"}:                                       fleet,
-		{releases, "kubectl rollout undo daemonset/shop-main"}:                                              fleet,
-		{releases, "apt-get install -y docker-registry"}:                                                    fleet,
-		{releases, "mkdir -p /etc/containerd/certs.d/registry.example.com"}:                                 fleet,
+		{releases, "helm install shop-berlin examples/shop --values berlin.yaml --set image=registry.example.com/team/shop:1.0"}: fleet,
+		{releases, "helm upgrade shop-berlin examples/shop --reset-then-reuse-values --values berlin.yaml"}:                      fleet,
+		{releases, "examples/shop/rollout.sh canary registry.example.com/team/shop:1.1"}:                                         fleet,
+		{releases, "examples/shop/gate.sh canary registry.example.com/team/shop:1.1 &&"}:                                         fleet,
+		{releases, "examples/shop/rollout.sh main registry.example.com/team/shop:1.0"}:                                           fleet,
+		{releases, "apt-get install -y docker-registry"}:                                                                         fleet,
+		{releases, "mkdir -p /etc/containerd/certs.d/registry.example.com"}:                                                      fleet,
 
-		{releases, "kubectl create configmap shop-sites --from-file sites --dry-run=client -o yaml | kubectl apply --server-side -f -"}: fleet,
-		{releases, "kubectl get pods -l app=shop -o 'custom-columns=NODE:spec.nodeName,IMAGE:spec.containers[0].image'"}:                fleet,
+		{releases, "kubectl get pods -l app=shop -o 'custom-columns=SITE:metadata.labels.location,IMAGE:spec.containers[0].image'"}: fleet,
 
 		{security, "kubectl tombolo token list"}:                               recovery,
 		{security, "kubectl tombolo token revoke burst-3"}:                     recovery,

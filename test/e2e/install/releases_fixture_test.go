@@ -4,11 +4,15 @@
 package install
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -30,10 +34,19 @@ const (
 	releasesPage  = "docs/releases.md"
 	pageRegistry  = "registry.example.com"
 	pageVersion   = "shop:1.1"
+	pageSite      = "berlin"
 	pageHostsFile = "/etc/containerd/certs.d/" + pageRegistry + "/hosts.toml"
 
 	// installersRegistryDir is the config_path of the installer's containerd.
 	installersRegistryDir = "/etc/tombolo/containerd/certs.d"
+	// offlineKeyFile lets a machine store Secrets.
+	offlineKeyFile = "/etc/offline.key"
+)
+
+// The sites have names that YAML would not read as text.
+const (
+	firstSite  = "007"
+	secondSite = "no"
 )
 
 // The sizes of the application's own layer. shopCommand fails in an image with the smaller one.
@@ -79,25 +92,48 @@ func startShopFleet(t *testing.T) *shopFleet {
 	framework.Must(t, err)
 	framework.Must(t, worker.Host.ImportImages(t.Context(), framework.TomboloImage.Path(t)))
 	framework.DiagnoseREADMEInstall(t, env)
-	install := append(framework.READMEInstall(t, env), "--set", "images.viaCluster[0]=http://"+f.registry.Address)
+	install := append(framework.READMEInstall(t, env), "--set", "pools[0].offline.persistSecrets=true",
+		"--set", "images.viaCluster[0]=http://"+f.registry.Address)
 	_, err = chart.Helm(t.Context(), install...)
 	framework.Must(t, err)
 
-	f.first = f.addMachine(env, "edge-0", "--", "--registry-config-dir", installersRegistryDir)
-	f.second = f.addMachine(env, "edge-1")
+	f.copyChart()
+	f.first = f.addMachine(env, "edge-0", firstSite, "--registry-config-dir", installersRegistryDir)
+	f.second = f.addMachine(env, "edge-1", secondSite)
 	f.runOn(f.second, "mkdir "+filepath.Dir(pageHostsFile)+"\n"+allowPlainHTTP)
 	return f
 }
 
-func (f *shopFleet) addMachine(env *framework.Environment, node string, flags ...string) testpool.SSHMachine {
+func (f *shopFleet) addMachine(env *framework.Environment, node, site string, installerFlags ...string) testpool.SSHMachine {
 	f.Helper()
 	machine := testpool.StartSSHMachine(f.T, env, node)
 	configPath := filepath.Join(machine.Host.Dir(), "registries")
 	_, err := machine.Host.Exec(f.Context(), "sh", "-ec", installersLayout, "sh", installersRegistryDir, configPath)
 	framework.Must(f.T, err)
-	_, err = machine.Add(flags...)
+	f.runOn(machine, "umask 077; head -c 32 /dev/urandom | base64 >"+offlineKeyFile)
+	_, err = machine.Add(append([]string{"--labels", "location=" + site, "--", "--offline-key-file", offlineKeyFile}, installerFlags...)...)
 	framework.Must(f.T, err)
 	return machine
+}
+
+// copyChart gives the reader the example, with the test's application and a shorter minReadySeconds.
+func (f *shopFleet) copyChart() {
+	f.Helper()
+	const dir, template = "examples/shop", "examples/shop/templates/daemonset.yaml"
+	framework.Must(f.T, os.CopyFS(filepath.Join(f.dir, dir), os.DirFS(repo.Path(dir))))
+	manifest := f.replaced(f.read(repo.Path(template)), "minReadySeconds: 60", "minReadySeconds: 1")
+	f.write(template, f.replaced(manifest, "- name: shop\n", "- name: shop\n          "+shopCommand+"\n"))
+}
+
+// forSite writes the page's values for a site, with pairs of old and new text, and runs the page's block that begins with a text.
+func (f *shopFleet) forSite(begin, site string, edits ...string) {
+	f.Helper()
+	values := f.replaced(f.setting(releasesPage, "# "+pageSite+".yaml"), pageSite, site)
+	for pair := range slices.Chunk(edits, 2) {
+		values = f.replaced(values, pair[0], pair[1])
+	}
+	f.write(site+".yaml", values)
+	f.shell(f.replaced(f.block(releasesPage, begin), pageSite, site))
 }
 
 // publish adds a version of the application to the registry.
@@ -127,15 +163,21 @@ func (f *shopFleet) follow(begin string) string {
 	return f.shell(f.block(releasesPage, begin))
 }
 
-// shell runs commands in the reader's directory, as the cluster's administrator and with the kubectl plugin.
+// shell runs commands, and returns their output.
 func (f *shopFleet) shell(block string) string {
 	f.Helper()
-	block = f.withRegistry(block)
-	cmd := f.cluster.Command(f.Context(), "timeout", fmt.Sprint(framework.Timeout.Seconds()),
-		"bash", "-euo", "pipefail", "-c", `PATH="$PLUGIN_DIR:$PATH"`+"\n"+block)
+	return f.finish(f.command(f.Context(), block), f.withRegistry(block))
+}
+
+// command runs a block in the reader's directory, as the cluster's administrator and with the kubectl plugin.
+func (f *shopFleet) command(ctx context.Context, block string) *exec.Cmd {
+	f.Helper()
+	cmd := f.cluster.Command(ctx, "timeout", fmt.Sprint(framework.Timeout.Seconds()),
+		"bash", "-euo", "pipefail", "-c", `PATH="$PLUGIN_DIR:$PATH"`+"\n"+f.withRegistry(block))
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // timeout passes it on to the block's processes
 	cmd.Dir = f.dir
 	cmd.Env = append(cmd.Env, "HOME="+f.dir, "KUBECONFIG="+f.cluster.Kubeconfig(), "PLUGIN_DIR="+framework.KubectlPluginDir(f.T))
-	return f.finish(cmd, block)
+	return cmd
 }
 
 // runOn runs commands as root on a machine.
@@ -166,15 +208,15 @@ func (f *shopFleet) awaitPod(machine testpool.SSHMachine, image *registry.Image,
 	return pod
 }
 
-// awaitSettings waits until a pod's container reads its settings. It does not need the link.
-func (f *shopFleet) awaitSettings(machine testpool.SSHMachine, pod *v1.Pod, want string) {
+// awaitFiles waits until a pod's container reads exactly these settings and secrets, one after the other. It does not need the link.
+func (f *shopFleet) awaitFiles(machine testpool.SSHMachine, pod *v1.Pod, want string) {
 	f.Helper()
-	poll.Eventually(f.T, framework.Timeout, "the settings on "+machine.NodeName, func() error {
+	poll.Eventually(f.T, framework.Timeout, "the files on "+machine.NodeName, func() error {
 		id, err := machine.Host.Crictl(f.Context(), "ps", "--quiet", "--label", "io.kubernetes.pod.uid="+string(pod.UID))
 		if err != nil {
 			return err
 		}
-		got, err := machine.Host.Crictl(f.Context(), "exec", "--sync", strings.TrimSpace(id), "sh", "-c", `cat "$SETTINGS_FILE"`)
+		got, err := machine.Host.Crictl(f.Context(), "exec", "--sync", strings.TrimSpace(id), "sh", "-c", "find /etc/shop -type f | sort -r | xargs cat")
 		if err != nil {
 			return err
 		}

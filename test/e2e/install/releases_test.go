@@ -4,10 +4,13 @@
 package install
 
 import (
+	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"net"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
@@ -20,6 +23,12 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
+// The beginnings of the page's blocks that roll out a version.
+const (
+	toCanary    = "examples/shop/rollout.sh canary"
+	throughGate = "examples/shop/gate.sh"
+)
+
 // TestReleaseToAFleet runs the shell blocks of the guide, with two machines in place of 200.
 func TestReleaseToAFleet(t *testing.T) {
 	testbed.Long(t)
@@ -30,40 +39,42 @@ func TestReleaseToAFleet(t *testing.T) {
 	f.startCache()
 	f.releaseThroughCache()
 	current := f.releaseWithoutCache()
-	f.undoBadReleaseDuringOutage(current)
+	broken := f.publish("1.4", brokenShopSize)
+	f.stopAtCrashingCanary(current, broken)
+	f.swapWaves(current)
+	f.undoBadReleaseDuringOutage(current, broken)
 	for _, b := range f.left {
 		t.Errorf("%s: %q was not run", b.Name(), b.First())
 	}
 }
 
-// deploy starts the first version, and changes the settings of one site.
+// deploy starts the first version, and changes the Secret of one site. Each site must read only its own files.
 func (f *shopFleet) deploy() *registry.Image {
 	image := f.publish("1.0", shopSize)
-	manifest := f.withRegistry(f.setting(releasesPage, "# shop.yaml"))
-	manifest = f.replaced(manifest, "minReadySeconds: 60", "minReadySeconds: 1")
-	manifest = f.replaced(manifest, "- name: shop\n", "- name: shop\n          "+shopCommand+"\n")
-	f.write("shop.yaml", manifest)
-	f.write("sites/edge-0", "berlin")
-	f.write("sites/edge-1", "paris")
-	f.follow("kubectl label nodes")
-	f.follow("kubectl create configmap")
-	f.follow("for wave in")
-	f.awaitSettings(f.first, f.awaitPod(f.first, image, serving), "berlin")
-	pod := f.awaitPod(f.second, image, serving)
-	f.awaitSettings(f.second, pod, "paris")
+	f.forSite("helm install", firstSite)
+	f.forSite("helm install", secondSite, `"canary"`, `"main"`, `currency: "EUR"`, `currency: "NOK", old: "x"`, "key-1234", "key-1")
+	firstPod := f.awaitPod(f.first, image, serving)
+	f.awaitFiles(f.first, firstPod, "EURkey-1234")
+	before := f.awaitPod(f.second, image, serving)
+	f.awaitFiles(f.second, before, "xNOKkey-1")
 
-	f.write("sites/edge-1", "lyon")
-	f.follow("kubectl create configmap")
-	f.awaitSettings(f.second, pod, "lyon")
+	f.forSite("helm upgrade", secondSite, `"canary"`, `"main"`, `currency: "EUR"`, `currency: "NOK", old: null`, "key-1234", "key-2")
+	f.awaitFiles(f.second, f.awaitPod(f.second, image, servingInPlaceOf(before)), secondFiles)
+	f.awaitFiles(f.first, firstPod, "EURkey-1234")
 	return image
 }
+
+// secondFiles is what the second site reads after deploy.
+const secondFiles = "NOKkey-2"
 
 // releaseInWaves requires that the pod of each wave runs during its download.
 func (f *shopFleet) releaseInWaves(old *registry.Image) {
 	image := f.publish("1.1", shopSize)
 	image.HoldAt(shopSize / 2)
-	f.follow("kubectl set image")
+	f.requireGateClosed("1.1", "shop-007: is set to "+old.Name)
+	f.follow(toCanary)
 	f.requireWaiting(f.first, old, image, shopSize/2)
+	f.requireGateClosed("1.1", "shop-007: the new pod does not exist yet")
 	// The exit status 3 reports a failed check, and those of the disk and the cgroups depend on the test's machine.
 	watch := f.replaced(f.block(releasesPage, "kubectl get pods"), "status edge-0", "status edge-0 || test $? = 3")
 	f.requireOutputInOrder(f.shell(watch), old.Name, old.Name, " Up ", prepull.ReasonWaiting, image.Name)
@@ -72,7 +83,7 @@ func (f *shopFleet) releaseInWaves(old *registry.Image) {
 	f.awaitPod(f.first, image, serving)
 	halfway := image.Sent() + shopSize/2
 	image.HoldAt(halfway)
-	f.follow("kubectl rollout status")
+	f.follow(throughGate)
 	f.requireWaiting(f.second, old, image, halfway)
 	image.Release()
 	f.awaitPod(f.second, image, serving)
@@ -113,13 +124,13 @@ cp %[1]s/lib/systemd/system/docker-registry.service /etc/systemd/system`, filepa
 // releaseThroughCache requires that the cache takes precedence over the cluster, and that the second machine downloads nothing.
 func (f *shopFleet) releaseThroughCache() {
 	image := f.publish("1.2", shopSize)
-	f.release("kubectl set image", "1.2")
+	f.release(toCanary, "1.2")
 	f.awaitPod(f.first, image, serving)
 	cached := image.Sent()
 	if downloads := cached / shopSize; downloads != 2 {
 		f.Errorf("the first pull has downloaded the image %d times, and the guide says that the cache does so twice", downloads)
 	}
-	f.release("kubectl rollout status", "1.2")
+	f.release(throughGate, "1.2")
 	f.awaitPod(f.second, image, serving)
 	if more := image.Sent() - cached; more != 0 {
 		f.Errorf("the registry has sent %d bytes for the second machine, want none", more)
@@ -130,40 +141,90 @@ func (f *shopFleet) releaseThroughCache() {
 func (f *shopFleet) releaseWithoutCache() *registry.Image {
 	f.runOn(f.first, "systemctl stop docker-registry")
 	image := f.publish("1.3", shopSize)
-	f.release("kubectl set image", "1.3")
-	f.release("kubectl rollout status", "1.3")
+	f.release(toCanary, "1.3")
+	f.release(throughGate, "1.3")
 	f.awaitPod(f.first, image, serving)
 	f.awaitPod(f.second, image, serving)
 	return image
 }
 
-// undoBadReleaseDuringOutage has both machines in one wave. The offline one must neither stall the release nor run it.
-func (f *shopFleet) undoBadReleaseDuringOutage(current *registry.Image) {
-	f.shell("kubectl label nodes edge-0 wave=main --overwrite")
-	f.awaitPod(f.first, current, func(pod *v1.Pod) error {
-		if wave := pod.Labels["wave"]; wave != "main" {
-			return fmt.Errorf("its wave is %s", wave)
-		}
-		return serving(pod)
-	})
+// stopAtCrashingCanary first undoes the rollout as kubectl tombolo status suggests, which must not break later ones.
+func (f *shopFleet) stopAtCrashingCanary(current, broken *registry.Image) {
+	f.release(toCanary, "1.4")
+	f.awaitPod(f.first, broken, crashing)
+	f.requireGateClosed("1.4", "shop-007: the new pod is not available")
+	f.shell("kubectl rollout undo daemonset/shop-007")
+	f.awaitPod(f.first, current, serving)
+	f.release(toCanary, "1.3")
+}
+
+// swapWaves makes the second site the canary. Meanwhile, the wave has no site, and then one without a machine.
+func (f *shopFleet) swapWaves(current *registry.Image) {
+	pod := f.awaitPod(f.first, current, serving)
+	f.forSite("helm upgrade", firstSite, `"canary"`, `"main"`)
+	f.requireGateClosed("1.3", "No site is in the wave canary")
+
+	f.forSite("helm install", "rome")
+	f.forSite("helm upgrade", secondSite, `currency: "EUR"`, `currency: "NOK", old: null`, "key-1234", "key-2")
+	f.release(toCanary, "1.3")
+	f.requireGateClosed("1.3", "shop-rome: has no connected Node")
+	f.shell("helm uninstall shop-rome")
+	if f.awaitPod(f.first, current, serving).UID != pod.UID {
+		f.Error("the change of its wave has replaced the site's pod")
+	}
+}
+
+// undoBadReleaseDuringOutage reboots the canary without its line. It must start with its Secret, keep the gate closed, and never run the
+// bad version.
+func (f *shopFleet) undoBadReleaseDuringOutage(current, broken *registry.Image) {
 	offlinePod := f.awaitPod(f.second, current, serving)
 	f.rebootOffline(f.second)
-	f.awaitSettings(f.second, offlinePod, "lyon")
+	f.awaitFiles(f.second, offlinePod, secondFiles)
 	f.awaitPod(f.second, current, unready)
 
-	broken := f.publish("1.4", brokenShopSize)
-	f.shell("kubectl set image daemonset/shop-main shop=" + broken.Name)
+	unseen := f.publish("1.5", brokenShopSize)
+	f.release(toCanary, "1.5")
+	f.requireGateClosed("1.5", "shop-no: a Node is offline")
+
+	f.shell("examples/shop/rollout.sh main " + broken.Name)
 	f.awaitPod(f.first, broken, crashing)
-	sent := broken.Sent()
-	f.follow("kubectl rollout undo")
+	f.shell(f.replaced(f.block(releasesPage, "examples/shop/rollout.sh main"), "shop:1.0", "shop:1.3"))
+	f.release(toCanary, "1.3")
 	f.awaitPod(f.first, current, serving)
-	f.shell("kubectl rollout status daemonset/shop-main") // does not wait for the offline machine
-	f.awaitSettings(f.second, offlinePod, "lyon")
+	f.awaitFiles(f.second, offlinePod, secondFiles)
 
 	framework.Must(f.T, f.second.Host.Reconnect(f.Context()))
 	f.awaitPod(f.second, current, serving)
-	if more := broken.Sent() - sent; more != 0 {
-		f.Errorf("the returning machine has downloaded %d bytes of the bad release", more)
+	if sent := unseen.Sent(); sent != 0 {
+		f.Errorf("the returning machine has downloaded %d bytes of the bad release", sent)
+	}
+}
+
+// requireGateClosed runs the gate for a version until it reports a reason. The main wave must keep its image.
+func (f *shopFleet) requireGateClosed(version, reason string) {
+	f.Helper()
+	const mainImages = "kubectl get daemonsets -l wave=main -o jsonpath={..image}"
+	before := f.shell(mainImages)
+	ctx, cancel := context.WithCancel(f.Context())
+	defer cancel()
+	cmd := f.command(ctx, f.replaced(f.block(releasesPage, throughGate), pageVersion, "shop:"+version))
+	output, err := cmd.StdoutPipe()
+	framework.Must(f.T, err)
+	cmd.Stderr = cmd.Stdout
+	framework.Must(f.T, cmd.Start())
+	reported := false
+	for lines := bufio.NewScanner(output); lines.Scan(); {
+		f.Log(lines.Text())
+		if strings.Contains(lines.Text(), reason) {
+			reported = true
+			cancel()
+		}
+	}
+	if err := cmd.Wait(); err == nil || !reported {
+		f.Fatalf("the gate has ended with %v, and should have reported %q", err, reason)
+	}
+	if after := f.shell(mainImages); after != before {
+		f.Fatalf("the main wave had %s, and has %s", before, after)
 	}
 }
 
@@ -178,6 +239,15 @@ func serving(pod *v1.Pod) error {
 		return errors.New("it is terminating")
 	}
 	return framework.PodReady(pod)
+}
+
+func servingInPlaceOf(old *v1.Pod) func(*v1.Pod) error {
+	return func(pod *v1.Pod) error {
+		if pod.UID == old.UID {
+			return errors.New("it is the old pod")
+		}
+		return serving(pod)
+	}
 }
 
 func waiting(pod *v1.Pod) error {

@@ -15,7 +15,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/internal/link/join"
 	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/docs"
 	"github.com/tombolo-dev/tombolo/test/fleet"
@@ -53,12 +52,12 @@ type taskCluster struct {
 func TestTaskPages(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	t.Run("helm3", func(t *testing.T) { followTaskPages(t, framework.Helm3(t)) })
-	t.Run("helm4", func(t *testing.T) { followTaskPages(t, "") })
+	t.Run("helm3", func(t *testing.T) { followTaskPages(t, framework.Helm3(t), "never") })
+	t.Run("helm4", func(t *testing.T) { followTaskPages(t, "", "1h") })
 }
 
-// followTaskPages puts helm first on the reader's PATH, unless it is empty.
-func followTaskPages(t *testing.T, helm string) {
+// followTaskPages puts helm first on the reader's PATH, unless it is empty. releaseAfter is the pool's during the restore.
+func followTaskPages(t *testing.T, helm, releaseAfter string) {
 	env := framework.NewEnvironment(t, testbed.Options{})
 	blocks, err := docs.RunBy(repo.Path(), "TestTaskPages")
 	framework.Must(t, err)
@@ -76,12 +75,17 @@ func followTaskPages(t *testing.T, helm string) {
 	old.installWithGitOps()
 	host := old.Boot("vm-tasks")
 	framework.Must(t, old.Join(host))
-	oldPod := old.worker.AwaitPodReady(old.worker.CreatePod(framework.PinnedPod(old.worker, "before-backup", taskNode)))
+	old.createSiteDaemonSet()
+	old.editNode()
+	oldPod := old.awaitSitePod()
 	old.follow(gitOpsPage, "kubectl diff")
 
+	// The backup has the taints of an outage, which must not outlast the restore.
+	oldNode := old.awaitNodeWithTaint(v1.TaintNodeNotReady, false)
+	old.StopBalancer()
+	old.awaitNodeWithTaint(v1.TaintNodeNotReady, true)
 	old.follow(backupPage, "umask 077")
 	old.follow(backupPage, "kubectl -n tombolo scale")
-	old.StopBalancer()
 	old.follow(uninstallPage, "kubectl delete --filename")
 	if len(host.RunningContainers(t, oldPod.UID)) != 1 {
 		t.Error("the host's container has stopped with the old pool")
@@ -90,7 +94,7 @@ func followTaskPages(t *testing.T, helm string) {
 	second := framework.NewEnvironment(t, testbed.Options{})
 	restored := newTaskCluster(g, second, dir)
 	restored.Endpoint, restored.Token = old.Endpoint, old.Token
-	restored.restore(host, oldPod)
+	restored.restore(host, oldNode, oldPod, releaseAfter)
 	named := restored.addNamedNode()
 	restored.move(host, env.NewEndpoint(t, taskPool))
 	restored.worker.AwaitPodReady(restored.worker.CreatePod(framework.PinnedPod(restored.worker, "named", named.NodeName)))
@@ -132,8 +136,7 @@ func (c *taskCluster) shell(block string) string {
 }
 
 // writeValues writes pool.yaml as the pages have the reader edit it: with the current endpoint and, after the backup, the cluster ID.
-// The pool is persistent, so that helm uninstall leaves its Secret.
-func (c *taskCluster) writeValues(size int) {
+func (c *taskCluster) writeValues(size int, releaseAfter string) {
 	c.Helper()
 	id, err := os.ReadFile(filepath.Join(c.dir, "cluster-id"))
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -141,19 +144,19 @@ func (c *taskCluster) writeValues(size int) {
 	}
 	values := framework.TestbedValues(c.T, c.worker.Node) + fmt.Sprintf(`cluster: {id: %q}
 pools:
-  - {name: %s, size: %d, releaseAfter: never, endpoint: %q, service: {type: ClusterIP}}
-`, id, taskPool, size, c.Endpoint.ListenAddress())
+  - {name: %s, size: %d, releaseAfter: %s, endpoint: %q, service: {type: ClusterIP}}
+`, id, taskPool, size, releaseAfter, c.Endpoint.ListenAddress())
 	framework.Must(c.T, os.WriteFile(filepath.Join(c.dir, "pool.yaml"), []byte(values+c.nodes), 0o600))
 }
 
 // installWithGitOps also creates a token.
 func (c *taskCluster) installWithGitOps() {
-	c.writeValues(1)
+	c.writeValues(1, "never")
 	c.guide.requireOutputInOrder(c.follow(gitOpsPage, "helm install"), "NOTES:", taskPool)
 	c.render()
 	c.follow(gitOpsPage, "kubectl create namespace")
 	c.StopBalancer = c.StartBalancer(c.Endpoint)
-	c.Token = fleet.PrintedToken.FindString(c.InPod("token", "create", "--endpoint", c.Endpoint.ListenAddress()))
+	c.Token = fleet.PrintedToken.FindString(c.InPod("token", "create", "--endpoint", c.Endpoint.ListenAddress(), "--labels", tokenLabels))
 }
 
 // render passes the cluster's version, as the page instructs.
@@ -164,30 +167,14 @@ func (c *taskCluster) render() {
 	c.shell(c.guide.replaced(block, "--kube-version 1.37", "--kube-version "+server.GitVersion))
 }
 
-// restore requires that the running host returns by itself, and that a token of the old cluster is still listed.
-func (c *taskCluster) restore(host *framework.Node, oldPod *v1.Pod) {
-	c.writeValues(1)
-	c.follow(backupPage, "kubectl create namespace")
-	c.StopBalancer = c.StartBalancer(c.Endpoint)
-	c.worker.AwaitPodReady(c.worker.CreatePod(framework.PinnedPod(c.worker, "after-restore", taskNode)))
-	poll.Eventually(c.T, framework.Timeout, "the removal of the old cluster's pod", func() error {
-		if left := host.Containers(c.T, oldPod.UID); len(left) > 0 {
-			return fmt.Errorf("there are %v", left)
-		}
-		return nil
-	})
-	token, _, err := join.ParseInvitation(c.Token)
-	framework.Must(c.T, err)
-	c.guide.requireOutputInOrder(c.follow(backupPage, "kubectl tombolo token list"), token.ID, "1 of 1 slots", " Ready ")
-}
-
 // move requires that the host keeps its container, and serves its node without the old endpoint.
 func (c *taskCluster) move(host, to *framework.Node) {
 	pod := c.worker.AwaitPodReady(c.worker.CreatePod(framework.PinnedPod(c.worker, "before-move", taskNode)))
 	before := host.RunningContainers(c.T, pod.UID)
 	stopOld := c.StopBalancer
 	c.Endpoint, c.StopBalancer = to, c.StartBalancer(to)
-	c.writeValues(2) // the size is an annotation of the restored Secret, which Helm must be able to change
+	// The size is an annotation of the restored Secret, which Helm must be able to change. helm uninstall leaves a persistent pool's Secret.
+	c.writeValues(2, "never")
 	c.shell(c.guide.replaced(c.guide.block(backupPage, "helm upgrade"), "new.example.com:8470", to.ListenAddress()))
 	stopOld()
 	c.worker.AwaitPodReady(c.worker.CreatePod(framework.PinnedPod(c.worker, "after-move", taskNode)))

@@ -1,0 +1,75 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package chart
+
+import (
+	"encoding/base64"
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/tombolo-dev/tombolo/test/prereq"
+	"github.com/tombolo-dev/tombolo/test/repo"
+)
+
+// renderShop renders the example chart of docs/releases.md.
+func renderShop(t *testing.T, values string) (string, error) {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "site.yaml")
+	if err := os.WriteFile(file, []byte(values), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	manifests, err := Helm(t.Context(), "template", "shop-1", repo.Path("examples", "shop"), "--values", file, "--set", "image=shop:1.0")
+	if errors.Is(err, ErrNoHelm) {
+		prereq.Missing(t, err)
+	}
+	return manifests, err
+}
+
+func TestShopExampleKeepsText(t *testing.T) {
+	for _, text := range []string{"007", "no", "1e3", "null", "a: b\n{{ c }} # \"é\" \x7f"} {
+		manifests, err := renderShop(t, strings.ReplaceAll("{site: X, wave: X, settings: {a: X}, secrets: {a: X}}", "X", strconv.Quote(text)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		objects, err := Objects(manifests)
+		if err != nil {
+			t.Fatal(err)
+		}
+		byKind := map[string]any{}
+		for _, object := range objects {
+			byKind[object.GetKind()] = object.Object
+		}
+		for path, want := range map[string]string{
+			"ConfigMap.data.a":                                   text,
+			"Secret.data.a":                                      base64.StdEncoding.EncodeToString([]byte(text)),
+			"DaemonSet.metadata.labels.wave":                     text,
+			"DaemonSet.spec.template.spec.nodeSelector.location": text,
+		} {
+			if got, _, err := unstructured.NestedString(byKind, strings.Split(path, ".")...); got != want {
+				t.Errorf("%s is %q, want %q: %v", path, got, want, err)
+			}
+		}
+	}
+}
+
+func TestShopExampleRejectsWhatYAMLHasConverted(t *testing.T) {
+	for values, field := range map[string]string{
+		"{site: 007}":                    "site",
+		"{site: no}":                     "site",
+		"{}":                             "site",
+		"{site: a, secrets: {pin: 007}}": "pin",
+		"{site: a, settings: {tax: no}}": "tax",
+	} {
+		if _, err := renderShop(t, values); err == nil || !regexp.MustCompile(`(?s)schema.*`+field).MatchString(err.Error()) {
+			t.Errorf("%s: the error is %v, and should name %s", values, err, field)
+		}
+	}
+}
