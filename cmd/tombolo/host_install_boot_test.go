@@ -69,6 +69,7 @@ func TestPreparedMachineHasNoIdentityAndJoinsAtBoot(t *testing.T) {
 	if info, err := os.Stat(m.path(pendingJoin)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the file with the token is %v (%v), want the mode 0600", info, err)
 	}
+	m.want(exitFailure, "has a pending join", "host", "status")
 
 	out, wait := m.boot(t.Context())
 	m.wantEnd(out, wait, exitSuccess, "Joined as node burst-0.")

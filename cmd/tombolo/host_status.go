@@ -5,6 +5,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -38,6 +39,9 @@ containerd is not running, the command shows the rest, warns about what is unkno
 			socket := socketPath(containerd)
 			if err := usage(slices.Concat(checkAbsolute("containerd", socket), checkAbsolute("root", rootDir), output.check())); err != nil {
 				return err
+			}
+			if p.system.HasPendingJoin() { // such a machine may have no root directory to read
+				p.warn(errors.New("this machine has a pending join: see journalctl -u tombolo-join"))
 			}
 			runtime, closeRuntime, err := daemon.Machine{Socket: socket, Clock: p.clock}.Dial()
 			if err != nil {
