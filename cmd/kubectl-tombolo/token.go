@@ -62,6 +62,7 @@ func (o *invitationOptions) printToken(ctx context.Context, p *process, output s
 	if err != nil {
 		return err
 	}
+	p.warnOfSmallPodPool(ctx, pool.client)
 	if output == outputToken {
 		token, err := pool.store.CreateToken(ctx, o.record(p))
 		if err != nil {

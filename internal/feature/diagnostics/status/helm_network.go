@@ -5,6 +5,7 @@ package status
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"math/bits"
@@ -14,6 +15,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
@@ -47,6 +49,13 @@ func (w *chartWorkload) podPool() []string {
 		}
 	}
 	return []string{defaultPodPool}
+}
+
+// PodPoolFindings returns only the findings of the pod pool's size. It has none for a user who may not list the chart's workloads.
+func PodPoolFindings(ctx context.Context, client kubernetes.Interface) []diagnostics.Finding {
+	v := &helmView{}
+	v.addWorkloads(listWorkloads(ctx, client))
+	return v.podPoolFindings()
 }
 
 // podPoolFindings warns about each CIDR of a pod pool that has fewer blocks than all Helm releases have nodes and slots in it.
