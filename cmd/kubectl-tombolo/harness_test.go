@@ -5,8 +5,10 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -47,6 +49,8 @@ type cluster struct {
 	*fake.Clientset
 	t     *testing.T
 	stdin string
+	// input, if set, replaces stdin.
+	input io.Reader
 	clock clock.Clock
 	// config is that of the last command's client.
 	config *rest.Config
@@ -177,7 +181,7 @@ func (c *cluster) run(args ...string) result { return c.runContext(c.t.Context()
 func (c *cluster) runContext(ctx context.Context, args ...string) result {
 	var stdout, stderr bytes.Buffer
 	p := &process{
-		stdin: strings.NewReader(c.stdin), stdout: &stdout, stderr: &stderr, clock: c.clock,
+		stdin: cmp.Or[io.Reader](c.input, strings.NewReader(c.stdin)), stdout: &stdout, stderr: &stderr, clock: c.clock,
 		newClient: func(config *rest.Config) (kubernetes.Interface, error) {
 			c.config = config
 			return c, nil

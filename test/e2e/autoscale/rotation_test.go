@@ -55,7 +55,7 @@ func TestRecoveryFromACompromise(t *testing.T) {
 	t.Log("A forced rotation revokes the host that is offline.")
 	framework.Must(t, hosts[1].HostProcess.Stop(t.Context()))
 	p.awaitSlot(1, "to be absent", func(slot store.Slot) bool { return slot.Absent })
-	p.mustFollow(startRotation)
+	p.mustFollow(startRotation, "kubectl", "echo y | kubectl")
 	p.requireTexts(p.mustFollow(finishRotation+" --force"), "node swell-1 revoked", "no longer holds the old key")
 	p.awaitReadyNodes(4)
 
@@ -99,9 +99,12 @@ func (p *compromisedPool) rotateUnderLoad(offline *framework.Node) {
 
 	p.Log("The connected hosts move, and the others keep the rotation from finishing.")
 	begin := time.Now()
-	p.requireTexts(p.mustFollow(startRotation), "3 of 4 hosts have moved")
+	p.requireTexts(p.mustFollow(startRotation, "rotate-ca", "rotate-ca --yes"), "3 of 4 hosts have moved")
 	p.Logf("The command took %s.", time.Since(begin))
-	out, err := p.follow(finishRotation)
+	out, err := p.Plugin("rotate-ca", "--status")
+	framework.Must(p.T, err)
+	p.requireTexts(out, "3 of 4 hosts have moved", "swell-1 is offline")
+	out, err = p.follow(finishRotation)
 	if err == nil {
 		p.Fatal("the rotation has finished too early")
 	}

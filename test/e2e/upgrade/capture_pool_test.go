@@ -198,6 +198,10 @@ func rotateCA(c *capture) {
 	build := exec.CommandContext(c.Context(), "go", "build", "-ldflags=-s -w", "-o", plugin, "./cmd/kubectl-tombolo")
 	build.Dir = c.tree
 	c.must(build.Run())
-	c.must(c.env.RunBinary(c.Context(), plugin, "rotate-ca", "--kubeconfig", c.env.Cluster.Kubeconfig(), poolNamespace))
+	rotate := c.env.Cluster.Command(c.Context(), plugin, "rotate-ca", "--kubeconfig", c.env.Cluster.Kubeconfig(), poolNamespace)
+	rotate.Stdin = strings.NewReader("y\n") // release 0.10 has no --yes
+	if out, err := rotate.CombinedOutput(); err != nil {
+		c.Fatalf("rotate-ca: %v\n%s", err, out)
+	}
 	c.awaitObjects("pool-move", "leases", poolNamespace)
 }

@@ -79,7 +79,8 @@ func (p *rotatingPool) trust() store.Trust {
 }
 
 func (p *rotatingPool) command(out io.Writer, timeout time.Duration) rotation.Rotation {
-	return rotation.Rotation{Pool: "burst", Store: p.store, Timeout: timeout, Clock: fastClock{}, Out: out}
+	consent := func(context.Context, string) bool { return true }
+	return rotation.Rotation{Pool: "burst", Store: p.store, Timeout: timeout, Clock: fastClock{}, Out: out, Confirm: consent}
 }
 
 // rotate runs the command without --finish, and returns its output.

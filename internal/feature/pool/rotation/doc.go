@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package rotation replaces a pool's CA and its key. It has the steps of "kubectl tombolo rotate-ca", which only change the pool's Secret
-// and read its Leases. The pool's pods (package node) and the hosts (package host) follow the Secret by themselves.
+// and read its Leases and pods. The pool's pods (package node) and the hosts (package host) follow the Secret by themselves.
 //
 // # Steps
 //
@@ -38,4 +38,17 @@
 //
 // Before step 1 and after step 12, neither end stores anything about the rotation. A running pod writes back the steps that a restore of the Secret
 // loses, because the hosts that have moved cannot go back.
+//
+// # Pods that do not run
+//
+// The command waits for steps 2 and 12 only in the slots that may have a process. A process that starts after the command has inspected
+// its pod reads the Secret first. These states prove that a slot has none:
+//
+//   - The pod is not scheduled, or has a terminal phase.
+//   - The container is not running, and the pod's Node is Ready. The status from any other Node may be outdated. A process that has
+//     started since its kubelet's last report has API access, and so follows the Secret by itself.
+//   - The StatefulSet has no such pod. The process of a deleted pod can survive in a partition, but it has left the Service, can write
+//     nothing, and exits when it reaches the API server (package failover/node).
+//
+// The host of such a slot cannot move, and keeps the rotation from finishing like an offline host.
 package rotation

@@ -23,23 +23,19 @@ const revocationTime = 3 * time.Second
 
 // Finish removes the old CA. It refuses while that would lock out a host, unless force is set, which revokes such hosts.
 func (r Rotation) Finish(ctx context.Context, force bool) error {
-	secret, err := r.Store.ReadSecret(ctx)
-	if err != nil {
-		return err
-	}
-	trust, err := r.Store.TrustOf(secret)
+	trust, err := r.readTrust(ctx)
 	switch {
 	case err != nil:
 		return err
 	case trust.Next == nil:
-		fmt.Fprintf(r.Out, "Pool %s has no unfinished rotation. Its CA is %s.\n", r.Pool, store.IDOf(trust.CA))
-		return r.awaitPods(ctx, "", "accept only that CA")
+		r.reportCAs(trust)
+		return r.awaitPods(ctx, "")
 	case !trust.Moving:
 		return fmt.Errorf("the hosts have not begun to move: repeat the command without --finish: %w", errdefs.ErrFailedPrecondition)
 	}
 	next := store.IDOf(trust.Next)
 	// A pod that was rolled back would keep accepting the old key.
-	if err := r.awaitPods(ctx, next, "accept the new CA"); err != nil {
+	if err := r.awaitPods(ctx, next); err != nil {
 		return err
 	}
 	if !force {
@@ -62,7 +58,7 @@ func (r Rotation) Finish(ctx context.Context, force bool) error {
 		return err
 	}
 	fmt.Fprintf(r.Out, "Pool %s has the CA %s, and its Secret no longer holds the old key.\n", r.Pool, next)
-	if err := r.awaitPods(ctx, "", "accept only that CA"); err != nil {
+	if err := r.awaitPods(ctx, ""); err != nil {
 		return err
 	}
 	return r.reportOutdated(ctx)
@@ -79,13 +75,13 @@ func (r Rotation) checkHosts(ctx context.Context, next poolca.ID) error {
 	if err != nil {
 		return err
 	}
-	slots, err := r.Store.Slots(ctx)
+	slots, _, err := r.observe(ctx, next)
 	if err != nil {
 		return err
 	}
 	lines := neededTokens(oldTokens(store.TokensOf(secret), next), freed, r.Clock.Now())
 	for _, o := range obstaclesIn(slots, next) {
-		lines = append(lines, o.String())
+		lines = append(lines, r.withPodState(ctx, o).String())
 	}
 	if len(lines) == 0 {
 		return nil
@@ -94,7 +90,7 @@ func (r Rotation) checkHosts(ctx context.Context, next poolca.ID) error {
 }
 
 func (r Rotation) deleteOldTokens(ctx context.Context, next poolca.ID) error {
-	tokens, err := r.Store.Tokens(ctx)
+	_, tokens, err := r.observe(ctx, next)
 	if err != nil {
 		return err
 	}
@@ -111,19 +107,10 @@ func (r Rotation) deleteOldTokens(ctx context.Context, next poolca.ID) error {
 }
 
 func (r Rotation) revokeObstacles(ctx context.Context, next poolca.ID) error {
-	slots, err := r.Store.Slots(ctx)
+	slots, tokens, err := r.observe(ctx, next)
 	if err != nil {
 		return err
 	}
-	// The slots lose their progress when another command finishes the rotation, after which every host would seem to be an obstacle.
-	secret, err := r.Store.ReadSecret(ctx)
-	if err != nil {
-		return err
-	}
-	if _, err := r.rotationIn(secret, next); err != nil {
-		return err
-	}
-	tokens := store.TokensOf(secret)
 	obstacles := slices.DeleteFunc(obstaclesIn(slots, next), func(o obstacle) bool { return o.hasJoinedWith(tokens, next) })
 	for _, o := range obstacles {
 		if err := r.Store.Free(ctx, o.slot.Index, o.slot.Claim.ID, store.ReasonRevoked); err != nil {
@@ -134,9 +121,8 @@ func (r Rotation) revokeObstacles(ctx context.Context, next poolca.ID) error {
 	if len(obstacles) == 0 {
 		return nil
 	}
-	_, err = r.await(ctx, func(slots []store.Slot) bool {
-		return !slices.ContainsFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Claim.Freed != "" })
-	})
+	isBeingCleared := func(slot store.Slot) bool { return slot.Claim.Freed != "" && !r.inspectPod(ctx, slot.Index).stopped }
+	_, err = r.await(ctx, next, func(slots []store.Slot) bool { return !slices.ContainsFunc(store.ClaimedSlots(slots), isBeingCleared) })
 	if err != nil {
 		return err
 	}

@@ -32,6 +32,9 @@ func hostsOf(slots []store.Slot) []store.Slot {
 	return slices.DeleteFunc(store.ClaimedSlots(slots), func(slot store.Slot) bool { return slot.Claim.Freed != "" })
 }
 
+// isOffline reports whether the host of a claimed slot is disconnected, or has not returned to its reserved slot.
+func isOffline(slot store.Slot) bool { return slot.Absent || slot.Claim.Lost }
+
 // obstaclesIn returns the hosts that keep the rotation to the CA next from finishing.
 func obstaclesIn(slots []store.Slot, next poolca.ID) (obstacles []obstacle) {
 	for _, slot := range hostsOf(slots) {
@@ -46,7 +49,7 @@ func obstaclesIn(slots []store.Slot, next poolca.ID) (obstacles []obstacle) {
 			o.reason = "would join again at boot with an old token: repeat kubectl tombolo add --leave-on-shutdown for it, or replace the machine"
 		case move.Moved:
 			continue
-		case slot.Absent || slot.Claim.Lost:
+		case isOffline(slot):
 			o.reason = "is offline, and moves when it returns"
 		default:
 			o.reason = "has not moved: if that lasts, read its log with kubectl tombolo status " + slot.Claim.Node
@@ -62,17 +65,6 @@ func restoredHosts(slots []store.Slot) (names []string) {
 	for _, slot := range hostsOf(slots) {
 		if slot.Claim.Peer == "" && !slot.Claim.Lost {
 			names = append(names, slot.Claim.Node)
-		}
-	}
-	return names
-}
-
-// laggingPods returns the Node names of the slots whose pod accepts another next CA than next, which may be empty. A pod that starts
-// later reads the Secret first.
-func laggingPods(pool string, slots []store.Slot, next poolca.ID) (names []string) {
-	for _, slot := range slots {
-		if slot.Address != "" && slot.NextCA != next {
-			names = append(names, store.NodeName(pool, slot.Index))
 		}
 	}
 	return names

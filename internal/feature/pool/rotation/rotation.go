@@ -5,10 +5,10 @@ package rotation
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -31,27 +31,26 @@ type Rotation struct {
 	Clock   clock.Clock
 	// Out receives the progress and the result.
 	Out io.Writer
+	// Confirm shows what a new rotation costs, and reports whether the user consents. Only Start needs it.
+	Confirm func(ctx context.Context, cost string) bool
 }
 
-// Start begins a rotation unless one is in progress, and waits until the connected hosts have moved.
+// seeStatus is the remedy if the pool is not in the expected state. A repeated command could start another rotation.
+const seeStatus = "see kubectl tombolo rotate-ca --status"
+
+// Start continues the rotation in progress, or begins one if the user confirms that. It waits until the connected hosts have moved.
 func (r Rotation) Start(ctx context.Context) error {
-	var trust store.Trust
-	err := r.Store.UpdateSecret(ctx, func(secret *v1.Secret) (_ bool, err error) {
-		if trust, err = r.Store.TrustOf(secret); err != nil {
-			return false, err
-		}
-		if trust, err = trust.WithNext(r.Clock.Now()); err != nil {
-			return false, err
-		}
-		return trust.WriteTo(secret), nil
-	})
+	trust, err := r.readTrust(ctx)
+	if err == nil && trust.Next == nil {
+		trust, err = r.begin(ctx, store.IDOf(trust.CA))
+	}
 	if err != nil {
 		return err
 	}
+	r.reportCAs(trust)
 	next := store.IDOf(trust.Next)
-	fmt.Fprintf(r.Out, "Pool %s is replacing its CA %s with %s.\n", r.Pool, store.IDOf(trust.CA), next)
 	if !trust.Moving {
-		if err := r.awaitPods(ctx, next, "accept the new CA"); err != nil {
+		if err := r.awaitPods(ctx, next); err != nil {
 			return err
 		}
 		err := r.update(ctx, next, func(trust store.Trust) store.Trust {
@@ -65,6 +64,39 @@ func (r Rotation) Start(ctx context.Context) error {
 	return r.awaitHosts(ctx, next)
 }
 
+// begin creates the next CA, unless another command has just done so. The user's consent holds only for the replacement of current.
+func (r Rotation) begin(ctx context.Context, current poolca.ID) (trust store.Trust, _ error) {
+	tokens, slots, err := r.Store.Read(ctx)
+	if err != nil {
+		return trust, err
+	}
+	if !r.Confirm(ctx, r.describeCost(tokens, slots)) {
+		return trust, errors.New("no rotation was started: answer y to confirm, or set --yes; --status only shows the progress")
+	}
+	err = r.Store.UpdateSecret(ctx, func(secret *v1.Secret) (_ bool, err error) {
+		if trust, err = r.Store.TrustOf(secret); err != nil {
+			return false, err
+		}
+		if store.IDOf(trust.CA) != current {
+			return false, fmt.Errorf("no rotation was started, because the pool's CA has just been replaced: %s: %w",
+				seeStatus, errdefs.ErrFailedPrecondition)
+		}
+		if trust, err = trust.WithNext(r.Clock.Now()); err != nil {
+			return false, err
+		}
+		return trust.WriteTo(secret), nil
+	})
+	return trust, err
+}
+
+func (r Rotation) readTrust(ctx context.Context) (store.Trust, error) {
+	secret, err := r.Store.ReadSecret(ctx)
+	if err != nil {
+		return store.Trust{}, err
+	}
+	return r.Store.TrustOf(secret)
+}
+
 // update changes the CAs in the Secret, provided that it still has the rotation to next.
 func (r Rotation) update(ctx context.Context, next poolca.ID, change func(store.Trust) store.Trust) error {
 	return r.Store.UpdateSecret(ctx, func(secret *v1.Secret) (bool, error) {
@@ -76,19 +108,35 @@ func (r Rotation) update(ctx context.Context, next poolca.ID, change func(store.
 	})
 }
 
-// rotationIn returns the CAs in secret, or an error unless it has the rotation to next.
+// rotationIn returns the CAs in secret, or an error unless it has the rotation to next. An empty next stands for no rotation.
 func (r Rotation) rotationIn(secret *v1.Secret, next poolca.ID) (store.Trust, error) {
 	trust, err := r.Store.TrustOf(secret)
 	if err == nil && store.IDOf(trust.Next) != next {
-		err = fmt.Errorf("the pool's Secret no longer has this rotation: repeat the command: %w", errdefs.ErrFailedPrecondition)
+		err = fmt.Errorf("the pool's Secret no longer has this rotation, which another command may have finished: %s: %w",
+			seeStatus, errdefs.ErrFailedPrecondition)
 	}
 	return trust, err
 }
 
-// await reads the slots until done returns true or the timeout has passed, and returns the last result.
-func (r Rotation) await(ctx context.Context, done func([]store.Slot) bool) ([]store.Slot, error) {
+// observe returns the slots and the tokens, or an error unless the Secret still has the rotation to next. It reads the Secret last:
+// the slots lose their progress when another command finishes the rotation, after which every host would seem to be an obstacle.
+func (r Rotation) observe(ctx context.Context, next poolca.ID) ([]store.Slot, []store.Token, error) {
+	slots, err := r.Store.Slots(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	secret, err := r.Store.ReadSecret(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	_, err = r.rotationIn(secret, next)
+	return slots, store.TokensOf(secret), err
+}
+
+// await observes the slots until done returns true or the timeout has passed, and returns the last result.
+func (r Rotation) await(ctx context.Context, next poolca.ID, done func([]store.Slot) bool) ([]store.Slot, error) {
 	for start := r.Clock.Now(); ; {
-		slots, err := r.Store.Slots(ctx)
+		slots, _, err := r.observe(ctx, next)
 		if err != nil || done(slots) || r.Clock.Since(start) >= r.Timeout {
 			return slots, err
 		}
@@ -98,64 +146,23 @@ func (r Rotation) await(ctx context.Context, done func([]store.Slot) bool) ([]st
 	}
 }
 
-// awaitPods waits until each pod has next as its next CA. what completes the sentences about that.
-func (r Rotation) awaitPods(ctx context.Context, next poolca.ID, what string) error {
-	slots, err := r.await(ctx, func(slots []store.Slot) bool { return len(laggingPods(r.Pool, slots, next)) == 0 })
-	if err != nil {
-		return err
-	}
-	if lagging := laggingPods(r.Pool, slots, next); len(lagging) > 0 {
-		return fmt.Errorf("the node pods of %s do not %s after %s: check that they are running, and repeat the command",
-			strings.Join(lagging, ", "), what, r.Timeout)
-	}
-	fmt.Fprintf(r.Out, "All node pods %s.\n", what)
-	return nil
-}
-
 // awaitHosts reports the progress until no further host is about to move, and then the next step.
 func (r Rotation) awaitHosts(ctx context.Context, next poolca.ID) error {
 	reported := ""
-	slots, err := r.await(ctx, func(slots []store.Slot) bool {
-		obstacles, hosts := obstaclesIn(slots, next), len(hostsOf(slots))
-		if line := fmt.Sprintf("%d of %d hosts have moved.", hosts-len(obstacles), hosts); line != reported {
+	slots, err := r.await(ctx, next, func(slots []store.Slot) bool {
+		if line := describeProgress(slots, next); line != reported {
 			reported = line
 			fmt.Fprintln(r.Out, line)
 		}
-		return !slices.ContainsFunc(obstacles, func(o obstacle) bool { return o.transient })
+		return !slices.ContainsFunc(obstaclesIn(slots, next), func(o obstacle) bool { return r.withPodState(ctx, o).transient })
 	})
 	if err != nil {
 		return err
 	}
-	for _, o := range obstaclesIn(slots, next) {
-		fmt.Fprintln(r.Out, " ", o)
-	}
-	r.reportRestored(slots)
-	tokens, err := r.Store.Tokens(ctx)
-	if err != nil {
+	if err := r.reportRemaining(ctx, slots, next); err != nil {
 		return err
-	}
-	if ids := r.usableIDs(oldTokens(tokens, next)); ids != "" {
-		fmt.Fprintf(r.Out, "Replace the join lines of these tokens, which stop working when you finish: %s\n", ids)
 	}
 	_, err = fmt.Fprintln(r.Out, "Back up the pool's Secret again, because earlier backups lack the new CA.\n"+
 		"The old key stays valid until you repeat this command with --finish.")
 	return err
-}
-
-func (r Rotation) reportRestored(slots []store.Slot) {
-	if names := restoredHosts(slots); len(names) > 0 {
-		fmt.Fprintf(r.Out, "The pool knows these hosts only by a certificate, which the old key can forge. Revoke any that is not yours: %s\n",
-			strings.Join(names, ", "))
-	}
-}
-
-// usableIDs lists the tokens with which a person can still add a machine.
-func (r Rotation) usableIDs(tokens []store.Token) string {
-	var ids []string
-	for _, token := range tokens {
-		if token.Machine() == "" && isUsable(token, r.Clock.Now()) {
-			ids = append(ids, token.ID)
-		}
-	}
-	return strings.Join(ids, ", ")
 }

@@ -44,9 +44,7 @@ func (s *Store) Confirm(ctx context.Context, r Revocation, in io.Reader, prompts
 	if r.Yes || r.Absent && len(slots) == 0 {
 		return r, nil
 	}
-	fmt.Fprint(prompts, question, " [y/N] ")
-	if !readConsent(ctx, in) {
-		fmt.Fprintln(prompts)
+	if !AskConsent(ctx, question, in, prompts) {
 		return r, errors.New("nothing was revoked: answer y to confirm, or set --yes")
 	}
 	return r, nil
@@ -62,6 +60,16 @@ func writeHosts(out io.Writer, slots []Slot) {
 		fmt.Fprintf(table, "%s\t%s\t%s\n", slot.nodeName(), slot.State(), cmp.Or(safetext.Short(slot.Claim.Hostname), "<none>"))
 	}
 	_ = table.Flush()
+}
+
+// AskConsent writes a question to prompts, and reports whether the user answers it with yes.
+func AskConsent(ctx context.Context, question string, in io.Reader, prompts io.Writer) bool {
+	fmt.Fprint(prompts, question, " [y/N] ")
+	if readConsent(ctx, in) {
+		return true
+	}
+	fmt.Fprintln(prompts)
+	return false
 }
 
 // readConsent reads one line. The read cannot be interrupted, so it is abandoned if ctx is canceled.
