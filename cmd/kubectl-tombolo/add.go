@@ -137,6 +137,7 @@ func (o *addOptions) run(ctx context.Context, p *process, destinations []string)
 		return err
 	}
 	p.warnOfMissingPreset(ctx, pool.client, secret)
+	p.warnOfSmallPodPool(ctx, pool.client)
 	if flags := poolstore.DefaultJoinFlags(secret, o.installFlags); len(flags) > 0 {
 		fmt.Fprintf(p.stderr, "The pool's edge defaults set %s. To override a flag, set it after --. "+
 			"An installed machine keeps its settings. "+

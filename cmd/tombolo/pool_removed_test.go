@@ -70,6 +70,12 @@ func TestTokenFromBeforeARotationNamesThatCause(t *testing.T) {
 	leftBehind.wantPod(true)
 }
 
+func TestInstallWithATokenFromBeforeARotationNamesThatCause(t *testing.T) {
+	m := newBareMachine(t)
+	m.replaceCA()
+	m.want(exitFailure, "rotation of the pool's CA or a reinstallation, so create a new token", m.command("install", m.invitation)...)
+}
+
 func TestHostStatusExplainsARemoval(t *testing.T) {
 	c := newCommandPool(t, 1)
 	invitation, _ := c.token()

@@ -40,7 +40,7 @@ func containsAll(out string, texts ...string) error {
 	return nil
 }
 
-// TestRotationWithAPendingPod replaces the CA of a pool with two hosts, one of whose node pods cannot be scheduled at times.
+// TestRotationWithAPendingPod replaces the CA of a pool with two hosts, one of whose node pods does not run at times.
 func TestRotationWithAPendingPod(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
@@ -58,33 +58,32 @@ func TestRotationWithAPendingPod(t *testing.T) {
 		framework.Must(t, p.Join(host))
 		awaitReady(fmt.Sprintf("%s-%d", name, i))
 	}
-	stopSecondPod := func() {
-		p.Kubectl("cordon", worker.NodeName)
-		p.Kubectl("delete", "pod", p.Object+"-1")
-		p.Kubectl("wait", "--for=create", "pod", p.Object+"-1", "--timeout", framework.HelmTimeout)
-		p.Kubectl("wait", "--for=condition=PodScheduled=false", "pod", p.Object+"-1", "--timeout", framework.HelmTimeout)
-	}
+	secondPod := "pod/" + p.Object + "-1"
 	p.Kubectl("create", "role", "reader", "--verb=get,list", "--resource=secrets,leases")
 	p.Kubectl("create", "rolebinding", "reader", "--role=reader", "--user=reader")
 
 	t.Log("The other host moves while the pod is Pending.")
-	stopSecondPod()
+	p.Kubectl("cordon", worker.NodeName)
+	p.Kubectl("delete", secondPod)
+	p.Kubectl("wait", "--for=create", secondPod, "--timeout", framework.HelmTimeout)
+	p.Kubectl("wait", "--for=condition=PodScheduled=false", secondPod, "--timeout", framework.HelmTimeout)
 	p.expect(false, "rotate-ca", "--join-at-boot", "no rotation was started")
 	p.expect(true, "rotate-ca --yes", "does not run (Unschedulable)", "1 of 2 hosts have moved", name+"-1 cannot move until its node pod runs")
 	p.expect(true, "rotate-ca --status --as reader", "1 of 2 hosts have moved")
 	p.expect(false, "rotate-ca --finish", name+"-1 cannot move")
 
-	t.Log("The pod starts, and its host moves. The rotation finishes while the pod is Pending again.")
+	t.Log("The pod starts, and its host moves. The rotation finishes while the pod lacks its image.")
 	p.Kubectl("uncordon", worker.NodeName)
 	poll.Eventually(t, 2*framework.Timeout, "the second host has moved", func() error {
 		out, _ := p.fixture.Plugin("rotate-ca", "--status", "--namespace", p.Namespace)
 		return containsAll(out, "2 of 2 hosts have moved")
 	})
-	stopSecondPod()
-	p.expect(true, "rotate-ca --finish", "no longer holds the old key")
+	p.Kubectl("set", "image", secondPod, "node=127.0.0.1:1/missing")
+	p.Kubectl("wait", "--for=jsonpath={.status.containerStatuses[0].state.waiting}", secondPod, "--timeout", framework.HelmTimeout)
+	p.expect(true, "rotate-ca --finish", "does not run", "no longer holds the old key")
 	p.expect(false, "rotate-ca", "no rotation was started")
 	p.expect(true, "rotate-ca --status --as reader", "no unfinished rotation")
-	p.Kubectl("uncordon", worker.NodeName)
+	p.Kubectl("delete", secondPod)
 	pod := p.fixture.CreatePod(framework.PinnedPod(p.fixture, "after", name+"-1"))
 	framework.AwaitLogOfNode(p.fixture, p.fixture.AwaitPodReady(pod), name+"-1")
 
