@@ -7,8 +7,8 @@
 // slot. Any Member serves a join. It passes every other connection, still encrypted, to the Member of the slot that the host names in
 // ALPN. That Member runs the node while the slot is claimed, and frees the slot when the host leaves, stays away or is revoked.
 //
-// A Member has one type per concern: router, requests with joins and leaves, authorizer, issuer, moves, repairer, absence, volumes,
-// rollout and downloads. They share the slotState of the pod's own slot and the view of all slots and tokens.
+// A Member has one type per concern: router, requests with joins, replacements and leaves, authorizer, issuer, moves, repairer, absence,
+// volumes, handover, rollout and downloads. They share the slotState of the pod's own slot and the view of all slots and tokens.
 //
 // A claim ends only when it is freed, which the Secret records. A Member restores a claim that its Lease has lost, from memory or from the
 // host's certificate, without disconnecting the host. Members watch both kinds of objects, so that unauthenticated peers cause no API
@@ -44,6 +44,31 @@
 // A token's labels belong to the claim, so they outlast the token, the slot's pod, a deleted Node and a lost claim: the claim copies them,
 // and its certificates repeat them. They win over a key that is later added to the pool's labels. Changes with kubectl label last until the
 // Node is deleted while the slot's pod is down.
+//
+// # Replacements
+//
+// A token with a store.Replacement gives one slot to one machine. If the slot is free, the token reserves it, and the join is an ordinary
+// one. Otherwise the token names the slot's claim OLD, and any pod passes the join on to the slot's pod, which alone knows whether the
+// host is connected. Each step is repeatable from what is stored. The machine repeats steps 2 to 5, and the slot's pod steps 6 to 8.
+//
+//	  Who      Step                                  The Secret            The slot's Lease
+//	1 command  checks the slot, creates the token    token: replaces OLD   claim: OLD
+//	2 pod      checks the slot
+//	3 pod      gives the token to the machine's key  token: used
+//	4 pod      checks again, and swaps the claims                          claim: NEW, predecessor: OLD
+//	5 pod      issues the certificate
+//	6 pod      stops the node, and revokes OLD       freed: OLD, replaced
+//	7 pod      deletes the Node's pods, and waits until their volumes are detached
+//	8 pod      ends the handover, starts the node                          claim: NEW
+//
+// Step 3 decides between two machines, and step 4 is the replacement. Until then, the old machine can return, and keeps everything. From
+// then on, it is told of its revocation, and removes its pods. No node runs between steps 6 and 8, so step 7 deletes no pod that has run on
+// the new machine. The Node is never deleted. NEW inherits the labels of OLD, because a node removes the labels that it no longer sets.
+//
+// A restore can bring OLD back. The ID of NEW therefore proves which claim it has replaced (store.Succeeds), and a certificate of either
+// machine makes the pod record the replacement again. A replaced claim in a Lease becomes a placeholder, and no pod is deleted for it.
+//
+// A CA rotation treats NEW like the claim of any join. A pod of release 0.10 rejects the token as unknown.
 //
 // # Parked slots
 //

@@ -28,6 +28,8 @@
 //     the machine's name. A pod rejects a token with another version. The claim repeats the labels and the name,
 //     and the host's certificate has an organizational unit "label KEY=VALUE" per label. The annotation tombolo.dev/pool-labels lists the
 //     keys that a token may not set.
+//   - The field replace in that limit, with version "1", has the hash instead, the Node and the claim that the token replaces, and the
+//     consent to reuse volumes.
 //   - The key deleted-ID has a deleted token's expiry. The chart sets the annotations tombolo.dev/pool-size, tombolo.dev/pool-autoscaled,
 //     tombolo.dev/pool-on-demand, tombolo.dev/pool-join-flags and tombolo.dev/release. The last names the Helm release that may adopt a
 //     created Lease, and is also on the chart's ConfigMaps.
@@ -36,6 +38,7 @@
 //
 //   - pool-address (IP:port), and pool-claim in JSON with version "1". A slot with another version is neither claimed nor
 //     freed.
+//   - pool-predecessor, a claim like that in pool-claim, whose pods the Node may still have.
 //   - pool-absent (a claim's ID) and pool-recorder (an address).
 //   - pool-volume (the volume for which the slot is kept), pool-reuse (once or always), and pool-awaited (the ID of the claim
 //     whose Node a new pod waits for).
@@ -54,6 +57,7 @@
 //     slot only in a persistent pool.
 //   - A certificate cannot act for another slot, or for a later host of the same slot. Nor can it return after its claim is freed,
 //     unless the Secret is restored from an older backup while no pod of the pool runs.
+//   - A token with a Replacement can take the one Node that it names, with the pods that select that Node. No other token can.
 //   - An autoscaled machine's token can join one machine before the join timeout, so the user data is worthless once its machine has
 //     joined.
 //
