@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -22,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics/redact"
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
@@ -65,9 +65,10 @@ Without a load balancer, a machine joins at the pool's node port on a node of th
 Each machine gets its own token, which is deleted afterwards unless --leave-on-shutdown needs it. The machines are added in turn,
 and a failure does not stop the others. The command can be repeated. Flags after -- are passed to 'tombolo host install'.`,
 		Example: `  kubectl tombolo add ada@192.0.2.10 ada@192.0.2.11 --labels location=berlin
+  kubectl tombolo add ada@192.0.2.12 --replace edge-3
   kubectl tombolo add ssh://root@192.0.2.10:2222 -i id_ed25519 -o ProxyJump=bastion --pool burst`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			destinations, err := o.complete(cmd, args)
+			destinations, err := o.complete(cmd, p, args)
 			if err != nil {
 				return err
 			}
@@ -94,6 +95,9 @@ func (o *addOptions) check(destinations []string) error {
 	if len(destinations) == 0 {
 		return usagef("expected at least one machine, as [USER@]HOST")
 	}
+	if o.limit.Replace.Node != "" && len(destinations) > 1 {
+		return usagef("--replace gives a node to one machine, but there are %d", len(destinations))
+	}
 	if o.timeout <= 0 {
 		return usagef("--timeout %s: must be positive", o.timeout)
 	}
@@ -109,9 +113,7 @@ func (o *addOptions) check(destinations []string) error {
 	return nil
 }
 
-func (o *addOptions) keepsToken() bool {
-	return slices.Contains(o.installFlags, leaveOnShutdownFlag) || slices.Contains(o.installFlags, leaveOnShutdownFlag+"=true")
-}
+func (o *addOptions) keepsToken() bool { return poolstore.LeavesOnShutdown(o.installFlags) }
 
 func (o *addOptions) sshArguments() (args []string) {
 	for _, option := range o.sshOptions {
@@ -210,6 +212,10 @@ func (m *machine) add(interrupt context.Context, passwords *passwordReader) erro
 	if !m.joined {
 		return errors.New("the installation did not report a node name: check its output, and repeat the command")
 	}
+	if wanted := m.limit.Replace.Node; wanted != "" && m.node != wanted {
+		return fmt.Errorf("the machine had already joined as node %s, so %s was not replaced: run kubectl tombolo remove %[1]s, "+
+			"and repeat the command", m.node, wanted)
+	}
 	if err := m.awaitReady(ctx); err != nil {
 		return err
 	}
@@ -274,7 +280,7 @@ func (m *machine) awaitReady(ctx context.Context) error {
 		case err != nil:
 		case !m.pool.Owns(node):
 			return fmt.Errorf("the machine joined as node %s, but that Node does not belong to pool %s: delete the Node, or rename the pool", m.node, m.pool.Name)
-		case conditions.NodeIs(node, v1.NodeReady):
+		case drain.Readiness(node).Status == v1.ConditionTrue: // the Node of a replaced machine can be Ready without a link
 			return m.checkLabels(node)
 		default:
 			state = cmp.Or(conditions.OfNode(node, v1.NodeReady).Message, state)

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -32,6 +33,7 @@ func (m *machine) verify(ctx context.Context) error {
 		switch {
 		case row.Fault() == "" && !row.Testing:
 			m.reportWarnings(&row)
+			m.reportInherited(node)
 			return nil
 		case row.Fault() == "":
 			faultSince = time.Time{}
@@ -50,6 +52,16 @@ func (m *machine) verify(ctx context.Context) error {
 func faultError(node *v1.Node, row *status.Row) error {
 	return errors.New("the machine joined as node " + node.Name + ", but " + row.FaultWarning() +
 		"; the Node recovers by itself once that is corrected, and kubectl tombolo remove " + node.Name + " removes it")
+}
+
+// reportInherited prints what an administrator has set for a former machine, and what now keeps pods from this one.
+func (m *machine) reportInherited(node *v1.Node) {
+	if node.Spec.Unschedulable {
+		m.report("Warning: the Node is cordoned: run kubectl uncordon " + node.Name)
+	}
+	if slices.ContainsFunc(node.Spec.Taints, func(taint v1.Taint) bool { return taint.Key == v1.TaintNodeOutOfService }) {
+		m.report("Warning: the Node is out of service: run kubectl taint node " + node.Name + " " + v1.TaintNodeOutOfService + "-")
+	}
 }
 
 // reportWarnings prints a wrong clock, and each part of the network that is off, except for the fault.

@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -34,21 +35,28 @@ func (o *invitationOptions) addFlags(fs *pflag.FlagSet) {
 	fs.BoolVar(&o.leaveOnShutdown, "leave-on-shutdown", false, "leave the pool at each shutdown, and join again at each boot while the token is valid")
 	fs.StringVar(&o.proxy, "proxy", "", "URL of the proxy through which the machine reaches the pool")
 	fs.Var((*nodelabel.Flag)(&o.limit.Labels), "labels", "labels of the machines' Nodes, as comma-separated key=value pairs, such as location=berlin")
+	fs.StringVar(&o.limit.Replace.Node, "replace", "", "node to give to one new machine, with its labels, annotations and taints; "+
+		"its former machine must be disconnected, and its pods are recreated")
+	fs.BoolVar(&o.limit.Replace.ReuseVolumes, "reuse-volumes", false, "with --replace, state that the data of the node's local volumes "+
+		"is restored on the new machine, or may be lost")
 }
 
 // complete checks the flags. It takes those after "--" for the installation, and returns the arguments before them.
-func (o *invitationOptions) complete(cmd *cobra.Command, args []string) (_ []string, err error) {
+func (o *invitationOptions) complete(cmd *cobra.Command, p *process, args []string) (_ []string, err error) {
 	if dash := cmd.ArgsLenAtDash(); dash >= 0 {
 		args, o.installFlags = args[:dash], args[dash:]
 	}
 	if o.leaveOnShutdown {
-		o.installFlags = append(o.installFlags, leaveOnShutdownFlag)
+		o.installFlags = append(o.installFlags, poolstore.LeaveOnShutdownFlag)
 	}
 	if o.proxy != "" {
 		o.installFlags = append(o.installFlags, "--proxy="+o.proxy)
 	}
 	if err := joinscript.CheckFlags(o.installFlags); err != nil {
 		return nil, usageError{err}
+	}
+	if err := o.completeReplace(cmd, &p.cluster); err != nil {
+		return nil, err
 	}
 	if err := o.limit.Check(); err != nil {
 		return nil, usageError{err}
@@ -64,7 +72,20 @@ func (o *invitationOptions) complete(cmd *cobra.Command, args []string) (_ []str
 	return args, nil
 }
 
-const leaveOnShutdownFlag = "--leave-on-shutdown"
+// completeReplace lets the name of the node to replace select its pool. An empty name, as from an unset shell variable, must not turn the
+// replacement into an ordinary join.
+func (o *invitationOptions) completeReplace(cmd *cobra.Command, cluster *clusterOptions) error {
+	node := strings.TrimPrefix(o.limit.Replace.Node, "node/")
+	if node == "" && cmd.Flags().Changed("replace") {
+		return usagef("--replace: must be the name of a node (see kubectl tombolo status)")
+	}
+	o.limit.Replace.Node = node
+	pool := poolNameIn(node)
+	if _, ok := poolstore.IndexOf(pool, node); ok && cluster.pool == "" {
+		cluster.pool = pool
+	}
+	return nil
+}
 
 // record describes a token that is created now.
 func (o *invitationOptions) record(p *process) poolstore.Token {

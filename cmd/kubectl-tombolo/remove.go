@@ -63,6 +63,9 @@ until you run 'tombolo host uninstall' there.`,
 	return cmd
 }
 
+// poolNameIn returns the part of a node name that precedes the slot's index.
+func poolNameIn(node string) string { return node[:max(0, strings.LastIndex(node, "-"))] }
+
 // poolOf returns the pool of a node. A host that has joined but never connected has no Node, so then the name decides.
 func poolOf(ctx context.Context, client kubernetes.Interface, pools []poolstore.Pool, name string) (none poolstore.Pool, _ error) {
 	node, err := client.CoreV1().Nodes().Get(ctx, name, metav1.GetOptions{})
@@ -72,7 +75,7 @@ func poolOf(ctx context.Context, client kubernetes.Interface, pools []poolstore.
 	}
 	pools = slices.DeleteFunc(pools, func(pool poolstore.Pool) bool {
 		if missing {
-			return pool.Name != name[:max(0, strings.LastIndex(name, "-"))]
+			return pool.Name != poolNameIn(name)
 		}
 		return !pool.Owns(node)
 	})

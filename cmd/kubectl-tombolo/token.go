@@ -33,9 +33,10 @@ func newTokenCreateCommand(p *process) *cobra.Command {
 after -- are passed to 'tombolo host install'.`,
 		Example: `  kubectl tombolo token create
   kubectl tombolo token create --uses 3 --labels location=berlin
+  kubectl tombolo token create --replace edge-3 --validity 168h
   kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			args, err := o.complete(cmd, args)
+			args, err := o.complete(cmd, p, args)
 			switch {
 			case err != nil:
 				return err

@@ -122,7 +122,7 @@ Without --endpoint, both formats read the pool's address from its Service.`,
 			if o.inPool() && !cmd.Flags().Changed("validity") {
 				o.validity = poolstore.DefaultTokenValidity
 			}
-			if err := o.checkCreate(); err != nil {
+			if err := o.checkCreate(cmd.Flags().Changed("replace")); err != nil {
 				return err
 			}
 			if o.output != "" {
@@ -152,11 +152,15 @@ Without --endpoint, both formats read the pool's address from its Service.`,
 	cmd.Flags().Var((*nodelabel.Flag)(&o.limit.Labels), "labels", "Node labels for each host that joins with the token, as "+
 		"comma-separated key=value pairs. Requires --pool-secret")
 	cmd.Flags().Lookup("labels").Annotations = map[string][]string{settings.OwnRemedy: {"must be comma-separated key=value pairs, with each key once"}}
+	cmd.Flags().StringVar(&o.limit.Replace.Node, "replace", "", "node of the pool to give to one new machine, with its labels, annotations "+
+		"and taints. Its former machine must be disconnected, and its pods are recreated. Requires --pool-secret")
+	cmd.Flags().BoolVar(&o.limit.Replace.ReuseVolumes, "reuse-volumes", false, "with --replace, state that the data of the node's local "+
+		"volumes is restored on the new machine, or may be lost")
 	return cmd
 }
 
 // checkCreate reports all invalid flags of "tombolo token create" together.
-func (o *tokenOptions) checkCreate() error {
+func (o *tokenOptions) checkCreate(replaces bool) error {
 	limit := maxTokenValidity
 	if o.inPool() {
 		limit = poolstore.MaxTokenValidity
@@ -172,7 +176,9 @@ func (o *tokenOptions) checkCreate() error {
 	if !o.inPool() {
 		problems = append(problems, errorIf(o.limit.Uses != 0, "--uses applies only to a pool, because a node's token is single-use: omit it, or set --pool-secret")...)
 		problems = append(problems, errorIf(len(o.limit.Labels) > 0, "--labels applies only to a pool: omit it, and set the node's --node-labels")...)
+		problems = append(problems, errorIf(replaces, "--replace applies only to a pool: omit it, or set --pool-secret")...)
 	}
+	problems = append(problems, errorIf(replaces && o.limit.Replace.Node == "", "--replace: must be the name of a node (see tombolo token list)")...)
 	return usage(append(problems, o.limit.Check()))
 }
 

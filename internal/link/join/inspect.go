@@ -16,6 +16,8 @@ type TokenInfo struct {
 	Machine string
 	// UsedUp is true if the token admits no further host.
 	UsedUp bool
+	// Replaces is the only Node that the token is for, or "".
+	Replaces string
 }
 
 // Inspect requests the description of a token, without using it. A single node returns ErrRefused.
@@ -25,5 +27,5 @@ func Inspect(ctx context.Context, dial Dial, serverName string, token Token) (To
 	if err != nil {
 		return TokenInfo{}, err
 	}
-	return TokenInfo{Machine: safetext.Printable(response.Machine), UsedUp: response.UsedUp}, nil
+	return TokenInfo{Machine: safetext.Printable(response.Machine), UsedUp: response.UsedUp, Replaces: safetext.Printable(response.Replaces)}, nil
 }

@@ -6,7 +6,6 @@ package nodestatus
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 
@@ -20,9 +19,6 @@ import (
 
 // NoProviderID is the value of Config.ProviderID that registers the Node without a provider ID.
 const NoProviderID = "none"
-
-// annotationLastApplied is where virtual-kubelet's NodeController stores the labels and annotations that it last wrote.
-const annotationLastApplied = "virtual-kubelet.io/last-applied-object-meta"
 
 // enforcedLabels state facts about the host, so an edit of one is reverted. Edits of all other labels are kept.
 var enforcedLabels = []string{
@@ -48,21 +44,12 @@ func (c editPreservingClient) Get(ctx context.Context, name string, opts metav1.
 	if err != nil {
 		return nil, err
 	}
-	for key, value := range lastAppliedLabels(node) {
+	for key, value := range nodelabel.LastApplied(node) {
 		if !slices.Contains(enforcedLabels, key) {
 			metav1.SetMetaDataLabel(&node.ObjectMeta, key, value)
 		}
 	}
 	return node, nil
-}
-
-// lastAppliedLabels returns the labels that the NodeController last wrote to node, or nil if they are unknown.
-func lastAppliedLabels(node *v1.Node) map[string]string {
-	var applied metav1.ObjectMeta
-	if json.Unmarshal([]byte(node.Annotations[annotationLastApplied]), &applied) != nil {
-		return nil
-	}
-	return applied.Labels
 }
 
 // containsEnforcedLabels reports whether all has every enforced label of some.
@@ -76,7 +63,7 @@ func containsEnforcedLabels(all, some map[string]string) bool {
 // restoreMetadata gives node the labels and annotations of the deleted Node, apart from those that this package enforces. It
 // omits and returns the labels that the NodeRestriction admission plugin forbids a node to set.
 func restoreMetadata(node, deleted *v1.Node) (omitted []string) {
-	for key := range lastAppliedLabels(deleted) {
+	for key := range nodelabel.LastApplied(deleted) {
 		if _, kept := deleted.Labels[key]; !kept && !slices.Contains(enforcedLabels, key) {
 			delete(node.Labels, key)
 		}

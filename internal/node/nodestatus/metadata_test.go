@@ -86,7 +86,7 @@ func TestChangedConfigurationOverridesLabelEdits(t *testing.T) {
 		config := testConfig()
 		old := config.describe(new(testState()))
 		old.UID = "old"
-		old.Annotations[annotationLastApplied] = `{"labels":{"example.com/kind":"former","example.com/dropped":"x","topology.kubernetes.io/zone":"island"}}`
+		old.Annotations[nodelabel.AnnotationLastApplied] = `{"labels":{"example.com/kind":"former","example.com/dropped":"x","topology.kubernetes.io/zone":"island"}}`
 		old.Annotations["virtual-kubelet.io/last-applied-node-status"] = "{}"
 		old.Labels["example.com/kind"], old.Labels["example.com/dropped"], old.Labels[v1.LabelTopologyZone] = "edited", "x", "edited"
 		c := run(t, testState(), old)

@@ -44,6 +44,8 @@ type Response struct {
 	// Machine is the name of the machine for which the autoscaler issued an inspected token. UsedUp is true if it has no uses left.
 	Machine string `json:"machine,omitempty"`
 	UsedUp  bool   `json:"usedUp,omitempty"`
+	// Replaces is the only Node that an inspected token is for.
+	Replaces string `json:"replaces,omitempty"`
 
 	Refusal string `json:"refusal,omitempty"`
 	// Temporary marks a Refusal that a retry may overcome, and Revoked one that is due to a released slot.

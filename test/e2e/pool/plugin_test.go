@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -50,7 +49,7 @@ func testPluginToken(t *testing.T, f *testpool.KubectlPlugin) {
 	f.RequireFailure(t, "token", "list", "--as", "stranger").RequireOutput("forbidden")
 	created := f.RequireSuccess(t, "token", "create", "--endpoint", f.Balancer.Address())
 	created.RequireOutput("curl")
-	invitation := regexp.MustCompile(`tombolo1\.[^\s']+`).FindString(created.Output)
+	invitation := printedInvitation.FindString(created.Output)
 	token, _, err := join.ParseInvitation(invitation)
 	framework.Must(t, err)
 	framework.Must(t, f.JoinAll(t.Context(), f.Members, invitation))

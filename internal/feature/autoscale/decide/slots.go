@@ -32,8 +32,10 @@ type SlotSupply struct {
 }
 
 // inUse reports whether a slot needs its pod: for a host, to clear a freed claim, to track a volume, or to inspect a Node without a claim.
+// A reserved slot counts too, because no new machine can use it.
 func (s *SlotSupply) inUse(index int) bool {
-	return s.Leases[index].Claim != nil || s.Leases[index].Volume != "" || s.Nodes[index]
+	slot := s.Leases[index]
+	return slot.Claim != nil || slot.Volume != "" || slot.Reserved != "" || s.Nodes[index]
 }
 
 // replicasFor returns the least number of pods that covers the slots in use and leaves free slots, within the pool's limits.
@@ -52,7 +54,7 @@ func (s *SlotSupply) replicasFor(free int) int {
 func (s *SlotSupply) countOpen() (open, started int) {
 	for index := range s.Size {
 		slot := s.Leases[index]
-		if slot.Claim == nil && !slot.Kept() {
+		if slot.Claim == nil && !slot.Withheld() {
 			open++
 		}
 		if slot.Claimable() && index < s.Replicas {

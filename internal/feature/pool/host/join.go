@@ -124,10 +124,24 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 		return true, fmt.Errorf("--provider-id %s: this host is node %s with the provider ID %q, which cannot change: run tombolo host leave first, "+
 			"or tombolo host reset if this machine is a clone of that host", j.ProviderID, cert.Subject.CommonName, joinedAs)
 	}
+	if err := j.checkReplaced(ctx, cert.Subject.CommonName); err != nil {
+		return true, err
+	}
 	if err := j.Member.Write(j.Record()); err != nil {
 		return true, err
 	}
 	return true, j.printResult("The host already holds this slot in pool " + pool + ".\n")
+}
+
+// checkReplaced returns an error if the token is for another Node than the one that the host holds. A host keeps its slot with any other
+// token, even an invalid one.
+func (j Joiner) checkReplaced(ctx context.Context, held string) error {
+	token, _ := link.InspectToken(ctx, j.Address, j.Proxy, j.Token)
+	if token.Replaces == "" || token.Replaces == held {
+		return nil
+	}
+	return fmt.Errorf("the token is for node %s, but this host is node %s: to use this machine as the replacement, "+
+		"first run kubectl tombolo remove %[2]s", token.Replaces, held)
 }
 
 // isFromOwnPool reports whether the token is from the pool that has issued the host's certificate. During a rotation, the two may have

@@ -24,7 +24,6 @@ type absence struct {
 	slot    *slotState
 	leaves  *leaves
 	rollout *rollout
-	volumes *volumes
 	// witnessed is the ID of the last claim whose host has been connected to this process. Only watchHost uses it.
 	witnessed string
 	// paused is true while the slot is due to be freed, but most hosts are absent.
@@ -133,17 +132,8 @@ func (a *absence) autoscalerKeeps(ctx context.Context, claim *store.Claim) bool 
 	if claim.Machine != "" || a.slot.lastRead().Protection != store.ProtectionUnknown {
 		return true
 	}
-	return !a.joinedManually(claim) && a.mayBeNeeded(ctx)
-}
-
-// joinedManually reports whether the host of a claim without a Machine is known to be no autoscaled machine. A placeholder and a restored
-// claim lack that field as well as Peer, so only the token can show it.
-func (a *absence) joinedManually(claim *store.Claim) bool {
-	if claim.Peer != "" {
-		return true
-	}
 	tokens, _ := a.view.readTokens()
-	return slices.ContainsFunc(tokens, func(token store.Token) bool { return token.ID == claim.Token && token.Machine() == "" })
+	return !claim.JoinedManually(tokens) && a.mayBeNeeded(ctx)
 }
 
 // mayBeNeeded reports whether the slot of an unidentified machine may have a workload, a protecting annotation or a volume.
@@ -156,7 +146,7 @@ func (a *absence) mayBeNeeded(ctx context.Context) bool {
 	if err != nil || node != nil && store.ProtectingAnnotation(node) != "" {
 		return true
 	}
-	found, err := a.volumes.find(ctx)
+	found, err := a.o.Store.Volumes(ctx, a.o.Pool)
 	return err != nil || found[a.o.Slot] != ""
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
+	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
 )
 
 // errRevoked rejects the certificate of a claim that has ended.
@@ -149,6 +150,23 @@ func (a *authorizer) checkExpiry(slot store.Slot, cert *x509.Certificate) error 
 	return nil
 }
 
+// recallReplacement records a replacement that a restore has lost, if the slot's claim and that of a certificate are its two sides.
+func (a *authorizer) recallReplacement(claimID string, cert *x509.Certificate) {
+	var former *store.Claim
+	switch holder := a.slot.claim(); {
+	case holder == nil || holder.Lost || holder.Freed != "":
+		return
+	case store.Succeeds(holder.ID, claimID):
+		former = &store.Claim{ID: claimID, Joined: pki.IssuedAt(cert)}
+	case store.Succeeds(claimID, holder.ID) && a.checkRecord(a.o.Slot, claimID, cert) == nil:
+		former = holder
+	default:
+		return
+	}
+	a.view.remember(store.OfClaim(a.o.Slot, former, store.ReasonReplaced))
+	wakeup.Send(a.view.secretDamaged)
+}
+
 // reclaim accepts a host of this slot whose claim is not the known one. If the claim is missing without a record of its end, and no
 // other host holds the slot, it writes the claim to the Lease again.
 func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Certificate) error {
@@ -158,6 +176,7 @@ func (a *authorizer) reclaim(ctx context.Context, claimID string, cert *x509.Cer
 	if err := a.repairer.readSecret(ctx); err != nil {
 		return err
 	}
+	a.recallReplacement(claimID, cert)
 	key := sha256.Sum256(cert.RawSubjectPublicKeyInfo)
 	var denial error
 	err := a.slot.refreshWith(ctx, func(slot *store.Slot) bool {

@@ -29,20 +29,35 @@ const (
 	tokenLag = 500 * time.Millisecond
 )
 
-// joins gives free slots to the hosts that present a token. Any pod serves a join for any slot.
+// joins gives free slots to the hosts that present a token. Any pod serves a join for any free slot.
 type joins struct {
 	*env
-	issuer  *issuer
-	volumes *volumes
+	issuer       *issuer
+	volumes      *volumes
+	replacements *replacements
 	// claiming serializes this pod's claims, which would only conflict with each other.
 	claiming sync.Mutex
 }
 
-func (j *joins) join(ctx context.Context, request joinproto.Request, from net.Addr) (none joinproto.Response, _ error) {
+// serve returns the response to a join, and the metric label if that has succeeded.
+func (j *joins) serve(ctx context.Context, request joinproto.Request, from net.Addr) (response joinproto.Response, result string, _ error) {
 	token, err := j.checkToken(ctx, request)
 	if err != nil {
-		return none, err
+		return response, "", err
 	}
+	target := token.Limits().Replace
+	switch {
+	case target.Node != "" && j.view.isBeyondSize(target.Slot):
+		return response, "", target.ErrChanged()
+	case target.Claim != "" && target.Slot != j.o.Slot:
+		response, err = j.replacements.forward(ctx, target.Slot, request, from)
+		return response, resultForwarded, err
+	}
+	response, err = j.join(ctx, request, token, from)
+	return response, resultJoined, err
+}
+
+func (j *joins) join(ctx context.Context, request joinproto.Request, token store.Token, from net.Addr) (none joinproto.Response, _ error) {
 	csr, err := parseCSR(request)
 	switch {
 	case err != nil:
@@ -51,6 +66,8 @@ func (j *joins) join(ctx context.Context, request joinproto.Request, from net.Ad
 		return none, fmt.Errorf("%w: the host's release does not support pools: upgrade tombolo on the host", store.ErrBadRequest)
 	case csr.Subject.CommonName != "":
 		return none, fmt.Errorf("%w: the pool assigns the host's name: omit --name, and run tombolo host reset if the host has joined a single node", store.ErrBadRequest)
+	case request.ProviderID != "" && token.Limits().Replace.Node != "":
+		return none, fmt.Errorf("%w: a machine that replaces another cannot have a provider ID: omit --provider-id", store.ErrBadRequest)
 	}
 	if err := checkProviderID(request.ProviderID, j.o.ProviderIDPrefix); err != nil {
 		return none, err
@@ -69,30 +86,40 @@ func (j *joins) join(ctx context.Context, request joinproto.Request, from net.Ad
 		Labels:     token.Limits().Labels,
 		Machine:    token.Machine(),
 	}
-	claim, err := j.claim(ctx, wanted, token)
+	admit := j.admit
+	if token.Limits().Replace.Claim != "" {
+		admit = j.replacements.replace
+	}
+	claim, err := admit(ctx, wanted, token, store.Use{TokenID: token.ID, Secret: request.Secret, Key: key[:], Number: 1})
 	if err != nil {
-		return none, err
-	}
-	if err := j.confirmUnique(ctx, claim, token); err != nil {
-		return none, err
-	}
-	// A revocation deletes the token before it lists the claims, so either it sees this claim or this check fails. A limited token is
-	// used only now, so that a full pool does not use it up.
-	use := store.Use{TokenID: token.ID, Secret: request.Secret, Key: key[:], Number: 1}
-	if claim.ID == wanted.ID {
-		use.Number += token.UsesBy(key[:])
-	}
-	err = j.o.Store.UseToken(ctx, use, j.view.withdrawn())
-	if errors.Is(err, store.ErrUnknownToken) || errors.Is(err, store.ErrUsedToken) && claim.Token == request.TokenID {
-		index, _ := store.IndexOf(j.o.Pool, claim.Node)
-		return none, cmp.Or(j.o.Store.Free(ctx, index, claim.ID, store.ReasonRevoked), err)
-	} else if err != nil {
 		return none, err
 	}
 	j.o.Logger.Info("Host joined", "node", claim.Node, "hostname", hostname, "peer", from.String(), "token", request.TokenID)
 	host := subject{name: claim.Node, claimID: claim.ID, providerID: claim.ProviderID, labels: claim.Labels}
 	response, _, err := j.issuer.issue(j.issuer.current.Load().PinnedBy(token), host, csr)
 	return response, err
+}
+
+// admit gives a free slot to wanted, and counts the use of its token.
+func (j *joins) admit(ctx context.Context, wanted store.Claim, token store.Token, use store.Use) (*store.Claim, error) {
+	claim, err := j.claim(ctx, wanted, token)
+	if err != nil {
+		return nil, err
+	}
+	if err := j.confirmUnique(ctx, claim, token); err != nil {
+		return nil, err
+	}
+	// A revocation deletes the token before it lists the claims, so either it sees this claim or this check fails. A limited token is
+	// used only now, so that a full pool does not use it up.
+	if claim.ID == wanted.ID {
+		use.Number += token.UsesBy(wanted.Key)
+	}
+	err = j.o.Store.UseToken(ctx, use, j.view.withdrawn())
+	if errors.Is(err, store.ErrUnknownToken) || errors.Is(err, store.ErrUsedToken) && claim.Token == token.ID {
+		index, _ := store.IndexOf(j.o.Pool, claim.Node)
+		return nil, cmp.Or(j.o.Store.Free(ctx, index, claim.ID, store.ReasonRevoked), err)
+	}
+	return claim, err
 }
 
 // claim stores wanted, or returns the claim that its key already holds. A token without uses left only repeats an active claim.
@@ -106,6 +133,9 @@ func (j *joins) claim(ctx context.Context, wanted store.Claim, token store.Token
 	if err := j.volumes.markFreeSlots(ctx); err != nil {
 		return nil, err
 	}
+	if target := token.Limits().Replace; target.Node != "" {
+		return j.o.Store.ClaimReserved(ctx, target, wanted)
+	}
 	j.claiming.Lock()
 	defer j.claiming.Unlock()
 	probing, cancel := context.WithTimeout(ctx, probeBudget)
@@ -116,7 +146,7 @@ func (j *joins) claim(ctx context.Context, wanted store.Claim, token store.Token
 // inspect describes a token to a host that already has an identity.
 func (j *joins) inspect(ctx context.Context, request joinproto.Request) (joinproto.Response, error) {
 	token, err := j.checkToken(ctx, request)
-	return joinproto.Response{Machine: token.Machine(), UsedUp: token.UsedUp()}, err
+	return joinproto.Response{Machine: token.Machine(), UsedUp: token.UsedUp(), Replaces: token.Limits().Replace.Node}, err
 }
 
 // checkToken returns the request's token from a fresh read, which may be of a restored Secret that no pod has repaired yet.

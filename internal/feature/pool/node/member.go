@@ -78,6 +78,7 @@ type Member struct {
 	requests   *requests
 	absence    *absence
 	volumes    *volumes
+	handover   *handover
 	rollout    *rollout
 }
 
@@ -106,13 +107,14 @@ func New(o Options) *Member {
 	m.leaves = &leaves{env: e, slot: m.slot, authorizer: m.authorizer}
 	m.rollout = &rollout{env: e, slot: m.slot, blocker: errUninspected}
 	m.volumes = &volumes{env: e, slot: m.slot}
-	m.absence = &absence{env: e, rollout: m.rollout, slot: m.slot, leaves: m.leaves, volumes: m.volumes}
+	m.absence = &absence{env: e, rollout: m.rollout, slot: m.slot, leaves: m.leaves}
+	m.handover = &handover{env: e, slot: m.slot}
 	m.requests = &requests{
 		env:        e,
 		slot:       m.slot,
 		issuer:     m.issuer,
 		authorizer: m.authorizer,
-		joins:      &joins{env: e, volumes: m.volumes, issuer: m.issuer},
+		joins:      &joins{env: e, volumes: m.volumes, issuer: m.issuer, replacements: &replacements{env: e, slot: m.slot, issuer: m.issuer}},
 		leaves:     m.leaves,
 		moves:      m.moves,
 	}
@@ -217,8 +219,10 @@ func (m *Member) runSlot(ctx context.Context) error {
 		if err := m.serveClaim(ctx, claim); err != nil || ctx.Err() != nil {
 			return err
 		}
-		// A placeholder also ends when its host returns.
-		if ended := m.slot.applyRecord(claim); ended.Freed != "" {
+		switch ended, next := m.slot.applyRecord(claim), m.slot.claim(); {
+		case next != nil && store.Succeeds(next.ID, ended.ID), ended.Freed == store.ReasonReplaced:
+			m.slot.acceptor.Load().Revoke()
+		case ended.Freed != "": // a placeholder also ends when its host returns
 			m.retry(ctx, "free the slot", func(ctx context.Context) error { return m.clearSlot(ctx, ended) })
 		}
 	}
@@ -239,7 +243,8 @@ func (m *Member) serveClaim(ctx context.Context, claim *store.Claim) error {
 	done := make(chan error, 1)
 	go func() {
 		defer stop()
-		if !m.retry(ctx, "check the owner of the node name", m.node.checkOwner) {
+		if !m.retry(ctx, "check the owner of the node name", m.node.checkOwner) ||
+			!m.retry(ctx, "delete the pods of the replaced machine", m.handover.finish) {
 			done <- nil
 			return
 		}
@@ -262,10 +267,10 @@ func (m *Member) clearSlot(ctx context.Context, claim *store.Claim) error {
 	if err := m.node.remove(ctx); err != nil {
 		return err
 	}
-	found, err := m.volumes.find(ctx)
+	found, err := m.o.Store.Volumes(ctx, m.o.Pool)
 	if errdefs.IsPermissionDenied(err) {
 		m.events.Event(m.nodeRef(), v1.EventTypeWarning, reasonKept, "The slot admits no new host, because a volume may name its Node: "+
-			volumesRemedy)
+			store.VolumesRemedy)
 	}
 	if err != nil {
 		return err

@@ -59,7 +59,7 @@ func newMetrics(member *Member) *metrics {
 	gauge("tombolo_pool_host_connected", "1 if the host that is assigned to this node pod is connected, 0 otherwise.", member.slot.connected)
 	return &metrics{
 		requests: counter("tombolo_pool_requests_total", "Number of join, renewal and leave requests from hosts, by result.", "result",
-			resultJoined, resultInspected, resultRenewed, resultLeaving,
+			resultJoined, resultInspected, resultRenewed, resultLeaving, resultForwarded,
 			resultRefusedToken, resultRefusedFull, resultRefusedCertificate, resultRefusedRequest, resultFailed),
 		freed: counter("tombolo_pool_releases_total", "Number of times that the pool removed the host that this node pod served, which "+
 			"frees the pod's slot for another host, by reason.", "reason",

@@ -97,6 +97,11 @@ func (n node) remove(ctx context.Context) error {
 	if err := n.own.CoordinationV1().Leases(v1.NamespaceNodeLease).Delete(ctx, n.name, metav1.DeleteOptions{}); !isGone(err) {
 		return fmt.Errorf("deleting the Lease of Node %s: %w", n.name, apierr.Classify(err))
 	}
+	return n.removePods(ctx)
+}
+
+// removePods deletes the pods of a host that can no longer stop them.
+func (n node) removePods(ctx context.Context) error {
 	pods, err := n.drainer().Pods(ctx)
 	for _, pod := range pods {
 		err = errors.Join(err, n.removePod(ctx, pod))

@@ -21,13 +21,8 @@ import (
 // persist restarts the pods with ReleaseAfter set to Never.
 func (p *testPool) persist() *testPool {
 	p.releaseAfter = Never
-	for _, m := range p.members {
-		m.stop()
-	}
-	for i := range p.members {
-		p.members[i] = p.start(i)
-	}
-	return p.published()
+	p.restartAll(func() {})
+	return p
 }
 
 // expiredHost returns the identity of the host of slot 0, with a certificate from ca that expired months ago.

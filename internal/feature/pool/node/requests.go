@@ -52,8 +52,7 @@ func (r *requests) handle(ctx context.Context, conn *tls.Conn) (response joinpro
 		response, err = r.joins.inspect(ctx, request)
 		return response, resultInspected, err
 	case request.TokenID != "":
-		response, err = r.joins.join(ctx, request, conn.RemoteAddr())
-		return response, resultJoined, err
+		return r.joins.serve(ctx, request, conn.RemoteAddr())
 	case len(chain) == 0:
 		return response, "", fmt.Errorf("%w: the host presented neither a token nor a certificate", store.ErrBadRequest)
 	case request.Leave != "":
@@ -99,7 +98,8 @@ func (r *requests) renew(ctx context.Context, presented *x509.Certificate, reque
 func refusal(err error) (result string, response joinproto.Response) {
 	response.Refusal = err.Error()
 	switch {
-	case errors.Is(err, store.ErrUnknownToken), errors.Is(err, store.ErrExpiredToken), errors.Is(err, store.ErrUsedToken):
+	case errors.Is(err, store.ErrUnknownToken), errors.Is(err, store.ErrExpiredToken), errors.Is(err, store.ErrUsedToken),
+		errors.Is(err, store.ErrOutdatedToken):
 		return resultRefusedToken, response
 	case errors.Is(err, store.ErrFull):
 		return resultRefusedFull, response
@@ -110,7 +110,7 @@ func refusal(err error) (result string, response joinproto.Response) {
 	case errors.Is(err, errRevoked):
 		response.Revoked = true
 		return resultRefusedCertificate, response
-	case errors.Is(err, errNotMoving):
+	case errors.Is(err, errNotMoving), errors.Is(err, errUndecided):
 	case !errors.Is(err, store.ErrStarting) && !errors.Is(err, store.ErrFreeing) && !errors.Is(err, store.ErrContested):
 		response.Refusal = "internal error; see the log of the pool's pods"
 	}

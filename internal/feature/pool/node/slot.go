@@ -147,6 +147,9 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 	if slot.Claim != nil && slot.Claim.Freed != "" {
 		s.view.remember(store.OfClaim(s.o.Slot, slot.Claim, slot.Claim.Freed))
 	}
+	if slot.Predecessor != nil {
+		s.view.remember(store.OfClaim(s.o.Slot, slot.Predecessor, store.ReasonReplaced))
+	}
 	held = s.applyRecord(held)
 	if held != nil && held.Freed == "" && !slot.Claim.Continues(held.ID) {
 		s.o.Logger.Warn("Restoring the claim that the slot's Lease has lost", "node", s.node.name, "hostname", held.Hostname)
@@ -157,7 +160,14 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 		}
 		slot.Claim, slot.Awaited = held, s.lastRead().Awaited
 	}
+	if held != nil && slot.Claim.Active(held.ID) { // a restored Lease must neither repeat nor skip the deletion of the former pods
+		slot.Predecessor = s.lastRead().Predecessor
+	}
 	slot.Claim = s.applyRecord(slot.Claim)
+	if c := slot.Claim; c != nil && c.Freed == store.ReasonReplaced {
+		s.o.Logger.Warn("The slot's claim has been replaced; reserving the slot for the new machine", "node", s.node.name, "hostname", c.Hostname)
+		slot.Claim = s.placeholder(s.o.Slot)
+	}
 	// A restored Lease can hold a freed claim that the record has dropped.
 	if c := slot.Claim; c != nil && c.Freed == "" && !held.Active(c.ID) && c.Joined.Before(s.view.freedClaims().Slots[s.o.Slot].Dropped) {
 		s.o.Logger.Warn("The slot's claim is older than the record of freed claims; reserving the slot", "node", s.node.name, "hostname", c.Hostname)

@@ -4,7 +4,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,9 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/tools/pager"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
@@ -23,18 +20,6 @@ import (
 
 // reasonKept is the reason of the event for a free slot that admits no new host.
 const reasonKept = "PoolSlotKept"
-
-const volumesRemedy = "let the pool's service account get and list persistentvolumes"
-
-// slotsNamedBy returns the slots of a pool whose Node a bound volume requires.
-func slotsNamedBy(volume *v1.PersistentVolume, pool string) (slots []int) {
-	for _, name := range store.NodesNamedBy(volume) {
-		if index, ok := store.IndexOf(pool, name); ok {
-			slots = append(slots, index)
-		}
-	}
-	return slots
-}
 
 // volumes keeps a new host from a slot whose Node a bound PersistentVolume names. It lists the volumes when a slot is freed, when the
 // pod of a free slot starts and at each join, because a watch would cost every pod a copy of all volumes.
@@ -48,35 +33,9 @@ type volumes struct {
 	reportedAt time.Time
 }
 
-// find returns one volume for each slot that has any.
-func (v *volumes) find(ctx context.Context) (map[int]string, error) {
-	found := map[int]string{}
-	pages := pager.New(func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-		return v.o.Store.Client().CoreV1().PersistentVolumes().List(ctx, options)
-	})
-	pages.PageBufferSize = 0
-	err := pages.EachListItem(ctx, metav1.ListOptions{}, func(object runtime.Object) error {
-		volume, ok := object.(*v1.PersistentVolume)
-		if !ok {
-			return fmt.Errorf("unexpected object type %T", object)
-		}
-		for _, index := range slotsNamedBy(volume, v.o.Pool) {
-			found[index] = cmp.Or(found[index], volume.Name)
-		}
-		return nil
-	})
-	if apierrors.IsForbidden(err) {
-		err = fmt.Errorf("%w: %s", err, volumesRemedy)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("listing PersistentVolumes: %w", apierr.Classify(err))
-	}
-	return found, nil
-}
-
 // markFreeSlots precedes a claim. It covers a volume that was bound while its slot was free.
 func (v *volumes) markFreeSlots(ctx context.Context) error {
-	found, err := v.find(ctx)
+	found, err := v.o.Store.Volumes(ctx, v.o.Pool)
 	if len(found) == 0 {
 		return err
 	}
@@ -123,12 +82,12 @@ func (v *volumes) update(ctx context.Context) error {
 		if err != nil && !apierrors.IsNotFound(err) {
 			return fmt.Errorf("reading PersistentVolume %s: %w", slot.Volume, apierr.Classify(err))
 		}
-		if err == nil && slices.Contains(slotsNamedBy(volume, v.o.Pool), v.o.Slot) {
+		if err == nil && slices.Contains(store.SlotsNamedBy(volume, v.o.Pool), v.o.Slot) {
 			v.report(slot, volume)
 			return nil
 		}
 	}
-	found, err := v.find(ctx)
+	found, err := v.o.Store.Volumes(ctx, v.o.Pool)
 	if err != nil {
 		return err
 	}

@@ -60,7 +60,7 @@ func TestSlotsNamedByAVolume(t *testing.T) {
 			v.Spec.NodeAffinity.Required.NodeSelectorTerms[0].MatchExpressions[0].Operator = v1.NodeSelectorOpNotIn
 		}), nil},
 	} {
-		if got := slotsNamedBy(c.volume, "burst"); !slices.Equal(got, c.want) {
+		if got := store.SlotsNamedBy(c.volume, "burst"); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

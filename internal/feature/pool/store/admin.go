@@ -36,8 +36,10 @@ func (s *Store) Read(ctx context.Context) ([]Token, []Slot, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	tokens := TokensOf(secret)
 	slots, err := s.SlotsBelow(ctx, SizeOf(secret))
-	return TokensOf(secret), slots, err
+	markReserved(slots, tokens, s.clock.Now())
+	return tokens, slots, err
 }
 
 // WriteTables prints the tokens and the claimed slots as tables.
@@ -49,7 +51,8 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 3, ' ', 0)
 	limits := optionalColumns(slices.ContainsFunc(tokens, func(t Token) bool { return t.Limit != nil }))
-	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES"+limits.format("USES", "LABELS"))
+	replacing := optionalColumns(slices.ContainsFunc(tokens, func(t Token) bool { return t.Limits().Replace.Node != "" }))
+	fmt.Fprintln(table, "TOKEN\tSTATE\tEXPIRES"+limits.format("USES", "LABELS")+replacing.format("REPLACES"))
 	for _, t := range tokens {
 		state := "valid"
 		if t.UsedUp() {
@@ -61,7 +64,8 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 		if limit.Uses > 0 {
 			uses = fmt.Sprintf("%d/%d", len(limit.Keys), limit.Uses)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s%s\n", t.ID, state, t.Expires.UTC().Format(time.RFC3339), limits.format(uses, labels.FormatLabels(limit.Labels)))
+		fmt.Fprintf(table, "%s\t%s\t%s%s%s\n", t.ID, state, t.Expires.UTC().Format(time.RFC3339),
+			limits.format(uses, labels.FormatLabels(limit.Labels)), replacing.format(cmp.Or(limit.Replace.Node, "<none>")))
 	}
 	_ = table.Flush() // writing to memory cannot fail
 	claimed := ClaimedSlots(slots)
@@ -75,7 +79,9 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 	}
 	_ = table.Flush()
 	for _, slot := range slots {
-		if slot.Kept() {
+		if slot.Claim == nil && slot.Reserved != "" {
+			fmt.Fprintf(&text, "\nSlot %d is reserved for the machine of token %s, until that token expires or is deleted.\n", slot.Index, slot.Reserved)
+		} else if slot.Kept() {
 			fmt.Fprintf(&text, "\n%s\n", s.WhyKept(slot))
 		}
 	}

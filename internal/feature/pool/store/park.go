@@ -35,7 +35,7 @@ func sortByBatch(slots []Slot) {
 
 // lowestParked returns the parked slot that a new host gets. It is the lowest one, because a StatefulSet also runs all lower ordinals.
 func lowestParked(slots []Slot) (_ Slot, ok bool) {
-	parked := slices.DeleteFunc(slices.Clone(slots), func(slot Slot) bool { return !slot.Dormant() || slot.Kept() })
+	parked := slices.DeleteFunc(slices.Clone(slots), func(slot Slot) bool { return !slot.Dormant() || slot.Withheld() })
 	if len(parked) == 0 {
 		return Slot{}, false
 	}

@@ -19,8 +19,11 @@ func (slot Slot) Kept() bool {
 	return slot.Claim == nil && slot.Volume != "" && slot.Reuse != reuseOnce && slot.Reuse != reuseAlways
 }
 
+// Withheld reports whether a free slot is kept, or reserved for the machine of one token.
+func (slot Slot) Withheld() bool { return slot.Kept() || slot.Claim == nil && slot.Reserved != "" }
+
 // Claimable reports whether a new host can get the slot.
-func (slot Slot) Claimable() bool { return slot.Claim == nil && slot.Address != "" && !slot.Kept() }
+func (slot Slot) Claimable() bool { return slot.Claim == nil && slot.Address != "" && !slot.Withheld() }
 
 // AllowReuse gives a kept slot to the next host that joins.
 func (s *Store) AllowReuse(ctx context.Context, index int) error {
@@ -36,6 +39,6 @@ func (s *Store) AllowReuse(ctx context.Context, index int) error {
 // WhyKept describes a kept slot, with the remedies.
 func (s *Store) WhyKept(slot Slot) string {
 	return fmt.Sprintf("Slot %d admits no new host, because the bound PersistentVolume %s names its Node. Delete that volume's claim, "+
-		"or let the next host take the volume over: kubectl -n %s annotate --overwrite lease %s %s=%s",
+		"add one machine with --replace and --reuse-volumes, or let the next host take the volume over: kubectl -n %s annotate --overwrite lease %s %s=%s",
 		slot.Index, slot.Volume, s.secret.Namespace, NodeName(s.secret.Name, slot.Index), annotationReuse, reuseOnce)
 }

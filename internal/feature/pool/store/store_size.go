@@ -52,16 +52,16 @@ func StatedSize(object metav1.Object) (size int, ok bool) {
 // IsAutoscaled reports whether the pool's Secret states that the pool has an autoscaler.
 func IsAutoscaled(secret *v1.Secret) bool { return secret.Annotations[annotationAutoscaled] == "true" }
 
-// shape reads the pool's size, and whether it has slots on demand. The slots stay usable if the Secret is lost or has another format.
-func (s *Store) shape(ctx context.Context) (size int, onDemand bool, _ error) {
+// shape reads the Secret for what it states about the slots. They stay usable if it is lost or has another format.
+func (s *Store) shape(ctx context.Context) (*v1.Secret, error) {
 	secret, err := s.ReadSecret(ctx)
 	switch {
 	case secret != nil:
-		return SizeOf(secret), secret.Annotations[annotationOnDemand] == "true", nil
+		return secret, nil
 	case apierrors.IsNotFound(err):
-		return unknownSize, false, nil
+		return &v1.Secret{}, nil
 	}
-	return 0, false, err
+	return nil, err
 }
 
 // CreateSlot creates the empty Lease of a slot, unless it exists. uptime is how long the caller has waited for Helm to create it.

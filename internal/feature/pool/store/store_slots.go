@@ -59,6 +59,8 @@ const (
 	ReasonAbsent  = "absent"
 	ReasonLeft    = "left"
 	ReasonRevoked = "revoked"
+	// ReasonReplaced ends a claim without freeing its slot, and keeps the Node.
+	ReasonReplaced = "replaced"
 )
 
 // Errors of a claim.
@@ -82,6 +84,10 @@ type Slot struct {
 	Parked bool
 	// Claim is nil while the slot is free.
 	Claim *Claim
+	// Predecessor is the claim that Claim has replaced, until the slot's pod has deleted the former machine's pods.
+	Predecessor *Claim
+	// Reserved is the ID of a token that names the free slot. Only Store.Read sets it.
+	Reserved string
 	// Absent is true if the slot's pod last found the host of an active claim disconnected.
 	Absent bool
 	// Witnessed is true if the absent host has been connected to the slot's current pod, which rules out a restored copy of the cluster.
@@ -113,7 +119,7 @@ type Slot struct {
 // Claim is a host's hold on a slot.
 type Claim struct {
 	Version string `json:"version"`
-	// ID is random apart from the token's ID at its end, and is part of every certificate that is issued for the claim.
+	// ID is random or a SuccessorID, ends with the token's ID, and is part of every certificate that is issued for the claim.
 	ID   string `json:"id"`
 	Node string `json:"node"`
 	// Key is the hash of the public key that joined. The same key gets the same slot again, in case the response was lost.
@@ -196,6 +202,7 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 	slot.Unready = slot.Address != "" && slot.Address == lease.Annotations[annotationUnready]
 	slot.Awaited = slot.unreadable == nil && slot.Claim.Active(lease.Annotations[AnnotationAwaited])
 	slot.Machine = parseMachine(lease.Annotations[annotationMachine], slot.Claim)
+	slot.Predecessor = parsePredecessor(lease.Annotations[annotationPredecessor], slot.Claim)
 	if slot.Absent {
 		slot.Overdue = slot.Address != "" && slot.Address == lease.Annotations[annotationOverdue]
 		slot.Protection = parseProtection(lease.Annotations[annotationProtection], slot.Claim)
@@ -205,11 +212,11 @@ func ParseSlot(index int, lease *coordinationv1.Lease) Slot {
 
 // Slots returns all slots in the order of their indexes.
 func (s *Store) Slots(ctx context.Context) ([]Slot, error) {
-	size, _, err := s.shape(ctx)
+	secret, err := s.shape(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return s.SlotsBelow(ctx, size)
+	return s.SlotsBelow(ctx, SizeOf(secret))
 }
 
 // SlotsBelow is Slots for a caller that knows the pool's size (see SizeOf). It does not read the Secret.
@@ -282,6 +289,7 @@ func (s *Store) write(ctx context.Context, slot Slot) error {
 		delete(lease.Annotations, annotationReuse)
 	}
 	slot.formatRotation(lease.Annotations)
+	slot.formatPredecessor(lease.Annotations)
 	lease.Spec.HolderIdentity = nil
 	if slot.Claim != nil {
 		text, err := json.Marshal(slot.Claim)
@@ -328,20 +336,21 @@ func (s *Store) UpdateSlot(ctx context.Context, index int, change func(*Slot) bo
 // claim instead. After a conflict, it tries the slots that have a pod in an order that depends on the key: the joins of a burst would
 // otherwise all compete for one slot, and only one per round trip would succeed.
 func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(Slot) bool) (stored *Claim, err error) {
-	size, onDemand, err := s.shape(ctx)
+	secret, err := s.shape(ctx)
 	if err != nil {
 		return nil, err
 	}
-	retrying := false
+	size, tokens, retrying := SizeOf(secret), TokensOf(secret), false
 	err = retry.RetryOnConflict(conflictBackoff, func() error {
 		slots, err := s.SlotsBelow(ctx, size)
 		if err != nil {
 			return err
 		}
+		markReserved(slots, tokens, s.clock.Now())
 		if retrying {
 			shuffleForKey(slots, claim.Key)
 		}
-		if onDemand {
+		if secret.Annotations[annotationOnDemand] == "true" {
 			sortByBatch(slots)
 		}
 		retrying = true
@@ -361,14 +370,20 @@ func (s *Store) Claim(ctx context.Context, pool string, claim Claim, down func(S
 		if i >= 0 {
 			slot = slots[i]
 		}
-		if slot.Reuse == reuseOnce {
-			slot.Reuse = ""
-		}
-		claim.Version, claim.Node = FormatVersion, NodeName(pool, slot.Index)
-		slot.Claim, stored = &claim, &claim
+		slot.take(&claim, NodeName(pool, slot.Index))
+		stored = &claim
 		return s.write(ctx, slot)
 	})
 	return stored, err
+}
+
+// take completes claim, and gives the free slot to it.
+func (slot *Slot) take(claim *Claim, node string) {
+	if slot.Reuse == reuseOnce {
+		slot.Reuse = ""
+	}
+	claim.Version, claim.Node = FormatVersion, node
+	slot.Claim = claim
 }
 
 // RepeatClaim is Claim for a token without uses left. It returns the claim that the host's key holds, or ErrUsedToken.
@@ -430,15 +445,15 @@ func chooseSlot(slots []Slot, size int, key []byte) (Slot, error) {
 		return parked, nil
 	}
 	exhausted := fmt.Errorf("%w: all %d slots are claimed; raise the pool's size, or wait until a host leaves", ErrFull, len(slots))
-	if slices.ContainsFunc(slots, Slot.Kept) {
-		exhausted = fmt.Errorf("%w: its free slots are kept for the volumes of former hosts: see tombolo token list", ErrFull)
+	if slices.ContainsFunc(slots, Slot.Withheld) {
+		exhausted = fmt.Errorf("%w: its free slots are kept for the volumes of former hosts, or for replacements: see tombolo token list", ErrFull)
 	}
 	if size != unknownSize && len(slots) < size { // under Argo CD, a slot has no Lease at first
 		exhausted = ErrStarting
 	}
 	for _, slot := range slots {
 		switch {
-		case slot.Kept():
+		case slot.Withheld():
 		case slot.Claim == nil:
 			exhausted = ErrStarting
 		case slot.Claim.Freed != "":

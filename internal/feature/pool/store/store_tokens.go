@@ -40,6 +40,8 @@ var (
 	ErrUnknownToken = errors.New("unknown token: it was deleted, or expired more than a week ago; create a new one with tombolo token create")
 	ErrExpiredToken = errors.New("the token has expired")
 	ErrUsedToken    = errors.New("the token has no uses left: create a new one with tombolo token create")
+	// ErrOutdatedToken is wrapped by Replacement.ErrChanged.
+	ErrOutdatedToken = errors.New("the token is no longer valid")
 )
 
 // Token is the stored form of a join token.
@@ -59,10 +61,27 @@ func (t Token) SecretHash() []byte {
 	switch {
 	case t.Limit == nil:
 		return t.Hash
-	case t.Limit.Version == FormatVersion:
-		return t.Limit.Hash
+	case t.Limit.Version != FormatVersion:
+		return nil
+	case t.Limit.Replace.Version == FormatVersion:
+		return t.Limit.Replace.Hash
 	}
-	return nil
+	return t.Limit.Hash
+}
+
+// setHash stores the hash of the secret where only a reader of all the token's restrictions finds it.
+func (t *Token) setHash(hash []byte) {
+	if t.Limit == nil {
+		t.Hash = hash
+		return
+	}
+	t.Limit.Version = FormatVersion
+	if t.Limit.Replace.Node == "" {
+		t.Limit.Hash = hash
+		return
+	}
+	t.Limit.Replace.Version = FormatVersion
+	t.Limit.Replace.Hash = hash
 }
 
 // Limits returns the token's limit, or the zero value.
@@ -73,6 +92,9 @@ func (t Token) Machine() string { return t.Limits().Machine }
 
 // UsedUp reports whether the token admits no further host.
 func (t Token) UsedUp() bool { return t.Limits().Uses > 0 && len(t.Limit.Keys) >= t.Limit.Uses }
+
+// Usable reports whether a further host can join with the token.
+func (t Token) Usable(now time.Time) bool { return !t.UsedUp() && !now.After(t.Expires) }
 
 // UsesBy counts the joins that key has made with a token that has a number of uses.
 func (t Token) UsesBy(key []byte) (n int) {
@@ -123,6 +145,11 @@ func (s *Store) createToken(ctx context.Context, record Token) (token join.Token
 		if err := record.Limits().checkPoolLabels(secret); err != nil {
 			return false, err
 		}
+		if r := record.Limits().Replace; r.Node != "" {
+			if record.Limit.Replace, err = s.bindReplacement(ctx, r, secret, trust.CA); err != nil {
+				return false, err
+			}
+		}
 		pinned := trust.CA
 		if trust.Moving {
 			pinned = trust.Next
@@ -139,11 +166,7 @@ func (s *Store) createToken(ctx context.Context, record Token) (token join.Token
 		if _, exists := secret.Data[tokenKeyPrefix+token.ID]; exists || isDeleted(secret, token.ID) {
 			return false, fmt.Errorf("creating token %s: %w", token.ID, errdefs.ErrAlreadyExists)
 		}
-		if record.Limit != nil {
-			record.Limit.Version, record.Limit.Hash = FormatVersion, token.SecretHash()
-		} else {
-			record.Hash = token.SecretHash()
-		}
+		record.setHash(token.SecretHash())
 		secret.Data[tokenKeyPrefix+token.ID], err = json.Marshal(record)
 		return true, err
 	})
@@ -155,6 +178,10 @@ func (s *Store) createToken(ctx context.Context, record Token) (token join.Token
 func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, flags ...string) (none joinscript.Invitation, _ error) {
 	if err := joinscript.CheckFlags(flags); err != nil {
 		return none, err
+	}
+	if record.Limits().Replace.Node != "" && LeavesOnShutdown(flags) {
+		return none, fmt.Errorf("--replace: a machine with %s loses its Node at each shutdown: omit one of the two flags: %w",
+			LeaveOnShutdownFlag, errdefs.ErrInvalidArgument)
 	}
 	secret, err := s.ReadSecret(ctx)
 	if err != nil {
