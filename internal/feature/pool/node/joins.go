@@ -143,10 +143,19 @@ func (j *joins) claim(ctx context.Context, wanted store.Claim, token store.Token
 	return j.o.Store.Claim(ctx, j.o.Pool, wanted, func(slot store.Slot) bool { return j.isDown(probing, slot, wanted.Peer) })
 }
 
-// inspect describes a token to a host that already has an identity.
+// inspect describes a token to a host that already has an identity, or that must decide whether to keep trying.
 func (j *joins) inspect(ctx context.Context, request joinproto.Request) (joinproto.Response, error) {
 	token, err := j.checkToken(ctx, request)
-	return joinproto.Response{Machine: token.Machine(), UsedUp: token.UsedUp(), Replaces: token.Limits().Replace.Node}, err
+	target := token.Limits().Replace
+	response := joinproto.Response{Machine: token.Machine(), UsedUp: token.UsedUp(), Replaces: target.Node}
+	if err != nil || target.Node == "" || token.UsedUp() {
+		return response, err
+	}
+	slot, err := j.o.Store.Slot(ctx, target.Slot)
+	if err == nil && slot.ActiveID() != target.Claim {
+		err = target.ErrChanged()
+	}
+	return response, err
 }
 
 // checkToken returns the request's token from a fresh read, which may be of a restored Secret that no pod has repaired yet.

@@ -259,8 +259,14 @@ func TestOneOfSeveralMachinesReplaces(t *testing.T) {
 func TestTokenDoesNotReplaceALaterHost(t *testing.T) {
 	s := newShop(t).dead()
 	token := s.replacing("burst-0")
+	if info, err := link.InspectToken(t.Context(), s.members[1].address, nil, token); err != nil || info.Replaces != "burst-0" {
+		t.Errorf("the token is described as %+v, %v", info, err)
+	}
 	s.revoke(0)
 	s.requireRejection(token, "has changed its machine or was removed")
+	if _, err := link.InspectToken(t.Context(), s.members[1].address, nil, token); !errors.Is(err, join.ErrRefused) {
+		t.Errorf("a machine would keep trying the token: %v", err)
+	}
 	s.requireJoinAs("burst-0")
 	s.awaitAbsence()
 	s.requireRejection(token, "has changed its machine or was removed")

@@ -36,6 +36,14 @@ type Replacement struct {
 	Claim string `json:"claim,omitempty"`
 }
 
+// ActiveID returns the ID of the slot's claim, or "" if it has none or that has been freed.
+func (slot Slot) ActiveID() string {
+	if slot.Claim == nil || slot.Claim.Freed != "" {
+		return ""
+	}
+	return slot.Claim.ID
+}
+
 // ErrChanged returns the error for a slot that no longer is as the token names it.
 func (r Replacement) ErrChanged() error {
 	return fmt.Errorf("%w, because node %s has changed its machine or was removed after the token was created: "+

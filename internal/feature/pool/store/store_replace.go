@@ -37,10 +37,7 @@ func (s *Store) bindReplacement(ctx context.Context, r Replacement, secret *v1.S
 	if err != nil && !errdefs.IsPermissionDenied(err) {
 		return none, err
 	}
-	r.Slot, r.Claim = index, ""
-	if slot.Claim != nil && slot.Claim.Freed == "" {
-		r.Claim = slot.Claim.ID
-	}
+	r.Slot, r.Claim = index, slot.ActiveID()
 	return r, r.Check(Occupant{
 		Slot: slot,
 		// The Node shows a lost link sooner than the Lease does, and also while the slot's pod is down.
