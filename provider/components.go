@@ -23,7 +23,7 @@ import (
 // are wired elsewhere:
 //
 //   - internal/engine creates those that the offline engine also needs: imagecreds, imagereclaim, nfs, plugins and resolvconf.
-//   - Package kubeletserver serves diagnostics and nodelogs.
+//   - Package kubeletserver serves diagnostics, nodelogs and repair.
 //   - Run creates streaming, which outlives the components.
 //   - cmd/tombolo runs approver, autoscale, failover and the pool's slot, which starts the node.
 //

@@ -50,7 +50,9 @@ func (p *process) connect(configure func(*rest.Config)) (kubernetes.Interface, c
 }
 
 // connectWithTimeout is like connect, with another default of --request-timeout.
-func (p *process) connectWithTimeout(fallback time.Duration, configure func(*rest.Config)) (kubernetes.Interface, clientcmd.ClientConfig, error) {
+func (p *process) connectWithTimeout(
+	fallback time.Duration, configure func(*rest.Config),
+) (kubernetes.Interface, clientcmd.ClientConfig, error) {
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = p.cluster.kubeconfig
 	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, &p.cluster.overrides)

@@ -18,7 +18,9 @@ func newRestartCommand(p *process) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restart NODE",
 		Short: "Restart containerd on a node's host, or reboot the machine",
-		Long: `Restarts the systemd unit of the containerd that runs the node's pods, and waits until it has started. The containers keep running.
+		Long: `Restarts the systemd unit of the containerd that runs the node's pods, and waits until it has started.
+The containers keep running.
+
 With --reboot, the machine reboots with its usual shutdown instead. The command does not drain the node, and does not wait for the boot.
 
 The host must be connected, run systemd, and allow upgrades. The command needs permission to get nodes, and to create nodes/proxy.`,

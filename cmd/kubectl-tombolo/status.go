@@ -70,7 +70,7 @@ The warnings about a pool's CA need permission to list Leases, and to get the po
 		},
 	}
 	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text, wide or json; wide adds what identifies each machine")
-	cmd.Flags().StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "comma-separated keys of Node labels to show as columns; can be repeated")
+	cmd.Flags().StringSliceVarP(&o.labelColumns, "label-columns", "L", nil, "Node labels to show as columns, such as location,tier")
 	cmd.Flags().StringVarP(&o.selector, "selector", "l", "", "label selector for the nodes, such as location=berlin")
 	cmd.Flags().StringVar(&o.bundle, "bundle", "", "also save the status, checks, logs, Node, pods and events as this new .tar.gz file, without Secrets or env values")
 	return cmd

@@ -32,8 +32,8 @@ func TestRepair(t *testing.T) {
 	e.runOnMachine("cp /etc/containerd/config.toml /root && echo broken >> /etc/containerd/config.toml && systemctl stop containerd")
 	e.awaitCondition(v1.NodeReady, v1.ConditionFalse, "container runtime is down")
 	e.requirePlugin(false, `Job for containerd.service failed`, "restart", nodeName)
-	e.requirePlugin(false, `containerd's journal:\n(.+\n)*.*containerd\[\d+\]: .*TOML(?s:.*)FAILED +runtime .*\n.*kubectl tombolo restart `+nodeName,
-		"status", nodeName)
+	const journal = `containerd's journal:\n(.+\n)*.*containerd\[\d+\]: .*TOML`
+	e.requirePlugin(false, journal+`(?s:.*)FAILED +runtime .*\n.*kubectl tombolo restart `+nodeName, "status", nodeName)
 	e.runOnMachine("systemctl stop containerd && cp /root/config.toml /etc/containerd")
 	e.requirePlugin(true, "containerd restarted", "restart", nodeName)
 	e.awaitNodeReady()
@@ -58,7 +58,8 @@ func TestRepair(t *testing.T) {
 	e.awaitFailure(pod, "Terminated", shutdownMessage)
 	e.awaitOutput("cat /var/hooks/done", "drained")
 	second := e.runOnMachine(readBootID)
-	_, err := e.cluster.Kubectl(t.Context(), "create", "--filename=/dev/null", "--raw=/api/v1/nodes/"+nodeName+"/proxy/tombolo/reboot?bootID="+first)
+	repetition := "/api/v1/nodes/" + nodeName + "/proxy/tombolo/reboot?bootID=" + first
+	_, err := e.cluster.Kubectl(t.Context(), "create", "--filename=/dev/null", "--raw="+repetition)
 	if err == nil || !strings.Contains(err.Error(), "already rebooted") || second == first {
 		t.Errorf("in the boot %s, the request for the boot %s returned %v", second, first, err)
 	}

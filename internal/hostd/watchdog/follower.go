@@ -114,7 +114,8 @@ func (f *follower) follow(ctx context.Context) bool {
 		f.outdated.Store(nil)
 		f.restartedFor = ""
 	case !c.own:
-		f.report(c, "restart it on the host (systemctl restart containerd) or with kubectl tombolo restart, which keeps its containers running")
+		f.report(c, "restart it on the host (systemctl restart containerd) or with kubectl tombolo restart, "+
+			"which keeps its containers running")
 	case f.restartedFor == c.installed:
 		f.report(c, "a restart has not changed that, so check ExecStart in "+hostservice.ContainerdUnit)
 	default:

@@ -6,7 +6,6 @@ package kubeletserver
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -41,15 +40,19 @@ func TestRebootReachesTheHostAtMostOnce(t *testing.T) {
 		code, calls   int
 		text          string
 	}{
-		"accepted":      {method: "POST", code: http.StatusNoContent, calls: 1},
-		"by a GET":      {method: "GET", code: http.StatusMethodNotAllowed},
-		"without exec":  {method: "POST", disabled: true, code: http.StatusMethodNotAllowed, text: "disabled"},
-		"offline":       {method: "POST", link: errdefs.ErrUnavailable, code: http.StatusServiceUnavailable, text: "nothing was restarted"},
-		"lost response": {method: "POST", hostErr: errdefs.ErrUnavailable, code: http.StatusServiceUnavailable, calls: 1, text: "may be rebooting"},
-		"host of 0.10":  {method: "POST", hostErr: errdefs.ErrNotImplemented, code: http.StatusInternalServerError, calls: 1, text: "older than 0.11"},
-		"failed":        {method: "POST", hostErr: errors.New("a\x1b\nb"), code: http.StatusInternalServerError, calls: 1, text: "a  b"},
+		"accepted":     {method: "POST", code: http.StatusNoContent, calls: 1},
+		"by a GET":     {method: "GET", code: http.StatusMethodNotAllowed},
+		"without exec": {method: "POST", disabled: true, code: http.StatusMethodNotAllowed, text: "disabled"},
+		"offline":      {method: "POST", link: errdefs.ErrUnavailable, code: http.StatusServiceUnavailable, text: "nothing was restarted"},
+		"lost response": {
+			method: "POST", hostErr: errdefs.ErrUnavailable, code: http.StatusServiceUnavailable, calls: 1, text: "may be rebooting",
+		},
+		"host of 0.10": {
+			method: "POST", hostErr: errdefs.ErrNotImplemented, code: http.StatusInternalServerError, calls: 1, text: "older than 0.11",
+		},
+		"failed": {method: "POST", hostErr: errors.New("a\x1b\nb"), code: http.StatusInternalServerError, calls: 1, text: "a  b"},
 		"denied": {
-			method: "POST", hostErr: fmt.Errorf("no consent: %w", errdefs.ErrPermissionDenied), code: http.StatusForbidden, calls: 1, text: "no consent",
+			method: "POST", hostErr: errdefs.ErrPermissionDenied, code: http.StatusForbidden, calls: 1, text: "permission denied",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -52,7 +52,7 @@ func evaluateRuntime(o *Observed) []diagnostics.Finding {
 	}
 	findings = append(findings, evaluateWatchdog(o.Status)...)
 	if o.ImagesErr != nil {
-		findings = append(findings, checkImages.Fail(fmt.Sprintf("the image service is not responding: %v", o.ImagesErr), o.runtimeRemedy())...)
+		findings = append(findings, checkImages.Fail("the image service is not responding: "+o.ImagesErr.Error(), o.runtimeRemedy())...)
 	} else {
 		findings = append(findings, checkImages.OK("the image service is responding")...)
 	}

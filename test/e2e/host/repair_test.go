@@ -87,8 +87,15 @@ func TestKubectlDebugNode(t *testing.T) {
 	})))
 	want, err := node.Host.Exec(t.Context(), "cat", "/etc/machine-id")
 	framework.Must(t, err)
-	got, err := f.TryKubectl(strings.NewReader("cat /etc/machine-id; exit\n"),
-		"debug", "node/"+node.NodeName, "-i", "--image="+images.Busybox, "--profile=sysadmin", "--", "chroot", "/host", "sh")
+	// The input stays open, like a terminal, because its end would end the attachment.
+	stdin, keyboard, err := os.Pipe()
+	framework.Must(t, err)
+	defer stdin.Close()
+	defer keyboard.Close()
+	_, err = keyboard.WriteString("cat /etc/machine-id; exit\n")
+	framework.Must(t, err)
+	got, err := f.TryKubectl(stdin, "debug", "node/"+node.NodeName, "-i",
+		"--image="+images.Busybox, "--profile=sysadmin", "--", "chroot", "/host", "sh")
 	if want = strings.TrimSpace(want); err != nil || want == "" || !strings.Contains(got, want) {
 		t.Errorf("the shell printed %q, want the host's machine ID %q: %v", got, want, err)
 	}

@@ -54,7 +54,8 @@ func TestKubectlPluginStatus(t *testing.T) {
 	s.awaitStatus(0, []string{"-l", selector},
 		guarded.NodeName+` +- +True +Up +[0-9.]+ms +\S+ +\S+ +\S+ +0/0 +Off +[0-9]+d`, open.NodeName+` +- +True +Up +[0-9.]+ms +\S+ +\S+ +\S+ +1/1 +Standby +[0-9]+[dy]`)
 	s.awaitStatus(0, []string{"-l", selector, "-o", "wide", "-L", "site"}, `HOSTNAME +SERIAL +HOST-IP .* SITE\n`,
-		open.NodeName+` .* `+open.Host.Name()+` .* `+open.Host.Address().String()+` .* containerd://\S+ +`+strings.TrimPrefix(selector, "site=")+`\n`)
+		open.NodeName+` .* `+open.Host.Name()+` .* `+open.Host.Address().String()+` .* containerd://\S+ +`+
+			strings.TrimPrefix(selector, "site=")+`\n`)
 	var list struct{ Items []diagnostics.Status }
 	framework.Must(t, json.Unmarshal([]byte(s.awaitStatus(0, []string{"-l", selector, "-o", "json"})), &list))
 	if len(list.Items) != 2 || list.Items[0].HostVersion == "" || list.Items[0].HostCertificateExpires.IsZero() {
@@ -90,8 +91,8 @@ func TestKubectlPluginStatus(t *testing.T) {
 
 	framework.Must(t, guarded.Host.Disconnect(t.Context()))
 	s.awaitStatus(0, []string{"-l", selector}, guarded.NodeName+` +- +False +Down +- .* [0-9]+d +[0-9ms]+\n`, open.NodeName+` +- +True +Up`)
-	out := s.awaitStatus(3, []string{guarded.NodeName}, `Link: link to host \S+ is down since`, `FAILED +link`, `tombolo host status`, `ok +api`,
-		`Host log: .*is down since(?s:.*)\nFAILED +link`)
+	out := s.awaitStatus(3, []string{guarded.NodeName}, `Link: link to host \S+ is down since`, `FAILED +link`,
+		`tombolo host status`, `ok +api`, `Host log: .*is down since(?s:.*)\nFAILED +link`)
 	guarded.KillNodeProcess(t)
 	guarded.RestartNodeProcess(t)
 	since := regexp.MustCompile(`Link: link to host \S+ is down since \S+`).FindString(out)

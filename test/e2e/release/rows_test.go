@@ -151,7 +151,8 @@ func TestTypoAndUndo(t *testing.T) {
 // awaitSuggestedUndo returns the arguments of kubectl that the status suggests after the error of the pod's pull.
 func awaitSuggestedUndo(r release) (args []string) {
 	r.Helper()
-	warning := regexp.MustCompile(`pod ` + r.Old.Namespace + "/" + r.Old.Name + `: .*The last pull failed: .*not found.*: kubectl (rollout undo .*)`)
+	warning := regexp.MustCompile(`pod ` + r.Old.Namespace + "/" + r.Old.Name +
+		`: .*The last pull failed: .*not found.*: kubectl (rollout undo .*)`)
 	poll.Until(r.T, framework.Timeout, "the pull's error and the undo in the status", func() bool {
 		out, err := r.Plugin("status")
 		match := warning.FindStringSubmatch(out)

@@ -56,7 +56,9 @@ func (s *Service) ReadJournal(ctx context.Context, _ *repairpb.ReadJournalReques
 }
 
 // RestartContainerd implements RepairService.
-func (s *Service) RestartContainerd(ctx context.Context, _ *repairpb.RestartContainerdRequest) (*repairpb.RestartContainerdResponse, error) {
+func (s *Service) RestartContainerd(
+	ctx context.Context, _ *repairpb.RestartContainerdRequest,
+) (*repairpb.RestartContainerdResponse, error) {
 	return &repairpb.RestartContainerdResponse{}, grpcutil.ToStatus(s.restartContainerd(ctx))
 }
 

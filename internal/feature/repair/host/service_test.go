@@ -132,7 +132,8 @@ func TestHostRunsNothingWithoutSystemd(t *testing.T) {
 func TestFailedRestartReportsSystemdsMessage(t *testing.T) {
 	m := newMachine(t)
 	m.program("systemctl", "echo Job failed >&2; exit 1")
-	if err := m.restartContainerd(t.Context()); err == nil || !strings.Contains(err.Error(), "restart containerd.service: exit status 1: Job failed") {
+	err := m.restartContainerd(t.Context())
+	if err == nil || !strings.Contains(err.Error(), "restart containerd.service: exit status 1: Job failed") {
 		t.Errorf("got the error %v", err)
 	}
 }
