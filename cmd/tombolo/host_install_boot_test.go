@@ -10,11 +10,13 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/pflag"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 const pendingJoin = "etc/tombolo/pending-join.sh"
@@ -22,7 +24,8 @@ const pendingJoin = "etc/tombolo/pending-join.sh"
 // prepare runs the installation with --join-at-boot.
 func (m *bareMachine) prepare(flags ...string) {
 	m.Helper()
-	m.want(exitSuccess, "joins the pool at its next boot", m.command(append([]string{"install", m.invitation, "--join-at-boot"}, flags...)...)...)
+	args := append([]string{"install", m.invitation, "--join-at-boot"}, flags...)
+	m.want(exitSuccess, "joins the pool at its next boot", m.command(args...)...)
 }
 
 // boot starts what tombolo-join.service would: the pending script, with a binary that reports how the script has called it.
@@ -128,6 +131,24 @@ func TestRemovedMachineDoesNotJoinAgainAtBoot(t *testing.T) {
 	out, wait = m.boot(t.Context())
 	m.wantEnd(out, wait, exitFailure, "has not connected")
 	m.awaitClaimed(0)
+}
+
+func TestPackageIsRepairedAfterAShutdown(t *testing.T) {
+	m := newBareMachine(t)
+	m.script("dpkg", "")
+	m.script("apt-get", "echo > ../../log/started; until [ -e ../../log/terminated ]; do sleep 0.05; done; exit 143")
+	ctx, shutDown := context.WithCancel(t.Context())
+	_, wait := m.start(ctx, m.command("install", m.invitation)...)
+	poll.Eventually(t, time.Minute, "the package manager runs", func() error {
+		_, err := os.Stat(m.path("log/started"))
+		return err
+	})
+	shutDown()
+	m.write("log/terminated", "")
+	wait()
+	m.script("apt-get", fakeAptGet)
+	m.install()
+	wantContains(t, m.calls(), true, "dpkg --force-confold --configure --pending")
 }
 
 func TestCommandsEndAPendingJoin(t *testing.T) {

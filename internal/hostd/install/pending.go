@@ -35,7 +35,8 @@ func (i *Installer) Prepare(ctx context.Context, o Options, script string) error
 	if err := i.prepare(ctx, o, script); err != nil {
 		return errors.Join(err, i.resumePendingJoin(ctx, paused))
 	}
-	i.progress("This machine joins the pool at its next boot, and so does each copy of its disk while token %s is valid.", o.Joiner.Token.ID)
+	id := o.Joiner.Token.ID
+	i.progress("This machine joins the pool at its next boot, and so does each copy of its disk while token %s is valid.", id)
 	i.progress("To create an image, run truncate -s 0 /etc/machine-id, power the machine off, and copy its disk.")
 	return nil
 }
@@ -106,7 +107,8 @@ func (i *Installer) keepInstalling(ctx context.Context, o Options) error {
 		}
 		// A pool also rejects a join if it is full, and only the message differs.
 		if errors.Is(err, join.ErrRefused) && errors.Is(inspectToken(ctx, o.Joiner), join.ErrRefused) {
-			return errors.Join(fmt.Errorf("%w; this machine makes no further attempt: run a new join line on it", err), i.System.EndPendingJoin())
+			err = fmt.Errorf("%w; this machine makes no further attempt: run a new join line on it", err)
+			return errors.Join(err, i.System.EndPendingJoin())
 		}
 		delay := wait.Jitter(delays.Step(), attemptJitter)
 		i.Warn(fmt.Errorf("repeating the installation in %s: %w", delay.Round(time.Second), err))

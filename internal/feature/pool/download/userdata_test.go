@@ -90,7 +90,7 @@ func TestUserDataKeepsTryingAfterCloudInitHasEnded(t *testing.T) {
 			p, m := failingAtFirst(t, 70), newCloudMachine(t, shell)
 			p.invitation.Flags, p.invitation.Shared = []string{"--root", "/a: #b $c"}, true
 			if stderr, status := m.runUserData(p.invitation.UserData()); status != 0 || m.read("arguments") != "" {
-				t.Fatalf("cloud-init exited with %d after the installation %q, want 0 and none: %.200s", status, m.read("arguments"), stderr)
+				t.Fatalf("exit %d after the installation %q, want 0 and none: %.200s", status, m.read("arguments"), stderr)
 			}
 			if info, err := os.Stat(m.path(pendingJoin)); err != nil || info.Mode().Perm() != 0o600 {
 				t.Errorf("the file with the token is %v (%v), want the mode 0600", info, err)

@@ -35,7 +35,8 @@ func InstallFlags() *pflag.FlagSet {
 		flags.Duration(name, 0, "")
 	}
 	for _, name := range []string{
-		"config", "containerd", "name", "offline-key-file", "pod-logs-dir", "provider-id", "proxy", "registry-config-dir", "root", "site-cidr",
+		"config", "containerd", "name", "offline-key-file", "pod-logs-dir",
+		"provider-id", "proxy", "registry-config-dir", "root", "site-cidr",
 	} {
 		flags.String(name, "", "")
 	}
