@@ -171,7 +171,7 @@ func TestFullDiskEndsTheWait(t *testing.T) {
 
 // The pressure begins far below the host's own thresholds, and just after the pull of the first of two images.
 func TestDiskPressureRemovesASparedImage(t *testing.T) {
-	site := startSite(t)
+	site := startSite(t, func(node *framework.Node) { node.HostArgs = append(node.HostArgs, "--image-gc-high-threshold=85") })
 	app := site.Start(testapp.DaemonSet, "app")
 	spared, stalled := site.Publish("spared:2"), site.Publish("stalled:2")
 	spared.Release()
