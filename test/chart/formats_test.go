@@ -31,7 +31,8 @@ func TestMalformedValueGetsARemedy(t *testing.T) {
 	} {
 		t.Run(set, func(t *testing.T) {
 			t.Parallel()
-			if _, err := Template(t.Context(), release("", "pools[0].name=burst,pools[0].size=1", set)); err == nil || !strings.Contains(err.Error(), want) {
+			_, err := Template(t.Context(), release("", "pools[0].name=burst,pools[0].size=1", set))
+			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("got %v, want an error with %q", err, want)
 			}
 		})

@@ -97,7 +97,8 @@ func TestLineRejectsUnsupportedMachines(t *testing.T) {
 func (m *machine) rejectsPin(line string) {
 	m.Helper()
 	_, stderr, status := m.run(line)
-	explained := strings.Contains(stderr, "does not match pinned public key") && strings.HasSuffix(stderr, "rotation of its CA: create a new token\n")
+	explained := strings.Contains(stderr, "does not match pinned public key") &&
+		strings.HasSuffix(stderr, "rotation of its CA: create a new token\n")
 	if status == 0 || !explained || m.read("arguments") != "" {
 		m.Errorf("exit %d, want the cause, the remedy and no installation: %s", status, stderr)
 	}
