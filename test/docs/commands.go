@@ -14,6 +14,8 @@ func (b Block) Key() Key { return Key{b.File, b.First()} }
 const (
 	readme      = "README.md"
 	backup      = "docs/backup.md"
+	edge        = "docs/edge.md"
+	siteLife    = "TestLifeOfASite"
 	gitOps      = "docs/gitops.md"
 	uninstall   = "docs/uninstall.md"
 	taskPages   = "TestTaskPages"
@@ -71,6 +73,17 @@ func Run() map[Key]string {
 		{uninstall, "kubectl delete --filename tombolo.yaml"}:                                               taskPages,
 		{uninstall, "kubectl delete namespace tombolo"}:                                                     taskPages,
 		{uninstall, "tombolo host reset --force"}:                                                           taskPages,
+
+		{edge, helmLine("install")}: siteLife,
+		{edge, "kubectl tombolo token create --validity 8760h --uses 200 -- --join-at-boot"}: siteLife,
+		{edge, "kubectl tombolo add admin@192.0.2.10 --labels location=berlin"}:              siteLife,
+		{edge, "kubectl tombolo status -o wide -L location"}:                                 siteLife,
+		{edge, "kubectl label node edge-1 location=paris"}:                                   siteLife,
+		{edge, "kubectl tombolo status -l location=berlin"}:                                  siteLife,
+		{edge, "kubectl tombolo status edge-0"}:                                              siteLife,
+		{edge, "kubectl tombolo add admin@192.0.2.11 --replace edge-0"}:                      siteLife,
+		{edge, "kubectl tombolo token create --replace edge-0 --validity 720h"}:              siteLife,
+		{edge, "helm uninstall shop-paris"}:                                                  siteLife,
 
 		{releases, "helm install shop-berlin examples/shop --values berlin.yaml --set image=registry.example.com/team/shop:1.0"}: fleet,
 		{releases, "helm upgrade shop-berlin examples/shop --reset-then-reuse-values --values berlin.yaml"}:                      fleet,
@@ -169,8 +182,6 @@ func NotRun() map[Key]string {
 
 		{readme, "helm registry login registry.example.com --registry-config ~/.docker/config.json"}: "it needs the reader's registry and password",
 
-		{"docs/edge.md", "kubectl tombolo add admin@192.0.2.10 --labels location=berlin"}: "it needs the reader's machine; TestREADMEOnKubeadm adds one to such a pool",
-
 		{"docs/burst.md", `   kubectl tombolo token create --output cloud-init --validity 8760h -- \`}: "its output needs EC2",
 
 		{"deploy/drivers/README.md", "kubectl -n tombolo create configmap tombolo-burst-autoscaler"}:                   "it needs a cloud image and KVM",
@@ -186,8 +197,6 @@ func NotRun() map[Key]string {
 		{pools, "kubectl tombolo token create --output cloud-init --validity 720h --leave-on-shutdown"}: "its output needs a machine with cloud-init",
 
 		{pools, helmLine("upgrade")}: "it needs the reader's registry; TestSiteOutlastsItsClusterNodes runs its flags",
-
-		{"docs/edge.md", helmLine("install")}: "it needs the reader's registry; TestTutorial installs such a pool",
 
 		{"docs/upgrade.md", "make publish REGISTRY=registry.example.com/team VERSION=" + version.Number()}: "it needs the reader's registry; TestTutorial publishes a later version",
 		{"docs/upgrade.md", helmLine("upgrade")}:                                                           "it needs the reader's registry; TestTaskPages upgrades with a values file",

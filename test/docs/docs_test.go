@@ -193,11 +193,12 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		return object, yaml.UnmarshalStrict([]byte(text), &kubeletconfig.CredentialProviderConfig{})
 	case version != "":
 		return object, conformer.Check(t.Context(), text)
+	case content["site"] != nil:
+		example := filepath.Join(repository, "examples/shop")
+		_, err := chart.Helm(t.Context(), "template", example, "--values", writeValues(t, text), "--set", "image=shop")
+		return values, err
 	case slices.ContainsFunc(valueKeys, func(key string) bool { return content[key] != nil }):
-		file := filepath.Join(t.TempDir(), "values.yaml")
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			return values, err
-		}
+		file := writeValues(t, text)
 		r := chart.Release{Chart: filepath.Join(repository, "charts/tombolo"), Name: "tombolo", Namespace: "tombolo", Values: []string{file}}
 		if strings.HasPrefix(text, "# burst.yaml\n") { // its command passes the script with --set-file
 			r.Set = []string{"pools[0].autoscale.driver.script=#!/bin/sh"}
@@ -211,6 +212,16 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		}
 		return piece, conformer.Check(t.Context(), string(pod))
 	}
+}
+
+// writeValues returns the path of a new file with the text.
+func writeValues(t *testing.T, text string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "values.yaml")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return file
 }
 
 // completePod turns fields of a pod template, or of its spec, into a pod.

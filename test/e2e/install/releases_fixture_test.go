@@ -68,52 +68,79 @@ const allowPlainHTTP = `file=` + pageHostsFile + `
 touch $file
 printf 'server = "http://` + pageRegistry + `"\n%s\n' "$(cat $file)" >$file`
 
-// shopFleet is the README's installation with two machines, and the registry of their application.
+// shopFleet is a cluster with an edge pool, the registry of the sites' application, and the reader's copy of its chart.
 type shopFleet struct {
 	*guide
-	// first pulls through the cluster, and cannot pull directly, because it expects TLS from the registry. second pulls directly.
+	env *framework.Environment
+	// worker is the cluster's ordinary node.
+	worker *testbed.Host
+	// first and second are set by startShopFleet. first pulls through the cluster, and cannot pull directly, because it expects TLS from the
+	// registry. second pulls directly.
 	first, second testpool.SSHMachine
 	registry      *registry.Slow
 	// dir is the reader's working directory.
 	dir string
 }
 
-func startShopFleet(t *testing.T) *shopFleet {
+// newShopFleet leaves the pool to the caller. The test must run its own blocks, and may run those of releasesPage.
+func newShopFleet(t *testing.T) *shopFleet {
 	t.Helper()
-	blocks, err := docs.RunBy(repo.Path(), t.Name())
+	own, err := docs.RunBy(repo.Path(), t.Name())
 	framework.Must(t, err)
+	blocks, err := docs.RunBy(repo.Path(), "TestReleaseToAFleet")
+	framework.Must(t, err)
+	maps.Copy(blocks, own)
 	env := framework.NewEnvironment(t, testbed.Options{})
-	f := &shopFleet{guide: &guide{T: t, cluster: env.Cluster, blocks: blocks, left: maps.Clone(blocks)}, dir: t.TempDir()}
+	f := &shopFleet{guide: &guide{T: t, cluster: env.Cluster, blocks: blocks, left: own}, env: env, dir: t.TempDir()}
 	f.registry, err = registry.StartSlow(t.Context(), env.Cluster.Address())
 	framework.Must(t, err)
 	t.Cleanup(f.registry.Close)
 
 	worker, err := nodes.StartClusterNetwork(t.Context(), env.Cluster)
 	framework.Must(t, err)
-	framework.Must(t, worker.Host.ImportImages(t.Context(), framework.TomboloImage.Path(t)))
+	f.worker = worker.Host
+	framework.Must(t, f.worker.ImportImages(t.Context(), framework.TomboloImage.Path(t)))
 	framework.DiagnoseREADMEInstall(t, env)
-	install := append(framework.READMEInstall(t, env), "--set", "pools[0].offline.persistSecrets=true",
-		"--set", "images.viaCluster[0]=http://"+f.registry.Address)
-	_, err = chart.Helm(t.Context(), install...)
-	framework.Must(t, err)
-
 	f.copyChart()
-	f.first = f.addMachine(env, "edge-0", firstSite, "--registry-config-dir", installersRegistryDir)
-	f.second = f.addMachine(env, "edge-1", secondSite)
-	f.runOn(f.second, "mkdir "+filepath.Dir(pageHostsFile)+"\n"+allowPlainHTTP)
 	return f
 }
 
-func (f *shopFleet) addMachine(env *framework.Environment, node, site string, installerFlags ...string) testpool.SSHMachine {
+// startShopFleet returns the README's installation with two machines, which store Secrets.
+func startShopFleet(t *testing.T) *shopFleet {
+	t.Helper()
+	f := newShopFleet(t)
+	install := append(framework.READMEInstall(t, f.env), "--set", "pools[0].offline.persistSecrets=true",
+		"--set", "images.viaCluster[0]=http://"+f.registry.Address)
+	_, err := chart.Helm(t.Context(), install...)
+	framework.Must(t, err)
+
+	f.first = f.startMachine("edge-0")
+	f.addMachine(f.first, firstSite, "--registry-config-dir", installersRegistryDir)
+	f.second = f.startMachine("edge-1")
+	f.addMachine(f.second, secondSite)
+	f.pullDirectly(f.second)
+	return f
+}
+
+func (f *shopFleet) startMachine(node string) testpool.SSHMachine {
 	f.Helper()
-	machine := testpool.StartSSHMachine(f.T, env, node)
+	machine := testpool.StartSSHMachine(f.T, f.env, node)
 	configPath := filepath.Join(machine.Host.Dir(), "registries")
 	_, err := machine.Host.Exec(f.Context(), "sh", "-ec", installersLayout, "sh", installersRegistryDir, configPath)
 	framework.Must(f.T, err)
-	f.runOn(machine, "umask 077; head -c 32 /dev/urandom | base64 >"+offlineKeyFile)
-	_, err = machine.Add(append([]string{"--labels", "location=" + site, "--", "--offline-key-file", offlineKeyFile}, installerFlags...)...)
-	framework.Must(f.T, err)
 	return machine
+}
+
+func (f *shopFleet) addMachine(machine testpool.SSHMachine, site string, installerFlags ...string) {
+	f.Helper()
+	f.runOn(machine, "umask 077; head -c 32 /dev/urandom | base64 >"+offlineKeyFile)
+	_, err := machine.Add(append([]string{"--labels", "location=" + site, "--", "--offline-key-file", offlineKeyFile}, installerFlags...)...)
+	framework.Must(f.T, err)
+}
+
+func (f *shopFleet) pullDirectly(machine testpool.SSHMachine) {
+	f.Helper()
+	f.runOn(machine, "mkdir "+filepath.Dir(pageHostsFile)+"\n"+allowPlainHTTP)
 }
 
 // copyChart gives the reader the example, with the test's application and a shorter minReadySeconds.
@@ -216,7 +243,8 @@ func (f *shopFleet) awaitFiles(machine testpool.SSHMachine, pod *v1.Pod, want st
 		if err != nil {
 			return err
 		}
-		got, err := machine.Host.Crictl(f.Context(), "exec", "--sync", strings.TrimSpace(id), "sh", "-c", "find /etc/shop -type f | sort -r | xargs cat")
+		const printFiles = "find /etc/shop -type f | sort -r | xargs cat"
+		got, err := machine.Host.Crictl(f.Context(), "exec", "--sync", strings.TrimSpace(id), "sh", "-c", printFiles)
 		if err != nil {
 			return err
 		}

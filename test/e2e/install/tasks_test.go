@@ -173,7 +173,8 @@ func (c *taskCluster) move(host, to *framework.Node) {
 	before := host.RunningContainers(c.T, pod.UID)
 	stopOld := c.StopBalancer
 	c.Endpoint, c.StopBalancer = to, c.StartBalancer(to)
-	// The size is an annotation of the restored Secret, which Helm must be able to change. helm uninstall leaves a persistent pool's Secret.
+	// The size is an annotation of the restored Secret, which Helm must be able to change. The pool is persistent, so that helm uninstall
+	// leaves its Secret.
 	c.writeValues(2, "never")
 	c.shell(c.guide.replaced(c.guide.block(backupPage, "helm upgrade"), "new.example.com:8470", to.ListenAddress()))
 	stopOld()

@@ -5,6 +5,7 @@ package testpool
 
 import (
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/tombolo-dev/tombolo/test/framework"
@@ -28,9 +29,13 @@ func StartSSHMachine(t *testing.T, env *framework.Environment, node string) SSHM
 	return SSHMachine{Fixture: framework.NewFixture(t, env.AttachNode(t, node, host)), ssh: ssh}
 }
 
+// Login returns the arguments with which kubectl tombolo add reaches the machine.
+func (m SSHMachine) Login() []string {
+	destination := testbed.SSHUser + "@" + m.Host.Address().String()
+	return []string{destination, "-F", os.DevNull, "-i", m.ssh.KeyFile, "-o", "UserKnownHostsFile=" + m.ssh.KnownHosts}
+}
+
 // Add runs kubectl tombolo add for the machine, and returns all of its output.
 func (m SSHMachine) Add(flags ...string) (string, error) {
-	destination := testbed.SSHUser + "@" + m.Host.Address().String()
-	args := []string{"add", destination, "-F", os.DevNull, "-i", m.ssh.KeyFile, "-o", "UserKnownHostsFile=" + m.ssh.KnownHosts}
-	return m.Plugin(append(args, flags...)...)
+	return m.Plugin(slices.Concat([]string{"add"}, m.Login(), flags)...)
 }
