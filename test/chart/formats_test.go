@@ -39,6 +39,14 @@ func TestMalformedValueGetsARemedy(t *testing.T) {
 	}
 }
 
+func TestMalformedValueFailsHelmLint(t *testing.T) {
+	needHelm(t)
+	out, err := Helm(t.Context(), "lint", "--values", ImageValues(), "--set", "pools[0].name=burst,pools[0].size=1,pools[0].endpoint=a", chartDir)
+	if err == nil || !strings.Contains(out+err.Error(), "set HOST:PORT") {
+		t.Errorf("got %v, want a failure with the remedy:\n%s", err, out)
+	}
+}
+
 // schemaAt returns the schema of a path of values-formats.yaml, or nil.
 func schemaAt(schema map[string]any, path string) map[string]any {
 	for step := range strings.SplitSeq(path, ".") {

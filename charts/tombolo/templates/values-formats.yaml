@@ -144,6 +144,8 @@ map, and "KEY" each key of a map. */ -}}
 {{- if not .steps -}}
 {{- if and (kindIs "string" .value) (not (regexMatch .format.pattern (toString .value))) -}}
 {{- fail (printf "%s is %q; set %s" .at (abbrev 100 .value) .format.remedy) -}}
+{{- /* helm lint only logs a failure and continues, but rejects this line, which is not YAML. */}}
+{{ .at }}: malformed: see the log
 {{- end -}}
 {{- else if or (kindIs "map" .value) (kindIs "slice" .value) -}}
 {{- $step := first .steps -}}
