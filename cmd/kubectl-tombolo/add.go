@@ -286,7 +286,7 @@ func (m *machine) awaitReady(ctx context.Context) error {
 			state = cmp.Or(conditions.OfNode(node, v1.NodeReady).Message, state)
 		}
 		if !backoff.Sleep(ctx, m.clock, readyPoll) {
-			return fmt.Errorf("node %s has joined, but is not Ready (%s): %w; see journalctl -u tombolo-host on the machine", m.node, state, context.Cause(ctx))
+			return fmt.Errorf("node %s has joined, but is not Ready (%s): %w; run kubectl tombolo status %[1]s", m.node, state, context.Cause(ctx))
 		}
 	}
 }

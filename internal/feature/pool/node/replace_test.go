@@ -123,8 +123,10 @@ func (s *shop) requireOwner(host *link.Certificates) {
 	s.t.Helper()
 	s.eventually("the node has a connection of the host", func() bool {
 		s.clock.Step(time.Second)
-		if !s.members[0].slot.connected() && s.connect(host, 0) == nil {
-			s.t.Fatal("the pool reported the host as revoked")
+		if !s.members[0].slot.connected() {
+			_, err := host.Renew(s.t.Context(), s.members[0].address, nil, "burst-0") // connect would retry a rejection forever
+			s.must(err)
+			s.connect(host, 0)
 		}
 		select {
 		case <-s.members[0].conns:
