@@ -42,6 +42,8 @@ type hardware struct {
 	cpus    int
 	// extraArguments are appended to the kernel's command line.
 	extraArguments []string
+	// serialNumber is the product's in the DMI tables, and clock the date at which the RTC starts. Both are optional.
+	serialNumber, clock string
 }
 
 // command is the command line of the emulator. The console is its standard output.
@@ -70,7 +72,7 @@ func (h hardware) arguments() []string {
 		threads = "single"
 	}
 	board := boardOf(h.image.arch)
-	return []string{
+	arguments := []string{
 		"-machine", board.machine, "-accel", "tcg,thread=" + threads,
 		"-cpu", board.cpu, "-smp", strconv.Itoa(cmp.Or(h.cpus, vCPUs)), "-m", strconv.Itoa(memoryMiB),
 		"-no-user-config", "-action", "reboot=" + onReboot, "-monitor", "none",
@@ -80,6 +82,13 @@ func (h hardware) arguments() []string {
 		"-device", "virtio-net-pci,netdev=net,romfile=,mac=" + h.mac(),
 		"-device", "virtio-rng-pci",
 	}
+	if h.serialNumber != "" {
+		arguments = append(arguments, "-smbios", "type=1,serial="+h.serialNumber)
+	}
+	if h.clock != "" {
+		arguments = append(arguments, "-rtc", "base="+h.clock)
+	}
+	return arguments
 }
 
 // kernelArguments are read by the kernel, by systemd, and, if they begin with vm., by the init script.

@@ -6,6 +6,7 @@ package vm
 import (
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -113,7 +114,7 @@ func (e *edge) startPool() string {
 
 func (e *edge) poolToken(args ...string) string {
 	e.Helper()
-	args = append(args, "--pool-secret", "default/"+poolName, "--kubeconfig", e.cluster.Kubeconfig())
+	args = slices.Insert(args, 1, "--pool-secret", "default/"+poolName, "--kubeconfig", e.cluster.Kubeconfig())
 	out, err := e.cluster.Command(e.Context(), e.binary, append([]string{"token"}, args...)...).CombinedOutput()
 	if err != nil {
 		e.Fatalf("tombolo token %v: %v\n%s", args, err, out)

@@ -17,6 +17,13 @@ func (m *Machine) CutPower() error {
 
 // PowerOn boots a machine that is off, and returns when root can log in.
 func (m *Machine) PowerOn(ctx context.Context) error {
+	if err := m.startEmulator(ctx); err != nil {
+		return err
+	}
+	return m.awaitLogin(ctx)
+}
+
+func (m *Machine) startEmulator(ctx context.Context) error {
 	line := m.hardware.command()
 	cmd := m.cluster.Command(context.WithoutCancel(ctx), line[0], line[1:]...)
 	cmd.Env = append(cmd.Env, "TMPDIR="+filepath.Dir(m.hardware.payload)) // for the overlay of a machine without a persistent disk
@@ -25,7 +32,7 @@ func (m *Machine) PowerOn(ctx context.Context) error {
 		return err
 	}
 	m.process = process
-	return m.awaitLogin(ctx)
+	return nil
 }
 
 // Reimage replaces the persistent disk of a machine that is off with a newly installed one.
