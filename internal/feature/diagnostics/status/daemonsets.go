@@ -22,6 +22,9 @@ import (
 // policyDenial starts the text with which a host denies a request.
 const policyDenial = "host policy does not allow"
 
+// namesElsewhere limits the list of DaemonSets for other nodes, of which a fleet has one per site.
+const namesElsewhere = 20
+
 func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 	if err := cmp.Or(v.daemonSetsErr, v.podsErr); err != nil {
 		return checkDaemonSets.Skip(err.Error())
@@ -55,7 +58,7 @@ func (v *clusterView) daemonSetFindings() (findings []diagnostics.Finding) {
 		summary += "; left to the ordinary nodes: " + strings.Join(left, ", ")
 	}
 	if len(elsewhere) > 0 {
-		summary += "; meant for other nodes: " + strings.Join(elsewhere, ", ")
+		summary += "; meant for other nodes: " + abbreviateTo(namesElsewhere, elsewhere)
 	}
 	if v.eventsErr != nil {
 		findings = append(findings, checkDaemonSets.Skip("denials by the host policy may be missing: "+v.eventsErr.Error())...)
