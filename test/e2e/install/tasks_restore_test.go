@@ -89,6 +89,7 @@ func (c *taskCluster) restore(host *framework.Node, oldNode *v1.Node, oldPod *v1
 	c.writeValues(1, releaseAfter)
 	c.StopBalancer = c.StartBalancer(c.Endpoint)
 	c.follow(backupPage, "kubectl patch --local")
+	c.guide.requireOutputInOrder(c.shell("kubectl tombolo status -L location"), taskNode+" ", " 007\n") // a site that has not returned
 	c.createSiteDaemonSet()
 	c.follow(backupPage, "kubectl create namespace")
 	poll.Eventually(c.T, framework.Timeout, "the removal of the old cluster's pod", func() error {

@@ -265,5 +265,5 @@ func (r *repairer) inspectFreeSlot(ctx context.Context) error {
 }
 
 // isFromBackup reports whether an administrator has created the Node for a host that is to return, as docs/backup.md describes. A node
-// process registers its Node with a status.
-func isFromBackup(existing *v1.Node) bool { return existing.Status.NodeInfo.KubeletVersion == "" }
+// process always reports a capacity.
+func isFromBackup(existing *v1.Node) bool { return len(existing.Status.Capacity) == 0 }

@@ -285,7 +285,7 @@ func TestNodeFromABackupWaitsForItsHost(t *testing.T) {
 	<-p.members[0].conns
 	restored := p.firstNode()
 	restored.Labels["location"] = "berlin"
-	restored.Status = v1.NodeStatus{}
+	restored.Status.Capacity = nil
 	_, err := p.api.CoreV1().Nodes().Update(t.Context(), restored, metav1.UpdateOptions{})
 	p.must(err)
 	p.loseClaimAndPod()
