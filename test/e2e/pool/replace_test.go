@@ -171,7 +171,7 @@ func (s *shops) replaceBerlin(t *testing.T) {
 // joinDuringOutages starts the joins of all machines while the API server and berlin's node pod are dead. Exactly one must succeed.
 func (s *shops) joinDuringOutages(t *testing.T, invitation string, machines []*fleet.Host) *fleet.Host {
 	pod := s.Pods[s.berlin.Slot]
-	framework.Must(t, pod.Process.Kill())
+	framework.Must(t, pod.Kill())
 	framework.Must(t, s.Cluster.KillAPIServer())
 	s.Balancer.Pin(s.rome.Slot)
 	results := make([]error, len(machines))

@@ -143,14 +143,31 @@ func (s *slotState) isOutdated(slot store.Slot) bool {
 
 // reconcile corrects a slot that was just read with what this pod knows, and reports whether that changed it.
 func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
-	stored, held := *slot, s.claim()
+	stored := *slot
+	s.reconcileClaim(slot)
+	if s.published.Load() {
+		slot.Address, slot.Recorder = s.o.PeerAddress, s.o.PeerAddress
+	}
+	slot.Overdue = false // the count of an earlier process has ended
+	if seen := s.presence.Load(); seen != nil {
+		slot.Absent = slot.Claim.Active(seen.claimID) && seen.absent
+		slot.Witnessed = slot.Absent && seen.witnessed
+		slot.Overdue = slot.Absent && seen.overdue
+		slot.Unready = slot.Claim.Active(seen.claimID) && seen.unready
+	}
+	s.moves.reconcile(slot, s.lastRead().Move)
+	return !reflect.DeepEqual(stored, *slot)
+}
+
+// reconcileClaim restores the claim that the Lease has lost, and ends one that it should no longer have.
+func (s *slotState) reconcileClaim(slot *store.Slot) {
 	if slot.Claim != nil && slot.Claim.Freed != "" {
 		s.view.remember(store.OfClaim(s.o.Slot, slot.Claim, slot.Claim.Freed))
 	}
 	if slot.Predecessor != nil {
 		s.view.remember(store.OfClaim(s.o.Slot, slot.Predecessor, store.ReasonReplaced))
 	}
-	held = s.applyRecord(held)
+	held := s.applyRecord(s.claim())
 	if held != nil && held.Freed == "" && !slot.Claim.Continues(held.ID) {
 		s.o.Logger.Warn("Restoring the claim that the slot's Lease has lost", "node", s.node.name, "hostname", held.Hostname)
 		if other := slot.Claim; other != nil && other.Joined.After(held.Joined) {
@@ -173,18 +190,6 @@ func (s *slotState) reconcile(slot *store.Slot) (changed bool) {
 		s.o.Logger.Warn("The slot's claim is older than the record of freed claims; reserving the slot", "node", s.node.name, "hostname", c.Hostname)
 		slot.Claim = s.placeholder(s.o.Slot)
 	}
-	if s.published.Load() {
-		slot.Address, slot.Recorder = s.o.PeerAddress, s.o.PeerAddress
-	}
-	slot.Overdue = false // the count of an earlier process has ended
-	if seen := s.presence.Load(); seen != nil {
-		slot.Absent = slot.Claim.Active(seen.claimID) && seen.absent
-		slot.Witnessed = slot.Absent && seen.witnessed
-		slot.Overdue = slot.Absent && seen.overdue
-		slot.Unready = slot.Claim.Active(seen.claimID) && seen.unready
-	}
-	s.moves.reconcile(slot, s.lastRead().Move)
-	return !reflect.DeepEqual(stored, *slot)
 }
 
 // applyRecord returns claim, marked as freed if the record says so. claim may be nil.

@@ -75,18 +75,13 @@ func oldTokens(tokens []store.Token, next poolca.ID) []store.Token {
 	return slices.DeleteFunc(slices.Clone(tokens), func(token store.Token) bool { return token.CA == next })
 }
 
-// isUsable reports whether a machine can still join with a token.
-func isUsable(token store.Token, now time.Time) bool {
-	return !token.UsedUp() && !now.After(token.Expires)
-}
-
 // neededTokens describes the tokens with which a machine that has no slot is expected to join. A host that leaves at each shutdown
 // has only its freed claim to show for it.
 func neededTokens(tokens []store.Token, freed store.FreedClaims, now time.Time) (lines []string) {
 	left := freed.TokensThatLeft()
 	for _, token := range tokens {
 		switch {
-		case !isUsable(token, now):
+		case !token.Usable(now):
 		case token.Machine() != "":
 			lines = append(lines, "machine "+token.Machine()+" is booting with an old token: wait until it has joined")
 		case left[token.ID]:

@@ -99,7 +99,7 @@ func (r Rotation) describeCost(tokens []store.Token, slots []store.Slot) string 
 func (r Rotation) usableIDs(tokens []store.Token) string {
 	var ids []string
 	for _, token := range tokens {
-		if token.Machine() == "" && isUsable(token, r.Clock.Now()) {
+		if token.Machine() == "" && token.Usable(r.Clock.Now()) {
 			ids = append(ids, token.ID)
 		}
 	}
