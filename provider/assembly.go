@@ -161,7 +161,7 @@ func (a *assembly) nodeStatus(
 	o := a.opts
 	return nodestatus.New(nodestatus.Options{
 		Config: nodestatus.Config{
-			Name: o.Name, ProviderID: o.ProviderID, Labels: o.nodeLabels(), Taints: o.Taints, ClusterID: o.ClusterID,
+			Name: o.Name, ProviderID: o.ProviderID, Labels: o.nodeLabels(), Annotations: o.Annotations, Taints: o.Taints, ClusterID: o.ClusterID,
 			NodeIP: o.address.get, SecondaryNodeIP: o.SecondaryNodeIP, AddressType: o.AddressType, Port: int32(a.bound().Port()),
 			MaxPods: o.MaxPods, Capacity: o.Capacity, Eviction: o.Eviction, ClusterDomain: o.ClusterDomain, NoPodCgroups: o.NoPodCgroups,
 			ResolvConf: host.ResolvConf.Path, KubeletVersion: nodestatus.KubeletVersion(o.Version),

@@ -42,6 +42,8 @@ type Options struct {
 	Name   string
 	Labels map[string]string
 	Taints []v1.Taint
+	// Annotations are kept on the Node, in addition to the node's own.
+	Annotations map[string]string
 	// HostIPs are the host's IPs, at most one per IP family. They default to those of the host's default route.
 	HostIPs []string
 	// AddressType is the type of NodeIP in status.addresses. It defaults to InternalIP, unless that harms other software in the cluster.

@@ -213,7 +213,7 @@ func (m *machine) add(interrupt context.Context, passwords *passwordReader) erro
 		return errors.New("the installation did not report a node name: check its output, and repeat the command")
 	}
 	if wanted := m.limit.Replace.Node; wanted != "" && m.node != wanted {
-		return fmt.Errorf("the machine had already joined as node %s, so %s was not replaced: run kubectl tombolo remove %[1]s, "+
+		return fmt.Errorf("the machine had already joined as node %s, so %s was not replaced: run tombolo host leave on it, "+
 			"and repeat the command", m.node, wanted)
 	}
 	if err := m.awaitReady(ctx); err != nil {
@@ -260,7 +260,7 @@ func (m *machine) disposeToken(ctx context.Context) {
 // checkLabels fails for a machine that had joined before with other labels, because such a machine does not use the token.
 func (m *machine) checkLabels(node *v1.Node) error {
 	if wanted := labels.Set(m.limit.Labels); !labels.SelectorFromValidatedSet(wanted).Matches(labels.Set(node.Labels)) {
-		return fmt.Errorf("the machine had already joined as node %s, which lacks the labels %s: run kubectl tombolo remove %[1]s and add it again, "+
+		return fmt.Errorf("the machine had already joined as node %s, which lacks the labels %s: run tombolo host leave on it and add it again, "+
 			"or set them with kubectl label", m.node, wanted)
 	}
 	return nil

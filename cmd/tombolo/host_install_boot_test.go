@@ -83,6 +83,21 @@ func TestPreparedMachineHasNoIdentityAndJoinsAtBoot(t *testing.T) {
 	m.want(exitFailure, "run tombolo host uninstall first", m.command("install", m.invitation, "--join-at-boot")...)
 }
 
+// An image's builder may boot the machine once more before it copies the disk.
+func TestBootWithoutThePoolLeavesNoKeyForTheClones(t *testing.T) {
+	m := newBareMachine(t)
+	m.prepare()
+	closed := listenLoopback(t)
+	noError(t, closed.Close())
+	m.write(pendingJoin, strings.Replace(readText(t, m.path(pendingJoin)), m.address, closed.Addr().String(), 1))
+	ctx, powerOff := context.WithCancel(t.Context())
+	out, wait := m.boot(ctx)
+	poll.Until(t, time.Minute, "a failed attempt", func() bool { return strings.Contains(out.String(), "connection refused") })
+	wantContains(t, strings.Join(m.files(), " "), false, "asked.key")
+	powerOff()
+	wait()
+}
+
 func TestJoinAtBootOutlastsAFullPool(t *testing.T) {
 	m, other := newBareMachine(t), newPoolMachine(t)
 	m.want(exitSuccess, "Joined as", other.host("join", m.invitation)...)

@@ -189,6 +189,7 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, logger *slog.Logg
 					options.Host.Acceptor, options.Host.Lanes, options.Host.WebSocket = host, host.Lanes(), claim.WebSocket
 					options.Registry, options.Health = registry, health
 					options.ProviderID, options.Labels = cmp.Or(claim.ProviderID, options.ProviderID), o.slotLabels(claim)
+					options.Annotations = map[string]string{poolstore.AnnotationNodeClaim: claim.ID}
 					options.ProtectUntil = annotator.ProtectUntil
 					options.ProtectionDenial = annotator.Denial
 					options.MachineProtection = func() (string, bool) {

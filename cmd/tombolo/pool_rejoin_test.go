@@ -10,6 +10,7 @@ import (
 	"time"
 
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
+	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
 // machineToken returns TOKEN@HOST:PORT as the autoscaler issues it.
@@ -115,4 +116,26 @@ func TestUsedMachineTokenLeavesAnotherHostAlone(t *testing.T) {
 	ordinary, _ := c.token("--uses=1")
 	c.want(exitSuccess, "already holds this slot", m.host("join", ordinary)...)
 	m.wantPod(true)
+}
+
+func TestRestoredDiskReplacesItsOriginal(t *testing.T) {
+	c := newCommandPool(t, 2)
+	invitation, _ := c.token()
+	original, restored := c.joinWithPod(invitation), newPoolMachine(t)
+	noError(t, os.CopyFS(restored.path("root/link"), os.DirFS(original.path("root/link"))))
+	otherNode, _ := c.token("--replace", "burst-1")
+	c.want(exitFailure, "tombolo host reset if this machine's disk is a copy", restored.host("join", otherNode)...)
+
+	var sameNode, tokenID string
+	poll.Eventually(t, time.Minute, "the original counts as absent", func() error {
+		limit := poolstore.TokenLimit{Replace: poolstore.Replacement{Node: "burst-0"}}
+		token, err := c.store.CreateToken(t.Context(), limit.Token(time.Now().Add(time.Hour)))
+		sameNode, tokenID = token.Text()+"@"+c.address, token.ID
+		return err
+	})
+	c.want(exitSuccess, "Joined as burst-0", restored.host("join", sameNode)...)
+	c.want(exitSuccess, "already holds this slot", restored.host("join", sameNode)...)
+	if slot, err := c.store.Slot(t.Context(), 0); err != nil || slot.Claim.Token != tokenID {
+		t.Errorf("the original still holds the slot: %+v, %v", slot.Claim, err)
+	}
 }

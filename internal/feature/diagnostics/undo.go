@@ -11,12 +11,15 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 )
 
 // pullFailures are the waiting reasons that a mistyped image causes.
 var pullFailures = []string{"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull"}
+
+var undoableKinds = []string{"DaemonSet", "Deployment", "StatefulSet"}
 
 // FailsToPull reports whether the pod lacks an image.
 func (p *PodProblem) FailsToPull() bool { return slices.Contains(pullFailures, p.Reason) }
@@ -26,7 +29,8 @@ func (p *PodProblem) FailsToPull() bool { return slices.Contains(pullFailures, p
 func UndoAdvice(pod *v1.Pod) string {
 	owner, workload := metav1.GetControllerOfNoCopy(pod), agents.WorkloadOf(pod)
 	builtIn := owner != nil && owner.APIVersion == appsv1.SchemeGroupVersion.String()
-	if !builtIn || workload.Kind == "ReplicaSet" {
+	// The pod's author chooses the owner's kind and name, and an administrator may paste the command into a shell.
+	if !builtIn || !slices.Contains(undoableKinds, workload.Kind) || len(validation.IsDNS1123Subdomain(workload.Name)) > 0 {
 		return ""
 	}
 	return fmt.Sprintf("if the image is wrong, undo the rollout: kubectl rollout undo --namespace %s %s/%s",

@@ -240,6 +240,11 @@ func (i *Installer) join(ctx context.Context, o Options) error {
 	i.progress("Joining %s.", j.Address)
 	j.Member, j.Out, j.Retrier.Deadline = i.Machine.Membership(), io.Discard, i.Machine.Clock.Now().Add(o.Timeout)
 	hadKey := exists(j.Member.Files.Dir)
+	if o.Unattended && !hadKey {
+		if err := awaitPool(ctx, j); err != nil {
+			return err
+		}
+	}
 	err := j.Join(ctx)
 	if !hadKey && (errors.Is(err, join.ErrRefused) || errors.Is(err, join.ErrWrongPeer)) {
 		return errors.Join(err, i.removeUnusedRoot())

@@ -97,6 +97,16 @@ func inspectToken(ctx context.Context, j poolhost.Joiner) error {
 	return err
 }
 
+// awaitPool returns nil once the pool has responded. A key that was stored before then could stay on the disk of a machine that has never
+// joined, and each copy of that disk would get the first copy's Node.
+func awaitPool(ctx context.Context, j poolhost.Joiner) error {
+	_, err := j.Retrier.Do(ctx, func() (*join.Identity, error) { return nil, inspectToken(ctx, j) })
+	if errors.Is(err, join.ErrRefused) {
+		return nil // the join reports the reason
+	}
+	return err
+}
+
 // keepInstalling repeats the installation until the pending join has ended. It ends that join itself only if the pool rejects the token.
 func (i *Installer) keepInstalling(ctx context.Context, o Options) error {
 	delays := backoff.Exponential(initialAttemptDelay, maxAttemptDelay)

@@ -28,9 +28,9 @@ import (
 type Config struct {
 	// Name is the name of the Node object.
 	Name string
-	// Labels are added to the well-known node labels. Taints are applied only at registration.
-	Labels map[string]string
-	Taints []v1.Taint
+	// Labels and Annotations are added to the well-known ones. Taints are applied only at registration.
+	Labels, Annotations map[string]string
+	Taints              []v1.Taint
 	// NodeIP returns the IP at which the API server reaches the kubelet API on Port. It belongs to this process, not the host.
 	NodeIP func() netip.Addr
 	// SecondaryNodeIP is an optional address of the other IP family.
@@ -140,11 +140,13 @@ func (c *Config) skeleton(os, arch string) *v1.Node {
 		labels[v1.LabelArchStable], labels[kubeletapis.LabelArch] = arch, arch
 	}
 	maps.Copy(labels, c.Labels)
+	annotations := map[string]string{annotationAttach: "true", cri.LabelCluster: c.ClusterID}
+	maps.Copy(annotations, c.Annotations)
 	return &v1.Node{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:        c.Name,
 			Labels:      labels,
-			Annotations: map[string]string{annotationAttach: "true", cri.LabelCluster: c.ClusterID},
+			Annotations: annotations,
 		},
 		Spec: v1.NodeSpec{ProviderID: c.providerID(""), Taints: slices.Clone(c.Taints)},
 		Status: v1.NodeStatus{

@@ -152,7 +152,8 @@ func (s *shops) replaceBerlin(t *testing.T) {
 	if after.UID != before.UID || after.Labels["wave"] != "canary" || !hasRole || after.Annotations["example.com/address"] == "" || !hasTaint {
 		t.Errorf("the Node has changed from\n%+v %+v\nto\n%+v %+v", before.ObjectMeta, before.Spec, after.ObjectMeta, after.Spec)
 	}
-	if after.Status.NodeInfo.MachineID == before.Status.NodeInfo.MachineID {
+	const claimID = "tombolo.dev/pool-claim-id"
+	if after.Status.NodeInfo.MachineID == before.Status.NodeInfo.MachineID || after.Annotations[claimID] == before.Annotations[claimID] {
 		t.Error("the Node still describes the old machine")
 	}
 

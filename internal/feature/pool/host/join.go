@@ -124,8 +124,8 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 		return true, fmt.Errorf("--provider-id %s: this host is node %s with the provider ID %q, which cannot change: run tombolo host leave first, "+
 			"or tombolo host reset if this machine is a clone of that host", j.ProviderID, cert.Subject.CommonName, joinedAs)
 	}
-	if err := j.checkReplaced(ctx, cert.Subject.CommonName); err != nil {
-		return true, err
+	if replaces, err := j.replacesHeld(ctx, cert.Subject.CommonName); replaces || err != nil {
+		return false, err
 	}
 	if err := j.Member.Write(j.Record()); err != nil {
 		return true, err
@@ -133,15 +133,18 @@ func (j Joiner) keepSlot(ctx context.Context) (held bool, err error) {
 	return true, j.printResult("The host already holds this slot in pool " + pool + ".\n")
 }
 
-// checkReplaced returns an error if the token is for another Node than the one that the host holds. A host keeps its slot with any other
-// token, even an invalid one.
-func (j Joiner) checkReplaced(ctx context.Context, held string) error {
-	token, _ := link.InspectToken(ctx, j.Address, j.Proxy, j.Token)
-	if token.Replaces == "" || token.Replaces == held {
-		return nil
+// replacesHeld reports whether the token is to replace the machine of the Node that this host holds, as after a restore of that machine's
+// disk. The join must then revoke the original. A host keeps its slot with an ordinary token, even an invalid one.
+func (j Joiner) replacesHeld(ctx context.Context, held string) (bool, error) {
+	token, err := link.InspectToken(ctx, j.Address, j.Proxy, j.Token)
+	switch {
+	case err != nil && !errors.Is(err, join.ErrRefused) && j.Member.copied():
+		return false, fmt.Errorf("checking the token: %w", err)
+	case token.Replaces != "" && token.Replaces != held:
+		return false, fmt.Errorf("the token is for node %s, but this host is node %s: first run tombolo host leave here, "+
+			"or tombolo host reset if this machine's disk is a copy", token.Replaces, held)
 	}
-	return fmt.Errorf("the token is for node %s, but this host is node %s: to use this machine as the replacement, "+
-		"first run kubectl tombolo remove %[2]s", token.Replaces, held)
+	return token.Replaces == held && !token.UsedUp, nil
 }
 
 // isFromOwnPool reports whether the token is from the pool that has issued the host's certificate. During a rotation, the two may have

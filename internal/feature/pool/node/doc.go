@@ -88,6 +88,7 @@
 // and then frees the slot. The same holds for a slot with workloads whose host may be such a machine.
 //
 // A claim that is restored from a certificate lacks the hostname and the address. A reserved slot is freed like that of an absent host.
+// If the Node names an unrelated claim, it is from before the slot changed hands, and is deleted with its pods before the node starts.
 // A host whose slot another host has taken cannot return after five claims of that slot have been freed.
 //
 // Only a slot's Member clears the slot, after it has stopped the node and deleted the Node and its pods. This is the one case in which a

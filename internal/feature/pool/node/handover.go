@@ -26,14 +26,30 @@ const (
 	detachPoll    = time.Second
 )
 
-// handover removes what a replaced machine has left on the slot's Node.
+// handover keeps a machine from running the pods of the slot's former machine.
 type handover struct {
 	*env
 	slot *slotState
 }
 
-// finish must succeed before the node of a claim starts. It does nothing unless the slot has a predecessor, and can be repeated.
-func (h *handover) finish(ctx context.Context) error {
+// prepare must succeed before the node of a claim starts, and can be repeated. It fails if the Node is not the pool's.
+func (h *handover) prepare(ctx context.Context, claim *store.Claim) error {
+	existing, err := h.node.get(ctx)
+	if err != nil {
+		return err
+	}
+	if existing == nil || !claim.IsStrangerTo(existing.Annotations[store.AnnotationNodeClaim]) {
+		return h.finishReplacement(ctx)
+	}
+	h.o.Logger.Warn("Deleting a restored Node, because its slot has had another machine since the backup", "node", h.node.name)
+	if err := h.node.removePods(ctx); err != nil { // the Node is the only record that the pods are another machine's
+		return err
+	}
+	return h.node.remove(ctx)
+}
+
+// finishReplacement does nothing unless the slot has a predecessor.
+func (h *handover) finishReplacement(ctx context.Context) error {
 	slot := h.slot.lastRead()
 	former := slot.Predecessor
 	if former == nil {

@@ -243,8 +243,7 @@ func (m *Member) serveClaim(ctx context.Context, claim *store.Claim) error {
 	done := make(chan error, 1)
 	go func() {
 		defer stop()
-		if !m.retry(ctx, "check the owner of the node name", m.node.checkOwner) ||
-			!m.retry(ctx, "delete the pods of the replaced machine", m.handover.finish) {
+		if !m.retry(ctx, "prepare the slot's Node", func(ctx context.Context) error { return m.handover.prepare(ctx, claim) }) {
 			done <- nil
 			return
 		}

@@ -46,12 +46,6 @@ func (n node) get(ctx context.Context) (*v1.Node, error) {
 	return existing, err
 }
 
-// checkOwner returns an error if the name belongs to another node.
-func (n node) checkOwner(ctx context.Context) error {
-	_, err := n.get(ctx)
-	return err
-}
-
 // setLeaving cordons the Node, or undoes that. It leaves alone a cordon that an administrator set.
 func (n node) setLeaving(ctx context.Context, leaving bool) error {
 	existing, err := n.get(ctx)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
@@ -133,6 +134,38 @@ func TestRestoreDoesNotUndoAReplacement(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestRestoredNodeGoesOnlyToItsMachineOrThatMachinesReplacement(t *testing.T) {
+	for name, c := range map[string]struct {
+		// next returns the slot's machine at the time of the restore.
+		next     func(*shop) *link.Certificates
+		keepsAll bool
+	}{
+		"same machine": {func(s *shop) *link.Certificates { return s.old }, true},
+		"replacement":  {func(s *shop) *link.Certificates { return s.dead().mustJoin(s.replacing("burst-0")) }, true},
+		"another site": {func(s *shop) *link.Certificates { s.revoke(0); return s.join(0) }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newShop(t)
+			node, secret := s.firstNode(), s.secretData()
+			node.Annotations = map[string]string{store.AnnotationNodeClaim: s.slot(0).Claim.ID}
+			host := c.next(s)
+			s.connect(host, 0)
+			s.firstNode()
+			s.restartAll(func() {
+				s.replaceLease(0, nil)
+				s.setSecretData(secret)
+				s.editNode(func(stored *v1.Node) { *stored = *node })
+				s.must(s.api.Tracker().Add(podOn("burst-0", "restored")))
+			})
+			s.connect(host, 0)
+			<-s.members[0].conns
+			if hasLabel, hasPod := s.firstNode().Labels["wave"] != "", s.exists("pods", "app", "restored"); hasLabel != c.keepsAll || hasPod != c.keepsAll {
+				t.Errorf("the Node has kept its label: %t, and its pod: %t, want %t", hasLabel, hasPod, c.keepsAll)
+			}
+		})
 	}
 }
 

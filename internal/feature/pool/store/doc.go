@@ -50,6 +50,8 @@
 //   - pool-protection, in JSON with version "1", has a claim's ID and whether the slot of its absent host is left to the autoscaler.
 //   - pool-machine, in JSON with version "1", has a claim's ID and why the autoscaler protects its machine.
 //
+// A Node has its claim's ID in the annotation tombolo.dev/pool-claim-id. A Node of release 0.10 lacks it.
+//
 // # What a credential allows
 //
 //   - A host's certificate can connect as its own slot, renew, and drain and free that slot. An expired certificate can do so after a

@@ -25,6 +25,8 @@ const (
 	LabelPool = "tombolo.dev/pool"
 	// LabelPoolID distinguishes pools of the same name. A pool touches only Nodes that have its ID.
 	LabelPoolID = "tombolo.dev/pool-id"
+	// AnnotationNodeClaim has the ID of the claim that a Node was last run for, so that a Node from a backup names its machine.
+	AnnotationNodeClaim = "tombolo.dev/pool-claim-id"
 )
 
 // NodeLabels returns the labels that the Nodes of a pool must have. The ID survives a reinstallation with the same Secret name.

@@ -119,6 +119,13 @@ func Succeeds(claimID, formerID string) bool {
 	return strings.HasPrefix(claimID, successorPrefix(formerID))
 }
 
+// IsStrangerTo reports whether c was restored from a certificate, and is not from the machine of the claim with recordedID, nor from one that
+// has replaced or was replaced by that machine. It is false if recordedID is empty.
+func (c *Claim) IsStrangerTo(recordedID string) bool {
+	related := c.ID == recordedID || Succeeds(c.ID, recordedID) || Succeeds(recordedID, c.ID)
+	return c.Peer == "" && recordedID != "" && !related
+}
+
 // Replace gives a claimed slot to successor, and drops what the slot states about the former host.
 func (slot *Slot) Replace(successor *Claim) {
 	slot.Predecessor = slot.Claim
