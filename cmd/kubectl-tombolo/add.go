@@ -63,7 +63,8 @@ The command first waits up to 5 minutes for the pool's pods, and reports why the
 Without a load balancer, a machine joins at the pool's node port on a node of the cluster that it can reach.
 
 Each machine gets its own token, which is deleted afterwards unless --leave-on-shutdown needs it. The machines are added in turn,
-and a failure does not stop the others. The command can be repeated. Flags after -- are passed to 'tombolo host install'.`,
+and a failure does not stop the others. The command can be repeated; omit --replace once the new machine is connected.
+Flags after -- are passed to 'tombolo host install'.`,
 		Example: `  kubectl tombolo add ada@192.0.2.10 ada@192.0.2.11 --labels location=berlin
   kubectl tombolo add ada@192.0.2.12 --replace edge-3
   kubectl tombolo add ssh://root@192.0.2.10:2222 -i id_ed25519 -o ProxyJump=bastion --pool burst`,

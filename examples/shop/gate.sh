@@ -22,7 +22,7 @@ obstacles() {
     elif [ "$desired" = 0 ]; then
       echo "$site: has no connected Node"
     elif [ "$updated" != "$desired" ]; then
-      echo "$site: the new pod does not exist yet"
+      echo "$site: the new pod does not exist yet; kubectl tombolo status shows a download and its errors"
     elif [ "$available" != "$desired" ]; then
       echo "$site: the new pod is not available"
     fi

@@ -5,6 +5,7 @@ package docs
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -194,9 +195,7 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 	case version != "":
 		return object, conformer.Check(t.Context(), text)
 	case content["site"] != nil:
-		example := filepath.Join(repository, "examples/shop")
-		_, err := chart.Helm(t.Context(), "template", example, "--values", writeValues(t, text), "--set", "image=shop")
-		return values, err
+		return values, renderShop(t, fmt.Sprint("shop-", content["site"]), text)
 	case slices.ContainsFunc(valueKeys, func(key string) bool { return content[key] != nil }):
 		file := writeValues(t, text)
 		r := chart.Release{Chart: filepath.Join(repository, "charts/tombolo"), Name: "tombolo", Namespace: "tombolo", Values: []string{file}}

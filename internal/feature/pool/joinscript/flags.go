@@ -73,7 +73,7 @@ func checkSyntax(args []string) error {
 		if next := FlagName(value); next != "" && flags.Lookup(next) != nil {
 			return fmt.Errorf("--%s of tombolo host install requires a value, but is followed by the flag --%s", flag.Name, next)
 		}
-		if flag.Value.Set(value) != nil {
+		if flag.Value.Set(value) != nil || flag.Value.Type() == "duration" && strings.HasPrefix(value, "-") {
 			return fmt.Errorf("--%s %q of tombolo host install: must be %s", flag.Name, value, syntaxOf[flag.Value.Type()])
 		}
 		return nil
@@ -83,6 +83,9 @@ func checkSyntax(args []string) error {
 	}
 	if flags.NArg() > 0 {
 		return fmt.Errorf("%q: must be a flag of tombolo host install, in the form --NAME or --NAME=VALUE", flags.Arg(0))
+	}
+	if flags.Lookup("name").Value.String() != "" {
+		return errors.New("--name of tombolo host install: a pool assigns its hosts' names: omit it, and identify the machine with --labels")
 	}
 	return CheckJoinAtBoot(flags)
 }
@@ -111,7 +114,8 @@ var syntaxOf = map[string]string{"bool": "true or false", "duration": "a duratio
 func explain(err error, flags *pflag.FlagSet) error {
 	var names []string
 	flags.VisitAll(func(flag *pflag.Flag) { names = append(names, flag.Name) })
-	remedy := "use one of --" + strings.Join(names, ", --") + ", or upgrade this program if the pool is newer"
+	remedy := "use one of --" + strings.Join(names, ", --") + ", put this command's own flags before --, " +
+		"or upgrade this program if the pool is newer"
 	if errors.Is(err, pflag.ErrHelp) {
 		return fmt.Errorf("--help is not for a join line: %s", remedy)
 	}

@@ -56,14 +56,15 @@
 //	2 pod      checks the slot
 //	3 pod      gives the token to the machine's key  token: used
 //	4 pod      checks again, and swaps the claims                          claim: NEW, predecessor: OLD
-//	5 pod      issues the certificate
+//	5 pod      sets the token's labels on the Node, and issues the certificate
 //	6 pod      stops the node, and revokes OLD       freed: OLD, replaced
 //	7 pod      deletes the Node's pods, and waits until their volumes are detached
 //	8 pod      ends the handover, starts the node                          claim: NEW
 //
-// Step 3 decides between two machines, and step 4 is the replacement. Until then, the old machine can return, and keeps everything. From
-// then on, it is told of its revocation, and removes its pods. No node runs between steps 6 and 8, so step 7 deletes no pod that has run on
-// the new machine. The Node is never deleted. NEW inherits the labels of OLD, because a node removes the labels that it no longer sets.
+// Step 3 decides between two machines, and step 4 is the replacement. Until then, the old machine can return, and keeps everything. A check
+// that finds it connected deletes the token. After step 4, the old machine is told of its revocation, and removes its pods. No node runs
+// between steps 6 and 8, so step 7 deletes no pod that has run on the new machine. The Node is never deleted. NEW inherits the labels of OLD,
+// because a node removes the labels that it no longer sets.
 //
 // A restore can bring OLD back. The ID of NEW therefore proves which claim it has replaced (store.Succeeds), and a certificate of either
 // machine makes the pod record the replacement again. A replaced claim in a Lease becomes a placeholder, and no pod is deleted for it.

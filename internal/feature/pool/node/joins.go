@@ -152,7 +152,7 @@ func (j *joins) inspect(ctx context.Context, request joinproto.Request) (joinpro
 		return response, err
 	}
 	slot, err := j.o.Store.Slot(ctx, target.Slot)
-	if err == nil && slot.ActiveID() != target.Claim {
+	if err == nil && target.IsOutdated(slot) {
 		err = target.ErrChanged()
 	}
 	return response, err

@@ -5,6 +5,7 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -44,6 +45,19 @@ func (n node) get(ctx context.Context) (*v1.Node, error) {
 			n.name, store.LabelPoolID, n.poolID, errdefs.ErrAlreadyExists)
 	}
 	return existing, err
+}
+
+// setLabels does nothing if the Node does not exist.
+func (n node) setLabels(ctx context.Context, labels map[string]string) error {
+	if len(labels) == 0 {
+		return nil
+	}
+	patch, _ := json.Marshal(map[string]any{"metadata": map[string]any{"labels": labels}}) // these types always encode
+	_, err := n.own.CoreV1().Nodes().Patch(ctx, n.name, types.MergePatchType, patch, metav1.PatchOptions{})
+	if err != nil && !apierrors.IsNotFound(err) {
+		return fmt.Errorf("labeling Node %s: %w", n.name, apierr.Classify(err))
+	}
+	return nil
 }
 
 // setLeaving cordons the Node, or undoes that. It leaves alone a cordon that an administrator set.

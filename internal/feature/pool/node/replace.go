@@ -56,6 +56,20 @@ func (r *replacements) forward(ctx context.Context, index int, request joinproto
 
 // replace gives the pod's own slot to wanted, or returns the claim that its key already holds.
 func (r *replacements) replace(ctx context.Context, wanted store.Claim, token store.Token, use store.Use) (*store.Claim, error) {
+	claim, err := r.swap(ctx, wanted, token, use)
+	if errors.Is(err, store.ErrConnected) {
+		// A machine that keeps trying would otherwise take a working site at its next outage.
+		return nil, cmp.Or(r.o.Store.DeleteToken(ctx, token.ID), fmt.Errorf("%w; the pool has deleted this token", err))
+	}
+	if err != nil {
+		return nil, err
+	}
+	// The node keeps an administrator's edit of a label, unless the claim's value has changed.
+	return claim, r.node.setLabels(ctx, wanted.Labels)
+}
+
+// swap takes steps 2 to 4.
+func (r *replacements) swap(ctx context.Context, wanted store.Claim, token store.Token, use store.Use) (*store.Claim, error) {
 	if err := r.slot.refresh(ctx); err != nil {
 		return nil, err
 	}

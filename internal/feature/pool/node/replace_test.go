@@ -201,7 +201,19 @@ func TestConnectedMachineIsNotReplaced(t *testing.T) {
 		t.Error("the pod is gone")
 	}
 
-	s.dead().requireReplaced(s.mustJoin(token))
+	s.dead().requireRejection(token, "unknown token")
+	s.requireReplaced(s.mustJoin(s.replacing("burst-0")))
+}
+
+func TestTokenLabelOverridesAnEditOfTheFormerTokensLabel(t *testing.T) {
+	s := newShop(t).dead()
+	s.editNode(func(node *v1.Node) { node.Labels["location"] = "metz" })
+	token, err := s.createReplacing(store.TokenLimit{Replace: store.Replacement{Node: "burst-0"}, Labels: map[string]string{"location": "berlin"}})
+	s.must(err)
+	s.mustJoin(token)
+	if labels := s.firstNode().Labels; labels["location"] != "berlin" {
+		t.Errorf("the Node has the labels %v", labels)
+	}
 }
 
 func TestMachineThatHasNotFoundItsNewPodIsNotReplaced(t *testing.T) {
@@ -268,6 +280,11 @@ func TestTokenDoesNotReplaceALaterHost(t *testing.T) {
 	s.requireRejection(token, "has changed its machine or was removed")
 	if _, err := link.InspectToken(t.Context(), s.members[1].address, nil, token); !errors.Is(err, join.ErrRefused) {
 		t.Errorf("a machine would keep trying the token: %v", err)
+	}
+	var table strings.Builder
+	s.must(s.store.WriteTables(t.Context(), &table))
+	if !strings.Contains(table.String(), token.ID+"   outdated") {
+		t.Errorf("the list does not show the token as outdated:\n%s", &table)
 	}
 	s.requireJoinAs("burst-0")
 	s.awaitAbsence()

@@ -59,6 +59,8 @@ func (s *Store) WriteTables(ctx context.Context, out io.Writer) error {
 			state = "used"
 		} else if s.clock.Now().After(t.Expires) {
 			state = "expired"
+		} else if slices.ContainsFunc(slots, t.Limits().Replace.IsOutdated) {
+			state = "outdated"
 		}
 		limit, uses := t.Limits(), "<unlimited>"
 		if limit.Uses > 0 {

@@ -8,10 +8,13 @@ import (
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 )
 
 // annotationPredecessor holds the claim that the slot's claim has replaced, until the Node has none of the former machine's pods.
@@ -22,6 +25,9 @@ const (
 	successorHashLength   = 16
 	successorRandomLength = 10
 )
+
+// ErrConnected matches ErrBadRequest too.
+var ErrConnected = fmt.Errorf("%w: the machine to replace is connected", ErrBadRequest)
 
 // Replacement restricts a token to one Node. Its zero value means no restriction.
 type Replacement struct {
@@ -44,10 +50,27 @@ func (slot Slot) ActiveID() string {
 	return slot.Claim.ID
 }
 
+// IsOutdated reports whether slot has another claim than the token names, so that the token can replace nothing.
+func (r Replacement) IsOutdated(slot Slot) bool {
+	return r.Node != "" && slot.Index == r.Slot && slot.ActiveID() != r.Claim
+}
+
 // ErrChanged returns the error for a slot that no longer is as the token names it.
 func (r Replacement) ErrChanged() error {
 	return fmt.Errorf("%w, because node %s has changed its machine or was removed after the token was created: "+
-		"check kubectl tombolo token list, and create a new token with --replace", ErrOutdatedToken, r.Node)
+		"check kubectl tombolo status, and create a new token with --replace", ErrOutdatedToken, r.Node)
+}
+
+// checkFlags rejects the installer's flags that contradict a replacement.
+func (r Replacement) checkFlags(flags []string) error {
+	switch {
+	case r.Node == "":
+	case LeavesOnShutdown(flags):
+		return fmt.Errorf("--replace: a machine with %s loses its Node at each shutdown: omit one of the two flags", LeaveOnShutdownFlag)
+	case slices.ContainsFunc(flags, func(flag string) bool { return joinscript.FlagName(flag) == "provider-id" }):
+		return errors.New("--replace: the Node's provider ID cannot change: omit --provider-id")
+	}
+	return nil
 }
 
 // Occupant is what decides whether a machine can be replaced.
@@ -71,8 +94,9 @@ func (r Replacement) Check(o Occupant) error {
 			return fmt.Errorf("%w: node %s has the provider ID of its machine, which cannot change: remove the node, and add the new machine",
 				ErrBadRequest, r.Node)
 		case o.Connected:
-			return fmt.Errorf("%w: the machine of node %s is connected, and is therefore not replaced: check the name, "+
-				"or power that machine off and wait until kubectl tombolo status shows its link as down", ErrBadRequest, r.Node)
+			return fmt.Errorf("%w: node %s has the machine %q since %s; if that is not the new one, check the node's name, or power it off, "+
+				"and repeat the command once kubectl tombolo status shows its link as down",
+				ErrConnected, r.Node, claim.Hostname, claim.Joined.UTC().Format(time.RFC3339))
 		}
 	}
 	if o.Volume != "" && !r.ReuseVolumes {

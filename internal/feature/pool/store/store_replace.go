@@ -23,7 +23,7 @@ func (s *Store) bindReplacement(ctx context.Context, r Replacement, secret *v1.S
 	pool := strings.TrimPrefix(ca.Certificate().Subject.CommonName, joinproto.PoolCAPrefix)
 	index, ok := IndexOf(pool, r.Node)
 	if !ok || index >= SizeOf(secret) {
-		return none, fmt.Errorf("--replace %q: pool %s has no such node: see kubectl tombolo token list: %w", r.Node, pool, errdefs.ErrNotFound)
+		return none, fmt.Errorf("--replace %q: pool %s has no such node: see kubectl tombolo status: %w", r.Node, pool, errdefs.ErrNotFound)
 	}
 	slot, err := s.Slot(ctx, index)
 	if err != nil {

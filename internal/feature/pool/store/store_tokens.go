@@ -179,9 +179,8 @@ func (s *Store) Invite(ctx context.Context, record Token, at endpoint.Endpoint, 
 	if err := joinscript.CheckFlags(flags); err != nil {
 		return none, err
 	}
-	if record.Limits().Replace.Node != "" && LeavesOnShutdown(flags) {
-		return none, fmt.Errorf("--replace: a machine with %s loses its Node at each shutdown: omit one of the two flags: %w",
-			LeaveOnShutdownFlag, errdefs.ErrInvalidArgument)
+	if err := record.Limits().Replace.checkFlags(flags); err != nil {
+		return none, fmt.Errorf("%w: %w", err, errdefs.ErrInvalidArgument)
 	}
 	secret, err := s.ReadSecret(ctx)
 	if err != nil {
