@@ -71,7 +71,7 @@
 //   - A machine's name is POOL-HASH-TOKENID and its tag POOL-HASH, where HASH covers the UID of kube-system and the name of the pool's
 //     Secret. aws.sh sets and finds the EC2 tag keys of all versions.
 //   - The Node annotation tombolo.dev/autoscaler-cordon marks a cordon that the autoscaler set, and the taint
-//     ToBeDeletedByClusterAutoscaler a machine whose last pods it evicts.
+//     ToBeDeletedByClusterAutoscaler a machine whose last pods it evicts. The taint tombolo.dev/surplus marks a machine that should empty.
 //
 // # Concurrency
 //

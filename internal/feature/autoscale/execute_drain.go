@@ -45,6 +45,16 @@ func (s *scaler) executeDrains(ctx context.Context, p decide.Plan) {
 			return s.setTaints(ctx, node, append(slices.Clone(node.Spec.Taints), taint))
 		})
 	}
+	for _, node := range p.SoftUntaint {
+		request(func(ctx context.Context) error {
+			return s.setTaints(ctx, node, slices.DeleteFunc(slices.Clone(node.Spec.Taints), decide.IsSurplusTaint))
+		})
+	}
+	for _, node := range p.SoftTaint {
+		request(func(ctx context.Context) error {
+			return s.setTaints(ctx, node, append(slices.Clone(node.Spec.Taints), decide.SurplusTaint()))
+		})
+	}
 	for _, name := range p.Cordon {
 		request(func(ctx context.Context) error {
 			return drain.Node{Client: s.Client, Name: name}.Cordon(ctx, decide.AnnotationCordon)

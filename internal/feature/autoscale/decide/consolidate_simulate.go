@@ -88,7 +88,7 @@ func (s *drainSimulator) assess(m *poolMachine) (pods []*v1.Pod, why string) {
 	if s.placements >= maxPlacements {
 		return nil, "machines with fewer pods are consolidated first"
 	}
-	pods = s.inEvictionOrder(reschedulablePods(m.view))
+	pods = inEvictionOrder(reschedulablePods(m.view), s.backoffs)
 	if why := s.simulateDrain(m, pods); why != "" {
 		return nil, why
 	}
@@ -192,11 +192,11 @@ func (s *drainSimulator) deferral(pods []*v1.Pod) string {
 
 // inEvictionOrder sorts the pods that are hardest to replace first, so that a failing consolidation evicts few pods: first those whose
 // replacement has failed before, and then the largest.
-func (s *drainSimulator) inEvictionOrder(pods []*v1.Pod) []*v1.Pod {
+func inEvictionOrder(pods []*v1.Pod, backoffs map[string]state.Retry) []*v1.Pod {
 	keys := make(map[*v1.Pod][]int64, len(pods))
 	for _, pod := range pods {
 		requests := fit.Requests(pod)
-		keys[pod] = []int64{int64(s.backoffs[groupOf(pod)].Failures), requests.Cpu().MilliValue(), requests.Memory().Value()}
+		keys[pod] = []int64{int64(backoffs[groupOf(pod)].Failures), requests.Cpu().MilliValue(), requests.Memory().Value()}
 	}
 	slices.SortFunc(pods, func(a, b *v1.Pod) int { return cmp.Or(slices.Compare(keys[b], keys[a]), cmp.Compare(a.UID, b.UID)) })
 	return pods

@@ -119,6 +119,9 @@ func reconcile(d *decision) {
 		remover.scaleDown(needed)
 	}
 
+	tainter := surplusTainter{decision: d, needed: needed}
+	tainter.taint()
+
 	terminator := terminator{decision: d}
 	terminator.planEffects()
 

@@ -16,6 +16,7 @@
 //	provisioner           scales up, with the templateLearner, the podBackoff, the packer and the launcher
 //	consolidator          evicts the pods of a machine that the drainSimulator can place elsewhere
 //	idleRemover           drains and deletes idle machines
+//	surplusTainter        steers new pods away from the machines that the load does not need
 //	terminator            derives the effects from the phases, with the shutdownEvictor
 //	explainer             reports why each machine exists
 //	slotScaler            sets the StatefulSet's replicas, also while the driver's list fails

@@ -112,7 +112,7 @@ func (e *explainer) statusReason(m *poolMachine) string {
 	case m.Ready.IsZero() && !view.ready() && !m.Adopted:
 		return "it has until " + timestamp(m.Created.Add(e.in.JoinTimeout)) + " to become Ready"
 	case view.ready() && view.busy() || m.consolidating():
-		return e.busyReason(m)
+		return e.busyReason(m) + m.surplusClause()
 	case e.plan.State.Pause.Active(e.in.Now):
 		return "most of the pool's hosts have failed, so it stays until they return or a new one is Ready, at most until " +
 			timestamp(e.plan.State.Pause.Since.Add(state.MaxPause))

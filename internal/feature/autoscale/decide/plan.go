@@ -36,8 +36,10 @@ type Plan struct {
 	Cordon, Uncordon []string
 	// Taint and Untaint have the Nodes that get and lose drain.TaintToBeDeleted.
 	Taint, Untaint []*v1.Node
-	Evict          []Eviction
-	Notices        []Notice
+	// SoftTaint and SoftUntaint have the Nodes that get and lose SurplusTaint.
+	SoftTaint, SoftUntaint []*v1.Node
+	Evict                  []Eviction
+	Notices                []Notice
 	// Verdicts holds, for each Pending pod that has waited long enough, whether it gets a machine and why.
 	Verdicts []Verdict
 	// Offer reports to the other pools which Pending pods this one serves. It is zero if there is no other pool.
@@ -85,5 +87,5 @@ const AnnotationCordon = "tombolo.dev/autoscaler-cordon"
 
 // Drains reports whether the plan changes a Node or evicts a pod.
 func (p Plan) Drains() bool {
-	return len(p.Cordon)+len(p.Uncordon)+len(p.Taint)+len(p.Untaint)+len(p.Evict) > 0
+	return len(p.Cordon)+len(p.Uncordon)+len(p.Taint)+len(p.Untaint)+len(p.SoftTaint)+len(p.SoftUntaint)+len(p.Evict) > 0
 }

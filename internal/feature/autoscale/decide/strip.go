@@ -106,6 +106,7 @@ func stripSpec(pod *v1.Pod) v1.PodSpec {
 		Affinity:                      pod.Spec.Affinity,
 		TopologySpreadConstraints:     pod.Spec.TopologySpreadConstraints,
 		PreemptionPolicy:              pod.Spec.PreemptionPolicy,
+		RestartPolicy:                 pod.Spec.RestartPolicy,
 		Tolerations:                   pod.Spec.Tolerations,
 		Priority:                      pod.Spec.Priority,
 		SchedulerName:                 pod.Spec.SchedulerName,

@@ -70,6 +70,10 @@ type vm struct {
 	// claimLost is when a lost claim returns, and offline when a disconnected host does.
 	claimLost, offline        time.Time
 	node, cordoned, protected bool
+	// surplus is true if the Node has SurplusTaint.
+	surplus bool
+	// lastBusy is when the informer last saw a workload there.
+	lastBusy time.Time
 	// volume is true if a bound local volume has its data on the machine.
 	volume bool
 	// foreign is true if the host connects to another cluster, of which this one is a restored copy.
@@ -266,7 +270,7 @@ func (w *world) observe() Observation {
 		if m.volume {
 			o.Cluster.Objects.Volumes = append(o.Cluster.Objects.Volumes, localVolumeOn(name))
 		}
-		view := Member{Token: m.token, Used: m.token && m.used, Freed: m.freed}
+		view := Member{Token: m.token, Used: m.token && m.used, Freed: m.freed, LastBusy: m.lastBusy}
 		if m.node {
 			o.FreeSlots--
 			if m.cordoned {
@@ -325,6 +329,9 @@ func (w *world) nodeOf(name string) *v1.Node {
 	if m.blocked || readyWithoutLink || m.pressured || m.outdated {
 		node.Spec.Taints = []v1.Taint{{Key: v1.TaintNodeDiskPressure, Effect: v1.TaintEffectNoSchedule}}
 	}
+	if m.surplus {
+		node.Spec.Taints = append(node.Spec.Taints, SurplusTaint())
+	}
 	return node
 }
 
@@ -352,6 +359,12 @@ func (w *world) step() {
 	}
 	for _, node := range p.Uncordon {
 		effects = append(effects, func() { w.vms[node].cordoned = false })
+	}
+	for _, node := range p.SoftTaint {
+		effects = append(effects, func() { w.vms[node.Name].surplus = true })
+	}
+	for _, node := range p.SoftUntaint {
+		effects = append(effects, func() { w.vms[node.Name].surplus = false })
 	}
 	for _, name := range p.Remove {
 		if w.vms[name] == nil {

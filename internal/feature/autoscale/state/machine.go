@@ -48,6 +48,8 @@ type Machine struct {
 	// Annotation is the protecting annotation that the Node last had, and Volumes are the bound volumes with data on the machine.
 	Annotation string   `json:"annotation,omitempty"`
 	Volumes    []string `json:"volumes,omitempty"`
+	// Surplus is the time since which the other machines could have held the load.
+	Surplus time.Time `json:"surplus,omitzero"`
 	// Movable is the time since which the pods have fitted elsewhere. Move is the current consolidation, and Moves delays the next after
 	// one has failed. These fields have the names of their JSON keys.
 	Movable time.Time     `json:"movable,omitzero"`

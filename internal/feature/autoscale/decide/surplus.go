@@ -1,0 +1,150 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+)
+
+// surplusDivisor divides IdleTime into the time for which a machine must be surplus until it is tainted. That time is short, because a
+// needless taint costs no capacity.
+const surplusDivisor = 10
+
+// SurplusTaint returns the taint of a machine that should empty. The scheduler counts a Node's soft taints, so this one also works beside
+// the pool's own. It is not cluster-autoscaler's DeletionCandidateOfClusterAutoscaler, which that program would remove.
+func SurplusTaint() v1.Taint {
+	return v1.Taint{Key: "tombolo.dev/surplus", Value: "true", Effect: v1.TaintEffectPreferNoSchedule}
+}
+
+// IsSurplusTaint reports whether a taint has the key and the effect of SurplusTaint.
+func IsSurplusTaint(taint v1.Taint) bool { return taint.MatchTaint(new(SurplusTaint())) }
+
+func (m Member) hasSurplusTaint() bool {
+	return m.Node != nil && slices.ContainsFunc(m.Node.Spec.Taints, IsSurplusTaint)
+}
+
+// surplusTainter steers new pods away from the machines that the load does not need. The scheduler would otherwise spread a few pods over
+// all machines, so that none becomes idle.
+type surplusTainter struct {
+	*decision
+	// needed has the machines that pending pods wait for.
+	needed map[string]bool
+}
+
+// taint records which machines are surplus, and plans the changes of the pool's taints.
+func (t *surplusTainter) taint() {
+	surplus := t.findSurplus()
+	wanted := map[string]bool{}
+	for _, m := range t.machines.all {
+		if m.Phase != state.Running {
+			// The Node stays as it is, because a second patch would conflict with those of the drain.
+			wanted[m.name] = m.view.hasSurplusTaint()
+			continue
+		}
+		m.Surplus = t.in.since(surplus[m.name], m.Surplus)
+		wanted[m.name] = t.in.lasted(m.Surplus, t.in.IdleTime/surplusDivisor)
+	}
+	for _, name := range slices.Sorted(maps.Keys(t.in.Members)) {
+		switch view := t.in.Members[name]; {
+		case wanted[name] && !view.hasSurplusTaint():
+			t.plan.SoftTaint = append(t.plan.SoftTaint, view.Node)
+		case !wanted[name] && view.hasSurplusTaint():
+			t.plan.SoftUntaint = append(t.plan.SoftUntaint, view.Node)
+		}
+	}
+}
+
+// findSurplus returns the machines whose pods, which stand for future ones, would fit on the rest of the pool.
+func (t *surplusTainter) findSurplus() map[string]bool {
+	var kept []string
+	for _, host := range t.machines.manualHosts() {
+		if host.schedulable() {
+			kept = append(kept, host.Node.Name)
+		}
+	}
+	slices.Sort(kept)
+	machines := slices.DeleteFunc(slices.Clone(t.machines.all), func(m *poolMachine) bool {
+		return m.Phase != state.Running || !m.view.schedulable()
+	})
+	// Even without load, one Node stays preferred, for the pods that start and finish between two steps.
+	spare := len(machines) - max(t.in.Min, 1-len(kept))
+	if spare <= 0 {
+		return nil
+	}
+	slices.SortStableFunc(machines, t.emptiesLater)
+	for _, m := range machines {
+		kept = append(kept, m.view.Node.Name)
+	}
+	sim := newSimulation(t.in, t.machines)
+	surplus := map[string]bool{}
+	for _, m := range slices.Backward(machines) {
+		node := m.view.Node.Name
+		others := slices.DeleteFunc(slices.Clone(kept), func(other string) bool { return other == node })
+		if len(surplus) < spare && !t.cannotEmpty(m) && t.moveLoad(sim, node, others) {
+			surplus[m.name] = true
+			kept = others
+		}
+	}
+	return surplus
+}
+
+func (m Member) schedulable() bool { return m.serves() && !m.Node.Spec.Unschedulable }
+
+// cannotEmpty reports whether a machine would stay even without new pods.
+func (t *surplusTainter) cannotEmpty(m *poolMachine) bool {
+	isService := func(pod *v1.Pod) bool { return pod.Spec.RestartPolicy == v1.RestartPolicyAlways }
+	return m.Protected() || t.needed[m.name] || slices.ContainsFunc(reschedulablePods(m.view), isService)
+}
+
+// emptiesLater orders the machines that are best kept first. A pod that has run for long is expected to continue for long. Otherwise, an
+// earlier choice stands, because each change lets another machine take pods.
+func (t *surplusTainter) emptiesLater(a, b *poolMachine) int {
+	isLong := func(pod *v1.Pod) bool { return t.in.lasted(ScheduledAt(pod), t.in.IdleTime) }
+	trueFirst := func(holds func(*poolMachine) bool) int {
+		switch {
+		case holds(a) == holds(b):
+			return 0
+		case holds(a):
+			return -1
+		}
+		return 1
+	}
+	return cmp.Or(
+		trueFirst(t.cannotEmpty),
+		trueFirst(func(m *poolMachine) bool { return slices.ContainsFunc(m.view.workloads, isLong) }),
+		trueFirst(func(m *poolMachine) bool { return m.Surplus.IsZero() }),
+		cmp.Compare(len(b.view.workloads), len(a.view.workloads)),
+		b.Idle.Compare(a.Idle),
+	)
+}
+
+// moveLoad moves the workloads of a simulated node to the others, and reports whether all fit. If not, it moves none.
+func (t *surplusTainter) moveLoad(sim *fit.Cluster, node string, others []string) bool {
+	mark := sim.Mark()
+	pods := slices.DeleteFunc(sim.RemoveNode(node), func(pod *v1.Pod) bool { return !t.in.KeepsMachine(pod, t.in.Now) || isTerminating(pod) })
+	for _, pod := range inEvictionOrder(pods, nil) {
+		i := sim.FirstFit(pod, others)
+		if i < 0 {
+			sim.Undo(mark)
+			return false
+		}
+		sim.Place(pod, others[i])
+	}
+	return true
+}
+
+// surplusClause returns the part of a busy machine's status that explains its taint, or "".
+func (m *poolMachine) surplusClause() string {
+	if m.Surplus.IsZero() || !m.view.hasSurplusTaint() {
+		return ""
+	}
+	return "; it is surplus, so new pods prefer other machines"
+}

@@ -1,0 +1,54 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package autoscale
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/tombolo-dev/tombolo/test/framework"
+	"github.com/tombolo-dev/tombolo/test/poll"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+// TestScaleDownFollowsDemand keeps a few short pods running after a peak, which the scheduler spreads over all machines.
+func TestScaleDownFollowsDemand(t *testing.T) {
+	testbed.Long(t)
+	t.Parallel()
+	p := installScaledPool(t, "--set", "pools[0].autoscale.idleTime=30s",
+		"--set", "pools[0].taints={virtual-kubelet.io/provider=tombolo:NoSchedule,tombolo.dev/burst=true:PreferNoSchedule}")
+	p.createDeployment(burstPod(p.Fixture, "web", "40Ti"), scaledPoolMax)
+	p.awaitSize(scaledPoolMax)
+	p.Kubectl("delete", "deployment", "web", "--wait=false")
+
+	const inFlight = scaledPoolMax
+	started := 0
+	poll.Eventually(t, 2*framework.Timeout, "a single machine", func() error {
+		running := metav1.ListOptions{LabelSelector: "trickle", FieldSelector: "status.phase!=Succeeded"}
+		pods, err := p.Client().CoreV1().Pods(p.Namespace).List(p.Context(), running)
+		if err != nil {
+			return err
+		}
+		if len(pods.Items) < inFlight {
+			started++
+			pod := burstPod(p.Fixture, fmt.Sprint("job-", started), "8Ti")
+			pod.Labels = map[string]string{"trickle": "true"}
+			pod.Spec.RestartPolicy = v1.RestartPolicyNever
+			pod.Spec.Containers[0].Command = []string{"sleep", "8"}
+			p.CreatePod(pod)
+		}
+		if machines := p.cloud.Names(); len(machines) > 1 {
+			return fmt.Errorf("the machines are %q after %d pods", machines, started)
+		}
+		return nil
+	})
+	p.requireCreated(scaledPoolMax)
+	if pods := strings.Fields(p.Kubectl("get", "pods", "-l", "trickle", "-o", "name")); len(pods) != started {
+		t.Errorf("%d of %d pods are left, so some were evicted", len(pods), started)
+	}
+}
