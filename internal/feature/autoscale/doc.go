@@ -3,7 +3,7 @@
 
 // Package autoscale creates machines for a pool's Pending pods and deletes idle ones, by calling a driver.
 //
-// Each step observes the stored state, the driver's list, the pool and the cluster. Package decide turns that observation into the
+// Each step observes the stored state, the driver's last list, the pool and the cluster. Package decide turns that observation into the
 // next state and a plan. The step stores the state with a compare-and-swap before it executes the plan. Every effect thus follows
 // from a recorded decision, and neither a restart nor a second leader exceeds the maximum.
 //
@@ -75,5 +75,7 @@
 //
 // # Concurrency
 //
-// One goroutine runs the steps. The driver calls of one step run concurrently, and never two for one machine.
+// One goroutine runs the steps and their API requests. The driver's calls run beside it, never two for one machine and one list at a time,
+// and a later step gets their outcomes. A step waits only for a leader's first list. The calls are killed when the leadership ends, and
+// the next leader continues from the records.
 package autoscale

@@ -6,6 +6,7 @@ package autoscale
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -32,8 +33,10 @@ type events struct {
 	logger   *slog.Logger
 	// subject is the autoscaler's ConfigMap, to which the events about machines refer. That keeps the driver's stderr out
 	// of the pods' namespaces.
-	subject  *v1.ObjectReference
-	reported map[types.UID]report
+	subject *v1.ObjectReference
+	// subjectUID holds its types.UID, once a step has read it.
+	subjectUID atomic.Value
+	reported   map[types.UID]report
 }
 
 type report struct {
@@ -62,7 +65,9 @@ func (e *events) notify(kind, reason, message string) {
 	} else {
 		e.logger.Info("Autoscaler decision", "reason", reason, "message", message)
 	}
-	e.recorder.Event(e.subject, kind, reason, message)
+	subject := *e.subject
+	subject.UID, _ = e.subjectUID.Load().(types.UID)
+	e.recorder.Event(&subject, kind, reason, message)
 }
 
 func (e *events) driverWarning(message string) {

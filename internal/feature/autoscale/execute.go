@@ -7,10 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/containerd/errdefs"
-	"golang.org/x/sync/errgroup"
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
@@ -21,36 +19,23 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/endpoint"
 )
 
-// execute performs the effects of a stored plan, and returns the outcomes of its driver calls.
-func (s *scaler) execute(ctx context.Context, o decide.Observation, p decide.Plan) map[string]decide.Result {
-	var group errgroup.Group
-	group.SetLimit(maxCalls)
-	var mu sync.Mutex
-	results := map[string]decide.Result{}
-	run := func(name string, effect func() (decide.Result, error)) {
-		group.Go(func() error {
-			outcome, err := effect()
-			s.warn(ctx, err)
-			mu.Lock()
-			defer mu.Unlock()
-			results[name] = outcome
-			return nil
-		})
-	}
+// execute performs the effects of a stored plan. It does not wait for the driver.
+func (s *scaler) execute(ctx context.Context, o decide.Observation, p decide.Plan) {
 	s.warn(ctx, s.scaleSlots(ctx, o, p))
-	// The deadline for creating machines counts from the decision, however late its execution is, because the stored records assume that no
-	// machine appears much later than DriverTimeout after it.
-	creating, cancel := context.WithTimeout(ctx, s.DriverTimeout+state.ListLag/4-s.Clock.Since(o.Now))
-	defer cancel()
 	for _, name := range p.Create {
-		run(name, func() (decide.Result, error) { return s.create(creating, o, name) })
+		s.create(ctx, o, name)
 	}
 	s.executeDrains(ctx, p)
+	// A deletion beyond the limit is not queued, because its decision would get stale. A later plan repeats it.
 	for _, name := range p.Remove {
-		run(name, func() (decide.Result, error) { return s.remove(ctx, name, o.Members[name]) })
+		if s.allowedCalls(verbDelete) > 0 {
+			s.warn(ctx, s.remove(ctx, name, o.Members[name]))
+		}
 	}
 	for _, name := range p.Fence {
-		run(name, func() (decide.Result, error) { return s.deleteMachine(ctx, name), nil })
+		if s.allowedCalls(verbDelete) > 0 {
+			s.deleteMachine(ctx, name)
+		}
 	}
 	for _, name := range p.Free {
 		s.warn(ctx, s.freeSlots(ctx, name, o.Members[name]))
@@ -63,11 +48,26 @@ func (s *scaler) execute(ctx context.Context, o decide.Observation, p decide.Pla
 	if p.Stalled {
 		s.reportStalledSlot(ctx, p.State.Slots.Starting)
 	}
-	_ = group.Wait() // no goroutine of the group returns an error
-	return results
 }
 
-func (s *scaler) create(ctx context.Context, o decide.Observation, name string) (_ decide.Result, err error) {
+// create starts the driver's create. It stores the machine's token first, without which the next step would not count it as booting.
+func (s *scaler) create(ctx context.Context, o decide.Observation, name string) {
+	// The deadline counts from the decision, however late its execution is, because the stored records assume that no machine appears much
+	// later than DriverTimeout after it.
+	creating, cancel := context.WithTimeout(ctx, s.DriverTimeout+state.ListLag/4-s.Clock.Since(o.Now))
+	userData, err := s.invite(creating, o, name)
+	s.warn(ctx, err)
+	s.calls[name] = s.startCall(verbCreate, func() decide.Result {
+		defer cancel()
+		if err != nil || !s.recordCall(creating, verbCreate, s.driver.Create(creating, name, userData)) {
+			return decide.CreateFailed
+		}
+		return decide.Created
+	})
+}
+
+// invite creates a machine's join token, and returns its user data.
+func (s *scaler) invite(ctx context.Context, o decide.Observation, name string) (userData string, err error) {
 	var at endpoint.Endpoint
 	if s.Endpoint == "" {
 		at, err = discovery.Endpoint(ctx, s.Client, s.Secret)
@@ -75,40 +75,35 @@ func (s *scaler) create(ctx context.Context, o decide.Observation, name string) 
 		at, err = endpoint.Parse(s.Endpoint)
 	}
 	if err != nil {
-		return decide.CreateFailed, fmt.Errorf("preparing machine %s: %w", name, err)
+		return "", fmt.Errorf("preparing machine %s: %w", name, err)
 	}
 	token := poolstore.Token{ID: s.tokenID(name), Expires: o.Now.Add(s.JoinTimeout), Limit: &poolstore.TokenLimit{Uses: 1, Machine: name}}
-	s.writing.Lock()
 	invitation, err := s.store.Invite(ctx, token, at, s.InstallFlags...)
-	s.writing.Unlock()
 	if err != nil {
-		return decide.CreateFailed, fmt.Errorf("creating the token of machine %s: %w", name, err)
+		return "", fmt.Errorf("creating the token of machine %s: %w", name, err)
 	}
-	userData := invitation.LimitedUserData(selfshutdown.Commands(s.ShutdownAfter)...)
-	if !s.recordCall(ctx, verbCreate, s.driver.Create(ctx, name, userData)) {
-		return decide.CreateFailed, nil
-	}
-	return decide.Created, nil
+	return invitation.LimitedUserData(selfshutdown.Commands(s.ShutdownAfter)...), nil
 }
 
-// remove revokes a machine's join token and frees its pool slots. Only after that has succeeded does it call the driver's delete.
-func (s *scaler) remove(ctx context.Context, name string, view decide.Member) (decide.Result, error) {
+// remove revokes a machine's join token and frees its pool slots. Only after that has succeeded does it start the driver's delete.
+func (s *scaler) remove(ctx context.Context, name string, view decide.Member) error {
 	if err := s.freeSlots(ctx, name, view); err != nil {
-		return 0, fmt.Errorf("freeing the slot of machine %s: %w", name, err)
+		return fmt.Errorf("freeing the slot of machine %s: %w", name, err)
 	}
-	return s.deleteMachine(ctx, name), nil
+	s.deleteMachine(ctx, name)
+	return nil
 }
 
-func (s *scaler) deleteMachine(ctx context.Context, name string) decide.Result {
-	if !s.recordCall(ctx, verbDelete, s.driver.Delete(ctx, name)) {
-		return decide.DeleteFailed
-	}
-	return decide.Deleted
+func (s *scaler) deleteMachine(ctx context.Context, name string) {
+	s.calls[name] = s.startCall(verbDelete, func() decide.Result {
+		if !s.recordCall(ctx, verbDelete, s.driver.Delete(ctx, name)) {
+			return decide.DeleteFailed
+		}
+		return decide.Deleted
+	})
 }
 
 func (s *scaler) freeSlots(ctx context.Context, name string, view decide.Member) error {
-	s.writing.Lock()
-	defer s.writing.Unlock()
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	if view.Token { // the join token is deleted first, so that the host cannot join again

@@ -28,6 +28,7 @@ func TestLastSuccessAdvancesOnlyWithACompleteStep(t *testing.T) {
 		want := float64(r.clock.Now().Unix())
 		r.must(damage(r))
 		r.clock.Step(time.Minute)
+		r.listNow()
 		_, _ = r.step(t.Context())
 		if got := valueOf(r.metrics.lastSuccess); got != want {
 			t.Errorf("%s: the last success is at %v, want %v", name, got, want)

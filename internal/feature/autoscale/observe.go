@@ -22,9 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
-// maxCalls limits the driver processes that run at once, and the machines that one step creates.
-const maxCalls = 8
-
 // machineName returns the name of the machine that has the token with this ID. tokenID is its inverse.
 func (s *scaler) machineName(tokenID string) string { return s.driver.Pool + "-" + tokenID }
 
@@ -35,19 +32,12 @@ func (s *scaler) tokenID(machine string) string {
 // observe reads the inputs of a scaling decision from the driver, the pools and the cluster. The caller must have read
 // the stored state first.
 func (s *scaler) observe(ctx context.Context, stored state.State) (decide.Observation, error) {
-	o := decide.Observation{State: stored, Results: s.results, Verification: s.verification, ListedAt: s.Clock.Now()}
-	names, stopped, err := s.driver.List(ctx)
-	if s.recordCall(ctx, verbList, err) {
-		o.Stopped = stopped
-		o.Listed = map[string]bool{}
-		for _, name := range names {
-			if strings.HasPrefix(name, s.machineName("")) {
-				o.Listed[name] = true
-			}
-		}
+	list := s.lastList(ctx, s.lists)
+	o := decide.Observation{
+		State: stored, Results: s.results(list), Verification: s.verification,
+		ListedAt: list.began, Listed: list.machines, Stopped: list.stopped, Now: s.Clock.Now(),
 	}
-	o.Now = s.Clock.Now()
-	for range maxCalls {
+	for range s.allowedCalls(verbCreate) {
 		o.NewNames = append(o.NewNames, s.machineName(join.NewID()))
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)

@@ -70,14 +70,18 @@ type scaler struct {
 	verification decide.Verification
 	// deployment is the UID of the autoscaler's Deployment. It is empty if there is none.
 	deployment types.UID
-	// results holds the outcomes of driver calls until a stored state reflects them.
-	results map[string]decide.Result
+	// calls holds each machine's create or delete until a stored state reflects its outcome.
+	calls map[string]*call
+	// calling counts the running calls of all verbs, and callEnded signals the end of one.
+	calling   sync.WaitGroup
+	callEnded chan struct{}
+	// lists is for the pool's tag, and oldLists for a different one in the ConfigMap. awaitsList is that of the last plan.
+	lists, oldLists *lister
+	awaitsList      bool
 	// orderSince is when this leader first read which pods the other pools serve.
 	orderSince time.Time
 	// leasesMissing is the time since which a slot has had no Lease.
 	leasesMissing time.Time
-	// writing serializes the writes to the pool's Secret, which would only conflict with each other.
-	writing sync.Mutex
 }
 
 // Run waits until this process is the leader, and then scales the pool until ctx is canceled. It fails if it loses the Lease or a
@@ -125,6 +129,7 @@ func Run(ctx context.Context, o Options) error {
 func (s *scaler) lead(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
+	defer s.calling.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	if err := s.start(ctx, &running, stop); err != nil {
@@ -141,6 +146,7 @@ func (s *scaler) lead(ctx context.Context) error {
 		select {
 		case <-timer.C():
 		case <-s.watches.wake:
+		case <-s.callEnded:
 		case <-ctx.Done():
 		}
 		timer.Stop()
@@ -166,6 +172,7 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup, stop contex
 	s.store, s.events = poolstore.NewStore(s.Client, s.Secret, s.Clock), startEvents(ctx, s.Options)
 	s.driver.DeleteOnShutdown = s.ShutdownAfter > 0
 	s.driver.Warn = s.events.driverWarning
+	s.lists, s.calls, s.callEnded = &lister{driver: s.driver}, map[string]*call{}, make(chan struct{}, 1)
 	labels := map[string]string{}
 	maps.Copy(labels, s.Template.Labels)
 	maps.Copy(labels, poolstore.NodeLabels(s.Pool, s.Secret))
@@ -176,9 +183,10 @@ func (s *scaler) start(ctx context.Context, running *sync.WaitGroup, stop contex
 
 // step observes, decides, stores and executes once. It returns the time until the next step.
 func (s *scaler) step(ctx context.Context) (time.Duration, error) {
+	defer func() { s.listIfDue(ctx, s.lists, s.listPeriod()) }() // also after an error, so that the next step has a recent list
 	stored, object, err := s.readState(ctx)
 	if object != nil {
-		s.events.subject.UID = object.UID
+		s.events.subjectUID.Store(object.UID)
 	}
 	if err != nil {
 		return decide.Period, err
@@ -196,7 +204,7 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 		return decide.Period, err
 	}
 	p, responded := decide.ScalingOrUninstall(object, s.Policy, o)
-	s.verification = p.Verification
+	s.verification, s.awaitsList = p.Verification, p.AwaitsList
 	if o.Listed == nil { // the driver's list failed, so the plan only explains why pods wait, and gives each host its pod
 		s.executeSlots(ctx, o, p)
 		s.warn(ctx, s.publishOffer(ctx, o.Order.Own, p.Offer))
@@ -209,7 +217,8 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 	s.warn(ctx, s.publishOffer(ctx, o.Order.Own, p.Offer))
 	s.report(o.Now, p)
 	s.metrics.lastSuccess.Set(float64(o.Now.Unix()))
-	s.results = s.execute(ctx, o, p)
+	s.forgetCalls(o.Results)
+	s.execute(ctx, o, p)
 	return p.Next, nil
 }
 
@@ -221,7 +230,10 @@ func (s *scaler) report(now time.Time, p decide.Plan) {
 		s.metrics.setStranded(p.Stranded)
 	}
 	s.metrics.joinFailures.Add(float64(p.JoinFailures))
-	s.metrics.driverErrors.WithLabelValues(verbList).Add(float64(p.ListErrors))
+	if list := s.lists.last; !list.reported {
+		s.metrics.driverErrors.WithLabelValues(verbList).Add(float64(p.ListErrors))
+		list.reported = true
+	}
 	for _, n := range p.Notices {
 		s.events.notify(n.Kind, n.Reason, n.Message)
 	}

@@ -96,6 +96,7 @@ func newRig(t *testing.T) *rig {
 func (r *rig) started() *rig {
 	var running sync.WaitGroup
 	r.t.Cleanup(running.Wait)
+	r.t.Cleanup(r.awaitCalls)
 	r.must(r.start(r.t.Context(), &running, func(err error) { r.t.Error(err) }))
 	r.eventually("the watches run", func() bool {
 		return len(slices.DeleteFunc(r.api.Actions(), func(a clienttesting.Action) bool { return a.GetVerb() != "watch" })) == len(r.watches.informers())
@@ -117,12 +118,22 @@ func (r *rig) eventually(what string, is func() bool) {
 	}
 }
 
+// stepAfter takes a step with a new list, and lets its calls end.
 func (r *rig) stepAfter(d time.Duration) {
 	r.t.Helper()
 	r.clock.Step(d)
+	r.listNow()
 	_, err := r.step(r.t.Context())
 	r.must(err)
+	r.awaitCalls()
 }
+
+func (r *rig) listNow() {
+	r.startList(r.t.Context(), r.lists)
+	r.awaitCalls()
+}
+
+func (r *rig) awaitCalls() { r.calling.Wait() }
 
 func (r *rig) machines() (names []string) {
 	entries, err := os.ReadDir(filepath.Join(r.dir, "machines"))

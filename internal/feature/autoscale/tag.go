@@ -55,10 +55,12 @@ func (s *scaler) checkTag(ctx context.Context, object *v1.ConfigMap, o *decide.O
 		return s.errOtherTag(old)
 	}
 	// The restored state has no machines, but the original cluster may have created some after the backup, so the old tag is listed too.
-	previous := s.driver
-	previous.Pool = old
-	names, _, err := previous.List(ctx)
-	if !s.recordCall(ctx, verbList, err) || slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, old+"-") }) {
+	if s.oldLists == nil || s.oldLists.driver.Pool != old {
+		s.oldLists = &lister{driver: s.driver}
+		s.oldLists.driver.Pool = old
+	}
+	s.listIfDue(ctx, s.oldLists, idleListPeriod)
+	if machines := s.lastList(ctx, s.oldLists).machines; machines == nil || len(machines) > 0 {
 		return s.errOtherTag(old)
 	}
 	return nil

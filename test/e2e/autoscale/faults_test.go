@@ -53,7 +53,7 @@ func TestAutoscalerDeletesABrokenMachineButNoneInAnOutage(t *testing.T) {
 	awaitReasons("most of the pool's hosts have failed")
 	pending := p.awaitPendingPod()
 	p.AwaitEvent(pending, "NotTriggerScaleUp", "most of its hosts are absent")
-	// Each step lists once, and the longest pause between two steps equals the idle time.
+	// The shortest time between two lists equals the idle time.
 	p.cloud.AwaitLists(4)
 	p.awaitMachineEvent("a test of the pool")
 	p.awaitCreated(replicas + 1)

@@ -129,7 +129,7 @@ func TestSlotsWithoutPriorityBuyNoMachineInVain(t *testing.T) {
 
 	t.Log("A pool that is scaled to zero stays stopped, and returns from one pod.")
 	p.inRelease("scale", p.statefulSet(), "--replicas=0")
-	p.cloud.AwaitLists(3)
+	p.cloud.AwaitLists(2)
 	p.awaitSlotPods(0, framework.Timeout)
 	p.inRelease("scale", p.statefulSet(), "--replicas=1")
 	p.awaitEveryHost(3)

@@ -22,7 +22,7 @@ func TestUpgradeAndRollbackKeepTheAutoscaledMachines(t *testing.T) {
 	pods := p.awaitSize(replicas)
 	machines := p.cloud.Names()
 	requireUnchanged := func(when string) {
-		p.cloud.AwaitLists(3)
+		p.cloud.AwaitLists(2)
 		p.awaitReadyNodes(replicas)
 		for _, pod := range pods {
 			if now := p.AwaitPodReady(&pod); now.Status.ContainerStatuses[0].ContainerID != pod.Status.ContainerStatuses[0].ContainerID {

@@ -87,11 +87,11 @@ func (c *Cloud) SettledMachine(name string) *CloudMachine {
 	return m
 }
 
-// AwaitLists waits for n more calls of list.
+// AwaitLists waits for n more calls of list, which an idle autoscaler makes once a minute. At least one step lies between two of them.
 func (c *Cloud) AwaitLists(n int32) {
 	c.t.Helper()
 	want := c.lists.Load() + n
-	poll.Eventually(c.t, framework.Timeout, "further steps of the autoscaler", func() error {
+	poll.Eventually(c.t, time.Duration(n)*framework.Timeout, "further calls of list", func() error {
 		if c.lists.Load() < want {
 			return poll.ErrNotYet
 		}

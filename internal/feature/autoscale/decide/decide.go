@@ -8,6 +8,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/nodetemplate"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
 
 const (
@@ -81,6 +82,7 @@ func Scaling(policy Policy, o Observation) Plan {
 	p.State.Machines = machines.records()
 	for _, m := range machines.all {
 		p.Counts[m.state()]++
+		p.AwaitsList = p.AwaitsList || in.awaitsList(m)
 	}
 	return *p
 }
@@ -94,7 +96,7 @@ func reconcile(d *decision) {
 	listIncomplete := tracker.track()
 
 	outages := outageDetector{decision: d}
-	outages.updatePause()
+	tentative := outages.updatePause()
 
 	failures := failureHandler{decision: d, listIncomplete: listIncomplete}
 	for _, m := range d.machines.all {
@@ -127,4 +129,8 @@ func reconcile(d *decision) {
 
 	explainer := explainer{decision: d, needed: needed, obstacles: obstacles}
 	d.plan.Stranded = explainer.explain()
+
+	if tentative {
+		d.plan.State.Pause = state.Pause{}
+	}
 }

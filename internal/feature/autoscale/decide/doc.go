@@ -96,7 +96,9 @@
 //     That excludes a machine with neither a record nor a slot, whose protection is unknown.
 //     All other evidence that a host has connected stays in memory, because a restored copy inherits the stored state.
 //
-// # Incomplete lists
+// # Old and incomplete lists
+//
+// Several steps share one list. A timeout that relies on the list therefore ends only with a list that began after it has expired.
 //
 // Once the driver has omitted a connected machine for noticeTime, each list counts as an error until it shows that machine.
 //

@@ -45,6 +45,7 @@ func (h *failureHandler) handle(m *poolMachine) {
 // reconsider cancels the deletion of a machine that has turned out to be in use, outdated or protected.
 func (h *failureHandler) reconsider(m *poolMachine) {
 	switch {
+	case h.in.inFlight(m): // a running delete cannot be taken back
 	case m.view.connected() && m.view.busy():
 		m.CancelDeletion()
 		h.plan.notify(v1.EventTypeNormal, "KeptMachine", "Machine %s is not deleted, because its node %s has pods", m.name, m.view.Node.Name)
@@ -94,7 +95,7 @@ func (h *failureHandler) vanished(m *poolMachine) bool {
 	if !m.Listed && m.view.Token && !m.view.Used {
 		wait = neverListedTime
 	}
-	return h.in.lasted(m.Missing, wait) && !m.Unlisted && !h.listIncomplete
+	return h.in.listedAfter(m.Missing, wait) && !m.Unlisted && !h.listIncomplete
 }
 
 // nodeFailure returns the event reason and the explanation for deleting a machine that has joined the pool but is not Ready, or "". It

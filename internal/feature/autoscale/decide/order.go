@@ -110,7 +110,7 @@ func makeOffer(in *snapshot, machines *machineSet, verdicts []Verdict) Offer {
 	if len(in.Order.Before)+len(in.Order.After) == 0 {
 		return Offer{}
 	}
-	// The expiry allows for two driver calls, create and list, before the next publication. Rounding it limits otherwise
+	// The expiry allows for a restart, after which the first step waits for up to two lists. Rounding it limits otherwise
 	// identical writes to one a minute.
 	o := Offer{Version: OfferVersion, Pool: in.Pool, Until: in.Now.Truncate(time.Minute).Add(2*time.Minute + 2*in.DriverTimeout).UTC()}
 	for _, v := range verdicts {

@@ -41,7 +41,11 @@ func creationObstacle(p state.Pause, now time.Time) string {
 }
 
 // hostCounts counts the pool's joined hosts: Ready (working), disconnected (absent), and connected but NotReady (broken).
-type hostCounts struct{ working, absent, broken int }
+type hostCounts struct {
+	working, absent, broken int
+	// unconfirmed is true if an absent host failed after the list began, so that its machine may be gone.
+	unconfirmed bool
+}
 
 // cause returns why scaling must pause, or "" unless most hosts have failed. A single NotReady machine never pauses scaling, but a single
 // disconnected host does if it is the pool's only one.
@@ -61,8 +65,9 @@ type outageDetector struct {
 	*decision
 }
 
-// updatePause pauses scaling when most of the pool's hosts have failed, and resumes it when they have recovered.
-func (d *outageDetector) updatePause() {
+// updatePause pauses scaling when most of the pool's hosts have failed, and resumes it when they have recovered. A tentative pause
+// holds only for this decision, because the next list may show that the cloud has reclaimed the machines, which is no outage.
+func (d *outageDetector) updatePause() (tentative bool) {
 	p := d.in.State.Pause
 	if d.in.lasted(p.Observed, maxGap) {
 		p.Since = p.Since.Add(d.in.Now.Sub(p.Observed))
@@ -78,7 +83,8 @@ func (d *outageDetector) updatePause() {
 	p.Reached = d.in.since(cause == state.HostsAbsent && c.working > 0 && full, p.Reached)
 	switch {
 	case cause != "":
-		if cause != p.Cause {
+		tentative = p.Cause == "" && c.unconfirmed
+		if cause != p.Cause && !tentative {
 			d.plan.notify(v1.EventTypeWarning, "ScalingPaused",
 				"%d of the pool's %d hosts are absent or not Ready, so no machine is deleted until they return or a new one is Ready, "+
 					"for at most %s: check the pool's endpoint and pods, and that autoscale.max allows one more machine",
@@ -96,6 +102,7 @@ func (d *outageDetector) updatePause() {
 		p.Observed = d.in.Now.Truncate(time.Minute) // rounding the time saves ConfigMap updates
 	}
 	d.plan.State.Pause = p
+	return tentative
 }
 
 // markFaulty marks the machines that were already failing when another machine proved that the pool works. They do not count as evidence of
@@ -131,6 +138,7 @@ func (d *outageDetector) countHosts() (c hostCounts, complete bool) {
 			c.broken++
 		case d.in.Listed[m.name]:
 			c.absent++
+			c.unconfirmed = c.unconfirmed || d.in.ListedAt.Before(m.NotReady)
 		}
 	}
 	return c, complete

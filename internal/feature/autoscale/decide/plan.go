@@ -47,6 +47,8 @@ type Plan struct {
 	// Counts has the number of machines by state, and Next is the time until the next step.
 	Counts map[string]int
 	Next   time.Duration
+	// AwaitsList is true if a decision depends on a newer list.
+	AwaitsList bool
 	// Stranded holds the unused machines that stay until an administrator acts, with the cause.
 	Stranded map[string]StrandCause
 	// JoinFailures counts the machines that are deleted because they never joined. ListErrors is 1 if the driver's list is incomplete.

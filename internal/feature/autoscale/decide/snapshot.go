@@ -14,11 +14,12 @@ import (
 // Observation is the input of a decision. Its parts were read in the order of the fields.
 type Observation struct {
 	State state.State
-	// Results holds, by machine, the outcomes of the driver calls since the state was stored. A restart loses them.
+	// Results holds, by machine, the outcomes of the driver calls that the state does not reflect yet. A restart loses them.
 	Results      map[string]Result
 	Verification Verification
 	Installation state.Installation
-	// Listed holds the pool's machines according to the driver's list command, which was started at ListedAt. It is nil if that failed.
+	// Listed holds the pool's machines according to the driver's last list, which was started at ListedAt. It is nil if that failed.
+	// The list may be older than the state, but it began after each delete whose result is Deleted.
 	ListedAt time.Time
 	Listed   map[string]bool
 	// Stopped holds the listed machines that the driver reports as powered off.
@@ -56,6 +57,8 @@ const (
 	CreateFailed
 	Deleted
 	DeleteFailed
+	// InFlight means that the call still runs, or that no list has followed a successful delete yet.
+	InFlight
 )
 
 // snapshot is the read-only input that all stages of one scaling decision share.

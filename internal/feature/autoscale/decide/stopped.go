@@ -26,9 +26,9 @@ func (t *tracker) trackStopped(m *poolMachine) {
 	}
 	m.Stopped = t.in.since(t.in.Stopped[m.name] && !m.view.linked(), m.Stopped)
 
-	staysOff := t.in.lasted(m.Stopped, stoppedTime) && t.in.lasted(t.in.Verification.Since, stoppedTime)
+	staysOff := t.in.listedAfter(m.Stopped, stoppedTime) && t.in.listedAfter(t.in.Verification.Since, stoppedTime)
 	// Without a record of its link, the machine may have had one until the autoscaler first found it NotReady.
-	overdue := t.in.ShutdownAfter > 0 && t.in.lasted(cmp.Or(m.Linked, m.NotReady), t.in.ShutdownAfter+stoppedTime)
+	overdue := t.in.ShutdownAfter > 0 && t.in.listedAfter(cmp.Or(m.Linked, m.NotReady), t.in.ShutdownAfter+stoppedTime)
 	m.shutItselfDown = staysOff && overdue && !m.protectionUnknown()
 }
 

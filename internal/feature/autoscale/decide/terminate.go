@@ -35,9 +35,11 @@ func (t *terminator) planEffects() {
 				t.plan.Cordon = append(t.plan.Cordon, node.Name)
 			}
 		case state.Deleting:
-			if m.Protected() && !m.Deleted {
+			switch {
+			case t.in.inFlight(m):
+			case m.Protected() && !m.Deleted:
 				t.forget(m)
-			} else {
+			default:
 				t.continueDeletion(m, evictor)
 			}
 		}

@@ -65,7 +65,7 @@ func (t *tracker) track() (listIncomplete bool) {
 func (t *tracker) trackDriver(m *poolMachine) {
 	switch t.in.Results[m.name] {
 	case Created, CreateFailed:
-		m.Appears = t.in.ListedAt.Add(state.ListLag)
+		m.Appears = t.in.Now.Add(state.ListLag)
 	case Deleted:
 		m.Deleted = true
 		m.Delete = state.Retry{}
@@ -73,7 +73,8 @@ func (t *tracker) trackDriver(m *poolMachine) {
 		m.Delete = m.Delete.Fail(t.in.Now, deleteBackoff, maxDeleteBackoff)
 	}
 	listed := t.in.Listed[m.name]
-	if listed || !t.in.ListedAt.Before(m.Appears) {
+	// The deadline stays during a call, so that the record shows whether a delete began while the machine could still appear.
+	if !t.in.inFlight(m) && (listed || t.in.listedAfter(m.Appears, 0)) {
 		m.Appears = time.Time{}
 	}
 	if listed {
@@ -105,7 +106,7 @@ func (t *tracker) trackNode(m *poolMachine) {
 // trackUnlisted reports whether the driver's list omits a machine whose host is connected. After noticeTime, it marks the machine Unlisted.
 func (t *tracker) trackUnlisted(m *poolMachine) (omitted bool) {
 	omitted = m.Phase != state.Deleting && !m.Missing.IsZero() && m.view.linked()
-	if omitted && t.in.lasted(m.Missing, noticeTime) {
+	if omitted && t.in.listedAfter(m.Missing, noticeTime) {
 		m.Unlisted = true
 	}
 	if m.Unlisted {

@@ -59,8 +59,7 @@ type Machine struct {
 	Shutdown Shutdown `json:"shutdown,omitzero"`
 	// Deleted is true once the driver's delete has succeeded for the machine.
 	Deleted bool `json:"deleted,omitempty"`
-	// Delete is the backoff after the driver has failed to delete the machine. It is needed because a hanging call stalls
-	// the autoscaler's loop.
+	// Delete is the backoff after the driver has failed to delete the machine.
 	Delete Retry `json:"delete,omitzero"`
 }
 
