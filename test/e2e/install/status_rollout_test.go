@@ -87,7 +87,7 @@ func TestStatusPatchResumesARolloutThatAnOfflineSiteStalls(t *testing.T) {
 	}
 }
 
-// TestStatusCommandEndsAWaitForImages releases an image that cannot be pulled, and runs the printed command.
+// TestStatusCommandEndsAWaitForImages rolls out an image that cannot be pulled, and runs the printed command.
 func TestStatusCommandEndsAWaitForImages(t *testing.T) {
 	t.Parallel()
 	fleet := framework.UniqueName(t)
@@ -105,13 +105,13 @@ func TestStatusCommandEndsAWaitForImages(t *testing.T) {
 
 	const image = "127.0.0.1:1/till:typo"
 	s.Kubectl("set", "image", "daemonset/till", "main="+image)
-	waiting := `pod ` + s.Namespace + `/` + old + `: WaitingForImages: .*"` + regexp.QuoteMeta(image) + `".* run: kubectl (.*)\n`
+	waiting := `pod ` + s.Namespace + `/` + old + `: WaitingForImages: .*"` + regexp.QuoteMeta(image) + `".* undo the rollout: kubectl (.*)\n`
 	s.awaitStatus(anyReport, []string{site.NodeName}, `WARNING +pods +`+waiting+`.*its last warning is .*`+regexp.QuoteMeta(image))
 	output := s.awaitStatus(0, []string{"-l", "fleet=" + fleet}, "Warning: "+site.NodeName+": "+waiting)
 
 	command := regexp.MustCompile(waiting).FindStringSubmatch(output)[1]
-	s.Kubectl(append(strings.Fields(command), "--timeout="+framework.ReadyTimeout.String())...)
-	s.awaitDaemon("till", site, "1 False")
+	s.Kubectl(strings.Fields(command)...)
+	s.awaitDaemon("till", site, "1 True")
 }
 
 // createFleetDaemonSet runs version 1 of an application on the Nodes with a value of the label fleet.
