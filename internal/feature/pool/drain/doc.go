@@ -9,5 +9,5 @@
 // # Stored formats
 //
 // The Node annotation tombolo.dev/defer-daemons-until has the RFC 3339 time until which a cordoned node starts no DaemonSet pod. Another
-// value is ignored.
+// value is ignored. The annotation tombolo.dev/pool-leaving marks the cordon of a host that leaves.
 package drain

@@ -14,6 +14,14 @@ import (
 // from recreating their pods, unless they tolerate every taint.
 const TaintToBeDeleted = "ToBeDeletedByClusterAutoscaler"
 
+// AnnotationLeaving marks a cordon that a leave request set.
+const AnnotationLeaving = "tombolo.dev/pool-leaving"
+
+// IsLeaving reports whether node is cordoned because its host has requested to leave the pool.
+func IsLeaving(node *v1.Node) bool {
+	return node.Spec.Unschedulable && node.Annotations[AnnotationLeaving] != ""
+}
+
 // IsToBeDeleted reports whether a taint has the key TaintToBeDeleted.
 func IsToBeDeleted(taint v1.Taint) bool { return taint.Key == TaintToBeDeleted }
 

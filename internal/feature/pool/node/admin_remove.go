@@ -86,10 +86,11 @@ func (r Removal) Run(ctx context.Context) error {
 // cordon sets an administrator's cordon, because the pool undoes that of a leave request when the requests stop.
 func (r removal) cordon(ctx context.Context) error {
 	existing, err := r.node.get(ctx)
-	if existing == nil || existing.Spec.Unschedulable && !metav1.HasAnnotation(existing.ObjectMeta, annotationLeaving) {
+	if existing == nil || existing.Spec.Unschedulable && !metav1.HasAnnotation(existing.ObjectMeta, drain.AnnotationLeaving) {
 		return err
 	}
-	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:null}},"spec":{"unschedulable":true}}`, existing.UID, annotationLeaving)
+	const format = `{"metadata":{"uid":%q,"annotations":{%q:null}},"spec":{"unschedulable":true}}`
+	patch := fmt.Appendf(nil, format, existing.UID, drain.AnnotationLeaving)
 	if _, err := r.Client.CoreV1().Nodes().Patch(ctx, r.Node, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 		return fmt.Errorf("cordoning node %s: %w", r.Node, apierr.Classify(err))
 	}

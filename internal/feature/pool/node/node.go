@@ -22,9 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 )
 
-// annotationLeaving marks a cordon that a leave request set.
-const annotationLeaving = "tombolo.dev/pool-leaving"
-
 // failedStatus is the status patch for a pod whose host is gone. As in the pod garbage collector, the terminal phase lets a Job
 // replace the pod, and the condition lets its podFailurePolicy ignore the disruption.
 const failedStatus = `{"metadata":{"uid":%q},"status":{"phase":"Failed","conditions":[{"type":"DisruptionTarget","status":"True",` +
@@ -63,13 +60,14 @@ func (n node) setLabels(ctx context.Context, labels map[string]string) error {
 // setLeaving cordons the Node, or undoes that. It leaves alone a cordon that an administrator set.
 func (n node) setLeaving(ctx context.Context, leaving bool) error {
 	existing, err := n.get(ctx)
-	if existing == nil || leaving && existing.Spec.Unschedulable || !leaving && !metav1.HasAnnotation(existing.ObjectMeta, annotationLeaving) {
+	if existing == nil || leaving && existing.Spec.Unschedulable ||
+		!leaving && !metav1.HasAnnotation(existing.ObjectMeta, drain.AnnotationLeaving) {
 		return err
 	}
 	if leaving {
-		return n.drainer().Cordon(ctx, annotationLeaving)
+		return n.drainer().Cordon(ctx, drain.AnnotationLeaving)
 	}
-	return n.drainer().Uncordon(ctx, annotationLeaving)
+	return n.drainer().Uncordon(ctx, drain.AnnotationLeaving)
 }
 
 func (n node) drainer() drain.Node { return drain.Node{Client: n.own, Name: n.name} }
