@@ -96,7 +96,7 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 	})
 	for _, informer := range w.informers() {
 		_ = informer.SetWatchErrorHandlerWithContext(failed)
-		_ = informer.SetTransform(func(object any) (any, error) { return decide.Strip(object), nil })
+		_ = informer.SetTransform(func(object any) (any, error) { return w.transform(object, o.Clock.Now()), nil })
 		running.Go(func() { informer.RunWithContext(ctx) })
 	}
 	for _, informer := range w.informers() {
@@ -107,6 +107,19 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 		}
 	}
 	return w, nil
+}
+
+// transform returns an object as the watches cache it. A pod's demand is dated here, because an event handler runs only after a step can
+// have read the pod.
+func (w *watches) transform(object any, now time.Time) any {
+	stripped := decide.Strip(object)
+	if _, isPod := object.(*v1.Pod); isPod {
+		pod, _ := stripped.(*v1.Pod)
+		previous, _, _ := w.pods.GetStore().Get(pod) // fails only for an object without a name
+		cached, _ := previous.(*v1.Pod)
+		decide.DateDemand(pod, cached, now)
+	}
+	return stripped
 }
 
 // podChanged records what may happen to a pod between two steps. before is nil for a new pod, and after for one that has ended.
@@ -133,7 +146,12 @@ func (w *watches) cluster() (c decide.Cluster, pending []*v1.Pod) {
 	for _, pod := range typedwatch.Cached[*v1.Pod](w.pods) {
 		if decide.IsPending(pod) {
 			pending = append(pending, pod)
-		} else if pod.Spec.NodeName != "" || pod.Status.NominatedNodeName != "" {
+			continue
+		}
+		if pod.Spec.NodeName == "" {
+			c.Unbound = append(c.Unbound, pod)
+		}
+		if pod.Spec.NodeName != "" || pod.Status.NominatedNodeName != "" {
 			c.Pods = append(c.Pods, pod)
 		}
 	}

@@ -20,6 +20,8 @@ type Cluster struct {
 	// Nodes has all Nodes, ordered by name, and Pods the unfinished pods that are bound to or nominated for one.
 	Nodes []*v1.Node
 	Pods  []*v1.Pod
+	// Unbound has the pods without a node that are not Pending in the sense of IsPending. That includes the nominated ones.
+	Unbound []*v1.Pod
 
 	Objects        fit.Objects
 	LimitRanges    []*v1.LimitRange
@@ -39,6 +41,15 @@ func newSimulation(in *snapshot, machines *machineSet) *fit.Cluster {
 		if node := m.view.Node; node != nil && (sim.Node(node.Name) != node || m.Phase != state.Running) {
 			sim.AddNode(node, m.view.Pods...)
 		}
+	}
+	return sim
+}
+
+// newDemandSimulation returns a simulation in which no pod of demand takes room on its old or its nominated node.
+func newDemandSimulation(in *snapshot, machines *machineSet, demand []*v1.Pod) *fit.Cluster {
+	sim := newSimulation(in, machines)
+	for _, pod := range demand {
+		sim.Unplace(pod, assignedNode(pod))
 	}
 	return sim
 }

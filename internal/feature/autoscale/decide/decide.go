@@ -4,6 +4,7 @@
 package decide
 
 import (
+	"slices"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
@@ -65,7 +66,7 @@ func Scaling(policy Policy, o Observation) Plan {
 	p := &Plan{State: o.State, Counts: map[string]int{}, Next: Period}
 	d := &decision{in: in, machines: machines, verifier: verifier, plan: p}
 	if o.Listed == nil {
-		for _, pod := range o.Pending {
+		for _, pod := range slices.Concat(o.Pending, in.untried) {
 			p.reject(in.Pool, pod, "its driver fails to list the machines")
 		}
 	} else {
@@ -76,7 +77,7 @@ func Scaling(policy Policy, o Observation) Plan {
 		slots := slotScaler{decision: d}
 		slots.scale()
 	}
-	p.Offer = makeOffer(in, machines, p.Verdicts)
+	p.Offer = makeOffer(in, machines, p)
 	p.Verification = verifier.current
 	p.State.Version = inventory.StateVersion
 	p.State.Machines = machines.records()

@@ -13,7 +13,7 @@
 //	outageDetector        pauses deletion while most hosts have failed
 //	failureHandler        deletes the machines that never joined, have vanished or have stopped working
 //	consolidationMonitor  awaits the replacement of an evicted pod
-//	provisioner           scales up, with the templateLearner, the podBackoff, the packer and the launcher
+//	provisioner           scales up, with the templateLearner, the gangWaiter, the podBackoff, the packer and the launcher
 //	consolidator          evicts the pods of a machine that the drainSimulator can place elsewhere
 //	idleRemover           drains and deletes idle machines
 //	surplusTainter        steers new pods away from the machines that the load does not need
@@ -50,7 +50,10 @@
 // # Simulation
 //
 // Package fit simulates the scheduler's filters over all Nodes and pods, except for DRA and CSI limits. The scheduler's decision prevails:
-// pods that a new node leaves Pending get a backoff.
+// pods that a new node leaves Pending get a backoff. That waits while they may be part of a gang that still lacks a machine.
+//
+// Two kinds of pods are demand without being Pending: the unbound pods that may form a gang with a Pending one, and stand-ins for the
+// replacements of a leaving machine's pods. The scheduler has not rejected the existing nodes for them, so the simulation tries those.
 //
 // # The template
 //
@@ -72,6 +75,7 @@
 //
 // Each pool has its own process. After each step, it publishes an offer: the pods for which a machine boots, and those that it declines.
 // A pool starts a machine for a pod only if every preferred pool has declined the pod or has stopped working, and no pool boots one for it.
+// A machine that is about to start counts for the pods of preferred pools, which wait briefly for that offer.
 // The offers of the other pools are a part of the Observation. A lost offer costs at most a second machine for a pod.
 //
 // # What keeps a failed machine
@@ -106,7 +110,8 @@
 //
 // Each backoff doubles with repeated failures, up to the constant of the same name with the prefix max.
 //
-//   - createBackoff follows a failed create, or a machine that is not Ready in time. Machines then start one at a time.
+//   - createBackoff follows a failed create, or a machine that is not Ready in time. Machines then start one at a time. It does not grow
+//     while idle machines wait for the rest of a gang.
 //   - deleteBackoff follows a failed delete, and applies to that machine.
 //   - groupBackoff follows a new node that leaves a pod Pending, and applies to the pods of its controller or CronJob.
 //   - consolidationBackoff, in package state, follows a consolidation whose eviction is denied for stallTime, or whose machine Pending pods

@@ -5,6 +5,9 @@ package decide
 
 import (
 	"fmt"
+	"slices"
+
+	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
@@ -45,7 +48,7 @@ func (e *explainer) explain() map[string]StrandCause {
 		if cause != "" {
 			stranded[m.name] = cause
 		} else {
-			reason = e.statusReason(m)
+			reason = e.statusReason(m) + e.repulsion(m)
 		}
 		m.Status = inventory.Status{State: m.state(), Node: m.view.NodeName, Reason: reason}
 	}
@@ -122,6 +125,26 @@ func (e *explainer) statusReason(m *poolMachine) string {
 		return "its node has not been Ready since " + timestamp(m.NotReady)
 	}
 	return e.idleReason(m)
+}
+
+// repulsion returns a clause about what keeps pods off a Ready machine, or "". The pool's own taints and the autoscaler's drain need none.
+func (e *explainer) repulsion(m *poolMachine) string {
+	node := m.view.Node
+	switch {
+	case m.Phase != state.Running || !m.view.ready() || slices.Contains(e.in.Cordoned, node.Name):
+		return ""
+	case m.view.leaving():
+		return "; it is leaving the pool"
+	case node.Spec.Unschedulable:
+		return "; its node is cordoned"
+	}
+	for _, taint := range node.Spec.Taints {
+		configured := slices.ContainsFunc(e.in.Template.Taints, func(t v1.Taint) bool { return t.MatchTaint(&taint) })
+		if !configured && taint.Effect != v1.TaintEffectPreferNoSchedule {
+			return "; its node has the taint " + taint.ToString()
+		}
+	}
+	return ""
 }
 
 // busyReason returns the status message for a machine that runs workloads.

@@ -79,11 +79,11 @@ func (l *launcher) keepMinimum(allowed int) {
 	}
 }
 
-// countsTowardMinimum reports whether a machine counts toward the pool's minimum size. It excludes machines that are being deleted or
-// outdated, and those that have been NotReady for IdleTime but may not be deleted.
+// countsTowardMinimum reports whether a machine counts toward the pool's minimum size. It excludes machines that are being deleted,
+// outdated or leaving, and those that have been NotReady for IdleTime but may not be deleted.
 func (l *launcher) countsTowardMinimum(m *poolMachine) bool {
 	lost := (m.Protected() || l.verifier.unverified(m)) && l.in.lasted(m.NotReady, max(l.in.IdleTime, noticeTime))
-	return m.Phase != state.Deleting && !m.view.outdated() && !lost
+	return m.Phase != state.Deleting && !m.view.outdated() && !m.view.leaving() && !lost
 }
 
 // probe creates one test machine while scaling is paused for a suspected outage. If that machine becomes Ready, the pause ends.

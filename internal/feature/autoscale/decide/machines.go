@@ -43,7 +43,7 @@ func (m *poolMachine) joined() bool {
 
 // takesPods reports whether the machine's Node is Ready for new pods, and so one of those that the pool's minimum keeps.
 func (m *poolMachine) takesPods() bool {
-	return m.Phase != state.Deleting && m.view.ready() && !m.view.outdated()
+	return m.Phase != state.Deleting && m.view.ready() && !m.view.outdated() && !m.view.leaving()
 }
 
 // stays reports whether the machine is a working node that scale-down keeps, because it has workloads or is protected.
@@ -128,7 +128,7 @@ func (s *machineSet) manualHosts() (hosts []Member) {
 // boots reports whether a machine is upcoming capacity: it is still starting, or its node is too new for the scheduler to have filled it.
 func (s *machineSet) boots(m *poolMachine) bool {
 	return !m.Settled && m.Phase != state.Deleting && !m.view.outdated() && (m.Missing.IsZero() || m.view.connected()) &&
-		(m.view.Token || len(m.view.Claims) > 0) && !s.in.lasted(m.Created, s.in.JoinTimeout)
+		(m.view.Token || len(m.view.Claims) > 0) && !s.in.lasted(m.Created, s.in.JoinTimeout) && !m.view.leaving()
 }
 
 func (s *machineSet) anyBoots() bool { return slices.ContainsFunc(s.all, s.boots) }

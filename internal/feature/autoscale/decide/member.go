@@ -67,6 +67,9 @@ func (m Member) outdated() bool {
 	return !m.Absent && m.Node != nil && diagnostics.Fault(m.Node, diagnostics.ConditionHostOutdated) != ""
 }
 
+// leaving reports whether the host has requested to leave the pool.
+func (m Member) leaving() bool { return m.Node != nil && drain.IsLeaving(m.Node) }
+
 // serves reports whether the machine is capacity for new pods.
 func (m Member) serves() bool { return m.connected() && !m.outdated() }
 

@@ -14,8 +14,8 @@ import (
 const (
 	// OfferVersion is the version of an Offer's format.
 	OfferVersion = "1"
-	// maxOfferPods limits each list of pods that is published for the other pools, to stay below the size limit of annotations.
-	maxOfferPods = 8000
+	// These limit the lists of pods that are published for the other pools, to stay below the size limit of annotations.
+	maxOfferPods, maxShortPods = 8000, 2000
 	// restartTime is how long a preferred pool's autoscaler may be down, or take to start, before the next pool scales up in its place.
 	restartTime = 45 * time.Second
 )
@@ -32,7 +32,11 @@ type Offer struct {
 	Declined []PodKey `json:"declined,omitempty"`
 	// DeclinesRest means that the pool declines every pod that is not in Starting. It replaces Declined if that list would be too long.
 	DeclinesRest bool `json:"declinesRest,omitempty"`
+	// Short has, sorted, some of the pods that the pool declines only because it is full or failing. Release 0.10 omits it.
+	Short []PodKey `json:"short,omitempty"`
 }
+
+func (o Offer) declines(pod *v1.Pod) bool { return o.DeclinesRest || listsPod(o.Declined, pod) }
 
 // PodKey is a hash of a pod's UID.
 type PodKey uint32
@@ -65,6 +69,17 @@ type Peer struct {
 	Renewed time.Time
 }
 
+func (p Peer) works(now time.Time) bool {
+	return now.Before(p.Offer.Until) && now.Before(p.Renewed.Add(restartTime))
+}
+
+// awaitsMachine reports whether another pool boots a machine for a pod, or would but for its limits.
+func (o Order) awaitsMachine(pod *v1.Pod, now time.Time) bool {
+	return slices.ContainsFunc(slices.Concat(o.Before, o.After), func(p Peer) bool {
+		return p.works(now) && (listsPod(p.Offer.Starting, pod) || listsPod(p.Offer.Short, pod))
+	})
+}
+
 // turn states whether this pool or another one may scale up for a pod. Pods with a lower value are packed first, so that no other pod
 // displaces them onto a new machine.
 type turn int
@@ -89,9 +104,7 @@ func (o Order) turnFor(pod *v1.Pod, now time.Time) (_ turn, other string) {
 		}
 	}
 	for _, p := range o.Before {
-		works := now.Before(p.Offer.Until) && now.Before(p.Renewed.Add(restartTime))
-		declined := p.Offer.DeclinesRest || listsPod(p.Offer.Declined, pod)
-		if other == "" && !declined && (works || now.Before(o.Since.Add(restartTime))) {
+		if other == "" && !p.Offer.declines(pod) && (p.works(now) || now.Before(o.Since.Add(restartTime))) {
 			other = p.Offer.Pool
 		}
 	}
@@ -106,14 +119,14 @@ func (o Order) turnFor(pod *v1.Pod, now time.Time) (_ turn, other string) {
 
 // makeOffer returns, for the other pools, which Pending pods this pool starts a machine for and which it declines. The
 // result is zero if there is no other pool.
-func makeOffer(in *snapshot, machines *machineSet, verdicts []Verdict) Offer {
+func makeOffer(in *snapshot, machines *machineSet, plan *Plan) Offer {
 	if len(in.Order.Before)+len(in.Order.After) == 0 {
 		return Offer{}
 	}
 	// The expiry allows for a restart, after which the first step waits for up to two lists. Rounding it limits otherwise
 	// identical writes to one a minute.
 	o := Offer{Version: OfferVersion, Pool: in.Pool, Until: in.Now.Truncate(time.Minute).Add(2*time.Minute + 2*in.DriverTimeout).UTC()}
-	for _, v := range verdicts {
+	for _, v := range plan.Verdicts {
 		switch {
 		case v.Starting || in.Listed == nil && listsPod(in.Order.Own.Starting, v.Pod) && machines.anyBoots():
 			o.Starting = append(o.Starting, keyOf(v.Pod))
@@ -126,6 +139,10 @@ func makeOffer(in *snapshot, machines *machineSet, verdicts []Verdict) Offer {
 		o.Declined = nil
 		o.DeclinesRest = true
 	}
+	for _, pod := range plan.short[:min(len(plan.short), maxShortPods)] {
+		o.Short = append(o.Short, keyOf(pod))
+	}
+	slices.Sort(o.Short)
 	slices.Sort(o.Starting)
 	slices.Sort(o.Declined)
 	return o

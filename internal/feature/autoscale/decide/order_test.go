@@ -23,10 +23,8 @@ func newTwoPools(t *testing.T) *twoPools {
 	return p
 }
 
-// expect steps both pools for some time, the second one first, and checks how many machines each creates.
-func (p *twoPools) expect(during time.Duration, wantSpot, wantSecond int) {
-	p.spot.t.Helper()
-	var spot, second int
+// run steps both pools for some time, the second one first, and returns how many machines each creates.
+func (p *twoPools) run(during time.Duration) (spot, second int) {
 	for range during / ShortPeriod {
 		p.second.o.Pending, p.second.o.Order.Before = p.spot.o.Pending, []Peer{{p.spot.last.Offer, p.renewed}}
 		p.second.o.Order.Before[0].Offer.Pool = "spot"
@@ -40,7 +38,12 @@ func (p *twoPools) expect(during time.Duration, wantSpot, wantSecond int) {
 			p.spot.o.Results = nil
 		}
 	}
-	if spot != wantSpot || second != wantSecond {
+	return spot, second
+}
+
+func (p *twoPools) expect(during time.Duration, wantSpot, wantSecond int) {
+	p.spot.t.Helper()
+	if spot, second := p.run(during); spot != wantSpot || second != wantSecond {
 		p.spot.t.Fatalf("the pools create %d and %d machines, want %d and %d", spot, second, wantSpot, wantSecond)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -24,6 +25,8 @@ type candidate struct {
 	// blocked is true if the pod has pod affinity or topology spread constraints and fits no existing node. It may fit
 	// one after other pods are placed.
 	blocked bool
+	// untried is true if the scheduler has not rejected the existing nodes for the pod, which is a gang mate or a stand-in.
+	untried bool
 }
 
 // packer places the pending pods in a simulation of the cluster, and starts a machine for those that find no room.
@@ -43,11 +46,15 @@ type packer struct {
 	// others names the nodes that are not packing targets, because the scheduler has already rejected them for the Pending pods.
 	others []string
 	needed map[string]bool
+	// waiting holds the pods that need a new machine, but may not start one yet. handover is the result of oldestHandover.
+	waiting  []candidate
+	handover time.Time
 }
 
 // pack assigns the Pending pods to idle, booting or new machines, and returns the names of the machines that got a pod.
 func (p *packer) pack(candidates []candidate) (needed map[string]bool) {
 	p.findBins(candidates)
+	p.handover = p.oldestHandover(candidates)
 	var later []candidate
 	for _, c := range candidates {
 		if why := p.place(c); why != "" && dependsOnOthers(c.pod) {
@@ -61,6 +68,9 @@ func (p *packer) pack(candidates []candidate) (needed map[string]bool) {
 		if why := p.place(c); why != "" {
 			p.plan.reject(p.in.Pool, c.pod, why)
 		}
+	}
+	if len(p.in.Order.Before) > 0 {
+		p.share()
 	}
 	return p.needed
 }
@@ -110,21 +120,21 @@ func (p *packer) addBin(m *poolMachine, node *v1.Node, pods []*v1.Pod) {
 // place finds room for a pod, on a new machine if need be. It returns why the pool declines the pod, or "".
 func (p *packer) place(c candidate) (why string) {
 	if until := p.plan.State.Groups[groupOf(c.pod)].Until; p.in.Now.Before(until) {
-		return cmp.Or(p.fitFailure(c.pod, p.shape), p.backoffCause(c.pod)+"; the next attempt is at "+timestamp(until))
+		return cmp.Or(p.shape.fitFailure(p.sim, c.pod), p.backoffCause(c.pod)+"; the next attempt is at "+timestamp(until))
+	}
+	if c.untried && p.useOther(c.pod) {
+		return ""
 	}
 	if i := p.sim.FirstFit(c.pod, p.bins); i >= 0 {
 		p.use(i, c.pod)
 		return ""
 	}
-	if c.blocked {
-		if i := p.sim.FirstFit(c.pod, p.others); i >= 0 {
-			p.sim.Place(c.pod, p.others[i])
-			return ""
-		}
+	if c.blocked && p.useOther(c.pod) {
+		return ""
 	}
 	shape := p.shape
-	if why := p.fitFailure(c.pod, shape); why != "" {
-		if p.configured == nil || p.fitFailure(c.pod, *p.configured) != "" {
+	if why := shape.fitFailure(p.sim, c.pod); why != "" {
+		if p.configured == nil || p.configured.fitFailure(p.sim, c.pod) != "" {
 			return why
 		}
 		if !p.in.lasted(p.plan.State.Learned.Confirmed, trustTime) || p.machines.anyBoots() || len(p.plan.Create) > 0 {
@@ -132,14 +142,27 @@ func (p *packer) place(c candidate) (why string) {
 		}
 		shape = *p.configured
 	}
-	if p.mayStart(c) {
+	switch {
+	case len(p.plan.Create) >= p.allowed:
+		p.plan.short = append(p.plan.short, c.pod)
+		return p.limit + p.idleTaint(c.pod)
+	case p.mayStart(c):
 		m := p.launcher.start("pod " + PodName(c.pod))
 		p.addBin(m, shape.Node(m.name), shape.daemons)
 		p.use(len(p.bins)-1, c.pod)
-	} else if len(p.plan.Create) >= p.allowed {
-		return p.limit + p.idleTaint(c.pod)
+	default:
+		p.waiting = append(p.waiting, c)
 	}
 	return ""
+}
+
+// useOther places a pod on a node that is no packing target, and reports whether one has room.
+func (p *packer) useOther(pod *v1.Pod) bool {
+	i := p.sim.FirstFit(pod, p.others)
+	if i >= 0 {
+		p.sim.Place(pod, p.others[i])
+	}
+	return i >= 0
 }
 
 // backoffCause returns why a pod has a backoff, although it fits the template.
@@ -147,7 +170,7 @@ func (p *packer) backoffCause(pod *v1.Pod) string {
 	if p.plan.repels(pod) {
 		return "a new node left it Pending, because the pod does not tolerate the taint " + p.plan.State.Repelling.ToString()
 	}
-	return "a new node left it Pending, for example because of DRA or a CSI driver's limits"
+	return "a new node left it Pending, for example because of DRA, a CSI driver's limits or an incomplete gang"
 }
 
 // idleTaint returns a clause about a taint that keeps a pod off an idle machine, or "".
@@ -162,16 +185,18 @@ func (p *packer) idleTaint(pod *v1.Pod) string {
 
 // mayStart reports whether a pod may start a machine in this step. Otherwise it schedules the step in which the pod may.
 func (p *packer) mayStart(c candidate) bool {
-	wait := dueAt(c.pod, p.in.ScaleUpDelay).Sub(p.in.Now)
+	due := dueAt(c.pod, p.in.ScaleUpDelay)
+	wait := due.Sub(p.in.Now)
 	switch {
-	case len(p.plan.Create) >= p.allowed:
-	case wait > 0:
-		p.plan.Next = min(p.plan.Next, max(wait, ShortPeriod))
 	case c.other != "":
-		p.plan.leave(p.in.Pool, c.pod, "pool "+c.other+" comes first")
-		if wait > -Period { // the preferred pool is about to decide on this pod, so check again soon
+		// The preferred pool is about to decide on a pod that is new or due, so check again soon.
+		if wait.Abs() < Period || !p.in.lasted(unschedulableSince(c.pod), handoverTime) {
 			p.plan.Next = ShortPeriod
 		}
+	case wait > 0:
+		p.plan.Next = min(p.plan.Next, max(wait, ShortPeriod))
+	case !p.handover.IsZero() && !p.handover.After(due): // a pod that arrives later does not count, which bounds the wait
+		p.plan.Next = ShortPeriod
 	default:
 		return true
 	}
@@ -189,10 +214,10 @@ func (p *packer) use(bin int, pod *v1.Pod) {
 }
 
 // fitFailure returns why a pod would not fit on a new machine with the node template s, or "".
-func (p *packer) fitFailure(pod *v1.Pod, s shape) string {
-	defer p.sim.Undo(p.sim.Mark())
-	p.sim.AddNode(s.templateNode, s.daemons...)
-	err := p.sim.Check(pod, templateNodeName)
+func (s shape) fitFailure(sim *fit.Cluster, pod *v1.Pod) string {
+	defer sim.Undo(sim.Mark())
+	sim.AddNode(s.templateNode, s.daemons...)
+	err := sim.Check(pod, templateNodeName)
 	switch shortage, short := errors.AsType[*fit.ShortageError](err); {
 	case err == nil:
 		return ""

@@ -42,6 +42,8 @@ type Plan struct {
 	Notices                []Notice
 	// Verdicts holds, for each Pending pod that has waited long enough, whether it gets a machine and why.
 	Verdicts []Verdict
+	// short holds the pods that fit a new machine, but get none because of the pool's limits.
+	short []*v1.Pod
 	// Offer reports to the other pools which Pending pods this one serves. It is zero if there is no other pool.
 	Offer Offer
 	// Counts has the number of machines by state, and Next is the time until the next step.

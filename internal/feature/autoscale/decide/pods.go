@@ -61,8 +61,11 @@ func ScheduledAt(pod *v1.Pod) time.Time {
 
 // IsPending reports whether a pod waits for a new node. A pod with a nominated node waits for a preemption instead.
 func IsPending(pod *v1.Pod) bool {
-	return pod.Spec.NodeName == "" && pod.DeletionTimestamp == nil && len(pod.Spec.SchedulingGates) == 0 && pod.Status.NominatedNodeName == "" &&
-		drain.IsWorkload(pod) && slices.ContainsFunc(pod.Status.Conditions, isUnschedulable)
+	return needsNode(pod) && pod.Status.NominatedNodeName == "" && slices.ContainsFunc(pod.Status.Conditions, isUnschedulable)
+}
+
+func needsNode(pod *v1.Pod) bool {
+	return pod.Spec.NodeName == "" && pod.DeletionTimestamp == nil && len(pod.Spec.SchedulingGates) == 0 && drain.IsWorkload(pod)
 }
 
 func isUnschedulable(c v1.PodCondition) bool {
@@ -70,10 +73,35 @@ func isUnschedulable(c v1.PodCondition) bool {
 }
 
 func unschedulableSince(pod *v1.Pod) time.Time {
-	if i := slices.IndexFunc(pod.Status.Conditions, isUnschedulable); i >= 0 && !pod.Status.Conditions[i].LastTransitionTime.IsZero() {
-		return pod.Status.Conditions[i].LastTransitionTime.Time
+	if c := conditions.OfPod(pod, v1.PodScheduled); !c.LastTransitionTime.IsZero() {
+		return c.LastTransitionTime.Time
 	}
 	return pod.CreationTimestamp.Time
+}
+
+// DateDemand sets the time of an unbound pod's condition PodScheduled to when its present demand began. The scheduler keeps that time
+// while the status is False, also when a gate is removed, the spec changes or a nomination ends. pod is a result of Strip, and cached is
+// its previous version, or nil.
+func DateDemand(pod, cached *v1.Pod, now time.Time) {
+	i := slices.IndexFunc(pod.Status.Conditions, func(c v1.PodCondition) bool { return c.Type == v1.PodScheduled })
+	if i < 0 || pod.Spec.NodeName != "" {
+		return
+	}
+	since := &pod.Status.Conditions[i].LastTransitionTime.Time
+	if cached == nil || cached.UID != pod.UID {
+		if pod.Generation > 1 { // the time of the change is unknown
+			*since = now
+		}
+		return
+	}
+	previous := conditions.OfPod(cached, v1.PodScheduled).LastTransitionTime.Time
+	changed := len(cached.Spec.SchedulingGates) != len(pod.Spec.SchedulingGates) || len(cached.Spec.Tolerations) != len(pod.Spec.Tolerations)
+	// Only the first return counts, because a gang scheduler may nominate the pods of a gang in turns.
+	returned := IsPending(pod) && !IsPending(cached) && previous.Equal(*since)
+	if changed || returned || cached.Generation != pod.Generation {
+		previous = now
+	}
+	*since = latest(*since, previous)
 }
 
 // annotationScaleUpDelay lets a pod lengthen its own scale-up delay.

@@ -22,25 +22,42 @@ type provisioner struct {
 
 // scaleUp packs the pending pods onto booting and new machines, keeps the minimum, and returns the machines that pods wait for.
 func (p *provisioner) scaleUp(pending []*v1.Pod) (needed map[string]bool) {
-	p.plan.State.Groups = remainingBackoffs(p.in.State.Groups, pending, p.in.Now)
+	demand := slices.Concat(pending, p.in.untried)
+	p.plan.State.Groups = remainingBackoffs(p.in.State.Groups, demand, p.in.Now)
 	settling := p.settle()
 	daemons := p.in.Cluster.admitted(p.in.Daemons)
 	learner := templateLearner{configured: p.in.Template, daemons: daemons, now: p.in.Now}
 	p.plan.State.Learned = learner.learn(p.in.State.Learned, p.machines.all, settling)
+
+	candidates := p.candidates(demand)
+	expected := newShape(*cmp.Or(p.plan.State.Learned.Template, &p.in.Template), daemons)
+	gangs := gangWaiter{decision: p.decision, shape: expected, settling: settling}
+	declined := slices.DeleteFunc(gangs.withoutWaiting(candidates, demand), func(c candidate) bool { return isStandIn(c.pod) })
 
 	allowed, limit := p.launcher.allowance()
 	if why := creationObstacle(p.plan.State.Pause, p.in.Now); why != "" {
 		allowed = 0
 		limit = why
 	}
-	if candidates := p.candidates(pending); len(candidates) > 0 {
-		packer := p.newPacker(daemons, allowed, limit)
+	if len(candidates) > 0 {
+		packer := &packer{
+			decision: p.decision,
+			launcher: p.launcher,
+			sim:      newDemandSimulation(p.in, p.machines, demand),
+			shape:    expected,
+			allowed:  allowed,
+			limit:    limit,
+			needed:   map[string]bool{},
+		}
+		if p.plan.State.Learned.Template != nil {
+			packer.configured = new(newShape(p.in.Template, daemons))
+		}
 		backoff := podBackoff{decision: p.decision, sim: packer.sim, settling: settling}
-		backoff.delayDeclined(candidates, packer.shape)
+		backoff.delayDeclined(declined, packer.shape)
 		// A new node may just have changed the learned template. The pods that it was created for may fit only the previous
 		// template, and need a backoff too.
 		if l := p.in.State.Learned; len(settling) > 0 && l.Template != nil && l.Values == p.plan.State.Learned.Values {
-			backoff.delayDeclined(candidates, newShape(*l.Template, daemons))
+			backoff.delayDeclined(declined, newShape(*l.Template, daemons))
 		}
 		needed = packer.pack(candidates)
 	}
@@ -63,7 +80,7 @@ func (p *provisioner) settle() (settling map[string]bool) {
 }
 
 // candidates returns the Pending pods for which this pool may scale up. It sorts them by this pool's precedence over other pools (turn), by
-// priority, and then by descending size, which packs tightly.
+// priority, and then by descending size, which packs tightly. Gang mates come before their size, as the scheduler has found room for them.
 func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
 	for _, pod := range pending {
 		turn, other := p.in.Order.turnFor(pod, p.in.Now)
@@ -75,36 +92,24 @@ func (p *provisioner) candidates(pending []*v1.Pod) (candidates []candidate) {
 		default:
 			requests := fit.Requests(pod)
 			candidates = append(candidates, candidate{
-				pod:    pod,
-				cpu:    requests.Cpu().MilliValue(),
-				memory: requests.Memory().Value(),
-				turn:   turn,
-				other:  other,
+				pod:     pod,
+				cpu:     requests.Cpu().MilliValue(),
+				memory:  requests.Memory().Value(),
+				turn:    turn,
+				other:   other,
+				untried: !IsPending(pod),
 			})
 		}
 	}
+	rank := func(c candidate) int {
+		if c.untried && !isStandIn(c.pod) {
+			return 0
+		}
+		return 1
+	}
 	slices.SortFunc(candidates, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(a.turn, b.turn), cmp.Compare(corev1helpers.PodPriority(b.pod), corev1helpers.PodPriority(a.pod)),
-			cmp.Compare(b.cpu, a.cpu), cmp.Compare(b.memory, a.memory), cmp.Compare(a.pod.UID, b.pod.UID))
+			cmp.Compare(rank(a), rank(b)), cmp.Compare(b.cpu, a.cpu), cmp.Compare(b.memory, a.memory), cmp.Compare(a.pod.UID, b.pod.UID))
 	})
 	return candidates
-}
-
-// newPacker returns a packer that creates at most allowed machines, and reports limit as the reason beyond that. daemons holds one pod per
-// DaemonSet, with the admission defaults applied.
-func (p *provisioner) newPacker(daemons []*v1.Pod, allowed int, limit string) *packer {
-	packer := &packer{
-		decision: p.decision,
-		launcher: p.launcher,
-		sim:      newSimulation(p.in, p.machines),
-		shape:    newShape(p.in.Template, daemons),
-		allowed:  allowed,
-		limit:    limit,
-		needed:   map[string]bool{},
-	}
-	if template := p.plan.State.Learned.Template; template != nil {
-		packer.configured = new(packer.shape)
-		packer.shape = newShape(*template, daemons)
-	}
-	return packer
 }

@@ -66,11 +66,15 @@ type snapshot struct {
 	Policy
 	Observation
 	volumes localVolumes
+	// untried holds the pods that need a node although they are not Pending: the results of gangMates and leavingPods.
+	untried []*v1.Pod
 }
 
 func newSnapshot(policy Policy, o Observation) *snapshot {
 	o.Members = policy.withWorkloads(o.Members, o.Now)
-	return &snapshot{Policy: policy, Observation: o, volumes: newLocalVolumes(o.Cluster.Objects, o.Cluster.Nodes)}
+	s := &snapshot{Policy: policy, Observation: o, volumes: newLocalVolumes(o.Cluster.Objects, o.Cluster.Nodes)}
+	s.untried = append(gangMates(s), leavingPods(s)...)
+	return s
 }
 
 // lasted reports whether a condition that began at start, or never if that is zero, has held for duration.

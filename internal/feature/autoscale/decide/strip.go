@@ -89,8 +89,10 @@ func stripPod(o *v1.Pod) *v1.Pod {
 		Spec:       stripSpec(o),
 		Status:     v1.PodStatus{Phase: o.Status.Phase, NominatedNodeName: o.Status.NominatedNodeName, StartTime: o.Status.StartTime},
 	}
+	pod.Generation = o.Generation
+	pod.DeletionGracePeriodSeconds = o.DeletionGracePeriodSeconds
 	for _, c := range o.Status.Conditions {
-		if c.Type == v1.PodReady || c.Type == v1.PodScheduled || c.Type == v1.PodReadyToStartContainers {
+		if c.Type == v1.PodReady || c.Type == v1.PodScheduled || c.Type == v1.PodReadyToStartContainers || c.Type == v1.DisruptionTarget {
 			c.Message = ""
 			pod.Status.Conditions = append(pod.Status.Conditions, c)
 		}

@@ -1,0 +1,129 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package decide
+
+import (
+	"slices"
+	"time"
+
+	v1 "k8s.io/api/core/v1"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
+	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+)
+
+// holdTime is how long an empty machine waits for pods that cannot use it yet: an incomplete gang, or the pods of a leaving machine.
+const holdTime = 15 * time.Minute
+
+// gang identifies the pods that a scheduler may place only together. Each gang scheduler marks its gangs differently, and their pods may
+// have different owners, so this covers all that one scheduler has to place in a namespace.
+type gang struct{ namespace, scheduler string }
+
+func gangOf(pod *v1.Pod) gang { return gang{pod.Namespace, pod.Spec.SchedulerName} }
+
+// gangMates returns the unbound pods that may form a gang with a Pending pod. A gang scheduler may mark only the pod that finds no room
+// as unschedulable, and leave the others nominated or without that condition. A pod that is nominated for a node in use needs no machine.
+func gangMates(in *snapshot) (mates []*v1.Pod) {
+	waiting := map[gang]bool{}
+	for _, pod := range in.Pending {
+		waiting[gangOf(pod)] = true
+	}
+	empty := map[string]bool{}
+	for _, view := range in.Members {
+		empty[view.NodeName] = !view.busy()
+	}
+	for _, pod := range in.Cluster.Unbound {
+		nominated := pod.Status.NominatedNodeName
+		if waiting[gangOf(pod)] && needsNode(pod) && (nominated == "" || empty[nominated]) {
+			mates = append(mates, pod)
+		}
+	}
+	return mates
+}
+
+// gangWaiter finds the pods that may be Pending only because other pods of their gang still lack a machine.
+type gangWaiter struct {
+	*decision
+	// shape describes a new machine, and settling names the machines that have just settled.
+	shape    shape
+	settling map[string]bool
+}
+
+// withoutWaiting returns the candidates that disprove the simulation if a machine has room for them. demand also has the pods that other
+// pools serve.
+func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []candidate {
+	offered := slices.DeleteFunc(slices.Clone(w.machines.all), func(m *poolMachine) bool {
+		return !w.machines.usable(m) || m.view.busy() && !w.settling[m.name]
+	})
+	if len(offered) == 0 || len(candidates) == 0 {
+		return slices.Clone(candidates)
+	}
+	slices.SortStableFunc(offered, func(a, b *poolMachine) int { return a.Idle.Compare(b.Idle) })
+	var nodes []string
+	for _, m := range offered {
+		nodes = append(nodes, m.view.Node.Name)
+	}
+	sim := newDemandSimulation(w.in, w.machines, demand)
+	incomplete := w.incomplete(sim, nodes, candidates, demand)
+	limit := max(holdTime, w.in.IdleTime)
+	if w.machines.anyBoots() {
+		limit += w.in.JoinTimeout
+	}
+	return slices.DeleteFunc(slices.Clone(candidates), func(c candidate) bool {
+		backoffEnd := w.plan.State.Groups[groupOf(c.pod)].Until
+		if !incomplete[gangOf(c.pod)] || w.in.Now.Before(backoffEnd) {
+			return false
+		}
+		i := sim.FirstFit(c.pod, nodes)
+		if i < 0 || offered[i].view.busy() {
+			return i >= 0
+		}
+		start := latest(offered[i].Idle, latest(unschedulableSince(c.pod), backoffEnd))
+		if w.in.lasted(start, limit) {
+			return false
+		}
+		w.shortenCreateBackoff()
+		return true
+	})
+}
+
+// incomplete returns the gangs with a pod that needs a further machine, or one that the scheduler has not had time to use. It fills
+// the nodes in offered first, as the packer does.
+func (w *gangWaiter) incomplete(sim *fit.Cluster, offered []string, candidates []candidate, demand []*v1.Pod) map[gang]bool {
+	defer sim.Undo(sim.Mark())
+	incomplete := map[gang]bool{}
+	for _, pod := range demand {
+		if w.in.Order.awaitsMachine(pod, w.in.Now) {
+			incomplete[gangOf(pod)] = true
+		}
+	}
+	tooNew := map[string]bool{}
+	for _, m := range w.machines.all {
+		tooNew[m.view.NodeName] = !m.Settled
+	}
+	nodes := slices.Clone(offered)
+	for _, node := range w.in.Cluster.Nodes {
+		if !tooNew[node.Name] {
+			nodes = append(nodes, node.Name)
+		}
+	}
+	for _, c := range candidates {
+		if incomplete[gangOf(c.pod)] || w.in.Now.Before(w.plan.State.Groups[groupOf(c.pod)].Until) {
+			continue
+		}
+		if i := sim.FirstFit(c.pod, nodes); i >= 0 {
+			sim.Place(c.pod, nodes[i])
+		} else if w.shape.fitFailure(sim, c.pod) == "" {
+			incomplete[gangOf(c.pod)] = true
+		}
+	}
+	return incomplete
+}
+
+// shortenCreateBackoff keeps the backoff from growing, because the machines that wait for the next one cost money.
+func (w *gangWaiter) shortenCreateBackoff() {
+	if r := w.plan.State.Create; r.Failures > 1 && w.in.Now.Before(r.Until) {
+		w.plan.State.Create = state.Retry{}.Fail(w.in.Now, createBackoff, maxCreateBackoff)
+	}
+}
