@@ -59,6 +59,8 @@ type Cloud[M CloudMachine] struct {
 	mu        sync.Mutex
 	instances map[string]*instance[M]
 	created   []M
+	// stock, if positive, is the number of machines beyond which the cloud refuses a create.
+	stock int
 }
 
 // An instance is a machine that has not been deleted.
@@ -102,8 +104,9 @@ func (c *Cloud[M]) serve(w http.ResponseWriter, request *http.Request) {
 	if err != nil {
 		return
 	}
-	if verb == "create" {
-		c.create(request.Context(), name, string(userData))
+	if verb == "create" && c.create(request.Context(), name, string(userData)) {
+		http.Error(w, "insufficient capacity", http.StatusServiceUnavailable)
+		return
 	}
 	if err := c.options.InjectFault(request.Context(), verb); err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -123,11 +126,14 @@ func (c *Cloud[M]) serve(w http.ResponseWriter, request *http.Request) {
 }
 
 // create does nothing if the machine exists, because the autoscaler repeats a call whose result it does not know.
-func (c *Cloud[M]) create(ctx context.Context, name, userData string) {
+func (c *Cloud[M]) create(ctx context.Context, name, userData string) (refused bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.instances[name] != nil {
-		return
+		return false
+	}
+	if c.stock > 0 && len(c.instances) >= c.stock {
+		return true
 	}
 	if len(c.instances) >= c.options.MaxMachines {
 		c.options.ReportViolation(fmt.Sprintf("the autoscaler creates %s in addition to %d machines", name, len(c.instances)))
@@ -135,7 +141,7 @@ func (c *Cloud[M]) create(ctx context.Context, name, userData string) {
 	invitation := invitationInUserData.FindStringSubmatch(userData)
 	if invitation == nil || !strings.HasPrefix(userData, "#cloud-config\n") {
 		c.options.ReportViolation(fmt.Sprintf("the user data of %s is not a cloud-config with a join line", name))
-		return
+		return false
 	}
 
 	bootCtx, cancelBoot := context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // Delete cancels it
@@ -146,6 +152,14 @@ func (c *Cloud[M]) create(ctx context.Context, name, userData string) {
 		defer close(i.settled)
 		i.machine.Boot(bootCtx, invitation[1])
 	})
+	return false
+}
+
+// SetStock makes the cloud refuse a create while it has n machines. Zero ends that shortage.
+func (c *Cloud[M]) SetStock(n int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.stock = n
 }
 
 // Delete removes a machine, even if it runs pods. It does nothing if the machine does not exist.
