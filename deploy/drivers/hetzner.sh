@@ -3,14 +3,18 @@
 set -eu
 [ "${TOMBOLO_DRIVER_PROTOCOL:-}" = 1 ] || { echo "TOMBOLO_DRIVER_PROTOCOL must be 1" >&2; exit 2; }
 label=tombolo.dev/pool=${TOMBOLO_POOL:?}
+# The CLI waits for each creation and deletion. By default it polls twice a second, which counts toward the project's rate limit.
+poll=--poll-interval=3s
 
-list() { hcloud server list "$@" --output noheader; }
-
-# exists looks for the name among all servers, so that delete also finds one that has lost its label.
-# It ends the script if the request fails, so that a failure never counts as absence.
+# exists looks up the name and ignores the label, so that delete also finds a server that has lost it.
+# It ends the script on any other error than the CLI's for an unknown name, so that a failure never counts as absence.
 exists() {
-	names=$(list --output columns=name </dev/null) || exit
-	printf '%s\n' "$names" | tr -d ' ' | grep -qxF "$1"
+	output=$(hcloud server describe "$1" --output 'format={{.ID}}' 2>&1 </dev/null) && return
+	case $output in
+	*[Ss]"erver not found: $1"*) return 1 ;;
+	esac
+	printf '%s\n' "$output" >&2
+	exit 1
 }
 
 case ${1:-} in
@@ -26,11 +30,11 @@ create) # Hetzner rejects a second server with the same name.
 	esac
 	exists "$name" || hcloud server create --name "$name" --label "$label" --user-data-from-file - \
 		--type "${HCLOUD_TYPE:?must be a server type}" --location "${HCLOUD_LOCATION:?must be a location}" \
-		--image "${HCLOUD_IMAGE:-debian-13}" --ssh-key "${HCLOUD_SSH_KEY:?must be the name of an SSH key}" "$@" >/dev/null
+		--image "${HCLOUD_IMAGE:-debian-13}" --ssh-key "${HCLOUD_SSH_KEY:?must be the name of an SSH key}" "$poll" "$@" >/dev/null
 	;;
-delete) if exists "${2:?}"; then hcloud server delete "$2" >/dev/null; fi ;;
+delete) if exists "${2:?}"; then hcloud server delete "$2" "$poll" >/dev/null; fi ;;
 list)
-	servers=$(list --selector "$label" --output columns=name,status)
+	servers=$(hcloud server list --selector "$label" --output noheader --output columns=name,status)
 	printf '%s\n' "$servers" | while read -r name status; do
 		if [ "${TOMBOLO_DELETE_ON_SHUTDOWN:-}" = true ] && [ "$status" = off ]; then echo "$name stopped"; else echo "$name"; fi
 	done

@@ -67,12 +67,13 @@ func TestQEMUDriver(t *testing.T) {
 
 func TestHetznerDriverWithFakeCLI(t *testing.T) {
 	d := deployed(t, "hetzner.sh", false)
-	fake := fakeCommand(t, "hcloud", `[ ! -e down ] || exit 1
+	fake := fakeCommand(t, "hcloud", `[ ! -e down ] || { echo "hcloud: route not found (not_found)" >&2; exit 1; }
 touch servers
 case $2 in
 create) ! grep -q " $4$" servers && echo "$6 $4" >>servers && cat >user-data ;;
 delete) grep -q " $3$" servers && sed -i "/ $3$/d" servers ;;
-list) [ "$3" = --selector ] && label=$4 || label='[^ ]*'; sed -n "s|^$label \(.*\)|\1   |p" servers ;;
+describe) grep -q " $3$" servers || { echo "hcloud: Server not found: $3" >&2; exit 1; } ;;
+list) [ "$3" = --selector ] || { echo "the driver lists all servers" >&2; exit 1; }; sed -n "s|^$4 \(.*\)|\1   |p" servers ;;
 esac`)
 	for _, name := range []string{"HCLOUD_TYPE", "HCLOUD_LOCATION", "HCLOUD_SSH_KEY", "HCLOUD_FIREWALL"} {
 		t.Setenv(name, "x")
@@ -134,7 +135,8 @@ func TestIPMIDriverReportsAServerThatIsOffDespiteADeadBMC(t *testing.T) {
 
 func TestHetznerDriverWarnsWithoutAFirewallOrAnOptOut(t *testing.T) {
 	d := deployed(t, "hetzner.sh", false)
-	fake := fakeCommand(t, "hcloud", `[ "$2" != create ] || echo "$@" >arguments`)
+	fake := fakeCommand(t, "hcloud", `[ "$2" != describe ] || { echo "hcloud: server not found: $3" >&2; exit 1; }
+echo "$@" >arguments`)
 	for _, name := range []string{"HCLOUD_TYPE", "HCLOUD_LOCATION", "HCLOUD_SSH_KEY"} {
 		t.Setenv(name, "x")
 	}
