@@ -161,6 +161,19 @@ func TestListThatBeganBeforeADeleteEndedProvesNothing(t *testing.T) {
 	}
 }
 
+func TestLostStateNeedsANewList(t *testing.T) {
+	r := newSlowRig(t).started()
+	r.Max = 1
+	r.runFor(decide.Period, decide.ShortPeriod)
+	r.storeDeleting(1) // after a failed create, the machine appears later than the list, and has no token
+	r.setConfigMap(nil)
+	r.addPod()
+	r.runFor(decide.ShortPeriod, decide.ShortPeriod)
+	if machines := r.machines(); len(machines) > r.Max {
+		t.Errorf("the machines %v exceed the maximum", machines)
+	}
+}
+
 func TestRunEndsItsCallsBeforeItReturns(t *testing.T) {
 	r := newSlowRig(t)
 	r.Min = 1

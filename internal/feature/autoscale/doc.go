@@ -76,6 +76,6 @@
 // # Concurrency
 //
 // One goroutine runs the steps and their API requests. The driver's calls run beside it, never two for one machine and one list at a time,
-// and a later step gets their outcomes. A step waits only for a leader's first list. The calls are killed when the leadership ends, and
-// the next leader continues from the records.
+// and a later step gets their outcomes. A step waits for a list only if the state comes from another writer or there is no list yet. The
+// calls are killed when the leadership ends, and the next leader continues from the records.
 package autoscale

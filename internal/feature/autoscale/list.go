@@ -51,7 +51,15 @@ func (l *lister) collect(now time.Time) {
 	}
 }
 
-// lastList returns the newest list. It waits only for the first one.
+// discard drops the lists that have begun so far.
+func (l *lister) discard() {
+	if l.next != nil {
+		<-l.next.done
+	}
+	*l = lister{driver: l.driver}
+}
+
+// lastList returns the newest list. It waits only if there is none.
 func (s *scaler) lastList(ctx context.Context, l *lister) *listing {
 	if l.last == nil {
 		s.listIfDue(ctx, l, 0)

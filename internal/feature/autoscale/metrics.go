@@ -53,7 +53,7 @@ func newMetrics(registerer prometheus.Registerer, pool string, maxMachines int) 
 		seconds: factory.NewCounter(prometheus.CounterOpts(opts("tombolo_autoscaler_machine_seconds_total",
 			"Total seconds that the pool's machines have existed, in any state, summed over all machines."))),
 		lastSuccess: factory.NewGauge(prometheus.GaugeOpts(opts("tombolo_autoscaler_last_success_timestamp_seconds",
-			"Unix time of the autoscaler's last successful reconciliation, in which it listed the machines and stored its scaling "+
+			"Unix time of the autoscaler's last successful reconciliation, in which it had a list of machines and stored its scaling "+
 				"decision. 0 before the first one."))),
 		joinFailures: factory.NewCounter(prometheus.CounterOpts(opts("tombolo_autoscaler_join_failures_total",
 			"Machines that were created, but never became a Ready node."))),

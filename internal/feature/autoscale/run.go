@@ -78,6 +78,8 @@ type scaler struct {
 	// lists is for the pool's tag, and oldLists for a different one in the ConfigMap. awaitsList is that of the last plan.
 	lists, oldLists *lister
 	awaitsList      bool
+	// stateText is the stored state as this leader has last read or written it.
+	stateText string
 	// orderSince is when this leader first read which pods the other pools serve.
 	orderSince time.Time
 	// leasesMissing is the time since which a slot has had no Lease.
@@ -190,6 +192,11 @@ func (s *scaler) step(ctx context.Context) (time.Duration, error) {
 	}
 	if err != nil {
 		return decide.Period, err
+	}
+	// A state that was removed or restored may lack the record of a machine that has appeared since the last list.
+	if text := object.Data[inventory.StateKey]; text != s.stateText {
+		s.stateText = text
+		s.lists.discard()
 	}
 	o, err := s.observe(ctx, stored)
 	if err != nil {

@@ -42,5 +42,6 @@ func (s *scaler) writeState(ctx context.Context, object *v1.ConfigMap, next stat
 	if _, err := s.Client.CoreV1().ConfigMaps(object.Namespace).Update(ctx, object, metav1.UpdateOptions{}); err != nil {
 		return fmt.Errorf("updating the ConfigMap %s: %w", object.Name, apierr.Classify(err))
 	}
+	s.stateText = string(text)
 	return nil
 }

@@ -65,6 +65,9 @@ func newHistory(t *testing.T, seed uint64) *history {
 		w.Max, w.faults = 1+w.random.IntN(5), w.random.Float64()/8
 		w.Min, w.slots = w.random.IntN(2), w.Max+w.random.IntN(2)
 		w.DeleteLocalVolumes = seed%5 == 4
+		if seed%2 == 1 {
+			w.slow = &slowDriver{}
+		}
 		w.before = slices.Clone(h.pools)
 		for _, preferred := range h.pools {
 			preferred.after = append(preferred.after, w)

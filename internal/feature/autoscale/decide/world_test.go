@@ -128,6 +128,8 @@ type world struct {
 	faults                               float64
 	listFails, listEmpty, broken, noCash bool
 	deleteFails, deleteMisses            bool
+	// slow is nil if each step lists, and its calls end before the next one.
+	slow *slowDriver
 	// outage is when the pool's endpoint returns.
 	outage time.Time
 	// evicts is true if the pods of a node are evicted after it has failed for five minutes.
@@ -338,7 +340,13 @@ func (w *world) nodeOf(name string) *v1.Node {
 // step mirrors scaler.step. A fault kills the process before any of its effects.
 func (w *world) step() {
 	o := w.observe()
+	if w.slow != nil {
+		w.slow.delay(w, &o)
+	}
 	p := Scaling(w.Policy, o)
+	if w.slow != nil {
+		w.slow.checkPlan(w, p)
+	}
 	w.last, w.verification = p, p.Verification
 	text, _ := json.Marshal(p.State)
 	if o.Listed == nil {
