@@ -383,6 +383,12 @@ bench-release: build ## Measure a release's pause and bytes against the real kub
 	@$(PARTS) build testbed network helm
 	CGO_ENABLED=0 $(WITH_PARTS) go run ./test/bench/release $(ARGS)
 
+.PHONY: bench-burst
+bench-burst: build ## Measure the waits and machine-minutes of Jobs on an autoscaled pool against Karpenter; needs root and a quiet machine, takes 12 minutes (ARGS='-traces ci')
+	@$(PARTS) build testbed karpenter
+	@$(PARTS) system wget
+	$(WITH_PARTS) go run ./test/bench/burst $(ARGS)
+
 .PHONY: bench-scale
 bench-scale: build ## Measure a pool of 100 hosts on the fake runtime, then up to 5,000 Services; needs root and a quiet machine (ARGS='-hosts 20')
 	@$(PARTS) build testbed network helm

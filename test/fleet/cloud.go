@@ -104,12 +104,13 @@ func (c *Cloud[M]) serve(w http.ResponseWriter, request *http.Request) {
 	if err != nil {
 		return
 	}
-	if verb == "create" && c.create(request.Context(), name, string(userData)) {
-		http.Error(w, "insufficient capacity", http.StatusServiceUnavailable)
-		return
-	}
+	refused := verb == "create" && c.create(request.Context(), name, string(userData))
 	if err := c.options.InjectFault(request.Context(), verb); err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		return
+	}
+	if refused {
+		http.Error(w, "insufficient capacity", http.StatusServiceUnavailable)
 		return
 	}
 	switch verb {

@@ -49,7 +49,10 @@ type Set struct {
 	Packaged []string
 }
 
-const kubernetes = "k8s.io/kubernetes"
+const (
+	kubernetes = "k8s.io/kubernetes"
+	karpenter  = "sigs.k8s.io/karpenter"
+)
 
 func kubernetesPart(name, pkg string) Part {
 	return Part{
@@ -107,6 +110,11 @@ func withProductTag(p Part) Part {
 // pluginPart is a CSI sidecar or a device plugin.
 func pluginPart(name, module, dir string) Part {
 	return withProductTag(goPart(name, "plugins", module, dir))
+}
+
+// karpenterCRD is the definition of one of Karpenter's resources, whose file name starts with prefix.
+func karpenterCRD(resource, prefix string) Part {
+	return Part{Name: "karpenter-" + resource + ".yaml", Folder: "karpenter", Module: karpenter, File: prefix + "_" + resource + ".yaml"}
 }
 
 // Catalogue returns every part, in the order in which "all" builds them: small ones that unblock others come first.
@@ -182,6 +190,10 @@ func Catalogue() []Part {
 		goPart("local-path-provisioner", "local-path-provisioner", "github.com/rancher/local-path-provisioner", ""),
 		goPart("secrets-store-csi-driver", "secrets-store-csi-driver", "sigs.k8s.io/secrets-store-csi-driver", "cmd/secrets-store-csi-driver"),
 		{Name: "secrets-store-provider", Folder: "secrets-store-csi-driver", Module: "sigs.k8s.io/secrets-store-csi-driver", Package: "./provider"},
+		goPart("karpenter-kwok", "karpenter", karpenter, "kwok"),
+		karpenterCRD("nodepools", "pkg/apis/crds/karpenter.sh"),
+		karpenterCRD("nodeclaims", "pkg/apis/crds/karpenter.sh"),
+		karpenterCRD("kwoknodeclasses", "kwok/apis/crds/karpenter.kwok.sh"),
 	}
 }
 
@@ -259,6 +271,10 @@ func Sets() []Set {
 		{Name: "addons-conda", Why: "make e2e-addons: the add-ons from conda-forge, with -prebuilt", Packaged: []string{"prometheus", "ray"}},
 		{Name: "e2e-conda", Why: "make e2e: Helm 3 from conda-forge, with -prebuilt", Packaged: []string{"helm3"}},
 		{Name: "compare", Why: "the real kubelet, to compare with", Parts: []string{"kubelet"}},
+		{
+			Name: "karpenter", Why: "make bench-burst: the autoscaler to compare with",
+			Parts: []string{"karpenter-kwok", "karpenter-nodepools.yaml", "karpenter-nodeclaims.yaml", "karpenter-kwoknodeclasses.yaml"},
+		},
 		{Name: "network", Why: "the testbed's cluster network, after testbed", Parts: []string{"kubelet", "kube-proxy", "coredns"}},
 		{Name: "cni-extra", Why: "CNI plugins that only some hosts use", Parts: []string{"ptp", "firewall"}},
 	}

@@ -1,0 +1,116 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"slices"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/tombolo-dev/tombolo/test/bench/results"
+	"github.com/tombolo-dev/tombolo/test/command"
+	"github.com/tombolo-dev/tombolo/test/released"
+	"github.com/tombolo-dev/tombolo/test/repo"
+	"github.com/tombolo-dev/tombolo/test/testbed"
+)
+
+func main() { command.Run("bench-burst", run) }
+
+func run(ctx context.Context, args []string, out io.Writer) error {
+	o, err := parseOptions(args)
+	if err != nil {
+		return err
+	}
+	var r report
+	if o.input != "" {
+		err = results.Load(o.input, &r)
+	} else {
+		r, err = measure(ctx, o)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(r.print(out), os.WriteFile(o.plot, []byte(r.svg()), 0o644))
+}
+
+func measure(ctx context.Context, o options) (r report, err error) {
+	var earlier report
+	if o.reuse != "" {
+		if err := results.Load(o.reuse, &earlier); err != nil {
+			return r, err
+		}
+	}
+	cells := o.cells()
+	for _, c := range cells {
+		if c.Side == sideReleased {
+			if c.binary, err = releasedBinary(ctx); err != nil {
+				return r, err
+			}
+		}
+	}
+	if err := runTogether(ctx, cells); err != nil {
+		return r, err
+	}
+	for _, c := range cells {
+		r.Cells = append(r.Cells, c.result)
+	}
+	r.reuse(earlier)
+	return r, results.Save(o.output, &r)
+}
+
+// reuse adds the results of other sides for the traces and seeds of r.
+func (r *report) reuse(earlier report) {
+	for _, old := range earlier.Cells {
+		sameTrace := func(c result) bool { return c.Trace == old.Trace && c.Seed == old.Seed }
+		sameCell := func(c result) bool { return sameTrace(c) && c.Side == old.Side }
+		if slices.ContainsFunc(r.Cells, sameTrace) && !slices.ContainsFunc(r.Cells, sameCell) {
+			r.Cells = append(r.Cells, old)
+		}
+	}
+}
+
+func releasedBinary(ctx context.Context) (string, error) {
+	cache, err := testbed.CacheDir()
+	if err != nil {
+		return "", err
+	}
+	release, _ := released.Find(sideReleased)
+	return released.Build(ctx, repo.Path(), release.Commit, cache)
+}
+
+// runTogether starts the replays once all cells are set up, so that no set-up takes CPU time from a replay.
+func runTogether(ctx context.Context, cells []*cell) error {
+	group, ctx := errgroup.WithContext(ctx)
+	turns := make(chan struct{}, runtime.NumCPU())
+	var settingUp sync.WaitGroup
+	settingUp.Add(len(cells))
+	for _, c := range cells {
+		turns <- struct{}{}
+		endTurn := sync.OnceFunc(func() {
+			<-turns
+			settingUp.Done()
+		})
+		group.Go(func() error {
+			defer endTurn()
+			err := c.run(ctx, func() {
+				fmt.Fprintf(os.Stderr, "%s: set up\n", c)
+				endTurn()
+				settingUp.Wait()
+			})
+			if err != nil {
+				return fmt.Errorf("%s: %w", c, err)
+			}
+			fmt.Fprintf(os.Stderr, "%s: done, at the load %s\n", c, c.Load)
+			return nil
+		})
+	}
+	return group.Wait()
+}

@@ -1,0 +1,105 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/tombolo-dev/tombolo/test/bench/results"
+)
+
+// A report is the file of a run.
+type report struct {
+	Cells []result `json:"cells"`
+}
+
+// A summary pools the seeds of one trace and side.
+type summary struct {
+	side            string
+	seeds           []uint64
+	jobs, unstarted int
+	median, longest time.Duration
+	minutes, bound  float64
+	calls           map[string]int
+}
+
+// summaries returns one summary for each side that has replayed a workload.
+func (r *report) summaries(w workload) (all []summary) {
+	for _, side := range []string{sideTombolo, sideKarpenter, sideReleased} {
+		s := summary{side: side, calls: map[string]int{}}
+		var waits []time.Duration
+		for _, c := range r.Cells {
+			if c.Trace != w.name || c.Side != side {
+				continue
+			}
+			s.seeds, waits = append(s.seeds, c.Seed), append(waits, c.Waits...)
+			s.unstarted += c.Unstarted
+			s.minutes += machineMinutes(c.Machines)
+			s.bound += machineMinutes(leastMachines(w.trace(c.Seed).jobs, bootTime, idleTime))
+			for verb, count := range c.Calls {
+				s.calls[verb] += count
+			}
+		}
+		if s.jobs = len(waits); s.jobs > 0 {
+			slices.Sort(s.seeds)
+			slices.Sort(waits)
+			s.median, s.longest = (waits[(s.jobs-1)/2]+waits[s.jobs/2])/2, waits[s.jobs-1]
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+func (s summary) excess() float64 { return s.minutes - s.bound }
+
+func (s summary) row(trace string) string {
+	longest, lists := fmt.Sprintf("%.0f s", s.longest.Seconds()), "-"
+	if s.unstarted > 0 {
+		longest = fmt.Sprintf("over %s (%d not started)", longest, s.unstarted)
+	}
+	if count, counted := s.calls["list"]; counted {
+		lists = fmt.Sprint(count)
+	}
+	return fmt.Sprintf("%s\t%s\t%v\t%d\t%.1f s\t%s\t%.1f\t%.1f\t%.1f\t%d\t%d\t%s", trace, s.side, s.seeds, s.jobs,
+		s.median.Seconds(), longest, s.minutes, s.bound, s.excess(), s.calls["create"], s.calls["delete"], lists)
+}
+
+// verdicts compares Tombolo with a workload's peer, if both have replayed the same seeds.
+func verdicts(w workload, all []summary) string {
+	i := slices.IndexFunc(all, func(s summary) bool { return s.side == w.peer })
+	if i < 0 || all[0].side != sideTombolo || !slices.Equal(all[0].seeds, all[i].seeds) {
+		return ""
+	}
+	ours, peer := all[0], all[i]
+	allowedMinutes := peer.bound + w.maxExcess*peer.excess()
+	allowedWait := peer.median + max(peer.median/10, 5*time.Second)
+	const format = "%s against %s: %.1f machine-minutes, %s; a median wait of %.1f s, %s\n"
+	return fmt.Sprintf(format, w.name, w.peer, ours.minutes, verdict(ours.minutes, allowedMinutes),
+		ours.median.Seconds(), verdict(ours.median.Seconds(), allowedWait.Seconds()))
+}
+
+func verdict(value, limit float64) string {
+	return results.Target{AtMost: math.Round(10*limit) / 10}.Verdict(value)
+}
+
+func (r *report) print(out io.Writer) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "trace\tside\tseeds\tJobs\tmedian wait\tlongest wait\tmachine-minutes\tbound\tbeyond it\tcreate\tdelete\tlist")
+	var targets strings.Builder
+	for _, w := range workloads {
+		all := r.summaries(w)
+		for _, s := range all {
+			fmt.Fprintln(table, s.row(w.name))
+		}
+		targets.WriteString(verdicts(w, all))
+	}
+	fmt.Fprint(table, "\n", targets.String())
+	return table.Flush()
+}
