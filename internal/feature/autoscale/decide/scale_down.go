@@ -28,6 +28,9 @@ func (r *idleRemover) scaleDown(needed map[string]bool) {
 		if m.Phase == state.Deleting || m.consolidating() && (!m.emptied() || r.verifier.unverified(m)) {
 			continue
 		}
+		if wait := m.Idle.Add(r.in.IdleTime).Sub(r.in.Now); wait > 0 {
+			r.plan.Next = min(r.plan.Next, max(wait, ShortPeriod))
+		}
 		switch {
 		case needed[m.name], m.view.outdated():
 			m.CancelDrain()

@@ -43,7 +43,6 @@ func (w *batchWorld) addJob(cpu string, runs time.Duration) *v1.Pod {
 
 func (w *batchWorld) bind(pod *v1.Pod, node string) {
 	pod.Spec.NodeName = node
-	w.vms[node].lastBusy = w.now
 	pod.Status.Conditions[0].LastTransitionTime = metav1.NewTime(w.now)
 }
 
@@ -73,7 +72,11 @@ func (w *batchWorld) spread(pod *v1.Pod) {
 // tick lets one second pass.
 func (w *batchWorld) tick() {
 	w.pods = slices.DeleteFunc(w.pods, func(pod *v1.Pod) bool {
-		return pod.Spec.NodeName != "" && w.now.Sub(ScheduledAt(pod)) >= w.runs[pod]
+		finished := pod.Spec.NodeName != "" && w.now.Sub(ScheduledAt(pod)) >= w.runs[pod]
+		if finished {
+			w.vms[pod.Spec.NodeName].lastBusy = w.now
+		}
+		return finished
 	})
 	for _, pod := range w.podsOn("") {
 		w.spread(pod)
@@ -215,5 +218,22 @@ func TestAHostThatJoinedByHandTakesTheLoadAndLosesTheTaint(t *testing.T) {
 	p := Scaling(w.Policy, o)
 	if len(p.SoftTaint) != 1 || p.SoftTaint[0].Name != w.alive()[0] || !slices.Equal(p.SoftUntaint, []*v1.Node{host.Node}) {
 		t.Errorf("the plan taints %v and untaints %v", p.SoftTaint, p.SoftUntaint)
+	}
+}
+
+func TestTheDrainBeginsIdleTimeAfterTheLastPod(t *testing.T) {
+	for runs := 11 * time.Second; runs <= 20*time.Second; runs += time.Second {
+		w := newPeak(t, 1, 1)
+		machine := w.vms[w.alive()[0]]
+		w.addJob("1", runs)
+		for len(w.pods) > 0 {
+			w.tick()
+		}
+		for !machine.cordoned {
+			w.tick()
+		}
+		if idle := w.now.Sub(machine.lastBusy); idle < w.IdleTime || idle > w.IdleTime+ShortPeriod {
+			t.Errorf("after a Job of %s, the machine was idle for %s, want %s", runs, idle, w.IdleTime)
+		}
 	}
 }

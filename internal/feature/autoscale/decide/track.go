@@ -96,6 +96,10 @@ func (t *tracker) trackNode(m *poolMachine) {
 	m.Unclaimed = t.in.since(len(view.Claims) == 0, m.Unclaimed)
 	m.NotReady = t.in.since(!view.ready(), m.NotReady)
 	m.Cordoned = t.in.since(m.Phase == state.Draining && view.Node != nil && view.Node.Spec.Unschedulable, m.Cordoned)
+	// The informer knows when the last workload ended. An older time may be that of an earlier workload, because its handler runs late.
+	if m.Idle.IsZero() && !view.Absent && !t.in.lasted(view.LastBusy, Period) {
+		m.Idle = view.LastBusy
+	}
 	// An outdated host is not idle, so that it has IdleTime to reconnect when its upgrade restarts it.
 	m.Idle = t.in.since(len(view.Claims) > 0 && !view.busy() && !view.outdated(), m.Idle)
 	if !m.Idle.IsZero() && !view.Absent && view.LastBusy.After(m.Idle) {
