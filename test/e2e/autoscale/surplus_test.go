@@ -20,9 +20,14 @@ import (
 func TestScaleDownFollowsDemand(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	p := installScaledPool(t, "--set", "pools[0].autoscale.idleTime=30s",
+	p := installScaledRelease(t, "--set", "pools[0].autoscale.idleTime=30s",
 		"--set", "pools[0].taints={virtual-kubelet.io/provider=tombolo:NoSchedule,tombolo.dev/burst=true:PreferNoSchedule}")
-	p.createDeployment(burstPod(p.Fixture, "web", "40Ti"), scaledPoolMax)
+	newPod := func(name, memory string) *v1.Pod {
+		pod := burstPod(p.Fixture, name, memory)
+		pod.Spec.Tolerations = framework.BurstDeployment(t).Spec.Template.Spec.Tolerations
+		return pod
+	}
+	p.createDeployment(newPod("web", "40Ti"), scaledPoolMax)
 	p.awaitSize(scaledPoolMax)
 	p.Kubectl("delete", "deployment", "web", "--wait=false")
 
@@ -36,7 +41,7 @@ func TestScaleDownFollowsDemand(t *testing.T) {
 		}
 		if len(pods.Items) < inFlight {
 			started++
-			pod := burstPod(p.Fixture, fmt.Sprint("job-", started), "8Ti")
+			pod := newPod(fmt.Sprint("job-", started), "8Ti")
 			pod.Labels = map[string]string{"trickle": "true"}
 			pod.Spec.RestartPolicy = v1.RestartPolicyNever
 			pod.Spec.Containers[0].Command = []string{"sleep", "8"}
@@ -48,7 +53,7 @@ func TestScaleDownFollowsDemand(t *testing.T) {
 		return nil
 	})
 	p.requireCreated(scaledPoolMax)
-	if pods := strings.Fields(p.Kubectl("get", "pods", "-l", "trickle", "-o", "name")); len(pods) != started {
-		t.Errorf("%d of %d pods are left, so some were evicted", len(pods), started)
+	if evictions := p.Kubectl("get", "events", "--field-selector", "reason=ScaleDown"); strings.Contains(evictions, "pod/job-") {
+		t.Errorf("the autoscaler has evicted a pod:\n%s", evictions)
 	}
 }
