@@ -85,9 +85,3 @@ func (c *cell) startKarpenter(ctx context.Context) error {
 		},
 	})
 }
-
-func (c *cell) nameOf(object any) string {
-	name, err := cache.DeletionHandlingMetaNamespaceKeyFunc(object)
-	c.check(err)
-	return name
-}

@@ -41,16 +41,24 @@ func (c *cell) informOfNodes(ctx context.Context, handler cache.ResourceEventHan
 	return c.inform(ctx, typedwatch.NewInformer(c.client, c.client.CoreV1().Nodes(), &v1.Node{}), handler)
 }
 
+func (c *cell) nameOf(object any) string {
+	name, err := cache.DeletionHandlingMetaNamespaceKeyFunc(object)
+	c.check(err)
+	return name
+}
+
 // simulateKubelets makes each new Node Ready, and runs each bound pod.
 func (c *cell) simulateKubelets(ctx context.Context) error {
-	err := c.informOfNodes(ctx, cache.ResourceEventHandlerFuncs{AddFunc: func(node any) { c.check(c.makeReady(ctx, node.(*v1.Node).Name)) }})
+	err := c.informOfNodes(ctx, cache.ResourceEventHandlerFuncs{AddFunc: func(node any) { c.check(c.makeReady(ctx, c.nameOf(node))) }})
 	if err != nil {
 		return err
 	}
 	// A pod enters this selection when it is bound.
 	bound := typedwatch.WithFields(c.client.CoreV1().Pods(metav1.NamespaceDefault), "spec.nodeName!=")
-	return c.inform(ctx, typedwatch.NewInformer(c.client, bound, &v1.Pod{}), cache.ResourceEventHandlerFuncs{AddFunc: func(pod any) {
-		c.background.Go(func() { c.check(c.runPod(ctx, pod.(*v1.Pod))) })
+	return c.inform(ctx, typedwatch.NewInformer(c.client, bound, &v1.Pod{}), cache.ResourceEventHandlerFuncs{AddFunc: func(object any) {
+		if pod, ok := object.(*v1.Pod); ok {
+			c.background.Go(func() { c.check(c.runPod(ctx, pod)) })
+		}
 	}})
 }
 

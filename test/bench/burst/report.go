@@ -22,12 +22,12 @@ type report struct {
 
 // A summary pools the seeds of one trace and side.
 type summary struct {
-	side            string
-	seeds           []uint64
-	jobs, unstarted int
-	median, longest time.Duration
-	minutes, bound  float64
-	calls           map[string]int
+	side                  string
+	seeds                 []uint64
+	jobs, unstarted       int
+	mean, median, longest time.Duration
+	minutes, bound        float64
+	calls                 map[string]int
 }
 
 // summaries returns one summary for each side that has replayed a workload.
@@ -51,10 +51,19 @@ func (r *report) summaries(w workload) (all []summary) {
 			slices.Sort(s.seeds)
 			slices.Sort(waits)
 			s.median, s.longest = (waits[(s.jobs-1)/2]+waits[s.jobs/2])/2, waits[s.jobs-1]
+			s.mean = mean(waits)
 			all = append(all, s)
 		}
 	}
 	return all
+}
+
+func mean(waits []time.Duration) time.Duration {
+	var sum time.Duration
+	for _, wait := range waits {
+		sum += wait
+	}
+	return sum / time.Duration(len(waits))
 }
 
 func (s summary) excess() float64 { return s.minutes - s.bound }
@@ -67,8 +76,8 @@ func (s summary) row(trace string) string {
 	if count, counted := s.calls["list"]; counted {
 		lists = fmt.Sprint(count)
 	}
-	return fmt.Sprintf("%s\t%s\t%v\t%d\t%.1f s\t%s\t%.1f\t%.1f\t%.1f\t%d\t%d\t%s", trace, s.side, s.seeds, s.jobs,
-		s.median.Seconds(), longest, s.minutes, s.bound, s.excess(), s.calls["create"], s.calls["delete"], lists)
+	return fmt.Sprintf("%s\t%s\t%v\t%d\t%.1f s\t%.1f s\t%s\t%.1f\t%.1f\t%.1f\t%d\t%d\t%s", trace, s.side, s.seeds, s.jobs,
+		s.median.Seconds(), s.mean.Seconds(), longest, s.minutes, s.bound, s.excess(), s.calls["create"], s.calls["delete"], lists)
 }
 
 // verdicts compares Tombolo with a workload's peer, if both have replayed the same seeds.
@@ -91,7 +100,7 @@ func verdict(value, limit float64) string {
 
 func (r *report) print(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "trace\tside\tseeds\tJobs\tmedian wait\tlongest wait\tmachine-minutes\tbound\tbeyond it\tcreate\tdelete\tlist")
+	fmt.Fprintln(table, "trace\tside\tseeds\tJobs\tmedian wait\tmean wait\tlongest wait\tmachine-minutes\tbound\tbeyond it\tcreate\tdelete\tlist")
 	var targets strings.Builder
 	for _, w := range workloads {
 		all := r.summaries(w)
