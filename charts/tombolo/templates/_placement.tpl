@@ -8,10 +8,29 @@
 {{- include "tombolo.merge" (list $platform .root.Values.nodeDefaults.labels .entry.labels $fixed) -}}
 {{- end -}}
 
-{{/* The taints that .entry registers with, as comma-separated key=value:effect. The "=" is present even without a value. */}}
+{{/* The taint that makes pods prefer the ordinary nodes to an autoscaled pool. */}}
+{{- define "tombolo.burstTaint" -}}
+tombolo.dev/burst=true:PreferNoSchedule
+{{- end -}}
+
+{{/* The taints that .entry registers with, as comma-separated key[=value]:effect. The node rejects a duplicate key and effect. The
+autoscaler's template omits the default, which repels no pod, because a change of the template discards what the autoscaler has learned. */}}
+{{- define "tombolo.registeredTaints" -}}
+{{- $defaults := .root.Values.nodeDefaults -}}
+{{- $taints := dig "taints" $defaults.taints .entry -}}
+{{- $stated := concat $taints $defaults.extraArgs (default list .entry.extraArgs) | join "," -}}
+{{- $hasBurst := regexMatch "(^|[,=])tombolo\\.dev/burst(=[^:,]*)?:PreferNoSchedule" $stated -}}
+{{- if and .entry.autoscale (not (hasKey .entry "taints")) (not $hasBurst) -}}
+{{- $taints = append $taints (include "tombolo.burstTaint" .) -}}
+{{- end -}}
+{{- join "," $taints -}}
+{{- end -}}
+
+{{/* The taints without which .entry may not register, as comma-separated key=value:effect. The "=" is present even without a value. The
+burst taint protects nothing, and node pods from before an upgrade may lack it. */}}
 {{- define "tombolo.requiredTaints" -}}
 {{- $taints := list -}}
-{{- range dig "taints" .root.Values.nodeDefaults.taints .entry -}}
+{{- range without (dig "taints" .root.Values.nodeDefaults.taints .entry) (include "tombolo.burstTaint" .) -}}
 {{- $taints = append $taints (ternary . (replace ":" "=:" .) (contains "=" .)) -}}
 {{- end -}}
 {{- join "," $taints -}}

@@ -43,8 +43,6 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
 {{- $features := include "tombolo.nodeNetwork" (dict "root" $root "node" .) | fromYaml }}
 {{- $podLabels := dict (ternary "tombolo.dev/pool" "tombolo.dev/node" $pool) $short }}
 {{- range .expose }}{{ $_ := set $podLabels (print "expose.tombolo.dev/" .name) "true" }}{{ end }}
-{{- $taints := $defaults.taints }}
-{{- if hasKey . "taints" }}{{ $taints = .taints }}{{ end }}
 {{- $labels := include "tombolo.nodeLabels" (dict "root" $root "entry" . "platform" $.platform) | fromYaml }}
 {{- if include "tombolo.offline" . }}{{ $_ := set $labels "tombolo.dev/offline-node" "true" }}{{ end }}
 {{- $images := $root.Values.images }}
@@ -115,7 +113,7 @@ spec.template. It must not depend on a pool's size, or resizing would restart th
             {{- range $key := keys $labels | sortAlpha }}
             - {{ printf "--node-labels=%s=%s" $key (get $labels $key) | quote }}
             {{- end }}
-            - {{ print "--register-with-taints=" (join "," $taints) | quote }}
+            - {{ print "--register-with-taints=" (include "tombolo.registeredTaints" (dict "root" $root "entry" .)) | quote }}
             - --max-pods={{ default $defaults.maxPods .maxPods | int }}
             {{- range $resource, $quantity := .capacity }}
             - {{ printf "--capacity=%s=%s" $resource (toJson $quantity | trimAll "\"") | quote }}

@@ -5,13 +5,15 @@ package install
 
 import (
 	"fmt"
-	"strings"
+	"os"
+	"path/filepath"
+	"regexp"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/yaml"
 
+	"github.com/tombolo-dev/tombolo/test/chart"
 	"github.com/tombolo-dev/tombolo/test/framework"
 	"github.com/tombolo-dev/tombolo/test/repo"
 )
@@ -31,7 +33,7 @@ func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
 	ordinary.NodeArgs = []string{"--node-labels", label + "=" + pool, fmt.Sprintf("--max-pods=%d", ordinaryPodCapacity)}
 	burst.NodeArgs = []string{
 		"--node-labels", "type=virtual-kubelet," + label + "=" + pool,
-		"--register-with-taints", strings.Join(burstTaints(t), ","),
+		burstTaints(t),
 	}
 	ordinary.Start(t)
 	burst.Start(t)
@@ -53,15 +55,19 @@ func TestDeploymentSpillsOverOnlyWhenOrdinaryNodesAreFull(t *testing.T) {
 	framework.AwaitSpread(f, map[string]int{ordinary.NodeName: ordinaryPodCapacity, burst.NodeName: 2})
 }
 
-// burstTaints are the taints that the document gives the node.
-func burstTaints(t *testing.T) []string {
+// burstTaints returns the flag with the taints that the chart gives the Nodes of the document's pool.
+func burstTaints(t *testing.T) string {
 	t.Helper()
-	var values struct {
-		Pools []struct{ Taints []string }
+	values := filepath.Join(t.TempDir(), "burst.yaml")
+	framework.Must(t, os.WriteFile(values, framework.DocBlock(t, repo.Path("docs/burst.md"), "pools:"), 0o600))
+	manifests, err := chart.Template(t.Context(), chart.Release{
+		Chart: repo.Path("charts", "tombolo"), Name: "tombolo", Namespace: "tombolo",
+		Values: []string{values}, Set: []string{"pools[0].autoscale.driver.command=/driver"},
+	})
+	framework.Must(t, err)
+	flag := regexp.MustCompile(`--register-with-taints=[^"]*:PreferNoSchedule`).FindString(manifests)
+	if flag == "" {
+		t.Fatal("the document's pool has no PreferNoSchedule taint")
 	}
-	framework.Must(t, yaml.Unmarshal(framework.DocBlock(t, repo.Path("docs/burst.md"), "pools:"), &values))
-	if len(values.Pools) != 1 || len(values.Pools[0].Taints) != 2 {
-		t.Fatalf("the document's pools have the taints %q", values.Pools)
-	}
-	return values.Pools[0].Taints
+	return flag
 }
