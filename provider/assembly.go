@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	appsv1client "k8s.io/client-go/kubernetes/typed/apps/v1"
 	"k8s.io/client-go/tools/record"
 
 	"github.com/tombolo-dev/tombolo/internal/component"
@@ -159,6 +160,10 @@ func (a *assembly) nodeStatus(
 	host *engine.Assembly, e *engine.Handle, sources *staticpods.Mux, hooks *component.Hooks, recorder record.EventRecorder,
 ) *nodestatus.Controller {
 	o := a.opts
+	var daemonSets appsv1client.DaemonSetInterface
+	if o.PoolSecret.Name != "" && a.clients.account != nil {
+		daemonSets = a.clients.account.AppsV1().DaemonSets(v1.NamespaceAll)
+	}
 	return nodestatus.New(nodestatus.Options{
 		Config: nodestatus.Config{
 			Name: o.Name, ProviderID: o.ProviderID, Labels: o.nodeLabels(), Annotations: o.Annotations, Taints: o.Taints, ClusterID: o.ClusterID,
@@ -171,6 +176,7 @@ func (a *assembly) nodeStatus(
 		Faults:      hooks.AllFaults,
 		LinkTimeout: a.conn.LinkTimeout(),
 		Pods:        sources.APIPods,
+		DaemonSets:  daemonSets,
 		Engine:      func() error { return cmp.Or(hooks.Ready(), e.Healthy()) }, Pressure: e.Pressure, Devices: e.DeviceResources,
 		Client: a.clients.heartbeat, Watches: a.clients.general, Recorder: recorder, Clock: o.Clock, Logger: o.Logger.With("part", "node"),
 	})

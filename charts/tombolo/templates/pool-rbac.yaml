@@ -29,6 +29,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get, list]
+  # A new Node takes other pods only after those of its DaemonSets.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [list]
   {{- if ne (include "tombolo.poolServiceType" (dict "root" $ "entry" .)) "ClusterIP" }}
   # Without a load balancer, the hosts learn which nodes serve the node port.
   - apiGroups: [""]

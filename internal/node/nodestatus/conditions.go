@@ -45,10 +45,10 @@ var pressureWordings = []struct {
 }
 
 // conditions returns the faults and the kubelet's conditions, with ready last. active lists the pressure conditions that are true.
-// Pressure in prior is carried over until the host first reports its facts.
+// Pressure in prior is carried over until the host first reports its facts. hold is the result of Controller.holdCause.
 func conditions(
 	s *machine.State, faults []v1.NodeCondition, ready v1.NodeCondition, active []v1.NodeConditionType,
-	prior []v1.NodeCondition, now time.Time,
+	hold string, prior []v1.NodeCondition, now time.Time,
 ) []v1.NodeCondition {
 	out := slices.Clone(faults)
 	for _, w := range pressureWordings {
@@ -60,7 +60,7 @@ func conditions(
 		out = append(out, v1.NodeCondition{Type: w.kind, Status: status, Reason: text.reason, Message: text.message})
 	}
 	out = append(out, ready)
-	withholdPods(out)
+	withholdPods(out, hold)
 	return timestamped(out, prior, now)
 }
 

@@ -14,6 +14,7 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes"
+	appsv1client "k8s.io/client-go/kubernetes/typed/apps/v1"
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 
@@ -41,7 +42,7 @@ type Machine interface {
 	Changes() <-chan struct{}
 }
 
-// Options configure a Controller. All fields except AddressType and External are required.
+// Options configure a Controller. All fields except DaemonSets, AddressType and External are required.
 type Options struct {
 	Config  Config
 	Machine Machine
@@ -53,6 +54,8 @@ type Options struct {
 	LinkTimeout time.Duration
 	// Pods returns the pods that are bound to the Node, and whether that list is complete. It must not block.
 	Pods func() (pods []*v1.Pod, known bool)
+	// DaemonSets, if set, lists those of all namespaces. A new Node then takes other pods only after theirs.
+	DaemonSets appsv1client.DaemonSetInterface
 	// AddressType, if set, replaces Config.AddressType before each update. current is the type that the Node has, or "".
 	AddressType func(ctx context.Context, current v1.NodeAddressType) v1.NodeAddressType
 	// SetPodCIDRs passes the node's pod CIDRs to the container runtime.
@@ -83,6 +86,7 @@ type Controller struct {
 	oomCursor    oomCursor
 	skew         skew
 	firstTest    firstTest
+	hold         daemonHold
 	outdated     outdatedHost
 	outages      outages
 	cordoned     bool
@@ -160,7 +164,7 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 		c.refreshAddressType(ctx, api)
 	}
 	state := c.opts.Machine.State()
-	node := c.compute(&state)
+	node := c.compute(ctx, &state)
 	if node == nil {
 		c.logWaiting(&state)
 		return notReadyPeriod
@@ -186,6 +190,9 @@ func (c *Controller) syncNode(ctx context.Context, wg *sync.WaitGroup) time.Dura
 	if state.Link != nil || condition(node.Status.Conditions, v1.NodeReady).Status != v1.ConditionTrue {
 		return notReadyPeriod
 	}
+	if !c.hold.over {
+		return daemonHoldPeriod
+	}
 	return updatePeriod
 }
 
@@ -203,7 +210,7 @@ func (c *Controller) refreshAddressType(ctx context.Context, api *v1.Node) {
 
 // compute builds the desired Node. It returns nil until the Node watch has synced and the host has reported its state, with two
 // exceptions that yield a NotReady Node: an outage when the Node already exists, and a reachable host whose runtime is down.
-func (c *Controller) compute(s *machine.State) *v1.Node {
+func (c *Controller) compute(ctx context.Context, s *machine.State) *v1.Node {
 	now := c.opts.Clock.Now()
 	api, synced := c.view.get()
 	var node *v1.Node
@@ -232,7 +239,8 @@ func (c *Controller) compute(s *machine.State) *v1.Node {
 	preexisting := c.preexisting != nil || !c.registering && api != nil
 	faults, unready := c.problems(s, preexisting, prior, now)
 	readyCondition := ready(withReportedOutage(s, prior), node.Status.Capacity, unready, c.statusWithoutLink(s, prior, now))
-	node.Status.Conditions = conditions(s, faultConditions(faults, prior), readyCondition, c.opts.Pressure(), prior, now)
+	hold := c.holdCause(ctx, node, api, readyCondition.Status == v1.ConditionTrue)
+	node.Status.Conditions = conditions(s, faultConditions(faults, prior), readyCondition, c.opts.Pressure(), hold, prior, now)
 	labelWithholding(node, api != nil)
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -116,7 +116,7 @@ func TestDescribeReportsRemoteMachine(t *testing.T) {
 			change(&s)
 			node := c.describe(&s)
 			readiness := ready(&s, node.Status.Capacity, []error{s.NetworkError()}, v1.ConditionFalse)
-			node.Status.Conditions = conditions(&s, nil, readiness, defaultPressure(s.Facts), nil, epoch)
+			node.Status.Conditions = conditions(&s, nil, readiness, defaultPressure(s.Facts), "", nil, epoch)
 			golden(t, name, node)
 		})
 	}
@@ -291,7 +291,7 @@ func TestConditionsKeepLastTransitionTime(t *testing.T) {
 		{Type: v1.NodeMemoryPressure, Status: v1.ConditionFalse, LastTransitionTime: old},
 	}
 	c := testConfig()
-	got := conditions(&s, nil, ready(&s, c.capacity(s.Facts), nil, v1.ConditionFalse), nil, prior, epoch)
+	got := conditions(&s, nil, ready(&s, c.capacity(s.Facts), nil, v1.ConditionFalse), nil, "", prior, epoch)
 	if at := condition(got, v1.NodeMemoryPressure).LastTransitionTime; !at.Equal(&old) {
 		t.Errorf("unchanged condition has its transition at %v", at)
 	}
@@ -303,7 +303,7 @@ func TestConditionsKeepLastTransitionTime(t *testing.T) {
 func TestConditionsKeepPressureWithoutStats(t *testing.T) {
 	s := machine.State{Link: &machine.Outage{Since: epoch, Err: errRefused}}
 	prior := []v1.NodeCondition{{Type: v1.NodeDiskPressure, Status: v1.ConditionTrue}}
-	got := conditions(&s, nil, ready(&s, nil, nil, v1.ConditionFalse), nil, prior, epoch)
+	got := conditions(&s, nil, ready(&s, nil, nil, v1.ConditionFalse), nil, "", prior, epoch)
 	if is := condition(got, v1.NodeDiskPressure).Status; is != v1.ConditionTrue {
 		t.Errorf("DiskPressure = %s after a restart with the link down", is)
 	}

@@ -34,6 +34,9 @@
 //   - NetworkUnavailable belongs to a cloud's route controller, which resets it. The pods on hosts often have to tolerate its taint.
 //   - A cordon is indistinguishable from one that an administrator requests meanwhile, and would persist after a rollback.
 //
+// A pool's new Node uses the same condition, with the reason AwaitingDaemonSets and without the label, until its DaemonSets' pods are
+// bound. The condition arrives no later than Ready, and the node controller adds a taint before it removes another, so there is no gap.
+//
 // # Differences from the kubelet
 //
 //   - When no pod can start although the runtime reports no fault, the kubelet's Node keeps attracting pods. Tombolo's gets the conditions

@@ -11,15 +11,19 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
-// withholdPods sets DiskPressure among a Node's conditions while pods cannot start, unless the disk is really short of space.
-func withholdPods(conditions []v1.NodeCondition) {
-	cause := withholdingCause(conditions)
+// withholdPods sets DiskPressure among a Node's conditions while pods cannot start or there is a hold for DaemonSets, unless the disk is
+// really short of space.
+func withholdPods(conditions []v1.NodeCondition, hold string) {
+	reason, cause := pressure.ReasonPodsCannotStart, withholdingCause(conditions)
+	if cause == "" {
+		reason, cause = pressure.ReasonAwaitingDaemonSets, hold
+	}
 	disk := condition(conditions, v1.NodeDiskPressure)
 	if cause == "" || disk.Status == v1.ConditionTrue {
 		return
 	}
 	disk.Status = v1.ConditionTrue
-	disk.Reason = pressure.ReasonPodsCannotStart
+	disk.Reason = reason
 	disk.Message = "this condition only keeps new pods off the Node, and does not mean that disk space is low: " + cause
 }
 

@@ -8,21 +8,18 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
-	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/pager"
-	"k8s.io/component-helpers/scheduling/corev1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
+	"github.com/tombolo-dev/tombolo/internal/util/nodematch"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
 
@@ -110,14 +107,5 @@ func evaluateAgents(o *Observed) (findings []diagnostics.Finding) {
 }
 
 func (a *networkAgent) reaches(node *v1.Node) bool {
-	if a.spec.NodeName != "" {
-		return true
-	}
-	// The taints that the control plane derives from conditions are temporary.
-	repels := func(t *v1.Taint) bool {
-		return t.Effect != v1.TaintEffectPreferNoSchedule && !strings.HasPrefix(t.Key, "node.kubernetes.io/")
-	}
-	_, repelled := corev1.FindMatchingUntoleratedTaint(logr.Discard(), node.Spec.Taints, a.spec.Tolerations, repels, true)
-	matches, _ := nodeaffinity.GetRequiredNodeAffinity(&v1.Pod{Spec: a.spec}).Match(node) // the scheduler also treats an error as no match
-	return matches && !repelled
+	return a.spec.NodeName != "" || nodematch.Allows(&a.spec, node)
 }

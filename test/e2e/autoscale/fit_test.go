@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	appsv1 "k8s.io/api/apps/v1"
 	v1 "k8s.io/api/core/v1"
 	schedulingv1 "k8s.io/api/scheduling/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -95,20 +94,13 @@ func TestAutoscalerStartsOnlyUsefulMachines(t *testing.T) {
 	agent := testnet.BackendPod(p.Fixture, "agent", testnet.InGroups("agent"))
 	agent.Spec.NodeSelector = nil
 	agent.Spec.Tolerations = []v1.Toleration{{Key: "virtual-kubelet.io/provider", Operator: v1.TolerationOpExists}}
-	agent.Spec.RestartPolicy, agent.Spec.Containers[0].Resources = v1.RestartPolicyAlways, v1.ResourceRequirements{}
+	agent.Spec.Containers[0].Resources = v1.ResourceRequirements{}
 	agent.Spec.Affinity = &v1.Affinity{NodeAffinity: &v1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &v1.NodeSelector{
 		NodeSelectorTerms: []v1.NodeSelectorTerm{{MatchExpressions: []v1.NodeSelectorRequirement{
 			{Key: "tombolo.dev/pool", Operator: v1.NodeSelectorOpIn, Values: []string{"spot", fallbackPoolName}},
 		}}},
 	}}}
-	_, err = p.Client().AppsV1().DaemonSets(p.Namespace).Create(ctx, &appsv1.DaemonSet{
-		ObjectMeta: metav1.ObjectMeta{Name: "agent"},
-		Spec: appsv1.DaemonSetSpec{
-			Selector: &metav1.LabelSelector{MatchLabels: agent.Labels},
-			Template: v1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: agent.Labels}, Spec: agent.Spec},
-		},
-	}, metav1.CreateOptions{})
-	framework.Must(t, err)
+	p.createDaemonSet(agent)
 	large := p.CreatePod(burstPod(p.Fixture, "large", "40Ti"))
 	p.AwaitEvent(large, "NotTriggerScaleUp", "after reservations and DaemonSets")
 	p.DeletePod(large)

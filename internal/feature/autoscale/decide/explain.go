@@ -11,6 +11,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/inventory"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // StrandCause is why a machine costs money although it does no work and is not being deleted. It is the label "cause" of a metric.
@@ -112,6 +113,8 @@ func (e *explainer) statusReason(m *poolMachine) string {
 		return "it is being deleted"
 	case !m.Missing.IsZero() && !view.linked():
 		return "the driver has not listed it since " + timestamp(m.Missing)
+	case pressure.AwaitsDaemonSets(view.Node) && view.readiness().Status == v1.ConditionTrue:
+		return "its node waits for the pods of its DaemonSets"
 	case m.Ready.IsZero() && !view.ready() && !m.Adopted:
 		return "it has until " + timestamp(m.Created.Add(e.in.JoinTimeout)) + " to become Ready"
 	case view.ready() && view.busy() || m.consolidating():

@@ -13,6 +13,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/drain"
 	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 	"github.com/tombolo-dev/tombolo/internal/util/conditions"
+	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
 )
 
 // Member is the observed state of one machine: its join token, its claim on a pool slot, its Node and its pods.
@@ -79,7 +80,10 @@ func (m Member) linked() bool {
 	return !m.Absent && (ready == v1.ConditionTrue || ready == v1.ConditionFalse)
 }
 
-func (m Member) ready() bool { return m.readiness().Status == v1.ConditionTrue && !m.useless() }
+// ready is false while a new Node waits for its DaemonSets' pods, so that its machine counts as booting.
+func (m Member) ready() bool {
+	return m.readiness().Status == v1.ConditionTrue && !m.useless() && !pressure.AwaitsDaemonSets(m.Node)
+}
 
 // useless reports whether no pod can start on a Ready Node, and no workload runs there. Nothing evicts the pods that wait on such a Node.
 func (m Member) useless() bool {
