@@ -140,8 +140,8 @@ func (c *Cloud[M]) create(ctx context.Context, name, userData string) (refused b
 		c.options.ReportViolation(fmt.Sprintf("the autoscaler creates %s in addition to %d machines", name, len(c.instances)))
 	}
 	invitation := invitationInUserData.FindStringSubmatch(userData)
-	if invitation == nil || !strings.HasPrefix(userData, "#cloud-config\n") {
-		c.options.ReportViolation(fmt.Sprintf("the user data of %s is not a cloud-config with a join line", name))
+	if invitation == nil || !strings.HasPrefix(userData, "#cloud-config") {
+		c.options.ReportViolation(fmt.Sprintf("the user data of %s is not for cloud-init, or lacks a join line", name))
 		return false
 	}
 

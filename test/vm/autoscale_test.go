@@ -41,7 +41,7 @@ func TestAutoscaledMachine(t *testing.T) {
 	e.Log("The driver has started", filepath.Base(dir))
 
 	e.awaitWithNode("the machine has booted", func() error {
-		_, err := e.machine.Run(t.Context(), "test -e /var/lib/cloud/instance/scripts/runcmd")
+		_, err := e.machine.Run(t.Context(), "test -e /var/lib/cloud/instance/scripts/tombolo")
 		return err
 	})
 	e.Log("cloud-init has read the user data")
@@ -162,6 +162,9 @@ func (e *edge) requireCleanUserDataRun(dir string) {
 	result := e.runOnMachine("cat /run/cloud-init/result.json")
 	if !strings.Contains(result, "DataSourceNoCloud") || !strings.Contains(result, `"errors": []`) {
 		e.Errorf("the result of cloud-init is %s, want the NoCloud data source and no errors", result)
+	}
+	if !strings.Contains(output, "runcmd of the image\nDownloading tombolo") {
+		e.Error("the image's own runcmd has not run before the user data")
 	}
 	userData, err := os.ReadFile(filepath.Join(dir, "seed/user-data"))
 	must(e.T, err)

@@ -24,6 +24,7 @@ cloud_init_modules: [bootcmd, set_hostname]
 cloud_config_modules: [runcmd]
 cloud_final_modules: [scripts-per-boot, scripts-user]
 bootcmd: [touch /run/bootcmd-of-the-image]
+runcmd: [echo runcmd of the image]
 `
 
 // hypervisor is the environment of the QEMU driver. It has one address, so it can run one machine.

@@ -5,24 +5,23 @@ package selfshutdown
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-
-	"sigs.k8s.io/yaml"
 
 	"github.com/tombolo-dev/tombolo/test/stored"
 )
 
-var storedTimer = regexp.MustCompile(`(?ms)^limit=86400$.*?^done$`)
+var (
+	storedTimer = regexp.MustCompile(`(?ms)^limit=86400$.*?^done$`)
+	// blockIndent precedes each line of a script in the user data of every release.
+	blockIndent = regexp.MustCompile(`(?m)^ {4}`)
+)
 
 // TestStoredTimerCountsAndIsContinued runs the timer in a release's user data with the current status. The current timer then reads the
 // count that it has written.
 func TestStoredTimerCountsAndIsContinued(t *testing.T) {
 	stored.Each(t, "pool", "0.9", func(f *stored.Fixture) {
-		var config map[string][]string
-		f.Must(yaml.Unmarshal(f.Read("machines/*/*"), &config))
-		released := storedTimer.FindString(slices.Concat(config["bootcmd"], config["runcmd"])[0])
+		released := storedTimer.FindString(blockIndent.ReplaceAllString(string(f.Read("machines/*/*")), ""))
 
 		m := newMachine(f.T)
 		m.boot("C")

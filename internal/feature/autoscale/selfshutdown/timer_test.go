@@ -94,21 +94,20 @@ var statuses = map[rune]hoststatus.Status{
 	'p': {Link: hoststatus.Link{State: hoststatus.LinkDisconnected}, Pods: []hoststatus.Pod{{}, {ProtectedBy: "karpenter.sh/do-not-disrupt"}}},
 }
 
-// userData has no key but runcmd, because any other would replace the same key in the machine image's configuration.
-type userData struct{ Runcmd []string }
-
 // bootScript returns what cloud-init runs: the user data at an instance's first boot, and then the per-boot script.
 func (m machine) bootScript() string {
 	if m.read("instance-id") != "" {
 		return "./per-boot-tombolo-self-shutdown"
 	}
 	m.write("instance-id", "first")
-	var config userData
-	m.must(yaml.UnmarshalStrict([]byte(joinscript.Invitation{}.LimitedUserData(Commands(24*time.Hour)...)), &config))
+	var parts []struct{ Content string }
+	const end = "# The join follows."
+	m.must(yaml.Unmarshal([]byte(joinscript.Invitation{}.LimitedUserData(append(Commands(24*time.Hour), end)...)), &parts))
+	script, _, _ := strings.Cut(parts[0].Content, end)
 	return strings.NewReplacer(
 		"/var/lib/cloud/instance/", "./", "/var/lib/cloud/scripts/per-boot/", "./per-boot-",
 		"period=60\n", "period=21600\n", "lapse=10\n", "lapse=2\n",
-	).Replace(config.Runcmd[0])
+	).Replace(script)
 }
 
 // boot starts the timer with a limit of 4 periods of 6 hours, in which a protection lapses after 2 periods. It returns the number of

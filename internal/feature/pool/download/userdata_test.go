@@ -29,16 +29,17 @@ func newCloudMachine(t *testing.T, shell string) *machine {
 	return m
 }
 
-// runUserData runs the commands as cloud-init does, with the machine's own /etc.
+// runUserData runs the script as cloud-init does, with the machine's own /etc. It rejects a cloud-config, each of whose keys would replace
+// the image's, and a script that would precede or overwrite the image's runcmd.
 func (m *machine) runUserData(text string) (stderr string, status int) {
 	m.Helper()
-	var config struct {
-		Commands []string `json:"runcmd"`
+	var parts []struct{ Filename, Content string }
+	err := yaml.UnmarshalStrict([]byte(text), &parts)
+	if err != nil || !strings.HasPrefix(text, "#cloud-config-archive\n") || len(parts) != 1 ||
+		!strings.HasPrefix(parts[0].Content, "#!/bin/sh\n") || parts[0].Filename <= "runcmd" {
+		m.Fatalf("the user data is not one script that follows the image's runcmd (%v):\n%s", err, text)
 	}
-	if err := yaml.UnmarshalStrict([]byte(text), &config); err != nil || !strings.HasPrefix(text, "#cloud-config\n") {
-		m.Fatalf("%v:\n%s", err, text)
-	}
-	_, stderr, status = m.run(strings.ReplaceAll(strings.Join(config.Commands, "\n"), "/etc/", m.path("etc")+"/"))
+	_, stderr, status = m.run(strings.ReplaceAll(parts[0].Content, "/etc/", m.path("etc")+"/"))
 	return stderr, status
 }
 

@@ -124,10 +124,10 @@ func TestTruncatedScriptDoesNotParse(t *testing.T) {
 
 func TestUserDataIsTemplateOnlyForComputedProviderID(t *testing.T) {
 	for want, flags := range map[string][]string{
-		"## template: jinja\n#cloud-config\n": {"--provider-id", "aws:///{{ v1.availability_zone }}/{{ v1.instance_id }}"},
-		"#cloud-config\n":                     {"--provider-id=metal://7", "--root=/{{"},
+		"    ## template: jinja\n    #!/bin/sh\n": {"--provider-id", "aws:///{{ v1.availability_zone }}/{{ v1.instance_id }}"},
+		"    #!/bin/sh\n":                         {"--provider-id=metal://7", "--root=/{{"},
 	} {
-		if got := (Invitation{Flags: flags}).UserData(); !strings.HasPrefix(got, want) || !strings.Contains(got, flags[1]) {
+		if got := (Invitation{Flags: flags}).UserData(); !strings.HasPrefix(got, archiveHeader+want) || !strings.Contains(got, flags[1]) {
 			t.Errorf("%q: want the header %q in:\n%s", flags, want, got)
 		}
 	}

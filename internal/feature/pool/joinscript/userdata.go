@@ -46,33 +46,39 @@ until %s; do
   sleep 10
 done`
 
-// UserData returns a cloud-config that stores the line as the machine's pending join, because cloud-init runs runcmd only once. The user
+// archiveHeader precedes the script. The user data is no cloud-config, whose runcmd would replace that of the machine's image or of the
+// cloud's vendor data, whatever its merge_how. cloud-init runs an instance's scripts in the order of their names, so this one follows
+// runcmd, which may prepare the disks or the network. Only root can read it.
+const archiveHeader = `#cloud-config-archive
+- filename: tombolo
+  content: |
+`
+
+// UserData returns user data that stores the line as the machine's pending join, because cloud-init runs the script only once. The user
 // data of an image's build gives up instead: the image must not get a join that only prepares it.
 func (i Invitation) UserData() string {
 	if JoinsAtBoot(i.Flags) {
-		return i.LimitedUserData()
+		return i.archive(nil, fmt.Sprintf(limitedJoin, i.Line()))
 	}
-	return i.cloudConfig(nil, fmt.Sprintf(pendingJoin, PendingUnit, systemd.JoinUnit, PendingPath, pendingHeader, i.Line()))
+	return i.archive(nil, fmt.Sprintf(pendingJoin, PendingUnit, systemd.JoinUnit, PendingPath, pendingHeader, i.Line()))
 }
 
-// LimitedUserData returns a cloud-config that runs the given shell commands, and then tries the line 60 times at the first boot.
+// LimitedUserData returns the user data of an autoscaler's machine. It runs the given shell commands, and then tries the line 60 times at
+// the first boot.
 func (i Invitation) LimitedUserData(first ...string) string {
-	return i.cloudConfig(first, fmt.Sprintf(limitedJoin, i.Line()))
+	return i.archive(first, fmt.Sprintf(limitedJoin, i.Line()))
 }
 
-// cloudConfig returns user data that runs first and then join. cloud-init runs runcmd as a script that only root can read.
-// If --provider-id contains a Jinja expression, the user data is a template, which cloud-init fills in with the machine's instance data.
-func (i Invitation) cloudConfig(first []string, join string) string {
-	var config strings.Builder
-	if strings.Contains(valueOf("--provider-id", i.Flags), "{{") {
-		config.WriteString("## template: jinja\n")
-	}
+// archive returns user data with a script that runs first and then join. If --provider-id contains a Jinja expression, the script is a
+// template, which cloud-init fills in with the machine's instance data.
+func (i Invitation) archive(first []string, join string) string {
 	if i.Shared {
 		join = blockMetadata + join
 	}
-	config.WriteString("#cloud-config\nruncmd:\n")
-	for _, command := range slices.Concat(first, []string{join}) {
-		config.WriteString("  - |\n    " + strings.ReplaceAll(command, "\n", "\n    ") + "\n")
+	script := strings.Join(slices.Concat([]string{"#!/bin/sh"}, first, []string{join}), "\n")
+	if strings.Contains(valueOf("--provider-id", i.Flags), "{{") {
+		script = "## template: jinja\n" + script
 	}
-	return config.String()
+	const indent = "    "
+	return archiveHeader + indent + strings.ReplaceAll(script, "\n", "\n"+indent) + "\n"
 }
