@@ -163,7 +163,7 @@ func (o *memberOptions) keepSettings(cmd *cobra.Command, p *process, names ...st
 // the token of an upgrade may be short-lived.
 func (o *hostJoinOptions) keepLeaveOnShutdown(cmd *cobra.Command, p *process, j poolhost.Joiner) error {
 	stored, err := p.system.Invitation()
-	if stored == "" || isSet(cmd.Flags().Lookup("leave-on-shutdown")) {
+	if err != nil || !p.system.LeavesOnShutdown() || isSet(cmd.Flags().Lookup("leave-on-shutdown")) {
 		return err
 	}
 	o.service.leaveOnShutdown = true

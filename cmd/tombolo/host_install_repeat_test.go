@@ -107,6 +107,19 @@ func TestRepeatedInstallKeepsTheSettings(t *testing.T) {
 	}
 }
 
+func TestAutoscaledMachineKeepsItsPoolUnitAndStoresNoToken(t *testing.T) {
+	m := newBareMachine(t)
+	m.withDocker()
+	m.write("etc/systemd/system/tombolo-pool.service.d/autoscaled.conf", "[Service]\n")
+	m.install("--leave-on-shutdown")
+	m.install()
+	files := strings.Join(m.files(), " ")
+	wantContains(t, files, true, "tombolo-pool.conf", "autoscaled.conf")
+	wantContains(t, files, false, "pool-token")
+	m.want(exitSuccess, "Uninstalled", m.command("uninstall", "--timeout=0s")...)
+	wantContains(t, strings.Join(m.files(), " "), false, "tombolo-pool")
+}
+
 func TestInstallKeepsTheConsentToUpgradesUntilItIsWithdrawn(t *testing.T) {
 	m := newBareMachine(t)
 	m.withDocker()

@@ -30,6 +30,7 @@ type hostLeaveOptions struct {
 
 func newHostLeaveCommand(p *process) *cobra.Command {
 	o := &hostLeaveOptions{}
+	var unlessProtected bool
 	cmd := &cobra.Command{
 		Use:   "leave",
 		Short: "Drain this machine's Node, and remove the machine from its pool of hosts",
@@ -50,6 +51,10 @@ Run it while 'tombolo host' and containerd are running, because they terminate t
 				return err
 			}
 			member := o.machine(p).Membership()
+			if reason := poolhost.Protection(member.Files.Dir); unlessProtected && reason != "" {
+				_, err := fmt.Fprintf(p.stdout, "The host stays in its pool, because %s.\n", sanitize(reason))
+				return err
+			}
 			if member.Exists() { // an installation that failed after its join is still pending
 				if err := o.endPendingJoin(p); err != nil {
 					return err
@@ -62,6 +67,8 @@ Run it while 'tombolo host' and containerd are running, because they terminate t
 	o.addFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&o.force, "force", false, "remove this host's pods and certificate even if the pool is unreachable; the Node "+
 		"then stays until you remove it, or for the pool's releaseAfter (a chart value)")
+	cmd.Flags().BoolVar(&unlessProtected, "unless-protected", false, "do nothing if the autoscaler protects this machine, for example "+
+		"because it has a local volume")
 	return cmd
 }
 

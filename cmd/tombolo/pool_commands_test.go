@@ -514,6 +514,22 @@ func TestLeaveNeedsForceWithoutThePool(t *testing.T) {
 	m.wantNoIdentity()
 }
 
+func TestLeaveCanSpareAProtectedMachine(t *testing.T) {
+	c, m := newCommandPool(t, 1), newPoolMachine(t)
+	invitation, _ := c.token()
+	c.want(exitSuccess, "Joined as burst-0", m.host("join", invitation)...)
+	m.runPod()
+	record := m.path("root/link/protection.json")
+	noError(t, os.WriteFile(record, []byte(`{"version": 1, "reason": "it has data"}`), 0o600))
+	c.want(exitSuccess, "stays in its pool, because it has data", m.host("leave", "--unless-protected")...)
+	m.wantPod(true)
+	c.awaitClaimed(1)
+
+	noError(t, os.Remove(record))
+	c.want(exitSuccess, "Left the pool", m.host("leave", "--unless-protected", "--timeout=0s")...)
+	c.awaitClaimed(0)
+}
+
 func TestJoinInstallsTheService(t *testing.T) {
 	c, m := newCommandPool(t, 1), newPoolMachine(t)
 	invitation, _ := c.token()

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,8 +25,8 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// TestAutoscaledMachine follows one machine of the QEMU driver from a Pending pod to its deletion. Only cloud-init and the autoscaler's
-// user data make it a node.
+// TestAutoscaledMachine follows a machine of the QEMU driver from a Pending pod through a reboot to its power-off, and a second one to its
+// deletion. Only cloud-init and the autoscaler's user data make them nodes.
 func TestAutoscaledMachine(t *testing.T) {
 	// The slot's serving certificate is self-signed.
 	e := startCluster(t, testbed.Options{APIServerFlags: []string{"--kubelet-certificate-authority="}})
@@ -34,7 +35,11 @@ func TestAutoscaledMachine(t *testing.T) {
 	_, endpoint, _ := strings.Cut(e.startPool(), "@")
 	e.startAutoscaler(endpoint, qemu)
 
-	pod := e.start("burst", "echo running; "+untilTerminated, func(p *v1.Pod) { p.Spec.Containers[0].Resources.Requests = amounts("500m", "256Mi") })
+	pod := e.start("burst", "echo running; "+untilTerminated, func(p *v1.Pod) {
+		withSlowHook(p)
+		p.Spec.Containers[0].Resources.Requests = amounts("500m", "256Mi")
+		p.Spec.Tolerations = []v1.Toleration{{Operator: v1.TolerationOpExists, Effect: v1.TaintEffectNoExecute}} // a reboot is slow
+	})
 	pod = e.await(pod, "is unschedulable", unschedulable)
 	pending := conditionTime(pod, v1.PodScheduled)
 	dir, started := e.awaitEmulator(qemu)
@@ -55,8 +60,69 @@ func TestAutoscaledMachine(t *testing.T) {
 	e.logStartup(pending, started, conditionTime(pod, v1.PodReady))
 	e.requireCleanUserDataRun(dir)
 
-	e.remove(pod)
+	e.requireNodeOutlivesReboot(pod)
+	e.requireProtectionPreventsLeave()
+	e.requireLeaveAtPowerOff(qemu, dir)
+
+	e.Log("A second machine is deleted when it is idle")
+	pod = e.start("second", untilTerminated, func(*v1.Pod) {})
+	dir, _ = e.awaitEmulator(qemu)
+	e.awaitClaim()
+	e.remove(e.await(pod, "is Ready", ready))
 	e.awaitNoMachine(qemu, dir)
+}
+
+func (e *edge) requireNodeOutlivesReboot(pod *v1.Pod) {
+	e.Helper()
+	e.Log("A reboot keeps the Node and its pod")
+	node := e.awaitNewPoolNode("")
+	e.runOnMachine("touch /run/first-boot; (sleep 1; systemctl reboot) < /dev/null > /dev/null 2>&1 &")
+	e.machine.drop()
+	e.await(pod, "is Ready after the reboot", func(pod *v1.Pod) error {
+		if pod.Status.ContainerStatuses[0].RestartCount == 0 {
+			return errors.New("its container has not restarted")
+		}
+		return ready(pod)
+	})
+	if now := e.awaitNewPoolNode(""); now != node {
+		e.Fatalf("the Node has the UID %s after the reboot, want %s as before", now, node)
+	}
+	e.awaitOutput("systemctl is-active tombolo-pool || true", "active")
+	if found := e.runOnMachine("ls /run/first-boot /var/hooks/done /etc/tombolo/pool-token 2> /dev/null || true"); found != "" {
+		e.Fatalf("the machine has %q, want a reboot without the preStop hook, and no stored token", found)
+	}
+}
+
+// requireProtectionPreventsLeave runs the command of a power-off by hand, because the driver's machine could not be started again.
+func (e *edge) requireProtectionPreventsLeave() {
+	e.Helper()
+	const annotation, isProtected = "karpenter.sh/do-not-disrupt", "tombolo host status --output json | grep -c protectedBecause || true"
+	e.kubectl("annotate", "node", poolNode, annotation+"=true")
+	e.awaitOutput(isProtected, "1")
+	if out := e.runOnMachine("tombolo host leave --unless-protected"); !strings.Contains(out, "stays in its pool") {
+		e.Fatalf("the protected host printed %q, want it to stay", out)
+	}
+	e.kubectl("annotate", "node", poolNode, annotation+"-")
+	e.awaitOutput(isProtected, "0")
+}
+
+func (e *edge) requireLeaveAtPowerOff(qemu hypervisor, dir string) {
+	e.Helper()
+	e.Log("A power-off drains the Node")
+	console, err := os.Open(filepath.Join(dir, "console.log")) // the driver deletes the file with the machine
+	must(e.T, err)
+	defer console.Close()
+	e.writeMachineFile("/etc/tombolo/environment", "LEAVE_TIMEOUT=5m\n") // the CPU is emulated
+	e.runOnMachine(`systemd-run --property=DefaultDependencies=no sh -c ` +
+		`'until [ -s /var/hooks/done ]; do sleep 0.5; done; echo "preStop has run" > /dev/console'`)
+	e.runOnMachine("(sleep 1; systemctl poweroff) < /dev/null > /dev/null 2>&1 &")
+	e.machine.drop()
+	e.awaitNoMachine(qemu, dir)
+	text, err := io.ReadAll(console)
+	must(e.T, err)
+	if !strings.Contains(string(text), "preStop has run") {
+		e.Fatalf("the pod's preStop hook has not run, and the console ends with:\n%s", text[max(0, len(text)-4000):])
+	}
 }
 
 // startAutoscaler scales the pool of startPool with the QEMU driver. Its process has the administrator's credentials.
@@ -182,7 +248,7 @@ func (e *edge) requireCleanUserDataRun(dir string) {
 // awaitNoMachine waits until the emulator, its directory, the claim and the Node are gone.
 func (e *edge) awaitNoMachine(qemu hypervisor, dir string) {
 	e.Helper()
-	e.awaitWithNode("the idle machine is deleted", func() error {
+	e.awaitWithNode("the machine is deleted", func() error {
 		claim, err := e.claim()
 		if err != nil {
 			return err

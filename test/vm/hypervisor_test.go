@@ -66,6 +66,7 @@ func (e *edge) prepareHypervisor(upstream netip.Addr, cpus int) hypervisor {
 		tap:     port.Interface(),
 		address: port.Address(),
 		gateway: address,
+		reboots: true,
 		cpus:    cpus,
 	}.arguments()
 	h.env = []string{

@@ -22,7 +22,8 @@
 //   - /etc/systemd/system/tombolo-pool.service runs "tombolo host leave" when it stops, before tombolo-host and containerd do, and "tombolo
 //     host join" when it starts. Restarting tombolo-host does not affect it.
 //   - /etc/systemd/system/cri-containerd-.scope.d/tombolo-pool.conf keeps systemd from stopping the containers before the drain has ended.
-//   - /etc/tombolo/pool-token is the token for the join at the next boot.
+//   - /etc/tombolo/pool-token is the token for the join at the next boot. An autoscaler's machine has none, because the drop-in
+//     joinscript.AutoscaledDropInPath from its user data replaces both commands of the unit.
 //
 // A pending join has these. Its end removes only the script, without which the unit does nothing.
 //

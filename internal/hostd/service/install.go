@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 	"github.com/tombolo-dev/tombolo/internal/util/atomicfile"
 )
 
@@ -53,7 +54,7 @@ func (m System) Install(ctx context.Context, s Service) error {
 	if s.Invitation == "" {
 		err = m.removePoolUnit(ctx)
 	} else {
-		err = m.writeAll(s.poolFiles(binary.path))
+		err = m.writePoolFiles(s.poolFiles(binary.path))
 		commands = append(commands, []string{"enable", "--now", PoolUnit}) // a restart would drain the node
 	}
 	if err != nil {
@@ -77,6 +78,14 @@ func (m System) binaryFile() (file, error) {
 	return file{path, content, 0o755}, err
 }
 
+// writePoolFiles omits the token on an autoscaler's machine, which never joins again.
+func (m System) writePoolFiles(files []file) error {
+	if m.Exists(joinscript.AutoscaledDropInPath) {
+		files = slices.DeleteFunc(files, func(f file) bool { return f.path == tokenPath })
+	}
+	return m.writeAll(files)
+}
+
 // removePoolUnit removes what an earlier installation with an Invitation left. It does not stop the unit, which would leave the pool.
 func (m System) removePoolUnit(ctx context.Context) error {
 	if !m.HasUnit(PoolUnit) {
@@ -85,7 +94,7 @@ func (m System) removePoolUnit(ctx context.Context) error {
 	if err := m.Run(ctx, "disable", PoolUnit); err != nil {
 		return err
 	}
-	return m.Remove(tokenPath, scopeDropInPath, unitDir+PoolUnit)
+	return m.Remove(tokenPath, scopeDropInPath, unitDir+PoolUnit, joinscript.AutoscaledDropInPath)
 }
 
 // WriteFile replaces the file at path, which is relative to Root, unless it has this content.

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tombolo-dev/tombolo/internal/feature/pool/joinscript"
 )
 
 // UnitPath returns the path of an installed unit, relative to System.Root.
@@ -53,10 +55,11 @@ func (m System) Disable(ctx context.Context, units ...string) error {
 
 // RemoveUnits removes what Install wrote, except for the binary. The units must be disabled. It is idempotent.
 func (m System) RemoveUnits(ctx context.Context) error {
-	if err := m.Remove(tokenPath, scopeDropInPath, unitDir+PoolUnit, dropInPath, unitDir+HostUnit, restartMarkerPath); err != nil {
+	const autoscaled = joinscript.AutoscaledDropInPath
+	if err := m.Remove(tokenPath, scopeDropInPath, autoscaled, unitDir+PoolUnit, dropInPath, unitDir+HostUnit, restartMarkerPath); err != nil {
 		return err
 	}
-	m.RemoveEmpty(filepath.Dir(scopeDropInPath), filepath.Dir(dropInPath))
+	m.RemoveEmpty(filepath.Dir(scopeDropInPath), filepath.Dir(autoscaled), filepath.Dir(dropInPath))
 	if err := m.Run(ctx, "daemon-reload"); err != nil {
 		return err
 	}

@@ -31,9 +31,12 @@ func (m System) readEnvironment(path string) (map[string]string, error) {
 	return environment, err
 }
 
+// LeavesOnShutdown reports whether Install has installed PoolUnit.
+func (m System) LeavesOnShutdown() bool { return m.Installed() && m.HasUnit(PoolUnit) }
+
 // Invitation returns the Service.Invitation that Install wrote last, or "".
 func (m System) Invitation() (string, error) {
-	if !m.Installed() || !m.HasUnit(PoolUnit) {
+	if !m.LeavesOnShutdown() {
 		return "", nil
 	}
 	return m.readSetting(tokenPath)

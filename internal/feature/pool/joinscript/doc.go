@@ -16,5 +16,8 @@
 // /etc/tombolo/pending-join.sh is a POSIX shell script whose first line names its version. Only sh reads it, and it runs an installer of
 // any later release, so its path, the unit's name and TOMBOLO_JOIN_UNATTENDED may not change.
 //
+// AutoscaledDropInPath is a systemd drop-in that outlives upgrades of its host, so every later release must keep the unit
+// tombolo-pool.service with its LEAVE_TIMEOUT, and "tombolo host leave --unless-protected".
+//
 // The package has no effects, and builds for every operating system.
 package joinscript

@@ -28,7 +28,7 @@ func InstallFlags() *pflag.FlagSet {
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		return pflag.NormalizedName(strings.ReplaceAll(name, "_", "-"))
 	})
-	for _, name := range []string{"allow-upgrades", "block-metadata", JoinAtBootFlag, "leave-on-shutdown"} {
+	for _, name := range []string{"allow-upgrades", "block-metadata", JoinAtBootFlag, leaveOnShutdownFlag} {
 		flags.Bool(name, false, "")
 	}
 	for _, name := range []string{"offline-max", "timeout"} {

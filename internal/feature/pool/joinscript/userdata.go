@@ -64,9 +64,11 @@ func (i Invitation) UserData() string {
 }
 
 // LimitedUserData returns the user data of an autoscaler's machine. It runs the given shell commands, and then tries the line 60 times at
-// the first boot.
+// the first boot. The machine leaves the pool when it powers off.
 func (i Invitation) LimitedUserData(first ...string) string {
-	return i.archive(first, fmt.Sprintf(limitedJoin, i.Line()))
+	var dropIn []string
+	i.Flags, dropIn = leaveAtPowerOff(i.Flags)
+	return i.archive(slices.Concat(first, dropIn), fmt.Sprintf(limitedJoin, i.Line()))
 }
 
 // archive returns user data with a script that runs first and then join. If --provider-id contains a Jinja expression, the script is a
