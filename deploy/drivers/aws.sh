@@ -18,14 +18,98 @@ tagged() {
 	printf '%s\n' "$new" "$old" | sort -u
 }
 
-# launch starts the instance $name with $tags. EC2 lists it only after a delay, and the client token prevents a second one meanwhile.
+# words prints the items of the list $2, or "-" for the launch template's value if it has none. $1 names the variable.
+words() {
+	case $2 in
+	*[!A-Za-z0-9.,[:space:]-]*) echo "$1 must be a list that commas or spaces separate" >&2; exit 2 ;;
+	*[A-Za-z0-9]*) echo "$2" | tr , ' ' ;;
+	*) echo - ;;
+	esac
+}
+
+# watcher prints a script that makes the instance leave its pool at EC2's notice, which comes two minutes before the termination.
+watcher() {
+	printf '%s\n' '#!/bin/sh' "cat >/etc/tombolo-spot-notice.sh <<'END'" "url='$metadata/latest'"
+	cat <<'SCRIPT'
+PATH=$PATH:/opt/bin
+request() { curl -fsg --noproxy '*' --max-time 2 "$@"; }
+noticed() {
+  session=$(request -X PUT -H 'X-aws-ec2-metadata-token-ttl-seconds: 60' "$url/api/token") || return
+  notice=$(request -H "X-aws-ec2-metadata-token: $session" "$url/meta-data/spot/instance-action") || return
+  case $notice in *'"action"'*) echo "EC2 reclaims this instance: $notice" ;; *) false ;; esac
+}
+until noticed && tombolo host leave --timeout 110s; do sleep 5; done
+END
+cat >/etc/systemd/system/tombolo-spot-notice.service <<'END'
+[Unit]
+Description=Tombolo spot notice: leaves the pool when EC2 reclaims this instance
+[Service]
+EnvironmentFile=-/etc/tombolo/environment
+EnvironmentFile=-/etc/tombolo/joined.env
+ExecStart=/bin/sh /etc/tombolo-spot-notice.sh
+Restart=on-failure
+RestartSec=5
+[Install]
+WantedBy=multi-user.target
+END
+systemctl enable --quiet --now --no-block tombolo-spot-notice.service
+SCRIPT
+}
+
+# with_watcher prints $data as a cloud-config archive that also has the watcher. Its file's name makes it run after the join.
+with_watcher() {
+	newline='
+'
+	case $data in
+	"#cloud-config-archive$newline- "*) printf '%s\n' "${data%"$newline"}" ;;
+	"#cloud-config$newline"* | '#!'* | '## template:'*)
+		printf '#cloud-config-archive\n- content: |\n'
+		printf '%s\n' "${data%"$newline"}" | sed 's/^/    /'
+		;;
+	*)
+		echo "warning: the instance will ignore its spot notice, because the user data is neither a cloud-config nor a script" >&2
+		printf %s "$data"
+		return
+		;;
+	esac
+	printf '%s\n' '- filename: tombolo-spot-notice' '  content: |'
+	watcher | sed 's/^/    /'
+}
+
+# launch starts the instance $name with $tags, $type and $subnet. EC2 lists it only after a delay, and the client token prevents a second
+# one meanwhile. Each choice has its own token, because even a rejected request binds its token to its parameters.
 launch() {
-	token=$(printf %s "$tags" | sha256sum) || return
-	printf %s "${data%.}" | aws ec2 run-instances --count 1 --client-token "${token%% *}" --user-data file:///dev/stdin "$@" \
+	request=$tags
+	[ "$type" = - ] || { request="$request $type"; set -- "$@" --instance-type "$type"; }
+	[ "$subnet" = - ] || { request="$request $subnet"; set -- "$@" --subnet-id "$subnet"; }
+	token=$(printf %s "$request" | sha256sum) || return
+	printf %s "$data" | aws ec2 run-instances --count 1 --client-token "${token%% *}" --user-data file:///dev/stdin "$@" \
 		--launch-template "LaunchTemplateName=$template" \
 		--tag-specifications "ResourceType=instance,Tags=[{Key=Name,Value=$name},$tags]" >/dev/null
 }
 
+# launch_anywhere tries each type in each subnet, and ends the script unless EC2 rejects $tags. The file $sold_out makes a repeated create
+# skip the choices that had no capacity, so that it repeats the request that may have started an instance.
+launch_anywhere() {
+	for type in $types; do
+		for subnet in $subnets; do
+			if grep -qsxF -e "$type $subnet" "$sold_out"; then continue; fi
+			if problem=$(launch "$@" 2>&1); then exit 0; fi
+			printf '%s\n' "$problem" >&2
+			case $problem in
+			*'(Insufficient'*'Capacity)'* | *'(UnfulfillableCapacity)'* | *'(InsufficientFreeAddressesInSubnet)'* | *'(Unsupported)'*) ;;
+			*'(SpotMaxPriceTooLow)'* | *'(MaxSpotInstanceCountExceeded)'* | *'(VcpuLimitExceeded)'* | *'(InstanceLimitExceeded)'*) ;;
+			*UnauthorizedOperation* | *InvalidParameter* | *"tag key"*) return 0 ;;
+			*) exit 1 ;; # the instance may have started
+			esac
+			echo "$type $subnet" >>"$sold_out"
+		done
+	done
+	rm -f "$sold_out"
+	exit 1
+}
+
+sold_out=${TMPDIR:-/tmp}/tombolo-sold-out-${2:-}
 case ${1:-} in
 create)
 	name=${2:?}
@@ -39,18 +123,23 @@ create)
 	found=$(tagged machine "$name" </dev/null)
 	[ -z "$found" ] || exit 0
 	template=${EC2_LAUNCH_TEMPLATE:?must be the name of a launch template}
+	types=$(words EC2_INSTANCE_TYPES "${EC2_INSTANCE_TYPES:-}")
+	subnets=$(words EC2_SUBNETS "${EC2_SUBNETS:-}")
 	data=$(cat && echo .) # the dot preserves trailing newlines
+	data=${data%.}
+	if [ "${EC2_SPOT:-}" = true ]; then
+		metadata=${EC2_METADATA_URL:-http://169.254.169.254}
+		metadata=${metadata%/}
+		case $metadata in *[\'[:space:]]*) echo "EC2_METADATA_URL must be a URL" >&2; exit 2 ;; esac
+		data=$(with_watcher && echo .)
+		data=${data%.}
+	fi
 	plain="{Key=tombolo-machine,Value=$name},{Key=tombolo-pool,Value=$TOMBOLO_POOL}"
 	slashed="{Key=tombolo.dev/machine,Value=$name},{Key=tombolo.dev/pool,Value=$TOMBOLO_POOL}"
 	# IAM conditions may require either pair of keys, even if only to terminate the instance, and may forbid the other. EC2 rejects a
 	# slash in a key if the instance metadata includes tags.
 	for tags in "$plain,$slashed" "$plain" "$slashed"; do
-		if problem=$(launch "$@" 2>&1); then exit 0; fi
-		printf '%s\n' "$problem" >&2
-		case $problem in
-		*UnauthorizedOperation* | *InvalidParameter* | *"tag key"*) ;;
-		*) break ;; # the instance may have started
-		esac
+		launch_anywhere "$@"
 	done
 	exit 1
 	;;
@@ -59,6 +148,7 @@ delete)
 	for id in $(echo "$found" | cut -f 1); do
 		aws ec2 terminate-instances --instance-ids "$id" >/dev/null
 	done
+	rm -f "$sold_out"
 	;;
 list)
 	found=$(tagged pool "$TOMBOLO_POOL")

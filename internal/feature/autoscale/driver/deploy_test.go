@@ -328,6 +328,14 @@ func TestAWSDriverUsesKeysWithoutASlashAndFindsTheOldOnes(t *testing.T) {
 type ec2 struct {
 	mu       sync.Mutex
 	requests []url.Values
+	// stock is the only instance type and subnet with capacity, if it is set.
+	stock string
+}
+
+func (e *ec2) sells(instanceType, subnet string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.stock = instanceType + subnet
 }
 
 func startEC2(t *testing.T) *ec2 {
@@ -369,7 +377,13 @@ func (e *ec2) forward(w http.ResponseWriter, r *http.Request, address string) {
 	}
 	e.mu.Lock()
 	e.requests = append(e.requests, r.PostForm)
+	soldOut := e.stock != "" && r.PostForm.Has("UserData") && r.PostForm.Get("InstanceType")+r.PostForm.Get("SubnetId") != e.stock
 	e.mu.Unlock()
+	if soldOut {
+		const body = "<Response><Errors><Error><Code>InsufficientInstanceCapacity</Code></Error></Errors></Response>"
+		http.Error(w, body, http.StatusInternalServerError)
+		return
+	}
 	request, _ := http.NewRequestWithContext(r.Context(), http.MethodPost, "http://"+address, strings.NewReader(r.PostForm.Encode()))
 	request.Header = r.Header
 	response, err := http.DefaultClient.Do(request)
