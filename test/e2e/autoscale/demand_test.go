@@ -27,14 +27,14 @@ import (
 func TestAutoscalerServesAGangAndALeavingJob(t *testing.T) {
 	testbed.Long(t)
 	t.Parallel()
-	p := installScaledPool(t)
+	p := installScaledRelease(t)
 	pods := p.Client().CoreV1().Pods(p.Namespace)
 
 	t.Log("The cloud has only one of the two machines that a gang needs. That machine stays beyond the idle time.")
 	p.cloud.SetStock(1)
 	var gang []*v1.Pod
 	for _, name := range []string{"rank-0", "rank-1"} {
-		pod := burstPod(p.Fixture, name, "40Ti")
+		pod := toleratingPod(p.Fixture, name, "40Ti")
 		pod.Spec.SchedulerName = "gang"
 		gang = append(gang, p.CreatePod(pod))
 	}
@@ -75,6 +75,13 @@ func TestAutoscalerServesAGangAndALeavingJob(t *testing.T) {
 	p.requireCreated(3)
 }
 
+// toleratingPod is a burstPod that needs no burst policy, and so no particular version of Kubernetes.
+func toleratingPod(f *framework.Fixture, name, memory string) *v1.Pod {
+	pod := burstPod(f, name, memory)
+	pod.Spec.Tolerations = framework.BurstDeployment(f.T).Spec.Template.Spec.Tolerations
+	return pod
+}
+
 func leave(t *testing.T, m *testpool.CloudMachine) error {
 	_, err := m.Host.Exec(t.Context(), m.Env.Binary, "host", "leave",
 		"--root", m.RootDir(), "--containerd", m.Host.ContainerdSocket(), "--pod-logs-dir", m.LogsDir())
@@ -84,7 +91,7 @@ func leave(t *testing.T, m *testpool.CloudMachine) error {
 // createSavingJob creates a Job whose pod uses its whole grace period, and is replaced only after that.
 func (p *scaledPool) createSavingJob(name string) {
 	p.Helper()
-	pod := burstPod(p.Fixture, name, "40Ti")
+	pod := toleratingPod(p.Fixture, name, "40Ti")
 	pod.Spec.Containers[0].Command = []string{"sleep", "1d"}
 	pod.Spec.RestartPolicy = v1.RestartPolicyNever
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(600))
@@ -167,19 +174,17 @@ func TestAutoscalersShareAMachineAndAwaitTheDelay(t *testing.T) {
 	f.ImportImage(t, framework.TomboloImage)
 	r := framework.NewHelmRelease(t, f.Node, "sizes", fmt.Sprintf(sizedPoolValues, images.Busybox))
 	r.Helm("install", append(r.Args(), "--wait", "--timeout", framework.HelmTimeout)...)
-	f.Kubectl("label", "namespace", f.Namespace, burstLabel)
-	awaitBurstPolicy(t, f.Env, f.Namespace)
-	gated := burstPod(f, "gated", "60Ti")
+	gated := toleratingPod(f, "gated", "60Ti")
 	gated.Spec.SchedulingGates = []v1.PodSchedulingGate{{Name: "example.com/queue"}}
 	gated = f.CreatePod(gated)
-	huge := f.CreatePod(burstPod(f, "huge", "65Ti"))
+	huge := f.CreatePod(toleratingPod(f, "huge", "65Ti"))
 	f.AwaitEvent(huge, "NotTriggerScaleUp", "Pool small")
 	f.AwaitEvent(huge, "NotTriggerScaleUp", "Pool large")
 
 	t.Log("Two small pods arrive before a large one, and share its machine.")
-	small := []*v1.Pod{f.CreatePod(burstPod(f, "small-a", "10Ti")), f.CreatePod(burstPod(f, "small-b", "10Ti"))}
+	small := []*v1.Pod{f.CreatePod(toleratingPod(f, "small-a", "10Ti")), f.CreatePod(toleratingPod(f, "small-b", "10Ti"))}
 	f.AwaitEvent(small[1], "FailedScheduling", "")
-	large := burstPod(f, "large", "40Ti")
+	large := toleratingPod(f, "large", "40Ti")
 	large.Annotations = map[string]string{"cluster-autoscaler.kubernetes.io/pod-scale-up-delay": "13s"} // as if it arrived 3 s later
 	f.AwaitEvent(f.CreatePod(large), "TriggeredScaleUp", "Pool large")
 	for _, pod := range small {
