@@ -65,7 +65,7 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 		nodes = append(nodes, m.view.Node.Name)
 	}
 	sim := newDemandSimulation(w.in, w.machines, demand)
-	incomplete := w.incomplete(sim, nodes, candidates, demand)
+	incomplete := w.incomplete(sim, candidates, demand)
 	limit := max(holdTime, w.in.IdleTime)
 	if w.machines.anyBoots() {
 		limit += w.in.JoinTimeout
@@ -88,9 +88,8 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 	})
 }
 
-// incomplete returns the gangs with a pod that needs a further machine, or one that the scheduler has not had time to use. It fills
-// the nodes in offered first, as the packer does.
-func (w *gangWaiter) incomplete(sim *fit.Cluster, offered []string, candidates []candidate, demand []*v1.Pod) map[gang]bool {
+// incomplete returns the gangs with a pod that needs a further machine, or one that the scheduler has not had time to use.
+func (w *gangWaiter) incomplete(sim *fit.Cluster, candidates []candidate, demand []*v1.Pod) map[gang]bool {
 	defer sim.Undo(sim.Mark())
 	incomplete := map[gang]bool{}
 	for _, pod := range demand {
@@ -98,14 +97,12 @@ func (w *gangWaiter) incomplete(sim *fit.Cluster, offered []string, candidates [
 			incomplete[gangOf(pod)] = true
 		}
 	}
-	tooNew := map[string]bool{}
+	// Room on a busy machine may just have become free. It counts only when a machine settles, or else two pods that every new machine
+	// leaves Pending would start machines in turns.
+	var nodes []string
 	for _, m := range w.machines.all {
-		tooNew[m.view.NodeName] = !m.Settled
-	}
-	nodes := slices.Clone(offered)
-	for _, node := range w.in.Cluster.Nodes {
-		if !tooNew[node.Name] {
-			nodes = append(nodes, node.Name)
+		if w.machines.usable(m) && (len(w.settling) > 0 || w.in.lasted(m.Idle, settleTime)) {
+			nodes = append(nodes, m.view.Node.Name)
 		}
 	}
 	for _, c := range candidates {

@@ -155,6 +155,37 @@ func TestGangWaitsBesideAMachineThatHasLongBeenIdle(t *testing.T) {
 	s.expectKept("after the shortage", 2)
 }
 
+func TestSchedulerGetsTimeToUseRoomThatCompletesAGang(t *testing.T) {
+	for _, node := range []string{"ordinary", "node-busy"} {
+		t.Run(node, func(t *testing.T) {
+			s := newShortScene(t, 1)
+			s.fill(s.addNode("ordinary"))
+			s.fill(s.join("busy"))
+			s.settle()
+			s.pend(2, "train", "3")
+			s.run(3 * time.Minute)
+			s.o.Cluster.Pods = slices.DeleteFunc(s.o.Cluster.Pods, func(pod *v1.Pod) bool { return pod.Spec.NodeName == node })
+			if view := s.o.Members["busy"]; view.NodeName == node {
+				view.Pods = nil
+				s.o.Members["busy"] = view
+			}
+			s.run(2 * Period)
+			s.expectKept("just after a pod has ended", 2)
+		})
+	}
+}
+
+func TestPodsThatEachNewMachineLeavesPendingDoNotTakeTurns(t *testing.T) {
+	s := newScene(t)
+	s.pend(2, "dra", "3")
+	for _, machine := range s.expect(0, 2, "") {
+		s.bind(s.join(machine), s.pend(1, "small", "1")...)
+		s.step(0)
+		s.step(settleTime)
+	}
+	s.expect(Period, 0, "a new node left it Pending")
+}
+
 func TestUnrelatedPodsPostponeNoBackoff(t *testing.T) {
 	for name, other := range map[string]func(*scene){
 		"no machine fits it": func(s *scene) { s.pend(1, "huge", "100") },
