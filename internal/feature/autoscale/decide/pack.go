@@ -185,7 +185,7 @@ func (p *packer) idleTaint(pod *v1.Pod) string {
 
 // mayStart reports whether a pod may start a machine in this step. Otherwise it schedules the step in which the pod may.
 func (p *packer) mayStart(c candidate) bool {
-	due := dueAt(c.pod, p.in.ScaleUpDelay)
+	due := p.dueAt(c.pod)
 	wait := due.Sub(p.in.Now)
 	switch {
 	case c.other != "":

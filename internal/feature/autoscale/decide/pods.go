@@ -107,12 +107,13 @@ func DateDemand(pod, cached *v1.Pod, now time.Time) {
 // annotationScaleUpDelay lets a pod lengthen its own scale-up delay.
 const annotationScaleUpDelay = "cluster-autoscaler.kubernetes.io/pod-scale-up-delay"
 
-// dueAt returns when a pod has been unschedulable for long enough to start a machine.
-func dueAt(pod *v1.Pod, delay time.Duration) time.Time {
+// dueAt returns when a pod has waited for long enough to start a machine. The time before its volumes existed does not count.
+func (p *packer) dueAt(pod *v1.Pod) time.Time {
+	delay := p.in.ScaleUpDelay
 	if own, err := time.ParseDuration(pod.Annotations[annotationScaleUpDelay]); err == nil {
 		delay = max(delay, own)
 	}
-	return unschedulableSince(pod).Add(delay)
+	return latest(unschedulableSince(pod), p.sim.VolumesCreated(pod)).Add(delay)
 }
 
 // scheduledMinute matches the timestamp suffix that a CronJob adds to the names of its Jobs.

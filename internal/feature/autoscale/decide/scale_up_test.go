@@ -253,6 +253,25 @@ func TestScaleUpSimulatesTheScheduler(t *testing.T) {
 	}
 }
 
+func TestPodWaitsForTheDelayOnceItsClaimExists(t *testing.T) {
+	s := newScene(t)
+	s.pend(1, "db", "1", func(p *v1.Pod) {
+		source := v1.VolumeSource{PersistentVolumeClaim: &v1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}
+		p.Spec.Volumes = []v1.Volume{{VolumeSource: source}}
+	})
+	s.expect(time.Minute, 0, "data")
+	meta := metav1.ObjectMeta{Name: "late", CreationTimestamp: metav1.NewTime(s.o.Now)}
+	s.o.Cluster.Objects.StorageClasses = []*storagev1.StorageClass{{
+		ObjectMeta: meta, Provisioner: "csi", VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
+	}}
+	meta.Namespace, meta.Name = "app", "data"
+	s.o.Cluster.Objects.Claims = []*v1.PersistentVolumeClaim{{
+		ObjectMeta: meta, Spec: v1.PersistentVolumeClaimSpec{StorageClassName: new("late")},
+	}}
+	s.expect(s.ScaleUpDelay-time.Second, 0, "")
+	s.expect(time.Second, 1, "")
+}
+
 func TestPodThatAnotherRepelsFromTheNewNodeGetsASecondMachine(t *testing.T) {
 	s := newScene(t)
 	s.pend(1, "web", "1")

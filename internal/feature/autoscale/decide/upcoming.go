@@ -28,7 +28,7 @@ func (p *packer) share() {
 	var upcoming []string
 	var starts []time.Time
 	for _, c := range p.waiting {
-		due := dueAt(c.pod, p.in.ScaleUpDelay)
+		due := p.dueAt(c.pod)
 		if c.other != "" || due.Sub(p.in.Now) > soonTime {
 			continue
 		}
@@ -45,7 +45,7 @@ func (p *packer) share() {
 		if c.other == "" {
 			continue
 		}
-		due := dueAt(c.pod, p.in.ScaleUpDelay)
+		due := p.dueAt(c.pod)
 		if i := p.sim.FirstFit(c.pod, p.bins); i >= 0 {
 			p.use(i, c.pod)
 		} else if i := p.sim.FirstFit(c.pod, upcoming); i >= 0 && starts[i].Sub(due) <= p.in.ScaleUpDelay {

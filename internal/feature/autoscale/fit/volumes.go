@@ -6,6 +6,7 @@ package fit
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -65,6 +66,25 @@ func (s *storage) account(pod *v1.Pod, delta int) {
 			s.users[types.NamespacedName{Namespace: pod.Namespace, Name: source.ClaimName}] += delta
 		}
 	}
+}
+
+// VolumesCreated returns when the last of a pod's PVCs and their PersistentVolumes was created, or zero if it has none.
+func (c *Cluster) VolumesCreated(pod *v1.Pod) time.Time {
+	created := []time.Time{{}}
+	for _, v := range pod.Spec.Volumes {
+		if v.PersistentVolumeClaim == nil {
+			continue
+		}
+		claim := c.storage.claims[types.NamespacedName{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}]
+		if claim == nil {
+			continue
+		}
+		created = append(created, claim.CreationTimestamp.Time)
+		if volume := c.storage.volumes[claim.Spec.VolumeName]; volume != nil {
+			created = append(created, volume.CreationTimestamp.Time)
+		}
+	}
+	return slices.MaxFunc(created, time.Time.Compare)
 }
 
 // volumeRule admits the nodes that can use one volume of a pod. err explains the rejection of any other node.
