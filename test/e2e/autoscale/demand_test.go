@@ -49,7 +49,9 @@ func TestAutoscalerServesAGangAndALeavingJob(t *testing.T) {
 	p.awaitCreated(2)
 	for i, pod := range gang {
 		node := fmt.Sprint(scaledPoolName, "-", i)
-		p.Kubectl("wait", "node/"+node, "--for=create", "--for=condition=Ready", "--timeout="+framework.Timeout.String())
+		for _, event := range []string{"create", "condition=Ready"} {
+			p.Kubectl("wait", "node/"+node, "--for="+event, "--timeout="+framework.Timeout.String())
+		}
 		binding := &v1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: v1.ObjectReference{Name: node}}
 		framework.Must(t, pods.Bind(t.Context(), binding, metav1.CreateOptions{}))
 		p.AwaitPodReady(pod)
