@@ -187,6 +187,8 @@ func NotRun() map[Key]string {
 		{"deploy/drivers/README.md", "kubectl -n tombolo create configmap tombolo-burst-autoscaler"}:                   "it needs a cloud image and KVM",
 		{"deploy/drivers/README.md", "EC2_LAUNCH_TEMPLATE=burst tombolo autoscale check-driver deploy/drivers/aws.sh"}: "it needs EC2; make drivers runs the check against moto",
 
+		{"deploy/drivers/README.md", "rm -f /etc/cloud/cloud-init.disabled /etc/cloud/cloud.cfg.d/99-installer.cfg"}: "it needs Ubuntu from the ISO",
+
 		{namedNodes, "systemctl enable --now tombolo-host"}: "it needs systemd: make e2e-vm",
 
 		{pools, helmLine("install")}:                                                                    poolSteps,

@@ -194,6 +194,8 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 		return object, yaml.UnmarshalStrict([]byte(text), &kubeletconfig.CredentialProviderConfig{})
 	case version != "":
 		return object, conformer.Check(t.Context(), text)
+	case content["datasource_list"] != nil: // package driver tests it
+		return "a configuration of cloud-init", nil
 	case content["site"] != nil:
 		return values, renderShop(t, fmt.Sprint("shop-", content["site"]), text)
 	case slices.ContainsFunc(valueKeys, func(key string) bool { return content[key] != nil }):
