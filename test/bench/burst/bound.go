@@ -21,8 +21,26 @@ func machineMinutes(machines []span) (minutes float64) {
 	return minutes
 }
 
-// leastMachines returns the machines of the bound that the package's documentation derives. They may be created before the trace starts.
-func leastMachines(jobs []job, boot, idle time.Duration) (machines []span) {
+// lowerBound returns the machine-minutes that the Jobs need, however long they wait. The package's documentation derives it.
+func lowerBound(jobs []job, boot, idle time.Duration) float64 {
+	var filled, large float64
+	var machines int
+	for _, j := range jobs {
+		podMinutes := float64(j.pods) * j.duration.Minutes()
+		filled += podMinutes * float64(j.milliCPU) / machineMilliCPU
+		if j.isLarge() {
+			large += podMinutes
+		}
+		machines = max(machines, machinesNeeded([]job{j}, j.arrival))
+	}
+	return max(filled, large) + float64(machines)*(boot+idle).Minutes()
+}
+
+// isLarge reports whether two pods of this size need two machines.
+func (j job) isLarge() bool { return 2*j.milliCPU > machineMilliCPU }
+
+// machinesWithoutWaits returns the fewest machines with which each Job starts on arrival. They may be created before the trace starts.
+func machinesWithoutWaits(jobs []job, boot, idle time.Duration) (machines []span) {
 	var changes []time.Duration
 	for _, j := range jobs {
 		changes = append(changes, j.arrival, j.arrival+j.duration)
@@ -56,7 +74,7 @@ func machinesNeeded(jobs []job, at time.Duration) int {
 			continue
 		}
 		milliCPU += j.pods * j.milliCPU
-		if 2*j.milliCPU > machineMilliCPU {
+		if j.isLarge() {
 			large += j.pods
 		}
 	}

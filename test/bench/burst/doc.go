@@ -36,13 +36,15 @@
 //
 // # The bound
 //
-// If each Job runs from its arrival, the pods that run at a moment need a certain number of machines: at least their CPUs divided by those
-// of a machine, and at least one for each pod that takes more than half of one. Each of those machines must have been created a boot time
-// earlier, and may not be deleted for another idle time. The machines that exist at a moment are thus at least the highest need between an
-// idle time earlier and a boot time later. The bound is the integral of that number.
+// No pool uses fewer machine-minutes than the bound, even if it knows the future, moves pods at no cost and lets Jobs wait for any time.
+// Its machines run pods for at least the Jobs' CPU-minutes divided by a machine's CPUs, and for at least the minutes of the pods that take
+// more than half of a machine. Each machine also boots before its first pod, and is idle after its last, and the pool needs at least as
+// many machines as its largest Job. The targets refer to this bound.
 //
-// No pool that starts each Job on arrival uses less, even if it knows the future and moves pods at no cost. A pool can get below the bound
-// only by making Jobs wait for each other, so read the machine-minutes together with the waits.
+// The figure "without waits" is a bound only for a pool that starts each Job on arrival. The pods that then run at a moment need a number
+// of machines, by the same two rules. Each of those machines was created at least a boot time earlier, and stays for at least an idle time.
+// The machines that exist at a moment are thus at least the highest need between an idle time earlier and a boot time later, and the figure
+// is the integral of that number. A pool whose Jobs wait for each other can use less.
 //
 // # Tuning
 //

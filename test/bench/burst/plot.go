@@ -20,7 +20,7 @@ const (
 	rowHeight   = headHeight + panelHeight + margin
 )
 
-const boundColor = "#dcdcdc"
+const areaColor = "#dcdcdc"
 
 var sideColors = map[string]string{sideTombolo: "#2f74c0", sideKarpenter: "#d9822b", sideReleased: "#9a5fc9"}
 
@@ -36,7 +36,7 @@ func (r *report) svg() string {
 		for column, seed := range all[0].seeds {
 			cells := slices.DeleteFunc(slices.Clone(r.Cells), func(c result) bool { return c.Trace != w.name || c.Seed != seed })
 			fmt.Fprintf(&panels, `<g transform="translate(%d %d)">`+"\n", margin+column*columnWidth, rows*rowHeight+headHeight)
-			drawPanel(&panels, cells, leastMachines(w.trace(seed).jobs, bootTime, idleTime))
+			drawPanel(&panels, cells, machinesWithoutWaits(w.trace(seed).jobs, bootTime, idleTime))
 			panels.WriteString("</g>\n")
 		}
 		rows, columns = rows+1, max(columns, len(all[0].seeds))
@@ -47,7 +47,8 @@ func (r *report) svg() string {
 	b.WriteString(` font-family="sans-serif" font-size="12">` + "\n")
 	fmt.Fprintf(&b, `<title>Burst</title><rect width="%d" height="%d" fill="#fff"/>`+"\n", width, height)
 	b.WriteString(panels.String())
-	fmt.Fprintf(&b, `<text x="%d" y="%d" fill="#555">Machines over time. The gray area is the bound.</text>`+"\n", margin, height-14)
+	const caption = "Machines over time. Gray: the fewest with which no Job waits."
+	fmt.Fprintf(&b, `<text x="%d" y="%d" fill="#555">%s</text>`+"\n", margin, height-14, caption)
 	b.WriteString("</svg>\n")
 	return b.String()
 }
@@ -81,9 +82,9 @@ func timeX(at time.Duration) float64 {
 }
 
 // drawPanel draws the sides of one trace and seed.
-func drawPanel(b *strings.Builder, cells []result, bound []span) {
+func drawPanel(b *strings.Builder, cells []result, withoutWaits []span) {
 	top := 1
-	for _, machines := range append([][]span{bound}, machinesOf(cells)...) {
+	for _, machines := range append([][]span{withoutWaits}, machinesOf(cells)...) {
 		for _, s := range stepsOf(machines) {
 			top = max(top, s.machines)
 		}
@@ -98,7 +99,7 @@ func drawPanel(b *strings.Builder, cells []result, bound []span) {
 		return d.String()
 	}
 	fmt.Fprintf(b, `<text y="-10" font-size="13" font-weight="bold">%s, seed %d</text>`+"\n", cells[0].Trace, cells[0].Seed)
-	fmt.Fprintf(b, `<path d="%s" fill="%s"/>`+"\n", path(bound), boundColor)
+	fmt.Fprintf(b, `<path d="%s" fill="%s"/>`+"\n", path(withoutWaits), areaColor)
 	fmt.Fprintf(b, `<path d="M0 0V%dH%d" fill="none" stroke="#999"/>`+"\n", panelHeight, panelWidth)
 	for machines := 0; machines <= top; machines += 1 + top/8 {
 		fmt.Fprintf(b, `<text x="-6" y="%.1f" text-anchor="end" fill="#555">%d</text>`, y(machines)+4, machines)

@@ -22,12 +22,12 @@ type report struct {
 
 // A summary pools the seeds of one trace and side.
 type summary struct {
-	side                  string
-	seeds                 []uint64
-	jobs, unstarted       int
-	mean, median, longest time.Duration
-	minutes, bound        float64
-	calls                 map[string]int
+	side                         string
+	seeds                        []uint64
+	jobs, unstarted              int
+	mean, median, longest        time.Duration
+	minutes, bound, withoutWaits float64
+	calls                        map[string]int
 }
 
 // summaries returns one summary for each side that has replayed a workload.
@@ -42,7 +42,9 @@ func (r *report) summaries(w workload) (all []summary) {
 			s.seeds, waits = append(s.seeds, c.Seed), append(waits, c.Waits...)
 			s.unstarted += c.Unstarted
 			s.minutes += machineMinutes(c.Machines)
-			s.bound += machineMinutes(leastMachines(w.trace(c.Seed).jobs, bootTime, idleTime))
+			jobs := w.trace(c.Seed).jobs
+			s.bound += lowerBound(jobs, bootTime, idleTime)
+			s.withoutWaits += machineMinutes(machinesWithoutWaits(jobs, bootTime, idleTime))
 			for verb, count := range c.Calls {
 				s.calls[verb] += count
 			}
@@ -66,8 +68,6 @@ func mean(waits []time.Duration) time.Duration {
 	return sum / time.Duration(len(waits))
 }
 
-func (s summary) excess() float64 { return s.minutes - s.bound }
-
 func (s summary) row(trace string) string {
 	longest, lists := fmt.Sprintf("%.0f s", s.longest.Seconds()), "-"
 	if s.unstarted > 0 {
@@ -77,7 +77,7 @@ func (s summary) row(trace string) string {
 		lists = fmt.Sprint(count)
 	}
 	return fmt.Sprintf("%s\t%s\t%v\t%d\t%.1f s\t%.1f s\t%s\t%.1f\t%.1f\t%.1f\t%d\t%d\t%s", trace, s.side, s.seeds, s.jobs,
-		s.median.Seconds(), s.mean.Seconds(), longest, s.minutes, s.bound, s.excess(), s.calls["create"], s.calls["delete"], lists)
+		s.median.Seconds(), s.mean.Seconds(), longest, s.minutes, s.bound, s.withoutWaits, s.calls["create"], s.calls["delete"], lists)
 }
 
 // verdicts compares Tombolo with a workload's peer, if both have replayed the same seeds.
@@ -87,7 +87,7 @@ func verdicts(w workload, all []summary) string {
 		return ""
 	}
 	ours, peer := all[0], all[i]
-	allowedMinutes := peer.bound + w.maxExcess*peer.excess()
+	allowedMinutes := peer.bound + w.maxExcess*(peer.minutes-peer.bound)
 	allowedWait := peer.median + max(peer.median/10, 5*time.Second)
 	const format = "%s against %s: %.1f machine-minutes, %s; a median wait of %.1f s, %s\n"
 	return fmt.Sprintf(format, w.name, w.peer, ours.minutes, verdict(ours.minutes, allowedMinutes),
@@ -100,7 +100,8 @@ func verdict(value, limit float64) string {
 
 func (r *report) print(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "trace\tside\tseeds\tJobs\tmedian wait\tmean wait\tlongest wait\tmachine-minutes\tbound\tbeyond it\tcreate\tdelete\tlist")
+	fmt.Fprint(table, "trace\tside\tseeds\tJobs\tmedian wait\tmean wait\tlongest wait\t")
+	fmt.Fprintln(table, "machine-minutes\tbound\twithout waits\tcreate\tdelete\tlist")
 	var targets strings.Builder
 	for _, w := range workloads {
 		all := r.summaries(w)
