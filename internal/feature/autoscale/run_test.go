@@ -50,10 +50,10 @@ const (
 )
 
 // fileDriver keeps each machine's user data in a file beside it. A file named fail-VERB makes that verb fail, and print the
-// start of each line of its input, which includes the token.
+// start of the input's line that has the token.
 const fileDriver = `#!/bin/sh
 cd "${0%/*}/machines" || exit
-[ ! -e "../fail-$1" ] || { echo "quota exceeded" >&2; cut -c -200 >&2; exit 1; }
+[ ! -e "../fail-$1" ] || { echo "quota exceeded" >&2; grep -F tombolo1. | cut -c -200 >&2; exit 1; }
 case $1 in
 create) cat >"$2" ;;
 delete) rm -f "$2" ;;
@@ -198,7 +198,7 @@ func TestOnlyShutdownAfterChangesWhatTheDriverReceives(t *testing.T) {
 		r.stepAfter(0)
 		received, err := os.ReadFile(filepath.Join(r.dir, "machines", r.machines()[0]))
 		r.must(err)
-		for _, text := range []string{"tombolo-self-shutdown", " limit=5400\n", "\ntrue\n"} {
+		for _, text := range []string{"tombolo-self-shutdown.sh", " limit=5400\n", "\ntrue\n"} {
 			if got, want := strings.Contains(string(received), text), limit > 0; got != want {
 				t.Errorf("with the limit %s, the presence of %q is %t, want %t, in:\n%s", limit, text, got, want, received)
 			}
