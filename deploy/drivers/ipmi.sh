@@ -60,8 +60,11 @@ create)
 	;;
 delete)
 	find_server "${2:?}" || exit 0
+	flock -u 9 # a slow BMC must not hold up the calls for other servers; this one stays in use until its seed is removed
 	is_off || power off >/dev/null
 	until is_off; do sleep 2; done
+	flock 9
+	find_server "$2" || exit 0
 	rm -f "$bmc/user-data" "$bmc/meta-data"
 	;;
 list)

@@ -70,9 +70,13 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 	if w.machines.anyBoots() {
 		limit += w.in.JoinTimeout
 	}
+	// Each recreated pod restarts its own wait, so the idle time of the machines beyond the minimum has a limit too.
+	idle := slices.DeleteFunc(slices.Clone(offered), func(m *poolMachine) bool { return m.Idle.IsZero() })
+	overdue := len(idle) > w.in.Min && w.in.lasted(idle[w.in.Min].Idle, w.in.IdleTime+limit)
 	return slices.DeleteFunc(slices.Clone(candidates), func(c candidate) bool {
 		backoffEnd := w.plan.State.Groups[groupOf(c.pod)].Until
-		if !incomplete[gangOf(c.pod)] || w.in.Now.Before(backoffEnd) {
+		nominated := c.pod.Status.NominatedNodeName != "" // the scheduler has not rejected such a pod
+		if !incomplete[gangOf(c.pod)] && !nominated || w.in.Now.Before(backoffEnd) {
 			return false
 		}
 		i := sim.FirstFit(c.pod, nodes)
@@ -80,10 +84,12 @@ func (w *gangWaiter) withoutWaiting(candidates []candidate, demand []*v1.Pod) []
 			return i >= 0
 		}
 		start := latest(offered[i].Idle, latest(unschedulableSince(c.pod), backoffEnd))
-		if w.in.lasted(start, limit) {
+		if w.in.lasted(start, limit) || overdue {
 			return false
 		}
-		w.shortenCreateBackoff()
+		if incomplete[gangOf(c.pod)] {
+			w.shortenCreateBackoff()
+		}
 		return true
 	})
 }

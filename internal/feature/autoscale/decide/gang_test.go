@@ -10,6 +10,8 @@ import (
 	"time"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
 )
@@ -232,5 +234,36 @@ func TestGangWaitsForTheMachineOfAnotherPool(t *testing.T) {
 				t.Errorf("backoffs = %v, want none", groups)
 			}
 		})
+	}
+}
+
+func TestGangWhosePodsAreRecreatedKeepsNoMachineForGood(t *testing.T) {
+	s := newShortScene(t, 1)
+	for round := range 12 {
+		s.o.Pending = nil
+		for i, pod := range s.pend(2, "train", "3") {
+			pod.UID = types.UID(fmt.Sprint("train-", round, "-", i))
+			pod.Status.Conditions[0].LastTransitionTime = metav1.NewTime(s.o.Now)
+		}
+		s.run(10 * time.Minute)
+		for name, m := range s.last.State.Machines {
+			if m.Phase == state.Running && !m.Idle.IsZero() && s.o.Now.Sub(m.Idle) > holdTime+s.JoinTimeout+2*s.IdleTime {
+				t.Fatalf("machine %s is not drained after %s idle", name, s.o.Now.Sub(m.Idle))
+			}
+		}
+	}
+}
+
+func TestNominatedPodGetsNoBackoffForAnUnrelatedPendingPod(t *testing.T) {
+	s := newShortScene(t, 1)
+	pod := s.pend(1, "db", "3")[0]
+	s.pend(1, "huge", "100")
+	s.run(2 * Period)
+	status := *pod.Status.DeepCopy()
+	status.NominatedNodeName = s.o.Cluster.Nodes[0].Name
+	s.withhold(pod, status)
+	s.run(settleTime + Period)
+	if groups := s.last.State.Groups; len(groups) > 0 {
+		t.Errorf("the workloads have the backoffs %v", groups)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/state"
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 // surplusDivisor divides IdleTime into the time for which a machine must be surplus until it is tainted. That time is short, because a
@@ -62,15 +63,27 @@ func (t *surplusTainter) taint() {
 	}
 }
 
-// findSurplus returns the machines whose pods, which stand for future ones, would fit on the rest of the pool.
-func (t *surplusTainter) findSurplus() map[string]bool {
-	var kept []string
+// otherNodes returns the Nodes that can take the machines' load: the pool's manual hosts, and the Nodes that a preferred pool keeps. A less
+// preferred pool does not count, or two pools would each leave the load to the other.
+func (t *surplusTainter) otherNodes() (names []string) {
 	for _, host := range t.machines.manualHosts() {
 		if host.schedulable() {
-			kept = append(kept, host.Node.Name)
+			names = append(names, host.Node.Name)
 		}
 	}
-	slices.Sort(kept)
+	for _, node := range t.in.Cluster.Nodes {
+		owns := func(p Peer) bool { return p.Offer.Pool == node.Labels[poolstore.LabelPool] }
+		if slices.ContainsFunc(t.in.Order.Before, owns) && !node.Spec.Unschedulable && !slices.ContainsFunc(node.Spec.Taints, IsSurplusTaint) {
+			names = append(names, node.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// findSurplus returns the machines whose pods, which stand for future ones, would fit on the other machines and Nodes.
+func (t *surplusTainter) findSurplus() map[string]bool {
+	kept := t.otherNodes()
 	machines := slices.DeleteFunc(slices.Clone(t.machines.all), func(m *poolMachine) bool {
 		return m.Phase != state.Running || !m.view.schedulable()
 	})

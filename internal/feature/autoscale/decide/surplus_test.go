@@ -11,6 +11,8 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	poolstore "github.com/tombolo-dev/tombolo/internal/feature/pool/store"
 )
 
 // batchWorld is a world with pods that finish, and with a scheduler that spreads them like kube-scheduler.
@@ -234,6 +236,24 @@ func TestTheDrainBeginsIdleTimeAfterTheLastPod(t *testing.T) {
 		}
 		if idle := w.now.Sub(machine.lastBusy); idle < w.IdleTime || idle > w.IdleTime+ShortPeriod {
 			t.Errorf("after a Job of %s, the machine was idle for %s, want %s", runs, idle, w.IdleTime)
+		}
+	}
+}
+
+func TestLastMachineIsSurplusOnlyBesideAPreferredPool(t *testing.T) {
+	spot := []Peer{{Offer: Offer{Pool: "spot"}}}
+	for name, c := range map[string]struct {
+		order Order
+		want  bool
+	}{"preferred": {Order{Before: spot}, true}, "less preferred": {Order{After: spot}, false}} {
+		s := newScene(t)
+		s.addNode("spot-0").Labels[poolstore.LabelPool] = "spot"
+		s.bind(s.join("a"), s.pend(1, "job", "100m", func(pod *v1.Pod) { pod.Spec.RestartPolicy = v1.RestartPolicyNever })...)
+		s.o.Order = c.order
+		s.settle()
+		s.step(time.Minute)
+		if got := !s.last.State.Machines["a"].Surplus.IsZero(); got != c.want {
+			t.Errorf("beside a %s pool, the machine is surplus: %t", name, got)
 		}
 	}
 }
