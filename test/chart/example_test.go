@@ -20,13 +20,13 @@ import (
 )
 
 // renderShop renders the example chart of docs/releases.md.
-func renderShop(t *testing.T, values string) (string, error) {
+func renderShop(t *testing.T, release, values string) (string, error) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "site.yaml")
 	if err := os.WriteFile(file, []byte(values), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	manifests, err := Helm(t.Context(), "template", "shop-1", repo.Path("examples", "shop"), "--values", file, "--set", "image=shop:1.0")
+	manifests, err := Helm(t.Context(), "template", release, repo.Path("examples", "shop"), "--values", file, "--set", "image=shop:1.0")
 	if errors.Is(err, ErrNoHelm) {
 		prereq.Missing(t, err)
 	}
@@ -34,8 +34,10 @@ func renderShop(t *testing.T, values string) (string, error) {
 }
 
 func TestShopExampleKeepsText(t *testing.T) {
-	for _, text := range []string{"007", "no", "1e3", "null", "a: b\n{{ c }} # \"é\" \x7f"} {
-		manifests, err := renderShop(t, strings.ReplaceAll("{site: X, wave: X, settings: {a: X}, secrets: {a: X}}", "X", strconv.Quote(text)))
+	// A site is a part of the Helm release's name, so it cannot be any text.
+	for site, text := range map[string]string{"007": "007", "no": "no", "1e3": "1e3", "null": "null", "true": "a: b\n{{ c }} # \"é\" \x7f"} {
+		quoted := strings.NewReplacer("SITE", strconv.Quote(site), "X", strconv.Quote(text))
+		manifests, err := renderShop(t, "shop-"+site, quoted.Replace("{site: SITE, wave: X, settings: {a: X}, secrets: {a: X}}"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +53,7 @@ func TestShopExampleKeepsText(t *testing.T) {
 			"ConfigMap.data.a":               text,
 			"Secret.data.a":                  base64.StdEncoding.EncodeToString([]byte(text)),
 			"DaemonSet.metadata.labels.wave": text,
-			"DaemonSet.spec.template.spec.nodeSelector.location": text,
+			"DaemonSet.spec.template.spec.nodeSelector.location": site,
 		} {
 			if got, _, err := unstructured.NestedString(byKind, strings.Split(path, ".")...); got != want {
 				t.Errorf("%s is %q, want %q: %v", path, got, want, err)
@@ -68,8 +70,17 @@ func TestShopExampleRejectsWhatYAMLHasConverted(t *testing.T) {
 		"{site: a, secrets: {pin: 007}}": "pin",
 		"{site: a, settings: {tax: no}}": "tax",
 	} {
-		if _, err := renderShop(t, values); err == nil || !regexp.MustCompile(`(?s)schema.*`+field).MatchString(err.Error()) {
+		if _, err := renderShop(t, "shop-a", values); err == nil || !regexp.MustCompile(`(?s)schema.*`+field).MatchString(err.Error()) {
 			t.Errorf("%s: the error is %v, and should name %s", values, err, field)
 		}
+	}
+}
+
+func TestShopExampleRejectsTheValuesOfAnotherSite(t *testing.T) {
+	if _, err := renderShop(t, "shop-berlin", "site: paris"); err == nil || !strings.Contains(err.Error(), "check the values file") {
+		t.Errorf("got %v, want a rejection", err)
+	}
+	if _, err := renderShop(t, "shop-berlin-mitte", "site: Berlin_Mitte"); err != nil {
+		t.Error(err)
 	}
 }

@@ -197,7 +197,9 @@ func try(t *testing.T, conformer *chart.Conformer, text string) (kind string, er
 	case content["datasource_list"] != nil: // package driver tests it
 		return "a configuration of cloud-init", nil
 	case content["site"] != nil:
-		return values, renderShop(t, fmt.Sprint("shop-", content["site"]), text)
+		release, example := fmt.Sprint("shop-", content["site"]), filepath.Join(repository, "examples/shop")
+		_, err := chart.Helm(t.Context(), "template", release, example, "--values", writeValues(t, text), "--set", "image=shop")
+		return values, err
 	case slices.ContainsFunc(valueKeys, func(key string) bool { return content[key] != nil }):
 		file := writeValues(t, text)
 		r := chart.Release{Chart: filepath.Join(repository, "charts/tombolo"), Name: "tombolo", Namespace: "tombolo", Values: []string{file}}
