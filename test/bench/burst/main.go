@@ -8,12 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"runtime"
 	"slices"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
+	"k8s.io/klog/v2"
 
 	"github.com/tombolo-dev/tombolo/test/bench/results"
 	"github.com/tombolo-dev/tombolo/test/command"
@@ -48,6 +50,8 @@ func measure(ctx context.Context, o options) (r report, err error) {
 			return r, err
 		}
 	}
+	// client-go keeps reloading the certificates of the cells that have ended, and logs each failure.
+	klog.SetSlogLogger(slog.New(slog.DiscardHandler))
 	cells := o.cells()
 	for _, c := range cells {
 		if c.Side == sideReleased {
