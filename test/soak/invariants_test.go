@@ -132,3 +132,13 @@ func TestLeftoversAreTheObjectsOfPodsAndThoseBeyondTheBaseline(t *testing.T) {
 		t.Errorf("without a baseline, the leftovers are %v, want %v", got, want)
 	}
 }
+
+func TestRouteToAFormerAddressOfTheReleaseIsALeftover(t *testing.T) {
+	baseline := inventory{"route 10.0.0.1 dev lo": true}
+	baseline.dropObjectsFor(map[string]bool{"10.0.0.1": true})
+	now := inventory{"route 10.0.0.1 dev lo": true, "route 10.0.0.2 dev lo": true, "nftables 10.0.0.2": true, "nftables 10.0.0.20": true}
+	now.dropObjectsFor(map[string]bool{"10.0.0.2": true})
+	if got, want := now.leftovers(baseline, nil), []string{"nftables 10.0.0.20", "route 10.0.0.1 dev lo"}; !slices.Equal(got, want) {
+		t.Errorf("the leftovers are %v, want %v", got, want)
+	}
+}

@@ -11,6 +11,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	networkservices "github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
 // An inventory has one line for each object on a host. The line starts with the kind of the object.
@@ -31,7 +35,7 @@ var networkListings = map[string]string{
 	"link":     `ip -brief link | sed '/^tb-/d; s/[@ ].*//'`,
 	"rule":     `ip -4 rule`,
 	"route":    `ip -4 route show table all | sed '/ dev tb-/d'`,
-	"nftables": `nft --stateless list ruleset`,
+	"nftables": `nft --stateless list ruleset | sed '/elements = {/,/}/ s/[,{}]/\n/g'`, // one line for each element of a set
 }
 
 // routerNamespace is the bind mount of the router's network namespace.
@@ -58,6 +62,29 @@ func (m *machine) inventory(ctx context.Context) (inventory, error) {
 	return all, failed
 }
 
+// dropObjectsFor removes the objects that name one of the addresses.
+func (all inventory) dropObjectsFor(addresses map[string]bool) {
+	maps.DeleteFunc(all, func(object string, _ bool) bool {
+		return slices.ContainsFunc(strings.Fields(object), func(word string) bool { return addresses[word] })
+	})
+}
+
+// releaseAddresses returns the IPs of the release's own pods. The workers have no pod CIDRs, so a host captures each of these addresses,
+// and they change when a pod moves.
+func (r *run) releaseAddresses(ctx context.Context) (map[string]bool, error) {
+	pods, err := r.client.CoreV1().Pods(releaseNamespace).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return nil, err
+	}
+	addresses := map[string]bool{}
+	for _, pod := range pods.Items {
+		for _, address := range networkservices.PodAddresses(&pod) {
+			addresses[address.String()] = true
+		}
+	}
+	return addresses, nil
+}
+
 // leftovers returns the objects that belong to one of the pods, or that a baseline lacks. The baseline may be nil.
 func (all inventory) leftovers(baseline inventory, pods map[string]podRecord) (found []string) {
 	uids := slices.Collect(maps.Keys(pods))
@@ -75,8 +102,13 @@ func (all inventory) leftovers(baseline inventory, pods map[string]podRecord) (f
 func (r *run) checkHosts(ctx context.Context, baselines map[*machine]inventory) map[*machine]inventory {
 	inventories := map[*machine]inventory{}
 	r.require(ctx, checkLeftovers, func() (all error) {
+		inUse, err := r.releaseAddresses(ctx)
+		if err != nil {
+			return err
+		}
 		for _, m := range r.edge {
 			objects, err := m.inventory(ctx)
+			objects.dropObjectsFor(inUse)
 			if found := objects.leftovers(baselines[m], r.history.records()); len(found) > 0 {
 				err = errors.Join(err, fmt.Errorf("%s has:\n\t%s", m, strings.Join(found, "\n\t")))
 			}

@@ -223,7 +223,10 @@ func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
 		// The hosts upgrade one after the other.
 		return await(ctx, poolSize*r.limit, func() error { return r.edgeNodesSettled(ctx) })
 	})
-	if err != nil || !r.checkConvergence(ctx) {
+	if err != nil {
+		return base, err
+	}
+	if err := r.fillBurstPool(ctx); err != nil || !r.checkConvergence(ctx) {
 		return base, err
 	}
 	if err := r.finishWorkloads(ctx, begin); err != nil {

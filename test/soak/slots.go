@@ -9,6 +9,12 @@ import (
 	"strings"
 )
 
+// fillBurstPool asks for a machine in each slot whose usage is measured. A process fills the caches of its libraries when it first runs
+// a node, so the baseline of a slot that never had a host would be too low.
+func (r *run) fillBurstPool(ctx context.Context) error {
+	return r.patchDeployment(ctx, appBurst, fmt.Sprintf(`{"replicas": %d}`, poolSize))
+}
+
 // enableSpareSlots switches the empty burst pool to slots on demand.
 func (r *run) enableSpareSlots(ctx context.Context) error {
 	r.report.logf("setting autoscale.spareSlots")
