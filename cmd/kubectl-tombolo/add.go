@@ -114,7 +114,7 @@ func (o *addOptions) check(destinations []string) error {
 	return nil
 }
 
-func (o *addOptions) keepsToken() bool { return poolstore.LeavesOnShutdown(o.installFlags) }
+func (o *addOptions) keepsToken() bool { return joinscript.LeavesOnShutdown(o.installFlags) }
 
 func (o *addOptions) sshArguments() (args []string) {
 	for _, option := range o.sshOptions {

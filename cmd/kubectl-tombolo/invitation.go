@@ -47,7 +47,7 @@ func (o *invitationOptions) complete(cmd *cobra.Command, p *process, args []stri
 		args, o.installFlags = args[:dash], args[dash:]
 	}
 	if o.leaveOnShutdown {
-		o.installFlags = append(o.installFlags, poolstore.LeaveOnShutdownFlag)
+		o.installFlags = append(o.installFlags, "--"+joinscript.LeaveOnShutdownFlag)
 	}
 	if o.proxy != "" {
 		o.installFlags = append(o.installFlags, "--proxy="+o.proxy)

@@ -20,6 +20,7 @@ func TestReplaceRejectsWhatWouldNotReplaceOneMachine(t *testing.T) {
 	m.run("token", "create", "--reuse-volumes").expect(exitUsage, "applies only to --replace")
 	m.run("add", "root@a", "root@b", "--replace", "burst-1").expect(exitUsage, "to one machine")
 	m.run("token", "create", "--replace", "burst-1", "--leave-on-shutdown").expect(exitFailure, "loses its Node at each shutdown")
+	m.run("token", "create", "--replace", "burst-1", "--", "--leave-on-shutdown=1").expect(exitFailure, "loses its Node at each shutdown")
 	m.run("token", "create", "--replace", "burst-1", "--", "--provider-id=aws:///i-1").expect(exitFailure, "omit --provider-id")
 	m.run("token", "create", "--", "--replace", "burst-1").expect(exitUsage, "own flags before --")
 	m.run("token", "create", "--", "--name=burst-1").expect(exitUsage, "a pool assigns its hosts' names")

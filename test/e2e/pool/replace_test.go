@@ -182,7 +182,7 @@ func (s *shops) joinDuringOutages(t *testing.T, invitation string, machines []*f
 	}
 	framework.AwaitLog(t, s.Pods[s.rome.Slot].Process, "Rejected request")
 	framework.Must(t, s.Cluster.StartAPIServer(t.Context()))
-	framework.AwaitLog(t, s.Pods[s.rome.Slot].Process, "cannot tell yet")
+	framework.AwaitLog(t, s.Pods[s.rome.Slot].Process, "cannot determine yet")
 	framework.Must(t, pod.Start(t.Context()))
 	joins.Wait()
 	t.Logf("the joins have returned %v", results)

@@ -17,8 +17,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/suggest"
 )
 
-// JoinAtBootFlag is the installer's flag that prepares a disk image.
-const JoinAtBootFlag = "join-at-boot"
+const (
+	// JoinAtBootFlag is the installer's flag that prepares a disk image.
+	JoinAtBootFlag = "join-at-boot"
+	// LeaveOnShutdownFlag is the installer's flag with which a host needs its token at each boot.
+	LeaveOnShutdownFlag = "leave-on-shutdown"
+)
 
 // InstallFlags returns the names and types of the flags of "tombolo host install", whose own definitions build only for Linux. A test
 // of that command compares the two.
@@ -28,7 +32,7 @@ func InstallFlags() *pflag.FlagSet {
 	flags.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 		return pflag.NormalizedName(strings.ReplaceAll(name, "_", "-"))
 	})
-	for _, name := range []string{"allow-upgrades", "block-metadata", JoinAtBootFlag, leaveOnShutdownFlag} {
+	for _, name := range []string{"allow-upgrades", "block-metadata", JoinAtBootFlag, LeaveOnShutdownFlag} {
 		flags.Bool(name, false, "")
 	}
 	for _, name := range []string{"offline-max", "timeout"} {
@@ -57,9 +61,14 @@ func CheckFlags(args []string) error {
 }
 
 // JoinsAtBoot reports whether args, which have passed CheckFlags, stop the installation before the join.
-func JoinsAtBoot(args []string) bool {
+func JoinsAtBoot(args []string) bool { return enables(args, JoinAtBootFlag) }
+
+// LeavesOnShutdown reports whether args, which have passed CheckFlags, enable LeaveOnShutdownFlag.
+func LeavesOnShutdown(args []string) bool { return enables(args, LeaveOnShutdownFlag) }
+
+func enables(args []string, name string) bool {
 	flags := InstallFlags()
-	return flags.Parse(args) == nil && flags.Lookup(JoinAtBootFlag).Value.String() == "true"
+	return flags.Parse(args) == nil && flags.Lookup(name).Value.String() == "true"
 }
 
 func checkSyntax(args []string) error {

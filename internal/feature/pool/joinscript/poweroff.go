@@ -12,8 +12,6 @@ import (
 // AutoscaledDropInPath is a drop-in of the unit that --leave-on-shutdown installs. Only an autoscaler's machine has it.
 const AutoscaledDropInPath = "/etc/systemd/system/tombolo-pool.service.d/autoscaled.conf"
 
-const leaveOnShutdownFlag = "leave-on-shutdown"
-
 // writeDropIn is a format with the drop-in's directory and path, and the command that leaves. A drop-in, unlike a new flag, also applies
 // to the installer of release 0.10. That installer stores the token, which would hold up a rotation of the pool's CA.
 const writeDropIn = `mkdir -p %s
@@ -39,9 +37,9 @@ func leaveAtPowerOff(own []string) (flags, commands []string) {
 	parsed := InstallFlags()
 	_ = parsed.Parse(own) // CheckFlags has reported the error
 	flags, leave := own, "TOMBOLO_UNLESS_PROTECTED=true tombolo host leave"
-	switch choice := parsed.Lookup(leaveOnShutdownFlag); {
+	switch choice := parsed.Lookup(LeaveOnShutdownFlag); {
 	case !choice.Changed:
-		flags = slices.Concat(own, []string{"--" + leaveOnShutdownFlag})
+		flags = slices.Concat(own, []string{"--" + LeaveOnShutdownFlag})
 		leave = "tombolo host leave --unless-protected"
 	case choice.Value.String() != "true":
 		return own, nil

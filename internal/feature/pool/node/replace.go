@@ -22,7 +22,7 @@ import (
 )
 
 // errUndecided is temporary.
-var errUndecided = errors.New("the pool cannot tell yet whether the machine to replace is connected")
+var errUndecided = errors.New("the pool cannot determine yet whether the machine to replace is connected")
 
 // replacements serves the joins whose token names a claim. The package's documentation has the steps.
 type replacements struct {

@@ -225,7 +225,7 @@ func TestMachineThatHasNotFoundItsNewPodIsNotReplaced(t *testing.T) {
 	token := s.replacing("burst-0")
 	requireUndecided := func() {
 		t.Helper()
-		if _, err := s.tryJoin(token, s.request()); err == nil || errors.Is(err, join.ErrRefused) || !strings.Contains(err.Error(), "cannot tell yet") {
+		if _, err := s.tryJoin(token, s.request()); err == nil || errors.Is(err, join.ErrRefused) || !strings.Contains(err.Error(), "cannot determine yet") {
 			t.Fatalf("join = %v, want a temporary failure", err)
 		}
 	}

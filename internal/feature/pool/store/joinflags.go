@@ -25,11 +25,3 @@ func DefaultJoinFlags(secret *v1.Secret, own []string) []string {
 		})
 	})
 }
-
-// LeaveOnShutdownFlag is the flag of "tombolo host install" with which a host needs its token at each boot.
-const LeaveOnShutdownFlag = "--leave-on-shutdown"
-
-// LeavesOnShutdown reports whether flags set LeaveOnShutdownFlag.
-func LeavesOnShutdown(flags []string) bool {
-	return slices.Contains(flags, LeaveOnShutdownFlag) || slices.Contains(flags, LeaveOnShutdownFlag+"=true")
-}

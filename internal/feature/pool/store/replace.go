@@ -65,8 +65,8 @@ func (r Replacement) ErrChanged() error {
 func (r Replacement) checkFlags(flags []string) error {
 	switch {
 	case r.Node == "":
-	case LeavesOnShutdown(flags):
-		return fmt.Errorf("--replace: a machine with %s loses its Node at each shutdown: omit one of the two flags", LeaveOnShutdownFlag)
+	case joinscript.LeavesOnShutdown(flags):
+		return fmt.Errorf("--replace: a machine with --%s loses its Node at each shutdown: omit one of the two flags", joinscript.LeaveOnShutdownFlag)
 	case slices.ContainsFunc(flags, func(flag string) bool { return joinscript.FlagName(flag) == "provider-id" }):
 		return errors.New("--replace: the Node's provider ID cannot change: omit --provider-id")
 	}
