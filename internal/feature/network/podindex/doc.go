@@ -7,5 +7,6 @@
 // labels of its own, as in a StatefulSet, or one that starts long after its siblings, costs about twice as much.
 //
 // The package is pure. An Index is a pair of copy-on-write B-trees, so neither a change nor a clone goes through all pods. One goroutine
-// may change and clone an Index, while any number read a clone that no longer changes.
+// may change and clone an Index, while any number read a clone that no longer changes. Changes returns the difference between two
+// clones from a short journal of their edits.
 package podindex

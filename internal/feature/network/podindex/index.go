@@ -19,6 +19,9 @@ const treeDegree = 32
 // Index is a set of records. At, In and Walk treat a nil Index as empty.
 type Index struct {
 	byAddress, byNode *btree.BTree[*Pod]
+	// journal holds the last edits for Changes, and edits is its length.
+	journal *edit
+	edits   int
 }
 
 // New returns an empty Index.
@@ -34,21 +37,24 @@ func lessByAddress(a, b *Pod) bool {
 	return cmp.Or(cmp.Compare(b.created, a.created), bytes.Compare(a.id[:], b.id[:])) < 0
 }
 
-func lessByNode(a, b *Pod) bool {
+func lessByNode(a, b *Pod) bool { return compareByNode(a, b) < 0 }
+
+func compareByNode(a, b *Pod) int {
 	if a.node != b.node {
-		return a.Node() < b.Node()
+		return cmp.Compare(a.Node(), b.Node())
 	}
-	return cmp.Or(bytes.Compare(a.id[:], b.id[:]), a.Address.Compare(b.Address)) < 0
+	return cmp.Or(bytes.Compare(a.id[:], b.id[:]), a.Address.Compare(b.Address))
 }
 
 // Clone returns an independent copy, in constant time.
 func (x *Index) Clone() *Index {
-	return &Index{byAddress: x.byAddress.Clone(), byNode: x.byNode.Clone()}
+	return &Index{byAddress: x.byAddress.Clone(), byNode: x.byNode.Clone(), journal: x.journal, edits: x.edits}
 }
 
 // Add adds records.
 func (x *Index) Add(pods ...*Pod) {
 	for _, pod := range pods {
+		x.record(pod)
 		x.byNode.ReplaceOrInsert(pod)
 		if pod.Address.IsValid() {
 			x.byAddress.ReplaceOrInsert(pod)
@@ -59,6 +65,7 @@ func (x *Index) Add(pods ...*Pod) {
 // Remove removes records.
 func (x *Index) Remove(pods ...*Pod) {
 	for _, pod := range pods {
+		x.record(pod)
 		x.byNode.Delete(pod)
 		x.byAddress.Delete(pod)
 	}
