@@ -186,7 +186,7 @@ func TestFilterHoldsWithoutTheHostProcess(t *testing.T) {
 	for i := range 40 {
 		exceptions = append(exceptions, fmt.Sprintf("192.168.%d.0/24", i))
 	}
-	policies := netpolicy.New([]*networkingv1.NetworkPolicy{
+	policies := netpolicy.New(netpolicy.Compile([]*networkingv1.NetworkPolicy{
 		{ObjectMeta: metav1.ObjectMeta{Namespace: "ns"}, Spec: networkingv1.NetworkPolicySpec{
 			PodSelector: *app("db"), PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
 			Ingress: []networkingv1.NetworkPolicyIngressRule{{
@@ -199,7 +199,7 @@ func TestFilterHoldsWithoutTheHostProcess(t *testing.T) {
 				To: []networkingv1.NetworkPolicyPeer{{IPBlock: &networkingv1.IPBlock{CIDR: "0.0.0.0/0", Except: exceptions}}},
 			}},
 		}},
-	}, nil, known)
+	}, nil), known)
 	filter, _ := policies.Filter(local, nil, nil, nil)
 	resp, err := m.client.Configure(t.Context(), &networkpb.ConfigureRequest{Filter: filter})
 	if err != nil || !resp.GetFiltered() {

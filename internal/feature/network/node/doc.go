@@ -41,8 +41,9 @@
 //   - For a Service with backends on the host or in its site network, an external address, or a port that the node serves, it recomputes
 //     that Service, merges it with the others of these kinds, and sends the difference. The host rewrites the rules of these Services if
 //     they changed.
-//   - For a NetworkPolicy, or a pod's labels or addresses, it applies the policies to the pods of the host and its
-//     site network, and sends the whole filter if that changed.
+//   - For a NetworkPolicy or a namespace, it parses all policies. Then, and for the labels or addresses of a pod of the host, its site
+//     network or the cluster DNS, it applies the policies to the pods of the host and its site network, and sends the whole filter if
+//     that changed. Any other pod only replaces its own record for the policies.
 //   - For such a pod with --pod-to-pod, it visits one pod per Node. If the CNI does not use the Nodes' pod CIDRs, it visits all pods, but
 //     at most once per second for 10,000 pods. A new pod becomes reachable by address that much later. NetworkPolicy is not delayed.
 //   - For a Node's addresses or pod CIDRs, a ServiceCIDR or the address of the DNS Service, it recomputes all Services and sends the

@@ -42,7 +42,9 @@ func (b *builder) addDNSAliases() {
 }
 
 // DNSAliases returns the destinations that lead to the DNS Service, besides its own.
-func (t *Table) DNSAliases() []netip.AddrPort { return slices.Collect(maps.Keys(t.dnsAliases)) }
+func (t *Table) DNSAliases() []netip.AddrPort {
+	return slices.SortedFunc(maps.Keys(t.dnsAliases), netip.AddrPort.Compare)
+}
 
 // IsDNSAlias reports whether a destination is among DNSAliases.
 func (t *Table) IsDNSAlias(destination netip.AddrPort) bool {

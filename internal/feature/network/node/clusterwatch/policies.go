@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
@@ -29,14 +30,21 @@ func (w *Watch) StartPolicies(ctx context.Context) error {
 	}
 	w.policies = objectcache.NewInformer(client, client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll), &networkingv1.NetworkPolicy{})
 	w.namespaces = objectcache.NewInformer(client, client.CoreV1().Namespaces(), &v1.Namespace{})
-	w.start(ctx, w.OthersChanged, w.policies, w.namespaces)
+	changed := func() {
+		w.policiesChanged.Store(true)
+		w.OthersChanged()
+	}
+	w.start(ctx, changed, w.policies, w.namespaces)
 	w.startPods(ctx, client)
 	return nil
 }
 
-// Policies returns the cached NetworkPolicies and Namespaces.
-func (w *Watch) Policies() ([]*networkingv1.NetworkPolicy, []*v1.Namespace) {
-	return typedwatch.Cached[*networkingv1.NetworkPolicy](w.policies), typedwatch.Cached[*v1.Namespace](w.namespaces)
+// Policies returns the cached NetworkPolicies. It returns the same pointer until a policy or a namespace changes.
+func (w *Watch) Policies() *netpolicy.Policies {
+	if changed := w.policiesChanged.Swap(false); changed || w.compiled == nil {
+		w.compiled = netpolicy.Compile(typedwatch.Cached[*networkingv1.NetworkPolicy](w.policies), typedwatch.Cached[*v1.Namespace](w.namespaces))
+	}
+	return w.compiled
 }
 
 func checkPolicyWatches(ctx context.Context, client kubernetes.Interface) error {

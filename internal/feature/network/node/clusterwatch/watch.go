@@ -15,6 +15,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
@@ -47,6 +48,10 @@ type Watch struct {
 	// filtered is that index without the pod IPs that such a node reports outside its CIDRs.
 	hostCIDRs            services.HostCIDRs
 	unfiltered, filtered *podindex.Index
+
+	// compiled is the last result of Policies. The informers set policiesChanged when they outdate it.
+	compiled        *netpolicy.Policies
+	policiesChanged atomic.Bool
 
 	mu sync.Mutex
 	// changed holds the Services that have changed since the last call of TakeServices. It is nil before the first, which returns them all.

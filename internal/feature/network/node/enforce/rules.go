@@ -11,7 +11,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/internal/feature/network/node/clusterwatch"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
@@ -19,10 +18,16 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
+// Cluster provides the cached objects. Each method returns the same pointer until its objects change.
+type Cluster interface {
+	Pods() *podindex.Index
+	Policies() *netpolicy.Policies
+}
+
 // Rules compiles the NetworkPolicies for the dialer and for the host.
 type Rules struct {
 	*netconfig.Env
-	Cluster     *clusterwatch.Watch
+	Cluster     Cluster
 	RunningPods func() map[netip.Addr]*v1.Pod
 	// SetPolicies gives the dialer new policies.
 	SetPolicies func(*netpolicy.Evaluator)
@@ -35,6 +40,10 @@ type Rules struct {
 	Owners map[netip.Addr]types.UID
 	// OverLimit holds the namespaces whose NetworkPolicies exceed the size limits, so that the filter omits some of their rules.
 	OverLimit []string
+
+	// input and all are what the last Rebuild has read, and pods is all with this node's sandboxes. input is nil without a Filter.
+	input     *filterInput
+	all, pods *podindex.Index
 }
 
 // SetEnforced turns the enforcement on or off, as the host's pod network requires.
@@ -42,37 +51,72 @@ func (b *Rules) SetEnforced(enforced bool) {
 	b.Enforced = enforced
 	if !enforced {
 		b.Filter, b.OverLimit = nil, nil
+		b.input, b.all, b.pods = nil, nil, nil
 		b.SetPolicies(nil)
 	}
 }
 
-// Rebuild gives the dialer the current policies, and computes the host's filter.
+// Rebuild gives the dialer the current policies, and computes the host's filter. If only pods have changed that the filter does not depend
+// on, it costs no more than those changes, and Filter and Owners keep their identity.
 func (b *Rules) Rebuild(table *services.Table, ownCIDRs []netip.Prefix) {
 	if !b.Enforced {
 		if b.SnapshotChanged != nil { // the offline checkpoint needs the pods even without policies
-			_, b.Owners = indexPods(podindex.New(), b.RunningPods(), b.NodeName, nil)
+			b.Owners = uidsOf(b.RunningPods())
 		}
 		return
 	}
-	var policies *netpolicy.Evaluator
-	policies, b.Owners = b.evaluator(ownCIDRs)
+	all := b.Cluster.Pods()
+	in := &filterInput{
+		policies:     b.Cluster.Policies(),
+		node:         b.NodeName,
+		running:      b.RunningPods(),
+		own:          ownCIDRs,
+		site:         networkpb.SiteCIDRs(table.Cluster.GetSitePeers()),
+		dnsServers:   table.DNSAddresses(),
+		dnsEndpoints: slices.Concat(table.DNSEndpoints, table.DNSAliases()),
+	}
+	if b.input == nil || !b.input.equal(in) || !b.followDistantPods(all) {
+		b.compile(in, all)
+	}
+	b.input, b.all = in, all
+}
+
+// followDistantPods gives the dialer the pods that have changed since the last Rebuild. If one of them may affect the filter, it does
+// nothing and returns false.
+func (b *Rules) followDistantPods(all *podindex.Index) bool {
+	removed, added := podindex.Changes(b.all, all)
+	for _, pod := range slices.Concat(removed, added) {
+		if b.input.dependsOn(pod, b.pods) {
+			return false
+		}
+	}
+	b.pods = b.pods.Clone()
+	b.pods.Remove(removed...)
+	b.pods.Add(added...)
+	b.SetPolicies(netpolicy.New(b.input.policies, b.pods))
+	return true
+}
+
+// compile computes the dialer's policies and the filter from scratch.
+func (b *Rules) compile(in *filterInput, all *podindex.Index) {
+	b.pods, b.Owners = indexPods(all, in.running, in.node, in.own)
+	policies := netpolicy.New(in.policies, b.pods)
 	b.SetPolicies(policies)
-	site := networkpb.SiteCIDRs(table.Cluster.GetSitePeers())
-	dnsEndpoints := slices.Concat(table.DNSEndpoints, table.DNSAliases())
-	b.Filter, b.OverLimit = policies.Filter(slices.Collect(maps.Keys(b.Owners)), site, table.DNSAddresses(), dnsEndpoints)
+	b.Filter, b.OverLimit = policies.Filter(slices.Collect(maps.Keys(b.Owners)), in.site, in.dnsServers, in.dnsEndpoints)
 }
 
 // Refresh gives the dialer the current policies, and leaves the host's filter as it is.
 func (b *Rules) Refresh(ownCIDRs []netip.Prefix) {
-	policies, _ := b.evaluator(ownCIDRs)
-	b.SetPolicies(policies)
+	pods, _ := indexPods(b.Cluster.Pods(), b.RunningPods(), b.NodeName, ownCIDRs)
+	b.SetPolicies(netpolicy.New(b.Cluster.Policies(), pods))
 }
 
-// evaluator returns the current policies, and the UIDs of the pods on this node that they cover.
-func (b *Rules) evaluator(ownCIDRs []netip.Prefix) (*netpolicy.Evaluator, map[netip.Addr]types.UID) {
-	pods, local := indexPods(b.Cluster.Pods(), b.RunningPods(), b.NodeName, ownCIDRs)
-	policies, namespaces := b.Cluster.Policies()
-	return netpolicy.New(policies, namespaces, pods), local
+func uidsOf(pods map[netip.Addr]*v1.Pod) map[netip.Addr]types.UID {
+	uids := make(map[netip.Addr]types.UID, len(pods))
+	for addr, pod := range pods {
+		uids[addr] = pod.UID
+	}
+	return uids
 }
 
 // indexPods returns the pod index for NetworkPolicy evaluation, and the UIDs of this node's pods by IP. running holds this node's

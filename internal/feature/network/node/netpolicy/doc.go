@@ -6,5 +6,5 @@
 // evaluator of sigs.k8s.io/kube-network-policies judges single packets only, and could not produce the filter that holds while the link is
 // down.
 //
-// The package is pure. An Evaluator is immutable and safe for concurrent use.
+// The package is pure. Policies and Evaluator are immutable and safe for concurrent use.
 package netpolicy

@@ -71,10 +71,15 @@ func (e *Evaluator) filterRules(
 	direction map[string][]policy, ingress bool, local, direct []netip.Addr, exceeded map[string]bool,
 ) (rules []*networkpb.FilterRule, open []netip.Addr) {
 	isolated := map[netip.Addr]bool{}
-	for _, namespace := range slices.Sorted(maps.Keys(direction)) {
+	byNamespace := map[string][]netip.Addr{}
+	for _, addr := range where(local, e.Knows) {
+		namespace := e.pods.At(addr).Namespace()
+		byNamespace[namespace] = append(byNamespace[namespace], addr)
+	}
+	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
 		left := budget{rules: maxNamespaceRules, bytes: maxNamespaceBytes}
 		for _, p := range direction[namespace] {
-			subjects := where(local, func(addr netip.Addr) bool { return p.selects(e.pods.At(addr)) })
+			subjects := where(byNamespace[namespace], func(addr netip.Addr) bool { return p.selects(e.pods.At(addr)) })
 			if len(subjects) == 0 {
 				continue
 			}

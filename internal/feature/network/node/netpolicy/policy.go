@@ -49,17 +49,27 @@ type block struct {
 	except []netip.Prefix
 }
 
-// Evaluator holds the cluster's policies, namespaces and pods.
-type Evaluator struct {
+// Policies holds the cluster's parsed NetworkPolicies, and the labels of its namespaces.
+type Policies struct {
 	// ingress and egress hold the policies by namespace, sorted by name.
 	ingress, egress map[string][]policy
 	namespaces      map[string]labels.Set
-	pods            *podindex.Index
 }
 
-// New returns an Evaluator. pods must not be modified afterwards.
-func New(policies []*networkingv1.NetworkPolicy, namespaces []*v1.Namespace, pods *podindex.Index) *Evaluator {
-	e := &Evaluator{ingress: map[string][]policy{}, egress: map[string][]policy{}, namespaces: map[string]labels.Set{}, pods: pods}
+// Evaluator applies the policies to one state of the cluster's pods.
+type Evaluator struct {
+	*Policies
+	pods *podindex.Index
+}
+
+// New returns an Evaluator, in constant time. pods must not be modified afterwards.
+func New(policies *Policies, pods *podindex.Index) *Evaluator {
+	return &Evaluator{Policies: policies, pods: pods}
+}
+
+// Compile parses the NetworkPolicies.
+func Compile(policies []*networkingv1.NetworkPolicy, namespaces []*v1.Namespace) *Policies {
+	e := &Policies{ingress: map[string][]policy{}, egress: map[string][]policy{}, namespaces: map[string]labels.Set{}}
 	for _, namespace := range namespaces {
 		e.namespaces[namespace.Name] = namespace.Labels
 	}

@@ -45,7 +45,7 @@ func evaluator(t *testing.T, specs ...string) *Evaluator {
 			namespaces = append(namespaces, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{"ns": namespace}}})
 		}
 	}
-	return New(policies, namespaces, pods)
+	return New(Compile(policies, namespaces), pods)
 }
 
 // filterAllows interprets the filters of the source's and the destination's host as their rules do.
