@@ -44,12 +44,17 @@ func NewAccount(l Limits) *Account {
 	}
 }
 
+func (a *Account) quotaOf(t Target) *quota {
+	if a.dns.limit > 0 && t.IsDNS() {
+		return &a.dns
+	}
+	return &a.general
+}
+
 // admit counts a new flow, or returns false if it would exceed a limit.
 func (a *Account) admit(f *Flow) bool {
-	quota := &a.general
-	if a.dns.limit > 0 && f.Destination.Port() == dnsPort {
-		quota = &a.dns
-	}
+	quota := a.quotaOf(f.Target)
+	quota.yieldIfBusy()
 	// The flows that are not closed yet are capped at twice the quotas, because an aborted UDP flow no longer counts against its quota, but
 	// uses memory until it is closed.
 	if a.total.flows >= 2*(a.general.limit+a.dns.limit) || !quota.admit(f) {
@@ -70,6 +75,7 @@ func (a *Account) admit(f *Flow) bool {
 // release frees the quota and the buffer memory of a flow that is being closed.
 func (a *Account) release(f *Flow) {
 	f.leaveQuota()
+	delete(a.quotaOf(f.Target).speculative, f)
 	f.charge(-f.charged)
 	if f.fast {
 		a.countFast(f, -1)

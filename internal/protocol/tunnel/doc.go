@@ -11,7 +11,8 @@
 // only the node can open streams. The sender serves pods round-robin, and sends control frames and small writes first.
 //
 // Each direction, each source address and DNS have a quota of flows, so that none can starve the others. When a quota is full, a new TCP
-// flow is rejected, and a new UDP flow evicts the oldest one that has seen no reply.
+// flow is rejected, and a new UDP flow evicts the oldest one that has seen no reply. Speculative flows, such as DNS prefetches, end long
+// before that.
 //
 // A link has one tunnel for the pods' TCP flows, and one for UDP, ICMP and DNS, so that these do not queue behind bulk TCP. Image pulls
 // through the cluster have a third tunnel, and exec, attach and port-forward share a fourth.

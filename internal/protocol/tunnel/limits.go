@@ -66,6 +66,8 @@ const (
 type quota struct {
 	limit, sourceLimit int
 	local, peer        direction // the flows opened by this end, and those opened by the peer
+	// speculative holds the flows from OpenSpeculative that have not yielded or closed.
+	speculative map[*Flow]struct{}
 }
 
 // direction counts the flows that one end has opened.
@@ -83,7 +85,13 @@ type source struct {
 }
 
 func newQuota(limit, sourceLimit int) quota {
-	return quota{limit, sourceLimit, direction{sources: map[netip.Addr]*source{}}, direction{sources: map[netip.Addr]*source{}}}
+	return quota{
+		limit:       limit,
+		sourceLimit: sourceLimit,
+		local:       direction{sources: map[netip.Addr]*source{}},
+		peer:        direction{sources: map[netip.Addr]*source{}},
+		speculative: map[*Flow]struct{}{},
+	}
 }
 
 // admit counts a new flow against the quota, evicting another one for a UDP flow if necessary. It returns false if there is no room.

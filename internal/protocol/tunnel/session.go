@@ -147,6 +147,11 @@ func (s *Session) Wait() { s.running.Wait() }
 func (s *Session) Open(t Target) (*Flow, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.open(t)
+}
+
+// open is Open for a caller that holds the mutex.
+func (s *Session) open(t Target) (*Flow, error) {
 	// While the peer is unreachable, flows that time out leave their control frames queued. Rejecting new flows keeps that queue below
 	// maxUrgent, beyond which the Session fails.
 	if s.closed || s.detached || len(s.out.urgent) > maxUrgent/2 {

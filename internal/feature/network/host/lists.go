@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/host/dnsproxy"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/router"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -20,7 +21,8 @@ import (
 type lists struct {
 	endpoints sets.Set[netip.Addr]
 	// services is nil while it is unknown. DNS zones share it, so it is replaced, never modified.
-	services map[string]bool
+	services      map[string]bool
+	serviceLabels dnsproxy.ServiceLabels
 	// obstacles counts the endpoints by what keeps host from capturing them. It is nil until setHost has counted them.
 	host      surroundings
 	obstacles map[obstacle]int
@@ -48,6 +50,7 @@ func (l *lists) set(cluster *networkpb.Cluster) error {
 		return nil
 	}
 	l.services, l.known, l.file.outdated = nil, true, true
+	l.serviceLabels = dnsproxy.ServiceLabels{}
 	l.changeServices(cluster.GetServiceNames(), nil)
 	return nil
 }
@@ -93,6 +96,7 @@ func (l *lists) changeServices(added, removed []string) {
 	for _, name := range added {
 		l.services[name] = true
 	}
+	l.serviceLabels = dnsproxy.LabelsOf(l.services)
 }
 
 func (l *lists) count(addr netip.Addr, n int) {

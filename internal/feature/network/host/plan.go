@@ -97,11 +97,12 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 
 func (p *plan) addZone(cluster *networkpb.Cluster, serviceCIDRs []netip.Prefix) error {
 	p.zone = dnsproxy.Zone{
-		Domain:       dns.CanonicalName(cluster.GetDomain()),
-		Services:     p.lists.services,
-		ServiceCIDRs: serviceCIDRs,
-		Names:        map[string][]netip.Addr{},
-		SRV:          map[string][]dnsproxy.SRV{},
+		Domain:        dns.CanonicalName(cluster.GetDomain()),
+		Services:      p.lists.services,
+		ServiceLabels: p.lists.serviceLabels,
+		ServiceCIDRs:  serviceCIDRs,
+		Names:         map[string][]netip.Addr{},
+		SRV:           map[string][]dnsproxy.SRV{},
 	}
 	for _, name := range cluster.GetNames() {
 		addresses, err := networkpb.Parse(name.GetAddresses(), netip.ParseAddr)

@@ -26,8 +26,11 @@ const (
 // errUnreachable means that the link is down, or that the cluster DNS has no endpoint.
 var errUnreachable = errors.New("the cluster DNS is unreachable")
 
+// opener is tunnel.Session's Open or OpenSpeculative.
+type opener func(*tunnel.Session, tunnel.Target) (*tunnel.Flow, error)
+
 // askCluster forwards a query as a flow of the pod that sent it: over UDP, and again over TCP if the answer is truncated.
-func (r *Resolver) askCluster(query *dns.Msg, target tunnel.Target) (*dns.Msg, error) {
+func (r *Resolver) askCluster(query *dns.Msg, target tunnel.Target, open opener) (*dns.Msg, error) {
 	session := r.opts.Session()
 	if session == nil || !session.Responsive() {
 		return nil, errUnreachable
@@ -38,7 +41,7 @@ func (r *Resolver) askCluster(query *dns.Msg, target tunnel.Target) (*dns.Msg, e
 	}
 	answer := new(dns.Msg)
 	for _, target.Protocol = range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_UDP, networkpb.Protocol_PROTOCOL_TCP} {
-		data, err := r.exchange(session, target, packed)
+		data, err := r.exchange(session, target, open, packed)
 		switch reason := tunnel.ReasonOf(err); {
 		case err == nil:
 			err = answer.Unpack(data)
@@ -60,8 +63,8 @@ func (r *Resolver) askCluster(query *dns.Msg, target tunnel.Target) (*dns.Msg, e
 }
 
 // exchange sends the query together with the flow's first frame, so the answer takes one link round trip.
-func (r *Resolver) exchange(session *tunnel.Session, target tunnel.Target, query []byte) ([]byte, error) {
-	flow, err := session.Open(target)
+func (r *Resolver) exchange(session *tunnel.Session, target tunnel.Target, open opener, query []byte) ([]byte, error) {
+	flow, err := open(session, target)
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@
 // the following ones as flows of that pod, and the pod's later queries use those responses. The zone only selects the queries, so a wrong
 // guess costs a round trip and never changes an answer. The host does not know a pod's dnsConfig, and the cluster DNS passes other
 // domains upstream. The prefetch therefore ends at the first name that may exist, and leaves the cluster's domain only for a name in
-// one of internetDomains.
+// one of internetDomains. Prefetches end when the tunnel's DNS quota is half full, and a query that waits for one is then sent itself.
 //
 // The host process binds the cluster DNS addresses. The DNS fallback, the detached process tombolo-dns, holds sockets on the wildcard
 // address, so the kernel passes queries to it whenever the host process is not running, without a handover. With ssh://, that is the case

@@ -186,6 +186,7 @@ func RunFallback() error {
 	server := sockets.serve(dns.HandlerFunc(func(w dns.ResponseWriter, query *dns.Msg) {
 		zones.ifChanged(func(path string) {
 			if stored, err := router.ReadState[Zone](path); err == nil {
+				stored.ServiceLabels = LabelsOf(stored.Services)
 				zone.Store(&stored)
 			}
 		})

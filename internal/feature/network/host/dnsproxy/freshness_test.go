@@ -17,8 +17,8 @@ func TestOnlyAnswersThatTheNodeWouldInvalidateOutliveASecond(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const headless = "job.default.svc.cluster.local."
 		f := newFixture(t, clock.RealClock{})
-		f.zone.Services[headless] = true
-		f.zone.Services["default.default.svc.cluster.local."] = true
+		f.addService(headless)
+		f.addService("default.default.svc.cluster.local.")
 		f.want(remoteName, "forwarded NOERROR 10.96.0.1 30")
 		for _, tt := range []struct {
 			name, record string

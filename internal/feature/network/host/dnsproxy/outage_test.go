@@ -47,7 +47,7 @@ func TestOnlySearchPathMissesGetNXDOMAINWithoutTheLink(t *testing.T) {
 	queries := f.serveHost()
 	f.session = nil
 	for _, name := range []string{"db.db", "web.dev", "db.default"} {
-		f.zone.Services[name+".svc.cluster.local."] = true
+		f.addService(name + ".svc.cluster.local.")
 	}
 	f.zone.Names["db.db.svc.cluster.local."] = []netip.Addr{netip.MustParseAddr("10.96.0.3")}
 	for want, names := range map[string][]string{
@@ -76,7 +76,7 @@ func TestOnlySearchPathMissesGetNXDOMAINWithoutTheLink(t *testing.T) {
 	}
 	f.wantType("1.2.0.192.in-addr.arpa.", dns.TypePTR, "failed SERVFAIL")
 
-	f.zone.Services = nil // the host has not stored them
+	f.setServices(nil) // the host has not stored them
 	f.want("example.com.svc.cluster.local.", "local NXDOMAIN")
 	f.want(localName, "local NOERROR 10.96.0.2 5")
 }
@@ -109,7 +109,7 @@ func TestStaleAnswersFollowTheServices(t *testing.T) {
 		time.Sleep(time.Minute)
 		f.want(missingName, "stale NXDOMAIN")
 		f.wantType(missingName, dns.TypeAAAA, "stale NXDOMAIN")
-		f.zone.Services = map[string]bool{missingName: true}
+		f.setServices(map[string]bool{missingName: true})
 		f.want(missingName, "failed SERVFAIL")
 		f.want(remoteName, "failed SERVFAIL")
 	})

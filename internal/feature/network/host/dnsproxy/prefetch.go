@@ -103,7 +103,7 @@ func (r *Resolver) startPrefetch(k key, target tunnel.Target) {
 	}
 	go func() {
 		defer r.prefetching.release(source)
-		p.response = r.fetch(k, target)
+		p.response = r.fetch(k, target, (*tunnel.Session).OpenSpeculative)
 		p.finished = r.opts.Clock.Now()
 		close(p.done)
 	}()

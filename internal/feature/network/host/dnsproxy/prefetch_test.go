@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -143,8 +144,8 @@ func TestLookupTakesFewRoundTripsAndSendsOnlyThePodsNamesUpstream(t *testing.T) 
 		t.Run(title, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				c := newFarCluster(t, tt.found)
-				c.zone.Services["net.io.svc.cluster.local."] = true
-				c.zone.Services["cart.shop.svc.cluster.local."] = true
+				c.addService("net.io.svc.cluster.local.")
+				c.addService("cart.shop.svc.cluster.local.")
 				c.hostSearches = tt.hostSearches
 				c.uncacheable = tt.uncacheable
 				c.roundTrip = max(c.roundTrip, tt.roundTrip)
@@ -247,6 +248,7 @@ func TestBurstOfLookupsGetsFewExtraQueriesAndAllAnswers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const burst = 600
 		c := newFarCluster(t, "")
+		c.abortsFlows = true // the prefetches yield
 		for i := range burst {
 			go c.want(fmt.Sprintf("host-%d.example.com.%s", i, clusterSearches[0]), "forwarded NXDOMAIN")
 			synctest.Wait()
@@ -268,4 +270,49 @@ func TestSecondMissOfASearchStartsNoPrefetch(t *testing.T) {
 			t.Errorf("the cluster DNS got %q, want only the pod's %d queries", queries, len(names))
 		}
 	})
+}
+
+func TestPrefetchesDisplaceNoQueryOfBusyPods(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		const pods = 4
+		quota := tunnel.DatagramLimits.DNSFlows * 7 / 8
+		c := newFarCluster(t, "")
+		c.abortsFlows = true
+		var lookups sync.WaitGroup
+		var failed atomic.Int32
+		lookUp := func(pod int, name string) {
+			lookups.Go(func() {
+				if c.query(fmt.Sprint("10.251.0.", 2+pod), name, dns.TypeA).Rcode != dns.RcodeNameError {
+					failed.Add(1)
+				}
+			})
+			synctest.Wait()
+		}
+		lookUp(0, "first.example.com."+clusterSearches[0])
+		lookUp(0, "first.example.com.") // waits for its prefetch
+		// The pods' own queries fit into the quota, but only without the prefetches.
+		for i := range quota - 32 {
+			lookUp(i%pods, fmt.Sprintf("host-%d.example.com.%s", i, clusterSearches[0]))
+		}
+		lookups.Wait()
+		if failed.Load() > 0 {
+			t.Errorf("%d queries have failed", failed.Load())
+		}
+		c.queries()
+	})
+}
+
+// A search of Zone.Services, whose cost grows with the cluster, would find nothing in this zone.
+func TestLookupDoesNotSearchTheServices(t *testing.T) {
+	zone := &Zone{Domain: "cluster.local.", Services: map[string]bool{}}
+	zone.ServiceLabels = LabelsOf(map[string]bool{"net.shop.svc.cluster.local.": true, "web.io.svc.cluster.local.": true})
+	for name, want := range map[string]bool{"example.com.": true, "db-0.net.": false, "db.io.": false} {
+		k := key{name: name + clusterSearches[0], qtype: dns.TypeA, qclass: dns.ClassINET}
+		if rest := zone.restOfSearch(k, func() []string { return nil }); slices.Contains(rest, name) != want {
+			t.Errorf("the prefetches for %s are %q", name, rest)
+		}
+	}
+	if got := zone.classify(key{name: clusterSearches[0], qclass: dns.ClassINET}); got != noRecords {
+		t.Errorf("the name of a namespace has the verdict %d, want %d", got, noRecords)
+	}
 }

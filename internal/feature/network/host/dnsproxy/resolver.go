@@ -112,6 +112,8 @@ type response struct {
 	answer      *dns.Msg
 	result      tunnel.DNSResult
 	unreachable bool
+	// yielded is set if the tunnel had no room for a prefetch.
+	yielded bool
 }
 
 // forward returns the response of the cluster DNS to a pod's query, which may have been prefetched.
@@ -124,18 +126,18 @@ func (r *Resolver) forward(k key, target tunnel.Target) response {
 	p := r.prefetches.take(prefetchKeyOf(k, target), r.opts.Clock.Now())
 	if p == nil {
 		r.prefetchSearch(k, target)
-		return r.fetch(k, target)
+		return r.fetch(k, target, (*tunnel.Session).Open)
 	}
 	<-p.done
-	if p.response.answer != nil && r.opts.Zone().contradicts(k.name, p.response.answer) {
-		return r.fetch(k, target)
+	if p.response.yielded || p.response.answer != nil && r.opts.Zone().contradicts(k.name, p.response.answer) {
+		return r.fetch(k, target, (*tunnel.Session).Open)
 	}
 	return p.response
 }
 
 // fetch queries the cluster DNS, and caches its answer.
-func (r *Resolver) fetch(k key, target tunnel.Target) response {
-	answer, err := r.askCluster(k.query(), target)
+func (r *Resolver) fetch(k key, target tunnel.Target, open opener) response {
+	answer, err := r.askCluster(k.query(), target, open)
 	switch {
 	case err != nil:
 	case isFinal(answer):
@@ -150,7 +152,7 @@ func (r *Resolver) fetch(k key, target tunnel.Target) response {
 	case answer.Rcode == dns.RcodeRefused:
 		return response{answer: answer, result: tunnel.DNSForwarded}
 	}
-	return response{unreachable: errors.Is(err, errUnreachable)}
+	return response{unreachable: errors.Is(err, errUnreachable), yielded: errors.Is(err, tunnel.ErrYielded)}
 }
 
 // revalidate prefers a new answer to a cached one that is within its TTL, but does not wait for an outage to be detected. The query

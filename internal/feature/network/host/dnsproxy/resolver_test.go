@@ -67,6 +67,8 @@ type fixture struct {
 	hostServers []string
 	cut         atomic.Bool
 	flows       atomic.Int32
+	// abortsFlows is set if the host may abort a flow before its answer.
+	abortsFlows bool
 	// hostSearches are the host's search domains.
 	hostSearches []string
 	// respond, if set, replaces the cluster DNS's fixed answers.
@@ -85,15 +87,25 @@ func newFixture(t *testing.T, clk clock.WithTickerAndDelayedExecution) *fixture 
 	start(up, down)
 	f.session = start(down, up)
 	zone := &Zone{Domain: "cluster.local.", Names: map[string][]netip.Addr{localName: {netip.MustParseAddr("10.96.0.2")}}}
-	zone.Services = map[string]bool{localName: true, remoteName: true}
 	zone.ServiceCIDRs = []netip.Prefix{netip.MustParsePrefix("10.96.0.0/16")}
 	f.zone = zone
+	f.setServices(map[string]bool{localName: true, remoteName: true})
 	f.Resolver = NewResolver(Options{
 		Session: func() *tunnel.Session { return f.session }, Zone: func() *Zone { return zone },
 		HostServers: func() []string { return f.hostServers }, Count: func(tunnel.DNSResult) {}, Clock: clk,
 		HostSearches: func() []string { return f.hostSearches },
 	})
 	return f
+}
+
+func (f *fixture) setServices(services map[string]bool) {
+	f.zone.Services = services
+	f.zone.ServiceLabels = LabelsOf(services)
+}
+
+func (f *fixture) addService(name string) {
+	f.zone.Services[name] = true
+	f.setServices(f.zone.Services)
 }
 
 func reply(query *dns.Msg, address string, ttl uint32) *dns.Msg {
@@ -141,7 +153,7 @@ func (f *fixture) serveCluster(flow *tunnel.Flow) {
 	if data, err = answer.Pack(); tcp {
 		data = append(binary.BigEndian.AppendUint16(nil, uint16(len(data))), data...)
 	}
-	if err != nil || flow.Send(data) != nil {
+	if err != nil || flow.Send(data) != nil && !f.abortsFlows {
 		f.t.Errorf("failed to answer %v: %v", query.Question, err)
 	}
 }

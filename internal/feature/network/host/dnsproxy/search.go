@@ -63,13 +63,5 @@ func (z *Zone) searchedLabels(k key) []string {
 // isInternetName reports whether a name is unlikely to be completed by any search domain, including those of a pod's dnsConfig.
 func (z *Zone) isInternetName(labels []string) bool {
 	last := labels[len(labels)-1]
-	if !slices.Contains(internetDomains, last) || z.hasNamespace(last) {
-		return false
-	}
-	for service := range z.Services {
-		if strings.HasPrefix(service, last+".") {
-			return false
-		}
-	}
-	return true
+	return slices.Contains(internetDomains, last) && !z.hasNamespace(last) && !z.ServiceLabels.names.Has(last)
 }

@@ -21,6 +21,8 @@ type Zone struct {
 	SRV map[string][]SRV `json:"srv,omitempty"`
 	// Services holds the names of all Services of the cluster, as service.namespace.svc.domain. It is nil while they are unknown.
 	Services map[string]bool `json:"services,omitempty"`
+	// ServiceLabels must be the result of LabelsOf for Services.
+	ServiceLabels ServiceLabels `json:"-"`
 	// ServiceCIDRs contain the ClusterIPs. The fallback does not need them.
 	ServiceCIDRs []netip.Prefix `json:"-"`
 }
@@ -162,12 +164,4 @@ func (z *Zone) serviceOf(labels []string) string {
 	return strings.Join(labels[len(labels)-3:], ".") + "." + z.Domain
 }
 
-func (z *Zone) hasNamespace(namespace string) bool {
-	suffix := "." + namespace + ".svc." + z.Domain
-	for service := range z.Services {
-		if strings.HasSuffix(service, suffix) {
-			return true
-		}
-	}
-	return false
-}
+func (z *Zone) hasNamespace(namespace string) bool { return z.ServiceLabels.namespaces.Has(namespace) }
