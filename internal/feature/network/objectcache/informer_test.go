@@ -26,7 +26,7 @@ import (
 )
 
 // podCount is the number of pods that podServer has.
-const podCount = 3*pageSize + 1
+const podCount = 3*typedwatch.PageSize + 1
 
 // deploymentPod returns a running pod with two containers, of about 7 KiB in protobuf.
 func deploymentPod(i int) v1.Pod {
@@ -121,7 +121,7 @@ func TestInformerStripsAListInPages(t *testing.T) {
 	if o := objects[0]; len(o.Labels) != 5 || o.Annotations != nil || o.ManagedFields != nil {
 		t.Errorf("the cached object has too few or too many fields: %+v", o.ObjectMeta)
 	}
-	if got := server.largest.Load(); got != pageSize {
-		t.Errorf("the largest response had %d objects, want %d", got, pageSize)
+	if got := server.largest.Load(); got != typedwatch.PageSize {
+		t.Errorf("the largest response had %d objects, want %d", got, typedwatch.PageSize)
 	}
 }

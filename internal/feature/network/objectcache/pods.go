@@ -93,7 +93,7 @@ func (p *Pods) Snapshot() *podindex.Index {
 // relist replaces the cache once it has read all pages, and returns a list with only the resource version.
 func (p *Pods) relist(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
 	old, next := p.Snapshot(), podindex.New()
-	version, err := listPages(ctx, p.resource, podPageSize, func(page *v1.PodList) error {
+	version, err := typedwatch.ListPages(ctx, p.resource, podPageSize, func(page *v1.PodList) error {
 		for i := range page.Items {
 			pod := &page.Items[i]
 			records := p.recordsOf(pod)
