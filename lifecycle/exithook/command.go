@@ -43,8 +43,9 @@ func (j *job) create(ctx context.Context) (id string, res result, err error) {
 	if sandbox == nil {
 		return "", result{notStarted, errNoSandbox}, nil
 	}
-	cfg, sandboxCfg, err := j.opts.Configure(ctx, j.pod, j.status, j.Container, j.Record, j.Container.Lifecycle.PreStop.Exec.Command)
+	cfg, sandboxCfg, release, err := j.opts.Configure(ctx, j.pod, j.status, j.Container, j.Record, j.Container.Lifecycle.PreStop.Exec.Command)
 	if err == nil {
+		defer release()
 		err = ctx.Err()
 	}
 	if err == nil {

@@ -48,10 +48,11 @@ type Cache interface {
 }
 
 // Configure returns the config of a container that runs command after c (whose runtime status is record) has exited, and the
-// config of the pod's newest sandbox. It is idempotent. An error is either a problem with the pod or Unavailable.
+// config of the pod's newest sandbox. It is idempotent. An error is either a problem with the pod or Unavailable. After a success,
+// the caller calls release when the runtime has the config.
 type Configure func(
 	ctx context.Context, pod *v1.Pod, status *cri.PodStatus, c *v1.Container, record *cri.ContainerStatus, command []string,
-) (*runtimeapi.ContainerConfig, *runtimeapi.PodSandboxConfig, error)
+) (config *runtimeapi.ContainerConfig, sandbox *runtimeapi.PodSandboxConfig, release func(), err error)
 
 // Options configure New. All fields are required except Registerer.
 type Options struct {

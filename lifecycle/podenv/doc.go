@@ -6,7 +6,8 @@
 // documents it.
 //
 // Values are resolved when a container is created, so later changes affect only the next instance. The caller supplies the
-// object readers and handles errors. Values may be secret and never appear in logs or errors.
+// object readers and handles errors. Values may be secret and never appear in logs or errors. Each value counts toward Limit
+// before it is copied, also one that a later definition replaces.
 //
 // # Kubelet source
 //

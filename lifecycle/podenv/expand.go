@@ -4,43 +4,85 @@
 package podenv
 
 import (
+	"fmt"
+	"iter"
 	"strings"
 
+	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 )
 
 // Expand replaces each $(NAME) in s with the value from the first map that defines NAME. Undefined and malformed references are
-// left as is. $$ yields a single $, which escapes a reference. Inserted values are not expanded again.
-func Expand(s string, values ...map[string]string) string {
+// left as is. $$ yields a single $, which escapes a reference. Inserted values are not expanded again. The only error is the meter's.
+func Expand(meter *budget.Meter, s string, values ...map[string]string) (string, error) {
+	size := 0
+	for part := range parts(s, values) {
+		if err := meter.Add(len(part)); err != nil {
+			return "", err
+		}
+		size += len(part)
+	}
+	if !strings.Contains(s, "$") {
+		return s, nil
+	}
 	var out strings.Builder
-	for {
-		before, rest, found := strings.Cut(s, "$")
-		out.WriteString(before)
-		if !found {
-			return out.String()
+	out.Grow(size)
+	for part := range parts(s, values) {
+		out.WriteString(part)
+	}
+	return out.String(), nil
+}
+
+// parts yields the pieces of the expansion of s.
+func parts(s string, values []map[string]string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for text := s; ; {
+			before, rest, found := strings.Cut(text, "$")
+			if !yield(before) || !found {
+				return
+			}
+			part := "$"
+			if name, after, ok := reference(rest); ok {
+				part, text = valueOf(name, values), after
+			} else {
+				text = strings.TrimPrefix(rest, "$")
+			}
+			if !yield(part) {
+				return
+			}
 		}
-		if after, escaped := strings.CutPrefix(rest, "$"); escaped {
-			out.WriteByte('$')
-			s = after
-			continue
-		}
-		name, after, ok := reference(rest)
-		if !ok {
-			out.WriteByte('$')
-			s = rest
-			continue
-		}
-		out.WriteString(valueOf(name, values))
-		s = after
 	}
 }
 
-// ExpandAll applies Expand to each text. It returns nil if there are none.
-func ExpandAll(texts []string, values ...map[string]string) (expanded []string) {
-	for _, text := range texts {
-		expanded = append(expanded, Expand(text, values...))
+// expandAll applies Expand to each text of a field. It returns nil if there are none.
+func expandAll(meter *budget.Meter, field string, texts []string, values ...map[string]string) (expanded []string, err error) {
+	for i, text := range texts {
+		if text, err = Expand(meter, text, values...); err != nil {
+			return nil, fmt.Errorf("%s[%d]: %w", field, i, err)
+		}
+		expanded = append(expanded, text)
 	}
-	return expanded
+	return expanded, nil
+}
+
+// CommandLine returns a container's expanded command and arguments.
+func CommandLine(meter *budget.Meter, c *v1.Container, values ...map[string]string) (command, args []string, err error) {
+	if command, err = expandAll(meter, "command", c.Command, values...); err != nil {
+		return nil, nil, err
+	}
+	args, err = expandAll(meter, "args", c.Args, values...)
+	return command, args, err
+}
+
+// ProbeCommand returns the command of an exec probe, expanded from the container's env. valueFrom variables expand to "".
+func ProbeCommand(meter *budget.Meter, c *v1.Container, probe *v1.ExecAction) ([]string, error) {
+	values := map[string]string{}
+	for i := range c.Env {
+		values[c.Env[i].Name] = c.Env[i].Value
+	}
+	return expandAll(meter, "exec.command", probe.Command, values)
 }
 
 // Values returns the variables of a container config by name.

@@ -48,7 +48,7 @@ func TestExpandReplacesOnlyKnownReferences(t *testing.T) {
 		{"$\u00e9$(A)", "$\u00e91"},
 		{"line\n$(A)\n$(MIS\nSING)", "line\n1\n$(MIS\nSING)"},
 	} {
-		if got := Expand(tc.in, values); got != tc.want {
+		if got, err := Expand(Limit.Meter(), tc.in, values); err != nil || got != tc.want {
 			t.Errorf("Expand(%q) = %q, want %q", tc.in, got, tc.want)
 		}
 	}
@@ -71,7 +71,7 @@ func FuzzExpand(f *testing.F) {
 			}
 			return m
 		})
-		if got := Expand(in, values); got != want {
+		if got, err := Expand(Limit.Meter(), in, values); got != want && (err == nil || len(want) <= Limit.Bytes) {
 			t.Errorf("Expand(%q) with %q=%q: %q, want %q", in, name, value, got, want)
 		}
 	})

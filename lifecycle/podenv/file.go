@@ -33,9 +33,9 @@ func (e *HostError) Unwrap() []error { return []error{errdefs.ErrUnavailable, e.
 
 // fileKey resolves a fileKeyRef. found is false if an optional file or key is missing. Error messages match the kubelet's.
 func (r *resolver) fileKey(ctx context.Context, ref *v1.FileKeySelector) (value string, found bool, err error) {
-	data, read := r.files[[2]string{ref.VolumeName, ref.Path}]
+	text, read := r.files[[2]string{ref.VolumeName, ref.Path}]
 	if !read {
-		data, err = r.Files.ReadFile(ctx, r.Pod, ref.VolumeName, ref.Path)
+		data, err := r.Files.ReadFile(ctx, r.Pod, ref.VolumeName, ref.Path)
 		if errdefs.IsUnavailable(err) || errdefs.IsDeadlineExceeded(err) || ctx.Err() != nil {
 			return "", false, &HostError{err}
 		}
@@ -48,9 +48,13 @@ func (r *resolver) fileKey(ctx context.Context, ref *v1.FileKeySelector) (value 
 		if err != nil {
 			return "", false, errUnreadable
 		}
-		r.files[[2]string{ref.VolumeName, ref.Path}] = data
+		if err := r.Meter.Add(len(data)); err != nil {
+			return "", false, err
+		}
+		text = string(data)
+		r.files[[2]string{ref.VolumeName, ref.Path}] = text
 	}
-	value, err = parseFile(string(data), ref.Key)
+	value, err = parseFile(text, ref.Key)
 	switch {
 	case err != nil:
 		return "", false, errUnreadable

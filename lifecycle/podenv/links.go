@@ -6,6 +6,7 @@ package podenv
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net"
 	"strconv"
 	"strings"
@@ -21,29 +22,37 @@ const masterService = "kubernetes"
 
 // serviceVariables returns the environment variables for the API server's Service and, with enableServiceLinks, for those in
 // the pod's namespace. A static pod does not wait for Services to sync; it gets whatever is already cached.
-func serviceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
-	if !cri.Static(pod) {
-		return listServiceVariables(ctx, pod, objects)
+func serviceVariables(ctx context.Context, in Input) (map[string]string, error) {
+	if !cri.Static(in.Pod) {
+		return listServiceVariables(ctx, in)
 	}
 	noWait, cancel := context.WithCancel(ctx)
 	cancel()
-	variables, err := listServiceVariables(noWait, pod, objects)
-	if err != nil && ctx.Err() == nil {
+	variables, err := listServiceVariables(noWait, in)
+	if err != nil && ctx.Err() == nil && in.Meter.Err() == nil {
 		return map[string]string{}, nil
 	}
 	return variables, err
 }
 
-func listServiceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (map[string]string, error) {
-	out := map[string]string{}
+func listServiceVariables(ctx context.Context, in Input) (map[string]string, error) {
+	pod, out := in.Pod, map[string]string{}
+	set := func(name, value string) {
+		if in.Meter.Add(variableBytes+len(name)+len(value)) == nil {
+			out[name] = value
+		}
+	}
 	of := func(namespace string, wanted func(*v1.Service) bool) error {
-		services, err := objects.Services(ctx, namespace)
+		services, err := in.Objects.Services(ctx, namespace)
 		if err != nil {
 			return err
 		}
 		for _, s := range services {
 			if wanted(s) {
-				addServiceVariables(out, s)
+				addServiceVariables(set, s)
+			}
+			if err := in.Meter.Err(); err != nil {
+				return fmt.Errorf("enableServiceLinks: namespace %q has too many Services, so set it to false: %w", namespace, err)
 			}
 		}
 		return nil
@@ -59,30 +68,30 @@ func listServiceVariables(ctx context.Context, pod *v1.Pod, objects Objects) (ma
 }
 
 // addServiceVariables adds the variables of one Service, unless it has no cluster IP or no ports.
-func addServiceVariables(out map[string]string, s *v1.Service) {
+func addServiceVariables(set func(name, value string), s *v1.Service) {
 	ip := s.Spec.ClusterIP
 	if ip == "" || ip == v1.ClusterIPNone || len(s.Spec.Ports) == 0 {
 		return
 	}
 	name := variableName(s.Name)
-	out[name+"_SERVICE_HOST"] = ip
-	out[name+"_SERVICE_PORT"] = strconv.Itoa(int(s.Spec.Ports[0].Port))
+	set(name+"_SERVICE_HOST", ip)
+	set(name+"_SERVICE_PORT", strconv.Itoa(int(s.Spec.Ports[0].Port)))
 	for i := range s.Spec.Ports {
 		p := &s.Spec.Ports[i]
 		number := strconv.Itoa(int(p.Port))
 		if p.Name != "" {
-			out[name+"_SERVICE_PORT_"+variableName(p.Name)] = number
+			set(name+"_SERVICE_PORT_"+variableName(p.Name), number)
 		}
 		protocol := string(cmp.Or(p.Protocol, v1.ProtocolTCP))
 		url := strings.ToLower(protocol) + "://" + net.JoinHostPort(ip, number)
 		if i == 0 {
-			out[name+"_PORT"] = url
+			set(name+"_PORT", url)
 		}
 		link := name + "_PORT_" + number + "_" + strings.ToUpper(protocol)
-		out[link] = url
-		out[link+"_PROTO"] = strings.ToLower(protocol)
-		out[link+"_PORT"] = number
-		out[link+"_ADDR"] = ip
+		set(link, url)
+		set(link+"_PROTO", strings.ToLower(protocol))
+		set(link+"_PORT", number)
+		set(link+"_ADDR", ip)
 	}
 }
 

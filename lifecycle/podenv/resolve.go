@@ -4,12 +4,16 @@
 package podenv
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 )
 
 // Input is the input to Resolve.
@@ -22,6 +26,8 @@ type Input struct {
 	PodIPs, HostIPs []string
 	// Node is the last known Node object, or nil.
 	Node *v1.Node
+	// Meter counts the result. If it is nil, Limit applies.
+	Meter *budget.Meter
 }
 
 // Output is the result of Resolve. Command and Args are nil if the container omits them, so that the image's defaults apply.
@@ -37,13 +43,14 @@ type Output struct {
 // Error messages match the kubelet's and become the message of CreateContainerConfigError. Errors from Objects keep their
 // class. If ctx is canceled, the error is ctx's.
 func Resolve(ctx context.Context, in Input) (*Output, error) {
-	links, err := serviceVariables(ctx, in.Pod, in.Objects)
+	in.Meter = cmp.Or(in.Meter, Limit.Meter())
+	links, err := serviceVariables(ctx, in)
 	if err != nil {
 		return nil, err
 	}
 	r := &resolver{
 		Input: in, configMaps: map[string]*v1.ConfigMap{}, secrets: map[string]*v1.Secret{}, links: links, values: map[string]string{},
-		files: map[[2]string][]byte{},
+		files: map[[2]string]string{},
 	}
 	if err := r.envFrom(ctx); err != nil {
 		return nil, err
@@ -51,7 +58,10 @@ func Resolve(ctx context.Context, in Input) (*Output, error) {
 	if err := r.env(ctx); err != nil {
 		return nil, err
 	}
-	out := &Output{Command: ExpandAll(in.Container.Command, r.values, links), Args: ExpandAll(in.Container.Args, r.values, links)}
+	out := &Output{}
+	if out.Command, out.Args, err = CommandLine(in.Meter, in.Container, r.values, links); err != nil {
+		return nil, err
+	}
 	for _, name := range slices.Sorted(maps.Keys(links)) {
 		if _, own := r.values[name]; !own {
 			r.set(name, links[name])
@@ -67,10 +77,11 @@ func Resolve(ctx context.Context, in Input) (*Output, error) {
 type resolver struct {
 	Input
 	// configMaps and secrets cache the objects read so far, so that all variables see the same version.
-	configMaps map[string]*v1.ConfigMap
-	secrets    map[string]*v1.Secret
+	configMaps  map[string]*v1.ConfigMap
+	secrets     map[string]*v1.Secret
+	cachedBytes int
 	// files caches the env files read so far, by volume and path.
-	files map[[2]string][]byte
+	files map[[2]string]string
 	// links holds the Service variables.
 	links map[string]string
 	// values holds the variables resolved so far, and names holds their order.
@@ -91,7 +102,7 @@ func (r *resolver) envFrom(ctx context.Context) error {
 		from := &r.Container.EnvFrom[i]
 		switch {
 		case from.ConfigMapRef != nil:
-			m, err := read(ctx, r.Pod, from.ConfigMapRef.Name, from.ConfigMapRef.Optional, r.configMaps, r.Objects.ConfigMap)
+			m, err := read(ctx, r, from.ConfigMapRef.Name, from.ConfigMapRef.Optional, r.configMaps, r.Objects.ConfigMap)
 			if err != nil {
 				return err
 			}
@@ -99,7 +110,7 @@ func (r *resolver) envFrom(ctx context.Context) error {
 				takeAll(r, from.Prefix, m.Data)
 			}
 		case from.SecretRef != nil:
-			s, err := read(ctx, r.Pod, from.SecretRef.Name, from.SecretRef.Optional, r.secrets, r.Objects.Secret)
+			s, err := read(ctx, r, from.SecretRef.Name, from.SecretRef.Optional, r.secrets, r.Objects.Secret)
 			if err != nil {
 				return err
 			}
@@ -107,12 +118,19 @@ func (r *resolver) envFrom(ctx context.Context) error {
 				takeAll(r, from.Prefix, s.Data)
 			}
 		}
+		if err := r.Meter.Err(); err != nil {
+			return fmt.Errorf("envFrom[%d]: %w", i, err)
+		}
 	}
 	return nil
 }
 
+// takeAll stops when the meter fails.
 func takeAll[V string | []byte](r *resolver, prefix string, data map[string]V) {
 	for _, key := range slices.Sorted(maps.Keys(data)) {
+		if r.Meter.Add(variableBytes+len(prefix)+len(key)+len(data[key])) != nil {
+			return
+		}
 		r.set(prefix+key, string(data[key]))
 	}
 }
@@ -121,19 +139,31 @@ func takeAll[V string | []byte](r *resolver, prefix string, data map[string]V) {
 func (r *resolver) env(ctx context.Context) error {
 	for i := range r.Container.Env {
 		v := &r.Container.Env[i]
-		value, found := "", true
-		switch {
-		case v.Value != "":
-			value = Expand(v.Value, r.values, r.links)
-		case v.ValueFrom != nil:
-			var err error
-			if value, found, err = r.valueFrom(ctx, v.ValueFrom); err != nil {
-				return err
-			}
+		value, found, err := r.variable(ctx, v)
+		if r.Meter.Err() != nil {
+			return fmt.Errorf("env[%d] (%.100s): %w", i, v.Name, err)
+		}
+		if err != nil {
+			return err
 		}
 		if found {
 			r.set(v.Name, value)
 		}
 	}
 	return nil
+}
+
+// variable resolves and counts one env entry. found is false if an optional source is missing.
+func (r *resolver) variable(ctx context.Context, v *v1.EnvVar) (value string, found bool, err error) {
+	if err := r.Meter.Add(variableBytes + len(v.Name)); err != nil {
+		return "", false, err
+	}
+	if v.Value != "" || v.ValueFrom == nil {
+		value, err = Expand(r.Meter, v.Value, r.values, r.links)
+		return value, true, err
+	}
+	if value, found, err = r.valueFrom(ctx, v.ValueFrom); err != nil {
+		return "", false, err
+	}
+	return value, found, r.Meter.Add(len(value))
 }

@@ -71,7 +71,7 @@ func first(ips []string) string {
 }
 
 func (r *resolver) configMapKey(ctx context.Context, ref *v1.ConfigMapKeySelector) (value string, found bool, err error) {
-	m, err := read(ctx, r.Pod, ref.Name, ref.Optional, r.configMaps, r.Objects.ConfigMap)
+	m, err := read(ctx, r, ref.Name, ref.Optional, r.configMaps, r.Objects.ConfigMap)
 	if err != nil || m == nil {
 		return "", false, err
 	}
@@ -83,7 +83,7 @@ func (r *resolver) configMapKey(ctx context.Context, ref *v1.ConfigMapKeySelecto
 }
 
 func (r *resolver) secretKey(ctx context.Context, ref *v1.SecretKeySelector) (value string, found bool, err error) {
-	s, err := read(ctx, r.Pod, ref.Name, ref.Optional, r.secrets, r.Objects.Secret)
+	s, err := read(ctx, r, ref.Name, ref.Optional, r.secrets, r.Objects.Secret)
 	if err != nil || s == nil {
 		return "", false, err
 	}
@@ -95,20 +95,25 @@ func (r *resolver) secretKey(ctx context.Context, ref *v1.SecretKeySelector) (va
 }
 
 // read returns an object from cache, fetching it with get on first use. It returns nil if the object is optional and missing.
-func read[T any](
-	ctx context.Context, pod *v1.Pod, name string, optional *bool, cache map[string]*T,
-	get func(context.Context, *v1.Pod, string) (*T, error),
-) (*T, error) {
+func read[T any, P interface {
+	*T
+	Size() int
+}](
+	ctx context.Context, r *resolver, name string, optional *bool, cache map[string]P, get func(context.Context, *v1.Pod, string) (P, error),
+) (P, error) {
 	if object, ok := cache[name]; ok {
 		return object, nil
 	}
-	object, err := get(ctx, pod, name)
+	object, err := get(ctx, r.Pod, name)
 	if err != nil {
 		if errdefs.IsNotFound(err) && ptr.Deref(optional, false) {
 			return nil, nil
 		}
 		return nil, err
 	}
-	cache[name] = object
+	if r.cachedBytes < maxCachedBytes {
+		cache[name] = object
+		r.cachedBytes += object.Size()
+	}
 	return object, nil
 }

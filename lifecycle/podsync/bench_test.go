@@ -234,6 +234,7 @@ func (e *imageError) Error() string         { return e.message }
 func (e *imageError) WaitingReason() string { return e.reason }
 
 type fakeVolumes struct {
+	mu                       sync.Mutex        // guards images
 	images                   map[string]string // of the last mounts
 	prepare, mounts, refresh error
 	prepared, refreshed      int
@@ -265,6 +266,8 @@ func (f *fakeVolumes) Refresh(context.Context, *v1.Pod) error {
 
 func (f *fakeVolumes) Mounts(_ context.Context, in volume.MountInput) ([]*runtimeapi.Mount, error) {
 	c, n := in.Container, in.RestartCount
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	f.images = in.Images
 	path := "/pods/" + c.Name + "/" + strconv.Itoa(int(n))
 	return []*runtimeapi.Mount{{HostPath: path, ContainerPath: "/dev/termination-log"}}, f.mounts

@@ -16,9 +16,13 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
 )
+
+// configBytes bounds the container configs of all pods that are being built or sent.
+const configBytes = 24 << 20
 
 // configBuilder builds the CRI configs of a pod's sandbox and containers, and writes the files that they refer to.
 type configBuilder struct {
@@ -98,28 +102,38 @@ func (b *configBuilder) dnsInput(ctx context.Context) (cri.DNSInput, error) {
 	return in, err
 }
 
+// containerConfig returns the config of the container's next instance. The caller calls release when the runtime has it.
 func (b *configBuilder) containerConfig(
 	ctx context.Context, c *v1.Container, newest *cri.ContainerStatus, imageRef string,
-) (*runtimeapi.ContainerConfig, error) {
+) (config *runtimeapi.ContainerConfig, release func(), err error) {
 	timed, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
 	number, err := b.restartNumber(timed, c, newest)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	in, err := b.containerInput(timed, c, number, imageRef)
-	if err != nil {
-		return nil, err
-	}
-	config, err := cri.ContainerConfig(in)
-	if err != nil {
-		return nil, err
-	}
-	return config, b.addDevices(timed, c, config)
+	release, err = b.configs.Build(timed, podenv.Limit, func(meter *budget.Meter) error {
+		in, err := b.containerInput(timed, meter, c, number, imageRef)
+		if err != nil {
+			return err
+		}
+		built, err := cri.ContainerConfig(in)
+		if err != nil {
+			return err
+		}
+		if err := b.addDevices(timed, meter, c, built); err != nil {
+			return err
+		}
+		config = built
+		return nil
+	})
+	return config, release, err
 }
 
-func (b *configBuilder) containerInput(ctx context.Context, c *v1.Container, number int32, imageRef string) (cri.ContainerInput, error) {
-	env, err := b.environment(ctx, c)
+func (b *configBuilder) containerInput(
+	ctx context.Context, meter *budget.Meter, c *v1.Container, number int32, imageRef string,
+) (cri.ContainerInput, error) {
+	env, err := b.environment(ctx, meter, c)
 	if err != nil {
 		return cri.ContainerInput{}, err
 	}
@@ -135,6 +149,7 @@ func (b *configBuilder) containerInput(ctx context.Context, c *v1.Container, num
 		Images:            b.images.volumeRefs,
 		WholeImages:       ignoresImageSubPath(b.opts.Node()),
 		RecursiveReadOnly: recursive,
+		Meter:             meter,
 	}
 	if number == b.ahead.restartCount {
 		mountInput.TerminationLog = b.ahead.terminationLog
@@ -185,13 +200,19 @@ func hugePageSizes(facts *host.Facts) []int64 {
 func (b *configBuilder) prefetchEnv(ctx context.Context, c *v1.Container) error {
 	timed, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
-	_, err := b.environment(timed, c)
+	release, err := b.configs.Build(timed, podenv.Limit, func(meter *budget.Meter) error {
+		_, err := b.environment(timed, meter, c)
+		return err
+	})
+	if err == nil {
+		release()
+	}
 	return err
 }
 
 // environment resolves the container's environment variables, command and arguments from the current state.
-func (b *configBuilder) environment(ctx context.Context, c *v1.Container) (*podenv.Output, error) {
-	in := podenv.Input{Pod: b.pod, Container: c, Objects: b.opts.Objects, Files: b.opts.Volumes}
+func (b *configBuilder) environment(ctx context.Context, meter *budget.Meter, c *v1.Container) (*podenv.Output, error) {
+	in := podenv.Input{Pod: b.pod, Container: c, Objects: b.opts.Objects, Files: b.opts.Volumes, Meter: meter}
 	families, hostIPs := b.opts.Families(), b.opts.HostIPs()
 	in.HostIPs = families.HostIPs(b.pod, hostIPs)
 	in.PodIPs = families.PodIPs(b.pod, b.ips, hostIPs)

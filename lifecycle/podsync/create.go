@@ -29,10 +29,11 @@ func (s *starter) create(ctx context.Context, c *v1.Container, newest *cri.Conta
 			return created, s.failed(ctx, c, reasonCreate, withoutID(err, newest.ID, c.Name))
 		}
 	}
-	cfg, err := s.config.containerConfig(ctx, c, newest, ref)
+	cfg, release, err := s.config.containerConfig(ctx, c, newest, ref)
 	if err != nil {
 		return created, s.failed(ctx, c, reasonConfig, timeoutAsUnavailable(err))
 	}
+	defer release()
 	if err := ctx.Err(); err != nil {
 		return created, err
 	}

@@ -12,6 +12,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
@@ -35,7 +36,7 @@ func (p *pass) prepareDevices(ctx context.Context) error {
 }
 
 // addDevices adds the container's devices to its config. The command and arguments may refer to the variables that plugins set.
-func (b *configBuilder) addDevices(ctx context.Context, c *v1.Container, config *runtimeapi.ContainerConfig) error {
+func (b *configBuilder) addDevices(ctx context.Context, meter *budget.Meter, c *v1.Container, config *runtimeapi.ContainerConfig) (err error) {
 	own := len(config.GetEnvs())
 	for _, devices := range b.opts.Devices {
 		if err := devices.Configure(ctx, b.pod, c, config); err != nil {
@@ -43,8 +44,7 @@ func (b *configBuilder) addDevices(ctx context.Context, c *v1.Container, config 
 		}
 	}
 	if len(config.GetEnvs()) > own {
-		values := podenv.Values(config.GetEnvs())
-		config.Command, config.Args = podenv.ExpandAll(c.Command, values), podenv.ExpandAll(c.Args, values)
+		config.Command, config.Args, err = podenv.CommandLine(meter, c, podenv.Values(config.GetEnvs()))
 	}
-	return nil
+	return err
 }

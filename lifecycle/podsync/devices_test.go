@@ -12,6 +12,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
+	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
 type devicesWithVariable struct{ pluginapi.DeviceManager }
@@ -24,7 +25,7 @@ func (devicesWithVariable) Configure(_ context.Context, _ *v1.Pod, _ *v1.Contain
 func TestArgumentsMayReferToTheVariablesOfDevicePlugins(t *testing.T) {
 	p := newConfigBuilder(&scope{opts: &Options{Devices: []pluginapi.DeviceManager{devicesWithVariable{}}}})
 	config := &runtimeapi.ContainerConfig{Envs: []*runtimeapi.KeyValue{{Key: "OWN", Value: []byte("a")}}}
-	err := p.addDevices(t.Context(), &v1.Container{Args: []string{"$(OWN)$(GPU)", "$$(GPU)"}}, config)
+	err := p.addDevices(t.Context(), podenv.Limit.Meter(), &v1.Container{Args: []string{"$(OWN)$(GPU)", "$$(GPU)"}}, config)
 	if want := []string{"a3", "$(GPU)"}; err != nil || config.GetCommand() != nil || !slices.Equal(config.GetArgs(), want) {
 		t.Errorf("got the command %q, the arguments %q and %v; want only the arguments %q", config.GetCommand(), config.GetArgs(), err, want)
 	}

@@ -13,12 +13,14 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
 )
 
 // scope is what the components of one sync share: the options and the current knowledge of the pod.
 type scope struct {
 	opts    *Options
+	configs *budget.Budget
 	pod     *v1.Pod
 	status  *cri.PodStatus
 	actions Actions

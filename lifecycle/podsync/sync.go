@@ -54,7 +54,7 @@ func (s *Syncer) Sync(ctx context.Context, pod *v1.Pod, status *cri.PodStatus) R
 	if in.isNew() {
 		t = s.startLimiter.newTicket()
 	}
-	p := s.newPass(&scope{opts: &s.opts, pod: pod, status: status, ips: status.IPs, actions: computeActions(in)}, t)
+	p := s.newPass(&scope{opts: &s.opts, configs: s.configs, pod: pod, status: status, ips: status.IPs, actions: computeActions(in)}, t)
 	defer p.prefetch.finish()
 	defer t.release()
 	for _, step := range []func(context.Context) error{

@@ -21,6 +21,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle/image"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/containermap"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
@@ -197,6 +198,7 @@ type Syncer struct {
 	interrupted  containermap.Map[bool]
 	cgroups      cgroupCache
 	startLimiter *startLimiter
+	configs      *budget.Budget
 	unstarted    podmap.Map[string] // container IDs; see Unstarted
 	prefetches   podmap.Map[*prefetch]
 }
@@ -208,6 +210,7 @@ func New(o Options) *Syncer {
 		metrics:      newMetrics(o.Registerer),
 		loops:        newCrashLoop(o.Clock, o.ClockOffset),
 		startLimiter: newStartLimiter(o.Clock, o.parallelStarts),
+		configs:      budget.New(configBytes),
 	}
 }
 

@@ -29,7 +29,8 @@ func (w *worker) resolve(pod *v1.Pod, to target) (proberepeat.Probe, error) {
 	var err error
 	switch {
 	case w.spec.Exec != nil:
-		return proberepeat.Probe{Exec: &execprobe.Request{ContainerID: to.containerID, Command: w.command(), Timeout: w.timeout}}, nil
+		command, err := podenv.ProbeCommand(podenv.Limit.Meter(), w.container, w.spec.Exec)
+		return proberepeat.Probe{Exec: &execprobe.Request{ContainerID: to.containerID, Command: command, Timeout: w.timeout}}, err
 	case w.spec.HTTPGet != nil:
 		req.HTTPGet, err = podrules.ProbeHTTPRequest(pod, w.container, w.spec.HTTPGet, to.podIP)
 	case w.spec.TCPSocket != nil:
@@ -61,13 +62,4 @@ func (w *worker) runOnce(p proberepeat.Probe) (*host.ProbeResult, error) {
 	ctx, cancel := context.WithTimeout(w.ctx, w.timeout+execprobe.ResponseSlack)
 	defer cancel()
 	return w.m.opts.Prober.Probe(ctx, *p.Network)
-}
-
-// command returns the probe's command with $(NAME) expanded from the container's env. valueFrom variables expand to "".
-func (w *worker) command() []string {
-	values := map[string]string{}
-	for i := range w.container.Env {
-		values[w.container.Env[i].Name] = w.container.Env[i].Value
-	}
-	return podenv.ExpandAll(w.spec.Exec.Command, values)
 }

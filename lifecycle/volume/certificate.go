@@ -24,7 +24,7 @@ func (c *collector) certificate(ctx context.Context, source int, want *v1.PodCer
 		{want.CredentialBundlePath, bytes.Join([][]byte{key, chain}, nil)}, {want.KeyPath, key}, {want.CertificateChainPath, chain},
 	} {
 		if file.path != "" {
-			c.add(file.path, file.content, &mode, user)
+			add(c, file.path, file.content, &mode, user)
 		}
 	}
 	return nil

@@ -17,6 +17,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/podmap"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
@@ -75,8 +76,10 @@ type Options struct {
 
 // Manager sets up and tears down pod volumes. See the package documentation for its concurrency rules.
 type Manager struct {
-	opts Options
-	pods podmap.Map[state]
+	opts     Options
+	pods     podmap.Map[state]
+	usages   podmap.Map[*podUsage]
+	fileSets *budget.Budget
 }
 
 // state is a snapshot of a pod's volumes. Its maps are immutable once stored.
@@ -105,7 +108,7 @@ type location struct {
 
 // New returns a Manager.
 func New(o Options) *Manager {
-	return &Manager{opts: o}
+	return &Manager{opts: o, fileSets: budget.New(fileSetsBytes)}
 }
 
 // Prepare creates the pod's directories and sets up every volume that its containers use. Call it on every sync: it retries
@@ -167,6 +170,7 @@ func (m *Manager) Refresh(ctx context.Context, pod *v1.Pod) error {
 // good. It is idempotent.
 func (m *Manager) Cleanup(ctx context.Context, uid types.UID) error {
 	m.pods.Forget(uid)
+	m.usages.Forget(uid)
 	if m.opts.CSI != nil {
 		if err := m.opts.CSI.Release(ctx, uid); err != nil {
 			_ = m.opts.Dirs.RemovePod(ctx, uid, false) // frees the emptyDir volumes, and fails like the release

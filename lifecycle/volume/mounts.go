@@ -4,17 +4,22 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
 	"slices"
+	"sync"
 
 	"github.com/containerd/errdefs"
+	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
+	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
 // MountInput is the input to Manager.Mounts.
@@ -31,6 +36,8 @@ type MountInput struct {
 	RecursiveReadOnly bool
 	// TerminationLog is the result of Manager.TerminationLog for RestartCount. If it is empty, Mounts creates the file.
 	TerminationLog string
+	// Meter counts the mounts. If it is nil, podenv.Limit applies.
+	Meter *budget.Meter
 }
 
 // Mounts returns a container's CRI mounts: its volumeMounts in order, then its termination message file, which is recreated for
@@ -45,10 +52,15 @@ func (m *Manager) Mounts(ctx context.Context, in MountInput) ([]*runtimeapi.Moun
 		return nil, err
 	}
 	mounts := make([]*runtimeapi.Mount, 0, len(container.VolumeMounts)+1)
+	meter := cmp.Or(in.Meter, podenv.Limit.Meter())
+	env := sync.OnceValue(func() map[string]string { return podenv.Values(in.Env) })
 	for i := range container.VolumeMounts {
-		result, err := m.mount(ctx, in, i, locations)
+		result, err := m.mount(ctx, in, i, locations, env)
 		if err != nil {
 			return nil, err
+		}
+		if err := meter.Add(proto.Size(result)); err != nil { // each mount of an image repeats the pod's annotations
+			return nil, fmt.Errorf("volumeMounts[%d]: %w", i, err)
 		}
 		mounts = append(mounts, result)
 	}
@@ -82,7 +94,9 @@ func (m *Manager) TerminationLog(ctx context.Context, pod *v1.Pod, container *v1
 }
 
 // mount returns the CRI mount for the container's volumeMount at index i.
-func (m *Manager) mount(ctx context.Context, in MountInput, i int, locations map[string]location) (*runtimeapi.Mount, error) {
+func (m *Manager) mount(
+	ctx context.Context, in MountInput, i int, locations map[string]location, env func() map[string]string,
+) (*runtimeapi.Mount, error) {
 	pod, container, mount := in.Pod, in.Container, &in.Container.VolumeMounts[i]
 	at := slices.IndexFunc(pod.Spec.Volumes, func(v v1.Volume) bool { return v.Name == mount.Name })
 	ref, isImage := in.Images[mount.Name]
@@ -91,7 +105,7 @@ func (m *Manager) mount(ctx context.Context, in MountInput, i int, locations map
 		return nil, fmt.Errorf("cannot find volume %q to mount into container %q", mount.Name, container.Name)
 	}
 	volume := &pod.Spec.Volumes[at]
-	part, err := subPath(mount, in.Env)
+	part, err := subPath(mount, env)
 	if err != nil {
 		return nil, err
 	}

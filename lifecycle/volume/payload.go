@@ -19,6 +19,7 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/downward"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 )
 
 const (
@@ -50,8 +51,8 @@ func kindOf(v *v1.Volume) host.VolumeKind {
 }
 
 // fileSet builds the complete contents of a volume.
-func (s *setUp) fileSet(ctx context.Context, v *v1.Volume) (host.FileSet, error) {
-	c := collector{setUp: s, volume: v.Name, files: map[string]host.File{}}
+func (s *setUp) fileSet(ctx context.Context, meter *budget.Meter, v *v1.Volume) (host.FileSet, error) {
+	c := collector{setUp: s, meter: meter, volume: v.Name, files: map[string]host.File{}}
 	var err error
 	switch {
 	case v.ConfigMap != nil:
@@ -67,7 +68,7 @@ func (s *setUp) fileSet(ctx context.Context, v *v1.Volume) (host.FileSet, error)
 		c.mode, c.user = ptr.Deref(v.Projected.DefaultMode, defaultMode), v.Projected.DefaultUser
 		err = c.projected(ctx, v.Projected.Sources)
 	}
-	if err != nil {
+	if err := cmp.Or(meter.Err(), err); err != nil {
 		return host.FileSet{}, err
 	}
 	points, err := mountPoints(s.pod, v.Name)
@@ -87,21 +88,29 @@ func (s *setUp) fileSet(ctx context.Context, v *v1.Volume) (host.FileSet, error)
 // collector accumulates a volume's files. A later file replaces an earlier one with the same path.
 type collector struct {
 	*setUp
+	meter  *budget.Meter
 	volume string
 	mode   int32                // default file mode
 	user   *int64               // default file owner
 	files  map[string]host.File // keyed by cleaned path
 }
 
-func (c *collector) add(name string, data []byte, mode *int32, user *int64) {
+// add adds a file, unless the meter fails.
+func add[V string | []byte](c *collector, name string, data V, mode *int32, user *int64) {
+	if c.meter.Add(fileBytes+len(name)+len(data)) != nil {
+		return
+	}
 	bits := uint32(ptr.Deref(mode, c.mode)) //nolint:gosec // API validation allows only permission bits
-	c.files[path.Clean(name)] = host.File{Path: name, Data: data, Mode: bits, User: cmp.Or(user, c.user)}
+	c.files[path.Clean(name)] = host.File{Path: name, Data: []byte(data), Mode: bits, User: cmp.Or(user, c.user)}
 }
 
 // projected collects the files of all sources of a projected volume and aggregates their errors.
 func (c *collector) projected(ctx context.Context, sources []v1.VolumeProjection) error {
 	var problems []error
 	for i, source := range sources {
+		if c.meter.Err() != nil {
+			break
+		}
 		var err error
 		switch {
 		case source.Secret != nil:
@@ -132,12 +141,7 @@ func (c *collector) configMap(ctx context.Context, name string, items []v1.KeyTo
 	if err != nil {
 		return err
 	}
-	data := make(map[string][]byte, len(object.Data)+len(object.BinaryData))
-	maps.Copy(data, object.BinaryData)
-	for key, text := range object.Data {
-		data[key] = []byte(text)
-	}
-	return c.keys(data, items, optional, "configmap references non-existent config key: %s")
+	return c.keys(object.Data, object.BinaryData, items, optional, "configmap references non-existent config key: %s")
 }
 
 func (c *collector) secret(ctx context.Context, name string, items []v1.KeyToPath, optional *bool) error {
@@ -148,22 +152,25 @@ func (c *collector) secret(ctx context.Context, name string, items []v1.KeyToPat
 	if err != nil {
 		return err
 	}
-	return c.keys(object.Data, items, optional, "references non-existent secret key: %s")
+	return c.keys(nil, object.Data, items, optional, "references non-existent secret key: %s")
 }
 
 // keys collects the keys of a ConfigMap or Secret that items selects, or all keys if items is empty.
-func (c *collector) keys(data map[string][]byte, items []v1.KeyToPath, optional *bool, missing string) error {
+func (c *collector) keys(text map[string]string, binary map[string][]byte, items []v1.KeyToPath, optional *bool, missing string) error {
 	if len(items) == 0 {
-		for key, content := range data {
-			c.add(key, content, nil, nil)
+		for key, content := range binary {
+			add(c, key, content, nil, nil)
+		}
+		for key, content := range text {
+			add(c, key, content, nil, nil)
 		}
 	}
 	for _, item := range items {
-		content, ok := data[item.Key]
-		switch {
-		case ok:
-			c.add(item.Path, content, item.Mode, item.User)
-		case !ptr.Deref(optional, false):
+		if content, ok := text[item.Key]; ok {
+			add(c, item.Path, content, item.Mode, item.User)
+		} else if content, ok := binary[item.Key]; ok {
+			add(c, item.Path, content, item.Mode, item.User)
+		} else if !ptr.Deref(optional, false) {
 			return fmt.Errorf(missing, item.Key)
 		}
 	}
@@ -173,6 +180,9 @@ func (c *collector) keys(data map[string][]byte, items []v1.KeyToPath, optional 
 func (c *collector) downward(items []v1.DownwardAPIVolumeFile) error {
 	var problems []error
 	for _, item := range items {
+		if c.meter.Err() != nil {
+			break
+		}
 		var text string
 		var err error
 		switch {
@@ -182,7 +192,7 @@ func (c *collector) downward(items []v1.DownwardAPIVolumeFile) error {
 			text, err = c.resource(item.ResourceFieldRef)
 		}
 		problems = append(problems, err) // NewAggregate drops nil errors
-		c.add(item.Path, []byte(text), item.Mode, item.User)
+		add(c, item.Path, text, item.Mode, item.User)
 	}
 	return utilerrors.NewAggregate(problems)
 }
@@ -202,7 +212,7 @@ func (c *collector) token(ctx context.Context, source *v1.ServiceAccountTokenPro
 		return err
 	}
 	user, mode := c.credentialOwner(source.User)
-	c.add(source.Path, []byte(token), &mode, user)
+	add(c, source.Path, token, &mode, user)
 	return nil
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 )
 
 // setUp is one pass over a pod's volumes. A failed volume does not block the others.
@@ -25,6 +26,7 @@ type setUp struct {
 	pod       *v1.Pod
 	locations map[string]location
 	written   map[string]digest
+	usage     *podUsage
 	// recreate ignores the results of earlier passes.
 	recreate bool
 	causes   []*SetUpError
@@ -35,7 +37,7 @@ type setUp struct {
 }
 
 func (m *Manager) newSetUp(pod *v1.Pod, before state) *setUp {
-	s := &setUp{Manager: m, pod: pod, locations: map[string]location{}, written: map[string]digest{}}
+	s := &setUp{Manager: m, pod: pod, locations: map[string]location{}, written: map[string]digest{}, usage: m.usageOf(pod.UID)}
 	maps.Copy(s.locations, before.locations)
 	maps.Copy(s.written, before.written)
 	return s
@@ -175,13 +177,20 @@ func (s *setUp) directory(v *v1.Volume) (host.Volume, error) {
 
 // files writes a volume's files to the host unless the host already has the current version.
 func (s *setUp) files(ctx context.Context, v *v1.Volume) error {
-	set, err := s.fileSet(ctx, v)
+	var set host.FileSet
+	release, err := s.fileSets.Build(ctx, s.usage.limit(v.Name), func(meter *budget.Meter) (err error) {
+		if set, err = s.fileSet(ctx, meter, v); err != nil {
+			return err
+		}
+		return s.usage.set(v.Name, meter.Used())
+	})
 	if err != nil {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		return errors.New(err.Error()) // drop the class, so that an API error is not mistaken for an unreachable host
 	}
+	defer release()
 	now := digestOf(set)
 	if _, known := s.locations[v.Name]; known && s.written[v.Name] == now {
 		return nil

@@ -5,6 +5,7 @@ package volume
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -14,18 +15,21 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
-	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
+// subPathLimit is Linux's PATH_MAX.
+var subPathLimit = budget.Limit{Bytes: 4096, Err: errors.New("subPathExpr expands to more than 4096 bytes: use shorter variables")}
+
 // subPath returns a mount's validated subPath or expanded subPathExpr, or "" if it has none. Error messages match the kubelet's.
-func subPath(mount *v1.VolumeMount, env []*runtimeapi.KeyValue) (string, error) {
+func subPath(mount *v1.VolumeMount, env func() map[string]string) (string, error) {
 	part := mount.SubPath
 	if mount.SubPathExpr != "" {
 		var err error
-		if part, err = expand(mount.SubPathExpr, env); err != nil {
+		if part, err = expand(mount.SubPathExpr, env()); err != nil {
 			return "", err
 		}
 	}
@@ -40,8 +44,7 @@ func subPath(mount *v1.VolumeMount, env []*runtimeapi.KeyValue) (string, error) 
 }
 
 // expand expands $(NAME) references. A missing or empty variable is an error.
-func expand(expr string, env []*runtimeapi.KeyValue) (string, error) {
-	values := podenv.Values(env)
+func expand(expr string, values map[string]string) (string, error) {
 	var missing []string
 	for _, name := range podenv.References(expr) {
 		if values[name] == "" {
@@ -52,7 +55,7 @@ func expand(expr string, env []*runtimeapi.KeyValue) (string, error) {
 		slices.Sort(missing)
 		return "", fmt.Errorf("missing value for %s", strings.Join(slices.Compact(missing), ", "))
 	}
-	return podenv.Expand(expr, values), nil
+	return podenv.Expand(subPathLimit.Meter(), expr, values)
 }
 
 // ensureSubPath prepares a subPath on the host. Most host errors are redacted, because they reveal the host's filesystem.

@@ -15,6 +15,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
+	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
 )
 
 func TestSubPathsAreExpandedAndChecked(t *testing.T) {
@@ -32,7 +33,7 @@ func TestSubPathsAreExpandedAndChecked(t *testing.T) {
 		{path: "..", err: "unable to provision SubPath `..`: must not contain '..'"},
 		{path: "a/../..", err: "unable to provision SubPath `a/../..`: must not contain '..'"},
 	} {
-		got, err := subPath(&v1.VolumeMount{SubPath: tc.path, SubPathExpr: tc.expr}, env)
+		got, err := subPath(&v1.VolumeMount{SubPath: tc.path, SubPathExpr: tc.expr}, func() map[string]string { return podenv.Values(env) })
 		if got != tc.want || (err == nil) != (tc.err == "") || err != nil && err.Error() != tc.err {
 			t.Errorf("%q%q: %q, %v; want %q, %s", tc.path, tc.expr, got, err, tc.want, tc.err)
 		}

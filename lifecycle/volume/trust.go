@@ -25,7 +25,7 @@ func (c *collector) trust(ctx context.Context, source *v1.ClusterTrustBundleProj
 		return err
 	}
 	user, mode := c.credentialOwner(source.User)
-	c.add(source.Path, anchors(bundles), &mode, user)
+	add(c, source.Path, anchors(bundles), &mode, user)
 	return nil
 }
 
