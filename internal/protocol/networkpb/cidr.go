@@ -20,6 +20,15 @@ func Covers(prefixes []netip.Prefix, p netip.Prefix) bool {
 	return slices.ContainsFunc(prefixes, func(outer netip.Prefix) bool { return outer.Bits() <= p.Bits() && outer.Contains(p.Addr()) })
 }
 
+// Enclosing returns all prefixes that contain addr.
+func Enclosing(addr netip.Addr) []netip.Prefix {
+	prefixes := make([]netip.Prefix, addr.BitLen()+1)
+	for bits := range prefixes {
+		prefixes[bits] = netip.PrefixFrom(addr, bits).Masked()
+	}
+	return prefixes
+}
+
 // SiteCIDRs returns the pod CIDRs of peers that a node has validated.
 func SiteCIDRs(peers []*SitePeer) (cidrs []netip.Prefix) {
 	for _, peer := range peers {

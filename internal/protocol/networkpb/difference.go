@@ -4,8 +4,6 @@
 package networkpb
 
 import (
-	"slices"
-
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
@@ -15,10 +13,6 @@ func (x *Cluster) Without(other *Cluster) *Cluster {
 	rest := &Cluster{}
 	x.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		if !field.IsList() {
-			return true
-		}
-		if field.Name() == "pod_cidrs" && slices.IsSorted(x.GetPodCidrs()) && slices.IsSorted(other.GetPodCidrs()) {
-			rest.PodCidrs = withoutSorted(x.GetPodCidrs(), other.GetPodCidrs())
 			return true
 		}
 		all, dropped, kept := value.List(), other.ProtoReflect().Get(field).List(), rest.ProtoReflect().Mutable(field).List()
@@ -38,21 +32,6 @@ func (x *Cluster) Without(other *Cluster) *Cluster {
 		return true
 	})
 	return rest
-}
-
-// withoutSorted needs no memory but its result, which matters for a list with one element per pod.
-func withoutSorted(all, dropped []string) (kept []string) {
-	for _, element := range all {
-		for len(dropped) > 0 && dropped[0] < element {
-			dropped = dropped[1:]
-		}
-		if len(dropped) > 0 && dropped[0] == element {
-			dropped = dropped[1:]
-		} else {
-			kept = append(kept, element)
-		}
-	}
-	return kept
 }
 
 func keyOf(element protoreflect.Value) string {

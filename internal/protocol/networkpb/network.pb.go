@@ -620,9 +620,10 @@ type ConfigureRequest struct {
 	Cluster *Cluster `protobuf:"bytes,2,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	// If unset, the host filters no pod traffic.
 	Filter *Filter `protobuf:"bytes,3,opt,name=filter,proto3" json:"filter,omitempty"`
-	// Whether the host keeps Cluster.endpoint_addresses and Cluster.service_names on its disk, for use_stored_lists.
+	// Whether the host keeps Cluster.endpoint_addresses, Cluster.pod_cidrs and Cluster.service_names on its disk, for use_stored_lists.
 	StoreLists bool `protobuf:"varint,4,opt,name=store_lists,json=storeLists,proto3" json:"store_lists,omitempty"`
-	// Whether the host uses the last of those two lists that it got, instead of the request's. An offline checkpoint sets it.
+	// Whether the host uses the last of those lists that it got, instead of the request's. An offline checkpoint sets it. A new host process
+	// adds the request's pod_cidrs to the stored ones.
 	UseStoredLists bool `protobuf:"varint,5,opt,name=use_stored_lists,json=useStoredLists,proto3" json:"use_stored_lists,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -1556,9 +1557,12 @@ type ConfigureResponse struct {
 	// Whether the host's network namespace has the routes of Cluster.host_routes.
 	HostRoutes bool `protobuf:"varint,4,opt,name=host_routes,json=hostRoutes,proto3" json:"host_routes,omitempty"`
 	// Identifies the host's state for Update. It is zero without a cluster.
-	Version       uint64 `protobuf:"fixed64,5,opt,name=version,proto3" json:"version,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Version uint64 `protobuf:"fixed64,5,opt,name=version,proto3" json:"version,omitempty"`
+	// Whether store_lists covers Cluster.pod_cidrs, and a change of them costs the host the same however many there are. It is set with
+	// version, except by a host of release 0.10.
+	StoresPodCidrs bool `protobuf:"varint,6,opt,name=stores_pod_cidrs,json=storesPodCidrs,proto3" json:"stores_pod_cidrs,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ConfigureResponse) Reset() {
@@ -1624,6 +1628,13 @@ func (x *ConfigureResponse) GetVersion() uint64 {
 		return x.Version
 	}
 	return 0
+}
+
+func (x *ConfigureResponse) GetStoresPodCidrs() bool {
+	if x != nil {
+		return x.StoresPodCidrs
+	}
+	return false
 }
 
 // Warning becomes an event on the Node.
@@ -2518,7 +2529,7 @@ const file_network_proto_rawDesc = "" +
 	"\rsite_backends\x18\x06 \x03(\tR\fsiteBackends\"8\n" +
 	"\x04Name\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
-	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xc4\x01\n" +
+	"\taddresses\x18\x02 \x03(\tR\taddresses\"\xee\x01\n" +
 	"\x11ConfigureResponse\x12\x1f\n" +
 	"\vdns_servers\x18\x01 \x03(\tR\n" +
 	"dnsServers\x127\n" +
@@ -2526,7 +2537,8 @@ const file_network_proto_rawDesc = "" +
 	"\bfiltered\x18\x03 \x01(\bR\bfiltered\x12\x1f\n" +
 	"\vhost_routes\x18\x04 \x01(\bR\n" +
 	"hostRoutes\x12\x18\n" +
-	"\aversion\x18\x05 \x01(\x06R\aversion\";\n" +
+	"\aversion\x18\x05 \x01(\x06R\aversion\x12(\n" +
+	"\x10stores_pod_cidrs\x18\x06 \x01(\bR\x0estoresPodCidrs\";\n" +
 	"\aWarning\x12\x16\n" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\"5\n" +

@@ -125,7 +125,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer proxy.Close()
-	removals, err := router.WatchRemovals(ctx, &running, o.Clock)
+	removals, err := router.WatchRemovals(ctx, &running, o.Clock, nil)
 	if err != nil {
 		o.Logger.Warn("Failed to watch the node's routes, so only the periodic repair restores them", "error", err)
 	}

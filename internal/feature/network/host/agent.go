@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"github.com/prometheus/client_golang/prometheus"
@@ -105,6 +106,8 @@ type Agent struct {
 	filterKnown     bool
 	pluginInstalled bool
 	maintaining     bool
+	// setUpAt is when the router was last matched to the CNI setup.
+	setUpAt time.Time
 }
 
 // New returns an Agent, which is idle until the node configures it.

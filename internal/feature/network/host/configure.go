@@ -55,6 +55,7 @@ func (a *Agent) apply(ctx context.Context, req *networkpb.ConfigureRequest, poli
 	if err != nil || a.router == nil {
 		return &networkpb.ConfigureResponse{}, err
 	}
+	a.setUpAt = a.opts.Clock.Now()
 	resp, err := a.applyRequest(req, policy)
 	// The pods' connections wait for applyRequest after a restart, and comparing or copying the binary can take seconds.
 	if !a.pluginInstalled && s.kind != networkpb.PodNetwork_POD_NETWORK_EXTERNAL {
@@ -169,7 +170,7 @@ func (a *Agent) useRouter(config router.Config) error {
 	a.logFailure(r.ReserveAddresses())
 	if !a.maintaining {
 		a.maintaining = true
-		removals, err := router.WatchRemovals(a.ctx, &a.running, a.opts.Clock)
+		removals, err := router.WatchRemovals(a.ctx, &a.running, a.opts.Clock, a.needsRoute)
 		a.logFailure(err) // the periodic repair remains
 		a.running.Go(func() { a.maintain(removals) })
 		if a.opts.SiteCIDR.IsValid() {
@@ -230,9 +231,16 @@ func (a *Agent) repair() {
 		err = errors.Join(r.RepairForwarding(), r.Close())
 	}
 	if err == nil && a.plane != nil {
-		err = errors.Join(a.plane.repair(), dnsproxy.StartFallback(a.opts.Program))
+		err = errors.Join(a.plane.repair(a.opts.Clock.Now(), false), dnsproxy.StartFallback(a.opts.Program))
 	}
 	a.logFailure(errors.Join(err, a.router.ReserveAddresses()))
+}
+
+// needsRoute tells the deletion of a host route by other software from the agent's own, which follows each pod that leaves the cluster.
+func (a *Agent) needsRoute(prefix netip.Prefix) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.plane != nil && a.plane.plan != nil && (a.router.Config().Bridge != "" || a.plane.plan.routesHost(prefix))
 }
 
 // repairRoutes is the part of repair that restores ip rules and routes. It omits the firewall, which is slow to list on a busy host.
@@ -247,7 +255,7 @@ func (a *Agent) repairRoutes() {
 		err = r.Close()
 	}
 	if err == nil && a.plane != nil {
-		err = a.plane.repair()
+		err = a.plane.repair(a.opts.Clock.Now(), true)
 	}
 	a.logFailure(err)
 }

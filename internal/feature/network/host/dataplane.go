@@ -10,6 +10,7 @@ import (
 	"reflect"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/containerd/errdefs"
 
@@ -20,6 +21,9 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 )
+
+// checkDelayPerRoute spaces the checks of all routes by their number, so that their share of the CPU does not grow with the cluster.
+const checkDelayPerRoute = 10 * time.Millisecond
 
 // checkKernel is replaced in tests.
 var checkKernel = router.CheckKernel
@@ -36,10 +40,12 @@ type dataPlane struct {
 	zoneFile lateFile
 	// applied is nil before the first update and after a failed one.
 	applied      *router.Capture
-	hostRoutes   []netip.Prefix
 	redirects    router.Redirects
 	redirector   router.Redirector
 	remoteUsable bool
+	// hostRoutes is that of the applied plan, or the zero value if it had no such routes. routesCheckedAt is the time of their last repair.
+	hostRoutes      hostRoutes
+	routesCheckedAt time.Time
 	// plan is the argument of the last update, which a change of the site network's paths repeats.
 	plan *plan
 	site site
@@ -91,7 +97,7 @@ func (a *Agent) applyCluster(cluster *networkpb.Cluster, policy Policy) (*networ
 	return &networkpb.ConfigureResponse{
 		DnsServers: networkpb.Strings(p.capture.DNSServers),
 		Warnings:   slices.Concat(p.warnings, a.plane.site.warnings()),
-		HostRoutes: len(p.hostRoutes) > 0,
+		HostRoutes: p.hasHostRoutes(),
 	}, nil
 }
 
@@ -163,40 +169,59 @@ func (d *dataPlane) update(p *plan) (err error) {
 			return err
 		}
 	}
+	all = all || p.lists.stale
 	if err := d.setDestinations(old, p, all || rerouted); err != nil {
 		return err
 	}
-	if all || !slices.Equal(d.hostRoutes, p.hostRoutes) {
-		if err := d.router.SetHostRoutes(p.hostRoutes); err != nil {
-			return err
-		}
+	if err := d.setHostRoutes(p, all); err != nil {
+		return err
 	}
+	p.lists.touched, p.lists.stale = nil, false
 	if err := d.redirector.Set(p.redirects); err != nil {
 		return err
 	}
-	d.applied, d.hostRoutes, d.redirects = next, p.hostRoutes, p.redirects
+	d.applied, d.redirects = next, p.redirects
 	return nil
 }
 
 // setDestinations changes the captured destinations from old to those of p. Unless all is set, it tries to write only the difference.
 func (d *dataPlane) setDestinations(old *router.Capture, p *plan, all bool) error {
-	added, removed, suffices := p.changedAddresses(old.Prefixes)
-	if p.lists.touched, p.lists.stale = nil, false; all || !suffices {
+	added, removed := p.changedPrefixes(old.Prefixes, p.capture.Prefixes, p.captures)
+	changed := slices.Concat(added, removed)
+	if all || slices.ContainsFunc(changed, p.overlapsPeer) {
 		return d.router.SetCaptureRoutes(p.allPrefixes(), p.capture.Ports...)
 	}
-	if len(added)+len(removed) > 0 {
-		if err := d.router.ChangeCapturedAddresses(added, removed); err != nil {
+	isCIDR := func(prefix netip.Prefix) bool { return !prefix.IsSingleIP() }
+	if !slices.Equal(old.Ports, p.capture.Ports) || slices.ContainsFunc(changed, isCIDR) {
+		if err := d.router.ChangeCapturedPorts(changed, p.capture.Ports); err != nil {
 			return err
 		}
 	}
-	if slices.Equal(old.Ports, p.capture.Ports) {
+	if len(changed) == 0 {
 		return nil
 	}
-	return d.router.ChangeCapturedPorts(p.capture.Prefixes, p.capture.Ports)
+	return d.router.ChangeCapturedPrefixes(added, removed)
 }
 
-// repair restores the routes and redirects, which a network manager or a firewall may delete on the host.
-func (d *dataPlane) repair() (err error) {
+// setHostRoutes changes the host routes to those of p. Unless all is set, it tries to write only the difference.
+func (d *dataPlane) setHostRoutes(p *plan, all bool) error {
+	old := d.hostRoutes
+	d.hostRoutes = hostRoutes{}
+	if p.hasHostRoutes() {
+		d.hostRoutes = p.hostRoutes
+	}
+	switch {
+	case all || old.pods != d.hostRoutes.pods || !slices.Equal(old.exempt, d.hostRoutes.exempt):
+		return d.router.SetHostRoutes(p.allHostRoutes())
+	case !d.hostRoutes.pods:
+		return nil
+	}
+	return d.router.ChangeHostRoutes(p.changedPrefixes(old.listed, p.hostRoutes.listed, p.routesHost))
+}
+
+// repair restores the routes and redirects, which a network manager or a firewall may delete on the host. removed is whether the kernel
+// has reported such a deletion.
+func (d *dataPlane) repair(now time.Time, removed bool) (err error) {
 	if len(d.plan.site.Peers) > 0 { // the host's address or MTU may have changed too
 		d.site.applied = nil
 		err = d.update(d.plan)
@@ -204,14 +229,33 @@ func (d *dataPlane) repair() (err error) {
 	if d.applied == nil {
 		return err
 	}
-	if d.router.Config().Bridge != "" {
-		err = errors.Join(err, d.router.SetBridgeRoutes(d.plan.allPrefixes(), d.applied.Ports))
-	}
 	err = errors.Join(err, d.redirector.Set(d.redirects))
-	if len(d.hostRoutes) > 0 {
-		err = errors.Join(err, d.router.SetHostRoutes(d.hostRoutes))
+	if !removed && !d.routesNeedCheck(now) {
+		return err
 	}
-	return err
+	var routeErr error
+	switch {
+	case d.router.Config().Bridge != "":
+		routeErr = d.router.SetBridgeRoutes(d.plan.allPrefixes(), d.applied.Ports)
+	case d.hostRoutes.pods:
+		routeErr = d.router.SetHostRoutes(d.plan.allHostRoutes())
+	}
+	d.routesCheckedAt = now
+	if routeErr != nil {
+		d.routesCheckedAt = time.Time{}
+	}
+	return errors.Join(err, routeErr)
+}
+
+// routesNeedCheck reports whether a periodic repair must list the routes. Between two lists, it tests one route: the kernel deletes all IPv4
+// routes without a notification when their interface goes down or loses its address.
+func (d *dataPlane) routesNeedCheck(now time.Time) bool {
+	listed := d.hostRoutes.listed
+	if d.router.Config().Bridge != "" {
+		listed = d.applied.Prefixes
+	}
+	period := time.Duration(d.plan.lists.size()) * checkDelayPerRoute
+	return now.Sub(d.routesCheckedAt) >= period || len(listed) > 0 && d.router.RestoreRoute(listed[0])
 }
 
 func (d *dataPlane) hasRemoteBackends() bool {

@@ -34,8 +34,8 @@ func planWithAlias(t *testing.T, alias string) *plan {
 func TestPlanServesADNSAliasLikeTheDNSService(t *testing.T) {
 	alias := netip.MustParseAddr("169.254.20.10")
 	p := planWithAlias(t, alias.String())
-	if !slices.Contains(p.capture.DNSServers, alias) || !networkpb.Contains(p.capture.Prefixes, alias) || !networkpb.Contains(p.hostRoutes, alias) {
-		t.Errorf("the capture is %+v, and the host's routes are %v", p.capture, p.hostRoutes)
+	if !slices.Contains(p.capture.DNSServers, alias) || !networkpb.Contains(p.capture.Prefixes, alias) || !networkpb.Contains(p.allHostRoutes(), alias) {
+		t.Errorf("the capture is %+v, and the host's routes are %v", p.capture, p.allHostRoutes())
 	}
 	if services := p.capture.Services; len(services) != 2 || services[1].Frontend != netip.AddrPortFrom(alias, router.DNSPort) {
 		t.Errorf("the local Services are %+v", services)

@@ -5,3 +5,6 @@ package host
 
 // CheckKernel lets a test make the data plane miss a kernel module.
 var CheckKernel = &checkKernel
+
+// Repair runs the periodic repair.
+func (a *Agent) Repair() { a.repair() }

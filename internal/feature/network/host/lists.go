@@ -17,35 +17,63 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// lists holds Cluster.endpoint_addresses and Cluster.service_names. They grow with the cluster, so a plan does not copy them.
+// lists holds Cluster.endpoint_addresses, Cluster.pod_cidrs and Cluster.service_names. They grow with the cluster, so a plan does not copy
+// them.
 type lists struct {
-	endpoints sets.Set[netip.Addr]
+	endpoints, pods prefixList
 	// services is nil while it is unknown. DNS zones share it, so it is replaced, never modified.
 	services      map[string]bool
 	serviceLabels dnsproxy.ServiceLabels
-	// obstacles counts the endpoints by what keeps host from capturing them. It is nil until setHost has counted them.
-	host      surroundings
-	obstacles map[obstacle]int
-	// touched holds the endpoints whose capture may have changed since the data plane applied the lists. If stale is set, all may have.
+	// counted is set once setHost has counted the obstacles for host.
+	host    surroundings
+	counted bool
+	// touched holds the prefixes whose capture may have changed since the data plane applied the lists. If stale is set, all may have.
 	touched []netip.Prefix
 	stale   bool
 	// known is false until the lists are set. file schedules saveLists.
 	known bool
 	file  lateFile
-	// endpointsChanged is set if the file, which was written at savedAt, lacks a change of endpoints.
-	endpointsChanged bool
-	savedAt          time.Time
+	// prefixesChanged is set if the file, which was written at savedAt, lacks a change of endpoints or pods.
+	prefixesChanged bool
+	savedAt         time.Time
 }
 
-func newLists() *lists { return &lists{endpoints: sets.New[netip.Addr]()} }
+// prefixList holds destinations, and counts them by what keeps the host from capturing them.
+type prefixList struct {
+	prefixes  sets.Set[netip.Prefix]
+	obstacles map[obstacle]int
+}
+
+func newLists() *lists {
+	return &lists{endpoints: prefixList{prefixes: sets.New[netip.Prefix]()}, pods: prefixList{prefixes: sets.New[netip.Prefix]()}}
+}
+
+// parseLists returns a cluster's endpoints and pod prefixes.
+func parseLists(cluster *networkpb.Cluster) (endpoints, pods []netip.Prefix, err error) {
+	endpoints, endpointErr := networkpb.Parse(cluster.GetEndpointAddresses(), func(text string) (netip.Prefix, error) {
+		addr, err := netip.ParseAddr(text)
+		return router.Single(addr), err
+	})
+	pods, podErr := networkpb.Parse(cluster.GetPodCidrs(), func(text string) (netip.Prefix, error) {
+		prefix, err := netip.ParsePrefix(text)
+		return prefix.Masked(), err
+	})
+	return endpoints, pods, errors.Join(endpointErr, podErr)
+}
+
+// dropLists removes the contents of lists from a cluster.
+func dropLists(cluster *networkpb.Cluster) {
+	cluster.EndpointAddresses, cluster.PodCidrs, cluster.ServiceNames = nil, nil, nil
+}
 
 // set replaces the lists with those of a full state. It changes nothing if it fails.
 func (l *lists) set(cluster *networkpb.Cluster) error {
-	all, err := networkpb.Parse(cluster.GetEndpointAddresses(), netip.ParseAddr)
+	endpoints, pods, err := parseLists(cluster)
 	if err != nil {
 		return err
 	}
-	l.changeEndpoints(all, l.endpoints.Difference(sets.New(all...)).UnsortedList())
+	l.changePrefixes(&l.endpoints, endpoints, l.endpoints.without(endpoints))
+	l.changePrefixes(&l.pods, pods, l.pods.without(pods))
 	if l.known && sets.KeySet(l.services).Equal(sets.New(cluster.GetServiceNames()...)) {
 		return nil
 	}
@@ -55,29 +83,34 @@ func (l *lists) set(cluster *networkpb.Cluster) error {
 	return nil
 }
 
+func (list *prefixList) without(others []netip.Prefix) []netip.Prefix {
+	return list.prefixes.Clone().Delete(others...).UnsortedList()
+}
+
 // change changes nothing if it fails.
 func (l *lists) change(added, removed *networkpb.Cluster) error {
-	gained, gainedErr := networkpb.Parse(added.GetEndpointAddresses(), netip.ParseAddr)
-	lost, lostErr := networkpb.Parse(removed.GetEndpointAddresses(), netip.ParseAddr)
+	gainedEndpoints, gainedPods, gainedErr := parseLists(added)
+	lostEndpoints, lostPods, lostErr := parseLists(removed)
 	if err := errors.Join(gainedErr, lostErr); err != nil {
 		return err
 	}
-	l.changeEndpoints(gained, lost)
+	l.changePrefixes(&l.endpoints, gainedEndpoints, lostEndpoints)
+	l.changePrefixes(&l.pods, gainedPods, lostPods)
 	l.changeServices(added.GetServiceNames(), removed.GetServiceNames())
 	return nil
 }
 
-func (l *lists) changeEndpoints(added, removed []netip.Addr) {
-	for _, addr := range removed {
-		if l.endpoints.Has(addr) {
-			l.endpoints.Delete(addr)
-			l.count(addr, -1)
+func (l *lists) changePrefixes(list *prefixList, added, removed []netip.Prefix) {
+	for _, prefix := range removed {
+		if list.prefixes.Has(prefix) {
+			list.prefixes.Delete(prefix)
+			l.count(list, prefix, -1)
 		}
 	}
-	for _, addr := range added {
-		if !l.endpoints.Has(addr) {
-			l.endpoints.Insert(addr)
-			l.count(addr, 1)
+	for _, prefix := range added {
+		if !list.prefixes.Has(prefix) {
+			list.prefixes.Insert(prefix)
+			l.count(list, prefix, 1)
 		}
 	}
 }
@@ -99,67 +132,41 @@ func (l *lists) changeServices(added, removed []string) {
 	l.serviceLabels = dnsproxy.LabelsOf(l.services)
 }
 
-func (l *lists) count(addr netip.Addr, n int) {
-	l.endpointsChanged = true
-	if l.obstacles == nil {
+func (l *lists) count(list *prefixList, prefix netip.Prefix, n int) {
+	l.prefixesChanged = true
+	if !l.counted {
 		return
 	}
-	o := l.host.obstacleTo(router.Single(addr))
-	if l.obstacles[o] += n; o == (obstacle{}) {
-		l.touched = append(l.touched, router.Single(addr))
+	o := l.host.obstacleTo(prefix)
+	list.obstacles[o] += n
+	if o == (obstacle{}) {
+		l.touched = append(l.touched, prefix)
 	}
 }
 
-// setHost checks all endpoints again if the host's networks or its policy have changed.
+// setHost checks all prefixes again if the host's networks or its policy have changed.
 func (l *lists) setHost(host surroundings) {
-	if l.obstacles != nil && slices.Equal(l.host.subnets, host.subnets) && slices.Equal(l.host.podCIDRs, host.podCIDRs) &&
+	if l.counted && slices.Equal(l.host.subnets, host.subnets) && slices.Equal(l.host.podCIDRs, host.podCIDRs) &&
 		slices.Equal(l.host.allowed, host.allowed) {
 		return
 	}
-	l.host, l.obstacles, l.touched, l.stale = host, map[obstacle]int{}, nil, true
-	for addr := range l.endpoints {
-		l.obstacles[host.obstacleTo(router.Single(addr))]++
-	}
-}
-
-// captures reports whether the plan captures a single address as such.
-func (p *plan) captures(single netip.Prefix) bool {
-	_, listed := slices.BinarySearchFunc(p.capture.Prefixes, single, netip.Prefix.Compare)
-	return listed || p.lists.endpoints.Has(single.Addr()) && p.lists.host.obstacleTo(single) == obstacle{}
-}
-
-// allPrefixes returns the plan's prefixes and its captured endpoints, in order.
-func (p *plan) allPrefixes() []netip.Prefix {
-	all := slices.Clone(p.capture.Prefixes)
-	for addr := range p.lists.endpoints {
-		if single := router.Single(addr); p.captures(single) {
-			all = append(all, single)
+	l.host, l.counted, l.touched, l.stale = host, true, nil, true
+	for _, list := range []*prefixList{&l.endpoints, &l.pods} {
+		list.obstacles = map[obstacle]int{}
+		for prefix := range list.prefixes {
+			list.obstacles[host.obstacleTo(prefix)]++
 		}
 	}
-	slices.SortFunc(all, netip.Prefix.Compare)
-	return slices.Compact(all)
 }
 
-// changedAddresses returns the single addresses to add to the capture of the previous plan, whose prefixes were old, and those to remove.
-// ok is false if that is not enough.
-func (p *plan) changedAddresses(old []netip.Prefix) (added, removed []netip.Prefix, ok bool) {
-	if p.lists.stale {
-		return nil, nil, false
-	}
-	touched := sets.New(p.lists.touched...)
-	if !slices.Equal(old, p.capture.Prefixes) {
-		touched = touched.Union(sets.New(old...).SymmetricDifference(sets.New(p.capture.Prefixes...)))
-	}
-	for prefix := range touched {
-		ofPeer := func(peer router.Peer) bool { return networkpb.Covers(peer.PodCIDRs, prefix) }
-		switch {
-		case !prefix.IsSingleIP() || slices.ContainsFunc(p.site.Peers, ofPeer):
-			return nil, nil, false
-		case p.captures(prefix):
-			added = append(added, prefix)
-		default:
-			removed = append(removed, prefix)
-		}
-	}
-	return added, removed, true
+// capturesEndpoint and capturesPods report whether a prefix is in the respective list, and has no obstacle.
+func (l *lists) capturesEndpoint(prefix netip.Prefix) bool {
+	return l.endpoints.prefixes.Has(prefix) && l.host.obstacleTo(prefix) == obstacle{}
 }
+
+func (l *lists) capturesPods(prefix netip.Prefix) bool {
+	return l.pods.prefixes.Has(prefix) && l.host.obstacleTo(prefix) == obstacle{}
+}
+
+// size returns the number of prefixes.
+func (l *lists) size() int { return len(l.endpoints.prefixes) + len(l.pods.prefixes) }

@@ -59,6 +59,7 @@ type machine struct {
 	sandboxes []*runtimeapi.PodSandbox
 	policy    networkhost.Policy
 	siteCIDR  netip.Prefix
+	agent     *networkhost.Agent
 	client    networkpb.NetworkServiceClient
 	stop      func()
 	tunnels   *hosttunnel.Tunnels
@@ -99,6 +100,7 @@ func (m *machine) start() {
 		RootDir: rootDir, Program: "/proc/self/exe", Runtime: m, Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(m.Output(), nil)),
 		SiteCIDR: m.siteCIDR,
 	})
+	m.agent = agent
 	server, listener := grpc.NewServer(grpc.WaitForHandlers(true)), bufconn.Listen(1<<20)
 	agent.Service(m.policy).Register(server)
 	go server.Serve(listener) //nolint:errcheck // ends with Stop

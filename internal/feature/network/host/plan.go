@@ -20,11 +20,10 @@ import (
 
 // plan is the cluster state as it applies to this host.
 type plan struct {
-	// capture.Prefixes lacks the endpoints in lists.
-	capture router.Capture
-	lists   *lists
-	// hostRoutes are the captured prefixes that the host's own traffic is routed to.
-	hostRoutes []netip.Prefix
+	// capture.Prefixes lacks the contents of lists.
+	capture    router.Capture
+	lists      *lists
+	hostRoutes hostRoutes
 	redirects  router.Redirects
 	site       router.Site
 	zone       dnsproxy.Zone
@@ -49,12 +48,12 @@ type surroundings struct {
 func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, error) {
 	cidrs, cidrErr := networkpb.Parse(cluster.GetServiceCidrs(), netip.ParsePrefix)
 	servers, serverErr := networkpb.Parse(cluster.GetDnsServers(), netip.ParseAddr)
-	pods, podErr := networkpb.Parse(cluster.GetPodCidrs(), netip.ParsePrefix)
 	nodes, nodeErr := networkpb.Parse(cluster.GetNodeAddresses(), netip.ParseAddr)
-	if err := errors.Join(cidrErr, serverErr, podErr, nodeErr); err != nil {
+	if err := errors.Join(cidrErr, serverErr, nodeErr); err != nil {
 		return nil, err
 	}
 	p := &plan{lists: l}
+	l.setHost(host)
 	for _, cidr := range cidrs {
 		if host.routes(cidr.Addr()) {
 			p.addServiceCIDR(cidr.Masked(), host)
@@ -62,15 +61,13 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	}
 	services := slices.Clone(p.capture.Prefixes)
 	p.warnOfCollisions(services, host)
-	p.addDestinations("pods of other nodes", pods, host)
-	capturedPods := slices.Clone(p.capture.Prefixes[len(services):])
+	p.warnObstacles("pods of other nodes", l.pods.obstacles)
 	p.addPeers(cluster.GetSitePeers(), services, host)
 	aliases := p.captureDNSAliases(cluster.GetDnsAliases(), host)
 	if cluster.GetHostRoutes() {
 		p.addHostRoutes(host, servers, nodes)
 	}
-	l.setHost(host)
-	p.warnObstacles("node addresses or endpoints of headless Services", l.obstacles)
+	p.warnObstacles("node addresses or endpoints of headless Services", l.endpoints.obstacles)
 	slices.SortFunc(p.capture.Prefixes, netip.Prefix.Compare)
 	p.capture.Prefixes = slices.Compact(p.capture.Prefixes)
 	p.capture.DNSServers = slices.DeleteFunc(servers, func(addr netip.Addr) bool { return !networkpb.Contains(services, addr) })
@@ -80,7 +77,9 @@ func makePlan(cluster *networkpb.Cluster, l *lists, host surroundings) (*plan, e
 	for _, local := range cluster.GetLocalServices() {
 		service, err := parseService(local)
 		// The flows to a backend that is not captured would leave by the host's default route.
-		service.Relayed = slices.DeleteFunc(service.Relayed, func(b netip.AddrPort) bool { return !networkpb.Contains(capturedPods, b.Addr()) })
+		service.Relayed = slices.DeleteFunc(service.Relayed, func(b netip.AddrPort) bool {
+			return !slices.ContainsFunc(networkpb.Enclosing(b.Addr()), l.capturesPods)
+		})
 		switch {
 		case err != nil:
 			return nil, err
@@ -146,32 +145,6 @@ func (p *plan) warnOfCollisions(services []netip.Prefix, host surroundings) {
 		if index := slices.IndexFunc(services, subnet.Overlaps); index >= 0 {
 			p.warn(networkpb.ReasonOverlap, "Service addresses such as %s overlap the host's subnet %s: at these addresses, pods reach Services, "+
 				"and pods with hostNetwork reach the host's network", services[index], subnet)
-		}
-	}
-}
-
-// addHostRoutes routes the host's own traffic to the prefixes that are captured so far, and to the captured addresses among nodes. The
-// host's subnets stay reachable, and so do its nameservers, without which it could not resolve the link's address.
-func (p *plan) addHostRoutes(host surroundings, clusterDNS, nodes []netip.Addr) {
-	if !host.hostRoutes || len(host.podCIDRs) == 0 {
-		p.warn(networkpb.ReasonClusterNetworkFailed, "Pods with hostNetwork cannot reach the cluster: the host needs the built-in pod network, and allow.network.hostRoutes if it has a policy")
-		return
-	}
-	exempt := slices.Clone(host.subnets)
-	for _, addr := range neededNameservers(host.nameservers, clusterDNS) {
-		exempt = append(exempt, router.Single(addr))
-	}
-	captured := slices.Clone(p.capture.Prefixes)
-	for _, addr := range nodes {
-		if single := router.Single(addr); p.lists.endpoints.Has(addr) && host.obstacleTo(single) == (obstacle{}) {
-			captured = append(captured, single)
-		}
-	}
-	for _, prefix := range captured {
-		for _, route := range networkpb.Subtract(prefix, exempt) {
-			if !slices.Contains(p.hostRoutes, route) {
-				p.hostRoutes = append(p.hostRoutes, route)
-			}
 		}
 	}
 }

@@ -104,10 +104,28 @@ func TestHostRoutesCoverTheCapturedNodeAddresses(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if !slices.Equal(p.hostRoutes, parsePrefixes(tc.want)) {
-				t.Errorf("host routes = %v, want %s", p.hostRoutes, tc.want)
+			if !slices.Equal(p.allHostRoutes(), parsePrefixes(tc.want)) {
+				t.Errorf("host routes = %v, want %s", p.allHostRoutes(), tc.want)
 			}
 		})
+	}
+}
+
+func TestHostRoutesCoverThePodsButNotTheirNeighbors(t *testing.T) {
+	cluster := &networkpb.Cluster{HostRoutes: true, PodCidrs: []string{"10.0.1.4/32", "10.0.1.6/32", "10.0.2.0/30", "10.0.3.1/32", "10.0.4.1/32"}}
+	p, err := planOf(cluster, surroundings{
+		podCIDRs:    parsePrefixes("10.251.1.0/24"),
+		allowed:     parsePrefixes("10.0.0.0/22"),
+		subnets:     parsePrefixes("10.0.3.0/24"),
+		nameservers: []netip.Addr{netip.MustParseAddr("10.0.1.6"), netip.MustParseAddr("10.0.2.2")},
+		hostRoutes:  true,
+		routes:      netip.Addr.IsValid,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := parsePrefixes("10.0.1.4/32 10.0.2.0/31 10.0.2.3/32"); !slices.Equal(p.allHostRoutes(), want) || len(p.warnings) != 2 {
+		t.Errorf("host routes = %v, want %v; the warnings are %v", p.allHostRoutes(), want, p.warnings)
 	}
 }
 
@@ -119,6 +137,7 @@ func TestPlanRejectsInvalidState(t *testing.T) {
 		{ServiceCidrs: []string{"10.96.0.0"}},
 		{EndpointAddresses: []string{"pod"}},
 		{NodeAddresses: []string{"node"}},
+		{PodCidrs: []string{"10.244.0.1"}},
 		{DnsServers: []string{"10.96.0.10:53"}},
 		{Names: []*networkpb.Name{{Addresses: []string{"pod"}}}},
 		backends(), backends("127.0.0.1:80"), backends("169.254.1.1:80"), backends("[fd00::1]:80"),

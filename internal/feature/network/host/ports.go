@@ -75,7 +75,7 @@ func (p *plan) addKubelet(texts []string, host surroundings) error {
 			continue
 		}
 		captured := []netip.Addr{addr}
-		if len(p.hostRoutes) > 0 {
+		if p.hasHostRoutes() {
 			captured, p.redirects.Own = append(captured, router.UplinkAddress(addr)), append(p.redirects.Own, address)
 		}
 		for _, addr := range captured {

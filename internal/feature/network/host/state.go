@@ -26,19 +26,23 @@ type state struct {
 
 // set replaces the state. The version is random, so that no update for the state of another process or caller matches it.
 func (s *state) set(req *networkpb.ConfigureRequest) error {
-	if !req.GetUseStoredLists() {
-		if err := s.lists.set(req.GetCluster()); err != nil {
-			return err
-		}
+	var err error
+	switch {
+	case !req.GetUseStoredLists():
+		err = s.lists.set(req.GetCluster())
+	case s.request.GetCluster() == nil: // the stored lists may be older than the checkpoint, and lack a peer of its site network
+		err = s.lists.change(&networkpb.Cluster{PodCidrs: req.GetCluster().GetPodCidrs()}, nil)
+	}
+	if err != nil {
+		return err
 	}
 	if needsStoredLists(req) != needsStoredLists(s.request) {
 		s.lists.file.outdated = true
 	}
 	if req.GetCluster() != nil {
-		req.Cluster.EndpointAddresses, req.Cluster.ServiceNames = nil, nil
-		// The checkpoint's pod prefixes may be an hour old, and it has no node addresses. The connections to both must survive a takeover.
+		dropLists(req.Cluster)
+		// The checkpoint has no node addresses, and the connections to them must survive a takeover.
 		if current := s.request.GetCluster(); current != nil && req.GetUseStoredLists() {
-			req.Cluster.PodCidrs = current.GetPodCidrs()
 			req.Cluster.NodeAddresses = current.GetNodeAddresses()
 		}
 	}
@@ -57,7 +61,8 @@ func (s *state) change(update *networkpb.UpdateRequest) error {
 	old := s.request.GetCluster()
 	cluster := old.Without(update.GetRemoved())
 	proto.Merge(cluster, update.GetAdded())
-	cluster.Domain, cluster.HostRoutes, cluster.EndpointAddresses, cluster.ServiceNames = old.GetDomain(), old.GetHostRoutes(), nil, nil
+	dropLists(cluster)
+	cluster.Domain, cluster.HostRoutes = old.GetDomain(), old.GetHostRoutes()
 	s.request.Cluster, s.request.PodCidrs = cluster, update.GetPodCidrs()
 	if update.GetFilter() != nil {
 		s.request.Filter = update.GetFilter()
@@ -84,7 +89,7 @@ func (a *Agent) configure(ctx context.Context, req *networkpb.ConfigureRequest, 
 		a.plane.resolver.InvalidateAll()
 	}
 	defer a.saveFiles(true)
-	return a.applyState(ctx, policy)
+	return a.confirm(a.apply(ctx, a.state.request, policy))
 }
 
 func (a *Agent) update(ctx context.Context, req *networkpb.UpdateRequest, policy Policy) (*networkpb.ConfigureResponse, error) {
@@ -96,16 +101,19 @@ func (a *Agent) update(ctx context.Context, req *networkpb.UpdateRequest, policy
 	if a.plane != nil {
 		a.plane.resolver.Invalidate(slices.Concat(req.GetAdded().GetServiceNames(), req.GetRemoved().GetServiceNames()))
 	}
-	return a.applyState(ctx, policy)
+	// Reading the CNI setup takes a call to containerd, which costs more than most changes.
+	if a.plane != nil && req.Changes() && len(req.GetPodCidrs()) == 0 && a.opts.Clock.Since(a.setUpAt) < repairPeriod {
+		return a.confirm(a.applyRequest(a.state.request, policy))
+	}
+	return a.confirm(a.apply(ctx, a.state.request, policy))
 }
 
-// applyState confirms the state's version only if the cluster network has that state.
-func (a *Agent) applyState(ctx context.Context, policy Policy) (*networkpb.ConfigureResponse, error) {
-	resp, err := a.apply(ctx, a.state.request, policy)
+// confirm adds the state's version to the result of applying it, but only if the cluster network has that state.
+func (a *Agent) confirm(resp *networkpb.ConfigureResponse, err error) (*networkpb.ConfigureResponse, error) {
 	if err != nil || a.plane == nil {
-		a.state.version, a.state.lists.obstacles = 0, nil
+		a.state.version, a.state.lists.counted = 0, false
 	} else {
-		resp.Version = a.state.version
+		resp.Version, resp.StoresPodCidrs = a.state.version, true
 	}
 	return resp, err
 }

@@ -24,8 +24,8 @@ const saveDelayPerEntry = time.Millisecond
 // its delay is, and is lost if the process is killed meanwhile.
 const minDeferredEntries = 100
 
-// endpointsSavePeriod spaces the writes for the endpoints on other nodes, whose pods come and go while this host is idle.
-const endpointsSavePeriod = time.Hour
+// prefixesSavePeriod spaces the writes for the endpoints and pods on other nodes, which come and go while this host is idle.
+const prefixesSavePeriod = time.Hour
 
 // lateFile schedules the writes of a file that only a later process reads.
 type lateFile struct {
@@ -67,6 +67,8 @@ func (d *dataPlane) saveZone(now time.Time, final bool) error {
 type storedLists struct {
 	Endpoints []netip.Addr `json:"endpoints"`
 	Services  []string     `json:"services"`
+	// Pods is absent in a file of release 0.10, whose offline checkpoint has them.
+	Pods []netip.Prefix `json:"pods,omitempty"`
 }
 
 func (a *Agent) listsPath() string { return filepath.Join(a.opts.RootDir, rootdir.NetworkLists) }
@@ -74,16 +76,20 @@ func (a *Agent) listsPath() string { return filepath.Join(a.opts.RootDir, rootdi
 // saveLists writes the lists for the offline engine of a later process, or removes them if the node has no checkpoint.
 func (a *Agent) saveLists(final bool) error {
 	l, now := a.state.lists, a.opts.Clock.Now()
-	if l.endpointsChanged && (final || now.Sub(l.savedAt) >= endpointsSavePeriod) {
+	if l.prefixesChanged && (final || now.Sub(l.savedAt) >= prefixesSavePeriod) {
 		l.file.outdated = true
 	}
-	return l.file.save(now, len(l.endpoints)+len(l.services), final, func() error {
-		l.endpointsChanged = false
+	return l.file.save(now, l.size()+len(l.services), final, func() error {
+		l.prefixesChanged = false
 		l.savedAt = now
 		if !needsStoredLists(a.state.request) {
 			return os.RemoveAll(a.listsPath())
 		}
-		return router.WriteState(a.listsPath(), storedLists{l.endpoints.UnsortedList(), slices.Collect(maps.Keys(l.services))})
+		stored := storedLists{Services: slices.Collect(maps.Keys(l.services)), Pods: l.pods.prefixes.UnsortedList()}
+		for endpoint := range l.endpoints.prefixes {
+			stored.Endpoints = append(stored.Endpoints, endpoint.Addr())
+		}
+		return router.WriteState(a.listsPath(), stored)
 	})
 }
 
@@ -96,5 +102,9 @@ func (a *Agent) loadLists() error {
 	if err != nil {
 		return err
 	}
-	return a.state.lists.set(&networkpb.Cluster{EndpointAddresses: networkpb.Strings(stored.Endpoints), ServiceNames: stored.Services})
+	return a.state.lists.set(&networkpb.Cluster{
+		EndpointAddresses: networkpb.Strings(stored.Endpoints),
+		PodCidrs:          networkpb.Strings(stored.Pods),
+		ServiceNames:      stored.Services,
+	})
 }

@@ -88,7 +88,7 @@ func TestTakeoverKeepsThePodPrefixesThatAreNewerThanTheCheckpoint(t *testing.T) 
 		{true, "198.51.100.1/32", "198.51.100.2/32"},
 	} {
 		err := s.set(&networkpb.ConfigureRequest{UseStoredLists: step.offline, Cluster: &networkpb.Cluster{PodCidrs: []string{step.sent}}})
-		if got := s.request.GetCluster().GetPodCidrs(); err != nil || !slices.Equal(got, []string{step.want}) {
+		if got := networkpb.Strings(s.lists.pods.prefixes.UnsortedList()); err != nil || !slices.Equal(got, []string{step.want}) {
 			t.Errorf("after %+v, the host captures %v (error: %v)", step, got, err)
 		}
 	}

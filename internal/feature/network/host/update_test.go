@@ -14,6 +14,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
 	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 	"google.golang.org/protobuf/proto"
@@ -24,6 +25,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/rootdir"
 )
 
+const hostTable = 8470
+
 // changeCluster returns a copy of a cluster in which random lists have other elements. Some addresses occur in several lists.
 func changeCluster(r *rand.Rand, old *networkpb.Cluster) *networkpb.Cluster {
 	some := func(all ...string) []string {
@@ -31,9 +34,10 @@ func changeCluster(r *rand.Rand, old *networkpb.Cluster) *networkpb.Cluster {
 	}
 	c := proto.CloneOf(old)
 	c.EndpointAddresses = some("10.244.0.1", "10.244.0.2", "10.244.1.1", "10.251.7.9", "127.0.0.1", "192.168.5.5", "fd00:244::1", "10.99.0.1")
+	c.NodeAddresses = some("10.244.0.1", "10.244.0.2")
 	switch r.IntN(6) {
-	case 0:
-		c.PodCidrs = some("10.244.0.1/32", "10.244.0.3/32", "10.244.1.0/24")
+	case 0, 4, 5:
+		c.PodCidrs = some("10.244.0.1/32", "10.244.0.3/32", "10.244.1.0/24", "10.244.1.3/32", "10.244.2.0/26", "192.168.5.6/32", "fd00:244::2/128")
 	case 1:
 		c.ServiceNames = some("a.default.svc.cluster.local.", "b.default.svc.cluster.local.")
 		c.ServiceCidrs = append(some("10.99.0.1/32"), "10.96.0.0/16")
@@ -52,8 +56,20 @@ func changeCluster(r *rand.Rand, old *networkpb.Cluster) *networkpb.Cluster {
 	return c
 }
 
-// kernelState describes the router's routes, its rules and its sets of prefixes, in an order of its own.
+// hostRoutes returns the destinations that the host routes to the cluster.
+func (m *machine) hostRoutes() (destinations []string) {
+	routes, err := netlink.RouteListFiltered(netlink.FAMILY_ALL, &netlink.Route{Table: hostTable}, netlink.RT_FILTER_TABLE)
+	must(m.T, err)
+	for _, route := range routes {
+		destinations = append(destinations, route.Dst.String())
+	}
+	return destinations
+}
+
+// kernelState describes the host routes, and the router's routes, rules and sets of prefixes, in an order of its own. It omits the rules
+// that look up an empty set.
 func (m *machine) kernelState() (lines []string) {
+	lines = m.hostRoutes()
 	namespace, err := router.Open()
 	must(m.T, err)
 	defer namespace.Close()
@@ -72,11 +88,13 @@ func (m *machine) kernelState() (lines []string) {
 		if err != nil {
 			return err
 		}
+		empty := map[string]bool{}
 		for _, set := range sets {
 			elements, err := conn.GetSetElements(set)
 			if err != nil {
 				return err
 			}
+			empty[set.Name] = len(elements) == 0
 			for _, element := range elements {
 				lines = append(lines, fmt.Sprintf("%s %x", set.Name, element.Key))
 			}
@@ -87,11 +105,16 @@ func (m *machine) kernelState() (lines []string) {
 				return err
 			}
 			for _, rule := range rules {
-				line := chain
+				line, matches := chain, true
 				for _, e := range rule.Exprs {
 					line += fmt.Sprint(e)
+					if lookup, ok := e.(*expr.Lookup); ok && empty[lookup.SetName] {
+						matches = false
+					}
 				}
-				lines = append(lines, line)
+				if matches {
+					lines = append(lines, line)
+				}
 			}
 		}
 		return nil
@@ -128,6 +151,8 @@ func TestAnySequenceOfUpdatesGivesTheFullState(t *testing.T) {
 		return
 	}
 	m, r, cluster := newMachine(t), rand.New(rand.NewPCG(1, 2)), smallCluster()
+	cluster.HostRoutes = true
+	must(t, os.WriteFile("/etc/resolv.conf", []byte("nameserver 10.244.1.2\n"), 0o644)) // splits the host route to a pod CIDR
 	uplink := &netlink.Veth{LinkAttrs: netlink.LinkAttrs{Name: "lan"}, PeerName: "lan-peer"}
 	must(t, netlink.LinkAdd(uplink))
 	must(t, netlink.LinkSetUp(uplink))
@@ -135,7 +160,7 @@ func TestAnySequenceOfUpdatesGivesTheFullState(t *testing.T) {
 	must(t, err)
 	m.start()
 	resp := m.send(&networkpb.ConfigureRequest{Cluster: cluster})
-	for round := range 8 {
+	for round := range 16 {
 		for step := range 5 {
 			if round == 2 && step == 2 { // the host's subnet now takes precedence over an endpoint
 				must(t, netlink.AddrAdd(uplink, subnet))
@@ -201,6 +226,7 @@ func TestDeferredFilesFollowTheUpdates(t *testing.T) {
 	}
 	after := proto.CloneOf(before)
 	after.ServiceNames, after.EndpointAddresses = append(after.ServiceNames, name), []string{"10.244.0.1"}
+	after.PodCidrs = []string{"10.244.0.2/32"}
 	must(t, os.MkdirAll(rootDir, 0o700))
 	m.start()
 	_, err := m.update(m.send(&networkpb.ConfigureRequest{Cluster: before, StoreLists: true}).GetVersion(), before, after)

@@ -7,29 +7,45 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 )
 
-// capturePeriodPerCIDR rate-limits the updates of the pod CIDRs that the host intercepts, because each entry costs the
-// node and the host time. That matters only with a CNI that does not use the Nodes' pod CIDRs, where each pod is an
-// entry: 20,000 pods give one update in 2 s.
-const capturePeriodPerCIDR = 100 * time.Microsecond
+const (
+	// Where the CNI does not use the Nodes' pod CIDRs, each pod that comes or goes is a change on the host. A call costs the link and the host
+	// far more than an address in it, so after captureBurst calls, one per capturePeriod carries all such changes.
+	capturePeriod = time.Second
+	captureBurst  = 20
+	// capturePeriodPerPrefix prolongs that period for a host of release 0.10, which rewrites all prefixes for a change.
+	capturePeriodPerPrefix = 100 * time.Microsecond
+)
 
 // reachablePods holds two versions of the cluster's pods for --pod-to-pod: the current one, and the possibly older one
 // whose IPs the host intercepts (captures).
 type reachablePods struct {
 	current, captured *podindex.Index
-	capturedAt        time.Time
+	// notBefore is the earliest time of the next change of captured.
+	notBefore time.Time
 }
 
 // lags reports whether the cluster's pods have changed since the pod IPs that the host intercepts were last updated.
 func (r *reachablePods) lags() bool { return r.captured != r.current }
 
-// advance selects the current pods for interception by the host, unless the rate limit, which grows with the number of CIDRs, defers that.
-func (r *reachablePods) advance(now time.Time, table *services.Table) {
-	period := time.Duration(len(table.Cluster.GetPodCidrs())) * capturePeriodPerCIDR
-	if r.lags() && now.Sub(r.capturedAt) >= period {
+// advance selects the current pods for interception by the host, unless the rate limit defers that.
+func (r *reachablePods) advance(now time.Time) {
+	if !now.Before(r.notBefore) {
 		r.captured = r.current
-		r.capturedAt = now
+	}
+}
+
+// charge counts a change of the host's prefixes against the rate limit. rewritten is the number of prefixes that the host rewrites for it.
+func (r *reachablePods) charge(now time.Time, rewritten int) {
+	if oldest := now.Add(-captureBurst * capturePeriod); r.notBefore.Before(oldest) {
+		r.notBefore = oldest
+	}
+	r.notBefore = r.notBefore.Add(capturePeriod)
+	if latest := now.Add(capturePeriod); r.notBefore.After(latest) { // changes of Nodes do not wait, and must not run up a debt
+		r.notBefore = latest
+	}
+	if rested := now.Add(time.Duration(rewritten) * capturePeriodPerPrefix); rewritten > 0 && r.notBefore.Before(rested) {
+		r.notBefore = rested
 	}
 }

@@ -8,26 +8,31 @@ import (
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
-	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
-	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-func TestReachablePodsSpaceTheUpdatesOfALargeCapture(t *testing.T) {
-	for cidrs, want := range map[int]int{400: 100, 20000: 5} {
-		table := &services.Table{Cluster: &networkpb.Cluster{PodCidrs: make([]string, cidrs)}}
+func TestReachablePodsSpaceOnlySustainedChanges(t *testing.T) {
+	for name, tc := range map[string]struct {
+		interval        time.Duration
+		rewritten, want int
+	}{
+		"a quiet cluster":        {interval: capturePeriod, want: 100},
+		"a short burst":          {interval: time.Millisecond, want: captureBurst + 1},
+		"sustained changes":      {interval: capturePeriod / 10, want: captureBurst + 10},
+		"a host of release 0.10": {interval: capturePeriod / 10, rewritten: 20000, want: 5},
+	} {
 		var pods reachablePods
 		updates, now := 0, time.Unix(0, 0)
 		for range 100 {
-			now = now.Add(minUpdateInterval)
+			now = now.Add(tc.interval)
 			pods.current = podindex.New()
-			pods.advance(now, table)
-			if !pods.lags() {
+			if pods.advance(now); !pods.lags() {
+				pods.charge(now, tc.rewritten)
 				updates++
 			}
 		}
-		pods.advance(now.Add(minUpdateInterval), table)
-		if updates != want || pods.lags() {
-			t.Errorf("%d CIDRs: %d updates, want %d; the last change is pending: %t", cidrs, updates, want, pods.lags())
+		pods.advance(now.Add(capturePeriod))
+		if updates != tc.want || pods.lags() {
+			t.Errorf("%s: %d updates, want %d; the last change is pending: %t", name, updates, tc.want, pods.lags())
 		}
 	}
 }

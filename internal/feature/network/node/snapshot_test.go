@@ -5,41 +5,81 @@ package node
 
 import (
 	"fmt"
+	"net/netip"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	v1 "k8s.io/api/core/v1"
 
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-func TestCheckpointGetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
+// checkpoints follows the offline checkpoints of a node.
+type checkpoints struct {
+	*versionedHost
+	changes int
+}
+
+func newCheckpoints(t *testing.T) *checkpoints {
+	c := &checkpoints{versionedHost: newVersionedHost(t)}
+	c.tunnels.Close()
+	c.env.SnapshotChanged = func() { c.changes++ }
+	return c
+}
+
+// take sends the state of a cluster with one peer and one pod, and takes a checkpoint.
+func (c *checkpoints) take(pod int, filter *networkpb.Filter) {
+	pods := podindex.New()
+	pods.Add(podindex.NewPod(&v1.Pod{Spec: v1.PodSpec{NodeName: "worker"}}, netip.AddrFrom4([4]byte{198, 51, 100, byte(pod)})))
+	table := c.tables.index.Update(services.Input{Node: "a", CapturedPods: pods, Peers: prefixes("10.251.3.0/24")}, nil)
+	cluster := proto.CloneOf(table.Cluster)
+	cluster.NodeAddresses = []string{fmt.Sprint("192.0.2.", pod)} // must cause no update
+	if _, err := c.sender.Send(c.t.Context(), &networkpb.ConfigureRequest{Cluster: cluster, Filter: filter}, table); err != nil {
+		c.t.Fatal(err)
+	}
+	c.snapshots.Take(table, c.policies.Owners, false)
+}
+
+func (c *checkpoints) want(changes int, prefixes string) {
+	c.t.Helper()
+	stored := &networkpb.ConfigureRequest{}
+	if err := proto.Unmarshal(c.snapshots.Snapshot().Request, stored); err != nil {
+		c.t.Fatal(err)
+	}
+	sameFilter := proto.Equal(stored.GetFilter(), c.sender.Sent.GetFilter())
+	if c.changes != changes || fmt.Sprint(stored.GetCluster().GetPodCidrs()) != prefixes || !sameFilter {
+		c.t.Errorf("the checkpoint has %v after %d changes, want %s and the current filter after %d", stored, c.changes, prefixes, changes)
+	}
+}
+
+func TestCheckpointOfRelease010GetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		h := newVersionedHost(t)
-		h.tunnels.Close()
-		changes := 0
-		h.env.SnapshotChanged = func() { changes++ }
-		sent := h.sender.Sent
-		for minute := 1; minute <= 61; minute++ {
+		c := newCheckpoints(t)
+		for minute := range 62 {
+			c.take(minute, nil)
 			time.Sleep(time.Minute)
-			sent.Cluster.PodCidrs = []string{fmt.Sprintf("198.51.100.%d/32", minute)}
-			sent.Cluster.NodeAddresses = []string{fmt.Sprintf("192.0.2.%d", minute)} // must cause no update
-			h.snapshots.Take(h.tables.table, h.policies.Owners, false)
 		}
-		want := func(count int, prefixes string) {
-			t.Helper()
-			stored := &networkpb.ConfigureRequest{}
-			if err := proto.Unmarshal(h.snapshots.Snapshot().Request, stored); err != nil {
-				t.Fatal(err)
-			}
-			if changes != count || fmt.Sprint(stored.GetCluster().GetPodCidrs()) != prefixes || !proto.Equal(stored.GetFilter(), sent.GetFilter()) {
-				t.Errorf("the checkpoint has %v after %d changes, want %s and the current filter after %d", stored, changes, prefixes, count)
-			}
+		c.want(2, "[10.251.3.0/24 198.51.100.60/32]")
+		c.take(61, &networkpb.Filter{OpenEgress: []string{"10.251.2.5"}})
+		c.want(3, "[10.251.3.0/24 198.51.100.61/32]")
+	})
+}
+
+func TestCheckpointOmitsThePodsThatTheHostStores(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCheckpoints(t)
+		c.storesPodCIDRs = true
+		for minute := range 130 {
+			c.take(minute, nil)
+			time.Sleep(time.Minute)
 		}
-		want(1, "[198.51.100.60/32]")
-		sent.Filter = &networkpb.Filter{OpenEgress: []string{"10.251.2.5"}}
-		h.snapshots.Take(h.tables.table, h.policies.Owners, false)
-		want(2, "[198.51.100.61/32]")
+		c.want(1, "[10.251.3.0/24]")
+		c.storesPodCIDRs = false // the host has been rolled back
+		c.take(7, nil)
+		c.want(2, "[10.251.3.0/24 198.51.100.7/32]")
 	})
 }

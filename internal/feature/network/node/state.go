@@ -11,13 +11,13 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// rebuild recomputes the Service table and the NetworkPolicies from the informers. It returns the host's configuration without the headless
-// endpoints and Service names, which services.Index tracks. The caller must send it, unless the host has no state to update.
+// rebuild recomputes the Service table and the NetworkPolicies from the informers. It returns the host's configuration without the lists
+// that services.Index tracks. The caller must send it, unless the host has no state to update.
 func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	othersChanged := c.signal.othersChanged.Swap(false)
 	podsChanged := c.signal.podsChanged.Swap(false)
 	if othersChanged {
-		c.tables.topology = c.cluster.ReadTopology(c.network)
+		c.tables.topology, c.tables.interfaces = c.cluster.ReadTopology(c.network), interfaceAddresses()
 		c.scope.SetOtherNodes(c.tables.topology.OtherPodCIDRs, c.tables.topology.Nodes)
 	}
 	if othersChanged && c.dialer.Preserver != nil {
@@ -26,10 +26,13 @@ func (c *Controller) rebuild(ctx context.Context) *networkpb.ConfigureRequest {
 	if c.env.Settings.PodToPod && (othersChanged || podsChanged) {
 		c.tables.pods.current = c.cluster.Pods()
 	}
-	c.tables.pods.advance(c.env.Clock.Now(), c.tables.table)
+	c.tables.pods.advance(c.env.Clock.Now())
 	previous := c.tables.table
 	c.pods.record(previous.Stale)
 	table := c.tables.rebuildTable(c.network, c.cluster)
+	if len(table.Added.GetPodCidrs())+len(table.Removed.GetPodCidrs()) > 0 {
+		c.tables.pods.charge(c.env.Clock.Now(), c.sender.RewrittenPrefixes())
+	}
 	if othersChanged || podsChanged || !c.policies.Enforced || !sameDNS(previous, table) {
 		c.policies.Rebuild(table, c.network.OwnCIDRs)
 	}

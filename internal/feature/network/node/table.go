@@ -24,17 +24,18 @@ type tableBuilder struct {
 	scope *ipscope.Scope
 
 	index *services.Index
-	// table is the latest Service table, and topology and pods are the inputs from which it was built.
-	topology clusterwatch.Topology
-	pods     reachablePods
-	table    *services.Table
+	// table is the latest Service table, and the other fields are the inputs from which it was built.
+	topology   clusterwatch.Topology
+	interfaces []netip.Addr
+	pods       reachablePods
+	table      *services.Table
 }
 
 // rebuildTable takes the changed Services from cluster, and returns the new table.
 func (b *tableBuilder) rebuildTable(network netconfig.Host, cluster *clusterwatch.Watch) *services.Table {
 	in := services.Input{
 		ServiceCIDRs: b.topology.ServiceCIDRs, Machines: b.topology.Nodes, Peers: b.topology.Peers, Site: b.topology.SiteNetwork,
-		Node: b.NodeName, Own: append(interfaceAddresses(), b.NodeIP()), Pool: netconfig.WholePool(b.Settings.Pool),
+		Node: b.NodeName, Own: append(slices.Clip(b.interfaces), b.NodeIP()), Pool: netconfig.WholePool(b.Settings.Pool),
 		PodCIDRs: network.OwnCIDRs, Inbound: network.HostAccepts, HostRoutes: b.Settings.HostRoutes, Expose: b.Settings.Expose,
 		ClusterDNS: b.ClusterDNS, Domain: b.Domain(), Egress: b.Settings.Egress, KubeletAPI: b.KubeletAPI,
 		HostInbound: b.scope.ReplacesHostIPs(), HostNodePorts: b.Settings.HostNodePorts, DirectEndpoints: b.Settings.DirectEndpoints,

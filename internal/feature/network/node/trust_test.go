@@ -152,7 +152,7 @@ func TestPodIPOfAnotherHostCountsOnlyInItsCIDRs(t *testing.T) {
 			podOn("liar", "pool", "192.0.2.1"), podOn("liar", "assigned", "10.244.9.2"), podOn("liar", "allowed", "10.88.0.2"),
 			podOn("worker", "db", "198.51.100.7"), isolating("db"))
 		table := n.tables.table
-		if got := table.Cluster.GetPodCidrs(); !slices.Equal(got, []string{"10.244.9.0/24", "10.88.0.2/32", "198.51.100.0/24"}) {
+		if got := n.tables.index.PodPrefixes(); !slices.Equal(got, []string{"10.88.0.2/32", "10.244.9.0/24", "198.51.100.0/24"}) {
 			t.Errorf("the host captures %v", got)
 		}
 		if _, dialed := table.Lookup(services.Destination{Protocol: tcp, Address: netip.MustParseAddrPort("192.0.2.1:22")}); dialed {

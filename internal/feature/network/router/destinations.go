@@ -13,6 +13,7 @@ import (
 	"github.com/google/nftables/expr"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -23,6 +24,8 @@ const (
 	destinationTable = "destinations"
 	// elementsPerMessage keeps a list of set elements below the 64 KiB of a netlink attribute.
 	elementsPerMessage = 1000
+	// prefixSetName is the format of a set's name, with the sizes of an address and of the prefix in bits.
+	prefixSetName = "prefixes-%d-%d"
 )
 
 // PortRange is a range of ports at the addresses of a CIDR.
@@ -40,7 +43,16 @@ func (p PortRange) Contains(protocol uint8, to netip.AddrPort) bool {
 // SetCaptureRoutes makes prefixes and ports the captured destinations of new flows.
 func (r *Router) SetCaptureRoutes(prefixes []netip.Prefix, ports ...PortRange) error {
 	err := r.Do(func() error {
-		if err := applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports, false) }); err != nil {
+		err := applyRules(func(conn *nftables.Conn) {
+			existing, _ := conn.GetSets(inetTable(destinationTable)) // fails if the table does not exist yet
+			table := flushTable(conn, destinationTable)
+			for _, set := range existing {
+				set.Table = table
+				conn.DelSet(set)
+			}
+			addDestinationRules(conn, table, nil, prefixes, ports)
+		})
+		if err != nil {
 			return err
 		}
 		peers, err := markedRoutes(unix.RT_TABLE_MAIN, 0)
@@ -69,12 +81,10 @@ func localRoute(p netip.Prefix) netlink.Route {
 	return netlink.Route{Dst: IPNet(p), LinkIndex: loopback.Index, Type: unix.RTN_LOCAL, Scope: netlink.SCOPE_HOST}
 }
 
-func bridgeRoute(p netip.Prefix) netlink.Route { return via(p, familyOf(p.Addr()).router) }
-
-// ChangeCapturedAddresses adds single addresses to the prefixes of SetCaptureRoutes, and removes others, at a cost that does not depend
-// on the rest. It is idempotent. No address may belong to a peer of the site network. A bridge's route stays until SetBridgeRoutes removes
-// it.
-func (r *Router) ChangeCapturedAddresses(added, removed []netip.Prefix) error {
+// ChangeCapturedPrefixes adds to the prefixes of SetCaptureRoutes, and removes others, at a cost that does not depend on the rest. It is
+// idempotent. No prefix may overlap a peer of the site network, and a CIDR must have been passed to ChangeCapturedPorts. A bridge's route
+// stays until SetBridgeRoutes removes it.
+func (r *Router) ChangeCapturedPrefixes(added, removed []netip.Prefix) error {
 	err := r.Do(func() error {
 		err := applyRules(func(conn *nftables.Conn) {
 			for length, elements := range elementsByLength(slices.Concat(added, removed)) { // deleting a missing element would fail
@@ -94,16 +104,24 @@ func (r *Router) ChangeCapturedAddresses(added, removed []netip.Prefix) error {
 	if err != nil || r.config.Bridge == "" {
 		return err
 	}
-	return changeRoutes(bridgeTable, added, nil, bridgeRoute)
+	return changeRoutes(bridgeTable, added, nil, r.routeFromHost)
 }
 
-// ChangeCapturedPorts replaces the ports of SetCaptureRoutes. prefixes are its current ones, of which single addresses may be left out.
+// ChangeCapturedPorts replaces the ports of SetCaptureRoutes, and adds prefixes to its sets, which it creates for new prefix lengths.
 func (r *Router) ChangeCapturedPorts(prefixes []netip.Prefix, ports []PortRange) error {
-	err := r.applyRules(func(conn *nftables.Conn) { addDestinationRules(conn, prefixes, ports, true) })
+	err := r.Do(func() error {
+		kept, err := (&nftables.Conn{}).GetSets(inetTable(destinationTable))
+		if err != nil {
+			return fmt.Errorf("listing the sets of captured addresses: %w", err)
+		}
+		return applyRules(func(conn *nftables.Conn) {
+			addDestinationRules(conn, flushTable(conn, destinationTable), kept, prefixes, ports)
+		})
+	})
 	if err != nil || r.config.Bridge == "" {
 		return err
 	}
-	return changeRoutes(bridgeTable, cidrsOf(ports), nil, bridgeRoute)
+	return changeRoutes(bridgeTable, cidrsOf(ports), nil, r.routeFromHost)
 }
 
 func cidrsOf(ports []PortRange) (cidrs []netip.Prefix) {
@@ -121,18 +139,19 @@ func (r *Router) SetBridgeRoutes(prefixes []netip.Prefix, ports []PortRange) err
 	}
 	routed := slices.Concat(prefixes, cidrsOf(ports))
 	if !conntrackNetlinkModule.available() { // the flows are unknown, so no route is removed
-		return changeRoutes(bridgeTable, routed, nil, bridgeRoute)
+		return changeRoutes(bridgeTable, routed, nil, r.routeFromHost)
 	}
 	inUse, err := r.destinationsInUse()
 	if err != nil { // any route may be in use, so none is removed
-		return errors.Join(err, changeRoutes(bridgeTable, routed, nil, bridgeRoute))
+		return errors.Join(err, changeRoutes(bridgeTable, routed, nil, r.routeFromHost))
 	}
+	wanted := sets.New(routed...)
 	for addr := range inUse {
-		if !slices.ContainsFunc(routed, func(p netip.Prefix) bool { return p.Contains(addr) }) {
+		if !wanted.HasAny(networkpb.Enclosing(addr)...) {
 			routed = append(routed, Single(addr))
 		}
 	}
-	return syncRoutes(bridgeTable, 0, routed, bridgeRoute)
+	return syncRoutes(bridgeTable, 0, routed, r.routeFromHost)
 }
 
 // destinationsInUse returns the destinations of the flows that the proxy has, or that the router returns to the host.
@@ -168,7 +187,7 @@ func elementsByLength(prefixes []netip.Prefix) map[netip.Prefix][]nftables.SetEl
 func prefixSet(length netip.Prefix) *nftables.Set {
 	return &nftables.Set{
 		Table:   inetTable(destinationTable),
-		Name:    fmt.Sprintf("prefixes-%d-%d", length.Addr().BitLen(), length.Bits()),
+		Name:    fmt.Sprintf(prefixSetName, length.Addr().BitLen(), length.Bits()),
 		KeyType: familyOf(length.Addr()).addressType(),
 	}
 }
@@ -179,15 +198,19 @@ func addElements(conn *nftables.Conn, set *nftables.Set, elements []nftables.Set
 	}
 }
 
-// addDestinationRules replaces the rules. With keepSets, the sets keep their elements.
-func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []PortRange, keepSets bool) {
-	existing, _ := conn.GetSets(inetTable(destinationTable)) // fails if the table does not exist yet
-	table := flushTable(conn, destinationTable)
-	for _, set := range existing {
-		if set.Table = table; !keepSets {
-			conn.DelSet(set)
-		}
+// lengthOf is the inverse of prefixSet.
+func lengthOf(set *nftables.Set) (length netip.Prefix, ok bool) {
+	var size, bits int
+	if _, err := fmt.Sscanf(set.Name, prefixSetName, &size, &bits); err != nil {
+		return netip.Prefix{}, false
 	}
+	unspecified, _ := netip.AddrFromSlice(make([]byte, size/8))
+	length = netip.PrefixFrom(unspecified, bits)
+	return length, length.IsValid()
+}
+
+// addDestinationRules fills a flushed table. The sets in kept keep their elements.
+func addDestinationRules(conn *nftables.Conn, table *nftables.Table, kept []*nftables.Set, prefixes []netip.Prefix, ports []PortRange) {
 	c := addChain(conn, table, "select", nftables.ChainTypeFilter, nftables.ChainHookPrerouting, priorityDNAT+5)
 	accept := verdict(expr.VerdictAccept)
 	capture := slices.Concat(setConntrackMark(markCaptured), accept)
@@ -200,15 +223,16 @@ func addDestinationRules(conn *nftables.Conn, prefixes []netip.Prefix, ports []P
 		add(outputIs(routerUplink), conntrackMarkIs(markDirect), not(inputIs(siteLink)), verdict(expr.VerdictDrop))
 
 	byLength := elementsByLength(prefixes)
-	for _, f := range []*family{ipv4, ipv6} { // ChangeCapturedAddresses needs these sets
-		if single := Single(f.all.Addr()); byLength[single] == nil {
-			byLength[single] = []nftables.SetElement{}
+	lengths := sets.KeySet(byLength).Insert(Single(ipv4.all.Addr()), Single(ipv6.all.Addr())) // ChangeCapturedPrefixes needs these sets
+	for _, set := range kept {
+		if length, ok := lengthOf(set); ok {
+			lengths.Insert(length)
 		}
 	}
-	for length, elements := range byLength {
+	for length := range lengths {
 		f, set := familyOf(length.Addr()), prefixSet(length)
 		_ = conn.AddSet(set, nil) // Flush reports errors
-		addElements(conn, set, elements)
+		addElements(conn, set, byLength[length])
 		c.add(f.load(f.sourceOffset+f.size), term{masked(IPNet(length).Mask), lookup(set)}, capture)
 	}
 

@@ -68,7 +68,8 @@ func (r *Router) hostIsSetUp() bool {
 	if slices.ContainsFunc(r.families(), func(f *family) bool { return !addresses[f.host.Addr()] }) {
 		return false
 	}
-	routes, _ := dump(func() ([]netlink.Route, error) { return netlink.RouteList(link, netlink.FAMILY_ALL) })
+	routes, _ := tableRoutes(unix.RT_TABLE_MAIN)
+	routes = slices.DeleteFunc(routes, func(route netlink.Route) bool { return route.LinkIndex != link.Attrs().Index })
 	_, pods := r.uplinkRoutes()
 	for _, want := range pods {
 		if !slices.ContainsFunc(routes, func(route netlink.Route) bool { return prefixOf(route.Dst) == prefixOf(want.Dst) }) {
@@ -157,8 +158,11 @@ func read(path string) string {
 // hostMTU returns the smallest MTU of the interfaces with a default route, and at most that of Ethernet.
 func hostMTU() int {
 	mtu := defaultMTU
-	routes, _ := listRoutes(netlink.FAMILY_ALL, netlink.Route{}, netlink.RT_FILTER_DST)
+	routes, _ := tableRoutes(unix.RT_TABLE_MAIN)
 	for _, route := range routes {
+		if !isDefault(route) {
+			continue
+		}
 		if link, err := netlink.LinkByIndex(route.LinkIndex); err == nil {
 			mtu = min(mtu, link.Attrs().MTU)
 		}
@@ -166,19 +170,19 @@ func hostMTU() int {
 	return max(mtu, minimumMTU)
 }
 
-// HostRoutes returns the destinations of the host's routes in all tables, except Tombolo's own. It omits routes that are broader than
-// a /16 or a /48, such as a VPN's route to 10.0.0.0/8, which would rule out every pod CIDR.
+// HostRoutes returns the destinations of the host's routes in all tables that are in use, except Tombolo's own. It omits routes that are
+// broader than a /16 or a /48, such as a VPN's route to 10.0.0.0/8, which would rule out every pod CIDR.
 func HostRoutes() ([]netip.Prefix, error) {
-	routes, err := listRoutes(netlink.FAMILY_ALL, netlink.Route{}, netlink.RT_FILTER_TABLE)
+	routes, err := ownerRoutes()
 	if err != nil {
-		return nil, fmt.Errorf("listing the host's routes: %w", err)
+		return nil, err
 	}
 	own := uplinkIndex()
 	var destinations []netip.Prefix
 	for _, route := range routes {
 		to := prefixOf(route.Dst)
 		specific := to.Bits() >= 48 || to.Addr().Is4() && to.Bits() >= 16
-		if route.Type == unix.RTN_UNICAST && route.Table != unix.RT_TABLE_LOCAL && route.LinkIndex != own && to.Addr().IsGlobalUnicast() && specific {
+		if route.Type == unix.RTN_UNICAST && route.LinkIndex != own && to.Addr().IsGlobalUnicast() && specific {
 			destinations = append(destinations, to)
 		}
 	}

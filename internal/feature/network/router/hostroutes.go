@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"slices"
 
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
@@ -22,25 +21,42 @@ func (r *Router) SetHostRoutes(prefixes []netip.Prefix) error {
 	if len(r.config.PodCIDRs) == 0 {
 		return nil
 	}
-	own := map[*family]netip.Addr{}
 	var rules []hostRule
 	for _, cidr := range r.config.PodCIDRs {
-		f := familyOf(cidr.Addr())
-		own[f] = HostAddress(cidr)
-		if slices.ContainsFunc(prefixes, f.all.Overlaps) {
-			rules = append(rules, ownTrafficRules(own[f])...)
+		if len(prefixes) > 0 {
+			rules = append(rules, ownTrafficRules(HostAddress(cidr))...)
 		}
 	}
-	err := syncRoutes(bridgeTable, 0, prefixes, func(p netip.Prefix) netlink.Route {
-		f := familyOf(p.Addr())
-		route := via(p, f.router)
-		route.Src = own[f].AsSlice()
-		if f == ipv6 {
-			route.Protocol = ipv6HostRouteProtocol
-		}
-		return route
-	})
+	err := syncRoutes(bridgeTable, 0, prefixes, r.routeFromHost)
 	return errors.Join(err, syncHostRules(rules))
+}
+
+// ChangeHostRoutes adds to the prefixes of SetHostRoutes, which must not have been empty, and removes others. It is idempotent.
+func (r *Router) ChangeHostRoutes(added, removed []netip.Prefix) error {
+	return changeRoutes(bridgeTable, added, removed, r.routeFromHost)
+}
+
+// RestoreRoute adds one route of SetHostRoutes or SetBridgeRoutes, and reports whether it may have been missing.
+func (r *Router) RestoreRoute(prefix netip.Prefix) (missing bool) {
+	route := r.routeFromHost(prefix)
+	route.Table = bridgeTable
+	return !errors.Is(netlink.RouteAdd(&route), unix.EEXIST)
+}
+
+// routeFromHost returns a route of bridgeTable. With the built-in pod network, its source is the host's address in the pod CIDR.
+func (r *Router) routeFromHost(p netip.Prefix) netlink.Route {
+	f := familyOf(p.Addr())
+	route := via(p, f.router)
+	route.Protocol = routeProtocol
+	if f == ipv6 && r.config.Bridge == "" {
+		route.Protocol = ipv6HostRouteProtocol
+	}
+	for _, cidr := range r.config.PodCIDRs {
+		if familyOf(cidr.Addr()) == f {
+			route.Src = HostAddress(cidr).AsSlice()
+		}
+	}
+	return route
 }
 
 // ownTrafficRules returns the rules for the host's unbound sockets, and for those with the address own in its pod CIDR.

@@ -161,9 +161,9 @@ func isMarked(protocol netlink.RouteProtocol) bool {
 
 // markedRoutes returns the destinations of a table's marked routes through one interface, or through any if link is 0.
 func markedRoutes(table, link int) (destinations []netip.Prefix, _ error) {
-	routes, err := listRoutes(netlink.FAMILY_ALL, netlink.Route{Table: table}, netlink.RT_FILTER_TABLE)
+	routes, err := tableRoutes(table)
 	if err != nil {
-		return nil, fmt.Errorf("listing routes: %w", err)
+		return nil, err
 	}
 	for _, route := range routes {
 		if isMarked(route.Protocol) && (link == 0 || route.LinkIndex == link) {
@@ -192,7 +192,15 @@ func syncRoutes(table, link int, prefixes []netip.Prefix, build func(netip.Prefi
 }
 
 // changeRoutes adds marked routes and then deletes others. It is idempotent, and continues after a failure.
-func changeRoutes(table int, added, removed []netip.Prefix, build func(netip.Prefix) netlink.Route) (err error) {
+func changeRoutes(table int, added, removed []netip.Prefix, build func(netip.Prefix) netlink.Route) error {
+	if len(added)+len(removed) == 0 {
+		return nil
+	}
+	handle, err := netlink.NewHandle(unix.NETLINK_ROUTE)
+	if err != nil {
+		return fmt.Errorf("changing routes: %w", err)
+	}
+	defer handle.Close()
 	change := func(apply func(*netlink.Route) error, prefix netip.Prefix) {
 		route := build(prefix)
 		route.Table, route.Protocol = table, cmp.Or(route.Protocol, routeProtocol)
@@ -201,10 +209,10 @@ func changeRoutes(table int, added, removed []netip.Prefix, build func(netip.Pre
 		}
 	}
 	for _, prefix := range added {
-		change(netlink.RouteReplace, prefix)
+		change(handle.RouteReplace, prefix)
 	}
 	for _, prefix := range removed {
-		change(netlink.RouteDel, prefix)
+		change(handle.RouteDel, prefix)
 	}
 	return err
 }

@@ -5,8 +5,10 @@ package router
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -27,17 +29,20 @@ const removalInterval = 250 * time.Millisecond
 const removalGroups = 1<<(unix.RTNLGRP_IPV4_RULE-1) | 1<<(unix.RTNLGRP_IPV6_RULE-1) | unix.RTMGRP_IPV4_ROUTE | unix.RTMGRP_IPV6_ROUTE
 
 // WatchRemovals reports that an ip rule or a marked route of Tombolo was deleted from the process's namespace, until ctx is canceled.
-// It coalesces the reports, and also sends one for a deletion by Tombolo itself.
+// It coalesces the reports, and also sends one for a deletion by Tombolo itself. It ignores a route of SetHostRoutes or SetBridgeRoutes
+// if needed is set and returns false for its destination.
 //
 // systemd-networkd deletes all foreign rules when it starts. It spares those with the protocol "kernel", but the previous release
 // would not recognize such rules after a rollback.
-func WatchRemovals(ctx context.Context, running *sync.WaitGroup, clock clock.Clock) (<-chan struct{}, error) {
+func WatchRemovals(
+	ctx context.Context, running *sync.WaitGroup, clock clock.Clock, needed func(netip.Prefix) bool,
+) (<-chan struct{}, error) {
 	conn, err := mdnetlink.Dial(unix.NETLINK_ROUTE, &mdnetlink.Config{Groups: removalGroups})
 	if err != nil {
 		return nil, fmt.Errorf("watching ip rules and routes: %w", err)
 	}
 	pending, reports := make(chan struct{}, 1), make(chan struct{})
-	running.Go(func() { receiveRemovals(conn, pending) })
+	running.Go(func() { receiveRemovals(conn, needed, pending) })
 	running.Go(func() {
 		defer conn.Close()
 		pace(ctx, clock, pending, reports)
@@ -46,14 +51,24 @@ func WatchRemovals(ctx context.Context, running *sync.WaitGroup, clock clock.Clo
 }
 
 // receiveRemovals fills pending after each removal, until conn is closed.
-func receiveRemovals(conn *mdnetlink.Conn, pending chan<- struct{}) {
+func receiveRemovals(conn *mdnetlink.Conn, needed func(netip.Prefix) bool, pending chan<- struct{}) {
+	matters := func(m mdnetlink.Message) bool {
+		if !isRemoval(m) {
+			return false
+		}
+		if m.Header.Type == unix.RTM_DELRULE || needed == nil {
+			return true
+		}
+		table, destination := routeOf(m)
+		return table != bridgeTable || !destination.IsValid() || needed(destination)
+	}
 	for {
 		messages, err := conn.Receive()
 		lost := errors.Is(err, unix.ENOBUFS)
 		if err != nil && !lost {
 			return
 		}
-		if lost || slices.ContainsFunc(messages, isRemoval) {
+		if lost || slices.ContainsFunc(messages, matters) {
 			wakeup.Send(pending)
 		}
 	}
@@ -76,6 +91,22 @@ func pace(ctx context.Context, clock clock.Clock, pending <-chan struct{}, repor
 			return
 		}
 	}
+}
+
+// routeOf returns the table and the destination in a message about a route.
+func routeOf(m mdnetlink.Message) (table uint32, destination netip.Prefix) {
+	const lengthOffset = 1                                                    // in struct rtmsg
+	attributes, _ := mdnetlink.UnmarshalAttributes(m.Data[unix.SizeofRtMsg:]) // the kernel sends valid attributes
+	for _, a := range attributes {
+		switch a.Type {
+		case unix.RTA_TABLE:
+			table = binary.NativeEndian.Uint32(a.Data)
+		case unix.RTA_DST:
+			addr, _ := netip.AddrFromSlice(a.Data)
+			destination = netip.PrefixFrom(addr, int(m.Data[lengthOffset]))
+		}
+	}
+	return table, destination
 }
 
 // isRemoval reports whether m announces the deletion of a rule with routeProtocol, or of a marked route.

@@ -51,6 +51,32 @@ func TestRepairsAndForeignDeletionsAreNoRemovals(t *testing.T) {
 	}
 }
 
+func TestWatchIgnoresTheRemovalOfAHostRouteThatIsNotNeeded(t *testing.T) {
+	if !inOwnNamespaces(t) {
+		return
+	}
+	r, err := Ensure(Config{RootDir: t.TempDir(), PodCIDRs: []netip.Prefix{netip.MustParsePrefix("10.251.7.0/24")}})
+	succeed(t, err)
+	defer r.Close()
+	routed := []netip.Prefix{netip.MustParsePrefix("10.0.0.1/32"), netip.MustParsePrefix("10.1.0.0/24")}
+	succeed(t, r.SetHostRoutes(routed))
+	conn, err := mdnetlink.Dial(unix.NETLINK_ROUTE, &mdnetlink.Config{Groups: removalGroups})
+	succeed(t, err)
+	succeed(t, conn.SetDeadline(time.Now().Add(30*time.Second)))
+	succeed(t, r.ChangeHostRoutes(nil, routed))
+	var checked []netip.Prefix
+	pending := make(chan struct{}, 1)
+	receiveRemovals(conn, func(prefix netip.Prefix) bool {
+		if checked = append(checked, prefix); len(checked) == len(routed) {
+			conn.Close()
+		}
+		return false
+	}, pending)
+	if !slices.Equal(checked, routed) || len(pending) > 0 {
+		t.Errorf("the watch checked %v and has %d reports, want %v and none", checked, len(pending), routed)
+	}
+}
+
 func TestWatchReportsTheRemovalOfAnIPv6Rule(t *testing.T) {
 	if !inOwnNamespaces(t) {
 		return
@@ -59,7 +85,7 @@ func TestWatchReportsTheRemovalOfAnIPv6Rule(t *testing.T) {
 	defer running.Wait()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	removals, err := WatchRemovals(ctx, &running, clock.RealClock{})
+	removals, err := WatchRemovals(ctx, &running, clock.RealClock{}, nil)
 	succeed(t, err)
 	succeed(t, syncHostRules([]hostRule{{af: unix.AF_INET6, table: bridgeTable, input: "cni0"}}))
 	succeed(t, syncHostRules(nil))

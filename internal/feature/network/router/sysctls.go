@@ -74,10 +74,13 @@ func enableIPv4Forwarding(bridge string) error {
 	return setSysctls(settings)
 }
 
-// defaultInterfaces returns the interfaces that have an IPv4 default route in any table.
+// defaultInterfaces returns the interfaces that have an IPv4 default route in any table that is in use.
 func defaultInterfaces() (names []string) {
-	routes, _ := listRoutes(unix.AF_INET, netlink.Route{}, netlink.RT_FILTER_DST|netlink.RT_FILTER_TABLE)
+	routes, _ := ownerRoutes()
 	for _, route := range routes {
+		if route.Family != unix.AF_INET || !isDefault(route) {
+			continue
+		}
 		for _, hop := range append(route.MultiPath, &netlink.NexthopInfo{LinkIndex: route.LinkIndex}) {
 			if link, err := netlink.LinkByIndex(hop.LinkIndex); err == nil {
 				names = append(names, link.Attrs().Name)

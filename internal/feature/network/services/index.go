@@ -36,8 +36,12 @@ type Index struct {
 	shared         *destinations
 	addresses      counted[netip.Addr]
 	names          counted[string]
-	// pods is the result of buildPods, and merged that of merge, or nil if it is outdated.
-	pods, merged *Table
+	// prefixes counts the pods and peers for which the host captures each prefix.
+	prefixes counted[netip.Prefix]
+	nodes    nodeSet
+	nodePods []netip.Addr
+	// merged is the result of merge, or nil if it is outdated.
+	merged *Table
 	// contested holds the destinations that merged would lose to a part that has them.
 	contested map[Destination]bool
 	budgets   budgets
@@ -53,7 +57,7 @@ func NewIndex() *Index {
 		toMerge:   map[types.NamespacedName]*part{},
 		addresses: newCounted[netip.Addr](),
 		names:     newCounted[string](),
-		pods:      &Table{},
+		prefixes:  newCounted[netip.Prefix](),
 		budgets:   budgets{costs: map[types.NamespacedName]cost{}, used: map[string]cost{}, excluded: map[string]map[string]bool{}},
 	}
 }
@@ -63,12 +67,12 @@ func ServiceOf(slice *discoveryv1.EndpointSlice) types.NamespacedName {
 	return types.NamespacedName{Namespace: slice.Namespace, Name: slice.Labels[discoveryv1.LabelServiceName]}
 }
 
-// Update returns the next Table. in.Services holds only the new and changed Services, and in.Slices all their slices. in.CapturedPods,
-// in.Nodes and in.Machines count as changed unless they are the very values of the previous call.
+// Update returns the next Table. in.Services holds only the new and changed Services, and in.Slices all their slices. in.Nodes and
+// in.Machines are read again unless they are the very values of the previous call.
 func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 	readdressed := x.readdressed(in.Services)
 	changed := x.setSources(&in, deleted)
-	podsChanged := in.CapturedPods != x.b.CapturedPods || !identical(in.Nodes, x.b.Nodes)
+	previousPods, nodesChanged := x.b.CapturedPods, !identical(in.Nodes, x.b.Nodes)
 	if x.b.Pods == nil && in.Pods != nil { // merged may lack the internal addresses
 		x.merged = nil
 	}
@@ -97,9 +101,10 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 			x.rebuild(name)
 		}
 	}
-	if all || podsChanged {
-		x.rebuildPods()
+	if all || nodesChanged {
+		nodesChanged = x.updateNodes()
 	}
+	x.updatePods(previousPods, all || nodesChanged)
 	if x.merged == nil {
 		x.merged = x.merge()
 	}
@@ -107,9 +112,10 @@ func (x *Index) Update(in Input, deleted []types.NamespacedName) *Table {
 	table.pods = in.Pods
 	table.OverLimit = x.budgets.examples()
 	table.setOwnPods(&in)
-	added, removed := x.addresses.takeChanges()
-	table.Added = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(added)}
-	table.Removed = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(removed)}
+	addedAddresses, removedAddresses := x.addresses.takeChanges()
+	addedPrefixes, removedPrefixes := x.prefixes.takeChanges()
+	table.Added = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(addedAddresses), PodCidrs: networkpb.Strings(addedPrefixes)}
+	table.Removed = &networkpb.Cluster{EndpointAddresses: networkpb.Strings(removedAddresses), PodCidrs: networkpb.Strings(removedPrefixes)}
 	table.Added.ServiceNames, table.Removed.ServiceNames = x.names.takeChanges()
 	for _, name := range readdressed { // the host removes names before it adds names, so only its DNS cache changes
 		if x.names.has(name) && !slices.Contains(table.Added.ServiceNames, name) {
@@ -135,6 +141,7 @@ func (x *Index) readdressed(changed []*v1.Service) (names []string) {
 func (x *Index) Complete(cluster *networkpb.Cluster) *networkpb.Cluster {
 	cluster = proto.CloneOf(cluster)
 	cluster.EndpointAddresses = networkpb.Strings(slices.SortedFunc(maps.Keys(x.addresses.counts), netip.Addr.Compare))
+	cluster.PodCidrs = x.PodPrefixes()
 	cluster.ServiceNames = slices.Sorted(maps.Keys(x.names.counts))
 	return cluster
 }
@@ -234,21 +241,5 @@ func (x *Index) count(p *part, n int) {
 	}
 	if affects {
 		x.merged = nil
-	}
-}
-
-func (x *Index) rebuildPods() {
-	next := x.b.buildPods(x.pods.Cluster.GetPodCidrs())
-	sameNodes := maps.Equal(next.nodes, x.pods.nodes) && maps.Equal(next.nodeKubelets, x.pods.nodeKubelets)
-	sameNodePods := slices.Equal(next.Cluster.GetNodeAddresses(), x.pods.Cluster.GetNodeAddresses())
-	if sameNodes && sameNodePods && slices.Equal(next.Cluster.GetPodCidrs(), x.pods.Cluster.GetPodCidrs()) {
-		return
-	}
-	for addr := range x.pods.nodes {
-		x.addresses.add(addr, -1)
-	}
-	x.pods, x.merged = next, nil
-	for addr := range x.pods.nodes {
-		x.addresses.add(addr, 1)
 	}
 }

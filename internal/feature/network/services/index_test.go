@@ -4,6 +4,7 @@
 package services
 
 import (
+	"cmp"
 	"maps"
 	"math/rand/v2"
 	"net/netip"
@@ -87,9 +88,19 @@ func indexOf(pods ...*v1.Pod) *podindex.Index {
 	return index
 }
 
+// changePods returns a clone with one record more or less.
+func (w *world) changePods(pods *podindex.Index) *podindex.Index {
+	pods = pods.Clone()
+	pod := w.newPod(oneOf(w, "worker", "other", "edge"))
+	pod.UID = types.UID(pod.Spec.NodeName)
+	oneOf(w, pods.Add, pods.Add, pods.Remove)(podindex.NewPod(pod, PodAddresses(pod)[0]))
+	return pods
+}
+
 func (w *world) newNodes() []*v1.Node {
-	address := v1.NodeAddress{Type: v1.NodeInternalIP, Address: oneOf(w, "192.168.0.1", "192.168.0.2")}
-	return oneOf(w, nil, []*v1.Node{{ObjectMeta: metav1.ObjectMeta{Name: "worker"}, Status: v1.NodeStatus{Addresses: []v1.NodeAddress{address}}}})
+	node := oneOf(w, ordinaryNode, tomboloNode)("worker", 0, v1.NodeInternalIP, oneOf(w, "192.168.0.1", "192.168.0.2"))
+	node.Spec.PodCIDRs = oneOf(w, nil, []string{"10.244.0.0/24"})
+	return oneOf(w, nil, []*v1.Node{node})
 }
 
 // changeInput sometimes changes something other than a Service.
@@ -99,6 +110,9 @@ func (w *world) changeInput() {
 		w.in.OwnPods = []*v1.Pod{w.newPod("edge"), w.newPod("edge"), w.newPod("edge")}
 	case 4:
 		w.in.Pods = indexOf(w.newPod("worker"))
+		w.in.CapturedPods = oneOf(w, w.in.Pods, w.in.CapturedPods)
+	case 14, 15, 16, 17, 18, 19:
+		w.in.Pods = w.changePods(cmp.Or(w.in.Pods, podindex.New()))
 		w.in.CapturedPods = oneOf(w, w.in.Pods, w.in.CapturedPods)
 	case 5:
 		w.in.Nodes = w.newNodes()
@@ -169,7 +183,7 @@ func TestAnySequenceOfChangesGivesTheTableOfBuild(t *testing.T) {
 	for seed := range uint64(30) {
 		w := &world{Rand: rand.New(rand.NewPCG(seed, 0)), sources: map[types.NamespacedName]source{}, in: Input{
 			Node: "edge", Domain: "cluster.local", ServiceCIDRs: cidrs("10.96.0.0/16"), Pool: cidrs("10.251.0.0/16"), PodCIDRs: cidrs("10.251.0.0/24"),
-			Inbound: true, HostNodePorts: true, HostIPs: []netip.Addr{netip.MustParseAddr("192.168.0.1")}, KubeletAPI: netip.MustParseAddrPort(ownIP + ":10250"),
+			Inbound: true, HostRoutes: true, HostNodePorts: true, HostIPs: []netip.Addr{netip.MustParseAddr("192.168.0.1")}, KubeletAPI: netip.MustParseAddrPort(ownIP + ":10250"),
 			Egress: []Egress{{cidrs("10.0.0.0/8")[0], 22, 22}},
 			Expose: []Exposed{{9443, types.NamespacedName{Namespace: "default", Name: "a"}, intstr.FromInt32(80)}},
 		}}
@@ -185,7 +199,11 @@ func TestAnySequenceOfChangesGivesTheTableOfBuild(t *testing.T) {
 			}
 			lists = lists.Without(got.Removed)
 			proto.Merge(lists, got.Added)
-			wantLists := &networkpb.Cluster{EndpointAddresses: want.Cluster.GetEndpointAddresses(), ServiceNames: want.Cluster.GetServiceNames()}
+			wantLists := &networkpb.Cluster{
+				EndpointAddresses: want.Cluster.GetEndpointAddresses(),
+				PodCidrs:          want.Cluster.GetPodCidrs(),
+				ServiceNames:      want.Cluster.GetServiceNames(),
+			}
 			if proto.Size(lists.Without(wantLists))+proto.Size(wantLists.Without(lists)) > 0 {
 				t.Fatalf("seed %d, step %d: the differences add up to %v, want %v", seed, step, lists, wantLists)
 			}

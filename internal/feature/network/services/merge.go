@@ -21,22 +21,21 @@ func (x *Index) merge() *Table {
 	b.part, x.contested = newPart(), map[Destination]bool{}
 	t := b.table
 	t.PodCIDRs, t.Peers, t.shared = b.PodCIDRs, b.Peers, x.shared
-	t.node, t.nodes, t.kubelet = b.Node, x.pods.nodes, map[netip.AddrPort]bool{}
-	t.machines, t.nodeKubelets = b.machines, x.pods.nodeKubelets
+	t.node, t.nodes, t.kubelet = b.Node, x.nodes.addresses, map[netip.AddrPort]bool{}
+	t.machines, t.nodeKubelets = b.machines, x.nodes.kubelets
 	var captured []netip.Prefix
 	for _, cidr := range b.ServiceCIDRs {
 		captured = append(captured, networkpb.Subtract(cidr, b.HostSubnets)...)
 	}
 	t.Cluster = &networkpb.Cluster{
 		ServiceCidrs: networkpb.Strings(captured),
-		PodCidrs:     x.pods.Cluster.GetPodCidrs(),
 		Domain:       b.Domain,
 		DnsServers:   b.ClusterDNS,
 		HostRoutes:   b.HostRoutes,
 		SitePeers:    b.Site,
 	}
 	if b.HostRoutes {
-		t.Cluster.NodeAddresses = x.pods.Cluster.GetNodeAddresses()
+		t.Cluster.NodeAddresses = networkpb.Strings(x.nodePods)
 	}
 	taken := func(d Destination) bool {
 		x.contested[d] = true

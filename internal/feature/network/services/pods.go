@@ -4,10 +4,9 @@
 package services
 
 import (
-	"cmp"
+	"maps"
 	"net/netip"
 	"slices"
-	"sort"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
@@ -52,88 +51,70 @@ func (b *builder) indexMachines() {
 	b.tombolo = tomboloAddresses(b.Machines)
 }
 
-// buildPods computes what the host captures for the pods of other nodes, and for the Nodes' NodePorts and kubelet APIs. previous holds its
-// last PodCidrs.
-func (b *builder) buildPods(previous []string) *Table {
-	table := &Table{Cluster: &networkpb.Cluster{}, nodes: map[netip.Addr]string{}, nodeKubelets: map[netip.AddrPort]bool{}}
-	cidrs := map[string][]netip.Prefix{}
-	for _, node := range b.Nodes {
-		cidrs[node.Name], _ = networkpb.Parse(node.Spec.PodCIDRs, netip.ParsePrefix) // the API server validates them
-		for _, address := range node.Status.Addresses {
-			if addr, valid := parseAddress(address.Address); valid && address.Type == v1.NodeInternalIP && b.mayCapture(addr) {
-				table.nodes[addr] = cmp.Or(table.nodes[addr], ordinaryName(node))
-			}
-		}
-		for _, address := range b.kubeletAddresses(node) {
-			table.nodeKubelets[address] = true
-		}
+// updatePods makes the host's prefixes follow CapturedPods, whose last value was before. With recount, it visits all pods instead of the
+// changed ones, because something else that podPrefix reads has changed.
+func (x *Index) updatePods(before *podindex.Index, recount bool) {
+	b := &x.b
+	if recount {
+		x.recountPods()
+		x.setNodePods()
+		return
 	}
-	captured := append(b.podPrefixes(cidrs, table.isNode, previous), networkpb.Strings(b.Peers)...)
-	slices.Sort(captured)
-	table.Cluster.PodCidrs = slices.Compact(captured)
-	table.Cluster.NodeAddresses = networkpb.Strings(b.nodePodAddresses())
-	return table
+	removed, added := podindex.Changes(before, b.CapturedPods)
+	for _, pod := range removed {
+		x.countPod(pod, -1)
+	}
+	for _, pod := range added {
+		x.countPod(pod, 1)
+	}
+	if slices.ContainsFunc(removed, b.isNodePod) || slices.ContainsFunc(added, b.isNodePod) {
+		x.setNodePods()
+	}
 }
 
-// ordinaryName returns a Node's name, or "" for a Tombolo node, whose address is not that of its host.
-func ordinaryName(node *v1.Node) string {
-	if IsTombolo(node) {
-		return ""
+func (x *Index) recountPods() {
+	for prefix, n := range x.prefixes.counts {
+		x.prefixes.add(prefix, -n)
 	}
-	return node.Name
+	for _, cidr := range x.b.Peers {
+		x.prefixes.add(cidr, 1)
+	}
+	x.b.CapturedPods.Walk(netip.IPv4Unspecified(), func(pod *podindex.Pod) bool {
+		x.countPod(pod, 1)
+		return true
+	})
 }
 
-// podPrefixes returns prefixes that cover the pods of other nodes. It takes a node's whole pod CIDR if one of the node's pods uses it, so
-// that a new pod changes nothing on the host, and skips the other pods in that CIDR. Without such CIDRs there is one prefix per pod, so the
-// result shares the strings of previous, which is sorted.
-func (b *builder) podPrefixes(cidrs map[string][]netip.Prefix, isNode func(netip.Addr) bool, previous []string) []string {
-	prefixes := make([]string, 0, len(previous))
-	var text []byte
-	add := func(prefix netip.Prefix) {
-		text = prefix.AppendTo(text[:0])
-		index := sort.Search(len(previous), func(i int) bool { return previous[i] >= string(text) })
-		if index < len(previous) && previous[index] == string(text) {
-			prefixes = append(prefixes, previous[index])
-		} else {
-			prefixes = append(prefixes, string(text))
+func (x *Index) countPod(pod *podindex.Pod, n int) {
+	if prefix := x.b.podPrefix(pod, x.nodes); prefix.IsValid() {
+		x.prefixes.add(prefix, n)
+	}
+}
+
+// podPrefix returns what the host captures for a pod, or an invalid prefix. It takes the whole pod CIDR of the pod's Node if the pod uses
+// that, so that the Node's next pod changes nothing on the host.
+func (b *builder) podPrefix(pod *podindex.Pod, nodes nodeSet) netip.Prefix {
+	addr := pod.Address
+	// The node pod serves the kubelet API at its Node's address, which nodes lacks unless it is an InternalIP.
+	unpublished := slices.Contains(b.Own, addr) && !b.isNodePod(pod)
+	if _, isNode := nodes.addresses[addr]; isNode || unpublished || pod.Node() == b.Node || !b.mayCapture(addr) {
+		return netip.Prefix{}
+	}
+	for _, cidr := range nodes.podCIDRs[pod.Node()] {
+		if cidr.Contains(addr) {
+			return cidr.Masked()
 		}
 	}
-	for next := netip.IPv4Unspecified(); next.IsValid(); {
-		from := next
-		next = netip.Addr{}
-		b.CapturedPods.Walk(from, func(pod *podindex.Pod) bool {
-			addr := pod.Address
-			// The node pod serves the kubelet API at its Node's address, which isNode lacks unless it is an InternalIP.
-			unpublished := slices.Contains(b.Own, addr) && !slices.Contains(b.tombolo, addr)
-			if pod.Node() == b.Node || !b.mayCapture(addr) || unpublished || isNode(addr) {
-				return true
-			}
-			for _, cidr := range cidrs[pod.Node()] {
-				if cidr.Contains(addr) {
-					add(cidr)
-					next = addressAfter(cidr)
-					return false
-				}
-			}
-			add(netip.PrefixFrom(addr, addr.BitLen()))
-			return true
-		})
-	}
-	return prefixes
+	return netip.PrefixFrom(addr, addr.BitLen())
 }
 
-// addressAfter returns the first address that sorts after those of a CIDR, or an invalid one if there is none.
-func addressAfter(cidr netip.Prefix) netip.Addr {
-	octets := cidr.Addr().AsSlice()
-	for bit := cidr.Bits(); bit < cidr.Addr().BitLen(); bit++ {
-		octets[bit/8] |= 0x80 >> (bit % 8)
-	}
-	last, _ := netip.AddrFromSlice(octets)
-	if last.Is4() && !last.Next().IsValid() {
-		return netip.IPv6Unspecified()
-	}
-	return last.Next()
+// PodPrefixes returns the Cluster.PodCidrs of the last Table, which Update leaves out.
+func (x *Index) PodPrefixes() []string {
+	return networkpb.Strings(slices.SortedFunc(maps.Keys(x.prefixes.counts), netip.Prefix.Compare))
 }
+
+// CountPodPrefixes returns the length of PodPrefixes.
+func (x *Index) CountPodPrefixes() int { return len(x.prefixes.counts) }
 
 // allowsPod reports whether addr belongs to a pod of another node that is reachable on any port.
 func (t *Table) allowsPod(addr netip.Addr) bool {

@@ -47,7 +47,7 @@ type Input struct {
 	DirectEndpoints bool
 	// Machines are all Nodes, if the node may watch them. They show which endpoints are pods with their own address.
 	Machines []*v1.Node
-	// HostCIDRs limits the endpoints that the host captures. Pods and CapturedPods must have passed its Filter.
+	// HostCIDRs limits the endpoints that the host captures. Pods and CapturedPods must have passed a PodFilter with it.
 	HostCIDRs HostCIDRs
 	// PodEndpoints enables Table.IsPodEndpoint.
 	PodEndpoints bool
@@ -85,8 +85,8 @@ type Backends struct {
 
 // Table is the result of Index.Update.
 type Table struct {
-	// Cluster is the state for the host. Equal inputs give equal messages. Index.Update leaves out EndpointAddresses and ServiceNames,
-	// which grow with the cluster, and sets Added and Removed to their changes since its previous call.
+	// Cluster is the state for the host. Equal inputs give equal messages. Index.Update leaves out EndpointAddresses, PodCidrs and
+	// ServiceNames, which grow with the cluster, and sets Added and Removed to their changes since its previous call.
 	Cluster, Added, Removed *networkpb.Cluster
 	// Local holds the endpoints on this node's host and in its site network, for offline operation.
 	Local snapshot.Local

@@ -41,7 +41,7 @@ func (w *Watch) ReadTopology(network netconfig.Host) (t Topology) {
 	t.Nodes = typedwatch.Cached[*v1.Node](w.peers.Nodes)
 	t.OtherPodCIDRs = directory.Others(w.NodeName)
 	t.HostCIDRs = w.hostCIDRsOf(t.Nodes, directory)
-	w.hostCIDRs, w.unfiltered = t.HostCIDRs, nil
+	w.podFilter.SetHosts(t.HostCIDRs)
 	w.directory.Store(directory)
 	if !w.Settings.UsesPeerPort(network) {
 		return t

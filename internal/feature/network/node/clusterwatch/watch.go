@@ -44,10 +44,8 @@ type Watch struct {
 
 	// directory holds the Tombolo nodes' addresses, keys and pod CIDRs. It is atomic, because connection handlers read it concurrently.
 	directory atomic.Pointer[peer.Directory]
-	// hostCIDRs holds the CIDRs in which each other Tombolo node may have pod IPs. unfiltered is the last index of all pods, and
-	// filtered is that index without the pod IPs that such a node reports outside its CIDRs.
-	hostCIDRs            services.HostCIDRs
-	unfiltered, filtered *podindex.Index
+	// podFilter omits the pod IPs that another Tombolo node reports outside its CIDRs.
+	podFilter services.PodFilter
 
 	// compiled is the last result of Policies. The informers set policiesChanged when they outdate it.
 	compiled        *netpolicy.Policies
@@ -125,10 +123,4 @@ func (w *Watch) AllPods() *podindex.Index { return w.allPods.Snapshot() }
 
 // Pods returns the cached pods, without the IPs that another Tombolo node reports outside its permitted CIDRs. It returns the same pointer
 // until the pods or the topology change.
-func (w *Watch) Pods() *podindex.Index {
-	all := w.allPods.Snapshot()
-	if all != w.unfiltered {
-		w.unfiltered, w.filtered = all, w.hostCIDRs.Filter(all)
-	}
-	return w.filtered
-}
+func (w *Watch) Pods() *podindex.Index { return w.podFilter.Apply(w.AllPods()) }

@@ -18,8 +18,8 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// podPrefixPeriod is how long an update of the offline checkpoint is deferred if only the other nodes' pod prefixes have changed. With a
-// CNI that ignores the Nodes' pod CIDRs, each pod of the cluster is a prefix, and the host writes every update to its disk.
+// podPrefixPeriod is how long an update of the offline checkpoint is deferred if only the other nodes' pod prefixes have changed, because the
+// host writes every update to its disk.
 const podPrefixPeriod = time.Hour
 
 // Snapshotter records the network state for the checkpoint from which the host runs its pods while it is offline.
@@ -29,9 +29,11 @@ type Snapshotter struct {
 	DNS    *DNS
 
 	snapshot atomic.Pointer[snapshot.Network]
-	// podPrefixes holds the other nodes' pod prefixes in the current snapshot, which was taken at takenAt.
-	podPrefixes []string
-	takenAt     time.Time
+	// base is the current snapshot without the other nodes' pod prefixes, and complete is whether those were all of them. They were last
+	// compared at checkedAt.
+	base      *snapshot.Network
+	complete  bool
+	checkedAt time.Time
 }
 
 // Snapshot returns the network state that the host last accepted, or nil. The other nodes' pod prefixes in it may be out of date. The
@@ -46,8 +48,7 @@ func (s *Snapshotter) Take(table *services.Table, localPods map[netip.Addr]types
 	req := &networkpb.ConfigureRequest{PodCidrs: s.Sender.sentCIDRs, Filter: s.Sender.Sent.GetFilter()}
 	next := &snapshot.Network{ExternalCNI: externalCNI}
 	if cluster := s.Sender.Sent.GetCluster(); cluster != nil {
-		// The host stores the headless endpoints and Service names itself. The checkpoint omits these large lists, so that it is not resent
-		// whenever they change.
+		// The host stores the large lists itself, so that the checkpoint is not resent whenever they change.
 		req.UseStoredLists = true
 		req.Cluster = proto.CloneOf(cluster)
 		req.Cluster.LocalServices, req.Cluster.Names = nil, nil
@@ -58,38 +59,37 @@ func (s *Snapshotter) Take(table *services.Table, localPods map[netip.Addr]types
 		next.Owners = localPods
 	}
 	next.DNS, next.HostDNS = s.DNS.current()
-	if err := s.publish(next, req); err != nil {
+	if err := s.publish(next, req, table); err != nil {
 		s.Logger.Warn("Failed to encode the network for the offline checkpoint", "error", err)
 	}
 }
 
 // publish encodes req into next, and stores next if it differs from the current snapshot. A change of only the other nodes' pod prefixes is
 // ignored until the current snapshot is podPrefixPeriod old.
-func (s *Snapshotter) publish(next *snapshot.Network, req *networkpb.ConfigureRequest) (err error) {
-	current := req.GetCluster().GetPodCidrs()
-	due := current
-	if s.Clock.Since(s.takenAt) < podPrefixPeriod {
-		due = s.podPrefixes
-	}
-	next.Request, err = encodeWithPrefixes(req, due)
-	if err != nil || reflect.DeepEqual(s.snapshot.Load(), next) {
+func (s *Snapshotter) publish(base *snapshot.Network, req *networkpb.ConfigureRequest, table *services.Table) (err error) {
+	encoder := proto.MarshalOptions{Deterministic: true}
+	if base.Request, err = encoder.Marshal(req); err != nil {
 		return err
 	}
-	next.Request, err = encodeWithPrefixes(req, current)
-	if err != nil {
+	complete := !s.Sender.storesPodCIDRs // a host of release 0.10 needs all pod prefixes
+	if s.Clock.Since(s.checkedAt) < podPrefixPeriod && complete == s.complete && reflect.DeepEqual(s.base, base) {
+		return nil
+	}
+	switch {
+	case req.Cluster == nil:
+	case complete:
+		req.Cluster.PodCidrs = s.Sender.Index.PodPrefixes()
+	default: // the site network's peers need theirs, which the host's stored list may lack
+		req.Cluster.PodCidrs = networkpb.Strings(table.Peers)
+	}
+	next := *base
+	if next.Request, err = encoder.Marshal(req); err != nil {
 		return err
 	}
-	s.podPrefixes = current
-	s.takenAt = s.Clock.Now()
-	s.snapshot.Store(next)
-	s.SnapshotChanged()
+	s.base, s.complete, s.checkedAt = base, complete, s.Clock.Now()
+	if !reflect.DeepEqual(s.snapshot.Load(), &next) {
+		s.snapshot.Store(&next)
+		s.SnapshotChanged()
+	}
 	return nil
-}
-
-// encodeWithPrefixes sets the other nodes' pod prefixes in req, and returns its wire format.
-func encodeWithPrefixes(req *networkpb.ConfigureRequest, prefixes []string) ([]byte, error) {
-	if req.Cluster != nil {
-		req.Cluster.PodCidrs = prefixes
-	}
-	return proto.MarshalOptions{Deterministic: true}.Marshal(req)
 }
