@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -185,9 +186,16 @@ func parseMachineResources(values map[string]string) (capacity v1.ResourceList, 
 	return capacity, append(problems, errorIf(values["cpu"] == "" || values["memory"] == "", "--machine-resources must have cpu and memory, e.g. cpu=4,memory=15Gi")...)
 }
 
+// autoscalerGCPercent keeps the autoscaler within its memory request in a large cluster. Its heap is mostly a cache, and it has no memory
+// limit for the runtime to aim at.
+const autoscalerGCPercent = 50
+
 // run scales the pool until ctx is canceled.
 func (o *autoscaleOptions) run(ctx context.Context, p *process) (err error) {
 	o.Logger = o.log.logger(p.stderr)
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(autoscalerGCPercent)
+	}
 	if o.Client, err = newClient(o.kubeconfig, "autoscale", func(config *rest.Config) { config.QPS, config.Burst = 50, 100 }); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
@@ -17,7 +18,7 @@ import (
 )
 
 // stripped returns an object as the watches cache it.
-func stripped[T metav1.Object](object metav1.Object) T {
+func stripped[T metav1.Object](object runtime.Object) T {
 	result, _ := decide.Strip(object).(T)
 	return result
 }

@@ -18,7 +18,10 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
+	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/decide"
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
@@ -30,6 +33,10 @@ const unfinishedPods = "status.phase!=Succeeded,status.phase!=Failed"
 
 // watches caches the cluster's objects, with only the fields that decisions use.
 type watches struct {
+	client kubernetes.Interface
+	clock  clock.Clock
+	recent recentPods
+
 	pods, nodes, daemonSets, namespaces, limitRanges cache.SharedIndexInformer
 	claims, volumes, storageClasses, runtimeClasses  cache.SharedIndexInformer
 	// budgets and controllers are nil unless consolidation is on.
@@ -45,27 +52,32 @@ type watches struct {
 func newWatches(o Options) *watches {
 	const all = metav1.NamespaceAll
 	client, core, apps := o.Client, o.Client.CoreV1(), o.Client.AppsV1()
-	w := &watches{
-		pods:           typedwatch.NewInformer(client, typedwatch.WithFields(core.Pods(all), unfinishedPods), &v1.Pod{}),
-		nodes:          typedwatch.NewInformer(client, core.Nodes(), &v1.Node{}),
-		daemonSets:     typedwatch.NewInformer(client, apps.DaemonSets(all), &appsv1.DaemonSet{}),
-		namespaces:     typedwatch.NewInformer(client, core.Namespaces(), &v1.Namespace{}),
-		limitRanges:    typedwatch.NewInformer(client, core.LimitRanges(all), &v1.LimitRange{}),
-		claims:         typedwatch.NewInformer(client, core.PersistentVolumeClaims(all), &v1.PersistentVolumeClaim{}),
-		volumes:        typedwatch.NewInformer(client, core.PersistentVolumes(), &v1.PersistentVolume{}),
-		storageClasses: typedwatch.NewInformer(client, client.StorageV1().StorageClasses(), &storagev1.StorageClass{}),
-		runtimeClasses: typedwatch.NewInformer(client, client.NodeV1().RuntimeClasses(), &nodev1.RuntimeClass{}),
-		wake:           make(chan struct{}, 1),
-	}
+	w := &watches{client: client, clock: o.Clock, recent: newRecentPods(), wake: make(chan struct{}, 1)}
+	w.pods = newInformer(w, typedwatch.WithFields(core.Pods(all), unfinishedPods), &v1.Pod{})
+	w.nodes = newInformer(w, core.Nodes(), &v1.Node{})
+	w.daemonSets = newInformer(w, apps.DaemonSets(all), &appsv1.DaemonSet{})
+	w.namespaces = newInformer(w, core.Namespaces(), &v1.Namespace{})
+	w.limitRanges = newInformer(w, core.LimitRanges(all), &v1.LimitRange{})
+	w.claims = newInformer(w, core.PersistentVolumeClaims(all), &v1.PersistentVolumeClaim{})
+	w.volumes = newInformer(w, core.PersistentVolumes(), &v1.PersistentVolume{})
+	w.storageClasses = newInformer(w, client.StorageV1().StorageClasses(), &storagev1.StorageClass{})
+	w.runtimeClasses = newInformer(w, client.NodeV1().RuntimeClasses(), &nodev1.RuntimeClass{})
 	if o.ConsolidateAfter > 0 {
-		w.budgets = typedwatch.NewInformer(client, client.PolicyV1().PodDisruptionBudgets(all), &policyv1.PodDisruptionBudget{})
+		w.budgets = newInformer(w, client.PolicyV1().PodDisruptionBudgets(all), &policyv1.PodDisruptionBudget{})
 		w.controllers = []cache.SharedIndexInformer{
-			typedwatch.NewInformer(client, apps.ReplicaSets(all), &appsv1.ReplicaSet{}),
-			typedwatch.NewInformer(client, apps.StatefulSets(all), &appsv1.StatefulSet{}),
-			typedwatch.NewInformer(client, core.ReplicationControllers(all), &v1.ReplicationController{}),
+			newInformer(w, apps.ReplicaSets(all), &appsv1.ReplicaSet{}),
+			newInformer(w, apps.StatefulSets(all), &appsv1.StatefulSet{}),
+			newInformer(w, core.ReplicationControllers(all), &v1.ReplicationController{}),
 		}
 	}
 	return w
+}
+
+// newInformer returns an informer that holds at most one page of complete objects, even if the API server does not stream lists.
+func newInformer[L runtime.Object](w *watches, resource typedwatch.Client[L], example runtime.Object) cache.SharedIndexInformer {
+	informer := typedwatch.NewInformer(w.client, typedwatch.Paged(resource, w.transform), example)
+	typedwatch.SetTransform(informer, w.transform)
+	return informer
 }
 
 func (w *watches) informers() []cache.SharedIndexInformer {
@@ -96,7 +108,6 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 	})
 	for _, informer := range w.informers() {
 		_ = informer.SetWatchErrorHandlerWithContext(failed)
-		_ = informer.SetTransform(func(object any) (any, error) { return w.transform(object, o.Clock.Now()), nil })
 		running.Go(func() { informer.RunWithContext(ctx) })
 	}
 	for _, informer := range w.informers() {
@@ -109,17 +120,26 @@ func startWatches(ctx context.Context, o Options, running *sync.WaitGroup, stop 
 	return w, nil
 }
 
-// transform returns an object as the watches cache it. A pod's demand is dated here, because an event handler runs only after a step can
-// have read the pod.
-func (w *watches) transform(object any, now time.Time) any {
-	stripped := decide.Strip(object)
-	if _, isPod := object.(*v1.Pod); isPod {
-		pod, _ := stripped.(*v1.Pod)
-		previous, _, _ := w.pods.GetStore().Get(pod) // fails only for an object without a name
-		cached, _ := previous.(*v1.Pod)
-		decide.DateDemand(pod, cached, now)
+// transform returns an object as the watches cache it. A listed object passes it twice.
+func (w *watches) transform(object runtime.Object) runtime.Object {
+	if pod, isPod := object.(*v1.Pod); isPod && !decide.IsDaemonTemplate(pod) {
+		return w.transformPod(pod)
 	}
-	return stripped
+	return decide.Strip(object)
+}
+
+// transformPod works in place, or returns the cached pod if that is current, so that a list does not hold a second copy of all pods. A
+// pod's demand is dated here, because an event handler runs only after a step can have read the pod.
+func (w *watches) transformPod(pod *v1.Pod) *v1.Pod {
+	previous, _, _ := w.pods.GetStore().Get(pod) // fails only for an object without a name
+	cached, _ := previous.(*v1.Pod)
+	if cached != nil && cached.UID == pod.UID && cached.ResourceVersion == pod.ResourceVersion && pod.ResourceVersion != "" {
+		return cached
+	}
+	*pod = *decide.StripPod(pod)
+	decide.DateDemand(pod, cached, w.clock.Now())
+	w.recent.share(pod)
+	return pod
 }
 
 // podChanged records what may happen to a pod between two steps. before is nil for a new pod, and after for one that has ended.

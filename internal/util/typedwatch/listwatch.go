@@ -35,7 +35,7 @@ func NewInformer[L runtime.Object](client kubernetes.Interface, resource Client[
 }
 
 // SetTransform makes an informer cache the result of transform for each object. It has no effect once the informer has started.
-func SetTransform[T metav1.Object](informer cache.SharedIndexInformer, transform func(T) T) {
+func SetTransform[T any](informer cache.SharedIndexInformer, transform func(T) T) {
 	_ = informer.SetTransform(func(item any) (any, error) {
 		if object, ok := item.(T); ok {
 			return transform(object), nil

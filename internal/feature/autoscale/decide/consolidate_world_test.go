@@ -16,6 +16,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/autoscale/fit"
@@ -50,7 +51,7 @@ func (w *workload) replicaSet(ready int) *Controller {
 }
 
 // stripped returns an object as the watches cache it.
-func stripped[T metav1.Object](object metav1.Object) T {
+func stripped[T metav1.Object](object runtime.Object) T {
 	result, _ := Strip(object).(T)
 	return result
 }
@@ -148,7 +149,7 @@ func (f *fleet) createPod(w *workload) *v1.Pod {
 	if w.edit != nil {
 		w.edit(pod)
 	}
-	pod = stripPod(pod)
+	pod = StripPod(pod)
 	f.pods = append(f.pods, pod)
 	return pod
 }

@@ -13,6 +13,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -26,10 +27,18 @@ const annotationSafeVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-lo
 
 // Controller is a ReplicaSet, a StatefulSet or a ReplicationController.
 type Controller struct {
+	metav1.TypeMeta
 	metav1.ObjectMeta
 	desired, available int
 	// updating is true for a StatefulSet in a rollout.
 	updating bool
+}
+
+// DeepCopyObject implements runtime.Object, which an item of a list must.
+func (c *Controller) DeepCopyObject() runtime.Object {
+	copied := *c
+	copied.ObjectMeta = *c.DeepCopy()
+	return &copied
 }
 
 type budget struct {

@@ -50,7 +50,7 @@ func (l *leavingScene) deletePod() {
 func (l *leavingScene) evictPod() {
 	l.deletePod()
 	l.pod.Status.Conditions = append(l.pod.Status.Conditions, v1.PodCondition{Type: v1.DisruptionTarget, Status: v1.ConditionTrue})
-	*l.pod = *stripPod(l.pod)
+	*l.pod = *StripPod(l.pod)
 }
 
 func (l *leavingScene) notice() {

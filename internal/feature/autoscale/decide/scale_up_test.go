@@ -46,7 +46,7 @@ func (s *scene) pend(n int, app, cpu string, changes ...podChange) []*v1.Pod {
 		for _, change := range changes {
 			change(pod)
 		}
-		s.o.Pending = append(s.o.Pending, stripPod(pod))
+		s.o.Pending = append(s.o.Pending, StripPod(pod))
 	}
 	return slices.Clone(s.o.Pending[len(s.o.Pending)-n:])
 }

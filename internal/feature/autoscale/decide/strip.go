@@ -12,6 +12,7 @@ import (
 	v1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	volumehelpers "k8s.io/component-helpers/storage/volume"
 	"k8s.io/utils/ptr"
 
@@ -26,15 +27,15 @@ var keptAnnotations = []string{
 
 // Strip is the informers' transform: it returns a copy of an object with only the fields that the autoscaler uses, and converts a DaemonSet
 // into its pod. It is idempotent.
-func Strip(object any) any {
+func Strip(object runtime.Object) runtime.Object {
 	switch o := object.(type) {
 	case *appsv1.DaemonSet:
 		return daemonPod(o)
 	case *v1.Pod:
-		if isDaemonTemplate(o) {
+		if IsDaemonTemplate(o) {
 			return o
 		}
-		return stripPod(o)
+		return StripPod(o)
 	case *v1.Node:
 		return &v1.Node{
 			ObjectMeta: stripMeta(&o.ObjectMeta),
@@ -83,7 +84,8 @@ func stripMeta(m *metav1.ObjectMeta) metav1.ObjectMeta {
 	return meta
 }
 
-func stripPod(o *v1.Pod) *v1.Pod {
+// StripPod is Strip for a pod of the cluster.
+func StripPod(o *v1.Pod) *v1.Pod {
 	pod := &v1.Pod{
 		ObjectMeta: stripMeta(&o.ObjectMeta),
 		Spec:       stripSpec(o),
@@ -137,8 +139,8 @@ func daemonPod(set *appsv1.DaemonSet) *v1.Pod {
 	return pod
 }
 
-// isDaemonTemplate reports whether daemonPod built a pod from a DaemonSet's template. Such a pod has the name and UID of its owner.
-func isDaemonTemplate(pod *v1.Pod) bool {
+// IsDaemonTemplate reports whether daemonPod built a pod from a DaemonSet's template. Such a pod has the name and UID of its owner.
+func IsDaemonTemplate(pod *v1.Pod) bool {
 	owner := metav1.GetControllerOfNoCopy(pod)
 	return owner != nil && owner.Kind == "DaemonSet" && owner.UID == pod.UID && owner.Name == pod.Name
 }
@@ -156,7 +158,7 @@ func stripContainers(containers []v1.Container) (stripped []v1.Container) {
 }
 
 // stripController converts a ReplicaSet, StatefulSet or ReplicationController to the type controller, and returns other objects unchanged.
-func stripController(object any) any {
+func stripController(object runtime.Object) runtime.Object {
 	convert := func(m *metav1.ObjectMeta, desired *int32, available int32) *Controller {
 		return &Controller{
 			ObjectMeta: metav1.ObjectMeta{

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 
@@ -34,7 +35,10 @@ type nodeCache struct {
 
 // run watches until ctx is canceled. The reflector logs and retries its failures.
 func (c *nodeCache) run(ctx context.Context, client kubernetes.Interface) {
-	source := typedwatch.ListWatch(client, typedwatch.WithLabels(client.CoreV1().Nodes(), ordinaryNodes))
+	pages := typedwatch.Paged(typedwatch.WithLabels(client.CoreV1().Nodes(), ordinaryNodes), func(object runtime.Object) runtime.Object {
+		return discovery.TrimNode(object.(*v1.Node)) //nolint:errcheck // an item of a NodeList
+	})
+	source := typedwatch.Unstreamed{ListWatch: &cache.ListWatch{ListWithContextFunc: pages.List, WatchFuncWithContext: pages.Watch}}
 	store := typedwatch.Store[*v1.Node]{What: "nodes", OnPut: c.put, OnDelete: c.remove, OnList: c.replace}
 	cache.NewReflectorWithOptions(source, &v1.Node{}, store, cache.ReflectorOptions{Name: "node ports"}).RunWithContext(ctx)
 }
