@@ -390,10 +390,13 @@ bench-burst: build ## Measure the waits and machine-minutes of Jobs on an autosc
 	$(WITH_PARTS) go run ./test/bench/burst $(ARGS)
 
 .PHONY: bench-scale
-bench-scale: build ## Measure a pool of 100 hosts on the fake runtime, then up to 5,000 Services; needs root and a quiet machine (ARGS='-hosts 20')
+bench-scale: build ## Measure a pool of 100 hosts, 5,000 Services, 30,000 pods against kube-proxy, and a fleet's operations; needs root and a quiet machine (ARGS='-cluster-pods 3000')
 	@$(PARTS) build testbed network helm
+	@$(PARTS) system nftables
 	$(WITH_PARTS) go run ./test/bench/scale $(ARGS)
 	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -services 100,1000,5000)
+	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -cluster-pods 3000,30000)
+	$(if $(ARGS),,$(WITH_PARTS) go run ./test/bench/scale -operations -hosts 20)
 
 .PHONY: bench-traffic
 bench-traffic: build ## Count an idle host's traffic on the link, and fail above 10 MB a day; needs root, takes 15 minutes

@@ -116,16 +116,19 @@ func readRule(group string, resources ...string) rbacv1.PolicyRule {
 	return rbacv1.PolicyRule{APIGroups: []string{group}, Resources: resources, Verbs: []string{"list", "watch"}}
 }
 
-// StartKubeProxy lets the pods of a host with the bridge plugin reach Services. The host's Node must exist.
-func StartKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host) (*testbed.Process, error) {
+// StartKubeProxy lets the pods of a host with the bridge plugin reach Services. The host's Node must exist. args override the default
+// flags.
+func StartKubeProxy(ctx context.Context, cluster *testbed.Cluster, host *testbed.Host, args ...string) (*testbed.Process, error) {
 	kubeconfig, err := cluster.UserKubeconfig("system:kube-proxy")
 	if err != nil {
 		return nil, err
 	}
-	return host.Run("kube-proxy", host.Command(context.WithoutCancel(ctx), "kube-proxy",
+	cmd := host.Command(context.WithoutCancel(ctx), "kube-proxy",
 		"--kubeconfig="+kubeconfig, "--hostname-override="+host.Name(), "--proxy-mode=iptables",
 		// The size of the conntrack table is a setting of the whole machine.
-		"--conntrack-max-per-core=0", "--oom-score-adj=0", "--v=2"))
+		"--conntrack-max-per-core=0", "--oom-score-adj=0", "--v=2")
+	cmd.Args = append(cmd.Args, args...)
+	return host.Run("kube-proxy", cmd)
 }
 
 // startCoreDNS runs CoreDNS as a process on the host, which saves an image and a pod start.

@@ -9,30 +9,52 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"path"
 	"path/filepath"
 	"strings"
-
-	"github.com/tombolo-dev/tombolo/test/fleet"
 )
 
-// auditPolicy logs every request with the pool's credentials.
+// auditPolicy logs every request of the release's pods and of the operator.
 const auditPolicy = `apiVersion: audit.k8s.io/v1
 kind: Policy
 omitStages: [RequestReceived]
 rules:
 - level: Metadata
-  users: ["` + fleet.Account + `"]
+  userGroups: ["system:serviceaccounts:` + releaseName + `"]
+- level: Metadata
+  users: [` + operator + `]
 - level: None
 `
 
 // A request is a kind of API request.
 type request struct {
+	user string
 	// node is the impersonated node. It is empty for a request as the ServiceAccount, whose pod is unknown.
 	node string
-	// what is the verb and the resource, such as "patch pods/status".
+	// what is the verb and the resource, such as "patch pods/status", "list all leases" or "update leases (conflict)".
 	what string
+}
+
+type auditEvent struct {
+	AuditID, Stage, Verb, RequestURI string
+	User, ImpersonatedUser           struct{ Username string }
+	ObjectRef                        struct{ Resource, Subresource, Name string }
+	ResponseStatus                   struct{ Code int }
+}
+
+func (e auditEvent) request() request {
+	words := []string{e.Verb}
+	selects := e.ObjectRef.Name != "" || strings.Contains(e.RequestURI, "nodeName%3D") || strings.Contains(e.RequestURI, "labelSelector=")
+	if (e.Verb == "list" || e.Verb == "watch") && !selects {
+		words = append(words, "all")
+	}
+	words = append(words, cmp.Or(path.Join(e.ObjectRef.Resource, e.ObjectRef.Subresource), e.RequestURI))
+	if e.ResponseStatus.Code == http.StatusConflict {
+		words = append(words, "(conflict)")
+	}
+	return request{user: e.User.Username, node: strings.TrimPrefix(e.ImpersonatedUser.Username, "system:node:"), what: strings.Join(words, " ")}
 }
 
 // auditLog reads the API server's audit log incrementally.
@@ -65,20 +87,13 @@ func (a *auditLog) next() (map[request]int, error) {
 	}
 	decoder, counts := json.NewDecoder(file), map[request]int{}
 	for start := a.offset; ; a.offset = start + decoder.InputOffset() {
-		var event struct {
-			AuditID, Stage, Verb, RequestURI string
-			ImpersonatedUser                 struct{ Username string }
-			ObjectRef                        struct{ Resource, Subresource string }
-		}
+		var event auditEvent
 		if err := decoder.Decode(&event); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			return counts, nil // the next call reads a partial event again
 		} else if err != nil {
 			return nil, fmt.Errorf("reading the audit log: %w", err)
 		}
-		r := request{
-			node: strings.TrimPrefix(event.ImpersonatedUser.Username, "system:node:"),
-			what: event.Verb + " " + cmp.Or(path.Join(event.ObjectRef.Resource, event.ObjectRef.Subresource), event.RequestURI),
-		}
+		r := event.request()
 		switch {
 		case event.Verb != "watch":
 			counts[r]++

@@ -1,15 +1,17 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Command scale measures what a pool costs the cluster: the memory, CPU and API requests of a free slot, of a slot with a host and
-// of a slot with pods, and the time for all hosts to join and to reconnect. With -services, it measures what a change of one
-// endpoint costs a node, its host and their link instead. docs/performance.md has the results.
+// Command scale measures what Tombolo costs a cluster. docs/performance.md has the results, and no result makes the command fail.
+//
+//   - Without flags, it measures the memory, CPU and API requests of a free slot, of a slot with a host and of a slot with pods, and the
+//     time for all hosts to join and to reconnect.
+//   - With -services, it measures what a change of one endpoint costs a node, its host and their link.
+//   - With -cluster-pods, it compares a host with kube-proxy in a large cluster with churn.
+//   - With -operations, it times an operator's commands for a fleet.
+//
+// # A pool
 //
 // The control plane, the pool's pods and "tombolo host" are real. The hosts' runtime is package fakecri, served by this process.
-//
-// No result makes the command fail.
-//
-// # Method
 //
 // The pool's pods are processes behind one round-robin address, and each host has its own network namespace. Each pod has one container and
 // the default token volume. Requests and watches are counted in the API server's audit log, and memory and CPU are read from /proc. -window
@@ -19,23 +21,51 @@
 //     these events.
 //   - Every 10 s, a slot with a host renews its Node's Lease and reads its own. It reports the Node's status every 5 minutes. A free slot
 //     reads its Lease once a minute, so a shorter window can miss that request.
-//   - A join costs about 74 API requests, a pod's start 10, and a reconnection one. Each ConfigMap or Secret that a host's pods reference
-//     adds one watch.
-//   - The hosts join in waves. If 100 join at once on 2 CPUs and the API server has no CPU priority, they get their slots, but API requests
-//     then time out and many Nodes are not Ready minutes later.
+//   - Each ConfigMap or Secret that a host's pods reference adds one watch.
+//   - The pods have the settings of the chart's minimal profile, and a lower CPU priority than the control plane. A replacement needs no
+//     scheduling and no image pull. The pods share the binary, which is the difference between their RSS and PSS.
 //
 // -services takes a list of Service counts. It runs one slot with --offline and the chart's memory limit, and one host with 50 pods. Each
 // Service has 20 endpoints, and nine of ten are headless. Bytes are counted in both directions. The means include the periodic work that
 // falls into the measurement, such as polls and garbage collections.
 //
-// -cluster-pods runs two slots side by side, one with --pod-to-pod, --network-policy and --direct-endpoints. The pods are written to
-// etcd, and do not run. They are in 100 namespaces, and 50 are on each Node. Each has about 6 KB and five labels, and each workload has ten
-// pods. One workload in ten is a StatefulSet, whose pods have labels of their own. Five namespaces have a policy with peers in all
-// namespaces. Both slots start at once and list the cluster, and then 20 pods per second are replaced for -window. The result is the
-// difference between the peaks of their resident memory (VmHWM) over that whole time. It is measured twice: with Nodes that have no pod
-// CIDRs, so that the host captures each pod's address, and with pod CIDRs.
+// # A large cluster
 //
-// A replacement of a pool pod needs no scheduling and no image pull here. The pool pods on one machine share the binary, which is the
-// difference between their RSS and PSS. The extrapolation to 1,000 hosts is linear, and omits the watches that grow with the cluster, so it
-// is a lower bound.
+// -cluster-pods takes a list of pod counts. Each count runs in a new cluster whose Nodes have pod CIDRs, and in one whose Nodes have none.
+// -pod-cidrs selects one of the two.
+//
+// Helm installs the chart with its defaults on one real kubelet, whose kube-proxy is in nftables mode. Three hosts with containerd join.
+// Each runs one idle pod, which a NetworkPolicy selects whose peers are all pods. The controller manager and the scheduler then stop, and
+// the population is written to etcd. Nothing in it runs, and its Nodes renew no Leases.
+//
+//   - For every 300 pods of 7.8 kB, there are a namespace, 10 Nodes, 5 NetworkPolicies, and 30 Services with a ClusterIP and 10 endpoints.
+//   - Five pods per second are replaced, none of them on a host. A replacement is seven writes of pods, one per second: the new pod is
+//     created, bound, running and ready, and the old one terminating, stopped and removed. Four of them also change the EndpointSlice.
+//   - Each Node reports its status every 5 minutes.
+//
+// The failover controller, which serves the shared watch, restarts before the churn begins. Each node process restarts during the churn,
+// and its host's pod sends a request to a Service every 200 ms. A restart lasts from the new process's start to the first response, so it
+// excludes the kubelet's delay. Two windows of length -window follow:
+//
+//   - The first has all results but one. Bytes from the API server are the TCP payload that a process's sockets receive. CPU includes child
+//     processes, such as kube-proxy's nft. The working set is that of the container's cgroup, which is not charged for the binary. Rates are
+//     means over the three hosts, and memory is the highest of them. The link's bytes are those of the host's interface, with all headers.
+//   - The second has only one node process. The decrease of the failover controller's CPU is what two further nodes cost it.
+//
+// -tombolo and -chart select another release. -profiles saves CPU and heap profiles of the first window, from a binary like this one:
+//
+//	CGO_ENABLED=0 go build -tags=profiling -o /tmp/profiling/ ./cmd/tombolo ./cmd/kubectl-tombolo
+//
+// # Operations
+//
+// -operations installs the chart without the gateway, for -hosts hosts on the fake runtime. Helm, kubectl, the plugin, the control plane
+// and "tombolo host" are real, so the StatefulSet controller does the rollout, with the chart's strategy.
+//
+// The kubelet is simulated. It runs each pod as a process with the pod's arguments, environment and ServiceAccount, and with a lower CPU
+// priority than the control plane. It runs the readiness probe at its period until that first passes, and no liveness probe. A pod needs no
+// sandbox and no image pull, and has no memory limit. A round-robin balancer stands in for the pool's Service.
+//
+// A join lasts until each Node is Ready and serves its kubelet API. The upgrade changes the image's tag but not the binary, so no host is
+// upgraded. The CPU times and requests include the fleet's background load, which the operation "Nothing" shows. They omit the controller
+// manager, the scheduler, the fake runtimes and "tombolo host join". On a small machine, the CPU time bounds the duration.
 package main

@@ -17,8 +17,12 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/tombolo-dev/tombolo/test/command"
 	"github.com/tombolo-dev/tombolo/test/fleet"
+	"github.com/tombolo-dev/tombolo/test/images"
+	"github.com/tombolo-dev/tombolo/test/repo"
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
@@ -30,12 +34,16 @@ const (
 	maxClusterPods = 150000
 )
 
+// minClusterPods keeps two replacements in one workload from overlapping.
+const minClusterPods = 2 * podsPerNamespace
+
 type options struct {
 	size, wave, loaded, pods int
-	clusterPods              int
-	services                 []int
+	services, clusterPods    []int
+	podCIDRs                 []bool
+	operations, keepLogs     bool
 	window                   time.Duration
-	tombolo, compare         string
+	tombolo, chart, profiles string
 }
 
 func main() { command.Run("bench-scale", run) }
@@ -46,35 +54,58 @@ func parseFlags(args []string) (o options, err error) {
 	flags.IntVar(&o.wave, "wave", 20, "number of hosts that join at once")
 	flags.IntVar(&o.loaded, "loaded", 10, "number of hosts that run pods")
 	flags.IntVar(&o.pods, "pods", 50, "number of pods on each loaded host")
-	flags.Func("services", "measure only the cost of an endpoint change for one host, at these rising numbers of Services, e.g. 100,1000", func(list string) error {
-		for text := range strings.SplitSeq(list, ",") {
-			count, err := strconv.Atoi(text)
-			if err := cmp.Or(err, checkRange("services", count, slices.Max(append(o.services, 0))+1, maxServices)); err != nil {
-				return err
+	flags.Func("services", "measure only the cost of an endpoint change for one host, at these rising numbers of Services, e.g. 100,1000",
+		func(list string) (err error) {
+			o.services, err = parseRising("services", list, 1, maxServices)
+			return err
+		})
+	flags.Func("cluster-pods", "measure only a host against kube-proxy, in clusters with these rising numbers of pods, e.g. 3000,30000",
+		func(list string) (err error) {
+			o.clusterPods, err = parseRising("cluster-pods", list, minClusterPods, maxClusterPods)
+			if slices.ContainsFunc(o.clusterPods, func(pods int) bool { return pods%podsPerNamespace != 0 }) {
+				return fmt.Errorf("each number must be a multiple of %d", podsPerNamespace)
 			}
-			o.services = append(o.services, count)
-		}
-		return nil
+			return err
+		})
+	o.podCIDRs = []bool{true, false}
+	flags.BoolFunc("pod-cidrs", "with -cluster-pods, measure only Nodes with pod CIDRs, or with =false only those without", func(text string) error {
+		value, err := strconv.ParseBool(text)
+		o.podCIDRs = []bool{value}
+		return err
 	})
-	flags.IntVar(&o.clusterPods, "cluster-pods", 0, "measure only what the network flags of profile: full cost a slot among this many pods")
-	flags.StringVar(&o.compare, "compare", "", "absolute path of another tombolo binary to measure with -cluster-pods")
-	flags.DurationVar(&o.window, "window", time.Minute, "how long each steady state is measured")
-	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary")
+	flags.StringVar(&o.profiles, "profiles", "", "with -cluster-pods, directory for CPU and heap profiles; needs a binary with the build tag profiling")
+	flags.BoolVar(&o.operations, "operations", false, "measure only an operator's commands and a join of all hosts at once")
+	flags.DurationVar(&o.window, "window", 30*time.Second, "how long each steady state is measured")
+	flags.StringVar(&o.tombolo, "tombolo", "bin/tombolo", "the tombolo binary, with kubectl-tombolo in the same directory")
+	flags.StringVar(&o.chart, "chart", repo.Path("charts", "tombolo"), "with -cluster-pods or -operations, the chart that belongs to -tombolo")
+	flags.BoolVar(&o.keepLogs, "keep-logs", false, "keep the logs of a successful run too, with the audit log")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
 	o.tombolo, err = filepath.Abs(o.tombolo)
-	if o.clusterPods != 0 {
-		o.size = len(o.variants())
-		return o, errors.Join(err, checkRange("wave", o.wave, 1, maxSize),
-			checkRange("cluster-pods", o.clusterPods, podsPerWorker, maxClusterPods))
-	}
-	if len(o.services) > 0 {
+	switch {
+	case len(o.clusterPods) > 0:
+		return o, err
+	case o.operations:
+		return o, errors.Join(err, checkRange("hosts", o.size, 1, maxSize))
+	case len(o.services) > 0:
 		o.size, o.loaded = 1, 1
 		return o, errors.Join(err, checkRange("wave", o.wave, 1, maxSize), checkRange("pods", o.pods, 1, maxPods))
 	}
 	return o, errors.Join(err, checkRange("hosts", o.size, 2, maxSize), checkRange("wave", o.wave, 1, maxSize),
 		checkRange("loaded", o.loaded, 1, o.size-1), checkRange("pods", o.pods, 1, maxPods))
+}
+
+func parseRising(name, list string, lowest, highest int) (numbers []int, _ error) {
+	for text := range strings.SplitSeq(list, ",") {
+		number, err := strconv.Atoi(text)
+		if err := cmp.Or(err, checkRange(name, number, lowest, highest)); err != nil {
+			return nil, err
+		}
+		numbers = append(numbers, number)
+		lowest = number + 1
+	}
+	return numbers, nil
 }
 
 func checkRange(name string, value, lowest, highest int) error {
@@ -84,11 +115,32 @@ func checkRange(name string, value, lowest, highest int) error {
 	return nil
 }
 
-func run(ctx context.Context, args []string, out io.Writer) (err error) {
-	b := &bench{out: out}
-	if b.options, err = parseFlags(args); err != nil {
+func run(ctx context.Context, args []string, out io.Writer) error {
+	o, err := parseFlags(args)
+	// The measured processes inherit the environment.
+	if err := errors.Join(err, os.Unsetenv("GOGC"), os.Unsetenv("GOMEMLIMIT")); err != nil {
 		return err
 	}
+	for _, pods := range o.clusterPods {
+		for _, podCIDRs := range o.podCIDRs {
+			p := population{pods: pods, podCIDRs: podCIDRs, created: metav1.Now()}
+			if err := o.inCluster(ctx, out, func(ctx context.Context, b *bench) error { return measureCell(ctx, b, p) }); err != nil {
+				return fmt.Errorf("%v: %w", p, err)
+			}
+		}
+	}
+	switch {
+	case len(o.clusterPods) > 0:
+		return nil
+	case o.operations:
+		return o.inCluster(ctx, out, measureOperations)
+	}
+	return o.inCluster(ctx, out, measurePool)
+}
+
+// inCluster calls measure with a new cluster.
+func (o options) inCluster(ctx context.Context, out io.Writer, measure func(context.Context, *bench) error) (err error) {
+	b := &bench{options: o, out: out}
 	dir, err := os.MkdirTemp("", "tombolo-bench-")
 	if err != nil {
 		return err
@@ -102,18 +154,22 @@ func run(ctx context.Context, args []string, out io.Writer) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, done()) }()
-	if b.cluster, err = testbed.Start(ctx, testbed.Options{APIServerFlags: b.audit.flags()}); err != nil {
+	if b.cluster, err = testbed.Start(ctx, testbed.Options{APIServerFlags: b.audit.flags(), Images: images.MinimalSet}); err != nil {
 		return err
 	}
-	err = b.measure(ctx)
+	err = measure(ctx, b)
 	stopped := b.cluster.Stop(context.WithoutCancel(ctx))
 	if err != nil {
 		return errors.Join(fmt.Errorf("%w; logs are in %s", err, b.cluster.LogDir()), stopped)
 	}
+	if o.keepLogs {
+		fmt.Fprintln(out, "The logs are in", b.cluster.LogDir())
+		return errors.Join(stopped, os.Rename(b.audit.file, filepath.Join(b.cluster.LogDir(), "audit.log")))
+	}
 	return errors.Join(stopped, os.RemoveAll(b.cluster.StateDir()))
 }
 
-func (b *bench) measure(ctx context.Context) (err error) {
+func measurePool(ctx context.Context, b *bench) (err error) {
 	options := fleet.Options{Binary: b.tombolo, Size: b.size, ReleaseAfter: 10 * time.Minute}
 	phases := []func(context.Context) error{b.freeSlots, b.join, b.startPods, b.idle, b.restartBalancer, b.restartPods}
 	var hostArgs []string
@@ -121,11 +177,6 @@ func (b *bench) measure(ctx context.Context) (err error) {
 		options.NodeArgs, options.NodeEnv = []string{"--offline", "--pool-release-after=never"}, []string{chartMemoryLimit}
 		hostArgs = []string{"--offline-max=1h"}
 		phases = []func(context.Context) error{b.join, b.startPods, b.changeEndpoints, b.sendFullState}
-	}
-	if b.clusterPods > 0 {
-		options.NodeEnv = []string{chartMemoryLimit}
-		options.NormalPriority = true
-		phases = []func(context.Context) error{b.join, b.populate, b.compareSlots, b.assignPodCIDRs, b.compareSlots}
 	}
 	if b.pool, err = fleet.Start(ctx, b.cluster, options); err != nil {
 		return err
@@ -136,7 +187,7 @@ func (b *bench) measure(ctx context.Context) (err error) {
 	}
 	for _, h := range b.hosts {
 		h.Args = hostArgs
-		stop, err := serveRuntime(ctx, h, b.tombolo)
+		stop, err := serveRuntime(ctx, h.Host, b.tombolo)
 		if err != nil {
 			return fmt.Errorf("starting the runtime of %s: %w", h.Name(), err)
 		}

@@ -27,8 +27,6 @@ type bench struct {
 	hosts   []*fleet.Host
 	// moves counts the calls of moveEndpoint.
 	moves int
-	// replaced counts the calls of replacePod.
-	replaced int
 }
 
 func slotsOf(hosts []*fleet.Host) (slots []int) {

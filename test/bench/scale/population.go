@@ -4,75 +4,118 @@
 package main
 
 import (
-	"bytes"
-	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"net/netip"
 	"strings"
+	"time"
 
-	"golang.org/x/sync/errgroup"
-	"golang.org/x/sys/unix"
 	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/uuid"
-	"k8s.io/client-go/kubernetes/scheme"
-
-	"github.com/tombolo-dev/tombolo/test/fleet"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
 )
 
-// The shape of the cluster of -cluster-pods.
+// The shape of the cluster of -cluster-pods. Each workload has a Service.
 const (
-	namespaces       = 100
-	policyNamespaces = 5
-	podsPerWorker    = 50
-	replicas         = 10
-	statefulSetEvery = 10
+	podsPerNamespace     = 300
+	podsPerWorker        = 30
+	replicas             = 10
+	policiesPerNamespace = 5
+	statefulSetEvery     = 10
+	// managedFieldsSize brings a running pod to 7.8 kB.
+	managedFieldsSize = 5500
+	imagesPerWorker   = 25
+	serviceCIDR       = "100.80.0.0/16"
+
+	nameLabel    = "app.kubernetes.io/name"
+	managerLabel = "app.kubernetes.io/managed-by"
+	manager      = "Helm"
 )
 
-func (b *bench) workers() int { return b.clusterPods / podsPerWorker }
+// A population is the objects of a cluster in which nothing runs. Nothing connects to its addresses.
+type population struct {
+	pods     int
+	podCIDRs bool
+	created  metav1.Time
+}
+
+func (p population) workers() int   { return p.pods / podsPerWorker }
+func (p population) workloads() int { return p.pods / replicas }
+
+func (p population) String() string {
+	if p.podCIDRs {
+		return fmt.Sprintf("%d pods with pod CIDRs", p.pods)
+	}
+	return fmt.Sprintf("%d pods without pod CIDRs", p.pods)
+}
 
 func workerName(i int) string { return fmt.Sprintf("worker-%d", i) }
 
-func namespaceName(i int) string { return fmt.Sprintf("team-%d", i%namespaces) }
+func appName(workload int) string { return fmt.Sprintf("checkout-%d", workload) }
 
-// workerAddress returns the nth address of a worker's /24 in 100.96.0.0/11. Nothing connects to it.
+func namespaceOf(workload int) string {
+	return fmt.Sprintf("team-%d", workload*replicas/podsPerNamespace)
+}
+
+// workerAddress returns the nth address of a worker's /24 in 100.96.0.0/11.
 func workerAddress(worker, n int) string {
 	return netip.AddrFrom4([4]byte{100, 96 + byte(worker>>8), byte(worker), byte(n)}).String() //nolint:gosec // the bytes of worker
 }
 
-// clusterPod returns the ith pod. Those from clusterPods on replace the earlier ones.
-func (b *bench) clusterPod(i int) *v1.Pod {
-	workload, worker := i/replicas, i%b.workers()
-	app, ip := fmt.Sprintf("checkout-%d", workload), workerAddress(worker, 2+i/b.workers()%250)
+func clusterIP(workload int) string {
+	return netip.AddrFrom4([4]byte{100, 80, byte(1 + workload>>7), byte(1 + workload&127)}).String() //nolint:gosec // the bytes of workload
+}
+
+// place returns the worker and the address of the ith pod. A workload's pods are on different workers, and a worker's addresses are not
+// adjacent.
+func (p population) place(i int) (worker int, address string) {
+	const stride, addresses = 37, 250
+	worker = (i + i/p.workloads()) % p.workers()
+	return worker, workerAddress(worker, 2+i/p.workers()*stride%addresses)
+}
+
+func (p population) meta(kind, namespace, name string, i int) metav1.ObjectMeta {
+	uid := types.UID(fmt.Sprintf("%08x-0000-4000-8000-%012x", kind[:4], i))
+	return metav1.ObjectMeta{Namespace: namespace, Name: name, UID: uid, CreationTimestamp: p.created}
+}
+
+// A stage is a state in the life of a pod. Each one is an update of the pod.
+type stage int
+
+const (
+	unscheduled stage = iota
+	bound
+	running
+	ready
+	terminating
+	stopped
+	removed
+	stages
+)
+
+// podMeta identifies the ith pod. Those from p.pods on replace the earlier ones.
+func (p population) podMeta(i int) metav1.ObjectMeta {
+	workload := i % p.workloads()
+	return p.meta("pods", namespaceOf(workload), fmt.Sprintf("%s-%010x-%d", appName(workload), workload, i), i)
+}
+
+func (p population) pod(i int, at stage) *v1.Pod {
+	workload := i % p.workloads()
+	app := appName(workload)
+	pod := &v1.Pod{ObjectMeta: p.podMeta(i), Status: v1.PodStatus{Phase: v1.PodPending}}
 	fields := &metav1.FieldsV1{}
-	_ = fields.UnmarshalJSON(fmt.Appendf(nil, `{"f:%04000d":{}}`, i)) // it only copies
-	pod := &v1.Pod{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:         namespaceName(workload),
-			Name:              fmt.Sprintf("%s-%d", app, i),
-			UID:               uuid.NewUUID(),
-			CreationTimestamp: metav1.Now(),
-			ManagedFields:     []metav1.ManagedFieldsEntry{{Manager: "kubelet", FieldsV1: fields}},
-			Labels: map[string]string{
-				"app.kubernetes.io/name":       app,
-				"app.kubernetes.io/instance":   app + "-production",
-				"app.kubernetes.io/version":    "1.24.3",
-				"app.kubernetes.io/managed-by": "Helm",
-				"pod-template-hash":            fmt.Sprintf("%010x", workload),
-			},
-		},
-		Spec:   v1.PodSpec{NodeName: workerName(worker)},
-		Status: v1.PodStatus{Phase: v1.PodRunning, PodIP: ip, PodIPs: []v1.PodIP{{IP: ip}}},
+	_ = fields.UnmarshalJSON(fmt.Appendf(nil, `{"f:%0*d":{}}`, managedFieldsSize, i)) // it only copies
+	pod.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kubelet", FieldsV1: fields}}
+	pod.Labels = map[string]string{
+		nameLabel:                    app,
+		managerLabel:                 manager,
+		"app.kubernetes.io/instance": app + "-production",
+		"app.kubernetes.io/version":  "1.24.3",
+		"pod-template-hash":          fmt.Sprintf("%010x", workload),
 	}
 	if workload%statefulSetEvery == 0 {
 		pod.Labels["statefulset.kubernetes.io/pod-name"] = pod.Name
@@ -83,126 +126,143 @@ func (b *bench) clusterPod(i int) *v1.Pod {
 			container.Env = append(container.Env, v1.EnvVar{Name: fmt.Sprint("UPSTREAM_ADDRESS_", n), Value: strings.Repeat("x", 50)})
 		}
 		pod.Spec.Containers = append(pod.Spec.Containers, container)
-		pod.Status.ContainerStatuses = append(pod.Status.ContainerStatuses, v1.ContainerStatus{Name: name, Image: container.Image})
+	}
+	worker, address := p.place(i)
+	if at >= bound {
+		pod.Spec.NodeName = workerName(worker)
+	}
+	if at >= running {
+		pod.Status = runningStatus(pod, address, at == ready || at == terminating)
+	}
+	if at >= terminating {
+		pod.DeletionTimestamp = &p.created
+	}
+	if at >= stopped {
+		pod.Status.Phase = v1.PodSucceeded
 	}
 	return pod
 }
 
-// callEtcd calls "put" or "deleterange" for the ith pod. Through the API server, a pod and its status would take many times as long.
-func (b *bench) callEtcd(ctx context.Context, method string, i int) (err error) {
-	pod := b.clusterPod(i)
-	fields := map[string][]byte{"key": []byte("/registry/pods/" + pod.Namespace + "/" + pod.Name)}
-	if method == "put" {
-		if fields["value"], err = runtime.Encode(protobuf.NewSerializer(scheme.Scheme, scheme.Scheme), pod); err != nil {
-			return err
-		}
+// runningStatus returns the status of a pod whose containers run.
+func runningStatus(pod *v1.Pod, address string, isReady bool) v1.PodStatus {
+	condition := v1.PodCondition{Type: v1.PodReady, Status: v1.ConditionFalse, LastTransitionTime: metav1.Now()}
+	if isReady {
+		condition.Status = v1.ConditionTrue
 	}
-	body, err := json.Marshal(fields)
-	if err != nil {
-		return err
+	status := v1.PodStatus{Phase: v1.PodRunning, PodIP: address, PodIPs: []v1.PodIP{{IP: address}}, Conditions: []v1.PodCondition{condition}}
+	for _, c := range pod.Spec.Containers {
+		state := v1.ContainerState{Running: &v1.ContainerStateRunning{StartedAt: pod.CreationTimestamp}}
+		status.ContainerStatuses = append(status.ContainerStatuses, v1.ContainerStatus{Name: c.Name, Image: c.Image, Ready: isReady, State: state})
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, b.cluster.EtcdURL()+"/v3/kv/"+method, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	result, err := io.ReadAll(response.Body)
-	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("calling %s: %s: %s", request.URL, response.Status, result)
-	}
-	return err
+	return status
 }
 
-// replacePod deletes the oldest pod, and creates one with another address.
-func (b *bench) replacePod(ctx context.Context) error {
-	oldest := b.replaced
-	b.replaced++
-	return errors.Join(b.callEtcd(ctx, "deleterange", oldest), b.callEtcd(ctx, "put", oldest+b.clusterPods))
+func (p population) endpoint(i int, at stage) discoveryv1.Endpoint {
+	meta := p.podMeta(i)
+	worker, address := p.place(i)
+	return discoveryv1.Endpoint{
+		Addresses:  []string{address},
+		NodeName:   ptr.To(workerName(worker)),
+		Zone:       ptr.To("region-1a"),
+		TargetRef:  &v1.ObjectReference{Kind: "Pod", Namespace: meta.Namespace, Name: meta.Name, UID: meta.UID},
+		Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(at == ready), Serving: ptr.To(at >= ready), Terminating: ptr.To(at > ready)},
+	}
 }
 
-// populate creates the cluster of -cluster-pods. It first stops the controllers, which would evict the pods of Nodes without a kubelet.
-func (b *bench) populate(ctx context.Context) error {
-	for _, name := range []string{"kube-controller-manager", "kube-scheduler"} {
-		pid, err := b.cluster.PID(name)
-		if err != nil {
-			return err
-		}
-		if err := unix.Kill(pid, unix.SIGKILL); err != nil {
-			return err
-		}
+// slice returns the EndpointSlice of the workload of the pod oldest, when the replacement of that pod has reached a stage. The stages up
+// to ready are those of the new pod, and the later ones those of the old pod.
+func (p population) slice(oldest int, at stage) *discoveryv1.EndpointSlice {
+	workload := oldest % p.workloads()
+	slice := &discoveryv1.EndpointSlice{
+		ObjectMeta:  p.meta("slices", namespaceOf(workload), appName(workload), workload),
+		AddressType: discoveryv1.AddressTypeIPv4,
+		Ports:       []discoveryv1.EndpointPort{{Name: ptr.To("http"), Port: ptr.To[int32](8080), Protocol: ptr.To(v1.ProtocolTCP)}},
 	}
-	client := b.cluster.Client()
-	if err := errors.Join(b.grantWatches(ctx), b.createNamespaces(ctx), createService(ctx, client, 0)); err != nil {
-		return err
+	slice.Labels = map[string]string{discoveryv1.LabelServiceName: slice.Name, discoveryv1.LabelManagedBy: "endpointslice-controller.k8s.io"}
+	if at < stopped {
+		slice.Endpoints = append(slice.Endpoints, p.endpoint(oldest, max(at, ready)))
 	}
-	for i := range b.workers() {
-		node := &v1.Node{ObjectMeta: metav1.ObjectMeta{Name: workerName(i)}}
-		node.Status.Addresses = []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: endpointAddress(endpointsPerService + i)}}
-		if _, err := client.CoreV1().Nodes().Create(ctx, node, metav1.CreateOptions{}); err != nil {
-			return err
-		}
+	for n := 1; n < replicas; n++ {
+		slice.Endpoints = append(slice.Endpoints, p.endpoint(oldest+n*p.workloads(), ready))
 	}
-	var group errgroup.Group
-	group.SetLimit(http.DefaultMaxIdleConnsPerHost)
-	for i := range b.clusterPods {
-		group.Go(func() error { return b.callEtcd(ctx, "put", i) })
+	if at >= running {
+		slice.Endpoints = append(slice.Endpoints, p.endpoint(oldest+p.pods, min(at, ready)))
 	}
-	fmt.Fprintf(b.out, "%d pods of %d bytes on %d Nodes without pod CIDRs:\n", b.clusterPods, b.clusterPod(0).Size(), b.workers())
-	return group.Wait()
+	return slice
 }
 
-func (b *bench) createNamespaces(ctx context.Context) error {
-	client := b.cluster.Client()
-	for i := range namespaces {
-		namespace := &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespaceName(i)}}
-		if _, err := client.CoreV1().Namespaces().Create(ctx, namespace, metav1.CreateOptions{}); err != nil {
-			return err
-		}
+func (p population) service(workload int) *v1.Service {
+	return &v1.Service{
+		ObjectMeta: p.meta("services", namespaceOf(workload), appName(workload), workload),
+		Spec: v1.ServiceSpec{
+			Selector:       map[string]string{nameLabel: appName(workload)},
+			ClusterIP:      clusterIP(workload),
+			ClusterIPs:     []string{clusterIP(workload)},
+			IPFamilies:     []v1.IPFamily{v1.IPv4Protocol},
+			IPFamilyPolicy: ptr.To(v1.IPFamilyPolicySingleStack),
+			Ports:          []v1.ServicePort{{Name: "http", Port: 80, TargetPort: intstr.FromString("app")}},
+		},
 	}
-	peers := []networkingv1.NetworkPolicyPeer{{
-		NamespaceSelector: &metav1.LabelSelector{},
-		PodSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{"app.kubernetes.io/managed-by": "Helm"}},
-	}}
-	policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Name: "peers"}, Spec: networkingv1.NetworkPolicySpec{
-		Ingress: []networkingv1.NetworkPolicyIngressRule{{From: peers}},
-		Egress:  []networkingv1.NetworkPolicyEgressRule{{To: peers}},
-	}}
-	for i := range policyNamespaces {
-		if _, err := client.NetworkingV1().NetworkPolicies(namespaceName(i)).Create(ctx, policy, metav1.CreateOptions{}); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
-// grantWatches grants the pool what the chart adds for cluster.enforceNetworkPolicy.
-func (b *bench) grantWatches(ctx context.Context) error {
-	rbac, meta, verbs := b.cluster.Client().RbacV1(), metav1.ObjectMeta{Name: "network-policy"}, []string{"list", "watch"}
-	_, roleErr := rbac.ClusterRoles().Create(ctx, &rbacv1.ClusterRole{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{
-		{APIGroups: []string{""}, Resources: []string{"pods", "namespaces"}, Verbs: verbs},
-		{APIGroups: []string{networkingv1.GroupName}, Resources: []string{"networkpolicies"}, Verbs: verbs},
-	}}, metav1.CreateOptions{})
-	_, bindingErr := rbac.ClusterRoleBindings().Create(ctx, &rbacv1.ClusterRoleBinding{
-		ObjectMeta: meta,
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: fleet.Account}},
-		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: meta.Name},
-	}, metav1.CreateOptions{})
-	return errors.Join(roleErr, bindingErr)
+// allocation returns the record of a Service's ClusterIP, which the API server would otherwise repair.
+func (p population) allocation(workload int) *networkingv1.IPAddress {
+	parent := &networkingv1.ParentReference{Resource: "services", Namespace: namespaceOf(workload), Name: appName(workload)}
+	address := &networkingv1.IPAddress{ObjectMeta: p.meta("addresses", "", clusterIP(workload), workload)}
+	address.Spec.ParentRef = parent
+	address.Labels = map[string]string{networkingv1.LabelIPAddressFamily: "IPv4", networkingv1.LabelManagedBy: "ipallocator.k8s.io"}
+	return address
 }
 
-// assignPodCIDRs gives each worker the CIDR that its pods use.
-func (b *bench) assignPodCIDRs(ctx context.Context) error {
-	for i := range b.workers() {
-		patch := fmt.Appendf(nil, `{"spec": {"podCIDR": "%s/24"}}`, workerAddress(i, 0))
-		_, err := b.cluster.Client().CoreV1().Nodes().Patch(ctx, workerName(i), types.MergePatchType, patch, metav1.PatchOptions{})
-		if err != nil {
-			return err
-		}
+func (p population) namespace(workload int) *v1.Namespace {
+	namespace := &v1.Namespace{ObjectMeta: p.meta("namespaces", "", namespaceOf(workload), workload)}
+	namespace.Labels = map[string]string{v1.LabelMetadataName: namespace.Name}
+	return namespace
+}
+
+// policy admits a workload's own namespace, and a client in any namespace.
+func (p population) policy(workload int) *networkingv1.NetworkPolicy {
+	client := &metav1.LabelSelector{MatchLabels: map[string]string{nameLabel: appName((workload + podsPerNamespace/replicas) % p.workloads())}}
+	peers := []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}, {NamespaceSelector: &metav1.LabelSelector{}, PodSelector: client}}
+	return &networkingv1.NetworkPolicy{
+		ObjectMeta: p.meta("policies", namespaceOf(workload), appName(workload), workload),
+		Spec: networkingv1.NetworkPolicySpec{
+			PodSelector: metav1.LabelSelector{MatchLabels: map[string]string{nameLabel: appName(workload)}},
+			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress},
+			Ingress:     []networkingv1.NetworkPolicyIngressRule{{From: peers}},
+		},
 	}
-	fmt.Fprintln(b.out, "The same with pod CIDRs:")
-	return nil
+}
+
+// node returns a worker as of a status report. Its taint keeps the failover controller from moving a replica there.
+func (p population) node(worker int, reported time.Time) *v1.Node {
+	node := &v1.Node{ObjectMeta: p.meta("nodes", "", workerName(worker), worker)}
+	node.Labels = map[string]string{v1.LabelHostname: node.Name, v1.LabelOSStable: "linux", v1.LabelTopologyZone: "region-1a"}
+	node.Spec.Taints = []v1.Taint{{Key: "example.com/simulated", Effect: v1.TaintEffectNoSchedule}}
+	if p.podCIDRs {
+		node.Spec.PodCIDR = workerAddress(worker, 0) + "/24"
+		node.Spec.PodCIDRs = []string{node.Spec.PodCIDR}
+	}
+	node.Status = readyStatus(endpointAddress(worker+1), reported)
+	for i := range imagesPerWorker {
+		repository := "registry.example.com/" + appName(worker+i)
+		names := []string{fmt.Sprintf("%s@sha256:%064x", repository, i), repository + ":1.24.3"}
+		node.Status.Images = append(node.Status.Images, v1.ContainerImage{Names: names, SizeBytes: 100 << 20})
+	}
+	return node
+}
+
+// readyStatus returns the status of a Node that has room for any pool.
+func readyStatus(address string, reported time.Time) v1.NodeStatus {
+	room := v1.ResourceList{
+		v1.ResourceCPU:    resource.MustParse("64"),
+		v1.ResourceMemory: resource.MustParse("256Gi"),
+		v1.ResourcePods:   resource.MustParse("250"),
+	}
+	return v1.NodeStatus{
+		Capacity:    room,
+		Allocatable: room,
+		Addresses:   []v1.NodeAddress{{Type: v1.NodeInternalIP, Address: address}},
+		Conditions:  []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue, LastHeartbeatTime: metav1.NewTime(reported)}},
+	}
 }

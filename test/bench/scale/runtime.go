@@ -14,11 +14,11 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/test/fakecri"
-	"github.com/tombolo-dev/tombolo/test/fleet"
+	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
 // serveRuntime serves a fake runtime at the host's containerd socket until stop is called.
-func serveRuntime(ctx context.Context, h *fleet.Host, binary string) (stop func(), err error) {
+func serveRuntime(ctx context.Context, h *testbed.Host, binary string) (stop func(), err error) {
 	// The last directory is the fake's image filesystem.
 	if _, err := h.Exec(ctx, "mkdir", "-p", h.CNIConfDir(), h.CNIBinDir(), "/var/lib/containerd"); err != nil {
 		return nil, err

@@ -15,7 +15,7 @@ import (
 func TestAuditLogCountsEachRequestOnce(t *testing.T) {
 	const (
 		node   = `"impersonatedUser":{"username":"system:node:burst-0"},`
-		watch  = `{"auditID":"a",` + node + `"verb":"watch","objectRef":{"resource":"pods"},"stage":`
+		watch  = `{"auditID":"a",` + node + `"verb":"watch","requestURI":"/?fieldSelector=spec.nodeName%3Dx","objectRef":{"resource":"pods"},"stage":`
 		status = `{"auditID":"b",` + node + `"verb":"patch","objectRef":{"resource":"pods","subresource":"status"},"stage":"ResponseComplete"}` + "\n"
 		slot   = `{"auditID":"c","verb":"get","objectRef":{"resource":"leases"},"stage":"ResponseComplete"}` + "\n"
 	)
@@ -45,7 +45,11 @@ func TestAuditLogCountsEachRequestOnce(t *testing.T) {
 }
 
 func TestRequestsOfOtherNodesAreExcluded(t *testing.T) {
-	counts := map[request]int{{"burst-0", "update leases"}: 4, {"burst-1", "update leases"}: 8, {"burst-2", "update leases"}: 100}
+	counts := map[request]int{
+		{node: "burst-0", what: "update leases"}: 4,
+		{node: "burst-1", what: "update leases"}: 8,
+		{node: "burst-2", what: "update leases"}: 100,
+	}
 	if got := perPod(counts, nodeNames([]int{0, 1}), 3)["update leases"]; got != 6 {
 		t.Errorf("got %v, want 6", got)
 	}
@@ -73,5 +77,14 @@ func TestReadUsageMeasuresTheOwnProcess(t *testing.T) {
 func TestFlagsLeaveOneHostWithoutPods(t *testing.T) {
 	if _, err := parseFlags([]string{"-hosts", "10"}); err == nil || !strings.Contains(err.Error(), "-loaded 10: must be from 1 to 9") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestOnlyTheSocketsOfOneProcessCount(t *testing.T) {
+	const sockets = `ESTAB 0      0      10.0.0.2:4000 10.0.0.1:6443 users:(("kube-proxy",pid=12,fd=7)) cubic bytes_sent:5 bytes_received:700 segs_out:1
+ESTAB 0      0      10.0.0.2:4001 10.0.0.1:6443 users:(("kubelet",pid=123,fd=7)) cubic bytes_sent:5 bytes_received:9000 segs_out:1
+`
+	if diff := cmp.Diff(map[string]int64{"10.0.0.2:4000": 700}, parseReceived(sockets, 12)); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
