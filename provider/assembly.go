@@ -132,7 +132,7 @@ func (a *assembly) run(ctx context.Context, components []component.Component) er
 	}
 	a.certificates.reportTo(status.Event)
 	conn.ReportClonesTo(func(message string) { status.Event(v1.EventTypeWarning, hostid.ReasonCloned, message) })
-	o.Health.assembled(built.LoopHealthy, status.Node)
+	o.Health.assembled(built.LoopHealthy, status.Node, env.Network.Starting)
 	group, ctx := errgroup.WithContext(ctx)
 	for _, run := range append(runs, built.Run, api.Run) {
 		group.Go(func() error { return run(ctx) })

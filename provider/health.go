@@ -21,8 +21,8 @@ type Health struct {
 	// Assembled, if set, is called once when the node's components exist. From then on they need a graceful shutdown.
 	Assembled func()
 
-	notified    sync.Once // the node is assembled again after each hand-back from the host's offline engine
-	live, ready atomic.Pointer[func() error]
+	notified              sync.Once // the node is assembled again after each hand-back from the host's offline engine
+	live, ready, starting atomic.Pointer[func() error]
 }
 
 // Live returns an error if the process is stuck and must be restarted.
@@ -33,8 +33,19 @@ func (h *Health) Live() error {
 	return nil
 }
 
-// Ready returns nil while the Node is Ready in the API and has its link, and otherwise an error with the reason.
+// Ready returns nil while NodeReady does, once the process has begun to pass its pods' traffic. Otherwise it returns the reason.
 func (h *Health) Ready() error {
+	if err := h.NodeReady(); err != nil {
+		return err
+	}
+	if starting := h.starting.Load(); starting != nil {
+		return (*starting)()
+	}
+	return nil
+}
+
+// NodeReady returns nil while the Node is Ready in the API and has its link, and otherwise an error with the reason.
+func (h *Health) NodeReady() error {
 	if ready := h.ready.Load(); ready != nil {
 		return (*ready)()
 	}
@@ -49,8 +60,11 @@ func (h *Health) setWaiting(missing func() error) {
 	h.ready.Store(new(func() error { return cmp.Or(missing(), errStarting) }))
 }
 
-// assembled switches the liveness and readiness checks to the node's components.
-func (h *Health) assembled(live func() error, node func() *v1.Node) {
+// assembled switches the liveness and readiness checks to the node's components. starting is nil without a network.
+func (h *Health) assembled(live func() error, node func() *v1.Node, starting func() error) {
+	if starting != nil {
+		h.starting.Store(&starting)
+	}
 	h.live.Store(&live)
 	h.ready.Store(new(func() error { return readyError(node()) }))
 	if h.Assembled != nil {

@@ -28,6 +28,8 @@ type Network struct {
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.
 	Gateway types.NamespacedName
+	// SharedWatch corresponds to --shared-watch-secret.
+	SharedWatch types.NamespacedName
 	// These settings correspond to --pod-to-pod, --host-network-routes and --node-ports.
 	PodToPod, HostRoutes, NodePorts bool
 	// NetworkPolicies apply on the built-in pod network unless IgnoreNetworkPolicy is set. NetworkPolicy also applies them to the traffic
@@ -63,7 +65,7 @@ func (n *Network) settings() (s netconfig.Settings, err error) {
 	}
 	s = netconfig.Settings{
 		Pool: n.Pool, PodCIDRs: n.PodCIDRs, AllowedHostCIDRs: n.AllowedHostCIDRs, PeerPort: n.PeerPort, Gateway: n.Gateway,
-		PodToPod: n.PodToPod, HostRoutes: n.HostRoutes, NodePorts: n.NodePorts,
+		PodToPod: n.PodToPod, HostRoutes: n.HostRoutes, NodePorts: n.NodePorts, SharedWatch: n.SharedWatch,
 		NetworkPolicy: !n.IgnoreNetworkPolicy, BuiltInPolicyOnly: !n.NetworkPolicy,
 		HostInbound: n.HostInbound, HostNodePorts: n.HostNodePorts, DirectEndpoints: n.DirectEndpoints,
 		PreserveSourceIP: n.PreserveSourceIP && n.Gateway.Name != "" && n.PeerPort >= 0,

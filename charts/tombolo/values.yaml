@@ -309,8 +309,8 @@ networkPolicy:
   egress: []
 
 failover:
-  # -- Replace the node pods of [a lost cluster machine](../../docs/failure-modes.md#a-cluster-machine-is-lost). Defaults to true, unless
-  # `rbac.create` or `serviceAccount.create` is false.
+  # -- Replace the node pods of [a lost cluster machine](../../docs/failure-modes.md#a-cluster-machine-is-lost), and run
+  # [the shared watch](../../docs/network.md#the-shared-watch). Defaults to true, unless `rbac.create` or `serviceAccount.create` is false.
   enabled: null
   # -- Resources of each of the controller's two pods. `auto` requests 25m and 64Mi.
   resources:

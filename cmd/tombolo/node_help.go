@@ -36,7 +36,7 @@ var nodeFlagGroups = []flagGroup{
 	{"Pod network and DNS", []string{"pod-network-pool", "pod-cidr", "network-policy", "cluster-dns", "cluster-domain", "resolv-conf"}},
 	{"Cluster network", []string{
 		"cluster-network", "pod-to-pod", "direct-endpoints", "egress-cidrs",
-		"host-network-routes", "site-cidr", "peer-port", "gateway-service-account", "preserve-source-ip",
+		"host-network-routes", "site-cidr", "peer-port", "gateway-service-account", "preserve-source-ip", "shared-watch-secret",
 		"expose", "node-ports", "host-node-ports", "host-network-inbound",
 	}},
 	{"Image", []string{

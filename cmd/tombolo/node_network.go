@@ -22,6 +22,7 @@ type networkOptions struct {
 	mode           string
 	pool, podCIDRs []string
 	gateway        string
+	sharedWatch    string
 	egress         []string
 	networkPolicy  bool
 	// policyFlag distinguishes an explicit --network-policy from the default.
@@ -42,6 +43,8 @@ func (o *networkOptions) addFlags(fs *pflag.FlagSet, n *provider.Network) {
 		"Tombolo nodes; 0 selects a free port, and -1 disables that traffic in both directions")
 	fs.StringVar(&o.gateway, "gateway-service-account", "", "namespace/name of the service account with which 'tombolo gateway' "+
 		"authenticates; if unset, the node process rejects all gateways")
+	fs.StringVar(&o.sharedWatch, "shared-watch-secret", "", "namespace/name of the Secret in which 'tombolo failover' announces its "+
+		"shared watch. The node process then gets all pods and Nodes from that watch, and watches them itself only while no replica serves it")
 	fs.BoolVar(&n.PreserveSourceIP, "preserve-source-ip", false,
 		"keep the source IP of the host's pods when they connect to a pod on an ordinary (kubelet) node, by sending the connection "+
 			"through 'tombolo gateway' on that node; the node process then watches all pods")
@@ -83,6 +86,8 @@ func (o *networkOptions) validate(n *provider.Network) (problems []error) {
 	}
 	gateway, invalid := parseNamespacedName("gateway-service-account", o.gateway, "a service account", true)
 	n.Gateway = gateway
+	sharedWatch, invalidSecret := parseNamespacedName("shared-watch-secret", o.sharedWatch, "a Secret", true)
+	n.SharedWatch = sharedWatch
 	n.NetworkPolicy = o.networkPolicy && o.policyFlag.Changed
 	n.IgnoreNetworkPolicy = !o.networkPolicy
 	n.EgressCIDRs = nonBlank(o.egress)
@@ -90,7 +95,7 @@ func (o *networkOptions) validate(n *provider.Network) (problems []error) {
 		_, err := services.ParseEgress(text)
 		problems = append(problems, errorIf(err != nil, "--egress-cidrs %v", err)...)
 	}
-	return slices.Concat(problems, invalid, o.checkInbound(n),
+	return slices.Concat(problems, invalid, invalidSecret, o.checkInbound(n),
 		errorIf(mode == netconfig.Off && (n.PodToPod || n.HostRoutes || len(n.Expose) > 0),
 			"--pod-to-pod, --host-network-routes and --expose need the cluster network: omit them, or --cluster-network=off"),
 		errorIf(mode == netconfig.Off && n.DirectEndpoints, "--direct-endpoints needs the cluster network: omit it, or --cluster-network=off"),

@@ -183,7 +183,8 @@ func (o *nodeOptions) runPool(ctx context.Context, p *process, logger *slog.Logg
 			return &poolnode.Instance{
 				Metrics: registry,
 				Live:    health.Live,
-				Ready:   health.Ready,
+				Ready:   health.NodeReady,
+				Serving: health.Ready,
 				Run: func(ctx context.Context, host poolnode.ClaimConns, claim *poolstore.Claim, machine func() poolstore.MachineRecord) error {
 					options := slot.providerOptions(p, config, logger)
 					options.Host.Acceptor, options.Host.Lanes, options.Host.WebSocket = host, host.Lanes(), claim.WebSocket

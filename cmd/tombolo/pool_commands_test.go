@@ -72,7 +72,8 @@ func startCommandPool(t *testing.T, size int, releaseAfter, validity time.Durati
 			Pool: "burst", Slot: slot, Store: c.store, AsNode: c.api, Listener: public, PeerListener: peers, PeerAddress: peers.Addr().String(),
 			ReleaseAfter: releaseAfter, Validity: validity, Clock: fastClock{}, Logger: slog.New(slog.NewTextHandler(log, nil)),
 			RunNode: holdConnections, ProviderIDPrefix: "aws:///",
-			Watcher: c.store.Client(), NodeReady: func() error { return nil }, MayBePartitioned: func(context.Context) bool { return false },
+			Watcher: c.store.Client(), NodeReady: func() error { return nil }, NodeServing: func() error { return nil },
+			MayBePartitioned: func(context.Context) bool { return false },
 		})
 		var running sync.WaitGroup
 		running.Go(func() { _ = member.Run(t.Context()) })

@@ -39,7 +39,6 @@ spec:
     - Ingress
 ---
 # Source: tombolo/templates/failover.yaml
-# The controller listens on no port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -58,6 +57,14 @@ spec:
       app.kubernetes.io/name: tombolo-failover
   policyTypes:
     - Ingress
+  ingress:
+    - ports:
+        - port: 8476
+      from:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: "tombolo"
+              app.kubernetes.io/instance: "tombolo"
 ---
 # Source: tombolo/templates/networkpolicy.yaml
 apiVersion: networking.k8s.io/v1
@@ -153,6 +160,21 @@ metadata:
     tombolo.dev/node: edge-1
 automountServiceAccountToken: false
 ---
+# Source: tombolo/templates/failover.yaml
+# Each replica writes the address, the key and the token of its shared watch here. The template sets no data, so that an upgrade keeps it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: "tombolo--shared-watch"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+type: Opaque
+---
 # Source: tombolo/templates/host-upgrades.yaml
 # Argo CD applies no Leases, so the nodes read the settings here, and create the Lease if it is missing.
 apiVersion: v1
@@ -211,6 +233,10 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch]
+  # The shared watch.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
 ---
 # Source: tombolo/templates/gateway.yaml
 # Lets the gateway read the Tombolo nodes' peer addresses, keys and pod CIDRs.
@@ -545,6 +571,10 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: ["tombolo--shared-watch"]
+    verbs: [get, patch]
 ---
 # Source: tombolo/templates/gateway.yaml
 # Lets the gateway verify which node holds a pod CIDR.
@@ -627,6 +657,25 @@ rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create, list, watch]
+---
+# Source: tombolo/templates/rbac-network.yaml
+# Lets the nodes that may watch all pods get them from the shared watch.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "tombolo-tombolo:shared-watch"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: ["tombolo--shared-watch"]
+    verbs: [get]
 ---
 # Source: tombolo/templates/approver.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -791,6 +840,27 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: "tombolo-tombolo:pod-cidrs"
+subjects:
+  - kind: ServiceAccount
+    name: tombolo-edge-1
+    namespace: tombolo
+---
+# Source: tombolo/templates/rbac-network.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "tombolo-tombolo:shared-watch"
+  namespace: "tombolo"
+  labels:
+    app.kubernetes.io/instance: tombolo
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: tombolo
+    app.kubernetes.io/version: 0.11.0
+    helm.sh/chart: tombolo-0.11.0
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "tombolo-tombolo:shared-watch"
 subjects:
   - kind: ServiceAccount
     name: tombolo-edge-1
@@ -1171,6 +1241,7 @@ spec:
             - {name: TOMBOLO_PEER_PORT, value: "8471"}
             - {name: TOMBOLO_POD_TO_POD, value: "true"}
             - {name: TOMBOLO_PRESERVE_SOURCE_IP, value: "true"}
+            - {name: TOMBOLO_SHARED_WATCH_SECRET, value: "tombolo/tombolo--shared-watch"}
             - {name: TOMBOLO_HOST, value: "tls://192.0.2.10:8470"}
             - {name: TOMBOLO_HOST_CA_FILE, value: /etc/tombolo/link/ca.crt}
             - {name: TOMBOLO_HOST_CERT_FILE, value: /etc/tombolo/link/tls.crt}
@@ -1335,10 +1406,22 @@ spec:
             - "--selector=app.kubernetes.io/name=tombolo,app.kubernetes.io/instance=tombolo"
             - "--replica-selector=app.kubernetes.io/name=tombolo-failover,app.kubernetes.io/instance=tombolo"
             - --pod-name=$(POD_NAME)
+            - "--shared-watch-secret=tombolo--shared-watch"
+            - --pod-ip=$(POD_IP)
             - --log-format=json
             - --v=0
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+          ports:
+            - name: shared-watch
+              containerPort: 8476
+          # The port opens after the first list of all pods, so a rollout always leaves one replica that serves.
+          readinessProbe:
+            tcpSocket:
+              port: shared-watch
+            periodSeconds: 5
+            timeoutSeconds: 5
           resources:
             limits:
               memory: 256Mi

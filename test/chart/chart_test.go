@@ -213,6 +213,12 @@ func TestInvalidValuesAreRejected(t *testing.T) {
 
 // TestRBACPermissions lists each subject's permissions, verb by verb.
 func TestRBACPermissions(t *testing.T) {
+	// These are the only permissions on a Secret, and only the controller may write it.
+	sharedWatchPermissions := []string{
+		`Role shore-tombolo-tombolo:failover may get secrets of [""] [shore-tombolo--shared-watch]`,
+		`Role shore-tombolo-tombolo:failover may patch secrets of [""] [shore-tombolo--shared-watch]`,
+		`Role shore-tombolo-tombolo:shared-watch may get secrets of [""] [shore-tombolo--shared-watch]`,
+	}
 	for _, tc := range []struct {
 		name, values string
 		set          []string
@@ -234,6 +240,9 @@ func TestRBACPermissions(t *testing.T) {
 		slices.Sort(lines)
 		golden(t, filepath.Join("testdata", tc.name+".golden"), strings.Join(lines, "\n")+"\n")
 		for _, line := range lines {
+			if slices.Contains(sharedWatchPermissions, line) {
+				continue
+			}
 			for _, word := range []string{"*", "secrets", "cluster-admin", "escalate", "bind ", "system:masters"} {
 				if strings.Contains(line, word) {
 					t.Errorf("%s: %s", tc.name, line)

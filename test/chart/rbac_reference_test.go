@@ -74,6 +74,10 @@ var rbacCases = []struct{ title, without, with string }{
 	},
 	{"The cluster network with `cluster.enforceNetworkPolicy` (default)", withPeers, withPeers + ",cluster.enforceNetworkPolicy=true"},
 	{"`cluster.enforceNetworkPolicy` with a pod pool, but no cluster network", withPodPool, withPodPool + ",cluster.enforceNetworkPolicy=true"},
+	{
+		"`failover.enabled` with `cluster.podToPod`, `cluster.enforceNetworkPolicy` or `cluster.preserveSourceIP` (default)",
+		withPeers + ",cluster.podToPod=true", withPeers + ",cluster.podToPod=true,failover.enabled=true",
+	},
 	{"`gateway.enabled` (default)", withPeers, withPeers + ",gateway.enabled=true"},
 	{
 		"`gateway.enabled` with `cluster.preserveSourceIP` (default)",

@@ -9,6 +9,15 @@
 {{- if and $enabled (or .Values.nodes .Values.pools) }}true{{ end -}}
 {{- end -}}
 
+{{/* The name of the shared watch's Secret, or nothing. The controller watches all pods only if the nodes would otherwise, and only if the
+chart grants the permissions. */}}
+{{- define "tombolo.sharedWatch" -}}
+{{- if and (include "tombolo.failover" .) .Values.rbac.create -}}
+{{- $switches := include "tombolo.switches" . | fromYaml -}}
+{{- if or $switches.podToPod $switches.enforceNetworkPolicy $switches.preserveSourceIP }}{{ include "tombolo.fullname" . }}--shared-watch{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Lets a ServiceAccount read the kubelets' Leases, and no others. Takes a dict with root, role, account and labels. */}}
 {{- define "tombolo.nodeLeaseReader" }}
 ---

@@ -50,6 +50,12 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch]
+  {{- if include "tombolo.sharedWatch" . }}
+  # The shared watch.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch]
+  {{- end }}
 {{- include "tombolo.nodeLeaseReader" (dict "root" $ "role" $role "account" $name "labels" (include "tombolo.labels" $)) }}
 ---
 # An admission policy limits the deletions to the Helm release's node pods and the controller's own.
@@ -67,6 +73,12 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
+  {{- with include "tombolo.sharedWatch" . }}
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [{{ quote . }}]
+    verbs: [get, patch]
+  {{- end }}
 {{- range $kind := list "ClusterRole" "Role" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -10,6 +10,19 @@
 {{- $apart = append $apart (dict "weight" 100 "podAffinityTerm" (dict "topologyKey" . "labelSelector" (dict "matchLabels" $selector))) }}
 {{- end }}
 {{- $_ := set $placement.affinity "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" $apart) }}
+{{- $sharedWatch := include "tombolo.sharedWatch" . }}
+{{- if $sharedWatch }}
+---
+# Each replica writes the address, the key and the token of its shared watch here. The template sets no data, so that an upgrade keeps it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ quote $sharedWatch }}
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+type: Opaque
+{{- end }}
 {{- if .Values.serviceAccount.create }}
 ---
 apiVersion: v1
@@ -23,7 +36,6 @@ automountServiceAccountToken: false
 {{- end }}
 {{- if .Values.networkPolicy.enabled }}
 ---
-# The controller listens on no port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -41,6 +53,15 @@ spec:
     - Egress
   egress:
     {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- if $sharedWatch }}
+  ingress:
+    - ports:
+        - port: 8476
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "tombolo.selector" . | nindent 14 }}
   {{- end }}
 {{- end }}
 ---
@@ -82,13 +103,31 @@ spec:
             - "--selector=app.kubernetes.io/name={{ .Chart.Name }},app.kubernetes.io/instance={{ .Release.Name }}"
             - "--replica-selector=app.kubernetes.io/name={{ .Chart.Name }}-failover,app.kubernetes.io/instance={{ .Release.Name }}"
             - --pod-name=$(POD_NAME)
+            {{- if $sharedWatch }}
+            - {{ print "--shared-watch-secret=" $sharedWatch | quote }}
+            - --pod-ip=$(POD_IP)
+            {{- end }}
             - --log-format={{ .Values.logFormat }}
             - --v={{ .Values.logLevel | int }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            {{- if $sharedWatch }}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            {{- end }}
             {{- with include "tombolo.apiEnv" . }}
             {{- . | nindent 12 }}
             {{- end }}
+          {{- if $sharedWatch }}
+          ports:
+            - name: shared-watch
+              containerPort: 8476
+          # The port opens after the first list of all pods, so a rollout always leaves one replica that serves.
+          readinessProbe:
+            tcpSocket:
+              port: shared-watch
+            periodSeconds: 5
+            timeoutSeconds: 5
+          {{- end }}
           resources:
             {{- include "tombolo.resources" (dict "role" "failover" "resources" .Values.failover.resources) | nindent 12 }}
           securityContext:

@@ -64,5 +64,14 @@ spec:
   {{- with .Values.networkPolicy.egress }}
   egress:
     {{- toYaml . | nindent 4 }}
+    {{- if include "tombolo.sharedWatch" $ }}
+    - ports:
+        - port: 8476
+      to:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: "{{ $.Chart.Name }}-failover"
+              app.kubernetes.io/instance: {{ quote $.Release.Name }}
+    {{- end }}
   {{- end }}
 {{- end }}

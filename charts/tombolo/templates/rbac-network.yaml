@@ -137,4 +137,35 @@ roleRef:
 subjects:
   {{- toYaml (concat $relaying $isolated) | nindent 2 }}
 {{- end }}
+{{- $subscribers := concat $relaying (ternary $isolated list $switches.enforceNetworkPolicy) }}
+{{- if and $subscribers (include "tombolo.sharedWatch" .) }}
+---
+# Lets the nodes that may watch all pods get them from the shared watch.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: "{{ $prefix }}shared-watch"
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [{{ include "tombolo.sharedWatch" . | quote }}]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: "{{ $prefix }}shared-watch"
+  namespace: {{ quote .Release.Namespace }}
+  labels:
+    {{- include "tombolo.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: "{{ $prefix }}shared-watch"
+subjects:
+  {{- toYaml $subscribers | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -54,7 +54,7 @@ tests:
   - it: grants the default permissions
     template: templates/rbac-network.yaml
     asserts:
-      - hasDocuments: {count: 4}
+      - hasDocuments: {count: 6}
       - equal: {path: metadata.name, value: 'shore-tombolo-coast:cluster-network'}
         documentIndex: 0
       - equal: {path: metadata.namespace, value: kube-node-lease}
@@ -67,7 +67,7 @@ tests:
         - {name: edge-1, link: 'tls://192.0.2.10:8470', tls: {existingSecret: a}}
         - {name: edge-2, link: 'tls://192.0.2.11:8470', tls: {existingSecret: b}, clusterNetwork: false}
     asserts:
-      - hasDocuments: {count: 6}
+      - hasDocuments: {count: 8}
       - equal: {path: subjects, value: [{kind: ServiceAccount, name: shore-tombolo-edge-1, namespace: coast}]}
         documentIndex: 1
       - equal: {path: subjects, value: [{kind: ServiceAccount, name: shore-tombolo-edge-2, namespace: coast}]}

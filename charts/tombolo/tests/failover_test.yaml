@@ -36,3 +36,22 @@ tests:
     documentSelector: *deployment
     asserts:
       - equal: {path: spec.template.spec.serviceAccountName, value: shore-tombolo--failover}
+  - it: runs the shared watch, whose port only the node pods reach
+    set: {networkPolicy: {enabled: true}}
+    documentSelector: {path: kind, value: NetworkPolicy}
+    asserts:
+      - equal:
+          path: spec.ingress
+          value:
+            - ports: [{port: 8476}]
+              from: [{podSelector: {matchLabels: {app.kubernetes.io/name: tombolo, app.kubernetes.io/instance: shore}}}]
+  - it: has no shared watch with the user's own roles
+    set: {rbac: {create: false}, failover: {enabled: true}}
+    documentSelector: *deployment
+    asserts: &unshared
+      - notExists: {path: 'spec.template.spec.containers[0].readinessProbe'}
+      - notContains: {path: 'spec.template.spec.containers[0].args', content: --pod-ip=$(POD_IP)}
+  - it: has no shared watch if the nodes need no pods
+    set: {cluster: {podToPod: false, enforceNetworkPolicy: false, preserveSourceIP: false}}
+    documentSelector: *deployment
+    asserts: *unshared

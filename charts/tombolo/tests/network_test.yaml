@@ -32,7 +32,12 @@ tests:
           value:
             - {ports: [{port: 10250}], from: [{ipBlock: {cidr: 192.0.2.0/24}}]}
             - {ports: [{port: 8472}], from: [{podSelector: {}}]}
-      - equal: {path: spec.egress, value: [{to: [{ipBlock: {cidr: 192.0.2.10/32}}]}]}
+      - equal:
+          path: spec.egress
+          value:
+            - to: [{ipBlock: {cidr: 192.0.2.10/32}}]
+            - ports: [{port: 8476}]
+              to: [{podSelector: {matchLabels: {app.kubernetes.io/name: tombolo-failover, app.kubernetes.io/instance: shore}}}]
   - it: lets everything in and out
     set: {networkPolicy: {enabled: false}}
     asserts:

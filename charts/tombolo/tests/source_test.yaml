@@ -30,7 +30,7 @@ tests:
       - notContains: {path: rules, content: *pods}
   - it: adds nothing to the egress rules
     template: templates/networkpolicy.yaml
-    set: {networkPolicy: {egress: [{ports: [{port: 443}]}], peerCIDRs: [10.0.0.0/16]}}
+    set: {failover: {enabled: false}, networkPolicy: {egress: [{ports: [{port: 443}]}], peerCIDRs: [10.0.0.0/16]}}
     asserts:
       - equal:
           path: spec.egress

@@ -32,9 +32,13 @@ func New(env *netconfig.Env, previous *Controller) (*Controller, error) {
 		return nil, err
 	}
 	c := &Controller{env: env, signal: &changeSignal{changed: make(chan struct{}, 1)}}
+	c.startup = &startup{clock: env.Clock}
+	if previous != nil {
+		c.startup = previous.startup
+	}
 	c.assembleFlows(previous, identity)
 	c.assembleStatus()
-	c.assembleState()
+	c.assembleState(identity)
 	c.assemblePorts(identity)
 	return c, nil
 }
@@ -91,10 +95,11 @@ func (c *Controller) assembleStatus() {
 }
 
 // assembleState creates the parts that read the cluster, and compute and send the host's state. It must follow assembleStatus.
-func (c *Controller) assembleState() {
+func (c *Controller) assembleState(identity *peer.Identity) {
 	c.claimer = &podcidr.Claimer{Env: c.env}
 	c.cluster = &clusterwatch.Watch{
 		Env:             c.env,
+		Identity:        identity,
 		PodClient:       objectcache.AllPods,
 		ServicesChanged: c.signal.wake,
 		PodsChanged:     c.signal.notifyPods,

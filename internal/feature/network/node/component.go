@@ -53,6 +53,7 @@ func Component(s netconfig.Settings, snapshots bool) component.Component {
 		e.Admit = admission.Handlers{agents.Handler(c.status.builtIn.get), agents.MultusHandler(c.status.builtIn.get, c.status.metaPlugin.get)}
 		env.Network = component.Network{Snapshot: c.snapshots.Snapshot, ReplacesHostIPs: c.scope.ReplacesHostIPs, Policy: s.NetworkPolicy}
 		env.Network.Report = c.status.report.Load
+		env.Network.Starting = c.startup.err
 		env.Faults = append(env.Faults, c.Faults)
 		return component.Infallible(c.Run), nil
 	}

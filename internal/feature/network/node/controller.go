@@ -54,6 +54,7 @@ type Controller struct {
 	dns         *hoststate.DNS
 	gate        *enforce.Gate
 	status      *networkStatus
+	startup     *startup
 	snapshots   *hoststate.Snapshotter
 	runningPods *runningPods
 

@@ -54,12 +54,16 @@ func (c *Controller) reconcile(ctx context.Context) error {
 	c.status.logState(offReason, c.dns.Servers())
 	c.publishReport()
 	c.dns.MarkDecided()
+	if !c.network.ClaimPending { // the host has its configuration, or has rejected it
+		c.startup.finish()
+	}
 	return err
 }
 
 // configure inspects the host and sends it the network configuration. It returns why the cluster network is off, or "", and adds the
 // problems that need an administrator's attention to found.
 func (c *Controller) configure(ctx context.Context, found warn.Set) (offReason string, err error) {
+	c.startup.setListing(false)
 	host, err := c.host.Inspect(ctx)
 	if errdefs.IsUnavailable(err) {
 		c.followOfflineEngine(ctx)
@@ -145,6 +149,7 @@ func (c *Controller) startWatches(
 func (c *Controller) configureCluster(
 	ctx context.Context, req *networkpb.ConfigureRequest, host *networkpb.InspectResponse, d netconfig.Decision, found warn.Set,
 ) (string, error) {
+	c.startup.setListing(true)
 	offReason, hasPolicies, err := c.startWatches(ctx, d, found)
 	if err != nil {
 		return "", err
@@ -154,11 +159,13 @@ func (c *Controller) configureCluster(
 		if err := c.cluster.AwaitSync(ctx); err != nil {
 			return "", err
 		}
+		c.startup.setListing(false)
 		// Without the statuses of the node's own pods, stale EndpointSlices would remove the host's local Service backends.
 		if _, known := c.env.Statuses(); !known {
 			return "", fmt.Errorf("waiting for the first list of the node's pods: %w", errdefs.ErrUnavailable)
 		}
 	}
+	c.startup.setListing(false)
 	switch {
 	case filterOnly:
 		c.turnOff(ctx)

@@ -5,12 +5,10 @@ package objectcache
 
 import (
 	"context"
-	"fmt"
 	"net/netip"
 	"slices"
 	"sync"
 
-	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -29,24 +27,26 @@ const podPageSize = 50
 
 // Pods caches the pods that hold an address, and all pods of one node. It is safe for concurrent use.
 type Pods struct {
+	Synced
 	resource typedwatch.Client[*v1.PodList]
 	node     string
 	changed  func()
 	// interner belongs to the Reflector.
 	interner podindex.Interner
-	// synced is closed after the first complete list.
-	synced     chan struct{}
-	syncedOnce sync.Once
 
-	mu    sync.Mutex
-	index *podindex.Index
+	mu      sync.Mutex
+	index   *podindex.Index
+	version string
 	// snapshot is a clone of index, or nil after a change.
 	snapshot *podindex.Index
 }
 
+// AnyNode makes a cache keep the pods without an address on every node.
+const AnyNode = ""
+
 // NewPods returns an empty cache for a node.
 func NewPods(resource typedwatch.Client[*v1.PodList], node string) *Pods {
-	return &Pods{resource: resource, node: node, synced: make(chan struct{}), index: podindex.New()}
+	return &Pods{Synced: NewSynced("pods"), resource: resource, node: node, index: podindex.New()}
 }
 
 // Start updates the cache in running until ctx is canceled. It calls changed, which must not block, whenever there is a new Snapshot.
@@ -67,27 +67,20 @@ func (p *Pods) store() typedwatch.Store[*v1.Pod] {
 	}
 }
 
-// AwaitSync waits for the first list. The error is Unavailable.
-func (p *Pods) AwaitSync(ctx context.Context) error {
-	select {
-	case <-p.synced:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("waiting for the first list of the cluster's pods: %w", errdefs.ErrUnavailable)
-	}
+// Snapshot returns the cached pods. It returns the same pointer until they change. The result must not be modified.
+func (p *Pods) Snapshot() *podindex.Index {
+	pods, _ := p.Versioned()
+	return pods
 }
 
-// Snapshot returns the cached pods, or nil for a nil cache. It returns the same pointer until they change. The result must not be modified.
-func (p *Pods) Snapshot() *podindex.Index {
-	if p == nil {
-		return nil
-	}
+// Versioned returns the Snapshot and its resource version.
+func (p *Pods) Versioned() (*podindex.Index, string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.snapshot == nil {
 		p.snapshot = p.index.Clone()
 	}
-	return p.snapshot
+	return p.snapshot, p.version
 }
 
 // relist replaces the cache once it has read all pages, and returns a list with only the resource version.
@@ -109,9 +102,9 @@ func (p *Pods) relist(ctx context.Context, _ metav1.ListOptions) (runtime.Object
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.index = next
+	p.index, p.version = next, version
+	p.MarkSynced()
 	p.publish()
-	p.syncedOnce.Do(func() { close(p.synced) })
 	return &v1.PodList{ListMeta: metav1.ListMeta{ResourceVersion: version}}, nil
 }
 
@@ -121,7 +114,7 @@ func (p *Pods) recordsOf(pod *v1.Pod) (records []*podindex.Pod) {
 		return nil
 	}
 	addresses := services.PodAddresses(pod)
-	if len(addresses) == 0 && pod.Spec.NodeName == p.node { // its sandbox may have an address that its status lacks
+	if len(addresses) == 0 && (p.node == AnyNode || pod.Spec.NodeName == p.node) { // its sandbox may have an address that its status lacks
 		addresses = []netip.Addr{{}}
 	}
 	slices.SortFunc(addresses, netip.Addr.Compare)
@@ -139,6 +132,7 @@ func sameRecords(a, b []*podindex.Pod) bool {
 func (p *Pods) set(pod *v1.Pod, records []*podindex.Pod) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.version = pod.ResourceVersion
 	if old := p.index.Of(pod.Spec.NodeName, pod.UID); !sameRecords(old, records) {
 		p.index.Remove(old...)
 		p.index.Add(records...)

@@ -44,7 +44,7 @@ func (c clientHandshake) dial(ctx context.Context) (*conn, *networkpb.PeerWelcom
 		return nil, nil, fmt.Errorf("TLS handshake: %w", err)
 	}
 	if c.key != nil && peer.key() != *c.key {
-		return nil, nil, errors.New("the peer's key is not the one in the Node's annotation")
+		return nil, nil, errors.New("the peer's key is not the one that it has published")
 	}
 	welcome := &networkpb.PeerWelcome{}
 	if err := peer.write(c.hello); err != nil {

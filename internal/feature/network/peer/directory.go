@@ -171,17 +171,24 @@ func NewWatch(ctx context.Context, client kubernetes.Interface, clk clock.Clock)
 	if _, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 1}); err != nil {
 		return nil, fmt.Errorf("listing Nodes: %w", apierr.Classify(err))
 	}
+	leases, err := NewLeaseInformer(ctx, client)
+	if err != nil {
+		return nil, err
+	}
+	// A node that starts when the API server returns has no traffic until its peers have read its key.
+	nodes := objectcache.NewInformer(client, objectcache.Retrying(client, client.CoreV1().Nodes(), clk), &v1.Node{})
+	return &Watch{Nodes: nodes, Leases: leases}, nil
+}
+
+// NewLeaseInformer returns an informer for the Leases of pod CIDRs, which is not started yet. It fails if client may not watch them.
+func NewLeaseInformer(ctx context.Context, client kubernetes.Interface) (cache.SharedIndexInformer, error) {
 	leases := typedwatch.WithLabels(client.CoordinationV1().Leases(v1.NamespaceNodeLease), networkpb.LabelPodCIDR)
 	probe, err := leases.Watch(ctx, metav1.ListOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("watching the Leases of pod CIDRs: %w", apierr.Classify(err))
 	}
 	probe.Stop()
-	return &Watch{
-		// A node that starts when the API server returns has no traffic until its peers have read its key.
-		Nodes:  objectcache.NewInformer(client, objectcache.Retrying(client, client.CoreV1().Nodes(), clk), &v1.Node{}),
-		Leases: typedwatch.NewInformer(client, leases, &coordinationv1.Lease{}),
-	}, nil
+	return typedwatch.NewInformer(client, leases, &coordinationv1.Lease{}), nil
 }
 
 // Informers returns the informers to start.

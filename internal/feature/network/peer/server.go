@@ -87,12 +87,19 @@ func (s *server) run(ctx context.Context, listener net.Listener) {
 	if s.Gateway != "" {
 		running.Go(func() { s.gateways.recheck(ctx) })
 	}
+	s.acceptAll(ctx, listener, s.serve)
+}
+
+// acceptAll closes the listener when ctx is canceled, and returns when all calls of serve have.
+func (s *server) acceptAll(ctx context.Context, listener net.Listener, serve func(context.Context, net.Conn)) {
+	var running sync.WaitGroup
+	defer running.Wait()
 	context.AfterFunc(ctx, func() { listener.Close() })
 	for {
 		raw, err := listener.Accept()
 		switch {
 		case err == nil:
-			running.Go(func() { s.serve(ctx, raw) })
+			running.Go(func() { serve(ctx, raw) })
 		case errors.Is(err, net.ErrClosed):
 			return
 		default:

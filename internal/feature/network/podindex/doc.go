@@ -1,7 +1,8 @@
 // Copyright The Tombolo Authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Package podindex holds the pods of a cluster by address, in little memory: each node process has its own copy.
+// Package podindex holds the pods of a cluster by address, in little memory: each node process has its own copy, which package
+// sharedwatch fills.
 //
 // A record has only what routing and NetworkPolicy need, in about 100 bytes. The replicas of a workload share their labels. A pod with
 // labels of its own, as in a StatefulSet, or one that starts long after its siblings, costs about twice as much.

@@ -80,8 +80,10 @@ type testMember struct {
 	partitioned atomic.Bool
 	// unready is true while the node reports that its Node is not Ready.
 	unready atomic.Bool
-	address string
-	stop    func()
+	// starting is true while the node does not pass its pods' traffic yet.
+	starting atomic.Bool
+	address  string
+	stop     func()
 	// conns yields the connections that the node received. runs counts the nodes that were started.
 	conns chan net.Conn
 	runs  atomic.Int64
@@ -174,6 +176,12 @@ func (p *testPool) start(slot int) *testMember {
 		MayBePartitioned: func(context.Context) bool { return m.partitioned.Load() },
 		NodeReady: func() error {
 			if m.unready.Load() {
+				return errNodeNotReady
+			}
+			return nil
+		},
+		NodeServing: func() error {
+			if m.starting.Load() {
 				return errNodeNotReady
 			}
 			return nil

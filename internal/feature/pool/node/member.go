@@ -60,6 +60,8 @@ type Options struct {
 	RunNode func(ctx context.Context, host ClaimConns, claim *store.Claim) error
 	// NodeReady returns an error unless the running node reports its Node as Ready. It must not block.
 	NodeReady func() error
+	// NodeServing is like NodeReady, but also returns an error until the node has begun to pass its pods' traffic.
+	NodeServing func() error
 
 	Clock      clock.Clock
 	Logger     *slog.Logger

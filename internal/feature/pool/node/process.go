@@ -28,15 +28,15 @@ import (
 type Instance struct {
 	Metrics prometheus.Gatherer
 	Live    func() error
-	// Ready has the contract of Options.NodeReady.
-	Ready func() error
+	// Ready and Serving have the contracts of Options.NodeReady and Options.NodeServing.
+	Ready, Serving func() error
 	// Run has the contract of Options.RunNode. machine is Member.Machine.
 	Run func(ctx context.Context, host ClaimConns, claim *store.Claim, machine func() store.MachineRecord) error
 }
 
 // Process is "tombolo node --pool": a Member with its API clients, listeners and metrics endpoint.
 type Process struct {
-	// Options need no clients, listeners, RunNode, NodeReady or Registerer, because Run sets them.
+	// Options need no clients, listeners, RunNode, NodeReady, NodeServing or Registerer, because Run sets them.
 	Options Options
 	// Config impersonates the slot's node.
 	Config *rest.Config
@@ -68,6 +68,7 @@ func (p Process) Run(ctx context.Context) (err error) {
 		return current.Load().Run(ctx, host, claim, member.Machine)
 	}
 	options.NodeReady = func() error { return current.Load().Ready() }
+	options.NodeServing = func() error { return current.Load().Serving() }
 	if err := p.connect(ctx, &options); err != nil {
 		return err
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	errNodeNotReady = errors.New("the host is connected, but the Node has not become Ready")
+	errNodeNotReady = errors.New("the host is connected, but the Node has not become Ready, or its pods have no traffic yet")
 	errNoHandshake  = errors.New("waiting for the host to connect")
 	errHostsLost    = errors.New("the host has not returned, like that of a neighboring slot")
 )

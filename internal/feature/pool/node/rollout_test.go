@@ -91,6 +91,19 @@ func TestNewPodIsReadyOnlyOnceItsNodeIs(t *testing.T) {
 	}
 }
 
+func TestNewPodIsReadyOnlyOnceItsPodsHaveTraffic(t *testing.T) {
+	p := newTestPool(t, 1).published()
+	host := p.withReadyHosts()[0]
+	p.whileStopped(0, func() {})
+	p.members[0].starting.Store(true)
+	p.connect(host, 0)
+	p.reportReady(0, v1.ConditionTrue)
+	p.awaitBlockedEvent("no traffic yet")
+
+	p.members[0].starting.Store(false)
+	p.awaitReadiness(0, nil)
+}
+
 func TestOutdatedHostKeepsItsSlotAndDoesNotStopARollout(t *testing.T) {
 	p := newTestPool(t, 1).published()
 	host := p.withReadyHosts()[0]

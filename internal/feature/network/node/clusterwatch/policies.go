@@ -24,7 +24,7 @@ func (w *Watch) StartPolicies(ctx context.Context) error {
 	if w.policies != nil {
 		return nil
 	}
-	client, err := w.Credentials.Try(ctx, checkPolicyWatches)
+	client, err := w.Credentials.Try(ctx, w.checkPolicyWatches)
 	if err != nil {
 		return err
 	}
@@ -47,12 +47,15 @@ func (w *Watch) Policies() *netpolicy.Policies {
 	return w.compiled
 }
 
-func checkPolicyWatches(ctx context.Context, client kubernetes.Interface) error {
+func (w *Watch) checkPolicyWatches(ctx context.Context, client kubernetes.Interface) error {
 	if err := checkWatch(ctx, "NetworkPolicies", client.NetworkingV1().NetworkPolicies(metav1.NamespaceAll)); err != nil {
 		return err
 	}
 	if err := checkWatch(ctx, "namespaces", client.CoreV1().Namespaces()); err != nil {
 		return err
+	}
+	if w.isShared() {
+		return nil
 	}
 	return checkWatch(ctx, "pods", client.CoreV1().Pods(metav1.NamespaceAll))
 }

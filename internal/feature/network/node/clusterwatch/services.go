@@ -53,7 +53,7 @@ func (w *Watch) checkLists(ctx context.Context, client kubernetes.Interface) err
 	if _, err := client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll).List(ctx, one); err != nil {
 		return fmt.Errorf("listing EndpointSlices: %w", apierr.Classify(err))
 	}
-	if !w.Settings.WatchesPods() {
+	if !w.Settings.WatchesPods() || w.isShared() {
 		return nil
 	}
 	if _, err := client.CoreV1().Pods(metav1.NamespaceAll).List(ctx, one); err != nil {

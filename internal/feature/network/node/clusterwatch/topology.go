@@ -4,9 +4,11 @@
 package clusterwatch
 
 import (
+	"maps"
 	"net/netip"
 	"slices"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 
@@ -34,11 +36,11 @@ func (w *Watch) ReadTopology(network netconfig.Host) (t Topology) {
 		t.ServiceCIDRs = appendCIDRs(t.ServiceCIDRs, object)
 	}
 	slices.SortFunc(t.ServiceCIDRs, netip.Prefix.Compare)
-	if w.peers == nil {
+	if !w.WatchesPeers() {
 		return t
 	}
-	directory := w.peers.Directory(netconfig.WholePool(w.Settings.Pool))
-	t.Nodes = typedwatch.Cached[*v1.Node](w.peers.Nodes)
+	t.Nodes = slices.Collect(maps.Values(*w.nodes.Snapshot()))
+	directory := peer.NewDirectory(t.Nodes, typedwatch.Cached[*coordinationv1.Lease](w.leases), netconfig.WholePool(w.Settings.Pool))
 	t.OtherPodCIDRs = directory.Others(w.NodeName)
 	t.HostCIDRs = w.hostCIDRsOf(t.Nodes, directory)
 	w.podFilter.SetHosts(t.HostCIDRs)
@@ -74,15 +76,14 @@ func (w *Watch) Directory() *peer.Directory {
 	return &peer.Directory{}
 }
 
-// WatchesPeers reports whether the watch on Nodes has started.
-func (w *Watch) WatchesPeers() bool { return w.peers != nil }
+// WatchesPeers reports whether the watch on Nodes has started and has a state.
+func (w *Watch) WatchesPeers() bool { return w.nodes != nil && w.nodes.HasSynced() }
 
 // HasPeerRecord reports whether the Node has the peer annotation, as it does from the previous process after a restart.
 func (w *Watch) HasPeerRecord() bool {
-	if w.peers == nil {
+	if !w.WatchesPeers() {
 		return false
 	}
-	object, _, _ := w.peers.Nodes.GetStore().GetByKey(w.NodeName) // a cache returns no error
-	node, exists := object.(*v1.Node)
+	node, exists := (*w.nodes.Snapshot())[w.NodeName]
 	return exists && node.Annotations[networkpb.AnnotationPeer] != ""
 }

@@ -20,12 +20,15 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/sharedwatch"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // Watch runs the informers, and derives from them the directory of the other Tombolo nodes.
 type Watch struct {
 	*netconfig.Env
+	// Identity is the TLS key with which the node calls the shared watch.
+	Identity *peer.Identity
 	// PodClient returns the client with which Watch lists and watches all pods.
 	PodClient func(kubernetes.Interface) typedwatch.Client[*v1.PodList]
 	// These callbacks report a change of a Service or an EndpointSlice, of a pod, and of any other object. They must not block.
@@ -37,9 +40,12 @@ type Watch struct {
 	policies, namespaces cache.SharedIndexInformer
 	// serviceCIDRs stays nil if that API is absent or not readable.
 	serviceCIDRs cache.SharedIndexInformer
-	allPods      *objectcache.Pods
-	// peers stays nil without the permission or the need to watch Nodes.
-	peers       *peer.Watch
+	allPods      source[podindex.Index]
+	// shared stays nil without --shared-watch-secret.
+	shared *sharedwatch.Subscriber
+	// nodes and leases stay nil without the permission or the need to watch them.
+	nodes       source[objectcache.NodeSet]
+	leases      cache.SharedIndexInformer
 	peersDenied bool
 
 	// directory holds the Tombolo nodes' addresses, keys and pod CIDRs. It is atomic, because connection handlers read it concurrently.
@@ -64,7 +70,7 @@ func (w *Watch) Start(ctx context.Context, connected bool) error {
 		}
 	}
 	// After an RBAC denial, the watch on Nodes is retried only while the tunnels are up, so that an API outage cannot delay a reconnection.
-	if w.peers == nil && w.Settings.WatchesNodes() && (!w.peersDenied || connected) {
+	if w.nodes == nil && w.Settings.WatchesNodes() && (!w.peersDenied || connected) {
 		return w.startPeers(ctx)
 	}
 	return nil
@@ -72,15 +78,19 @@ func (w *Watch) Start(ctx context.Context, connected bool) error {
 
 // startPeers tolerates a denial, because Services and the gateway work without the permission to watch Nodes.
 func (w *Watch) startPeers(ctx context.Context) error {
-	var peers *peer.Watch
-	_, err := w.Credentials.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
-		peers, err = peer.NewWatch(ctx, client, w.Clock)
+	var leases cache.SharedIndexInformer
+	client, err := w.Credentials.Try(ctx, func(ctx context.Context, client kubernetes.Interface) (err error) {
+		if err := w.checkNodes(ctx, client); err != nil {
+			return err
+		}
+		leases, err = peer.NewLeaseInformer(ctx, client)
 		return err
 	})
 	switch {
 	case err == nil:
-		w.peers = peers
-		w.start(ctx, w.OthersChanged, peers.Informers()...)
+		w.leases = leases
+		w.start(ctx, w.OthersChanged, leases)
+		w.startNodes(ctx, client)
 	case w.peersDenied:
 	case !apiaccess.IsDenied(err):
 		return err
@@ -97,20 +107,17 @@ func (w *Watch) start(ctx context.Context, changed func(), informers ...cache.Sh
 	w.started = append(w.started, informers...)
 }
 
-// startPods starts the watch on all pods, unless one runs already.
-func (w *Watch) startPods(ctx context.Context, client kubernetes.Interface) {
-	if w.allPods == nil {
-		w.allPods = objectcache.NewPods(w.PodClient(client), w.NodeName)
-		w.allPods.Start(ctx, &w.Running, w.PodsChanged)
-	}
-}
-
 // AwaitSync waits for the caches of all informers that have started.
 func (w *Watch) AwaitSync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, apiaccess.Timeout)
 	defer cancel()
 	if err := w.started.AwaitSync(ctx); err != nil {
 		return err
+	}
+	if w.nodes != nil {
+		if err := w.nodes.AwaitSync(ctx); err != nil {
+			return err
+		}
 	}
 	if w.allPods == nil {
 		return nil
@@ -119,7 +126,12 @@ func (w *Watch) AwaitSync(ctx context.Context) error {
 }
 
 // AllPods returns the cached pods, or nil without a watch on them. It is safe for concurrent use once that watch has started.
-func (w *Watch) AllPods() *podindex.Index { return w.allPods.Snapshot() }
+func (w *Watch) AllPods() *podindex.Index {
+	if w.allPods == nil {
+		return nil
+	}
+	return w.allPods.Snapshot()
+}
 
 // Pods returns the cached pods, without the IPs that another Tombolo node reports outside its permitted CIDRs. It returns the same pointer
 // until the pods or the topology change.

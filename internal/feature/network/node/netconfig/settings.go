@@ -50,6 +50,8 @@ type Settings struct {
 	PeerPort int
 	// Gateway is the service account of the gateways, or zero if there are none.
 	Gateway types.NamespacedName
+	// SharedWatch is the Secret in which the replicas of the shared watch announce themselves, or zero if there are none.
+	SharedWatch types.NamespacedName
 	// PreserveSourceIP lets pods on kubelet nodes see the client pod's IP: the gateway on the destination's node connects
 	// from that IP. It requires Gateway.
 	PreserveSourceIP bool

@@ -1,0 +1,84 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package peer
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"log/slog"
+	"net"
+	"net/netip"
+
+	"k8s.io/utils/clock"
+
+	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
+)
+
+// streamBuffer limits the socket buffer that a caller fills by not reading. The kernel doubles it, and charges it to the container.
+const streamBuffer = 64 << 10
+
+// StreamOptions configure ServeStreams. All fields are required.
+type StreamOptions struct {
+	Identity *Identity
+	// Admit returns why the caller with this token is rejected, or nil. The caller gets the error's text.
+	Admit func(token string) error
+	// Send writes to an admitted caller. The connection is closed when it returns, and when it calls abort, which also cancels ctx.
+	Send   func(ctx context.Context, to net.Addr, stream io.Writer, abort func())
+	Clock  clock.WithTickerAndDelayedExecution
+	Logger *slog.Logger
+}
+
+// ServeStreams is like Serve, but its connections carry bytes to the callers of DialStream, and no flows.
+func ServeStreams(ctx context.Context, listener net.Listener, o StreamOptions) {
+	s := newServer(ServerOptions{Clock: o.Clock, Logger: o.Logger})
+	s.acceptAll(ctx, listener, func(ctx context.Context, raw net.Conn) {
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		if socket, ok := raw.(*net.TCPConn); ok {
+			_ = socket.SetWriteBuffer(streamBuffer) // the kernel's default only uses more memory
+		}
+		c := newConn(ctx, tls.Server(raw, o.Identity.tlsConfig()))
+		release, timer := s.pending.Add(raw.RemoteAddr(), cancel), s.Clock.AfterFunc(handshakeTimeout, cancel)
+		err := o.welcome(c)
+		release()
+		timer.Stop()
+		switch {
+		case err == nil:
+			o.Send(ctx, raw.RemoteAddr(), c, cancel)
+		case !errors.Is(err, io.EOF): // a kubelet's probe closes at once, and so does a caller that another server has admitted first
+			s.log.Warn("Rejected a connection", "from", raw.RemoteAddr().String(), "error", err)
+		}
+	})
+}
+
+func (o StreamOptions) welcome(c *conn) error {
+	hello := &networkpb.PeerHello{}
+	if err := c.read(hello); err != nil {
+		return err
+	}
+	if err := o.Admit(hello.GetToken()); err != nil {
+		return errors.Join(err, c.write(&networkpb.PeerWelcome{Refusal: err.Error()}))
+	}
+	return c.write(&networkpb.PeerWelcome{})
+}
+
+// StreamServer identifies a server that runs ServeStreams.
+type StreamServer struct {
+	Address netip.AddrPort `json:"address"`
+	// Key is the fingerprint of the server's TLS key. DialStream sends Token only to a server that has proved it.
+	Key   string `json:"key"`
+	Token string `json:"token"`
+}
+
+// DialStream returns what a server sends. The socket is closed when ctx is done, also after an error.
+func (id *Identity) DialStream(ctx context.Context, server StreamServer, clk clock.WithDelayedExecution) (io.Reader, error) {
+	hello := &networkpb.PeerHello{Token: server.Token}
+	c, _, err := clientHandshake{identity: id, address: server.Address, key: &server.Key, hello: hello, clock: clk}.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return c.reader, nil
+}
