@@ -68,6 +68,8 @@
 //     while that queue is full.
 //   - The replay buffer holds 8 MiB for TCP and 2 MiB for UDP. The receiver buffers up to 9 MiB of each out of order.
 //   - At most 1,500 TCP flows hold data that is not being read. Beyond that, the pod with the most flows loses its newest stalled ones.
+//   - The unsent data of closed flows has shared memory of its own, of the same size. A source that holds more than is free, and more than
+//     256 KiB, can open no flow.
 //
 // After five minutes without pod traffic, the link is probed less often, so data from the end that does not dial can wait for 8 s after the
 // connection was lost.

@@ -251,6 +251,7 @@ func (f *Flow) Close() {
 		f.countUndelivered()
 	}
 	f.closed, f.inbox = true, nil
+	f.session.out.leftovers.add(f.Source.Addr(), f.queued)
 	f.session.remove(f)
 }
 

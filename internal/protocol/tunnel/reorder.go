@@ -62,6 +62,10 @@ func (r *reorder) hold(frame *networkpb.Frame, number, after uint64) error {
 	if _, taken := r.held[after]; taken {
 		return errors.New("two frames follow the same one")
 	}
+	// A report belongs to no flow, so it follows no frame. Its size in memory can be 40 times the one that is counted here.
+	if frame.GetReport() != nil {
+		return errors.New("a report follows another frame")
+	}
 	size := proto.Size(frame)
 	if r.heldBytes+size > maxSpanBytes {
 		return errors.New("too much data is out of order")

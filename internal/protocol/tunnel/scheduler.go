@@ -21,6 +21,8 @@ const (
 type scheduler struct {
 	urgent []queuedFrame
 	pods   []*pod // round-robin queue of the pods that have bulk data to send
+	// leftovers is the part of these queues whose flows are closed.
+	leftovers leftovers
 	// signal is called after a frame was queued.
 	signal func()
 }
@@ -75,6 +77,9 @@ func (s *scheduler) next(urgent bool, bulkBytes int) (frames []*networkpb.Frame)
 			q.flow.queued -= q.cost
 			q.flow.chargeQueue()
 			q.flow.changed.Broadcast()
+			if q.flow.closed {
+				s.leftovers.add(q.flow.Source.Addr(), -q.cost)
+			}
 		}
 	}
 	for urgent && len(s.urgent) > 0 && size < batchBytes/2 {

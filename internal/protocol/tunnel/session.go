@@ -28,6 +28,8 @@ const (
 	maxPongTimeout = 10 * time.Second
 	// A Session counts as idle after more than busySweeps sweeps (one per second) without a new flow or data.
 	busySweeps = 10
+	// maxAddressBytes exceeds an IPv6 address with an interface's name and a port. The parser accepts a zone of any length.
+	maxAddressBytes = 128
 )
 
 // Stream is either end of a tunnel RPC. Send takes ownership of the batch and its payloads. The caller of Recv owns the returned batch.
@@ -101,6 +103,7 @@ func NewSession(stream Stream, o Options) *Session {
 	}
 	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
 	s.out.signal = func() { wakeup.Send(s.wake) }
+	s.out.leftovers.bySource = map[netip.Addr]int{}
 	if o.EvenIDs {
 		s.nextID = 2
 	}
@@ -228,7 +231,7 @@ func (s *Session) checkPeer(pingAt time.Time) bool {
 // add registers a flow, or returns nil if it would exceed a limit. local is true if this end opens the flow, and false if the peer does.
 func (s *Session) add(id uint64, t Target, local bool) *Flow {
 	f := &Flow{Target: t, session: s, id: id, local: local, credit: initialWindow, window: initialWindow}
-	if !s.account.admit(f) {
+	if s.out.leftovers.blocks(t.Source.Addr(), s.account.limits.Budget) || !s.account.admit(f) {
 		return nil
 	}
 	f.pod = s.pods[t.Source.Addr()]
@@ -315,6 +318,9 @@ func (s *Session) handleFrames(frames []*networkpb.Frame, now time.Time) error {
 
 // accept starts the handler of a flow that the peer opened, or rejects the flow.
 func (s *Session) accept(id uint64, open *networkpb.Open) error {
+	if max(len(open.GetSource()), len(open.GetDestination())) > maxAddressBytes {
+		return fmt.Errorf("flow %d has an address of more than %d bytes", id, maxAddressBytes)
+	}
 	source, sourceErr := netip.ParseAddrPort(open.GetSource())
 	destination, destinationErr := netip.ParseAddrPort(open.GetDestination())
 	if sourceErr != nil || destinationErr != nil || s.flows[id] != nil {

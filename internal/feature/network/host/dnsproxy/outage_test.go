@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/miekg/dns"
@@ -173,4 +174,35 @@ func TestSRVRecordsOfLocalBackends(t *testing.T) {
 	}
 	f.wantType("_other._tcp."+remoteName, dns.TypeSRV, "failed SERVFAIL")
 	f.wantType(localName, dns.TypeSRV, "failed SERVFAIL")
+}
+
+func TestOnePodHasFewQueriesAtASilentHostResolver(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := newFixture(t, clock.RealClock{})
+		f.session = nil
+		var waiting atomic.Int32
+		silence := make(chan struct{})
+		defer close(silence)
+		f.opts.HostServers = func() []string {
+			waiting.Add(1)
+			<-silence
+			return nil
+		}
+		ask := func(source string) {
+			go f.resolve(new(dns.Msg).SetQuestion(internetName, dns.TypeA), tunnel.Target{Source: netip.MustParseAddrPort(source)})
+		}
+		for range 4 * maxQueries {
+			ask("10.251.0.2:1")
+		}
+		synctest.Wait()
+		flood := waiting.Load()
+		if flood >= maxQueries {
+			t.Errorf("%d queries wait, each with a socket", flood)
+		}
+		ask("10.251.0.3:1")
+		synctest.Wait()
+		if waiting.Load() == flood {
+			t.Error("the query of another pod has not reached the host's resolver")
+		}
+	})
 }

@@ -102,7 +102,7 @@ func (r *Resolver) resolve(query *dns.Msg, target tunnel.Target) (*dns.Msg, tunn
 	}
 	response := r.forward(key, target)
 	if response.answer == nil {
-		return r.fallBack(key, cached, response.unreachable)
+		return r.fallBack(key, target.Source.Addr(), cached, response.unreachable)
 	}
 	return response.answer, response.result
 }
@@ -172,7 +172,7 @@ func (r *Resolver) revalidate(k key, target tunnel.Target, cached *dns.Msg) (*dn
 
 // fallBack answers a query that the cluster DNS did not answer. stale is the expired answer, or nil. While the cluster DNS is reachable,
 // only its earlier answers and the zone may replace its failure.
-func (r *Resolver) fallBack(k key, stale *dns.Msg, unreachable bool) (*dns.Msg, tunnel.DNSResult) {
+func (r *Resolver) fallBack(k key, source netip.Addr, stale *dns.Msg, unreachable bool) (*dns.Msg, tunnel.DNSResult) {
 	zone := r.opts.Zone()
 	if answer := zone.answer(k); answer != nil {
 		return answer, tunnel.DNSLocal
@@ -192,7 +192,7 @@ func (r *Resolver) fallBack(k key, stale *dns.Msg, unreachable bool) (*dns.Msg, 
 		return withCode(dns.RcodeSuccess), tunnel.DNSLocal
 	case verdict == external && !known: // a name that the cluster DNS knows may be in a private zone
 		// A cluster can have public addresses, whose names the host's nameservers would deny.
-		if answer := r.askHost(k.query()); answer != nil && (len(answer.Answer) > 0 || !reverseAddress(k.name).IsValid()) {
+		if answer := r.askHost(k.query(), source); answer != nil && (len(answer.Answer) > 0 || !reverseAddress(k.name).IsValid()) {
 			return answer, tunnel.DNSHostResolver
 		}
 	}
@@ -208,7 +208,11 @@ func isFinal(answer *dns.Msg) bool {
 }
 
 // askHost returns the first final answer of the host's nameservers, or nil.
-func (r *Resolver) askHost(query *dns.Msg) *dns.Msg {
+func (r *Resolver) askHost(query *dns.Msg, source netip.Addr) *dns.Msg {
+	if !r.waiting.acquire(source) {
+		return nil
+	}
+	defer r.waiting.release(source)
 	for _, server := range r.opts.HostServers() {
 		ctx, cancel := context.WithTimeout(context.Background(), hostTimeout)
 		answer, _, err := (&dns.Client{}).ExchangeContext(ctx, query, server)

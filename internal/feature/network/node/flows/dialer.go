@@ -31,6 +31,8 @@ const (
 	newPodTimeout = 10 * time.Second
 	// inheritedGrace is how long flows inherited across a restart stay open although the new lifecycle engine has not observed their pods.
 	inheritedGrace = time.Minute
+	// maxSticky bounds the clients with session affinity. Those of NodePorts can have any address, so they fill at most half of it.
+	maxSticky = 65_536
 )
 
 // Dialer authorizes flows and connects them to endpoints.
@@ -120,13 +122,24 @@ func (d *Dialer) pick(flow *tunnel.Flow, backends services.Backends) netip.AddrP
 	defer d.mu.Unlock()
 	if backends.Affinity > 0 {
 		key, now := client{flow.Source.Addr(), destinationOf(flow)}, d.clock.Now()
-		if previous := d.sticky[key]; now.Before(previous.expires) && slices.Contains(backends.Addresses, previous.endpoint) {
+		previous, known := d.sticky[key]
+		if now.Before(previous.expires) && slices.Contains(backends.Addresses, previous.endpoint) {
 			endpoint = previous.endpoint
 		}
-		d.sticky[key] = stickiness{endpoint, now.Add(backends.Affinity)}
+		if known || d.hasRoomFor(key) {
+			d.sticky[key] = stickiness{endpoint, now.Add(backends.Affinity)}
+		}
 	}
 	d.endpoints[flow] = endpoint
 	return endpoint
+}
+
+// hasRoomFor reports whether a new client gets session affinity. The caller holds mu.
+func (s *selections) hasRoomFor(c client) bool {
+	if isListener(c.destination) {
+		return len(s.sticky) < maxSticky/2
+	}
+	return len(s.sticky) < maxSticky
 }
 
 func (d *Dialer) setReceiver(flow *tunnel.Flow, pod netip.Addr) {

@@ -72,3 +72,33 @@ func TestAffinity(t *testing.T) {
 		t.Errorf("the affinity of deleted pods remains: %v", d.sticky)
 	}
 }
+
+func TestClientsOfANodePortLeaveAffinityToOthers(t *testing.T) {
+	d := NewDialer(func() []netip.Addr { return nil }, clocktesting.NewFakeClock(time.Unix(1e9, 0)))
+	both := []netip.AddrPort{netip.MustParseAddrPort("10.244.0.1:80"), netip.MustParseAddrPort("10.244.0.2:80")}
+	pick := func(source netip.Addr, destination string, addresses []netip.AddrPort) netip.AddrPort {
+		flow := &tunnel.Flow{Target: tunnel.Target{Source: netip.AddrPortFrom(source, 1), Destination: netip.MustParseAddrPort(destination)}}
+		defer d.forget(flow)
+		return d.pick(flow, services.Backends{Addresses: addresses, Affinity: time.Hour})
+	}
+	const nodePort, clusterIP, limit = "0.0.0.0:30000", "10.96.0.1:80", 65_536
+	flood := func(destination string) {
+		for source, i := netip.MustParseAddr("2001:db8::1"), 0; i < 2*limit; source, i = source.Next(), i+1 {
+			pick(source, destination, both)
+		}
+	}
+	early, pod := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("10.251.0.2")
+	pick(early, nodePort, both[:1])
+	flood(nodePort)
+	pick(early, nodePort, both[1:]) // its endpoint is gone
+	pick(pod, clusterIP, both[1:])
+	for range 64 {
+		if pick(early, nodePort, both) != both[1] || pick(pod, clusterIP, both) != both[1] {
+			t.Fatal("the flood has cost an earlier client or a pod its affinity")
+		}
+	}
+	flood(clusterIP)
+	if len(d.sticky) > limit {
+		t.Errorf("the Dialer remembers %d clients", len(d.sticky))
+	}
+}
