@@ -8,7 +8,8 @@
 // once a pod needs them.
 //
 // Objects are cached, so pods can start and volumes keep their content during an API server outage. NotFound is returned only if
-// the API server confirmed that the object does not exist, never because a list failed.
+// the API server confirmed that the object does not exist, never because a list failed. A quota bounds the ConfigMaps and
+// Secrets of each pod and of all pods. The read of an object that it has evicted fails, until there is room again.
 //
 // The package must not know how an object is used, with one exception: an object mounted as a volume is watched for the pod's
 // lifetime, while the watch of one that is only needed at container start stops when idle. The package creates only TokenRequests

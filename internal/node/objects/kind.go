@@ -17,8 +17,15 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
+// apiObject is a ConfigMap or Secret.
+type apiObject interface {
+	metav1.Object
+	// Size returns the size of the protobuf encoding.
+	Size() int
+}
+
 // kind describes how to get, list and watch ConfigMaps or Secrets.
-type kind[T metav1.Object] struct {
+type kind[T apiObject] struct {
 	// name is the kind as the kubelet spells it in errors. It is also a metric label value.
 	name string
 	// example is an empty object that gives the reflector its expected type.

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
@@ -60,12 +61,12 @@ var _ lifecycle.Objects = (*Objects)(nil)
 
 // New returns an Objects whose watches start when Run is called.
 func New(o Options) *Objects {
-	metrics := newMetrics(o.Registerer)
+	metrics, shared := newMetrics(o.Registerer), newQuota(maxNodeBytes())
 	return &Objects{
 		client:          o.Client,
 		clock:           o.Clock,
-		configMaps:      newWatches(o, configMapsOf(o.Client), metrics),
-		secrets:         newWatches(o, secretsOf(o.Client), metrics),
+		configMaps:      newWatches(o, configMapsOf(o.Client), shared, metrics),
+		secrets:         newWatches(o, secretsOf(o.Client), shared, metrics),
 		services:        newServiceInformer(o.Client),
 		bundles:         newBundles(o),
 		tokens:          newTokens(o, metrics),
@@ -84,7 +85,8 @@ func (o *Objects) Run(ctx context.Context) {
 }
 
 // ConfigMap returns the cached ConfigMap from the pod's namespace. The error is NotFound, with the kubelet's text, if the
-// ConfigMap does not exist. Any other error, except that of ctx, means the API server was unreachable or denied the request.
+// ConfigMap does not exist. Any other error, except that of ctx, means the API server was unreachable or denied the request, or
+// that the object exceeds the quota.
 func (o *Objects) ConfigMap(ctx context.Context, pod *v1.Pod, name string) (*v1.ConfigMap, error) {
 	return o.configMaps.get(ctx, pod, name)
 }
@@ -97,28 +99,31 @@ func (o *Objects) Secret(ctx context.Context, pod *v1.Pod, name string) (*v1.Sec
 // Expect starts watching the pod's image pull secrets and the ConfigMaps and Secrets that its environment variables reference,
 // so that they are already cached when they are read.
 func (o *Objects) Expect(pod *v1.Pod) {
+	secrets, configMaps := sets.New[string](), sets.New[string]()
 	for _, ref := range pod.Spec.ImagePullSecrets {
-		o.secrets.expect(pod, ref.Name)
+		secrets.Insert(ref.Name)
 	}
 	for _, c := range podrules.Containers(pod) {
 		for _, from := range c.EnvFrom {
 			if from.SecretRef != nil {
-				o.secrets.expect(pod, from.SecretRef.Name)
+				secrets.Insert(from.SecretRef.Name)
 			}
 			if from.ConfigMapRef != nil {
-				o.configMaps.expect(pod, from.ConfigMapRef.Name)
+				configMaps.Insert(from.ConfigMapRef.Name)
 			}
 		}
 		for _, v := range c.Env {
 			from := ptr.Deref(v.ValueFrom, v1.EnvVarSource{})
 			if from.SecretKeyRef != nil {
-				o.secrets.expect(pod, from.SecretKeyRef.Name)
+				secrets.Insert(from.SecretKeyRef.Name)
 			}
 			if from.ConfigMapKeyRef != nil {
-				o.configMaps.expect(pod, from.ConfigMapKeyRef.Name)
+				configMaps.Insert(from.ConfigMapKeyRef.Name)
 			}
 		}
 	}
+	o.secrets.expect(pod, secrets)
+	o.configMaps.expect(pod, configMaps)
 }
 
 // Forget releases the watches, tokens and keys held for a terminated pod.

@@ -30,15 +30,28 @@ const getTimeout = syncTimeout / 3
 var watchBackoff = wait.Backoff{Duration: 500 * time.Millisecond, Factor: 2, Jitter: 0.5, Steps: 10, Cap: 6 * time.Second}
 
 // objectWatch handles the events of one watch of a single object. It drops events that arrive after it was stopped or replaced.
-type objectWatch[T metav1.Object] struct {
+type objectWatch[T apiObject] struct {
 	watches *watches[T]
 	entry   *entry[T]
 	cancel  context.CancelFunc
+	// loaded frees the watch's slot among the first reads. It is idempotent.
+	loaded context.CancelFunc
 }
 
 // run watches the object until ctx is canceled. With urgent set, a get precedes the watch, because the API server may delay the first
 // result of a WatchList by 100 ms, until etcd reports its progress.
 func (f *objectWatch[T]) run(ctx context.Context, urgent bool) {
+	loads := f.watches.loads
+	if !loads.TryAcquire(1) {
+		if loads.Acquire(ctx, 1) != nil {
+			return
+		}
+		urgent = false // the client's rate limit for gets would slow the queue down
+	}
+	var loading context.Context
+	loading, f.loaded = context.WithTimeout(ctx, syncTimeout)
+	defer f.loaded()
+	context.AfterFunc(loading, func() { loads.Release(1) })
 	version := ""
 	if urgent {
 		version = f.get(ctx)
@@ -78,10 +91,12 @@ func (f *objectWatch[T]) failed(err error) {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return
 	}
+	f.loaded()
 	f.watches.mu.Lock()
 	defer f.watches.mu.Unlock()
 	if f.entry.active == f {
 		f.entry.failure = apierr.Classify(err)
+		f.watches.hold(&f.entry.usage, max(f.entry.size, watchBytes))
 	}
 }
 
@@ -111,7 +126,10 @@ func (f *objectWatch[T]) replace(list []T) {
 
 // store caches the latest version of the object. It notifies the referencing pods if the object changed or a read of it had failed.
 func (f *objectWatch[T]) store(object T, found bool) {
+	defer f.loaded()
+	size := watchBytes
 	if found {
+		size += object.Size()
 		object.SetManagedFields(nil) // they are unused
 	}
 	w, e := f.watches, f.entry
@@ -128,6 +146,7 @@ func (f *objectWatch[T]) store(object T, found bool) {
 		e.final = true
 		w.stop(e)
 	}
+	w.hold(&e.usage, size)
 	var pods []types.UID
 	if changed {
 		pods = slices.Collect(maps.Keys(e.pods))

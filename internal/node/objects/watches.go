@@ -14,8 +14,8 @@ import (
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
@@ -28,30 +28,35 @@ const (
 	idleTime = 5 * time.Minute
 	// unreachableAfter is how long a watch may fail to sync before the API server is considered unreachable rather than slow.
 	unreachableAfter = 30 * time.Second
+	// rereadAfter is when an evicted object is read again although the quota has no room for it, because it may have shrunk.
+	rereadAfter = 5 * time.Minute
 )
 
 // watches caches the ConfigMaps or the Secrets that pods reference, with one watch per object.
-type watches[T metav1.Object] struct {
+type watches[T apiObject] struct {
 	Options
+	*quota
 	kind    kind[T]
 	metrics *metrics
 
 	// reflectors tracks the goroutines of the watches.
 	reflectors sync.WaitGroup
 
-	mu sync.Mutex
-	// ctx is the parent context of all watches, nil before run. Once stopped is set, no new watches start.
+	// The quota's mu guards the remaining fields. ctx is the parent context of all watches, nil before run. Once stopped is set,
+	// no new watches start.
 	ctx     context.Context
 	stopped bool
 	entries map[types.NamespacedName]*entry[T]
 }
 
 // entry is the cached state of one object, guarded by watches.mu.
-type entry[T metav1.Object] struct {
+type entry[T apiObject] struct {
 	name types.NamespacedName
-	// pods maps each pod that read the object to whether it mounts the object as a volume.
-	pods     map[types.UID]bool
+	usage
 	lastRead time.Time
+	// evicted is why the quota has evicted the object at evictedAt, or nil.
+	evicted   error
+	evictedAt time.Time
 
 	// object is the latest version, and found is whether the object exists. Both are valid only if known is set.
 	object T
@@ -70,8 +75,8 @@ type entry[T metav1.Object] struct {
 	startedAt time.Time
 }
 
-func newWatches[T metav1.Object](o Options, k kind[T], m *metrics) *watches[T] {
-	return &watches[T]{Options: o, kind: k, metrics: m, entries: map[types.NamespacedName]*entry[T]{}}
+func newWatches[T apiObject](o Options, k kind[T], q *quota, m *metrics) *watches[T] {
+	return &watches[T]{Options: o, quota: q, kind: k, metrics: m, entries: map[types.NamespacedName]*entry[T]{}}
 }
 
 // run starts the pending watches and periodically stops idle ones, until ctx is canceled.
@@ -116,9 +121,11 @@ func (w *watches[T]) get(ctx context.Context, pod *v1.Pod, name string) (T, erro
 	return w.cached(e)
 }
 
-// expect starts watching the object without waiting for the cache to sync.
-func (w *watches[T]) expect(pod *v1.Pod, name string) {
-	if name != "" {
+// expect starts watching the objects without waiting for the cache to sync. It omits some of a long list, which would delay the first reads
+// of other pods.
+func (w *watches[T]) expect(pod *v1.Pod, names sets.Set[string]) {
+	sorted := sets.List(names.Delete(""))
+	for _, name := range sorted[:min(len(sorted), parallelLoads/4)] {
 		w.register(pod, name)
 	}
 }
@@ -130,13 +137,38 @@ func (w *watches[T]) register(pod *v1.Pod, name string) (*entry[T], <-chan struc
 	defer w.mu.Unlock()
 	e := w.entries[key]
 	if e == nil {
-		e = &entry[T]{name: key, pods: map[types.UID]bool{}, synced: make(chan struct{})}
+		e = &entry[T]{name: key, synced: make(chan struct{})}
+		e.usage = usage{pods: map[types.UID]bool{}, evict: func(cause error) { w.evict(e, cause) }}
 		w.entries[key] = e
+	}
+	_, knownPod := e.pods[pod.UID]
+	if !knownPod {
+		w.release(&e.usage)
 	}
 	e.pods[pod.UID] = w.kind.mounted(pod, name)
 	e.lastRead = w.Clock.Now()
+	if e.evicted != nil && (w.hasRoom(&e.usage, !knownPod) || w.Clock.Since(e.evictedAt) >= rereadAfter) {
+		e.evicted, e.size, e.synced = nil, 0, make(chan struct{})
+	}
+	w.recount(e)
 	w.start(e, pod.Status.Phase == v1.PodPending) // running pods would add a request per object to each start of the node process
 	return e, e.synced
+}
+
+// recount counts an object again whose pods have changed. The caller must hold w.mu.
+func (w *watches[T]) recount(e *entry[T]) {
+	if e.evicted == nil && e.size > 0 && !w.held.Has(&e.usage) {
+		w.hold(&e.usage, e.size)
+	}
+}
+
+// evict drops the object and its watch, whose buffer is as large. The caller must hold w.mu.
+func (w *watches[T]) evict(e *entry[T], cause error) {
+	w.stop(e)
+	var none T
+	e.object, e.found, e.known, e.final = none, false, false, false
+	e.evicted, e.evictedAt = cause, w.Clock.Now()
+	ensureClosed(e.synced)
 }
 
 // cached returns the cached object. After an idle watch is restarted, the stale copy is returned only if the API server is
@@ -146,6 +178,8 @@ func (w *watches[T]) cached(e *entry[T]) (object T, err error) {
 	defer w.mu.Unlock()
 	current := wakeup.IsClosed(e.synced) || w.apiUnreachable(e)
 	switch {
+	case e.evicted != nil:
+		return object, fmt.Errorf("%s %q: %w", w.kind.name, e.name.Name, e.evicted)
 	case e.known && e.found && current:
 		return e.object, nil
 	case e.known && current:
@@ -180,11 +214,14 @@ func (w *watches[T]) forget(uid types.UID) {
 		if _, refers := e.pods[uid]; !refers {
 			continue
 		}
+		w.release(&e.usage)
 		delete(e.pods, uid)
-		if len(e.pods) == 0 {
-			w.stop(e)
-			delete(w.entries, key)
+		if len(e.pods) > 0 {
+			w.recount(e)
+			continue
 		}
+		w.stop(e)
+		delete(w.entries, key)
 	}
 }
 
@@ -204,10 +241,10 @@ func (w *watches[T]) sweep() {
 	}
 }
 
-// start starts watching the object, unless it is already watched or is immutable. urgent means that a pod's start waits for the
-// object. The caller must hold w.mu.
+// start starts watching the object, unless it is already watched, immutable or evicted. urgent means that a pod's start waits for
+// the object. The caller must hold w.mu.
 func (w *watches[T]) start(e *entry[T], urgent bool) {
-	if e.active != nil || e.final || w.ctx == nil || w.stopped {
+	if e.active != nil || e.final || e.evicted != nil || w.ctx == nil || w.stopped {
 		return
 	}
 	ctx, cancel := context.WithCancel(w.ctx) //nolint:gosec // canceled by stop or when run returns
