@@ -6,6 +6,7 @@ package host
 import (
 	"context"
 	"fmt"
+	"sync"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
@@ -23,14 +24,23 @@ const placeholderToken = "unavailable-while-the-host-is-offline"
 type objects struct {
 	entries  checkpoint.Entries
 	rebooted bool
+	// decoded holds a function for each ConfigMap and Secret that was read, by key.
+	decoded *sync.Map
+}
+
+// shared decodes an object once, so that its readers do not each hold a copy.
+func shared[T any](o objects, key, what string) (T, error) {
+	stored, _ := o.decoded.LoadOrStore(key, sync.OnceValues(func() (T, error) { return checkpoint.Get[T](o.entries, key, what) }))
+	decode, _ := stored.(func() (T, error)) // a key has one type
+	return decode()
 }
 
 func (o objects) ConfigMap(_ context.Context, pod *v1.Pod, name string) (*v1.ConfigMap, error) {
-	return checkpoint.Get[*v1.ConfigMap](o.entries, checkpoint.ConfigMap.Key(pod.Namespace, name), fmt.Sprintf("configmap %q", name))
+	return shared[*v1.ConfigMap](o, checkpoint.ConfigMap.Key(pod.Namespace, name), fmt.Sprintf("configmap %q", name))
 }
 
 func (o objects) Secret(_ context.Context, pod *v1.Pod, name string) (*v1.Secret, error) {
-	return checkpoint.Get[*v1.Secret](o.entries, checkpoint.Secret.Key(pod.Namespace, name), fmt.Sprintf("secret %q", name))
+	return shared[*v1.Secret](o, checkpoint.Secret.Key(pod.Namespace, name), fmt.Sprintf("secret %q", name))
 }
 
 func (o objects) Services(_ context.Context, namespace string) ([]*v1.Service, error) {

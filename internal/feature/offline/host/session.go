@@ -66,7 +66,7 @@ func startSession(ctx context.Context, o Options, j *journal, now nodeClock) (*S
 		}
 		return held
 	}), j, s.Logger)
-	options := s.engineOptions(objects{entries: entries, rebooted: rebooted})
+	options := s.engineOptions(objects{entries: entries, rebooted: rebooted, decoded: &sync.Map{}})
 	options.ClockMayLag = rebooted // the time without power may be unknown
 	runBackend, err := o.Backend(s, &options)
 	if err != nil {

@@ -192,7 +192,7 @@ func (a *Agent) update(ctx context.Context, from *Sources, objects *resolver) (h
 func (a *Agent) checkpoint(
 	ctx context.Context, from *Sources, pods []*v1.Pod, objects *resolver,
 ) (host *offlinepb.InspectResponse, problem string, err error) {
-	desired, err := desiredEntries(from, pods, objects.results())
+	desired, err := desiredEntries(from, pods, objects)
 	if err != nil {
 		return nil, "", err
 	}
@@ -202,8 +202,9 @@ func (a *Agent) checkpoint(
 		}
 	}
 	a.checkPods(from, pods)
-	for _, req := range requests(a.index, desired) {
-		resp, err := a.send(ctx, req)
+	defer objects.forgetFinished(pods)
+	for _, b := range batches(a.index, desired) {
+		resp, err := a.send(ctx, b.request(ctx))
 		if host = resp.GetHost(); err != nil || host.GetMustResume() {
 			return host, "", err
 		}

@@ -116,7 +116,7 @@ volumes: [{name: disk, persistentVolumeClaim: {claimName: data}}]
 	from := &Sources{Pods: func() ([]*v1.Pod, bool) { return pods, true }, Objects: objects, Node: func() *checkpoint.Node { return &checkpoint.Node{} }}
 	plan := func(r *resolver) entries {
 		r.resolve(t.Context())
-		desired, err := desiredEntries(from, pods, r.results())
+		desired, err := desiredEntries(from, pods, r)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -124,8 +124,10 @@ volumes: [{name: disk, persistentVolumeClaim: {claimName: data}}]
 	}
 	first := &resolver{from: from}
 	desired, index, secretKey := plan(first), checkpoint.Index{}, checkpoint.Secret.Key("shop", "login")
-	for key, entry := range desired {
-		index[key] = checkpoint.Digest(entry)
+	sent := map[string][]byte{}
+	for _, entry := range batches(index, desired)[0].request(t.Context()).GetPut() {
+		key := entry.GetKey()
+		index[key], sent[key] = checkpoint.Digest(entry), entry.GetData()
 		if onDisk := entry.GetStorage() == offlinepb.Storage_STORAGE_DISK; onDisk == (key == secretKey) {
 			t.Errorf("%s has the storage %s", key, entry.GetStorage())
 		}
@@ -134,16 +136,16 @@ volumes: [{name: disk, persistentVolumeClaim: {claimName: data}}]
 		checkpoint.Claim.Key("a", "data"), checkpoint.NodeKey, checkpoint.PodKey("a"), secretKey,
 		checkpoint.Services.Key("default"), checkpoint.Services.Key("shop"), checkpoint.Volume.Key("pv"),
 	}
-	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(maps.Keys(desired))); diff != "" {
+	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(maps.Keys(sent))); diff != "" {
 		t.Errorf("entries (-want +got):\n%s", diff)
 	}
-	if secret, err := checkpoint.Decode[v1.Secret](desired[secretKey].GetData()); err != nil || len(secret.Data) != 1 || secret.Annotations != nil {
+	if secret, err := checkpoint.Decode[v1.Secret](sent[secretKey]); err != nil || len(secret.Data) != 1 || secret.Annotations != nil {
 		t.Errorf("the Secret's entry is %+v, %v, want only the used key", secret, err)
 	}
 
 	objects.err, from.Node = errdefs.ErrUnavailable, func() *checkpoint.Node { return nil }
 	for name, r := range map[string]*resolver{"same process": first, "new process": {from: from}} {
-		if all := requests(index, plan(r)); len(all) != 1 || len(all[0].GetPut())+len(all[0].GetRemove()) > 0 {
+		if all := batches(index, plan(r)); len(all) != 1 || len(all[0].put)+len(all[0].remove) > 0 {
 			t.Errorf("%s: requests = %v, want only a heartbeat", name, all)
 		}
 	}
@@ -152,16 +154,16 @@ volumes: [{name: disk, persistentVolumeClaim: {claimName: data}}]
 func TestRequestsSendRemovalsAndSmallEntriesFirst(t *testing.T) {
 	desired := entries{"unread": nil}
 	for key, size := range map[string]int{"huge": 2 * batchBytes, "large": batchBytes - 2, "small": 2, "tiny": 1, "same": 1} {
-		desired[key] = &offlinepb.Entry{Key: key, Data: make([]byte, size)}
+		desired[key] = describe(key, offlinepb.Storage_STORAGE_DISK, make([]byte, size))
 	}
-	index := checkpoint.Index{"same": checkpoint.Digest(desired["same"]), "small": "old", "unread": "old", "deleted": "old", "volume-1": ""}
+	index := checkpoint.Index{"same": desired["same"].digest, "small": "old", "unread": "old", "deleted": "old", "volume-1": ""}
 	var got []string
-	for _, req := range requests(index, desired) {
+	for _, b := range batches(index, desired) {
 		var put []string
-		for _, entry := range req.GetPut() {
-			put = append(put, entry.GetKey())
+		for _, entry := range b.put {
+			put = append(put, entry.key)
 		}
-		got = append(got, fmt.Sprintf("remove=%s put=%s more=%t", req.GetRemove(), put, req.GetMore()))
+		got = append(got, fmt.Sprintf("remove=%s put=%s more=%t", b.remove, put, b.more))
 	}
 	want := []string{"remove=[deleted volume-1] put=[tiny small] more=true", "remove=[] put=[large] more=true", "remove=[] put=[huge] more=false"}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -91,7 +91,7 @@ func (s storedData) secretsRemedy() string {
 func (s storedData) csiVolumes(pod *v1.Pod) (names []string) {
 	for _, volume := range usedVolumes(pod) {
 		claim := s.entries[checkpoint.Claim.Key(string(pod.UID), podvolume.ClaimName(pod, volume))]
-		bound, err := checkpoint.Decode[v1.PersistentVolume](s.entries[checkpoint.Volume.Key(boundVolume(claim))].GetData())
+		bound, err := checkpoint.Decode[v1.PersistentVolume](s.entries[checkpoint.Volume.Key(boundVolume(claim))].retained())
 		if volume.CSI != nil || err == nil && bound.Spec.CSI != nil {
 			names = append(names, volume.Name)
 		}

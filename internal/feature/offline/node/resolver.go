@@ -11,7 +11,6 @@ import (
 
 	"github.com/containerd/errdefs"
 	"golang.org/x/sync/errgroup"
-	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -41,7 +40,7 @@ func (r *resolver) results() entries {
 	return maps.Clone(r.read)
 }
 
-// resolve reads each object once and reports whether any has changed. After a failed read, the previous result stays.
+// resolve reads each object once and reports whether any has changed.
 func (r *resolver) resolve(ctx context.Context) (changed bool) {
 	pods, _ := r.from.Pods()
 	pods = included(pods)
@@ -63,7 +62,7 @@ func (r *resolver) resolve(ctx context.Context) (changed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.read = next
-	return !maps.EqualFunc(previous, next, func(a, b *offlinepb.Entry) bool { return proto.Equal(a, b) })
+	return !maps.EqualFunc(previous, next, sameContent)
 }
 
 // forgetFinished releases the watches and tokens that a read may have renewed after the engine had released them.
@@ -86,8 +85,9 @@ func (r *resolver) refresh(ctx context.Context, key string, ref *reference, prev
 	defer cancel()
 	found := entries{key: previous[key]}
 	if !settled(ref.kind, previous[key]) {
-		if data, err := r.fetch(ctx, ref); err == nil {
-			found[key] = &offlinepb.Entry{Key: key, Storage: storageOf(ref.kind, r.persistSecrets), Data: data}
+		next, err := r.describe(ctx, key, ref, previous[key])
+		if err == nil || cached(ref.kind) { // after a failed read, only retained data can still be sent
+			found[key] = next
 		}
 	}
 	if ref.kind != checkpoint.Claim || boundVolume(found[key]) == "" {
@@ -97,24 +97,85 @@ func (r *resolver) refresh(ctx context.Context, key string, ref *reference, prev
 	key = checkpoint.Volume.Key(name)
 	if found[key] = previous[key]; found[key] == nil {
 		if data, err := checkpoint.Encode(r.from.Objects.PersistentVolume(ctx, name)); err == nil {
-			found[key] = &offlinepb.Entry{Key: key, Storage: offlinepb.Storage_STORAGE_DISK, Data: data}
+			found[key] = describe(key, offlinepb.Storage_STORAGE_DISK, data)
+			found[key].data = data
 		}
 	}
 	return found
 }
 
+// describe returns an object's entry. It does not encode a ConfigMap or Secret that is unchanged since previous, which may be nil.
+func (r *resolver) describe(ctx context.Context, key string, ref *reference, previous *entry) (*entry, error) {
+	version, err := r.version(ctx, ref)
+	if err != nil && !errdefs.IsNotFound(err) {
+		return nil, err
+	}
+	if version != "" && previous != nil && previous.version == version {
+		return previous, nil
+	}
+	data, err := r.fetch(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	e := describe(key, storageOf(ref.kind, r.persistSecrets), data)
+	e.version = version
+	if !cached(ref.kind) {
+		e.data = data
+	}
+	return e, nil
+}
+
+// version returns the entry.version of a reference.
+func (r *resolver) version(ctx context.Context, ref *reference) (_ string, err error) {
+	var object metav1.Object
+	switch ref.kind {
+	case checkpoint.ConfigMap:
+		object, err = r.from.Objects.ConfigMap(ctx, ref.pod, ref.name)
+	case checkpoint.Secret:
+		object, err = r.from.Objects.Secret(ctx, ref.pod, ref.name)
+	}
+	if err != nil || object == nil || object.GetResourceVersion() == "" {
+		return "", err
+	}
+	return fmt.Sprint(object.GetUID(), " ", object.GetResourceVersion(), sets.List(ref.keys)), nil
+}
+
+// sendable returns a copy of a result, which may be nil, that can be encoded.
+func (r *resolver) sendable(read *entry, ref *reference) *entry {
+	if read == nil {
+		return nil
+	}
+	e := *read
+	e.encode = func(ctx context.Context) ([]byte, error) {
+		if read.data != nil {
+			return read.data, nil
+		}
+		return r.fetch(ctx, ref)
+	}
+	return &e
+}
+
+// cached reports whether an object of the kind may be large, and is read again without the API server.
+func cached(kind checkpoint.Kind) bool {
+	switch kind {
+	case checkpoint.ConfigMap, checkpoint.Secret, checkpoint.Services, checkpoint.TrustBundle, checkpoint.TrustBundles:
+		return true
+	}
+	return false
+}
+
 // settled reports whether an object that no cache serves needs no further read: a claim's binding and a RuntimeClass are immutable.
-func settled(kind checkpoint.Kind, e *offlinepb.Entry) bool {
+func settled(kind checkpoint.Kind, e *entry) bool {
 	if kind == checkpoint.RuntimeClass {
-		_, err := checkpoint.Decode[string](e.GetData())
+		_, err := checkpoint.Decode[string](e.retained())
 		return err == nil
 	}
 	return kind == checkpoint.Claim && boundVolume(e) != ""
 }
 
 // boundVolume returns the PersistentVolume of a claim's entry, or "" if the claim is not bound.
-func boundVolume(e *offlinepb.Entry) string {
-	claim, err := checkpoint.Decode[v1.PersistentVolumeClaim](e.GetData())
+func boundVolume(e *entry) string {
+	claim, err := checkpoint.Decode[v1.PersistentVolumeClaim](e.retained())
 	if err != nil || claim.Status.Phase != v1.ClaimBound {
 		return ""
 	}
@@ -131,7 +192,8 @@ func storageOf(kind checkpoint.Kind, persistSecrets bool) offlinepb.Storage {
 	return offlinepb.Storage_STORAGE_DISK
 }
 
-// fetch reads and encodes an object. ConfigMaps and Secrets lose their metadata, whose annotations may repeat the data.
+// fetch reads and encodes an object. ConfigMaps and Secrets lose their metadata, whose annotations may repeat the data. The
+// engine does not read a claim's annotations either.
 func (r *resolver) fetch(ctx context.Context, ref *reference) ([]byte, error) {
 	objects, meta := r.from.Objects, metav1.ObjectMeta{Namespace: ref.pod.Namespace, Name: ref.name}
 	switch ref.kind {
@@ -150,7 +212,12 @@ func (r *resolver) fetch(ctx context.Context, ref *reference) ([]byte, error) {
 	case checkpoint.Services:
 		return checkpoint.Encode(objects.Services(ctx, ref.name))
 	case checkpoint.Claim:
-		return checkpoint.Encode(objects.Claim(ctx, ref.pod, ref.name))
+		claim, err := objects.Claim(ctx, ref.pod, ref.name)
+		if err == nil {
+			claim = claim.DeepCopy()
+			claim.Annotations, claim.ManagedFields = nil, nil
+		}
+		return checkpoint.Encode(claim, err)
 	case checkpoint.TrustBundle:
 		return checkpoint.Encode(objects.TrustBundle(ctx, ref.pod, ref.name))
 	case checkpoint.TrustBundles:
