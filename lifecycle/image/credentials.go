@@ -16,6 +16,12 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/podref"
 )
 
+// Limits for one pod. A Docker config takes 20 times its size while it is parsed.
+const (
+	maxPullSecretsBytes = 512 << 10
+	maxCredentials      = 100
+)
+
 // Secrets reads image pull secrets.
 type Secrets interface {
 	// Secret returns the named Secret in the pod's namespace. The result is shared and must not be modified. After the first
@@ -39,8 +45,12 @@ func (m *Manager) credentials(ctx context.Context, r *request) ([]keyring.Creden
 	if err != nil {
 		return nil, err
 	}
+	m.parsing.Lock()
+	defer m.parsing.Unlock()
 	ring, unreadable := keyring.New(secrets)
-	r.credentials, r.unread, r.resolved = ring.Lookup(repositoryOf(r.image)), append(failed, unreadable...), true
+	matching := ring.Lookup(repositoryOf(r.image))
+	r.credentials = slices.Clone(matching[:min(len(matching), maxCredentials)])
+	r.unread, r.resolved = append(failed, unreadable...), true
 	return r.credentials, nil
 }
 
@@ -56,6 +66,7 @@ func (m *Manager) warnUnreadSecrets(r *request) {
 // pullSecrets reads the pod's imagePullSecrets, which include those that the API server copied from its service account. The
 // only error it returns is ctx's.
 func (m *Manager) pullSecrets(ctx context.Context, pod *v1.Pod) (secrets []*v1.Secret, failed []string, err error) {
+	size := 0
 	for _, ref := range pod.Spec.ImagePullSecrets {
 		if ref.Name == "" || slices.ContainsFunc(secrets, func(s *v1.Secret) bool { return s.Name == ref.Name }) {
 			continue
@@ -68,7 +79,10 @@ func (m *Manager) pullSecrets(ctx context.Context, pod *v1.Pod) (secrets []*v1.S
 			m.opts.Logger.Warn("Failed to get image pull secret", "pod", pod.Namespace+"/"+pod.Name, "uid", pod.UID,
 				"secret", ref.Name, "error", err)
 			failed = append(failed, ref.Name)
+		case size+secret.Size() > maxPullSecretsBytes:
+			failed = append(failed, fmt.Sprintf("%s: the pod's imagePullSecrets exceed %d KiB, so remove some", ref.Name, maxPullSecretsBytes>>10))
 		default:
+			size += secret.Size()
 			secrets = append(secrets, secret)
 		}
 	}

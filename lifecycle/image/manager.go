@@ -82,6 +82,8 @@ type Manager struct {
 
 	// intentMu is write-locked to remove an expired intent record and read-locked to write a new one.
 	intentMu sync.RWMutex
+	// parsing lets one pod at a time parse its pull secrets.
+	parsing sync.Mutex
 }
 
 // New returns a Manager.
