@@ -14,6 +14,7 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host/remote/internal/enforce"
+	"github.com/tombolo-dev/tombolo/internal/protocol/execprobe"
 )
 
 // runtimeForwarder forwards the CRI RuntimeService to the runtime. Responses and errors pass through unchanged.
@@ -105,8 +106,15 @@ func (f *runtimeForwarder) ReopenContainerLog(ctx context.Context, r *runtimeapi
 	return f.to.ReopenContainerLog(ctx, r)
 }
 
+// ExecSync runs a probe. It truncates the output, of which the runtime returns up to 16 MiB.
 func (f *runtimeForwarder) ExecSync(ctx context.Context, r *runtimeapi.ExecSyncRequest) (*runtimeapi.ExecSyncResponse, error) {
-	return f.to.ExecSync(ctx, r)
+	resp, err := f.to.ExecSync(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	resp.Stdout = resp.GetStdout()[:min(len(resp.GetStdout()), execprobe.MaxOutput)]
+	resp.Stderr = resp.GetStderr()[:min(len(resp.GetStderr()), execprobe.MaxOutput)]
+	return resp, nil
 }
 
 func (f *runtimeForwarder) Exec(ctx context.Context, r *runtimeapi.ExecRequest) (*runtimeapi.ExecResponse, error) {

@@ -340,6 +340,17 @@ func TestEventsAreForwardedInOrderUntilTheStreamCloses(t *testing.T) {
 	}
 }
 
+func TestProbeOutputIsTruncatedBeforeItCrossesTheLink(t *testing.T) {
+	b := &backend{answer: func(_ string, stream grpc.ServerStream) error {
+		return stream.SendMsg(&runtimeapi.ExecSyncResponse{Stdout: make([]byte, 7<<20), Stderr: make([]byte, 7<<20), ExitCode: 3})
+	}}
+	l := connect(t, &fakeHost{}, startBackend(t, b))
+	resp, err := runtimeapi.NewRuntimeServiceClient(l.conn).ExecSync(t.Context(), &runtimeapi.ExecSyncRequest{})
+	if err != nil || resp.GetExitCode() != 3 || len(resp.GetStdout()) != 10<<10 || len(resp.GetStderr()) != 10<<10 {
+		t.Errorf("got the exit code %d, %d and %d bytes, and %v", resp.GetExitCode(), len(resp.GetStdout()), len(resp.GetStderr()), err)
+	}
+}
+
 func TestServerShutdownIsBoundedWithCallsInFlight(t *testing.T) {
 	begun := make(chan struct{}, 1)
 	b := &backend{answer: func(_ string, stream grpc.ServerStream) error {

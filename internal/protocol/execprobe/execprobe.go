@@ -23,8 +23,8 @@ const (
 	ResponseSlack = 10 * time.Second
 	// confirmTimeout bounds the check of whether the runtime is responsive.
 	confirmTimeout = 2 * time.Second
-	// maxOutput limits the output that is kept, as in the kubelet.
-	maxOutput = 10 << 10
+	// MaxOutput limits the output that is kept, as in the kubelet.
+	MaxOutput = 10 << 10
 )
 
 // Runtime is the part of cri.Client that runs a probe.
@@ -89,5 +89,5 @@ func isRunning(ctx context.Context, runtime Runtime, id string) bool {
 
 func output(resp *runtimeapi.ExecSyncResponse) string {
 	out := string(resp.GetStdout()) + string(resp.GetStderr())
-	return strings.ToValidUTF8(out[:min(len(out), maxOutput)], "")
+	return strings.ToValidUTF8(out[:min(len(out), MaxOutput)], "")
 }
