@@ -10,10 +10,13 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
+// maxPooledBytes is the largest buffer for encoding. A pool would give a larger message a buffer of any size, which its call then holds.
+const maxPooledBytes = 129 << 10
+
 var (
 	standard = encoding.GetCodecV2(protocodec.Name)
 	// buffers has sizes just above the multiples of 16 KiB. gRPC's own pool clears 1 MiB for each message above 32 KiB.
-	buffers = mem.NewTieredBufferPool(4<<10, 17<<10, 33<<10, 65<<10, 129<<10)
+	buffers = mem.NewTieredBufferPool(4<<10, 17<<10, 33<<10, 65<<10, maxPooledBytes)
 )
 
 // Pooled is a message whose fields use pooled memory.
@@ -33,14 +36,17 @@ func (Codec) Name() string { return "" }
 
 // Marshal encodes a message. It recycles a Pooled one.
 func (Codec) Marshal(v any) (mem.BufferSlice, error) {
-	m, ok := v.(Pooled)
+	m, ok := v.(proto.Message)
 	if !ok {
 		return standard.Marshal(v)
 	}
-	defer m.Recycle()
+	if pooled, ok := v.(Pooled); ok {
+		defer pooled.Recycle()
+	}
 	size := proto.Size(m)
-	if mem.IsBelowBufferPoolingThreshold(size) {
-		return standard.Marshal(v)
+	if mem.IsBelowBufferPoolingThreshold(size) || size > maxPooledBytes {
+		wire, err := proto.MarshalOptions{UseCachedSize: true}.Marshal(m)
+		return mem.BufferSlice{mem.SliceBuffer(wire)}, err
 	}
 	buffer := buffers.Get(size)
 	if _, err := (proto.MarshalOptions{UseCachedSize: true}).MarshalAppend((*buffer)[:0], m); err != nil {
