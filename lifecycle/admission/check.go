@@ -21,7 +21,7 @@ const maxMessage = 1000
 // Rejection explains why a pod is not admitted. The pod's status gets Reason and the message "Pod was rejected: <Message>", and a
 // warning event is recorded.
 type Rejection struct {
-	// Reason is one of the kubelet's admission reasons or ReasonUnsupported.
+	// Reason is one of the kubelet's admission reasons, ReasonUnsupported or ReasonTooLarge.
 	Reason string
 	// Field is the path of the first offending field, or "" if the rejection is not caused by a field.
 	Field string
@@ -44,6 +44,8 @@ type Facts struct {
 	MaxPods int
 	// ActivePods are the admitted pods that may have running containers.
 	ActivePods []*v1.Pod
+	// AllPods also has the pods that wait, have finished or were rejected.
+	AllPods []*v1.Pod
 	// Node is the Node object. If it is nil, the checks for resources, affinity, taints and node conditions are skipped.
 	Node *v1.Node
 	// Pressure lists the pressure conditions that are true, which Node may not show yet.
@@ -64,7 +66,7 @@ type Handlers []Handler
 
 // DefaultHandlers returns the built-in admission checks. Callers may modify the list.
 func DefaultHandlers() Handlers {
-	return Handlers{checkOS, checkPressure, checkFields, checkSysctls, checkNode, checkAppArmor}
+	return Handlers{checkSize, checkOS, checkPressure, checkFields, checkSysctls, checkNode, checkAppArmor}
 }
 
 // Admit runs the handlers in order and returns the first rejection, or nil if all of them admit the pod.

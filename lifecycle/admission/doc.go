@@ -7,11 +7,12 @@
 //
 // The rules in rules.go are data. The tables in docs/limits.md are generated from them, and a test fails if an API field has no
 // rule. The package also implements the kubelet's predicates that only need the pod, the other active pods and the Node: pod count,
-// resource requests, node affinity, taints and operating system, and the choice of pods that a critical pod preempts.
+// resource requests, node affinity, taints and operating system, and the choice of pods that a critical pod preempts. checkSize rejects
+// a pod whose spec would take too much of the node process's memory.
 //
 // An admitted pod is never checked again. An unsupported update only produces a warning (CheckUpdate), because killing the pod would
-// be worse than ignoring the update. All functions are pure: they perform no I/O and neither keep nor modify their arguments. The
-// package must not depend on how a field is implemented.
+// be worse than ignoring the update. All functions are pure: they perform no I/O and, except for Trim, neither keep nor modify their
+// arguments. The package must not depend on how a field is implemented.
 //
 // A request for an extended resource that the Node does not declare, or that a DRA driver serves, is not counted. A critical pod that
 // preempts other pods starts when they have stopped.

@@ -10,9 +10,11 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 )
 
 // store is the reflector's store. It holds the latest version of every pod by UID.
@@ -138,11 +140,27 @@ func (s *store) change(f func()) {
 	wakeup.Send(s.changed)
 }
 
-// preparePod validates a pod from the reflector and drops its managedFields, which are unused and often double the pod's size.
+// Transformer implements cache.TransformingStore, so that a streamed list does not hold the untrimmed pods.
+func (s *store) Transformer() cache.TransformFunc {
+	return func(object any) (any, error) {
+		if pod, ok := object.(*v1.Pod); ok {
+			Trim(pod)
+		}
+		return object, nil
+	}
+}
+
+// Trim drops what the node does not use: the managedFields, which often double a pod's size, and the spec of a pod that is too large.
+func Trim(pod *v1.Pod) {
+	pod.ManagedFields = nil
+	admission.Trim(pod)
+}
+
+// preparePod validates and trims a pod from the reflector.
 func preparePod(pod *v1.Pod) (*v1.Pod, error) {
 	if pod.UID == "" {
 		return nil, fmt.Errorf("watching pods: pod %s/%s has no UID", pod.Namespace, pod.Name)
 	}
-	pod.ManagedFields = nil
+	Trim(pod)
 	return pod, nil
 }

@@ -43,6 +43,7 @@ func (s *Sink) GetPod(ctx context.Context, namespace, name string) (*v1.Pod, err
 	if err != nil {
 		return nil, err
 	}
+	podsource.Trim(pod)
 	return pod, nil
 }
 
@@ -61,6 +62,7 @@ func (s *Sink) PatchPodStatus(
 	if err != nil {
 		return nil, apierr.Classify(err)
 	}
+	podsource.Trim(patched)
 	return patched, nil
 }
 

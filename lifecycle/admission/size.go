@@ -1,0 +1,171 @@
+// Copyright The Tombolo Authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package admission
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	v1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
+	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
+	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
+)
+
+// ReasonTooLarge is the rejection reason for a pod that would take too much of the node process's memory. The rejection is final.
+const ReasonTooLarge = "PodTooLarge"
+
+// Limits on a pod's weight, which estimates its memory in the node process.
+const (
+	// Up to smallPodBytes, a pod is admitted whatever the others weigh.
+	smallPodBytes = 512 << 10
+	maxPodBytes   = 16 << 20
+	// maxLargePodsBytes bounds all pods that are not small.
+	maxLargePodsBytes = 64 << 20
+)
+
+// The parts of a pod's weight.
+const (
+	// specFactor covers decoding, and the copies of the pod.
+	specFactor = 4
+	// listedFactor applies to what the runtime repeats in its lists. One list above cri.MaxMessageBytes would hide all pods.
+	listedFactor   = 16
+	containerBytes = 32 << 10
+	referenceBytes = 1 << 10
+)
+
+// weight is one part of a pod's weight.
+type weight struct {
+	field string
+	bytes int
+}
+
+// checkSize rejects a pod that is too large by itself, or together with the other large pods.
+func checkSize(pod *v1.Pod, facts Facts) *Rejection {
+	if rejectedForSize(pod) { // Trim has removed the evidence
+		return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: strings.TrimPrefix(pod.Status.Message, "Pod was rejected: ")}
+	}
+	total, heaviest := weigh(pod)
+	var problem string
+	switch {
+	case total <= smallPodBytes:
+		return nil
+	case total > maxPodBytes:
+		problem = fmt.Sprintf("the limit is %d MiB: make the pod smaller, or split it", maxPodBytes>>20)
+	case total+weighLargePods(pod.UID, facts) > maxLargePodsBytes:
+		problem = fmt.Sprintf("the node's large pods may have %d MiB together: make the pod smaller, or delete other large pods and recreate it",
+			maxLargePodsBytes>>20)
+	default:
+		return nil
+	}
+	message := fmt.Sprintf("the pod counts as at least %d KiB, mostly for %s, and %s", total>>10, heaviest, problem)
+	return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: message}
+}
+
+// weighLargePods returns the weight of the other pods that are not small. Of a pod that is not active, only the spec is in memory.
+func weighLargePods(except types.UID, facts Facts) (total int) {
+	active := sets.New[types.UID]()
+	for _, pod := range facts.ActivePods {
+		active.Insert(pod.UID)
+	}
+	for _, pod := range facts.AllPods {
+		bytes := specFactor * pod.Size()
+		if active.Has(pod.UID) {
+			bytes, _ = weigh(pod)
+		}
+		if bytes > smallPodBytes && pod.UID != except {
+			total += bytes
+		}
+	}
+	return total
+}
+
+// weigh returns a pod's weight, and the fields that contribute the most.
+func weigh(pod *v1.Pod) (total int, heaviest string) {
+	containers := len(pod.Spec.InitContainers) + len(pod.Spec.Containers) + len(pod.Spec.EphemeralContainers)
+	most := 0
+	for _, part := range []weight{
+		{"the size of its spec and metadata", specFactor * pod.Size()},
+		{"its containers", containerBytes * containers},
+		{"its volumes, imagePullSecrets, envFrom and valueFrom", referenceBytes * countReferences(pod)},
+		{"its labels, annotations, ports, preStop hooks and terminationMessagePaths", listedFactor * listedBytes(pod)},
+		{"the expanded commands of its probes", specFactor * probeBytes(pod)},
+	} {
+		total += part.bytes
+		if part.bytes > most {
+			most, heaviest = part.bytes, part.field
+		}
+	}
+	return total, heaviest
+}
+
+// countReferences counts the fields for which the node may hold a token, a key or the state of an object.
+func countReferences(pod *v1.Pod) int {
+	n := len(pod.Spec.Volumes) + len(pod.Spec.ImagePullSecrets)
+	for i := range pod.Spec.Volumes {
+		if projected := pod.Spec.Volumes[i].Projected; projected != nil {
+			n += len(projected.Sources)
+		}
+	}
+	for _, c := range podrules.Containers(pod) {
+		n += len(c.EnvFrom)
+		for i := range c.Env {
+			if c.Env[i].ValueFrom != nil {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// listedBytes returns the size of the labels and annotations that package cri gives the pod's sandbox and containers without a limit.
+func listedBytes(pod *v1.Pod) (n int) {
+	for key, value := range pod.Labels {
+		n += len(key) + len(value)
+	}
+	for key, value := range pod.Annotations {
+		if pod.Spec.RuntimeClassName != nil && key != v1.LastAppliedConfigAnnotation {
+			n += len(key) + len(value)
+		}
+	}
+	for _, c := range podrules.Containers(pod) {
+		listed := []any{c.TerminationMessagePath, c.Ports}
+		if c.Lifecycle != nil {
+			listed = append(listed, c.Lifecycle.PreStop)
+		}
+		encoded, _ := json.Marshal(listed) // an API type has an encoding
+		n += len(encoded)
+	}
+	return n
+}
+
+// probeBytes returns the size of the exec probes' commands, which the node and the host keep. It stops counting beyond maxPodBytes.
+func probeBytes(pod *v1.Pod) int {
+	meter := budget.Limit{Bytes: maxPodBytes / specFactor, Err: podenv.Limit.Err}.Meter()
+	for _, c := range podrules.Containers(pod) {
+		for _, probe := range []*v1.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
+			if probe != nil && probe.Exec != nil {
+				_, _ = podenv.ProbeCommand(meter, c, probe.Exec) // the meter has the result
+			}
+		}
+	}
+	return meter.Used()
+}
+
+// Trim removes the labels and most of the spec from a pod that was rejected with ReasonTooLarge. The node would otherwise hold any
+// number of such pods until they are deleted.
+func Trim(pod *v1.Pod) {
+	if rejectedForSize(pod) {
+		pod.Labels = nil
+		pod.Spec = v1.PodSpec{NodeName: pod.Spec.NodeName, RestartPolicy: pod.Spec.RestartPolicy}
+	}
+}
+
+func rejectedForSize(pod *v1.Pod) bool {
+	return pod.Status.Reason == ReasonTooLarge && len(pod.Status.InitContainerStatuses)+len(pod.Status.ContainerStatuses) == 0
+}
