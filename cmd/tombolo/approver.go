@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 	certificatesv1 "k8s.io/api/certificates/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
-	"k8s.io/client-go/rest"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/approver"
 )
@@ -92,7 +91,7 @@ func (o *approverOptions) validate() error {
 // run approves CSRs until ctx is canceled.
 func (o *approverOptions) run(ctx context.Context, p *process) error {
 	logger := o.log.logger(p.stderr)
-	client, err := newClient(o.kubeconfig, "approver", func(*rest.Config) {})
+	client, err := newClient(o.kubeconfig, "approver", approver.ConfigureClient)
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
 
@@ -37,6 +38,12 @@ type Options struct {
 	Client kubernetes.Interface
 	Clock  clock.WithTicker
 	Logger *slog.Logger
+}
+
+// ConfigureClient sets a rate limit that lets the approver serve a whole pool within seconds. Each CSR takes two requests.
+func ConfigureClient(config *rest.Config) {
+	config.QPS = 100
+	config.Burst = 200
 }
 
 // approver holds the state of Run.
@@ -94,13 +101,18 @@ func (a *approver) sync(ctx context.Context, store cache.Store) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	pods, err := a.Client.CoreV1().Pods(a.Policy.Namespace).List(ctx, metav1.ListOptions{})
-	if err != nil {
-		return fmt.Errorf("listing the pods in namespace %s: %w", a.Policy.Namespace, err)
-	}
 	reasons := map[types.UID]string{}
+	podsByNode := map[string][]v1.Pod{}
 	for _, csr := range pending {
-		err := a.Policy.review(csr, pods.Items)
+		node, _ := a.Policy.pendingNode(csr)
+		if _, listed := podsByNode[node]; !listed {
+			pods, err := a.listPods(ctx, node)
+			if err != nil {
+				return err
+			}
+			podsByNode[node] = pods
+		}
+		err := a.Policy.review(csr, podsByNode[node])
 		if err == nil {
 			err = a.approve(ctx, csr)
 		}
@@ -113,6 +125,20 @@ func (a *approver) sync(ctx context.Context, store cache.Store) error {
 	}
 	a.reasons = reasons
 	return nil
+}
+
+// listPods returns the pods that may run a node. A list of all pods for each CSR would grow with the square of a pool's size.
+func (a *approver) listPods(ctx context.Context, node string) ([]v1.Pod, error) {
+	pod, _ := a.Policy.podOf(node)
+	selector := fields.OneTermEqualSelector("spec.serviceAccountName", pod.account)
+	if pod.name != "" {
+		selector = fields.OneTermEqualSelector("metadata.name", pod.name)
+	}
+	pods, err := a.Client.CoreV1().Pods(a.Policy.Namespace).List(ctx, metav1.ListOptions{FieldSelector: selector.String()})
+	if err != nil {
+		return nil, fmt.Errorf("listing the pods of node %s in namespace %s: %w", node, a.Policy.Namespace, err)
+	}
+	return pods.Items, nil
 }
 
 // approve approves csr. The update carries the UID and resource version, so it cannot apply to another CSR of the same name.

@@ -16,6 +16,7 @@ import (
 	"log/slog"
 	"net"
 	"net/url"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -25,7 +26,10 @@ import (
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/fake"
+	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/test/bubble"
@@ -182,4 +186,60 @@ func TestRunApprovesOnceThePodHasItsAddress(t *testing.T) {
 			t.Errorf("with the pod, the conditions are %v", got)
 		}
 	})
+}
+
+// TestEachApprovalReadsOnePod submits the CSRs one after the other, as a rollout does.
+func TestEachApprovalReadsOnePod(t *testing.T) {
+	for _, size := range []int{20, 200} {
+		bubble.Test(t, func(t *testing.T) {
+			var slots []*input
+			for slot := range size {
+				node := "burst-" + strconv.Itoa(slot)
+				slots = append(slots, newInput(t, func(in *input) {
+					in.csr.Name = node
+					in.csr.Spec.Username = userPrefix + node
+					in.request.Subject.CommonName = userPrefix + node
+					in.request.DNSNames = []string{node}
+					in.pod.Name = "shore-" + node
+					in.pod.Spec.ServiceAccountName = "shore-burst"
+				}))
+			}
+			client := fake.NewSimpleClientset()
+			var podsRead, approved int
+			client.PrependReactor("list", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
+				selector := action.(clienttesting.ListAction).GetListRestrictions().Fields
+				list := &v1.PodList{}
+				for _, in := range slots {
+					if selector.Matches(fields.Set{"metadata.name": in.pod.Name, "spec.serviceAccountName": in.pod.Spec.ServiceAccountName}) {
+						list.Items = append(list.Items, in.pod)
+					}
+				}
+				podsRead += len(list.Items)
+				return true, list, nil
+			})
+			ctx, cancel := context.WithCancel(t.Context())
+			var wg sync.WaitGroup
+			defer wg.Wait()
+			defer cancel()
+			wg.Go(func() {
+				Run(ctx, Options{Policy: testPolicy, Client: client, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)})
+			})
+			csrs := client.CertificatesV1().CertificateSigningRequests()
+			for _, in := range slots {
+				synctest.Wait()
+				if _, err := csrs.Create(ctx, &in.csr, metav1.CreateOptions{}); err != nil {
+					t.Fatal(err)
+				}
+				synctest.Wait()
+				csr, err := csrs.Get(ctx, in.csr.Name, metav1.GetOptions{})
+				if err != nil {
+					t.Fatal(err)
+				}
+				approved += len(csr.Status.Conditions)
+			}
+			if approved != size || podsRead != size {
+				t.Errorf("a pool of %d: approved %d CSRs, and read %d pods", size, approved, podsRead)
+			}
+		})
+	}
 }

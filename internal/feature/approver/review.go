@@ -87,7 +87,7 @@ func (p *Policy) pendingNode(csr *certificatesv1.CertificateSigningRequest) (nod
 	return node, isNode && listed && !decided && csr.Spec.SignerName == p.Signer
 }
 
-// review returns nil if csr may be approved, and otherwise the reason. pods are the pods in the policy's namespace.
+// review returns nil if csr may be approved, and otherwise the reason. pods are from the policy's namespace.
 func (p *Policy) review(csr *certificatesv1.CertificateSigningRequest, pods []v1.Pod) error {
 	node, ok := p.pendingNode(csr)
 	if !ok || !slices.Contains(csr.Spec.Groups, user.NodesGroup) {
