@@ -46,11 +46,8 @@ type cell struct {
 	serverIP               string
 }
 
-func measureCell(ctx context.Context, b *bench, p population) (err error) {
-	c := &cell{population: p, begin: time.Now()}
-	if c.release, err = newRelease(b, cellHosts); err != nil {
-		return err
-	}
+func measureCell(ctx context.Context, b *bench, p population) error {
+	c := &cell{release: &release{bench: b}, population: p, begin: time.Now()}
 	for _, step := range []struct {
 		result string
 		run    func(context.Context) error
@@ -111,6 +108,9 @@ func (c *cell) startWorker(ctx context.Context) error {
 }
 
 func (c *cell) installChart(ctx context.Context) error {
+	if err := c.configure(cellHosts, netip.AddrPortFrom(c.worker.Address(), poolNodePort).String()); err != nil {
+		return err
+	}
 	cidr := &networkingv1.ServiceCIDR{ObjectMeta: metav1.ObjectMeta{Name: "population"}}
 	cidr.Spec.CIDRs = []string{serviceCIDR}
 	if _, err := c.cluster.Client().NetworkingV1().ServiceCIDRs().Create(ctx, cidr, metav1.CreateOptions{}); err != nil {
@@ -135,8 +135,7 @@ func (c *cell) startWorkload(ctx context.Context) error {
 		return err
 	}
 	for slot := range cellHosts {
-		endpoint := netip.AddrPortFrom(c.worker.Address(), poolNodePort).String()
-		joined, err := c.join(ctx, []*testbed.Host{c.cluster.Host(hostName(slot))}, endpoint)
+		joined, err := c.join(ctx, c.cluster.Host(hostName(slot)))
 		if err != nil {
 			return err
 		}

@@ -36,16 +36,16 @@ type operations struct {
 // cpuTimes are the cumulative CPU times of the API server with etcd, of the release's pods, of the hosts and of the commands.
 type cpuTimes struct{ apiServer, pods, hosts, commands time.Duration }
 
-func measureOperations(ctx context.Context, b *bench) (err error) {
-	o := &operations{}
-	if o.release, err = newRelease(b, b.size, "gateway.enabled=false"); err != nil {
-		return err
-	}
+func measureOperations(ctx context.Context, b *bench) error {
+	o := &operations{release: &release{bench: b}}
 	balancer, err := fleet.NewBalancer(ctx, b.cluster.Address(), b.size)
 	if err != nil {
 		return err
 	}
 	defer balancer.Close()
+	if err := o.configure(b.size, balancer.Address(), "gateway.enabled=false"); err != nil {
+		return err
+	}
 	hosts, err := o.addHosts(ctx)
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func measureOperations(ctx context.Context, b *bench) (err error) {
 		defer stop()
 	}
 	o.kubelet = newKubelet(b.cluster, b.tombolo, balancer)
-	return alongside(ctx, o.kubelet.run, func(ctx context.Context) error { return o.timeAll(ctx, hosts, balancer.Address()) })
+	return alongside(ctx, o.kubelet.run, func(ctx context.Context) error { return o.timeAll(ctx, hosts) })
 }
 
 func (o *operations) addHosts(ctx context.Context) ([]*testbed.Host, error) {
@@ -74,9 +74,9 @@ func (o *operations) addHosts(ctx context.Context) ([]*testbed.Host, error) {
 	return hosts, group.Wait()
 }
 
-func (o *operations) timeAll(ctx context.Context, hosts []*testbed.Host, endpoint string) error {
+func (o *operations) timeAll(ctx context.Context, hosts []*testbed.Host) error {
 	join := func() (err error) {
-		if o.machines, err = o.join(ctx, hosts, endpoint); err != nil {
+		if o.machines, err = o.join(ctx, hosts...); err != nil {
 			return err
 		}
 		return o.awaitNodes(ctx, o.size)

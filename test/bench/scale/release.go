@@ -36,15 +36,19 @@ const (
 type release struct {
 	*bench
 	values     []string
+	endpoint   string
 	kubeconfig string
 }
 
-func newRelease(b *bench, size int, values ...string) (*release, error) {
-	kubeconfig, err := b.cluster.UserKubeconfig(operator, "system:masters")
-	values = append(values, "image.tag="+imageTag,
-		fmt.Sprintf("pools[0].name=%s,pools[0].size=%d", fleet.Name, size),
+// configure must precede all commands. It states the endpoint, as a load balancer would: with only a node port, each node process would
+// watch the Nodes.
+func (r *release) configure(size int, endpoint string, values ...string) (err error) {
+	r.endpoint = endpoint
+	r.values = append(values, "image.tag="+imageTag,
+		fmt.Sprintf("pools[0].name=%s,pools[0].size=%d,pools[0].endpoint=%s", fleet.Name, size, endpoint),
 		fmt.Sprintf("pools[0].service.type=NodePort,pools[0].service.nodePort=%d", poolNodePort))
-	return &release{bench: b, values: values, kubeconfig: kubeconfig}, err
+	r.kubeconfig, err = r.cluster.UserKubeconfig(operator, "system:masters")
+	return err
 }
 
 // command returns a command of the operator.
@@ -69,17 +73,17 @@ func (r *release) installCommand(ctx context.Context) *exec.Cmd {
 }
 
 // join joins all hosts at once with one token, and starts their processes.
-func (r *release) join(ctx context.Context, hosts []*testbed.Host, endpoint string) ([]*nodes.Tombolo, error) {
+func (r *release) join(ctx context.Context, hosts ...*testbed.Host) ([]*nodes.Tombolo, error) {
 	token, err := output(r.plugin(ctx, "token", "create", "--output=token"))
 	if err != nil {
 		return nil, err
 	}
 	var launchers []*nodes.Tombolo
 	for _, host := range hosts {
-		launchers = append(launchers, nodes.NewJoiningHost(host, r.tombolo, endpoint))
+		launchers = append(launchers, nodes.NewJoiningHost(host, r.tombolo, r.endpoint))
 	}
 	return launchers, fleet.AtOnce(launchers, func(l *nodes.Tombolo) error {
-		if _, err := l.Join(ctx, strings.TrimSpace(token)+"@"+endpoint, append(l.PathFlags(), "--timeout", longTimeout.String())...); err != nil {
+		if _, err := l.Join(ctx, strings.TrimSpace(token)+"@"+r.endpoint, append(l.PathFlags(), "--timeout", longTimeout.String())...); err != nil {
 			return fmt.Errorf("%s: %w", l.Host.Name(), err)
 		}
 		return l.StartHostProcess()
