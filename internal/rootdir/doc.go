@@ -26,8 +26,8 @@
 //   - offline and pods/UID/plugins/checkpoint have the files of package checkpoint. Their JSON is encrypted for persisted Secrets, and a
 //     newer version is skipped.
 //   - site-addresses has the address of each pod in the built-in pod network. A damaged file reserves nothing.
-//   - network-lists.json has the headless endpoints' addresses and the Services' names. Without it or with another version, the offline
-//     engine runs without these lists.
+//   - network-lists.json has the addresses of headless endpoints and of other nodes' pods, and the Services' names. Without it or with
+//     another version, the offline engine runs without these lists.
 //   - link/machine.json has the IDs of the machine that joined, which its clones lack. Without it, the host records its own machine when it
 //     starts. The ALPN entry tombolo-machine/1/... carries them to the node.
 //   - link/endpoints.json has the addresses of the host's pool. Without it, the host uses only --connect.

@@ -10,7 +10,7 @@ const (
 	// OwnerFile records which node owns the host. It is replaced by way of a file with OwnerTempSuffix.
 	OwnerFile       = "leader"
 	OwnerTempSuffix = ".new"
-	// NetworkLists holds the endpoint addresses and Service names that the offline checkpoint leaves out.
+	// NetworkLists holds the addresses and Service names that the offline checkpoint leaves out.
 	NetworkLists = "network-lists.json"
 	// ImagesDir holds one file with ImageRecordSuffix for each image record.
 	ImagesDir         = "images"

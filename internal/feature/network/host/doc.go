@@ -36,6 +36,12 @@
 // A direct connection that NetworkPolicy denies is refused. It is dropped instead if the destination's host does not know the source pod
 // yet, so a new pod's first connection succeeds with a retransmission.
 //
+// # Repair of the routes
+//
+// The host restores a route that other software deletes as soon as the kernel reports that. The periodic repair lists table 8470 at most
+// once per 10 ms and captured prefix, which is every five minutes with 30,000, and otherwise tests one of its routes. With the owner's CNI,
+// the route to a former destination stays until such a list finds it unused.
+//
 // # Corner cases
 //
 //   - A connection through the host's own networks is reset when its destination becomes an endpoint of a headless Service, because the

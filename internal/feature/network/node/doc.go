@@ -35,7 +35,7 @@
 //   - For an endpoint of a Service that has a ClusterIP and no backend on the host or in its site network, it recomputes that Service and
 //     sends nothing.
 //   - For an endpoint of a headless Service, it recomputes that Service and sends the added and removed addresses. The host changes one
-//     route and one nftables set element per address.
+//     nftables set element and one route per address.
 //   - For a created or deleted Service, it recomputes that Service and those with backends on the host, and sends the name. The host copies
 //     its set of Service names in memory. If the node cannot read ServiceCIDRs, it recomputes all Services.
 //   - For a Service with backends on the host or in its site network, an external address, or a port that the node serves, it recomputes
@@ -44,14 +44,19 @@
 //   - For a NetworkPolicy or a namespace, it parses all policies. Then, and for the labels or addresses of a pod of the host, its site
 //     network or the cluster DNS, it applies the policies to the pods of the host and its site network, and sends the whole filter if
 //     that changed. Any other pod only replaces its own record for the policies.
-//   - For such a pod with --pod-to-pod, it visits one pod per Node. If the CNI does not use the Nodes' pod CIDRs, it visits all pods, but
-//     at most once per second for 10,000 pods. A new pod becomes reachable by address that much later. NetworkPolicy is not delayed.
-//   - For a Node's addresses or pod CIDRs, a ServiceCIDR or the address of the DNS Service, it recomputes all Services and sends the
-//     difference. The host rewrites all captured addresses if a CIDR changed.
+//   - For a pod's address with --pod-to-pod, it counts the pod toward its Node's pod CIDR, or else toward that single address, and sends
+//     the prefixes that gained their first pod or lost their last. The host changes one nftables set element and one route per prefix, and
+//     a second route with host routes or its own CNI. After a burst of 20 such calls, one per second carries all changes, so a new pod
+//     becomes reachable by address that much later. NetworkPolicy is not delayed.
+//   - For a Node's addresses or pod CIDRs, a ServiceCIDR or the address of the DNS Service, it recomputes all Services and pods, and sends
+//     the difference. Other changes of a Node cost nothing.
 //
-// With its own CNI, the host checks one route per captured address every 15 s. The host delays two files by 1 ms per entry, and writes them
-// when it exits: the records for tombolo-dns, and the addresses and names for offline operation. If it is killed, they lack those last
-// changes until the node is back.
+// The host also writes only the difference for a full state. It rewrites all prefixes when its process starts, and when its subnets, its
+// nameservers or the peers of its site network change.
+//
+// The host delays two files by 1 ms per entry, and writes them when it exits: the records for tombolo-dns, and the addresses and names for
+// offline operation. A change of only addresses waits for up to an hour. If the host is killed, the files lack those last changes until
+// the node is back.
 //
 // Every 500 ms, the node compares the version of its own pods. It lists them only after a change or a rebuild, and while an EndpointSlice
 // lags behind a pod's readiness.

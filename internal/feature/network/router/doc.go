@@ -64,6 +64,10 @@
 // own ip rules have priority 8470, or stand just ahead of the first rule of other software. WatchRemovals reports the deletion of such a
 // rule or copy.
 //
+// Table 8470 and the router's local table can have a route for each pod of the cluster. An nftables set cannot replace the first, because
+// the kernel chooses a socket's source address from its route before any rule sees a packet. Ensure reads neither table: the kernel filters
+// each dump by table, and a table that no ip rule or VRF uses counts as empty.
+//
 // # Kernel modules
 //
 // CheckKernel probes each module that a feature can need, including those that only a later Service or NetworkPolicy uses. A new nftables

@@ -5,7 +5,8 @@
 // endpoints as kube-proxy does.
 //
 // The package is pure: it makes no API calls and opens no sockets. An Index keeps one part per Service, so that a change recomputes
-// only that part. One goroutine uses the Index, and its Tables are safe for concurrent use.
+// only that part, and it visits only the pods that have changed. One goroutine uses the Index, and its Tables are safe for concurrent
+// use.
 //
 // # Direct endpoints
 //
@@ -19,6 +20,9 @@
 // The node dials an endpoint, never the ClusterIP. An endpoint of a headless Service is reachable on any port if it is a pod with its own
 // IP, which the node verifies by watching Nodes. Other endpoints are reachable on the Service's ports, and any pod on all ports if the
 // Service lists none.
+//
+// The host captures a Node's pod CIDR while a pod of that Node uses it, and any other pod at its own address. It never widens an address to
+// a subnet: with the CNI of EKS, pods share theirs with databases, which must keep the host's own route.
 //
 // At a load balancer address or an external IP, the host captures only the Service's ports, so the other ports take the host's own route.
 // The node dials a load balancer with ipMode Proxy if its address is private.

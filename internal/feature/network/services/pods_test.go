@@ -14,6 +14,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	v1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -21,7 +22,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-// churningCluster has 30 pods per Node, and one Tombolo node per five Nodes, whose pods are rejected.
+// churningCluster has 30 pods and three Services per Node, and one Tombolo node per five Nodes, whose pods are rejected.
 type churningCluster struct {
 	in       Input
 	index    *Index
@@ -35,6 +36,16 @@ func (c *churningCluster) pod(node, n int) *podindex.Pod {
 	addr := netip.AddrFrom4([4]byte{10, byte(128 + node>>8), byte(node), byte(n)})
 	meta := metav1.ObjectMeta{UID: types.UID(fmt.Sprint(node, "-", n))}
 	return podindex.NewPod(&v1.Pod{ObjectMeta: meta, Spec: v1.PodSpec{NodeName: fmt.Sprint(node)}}, addr)
+}
+
+// source returns the ith Service, which has ten pods of one Node, from the first on.
+func (c *churningCluster) source(i, first int) source {
+	s := service(fmt.Sprint("s", i), fmt.Sprintf("10.96.%d.%d", i>>8, i&255), 80)
+	var all endpoints
+	for n := range 10 {
+		all = append(all, pod(c.pod(i/3, first+n).Address.String()))
+	}
+	return source{s, []*discoveryv1.EndpointSlice{sliceOf(s, all, 80)}}
 }
 
 func newChurningCluster(nodes int, podCIDRs bool) *churningCluster {
@@ -52,8 +63,13 @@ func newChurningCluster(nodes int, podCIDRs bool) *churningCluster {
 			c.pods.Add(c.pod(i, n))
 		}
 	}
-	c.in.Machines = c.in.Nodes
+	c.in.Machines, c.in.ServiceCIDRs = c.in.Nodes, cidrs("10.96.0.0/16")
 	c.filter.SetHosts(c.in.HostCIDRs)
+	var sources []source
+	for i := range 3 * nodes {
+		sources = append(sources, c.source(i, i%3*10))
+	}
+	c.index.Update(inputWith(c.in, sources...), nil)
 	c.replacePod()
 	return c
 }
@@ -64,7 +80,7 @@ func (c *churningCluster) replacePod() *Table {
 	c.replaced++
 	c.in.Pods = c.filter.Apply(c.pods.Clone())
 	c.in.CapturedPods = c.in.Pods
-	return c.index.Update(c.in, nil)
+	return c.index.Update(inputWith(c.in, c.source(0, c.replaced)), nil)
 }
 
 func (c *churningCluster) bytesPerReplacement() uint64 {
