@@ -118,7 +118,8 @@
 //   - A pod cannot cut off the host with an external IP, an endpoint or a hostIP: the link's connections are never captured, and a hostPort
 //     applies only to the host's own addresses.
 //   - Limits per namespace, which fail closed, keep Services and policies from filling the host's state. Several namespaces together can
-//     still exceed the size of one message.
+//     still exceed the size of one message. A pod's record keeps a limited number of labels and named ports, which also fails closed.
+//     The caches hold all Services, EndpointSlices and NetworkPolicies, so only a ResourceQuota bounds their memory.
 //   - The cluster can direct VXLAN packets only at addresses in --site-cidr, and a peer's pod CIDRs must be in allow.network.capturedCIDRs.
 //     The cluster still chooses the peers within that LAN, and with ssh://, the node sets the flag.
 //   - A compromised node process cannot impersonate or intercept another host's pods: a node may use only addresses in its own pod CIDRs,

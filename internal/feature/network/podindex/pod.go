@@ -19,6 +19,16 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+// These limits bound the size of a record, and the time in which a NetworkPolicy searches it. docs/network-policy.md states them.
+const (
+	// MaxLabels is the number of labels beyond which a record has none.
+	MaxLabels = 128
+	// maxNamedPorts is the number of named ports that a record keeps.
+	maxNamedPorts = 128
+	// tooManyLabels replaces the keys of a pod with more than MaxLabels. It is no valid key.
+	tooManyLabels = "!"
+)
+
 // Pod is the record of a pod at one of its addresses. It must not be modified once it is in an Index.
 type Pod struct {
 	// Address is invalid in the record of a pod that has none.
@@ -51,7 +61,7 @@ func NewPod(pod *v1.Pod, addr netip.Addr) *Pod {
 	var ports []string
 	for _, container := range slices.Concat(pod.Spec.Containers, pod.Spec.InitContainers) {
 		for _, port := range container.Ports {
-			if port.Name != "" {
+			if port.Name != "" && len(ports) < maxNamedPorts {
 				ports = append(ports, fmt.Sprintf("%s=%d", portKey(port.Name, port.Protocol), port.ContainerPort))
 			}
 		}
@@ -59,7 +69,10 @@ func NewPod(pod *v1.Pod, addr netip.Addr) *Pod {
 	for _, port := range HostPorts(pod) {
 		ports = append(ports, hostPortEntries(port, addr)...)
 	}
-	keys := slices.Sorted(maps.Keys(pod.Labels))
+	keys := []string{tooManyLabels}
+	if len(pod.Labels) <= MaxLabels {
+		keys = slices.Sorted(maps.Keys(pod.Labels))
+	}
 	values := make([]string, len(keys))
 	for i, key := range keys {
 		values[i] = pod.Labels[key]
@@ -108,6 +121,9 @@ func (p *Pod) Namespace() string { return p.traits.namespace.Value() }
 
 // Labels returns the pod's labels.
 func (p *Pod) Labels() labels.Labels { return p.traits }
+
+// HasTooManyLabels reports whether the pod has more than MaxLabels, so that Labels lacks them.
+func (p *Pod) HasTooManyLabels() bool { return p.traits.layout.Value().keys == tooManyLabels }
 
 // NamedPorts returns the numbers that the pod's containers give to a port name.
 func (p *Pod) NamedPorts(name string, protocol v1.Protocol) (numbers []int32) {

@@ -5,11 +5,13 @@ package netpolicy
 
 import (
 	"cmp"
+	"iter"
 	"maps"
 	"net/netip"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -45,7 +47,7 @@ func (e *Evaluator) Filter(
 	inSite = slices.Compact(inSite)
 	direct := slices.Concat(local, inSite)
 	var openIngress, openEgress []netip.Addr
-	exceeded := map[string]bool{}
+	exceeded := maps.Clone(e.tooLarge)
 	f.Ingress, openIngress = e.filterRules(e.ingress, true, local, direct, exceeded)
 	f.Egress, openEgress = e.filterRules(e.egress, false, local, direct, exceeded)
 	f.OpenIngress, f.OpenEgress = networkpb.Strings(openIngress), networkpb.Strings(openEgress)
@@ -77,6 +79,9 @@ func (e *Evaluator) filterRules(
 		byNamespace[namespace] = append(byNamespace[namespace], addr)
 	}
 	for _, namespace := range slices.Sorted(maps.Keys(byNamespace)) {
+		for _, addr := range byNamespace[namespace] {
+			isolated[addr] = len(direction[namespace]) > 0 && e.pods.At(addr).HasTooManyLabels() // any policy may select it
+		}
 		left := budget{rules: maxNamespaceRules, bytes: maxNamespaceBytes}
 		for _, p := range direction[namespace] {
 			subjects := where(byNamespace[namespace], func(addr netip.Addr) bool { return p.selects(e.pods.At(addr)) })
@@ -104,10 +109,14 @@ func (e *Evaluator) filterRules(
 func (e *Evaluator) policyRules(p *policy, ingress bool, subjects group, direct []netip.Addr, left *budget) (rules []*networkpb.FilterRule) {
 	size := 0
 	for _, r := range p.rules {
-		for _, other := range e.groups(p, r.peers, direct) {
+		for other := range e.groups(p, r.peers, direct) {
 			sources, destinations := subjects, other
 			if ingress {
 				sources, destinations = other, subjects
+			}
+			if len(r.ports.numeric) > maxPolicyRules {
+				left.exceeded = true
+				return rules
 			}
 			more := e.rulesBetween(sources, destinations, &r)
 			count, bytes := len(more)*(1+len(other.addresses.GetExcept())), proto.Size(&networkpb.Filter{Ingress: more})
@@ -131,23 +140,27 @@ type group struct {
 }
 
 // groups converts the peers of a NetworkPolicy rule into address groups. Selectors match only the pods in direct, whose traffic with the
-// local pods does not pass through the node.
-func (e *Evaluator) groups(p *policy, peers []peer, direct []netip.Addr) (groups []group) {
+// local pods does not pass through the node. Each group is computed on demand, because the limits can end a long list early.
+func (e *Evaluator) groups(p *policy, peers []peer, direct []netip.Addr) iter.Seq[group] {
 	if len(peers) == 0 {
-		return []group{{nil, direct}}
+		return slices.Values([]group{{nil, direct}})
 	}
-	for _, peer := range peers {
-		pods := where(direct, func(addr netip.Addr) bool { return e.matches(p, peer, addr) })
-		if peer.block != nil && peer.block.cidr.IsValid() {
-			groups = append(groups, group{&networkpb.Addresses{
-				Cidr:   peer.block.cidr.String(),
-				Except: networkpb.Strings(peer.block.except),
-			}, pods})
-		} else if len(pods) > 0 {
-			groups = append(groups, group{&networkpb.Addresses{Pods: networkpb.Strings(pods)}, pods})
+	return func(yield func(group) bool) {
+		for _, peer := range peers {
+			g := group{pods: where(direct, func(addr netip.Addr) bool { return e.matches(p, peer, addr, e.pods.At(addr)) })}
+			switch {
+			case peer.block != nil && peer.block.cidr.IsValid():
+				g.addresses = &networkpb.Addresses{Cidr: peer.block.cidr.String(), Except: networkpb.Strings(peer.block.except)}
+			case len(g.pods) > 0:
+				g.addresses = &networkpb.Addresses{Pods: networkpb.Strings(g.pods)}
+			default:
+				continue
+			}
+			if !yield(g) {
+				return
+			}
 		}
 	}
-	return groups
 }
 
 // rulesBetween returns one filter rule per port range. A named port applies only to the destination pods that define it.
@@ -161,14 +174,17 @@ func (e *Evaluator) rulesBetween(sources, destinations group, r *rule) (rules []
 			EndPort:      ports.last,
 		})
 	}
-	numeric := r.portRanges(nil)
-	for _, ports := range numeric {
+	for _, ports := range r.ports.numeric {
 		add(destinations.addresses, ports)
 	}
+	if len(r.ports.named) == 0 {
+		return rules
+	}
+	numeric := sets.New(r.ports.numeric...)
 	named := map[portRange][]netip.Addr{}
 	for _, addr := range destinations.pods {
-		for _, ports := range r.portRanges(e.pods.At(addr)) {
-			if !slices.Contains(numeric, ports) {
+		for _, ports := range r.ports.namedAt(e.pods.At(addr)) {
+			if !numeric.Has(ports) {
 				named[ports] = append(named[ports], addr)
 			}
 		}

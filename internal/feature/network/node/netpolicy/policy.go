@@ -8,21 +8,16 @@ import (
 	"net/netip"
 	"slices"
 
-	"golang.org/x/sys/unix"
 	v1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	netutils "k8s.io/utils/net"
-	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
-
-var protocols = map[v1.Protocol]uint32{"": unix.IPPROTO_TCP, v1.ProtocolTCP: unix.IPPROTO_TCP, v1.ProtocolUDP: unix.IPPROTO_UDP, v1.ProtocolSCTP: unix.IPPROTO_SCTP}
 
 // policy is one direction of a NetworkPolicy.
 type policy struct {
@@ -31,10 +26,10 @@ type policy struct {
 	rules     []rule
 }
 
-// rule allows traffic with any of its peers on any of its ports. An empty list matches everything.
+// rule allows traffic with any of its peers on any of its ports. Without peers, it matches every address.
 type rule struct {
 	peers []peer
-	ports []networkingv1.NetworkPolicyPort
+	ports ports
 }
 
 // peer is an ipBlock, or the pods that both selectors match. If namespaces is nil, the pods are in the policy's namespace.
@@ -54,6 +49,8 @@ type Policies struct {
 	// ingress and egress hold the policies by namespace, sorted by name.
 	ingress, egress map[string][]policy
 	namespaces      map[string]labels.Set
+	// tooLarge holds the namespaces that exceed maxNamespaceTerms.
+	tooLarge map[string]bool
 }
 
 // Evaluator applies the policies to one state of the cluster's pods.
@@ -69,28 +66,58 @@ func New(policies *Policies, pods *podindex.Index) *Evaluator {
 
 // Compile parses the NetworkPolicies.
 func Compile(policies []*networkingv1.NetworkPolicy, namespaces []*v1.Namespace) *Policies {
-	e := &Policies{ingress: map[string][]policy{}, egress: map[string][]policy{}, namespaces: map[string]labels.Set{}}
+	e := &Policies{
+		ingress:    map[string][]policy{},
+		egress:     map[string][]policy{},
+		namespaces: map[string]labels.Set{},
+		tooLarge:   map[string]bool{},
+	}
 	for _, namespace := range namespaces {
 		e.namespaces[namespace.Name] = namespace.Labels
 	}
+	ingressTerms, egressTerms := termCounts{}, termCounts{}
 	byName := func(a, b *networkingv1.NetworkPolicy) int { return cmp.Compare(a.Name, b.Name) }
 	for _, object := range slices.SortedFunc(slices.Values(policies), byName) {
-		in := policy{namespace: object.Namespace, pods: selector(&object.Spec.PodSelector, labels.Everything())}
-		out := in
+		var in, out []ruleSpec
 		for _, r := range object.Spec.Ingress {
-			in.rules = append(in.rules, compileRule(r.From, r.Ports))
+			in = append(in, ruleSpec{r.From, r.Ports})
 		}
 		for _, r := range object.Spec.Egress {
-			out.rules = append(out.rules, compileRule(r.To, r.Ports))
+			out = append(out, ruleSpec{r.To, r.Ports})
 		}
 		if slices.Contains(object.Spec.PolicyTypes, networkingv1.PolicyTypeIngress) {
-			e.ingress[object.Namespace] = append(e.ingress[object.Namespace], in)
+			e.ingress[object.Namespace] = append(e.ingress[object.Namespace], e.compilePolicy(object, in, ingressTerms))
 		}
 		if slices.Contains(object.Spec.PolicyTypes, networkingv1.PolicyTypeEgress) {
-			e.egress[object.Namespace] = append(e.egress[object.Namespace], out)
+			e.egress[object.Namespace] = append(e.egress[object.Namespace], e.compilePolicy(object, out, egressTerms))
 		}
 	}
 	return e
+}
+
+// ruleSpec is an ingress or an egress rule of a NetworkPolicy.
+type ruleSpec struct {
+	peers []networkingv1.NetworkPolicyPeer
+	ports []networkingv1.NetworkPolicyPort
+}
+
+// compilePolicy parses one direction of a policy. Beyond maxNamespaceTerms, the policy allows nothing. If even its pod selector does not
+// fit, it isolates all pods of its namespace.
+func (e *Policies) compilePolicy(object *networkingv1.NetworkPolicy, rules []ruleSpec, used termCounts) policy {
+	p := policy{namespace: object.Namespace, pods: labels.Everything()}
+	if !used.take(p.namespace, selectorTerms(&object.Spec.PodSelector)) {
+		e.tooLarge[p.namespace] = true
+		return p
+	}
+	p.pods = selector(&object.Spec.PodSelector, labels.Everything())
+	if !used.take(p.namespace, ruleTerms(rules)) {
+		e.tooLarge[p.namespace] = true
+		return p
+	}
+	for _, r := range rules {
+		p.rules = append(p.rules, compileRule(r))
+	}
+	return p
 }
 
 // selector parses a label selector. If that fails, it returns the argument invalid, which the caller chooses so that
@@ -103,9 +130,9 @@ func selector(s *metav1.LabelSelector, invalid labels.Selector) labels.Selector 
 	return parsed
 }
 
-func compileRule(peers []networkingv1.NetworkPolicyPeer, ports []networkingv1.NetworkPolicyPort) rule {
-	r := rule{ports: ports}
-	for _, p := range peers {
+func compileRule(spec ruleSpec) rule {
+	r := rule{ports: compilePorts(spec.ports)}
+	for _, p := range spec.peers {
 		compiled := peer{pods: selector(cmp.Or(p.PodSelector, &metav1.LabelSelector{}), labels.Nothing())}
 		switch {
 		case p.IPBlock != nil:
@@ -171,15 +198,19 @@ func (e *Evaluator) allows(direction map[string][]policy, subject, other netip.A
 		return true
 	}
 	hasPort := func(ports portRange) bool { return ports.contains(protocol, destination.Port()) }
+	otherPod, destinationPod := e.pods.At(other), e.pods.At(destination.Addr())
 	isolated := false
 	for _, p := range direction[pod.Namespace()] {
 		if !p.selects(pod) {
+			isolated = isolated || pod.HasTooManyLabels() // the policy may select it
 			continue
 		}
 		isolated = true
 		for _, r := range p.rules {
-			if (len(r.peers) == 0 || slices.ContainsFunc(r.peers, func(peer peer) bool { return e.matches(&p, peer, other) })) &&
-				slices.ContainsFunc(r.portRanges(e.pods.At(destination.Addr())), hasPort) {
+			if len(r.peers) > 0 && !slices.ContainsFunc(r.peers, func(peer peer) bool { return e.matches(&p, peer, other, otherPod) }) {
+				continue
+			}
+			if slices.ContainsFunc(r.ports.numeric, hasPort) || slices.ContainsFunc(r.ports.namedAt(destinationPod), hasPort) {
 				return true
 			}
 		}
@@ -187,16 +218,22 @@ func (e *Evaluator) allows(direction map[string][]policy, subject, other netip.A
 	return !isolated
 }
 
+// selects reports whether the policy's rules apply to a pod.
 func (p *policy) selects(pod *podindex.Pod) bool {
-	return pod.Namespace() == p.namespace && p.pods.Matches(pod.Labels())
+	return pod.Namespace() == p.namespace && selectsPod(p.pods, pod)
 }
 
-func (e *Evaluator) matches(p *policy, peer peer, addr netip.Addr) bool {
+// selectsPod reports whether a selector is known to match a pod.
+func selectsPod(s labels.Selector, pod *podindex.Pod) bool {
+	return s.Empty() || !pod.HasTooManyLabels() && s.Matches(pod.Labels())
+}
+
+// matches reports whether a peer includes an address. pod is the one that has the address, or nil.
+func (e *Evaluator) matches(p *policy, peer peer, addr netip.Addr, pod *podindex.Pod) bool {
 	if peer.block != nil {
 		return peer.block.cidr.Contains(addr) && !networkpb.Contains(peer.block.except, addr)
 	}
-	pod := e.pods.At(addr)
-	if pod == nil || !peer.pods.Matches(pod.Labels()) {
+	if pod == nil || !selectsPod(peer.pods, pod) {
 		return false
 	}
 	if peer.namespaces == nil {
@@ -204,37 +241,4 @@ func (e *Evaluator) matches(p *policy, peer peer, addr netip.Addr) bool {
 	}
 	namespace, known := e.namespaces[pod.Namespace()]
 	return known && peer.namespaces.Matches(namespace)
-}
-
-// portRange is a range of ports of one IP protocol. A zero protocol or first port stands for all.
-type portRange struct{ protocol, first, last uint32 }
-
-func (r portRange) contains(protocol networkpb.Protocol, port uint16) bool {
-	return r.protocol == 0 || networkpb.Protocol(r.protocol) == protocol && (r.first == 0 || r.first <= uint32(port) && uint32(port) <= r.last) //nolint:gosec // a protocol number
-}
-
-// portRanges returns the ports that the rule allows at a destination pod, which is nil for any other destination.
-func (r *rule) portRanges(destination *podindex.Pod) (ranges []portRange) {
-	if len(r.ports) == 0 {
-		return []portRange{{}}
-	}
-	for _, port := range r.ports {
-		protocol, known := protocols[ptr.Deref(port.Protocol, "")]
-		switch {
-		case !known:
-		case port.Port == nil:
-			ranges = append(ranges, portRange{protocol: protocol})
-		case port.Port.Type == intstr.Int:
-			ranges = append(ranges, numbered(protocol, port.Port.IntVal, ptr.Deref(port.EndPort, port.Port.IntVal)))
-		case destination != nil:
-			for _, number := range destination.NamedPorts(port.Port.StrVal, ptr.Deref(port.Protocol, "")) {
-				ranges = append(ranges, numbered(protocol, number, number))
-			}
-		}
-	}
-	return ranges
-}
-
-func numbered(protocol uint32, first, last int32) portRange {
-	return portRange{protocol, uint32(first), uint32(last)} //nolint:gosec // the API server validates ports
 }

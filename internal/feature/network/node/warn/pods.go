@@ -18,6 +18,7 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
@@ -34,10 +35,11 @@ const (
 )
 
 var eventPrefixes = map[string]string{
-	ReasonUnreachable:            "unreachable-",
-	ReasonNoHostRoutes:           "no-host-routes-",
-	agents.ReasonNetworksMissing: "networks-",
-	ReasonNameserverUnreachable:  "nameserver-",
+	ReasonUnreachable:                   "unreachable-",
+	ReasonNoHostRoutes:                  "no-host-routes-",
+	agents.ReasonNetworksMissing:        "networks-",
+	ReasonNameserverUnreachable:         "nameserver-",
+	networkpb.ReasonNetworkPolicyFailed: "labels-",
 }
 
 // Pods records events on the pods that the cluster cannot reach, that cannot reach the cluster, or that lack a network.
@@ -91,6 +93,10 @@ func (p *Pods) podWarnings(network netconfig.Host, table *services.Table) map[po
 		ref := referenceTo(pod)
 		if agents.LacksNetworks(pod) && !network.ExternalCNI {
 			found[podWarning{ref, agents.ReasonNetworksMissing}] = agents.MissingNetworksMessage
+		}
+		if p.Settings.NetworkPolicy && !pod.Spec.HostNetwork && len(pod.Labels) > podindex.MaxLabels {
+			found[podWarning{ref, networkpb.ReasonNetworkPolicyFailed}] = fmt.Sprintf("This pod has more than %d labels, so no "+
+				"NetworkPolicy can allow its traffic by a label: remove some of metadata.labels", podindex.MaxLabels)
 		}
 		needsHostRoutes := pod.Spec.HostNetwork && pod.Spec.DNSPolicy == v1.DNSClusterFirstWithHostNet && pod.Status.Reason != agents.Reason
 		if needsHostRoutes && !p.Settings.HostRoutes {

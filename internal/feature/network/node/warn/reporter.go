@@ -96,8 +96,8 @@ func (r *Reporter) ReportLimits(services []types.NamespacedName, policies []stri
 			"some of them, such as %s: reduce them, or move some to another namespace", service.Namespace, service.Name)
 	}
 	for _, namespace := range policies[:min(len(policies), maxHostWarnings)] {
-		found.Add(networkpb.ReasonNetworkPolicyFailed, "Namespace %s exceeds the limits on NetworkPolicy rules, so the host denies some of the traffic "+
-			"that they allow: reduce their peers and ports", namespace)
+		found.Add(networkpb.ReasonNetworkPolicyFailed, "Namespace %s exceeds the limits on NetworkPolicy rules, so some of the traffic "+
+			"that they allow is denied: reduce their peers, selectors and ports", namespace)
 	}
 	r.limits = r.report(r.limits, found)
 }
