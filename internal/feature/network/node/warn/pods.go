@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilnet "k8s.io/utils/net"
 
+	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/agents"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
@@ -89,7 +90,9 @@ func (p *Pods) podWarnings(network netconfig.Host, table *services.Table) map[po
 	for pod, service := range table.HostBacking {
 		found[podWarning{pod, ReasonUnreachable}] = fmt.Sprintf(selected+" unless they have a route to the host, because it has hostNetwork: %s", service, remedy)
 	}
-	for _, pod := range p.Pods() {
+	pods := p.Pods()
+	keepOwn(found, pods)
+	for _, pod := range pods {
 		ref := referenceTo(pod)
 		if agents.LacksNetworks(pod) && !network.ExternalCNI {
 			found[podWarning{ref, agents.ReasonNetworksMissing}] = agents.MissingNetworksMessage
@@ -108,6 +111,16 @@ func (p *Pods) podWarnings(network netconfig.Host, table *services.Table) map[po
 		}
 	}
 	return found
+}
+
+// keepOwn deletes the warnings about other pods, because the author of an EndpointSlice can invent any number of them. The UID of a static
+// pod's mirror pod is unknown.
+func keepOwn(found map[podWarning]string, own []*v1.Pod) {
+	maps.DeleteFunc(found, func(w podWarning, _ string) bool {
+		return !slices.ContainsFunc(own, func(pod *v1.Pod) bool {
+			return pod.Name == w.pod.Name && pod.Namespace == w.pod.Namespace && (pod.UID == w.pod.UID || cri.Static(pod))
+		})
+	})
 }
 
 // hasOnlyIPv6DNS reports whether the cluster has a DNS Service without an IPv4 address.

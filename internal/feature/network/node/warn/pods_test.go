@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
@@ -27,5 +29,26 @@ func TestPodWithTooManyLabelsGetsAnEvent(t *testing.T) {
 		if _, got := found[podWarning{referenceTo(pod), networkpb.ReasonNetworkPolicyFailed}]; got != want {
 			t.Errorf("with %d labels, the warnings are %v", count, found)
 		}
+	}
+}
+
+func TestOnlyTheNodesOwnPodsGetEvents(t *testing.T) {
+	own := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "own"}}
+	static := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "static", UID: "hash"}}
+	static.Annotations = map[string]string{"kubernetes.io/config.source": "file"}
+	mirror := referenceTo(static)
+	mirror.UID = "mirror"
+	table := &services.Table{Backing: map[v1.ObjectReference]string{referenceTo(own): "web", mirror: "web"}}
+	table.HostBacking = map[v1.ObjectReference]string{}
+	for i := range 1000 { // an EndpointSlice can refer to anything
+		invented := referenceTo(own)
+		invented.UID = types.UID(fmt.Sprint(i))
+		table.Backing[invented] = "web"
+		table.HostBacking[invented] = "web"
+	}
+	env := &netconfig.Env{Settings: &netconfig.Settings{}, Pods: func() []*v1.Pod { return []*v1.Pod{own, static} }}
+	found := (&Pods{Env: env}).podWarnings(netconfig.Host{}, table)
+	if len(found) != 2 || found[podWarning{referenceTo(own), ReasonUnreachable}] == "" || found[podWarning{mirror, ReasonUnreachable}] == "" {
+		t.Errorf("there are %d warnings, want one for each of the node's pods", len(found))
 	}
 }

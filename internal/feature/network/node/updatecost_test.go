@@ -17,17 +17,24 @@ import (
 	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
-// policyAllocations returns the allocations with which the policies follow a new pod on another node, in a cluster with one policy in
-// each namespace.
-func policyAllocations(t *testing.T, namespaces int) (fewest uint64) {
+// updateAllocations returns the allocations with which the Controller follows a new pod on another node. For each namespace, the cluster has
+// a policy, a Service, a Node and a pod.
+func updateAllocations(t *testing.T, namespaces int) (fewest uint64) {
 	bubble.Test(t, func(t *testing.T) {
 		objects := []runtime.Object{isolating("own", "client")}
 		for i := range namespaces {
 			policy := isolating("db", "web")
 			policy.Namespace = fmt.Sprint("team-", i)
 			objects = append(objects, policy, &v1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: policy.Namespace}})
+			subnet := fmt.Sprintf("10.%d.%d.", 100+i/256, i%256)
+			objects = append(objects,
+				machineAt(policy.Namespace, fmt.Sprintf("172.16.%d.%d", i/256, i%256), "v1.37.0", subnet+"0/24"),
+				podOn(policy.Namespace, policy.Namespace, subnet+"2"),
+				&v1.Service{ObjectMeta: policy.ObjectMeta, Spec: v1.ServiceSpec{ClusterIPs: []string{fmt.Sprintf("10.96.%d.%d", 1+i/256, i%256)}}},
+			)
 		}
 		n := newFullNode(t, objects...)
+		n.env.SnapshotChanged = func() {}
 		for i := range 5 {
 			pod := podOn("worker", "client", fmt.Sprint("198.51.100.", 10+i))
 			pod.Name = fmt.Sprint("client-", i)
@@ -35,7 +42,9 @@ func policyAllocations(t *testing.T, namespaces int) (fewest uint64) {
 			n.create(pod)
 			var before, after goruntime.MemStats
 			goruntime.ReadMemStats(&before)
-			n.policies.Rebuild(n.tables.table, n.network.OwnCIDRs)
+			if err := n.update(t.Context()); err != nil {
+				t.Fatal(err)
+			}
 			goruntime.ReadMemStats(&after)
 			if count := after.Mallocs - before.Mallocs; i == 0 || count < fewest {
 				fewest = count
@@ -48,8 +57,9 @@ func policyAllocations(t *testing.T, namespaces int) (fewest uint64) {
 	return fewest
 }
 
-func TestPodOnAnotherNodeCostsThePoliciesTheSameInAnyCluster(t *testing.T) {
-	if small, large := policyAllocations(t, 5), policyAllocations(t, 500); large > small+10 {
-		t.Errorf("a new pod takes %d allocations with 5 policies, and %d with 500", small, large)
+func TestPodOnAnotherNodeCostsTheSameInAnyCluster(t *testing.T) {
+	// The margin covers the deeper B-trees.
+	if small, large := updateAllocations(t, 5), updateAllocations(t, 500); large > small*3/2 {
+		t.Errorf("a new pod takes %d allocations with 5 namespaces, and %d with 500", small, large)
 	}
 }
