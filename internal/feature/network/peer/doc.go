@@ -61,6 +61,10 @@
 //
 // Besides this budget, each upload takes up to 128 KiB of a gateway's socket buffers.
 //
+// # Streams
+//
+// ServeStreams and Identity.DialStream offer the same handshake to package sharedwatch, whose connections carry no flows.
+//
 // # Concurrency
 //
 // A Directory is immutable. Client, GatewayClient and Server are safe for concurrent use, and own their goroutines.

@@ -38,7 +38,9 @@ func ServeStreams(ctx context.Context, listener net.Listener, o StreamOptions) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		if socket, ok := raw.(*net.TCPConn); ok {
-			_ = socket.SetWriteBuffer(streamBuffer) // the kernel's default only uses more memory
+			// The errors are ignored, because the kernel's defaults only use more memory.
+			_ = socket.SetWriteBuffer(streamBuffer)
+			_ = socket.SetReadBuffer(maxHello)
 		}
 		c := newConn(ctx, tls.Server(raw, o.Identity.tlsConfig()))
 		release, timer := s.pending.Add(raw.RemoteAddr(), cancel), s.Clock.AfterFunc(handshakeTimeout, cancel)

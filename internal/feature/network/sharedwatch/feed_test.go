@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protodelim"
@@ -38,7 +39,7 @@ func stateOf(pods int) state {
 	return s
 }
 
-func applyAll(t *testing.T, d *decoder, data []byte) state {
+func applyAll(t testing.TB, d *decoder, data []byte) state {
 	t.Helper()
 	for reader := bufio.NewReader(bytes.NewReader(data)); ; {
 		update := &networkpb.WatchUpdate{}
@@ -156,6 +157,43 @@ func TestStuckNodeIsDroppedAndDelaysNoOther(t *testing.T) {
 		time.Sleep(maxLag)
 		if _, err := stuck.Read(make([]byte, 1)); err == nil {
 			t.Error("the connection that never read is still open")
+		}
+	})
+}
+
+func TestConnectionsBeyondTheLimitReplaceTheOldest(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.startReplica()
+		var streams []io.Reader
+		for range maxStreams + 1 {
+			stream, err := c.DialStream(t.Context(), r.own, clock.RealClock{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			streams = append(streams, stream)
+			synctest.Wait()
+		}
+		for i, stream := range streams {
+			if _, err := stream.Read(make([]byte, 1)); (err != nil) != (i == 0) {
+				t.Errorf("reading from connection %d: %v", i, err)
+			}
+		}
+	})
+}
+
+func BenchmarkSnapshot(b *testing.B) {
+	s := stateOf(30000)
+	b.Run("encode", func(b *testing.B) {
+		for b.Loop() {
+			encodeChanges(state{}, s)
+		}
+	})
+	b.Run("decode", func(b *testing.B) {
+		data := encodeChanges(state{}, s)
+		b.SetBytes(int64(len(data)))
+		for b.Loop() {
+			applyAll(b, newDecoder("edge"), data)
 		}
 	})
 }

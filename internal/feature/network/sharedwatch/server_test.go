@@ -7,10 +7,12 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	v1 "k8s.io/api/core/v1"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/peer"
@@ -64,4 +66,17 @@ func TestBothEndsAreAuthenticated(t *testing.T) {
 	n := c.startNodeWith(identity)
 	poll.Until(t, time.Minute, "the state at a genuine node", func() bool { return n.app() == "first" })
 	n.expectNoPodRequests()
+}
+
+// TestEntryFormat pins what the nodes of a neighboring release read.
+func TestEntryFormat(t *testing.T) {
+	got := replicasIn(&v1.Secret{Data: map[string][]byte{
+		"known":     []byte(`{"version":1,"address":"[fd00::1]:8476","key":"k","token":"t"}`),
+		"newer":     []byte(`{"version":2,"address":"10.0.0.2:8476","key":"k","token":"t"}`),
+		"malformed": []byte(`{"version":1,"address":"nowhere"}`),
+	}})
+	want := []peer.StreamServer{{Address: netip.MustParseAddrPort("[fd00::1]:8476"), Key: "k", Token: "t"}}
+	if !slices.Equal(got, want) {
+		t.Errorf("the replicas are %v, want %v", got, want)
+	}
 }
