@@ -109,7 +109,7 @@ func (c *watchCluster) probe() string {
 // setAccess labels the server, and waits until the client's connections follow the label.
 func (c *watchCluster) setAccess(access string) {
 	c.Helper()
-	_, err := c.Env.Cluster.Kubectl(c.Context(), "label", "pod", "--namespace", c.server.Namespace, c.server.Name, "--overwrite", "access="+access)
+	_, err := c.Env.Cluster.Kubectl(c.Context(), "label", "pod", "-n", c.server.Namespace, c.server.Name, "--overwrite", "access="+access)
 	framework.Must(c.T, err)
 	if access == "granted" {
 		testnet.AwaitProbe(c.host, c.client, c.probe(), c.server.Name)

@@ -110,7 +110,8 @@ func TestCostOfAChangeDoesNotGrowWithTheCluster(t *testing.T) {
 	smallSize, smallAllocations := cost(300)
 	largeSize, largeAllocations := cost(30000)
 	if largeSize != smallSize || largeAllocations > smallAllocations+2 {
-		t.Errorf("%d bytes and %v allocations in the large cluster, %d and %v in the small", largeSize, largeAllocations, smallSize, smallAllocations)
+		t.Errorf("%d bytes and %v allocations in the large cluster, %d and %v in the small",
+			largeSize, largeAllocations, smallSize, smallAllocations)
 	}
 }
 

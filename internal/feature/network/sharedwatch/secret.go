@@ -62,7 +62,8 @@ func writeEntry(ctx context.Context, client kubernetes.Interface, secret *v1.Sec
 	patch, _ := json.Marshal(map[string]any{"data": data})
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
-	if _, err := client.CoreV1().Secrets(secret.Namespace).Patch(ctx, secret.Name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
+	secrets := client.CoreV1().Secrets(secret.Namespace)
+	if _, err := secrets.Patch(ctx, secret.Name, types.MergePatchType, patch, metav1.PatchOptions{}); err != nil {
 		return fmt.Errorf("updating Secret %s/%s: %w", secret.Namespace, secret.Name, err)
 	}
 	return nil

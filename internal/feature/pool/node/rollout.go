@@ -34,8 +34,8 @@ const (
 
 var errUninspected = errors.New("waiting for the state of the slot's Node")
 
-// rollout keeps a new pod from becoming ready until it has reported its Node as Ready and passes the pods' traffic, if that Node worked with
-// the previous pod. A StatefulSet therefore stops once a release has broken maxUnavailable slots.
+// rollout keeps a new pod from becoming ready until it has reported its Node as Ready and passes the pods' traffic, if that Node worked
+// with the previous pod. A StatefulSet therefore stops once a release has broken maxUnavailable slots.
 //
 // The Lease records the wait, so that it outlasts the pod. It also records the last revision that passed, which distinguishes a rollout
 // from a drain, a failover and a rollback.
