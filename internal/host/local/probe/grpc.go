@@ -33,6 +33,8 @@ func tryGRPC(ctx context.Context, req *host.GRPCRequest, timeout time.Duration) 
 		grpc.WithUserAgent(req.UserAgent),
 		grpc.WithTransportCredentials(transport),
 		grpc.WithNoProxy(),
+		grpc.WithMaxHeaderListSize(maxResponsePart),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxResponsePart)),
 		grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
 			return newDialer().DialContext(ctx, "tcp", address)
 		}))

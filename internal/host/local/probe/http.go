@@ -139,6 +139,8 @@ func newClient(ctx context.Context, scheme string) (client *http.Client, done fu
 		DisableKeepAlives:  true,
 		DisableCompression: true, // omits the Accept-Encoding header
 		ForceAttemptHTTP2:  true, // negotiates HTTP/2 over TLS, as the kubelet does
+
+		MaxResponseHeaderBytes: maxResponsePart,
 	}
 	if scheme == host.SchemeH2C {
 		transport.Protocols = new(http.Protocols)

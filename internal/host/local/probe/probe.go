@@ -19,6 +19,10 @@ import (
 // maxOutput limits the retained response body, as in the kubelet.
 const maxOutput = 10 << 10
 
+// maxResponsePart limits a response's headers, and the message of a gRPC probe. The libraries' defaults are several megabytes, and parsed
+// headers take ten times their size.
+const maxResponsePart = 128 << 10
+
 // Run runs one probe attempt. Exceeding req.Timeout is a probe failure, whereas a done ctx is an error and yields no result.
 func Run(ctx context.Context, req host.ProbeRequest) (*host.ProbeResult, error) {
 	if err := check(req); err != nil {

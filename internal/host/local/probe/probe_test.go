@@ -254,6 +254,15 @@ func openFiles(t testing.TB) int {
 	return len(entries)
 }
 
+func TestHugeResponseHeadersFailTheProbe(t *testing.T) {
+	for size, want := range map[int]host.ProbeOutcome{100 << 10: host.ProbeSuccess, 1 << 20: host.ProbeFailure} {
+		server := serve(t, func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Large", strings.Repeat("x", size)) })
+		if got := try(t, host.ProbeRequest{HTTPGet: request(t, server, "/")}); got.Outcome != want {
+			t.Errorf("a header of %d bytes has the outcome %d, want %d: %s", size, got.Outcome, want, got.Output)
+		}
+	}
+}
+
 func TestOutputIsTruncatedAndValidUTF8(t *testing.T) {
 	server := serve(t, func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte("\xff" + strings.Repeat("ä", maxOutput)))
