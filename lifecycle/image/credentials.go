@@ -80,7 +80,8 @@ func (m *Manager) pullSecrets(ctx context.Context, pod *v1.Pod) (secrets []*v1.S
 				"secret", ref.Name, "error", err)
 			failed = append(failed, ref.Name)
 		case size+secret.Size() > maxPullSecretsBytes:
-			failed = append(failed, fmt.Sprintf("%s: the pod's imagePullSecrets exceed %d KiB, so remove some", ref.Name, maxPullSecretsBytes>>10))
+			cause := fmt.Sprintf("the pod's imagePullSecrets exceed %d KiB, so remove some", maxPullSecretsBytes>>10)
+			failed = append(failed, ref.Name+": "+cause)
 		default:
 			size += secret.Size()
 			secrets = append(secrets, secret)

@@ -19,7 +19,8 @@
 // If the host cannot write the checkpoint, the Node gets the event OfflineOperationFailed, the previous entries remain, and the node
 // retries every 10 s.
 //
-// The node remembers only the digests of pods, ConfigMaps, Secrets, Services and trust bundles, and encodes each request just before it is sent.
+// The node remembers only the digests of pods, ConfigMaps, Secrets, Services and trust bundles, and encodes each request just
+// before it is sent.
 //
 // # Concurrency
 //
