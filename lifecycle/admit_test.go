@@ -4,13 +4,16 @@
 package lifecycle
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -74,5 +77,40 @@ func TestUnsupportedPodOfAControllerStaysPending(t *testing.T) {
 		}
 		w.api.delete("deleted", 30)
 		w.eventually("the deleted pod is gone", 5*time.Second, w.gone("deleted"))
+	})
+}
+
+func TestTooLargePodStaysRejectedWithoutItsSpec(t *testing.T) {
+	tooLarge := func(p *v1.Pod) { p.Spec.Containers = slices.Repeat(p.Spec.Containers[:1], 600) }
+	controlled := func(p *v1.Pod) {
+		p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web", Controller: new(true)}}
+	}
+	inWorld(t, func(w *world) {
+		phases := map[types.UID]v1.PodPhase{"bare": v1.PodFailed, "controlled": v1.PodPending}
+		w.api.create(testPod("bare", tooLarge))
+		w.api.create(testPod("controlled", tooLarge, controlled))
+		time.Sleep(time.Minute)
+		first := w.api.get("bare").Status.Message
+		for uid := range phases {
+			w.api.edit(uid, admission.Trim)
+			w.api.publish(PodUpdated, w.api.get(uid))
+		}
+		time.Sleep(time.Minute)
+		w.restart()
+		time.Sleep(time.Minute)
+		for uid, phase := range phases {
+			pod := w.api.get(uid)
+			if got := pod.Status; got.Phase != phase || got.Reason != "PodTooLarge" || got.Message != first || len(got.ContainerStatuses) > 0 {
+				t.Errorf("%s has the status %+v", uid, got)
+			}
+			if len(pod.Spec.Containers) > 1 {
+				t.Errorf("%s has kept %d containers", uid, len(pod.Spec.Containers))
+			}
+			w.api.delete(uid, 30)
+			w.eventually("the deleted pod is gone", 5*time.Second, w.gone(uid))
+		}
+		if calls := w.cri.Calls("RunPodSandbox"); len(calls) > 0 {
+			t.Errorf("created the sandboxes %v", calls)
+		}
 	})
 }

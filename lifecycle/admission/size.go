@@ -160,10 +160,12 @@ func probeBytes(pod *v1.Pod) int {
 // Trim removes the labels and most of the spec from a pod that was rejected with ReasonTooLarge. The node would otherwise hold any
 // number of such pods until they are deleted.
 func Trim(pod *v1.Pod) {
-	if rejectedForSize(pod) {
-		pod.Labels = nil
-		pod.Spec = v1.PodSpec{NodeName: pod.Spec.NodeName, RestartPolicy: pod.Spec.RestartPolicy}
+	if !rejectedForSize(pod) || len(pod.Spec.Containers) == 0 {
+		return
 	}
+	first := v1.Container{Name: pod.Spec.Containers[0].Name} // readers rely on the API's rule that a pod has a container
+	pod.Labels = nil
+	pod.Spec = v1.PodSpec{NodeName: pod.Spec.NodeName, RestartPolicy: pod.Spec.RestartPolicy, Containers: []v1.Container{first}}
 }
 
 func rejectedForSize(pod *v1.Pod) bool {

@@ -86,9 +86,9 @@ func TestLargePodsShareALimitThatSparesSmallOnes(t *testing.T) {
 }
 
 func TestTrimKeepsAPodThatHasRun(t *testing.T) {
-	pod := podWithContainers("a", 1, v1.Container{})
+	pod := podWithContainers("a", 2, v1.Container{})
 	pod.Status = v1.PodStatus{Reason: ReasonTooLarge, ContainerStatuses: []v1.ContainerStatus{{}}}
-	if Trim(pod); len(pod.Spec.Containers) != 1 {
-		t.Error("the pod has lost its container")
+	if Trim(pod); len(pod.Spec.Containers) != 2 {
+		t.Error("the pod has lost a container")
 	}
 }
