@@ -86,12 +86,15 @@ func routeToPods(ctx context.Context, host, peer *testbed.Host) error {
 
 // KeepPodLogs links the logs of the node's current containers into the log directory, where they outlast their pods. It may run during
 // a fault.
-func (o *Ordinary) KeepPodLogs() {
-	files, _ := filepath.Glob(filepath.Join(o.Host.Dir(), "pod-logs", "*", "*", "*.log")) // the pattern is valid
+func (o *Ordinary) KeepPodLogs() { KeepPodLogs(o.cluster, o.Host) }
+
+// KeepPodLogs is [Ordinary.KeepPodLogs] for any host with a kubelet.
+func KeepPodLogs(cluster *testbed.Cluster, host *testbed.Host) {
+	files, _ := filepath.Glob(filepath.Join(host.Dir(), "pod-logs", "*", "*", "*.log")) // the pattern is valid
 	for _, file := range files {
 		container := filepath.Dir(file)
 		name := []string{"pod", filepath.Base(filepath.Dir(container)), filepath.Base(container), filepath.Base(file)}
 		// The link exists already, or the file is gone.
-		_ = os.Link(file, filepath.Join(o.cluster.LogDir(), strings.Join(name, "_")))
+		_ = os.Link(file, filepath.Join(cluster.LogDir(), strings.Join(name, "_")))
 	}
 }

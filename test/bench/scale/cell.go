@@ -30,6 +30,9 @@ const (
 	cellHosts = 3
 	// serverName names the pod on the worker that the hosts' pods call, and its Service.
 	serverName = "server"
+	// plainWatches is a flag of the API server. It would compress only a process's first watch, which ends within 10 minutes, so a
+	// restarted process would seem to need fewer bytes than one that has run for longer.
+	plainWatches = "--feature-gates=WatchListCompression=false"
 )
 
 // A cell is one run of -cluster-pods: a release with its hosts, among a population.
@@ -38,6 +41,7 @@ type cell struct {
 	population population
 	begin      time.Time
 
+	balancer  *fleet.Balancer
 	worker    *testbed.Host
 	kubeProxy *testbed.Process
 	machines  []*nodes.Tombolo
@@ -47,7 +51,14 @@ type cell struct {
 }
 
 func measureCell(ctx context.Context, b *bench, p population) error {
-	c := &cell{release: &release{bench: b}, population: p, begin: time.Now()}
+	// With only a node port, each node process would also watch the Nodes.
+	balancer, err := fleet.NewBalancer(ctx, b.cluster.Address(), 1)
+	if err != nil {
+		return err
+	}
+	defer balancer.Close()
+	c := &cell{release: &release{bench: b}, population: p, begin: time.Now(), balancer: balancer}
+	defer c.keepPodLogs()
 	for _, step := range []struct {
 		result string
 		run    func(context.Context) error
@@ -66,6 +77,12 @@ func measureCell(ctx context.Context, b *bench, p population) error {
 	}
 	churn := func(ctx context.Context) error { return p.churn(ctx, c.cluster.EtcdURL()) }
 	return alongside(ctx, churn, c.measureChurn)
+}
+
+func (c *cell) keepPodLogs() {
+	if c.worker != nil {
+		nodes.KeepPodLogs(c.cluster, c.worker)
+	}
 }
 
 func (c *cell) progress(result string) {
@@ -108,7 +125,8 @@ func (c *cell) startWorker(ctx context.Context) error {
 }
 
 func (c *cell) installChart(ctx context.Context) error {
-	if err := c.configure(cellHosts, netip.AddrPortFrom(c.worker.Address(), poolNodePort).String()); err != nil {
+	c.balancer.SetBackend(0, netip.AddrPortFrom(c.worker.Address(), poolNodePort).String())
+	if err := c.configure(cellHosts, c.balancer.Address()); err != nil {
 		return err
 	}
 	cidr := &networkingv1.ServiceCIDR{ObjectMeta: metav1.ObjectMeta{Name: "population"}}

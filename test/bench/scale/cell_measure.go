@@ -95,6 +95,7 @@ func (c *cell) countPodWatches() (count int, _ error) {
 
 // removeFurtherNodes deletes all node pods but the first. No controller runs that would replace them.
 func (c *cell) removeFurtherNodes(ctx context.Context) error {
+	c.keepPodLogs()
 	for _, pod := range c.nodePods[1:] {
 		options := metav1.DeleteOptions{GracePeriodSeconds: ptr.To[int64](1)}
 		if err := c.cluster.Client().CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, options); err != nil {

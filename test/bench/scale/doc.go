@@ -34,9 +34,9 @@
 // -cluster-pods takes a list of pod counts. Each count runs in a new cluster whose Nodes have pod CIDRs, and in one whose Nodes have none.
 // -pod-cidrs selects one of the two.
 //
-// Helm installs the chart with its defaults on one real kubelet, whose kube-proxy is in nftables mode. Three hosts with containerd join.
-// Each runs one idle pod, which a NetworkPolicy selects whose peers are all pods. The controller manager and the scheduler then stop, and
-// the population is written to etcd. Nothing in it runs, and its Nodes renew no Leases.
+// Helm installs the chart with its defaults on one real kubelet, whose kube-proxy is in nftables mode. Three hosts with containerd join
+// through a load balancer. Each runs one idle pod under a NetworkPolicy whose peers are all pods. The controller manager and the scheduler
+// then stop, and the population is written to etcd. Nothing in it runs, and its Nodes renew no Leases. No watch is compressed.
 //
 //   - For every 300 pods of 7.8 kB, there are a namespace, 10 Nodes, 5 NetworkPolicies, and 30 Services with a ClusterIP and 10 endpoints.
 //   - Five pods per second are replaced, none of them on a host. A replacement is seven writes of pods, one per second: the new pod is

@@ -124,7 +124,8 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 	for _, pods := range o.clusterPods {
 		for _, podCIDRs := range o.podCIDRs {
 			p := population{pods: pods, podCIDRs: podCIDRs, created: metav1.Now()}
-			if err := o.inCluster(ctx, out, func(ctx context.Context, b *bench) error { return measureCell(ctx, b, p) }); err != nil {
+			measure := func(ctx context.Context, b *bench) error { return measureCell(ctx, b, p) }
+			if err := o.inCluster(ctx, out, measure, plainWatches); err != nil {
 				return fmt.Errorf("%v: %w", p, err)
 			}
 		}
@@ -139,7 +140,7 @@ func run(ctx context.Context, args []string, out io.Writer) error {
 }
 
 // inCluster calls measure with a new cluster.
-func (o options) inCluster(ctx context.Context, out io.Writer, measure func(context.Context, *bench) error) (err error) {
+func (o options) inCluster(ctx context.Context, out io.Writer, measure func(context.Context, *bench) error, apiServerFlags ...string) (err error) {
 	b := &bench{options: o, out: out}
 	dir, err := os.MkdirTemp("", "tombolo-bench-")
 	if err != nil {
@@ -154,7 +155,8 @@ func (o options) inCluster(ctx context.Context, out io.Writer, measure func(cont
 		return err
 	}
 	defer func() { err = errors.Join(err, done()) }()
-	if b.cluster, err = testbed.Start(ctx, testbed.Options{APIServerFlags: b.audit.flags(), Images: images.MinimalSet}); err != nil {
+	options := testbed.Options{APIServerFlags: append(b.audit.flags(), apiServerFlags...), Images: images.MinimalSet}
+	if b.cluster, err = testbed.Start(ctx, options); err != nil {
 		return err
 	}
 	err = measure(ctx, b)

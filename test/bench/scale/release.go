@@ -40,8 +40,7 @@ type release struct {
 	kubeconfig string
 }
 
-// configure must precede all commands. It states the endpoint, as a load balancer would: with only a node port, each node process would
-// watch the Nodes.
+// configure must precede all commands. endpoint is the address of the pool's load balancer.
 func (r *release) configure(size int, endpoint string, values ...string) (err error) {
 	r.endpoint = endpoint
 	r.values = append(values, "image.tag="+imageTag,
