@@ -23,4 +23,4 @@ func LiveMiB() int {
 	return mib(stats.HeapAlloc + stats.StackInuse)
 }
 
-func mib(bytes uint64) int { return int(bytes >> 20) } //nolint:gosec // the quotient fits
+func mib(bytes uint64) int { return int(float64(bytes) / (1 << 20)) }

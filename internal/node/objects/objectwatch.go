@@ -48,9 +48,9 @@ func (f *objectWatch[T]) run(ctx context.Context, urgent bool) {
 		}
 		urgent = false // the client's rate limit for gets would slow the queue down
 	}
-	var loading context.Context
-	loading, f.loaded = context.WithTimeout(ctx, syncTimeout)
-	defer f.loaded()
+	loading, loaded := context.WithTimeout(ctx, syncTimeout)
+	defer loaded()
+	f.loaded = loaded
 	context.AfterFunc(loading, func() { loads.Release(1) })
 	version := ""
 	if urgent {
