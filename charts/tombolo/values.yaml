@@ -312,13 +312,13 @@ failover:
   # -- Replace the node pods of [a lost cluster machine](../../docs/failure-modes.md#a-cluster-machine-is-lost), and run
   # [the shared watch](../../docs/network.md#the-shared-watch). Defaults to true, unless `rbac.create` or `serviceAccount.create` is false.
   enabled: null
-  # -- Resources of each of the controller's two pods. `auto` requests 25m and 64Mi.
+  # -- Resources of each of the controller's two pods. `auto` requests 50m and 128Mi.
   resources:
     requests:
       cpu: auto
       memory: auto
     limits:
-      memory: 256Mi
+      memory: 512Mi
 
 podDisruptionBudget:
   # -- Create a PodDisruptionBudget for each pool and each node. A drain then evicts one pod of a pool at a time. A node's own budget

@@ -4,7 +4,7 @@
 {{- define "tombolo.autoRequests" -}}
 node: {cpu: 100m, memory: 128Mi}
 gateway: {cpu: 100m, memory: 96Mi}
-failover: {cpu: 25m, memory: 64Mi}
+failover: {cpu: 50m, memory: 128Mi}
 approver: {cpu: 25m, memory: 64Mi}
 {{- end -}}
 

@@ -10,7 +10,7 @@ tests:
     documentSelector: &deployment {path: kind, value: Deployment}
     asserts:
       - equal: {path: spec.replicas, value: 2}
-      - equal: {path: 'spec.template.spec.containers[0].resources.requests.memory', value: 64Mi}
+      - equal: {path: 'spec.template.spec.containers[0].resources.requests.memory', value: 128Mi}
       - contains:
           path: spec.template.spec.tolerations
           content: {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 0}

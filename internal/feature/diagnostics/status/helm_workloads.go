@@ -33,7 +33,7 @@ var chartRequests = map[workloadRole]struct{ cpu, memory, value string }{
 	roleSlot:     {"100m", "128Mi", "poolDefaults.resources"},
 	roleNode:     {"100m", "128Mi", "nodeDefaults.resources"},
 	roleGateway:  {"100m", "96Mi", "gateway.resources"},
-	roleFailover: {"25m", "64Mi", "failover.resources"},
+	roleFailover: {"50m", "128Mi", "failover.resources"},
 	roleApprover: {"25m", "64Mi", "identity.approver.resources"},
 }
 
