@@ -190,6 +190,10 @@ func awaitProbe(ctx context.Context, process *testbed.Process, pod *v1.Pod) bool
 func passes(ctx context.Context, pod *v1.Pod, probe *v1.Probe) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Duration(probe.TimeoutSeconds)*time.Second)
 	defer cancel()
+	if probe.TCPSocket != nil {
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", podAddress(pod, probe.TCPSocket.Port.String()))
+		return err == nil && conn.Close() == nil
+	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+podAddress(pod, probe.HTTPGet.Port.String())+probe.HTTPGet.Path, nil)
 	if err != nil {
 		return false
