@@ -197,6 +197,9 @@ func TestAnySequenceOfChangesGivesTheTableOfBuild(t *testing.T) {
 			if got, want := observe(got), observe(want); !reflect.DeepEqual(got, want) {
 				t.Fatalf("seed %d, step %d: the table has\n%v, want\n%v", seed, step, got, want)
 			}
+			if step == 0 { // the host gets the first table in full
+				lists = index.Complete(lists)
+			}
 			lists = lists.Without(got.Removed)
 			proto.Merge(lists, got.Added)
 			wantLists := &networkpb.Cluster{
@@ -207,6 +210,27 @@ func TestAnySequenceOfChangesGivesTheTableOfBuild(t *testing.T) {
 			if proto.Size(lists.Without(wantLists))+proto.Size(wantLists.Without(lists)) > 0 {
 				t.Fatalf("seed %d, step %d: the differences add up to %v, want %v", seed, step, lists, wantLists)
 			}
+		}
+	}
+}
+
+func TestTrimmedSlicesGiveTheSameTable(t *testing.T) {
+	for seed := range uint64(200) {
+		w := &world{Rand: rand.New(rand.NewPCG(seed, 0))}
+		in := Input{Node: "edge", Domain: "cluster.local", Inbound: true, PodEndpoints: true, DirectEndpoints: true, Machines: w.newNodes()}
+		in.OwnPods = []*v1.Pod{w.newPod("edge"), w.newPod("edge")}
+		in = inputWith(in, w.newSource(types.NamespacedName{Namespace: "default", Name: "a"}))
+		want := Build(in)
+		for i, slice := range in.Slices {
+			in.Slices[i] = TrimSlice(slice.DeepCopy(), in.Node)
+			for j, e := range in.Slices[i].Endpoints {
+				if kept := e.TargetRef.Name != ""; kept != (*e.NodeName == in.Node) {
+					t.Fatalf("seed %d: %v became %v", seed, slice.Endpoints[j], e)
+				}
+			}
+		}
+		if got := Build(in); !proto.Equal(got.Cluster, want.Cluster) || !reflect.DeepEqual(observe(got), observe(want)) {
+			t.Fatalf("seed %d: got %v with %v, want %v with %v", seed, got.Cluster, observe(got), want.Cluster, observe(want))
 		}
 	}
 }

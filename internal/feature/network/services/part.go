@@ -112,13 +112,14 @@ func recount[K comparable](counts map[K]int, added, removed []K) {
 	}
 }
 
-// counted is a set whose elements have several contributors. It records which elements have entered or left.
+// counted is a set whose elements have several contributors. From the first takeChanges on, it records which elements
+// have entered or left.
 type counted[K comparable] struct {
 	counts  map[K]int
 	flipped map[K]bool
 }
 
-func newCounted[K comparable]() counted[K] { return counted[K]{map[K]int{}, map[K]bool{}} }
+func newCounted[K comparable]() counted[K] { return counted[K]{counts: map[K]int{}} }
 
 func (c *counted[K]) has(key K) bool { return c.counts[key] > 0 }
 
@@ -129,7 +130,7 @@ func (c *counted[K]) add(key K, n int) {
 		delete(c.counts, key)
 	}
 	switch {
-	case had == c.has(key):
+	case had == c.has(key) || c.flipped == nil:
 	case c.flipped[key]:
 		delete(c.flipped, key)
 	default:
@@ -137,7 +138,7 @@ func (c *counted[K]) add(key K, n int) {
 	}
 }
 
-// takeChanges returns the difference since the previous call.
+// takeChanges returns the difference since the previous call, which is empty at the first.
 func (c *counted[K]) takeChanges() (added, removed []K) {
 	for key := range c.flipped {
 		if c.has(key) {

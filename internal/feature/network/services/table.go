@@ -86,7 +86,8 @@ type Backends struct {
 // Table is the result of Index.Update.
 type Table struct {
 	// Cluster is the state for the host. Equal inputs give equal messages. Index.Update leaves out EndpointAddresses, PodCidrs and
-	// ServiceNames, which grow with the cluster, and sets Added and Removed to their changes since its previous call.
+	// ServiceNames, which grow with the cluster, and sets Added and Removed to their changes since its previous call, if
+	// there was one.
 	Cluster, Added, Removed *networkpb.Cluster
 	// Local holds the endpoints on this node's host and in its site network, for offline operation.
 	Local snapshot.Local

@@ -13,11 +13,15 @@ import (
 	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/apiaccess"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
+	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/util/apierr"
+	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
 )
 
 // startServices starts the informers from which the Service table is built. It fails if the node may not list a resource that the
@@ -34,10 +38,10 @@ func (w *Watch) startServices(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	w.slices = objectcache.NewInformer(client, client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), &discoveryv1.EndpointSlice{})
+	w.slices = newSliceInformer(client, w.NodeName)
 	w.trackServices()
-	w.start(ctx, func() {}, w.slices)
-	w.started = append(w.started, w.Services)
+	w.Running.Go(func() { w.slices.RunWithContext(ctx) })
+	w.started = append(w.started, w.slices, w.Services)
 	if len(cidrs) > 0 {
 		w.serviceCIDRs = objectcache.NewInformer(client, client.NetworkingV1().ServiceCIDRs(), &networkingv1.ServiceCIDR{})
 		w.start(ctx, w.OthersChanged, w.serviceCIDRs)
@@ -46,6 +50,22 @@ func (w *Watch) startServices(ctx context.Context) error {
 		w.startPods(ctx, client)
 	}
 	return nil
+}
+
+// newSliceInformer trims each page of a list, because the informer's transform gets the objects only after the last.
+func newSliceInformer(client kubernetes.Interface, node string) cache.SharedIndexInformer {
+	trim := func(slice *discoveryv1.EndpointSlice) *discoveryv1.EndpointSlice {
+		return services.TrimSlice(slice, node)
+	}
+	pages := typedwatch.Paged(client.DiscoveryV1().EndpointSlices(metav1.NamespaceAll), func(object runtime.Object) runtime.Object {
+		if slice, ok := object.(*discoveryv1.EndpointSlice); ok {
+			return trim(slice)
+		}
+		return object
+	})
+	informer := typedwatch.NewInformer(client, pages, &discoveryv1.EndpointSlice{})
+	typedwatch.SetTransform(informer, trim)
+	return informer
 }
 
 func (w *Watch) checkLists(ctx context.Context, client kubernetes.Interface) error {
