@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"syscall"
 
 	"k8s.io/utils/clock"
 
@@ -50,10 +51,15 @@ func ServeStreams(ctx context.Context, listener net.Listener, o StreamOptions) {
 		switch {
 		case err == nil:
 			o.Send(ctx, raw.RemoteAddr(), c, cancel)
-		case !errors.Is(err, io.EOF): // a kubelet's probe closes at once, and so does a caller that another server has admitted first
+		case !hungUp(err):
 			s.log.Warn("Rejected a connection", "from", raw.RemoteAddr().String(), "error", err)
 		}
 	})
+}
+
+// hungUp reports whether the caller has closed the connection, as a kubelet's probe does, and a caller that another server admitted first.
+func hungUp(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }
 
 func (o StreamOptions) welcome(c *conn) error {
