@@ -54,9 +54,11 @@ func (r *run) blockHost(ctx context.Context, f fault, agent *appsv1.DaemonSet) e
 	})
 }
 
-// installAgent also waits for the hosts' upgrades after a late rollback, because a host that fails during its upgrade reverts it.
+// installAgent also waits for the hosts' upgrades after a late rollback, because a host that fails during its upgrade reverts it. The lanes
+// may keep a host away until they end, so the time to converge counts from then.
 func (r *run) installAgent(ctx context.Context, agent *appsv1.DaemonSet) error {
-	return await(ctx, convergenceLimit, func() error {
+	lanesLeft := r.duration - planBlock(r.seed, r.duration).at
+	return await(ctx, lanesLeft+convergenceLimit, func() error {
 		_, err := r.client.AppsV1().DaemonSets(blockNamespace).Create(ctx, agent, metav1.CreateOptions{})
 		if err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
