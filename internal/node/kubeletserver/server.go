@@ -53,7 +53,7 @@ var _ http.Handler = (*Server)(nil)
 func New(o Options) (*Server, error) {
 	o.StreamIdleTimeout = cmp.Or(o.StreamIdleTimeout, DefaultStreamIdleTimeout)
 	o.CallTimeout = cmp.Or(o.CallTimeout, DefaultCallTimeout)
-	tlsState, err := newTLS(o.TLS, o.NodeName)
+	tlsState, err := newTLS(o.TLS, o.NodeName, o.Clock)
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ package kubeletserver
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"io"
 	"net/http"
@@ -161,6 +162,9 @@ func TestSelfSignedCertificateNamesNode(t *testing.T) {
 		if err := cert.VerifyHostname(name); err != nil {
 			t.Error(err)
 		}
+	}
+	if cert.PublicKeyAlgorithm != x509.ECDSA {
+		t.Errorf("the key is %v, whose generation delays the start", cert.PublicKeyAlgorithm)
 	}
 	if len(cert.DNSNames) != 2 || slices.Contains(cert.DNSNames, "") {
 		t.Errorf("names are %q", cert.DNSNames)

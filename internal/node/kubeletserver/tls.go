@@ -7,12 +7,10 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"net"
 	"sync"
 	"time"
 
 	"k8s.io/apiserver/pkg/server/dynamiccertificates"
-	"k8s.io/client-go/util/cert"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
@@ -47,16 +45,16 @@ type tlsState struct {
 	sources    []reloader
 }
 
-func newTLS(o kubeletapi.TLSOptions, nodeName string) (*tlsState, error) {
+func newTLS(o kubeletapi.TLSOptions, nodeName string, clk clock.PassiveClock) (*tlsState, error) {
 	t := &tlsState{}
-	if err := t.load(o, nodeName); err != nil {
+	if err := t.load(o, nodeName, clk); err != nil {
 		t.release()
 		return nil, err
 	}
 	return t, nil
 }
 
-func (t *tlsState) load(o kubeletapi.TLSOptions, nodeName string) error {
+func (t *tlsState) load(o kubeletapi.TLSOptions, nodeName string, clk clock.PassiveClock) error {
 	if (o.CertFile == "") != (o.KeyFile == "") {
 		return fmt.Errorf("kubelet API: tls-cert-file %q and tls-private-key-file %q must be set together; set both or neither",
 			o.CertFile, o.KeyFile)
@@ -68,7 +66,7 @@ func (t *tlsState) load(o kubeletapi.TLSOptions, nodeName string) error {
 	if err := t.loadClientCA(o); err != nil {
 		return err
 	}
-	serving, err := t.serving(o, nodeName)
+	serving, err := t.serving(o, nodeName, clk)
 	if err != nil {
 		return err
 	}
@@ -127,7 +125,9 @@ func (c issuedOrSelfSigned) CurrentCertKeyContent() (certPEM, keyPEM []byte) {
 }
 
 // serving returns the source of the serving certificate: the configured files, the cluster, or a new self-signed certificate.
-func (t *tlsState) serving(o kubeletapi.TLSOptions, nodeName string) (dynamiccertificates.CertKeyContentProvider, error) {
+func (t *tlsState) serving(
+	o kubeletapi.TLSOptions, nodeName string, clk clock.PassiveClock,
+) (dynamiccertificates.CertKeyContentProvider, error) {
 	if o.CertFile != "" {
 		files, err := dynamiccertificates.NewDynamicServingContentFromFiles("kubelet-serving", o.CertFile, o.KeyFile)
 		if err != nil {
@@ -136,16 +136,7 @@ func (t *tlsState) serving(o kubeletapi.TLSOptions, nodeName string) (dynamiccer
 		t.sources = append(t.sources, files)
 		return files, nil
 	}
-	var ips []net.IP
-	var names []string
-	for _, address := range o.Addresses {
-		if ip := net.ParseIP(address); ip != nil {
-			ips = append(ips, ip)
-		} else if address != "" && address != nodeName {
-			names = append(names, address)
-		}
-	}
-	certPEM, keyPEM, err := cert.GenerateSelfSignedCertKey(nodeName, ips, names)
+	certPEM, keyPEM, err := newSelfSigned(nodeName, o.Addresses, clk.Now())
 	if err != nil {
 		return nil, fmt.Errorf("generating a self-signed serving certificate: %w", err)
 	}
