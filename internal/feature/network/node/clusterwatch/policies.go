@@ -42,7 +42,8 @@ func (w *Watch) StartPolicies(ctx context.Context) error {
 // Policies returns the cached NetworkPolicies. It returns the same pointer until a policy or a namespace changes.
 func (w *Watch) Policies() *netpolicy.Policies {
 	if changed := w.policiesChanged.Swap(false); changed || w.compiled == nil {
-		w.compiled = netpolicy.Compile(typedwatch.Cached[*networkingv1.NetworkPolicy](w.policies), typedwatch.Cached[*v1.Namespace](w.namespaces))
+		policies := typedwatch.Cached[*networkingv1.NetworkPolicy](w.policies)
+		w.compiled = netpolicy.Compile(policies, typedwatch.Cached[*v1.Namespace](w.namespaces))
 	}
 	return w.compiled
 }

@@ -15,7 +15,12 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 )
 
-var protocols = map[v1.Protocol]uint32{"": unix.IPPROTO_TCP, v1.ProtocolTCP: unix.IPPROTO_TCP, v1.ProtocolUDP: unix.IPPROTO_UDP, v1.ProtocolSCTP: unix.IPPROTO_SCTP}
+var protocols = map[v1.Protocol]uint32{
+	"":              unix.IPPROTO_TCP,
+	v1.ProtocolTCP:  unix.IPPROTO_TCP,
+	v1.ProtocolUDP:  unix.IPPROTO_UDP,
+	v1.ProtocolSCTP: unix.IPPROTO_SCTP,
+}
 
 // portRange is a range of ports of one IP protocol. A zero protocol or first port stands for all.
 type portRange struct{ protocol, first, last uint32 }
