@@ -118,6 +118,9 @@ func (c *Cluster) AddAddress(ctx context.Context) (netip.Addr, error) {
 	return address, ip(ctx, fmt.Sprintf("address add %s/32 dev %s", address, bridgeName(c.id)))
 }
 
+// ExtraAddresses is the CIDR from which AddAddress takes its addresses.
+func (c *Cluster) ExtraAddresses() netip.Prefix { return c.addresses().extras() }
+
 // reserveAddress returns the next unused address of extras.
 func (c *Cluster) reserveAddress() (netip.Addr, error) {
 	address, ok := c.addresses().extra(c.extraAddresses.Add(1) - 1)

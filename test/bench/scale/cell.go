@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sys/unix"
 	v1 "k8s.io/api/core/v1"
@@ -41,6 +42,7 @@ type cell struct {
 	population population
 	begin      time.Time
 
+	etcd      clientv3.KV
 	balancer  *fleet.Balancer
 	worker    *testbed.Host
 	kubeProxy *testbed.Process
@@ -57,7 +59,12 @@ func measureCell(ctx context.Context, b *bench, p population) error {
 		return err
 	}
 	defer balancer.Close()
-	c := &cell{release: &release{bench: b}, population: p, begin: time.Now(), balancer: balancer}
+	etcd, err := clientv3.NewFromURL(b.cluster.EtcdURL())
+	if err != nil {
+		return err
+	}
+	defer etcd.Close()
+	c := &cell{release: &release{bench: b}, population: p, begin: time.Now(), balancer: balancer, etcd: etcd}
 	defer c.keepPodLogs()
 	for _, step := range []struct {
 		result string
@@ -75,7 +82,7 @@ func measureCell(ctx context.Context, b *bench, p population) error {
 		}
 		c.progress(step.result)
 	}
-	churn := func(ctx context.Context) error { return p.churn(ctx, c.cluster.EtcdURL()) }
+	churn := func(ctx context.Context) error { return p.churn(ctx, etcd) }
 	return alongside(ctx, churn, c.measureChurn)
 }
 
@@ -221,7 +228,7 @@ func (c *cell) populate(ctx context.Context) error {
 			return err
 		}
 	}
-	return c.population.create(ctx, c.cluster.EtcdURL())
+	return c.population.create(ctx, c.etcd)
 }
 
 // awaitQuiet waits until the API server, kube-proxy and the failover controller have absorbed a burst.

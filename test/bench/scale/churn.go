@@ -5,9 +5,9 @@ package main
 
 import (
 	"context"
-	"net/http"
 	"time"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"golang.org/x/sync/errgroup"
 )
 
@@ -17,30 +17,33 @@ const (
 	statusPeriod = 5 * time.Minute
 )
 
-// create writes the initial objects. The Services come last, so that kube-proxy programs each one once.
-func (p population) create(ctx context.Context, etcdURL string) error {
-	const workloadsPerNamespace = podsPerNamespace / replicas
+// create writes the initial objects. Pods are batched, because their watchers restart afterwards. Each Service is written with its
+// endpoints, so that kube-proxy programs it once.
+func (p population) create(ctx context.Context, etcd clientv3.KV) error {
+	const workloadsPerNamespace, podsPerBatch = podsPerNamespace / replicas, 100
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(http.DefaultMaxIdleConnsPerHost)
-	put := func(o object) { group.Go(func() error { return commit(ctx, etcdURL, write{object: o}) }) }
+	group.SetLimit(4)
+	put := func(writes ...write) { group.Go(func() error { return commit(ctx, etcd, writes...) }) }
 	for worker := range p.workers() {
-		put(p.node(worker, p.created.Time))
+		put(write{object: p.node(worker, p.created.Time)})
 	}
 	for workload := range p.workloads() {
 		if workload%workloadsPerNamespace == 0 {
-			put(p.namespace(workload))
+			put(write{object: p.namespace(workload)})
 		}
 		if workload%workloadsPerNamespace < policiesPerNamespace {
-			put(p.policy(workload))
+			put(write{object: p.policy(workload)})
 		}
 	}
-	for i := range p.pods {
-		put(p.pod(i, ready))
+	for first := 0; first < p.pods; first += podsPerBatch {
+		var batch []write
+		for i := range podsPerBatch {
+			batch = append(batch, write{object: p.pod(first+i, ready)})
+		}
+		put(batch...)
 	}
 	for workload := range p.workloads() {
-		put(p.slice(workload, unscheduled))
-		put(p.allocation(workload))
-		put(p.service(workload))
+		put(write{object: p.slice(workload, unscheduled)}, write{object: p.allocation(workload)}, write{object: p.service(workload)})
 	}
 	return group.Wait()
 }
@@ -64,14 +67,14 @@ func (p population) step(n int) []write {
 }
 
 // churn replaces pods and reports the Nodes' status until ctx is canceled.
-func (p population) churn(ctx context.Context, etcdURL string) error {
+func (p population) churn(ctx context.Context, etcd clientv3.KV) error {
 	group, ctx := errgroup.WithContext(ctx)
 	repeat := func(period time.Duration, writes func(n int) []write) error {
 		for n, begin := 0, time.Now(); ; n++ {
 			if err := pause(ctx, time.Duration(n)*period-time.Since(begin)); err != nil {
 				return err
 			}
-			if err := commit(ctx, etcdURL, writes(n)...); err != nil {
+			if err := commit(ctx, etcd, writes(n)...); err != nil {
 				return err
 			}
 		}

@@ -4,14 +4,10 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
-	"io"
-	"net/http"
 	"path"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
@@ -40,54 +36,30 @@ var directories = map[string]string{
 	"Service":       "services/specs",
 }
 
-// operation is a RequestOp of etcd's JSON gateway.
-type operation map[string]map[string][]byte
-
-func (w write) operation() (operation, error) {
+func (w write) operation() (clientv3.Op, error) {
 	kinds, _, err := scheme.Scheme.ObjectKinds(w.object)
 	if err != nil {
-		return nil, err
+		return clientv3.Op{}, err
 	}
-	key := []byte(path.Join("/registry", directories[kinds[0].Kind], w.object.GetNamespace(), w.object.GetName()))
+	key := path.Join("/registry", directories[kinds[0].Kind], w.object.GetNamespace(), w.object.GetName())
 	if w.delete {
-		return operation{"request_delete_range": {"key": key}}, nil
+		return clientv3.OpDelete(key), nil
 	}
 	w.object.GetObjectKind().SetGroupVersionKind(kinds[0])
 	value, err := runtime.Encode(protobuf.NewSerializer(scheme.Scheme, scheme.Scheme), w.object)
-	return operation{"request_put": {"key": key, "value": value}}, err
+	return clientv3.OpPut(key, string(value)), err
 }
 
-// commit applies each write in a transaction of its own, because the API server expects one object per revision.
-func commit(ctx context.Context, etcdURL string, writes ...write) error {
+// commit applies writes in one transaction. They share a resource version, so a watch that resumes among those of one kind misses some.
+func commit(ctx context.Context, etcd clientv3.KV, writes ...write) error {
+	var operations []clientv3.Op
 	for _, w := range writes {
 		op, err := w.operation()
 		if err != nil {
 			return err
 		}
-		if err := post(ctx, etcdURL+"/v3/kv/txn", map[string][]operation{"success": {op}}); err != nil {
-			return err
-		}
+		operations = append(operations, op)
 	}
-	return nil
-}
-
-func post(ctx context.Context, url string, message any) error {
-	body, err := json.Marshal(message)
-	if err != nil {
-		return err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	result, err := io.ReadAll(response.Body)
-	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("calling %s: %s: %s", url, response.Status, result)
-	}
+	_, err := etcd.Txn(ctx).Then(operations...).Commit()
 	return err
 }

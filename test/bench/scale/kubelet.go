@@ -94,6 +94,7 @@ func (k *kubelet) run(ctx context.Context) error {
 func (k *kubelet) keepNode(ctx context.Context) error {
 	meta := metav1.ObjectMeta{Name: nodes.Worker, Labels: map[string]string{v1.LabelOSStable: "linux", v1.LabelHostname: nodes.Worker}}
 	node := &v1.Node{ObjectMeta: meta, Status: readyStatus(k.cluster.Address().String(), time.Now())}
+	node.Spec.PodCIDR = k.cluster.ExtraAddresses().String()
 	if _, err := k.client.CoreV1().Nodes().Create(ctx, node, metav1.CreateOptions{}); err != nil {
 		return err
 	}

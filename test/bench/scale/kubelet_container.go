@@ -39,6 +39,7 @@ func (k *kubelet) containerCommand(ctx context.Context, pod *v1.Pod) (*exec.Cmd,
 	args, env := commandLine(pod, dir)
 	cmd := k.cluster.Command(ctx, "unshare", append([]string{"--mount", "sh", "-ec", enterPod, "sh", dir, k.binary}, args...)...)
 	cmd.Env = append(cmd.Env, "KUBERNETES_SERVICE_HOST="+server.Hostname(), "KUBERNETES_SERVICE_PORT="+server.Port())
+	cmd.Env = append(cmd.Env, oneThread)
 	cmd.Env = append(cmd.Env, env...)
 	return cmd, nil
 }

@@ -21,8 +21,12 @@ import (
 	"github.com/tombolo-dev/tombolo/test/testbed"
 )
 
-// commonRequests is the number of kinds of requests that are listed for each operation.
-const commonRequests = 8
+const (
+	// commonRequests is the number of kinds of requests that are listed for each operation.
+	commonRequests = 8
+	// oneThread is in the environment of the pods and the hosts. Hundreds of idle Go schedulers would otherwise use up a small machine.
+	oneThread = "GOMAXPROCS=1"
+)
 
 // operations is one run of -operations.
 type operations struct {
@@ -37,7 +41,7 @@ type operations struct {
 type cpuTimes struct{ apiServer, pods, hosts, commands time.Duration }
 
 func measureOperations(ctx context.Context, b *bench) error {
-	o := &operations{release: &release{bench: b}}
+	o := &operations{release: &release{bench: b, hostEnv: []string{oneThread}}}
 	balancer, err := fleet.NewBalancer(ctx, b.cluster.Address(), b.size)
 	if err != nil {
 		return err

@@ -36,6 +36,7 @@ const (
 type release struct {
 	*bench
 	values     []string
+	hostEnv    []string
 	endpoint   string
 	kubeconfig string
 }
@@ -79,7 +80,9 @@ func (r *release) join(ctx context.Context, hosts ...*testbed.Host) ([]*nodes.To
 	}
 	var launchers []*nodes.Tombolo
 	for _, host := range hosts {
-		launchers = append(launchers, nodes.NewJoiningHost(host, r.tombolo, r.endpoint))
+		launcher := nodes.NewJoiningHost(host, r.tombolo, r.endpoint)
+		launcher.HostEnv = r.hostEnv
+		launchers = append(launchers, launcher)
 	}
 	return launchers, fleet.AtOnce(launchers, func(l *nodes.Tombolo) error {
 		if _, err := l.Join(ctx, strings.TrimSpace(token)+"@"+r.endpoint, append(l.PathFlags(), "--timeout", longTimeout.String())...); err != nil {
