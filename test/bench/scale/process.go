@@ -42,7 +42,7 @@ func readUsage(pid int) (usage, error) {
 		pss:       mebibytes(memory.Pss),
 		anonymous: mebibytes(memory.Anonymous),
 		rss:       mebibytes(memory.Rss),
-		peakRSS:   mebibytes(status.VmHWM),
+		peakRSS:   mebibytes(max(status.VmHWM, memory.Rss)), // the kernel updates VmHWM lazily
 		cpu:       cpu,
 	}, nil
 }
