@@ -48,7 +48,8 @@
 //   - internal/feature/autoscale has its machines' names, autoscale/state the autoscaler's ConfigMap, and autoscale/selfshutdown a
 //     machine's time without a link and its protection.
 //   - internal/feature/upgrade/host has a host upgrade's files, and upgrade/node its Lease and the Node's annotation.
-//   - internal/feature/network/node has the pod CIDR claims, the peer records and the CNI configuration.
+//   - internal/feature/network/node has the pod CIDR claims, the peer records and the CNI configuration, and network/sharedwatch
+//     the entries of the shared watch's Secret.
 //   - internal/feature/prepull has the pod condition tombolo.dev/WaitingForImages.
 //   - internal/feature/plugins has the plugins' annotations and links.
 //
