@@ -28,3 +28,17 @@ func TestRecordOfAHugePodIsSmall(t *testing.T) {
 		t.Errorf("the last named port within the limit has the numbers %v", got)
 	}
 }
+
+func TestRecordKeepsOnlyTheFirstHostPorts(t *testing.T) {
+	var container v1.Container
+	for port := int32(1); port <= 60000; port++ {
+		container.Ports = append(container.Ports, v1.ContainerPort{HostPort: port, ContainerPort: port})
+	}
+	record := NewPod(&v1.Pod{Spec: v1.PodSpec{Containers: []v1.Container{container}}}, netip.MustParseAddr("10.244.0.1"))
+	if size := len(record.traits.layout.Value().ports); size > 32<<10 {
+		t.Errorf("the record's ports have %d bytes", size)
+	}
+	if got := record.ContainerPort(netip.MustParseAddrPort("192.0.2.1:1024"), v1.ProtocolTCP); got != 1024 {
+		t.Errorf("the last hostPort within the limit leads to port %d", got)
+	}
+}

@@ -19,12 +19,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// These limits bound the size of a record, and the time in which a NetworkPolicy searches it. docs/network-policy.md states them.
+// These limits bound the size of a record, and the time in which a NetworkPolicy searches it. docs/limits.md leads to them.
 const (
 	// MaxLabels is the number of labels beyond which a record has none.
 	MaxLabels = 128
 	// maxNamedPorts is the number of named ports that a record keeps.
 	maxNamedPorts = 128
+	// maxHostPorts is the number of hostPorts that a record keeps.
+	maxHostPorts = 1024
 	// tooManyLabels replaces the keys of a pod with more than MaxLabels. It is no valid key.
 	tooManyLabels = "!"
 )
@@ -66,7 +68,8 @@ func NewPod(pod *v1.Pod, addr netip.Addr) *Pod {
 			}
 		}
 	}
-	for _, port := range HostPorts(pod) {
+	hostPorts := HostPorts(pod)
+	for _, port := range hostPorts[:min(len(hostPorts), maxHostPorts)] {
 		ports = append(ports, hostPortEntries(port, addr)...)
 	}
 	keys := []string{tooManyLabels}

@@ -26,6 +26,6 @@
 //
 // A node dials all replicas when its stream ends, falls silent or is stale, and takes the first that admits it. Until then it keeps its
 // state and its stream, which may still bring the changes of Nodes. If no replica admits it while the API server responds, the node runs
-// the same caches itself, until a replica serves it again. An outage of the API server does not count, or all nodes would list all pods
-// just when it returns.
+// the same caches itself, until a replica serves it again. For a node that has a state, an outage of the API server does not count, or all
+// nodes would list all pods just when it returns.
 package sharedwatch

@@ -20,6 +20,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	v1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -81,8 +82,9 @@ func (c *cluster) label(app string) {
 // access is one process's path to the API server.
 type access struct {
 	API
-	// down fails all requests, and noLists those for all pods. Open watches stay, like those on a dead connection.
-	down, noLists atomic.Bool
+	// down fails all requests, noLists those for all pods, and noSecrets those for Secrets. Open watches stay, like those on a dead
+	// connection.
+	down, noLists, noSecrets atomic.Bool
 	// frozen drops the events of the watches.
 	frozen      atomic.Bool
 	podRequests atomic.Int32
@@ -96,6 +98,9 @@ func (c *cluster) newAccess() *access {
 		forPods := action.GetResource().Resource == "pods"
 		if forPods {
 			a.podRequests.Add(1)
+		}
+		if action.GetResource().Resource == "secrets" && a.noSecrets.Load() {
+			return apierrors.NewInternalError(errors.New("the KMS plugin does not respond"))
 		}
 		if a.down.Load() || forPods && a.noLists.Load() {
 			return errors.New("connection refused")

@@ -110,7 +110,7 @@ func (s *server) admit(token string) error {
 		return errors.New("the token is not the one in the shared watch's Secret")
 	}
 	if s.feed.head.Load().stale {
-		return errors.New("the replica has lost the API server, or is listing again")
+		return errStale
 	}
 	return nil
 }

@@ -23,6 +23,8 @@ import (
 // silenceLimit is how long a node waits for a replica's next message before it looks for another replica.
 const silenceLimit = 5 * time.Second
 
+var errStale = errors.New("the replica has lost the API server, or is listing again")
+
 // Dialer connects to a replica, as peer.Identity does. Canceling the context closes the connection. The Subscriber retries.
 type Dialer interface {
 	DialStream(context.Context, peer.StreamServer, clock.WithDelayedExecution) (io.Reader, error)
@@ -106,7 +108,7 @@ func (s *stream) record(mark *networkpb.WatchMark, err error, now time.Time) {
 	case err != nil:
 		s.problem = fmt.Errorf("the stream from replica %s ended: %w", s.replica, err)
 	case mark.GetStale():
-		s.problem = fmt.Errorf("replica %s has lost the API server, or is listing again", s.replica)
+		s.problem = fmt.Errorf("replica %s: %w", s.replica, errStale)
 	case mark != nil:
 		s.problem = nil
 		s.complete = true
@@ -120,7 +122,7 @@ func (s *stream) status(now time.Time) (complete bool, problem error) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.problem == nil && now.Sub(s.heardAt) >= silenceLimit {
+	if open := s.problem == nil || errors.Is(s.problem, errStale); open && now.Sub(s.heardAt) >= silenceLimit {
 		return s.complete, fmt.Errorf("replica %s does not respond", s.replica)
 	}
 	return s.complete, s.problem

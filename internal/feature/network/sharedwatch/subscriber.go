@@ -6,6 +6,7 @@ package sharedwatch
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"math/rand/v2"
 	"sync"
@@ -27,10 +28,12 @@ const (
 	// searchPeriod is how often a node checks its stream and, if necessary, dials the replicas. During its own watch, fallbackSearchPeriod is.
 	searchPeriod         = time.Second
 	fallbackSearchPeriod = 5 * time.Second
-	// A node starts its own watch after fallbackAfter without a replica. Without any state, its pods have no traffic, so startFallbackAfter
-	// applies.
-	fallbackAfter      = 30 * time.Second
+	// fallbackAfter is how long a node waits for a replica before it starts its own watch.
+	fallbackAfter = 30 * time.Second
+	// startFallbackAfter applies without any state, because the pods then have no traffic, and once the shared watch has been removed.
 	startFallbackAfter = 3 * time.Second
+	// staleFallbackAfter applies while the node's replica lists again, which the lists of all nodes would only slow down.
+	staleFallbackAfter = 2 * time.Minute
 )
 
 // SubscriberOptions configure a Subscriber. All fields are required.
@@ -61,7 +64,9 @@ type Subscriber struct {
 	recheck chan struct{}
 	// replicas are those of the last successful read of the Secret.
 	replicas []peer.StreamServer
-	stream   *stream
+	// removed is set if the last read found the Secret or the permission for it gone, as after a rollback.
+	removed bool
+	stream  *stream
 	// stopOwnWatch is nil unless the node's own watch runs.
 	stopOwnWatch func()
 	// servedAt is when a replica last served the node, or when the API server was last down.
@@ -91,7 +96,7 @@ func (s *Subscriber) Run(ctx context.Context) {
 		period := searchPeriod
 		switch {
 		case problem != nil:
-			s.fallBackIfDue(ctx, jitter, cmp.Or(s.failure, problem))
+			s.fallBackIfDue(ctx, jitter, problem)
 			s.failure = s.search(ctx)
 			if s.failure != nil && s.stopOwnWatch != nil {
 				period = fallbackSearchPeriod
@@ -111,9 +116,10 @@ func (s *Subscriber) search(ctx context.Context) error {
 	secret, readErr := readSecret(ctx, s.opts.Client, s.opts.Secret)
 	if readErr == nil {
 		s.replicas = replicasIn(secret)
-	} else if isOutage(readErr) {
+	} else if isOutage(readErr) && s.Pods.HasSynced() { // without a state, the node must try, because only Secrets may be failing
 		s.servedAt = s.opts.Clock.Now()
 	}
+	s.removed = readErr != nil && !isOutage(readErr)
 	next, err := dialFirst(ctx, s.opts.Dialer, s.replicas, s.opts.Clock)
 	if err != nil {
 		return cmp.Or(readErr, err)
@@ -142,15 +148,22 @@ func (s *Subscriber) use(next state) {
 	s.Pods.offer(next.pods, next.podsVersion, next.stale, now)
 }
 
-func (s *Subscriber) fallBackIfDue(ctx context.Context, jitter float64, reason error) {
-	limit := startFallbackAfter
-	if s.Pods.HasSynced() {
-		limit = fallbackAfter
+// patience returns how long the node waits for a replica, given the problem of its stream.
+func (s *Subscriber) patience(problem error) time.Duration {
+	switch {
+	case !s.Pods.HasSynced() || s.removed:
+		return startFallbackAfter
+	case errors.Is(problem, errStale):
+		return staleFallbackAfter
 	}
-	if s.stopOwnWatch != nil || s.opts.Clock.Since(s.servedAt).Seconds() < limit.Seconds()*jitter {
+	return fallbackAfter
+}
+
+func (s *Subscriber) fallBackIfDue(ctx context.Context, jitter float64, problem error) {
+	if s.stopOwnWatch != nil || s.opts.Clock.Since(s.servedAt).Seconds() < s.patience(problem).Seconds()*jitter {
 		return
 	}
-	s.opts.Logger.Warn("No replica serves the shared watch, so this node watches all pods itself", "reason", reason)
+	s.opts.Logger.Warn("No replica serves the shared watch, so this node watches all pods itself", "reason", cmp.Or(s.failure, problem))
 	s.fallback.Set(1)
 	s.setStream(nil)
 	ctx, s.stopOwnWatch = context.WithCancel(ctx)

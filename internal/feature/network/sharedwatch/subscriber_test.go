@@ -186,3 +186,34 @@ func TestNewKeyArrivesWhileTheReplicasListPods(t *testing.T) {
 		}
 	})
 }
+
+func TestNodeOutwaitsTheListsOfBothReplicas(t *testing.T) {
+	withTwoReplicas(t, func(c *cluster, n *node, first, second *replica) {
+		first.expireWatch()
+		second.expireWatch()
+		c.label("second")
+		n.expect(fallbackTime, "first")
+		n.expectNoPodRequests()
+		n.expect(2*staleFallbackAfter, "second")
+	})
+}
+
+func TestStartingNodeNeedsNoSecret(t *testing.T) {
+	withTwoReplicas(t, func(c *cluster, _ *node, first, second *replica) {
+		first.kill()
+		second.kill()
+		n := c.startNode()
+		n.noSecrets.Store(true)
+		n.expect(2*startFallbackAfter+3*searchPeriod, "first")
+	})
+}
+
+func TestNodeWatchesByItselfSoonAfterARollback(t *testing.T) {
+	withTwoReplicas(t, func(c *cluster, n *node, first, second *replica) {
+		_ = c.objects.Delete(v1.SchemeGroupVersion.WithResource("secrets"), secretName.Namespace, secretName.Name)
+		first.kill()
+		second.kill()
+		c.label("second")
+		n.expect(2*startFallbackAfter+3*searchPeriod, "second")
+	})
+}
