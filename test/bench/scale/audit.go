@@ -54,7 +54,8 @@ func (e auditEvent) request() request {
 	if e.ResponseStatus.Code == http.StatusConflict {
 		words = append(words, "(conflict)")
 	}
-	return request{user: e.User.Username, node: strings.TrimPrefix(e.ImpersonatedUser.Username, "system:node:"), what: strings.Join(words, " ")}
+	node := strings.TrimPrefix(e.ImpersonatedUser.Username, "system:node:")
+	return request{user: e.User.Username, node: node, what: strings.Join(words, " ")}
 }
 
 // auditLog reads the API server's audit log incrementally.

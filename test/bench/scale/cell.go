@@ -197,7 +197,8 @@ func (c *cell) startServer(ctx context.Context) error {
 		return err
 	}
 	spec := v1.ServiceSpec{Selector: map[string]string{nameLabel: serverName}, Ports: []v1.ServicePort{{Port: 80}}}
-	service, err := client.CoreV1().Services(metav1.NamespaceDefault).Create(ctx, &v1.Service{ObjectMeta: meta, Spec: spec}, metav1.CreateOptions{})
+	services := client.CoreV1().Services(metav1.NamespaceDefault)
+	service, err := services.Create(ctx, &v1.Service{ObjectMeta: meta, Spec: spec}, metav1.CreateOptions{})
 	if err != nil {
 		return err
 	}

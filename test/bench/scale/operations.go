@@ -69,9 +69,10 @@ func (o *operations) addHosts(ctx context.Context) ([]*testbed.Host, error) {
 	hosts := make([]*testbed.Host, o.size)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(4)
+	options := testbed.HostOptions{Fleet: true, WithoutContainerd: true, WithoutImages: true}
 	for i := range hosts {
 		group.Go(func() (err error) {
-			hosts[i], err = o.cluster.AddHost(ctx, hostName(i), testbed.HostOptions{Fleet: true, WithoutContainerd: true, WithoutImages: true})
+			hosts[i], err = o.cluster.AddHost(ctx, hostName(i), options)
 			return err
 		})
 	}

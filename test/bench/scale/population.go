@@ -121,7 +121,8 @@ func (p population) pod(i int, at stage) *v1.Pod {
 		pod.Labels["statefulset.kubernetes.io/pod-name"] = pod.Name
 	}
 	for _, name := range []string{"app", "proxy"} {
-		container := v1.Container{Name: name, Image: "registry.example.com/" + app, Ports: []v1.ContainerPort{{Name: name, ContainerPort: 8080}}}
+		container := v1.Container{Name: name, Image: "registry.example.com/" + app}
+		container.Ports = []v1.ContainerPort{{Name: name, ContainerPort: 8080}}
 		for n := range 10 {
 			container.Env = append(container.Env, v1.EnvVar{Name: fmt.Sprint("UPSTREAM_ADDRESS_", n), Value: strings.Repeat("x", 50)})
 		}
@@ -149,10 +150,12 @@ func runningStatus(pod *v1.Pod, address string, isReady bool) v1.PodStatus {
 	if isReady {
 		condition.Status = v1.ConditionTrue
 	}
-	status := v1.PodStatus{Phase: v1.PodRunning, PodIP: address, PodIPs: []v1.PodIP{{IP: address}}, Conditions: []v1.PodCondition{condition}}
+	status := v1.PodStatus{Phase: v1.PodRunning, PodIP: address, PodIPs: []v1.PodIP{{IP: address}}}
+	status.Conditions = []v1.PodCondition{condition}
 	for _, c := range pod.Spec.Containers {
 		state := v1.ContainerState{Running: &v1.ContainerStateRunning{StartedAt: pod.CreationTimestamp}}
-		status.ContainerStatuses = append(status.ContainerStatuses, v1.ContainerStatus{Name: c.Name, Image: c.Image, Ready: isReady, State: state})
+		container := v1.ContainerStatus{Name: c.Name, Image: c.Image, Ready: isReady, State: state}
+		status.ContainerStatuses = append(status.ContainerStatuses, container)
 	}
 	return status
 }
@@ -161,11 +164,15 @@ func (p population) endpoint(i int, at stage) discoveryv1.Endpoint {
 	meta := p.podMeta(i)
 	worker, address := p.place(i)
 	return discoveryv1.Endpoint{
-		Addresses:  []string{address},
-		NodeName:   ptr.To(workerName(worker)),
-		Zone:       ptr.To("region-1a"),
-		TargetRef:  &v1.ObjectReference{Kind: "Pod", Namespace: meta.Namespace, Name: meta.Name, UID: meta.UID},
-		Conditions: discoveryv1.EndpointConditions{Ready: ptr.To(at == ready), Serving: ptr.To(at >= ready), Terminating: ptr.To(at > ready)},
+		Addresses: []string{address},
+		NodeName:  ptr.To(workerName(worker)),
+		Zone:      ptr.To("region-1a"),
+		TargetRef: &v1.ObjectReference{Kind: "Pod", Namespace: meta.Namespace, Name: meta.Name, UID: meta.UID},
+		Conditions: discoveryv1.EndpointConditions{
+			Ready:       ptr.To(at == ready),
+			Serving:     ptr.To(at >= ready),
+			Terminating: ptr.To(at > ready),
+		},
 	}
 }
 
@@ -178,7 +185,10 @@ func (p population) slice(oldest int, at stage) *discoveryv1.EndpointSlice {
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Ports:       []discoveryv1.EndpointPort{{Name: ptr.To("http"), Port: ptr.To[int32](8080), Protocol: ptr.To(v1.ProtocolTCP)}},
 	}
-	slice.Labels = map[string]string{discoveryv1.LabelServiceName: slice.Name, discoveryv1.LabelManagedBy: "endpointslice-controller.k8s.io"}
+	slice.Labels = map[string]string{
+		discoveryv1.LabelServiceName: slice.Name,
+		discoveryv1.LabelManagedBy:   "endpointslice-controller.k8s.io",
+	}
 	if at < stopped {
 		slice.Endpoints = append(slice.Endpoints, p.endpoint(oldest, max(at, ready)))
 	}
@@ -222,8 +232,11 @@ func (p population) namespace(workload int) *v1.Namespace {
 
 // policy admits a workload's own namespace, and a client in any namespace.
 func (p population) policy(workload int) *networkingv1.NetworkPolicy {
-	client := &metav1.LabelSelector{MatchLabels: map[string]string{nameLabel: appName((workload + podsPerNamespace/replicas) % p.workloads())}}
-	peers := []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}, {NamespaceSelector: &metav1.LabelSelector{}, PodSelector: client}}
+	client := appName((workload + podsPerNamespace/replicas) % p.workloads())
+	peers := []networkingv1.NetworkPolicyPeer{
+		{PodSelector: &metav1.LabelSelector{}},
+		{NamespaceSelector: &metav1.LabelSelector{}, PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{nameLabel: client}}},
+	}
 	return &networkingv1.NetworkPolicy{
 		ObjectMeta: p.meta("policies", namespaceOf(workload), appName(workload), workload),
 		Spec: networkingv1.NetworkPolicySpec{
