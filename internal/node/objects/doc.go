@@ -19,5 +19,5 @@
 //
 // Objects is safe for concurrent use. Run owns all goroutines (one per watch and a few others) and waits for them. A read blocks
 // only for the initial cache sync, and for a bounded time. Options.Changed is called without locks held and must not block.
-// Returned objects are shared and must not be modified.
+// Returned objects are shared and must not be modified. ConfigMaps and Secrets have no labels, annotations, finalizers or owners.
 package objects

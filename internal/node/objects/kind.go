@@ -34,6 +34,8 @@ type kind[T apiObject] struct {
 	get func(ctx context.Context, name types.NamespacedName) (T, error)
 	// listWatch calls typedwatch.ListWatch for the objects of this kind in a namespace. No list is older than minVersion, unless that is "".
 	listWatch func(namespace, selector, minVersion string, observe func(error)) cache.ListerWatcher
+	// keys returns the number of the object's keys.
+	keys func(T) int
 	// immutable reports whether the object is marked immutable.
 	immutable func(T) bool
 	// mounted reports whether one of the pod's volumes references the named object.
@@ -50,6 +52,7 @@ func configMapsOf(client kubernetes.Interface) kind[*v1.ConfigMap] {
 			resource := notOlderThan[*v1.ConfigMapList]{Client: client.CoreV1().ConfigMaps(namespace), version: minVersion}
 			return typedwatch.ListWatch(client, typedwatch.Observed(typedwatch.WithFields(resource, selector), observe))
 		},
+		keys:      func(m *v1.ConfigMap) int { return len(m.Data) + len(m.BinaryData) },
 		immutable: func(m *v1.ConfigMap) bool { return ptr.Deref(m.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
 			return anySource(pod, func(v *v1.VolumeProjection) bool { return v.ConfigMap != nil && v.ConfigMap.Name == name })
@@ -67,6 +70,7 @@ func secretsOf(client kubernetes.Interface) kind[*v1.Secret] {
 			resource := notOlderThan[*v1.SecretList]{Client: client.CoreV1().Secrets(namespace), version: minVersion}
 			return typedwatch.ListWatch(client, typedwatch.Observed(typedwatch.WithFields(resource, selector), observe))
 		},
+		keys:      func(s *v1.Secret) int { return len(s.Data) },
 		immutable: func(s *v1.Secret) bool { return ptr.Deref(s.Immutable, false) },
 		mounted: func(pod *v1.Pod, name string) bool {
 			return anySource(pod, func(v *v1.VolumeProjection) bool { return v.Secret != nil && v.Secret.Name == name })

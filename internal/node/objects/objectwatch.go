@@ -129,8 +129,8 @@ func (f *objectWatch[T]) store(object T, found bool) {
 	defer f.loaded()
 	size := watchBytes
 	if found {
-		size += object.Size()
-		object.SetManagedFields(nil) // they are unused
+		size += object.Size() + keyBytes*f.watches.kind.keys(object)
+		dropUnusedMetadata(object)
 	}
 	w, e := f.watches, f.entry
 	w.mu.Lock()
@@ -156,4 +156,13 @@ func (f *objectWatch[T]) store(object T, found bool) {
 		w.Logger.Debug("Referenced object changed", "kind", w.kind.name, "object", e.name.String(), "exists", found, "pods", len(pods))
 		w.Changed(pods)
 	}
+}
+
+// dropUnusedMetadata removes the lists and maps, which take far more memory than their encoding.
+func dropUnusedMetadata(object metav1.Object) {
+	object.SetManagedFields(nil)
+	object.SetLabels(nil)
+	object.SetAnnotations(nil)
+	object.SetFinalizers(nil)
+	object.SetOwnerReferences(nil)
 }

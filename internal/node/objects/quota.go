@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"golang.org/x/sync/semaphore"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 )
@@ -19,6 +20,8 @@ const (
 	maxPodBytes = 32 << 20
 	// watchBytes is what an object counts besides its encoded size.
 	watchBytes = 16 << 10
+	// keyBytes is what each key counts besides its encoded size.
+	keyBytes = 100
 	// parallelLoads limits the first reads in flight, whose sizes are not known yet.
 	parallelLoads = 32
 )
@@ -30,8 +33,8 @@ var errPodQuota = fmt.Errorf("the ConfigMaps and Secrets that the pod references
 // three times what it counts, and so the cache up to half of the Go runtime's limit.
 func maxNodeBytes() int { return int(min(debug.SetMemoryLimit(-1)/6, 1<<30)) }
 
-// quota bounds the cached ConfigMaps and Secrets. Above a limit, it evicts the largest object of the pod that uses the most, so a pod never
-// loses an object to one that uses more.
+// quota bounds the cached ConfigMaps and Secrets. Above a limit, it evicts the largest object of the pod that uses the most. For the node's
+// limit, that pod is from the namespace that uses the most, so that many modest pods cannot displace those of another tenant.
 type quota struct {
 	loads *semaphore.Weighted
 
@@ -44,6 +47,7 @@ type quota struct {
 
 // usage is one object's part of the quota.
 type usage struct {
+	namespace string
 	// pods maps each pod that read the object to whether it mounts the object as a volume. It must not gain or lose a pod while it is held.
 	pods map[types.UID]bool
 	// size is what the object counts, or counted when it was evicted. It is zero until the API server has responded.
@@ -63,13 +67,14 @@ func (q *quota) hold(u *usage, size int) {
 	q.held.Insert(u)
 	q.count(u, size)
 	for q.total > min(q.max, maxPodBytes) {
-		victim := q.heaviest(u)
+		victim := q.heaviest(u, metav1.NamespaceAll)
 		cause := errPodQuota
 		if q.weight(victim) <= maxPodBytes {
 			if q.total <= q.max {
 				return
 			}
-			cause = fmt.Errorf("the ConfigMaps and Secrets of the node's pods exceed %d MiB, and this pod has the most: "+
+			victim = q.heaviest(u, q.heaviestNamespace())
+			cause = fmt.Errorf("the ConfigMaps and Secrets of the node's pods exceed %d MiB, and this pod's namespace has the most: "+
 				"reference fewer or smaller objects, or raise the node pod's memory limit", q.max>>20)
 		}
 		q.release(victim)
@@ -104,11 +109,26 @@ func (q *quota) weight(u *usage) int {
 	return least
 }
 
-// heaviest returns the held object with the highest weight and then size. The size of newest counts twice: a pod that reads one similar
-// object after another must fail, instead of cycling them through the cache.
-func (q *quota) heaviest(newest *usage) (victim *usage) {
+// heaviestNamespace returns the namespace whose held objects count the most.
+func (q *quota) heaviestNamespace() (heaviest string) {
+	bytes := map[string]int{}
+	for u := range q.held {
+		bytes[u.namespace] += u.size
+		if bytes[u.namespace] > bytes[heaviest] {
+			heaviest = u.namespace
+		}
+	}
+	return heaviest
+}
+
+// heaviest returns the namespace's held object with the highest weight and then size. The size of newest counts twice: a pod that reads one
+// similar object after another must fail, instead of cycling them through the cache.
+func (q *quota) heaviest(newest *usage, namespace string) (victim *usage) {
 	var maxWeight, maxSize int
 	for u := range q.held {
+		if namespace != metav1.NamespaceAll && u.namespace != namespace {
+			continue
+		}
 		weight, size := q.weight(u), u.size
 		if u == newest {
 			size *= 2

@@ -6,6 +6,7 @@ package objects
 import (
 	"fmt"
 	"runtime/debug"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -135,5 +136,50 @@ func TestExpectLoadsOnlyAFewObjectsAhead(t *testing.T) {
 		if open := a.watched("configmaps"); open != 8 {
 			t.Errorf("%d watches are open, want 8", open)
 		}
+	})
+}
+
+func TestTinyKeysAndMetadataCannotEvadeTheQuota(t *testing.T) {
+	tiny := func() map[string]string {
+		entries := map[string]string{}
+		for i := range 60_000 {
+			entries[strconv.FormatInt(int64(i), 36)] = ""
+		}
+		return entries
+	}
+	for name, fill := range map[string]func(*v1.ConfigMap){
+		"keys":     func(m *v1.ConfigMap) { m.Data = tiny() },
+		"metadata": func(m *v1.ConfigMap) { m.Labels, m.Annotations = tiny(), tiny() },
+	} {
+		inBubble(t, nil, func(t *testing.T, a *api, o *Objects) {
+			a.client.PrependReactor("list", "configmaps", func(action clientgotesting.Action) (bool, runtime.Object, error) {
+				wanted, _ := action.(clientgotesting.ListActionImpl).ListRestrictions.Fields.RequiresExactMatch("metadata.name")
+				return true, &v1.ConfigMapList{Items: []v1.ConfigMap{*configMap(wanted, "x", fill)}}, nil
+			})
+			before := heap.LiveMiB()
+			readLarge(o, "greedy", 15)
+			synctest.Wait()
+			if held := heap.LiveMiB() - before; held > 40 {
+				t.Errorf("%s: the cache holds %d MiB", name, held)
+			}
+		})
+	}
+}
+
+func TestHeaviestNamespaceLosesItsObjectsFirst(t *testing.T) {
+	withLargeObjects(t, func(t *testing.T, _ *api, o *Objects) {
+		neighbor := podOf("neighbor", func(p *v1.Pod) { p.Namespace = "monitoring" })
+		read := func() {
+			for _, name := range []string{"large-config", "large-rules"} {
+				if got := value(o, neighbor, name); got != "x" {
+					t.Errorf("the neighbor gets %s", got)
+				}
+			}
+		}
+		read()
+		for i := range 70 {
+			readLarge(o, fmt.Sprint(i), 1)
+		}
+		read()
 	})
 }

@@ -138,7 +138,7 @@ func (w *watches[T]) register(pod *v1.Pod, name string) (*entry[T], <-chan struc
 	e := w.entries[key]
 	if e == nil {
 		e = &entry[T]{name: key, synced: make(chan struct{})}
-		e.usage = usage{pods: map[types.UID]bool{}, evict: func(cause error) { w.evict(e, cause) }}
+		e.usage = usage{namespace: pod.Namespace, pods: map[types.UID]bool{}, evict: func(cause error) { w.evict(e, cause) }}
 		w.entries[key] = e
 	}
 	_, knownPod := e.pods[pod.UID]
