@@ -253,6 +253,8 @@ func (f *fakeVolumes) ReadFile(context.Context, *v1.Pod, string, string) ([]byte
 
 func (f *fakeVolumes) Devices(*v1.Pod, *v1.Container) ([]*runtimeapi.Device, error) { return nil, nil }
 
+func (*fakeVolumes) EnsureShares(context.Context, *v1.Pod, *v1.Container) error { return nil }
+
 func (*fakeVolumes) SupplementalGroups(*v1.Pod) []int64 { return nil }
 
 func (*fakeVolumes) TerminationLog(context.Context, *v1.Pod, *v1.Container, int32) (string, error) {

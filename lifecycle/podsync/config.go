@@ -112,6 +112,9 @@ func (b *configBuilder) containerConfig(
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := b.opts.Volumes.EnsureShares(timed, b.pod, c); err != nil {
+		return nil, nil, err
+	}
 	release, err = b.configs.Build(timed, podenv.Limit, func(meter *budget.Meter) error {
 		in, err := b.containerInput(timed, meter, c, number, imageRef)
 		if err != nil {
@@ -137,6 +140,7 @@ func (b *configBuilder) containerInput(
 	if err != nil {
 		return cri.ContainerInput{}, err
 	}
+	meter.Shrink() // the remaining steps call the host and its plugins
 	recursive, err := b.recursiveReadOnly(ctx, c)
 	if err != nil {
 		return cri.ContainerInput{}, err

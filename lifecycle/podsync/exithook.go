@@ -45,6 +45,9 @@ func (s *Syncer) ExitHookConfig(
 	}
 	timed, cancelTimed := context.WithTimeout(ctx, hostTimeout)
 	defer cancelTimed()
+	if err := s.opts.Volumes.EnsureShares(timed, pod, c); err != nil {
+		return nil, nil, nil, err
+	}
 	release, err = s.configs.Build(timed, podenv.Limit, func(meter *budget.Meter) error {
 		in, err := b.containerInput(timed, meter, exitHookOf(c), 0, instance.ImageRef)
 		if err != nil {

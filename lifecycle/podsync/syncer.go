@@ -68,6 +68,8 @@ type Volumes interface {
 	Prepare(ctx context.Context, pod *v1.Pod, force bool) error
 	// Refresh updates the contents of volumes that are already set up.
 	Refresh(ctx context.Context, pod *v1.Pod) error
+	// EnsureShares mounts a container's NFS shares again if they are missing. It precedes Mounts.
+	EnsureShares(ctx context.Context, pod *v1.Pod, c *v1.Container) error
 	// Mounts returns the mounts of a container, including its termination message file.
 	Mounts(ctx context.Context, in volume.MountInput) ([]*runtimeapi.Mount, error)
 	// Devices returns the block devices of a container.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	v1 "k8s.io/api/core/v1"
@@ -167,4 +168,89 @@ func TestLargeVolumesOfAllPodsShareABudget(t *testing.T) {
 		close(stalled.resume)
 		pods.Wait()
 	})
+}
+
+// withStalledPods runs body while pods with eight volumes of 4 MB each wait for the host.
+func withStalledPods(t *testing.T, n int, body func(t *testing.T, m *Manager)) {
+	t.Helper()
+	bubble.Test(t, func(t *testing.T) {
+		objects, stalled := largeObjects(), stalledHost{resume: make(chan struct{})}
+		objects.configMaps["medium"] = &v1.ConfigMap{Data: map[string]string{"k": strings.Repeat("x", 220_000)}}
+		m := newManager(nil, objects)
+		m.opts.Dirs, m.opts.Files, m.opts.Parallel = stalled, stalled, 8
+		if err := m.Prepare(t.Context(), repeatingPod("running", 1, 1, configMapAt("large")), false); err != nil {
+			t.Fatal(err)
+		}
+		var pods sync.WaitGroup
+		for i := range n {
+			pods.Go(func() { _ = m.Prepare(t.Context(), repeatingPod(fmt.Sprint(i), 8, 4, configMapAt("large")), false) })
+		}
+		synctest.Wait()
+		body(t, m)
+		close(stalled.resume)
+		pods.Wait()
+	})
+}
+
+func TestStalledPodsDoNotBlockANewNeighbor(t *testing.T) {
+	for object, stalled := range map[string]int{"large": 1, "medium": 12} {
+		withStalledPods(t, stalled, func(t *testing.T, m *Manager) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			if err := m.Prepare(ctx, repeatingPod("neighbor", 1, 1, configMapAt(object)), false); err != nil {
+				t.Errorf("%s: %v", object, err)
+			}
+		})
+	}
+}
+
+func TestRefreshDoesNotWaitForTheBudget(t *testing.T) {
+	withStalledPods(t, 12, func(t *testing.T, m *Manager) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		err := m.Refresh(ctx, repeatingPod("running", 1, 1, configMapAt("large")))
+		if ctx.Err() != nil || err == nil || !m.state("running").ready {
+			t.Errorf("got %v, want an immediate error that keeps the volume", err)
+		}
+	})
+}
+
+// stalledTokens issues no token.
+type stalledTokens struct{ *fakeObjects }
+
+func (stalledTokens) Token(ctx context.Context, _ *v1.Pod, _ string, _ int64) (string, error) {
+	<-ctx.Done()
+	return "", ctx.Err()
+}
+
+func TestVolumeThatWaitsForATokenHoldsNoBudget(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		m := newManager(nil, largeObjects())
+		m.opts.Dirs, m.opts.Files, m.opts.Objects = stalledHost{}, stalledHost{}, stalledTokens{largeObjects()}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		var pods sync.WaitGroup
+		defer pods.Wait()
+		for i := range 12 {
+			pod := repeatingPod(fmt.Sprint(i), 1, 5, configMapAt("large"))
+			pod.Spec.Volumes[0].Projected.Sources[4] = v1.VolumeProjection{ServiceAccountToken: &v1.ServiceAccountTokenProjection{Path: "t"}}
+			pods.Go(func() { _ = m.Prepare(ctx, pod, false) })
+		}
+		synctest.Wait()
+		if err := m.Prepare(ctx, repeatingPod("neighbor", 1, 1, configMapAt("large")), false); err != nil || ctx.Err() != nil {
+			t.Errorf("the neighbor has waited, and gets %v", err)
+		}
+	})
+}
+
+func TestVolumeAtTheLimitsOfTheHostFits(t *testing.T) {
+	for size, fits := range map[int]bool{host.MaxFileSetBytes: true, host.MaxFileSetBytes + host.MaxFileSetFiles: false} {
+		objects := &fakeObjects{configMaps: map[string]*v1.ConfigMap{
+			"part": {Data: map[string]string{"k": strings.Repeat("x", size/host.MaxFileSetFiles)}},
+		}}
+		pod := repeatingPod("u", 1, host.MaxFileSetFiles, configMapAt("part"))
+		if err := newManager(&fakeDirs{}, objects).Prepare(t.Context(), pod, false); (err == nil) != fits {
+			t.Errorf("%d bytes: got %v", size, err)
+		}
+	}
 }

@@ -150,13 +150,15 @@ func (m *Manager) Prepare(ctx context.Context, pod *v1.Pod, recreate bool) error
 }
 
 // Refresh updates the contents of volumes that this or an earlier process set up. It is cheap if nothing changed. An
-// *UnmountedError lists the volumes that could not be updated; they keep their current contents.
+// *UnmountedError lists the volumes that could not be updated; they keep their current contents. That includes a large
+// volume while those of other pods take up the budget.
 func (m *Manager) Refresh(ctx context.Context, pod *v1.Pod) error {
 	if m.opts.CSI != nil {
 		m.opts.CSI.Refresh(pod)
 	}
 	before := m.state(pod.UID)
 	s := m.newSetUp(pod, before)
+	s.refreshing = true
 	err := s.refresh(ctx)
 	before.locations, before.written = s.locations, s.written
 	m.pods.Set(pod.UID, before)

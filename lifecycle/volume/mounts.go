@@ -41,16 +41,12 @@ type MountInput struct {
 }
 
 // Mounts returns a container's CRI mounts: its volumeMounts in order, then its termination message file, which is recreated for
-// each restart. Each call resolves subPaths again with the container's environment, and mounts any missing NFS share. Prepare must
-// have succeeded.
+// each restart. Each call resolves subPaths again with the container's environment. Prepare and EnsureShares must have succeeded.
 //
 // Errors other than Unavailable are configuration errors, reported as CreateContainerConfigError.
 func (m *Manager) Mounts(ctx context.Context, in MountInput) ([]*runtimeapi.Mount, error) {
 	pod, container := in.Pod, in.Container
 	locations := m.state(pod.UID).locations
-	if err := m.ensureShares(ctx, pod, container, locations); err != nil {
-		return nil, err
-	}
 	mounts := make([]*runtimeapi.Mount, 0, len(container.VolumeMounts)+1)
 	meter := cmp.Or(in.Meter, podenv.Limit.Meter())
 	env := sync.OnceValue(func() map[string]string { return podenv.Values(in.Env) })

@@ -53,9 +53,10 @@ func (m *Manager) mountShare(ctx context.Context, uid types.UID, share NFSShare)
 	return m.opts.NFS.Mount(ctx, uid, share)
 }
 
-// ensureShares mounts a container's shares again if the host's owner has unmounted them. The container would otherwise write to the
+// EnsureShares mounts a container's shares again if the host's owner has unmounted them. The container would otherwise write to the
 // host's disk. The check follows the image pull, which can end long after Prepare.
-func (m *Manager) ensureShares(ctx context.Context, pod *v1.Pod, container *v1.Container, locations map[string]location) error {
+func (m *Manager) EnsureShares(ctx context.Context, pod *v1.Pod, container *v1.Container) error {
+	locations := m.state(pod.UID).locations
 	for _, v := range pod.Spec.Volumes {
 		share := locations[v.Name].share
 		used := slices.ContainsFunc(container.VolumeMounts, func(mount v1.VolumeMount) bool { return mount.Name == v.Name })

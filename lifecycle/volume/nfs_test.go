@@ -121,27 +121,27 @@ func TestNFSServerThatNamesAServiceBecomesItsClusterIP(t *testing.T) {
 	}
 }
 
-func TestContainerGetsNoMountsUntilItsShareIsMountedAgain(t *testing.T) {
+func TestEnsureSharesFailsUntilTheShareIsMountedAgain(t *testing.T) {
 	pod, objects := claimed(withNFS)
 	m, nfs, recorder := newManager(&fakeDirs{}, objects), &fakeNFS{}, record.NewFakeRecorder(1)
 	m.opts.NFS, m.opts.Recorder = nfs, recorder
 	if err := m.Prepare(t.Context(), pod, true); err != nil {
 		t.Fatal(err)
 	}
-	in := MountInput{Pod: pod, Container: &pod.Spec.Containers[0], RestartCount: 1}
+	c := &pod.Spec.Containers[0]
 	nfs.err = fmt.Errorf("timed out: %w", errdefs.ErrFailedPrecondition)
-	if _, err := m.Mounts(t.Context(), in); err == nil || len(recorder.Events) == 0 {
+	if err := m.EnsureShares(t.Context(), pod, c); err == nil || len(recorder.Events) == 0 {
 		t.Fatalf("got %v, want an error and an event", err)
 	}
 	if event := <-recorder.Events; event != `Warning FailedMount MountVolume.SetUp failed for volume "disk-1" : timed out` {
 		t.Errorf("got the event %q", event)
 	}
 	nfs.err = errdefs.ErrUnavailable
-	if _, err := m.Mounts(t.Context(), in); !errdefs.IsUnavailable(err) || len(recorder.Events) > 0 {
+	if err := m.EnsureShares(t.Context(), pod, c); !errdefs.IsUnavailable(err) || len(recorder.Events) > 0 {
 		t.Errorf("got %v, want Unavailable without an event", err)
 	}
 	nfs.err = nil
-	if _, err := m.Mounts(t.Context(), in); err != nil {
+	if err := m.EnsureShares(t.Context(), pod, c); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(nfs.shares[0], nfs.shares[3]); diff != "" {

@@ -68,7 +68,7 @@ func (s *setUp) fileSet(ctx context.Context, meter *budget.Meter, v *v1.Volume) 
 		c.mode, c.user = ptr.Deref(v.Projected.DefaultMode, defaultMode), v.Projected.DefaultUser
 		err = c.projected(ctx, v.Projected.Sources)
 	}
-	if err := cmp.Or(meter.Err(), err); err != nil {
+	if err := cmp.Or(err, meter.Err()); err != nil {
 		return host.FileSet{}, err
 	}
 	points, err := mountPoints(s.pod, v.Name)
@@ -79,8 +79,13 @@ func (s *setUp) fileSet(ctx context.Context, meter *budget.Meter, v *v1.Volume) 
 		Volume: v.Name, Kind: kindOf(v), FSGroup: fsGroup(s.pod), MountPoints: points,
 		SizeBytes: memorySize(s.pod, nil, s.opts.Allocatable()),
 	}
+	content := 0
 	for _, name := range slices.Sorted(maps.Keys(c.files)) {
 		set.Files = append(set.Files, c.files[name])
+		content += len(c.files[name].Data)
+	}
+	if content > host.MaxFileSetBytes {
+		return host.FileSet{}, errVolumeTooLarge
 	}
 	return set, nil
 }
@@ -104,13 +109,11 @@ func add[V string | []byte](c *collector, name string, data V, mode *int32, user
 	c.files[path.Clean(name)] = host.File{Path: name, Data: []byte(data), Mode: bits, User: cmp.Or(user, c.user)}
 }
 
-// projected collects the files of all sources of a projected volume and aggregates their errors.
+// projected collects the files of all sources of a projected volume and aggregates their errors. After the meter has failed, it
+// still reads each source, so that a further attempt finds them cached.
 func (c *collector) projected(ctx context.Context, sources []v1.VolumeProjection) error {
 	var problems []error
 	for i, source := range sources {
-		if c.meter.Err() != nil {
-			break
-		}
 		var err error
 		switch {
 		case source.Secret != nil:
@@ -157,7 +160,7 @@ func (c *collector) secret(ctx context.Context, name string, items []v1.KeyToPat
 
 // keys collects the keys of a ConfigMap or Secret that items selects, or all keys if items is empty.
 func (c *collector) keys(text map[string]string, binary map[string][]byte, items []v1.KeyToPath, optional *bool, missing string) error {
-	if len(items) == 0 {
+	if len(items) == 0 && c.meter.Err() == nil {
 		for key, content := range binary {
 			add(c, key, content, nil, nil)
 		}

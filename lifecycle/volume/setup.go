@@ -17,7 +17,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
 	"github.com/tombolo-dev/tombolo/internal/util/podvolume"
-	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 )
 
 // setUp is one pass over a pod's volumes. A failed volume does not block the others.
@@ -29,7 +28,9 @@ type setUp struct {
 	usage     *podUsage
 	// recreate ignores the results of earlier passes.
 	recreate bool
-	causes   []*SetUpError
+	// refreshing makes a volume fail instead of waiting for other pods, because the pod's kills and restarts follow.
+	refreshing bool
+	causes     []*SetUpError
 	// missing is true if a volume failed and has no earlier version to fall back on.
 	missing bool
 	// yield lets the next volume begin before this one is set up. It is nil in a refresh, which only sets up file sets.
@@ -177,13 +178,7 @@ func (s *setUp) directory(v *v1.Volume) (host.Volume, error) {
 
 // files writes a volume's files to the host unless the host already has the current version.
 func (s *setUp) files(ctx context.Context, v *v1.Volume) error {
-	var set host.FileSet
-	release, err := s.fileSets.Build(ctx, s.usage.limit(v.Name), func(meter *budget.Meter) (err error) {
-		if set, err = s.fileSet(ctx, meter, v); err != nil {
-			return err
-		}
-		return s.usage.set(v.Name, meter.Used())
-	})
+	set, release, err := s.buildWithinLimits(ctx, v)
 	if err != nil {
 		if ctx.Err() != nil {
 			return ctx.Err()

@@ -21,7 +21,7 @@ import (
 // trust collects the file of a clusterTrustBundle projection. Error messages match the kubelet's.
 func (c *collector) trust(ctx context.Context, source *v1.ClusterTrustBundleProjection) error {
 	bundles, err := c.bundles(ctx, source)
-	if err != nil {
+	if err != nil || c.meter.Err() != nil {
 		return err
 	}
 	user, mode := c.credentialOwner(source.User)

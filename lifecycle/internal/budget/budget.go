@@ -13,9 +13,9 @@ import (
 )
 
 // freeBytes is the part of each request that needs no reservation.
-const freeBytes = 32 << 10
+const freeBytes = 256 << 10
 
-var errExhausted = errors.New("other pods' requests have exhausted the budget")
+var errExhausted = errors.New("the node is busy sending the large requests of other pods, and will retry")
 
 // Limit is the size limit of one request.
 type Limit struct {
@@ -33,18 +33,39 @@ type Budget struct{ bytes *semaphore.Weighted }
 // New returns a Budget whose size must be at least that of each Limit.
 func New(bytes int64) *Budget { return &Budget{bytes: semaphore.NewWeighted(bytes)} }
 
-// Build calls build, which must be idempotent, once or twice. After a success, the caller calls release when it has dropped the request.
+// Build calls build, which must be idempotent, up to three times. After a success, the caller calls release once the request is dropped.
 func (b *Budget) Build(ctx context.Context, limit Limit, build func(*Meter) error) (release func(), err error) {
 	m := &Meter{limit: limit, budget: b}
-	err = build(m)
-	if errors.Is(m.err, errExhausted) {
-		m.releaseAbove(0)
-		m = &Meter{limit: limit, budget: b, reserved: limit.Bytes}
+	release, err = m.run(build)
+	for attempt := 2; errors.Is(m.err, errExhausted); attempt++ {
+		m = &Meter{limit: limit, budget: b, reserved: limit.Bytes, mayShrink: attempt == 2}
 		if err := b.bytes.Acquire(ctx, int64(m.reserved)); err != nil {
 			return nil, fmt.Errorf("waiting for the large requests of other pods: %w", err)
 		}
-		err = build(m)
+		release, err = m.run(build)
 	}
+	return release, err
+}
+
+// TryBuild is like Build, but fails instead of waiting.
+func (b *Budget) TryBuild(limit Limit, build func(*Meter) error) (release func(), err error) {
+	m := &Meter{limit: limit, budget: b}
+	return m.run(build)
+}
+
+// Meter counts the bytes of one request.
+type Meter struct {
+	limit          Limit
+	budget         *Budget // may be nil
+	used, reserved int
+	// mayShrink is unset in a build's last attempt, which must not run out of its reservation.
+	mayShrink bool
+	err       error
+}
+
+// run calls build, and keeps only the reservation that its result needs.
+func (m *Meter) run(build func(*Meter) error) (release func(), err error) {
+	err = build(m)
 	if err := cmp.Or(err, m.err); err != nil {
 		m.releaseAbove(0)
 		return nil, err
@@ -53,12 +74,11 @@ func (b *Budget) Build(ctx context.Context, limit Limit, build func(*Meter) erro
 	return func() { m.releaseAbove(0) }, nil
 }
 
-// Meter counts the bytes of one request.
-type Meter struct {
-	limit          Limit
-	budget         *Budget // may be nil
-	used, reserved int
-	err            error
+// Shrink returns the unused part of the reservation. A build calls it before steps that are slow and normally add little.
+func (m *Meter) Shrink() {
+	if m.mayShrink {
+		m.releaseAbove(min(m.used, m.reserved))
+	}
 }
 
 // Add counts n bytes. After an error, the caller must not allocate them, and all further calls fail.

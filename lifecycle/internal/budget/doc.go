@@ -5,8 +5,10 @@
 //
 // The code that builds a request counts each part on a Meter before it copies that part, and stops at the request's Limit. A Budget
 // bounds all requests that exist at once. A build never waits for the Budget while it holds memory: if the Budget is exhausted, the
-// build is abandoned, and repeated once there is room for the largest request. Small requests never wait, so large ones cannot delay an
-// ordinary pod.
+// build is abandoned, and repeated once there is room for the largest request.
+//
+// A request of up to 256 KiB never waits. A larger one waits for those of other pods, which hold their share until the host has responded.
+// A caller therefore does what may take long, such as mounting a share, before the build.
 //
 // # Concurrency
 //
