@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 
@@ -18,6 +19,9 @@ import (
 
 // batchBytes is the size at which a request is full. It keeps a checkpoint from holding up the other calls on a slow link.
 const batchBytes = 256 << 10
+
+// encodeTimeout bounds the wait for all objects of a request. They are normally cached, but one may have been dropped since it was read.
+const encodeTimeout = 100 * time.Millisecond
 
 // included returns the pods that belong in the checkpoint.
 func included(pods []*v1.Pod) []*v1.Pod {
@@ -98,6 +102,8 @@ func batches(index checkpoint.Index, desired entries) []*batch {
 
 // request encodes the batch. It omits an object that has become unreadable, so the host keeps its version.
 func (b *batch) request(ctx context.Context) *offlinepb.CheckpointRequest {
+	ctx, cancel := context.WithTimeout(ctx, encodeTimeout)
+	defer cancel()
 	req := &offlinepb.CheckpointRequest{Remove: b.remove, More: b.more}
 	for _, e := range b.put {
 		if data, err := e.encode(ctx); err == nil {
