@@ -138,9 +138,11 @@ func (a *admitter) wait(pod *v1.Pod, r *admission.Rejection) {
 	}
 }
 
-// held reports whether reject left the pod Pending.
-func (a *admitter) held(uid types.UID) bool {
-	return a.pods.Rejected(uid) && a.status.Phase(uid) == v1.PodPending
+// correctable reports whether reject left the pod Pending, and an update may still admit it. A rejection for size is final, because the
+// pod loses its spec when that status returns from the API server.
+func (a *admitter) correctable(uid types.UID) bool {
+	current, _ := a.status.Get(uid)
+	return a.pods.Rejected(uid) && current.Phase == v1.PodPending && current.Reason != admission.ReasonTooLarge
 }
 
 // forget drops the preemptions that a removed pod waited for.

@@ -4,7 +4,9 @@
 package lifecycle
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,16 +84,14 @@ func TestUnsupportedPodOfAControllerStaysPending(t *testing.T) {
 
 func TestTooLargePodStaysRejectedWithoutItsSpec(t *testing.T) {
 	tooLarge := func(p *v1.Pod) { p.Spec.Containers = slices.Repeat(p.Spec.Containers[:1], 600) }
-	controlled := func(p *v1.Pod) {
-		p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web", Controller: new(true)}}
-	}
 	inWorld(t, func(w *world) {
 		phases := map[types.UID]v1.PodPhase{"bare": v1.PodFailed, "controlled": v1.PodPending}
 		w.api.create(testPod("bare", tooLarge))
-		w.api.create(testPod("controlled", tooLarge, controlled))
+		w.api.create(testPod("controlled", tooLarge, ownedByReplicaSet))
 		time.Sleep(time.Minute)
-		first := w.api.get("bare").Status.Message
+		first := map[types.UID]string{}
 		for uid := range phases {
+			first[uid] = w.api.get(uid).Status.Message
 			w.api.edit(uid, admission.Trim)
 			w.api.publish(PodUpdated, w.api.get(uid))
 		}
@@ -100,7 +100,7 @@ func TestTooLargePodStaysRejectedWithoutItsSpec(t *testing.T) {
 		time.Sleep(time.Minute)
 		for uid, phase := range phases {
 			pod := w.api.get(uid)
-			if got := pod.Status; got.Phase != phase || got.Reason != "PodTooLarge" || got.Message != first || len(got.ContainerStatuses) > 0 {
+			if got := pod.Status; got.Phase != phase || got.Reason != "PodTooLarge" || got.Message != first[uid] || len(got.ContainerStatuses) > 0 {
 				t.Errorf("%s has the status %+v", uid, got)
 			}
 			if len(pod.Spec.Containers) > 1 {
@@ -111,6 +111,59 @@ func TestTooLargePodStaysRejectedWithoutItsSpec(t *testing.T) {
 		}
 		if calls := w.cri.Calls("RunPodSandbox"); len(calls) > 0 {
 			t.Errorf("created the sandboxes %v", calls)
+		}
+	})
+}
+
+func ownedByReplicaSet(p *v1.Pod) {
+	p.OwnerReferences = []metav1.OwnerReference{{Kind: "ReplicaSet", Name: "web", Controller: new(true)}}
+}
+
+// weighing adds a label with which the pod weighs a little more than the given size.
+func weighing(mib int) func(*v1.Pod) {
+	return func(p *v1.Pod) { p.Labels = map[string]string{"a": strings.Repeat("x", mib<<20/20)} }
+}
+
+func TestOnlyActivePodsTakeTheRoomOfLargePods(t *testing.T) {
+	inWorld(t, func(w *world) {
+		for i := range 30 {
+			w.api.create(testPod(fmt.Sprint("done-", i), weighing(15), func(p *v1.Pod) { p.Status.Phase = v1.PodSucceeded }))
+		}
+		time.Sleep(time.Minute)
+		for i, want := range []v1.PodPhase{v1.PodRunning, v1.PodRunning, v1.PodRunning, v1.PodRunning, v1.PodFailed} {
+			pod := testPod(fmt.Sprint("web-", i), weighing(15), ownedByReplicaSet)
+			w.api.create(pod)
+			time.Sleep(10 * time.Second)
+			if got := w.api.get(pod.UID).Status; got.Phase != want {
+				t.Errorf("%s is %s, want %s: %s", pod.Name, got.Phase, want, got.Message)
+			}
+		}
+	})
+}
+
+func TestTooLargePodIsNotAdmittedBeforeItsStatusReturns(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.api.create(testPod("web", weighing(17), ownedByReplicaSet))
+		time.Sleep(time.Minute)
+		w.api.publish(PodUpdated, testPod("web", ownedByReplicaSet))
+		time.Sleep(time.Minute)
+		if calls := w.cri.Calls("RunPodSandbox"); len(calls) > 0 {
+			t.Errorf("created %d sandboxes", len(calls))
+		}
+	})
+}
+
+func TestLateRejectionDoesNotTrimAnAdmittedPod(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.api.create(testPod("web"))
+		time.Sleep(time.Minute)
+		late := w.api.get("web").DeepCopy()
+		late.Status = v1.PodStatus{Phase: v1.PodPending, Reason: admission.ReasonTooLarge}
+		admission.Trim(late)
+		w.api.publish(PodUpdated, late)
+		time.Sleep(time.Minute)
+		if calls := w.cri.Calls("StopContainer"); len(calls) > 0 {
+			t.Errorf("stopped %d containers", len(calls))
 		}
 	})
 }

@@ -245,7 +245,6 @@ func admissionFacts(o Options, view *podView, nodePressure *pressure.Manager) fu
 			UnsafeSysctls: o.Settings.UnsafeSysctls,
 			Node:          o.Node(),
 			ActivePods:    view.active(),
-			AllPods:       view.pods.List(nil),
 			Pressure:      pressureConditions(nodePressure),
 			Plugins:       o.Plugins.supported(),
 		}

@@ -21,6 +21,7 @@ const removedGrace = time.Second
 func (e *Engine) handlePod(ev PodEvent) {
 	if ev.Pod != nil {
 		e.log.Debug("Received pod event", "type", ev.Type.String(), "pod", ev.Pod.Namespace+"/"+ev.Pod.Name, "uid", ev.Pod.UID)
+		ev.Pod = e.untrimmed(ev.Pod)
 	}
 	switch ev.Type {
 	case SourceSynced:
@@ -36,6 +37,21 @@ func (e *Engine) handlePod(ev PodEvent) {
 	case PodRemoved:
 		e.handlePodRemoved(ev.Pod)
 	}
+}
+
+// untrimmed restores what admission.Trim has removed from a pod that is not rejected. An earlier process may have rejected a larger version
+// of the pod, and its status may arrive late.
+func (e *Engine) untrimmed(pod *v1.Pod) *v1.Pod {
+	if !admission.RejectedForSize(pod) || e.pods.Rejected(pod.UID) {
+		return pod
+	}
+	old, known := e.pods.Get(pod.UID)
+	if !known {
+		return pod
+	}
+	restored := *pod
+	restored.Labels, restored.Spec = old.Labels, old.Spec
+	return &restored
 }
 
 func (e *Engine) handlePodAdded(pod *v1.Pod) {
@@ -60,7 +76,7 @@ func (e *Engine) handlePodUpdated(pod *v1.Pod) {
 	if e.pods.Rejected(pod.UID) {
 		if pod.DeletionTimestamp != nil {
 			e.status.Finish(pod)
-		} else if e.admitter.held(pod.UID) { // the update may have corrected the field
+		} else if e.admitter.correctable(pod.UID) { // the update may have corrected the field
 			e.pods.Delete(pod.UID)
 			e.handlePodAdded(pod)
 		}

@@ -44,8 +44,6 @@ type Facts struct {
 	MaxPods int
 	// ActivePods are the admitted pods that may have running containers.
 	ActivePods []*v1.Pod
-	// AllPods also has the pods that wait, have finished or were rejected.
-	AllPods []*v1.Pod
 	// Node is the Node object. If it is nil, the checks for resources, affinity, taints and node conditions are skipped.
 	Node *v1.Node
 	// Pressure lists the pressure conditions that are true, which Node may not show yet.

@@ -6,11 +6,10 @@ package admission
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/internal/budget"
 	"github.com/tombolo-dev/tombolo/lifecycle/podenv"
@@ -25,7 +24,7 @@ const (
 	// Up to smallPodBytes, a pod is admitted whatever the others weigh.
 	smallPodBytes = 512 << 10
 	maxPodBytes   = 16 << 20
-	// maxLargePodsBytes bounds all pods that are not small.
+	// maxLargePodsBytes bounds the active pods that are not small.
 	maxLargePodsBytes = 64 << 20
 )
 
@@ -37,6 +36,8 @@ const (
 	listedFactor   = 16
 	containerBytes = 32 << 10
 	referenceBytes = 1 << 10
+	// entryBytes applies to each entry of a list or map, whose encoding may have only two bytes.
+	entryBytes = 100
 )
 
 // weight is one part of a pod's weight.
@@ -47,38 +48,28 @@ type weight struct {
 
 // checkSize rejects a pod that is too large by itself, or together with the other large pods.
 func checkSize(pod *v1.Pod, facts Facts) *Rejection {
-	if rejectedForSize(pod) { // Trim has removed the evidence
+	if RejectedForSize(pod) { // Trim has removed the evidence
 		return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: strings.TrimPrefix(pod.Status.Message, "Pod was rejected: ")}
 	}
 	total, heaviest := weigh(pod)
-	var problem string
+	prefix := fmt.Sprintf("the pod counts as at least %d KiB, mostly for %s, and ", total>>10, heaviest)
 	switch {
-	case total <= smallPodBytes:
-		return nil
 	case total > maxPodBytes:
-		problem = fmt.Sprintf("the limit is %d MiB: make the pod smaller, or split it", maxPodBytes>>20)
-	case total+weighLargePods(pod.UID, facts) > maxLargePodsBytes:
-		problem = fmt.Sprintf("the node's large pods may have %d MiB together: make the pod smaller, or delete other large pods and recreate it",
+		problem := fmt.Sprintf("the limit is %d MiB: make the pod smaller, or split it", maxPodBytes>>20)
+		return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: prefix + problem}
+	case total > smallPodBytes && total+weighLargePods(others(pod, facts)) > maxLargePodsBytes:
+		problem := fmt.Sprintf("the node's large pods may have %d MiB together: make the pod smaller, or run fewer large pods on the node",
 			maxLargePodsBytes>>20)
+		return &Rejection{Reason: ReasonTooLarge, Message: prefix + problem} // without a Field, the pod fails and its controller retries
 	default:
 		return nil
 	}
-	message := fmt.Sprintf("the pod counts as at least %d KiB, mostly for %s, and %s", total>>10, heaviest, problem)
-	return &Rejection{Reason: ReasonTooLarge, Field: "spec", Message: message}
 }
 
-// weighLargePods returns the weight of the other pods that are not small. Of a pod that is not active, only the spec is in memory.
-func weighLargePods(except types.UID, facts Facts) (total int) {
-	active := sets.New[types.UID]()
-	for _, pod := range facts.ActivePods {
-		active.Insert(pod.UID)
-	}
-	for _, pod := range facts.AllPods {
-		bytes := specFactor * pod.Size()
-		if active.Has(pod.UID) {
-			bytes, _ = weigh(pod)
-		}
-		if bytes > smallPodBytes && pod.UID != except {
+// weighLargePods returns the weight of the pods that are not small.
+func weighLargePods(pods []*v1.Pod) (total int) {
+	for _, pod := range pods {
+		if bytes, _ := weigh(pod); bytes > smallPodBytes {
 			total += bytes
 		}
 	}
@@ -91,6 +82,7 @@ func weigh(pod *v1.Pod) (total int, heaviest string) {
 	most := 0
 	for _, part := range []weight{
 		{"the size of its spec and metadata", specFactor * pod.Size()},
+		{"the entries of its lists and maps", entryBytes * countEntries(reflect.ValueOf(pod))},
 		{"its containers", containerBytes * containers},
 		{"its volumes, imagePullSecrets, envFrom and valueFrom", referenceBytes * countReferences(pod)},
 		{"its labels, annotations, ports, preStop hooks and terminationMessagePaths", listedFactor * listedBytes(pod)},
@@ -102,6 +94,28 @@ func weigh(pod *v1.Pod) (total int, heaviest string) {
 		}
 	}
 	return total, heaviest
+}
+
+// countEntries counts the entries of all lists and maps in a value.
+func countEntries(v reflect.Value) (n int) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		return countEntries(v.Elem())
+	case reflect.Map:
+		return v.Len()
+	case reflect.Slice:
+		for i := range v.Len() {
+			n += 1 + countEntries(v.Index(i))
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if field := v.Field(i); field.CanInterface() { // a timestamp's unexported fields lead to the time zone's tables
+				n += countEntries(field)
+			}
+		}
+	default:
+	}
+	return n
 }
 
 // countReferences counts the fields for which the node may hold a token, a key or the state of an object.
@@ -160,7 +174,7 @@ func probeBytes(pod *v1.Pod) int {
 // Trim removes the labels and most of the spec from a pod that was rejected with ReasonTooLarge. The node would otherwise hold any
 // number of such pods until they are deleted.
 func Trim(pod *v1.Pod) {
-	if !rejectedForSize(pod) || len(pod.Spec.Containers) == 0 {
+	if !RejectedForSize(pod) || len(pod.Spec.Containers) == 0 {
 		return
 	}
 	first := v1.Container{Name: pod.Spec.Containers[0].Name} // readers rely on the API's rule that a pod has a container
@@ -168,6 +182,7 @@ func Trim(pod *v1.Pod) {
 	pod.Spec = v1.PodSpec{NodeName: pod.Spec.NodeName, RestartPolicy: pod.Spec.RestartPolicy, Containers: []v1.Container{first}}
 }
 
-func rejectedForSize(pod *v1.Pod) bool {
+// RejectedForSize reports whether the pod's status is that of a rejection with ReasonTooLarge, so that Trim applies to it.
+func RejectedForSize(pod *v1.Pod) bool {
 	return pod.Status.Reason == ReasonTooLarge && len(pod.Status.InitContainerStatuses)+len(pod.Status.ContainerStatuses) == 0
 }

@@ -30,6 +30,7 @@ func TestPodThatIsTooLargeIsRejected(t *testing.T) {
 	for field, pod := range map[string]*v1.Pod{
 		"its containers": podWithContainers("a", 1000, v1.Container{}),
 		"its volumes":    tokens,
+		"lists and maps": podWithContainers("a", 1, v1.Container{Args: make([]string, 700_000)}),
 		"preStop hooks": podWithContainers("a", 1, v1.Container{ // JSON has six bytes for each of these characters
 			Lifecycle: &v1.Lifecycle{PreStop: &v1.LifecycleHandler{Exec: &v1.ExecAction{Command: []string{strings.Repeat("<", 200_000)}}}},
 		}),
@@ -49,39 +50,25 @@ func TestPodThatIsTooLargeIsRejected(t *testing.T) {
 }
 
 func TestLargePodsShareALimitThatSparesSmallOnes(t *testing.T) {
-	for name, tc := range map[string]struct {
-		containers, valueBytes int
-		active                 bool
-		want                   int
-	}{
-		"running":  {containers: 400, active: true, want: 5},
-		"finished": {containers: 1, valueBytes: 1.4e6, want: 11},
-	} {
-		facts := Facts{MaxPods: 200}
-		c := v1.Container{Env: []v1.EnvVar{{Name: "A", Value: strings.Repeat("x", tc.valueBytes)}}}
-		var admitted []*v1.Pod
-		for i := range 110 {
-			pod := podWithContainers(fmt.Sprint(i), tc.containers, c)
-			if r := DefaultHandlers().Admit(pod, facts); r != nil {
-				pod.Status = v1.PodStatus{Reason: r.Reason, Message: "Pod was rejected: " + r.Message}
-				Trim(pod)
-				if again := DefaultHandlers().Admit(pod, Facts{MaxPods: 200}); again == nil || *again != *r || pod.Size() > 1000 {
-					t.Fatalf("%s: the trimmed pod has %d bytes and gets %+v, want %+v", name, pod.Size(), again, r)
-				}
-			} else {
-				admitted = append(admitted, pod)
-			}
-			if tc.active {
-				facts.ActivePods = admitted
-			}
-			facts.AllPods = append(facts.AllPods, pod)
+	facts := Facts{MaxPods: 200}
+	for i := range 110 {
+		pod := podWithContainers(fmt.Sprint(i), 400, v1.Container{})
+		r := DefaultHandlers().Admit(pod, facts)
+		if r == nil {
+			facts.ActivePods = append(facts.ActivePods, pod)
+			continue
 		}
-		if len(admitted) != tc.want {
-			t.Errorf("%s: %d pods were admitted, want %d", name, len(admitted), tc.want)
+		pod.Status = v1.PodStatus{Reason: r.Reason, Message: "Pod was rejected: " + r.Message}
+		Trim(pod)
+		if again := DefaultHandlers().Admit(pod, Facts{MaxPods: 200}); again == nil || again.Message != r.Message || pod.Size() > 1000 {
+			t.Fatalf("the trimmed pod has %d bytes and gets %+v, want %+v", pod.Size(), again, r)
 		}
-		if r := DefaultHandlers().Admit(podWithContainers("small", 10, v1.Container{}), facts); r != nil {
-			t.Errorf("%s: a small pod gets %+v", name, r)
-		}
+	}
+	if len(facts.ActivePods) != 5 {
+		t.Errorf("%d pods were admitted, want 5", len(facts.ActivePods))
+	}
+	if r := DefaultHandlers().Admit(podWithContainers("small", 10, v1.Container{}), facts); r != nil {
+		t.Errorf("a small pod gets %+v", r)
 	}
 }
 
