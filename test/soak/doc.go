@@ -12,7 +12,8 @@
 // # Phases
 //
 //  1. Warm-up: the last release is installed, and upgraded to the working tree while the workloads run. The workloads are then deleted, the
-//     burst pool gets autoscale.spareSlots, and the state of the hosts and the usage of the processes become the baseline.
+//     burst pool gets autoscale.spareSlots, and they run once more. The state of the hosts and the usage of the processes afterwards
+//     become the baseline.
 //  2. Outage: the workloads run again, and the API server stops. The edge hosts then lose their links until their offline engines have
 //     taken over. All traffic must flow before and after that cut, and only then does the API server return.
 //  3. Faults: the workloads continue for the duration, while two lanes inject the faults that the seed determines. The last third of the

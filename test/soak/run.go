@@ -223,10 +223,7 @@ func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
 		// The hosts upgrade one after the other.
 		return await(ctx, poolSize*r.limit, func() error { return r.edgeNodesSettled(ctx) })
 	})
-	if err != nil {
-		return base, err
-	}
-	if err := r.fillBurstPool(ctx); err != nil || !r.checkConvergence(ctx) {
+	if err != nil || !r.checkConvergence(ctx) {
 		return base, err
 	}
 	if err := r.finishWorkloads(ctx, begin); err != nil {
@@ -234,6 +231,9 @@ func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
 	}
 	r.require(ctx, checkMachines, func() error { return r.noMachinesLeft(ctx) })
 	if err := r.enableSpareSlots(ctx); err != nil {
+		return base, err
+	}
+	if err := r.warmUpSlots(ctx); err != nil {
 		return base, err
 	}
 	base.hosts = r.checkHosts(ctx, nil)
@@ -244,6 +244,9 @@ func (r *run) warmUp(ctx context.Context) (base baseline, err error) {
 		base.processes, err = r.measureUsage(ctx)
 		return err
 	})
+	for name, u := range base.processes {
+		r.report.logf("%s: %s", name, u)
+	}
 	return base, errors.Join(err, r.checkContainers())
 }
 

@@ -7,13 +7,8 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 )
-
-// fillBurstPool asks for a machine in each slot whose usage is measured. A process fills the caches of its libraries when it first runs
-// a node, so the baseline of a slot that never had a host would be too low.
-func (r *run) fillBurstPool(ctx context.Context) error {
-	return r.patchDeployment(ctx, appBurst, fmt.Sprintf(`{"replicas": %d}`, poolSize))
-}
 
 // enableSpareSlots switches the empty burst pool to slots on demand.
 func (r *run) enableSpareSlots(ctx context.Context) error {
@@ -21,6 +16,26 @@ func (r *run) enableSpareSlots(ctx context.Context) error {
 	if err := r.release.enableSpareSlots(ctx); err != nil {
 		return err
 	}
+	return await(ctx, r.limit, func() error { return r.noSurplusSlots(ctx) })
+}
+
+// warmUpSlots gives a host to each slot that keeps its pod, and frees it again. enableSpareSlots has replaced one of these pods, and a
+// process fills the caches of its libraries when it first runs a node, so its baseline would otherwise be too low.
+func (r *run) warmUpSlots(ctx context.Context) error {
+	begin := time.Now()
+	if err := r.createWorkloads(ctx, "slots"); err != nil {
+		return err
+	}
+	if err := r.patchDeployment(ctx, appBurst, fmt.Sprintf(`{"replicas": %d}`, poolSize)); err != nil {
+		return err
+	}
+	if !r.checkConvergence(ctx) {
+		return r.report.err()
+	}
+	if err := r.finishWorkloads(ctx, begin); err != nil {
+		return err
+	}
+	r.require(ctx, checkMachines, func() error { return r.noMachinesLeft(ctx) })
 	return await(ctx, r.limit, func() error { return r.noSurplusSlots(ctx) })
 }
 
