@@ -72,7 +72,7 @@ func TestUnsupportedPodOfAControllerStaysPending(t *testing.T) {
 			t.Errorf("status %+v, sandboxes %v", got, w.cri.Calls("RunPodSandbox"))
 		}
 		w.api.edit("corrected", func(p *v1.Pod) { p.Annotations = map[string]string{annotation: "false"} })
-		w.api.publish(PodUpdated, w.api.get("corrected"))
+		w.api.replay(w.api.get("corrected"))
 		w.eventually("the corrected pod runs", 10*time.Second, w.running("corrected"))
 		if got := w.api.get("corrected").Status; got.Reason != "" || got.Message != "" {
 			t.Errorf("the running pod keeps the reason %q and the message %q", got.Reason, got.Message)
@@ -93,7 +93,7 @@ func TestTooLargePodStaysRejectedWithoutItsSpec(t *testing.T) {
 		for uid := range phases {
 			first[uid] = w.api.get(uid).Status.Message
 			w.api.edit(uid, admission.Trim)
-			w.api.publish(PodUpdated, w.api.get(uid))
+			w.api.replay(w.api.get(uid))
 		}
 		time.Sleep(time.Minute)
 		w.restart()
@@ -145,7 +145,7 @@ func TestTooLargePodIsNotAdmittedBeforeItsStatusReturns(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.api.create(testPod("web", weighing(17), ownedByReplicaSet))
 		time.Sleep(time.Minute)
-		w.api.publish(PodUpdated, testPod("web", ownedByReplicaSet))
+		w.api.replay(testPod("web", ownedByReplicaSet))
 		time.Sleep(time.Minute)
 		if calls := w.cri.Calls("RunPodSandbox"); len(calls) > 0 {
 			t.Errorf("created %d sandboxes", len(calls))
@@ -160,7 +160,7 @@ func TestLateRejectionDoesNotTrimAnAdmittedPod(t *testing.T) {
 		late := w.api.get("web").DeepCopy()
 		late.Status = v1.PodStatus{Phase: v1.PodPending, Reason: admission.ReasonTooLarge}
 		admission.Trim(late)
-		w.api.publish(PodUpdated, late)
+		w.api.replay(late)
 		time.Sleep(time.Minute)
 		if calls := w.cri.Calls("StopContainer"); len(calls) > 0 {
 			t.Errorf("stopped %d containers", len(calls))

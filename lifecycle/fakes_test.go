@@ -82,6 +82,13 @@ func (a *fakeAPI) publish(t PodEventType, p *v1.Pod) {
 	}
 }
 
+// replay sends an update that differs from the stored pod, as a lagging watch does.
+func (a *fakeAPI) replay(p *v1.Pod) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.publish(PodUpdated, p)
+}
+
 func (a *fakeAPI) create(p *v1.Pod) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

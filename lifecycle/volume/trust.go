@@ -4,6 +4,7 @@
 package volume
 
 import (
+	"bytes"
 	"context"
 	"encoding/pem"
 	"errors"
@@ -67,9 +68,11 @@ func anchors(bundles []*certificatesv1.ClusterTrustBundle) []byte {
 			block, rest = pem.Decode(rest)
 		}
 	}
-	var out []byte
+	var out bytes.Buffer
 	for _, der := range slices.Sorted(maps.Keys(found)) {
-		out = append(out, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: []byte(der)})...)
+		out.Grow(len(der) * 3 / 2) // base64, with line breaks
+		// Writing to a buffer cannot fail.
+		_ = pem.Encode(&out, &pem.Block{Type: "CERTIFICATE", Bytes: []byte(der)})
 	}
-	return out
+	return out.Bytes()
 }

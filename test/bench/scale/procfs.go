@@ -56,7 +56,7 @@ func readTreeCPU(pids ...int) (total time.Duration, _ error) {
 		} else if !slices.Contains(pids, stat.PPID) {
 			continue
 		}
-		total += tick * time.Duration(int(stat.UTime+stat.STime)+stat.CUTime+stat.CSTime) //nolint:gosec // far below 292 years
+		total += tick * time.Duration(int(stat.UTime+stat.STime)+stat.CUTime+stat.CSTime)
 	}
 	if found != len(pids) {
 		return 0, fmt.Errorf("measuring the processes %v: one has exited", pids)

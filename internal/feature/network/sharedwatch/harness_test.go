@@ -143,10 +143,10 @@ type replica struct {
 func (c *cluster) startReplica() *replica {
 	r := &replica{access: c.newAccess()}
 	r.ctx, r.kill = context.WithCancel(c.Context())
-	r.server = newServer(ServerOptions{API: r.access.API, Secret: secretName, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)})
+	r.server = newServer(ServerOptions{API: r.API, Secret: secretName, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)})
 	c.ports++
 	r.own = peer.StreamServer{Address: netip.AddrPortFrom(netip.IPv6Loopback(), c.ports), Key: fmt.Sprint("key-", c.ports), Token: "token"}
-	c.running.Go(func() { r.access.watch(r.ctx, "", true, r.Clock, r.publish) })
+	c.running.Go(func() { r.watch(r.ctx, "", true, r.Clock, r.publish) })
 	if err := r.listed.AwaitSync(r.ctx); err != nil {
 		c.Fatal(err)
 	}
@@ -217,7 +217,7 @@ func (c *cluster) startNodeWith(dialer Dialer) *node {
 
 // app returns the label of the cluster's only pod, as the node knows it.
 func (n *node) app() string {
-	if pod := n.Subscriber.Pods.Snapshot().At(podAddress(1)); pod != nil {
+	if pod := n.Pods.Snapshot().At(podAddress(1)); pod != nil {
 		return pod.Labels().Get("app")
 	}
 	return ""

@@ -79,7 +79,7 @@ func Serve(ctx context.Context, o ServerOptions) error {
 	s := newServer(o)
 	running.Go(func() { o.watch(ctx, objectcache.AnyNode, true, o.Clock, s.publish) })
 	if s.listed.AwaitSync(ctx) != nil {
-		return nil //nolint:nilerr // ctx is canceled
+		return nil
 	}
 	listener, err := peer.Listen(ctx, o.Address.String())
 	if err != nil {

@@ -142,7 +142,7 @@ func TestStartingNodeDoesNotWaitForAMissingReplica(t *testing.T) {
 				}
 				n := c.startNode()
 				n.expect(startFallbackAfter-moment, "")
-				if n.Subscriber.Pods.HasSynced() || n.Nodes.HasSynced() {
+				if n.Pods.HasSynced() || n.Nodes.HasSynced() {
 					t.Error("the node has synced without a state")
 				}
 				n.expect(startFallbackAfter+3*searchPeriod, "first")
