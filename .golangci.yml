@@ -1,4 +1,4 @@
-# golangci-lint v2. Version: tools/internal/prebuilt/catalog.go. Run: make lint.
+# golangci-lint v2. Version: tools/parts/golangci-lint/go.mod. Run: make lint.
 # Each rule has caught a class of bugs or enforces a decision in ARCHITECTURE.md. Each exception states its reason.
 version: "2"
 
@@ -216,8 +216,6 @@ linters:
           msg: time comes from an injected k8s.io/utils/clock, so that tests control it
         - pattern: ^(fmt\.Print(|f|ln)|print|println)$
           msg: log through the injected slog.Logger; commands write to the writer they were given
-        - pattern: ^synctest\.Test$
-          msg: use Test of test/bubble, or the race detector of Go 1.26 crashes intermittently
 
     gocyclo:
       min-complexity: 20

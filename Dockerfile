@@ -2,7 +2,7 @@
 # `make image` assembles the same image without a container builder, and `make image-dockerfile` compares the two.
 #   docker buildx build --platform linux/amd64,linux/arm64 --build-arg COMMIT=$(git rev-parse HEAD) \
 #     --build-arg DATE=$(TZ=UTC0 git log -1 --date=format-local:%Y-%m-%dT%H:%M:%SZ --format=%cd) --build-arg SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) .
-ARG GO=docker.io/library/golang:1.26
+ARG GO=docker.io/library/golang:1.27
 FROM --platform=$BUILDPLATFORM ${GO} AS build
 ARG TARGETARCH VERSION=0.11.0 COMMIT DATE
 WORKDIR /src

@@ -206,8 +206,8 @@ vulncheck: ## Report the known vulnerabilities that Tombolo's code can reach; ne
 UNIT_TEST = $(WITH_PREBUILT) gotestsum --format pkgname-and-test-fails --format-hide-empty-pkg -- -vet=off
 # The Kubernetes libraries compile faster without inlining.
 RACE = -race '-gcflags=k8s.io/...=$(TOMBOLO_GCFLAGS) -l'
-# Matches the packages whose tests need no race detector. test/scenario runs the engine, and test/bubble works around a fault of the detector.
-HARNESS := /tombolo/test/(?!(scenario|bubble)$$)
+# Matches the packages whose tests need no race detector. test/scenario runs the engine.
+HARNESS := /tombolo/test/(?!scenario$$)
 
 # With -short, test/scenario runs at the same small size as with the race detector.
 .PHONY: unit unit-ci

@@ -25,7 +25,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/lifecycle/admission"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -61,7 +60,7 @@ type world struct {
 // inWorld runs body with an engine running, in a bubble with a fake clock.
 func inWorld(t *testing.T, body func(w *world)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := &world{t: t, machine: fakeMachine{}, api: newFakeAPI(), host: newFakeHost(), objects: newFakeObjects(), maxPods: 110, recorder: record.NewFakeRecorder(10000)}
 		w.cri = fakecri.Start(t, fakecri.Options{Identity: testIdentity})
 		w.api.onDelete = func(types.UID) {}

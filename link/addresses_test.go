@@ -6,11 +6,10 @@ package link
 import (
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	clocktesting "k8s.io/utils/clock/testing"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestOnlyAddressIsDialedEvenIfItIsSuspect(t *testing.T) {
@@ -39,7 +38,7 @@ func TestOnlyAddressIsDialedEvenIfItIsSuspect(t *testing.T) {
 }
 
 func TestDeadAddressRarelyDelaysTheDialsToASuspect(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newFakeNet(t)
 		dial := func() string { // no connection is confirmed, as while the node restarts
 			time.Sleep(500 * time.Millisecond)

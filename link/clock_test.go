@@ -10,6 +10,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -17,7 +18,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // poolHost issues the certificate of a pool's host.
@@ -53,7 +53,7 @@ func TestOnlyAPoolsHostIgnoresTheDates(t *testing.T) {
 		"an ingress with another name": {address: "wss://unknown", want: "check the endpoint's host name"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				network, a := newFakeNet(t), newAuthority(t)
 				host, node := a.poolHost(), a.node(valid())
 				switch {

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protodelim"
@@ -28,7 +29,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/protocol/wss"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -224,7 +224,7 @@ func TestLinkReturnsOnAWorkingPath(t *testing.T) {
 		}
 	}
 	for _, c := range cases {
-		t.Run(fmt.Sprintf("%s/silent=%t/%s/traffic=%t", c.layer, c.silent, c.remedy, c.traffic), func(t *testing.T) { bubble.Test(t, c.run) })
+		t.Run(fmt.Sprintf("%s/silent=%t/%s/traffic=%t", c.layer, c.silent, c.remedy, c.traffic), func(t *testing.T) { synctest.Test(t, c.run) })
 	}
 }
 
@@ -269,7 +269,7 @@ func (c pathCase) run(t *testing.T) {
 }
 
 func TestSilentLinkIsKeptWhileNoPathWorks(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := startFakeLink(t, Route{Address: "wss://pool"})
 		l.setFault(fault{layer: layerWebSocket}, "pool-a", "pool-b") // the ingress itself responds
 		l.cut(true)
@@ -284,7 +284,7 @@ func TestPodTrafficResumesIfANewConnectionDiesAtOnce(t *testing.T) {
 	// Package liveness keeps a silent connection for longer if it has ever received data.
 	for name, data := range map[string]string{"before any data": "", "after the first byte": "x"} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				l := startFakeLink(t, Route{Address: "wss://pool"})
 				l.startPod()
 				l.dieAfter.Store(&data)
@@ -300,7 +300,7 @@ func TestPodTrafficResumesIfANewConnectionDiesAtOnce(t *testing.T) {
 }
 
 func TestIdleFlowResumesIfANewConnectionDiesAfterItsFirstByte(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := startFakeLink(t, Route{Address: "wss://pool"})
 		defer l.openFlow().Close()
 		time.Sleep(time.Second) // the node confirms the flow
@@ -318,7 +318,7 @@ func TestNextDialUsesTheChangedTrustStore(t *testing.T) {
 		"directory": func() string { return filepath.Join(os.Getenv("SSL_CERT_DIR"), "company.pem") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				l := startFakeLink(t, Route{Address: "wss://pool"})
 				requireRejection := func() {
 					t.Helper()

@@ -9,10 +9,10 @@ import (
 	"errors"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/rejection"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestDialRound(t *testing.T) {
@@ -39,7 +39,7 @@ func TestDialRound(t *testing.T) {
 		"a greeting fails":              {[]route{{greet: 5 * time.Second, err: errors.New("EOF")}, works}, "1", 1, 5 * time.Second},
 		"the certificate has expired":   {[]route{{err: rejection.ErrExpired}, works}, "", 1, 0},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			var dialers []*dialer
 			routes := map[*dialer]route{}
 			for i, r := range c.routes {

@@ -10,6 +10,7 @@ import (
 	"net"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
@@ -17,7 +18,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/link/reverse"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestUnresponsiveLinkIsDownButNotLost(t *testing.T) {
@@ -51,7 +51,7 @@ func TestUnresponsiveLinkIsDownButNotLost(t *testing.T) {
 }
 
 func TestConnectorBacksOffOnlyAfterTheRestartWindow(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := newAuthority(t)
 		certificates, err := LoadCertificates(a.files(a.host(valid())), nil)
 		if err != nil {

@@ -9,9 +9,8 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestDialStaggered(t *testing.T) {
@@ -31,7 +30,7 @@ func TestDialStaggered(t *testing.T) {
 		"two dials finish together":          {[]response{{after: staggerDelay + time.Second}, {after: time.Second}}, response{after: 4 * time.Second}},
 		"all dials hang":                     {[]response{lost}, response{attemptTimeout, context.DeadlineExceeded}},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), attemptTimeout)
 			defer cancel()
 			var started, committed atomic.Int32

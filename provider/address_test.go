@@ -16,8 +16,6 @@ import (
 
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRouteToReturnsSourceAddressForAPIServer(t *testing.T) {
@@ -66,7 +64,7 @@ func TestConfiguredAddressIsKept(t *testing.T) {
 }
 
 func TestAddressFollowsMachineAddress(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		responses := []string{"192.0.2.1", "", "127.0.0.1", "192.0.2.2"}
 		a := &address{find: func(context.Context) (netip.Addr, error) {
 			response := responses[0]

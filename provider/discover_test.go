@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -19,11 +20,10 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestUntilRetriesAndLogsWhatItWaitsFor(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		began, attempts := time.Now(), 0
 		err := retryUntilSuccess(t.Context(), clock.RealClock{}, slog.New(slog.NewTextHandler(&log, nil)), "the tide", func(context.Context) error {
@@ -42,7 +42,7 @@ func TestUntilRetriesAndLogsWhatItWaitsFor(t *testing.T) {
 }
 
 func TestUntilBoundsEachAttemptAndHonorsContext(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Second)
 		defer cancel()
 		attempts := 0

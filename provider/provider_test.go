@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // scriptedSource is a pod source that delivers what the test sends.
@@ -37,7 +36,7 @@ func deleted(pod *v1.Pod) *v1.Pod {
 }
 
 func TestProviderForwardsSourceUpdatesInOrder(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
 		p := newProvider(source, func() {})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -63,7 +62,7 @@ func TestProviderForwardsSourceUpdatesInOrder(t *testing.T) {
 }
 
 func TestProviderStopsWhileEngineIsBlocked(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		source := &scriptedSource{events: make(chan lifecycle.PodEvent)}
 		p := newProvider(source, func() {})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -85,7 +84,7 @@ func TestDeletePodDistinguishesDeletionFromRemoval(t *testing.T) {
 		"gone":               {newPod("a", "1"), lifecycle.PodRemoved},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				p := newProvider(&scriptedSource{}, func() {})
 				done := make(chan error, 1)
 				go func() { done <- p.DeletePod(t.Context(), tc.pod) }()

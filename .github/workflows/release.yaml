@@ -18,7 +18,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - name: Compare the tag with internal/version/VERSION
         run: go run -C tools ./cmd/release -version "$GITHUB_REF_NAME" check-tag
@@ -49,7 +49,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
           cache: false # a release uses nothing that another run has written
       - name: Choose the version and the registry

@@ -45,7 +45,7 @@ jobs:
         id: setup-go
         if: ${{ !inputs.debian }}
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true
           cache: false # its one key would make the parallel jobs share the cache of the first that ends
       - name: Restore the parts
@@ -106,5 +106,5 @@ jobs:
           sudo chown -R root . # git rejects a repository of another user
           read -ra targets <<<"$TARGET"
           docker run --rm --privileged --cgroupns=host --volume "$PWD:/src" --volume /tmp --workdir /src \
-            --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" golang:1.26-bookworm \
+            --volume "$(command -v micromamba):/usr/local/bin/micromamba:ro" golang:1.27-bookworm \
             .ci/run "${targets[@]}" ${VARIABLE:+"$VARIABLE"}

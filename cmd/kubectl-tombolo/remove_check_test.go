@@ -5,13 +5,13 @@ package main
 
 import (
 	"testing"
+	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func withEmptyDir(pod *v1.Pod) *v1.Pod {
@@ -42,7 +42,7 @@ func TestRemoveRejectsDisconnectedHostWithPods(t *testing.T) {
 		"the node pod is stopped": func(r *removal) { r.setReady(v1.ConditionUnknown, "NodeStatusUnknown") },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := newRemoval(t)
 				r.dropPod("web")
 				disconnect(r)
@@ -55,7 +55,7 @@ func TestRemoveRejectsDisconnectedHostWithPods(t *testing.T) {
 }
 
 func TestRemoveRejectsOutdatedHostWithPods(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.dropPod("web")
 		node := poolNode("burst-0", v1.ConditionTrue)
@@ -69,7 +69,7 @@ func TestRemoveRejectsOutdatedHostWithPods(t *testing.T) {
 }
 
 func TestRemoveFreesDisconnectedHostWithOnlyFinishedPods(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.dropPod("web")
 		r.dropPod("agent")
@@ -82,7 +82,7 @@ func TestRemoveFreesDisconnectedHostWithOnlyFinishedPods(t *testing.T) {
 }
 
 func TestRemoveKeepsHostThatDisconnectsDuringTheDrain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.setClaim("of-burst-0") // the claim that disconnect keeps
 		r.budget = func() bool {
@@ -109,7 +109,7 @@ func TestRemoveNeedsTheFlagsOfKubectlDrain(t *testing.T) {
 			"metadata: {namespace: shop, name: db, annotations: {kubernetes.io/config.mirror: x}}"))},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := newRemoval(t)
 				r.add(c.pod)
 				for _, flags := range c.rejected {
@@ -123,7 +123,7 @@ func TestRemoveNeedsTheFlagsOfKubectlDrain(t *testing.T) {
 }
 
 func TestRemoveKeepsEmptyDirOfPodThatArrivesBeforeTheCordon(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.PrependReactor("patch", "nodes", func(clienttesting.Action) (bool, runtime.Object, error) {
 			r.add(withEmptyDir(shopPod("late", "Job")))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	v1 "k8s.io/api/core/v1"
@@ -15,8 +16,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clienttesting "k8s.io/client-go/testing"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // removal is a cluster whose node burst-0 runs the pod web and a DaemonSet's pod.
@@ -73,7 +72,7 @@ func (r *removal) expectSteps(want ...string) {
 }
 
 func TestRemoveWaitsForBudgetThenFrees(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r, attempts := newRemoval(t), 0
 		r.budget = func() bool { attempts++; return attempts > 30 }
 		r.run("remove", "node/burst-0").expect(0, "cordoned", "waiting for shop/web", "node burst-0 removed", "sudo /usr/local/bin/tombolo host uninstall")
@@ -82,7 +81,7 @@ func TestRemoveWaitsForBudgetThenFrees(t *testing.T) {
 }
 
 func TestRemoveFreesBlockedNodeOnlyWithForce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.budget = func() bool { return false }
 		r.run("remove", "burst-0").expect(exitFailure, "not drained within 5m0s", "shop/web", "--force", "kubectl uncordon burst-0")
@@ -97,7 +96,7 @@ func TestRemoveFreesBlockedNodeOnlyWithForce(t *testing.T) {
 }
 
 func TestRemoveTerminatesDaemonsBeyondTimeout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.run("remove", "burst-0", "--timeout", "1s").expect(0, "waiting for shop/agent")
 		r.expectSteps("evict web", "evict agent", "free")
@@ -105,7 +104,7 @@ func TestRemoveTerminatesDaemonsBeyondTimeout(t *testing.T) {
 }
 
 func TestRemoveSparesNextHostOfSlot(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r, replaced := newRemoval(t), false
 		r.budget = func() (allowed bool) {
 			r.setClaim("second")
@@ -118,7 +117,7 @@ func TestRemoveSparesNextHostOfSlot(t *testing.T) {
 }
 
 func TestRemoveReportsSlotThatIsNotFreed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		r.podDown = true
 		for range 2 {
@@ -129,7 +128,7 @@ func TestRemoveReportsSlotThatIsNotFreed(t *testing.T) {
 }
 
 func TestRemoveFreesHostWithoutNode(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRemoval(t)
 		must(t, r.CoreV1().Nodes().Delete(t.Context(), "burst-0", metav1.DeleteOptions{}))
 		r.run("remove", "burst-0").expect(0, "node burst-0 removed")

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -21,7 +22,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -79,7 +79,7 @@ func TestDeadlines(t *testing.T) {
 		{"ExecSync", func(ctx context.Context, c *cri.Client) { _, _ = c.ExecSync(ctx, "c", nil, 5*time.Second) }, timeout + 5*time.Second},
 	} {
 		t.Run(tt.call, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				conn := &scripted{}
 				tt.do(t.Context(), cri.NewClient(conn, cri.ClientOptions{}))
 				if !strings.HasSuffix(conn.method, "/"+tt.call) || conn.deadline != tt.want {
@@ -166,7 +166,7 @@ func TestRuntimeErrorTextIsPreserved(t *testing.T) {
 }
 
 func TestUnresponsiveRuntimeHitsClientDeadline(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Inject(fakecri.Fault{Hang: true})
 		start := time.Now()
@@ -188,7 +188,7 @@ func TestUnresponsiveRuntimeHitsClientDeadline(t *testing.T) {
 // A deadline is sent as a duration, so the remote timer may expire first. A timeout much earlier than the deadline is the remote side's
 // own.
 func TestRemoteDeadlineIsDistinctFromCallerDeadline(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		for delay, callers := range map[time.Duration]bool{995 * time.Millisecond: true, 500 * time.Millisecond: false} {
 			fault := rt.Inject(fakecri.Fault{Delay: delay, Err: context.DeadlineExceeded})

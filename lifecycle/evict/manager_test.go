@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -19,7 +20,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // meter measures pods; it blocks forever for a pod without a usage.
@@ -49,7 +49,7 @@ func limitedPod(uid types.UID) *v1.Pod {
 }
 
 func TestHungMeasurementDoesNotBlockOtherEvictions(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		over := &host.PodUsage{Volumes: map[string]int64{"cache": 2 << 20}}
 		m := &meter{measurements: map[types.UID]int{}, usage: map[types.UID]*host.PodUsage{"good": {}, "free": over, "bad": over}, err: errdefs.ErrUnavailable}
 		free := podWith("", "", "")
@@ -101,7 +101,7 @@ func (m *slowMeter) PodUsage(context.Context, host.Pod, bool) (*host.PodUsage, e
 }
 
 func TestSlowMeasurementIsRepeatedLessOften(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, pods := &slowMeter{}, []*v1.Pod{limitedPod("big")}
 		manager := New(Options{Logger: slog.New(slog.DiscardHandler), Usage: m, Clock: clock.RealClock{}, Registerer: prometheus.NewRegistry(), Pods: func() []*v1.Pod { return pods }})
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)

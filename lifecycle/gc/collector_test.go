@@ -25,7 +25,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // machine is a runtime and its pod directories in memory. Objects are written "pod/name/attempt/state" for containers
@@ -375,7 +374,7 @@ func TestSweepRechecksBeforeRemoval(t *testing.T) {
 
 // I6: one hanging pod does not delay another.
 func TestHangingRemovalDelaysNoOtherPod(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newMachine("", "g1/web/0/exited", "g2/web/0/exited", "g3/web/0/exited")
 		hang := make(chan struct{})
 		m.hang["remove g2-web-0"] = hang
@@ -403,7 +402,7 @@ func TestHangingRemovalDelaysNoOtherPod(t *testing.T) {
 }
 
 func TestRequestedSweepRunsImmediately(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newMachine("", "g/web/0/exited")
 		c := m.collector(Options{})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -419,7 +418,7 @@ func TestRequestedSweepRunsImmediately(t *testing.T) {
 }
 
 func TestRunSweepsEveryMinuteAndReportsFailures(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newMachine("", "g/web/0/exited")
 		recorder := record.NewFakeRecorder(10)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -490,7 +489,7 @@ func TestAlignedPassRemovesWhatAnUnalignedPassDoes(t *testing.T) {
 		"directory":      {"g", nil, []string{"dir g logs=true"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				m := newMachine(tc.dirs, tc.objects...)
 				c := m.collector(Options{Polls: poll.NewSchedule(clock.RealClock{})})
 				if clean := c.isClean(t.Context()); clean != (tc.want == nil) {

@@ -18,8 +18,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // slowImages never finishes pulling "hang:v1" and pulls any other image in a second.
@@ -42,7 +40,7 @@ func slowImages() *fakeImages {
 }
 
 func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		recorder := &events{}
 		m := New(Options{Logger: slog.New(slog.DiscardHandler), Images: slowImages(), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder})
 		ctx, cancel := context.WithCancel(t.Context())
@@ -79,7 +77,7 @@ func TestHangingPullOfOnePodDelaysNoOther(t *testing.T) {
 }
 
 func TestSerialPullsQueueAndReportWaitTime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		recorder := &events{}
 		registry := prometheus.NewRegistry()
 		m := New(Options{Logger: slog.New(slog.DiscardHandler), Images: slowImages(), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder, MaxParallelPulls: 1, Registerer: registry})

@@ -7,14 +7,13 @@ import (
 	"context"
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestLongPullReportsProgress(t *testing.T) {
@@ -28,7 +27,7 @@ func TestLongPullReportsProgress(t *testing.T) {
 			`spec.containers{web} Normal Pulling Still pulling image "app" after 2m0s`,
 		}},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			recorder := &events{}
 			m := New(Options{Logger: slog.New(slog.DiscardHandler), Records: newFakeRecords(), Clock: clock.RealClock{}, Recorder: recorder, Images: &fakeImages{
 				pull: func(context.Context, *runtimeapi.PullImageRequest) (string, error) {

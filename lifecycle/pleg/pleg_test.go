@@ -21,14 +21,13 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 // observed runs f in a bubble with fake time, beside a PLEG that works on a runtime in memory and has relisted once.
 func observed(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client())})
 		run(t, p)

@@ -6,17 +6,17 @@ package pleg
 import (
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
 func TestOverdueRetryIsNotPostponed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		runtime := fakecri.Start(t, fakecri.Options{}).Client()
 		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: runtime, Batches: batch.Unbatched(runtime)})
 		l := newLoop(p)

@@ -21,7 +21,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -134,7 +133,7 @@ func (f *fakeWatcher) digestOf(uid types.UID) uint64 {
 // watched is observed with a host that reports changes.
 func watched(t *testing.T, f func(t *testing.T, p *PLEG, rt *fakecri.Runtime, w *fakeWatcher)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
 		p := New(Options{Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{}, Runtime: rt.Client(), Batches: batch.Unbatched(rt.Client()), Watcher: w})
@@ -150,7 +149,7 @@ func seed(rt *fakecri.Runtime, n int) {
 }
 
 func TestIdlePodsCauseNoCallsWhileWatching(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		seed(rt, 100)
 		w := newFakeWatcher(rt)
@@ -238,7 +237,7 @@ func TestPodsAreRelistedWhenWatchReconnects(t *testing.T) {
 }
 
 func TestFailingWatchFallsBackToRelistAndIsRetried(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		w := newFakeWatcher(rt)
 		w.watchErr = fmt.Errorf("watching: %w", errdefs.ErrUnavailable)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -32,7 +33,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/termination"
 	"github.com/tombolo-dev/tombolo/lifecycle/volume"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -196,7 +196,7 @@ func (b *bench) wantWaiting(t *testing.T, container, reason, message string) {
 // scenario runs a test on a fake clock with a runtime that checks its invariants.
 func scenario(t *testing.T, f func(t *testing.T, rt *fakecri.Runtime)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
+	synctest.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
 }
 
 type fakeImages struct {

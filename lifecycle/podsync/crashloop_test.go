@@ -5,11 +5,11 @@ package podsync
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -39,7 +39,7 @@ func TestCrashLoopBackOffReportsRetryTime(t *testing.T) {
 func TestCrashLoopBackOffIgnoresHostClock(t *testing.T) {
 	for _, skew := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(skew.String(), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				b := newBench(fakecri.Start(t, fakecri.Options{Skew: skew}), v1.RestartPolicyAlways, "web")
 				b.mustSync(t)
 				b.exit(t, "web", 1)

@@ -22,7 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -71,7 +70,7 @@ func (g *gateTest) want(t *testing.T, want ...string) {
 }
 
 func TestStartLimiterAdmitsUpToCapacityInOrder(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e"} {
 			g.start(t.Context(), g.startLimiter.newTicket(), name, time.Second)
@@ -84,7 +83,7 @@ func TestStartLimiterAdmitsUpToCapacityInOrder(t *testing.T) {
 }
 
 func TestStartLimiterPrefersPodsAlreadyStarting(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		old := g.startLimiter.newTicket()
 		g.start(t.Context(), old, "old", 0)
@@ -96,7 +95,7 @@ func TestStartLimiterPrefersPodsAlreadyStarting(t *testing.T) {
 }
 
 func TestStartLimiterBypassesHungStart(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		g.start(t.Context(), g.startLimiter.newTicket(), "hangs", time.Hour)
 		g.start(t.Context(), g.startLimiter.newTicket(), "a", 20*time.Second)
@@ -106,7 +105,7 @@ func TestStartLimiterBypassesHungStart(t *testing.T) {
 }
 
 func TestStartLimiterStaysBoundedWhenAllStartsAreSlow(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g := newGateTest(2)
 		for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
 			g.start(t.Context(), g.startLimiter.newTicket(), name, time.Minute)
@@ -118,7 +117,7 @@ func TestStartLimiterStaysBoundedWhenAllStartsAreSlow(t *testing.T) {
 }
 
 func TestStartLimiterDropsCanceledWaiters(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g := newGateTest(1)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -16,7 +17,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -26,7 +26,7 @@ import (
 func TestPodsSurviveRandomFaults(t *testing.T) {
 	for seed := range uint64(60) {
 		if ok := t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) { newFaultRun(t, seed).run(t) })
+			synctest.Test(t, func(t *testing.T) { newFaultRun(t, seed).run(t) })
 		}); !ok {
 			return
 		}

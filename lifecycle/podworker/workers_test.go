@@ -22,7 +22,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // fakeSteps records the steps and runs the functions that a test sets.
@@ -105,7 +104,7 @@ func (f *fakeCache) GetNewerThan(_ context.Context, uid types.UID, t time.Time) 
 // harness runs body in a synctest bubble and checks that every goroutine exited.
 func harness(t *testing.T, steps *fakeSteps, body func(w *Workers, cache *fakeCache)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{}
 		w := New(Options{Logger: slog.New(slog.DiscardHandler), Cache: cache, Clock: clock.RealClock{}, Jitter: func() float64 { return 0 }})
@@ -247,7 +246,7 @@ func TestUpdatesDuringAStepAreCoalesced(t *testing.T) {
 
 func TestUnobservablePodIsReportedAndRetried(t *testing.T) {
 	var warned []string
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		w := New(Options{
 			Logger: slog.New(slog.DiscardHandler),
@@ -266,7 +265,7 @@ func TestUnobservablePodIsReportedAndRetried(t *testing.T) {
 }
 
 func TestLostLinkEmitsNoPodWarnings(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cache := &fakeCache{err: fmt.Errorf("inspecting: %w", errdefs.ErrUnavailable)}
 		w := New(Options{

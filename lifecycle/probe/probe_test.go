@@ -29,7 +29,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // response is the result of one probe attempt.
@@ -65,7 +64,7 @@ type world struct {
 
 func inWorld(t *testing.T, body func(w *world)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := &world{
 			t: t, recorder: record.NewFakeRecorder(1000), pods: map[types.UID]*cri.PodStatus{}, responses: map[string]response{},
 			tries: map[string][]time.Duration{}, begin: time.Now(), running: map[string]int{}, alive: true,

@@ -21,8 +21,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // bench is a Manager that runs in a synctest bubble, and the API that it writes to.
@@ -37,7 +35,7 @@ type bench struct {
 // run runs a test in a synctest bubble. When the test finishes, Run must return.
 func run(t *testing.T, api *fakeAPI, play func(t *testing.T, b *bench)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		b := &bench{api: api, metrics: prometheus.NewRegistry()}
 		b.Manager = NewManager(Options{
 			Logger: slog.New(slog.DiscardHandler), Clock: clock.RealClock{},
@@ -530,7 +528,7 @@ kubelet_pod_status_sync_duration_seconds_count 2
 }
 
 func TestRunWaitsForInFlightCalls(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		pod := podNamed("web")
 		api := newFakeAPI(pod)
 		api.failNext("get web", fail{hang: true})

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -20,7 +21,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -29,7 +29,7 @@ var ignoresTERM = fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}}
 // scenario runs a test on a fake clock with a runtime that checks its invariants.
 func scenario(t *testing.T, f func(t *testing.T, rt *fakecri.Runtime)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
+	synctest.Test(t, func(t *testing.T) { f(t, fakecri.Start(t, fakecri.Options{})) })
 }
 
 func mustStop(t *testing.T, b *bench, deadline time.Time) {

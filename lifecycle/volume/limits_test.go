@@ -19,7 +19,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/heap"
 )
 
@@ -146,7 +145,7 @@ func (h stalledHost) WriteFiles(_ context.Context, _ types.UID, set host.FileSet
 }
 
 func TestLargeVolumesOfAllPodsShareABudget(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m, stalled := newManager(nil, largeObjects()), stalledHost{resume: make(chan struct{})}
 		m.opts.Dirs, m.opts.Files, m.opts.Parallel = stalled, stalled, 8
 		before := heap.LiveMiB()
@@ -173,7 +172,7 @@ func TestLargeVolumesOfAllPodsShareABudget(t *testing.T) {
 // withStalledPods runs body while pods with eight volumes of 4 MB each wait for the host.
 func withStalledPods(t *testing.T, n int, body func(t *testing.T, m *Manager)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		objects, stalled := largeObjects(), stalledHost{resume: make(chan struct{})}
 		objects.configMaps["medium"] = &v1.ConfigMap{Data: map[string]string{"k": strings.Repeat("x", 220_000)}}
 		m := newManager(nil, objects)
@@ -224,7 +223,7 @@ func (stalledTokens) Token(ctx context.Context, _ *v1.Pod, _ string, _ int64) (s
 }
 
 func TestVolumeThatWaitsForATokenHoldsNoBudget(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := newManager(nil, largeObjects())
 		m.opts.Dirs, m.opts.Files, m.opts.Objects = stalledHost{}, stalledHost{}, stalledTokens{largeObjects()}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -5,13 +5,12 @@ package volume
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/ptr"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // TestFSGroupOutcomeIsReported with the kubelet's events.
@@ -30,7 +29,7 @@ func TestFSGroupOutcomeIsReported(t *testing.T) {
 		"of another's group": {other: ptr.To[int64](8), want: []string{"Warning AlreadyMountedVolume The requested fsGroup is 7, but the volume disk-1 has GID 8. The volume may not be shareable."}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				pod, objects := claimed(withGroup)
 				m := newManager(&fakeDirs{busy: func() { time.Sleep(tt.takes) }, otherGroup: tt.other}, objects)
 				recorder := record.NewFakeRecorder(10)

@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // heldDirs blocks each call until the test receives its name.
@@ -44,7 +43,7 @@ func TestOnlyVolumesOutsidePodDirectoryAreSerialized(t *testing.T) {
 		"EnsurePod fails": {podErr: errdefs.ErrFailedPrecondition, want: []string{"cache", "pod"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				dirs := heldDirs{calls: make(chan string), podErr: tc.podErr}
 				var preparing sync.WaitGroup
 				preparing.Go(func() {

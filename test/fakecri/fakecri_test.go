@@ -15,7 +15,6 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -57,7 +56,7 @@ func startContainer(
 }
 
 func TestStopSendsTermThenKillsAfterGrace(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -78,7 +77,7 @@ func TestStopSendsTermThenKillsAfterGrace(t *testing.T) {
 }
 
 func TestCancelledStopDoesNotKill(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -103,7 +102,7 @@ func TestCancelledStopDoesNotKill(t *testing.T) {
 }
 
 func TestEarliestOfConcurrentStopsKills(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -133,7 +132,7 @@ func TestEarliestOfConcurrentStopsKills(t *testing.T) {
 }
 
 func TestDisconnectFailsInFlightCallsUntilReconnect(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{OnTERM: fakecri.TERM{Ignore: true}})
 		c := rt.Client()
@@ -267,7 +266,7 @@ func TestContainerExitsOnItsOwnWithAFakeClock(t *testing.T) {
 }
 
 func TestWaitReturnsWhenTheConditionHolds(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		rt := fakecri.Start(t, fakecri.Options{})
 		rt.Behave(fakecri.Selector{}, fakecri.Behaviour{Exits: true, ExitAfter: time.Minute})
 		start := time.Now()

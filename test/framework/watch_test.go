@@ -12,8 +12,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/watch"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestVersionsDuringReturnsEachVersionAndStopsTheWatch(t *testing.T) {
@@ -32,7 +30,7 @@ func TestVersionsDuringReturnsEachVersionAndStopsTheWatch(t *testing.T) {
 }
 
 func TestVersionsDuringReportsAnEarlyClose(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		watcher := watch.NewFake()
 		_, err := VersionsDuring[*v1.Pod](watcher, func() {
 			watcher.Stop()

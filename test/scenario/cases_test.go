@@ -10,8 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
+	"testing/synctest"
 )
 
 func TestCases(t *testing.T) {
@@ -37,7 +36,7 @@ func TestCases(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %v", file, err)
 			}
-			bubble.Test(t, func(t *testing.T) { runCase(t, c, only != "") })
+			synctest.Test(t, func(t *testing.T) { runCase(t, c, only != "") })
 		})
 	}
 }

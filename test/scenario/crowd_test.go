@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -41,7 +41,7 @@ func TestHangingProbeDoesNotDelayExitReports(t *testing.T) {
 // exitReportDelays returns, in order, how long after their simultaneous exit each pod is reported as Succeeded.
 func exitReportDelays(t *testing.T, pods int, hanging bool) (reported []time.Duration) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.Host.watches = true
 		w.mutate = func(o *lifecycle.Options) { o.Settings.MaxPods = pods + 1 }

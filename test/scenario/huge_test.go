@@ -14,8 +14,6 @@ import (
 
 	v1 "k8s.io/api/core/v1"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -55,7 +53,7 @@ func hugePod() *v1.Pod {
 
 // TestHugePodRunsWithUntruncatedValues covers report B99: kubernetes/kubernetes#39341, #138380.
 func TestHugePodRunsWithUntruncatedValues(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		watchers := w.guard()
 		w.StartNode()

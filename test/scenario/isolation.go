@@ -8,12 +8,12 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -31,8 +31,8 @@ const maxDelay = time.Second
 func checkIsolation(t *testing.T, seed uint64, o runOptions) (result Result) {
 	t.Helper()
 	var calm, faulty []Event
-	bubble.Test(t, func(t *testing.T) { calm, _ = live(t, seed, false, o) })
-	bubble.Test(t, func(t *testing.T) { faulty, result.Trace = live(t, seed, true, o) })
+	synctest.Test(t, func(t *testing.T) { calm, _ = live(t, seed, false, o) })
+	synctest.Test(t, func(t *testing.T) { faulty, result.Trace = live(t, seed, true, o) })
 	late := times(faulty)
 	for text, alone := range times(calm) {
 		for i, at := range alone {

@@ -6,14 +6,13 @@ package scenario
 import (
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // TestTrapsCanBeSetConcurrentlyWithCalls targets the race detector: a history sets traps while the node is running.
 func TestTrapsCanBeSetConcurrentlyWithCalls(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		w.StartNode()
 		n := w.node

@@ -41,7 +41,6 @@ import (
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/settings"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // edge is a World with offline operation. It runs the real Supervisor in a host process and the real Agent in a node process.
@@ -124,7 +123,7 @@ func onEdge(t *testing.T, body func(*edge)) (result Result) {
 		root = t.TempDir()
 	}
 	defer os.RemoveAll(root)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := &edge{
 			player: &player{World: newWorld(t)}, root: root, maxOffline: 24 * time.Hour, nodeName: identity.Node, bootedAt: time.Now(),
 			outages: map[string]bool{}, counts: map[string]int{}, overfull: map[types.UID]bool{}, written: map[types.UID]string{},

@@ -28,7 +28,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -146,7 +145,7 @@ type newBatches func(grpc.ClientConnInterface, *cri.Client, clock.PassiveClock) 
 
 func runLinkedWith(t *testing.T, batches newBatches, test func(*testing.T, *linked)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := &linked{World: newWorld(t), pod: plainPod("web")}
 		w.hosts = &hostsFiles{Host: w.Host}
 		listener := bufconn.Listen(1 << 16)

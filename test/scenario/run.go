@@ -17,7 +17,6 @@ import (
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/fakecri"
 )
 
@@ -38,7 +37,7 @@ type runOptions struct {
 // run plays a history in its own bubble, heals all faults, waits for convergence and checks the invariants.
 func run(t *testing.T, h *History, o runOptions) (result Result) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := newSkewedWorld(t, h.Skew)
 		w.Host.watches, w.mutate = h.Watches, o.mutate
 		if o.logger != nil {

@@ -21,7 +21,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // remote is a machine that can be disconnected.
@@ -156,7 +155,7 @@ func refused() error {
 }
 
 func TestMonitorHasNoStateBeforeFirstResponse(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{factsErr: refused(), runtimeErr: refused(), conditions: allWell()}
 		m := watch(t, r, nil)
 		s := m.State()
@@ -182,7 +181,7 @@ func TestMonitorHasNoStateBeforeFirstResponse(t *testing.T) {
 }
 
 func TestMonitorReportsKilledHostWithinFifteenSeconds(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		registry := prometheus.NewRegistry()
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, registry)
@@ -227,7 +226,7 @@ func TestMonitorReportsLinkErrorWithEarliestTime(t *testing.T) {
 		"request saw it first": {time.Hour, "2000-01-01T00:00:00Z"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := &remote{factsErr: refused(), runtimeErr: refused()}
 				since := time.Now().Add(tc.since)
 				m := New(Options{
@@ -257,7 +256,7 @@ func TestMonitorReportsLinkErrorWithEarliestTime(t *testing.T) {
 func TestMonitorReportsBlackholedLinkWithinFourteenSeconds(t *testing.T) {
 	for _, busy := range []bool{false, true} {
 		for _, cut := range []time.Duration{time.Millisecond, time.Second, 2500 * time.Millisecond, 4999 * time.Millisecond} { // after a poll started
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := &remote{conditions: allWell()}
 				m := watch(t, r, nil)
 				r.set(func(r *remote) { r.busy = busy })
@@ -276,7 +275,7 @@ func TestMonitorReportsBlackholedLinkWithinFourteenSeconds(t *testing.T) {
 
 // Every response is queued behind a log stream.
 func TestMonitorToleratesSaturatedLink(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const late = 12 * time.Second
 		r := &remote{conditions: allWell(), factsTake: late, versionTakes: late, statusTakes: late}
 		m := New(Options{Logger: slog.New(slog.DiscardHandler), Target: "tls://192.0.2.7:8470", Facts: r, Runtime: r, Clock: clock.RealClock{}, LastSeen: time.Now})
@@ -295,7 +294,7 @@ func TestMonitorToleratesSaturatedLink(t *testing.T) {
 }
 
 func TestMonitorToleratesBusyHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.busy = true })
@@ -309,7 +308,7 @@ func TestMonitorToleratesBusyHost(t *testing.T) {
 
 func TestMonitorWaitsForASlowRuntimeLikeAKubelet(t *testing.T) {
 	for takes, up := range map[time.Duration]bool{6 * time.Second: true, 25 * time.Second: true, time.Hour: false} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			r := &remote{conditions: allWell()}
 			m := watch(t, r, nil)
 			r.set(func(r *remote) { r.statusTakes = takes })
@@ -329,7 +328,7 @@ func TestMonitorWaitsForASlowRuntimeLikeAKubelet(t *testing.T) {
 
 func TestMonitorAttributesRuntimeLatencyToRuntime(t *testing.T) {
 	for takes, up := range map[time.Duration]bool{5 * time.Second: true, time.Hour: false} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			r := &remote{conditions: allWell()}
 			m := watch(t, r, nil)
 			r.set(func(r *remote) { r.factsTake, r.versionTakes, r.statusTakes = 3*time.Second, takes, takes })
@@ -348,7 +347,7 @@ func TestMonitorAttributesRuntimeLatencyToRuntime(t *testing.T) {
 }
 
 func TestMonitorIgnoresEarlierResponseForLiveness(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.factsTake = pollTimeout + retryPeriod/2 }) // in the interval after the poll
@@ -363,7 +362,7 @@ func TestMonitorIgnoresEarlierResponseForLiveness(t *testing.T) {
 }
 
 func TestMonitorReportsMissingHostInfo(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.hung = true })
@@ -389,7 +388,7 @@ func TestMonitorReportsMissingHostInfo(t *testing.T) {
 }
 
 func TestMonitorReportsDisconnectBeforeOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var lost error
 		since := time.Now()
 		m := New(Options{
@@ -412,7 +411,7 @@ func TestMonitorReportsDisconnectBeforeOutage(t *testing.T) {
 }
 
 func TestMonitorDetectsRecoveryWithinTwoSeconds(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.factsErr, r.runtimeErr = refused(), refused() })
@@ -431,7 +430,7 @@ func TestMonitorDetectsRecoveryWithinTwoSeconds(t *testing.T) {
 }
 
 func TestMonitorShortHostRestartIsNotAnOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		for range 20 {
@@ -450,7 +449,7 @@ func TestMonitorShortHostRestartIsNotAnOutage(t *testing.T) {
 }
 
 func TestMonitorReportsRuntimeDownOnlyAfterThirtySeconds(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.runtimeErr = fmt.Errorf("containerd is not reachable: %w", errdefs.ErrUnavailable) })
@@ -475,7 +474,7 @@ func TestMonitorReportsRuntimeDownOnlyAfterThirtySeconds(t *testing.T) {
 }
 
 func TestMonitorReportsRuntimeConditions(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: []*runtimeapi.RuntimeCondition{
 			{Type: runtimeapi.RuntimeReady, Status: true},
 			{Type: runtimeapi.NetworkReady, Reason: "NetworkPluginNotReady", Message: "cni plugin not initialized"},
@@ -498,7 +497,7 @@ func TestMonitorReportsRuntimeConditions(t *testing.T) {
 }
 
 func TestMonitorPollsAnIdleMachineSparingly(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		watch(t, r, nil)
 		time.Sleep(10*time.Minute + time.Second)
@@ -512,7 +511,7 @@ func TestMonitorPollsAnIdleMachineSparingly(t *testing.T) {
 }
 
 func TestMonitorReportsHostTimeAndAddresses(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell(), skew: -time.Hour}
 		m := watch(t, r, nil)
 		if got := time.Until(m.HostTime()); got != -time.Hour {
@@ -525,7 +524,7 @@ func TestMonitorReportsHostTimeAndAddresses(t *testing.T) {
 }
 
 func TestClockOffsetIsAwaitedAfterAnOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell()}
 		m := watch(t, r, nil)
 		await := func() time.Duration {
@@ -552,7 +551,7 @@ func TestClockOffsetIsAwaitedAfterAnOutage(t *testing.T) {
 func TestSlowFirstReplyAfterARebootSetsTheClockOffset(t *testing.T) {
 	for _, takes := range []time.Duration{pollTimeout + 2*time.Second, requestTimeout - 2*time.Second} {
 		for _, outage := range []time.Duration{pollPeriod + time.Second, time.Minute} {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := &remote{conditions: allWell()}
 				m := watch(t, r, nil)
 				r.set(func(r *remote) { r.factsErr, r.runtimeErr = refused(), refused() })
@@ -569,7 +568,7 @@ func TestSlowFirstReplyAfterARebootSetsTheClockOffset(t *testing.T) {
 }
 
 func TestSlowReplyKeepsAnOffsetThatItConfirms(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &remote{conditions: allWell(), skew: time.Hour}
 		m := watch(t, r, nil)
 		r.set(func(r *remote) { r.silent = true })
@@ -586,7 +585,7 @@ func TestSlowReplyKeepsAnOffsetThatItConfirms(t *testing.T) {
 }
 
 func TestHostWithoutFactsDelaysOnlyTheFirstWaitForItsClock(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		m := watch(t, &remote{conditions: allWell(), hung: true}, nil)
 		for _, limit := range []time.Duration{requestTimeout + 2*pollPeriod, 0} {
 			begin := time.Now()

@@ -31,8 +31,6 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var testPolicy = Policy{
@@ -157,7 +155,7 @@ func TestValidateNodeName(t *testing.T) {
 }
 
 func TestRunApprovesOnceThePodHasItsAddress(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		in := newInput(t, func(*input) {})
 		client, log := fake.NewClientset(&in.csr), &bytes.Buffer{}
 		ctx, cancel := context.WithCancel(t.Context())
@@ -191,7 +189,7 @@ func TestRunApprovesOnceThePodHasItsAddress(t *testing.T) {
 // TestEachApprovalReadsOnePod submits the CSRs one after the other, as a rollout does.
 func TestEachApprovalReadsOnePod(t *testing.T) {
 	for _, size := range []int{20, 200} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			var slots []*input
 			for slot := range size {
 				node := "burst-" + strconv.Itoa(slot)

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -22,8 +23,6 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func ago(d time.Duration) metav1.Time { return metav1.NewTime(time.Now().Add(-d)) }
@@ -120,7 +119,7 @@ func TestControllerDeletesThePodOfALostNode(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster()
 				change(c)
 				api := c.api()
@@ -162,7 +161,7 @@ func TestControllerKeepsThePodWithoutEvidenceOrAlternative(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster()
 				change(c)
 				api := c.api()
@@ -174,7 +173,7 @@ func TestControllerKeepsThePodWithoutEvidenceOrAlternative(t *testing.T) {
 }
 
 func TestControllerDistrustsItsCache(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		api := newCluster().api()
 		api.PrependReactor("get", "nodes", func(clienttesting.Action) (bool, runtime.Object, error) {
 			return true, newHeartbeat("any", v1.ConditionTrue, 0).node, nil
@@ -185,7 +184,7 @@ func TestControllerDistrustsItsCache(t *testing.T) {
 }
 
 func TestControllerWaitsForKubeletsAfterAnOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		api := newCluster().api()
 		var recovered atomic.Bool
 		api.PrependReactor("get", "*", func(clienttesting.Action) (bool, runtime.Object, error) {
@@ -200,7 +199,7 @@ func TestControllerWaitsForKubeletsAfterAnOutage(t *testing.T) {
 }
 
 func TestControllerMovesAReplicaWithoutALoop(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		api := fake.NewClientset(newPod("replica-a", "failover", "first"), newPod("replica-b", "failover", "first"))
 		add := func(object runtime.Object) {
 			if err := api.Tracker().Add(object); err != nil {

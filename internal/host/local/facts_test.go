@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -22,7 +23,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/machine"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -170,7 +170,7 @@ func (silentRuntime) ImageFsInfo(ctx context.Context) (*runtimeapi.ImageFsInfoRe
 
 // The caller times out after 4 s, and considers a host lost if it sent nothing.
 func TestFactsReturnInTimeWithAHungRuntime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h, _ := newTestHost(t, func(o *Options) { o.Runtime = silentRuntime{newFakeRuntime()} })
 		began := time.Now()
 		if _, err := h.Facts(t.Context()); err != nil {

@@ -23,7 +23,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/hooks"
 	"github.com/tombolo-dev/tombolo/internal/host/local/internal/poddir"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func hook(timeout time.Duration) host.HookRequest {
@@ -45,7 +44,7 @@ func exits(after time.Duration, code int32, stdout, stderr string) func(context.
 // hookTest runs a test in a synctest bubble.
 func hookTest(t *testing.T, test func(t *testing.T, h *Host, rt *fakeRuntime)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h, rt := newTestHost(t)
 		test(t, h, rt)
 		closeHost(t, h)

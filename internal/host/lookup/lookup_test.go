@@ -12,12 +12,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestHungLookupIsNotRepeated(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var asked atomic.Int32
 		answer := make(chan string)
 		ask := func(ctx context.Context) (string, error) {

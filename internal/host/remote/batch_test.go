@@ -28,7 +28,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch"
 	"github.com/tombolo-dev/tombolo/internal/protocol/batch/batchpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var batchOwner = cri.Identity{Cluster: "c", Node: "n"}
@@ -122,7 +121,7 @@ func TestBatchReportsItsCallEvenIfTheInspectionFails(t *testing.T) {
 		"inspection hangs": {hangs: "ListPodSandbox", calls: whole[:2]},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				runtime := &onePodRuntime{before: func(ctx context.Context, method string) error {
 					if method == tc.hangs {
 						<-ctx.Done()
@@ -164,7 +163,7 @@ func TestCreationInABatchStartsTheContainerOnce(t *testing.T) {
 		"the creation is slow": {creation: batch.StartWithin},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				starts := 0
 				runtime := &onePodRuntime{before: func(_ context.Context, method string) error {
 					switch method {
@@ -240,7 +239,7 @@ func TestBatchStopsWhenItsProcessIsFencedOff(t *testing.T) {
 }
 
 func TestBatchedCallOutlivesItsCallerAndIsJoinedByASingleCall(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		release := make(chan struct{})
 		runtime := &onePodRuntime{before: func(ctx context.Context, _ string) error { <-release; return ctx.Err() }}
 		conn := serveBatches(t, ServerOptions{Runtime: runtime})()

@@ -10,13 +10,13 @@ import (
 	"net"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/test/bufconn"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // slow is a connection that delivers one byte per microsecond.
@@ -30,7 +30,7 @@ func (c slow) Read(p []byte) (int, error) {
 
 // The transport buffers two megabytes before it blocks a writer, as an SSH server does.
 func TestResponseLatencyIsBoundedByTheStreamWindow(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		listener := bufconn.Listen(2 << 20)
 		endless := &fakeHost{readLog: func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 			for block := bytes.Repeat([]byte("x"), 64<<10); ; {

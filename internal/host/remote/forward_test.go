@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -23,7 +24,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
@@ -245,7 +245,7 @@ func TestRecoveryIsFastAfterThePeerReturns(t *testing.T) {
 		within time.Duration
 	}{"on this machine": {true, 1200 * time.Millisecond}, "on another": {false, 2400 * time.Millisecond}} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				listener := bufconn.Listen(1 << 10)
 				server := grpc.NewServer(grpc.UnknownServiceHandler((&backend{limits: map[string]time.Duration{}}).handle))
 				var wg sync.WaitGroup

@@ -19,7 +19,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/poll"
 )
 
@@ -238,7 +237,7 @@ func TestNoMutationStartsAfterServerStop(t *testing.T) {
 
 // A lost link usually returns soon, and a retry joins the pull.
 func TestPullContinuesForAGracePeriodWithoutCallers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := newMutations(clock.RealClock{})
 		release, begun, asked := make(chan struct{}), 0, 0
 		pull := func(ctx context.Context, _ *runtimeapi.PullImageRequest, _ ...grpc.CallOption) (*runtimeapi.PullImageResponse, error) {

@@ -26,7 +26,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll"
 	"github.com/tombolo-dev/tombolo/internal/protocol/poll/pollpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // pollRig is a node and a host whose facts are large, and count the calls in PIDsRunning.
@@ -124,7 +123,7 @@ func (r *pollRig) version(ctx context.Context) error {
 }
 
 func TestPollsCarryOnlyChangesAndShareAWrite(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newPollRig(t, nil)
 		r.requireStream(t)
 		before := r.writes.Load()
@@ -137,7 +136,7 @@ func TestPollsCarryOnlyChangesAndShareAWrite(t *testing.T) {
 }
 
 func TestPollReturnsTheErrorOfTheRuntimeUnchanged(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r, down := newPollRig(t, nil), status.Error(codes.Unavailable, "containerd is down")
 		r.runtime.before = func(context.Context, string) error { return down }
 		if err := r.version(t.Context()); err == nil || err.Error() != down.Error() {
@@ -148,7 +147,7 @@ func TestPollReturnsTheErrorOfTheRuntimeUnchanged(t *testing.T) {
 }
 
 func TestHungPollDelaysNoOtherAndIsCanceledOnTheHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r, canceled := newPollRig(t, nil), make(chan time.Time, 1)
 		r.runtime.before = func(ctx context.Context, _ string) error { <-ctx.Done(); canceled <- time.Now(); return ctx.Err() }
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -168,7 +167,7 @@ func TestHungPollDelaysNoOtherAndIsCanceledOnTheHost(t *testing.T) {
 }
 
 func TestPollsFollowTheIdentityAndAreFenced(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newPollRig(t, nil)
 		r.node.Store(new("node n"))
 		time.Sleep(reopenPeriod)
@@ -187,7 +186,7 @@ func TestPollsFollowTheIdentityAndAreFenced(t *testing.T) {
 }
 
 func TestPollFailsOnASilentLink(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := newCutLink(t, ConnOptions{Negotiated: func(string, error) {}})
 		list := func() error { _, err := l.client.ListPods(poll.Mark(t.Context())); return err }
 		for range 2 {
@@ -232,7 +231,7 @@ func TestPollIsMadeDirectlyWithoutAWorkingStream(t *testing.T) {
 		"invalid delta": faultyPolls{result: &pollpb.Result{Response: []byte{0, 9, 0}}}.register,
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				if bytes := newPollRig(t, service).poll(t); bytes < 1500 {
 					t.Errorf("the poll took only %d bytes", bytes)
 				}
@@ -253,7 +252,7 @@ func TestPollServiceRejectsInvalidRequests(t *testing.T) {
 		"too many calls":   {&pollpb.PollRequest{Methods: facts, Calls: make([]*pollpb.Call, maxPollCalls+1)}, codes.ResourceExhausted},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				stream, err := pollpb.NewPollServiceClient(newPollRig(t, nil).conn).Poll(t.Context())
 				if err == nil {
 					err = stream.Send(tc.request)
@@ -270,7 +269,7 @@ func TestPollServiceRejectsInvalidRequests(t *testing.T) {
 }
 
 func TestPollOfAnUnknownMethodIsUnimplemented(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newPollRig(t, nil)
 		err := r.conn.Invoke(poll.Mark(t.Context()), "/newer.Service/Method", &hostpb.FactsRequest{}, &hostpb.FactsResponse{})
 		if status.Code(err) != codes.Unimplemented {

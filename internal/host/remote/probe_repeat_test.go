@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -21,7 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat"
 	"github.com/tombolo-dev/tombolo/internal/protocol/proberepeat/proberepeatpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var tcpProbe = proberepeat.Probe{Network: &host.ProbeRequest{TCP: &host.TCPRequest{Host: "10.0.0.2", Port: 80}, Timeout: time.Second}}
@@ -63,7 +63,7 @@ func TestRepetitionEndsWithTheFirstAttemptThatIsNotASuccess(t *testing.T) {
 		"warning": {last: &host.ProbeResult{Outcome: host.ProbeWarning, Output: "w"}},
 		"error":   {lastErr: errdefs.ErrPermissionDenied},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			_, dial := startServer(t, ServerOptions{Host: machine})
 			_, conn := dial("node n", false)
 			node := NewProbeRepeater(conn)
@@ -79,7 +79,7 @@ func TestRepetitionEndsWithTheFirstAttemptThatIsNotASuccess(t *testing.T) {
 }
 
 func TestStoppedRepetitionReportsItsSuccessesAndDoesNotRenewOwnership(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		server, dial := startServer(t, ServerOptions{Host: &scriptedProbes{}})
 		_, conn := dial("node n", false)
 		node := NewProbeRepeater(conn)
@@ -95,7 +95,7 @@ func TestStoppedRepetitionReportsItsSuccessesAndDoesNotRenewOwnership(t *testing
 
 func TestRepetitionEndsWhenAnotherEngineTakesOver(t *testing.T) {
 	for _, offline := range []bool{false, true} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			machine := &scriptedProbes{}
 			server, dial := startServer(t, ServerOptions{Host: machine})
 			_, conn := dial("node n", false)
@@ -122,7 +122,7 @@ func TestRepetitionEndsWhenAnotherEngineTakesOver(t *testing.T) {
 }
 
 func TestRepetitionEndsOnBothSidesOfASilentLink(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := newCutLink(t, ConnOptions{Timeout: 5 * time.Minute})
 		time.AfterFunc(5*time.Second, func() { l.cut.Store(true) })
 		begin := time.Now()
@@ -139,7 +139,7 @@ func TestRepetitionEndsOnBothSidesOfASilentLink(t *testing.T) {
 }
 
 func TestHostPolicyAppliesToRepeatedProbes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		runtime, machine := &onePodRuntime{}, &scriptedProbes{}
 		_, dial := startServer(t, ServerOptions{Host: machine, Runtime: runtime, Policy: noPolicy{}})
 		_, conn := dial("node n", false)

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -20,7 +21,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/liveness"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // cutLink is a node and a host whose connection drops everything in both directions, including its close, while it is cut.
@@ -132,7 +132,7 @@ func requireAbout(t *testing.T, what string, got, want time.Duration) {
 }
 
 func TestIdleTimeoutFailsCallsButKeepsDataStreams(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l, ctx := newCutLink(t, ConnOptions{}), t.Context()
 		list := func() error { _, err := l.client.ListPods(ctx); return err }
 		log := l.followLog(ctx)
@@ -171,7 +171,7 @@ func TestIdleTimeoutFailsCallsButKeepsDataStreams(t *testing.T) {
 
 func TestNodeSetsTheTimeoutOfBothEnds(t *testing.T) {
 	for _, timeout := range []time.Duration{liveness.MinTimeout, 5 * time.Minute} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			l := newCutLink(t, ConnOptions{Timeout: timeout})
 			log := l.followLog(t.Context())
 			time.Sleep(time.Second / 2)
@@ -188,7 +188,7 @@ func TestNodeSetsTheTimeoutOfBothEnds(t *testing.T) {
 
 // A local client announces no timeout.
 func TestHostClosesAnIdleConnectionWithoutAnAnnouncedTimeout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		l := newCutLink(t, ConnOptions{Local: true})
 		l.followLog(t.Context())
 		time.Sleep(time.Second / 2)

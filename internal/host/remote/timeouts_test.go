@@ -7,6 +7,7 @@ import (
 	"context"
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -16,7 +17,6 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/calllimit"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // idleStreams is an extension whose streams last until their context is done.
@@ -38,7 +38,7 @@ func (s idleStreams) Register(server grpc.ServiceRegistrar) {
 }
 
 func TestExtensionStreamHasOnlyItsDeclaredDeadline(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		server, listener := NewServer(ServerOptions{Host: &fakeHost{}, Extensions: idleStreams{}}), bufconn.Listen(1<<20)
 		served := inBackground(func() error { return server.Serve(t.Context(), listener) })
 		t.Cleanup(func() { <-served })

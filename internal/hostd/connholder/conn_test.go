@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -16,8 +17,6 @@ import (
 	"google.golang.org/grpc"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // busyRuntime is a connection to a runtime that is temporarily busy with a call of an earlier process.
@@ -72,7 +71,7 @@ func TestNameReservedByAnEarlierCallIsAwaited(t *testing.T) {
 		"nothing moves":                   {time.Hour, false, reservationTimeout + pollInterval, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := &busyRuntime{free: time.Now().Add(tc.busy), exists: tc.exists}
 				begin := time.Now()
 				client := runtimeapi.NewRuntimeServiceClient(newHolder(Options{}).Conn(r))
@@ -112,7 +111,7 @@ func TestInFlightStartIsAwaited(t *testing.T) {
 		"the container was removed": {nil, refusal},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				begin := time.Now()
 				r := &busyRuntime{free: begin.Add(time.Second), created: true, state: tc.becomes}
 				got := durableConn{ClientConnInterface: r, holder: newHolder(Options{})}.awaitStart(t.Context(), "c", refusal)

@@ -7,10 +7,10 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"uuid"
 
 	leasesapi "github.com/containerd/containerd/api/services/leases/v1"
 	"github.com/containerd/errdefs"
-	"github.com/google/uuid"
 	"google.golang.org/grpc"
 	"k8s.io/apimachinery/pkg/util/sets"
 )
@@ -162,7 +162,7 @@ func isDownload(lease *leasesapi.Lease) bool { return lease.GetLabels()[labelIdl
 
 // replace stores next in a new lease, because containerd cannot change a lease's labels. The blobs have a lease at every moment.
 func (d Downloads) replace(ctx context.Context, next download, replaced ...download) error {
-	id := downloadPrefix + uuid.NewString()
+	id := downloadPrefix + uuid.New().String()
 	if _, err := d.containerd.leases.Create(ctx, &leasesapi.CreateRequest{ID: id, Labels: next.labels(d.rootDir)}); err != nil {
 		return fmt.Errorf("creating a containerd lease for the download: %w", err)
 	}

@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	containersapi "github.com/containerd/containerd/api/services/containers/v1"
@@ -25,8 +26,6 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
 	clocktesting "k8s.io/utils/clock/testing"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -242,7 +241,7 @@ func TestOrderlyStopFinishesTheOpenPulls(t *testing.T) {
 }
 
 func TestSlowSyncIsLoggedWhileItLasts(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		guard := New(Options{Clock: clock.RealClock{}, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 		syncFor := func(duration time.Duration) error {

@@ -10,11 +10,11 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"uuid"
 
 	leasesapi "github.com/containerd/containerd/api/services/leases/v1"
 	"github.com/containerd/errdefs"
 	"github.com/containerd/errdefs/pkg/errgrpc"
-	"github.com/google/uuid"
 	"google.golang.org/grpc/metadata"
 	"k8s.io/apimachinery/pkg/util/sets"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
@@ -83,7 +83,7 @@ func (t *pullTracker) begin(ctx context.Context, image string) (string, error) {
 		previous: findImage(images, image).GetTarget().GetDigest(),
 		present:  digestsOf(images),
 	}
-	id := leasePrefix + uuid.NewString()
+	id := leasePrefix + uuid.New().String()
 	t.add(id, record)
 	if _, err := t.containerd.leases.Create(ctx, &leasesapi.CreateRequest{ID: id, Labels: record.labels()}); err != nil {
 		t.abandon(id, image) // the lease may exist regardless

@@ -10,12 +10,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/hostd/daemon"
 	hostservice "github.com/tombolo-dev/tombolo/internal/hostd/service"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestDNFIsRepeatedOnlyAFewTimesAndOnlyAfterACacheRace(t *testing.T) {
@@ -31,7 +31,7 @@ func TestDNFIsRepeatedOnlyAFewTimesAndOnlyAfterACacheRace(t *testing.T) {
 		"a full cache fails":         {message: "[Errno 28] No space left on device: '/var/cache/dnf'", failures: 1, wantRuns: 1, wantErr: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				i := &Installer{System: hostservice.System{Root: t.TempDir()}, Machine: daemon.Machine{Clock: clock.RealClock{}}, Out: io.Discard}
 				if err := os.MkdirAll(i.path("/usr/bin"), 0o755); err != nil {
 					t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -25,7 +26,6 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/cri"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // fakeRuntime has containers that run until StopContainer is called. The container "hung" never exits.
@@ -217,7 +217,7 @@ func TestContainersKeepRunningWithoutAConfirmedShutdown(t *testing.T) {
 }
 
 func TestContainerThatSystemdSignalsGetsNoSecondSignal(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h, runtime := newHandler(t, container("main", "30"))
 		start := time.Now()
 		h.stopContainers(t.Context(), []string{"cri-containerd-main.scope"}, start)
@@ -228,7 +228,7 @@ func TestContainerThatSystemdSignalsGetsNoSecondSignal(t *testing.T) {
 }
 
 func TestHungContainerDelaysTheShutdownLessThanTheScopeAllows(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h, _ := newHandler(t, container("hung", "3600"))
 		start := time.Now()
 		h.stopContainers(t.Context(), nil, time.Now())

@@ -11,13 +11,13 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/protocol/joinproto"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestLostJoinResponseIsReplayedOnlyForTheSameKey(t *testing.T) {
@@ -149,7 +149,7 @@ func TestCertificatesDoNotOutliveTheirCA(t *testing.T) {
 func TestRenewerRenewsPeriodicallyDespiteClockSkew(t *testing.T) {
 	for name, skew := range map[string]time.Duration{"behind": -40 * 24 * time.Hour, "ahead": 25 * 24 * time.Hour, "far ahead": 4000 * 24 * time.Hour} {
 		dir := t.TempDir()
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			const validity = 30 * 24 * time.Hour
 			ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now().Add(-8000 * 24 * time.Hour), Validity: 16000 * 24 * time.Hour})
 			if err != nil {

@@ -22,7 +22,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // issued returns the credentials that a host is issued at a given time.
@@ -47,7 +46,7 @@ func issuedAt(t *testing.T, ca *pki.CA, from time.Time, validity time.Duration) 
 
 func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
 	dir := t.TempDir()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
 		if err != nil {
 			t.Fatal(err)
@@ -104,7 +103,7 @@ func TestRenewerRenewsAtTwoThirdsOfLifetimeAndRetries(t *testing.T) {
 
 func TestRenewerKeepsACertificateUntilItCanBeStored(t *testing.T) {
 	dir := t.TempDir()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 1000 * time.Hour})
 		if err != nil {
 			t.Fatal(err)
@@ -151,7 +150,7 @@ func (j jumping) Now() time.Time { return j.RealClock.Now().Add(time.Duration(j.
 
 func TestRenewerDetectsAForwardClockJump(t *testing.T) {
 	dir := t.TempDir()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ca, err := pki.NewCA("test", pki.Lifetime{From: time.Now(), Validity: 10_000 * time.Hour})
 		if err != nil {
 			t.Fatal(err)

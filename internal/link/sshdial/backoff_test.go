@@ -8,11 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRejectedLoginsBackOff(t *testing.T) {
@@ -20,7 +19,7 @@ func TestRejectedLoginsBackOff(t *testing.T) {
 		"login or host key": rejection(errors.New("no")), "program": backoffError{errors.New("no"), maxBackoff},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				p := newDialBackoff(clock.RealClock{})
 				p.jitter = func(time.Duration) time.Duration { return 0 }
 				waited := func() time.Duration {
@@ -59,7 +58,7 @@ func TestRejectedLoginsBackOff(t *testing.T) {
 }
 
 func TestFailedUploadsBackOffLonger(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		p := newDialBackoff(clock.RealClock{})
 		p.jitter = func(time.Duration) time.Duration { return 0 }
 		begin, attempts := time.Now(), 0
@@ -80,7 +79,7 @@ func TestFailedUploadsBackOffLonger(t *testing.T) {
 }
 
 func TestBackoffContinuesFromTheCappedDelay(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		b := newDialBackoff(clock.RealClock{})
 		b.jitter = func(time.Duration) time.Duration { return 0 }
 		for range 20 {

@@ -16,11 +16,10 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 
 	"github.com/tombolo-dev/tombolo/internal/node/events"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRecorderWritesKubeletEvents(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		recorder, stop := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
 		pod := &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0", UID: "u1"}}
@@ -66,7 +65,7 @@ func TestRecorderWritesKubeletEvents(t *testing.T) {
 }
 
 func TestRecorderDropsAfterStop(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		recorder, stop := events.Start(t.Context(), client.CoreV1(), "edge-1", slog.New(slog.DiscardHandler))
 		stop()

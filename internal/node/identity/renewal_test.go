@@ -11,14 +11,13 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/util/certificate"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestMain(m *testing.M) {
@@ -49,7 +48,7 @@ func TestCertificateStateFollowsTime(t *testing.T) {
 }
 
 func TestCertificateExpiredDuringSuspendIsRenewedOnResume(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := newRequester(t)
 		store := openStore("", "client", slog.New(slog.DiscardHandler), func() {})
 		if _, err := store.Update(newTestCA(t).issue("system:node:edge-1", 24*time.Hour)); err != nil {

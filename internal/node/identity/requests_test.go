@@ -17,6 +17,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	certificatesv1 "k8s.io/api/certificates/v1"
@@ -28,8 +29,6 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // requester sends CSRs through requests to an API that assigns names and UIDs.
@@ -152,7 +151,7 @@ func (a *requester) wantKept(name string, key crypto.Signer) {
 }
 
 func TestPendingCSRIsReportedPeriodicallyWithRemedy(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := newRequester(t)
 		name, _ := a.mustRequest()
 		ctx, cancel := context.WithCancel(t.Context())
@@ -186,7 +185,7 @@ func TestApprovedUnsignedCSRIsReported(t *testing.T) {
 
 func TestDeniedCSRBacksOff(t *testing.T) {
 	for _, condition := range []certificatesv1.RequestConditionType{certificatesv1.CertificateDenied, certificatesv1.CertificateFailed} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			a := newRequester(t)
 			first, _ := a.mustRequest()
 			a.respond(first, condition)
@@ -208,7 +207,7 @@ func TestDeniedCSRBacksOff(t *testing.T) {
 }
 
 func TestCSRDenialBackoffDoesNotBlockShutdown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := newRequester(t)
 		first, _ := a.mustRequest()
 		a.respond(first, certificatesv1.CertificateDenied)

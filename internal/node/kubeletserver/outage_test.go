@@ -16,6 +16,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -24,7 +25,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRequestsWaitOnlyForAnExpectedLink(t *testing.T) {
@@ -40,7 +40,7 @@ func TestRequestsWaitOnlyForAnExpectedLink(t *testing.T) {
 		"a response of the host": {true, errdefs.ErrNotFound, time.Hour, 0, errdefs.ErrNotFound},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				began := time.Now()
 				// The link's timeout passes during the wait, which must not shorten it.
 				expected := func() bool { return test.expected && time.Since(began) < time.Second }

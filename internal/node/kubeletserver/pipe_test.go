@@ -8,11 +8,10 @@ import (
 	"crypto/tls"
 	"net"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // suspendedConn is a resumableConn whose link is down until resumed is closed.
@@ -31,7 +30,7 @@ func (c suspendedConn) RoundTrip(ctx context.Context) {
 func TestPingsAreHeldWhileTheLinkIsDown(t *testing.T) {
 	const outage = time.Minute
 	for _, scheme := range []string{"http", "https"} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			conn := suspendedConn{resumed: make(chan struct{})}
 			p := &pipe{backend: conn, clock: clock.RealClock{}}
 			if scheme == "https" {

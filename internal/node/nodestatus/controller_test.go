@@ -20,11 +20,10 @@ import (
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestControllerRegistersTheNodeOnceTheMachineIsKnown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, machine.State{Target: "tls://192.0.2.7:8470", LastError: errRefused})
 		c.after(time.Minute)
 		c.expectReady("before the host responded", "no node")
@@ -43,7 +42,7 @@ func TestControllerRegistersTheNodeOnceTheMachineIsKnown(t *testing.T) {
 }
 
 func TestControllerLogsWaitReasonOnceAMinute(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, machine.State{Target: "tls://192.0.2.7:8470", LastError: errRefused})
 		c.start()
 		t.Cleanup(c.stop)
@@ -60,7 +59,7 @@ func TestControllerLogsWaitReasonOnceAMinute(t *testing.T) {
 }
 
 func TestControllerRegistersNodeWithRuntimeDownReason(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		known := testState()
 		state := machine.State{Target: known.Target, Facts: known.Facts, LastError: errRefused}
 		c := run(t, state)
@@ -87,7 +86,7 @@ func TestControllerRegistersNodeWithRuntimeDownReason(t *testing.T) {
 }
 
 func TestControllerLeavesNodeUnchangedWhileHostIsUnknown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
 		old.Status.Conditions = []v1.NodeCondition{{Type: v1.NodeReady, Status: v1.ConditionTrue, Reason: "KubeletReady"}}
@@ -100,7 +99,7 @@ func TestControllerLeavesNodeUnchangedWhileHostIsUnknown(t *testing.T) {
 }
 
 func TestControllerMarksExistingNodeNotReadyIfHostIsDown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
 		old.UID = "old-uid"
@@ -135,7 +134,7 @@ func TestControllerMarksExistingNodeNotReadyIfHostIsDown(t *testing.T) {
 }
 
 func TestControllerReportsLinkChangesAndKeepsRenewingLease(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.recorded()
@@ -168,7 +167,7 @@ func TestControllerReportsLinkChangesAndKeepsRenewingLease(t *testing.T) {
 }
 
 func TestControllerRenewsLeaseSoonAfterAPIRecovers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
 		unreachable, tried, longest := false, time.Time{}, time.Duration(0)
@@ -209,7 +208,7 @@ func TestControllerRenewsLeaseSoonAfterAPIRecovers(t *testing.T) {
 }
 
 func TestControllerWritesUnchangedStatusEveryFiveMinutes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		before := c.writes()
@@ -221,7 +220,7 @@ func TestControllerWritesUnchangedStatusEveryFiveMinutes(t *testing.T) {
 }
 
 func TestControllerIgnoresSmallDiskSizeFluctuations(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		before := c.writes()
@@ -247,7 +246,7 @@ func TestControllerIgnoresSmallDiskSizeFluctuations(t *testing.T) {
 }
 
 func TestControllerRateLimitsMessageChanges(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		before := c.writes()
@@ -267,7 +266,7 @@ func TestControllerRateLimitsMessageChanges(t *testing.T) {
 }
 
 func TestControllerRevertsForeignChanges(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.recorded()
@@ -287,7 +286,7 @@ func TestControllerRevertsForeignChanges(t *testing.T) {
 }
 
 func TestControllerRegistersADeletedNodeAgain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		was := c.node().UID
@@ -311,7 +310,7 @@ func TestControllerRegistersADeletedNodeAgain(t *testing.T) {
 }
 
 func TestControllerReregistersNodeDeletedDuringHostOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		config := testConfig()
 		old := config.describe(new(testState()))
 		old.UID = "old"
@@ -326,7 +325,7 @@ func TestControllerReregistersNodeDeletedDuringHostOutage(t *testing.T) {
 }
 
 func TestControllerSurvivesAPIOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		var mu sync.Mutex
 		unreachable := true
@@ -361,7 +360,7 @@ func TestControllerSurvivesAPIOutage(t *testing.T) {
 }
 
 func TestControllerOmitsImagesFromAnnotation(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		state := testState()
 		state.Images = []*runtimeapi.Image{{Id: "i", Size: 7, RepoTags: []string{"docker.io/library/busybox:1.37"}}}
 		c := run(t, state)
@@ -385,7 +384,7 @@ func TestControllerOmitsImagesFromAnnotation(t *testing.T) {
 }
 
 func TestControllerStopsPromptlyAndKeepsNode(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		c.start()
 		c.after(time.Minute)
@@ -399,7 +398,7 @@ func TestControllerStopsPromptlyAndKeepsNode(t *testing.T) {
 }
 
 func TestPodCIDRsAreSentOnChangeAndWhileNetworkIsNotReady(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		set := func(ranges ...string) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -21,7 +22,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict/pressure"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // poolCluster has the controller of a pool's node, which may list the DaemonSets.
@@ -65,7 +65,7 @@ func (c *poolCluster) expectHeld(what string, want bool) {
 }
 
 func TestNewNodeIsHeldUntilItsDaemonSetPodsAreBound(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		logs, metrics := daemonSet("logs"), daemonSet("metrics")
 		c := newPoolCluster(t, testState(), logs, metrics)
 		c.start()
@@ -98,7 +98,7 @@ func TestNewNodeIsNotHeldForADaemonSetThatSkipsIt(t *testing.T) {
 		"being deleted": func(set *appsv1.DaemonSet) { set.DeletionTimestamp = new(metav1.Now()) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				set := daemonSet("logs")
 				change(set)
 				c := newPoolCluster(t, testState(), set)
@@ -110,7 +110,7 @@ func TestNewNodeIsNotHeldForADaemonSetThatSkipsIt(t *testing.T) {
 }
 
 func TestHoldEndsAtALimitThatStartsWhenTheNodeIsReady(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newPoolCluster(t, testingState(), daemonSet("logs"))
 		c.start()
 		c.after(time.Minute)
@@ -129,7 +129,7 @@ func TestHoldEndsAtALimitThatStartsWhenTheNodeIsReady(t *testing.T) {
 }
 
 func TestRestartContinuesAHoldButStartsNone(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		logs := daemonSet("logs")
 		first := newPoolCluster(t, testState(), logs)
 		first.start()
@@ -165,7 +165,7 @@ func TestFailedListOfDaemonSetsHoldsTheNodeUnlessItIsDenied(t *testing.T) {
 		"denied":      {apierrors.NewForbidden(appsv1.Resource("daemonsets"), "", errors.New("RBAC")), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newPoolCluster(t, testState())
 				var recovered atomic.Bool
 				c.client.PrependReactor("list", "daemonsets", func(clientgotesting.Action) (bool, runtime.Object, error) {

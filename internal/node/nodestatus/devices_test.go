@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -15,11 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/pluginapi"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestExtendedResourcesFromPluginsAndAdminsCoexist(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const gpu, seats = "example.com/gpu", "example.com/seats"
 		var current atomic.Pointer[devices]
 		current.Store(&devices{known: true})

@@ -9,16 +9,15 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestNodeAddressesFollowTheConfigurationAcrossRestarts(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		v4, v6, other := netip.MustParseAddr("10.1.2.3"), netip.MustParseAddr("2001:db8::1"), netip.MustParseAddr("2001:db8::2")
 		var existing []runtime.Object
 		for _, ips := range [][2]netip.Addr{{v4, v6}, {v4, v6}, {v4, other}, {other, v4}, {v4}, {v4, v6}, {v4}} {
@@ -40,7 +39,7 @@ func TestNodeAddressesFollowTheConfigurationAcrossRestarts(t *testing.T) {
 }
 
 func TestNewAddressTypeReplacesTheOneOfTheRegistration(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ip := netip.MustParseAddr("10.1.2.3")
 		first := newCluster(t, testState())
 		first.config.NodeIP = func() netip.Addr { return ip }

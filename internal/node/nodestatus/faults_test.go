@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -17,7 +18,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // stateWith returns a healthy state with one more false condition of the runtime.
@@ -68,7 +68,7 @@ func (c *cluster) expectBlocked(what, text string) {
 }
 
 func TestNodeStaysReadyButWithholdsPodsWhileTheyCannotStart(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		if condition(c.node().Status.Conditions, diagnostics.PodStartBlocked) != nil {
@@ -94,7 +94,7 @@ func TestNodeStaysReadyButWithholdsPodsWhileTheyCannotStart(t *testing.T) {
 }
 
 func TestBlockedNodeStillReportsALackOfDiskSpace(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, blockedState())
 		c.after(time.Minute)
 		c.recorded()
@@ -122,7 +122,7 @@ func TestBlockedNodeIsTakenOverWhileItsHostIsAway(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				config, state := testConfig(), testState()
 				left := config.describe(&state)
 				left.Status.Conditions = []v1.NodeCondition{{Type: diagnostics.PodStartBlocked, Status: v1.ConditionTrue, Message: "runc is missing"}}
@@ -139,7 +139,7 @@ func TestBlockedNodeIsTakenOverWhileItsHostIsAway(t *testing.T) {
 }
 
 func TestRepairRemovesTheLabelThatAnEarlierProcessSet(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		earlier := run(t, blockedState())
 		earlier.after(time.Second)
 		earlier.expectWithheld("before the restart", true)
@@ -151,7 +151,7 @@ func TestRepairRemovesTheLabelThatAnEarlierProcessSet(t *testing.T) {
 
 func TestDeletedNodeReturnsWithTheLabelOnlyWhileItIsBlocked(t *testing.T) {
 	for text, state := range map[string]machine.State{"runc is missing": blockedState(), "": testState()} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			c := run(t, blockedState())
 			c.after(time.Minute)
 			if err := c.client.CoreV1().Nodes().Delete(t.Context(), c.node().Name, metav1.DeleteOptions{}); err != nil {
@@ -165,7 +165,7 @@ func TestDeletedNodeReturnsWithTheLabelOnlyWhileItIsBlocked(t *testing.T) {
 }
 
 func TestNodeWithoutAPodNetworkAcceptsACNIAgent(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, blockedState())
 		c.after(time.Minute)
 		s := blockedState()
@@ -192,7 +192,7 @@ func TestHostWithoutTheMemoryControllerGetsPodsOnlyIfSomeCanStart(t *testing.T) 
 		"cgroup v2 without pod cgroups": {cgroupVersion: 2, noPodCgroups: true, fault: remedy, event: "PodStartBlocked"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t, testState())
 				c.config.NoPodCgroups = tc.noPodCgroups
 				c.start()
@@ -214,7 +214,7 @@ func TestHostWithoutTheMemoryControllerGetsPodsOnlyIfSomeCanStart(t *testing.T) 
 }
 
 func TestOnlyANewNodeWaitsForItsHostsTest(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testingState())
 		c.after(firstTestTimeout / 2)
 		c.expectReady("during the test", "False KubeletNotReady: the host is testing whether it can start pods")
@@ -229,7 +229,7 @@ func TestOnlyANewNodeWaitsForItsHostsTest(t *testing.T) {
 }
 
 func TestOutdatedContainerdIsReportedOnce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.recorded()
@@ -254,7 +254,7 @@ func TestOneTrueFaultOutweighsAnUnknownOne(t *testing.T) {
 }
 
 func TestWrongClockBlocksOnlyIfItFailsPulls(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		expect := func(what string, s machine.State, offset time.Duration, text string) {
 			s.ClockOffset = offset

@@ -11,13 +11,12 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // connectionPool is an HTTP/1.1 transport whose API server dies after the first heartbeat. Each request then uses up one idle connection.
@@ -43,7 +42,7 @@ func (p *connectionPool) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestHeartbeatAbandonsTheIdleConnectionsToADeadAPIServer(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		pool := &connectionPool{dead: 25}
 		client, err := kubernetes.NewForConfig(&rest.Config{Host: "api.invalid", Transport: pool, Timeout: 10 * time.Second, QPS: -1})
 		if err != nil {

@@ -7,13 +7,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestStatusOfALostLinkFollowsTheTolerations(t *testing.T) {
@@ -90,7 +89,7 @@ func TestTolerancesUseTheFirstMatchOfPodsThatCanBeEvicted(t *testing.T) {
 func TestReadyTurnsUnknownAtTheLinkTimeout(t *testing.T) {
 	hasty := podTolerating(limitedToleration(v1.TaintNodeNotReady, 300), limitedToleration(v1.TaintNodeUnreachable, 5))
 	for before, pods := range map[string][]*v1.Pod{"False": nil, "True": {hasty}} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, testState())
 			c.controller.opts.LinkTimeout = 45 * time.Second
 			c.controller.opts.Pods = func() ([]*v1.Pod, bool) { return pods, true }

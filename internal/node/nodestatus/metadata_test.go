@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -19,7 +20,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/util/nodelabel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // edit updates the Node as an administrator would.
@@ -54,7 +54,7 @@ func (c *cluster) expectLabels(when string, want map[string]string) {
 }
 
 func TestLabelEditsSurviveUpdatesAndDeletion(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.edit(func(n *v1.Node) {
@@ -82,7 +82,7 @@ func TestLabelEditsSurviveUpdatesAndDeletion(t *testing.T) {
 }
 
 func TestChangedConfigurationOverridesLabelEdits(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		config := testConfig()
 		old := config.describe(new(testState()))
 		old.UID = "old"
@@ -96,7 +96,7 @@ func TestChangedConfigurationOverridesLabelEdits(t *testing.T) {
 }
 
 func TestRejectedMetadataDoesNotBlockRegistration(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		c.client.PrependReactor("create", "nodes", func(action clientgotesting.Action) (bool, runtime.Object, error) {
 			create, _ := action.(clientgotesting.CreateAction)
@@ -129,7 +129,7 @@ func TestProviderID(t *testing.T) {
 
 func TestExistingNodeKeepsItsProviderID(t *testing.T) {
 	for _, id := range []string{"", "metal://7"} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			config := testConfig()
 			old := config.describe(new(testState()))
 			old.UID, old.Spec.ProviderID = "old", id
@@ -162,7 +162,7 @@ func TestLimitVersion(t *testing.T) {
 }
 
 func TestKubeletVersionFollowsAnOlderAPIServer(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, testState())
 		discovery, _ := c.client.Discovery().(*fakediscovery.FakeDiscovery)
 		versions := make(chan string, 2)
@@ -186,7 +186,7 @@ func TestKubeletVersionFollowsAnOlderAPIServer(t *testing.T) {
 }
 
 func TestAnnotationsIdentifyTheCurrentMachine(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		on := func(hostname, serial string) machine.State {
 			state := testState()
 			state.Facts.Hostname, state.Facts.SerialNumber = hostname, serial

@@ -6,10 +6,10 @@ package nodestatus
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestNewProcessKeepsTheStartOfAnOutageUntilItHasReachedTheHost(t *testing.T) {
@@ -20,7 +20,7 @@ func TestNewProcessKeepsTheStartOfAnOutageUntilItHasReachedTheHost(t *testing.T)
 		"since 2026-01-02T03:04:05Z": {Target: reached.Target, Link: later},
 		"since 2026-01-02T04:04:05Z": reached,
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			first := newCluster(t, downState())
 			first.start()
 			first.after(time.Minute)

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
 	"github.com/tombolo-dev/tombolo/internal/feature/diagnostics"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var errNoRelist = errors.New("PLEG is not healthy")
@@ -44,7 +44,7 @@ func (c *cluster) expectOutdated(what, want string) {
 }
 
 func TestNodeOfAnOutdatedHostStaysReadyButWithholdsPods(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := runOutdated(t)
 		c.machine.set(testState())
 		c.after(catchUpTimeout / 2)
@@ -59,7 +59,7 @@ func TestNodeOfAnOutdatedHostStaysReadyButWithholdsPods(t *testing.T) {
 }
 
 func TestUpgradedHostWhoseEngineDoesNotStartIsNotReady(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := runOutdated(t)
 		c.machine.set(testState())
 		c.after(catchUpTimeout + 2*updatePeriod)

@@ -7,14 +7,13 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientgotesting "k8s.io/client-go/testing"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestDeletedNodeReturnsWithTheTaintsThatAPolicyRequires(t *testing.T) {
@@ -22,7 +21,7 @@ func TestDeletedNodeReturnsWithTheTaintsThatAPolicyRequires(t *testing.T) {
 	added, changed := v1.Taint{Key: "example.com/repair", Effect: v1.TaintEffectNoSchedule}, required
 	changed.Value = "other"
 	for _, edited := range [][]v1.Taint{{added}, {changed, added}} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, testState())
 			c.client.PrependReactor("create", "nodes", func(action clientgotesting.Action) (bool, runtime.Object, error) {
 				node := action.(clientgotesting.CreateAction).GetObject().(*v1.Node)

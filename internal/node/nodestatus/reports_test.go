@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -17,7 +18,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/tombolo-dev/tombolo/internal/engine/machine"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestControllerReportsEachOutageOnceWithTimeAndCause(t *testing.T) {
@@ -37,7 +37,7 @@ func TestControllerReportsEachOutageOnceWithTimeAndCause(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := run(t, testState())
 				c.after(time.Minute)
 				c.recorded()
@@ -60,7 +60,7 @@ func TestControllerReportsEachOutageOnceWithTimeAndCause(t *testing.T) {
 }
 
 func TestControllerReportsRebootAndStalledEngine(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		config, state := testConfig(), testState()
 		old := config.describe(&state)
 		old.UID, old.Status.NodeInfo.BootID = "old-uid", "boot-0"
@@ -82,7 +82,7 @@ func TestControllerReportsRebootAndStalledEngine(t *testing.T) {
 }
 
 func TestControllerReportsResolvConfExceedingLimits(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		with := func(content string) machine.State {
 			state := testState()
 			facts := *state.Facts
@@ -109,7 +109,7 @@ func TestControllerReportsResolvConfExceedingLimits(t *testing.T) {
 }
 
 func TestControllerReportsThatTheNodeIsCordoned(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.recorded()
@@ -130,7 +130,7 @@ func TestControllerReportsThatTheNodeIsCordoned(t *testing.T) {
 }
 
 func TestControllerReportsClockSkewOnce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := run(t, testState())
 		c.after(time.Minute)
 		c.recorded()

@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/discovery"
 )
 
-// KubernetesVersion is the Kubernetes release whose kubelet Tombolo matches. It is also the version of the API types in use.
+// KubernetesVersion is the Kubernetes release whose kubelet Tombolo matches.
 const KubernetesVersion = "v1.37.2"
 
 var notAllowed = regexp.MustCompile(`[^0-9A-Za-z.-]+`)

@@ -25,8 +25,6 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	clientgotesting "k8s.io/client-go/testing"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestMain(m *testing.M) {
@@ -74,7 +72,7 @@ func (w *countedWatch) Stop() {
 // inBubble runs body with Objects on an API of the given objects.
 func inBubble(t *testing.T, objects []runtime.Object, body func(t *testing.T, a *api, o *Objects)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{t: t, client: fake.NewClientset(objects...), gets: map[string]int{}, lists: map[string]int{}}
 		a.client.PrependReactor("get", "*", a.get)
 		a.client.PrependReactor("list", "*", a.list)

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -21,8 +22,6 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var errUnreachable = &url.Error{Op: "Get", URL: "https://api", Err: syscall.ECONNREFUSED}
@@ -311,7 +310,7 @@ func TestServicesAreFilteredByNamespace(t *testing.T) {
 }
 
 func TestUnsyncedServicesReturnKubeletError(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		o := New(Options{Client: fake.NewClientset(), Clock: clock.RealClock{}}) // and does not run
 		begin := time.Now()
 		if _, err := o.Services(t.Context(), "ns"); !errdefs.IsUnavailable(err) || time.Since(begin) != syncTimeout ||

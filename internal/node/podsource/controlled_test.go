@@ -6,6 +6,7 @@ package podsource
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -16,8 +17,6 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // startControlled runs a Controlled source with an empty cache. live holds the pods that the API server has.
@@ -44,7 +43,7 @@ func startControlled(t *testing.T, live ...runtime.Object) (c *Controlled, put, 
 func started(pod *v1.Pod) { pod.Status.StartTime = new(metav1.NewTime(epoch)) }
 
 func TestControlledAdoptsStartedPodsOnceTheCacheIsComplete(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		running, pending := newPod("a", "running", 0, started), newPod("b", "pending", 0)
 		running.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: "kubectl"}}
 		c, put, remove := startControlled(t, running, pending)
@@ -63,7 +62,7 @@ func TestControlledAdoptsStartedPodsOnceTheCacheIsComplete(t *testing.T) {
 }
 
 func TestControlledTakesAcceptedPodsFromTheCache(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c, put, _ := startControlled(t)
 		expect(t, "no pods", c.Source, "synced")
 		pod := newPod("a", "first", 0)
@@ -88,7 +87,7 @@ func TestControlledTakesAcceptedPodsFromTheCache(t *testing.T) {
 }
 
 func TestControlledDelete(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		graceful, forced := newPod("a", "graceful", time.Hour, started), newPod("b", "forced", 0, started)
 		c, put, _ := startControlled(t, graceful, forced)
 		put(graceful)

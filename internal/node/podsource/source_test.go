@@ -33,7 +33,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var discard = slog.New(slog.DiscardHandler)
@@ -138,7 +137,7 @@ func expect(t *testing.T, what string, s *Source, want ...string) {
 }
 
 func TestSourceIsNotSyncedWhileListsFail(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(&url.Error{Op: "Get", Err: syscall.ECONNREFUSED})
 		s := start(t, a)
@@ -153,14 +152,14 @@ func TestSourceIsNotSyncedWhileListsFail(t *testing.T) {
 }
 
 func TestSourceIsSyncedByAnEmptyList(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := start(t, &api{})
 		expect(t, "empty list", s, "synced")
 	})
 }
 
 func TestSourceFailedRelistRemovesNothing(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 0))
 		s := start(t, a)
@@ -178,7 +177,7 @@ func TestSourceFailedRelistRemovesNothing(t *testing.T) {
 }
 
 func TestSourceConfirmsEachPodBeforeBulkRemoval(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 2*time.Hour), newPod("b", "u2", time.Hour), newPod("c", "u3", 0))
 		s := start(t, a, newPod("a", "u1", 0), newPod("b", "u9", 0)) // b was recreated, c is deleted
@@ -205,7 +204,7 @@ func TestSourceConfirmsEachPodBeforeBulkRemoval(t *testing.T) {
 }
 
 func TestSourceKeepsUnconfirmedPodsDuringAPIOutage(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		client := fake.NewClientset()
 		var responds atomic.Bool
 		client.PrependReactor("list", "pods", func(clientgotesting.Action) (bool, runtime.Object, error) {
@@ -238,7 +237,7 @@ func TestSourceKeepsUnconfirmedPodsDuringAPIOutage(t *testing.T) {
 }
 
 func TestSourceComparesAcrossAGapInTheWatch(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("web-0", "u1", time.Hour), newPod("kept", "u2", time.Hour), newPod("label", "u3", time.Hour))
 		s := start(t, a)
@@ -258,7 +257,7 @@ func TestSourceComparesAcrossAGapInTheWatch(t *testing.T) {
 }
 
 func TestSourceFollowsTheWatch(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		s := start(t, a)
 		expect(t, "first list", s, "synced")
@@ -279,7 +278,7 @@ func TestSourceFollowsTheWatch(t *testing.T) {
 }
 
 func TestSourceLateDeletionKeepsNewPodWithSameName(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("web-0", "old", time.Hour))
 		s := start(t, a)
@@ -301,7 +300,7 @@ func TestSourceLateDeletionKeepsNewPodWithSameName(t *testing.T) {
 }
 
 func TestSourceCoalescesForSlowConsumerAndKeepsLastState(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		s := start(t, a)
 		expect(t, "first list", s, "synced")
@@ -425,7 +424,7 @@ func TestListedPodsFollowRemovalOfTheirPredecessors(t *testing.T) {
 }
 
 func TestAbsenceOfTheOnlyPodIsConfirmed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		a := &api{}
 		a.set(nil, newPod("a", "u1", 2*time.Hour))
 		s := start(t, a, newPod("a", "u1", 0)) // the API has it
@@ -439,7 +438,7 @@ func TestAbsenceOfTheOnlyPodIsConfirmed(t *testing.T) {
 
 // The watch reports the deletion of the old pod before the source requests a confirmation.
 func TestPodsDoNotWaitForKnownDeletedPredecessors(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := &Source{store: newStore(), clock: clock.RealClock{}, logger: slog.New(slog.DiscardHandler)}
 		former, next := newPod("a", "u1", 0), newPod("a", "u2", 0)
 		for _, list := range [][]any{{former}, {next}} {

@@ -12,11 +12,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func version(n int) string { return strings.Replace(web, "nginx:1", fmt.Sprint("nginx:", n), 1) }
@@ -148,7 +147,7 @@ func TestOldBackupDoesNotReplaceThePodOfAnInvalidManifest(t *testing.T) {
 }
 
 func TestNameConflictWaitsForTheHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		s.write("a.yaml", version(1))
 		s.write("b.yaml", version(2))

@@ -7,6 +7,7 @@ import (
 	"context"
 	"log/slog"
 	"testing"
+	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,7 +16,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // liveSource has one pod in the API.
@@ -28,7 +28,7 @@ func (s *liveSource) Live(context.Context, string, string) (*v1.Pod, error) { re
 
 // A restarted process adopts the status that the mirror pod shows for a running static pod.
 func TestStaticPodResumesTheStatusOfItsMirrorPod(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		pods, err := doc(web).pods("n")
 		if err != nil {
 			t.Fatal(err)

@@ -31,7 +31,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/node/statussink"
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const web = `
@@ -309,7 +308,7 @@ type world struct {
 
 func inWorld(t *testing.T, body func(w *world)) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := &world{
 			t: t, client: fake.NewClientset(), api: &fakeSource{events: make(chan lifecycle.PodEvent)}, origin: &scripted{text: web},
 		}

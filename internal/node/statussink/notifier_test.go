@@ -5,6 +5,7 @@ package statussink
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -13,8 +14,6 @@ import (
 	corev1listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestNotifier(t *testing.T) {
@@ -38,7 +37,7 @@ func TestNotifier(t *testing.T) {
 		"the cache is stale":      {version: "6", direct: true},
 	} {
 		t.Run(what, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				pod := testPod()
 				if pod.ResourceVersion = "5"; c.phase != "" {
 					pod.Status.Phase = c.phase

@@ -9,9 +9,8 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestIdleDetectionAndTimeout(t *testing.T) {
@@ -31,7 +30,7 @@ func TestIdleDetectionAndTimeout(t *testing.T) {
 		"successor waits": {Options{Timeout: 60 * s, Superseded: func() bool { return true }}, []time.Duration{0}, nil, 15 * s},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				near, far := net.Pipe()
 				begin := time.Now()
 				var mu sync.Mutex

@@ -13,7 +13,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // share returns running Sessions with one Account, each with a peer of its own that runs accept. Without accept, the peers are silent.
@@ -31,7 +30,7 @@ func share(t *testing.T, account *Account, count int, accept func(*Flow)) (calle
 }
 
 func TestSharedAccountLimitsMemoryAndStalledFlows(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		limits := Limits{Flows: 1000, PodFlows: 500, Stalled: 10, Budget: 1 << 20}
 		callers := share(t, NewAccount(limits), 8, func(f *Flow) {
 			f.Confirm()
@@ -68,7 +67,7 @@ func TestSharedAccountLimitsMemoryAndStalledFlows(t *testing.T) {
 }
 
 func TestUnresponsivePeerDoesNotExhaustASharedAccount(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		account := NewAccount(Limits{Flows: 160, PodFlows: 100})
 		silent, healthy := share(t, account, 1, nil)[0], share(t, account, 1, hold)[0]
 		time.Sleep(maxPongTimeout)
@@ -85,7 +84,7 @@ func TestUnresponsivePeerDoesNotExhaustASharedAccount(t *testing.T) {
 }
 
 func TestDatagramFlowReplacesOneOfAnotherSession(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		callers := share(t, NewAccount(Limits{Flows: 100, PodFlows: 2, Budget: 1 << 20}), 3, hold)
 		oldest, second := callers[0].ping(t, 1, holdPort), callers[1].ping(t, 1, holdPort)
 		callers[2].ping(t, 1, holdPort)
@@ -96,7 +95,7 @@ func TestDatagramFlowReplacesOneOfAnotherSession(t *testing.T) {
 }
 
 func TestFewDatagramFlowsWaitForACongestedPeer(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const flows, limit = 20, 3
 		var finished atomic.Int64
 		for _, caller := range share(t, NewAccount(Limits{Flows: 100, PodFlows: 100, Stalled: limit}), flows, nil) {

@@ -9,7 +9,6 @@ import (
 	"testing/synctest"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // chain connects a client to a backend through a relay that forwards each flow.
@@ -20,7 +19,7 @@ func chain(t *testing.T, backend func(*Flow)) (client, relay *end) {
 }
 
 func TestForwardCarriesDataAndHalfCloses(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		client, relay := chain(t, serve)
 		wantEcho(t, client.open(t, 1, echoPort))
 		synctest.Wait()
@@ -31,7 +30,7 @@ func TestForwardCarriesDataAndHalfCloses(t *testing.T) {
 }
 
 func TestForwardPropagatesConnectionRefused(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		client, _ := chain(t, func(f *Flow) { f.Abort(networkpb.Reason_REASON_REFUSED) })
 		if err := client.open(t, 1, echoPort).AwaitConfirmation(); !errors.Is(err, AbortError(networkpb.Reason_REASON_REFUSED)) {
 			t.Errorf("got %v, want the backend's refusal", err)
@@ -49,7 +48,7 @@ func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
 		"while the backend does not read": {hold, func(f *Flow) { go flood(f) }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				client, relay := chain(t, tc.backend)
 				flow := client.open(t, 1, holdPort)
 				tc.before(flow)
@@ -65,7 +64,7 @@ func TestForwardStopsWhenTheClientDisconnects(t *testing.T) {
 }
 
 func TestForwardMakesABulkFlowFast(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		client, relay := chain(t, func(f *Flow) {
 			f.Confirm()
 			for {

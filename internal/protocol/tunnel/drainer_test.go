@@ -13,7 +13,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const errLinkDown = AbortError(networkpb.Reason_REASON_LINK_DOWN)
@@ -45,7 +44,7 @@ func TestDrainDuration(t *testing.T) {
 		"DNS":                         {port: dnsPort, lasts: time.Hour},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				d := newDrainer()
 				host, _ := connect(t, StreamLimits, StreamLimits, d.GateAccept(hold, 0))
 				flow := host.open(t, 1, c.port)
@@ -62,7 +61,7 @@ func TestDrainDuration(t *testing.T) {
 }
 
 func TestDrainRejectsOnlyNewTCPFlows(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := newDrainer()
 		toStopping, _ := connect(t, StreamLimits, StreamLimits, d.GateAccept(hold, time.Second))
 		stopping, _ := connect(t, StreamLimits, StreamLimits, hold)
@@ -88,7 +87,7 @@ func TestDrainRejectsOnlyNewTCPFlows(t *testing.T) {
 }
 
 func TestDrainDeliversTheDataOfAClosedFlow(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		d := newDrainer()
 		up, down := make(chan *networkpb.Batch), make(chan *networkpb.Batch)
 		host := start(t, down, up, StreamLimits, nil)

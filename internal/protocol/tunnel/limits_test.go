@@ -14,7 +14,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func udpTarget(pod byte, port uint16) Target {
@@ -71,7 +70,7 @@ func TestOldestUnansweredUDPFlowIsEvicted(t *testing.T) {
 	small := Limits{Flows: 32, PodFlows: 16, DNSFlows: 8, Budget: 1 << 20}
 	for name, limits := range map[string][2]Limits{"at the opener": {small, DatagramLimits}, "at the peer": {DatagramLimits, small}} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				host, node := connect(t, limits[0], limits[1], serve)
 				kept := []*Flow{host.ping(t, 1, echoPort), host.ping(t, 2, holdPort), host.ping(t, 1, dnsPort)}
 				var oneWay []*Flow
@@ -97,7 +96,7 @@ func TestOldestUnansweredUDPFlowIsEvicted(t *testing.T) {
 }
 
 func TestAnsweredUDPFlowsAreEvictedForRequestsInFlight(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		host, _ := connect(t, Limits{Flows: 64, PodFlows: 32, Budget: 1 << 20}, DatagramLimits, serve)
 		first := host.ping(t, 1, echoPort)
 		for range 30 {
@@ -112,7 +111,7 @@ func TestAnsweredUDPFlowsAreEvictedForRequestsInFlight(t *testing.T) {
 }
 
 func TestUnansweredUDPFlowExpiresSooner(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		host, _ := connect(t, DatagramLimits, DatagramLimits, serve)
 		f := host.ping(t, 1, holdPort)
 		elapse((udpUnansweredSweeps + 1) * sweepPeriod)
@@ -123,7 +122,7 @@ func TestUnansweredUDPFlowExpiresSooner(t *testing.T) {
 }
 
 func TestUnresponsivePeerIsNotAFlowLimitAndBoundsTheQueue(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := start(t, make(chan *networkpb.Batch), make(chan *networkpb.Batch), Limits{Flows: 8, PodFlows: 2}, nil)
 		elapse(time.Second)
 		e.ping(t, 1, holdPort)
@@ -147,7 +146,7 @@ func TestUnresponsivePeerIsNotAFlowLimitAndBoundsTheQueue(t *testing.T) {
 }
 
 func TestForwardPropagatesKeepAlive(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		accepted := make(chan *Flow, 1)
 		client, _ := chain(t, func(f *Flow) { accepted <- f; hold(f) })
 		near := client.open(t, 1, holdPort)

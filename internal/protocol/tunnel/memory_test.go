@@ -10,7 +10,6 @@ import (
 	"testing/synctest"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func liveHeap() int {
@@ -27,7 +26,7 @@ func openFrame(id uint64, source, destination string) *networkpb.Frame {
 }
 
 func TestCanceledDownloadsOnASlowLinkTakeBoundedMemory(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		link := make(chan *networkpb.Batch) // carries nothing until the test reads it
 		node := start(t, make(chan *networkpb.Batch), link, StreamLimits, func(f *Flow) {
 			f.Confirm()
@@ -68,7 +67,7 @@ func TestCanceledDownloadsOnASlowLinkTakeBoundedMemory(t *testing.T) {
 func TestFlowKeepsNoLongAddress(t *testing.T) {
 	long := "[fe80::1%" + strings.Repeat("z", 1<<19) + "]:1"
 	for _, addresses := range [][2]string{{long, "10.96.0.1:80"}, {"10.251.0.2:1", long}} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			e := alone(t)
 			e.deliver(openFrame(2, "[fe80:1111:2222:3333:4444:5555:6666:7777%veth0123456789a]:65535", "10.96.0.1:80"))
 			if len(e.Flows()) != 1 {

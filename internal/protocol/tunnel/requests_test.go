@@ -5,9 +5,8 @@ package tunnel
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // responseBytes is the size of a response of two frames.
@@ -69,7 +68,7 @@ func TestOnlyAResponseOfTwoFramesGetsTwoLanes(t *testing.T) {
 }
 
 func TestResumableGivesEachFrameOfAShortResponseItsOwnLane(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const flows = 8
 		if got := startRequests(t, flows).laneCount(); got <= flows*3/2 || got > 2*flows {
 			t.Errorf("%d flows have %d lanes, want about two each", flows, got)
@@ -78,7 +77,7 @@ func TestResumableGivesEachFrameOfAShortResponseItsOwnLane(t *testing.T) {
 }
 
 func TestResumableSpreadsRequestsOverThePeersLanes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const flows = 8
 		host := startRequests(t, flows)
 		host.mu.Lock()

@@ -12,10 +12,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // lossyPath has the round trip and the rate per connection of CUBIC at 0.5 % loss.
@@ -86,7 +86,7 @@ func echoRandom(t *testing.T, r *Resumable, seed [32]byte, pod byte) {
 func TestResumableKeepsStreamsIntactWhenConnectionsAreCutAtRandomBytes(t *testing.T) {
 	for seed := range byte(24) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				random, cuts := rand.New(rand.NewPCG(uint64(seed), 0)), 0
 				w := lossyPath()
 				w.noLanes.Store(seed%4 == 0)
@@ -125,7 +125,7 @@ func TestResumableContinuesWithinFiveSecondsOfASilentCut(t *testing.T) {
 	for _, speaker := range []string{"host", "node"} {
 		for _, withLanes := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s speaks first, lanes %t", speaker, withLanes), func(t *testing.T) {
-				bubble.Test(t, func(t *testing.T) {
+				synctest.Test(t, func(t *testing.T) {
 					w := lossyPath()
 					host, node := w.start(t, serve)
 					f := openFlow(t, map[string]*Resumable{"host": host, "node": node}[speaker], 1, echoPort)
@@ -156,7 +156,7 @@ func TestResumableContinuesWithinFiveSecondsOfASilentCut(t *testing.T) {
 }
 
 func TestResumableKeepsALaneIfOnlyTheListenerSawTheMainConnectionClose(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := lossyPath()
 		host, node := w.start(t, serve)
 		f := openFlow(t, host, 1, echoPort)
@@ -173,7 +173,7 @@ func TestResumableKeepsALaneIfOnlyTheListenerSawTheMainConnectionClose(t *testin
 }
 
 func TestResumableDoesNotBypassAMainConnectionThatMayStillRetransmit(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := lossyPath()
 		host, _ := w.start(t, serve)
 		f := openFlow(t, host, 1, echoPort)
@@ -191,7 +191,7 @@ func TestResumableDoesNotBypassAMainConnectionThatMayStillRetransmit(t *testing.
 }
 
 func TestResumableWaitsForTheLinkUntilItsTimeout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := lossyPath()
 		host, node := w.start(t, serve)
 		f := openFlow(t, host, 1, echoPort)
@@ -223,7 +223,7 @@ func TestResumableEndsBothEndsAtOnce(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w := lossyPath()
 				host, node := w.start(t, serve)
 				f := openFlow(t, host, 1, echoPort)
@@ -268,7 +268,7 @@ func (s *sinks) rates() (rates [4]int) {
 func TestResumableUsesOneLanePerBusyFlowAndSharesThemBetweenPods(t *testing.T) {
 	for _, sender := range []string{"host", "node"} {
 		t.Run(sender, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w, received := lossyPath(), &sinks{}
 				host, node := w.start(t, received.accept)
 				from := map[string]*Resumable{"host": host, "node": node}[sender]
@@ -308,7 +308,7 @@ func TestResumableKeepsToTheMainCarrier(t *testing.T) {
 		"if the path allows no other one": {path: lossyPath(), noLanes: true, maxDials: 10},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w, received := c.path, &sinks{}
 				w.noLanes.Store(c.noLanes)
 				host, _ := w.start(t, received.accept)
@@ -324,7 +324,7 @@ func TestResumableKeepsToTheMainCarrier(t *testing.T) {
 }
 
 func TestResumableUsesOneLaneOnAFastLANAndOutlivesIt(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w, received := &wan{roundTrip: time.Millisecond, rate: 2 * fastRate}, &sinks{}
 		host, node := w.start(t, received.accept)
 		flows := []*Flow{openFlow(t, host, 1, holdPort), openFlow(t, host, 1, holdPort)}
@@ -352,7 +352,7 @@ func TestResumableUsesOneLaneOnAFastLANAndOutlivesIt(t *testing.T) {
 func TestResumableRepeatsLittleOnASlowPath(t *testing.T) {
 	for _, noLanes := range []bool{false, true} {
 		t.Run(fmt.Sprint("lanes ", !noLanes), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				w, received := &wan{roundTrip: 300 * time.Millisecond, rate: 8000}, &sinks{}
 				w.noLanes.Store(noLanes)
 				host, _ := w.start(t, received.accept)
@@ -367,7 +367,7 @@ func TestResumableRepeatsLittleOnASlowPath(t *testing.T) {
 }
 
 func TestResumableSendsNoProbeWhileTheLinkIsPolled(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		w := lossyPath()
 		host, _ := w.start(t, serve)
 		exchange(t, openFlow(t, host, 1, echoPort))

@@ -12,6 +12,7 @@ import (
 	"net"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -20,7 +21,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // numbered returns a segment with one frame, whose flow is its number.
@@ -86,7 +86,7 @@ func TestResumableEndsAtAnInvalidSegment(t *testing.T) {
 		"too much out of order":      flood,
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				if err := feed(t, encode(t, segments...)); !errdefs.IsInvalidArgument(err) {
 					t.Errorf("the tunnel has %v, want a protocol violation", err)
 				}
@@ -131,6 +131,6 @@ func FuzzSegments(f *testing.F) {
 	f.Add(encode(f, rest, first, rest, &networkpb.Segment{Acknowledged: 1}))
 	f.Add(encode(f, numbered(2, 1, chunkBytes), numbered(1, 0, 1)))
 	f.Fuzz(func(t *testing.T, wire []byte) {
-		bubble.Test(t, func(t *testing.T) { _ = feed(t, wire) })
+		synctest.Test(t, func(t *testing.T) { _ = feed(t, wire) })
 	})
 }

@@ -20,7 +20,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // end is a running Session on an in-memory stream.
@@ -172,7 +171,7 @@ func TestFlowLimits(t *testing.T) {
 	small := Limits{Flows: 3, PodFlows: 2, Stalled: 3, Budget: 1 << 20}
 	for name, limits := range map[string][2]Limits{"on the host": {small, StreamLimits}, "on the node": {StreamLimits, small}} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				host, node := connect(t, limits[0], limits[1], hold)
 				dial := func(pod byte, want error) *Flow {
 					t.Helper()
@@ -204,7 +203,7 @@ func TestFlowLimits(t *testing.T) {
 }
 
 func TestStalledLimitResetsNewestFlowsOfBusiestPod(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		limits := StreamLimits
 		limits.Stalled = 2
 		host, node := connect(t, StreamLimits, limits, hold)
@@ -228,7 +227,7 @@ func TestStalledLimitResetsNewestFlowsOfBusiestPod(t *testing.T) {
 }
 
 func TestStalledFlowsStayInBudgetAndBlockNoOther(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		limits := StreamLimits
 		limits.Budget = 512 << 10
 		host, node := connect(t, limits, limits, serve)
@@ -264,7 +263,7 @@ func TestStalledFlowsStayInBudgetAndBlockNoOther(t *testing.T) {
 }
 
 func TestIdleFlowReturnsItsBudget(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		host, node := connect(t, StreamLimits, StreamLimits, serve)
 		f := host.open(t, 1, echoPort)
 		synctest.Wait()
@@ -280,7 +279,7 @@ func TestIdleFlowReturnsItsBudget(t *testing.T) {
 }
 
 func TestIdleUDPFlowExpires(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		host, node := connect(t, DatagramLimits, DatagramLimits, serve)
 		udp := target(1, echoPort)
 		udp.Protocol = networkpb.Protocol_PROTOCOL_UDP
@@ -321,7 +320,7 @@ func TestProtocolViolationClosesTheSession(t *testing.T) {
 		"unread replies":            slices.Repeat([]*networkpb.Frame{{Kind: &networkpb.Frame_Ping{Ping: true}}}, maxUrgent+2),
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				node := alone(t)
 				// Unknown kinds and unknown flows are not violations.
 				node.deliver(open(1, "10.251.0.1:1"), &networkpb.Frame{Flow: 1}, abortFrame(99, networkpb.Reason_REASON_RESET))
@@ -375,7 +374,7 @@ func TestDataNeverOvertakesOpenOrOpened(t *testing.T) {
 
 func TestResponsive(t *testing.T) {
 	for roundTrip, timeout := range map[time.Duration]time.Duration{0: minPongTimeout, time.Second: 4 * time.Second} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			e, pong := alone(t), &networkpb.Frame{Kind: &networkpb.Frame_Pong{Pong: true}}
 			want := func(when string, want bool) {
 				t.Helper()
@@ -398,7 +397,7 @@ func TestResponsive(t *testing.T) {
 }
 
 func TestResponsiveWhileIdlePingsOnlyAfterAMissedPoll(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		e := alone(t)
 		elapse(0)
 		e.deliver(&networkpb.Frame{Kind: &networkpb.Frame_Pong{Pong: true}})
@@ -424,7 +423,7 @@ func TestResponsiveWhileIdlePingsOnlyAfterAMissedPoll(t *testing.T) {
 
 func TestIdleEndsWithAnyTrafficOfAFlow(t *testing.T) {
 	for _, protocol := range []networkpb.Protocol{networkpb.Protocol_PROTOCOL_TCP, networkpb.Protocol_PROTOCOL_UDP} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			e, to := alone(t), target(1, echoPort)
 			to.Protocol = protocol
 			var flow *Flow

@@ -11,12 +11,10 @@ import (
 	"time"
 
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestMemoryIsReleasedOnlyAfterAnIdlePeriod(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var used, releases atomic.Int64
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()

@@ -8,13 +8,12 @@ import (
 	"errors"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestLockWaitsOnlyForSharedKeys(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var locks Locks[string]
 		lock := func(keys ...string) (func(), error) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -8,12 +8,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestWithHooksDelaysTheCancellation(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		parent, signal := context.WithCancel(t.Context())
 		outer, cancelOuter := WithHooks(parent)
 		defer cancelOuter()
@@ -30,7 +28,7 @@ func TestWithHooksDelaysTheCancellation(t *testing.T) {
 }
 
 func TestInnerCancellationRemovesTheHook(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		parent, signal := context.WithCancel(t.Context())
 		outer, cancelOuter := WithHooks(parent)
 		defer cancelOuter()

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -23,7 +24,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/cri"
 	"github.com/tombolo-dev/tombolo/internal/host"
 	"github.com/tombolo-dev/tombolo/lifecycle/evict"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // load is a pod and what it uses. Sizes are in MiB.
@@ -136,7 +136,7 @@ func (m *machine) pods() (out []*v1.Pod) {
 // run runs a Manager for ten minutes, and returns the names of the evicted pods.
 func (m *machine) run(t *testing.T, policy *evict.Policy) (evicted []string) {
 	t.Helper()
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 		defer cancel()
 		New(Options{

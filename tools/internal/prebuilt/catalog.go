@@ -24,12 +24,6 @@ func Catalog() []Component {
 		{Programs: []string{"etcd"}, BuildMinutes: 1, sources: []source{conda("bin", "3.4.16", "etcd")}},
 		{Programs: []string{"coredns"}, BuildMinutes: 1, sources: []source{conda("bin", "1.8.4", "coredns")}},
 		{Programs: []string{"helm"}, BuildMinutes: 3, sources: []source{conda("bin", "4.2.0", "kubernetes-helm")}},
-		{
-			Programs:     []string{"golangci-lint"},
-			BuildMinutes: 3,
-			// The linter cannot type-check the standard library of a Go release that is newer than its own.
-			sources: []source{conda("bin", "2.12.2", "golangci-lint").onlyForGo("go1.26")},
-		},
 		{Programs: []string{"buf"}, BuildMinutes: 3, sources: []source{conda("bin", "1.66.0", "buf")}},
 		{Programs: []string{"helm3"}, sources: []source{conda("bin", "3.19.0", "kubernetes-helm").withAlias("helm", "helm3")}},
 		{

@@ -61,10 +61,7 @@ func (f Fetcher) locate(ctx context.Context, c Component) (string, error) {
 	for _, s := range c.sources {
 		root := filepath.Join(f.Cache, "prebuilt", s.name)
 		dir := filepath.Join(root, s.dir)
-		err := s.requireGo()
-		if err == nil {
-			err = f.unpackOnce(ctx, s, root)
-		}
+		err := f.unpackOnce(ctx, s, root)
 		if err == nil {
 			err = s.requirePrograms(dir, c.Programs)
 		}

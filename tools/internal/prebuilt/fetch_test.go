@@ -6,11 +6,9 @@ package prebuilt
 import (
 	"context"
 	"errors"
-	goversion "go/version"
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -82,15 +80,6 @@ func TestFetchTriesTheNextSource(t *testing.T) {
 	onlyTool(t, "conda", createEtcd)
 	got := requireEtcd(t, newFetcher(t), deb("bin", "etcd", "1."), conda("sbin", "2.0", "etcd"), conda("bin", "3.0", "etcd"))
 	if !strings.Contains(got, "etcd==3.0") {
-		t.Errorf("the link leads to the result of %s", got)
-	}
-}
-
-func TestFetchSkipsAPackageForAnotherGoRelease(t *testing.T) {
-	onlyTool(t, "conda", createEtcd)
-	older := conda("bin", "1.0", "etcd").onlyForGo("go1.20")
-	current := conda("bin", "2.0", "etcd").onlyForGo(goversion.Lang(runtime.Version()))
-	if got := requireEtcd(t, newFetcher(t), older, current); !strings.Contains(got, "etcd==2.0") {
 		t.Errorf("the link leads to the result of %s", got)
 	}
 }

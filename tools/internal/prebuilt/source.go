@@ -7,12 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	goversion "go/version"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 
 	"github.com/tombolo-dev/tombolo/tools/internal/debian"
@@ -26,8 +24,6 @@ type source struct {
 	dir string
 	// tools are the alternative commands that can fetch the package.
 	tools []string
-	// goRelease, if set, is the only Go release with which the programs work, such as go1.26.
-	goRelease string
 	// unpack creates root with the package's files.
 	unpack func(ctx context.Context, tool, root string, log io.Writer) error
 }
@@ -70,20 +66,6 @@ func (s source) withAlias(program, alias string) source {
 		return os.Symlink(program, filepath.Join(root, s.dir, alias))
 	}
 	return s
-}
-
-// onlyForGo restricts the package to one Go release.
-func (s source) onlyForGo(release string) source {
-	s.goRelease = release
-	return s
-}
-
-// requireGo returns an error if the package does not work with the toolchain, which has also compiled this program.
-func (s source) requireGo() error {
-	if s.goRelease != "" && s.goRelease != goversion.Lang(runtime.Version()) {
-		return fmt.Errorf("the package %s works only with %s", s.name, s.goRelease)
-	}
-	return nil
 }
 
 // findTool returns the first of the source's tools that is on the PATH.

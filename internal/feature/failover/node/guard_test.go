@@ -10,6 +10,7 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -29,7 +30,6 @@ import (
 	failoverpb "github.com/tombolo-dev/tombolo/internal/feature/failover/pb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/caller"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var (
@@ -106,7 +106,7 @@ func TestGuardConfirm(t *testing.T) {
 		"the API server is down":     {apiErr: errDown, want: context.DeadlineExceeded},
 		"the pod's token is revoked": {apiErr: apierrors.NewUnauthorized(""), want: context.DeadlineExceeded},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			g, _ := newGuard(c.stored, c.apiErr)
@@ -118,7 +118,7 @@ func TestGuardConfirm(t *testing.T) {
 }
 
 func TestGuardReturnsWhenItsPodIsDeleted(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g, api := newGuard("own", nil)
 		began := time.Now()
 		time.AfterFunc(time.Minute, func() { _ = api.CoreV1().Pods("tombolo").Delete(t.Context(), "slot-0", metav1.DeleteOptions{}) })
@@ -148,7 +148,7 @@ func TestGuardGivesWayOnlyToASuccessor(t *testing.T) {
 		"the API accepts the token":      {apiErr: errForbidden, host: Host{Conn: fenced}},
 		"the searches fail":              {apiErr: errDown, host: Host{Lanes: own, Conn: failing}, redials: true},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			var redialed atomic.Bool
 			c.host.Redial = func() { redialed.Store(true) }
 			g, _ := newGuard("own", c.apiErr)
@@ -161,7 +161,7 @@ func TestGuardGivesWayOnlyToASuccessor(t *testing.T) {
 }
 
 func TestGuardReportsASilentKubelet(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g, _ := newGuard("own", nil)
 		if err := g.Confirm(t.Context()); err != nil {
 			t.Fatal(err)

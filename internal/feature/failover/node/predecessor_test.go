@@ -6,6 +6,7 @@ package node
 import (
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -18,7 +19,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func replica(name, hash string, phase v1.PodPhase) *v1.Pod {
@@ -48,7 +48,7 @@ func TestGuardAwaitsPredecessor(t *testing.T) {
 		"another replica keeps going": {other: replica("other", "edge", v1.PodRunning), lasts: time.Hour},
 		"the API server is down":      {other: terminating(replica("other", "edge", v1.PodRunning)), lasts: time.Hour, listErr: errDown},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			api := fake.NewClientset(replica("own", "edge", v1.PodRunning), c.other)
 			own := Pod{NamespacedName: types.NamespacedName{Namespace: "tombolo", Name: "own"}, UID: "own"}
 			g := NewGuard(own, api, clock.RealClock{}, slog.New(slog.DiscardHandler))
@@ -69,7 +69,7 @@ func TestGuardAwaitsPredecessor(t *testing.T) {
 }
 
 func TestGuardThatMayNotReadItsPodAwaitsNoPredecessor(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		g, _ := newGuard("own", errForbidden)
 		if err := g.Confirm(t.Context()); err != nil {
 			t.Fatal(err)

@@ -7,13 +7,12 @@ import (
 	"errors"
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/client-go/tools/record"
 	runtimeapi "k8s.io/cri-api/pkg/apis/runtime/v1"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestLastingErrorOfAPullIsReportedOnceWithinTenSeconds(t *testing.T) {
@@ -27,7 +26,7 @@ func TestLastingErrorOfAPullIsReportedOnceWithinTenSeconds(t *testing.T) {
 		"a brief rate limit": {quota, reportPeriod + time.Second, 0},
 		"an unknown name":    {errors.New("no such host"), time.Hour, 1},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			recorder, start := record.NewFakeRecorder(100), time.Now()
 			sandbox := &runtimeapi.PodSandboxConfig{Metadata: &runtimeapi.PodSandboxMetadata{Name: "web"}}
 			stop := reporter{recorder, clock.RealClock{}}.watch(t.Context(), sandbox, "app:1", "retrying", func() error {

@@ -22,7 +22,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netpolicy"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // offlineHost is a host whose offline engine runs pods, by IP.
@@ -54,7 +53,7 @@ func (n *fullNode) openFlowsOfTheSwappedPod() []*tunnel.Flow {
 }
 
 func TestFirstFlowOfAnOfflinePodGetsItsOwnPolicies(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newNodeBeforeASwap(t)
 		n.env.Host = &offlineHost{NetworkServiceClient: n.env.Host, uids: map[string]string{"10.251.2.6": "own"}}
 		var opened []*tunnel.Flow
@@ -74,7 +73,7 @@ func TestFirstFlowOfAnOfflinePodGetsItsOwnPolicies(t *testing.T) {
 
 // After a restart or a hand-back, the node can build its policies from the statuses before its engine has observed the sandboxes.
 func TestFlowOfAPodWithAnotherPodsStatusIPRequestsItsOwnPolicies(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newNodeBeforeASwap(t)
 		synctest.Wait()
 		if err := n.update(t.Context()); err != nil {

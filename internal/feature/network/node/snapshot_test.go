@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -15,7 +16,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/services"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // checkpoints follows the offline checkpoints of a node.
@@ -57,7 +57,7 @@ func (c *checkpoints) want(changes int, prefixes string) {
 }
 
 func TestCheckpointOfRelease010GetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCheckpoints(t)
 		for minute := range 62 {
 			c.take(minute, nil)
@@ -70,7 +70,7 @@ func TestCheckpointOfRelease010GetsPodPrefixesHourlyAndPoliciesAtOnce(t *testing
 }
 
 func TestCheckpointOmitsThePodsThatTheHostStores(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCheckpoints(t)
 		c.storesPodCIDRs = true
 		for minute := range 130 {

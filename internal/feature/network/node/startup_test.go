@@ -8,6 +8,7 @@ import (
 	"errors"
 	"net/netip"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -22,7 +23,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/util/wakeup"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // startingNode has a shared watch without replicas, so its first state comes only from the fallback.
@@ -69,7 +69,7 @@ func (n *startingNode) readyAfter(duration time.Duration) bool {
 }
 
 func TestProcessIsReadyOnlyWithTheClustersState(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		listable := make(chan struct{})
 		n := newStartingNode(t, listable)
 		if n.readyAfter(4*hostStartTimeout) || n.configured {
@@ -93,7 +93,7 @@ func TestProcessIsReadyOnlyWithTheClustersState(t *testing.T) {
 }
 
 func TestBrokenHostDelaysReadinessOnlyForATime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		listable := make(chan struct{})
 		close(listable)
 		n := newStartingNode(t, listable)

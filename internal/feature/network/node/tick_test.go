@@ -5,12 +5,12 @@ package node
 
 import (
 	"testing"
+	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // expectIdle allows one more comparison of the pods, and checks that the ticks after it do not list them.
@@ -27,7 +27,7 @@ func (r *reporter) expectIdle() {
 }
 
 func TestTickRequestsARebuildOnlyForChangedPods(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t)
 		expectRequest := func(when string, want bool) {
 			t.Helper()

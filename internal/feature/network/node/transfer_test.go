@@ -23,7 +23,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/hoststate"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/node/netconfig"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // versionedHost records the calls that configure it.
@@ -116,7 +115,7 @@ func (h *versionedHost) wantCalls(want ...string) {
 }
 
 func TestNodeSendsOnlyTheDifference(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t)
 		h.env.SnapshotChanged = func() { t.Error("a remote endpoint changed the checkpoint") }
 		h.expectPatch(endpointAt("198.51.100.2"), "update [198.51.100.2] [198.51.100.1] 0")
@@ -131,7 +130,7 @@ func TestNodeSendsOnlyTheDifference(t *testing.T) {
 }
 
 func TestNodeSendsTheFullStateAfterAFailedUpdate(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h := newVersionedHost(t)
 		h.version = 100 // the host has restarted
 		h.expectPatch(endpointAt("198.51.100.2"), "full [198.51.100.2]")

@@ -28,7 +28,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
 	"github.com/tombolo-dev/tombolo/internal/util/typedwatch"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const tcp = networkpb.Protocol_PROTOCOL_TCP
@@ -145,7 +144,7 @@ func (n *fullNode) expectAbort(flow *tunnel.Flow, want networkpb.Reason) {
 }
 
 func TestPodIPOfAnotherHostCountsOnlyInItsCIDRs(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		impostor := podOn("liar", "impostor", "198.51.100.7")
 		impostor.CreationTimestamp = metav1.Now()
 		n := newFullNode(t, machineAt("liar", "203.0.113.2", "v1.37.0-tombolo", "10.244.9.0/24"), impostor,
@@ -165,7 +164,7 @@ func TestPodIPOfAnotherHostCountsOnlyInItsCIDRs(t *testing.T) {
 }
 
 func TestNewPolicyAppliesWhileTheHostStallsAnUpdate(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newFullNode(t, podOn("worker", "db", "198.51.100.7"))
 		n.stall = make(chan struct{})
 		defer close(n.stall)
@@ -180,7 +179,7 @@ func TestNewPolicyAppliesWhileTheHostStallsAnUpdate(t *testing.T) {
 }
 
 func TestFlowFromANewPodWaitsForItsStatus(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		n := newFullNode(t, isolating("own", "job"))
 		start := time.Now()
 		n.expectAbort(n.open(n.dialer.ServePeer, "203.0.113.1:1", "10.251.2.5:80"), networkpb.Reason_REASON_NETWORK_POLICY)
@@ -198,7 +197,7 @@ func TestFlowFromANewPodWaitsForItsStatus(t *testing.T) {
 }
 
 func TestFlowToAnEndpointWaitsUntilItsPodIsKnown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		meta := metav1.ObjectMeta{Namespace: "default", Name: "db", Labels: map[string]string{
 			discoveryv1.LabelServiceName: "db", discoveryv1.LabelManagedBy: "endpointslice-controller.k8s.io",
 		}}

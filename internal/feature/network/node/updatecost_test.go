@@ -8,19 +8,18 @@ import (
 	"net/netip"
 	goruntime "runtime"
 	"testing"
+	"testing/synctest"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // updateAllocations returns the allocations with which the Controller follows a new pod on another node. For each namespace, the cluster has
 // a policy, a Service, a Node and a pod.
 func updateAllocations(t *testing.T, namespaces int) (fewest uint64) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		objects := []runtime.Object{isolating("own", "client")}
 		for i := range namespaces {
 			policy := isolating("db", "web")

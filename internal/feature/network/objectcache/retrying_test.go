@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -16,8 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // failingNodes fails with err until a point in time.
@@ -53,7 +52,7 @@ func TestRetryingOutlastsOnlyAnOutage(t *testing.T) {
 		"version after a restore":    {response(http.StatusGatewayTimeout), false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				nodes := failingNodes{err: tc.err, until: time.Now().Add(10*time.Minute + time.Millisecond)}
 				_, err := Retrying(fake.NewSimpleClientset(), nodes, clock.RealClock{}).Watch(t.Context(), metav1.ListOptions{})
 				if late := time.Since(nodes.until); (err == nil) != tc.outlasts || late > time.Second {
@@ -65,7 +64,7 @@ func TestRetryingOutlastsOnlyAnOutage(t *testing.T) {
 }
 
 func TestRetryingClientsDoNotReturnTogether(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		delays := map[time.Duration]bool{}
 		for range 10 {
 			nodes := failingNodes{err: syscall.ECONNREFUSED, until: time.Now().Add(time.Minute)}

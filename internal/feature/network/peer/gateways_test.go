@@ -26,7 +26,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // closeTime is the time within which a node closes the connections of a gateway whose token has become invalid.
@@ -184,7 +183,7 @@ func TestGatewayConnectionsFollowTheirToken(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := caller{memoryPort: newMemoryPort(t), id: newIdentity(t)}
 				c.token = c.issue(c.id, lifetime)
 				isOpen := c.call(from, c.id, c.token)
@@ -215,7 +214,7 @@ func TestInvalidTokensDoNotLockOutGateways(t *testing.T) {
 		"all of an IPv6 block": {func(i int) string { return fmt.Sprint("fd00::", i) }, "fd00:1::1", 128},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				p, stranger, id := newMemoryPort(t), newIdentity(t), newIdentity(t)
 				for i := range 260 {
 					if p.call(tc.stranger(i), stranger, "invalid")() {

@@ -5,6 +5,7 @@ package podindex
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -12,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"unique"
+	"uuid"
 
-	"github.com/google/uuid"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
@@ -103,7 +104,8 @@ func compactUID(uid types.UID) (uuid.UUID, types.UID) {
 	if id, err := uuid.Parse(string(uid)); err == nil && id.String() == string(uid) {
 		return id, ""
 	}
-	return uuid.NewSHA1(uuid.Nil, []byte(uid)), uid
+	hash := sha256.Sum256([]byte(uid))
+	return uuid.UUID(hash[:]), uid
 }
 
 // Equal reports whether two records have the same contents.

@@ -25,7 +25,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/network/objectcache"
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func record(i int, app string) *podindex.Pod { return podindex.NewPod(testPod(i, app), podAddress(i)) }
@@ -144,7 +143,7 @@ func TestNodesThatConnectTogetherShareOneSnapshot(t *testing.T) {
 }
 
 func TestStuckNodeIsDroppedAndDelaysNoOther(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		r := c.startReplica()
 		stuck, err := c.DialStream(t.Context(), r.own, clock.RealClock{})
@@ -163,7 +162,7 @@ func TestStuckNodeIsDroppedAndDelaysNoOther(t *testing.T) {
 }
 
 func TestConnectionsBeyondTheLimitReplaceTheOldest(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		r := c.startReplica()
 		var streams []io.Reader

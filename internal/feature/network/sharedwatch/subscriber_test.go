@@ -5,6 +5,7 @@ package sharedwatch
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -12,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 
 // withTwoReplicas starts a node that follows the first of two replicas.
 func withTwoReplicas(t *testing.T, test func(c *cluster, n *node, first, second *replica)) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
 		first := c.startReplica()
 		n := c.startNode()
@@ -135,7 +135,7 @@ func TestNodeWatchesByItselfOnlyWhileNoReplicaServes(t *testing.T) {
 func TestStartingNodeDoesNotWaitForAMissingReplica(t *testing.T) {
 	for name, deleted := range map[string]bool{"empty Secret": false, "no Secret": true} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newCluster(t)
 				if deleted {
 					_ = c.objects.Delete(v1.SchemeGroupVersion.WithResource("secrets"), secretName.Namespace, secretName.Name)

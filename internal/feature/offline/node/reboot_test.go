@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -23,7 +24,6 @@ import (
 	offlinepb "github.com/tombolo-dev/tombolo/internal/feature/offline/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/grpcutil"
 	"github.com/tombolo-dev/tombolo/lifecycle"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const secretValue = "payment-key-0ff11ne"
@@ -131,7 +131,7 @@ func TestPodIsWarnedOnceOfEachCauseThatKeepsItFromStartingOffline(t *testing.T) 
 // run runs an Agent for a minute, and returns the pod's events.
 func (s site) run(t *testing.T, pod *v1.Pod, persistSecrets bool) <-chan string {
 	recorder := record.NewFakeRecorder(100)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		agent := New(Options{Host: s, PersistSecrets: persistSecrets, Clock: clock.RealClock{}, Logger: slog.New(slog.DiscardHandler)})

@@ -7,6 +7,7 @@ import (
 	"context"
 	"log/slog"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -20,7 +21,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/component"
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // slot is the API server, the status controller and the host of an announcer.
@@ -85,7 +85,7 @@ func (s *slot) after(d time.Duration, annotation string, calls, events int) {
 }
 
 func TestEndpointIsAnnouncedOncePerChangeAndConnection(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlot(t)
 		s.after(time.Minute, "", 0, 0)
 		s.setEndpoint("old:1")
@@ -98,7 +98,7 @@ func TestEndpointIsAnnouncedOncePerChangeAndConnection(t *testing.T) {
 }
 
 func TestUnreachableEndpointIsReportedAndTestedAgain(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlot(t)
 		s.setEndpoint("old:1")
 		s.after(time.Minute, "old:1", 1, 0)
@@ -111,7 +111,7 @@ func TestUnreachableEndpointIsReportedAndTestedAgain(t *testing.T) {
 }
 
 func TestHostWithoutIPv4GetsTheIPv6AddressOfALoadBalancer(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlot(t)
 		service := &v1.Service{
 			ObjectMeta: metav1.ObjectMeta{Name: "burst-link", Namespace: "ns"},
@@ -127,7 +127,7 @@ func TestHostWithoutIPv4GetsTheIPv6AddressOfALoadBalancer(t *testing.T) {
 }
 
 func TestHostWithoutTheServiceHasNoAnnotationAndIsCalledOnce(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlot(t)
 		s.setEndpoint("old:1")
 		s.after(time.Minute, "old:1", 1, 0)

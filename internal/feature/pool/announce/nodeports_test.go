@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -19,7 +20,6 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func (s *slot) SetNodePorts(_ context.Context, req *poolpb.SetNodePortsRequest, _ ...grpc.CallOption) (*poolpb.SetNodePortsResponse, error) {
@@ -50,7 +50,7 @@ func (s *slot) addWorker(number int) {
 }
 
 func TestNodePortsAreAnnouncedOncePerChangeAndConnection(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlotWithNodePort(t)
 		s.after(time.Minute, "", 0, 0)
 		for number := 1; number <= 3; number++ {
@@ -70,7 +70,7 @@ func TestNodePortsAreAnnouncedOncePerChangeAndConnection(t *testing.T) {
 }
 
 func TestNodeCacheRequestsOnlyOrdinaryNodes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlotWithNodePort(t)
 		for name, labels := range map[string]map[string]string{"burst-1": {"tombolo.dev/pool": "burst"}, "edge": {"type": "virtual-kubelet"}} {
 			if err := s.client.Tracker().Add(&v1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: labels}}); err != nil {
@@ -93,7 +93,7 @@ func TestNodeCacheRequestsOnlyOrdinaryNodes(t *testing.T) {
 }
 
 func TestNodePortsAreRepeatedAfterAFailureUnlessTheHostLacksTheService(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlotWithNodePort(t)
 		s.addWorker(1)
 		s.err = status.Error(codes.Unknown, "no space left on device")

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -17,7 +18,6 @@ import (
 
 	poolpb "github.com/tombolo-dev/tombolo/internal/feature/pool/pb"
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func (s *slot) SetProtection(
@@ -30,7 +30,7 @@ func (s *slot) SetProtection(
 }
 
 func TestProtectionIsSentOncePerChangeAndConnection(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		s := newSlot(t)
 		reason, known := "", false
 		s.announcer.protection.recorded = func() (string, bool) { return reason, known }

@@ -21,6 +21,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
@@ -29,7 +30,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/link/pki"
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // TestPinIsStable guards the derivation, on which every printed line depends.
@@ -133,7 +133,7 @@ func TestFleetDownloadsPastStalledAndSlowClients(t *testing.T) {
 	const machines, size, attempts = 200, 320 << 10, 150
 	binary := strings.Repeat("x", size)
 	h, path := newTestPool(t).pod(binary), pathOf(binary)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		scaled := defaultLimits
 		scaled.bytesPerSecond /= 256
 		h.queue = newQueue(scaled, clock.RealClock{})
@@ -175,7 +175,7 @@ func TestFleetDownloadsPastStalledAndSlowClients(t *testing.T) {
 func TestSlowDownloadAloneRunsUntilTheTotalLimit(t *testing.T) {
 	binary := strings.Repeat("x", 4<<20)
 	h := newTestPool(t).pod(binary)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h.queue = newQueue(defaultLimits, clock.RealClock{})
 		begin := time.Now()
 		(&client{delay: 10 * time.Second}).fetch(h, pathOf(binary))
@@ -204,7 +204,7 @@ func TestStalledConnectionLosesItsTurn(t *testing.T) {
 
 func TestTextsAreRateLimited(t *testing.T) {
 	h := newTestPool(t).pod("own")
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		h.queue = newQueue(defaultLimits, clock.RealClock{})
 		served := 0
 		for served < 1e4 && request(h, http.MethodGet, "/join.sh").Code == http.StatusOK {
@@ -220,7 +220,7 @@ func TestBudgetLimitsTheDownloadsUntilItRefills(t *testing.T) {
 	const size = 1 << 20
 	binary := strings.Repeat("x", size)
 	h, path := newTestPool(t).pod(binary), pathOf(binary)
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		scaled := defaultLimits
 		scaled.budget, scaled.budgetPerHour = 2*size+size/2, size
 		h.queue = newQueue(scaled, clock.RealClock{})

@@ -9,12 +9,12 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/link/join"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var errUnreachable = errors.New("connection refused")
@@ -61,7 +61,7 @@ func TestDrain(t *testing.T) {
 		"never freed":   {func(int, join.LeaveMode) (join.LeaveStatus, error) { return waiting, nil }, evicting + deleting + freeing, "has not freed the slot", 51},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				calls, progress := 0, &strings.Builder{}
 				leave := func(_ context.Context, mode join.LeaveMode) (join.LeaveStatus, error) {
 					calls++
@@ -92,7 +92,7 @@ func TestRetrierRetriesOnlyTransientErrors(t *testing.T) {
 		"the timeout passes":   {initialRetryDelay, []error{errUnreachable, errUnreachable}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				calls := 0
 				r := Retrier{Deadline: time.Now().Add(tc.timeout), Clock: clock.RealClock{}, Progress: io.Discard}
 				_, err := r.Do(t.Context(), func() (*join.Identity, error) {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -20,7 +21,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/pool/store"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // slowClient delays the updates of Leases like an overloaded API server. A reactor cannot, because it runs under a lock.
@@ -50,7 +50,7 @@ func (l slowLeases) Update(ctx context.Context, lease *coordinationv1.Lease, opt
 // A join that is repeated while the first one is in flight must get the same slot, so each key claims twice.
 func TestSlotClaimBurstNeedsFewRequestsPerClaim(t *testing.T) {
 	const size, maxRequestsPerClaim = 50, 10
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var leases []runtime.Object
 		for i := range size {
 			leases = append(leases, &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{

@@ -34,7 +34,6 @@ import (
 	prepullpb "github.com/tombolo-dev/tombolo/internal/feature/prepull/pb"
 	"github.com/tombolo-dev/tombolo/lifecycle"
 	"github.com/tombolo-dev/tombolo/lifecycle/status"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -116,7 +115,7 @@ type rig struct {
 }
 
 func inRig(t *testing.T, test func(*rig)) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		set := &appsv1.DaemonSet{ObjectMeta: objectMeta("shop"), Spec: appsv1.DaemonSetSpec{Template: templateWith(oldImage)}}
 		r := &rig{
 			T:        t,

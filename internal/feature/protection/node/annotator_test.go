@@ -11,6 +11,7 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -23,7 +24,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/protection"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var ownPod = types.NamespacedName{Namespace: "tombolo", Name: "burst-0"}
@@ -65,7 +65,7 @@ func (c *cluster) requireAnnotations(want map[string]string) {
 
 func TestAnnotatorRemovesOnlyItsOwnAnnotations(t *testing.T) {
 	for _, fromValues := range []map[string]string{{}, {protection.DoNotDisrupt: "true"}, {protection.SafeToEvict: "true"}} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, fromValues)
 			protected := maps.Clone(annotations)
 			maps.Copy(protected, fromValues)
@@ -80,7 +80,7 @@ func TestAnnotatorRemovesOnlyItsOwnAnnotations(t *testing.T) {
 }
 
 func TestAnnotatorSendsRequestsOnlyWhenProtectionStartsOrExpires(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, nil)
 		c.ClearActions()
 		c.runProcess(time.Hour, time.Minute)
@@ -92,7 +92,7 @@ func TestAnnotatorSendsRequestsOnlyWhenProtectionStartsOrExpires(t *testing.T) {
 }
 
 func TestAnnotatorWarnsOnceUntilItGetsThePermission(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, nil)
 		granted := time.Now().Add(time.Hour)
 		c.PrependReactor("patch", "pods", func(k8stesting.Action) (bool, runtime.Object, error) {

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -22,7 +23,6 @@ import (
 	"k8s.io/client-go/tools/record"
 	"k8s.io/utils/clock"
 
-	"github.com/tombolo-dev/tombolo/test/bubble"
 	"github.com/tombolo-dev/tombolo/test/repo"
 )
 
@@ -50,7 +50,7 @@ func TestRemedyDependsOnWhatDenied(t *testing.T) {
 }
 
 func TestAnnotatorReportsADenialOnlyWhileItNeedsTheProtection(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, nil)
 		var allowed atomic.Bool
 		c.PrependReactor("patch", "pods", func(k8stesting.Action) (bool, runtime.Object, error) {

@@ -25,7 +25,6 @@ import (
 
 	shutdownhost "github.com/tombolo-dev/tombolo/internal/feature/shutdown/host"
 	shutdownpb "github.com/tombolo-dev/tombolo/internal/feature/shutdown/pb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const period = 30 * time.Second
@@ -151,7 +150,7 @@ func (r *rig) requireTerminations(available ...time.Duration) {
 
 // inRig runs body with a running Manager and host process, and the link down.
 func inRig(t *testing.T, body func(*rig)) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := &rig{t: t, signals: make(chan *dbus.Signal, 8), o: observed{maxDelay: time.Hour, podTime: 10 * time.Second}}
 		conn, err := grpc.NewClient("passthrough:///host", grpc.WithTransportCredentials(insecure.NewCredentials()),
 			grpc.WithConnectParams(grpc.ConnectParams{Backoff: backoff.Config{BaseDelay: time.Second, MaxDelay: time.Second}, MinConnectTimeout: time.Second}),

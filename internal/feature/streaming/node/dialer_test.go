@@ -13,6 +13,7 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -23,7 +24,6 @@ import (
 
 	streaminghost "github.com/tombolo-dev/tombolo/internal/feature/streaming/host"
 	"github.com/tombolo-dev/tombolo/internal/protocol/lanes"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -120,7 +120,7 @@ func (r *rig) open() (client, runtime net.Conn) {
 }
 
 func TestConnectionKeepsEveryByteAcrossReplacedLinks(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.startHost()
 		client, runtime := r.open()
@@ -142,7 +142,7 @@ func TestConnectionKeepsEveryByteAcrossReplacedLinks(t *testing.T) {
 }
 
 func TestInputAfterTheCommandExitsKeepsItsOutput(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.startHost()
 		client, runtime := r.open()
@@ -156,7 +156,7 @@ func TestInputAfterTheCommandExitsKeepsItsOutput(t *testing.T) {
 }
 
 func TestClosedClientDeliversItsInputAndThenClosesTheRuntime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.startHost()
 		client, runtime := r.open()
@@ -169,7 +169,7 @@ func TestClosedClientDeliversItsInputAndThenClosesTheRuntime(t *testing.T) {
 }
 
 func TestConnectionFailsAtTheLinkTimeout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.startHost()
 		client, runtime := r.open()
@@ -189,7 +189,7 @@ func TestConnectionFailsAtTheLinkTimeout(t *testing.T) {
 }
 
 func TestDialerUsesTheFallbackWithoutLanes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.opts.Lanes = nil
 		if _, err := r.DialStreaming(t.Context(), runtimeAddress); !errors.Is(err, errFallback) {
@@ -199,7 +199,7 @@ func TestDialerUsesTheFallbackWithoutLanes(t *testing.T) {
 }
 
 func TestDialerFollowsRestartsOfTheHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.startHost()
 		before, _ := r.open()

@@ -11,12 +11,12 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 type logFunc func(ctx context.Context, req host.LogRequest, stdout, stderr io.Writer) error
@@ -37,7 +37,7 @@ func TestLogKeepsEveryLineAcrossReplacedLinks(t *testing.T) {
 		{Path: "/0.log", ContainerID: "c", Follow: true, Timestamps: true, LimitBytes: 9, Since: time.Unix(7, 8)},
 		{Path: "/0.log", Follow: true, TailLines: -1, LimitBytes: -1},
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			r := newRig(t)
 			var want, got bytes.Buffer
 			r.readLog = func(_ context.Context, req host.LogRequest, stdout, stderr io.Writer) error {
@@ -73,7 +73,7 @@ func TestInterruptedLogReturnsAnError(t *testing.T) {
 		"the client disconnects":       func(_ *rig, cancel context.CancelFunc) { cancel() },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				r := newRig(t)
 				released := make(chan struct{})
 				r.readLog = func(ctx context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
@@ -100,7 +100,7 @@ func TestInterruptedLogReturnsAnError(t *testing.T) {
 }
 
 func TestUnreadableLogReturnsItsLinesAndAnError(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.readLog = func(_ context.Context, _ host.LogRequest, stdout, _ io.Writer) error {
 			_, _ = io.WriteString(stdout, "1\n")
@@ -114,7 +114,7 @@ func TestUnreadableLogReturnsItsLinesAndAnError(t *testing.T) {
 }
 
 func TestLogUsesTheFallbackWithoutLanes(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.opts.FallbackLog = func(context.Context, host.LogRequest, io.Writer, io.Writer) error { return errFallback }
 		r.opts.Lanes = nil

@@ -7,14 +7,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestDeclinedUpgradeStopsNoOtherHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 3, 1)
 		first := f.members[0]
 		first.reverts = true

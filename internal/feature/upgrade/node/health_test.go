@@ -6,17 +6,17 @@ package node
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var errRunc = errors.New("runc is missing")
 
 func TestNewBinaryThatStartsNoPodsIsNotConfirmed(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		first := f.members[0]
 		first.onChunk = func() { first.sandboxErr = errRunc }
@@ -37,7 +37,7 @@ func newFleetWithBlockedHosts(t *testing.T, blocked, limit int) *fleet {
 
 func TestBlockedHostDoesNotDelayTheCanary(t *testing.T) {
 	for _, limit := range []int{1, 3} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newFleetWithBlockedHosts(t, 1, limit)
 			f.run(2 * time.Minute)
 			f.want(upgrade.Current, upgrade.Current, upgrade.Waiting, upgrade.Waiting)
@@ -60,7 +60,7 @@ func TestSoakOfABlockedHostCountsOnlyOnceItStartsPods(t *testing.T) {
 		"the new binary fixes it": {nil, upgrade.Current},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFleetWithBlockedHosts(t, 1, 3)
 				first := f.members[0]
 				for _, m := range f.members[1:] {
@@ -88,7 +88,7 @@ func TestSoakOfABlockedHostCountsOnlyOnceItStartsPods(t *testing.T) {
 }
 
 func TestBlockedHostIsTheCanaryOfOtherBlockedHosts(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleetWithBlockedHosts(t, 4, 3)
 		f.run(defaultSoakTime - time.Minute)
 		f.wantNoFollower()
@@ -98,7 +98,7 @@ func TestBlockedHostIsTheCanaryOfOtherBlockedHosts(t *testing.T) {
 }
 
 func TestNewBinaryThatBlocksTheCanaryReachesNoOtherHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleetWithBlockedHosts(t, 0, 3)
 		first := f.members[0]
 		first.onChunk = func() { first.sandboxErr = errRunc }
@@ -108,7 +108,7 @@ func TestNewBinaryThatBlocksTheCanaryReachesNoOtherHost(t *testing.T) {
 }
 
 func TestStoppedRolloutNamesTheFaultThatPreventedTheConfirmation(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		first := f.members[0]
 		first.onChunk = func() { first.sandboxErr = errRunc }
@@ -129,7 +129,7 @@ func TestStoppedRolloutNamesTheFaultThatPreventedTheConfirmation(t *testing.T) {
 }
 
 func TestStoppedRolloutNamesTheFaultOfAnUpgradedHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newSoakingFleet(t, 1)
 		first.sandboxErr = errRunc
 		f.run(10 * time.Minute)
@@ -141,7 +141,7 @@ func TestStoppedRolloutNamesTheFaultOfAnUpgradedHost(t *testing.T) {
 func TestHostThatShutsDownDelaysNoOthers(t *testing.T) {
 	for name, duringTransfer := range map[string]bool{"before the transfer": false, "during the transfer": true} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFleet(t, 2, 1)
 				first := f.members[0]
 				first.vanishes = true
@@ -183,7 +183,7 @@ func newOutdatedFleet(t *testing.T, limit int, failing ...int) *fleet {
 
 func TestNewBinaryThatStartsNoPodsStopsAfterTwoHostsWithoutABaseline(t *testing.T) {
 	for _, limit := range []int{1, 3} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newOutdatedFleet(t, limit, 0, 1, 2, 3)
 			f.run(monitorTime + 3*defaultSoakTime)
 			f.want(upgrade.Current, upgrade.Current, upgrade.Stopped, upgrade.Stopped)
@@ -201,7 +201,7 @@ func TestRolloutContinuesAfterTwoBrokenHostsWithoutABaseline(t *testing.T) {
 		"discard": func(f *fleet) { f.editLease(func(a map[string]string) { delete(a, annotationRecord) }) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newOutdatedFleet(t, 1, 0, 1)
 				f.run(2 * defaultSoakTime)
 				f.want(upgrade.Current, upgrade.Current, upgrade.Stopped, upgrade.Stopped)
@@ -215,7 +215,7 @@ func TestRolloutContinuesAfterTwoBrokenHostsWithoutABaseline(t *testing.T) {
 
 func TestOneBrokenHostWithoutABaselineStopsNoOthers(t *testing.T) {
 	for broken := range 4 {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f := newOutdatedFleet(t, 1, broken)
 			f.run(2 * defaultSoakTime)
 			f.want(upgrade.Current, upgrade.Current, upgrade.Current, upgrade.Current)
@@ -224,7 +224,7 @@ func TestOneBrokenHostWithoutABaselineStopsNoOthers(t *testing.T) {
 }
 
 func TestHealthyHostExplainsTheBrokenOnesForALateHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newOutdatedFleet(t, 1, 0, 2)
 		late := f.members[3]
 		late.connect(false)
@@ -236,7 +236,7 @@ func TestHealthyHostExplainsTheBrokenOnesForALateHost(t *testing.T) {
 }
 
 func TestRestartedNodeHasNoBaseline(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleetWithBlockedHosts(t, 0, 1)
 		for _, m := range f.members {
 			m.onChunk = func() { m.sandboxErr = errRunc }

@@ -5,12 +5,12 @@ package node
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func (m *member) cordon() {
@@ -41,7 +41,7 @@ func TestMissingCanaryIsReplaced(t *testing.T) {
 		"its slot is released": {func(m *member) { m.process = nil }, upgrade.Current},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f, first := newSoakingFleet(t, 3)
 				first.connect(false)
 				f.run(stepPeriod)
@@ -70,7 +70,7 @@ func (f *fleet) loseUpgradedHosts(d time.Duration) {
 }
 
 func TestEachFurtherMissingHostStopsTheRolloutForLonger(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 4, 4)
 		f.editLease(func(a map[string]string) { delete(a, annotationSoakTime) })
 		f.loseUpgradedHosts(12 * time.Minute)
@@ -84,7 +84,7 @@ func TestEachFurtherMissingHostStopsTheRolloutForLonger(t *testing.T) {
 }
 
 func TestDrainedHostsAreNotMissing(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 4, 1)
 		f.editLease(func(a map[string]string) { delete(a, annotationSoakTime) })
 		for _, m := range f.members {
@@ -96,7 +96,7 @@ func TestDrainedHostsAreNotMissing(t *testing.T) {
 }
 
 func TestRelease04LocksOfRemovedNodesDelayAndProveNothing(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 2)
 		f.editLease(func(a map[string]string) {
 			a[annotationSoakTime] = "5m"

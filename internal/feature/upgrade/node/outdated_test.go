@@ -6,12 +6,12 @@ package node
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestOutdatedHostStopsNoRolloutAndLosesItsOfflineEngineOnlyForATransfer(t *testing.T) {
@@ -30,7 +30,7 @@ func TestOutdatedHostStopsNoRolloutAndLosesItsOfflineEngineOnlyForATransfer(t *t
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFleet(t, 2, 1)
 				first, pauses := f.members[0], 0
 				first.outdated = true
@@ -50,7 +50,7 @@ func TestOutdatedHostStopsNoRolloutAndLosesItsOfflineEngineOnlyForATransfer(t *t
 }
 
 func TestOutdatedHostKeepsItsOfflineEngineWhileItWaitsForItsTurn(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 0)
 		m := f.members[0]
 		m.outdated = true

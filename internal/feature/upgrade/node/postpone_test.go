@@ -5,13 +5,13 @@ package node
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 var protectedPod = &v1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "ci", Name: "build"}}
@@ -21,7 +21,7 @@ func (m *member) setProtectedPod(pod *v1.Pod, synced bool) {
 }
 
 func TestProtectedPodPostponesOnlyItsHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 4, 1)
 		early, late, unsynced := f.members[0], f.members[1], f.members[2]
 		early.setProtectedPod(protectedPod, true)
@@ -42,7 +42,7 @@ func TestProtectedPodPostponesOnlyItsHost(t *testing.T) {
 }
 
 func TestPostponementLastsOneDayFromTheRolloutDespiteRestarts(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 0)
 		m := f.members[0]
 		m.setProtectedPod(protectedPod, true)
@@ -62,7 +62,7 @@ func TestPostponementLastsOneDayFromTheRolloutDespiteRestarts(t *testing.T) {
 }
 
 func TestProtectedPodPostponesTheUpgradeAfterAFailedOne(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
 		m := f.members[0]
 		m.reverts = true

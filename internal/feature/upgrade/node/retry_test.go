@@ -5,13 +5,13 @@ package node
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	grpcstatus "google.golang.org/grpc/status"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // The reasons are spelled out, because hosts of earlier releases report them.
@@ -42,7 +42,7 @@ func TestInconclusiveFailureIsRetried(t *testing.T) {
 		"a fault of the old binary":       "the running binary failed to check the host's configuration (exit status 1): --policy",
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f, first := newRevertedFleet(t, reason)
 				first.reverts = false
 				f.run(2 * time.Minute)
@@ -58,7 +58,7 @@ func TestConclusiveFailureOutlastsItsHost(t *testing.T) {
 		"the new binary crashed 3 times after the node confirmed it",
 		"the new binary failed to check the host's configuration (exit status 1): a plugin (signal: killed)",
 	} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f, first := newRevertedFleet(t, reason)
 			f.run(10 * time.Minute)
 			first.process = nil
@@ -72,7 +72,7 @@ func TestConclusiveFailureOutlastsItsHost(t *testing.T) {
 }
 
 func TestRetriesBackOffAndKeepTheRolloutStopped(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newRevertedFleet(t, trialTimedOut)
 		first.uploadErr = errDown
 		f.run(3 * time.Minute)
@@ -90,7 +90,7 @@ func TestRetriesBackOffAndKeepTheRolloutStopped(t *testing.T) {
 }
 
 func TestRetryThatFailsConclusivelyIsTheLast(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newRevertedFleet(t, trialTimedOut)
 		first.reason = trialPanicked
 		f.run(time.Hour)
@@ -102,7 +102,7 @@ func TestRetryThatFailsConclusivelyIsTheLast(t *testing.T) {
 }
 
 func TestRetriesDoNotBlockEachOther(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 2)
 		f.prove()
 		for _, m := range f.members {
@@ -120,7 +120,7 @@ func TestRetriesDoNotBlockEachOther(t *testing.T) {
 }
 
 func TestInconclusiveFailureEndsWithItsHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newRevertedFleet(t, trialTimedOut)
 		first.connect(false)
 		f.run(20 * time.Minute)
@@ -129,7 +129,7 @@ func TestInconclusiveFailureEndsWithItsHost(t *testing.T) {
 }
 
 func TestRemovedRecordOfAnInconclusiveFailureStaysRemoved(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, _ := newRevertedFleet(t, trialTimedOut)
 		f.run(10 * time.Minute)
 		f.members[1].connect(false)
@@ -142,7 +142,7 @@ func TestRemovedRecordOfAnInconclusiveFailureStaysRemoved(t *testing.T) {
 }
 
 func TestThreeRebootsDuringTrialsAreNoFailure(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		first := f.members[0]
 		first.onChunk = func() { first.forgets = first.uploads <= 3 }
@@ -154,7 +154,7 @@ func TestThreeRebootsDuringTrialsAreNoFailure(t *testing.T) {
 }
 
 func TestTransferResumesSoonAfterAFullDisk(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
 		f.members[0].uploadErr = grpcstatus.Error(codes.ResourceExhausted, "the disk is full")
 		f.run(8 * time.Minute)

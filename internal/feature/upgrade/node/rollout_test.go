@@ -5,6 +5,7 @@ package node
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	v1 "k8s.io/api/core/v1"
@@ -13,7 +14,6 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func settingsWithLimit(limit string) *v1.ConfigMap {
@@ -23,7 +23,7 @@ func settingsWithLimit(limit string) *v1.ConfigMap {
 }
 
 func TestNodesCreateTheMissingLeaseAndFollowTheConfigMap(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 3, 1)
 		must(t, f.client.CoordinationV1().Leases(leaseName.Namespace).Delete(t.Context(), leaseName.Name, metav1.DeleteOptions{}))
 		f.client.PrependReactor("update", "leases", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -46,7 +46,7 @@ func TestNodesCreateTheMissingLeaseAndFollowTheConfigMap(t *testing.T) {
 
 // The Lease of a release that has moved from Helm to Argo CD keeps its old annotations.
 func TestConfigMapOverridesTheSettingsOfTheLease(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
 		must(t, f.client.Tracker().Add(settingsWithLimit("0")))
 		f.run(time.Minute)

@@ -6,11 +6,11 @@ package node
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // newSoakingFleet returns three hosts with the default soak time. The first has run the new binary for about 20 s.
@@ -40,7 +40,7 @@ func (m *member) revert() {
 
 func TestOnlyTheFirstHostSoaksBeforeOthersFollow(t *testing.T) {
 	for _, limit := range []int{1, 3} {
-		bubble.Test(t, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
 			f, _ := newSoakingFleet(t, limit)
 			f.run(defaultSoakTime - time.Minute)
 			f.wantNoFollower()
@@ -68,7 +68,7 @@ func TestFirstHostThatBreaksStopsTheRollout(t *testing.T) {
 		"it reverts":            {func(_ *fleet, m *member) { m.revert() }, upgrade.Failed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f, first := newSoakingFleet(t, 3)
 				c.fault(f, first)
 				f.run(2 * monitorTime)
@@ -95,7 +95,7 @@ func TestStoppedRolloutResumesAfterAnotherSoak(t *testing.T) {
 		}, upgrade.Current},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f, first := newSoakingFleet(t, 1)
 				first.runtimeErr = errors.New("broken")
 				f.run(10 * time.Minute)
@@ -112,7 +112,7 @@ func TestStoppedRolloutResumesAfterAnotherSoak(t *testing.T) {
 }
 
 func TestHostThatKeepsRestartingNeverPassesTheSoak(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newSoakingFleet(t, 1)
 		for range 20 {
 			first.restart()
@@ -123,7 +123,7 @@ func TestHostThatKeepsRestartingNeverPassesTheSoak(t *testing.T) {
 }
 
 func TestHostOnABadLinkPassesTheSoak(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newSoakingFleet(t, 1)
 		for range 10 {
 			first.connect(false)
@@ -149,7 +149,7 @@ func TestHostThatBreaksAfterTheSoak(t *testing.T) {
 		"it reverts after the watch": {2 * monitorTime, (*member).revert, [2]upgrade.State{upgrade.Failed, upgrade.Stopped}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f, _ := newSoakingFleet(t, 1)
 				second, late := f.members[1], f.members[2]
 				late.connect(false)
@@ -164,7 +164,7 @@ func TestHostThatBreaksAfterTheSoak(t *testing.T) {
 }
 
 func TestSoakOfARemovedNodeProvesNothing(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newSoakingFleet(t, 3)
 		first.process = nil
 		f.run(lockTTLs[soaking] + time.Minute)
@@ -175,7 +175,7 @@ func TestSoakOfARemovedNodeProvesNothing(t *testing.T) {
 }
 
 func TestBrokenHostDoesNotStopAnotherVersion(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, first := newSoakingFleet(t, 1)
 		first.runtimeErr = errors.New("broken")
 		f.run(10 * time.Minute)

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -14,7 +15,6 @@ import (
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
 	upgradepb "github.com/tombolo-dev/tombolo/internal/feature/upgrade/pb"
 	"github.com/tombolo-dev/tombolo/internal/util/binaries"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestTransferKeepsTheLinksQueueShort(t *testing.T) {
@@ -30,7 +30,7 @@ func TestTransferKeepsTheLinksQueueShort(t *testing.T) {
 		"20 Mbit/s":  {2560 << 10, 50 * time.Millisecond, 2 * queueDelay},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				host, began := newFakeHost(), time.Now()
 				host.rate, host.roundTrip = link.rate, link.roundTrip
 				sender := transfer{host: host, clock: clock.RealClock{}, proceed: func(bool) error { return nil }}
@@ -55,7 +55,7 @@ func newBadLink(t *testing.T) (f *fleet, m *member, size int) {
 }
 
 func TestTransferContinuesOnALinkThatNeverLasts(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, m, size := newBadLink(t)
 		f.run(10 * time.Second)
 		m.start("v2") // the host's state is enough for another node process
@@ -69,7 +69,7 @@ func TestTransferContinuesOnALinkThatNeverLasts(t *testing.T) {
 }
 
 func TestLinkThatBreaksAtTheLastChunkIsNoFailure(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
 		m, breaks := f.members[0], 0
 		m.process.Binary = writeBinary(t, "v2", 1<<20)
@@ -88,7 +88,7 @@ func TestLinkThatBreaksAtTheLastChunkIsNoFailure(t *testing.T) {
 }
 
 func TestTransferToRelease03StartsOverWithABackoff(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, m, _ := newBadLink(t)
 		m.release03 = true
 		f.run(time.Hour)
@@ -103,7 +103,7 @@ func TestTransferToRelease03StartsOverWithABackoff(t *testing.T) {
 }
 
 func TestHostThatDamagesWhatItStoresBacksOff(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, m, size := newBadLink(t)
 		m.onChunk = func() { clear(m.partial) }
 		f.run(time.Hour)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
@@ -20,13 +21,12 @@ import (
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/upgrade"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestRolloutKeepsTheLimit(t *testing.T) {
 	for _, limit := range []int{1, 2} {
 		t.Run(fmt.Sprint(limit), func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFleet(t, 3, limit)
 				f.run(2 * time.Minute)
 				f.want(upgrade.Current, upgrade.Current, upgrade.Current)
@@ -44,7 +44,7 @@ func TestRolloutKeepsTheLimit(t *testing.T) {
 }
 
 func TestLimitOfZeroPausesTheRollout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 0)
 		f.run(time.Minute)
 		f.members[0].wantMessage("paused")
@@ -55,7 +55,7 @@ func TestLimitOfZeroPausesTheRollout(t *testing.T) {
 }
 
 func TestNodeThatLosesTheRaceForALockWaits(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f, raced := newFleet(t, 1, 1), false
 		f.client.PrependReactor("update", "leases", func(action clienttesting.Action) (bool, runtime.Object, error) {
 			if raced {
@@ -90,7 +90,7 @@ func TestFailureStopsTheRolloutUntilItIsResumed(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFleet(t, 2, 1)
 				bad, other := f.members[0], f.members[1]
 				bad.reverts = true
@@ -116,7 +116,7 @@ func TestFailureStopsTheRolloutUntilItIsResumed(t *testing.T) {
 }
 
 func TestFourthRestartWithoutTheBinaryStopsTheRollout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		bad, other := f.members[0], f.members[1]
 		bad.forgets = true
@@ -133,7 +133,7 @@ func TestFourthRestartWithoutTheBinaryStopsTheRollout(t *testing.T) {
 }
 
 func TestLinkChangeDuringATransferIsNotTheRestart(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		m := f.members[0]
 		m.lingers, m.onChunk = true, func() { m.connect(true); m.onChunk = nil }
@@ -147,7 +147,7 @@ func TestLinkChangeDuringATransferIsNotTheRestart(t *testing.T) {
 }
 
 func TestFailureCancelsATransferInProgress(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 2)
 		f.prove()
 		slow, bad := f.members[0], f.members[1]
@@ -162,7 +162,7 @@ func TestFailureCancelsATransferInProgress(t *testing.T) {
 }
 
 func TestSlowTransferKeepsItsLock(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		slow, other := f.members[0], f.members[1]
 		slow.rate = chunkBytes / 50
@@ -175,7 +175,7 @@ func TestSlowTransferKeepsItsLock(t *testing.T) {
 }
 
 func TestHeldAndAbsentHostsDelayNoOthers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 4, 1)
 		f.members[0].annotate(upgrade.AnnotationHold, "")
 		f.members[1].connect(false)
@@ -190,7 +190,7 @@ func TestHeldAndAbsentHostsDelayNoOthers(t *testing.T) {
 }
 
 func TestHostThatDoesNotReturnDelaysTheRollout(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		m := f.members[0]
 		m.vanishes = true
@@ -206,7 +206,7 @@ func TestHostThatDoesNotReturnDelaysTheRollout(t *testing.T) {
 }
 
 func TestRestartedNodeConfirmsOnlyWithAWorkingRuntime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		m := f.members[0]
 		f.run(settleTime - stepPeriod)
@@ -222,7 +222,7 @@ func TestRestartedNodeConfirmsOnlyWithAWorkingRuntime(t *testing.T) {
 }
 
 func TestConfirmationRequiresAPodNetworkThatWasReady(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 2)
 		f.prove()
 		broken, without := f.members[0], f.members[1]
@@ -235,7 +235,7 @@ func TestConfirmationRequiresAPodNetworkThatWasReady(t *testing.T) {
 }
 
 func TestConfirmationRequiresATestSandboxThatStartedBefore(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 2)
 		f.prove()
 		broken, blocked := f.members[0], f.members[1]
@@ -248,7 +248,7 @@ func TestConfirmationRequiresATestSandboxThatStartedBefore(t *testing.T) {
 }
 
 func TestNodeConfirmsNoOtherBinary(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
 		m := f.members[0]
 		m.trial = "other"
@@ -261,7 +261,7 @@ func TestNodeConfirmsNoOtherBinary(t *testing.T) {
 }
 
 func TestFailingTransferBacksOffAndDelaysNoOthers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2, 1)
 		m := f.members[0]
 		m.uploadErr = grpcstatus.Error(codes.ResourceExhausted, "the disk is full")
@@ -286,7 +286,7 @@ func TestHostThatCannotBeUpgradedIsLeftAlone(t *testing.T) {
 		"tombolo-linux-mips64":        func(h *fakeHost) { h.arch = "mips64" },
 	} {
 		t.Run(message, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFleet(t, 1, 1)
 				m := f.members[0]
 				prepare(m.fakeHost)
@@ -305,7 +305,7 @@ func TestHostThatCannotBeUpgradedIsLeftAlone(t *testing.T) {
 }
 
 func TestCurrentHostCausesNoTraffic(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 1)
 		f.run(monitorTime + time.Minute)
 		calls, requests := f.members[0].calls, len(f.client.Actions())
@@ -325,7 +325,7 @@ func TestUnusableLeaseStopsTheRollout(t *testing.T) {
 		"a duration":      {annotationSoakTime, "5"},
 	} {
 		t.Run(message, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				f := newFleet(t, 1, 1)
 				f.editLease(func(a map[string]string) { a[annotation[0]] = annotation[1] })
 				f.run(time.Minute)
@@ -337,7 +337,7 @@ func TestUnusableLeaseStopsTheRollout(t *testing.T) {
 }
 
 func TestNodeWithoutALeaseUpgradesItsHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 1, 0)
 		f.lease = types.NamespacedName{}
 		f.members[0].start("v2")

@@ -14,13 +14,13 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/host"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // container writes a log as a runtime does.
@@ -139,7 +139,7 @@ func (c *container) follow(out *slow) {
 func TestFollowContinuesAfterRotation(t *testing.T) {
 	for name, held := range map[string]string{"from the beginning": "one", "later": "three"} {
 		t.Run("a blocked reader "+name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newContainer(t)
 				c.print("one")
 				c.print("two")
@@ -172,7 +172,7 @@ func TestLaggingReaderGetsEveryRotatedLineOnce(t *testing.T) {
 		"its file is pruned": func(c *container) { c.remove(2) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newContainer(t)
 				c.rotate("before the request")
 				c.print("1")
@@ -216,7 +216,7 @@ func TestEveryOutputLineHasATimestamp(t *testing.T) {
 }
 
 func TestPartiallyWrittenLineIsReassembled(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		long := strings.Repeat("x", 100<<10)
 		c.write("2026-05-01T12:00:00.5Z stdout F on")
@@ -236,7 +236,7 @@ func TestPartiallyWrittenLineIsReassembled(t *testing.T) {
 }
 
 func TestFollowStopsOnCancellationOrClosedReader(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newContainer(t)
 		c.print("one")
 		req := everything

@@ -5,16 +5,15 @@ package dnsproxy
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/miekg/dns"
 	"k8s.io/utils/clock"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestOnlyAnswersThatTheNodeWouldInvalidateOutliveASecond(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const headless = "job.default.svc.cluster.local."
 		f := newFixture(t, clock.RealClock{})
 		f.addService(headless)
@@ -61,7 +60,7 @@ func TestOnlyAnswersThatTheNodeWouldInvalidateOutliveASecond(t *testing.T) {
 }
 
 func TestChangedServiceIsResolvedAgainUnlessTheLinkIsDown(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(remoteName, "forwarded NOERROR 10.96.0.1 30")
 		time.Sleep(volatileTTL)

@@ -19,7 +19,6 @@ import (
 	clocktesting "k8s.io/utils/clock/testing"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 // serveHost gives the fixture a nameserver that has an address for every name except those of reverse lookups, and returns its count
@@ -83,7 +82,7 @@ func TestOnlySearchPathMissesGetNXDOMAINWithoutTheLink(t *testing.T) {
 }
 
 func TestFailureOfTheClusterDNSIsNotPassedToTheHost(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.opts.HostServers = func() []string {
 			t.Error("the resolver turned to the host's nameservers")
@@ -102,7 +101,7 @@ func TestLocalBackendsResolveWhileTheClusterDNSLacksThem(t *testing.T) {
 }
 
 func TestStaleAnswersFollowTheServices(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(missingName, "forwarded NXDOMAIN")
 		f.want(remoteName, "forwarded NOERROR 10.96.0.1 30")
@@ -177,7 +176,7 @@ func TestSRVRecordsOfLocalBackends(t *testing.T) {
 }
 
 func TestOnePodHasFewQueriesAtASilentHostResolver(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.session = nil
 		var waiting atomic.Int32

@@ -18,7 +18,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const podAddress, otherPodAddress = "10.251.0.2", "10.251.0.3"
@@ -142,7 +141,7 @@ func TestLookupTakesFewRoundTripsAndSendsOnlyThePodsNamesUpstream(t *testing.T) 
 		"internet after the host domain": {name: "example.com", found: "example.com.", hostSearches: []string{"lan."}, roundTrips: 2},
 	} {
 		t.Run(title, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newFarCluster(t, tt.found)
 				c.addService("net.io.svc.cluster.local.")
 				c.addService("cart.shop.svc.cluster.local.")
@@ -178,7 +177,7 @@ func TestLookupTakesFewRoundTripsAndSendsOnlyThePodsNamesUpstream(t *testing.T) 
 }
 
 func TestLaterMissOfAnInternalNameSendsNoPartOfItUpstream(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newFarCluster(t, "db.corp.net.internal.")
 		c.query(podAddress, "db.corp.net.internal.svc.cluster.local.", dns.TypeA)
 		if queries := c.queries(); slices.Contains(queries, podAddress+" db.corp.net.") {
@@ -202,7 +201,7 @@ func TestUncacheablePrefetchedAnswerServesOnlyItsPodOnceAndBriefly(t *testing.T)
 		}, []string{podAddress, podAddress}},
 	} {
 		t.Run(title, func(t *testing.T) {
-			bubble.Test(t, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
 				c := newFarCluster(t, remoteName)
 				c.uncacheable = true
 				c.query(podAddress, "remote.default."+clusterSearches[0], dns.TypeA)
@@ -223,7 +222,7 @@ func TestUncacheablePrefetchedAnswerServesOnlyItsPodOnceAndBriefly(t *testing.T)
 }
 
 func TestFailedPrefetchDoesNotFailALaterQuery(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newFarCluster(t, remoteName)
 		c.codes[remoteName] = dns.RcodeServerFailure
 		c.query(podAddress, "remote.default."+clusterSearches[0], dns.TypeA)
@@ -235,7 +234,7 @@ func TestFailedPrefetchDoesNotFailALaterQuery(t *testing.T) {
 }
 
 func TestSearchEndsAtALocalServiceWhenTheLinkFails(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newFarCluster(t, localName)
 		c.cut.Store(true)
 		if found := c.search(strings.TrimSuffix(localName, "."), clusterSearches, false); found != localName {
@@ -245,7 +244,7 @@ func TestSearchEndsAtALocalServiceWhenTheLinkFails(t *testing.T) {
 }
 
 func TestBurstOfLookupsGetsFewExtraQueriesAndAllAnswers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const burst = 600
 		c := newFarCluster(t, "")
 		c.abortsFlows = true // the prefetches yield
@@ -260,7 +259,7 @@ func TestBurstOfLookupsGetsFewExtraQueriesAndAllAnswers(t *testing.T) {
 }
 
 func TestSecondMissOfASearchStartsNoPrefetch(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		c := newFarCluster(t, "")
 		names := []string{"www.example.com.", "www.example.com.au.", remoteName}
 		for _, name := range names {
@@ -273,7 +272,7 @@ func TestSecondMissOfASearchStartsNoPrefetch(t *testing.T) {
 }
 
 func TestPrefetchesDisplaceNoQueryOfBusyPods(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		const pods = 4
 		quota := tunnel.DatagramLimits.DNSFlows * 7 / 8
 		c := newFarCluster(t, "")

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/miekg/dns"
@@ -22,7 +23,6 @@ import (
 
 	"github.com/tombolo-dev/tombolo/internal/protocol/networkpb"
 	"github.com/tombolo-dev/tombolo/internal/protocol/tunnel"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 const (
@@ -185,7 +185,7 @@ func (f *fixture) wantFlows(want int32) {
 }
 
 func TestCache(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(remoteName, "forwarded NOERROR 10.96.0.1 30")
 		f.want(missingName, "forwarded NXDOMAIN")
@@ -204,7 +204,7 @@ func TestCache(t *testing.T) {
 }
 
 func TestTruncatedAnswerIsRepeatedOverTCP(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(bigName, "forwarded NOERROR 10.96.0.1 30")
 		f.wantFlows(2)
@@ -212,7 +212,7 @@ func TestTruncatedAnswerIsRepeatedOverTCP(t *testing.T) {
 }
 
 func TestUnresponsiveServerAndLinkLossFail(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(slowName, "failed SERVFAIL")
 		f.cut.Store(true)
@@ -260,7 +260,7 @@ func TestOfflineOrder(t *testing.T) {
 }
 
 func TestWaitingQueriesDoNotBlockOfflineAnswers(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, clock.RealClock{})
 		f.want(remoteName, "forwarded NOERROR 10.96.0.1 30")
 		time.Sleep(time.Minute)

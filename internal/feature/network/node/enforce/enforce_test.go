@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/netip"
 	"testing"
+	"testing/synctest"
 
 	"github.com/containerd/errdefs"
 	v1 "k8s.io/api/core/v1"
@@ -15,7 +16,6 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/tombolo-dev/tombolo/internal/feature/network/podindex"
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestSandboxesOverrideStatusesAndOtherNodesCannotClaimLocalAddresses(t *testing.T) {
@@ -47,7 +47,7 @@ func TestSandboxesOverrideStatusesAndOtherNodesCannotClaimLocalAddresses(t *test
 }
 
 func TestContainersWaitForThePoliciesOfTheirOwnPod(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		gate := NewGate(true, func() {}, clock.RealClock{})
 		ips := []string{"10.251.1.2"}
 		gate.Admit(&Rules{Enforced: true, Owners: map[netip.Addr]types.UID{netip.MustParseAddr(ips[0]): "previous owner"}})

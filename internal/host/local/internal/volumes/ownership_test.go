@@ -9,12 +9,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/tombolo-dev/tombolo/test/bubble"
 )
 
 func TestOwnershipChangeOutlivesItsCallerAndIsJoined(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
 		var g tasks
 		runs, key := 0, taskKey{"u", "v"}
 		long := func() (task, error) {

@@ -1,8 +1,0 @@
-// Copyright The Tombolo Authors.
-// SPDX-License-Identifier: Apache-2.0
-
-//go:build race && !go1.27
-
-package bubble
-
-const timersShareRaceContext = true
