@@ -20,7 +20,7 @@ func keyText(key ssh.Signer) string {
 
 func hostCertificate(t *testing.T, key, ca ssh.Signer, edit func(*ssh.Certificate)) *ssh.Certificate {
 	t.Helper()
-	certificate := &ssh.Certificate{Key: key.PublicKey(), CertType: ssh.HostCert, ValidBefore: ssh.CertTimeInfinity}
+	certificate := &ssh.Certificate{Key: key.PublicKey(), CertType: ssh.HostCert, ValidPrincipals: []string{"edge.test"}, ValidBefore: ssh.CertTimeInfinity}
 	edit(certificate)
 	if err := certificate.SignCert(rand.Reader, ca); err != nil {
 		t.Fatal(err)

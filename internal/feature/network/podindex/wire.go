@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"unique"
+	"uuid"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -57,9 +58,12 @@ func (d *Decoder) Decode(record *networkpb.PodRecord) (*Pod, error) {
 	if d.previous == nil {
 		return nil, errors.New("the first pod record has no traits")
 	}
-	pod := &Pod{created: record.GetCreated(), node: unique.Make(record.GetNode()), traits: d.previous}
-	if err := errors.Join(pod.Address.UnmarshalBinary(record.GetAddress()), pod.id.UnmarshalBinary(record.GetId())); err != nil {
-		return nil, fmt.Errorf("decoding the address and the ID of a pod record: %w", err)
+	if size := len(record.GetId()); size != len(uuid.UUID{}) {
+		return nil, fmt.Errorf("the ID of a pod record has %d bytes", size)
+	}
+	pod := &Pod{id: uuid.UUID(record.GetId()), created: record.GetCreated(), node: unique.Make(record.GetNode()), traits: d.previous}
+	if err := pod.Address.UnmarshalBinary(record.GetAddress()); err != nil {
+		return nil, fmt.Errorf("decoding the address of a pod record: %w", err)
 	}
 	d.previous = d.interner.Intern(pod).traits
 	return pod, nil
