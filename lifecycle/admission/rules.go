@@ -26,6 +26,7 @@ var podRules = []rule{
 	{path: "spec.automountServiceAccountToken", verdict: controlPlane},
 	{path: "spec.nodeName", verdict: controlPlane},
 	{path: "spec.hostNetwork", verdict: supported, note: "the host's network namespace"},
+	{path: "spec.podNetwork", verdict: limited, values: []string{"Default"}, note: "must be `Default`; isolate the pod with a NetworkPolicy"},
 	{path: "spec.hostPID", verdict: supported, note: "the host's PID namespace"},
 	{path: "spec.hostIPC", verdict: supported, note: "the host's IPC namespace"},
 	{path: "spec.shareProcessNamespace", verdict: supported},
@@ -179,6 +180,7 @@ var containerRules = []rule{
 	{path: "resources.limits[memory]", verdict: supported},
 	{path: "resources.limits[ephemeral-storage]", verdict: supported, note: "a pod that exceeds the limit is evicted"},
 	{path: "resources.limits[hugepages-*]", verdict: supported, note: hugePages},
+	{path: "resources.limits[swap]", note: "swap limits are not supported; remove it"},
 	{path: "resources.limits[*]", verdict: supported, note: extended},
 	{path: "resources.requests", verdict: nested},
 	{path: "resources.requests[cpu]", verdict: supported},
@@ -223,6 +225,7 @@ var containerRules = []rule{
 	{path: "terminationMessagePolicy", verdict: supported},
 	{path: "imagePullPolicy", verdict: supported},
 	{path: "securityContext", verdict: nested},
+	{path: "hostCgroupNamespace", note: "containerd chooses the cgroup namespace; remove it"},
 	{path: "stdin", verdict: supported},
 	{path: "stdinOnce", verdict: supported},
 	{path: "tty", verdict: supported},
@@ -239,6 +242,7 @@ var containerSecurityRules = []rule{
 	{path: "runAsNonRoot", verdict: supported, note: "checked against the image's user if `runAsUser` is unset"},
 	{path: "readOnlyRootFilesystem", verdict: supported},
 	{path: "allowPrivilegeEscalation", verdict: supported},
+	{path: "cgroupOptions", note: "containerd chooses how the cgroup filesystem is mounted; remove it"},
 	{path: "procMount", verdict: supported},
 	{path: "seccompProfile", verdict: supported, note: seccompOnHost},
 	{path: "appArmorProfile", verdict: supported, note: appArmorOnHost},
@@ -268,7 +272,8 @@ const (
 	probedByHost = "Probes run on the machine that runs the pod. While that machine is disconnected from the cluster, they count as " +
 		"neither successes nor failures, unless the machine has [offline operation](offline.md) enabled."
 	seccompOnHost = "Tombolo first looks for a `Localhost` profile in `--seccomp-profile-dir` of `tombolo node`, and copies it from " +
-		"there to the host. Any other profile must be on the host, by default in `/var/lib/tombolo/seccomp`."
+		"there to the host. Any other profile must be on the host, by default in `/var/lib/tombolo/seccomp`. A container with " +
+		"an `OCI` profile does not start."
 	appArmorOnHost = "`Localhost` profiles must be loaded on the host; the pod is rejected if the host has no AppArmor"
 	noStorage      = "volume type not supported; use a CSI driver, a hostPath volume, or a claim bound to a local or hostPath PersistentVolume"
 	claimsNote     = "must be bound to a [`csi`](storage.md), `nfs`, `local` or `hostPath` PersistentVolume; other types produce a `FailedMount` event with the remedy"

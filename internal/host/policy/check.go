@@ -135,6 +135,15 @@ func privileges(cfg *runtimeapi.ContainerConfig) []string {
 	} else if len(security.GetMaskedPaths()) == 0 || len(security.GetReadonlyPaths()) == 0 {
 		problems = append(problems, "all of /proc and /sys with procMount Unmasked (allow.privileged)")
 	}
+	if security.GetNamespaceOptions().GetCgroupnsOptions().GetMode() == runtimeapi.NamespaceMode_NODE {
+		problems = append(problems, "the host cgroup namespace (allow.privileged)")
+	}
+	if security.GetCgroupMountMode() == runtimeapi.CgroupMountMode_CGROUP_MOUNT_MODE_READ_WRITE {
+		problems = append(problems, "a writable cgroup filesystem (allow.privileged)")
+	}
+	if len(security.GetUlimits()) > 0 {
+		problems = append(problems, "ulimits (allow.privileged)")
+	}
 	for _, m := range cfg.GetMounts() {
 		if m.GetPropagation() == runtimeapi.MountPropagation_PROPAGATION_BIDIRECTIONAL {
 			problems = append(problems, "Bidirectional mount propagation at "+m.GetContainerPath()+" (allow.privileged)")

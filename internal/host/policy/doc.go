@@ -51,7 +51,8 @@
 //   - Runtime handler: use every runtime that containerd's configuration defines.
 //   - Annotations, pod name and labels: pass values to the CNI plugins, NRI plugins, snapshotters and runtimes that are configured to read
 //     them.
-//   - Command, environment, hostname, DNS, stop signal, TTY, container paths, Windows settings: affect only the pod itself.
+//   - Command, environment, hostname, DNS, stop signal, TTY, container paths, an isolated network, Windows settings: affect only the pod
+//     itself.
 //   - PullImage, image volumes: use any image on the host, move a tag by pulling it, and make containerd contact any registry address,
 //     including the host's loopback interface. The host's image garbage collection can remove unused images that Tombolo did not pull.
 //   - Lists, events, stats, metrics, ImageStatus, ImageFsInfo, Version, Status, RuntimeConfig: read the names, labels, annotations, state

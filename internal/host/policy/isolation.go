@@ -92,6 +92,9 @@ func (p *Policy) confinement(ctx context.Context, s securityProfiles, legacyAppA
 	if s.GetSeccomp().GetProfileType() == runtimeapi.SecurityProfile_Localhost {
 		problems = append(problems, p.seccompProfile(ctx, s.GetSeccomp().GetLocalhostRef())...)
 	}
+	if base := s.GetSeccomp().GetBaseProfile(); base.GetType() == runtimeapi.SecurityProfileBase_Localhost {
+		problems = append(problems, p.seccompProfile(ctx, base.GetLocalhostRef())...)
+	}
 	if p.allow.Privileged {
 		return problems
 	}

@@ -131,24 +131,43 @@ func TestReadOnlySubPathCannotBeMountedReadWrite(t *testing.T) {
 	}
 }
 
+func TestCgroupAccessUlimitsAndBaseProfilesAreChecked(t *testing.T) {
+	m := newMachine(t)
+	const base = `seccomp {profile_type: OCI base_profile {type: Localhost localhost_ref: "/etc/shadow"}}`
+	for _, tt := range []struct{ allow, security, denied string }{
+		{"", "namespace_options {cgroupns_options {mode: NODE}}", "the host cgroup namespace (allow.privileged)"},
+		{"", "namespace_options {cgroupns_options {mode: CONTAINER}}", ""},
+		{"", "cgroup_mount_mode: CGROUP_MOUNT_MODE_READ_WRITE", "a writable cgroup filesystem (allow.privileged)"},
+		{"", "cgroup_mount_mode: CGROUP_MOUNT_MODE_READ_ONLY", ""},
+		{"", `ulimits {name: "rtprio"}`, "ulimits (allow.privileged)"},
+		{"privileged: true", `ulimits {name: "rtprio"}`, ""},
+		{"privileged: true", base, "seccomp profile /etc/shadow"},
+	} {
+		cfg := merge(t, plain(), "linux {security_context {"+tt.security+"}}")
+		requireVerdict(t, create(m.policy(t, "allow: {"+tt.allow+"}"), cfg, nil), tt.denied)
+	}
+}
+
 // TestEveryCRIFieldWasReviewed fails when a CRI upgrade adds a field, which the host would otherwise forward unchecked. Either check
 // the field or list it under "What no policy checks" in doc.go, then add it here.
 func TestEveryCRIFieldWasReviewed(t *testing.T) {
 	reviewed := map[protoreflect.Name]string{
 		"RunPodSandboxRequest":  "config runtime_handler",
-		"PodSandboxConfig":      "metadata hostname log_directory dns_config port_mappings labels annotations linux windows",
+		"PodSandboxConfig":      "metadata hostname log_directory dns_config port_mappings labels annotations linux windows pod_network",
 		"PodSandboxMetadata":    "name uid namespace attempt",
 		"DNSConfig":             "servers searches options",
 		"PortMapping":           "protocol container_port host_port host_ip",
 		"LinuxPodSandboxConfig": "cgroup_parent security_context sysctls overhead resources",
 		"LinuxSandboxSecurityContext": "namespace_options selinux_options run_as_user run_as_group readonly_rootfs supplemental_groups " +
 			"supplemental_groups_policy privileged seccomp apparmor seccomp_profile_path",
-		"NamespaceOption": "network pid ipc target_id userns_options",
-		"UserNamespace":   "mode uids gids",
-		"IDMapping":       "host_id container_id length",
-		"SELinuxOption":   "user role type level",
-		"Int64Value":      "value",
-		"SecurityProfile": "profile_type localhost_ref",
+		"NamespaceOption":     "network pid ipc target_id userns_options cgroupns_options",
+		"CgroupNamespace":     "mode",
+		"UserNamespace":       "mode uids gids",
+		"IDMapping":           "host_id container_id length",
+		"SELinuxOption":       "user role type level",
+		"Int64Value":          "value",
+		"SecurityProfile":     "profile_type localhost_ref oci_ref base_profile",
+		"SecurityProfileBase": "type localhost_ref",
 		"LinuxContainerResources": "cpu_period cpu_quota cpu_shares memory_limit_in_bytes oom_score_adj cpuset_cpus cpuset_mems " +
 			"hugepage_limits unified memory_swap_limit_in_bytes",
 		"HugepageLimit":          "page_size limit",
@@ -164,7 +183,8 @@ func TestEveryCRIFieldWasReviewed(t *testing.T) {
 		"LinuxContainerConfig": "resources security_context",
 		"LinuxContainerSecurityContext": "capabilities privileged namespace_options selinux_options run_as_user run_as_group run_as_username " +
 			"readonly_rootfs supplemental_groups supplemental_groups_policy no_new_privs masked_paths readonly_paths " +
-			"seccomp apparmor apparmor_profile seccomp_profile_path",
+			"seccomp apparmor apparmor_profile seccomp_profile_path cgroup_mount_mode ulimits",
+		"Ulimit":     "name soft hard",
 		"Capability": "add_capabilities drop_capabilities add_ambient_capabilities",
 		"CDIDevice":  "name",
 	}

@@ -202,7 +202,8 @@ func (f *runtimeForwarder) UpdatePodSandboxResources(ctx context.Context, r *run
 	return f.to.UpdatePodSandboxResources(ctx, r)
 }
 
-// imageForwarder forwards the CRI ImageService to the runtime.
+// imageForwarder forwards the CRI ImageService to the runtime. It omits the calls for OCI security profiles, which the node does not use
+// and no policy checks.
 type imageForwarder struct {
 	runtimeapi.UnimplementedImageServiceServer
 	to        runtimeapi.ImageServiceClient

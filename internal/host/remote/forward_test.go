@@ -84,8 +84,15 @@ func TestEveryCRIMethodIsForwarded(t *testing.T) {
 	for _, service := range []grpc.ServiceDesc{runtimeapi.RuntimeService_ServiceDesc, runtimeapi.ImageService_ServiceDesc} {
 		for _, method := range service.Methods {
 			full := "/" + service.ServiceName + "/" + method.MethodName
+			err := l.conn.Invoke(t.Context(), full, &emptypb.Empty{}, &emptypb.Empty{})
+			if strings.Contains(full, "SecurityProfile") {
+				if status.Code(err) != codes.Unimplemented {
+					t.Errorf("%s: %v, want Unimplemented", full, err)
+				}
+				continue
+			}
 			want = append(want, full)
-			if err := l.conn.Invoke(t.Context(), full, &emptypb.Empty{}, &emptypb.Empty{}); err != nil {
+			if err != nil {
 				t.Errorf("%s: %v", full, err)
 			}
 		}

@@ -202,13 +202,18 @@ func TestKubeletVersionIsSemverOfEmulatedRelease(t *testing.T) {
 	}
 }
 
+// The types may be one release ahead, so that admission rejects that release's new pod fields instead of missing them.
 func TestKubernetesVersionMatchesAPITypes(t *testing.T) {
 	mod, err := os.ReadFile("../../../go.mod")
 	if err != nil {
 		t.Fatal(err)
 	}
 	m := regexp.MustCompile(`k8s\.io/api v0\.(\d+\.\d+)`).FindSubmatch(mod)
-	if m == nil || "v1."+string(m[1]) != KubernetesVersion {
+	if m == nil {
+		t.Fatal("go.mod lacks k8s.io/api")
+	}
+	types, kubelet := version.MustParseGeneric("1."+string(m[1])), version.MustParseGeneric(KubernetesVersion)
+	if types.LessThan(kubelet) || types.Minor() > kubelet.Minor()+1 {
 		t.Errorf("go.mod has k8s.io/api v0.%s, KubernetesVersion is %s", m[1], KubernetesVersion)
 	}
 }
