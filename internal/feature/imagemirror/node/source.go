@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"regexp"
 	"slices"
@@ -53,6 +54,8 @@ func newSource(repository string, base url.URL, shared *http.Client, credentials
 			Header:     http.Header{"User-Agent": {"tombolo"}},
 			Cache:      auth.NewCache(), // never shared, because it holds the credential's tokens
 			Credential: auth.StaticCredential(base.Host, credential),
+			// The guard rejects the same addresses when it connects, which needs no second lookup and also stops DNS rebinding.
+			BlockedRealmPrefixes: []netip.Prefix{},
 		}
 	}
 	s.anonymous = newClient(auth.EmptyCredential)
