@@ -224,7 +224,7 @@ func PeerCertificates(ctx context.Context, target Target, files Files, serverNam
 		return nil, "", err
 	}
 	config := certificates.clientConfig(protocolHTTP2, serverName)
-	config.InsecureSkipVerify = true // the certificate is only inspected, never trusted
+	config.InsecureSkipVerify = true //nolint:gosec // the certificate is only inspected, never trusted
 	secured := tls.Client(raw, config)
 	if err := secured.HandshakeContext(ctx); err != nil {
 		return nil, "", errors.Join(err, raw.Close())

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/rest"
 
@@ -173,7 +174,7 @@ func parseMachineResources(values map[string]string) (capacity v1.ResourceList, 
 		if name == v1.ResourceCPU {
 			parse = resource.ParseQuantity
 		}
-		extended := (strings.Contains(key, "/") || strings.HasPrefix(key, v1.ResourceHugePagesPrefix)) && len(validation.IsQualifiedName(key)) == 0
+		extended := (strings.Contains(key, "/") || strings.HasPrefix(key, v1.ResourceHugePagesPrefix)) && len(content.IsLabelKey(key)) == 0
 		switch quantity, err := parse(values[key]); {
 		case !extended && !slices.Contains(standard, name):
 			problems = append(problems, fmt.Errorf("--machine-resources %q: must be cpu, memory, ephemeral-storage, pods, hugepages-SIZE or a name such as nvidia.com/gpu", key))

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 	v1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	hostsettings "github.com/tombolo-dev/tombolo/internal/hostd/settings"
@@ -170,7 +171,7 @@ func (o *nodeOptions) validate() error {
 	return usage(slices.Concat(
 		host, hostIPs, addressType, serving, nodelabel.Check("node-labels", o.Labels), taints, capacity, static, network, trust, eviction,
 		shutdown, o.checkOffline(), errorIf(linkTimeout != nil, "--link-timeout %s: %w", o.Host.LinkTimeout, linkTimeout),
-		o.checkIdentity(), checkFormat("cluster-id", o.ClusterID, validation.IsValidLabelValue(o.ClusterID)), o.checkPods(),
+		o.checkIdentity(), checkFormat("cluster-id", o.ClusterID, content.IsLabelValue(o.ClusterID)), o.checkPods(),
 		o.checkImages(), o.log.check(), lease, o.ownPod.check(),
 	))
 }
@@ -182,8 +183,8 @@ func (o *nodeOptions) checkName() []error {
 	if problems := checkFormat("name", o.Name, validation.IsDNS1123Subdomain(o.Name)); problems != nil {
 		return problems
 	}
-	return errorIf(len(o.Name) > validation.LabelValueMaxLength && o.Labels[v1.LabelHostname] == "",
-		"--name %q: the %s label is limited to %d characters: use a shorter name", o.Name, v1.LabelHostname, validation.LabelValueMaxLength)
+	return errorIf(len(o.Name) > content.LabelValueMaxLength && o.Labels[v1.LabelHostname] == "",
+		"--name %q: the %s label is limited to %d characters: use a shorter name", o.Name, v1.LabelHostname, content.LabelValueMaxLength)
 }
 
 func (o *nodeOptions) checkHostIPs() (ips []string, problems []error) {
@@ -292,7 +293,7 @@ func parseTaint(text string) (v1.Taint, error) {
 	if !slices.Contains([]v1.TaintEffect{v1.TaintEffectNoSchedule, v1.TaintEffectPreferNoSchedule, v1.TaintEffectNoExecute}, taint.Effect) {
 		return v1.Taint{}, errors.New("the effect must be NoSchedule, PreferNoSchedule or NoExecute")
 	}
-	for _, why := range [][]string{validation.IsQualifiedName(key), validation.IsValidLabelValue(value)} {
+	for _, why := range [][]string{content.IsLabelKey(key), content.IsLabelValue(value)} {
 		if len(why) > 0 {
 			return v1.Taint{}, errors.New(strings.Join(why, "; "))
 		}

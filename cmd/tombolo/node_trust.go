@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/tombolo-dev/tombolo/provider"
@@ -35,7 +36,7 @@ func (o *trustOptions) validate() (hostCIDRs []netip.Prefix, problems []error) {
 	return hostCIDRs, slices.Concat(
 		errorIf(err != nil, "--allowed-host-cidrs: %v", err),
 		checkPatterns("allowed-csi-drivers", o.csiDrivers, func(name string) []string { return validation.IsDNS1123Subdomain(strings.ToLower(name)) }),
-		checkPatterns("allowed-topology-keys", o.topologyKeys, validation.IsQualifiedName),
+		checkPatterns("allowed-topology-keys", o.topologyKeys, content.IsLabelKey),
 	)
 }
 

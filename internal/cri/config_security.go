@@ -241,7 +241,7 @@ func seccompProfile(in ContainerInput, p *v1.SeccompProfile) (*runtimeapi.Securi
 func apparmorProfile(pod *v1.Pod, c *v1.Container) *runtimeapi.SecurityProfile {
 	p := cmp.Or(
 		ptr.Deref(c.SecurityContext, v1.SecurityContext{}).AppArmorProfile,
-		annotatedAppArmor(pod.Annotations[v1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix+c.Name]),
+		annotatedAppArmor(pod.Annotations[v1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix+c.Name]), //nolint:staticcheck // pods still use it
 		ptr.Deref(pod.Spec.SecurityContext, v1.PodSecurityContext{}).AppArmorProfile,
 	)
 	if p == nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 )
 
 // AnnotationDeviceResources lists the extended resources in a Node's capacity that device plugins serve, separated by commas. The other
@@ -26,7 +26,7 @@ func DeviceResources(node *v1.Node) (names []v1.ResourceName) {
 func IsExtended(name string) bool {
 	return strings.Contains(name, "/") && !strings.Contains(name, v1.ResourceDefaultNamespacePrefix) &&
 		!strings.HasPrefix(name, v1.DefaultResourceRequestsPrefix) &&
-		len(validation.IsQualifiedName(v1.DefaultResourceRequestsPrefix+name)) == 0
+		len(content.IsLabelKey(v1.DefaultResourceRequestsPrefix+name)) == 0
 }
 
 // The kind and the name of the one PodResources record.

@@ -52,7 +52,7 @@ func appArmorProfiles(pod *v1.Pod) []*v1.AppArmorProfile {
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(pod.Annotations)) {
-		if strings.HasPrefix(key, v1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix) {
+		if strings.HasPrefix(key, v1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix) { //nolint:staticcheck // pods still use it
 			out = append(out, annotatedProfile(pod.Annotations[key]))
 		}
 	}

@@ -35,7 +35,7 @@ func (r *Registry) Push(ctx context.Context, image string, repository *url.URL, 
 			return fmt.Errorf("pushing %s: %w", image, err)
 		}
 	}
-	if _, err := upload(ctx, http.MethodPut, repository.JoinPath("manifests", tag), root.MediaType, r.content(root)); err != nil {
+	if _, err := upload(ctx, http.MethodPut, repository.JoinPath("manifests", url.PathEscape(tag)), root.MediaType, r.content(root)); err != nil {
 		return fmt.Errorf("pushing %s: %w", image, err)
 	}
 	return nil

@@ -55,7 +55,8 @@ func (h configHandler) describeServer(c *kubeletconfig.KubeletConfiguration) {
 			CacheAuthorizedTTL: metav1.Duration{Duration: allowCacheTTL}, CacheUnauthorizedTTL: metav1.Duration{Duration: denyCacheTTL},
 		},
 	}
-	c.StreamingConnectionIdleTimeout.Duration, c.VolumeStatsAggPeriod.Duration = h.o.StreamIdleTimeout, storagePeriod
+	c.StreamingConnectionIdleTimeout.Duration = h.o.StreamIdleTimeout //nolint:staticcheck // Tombolo still applies it
+	c.VolumeStatsAggPeriod.Duration = storagePeriod
 	c.EnableDebuggingHandlers, c.EnableProfilingHandler = new(!debug.Disabled), new(debug.Profiling != nil)
 	c.EnableContentionProfiling = debug.ContentionProfiling
 	c.EnableSystemLogHandler, c.EnableSystemLogQuery, c.EnableDebugFlagsHandler = new(debug.SystemLogs), new(false), new(false)

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 
 	"github.com/tombolo-dev/tombolo/lifecycle/podrules"
 )
@@ -23,7 +23,7 @@ const (
 
 // labelValue returns text, or "" if a label cannot have it as its value.
 func labelValue(text string) string {
-	if len(validation.IsValidLabelValue(text)) > 0 {
+	if len(content.IsLabelValue(text)) > 0 {
 		return ""
 	}
 	return text

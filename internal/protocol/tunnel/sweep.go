@@ -53,7 +53,6 @@ func (s *Session) sweep() (watches []func()) {
 			f.credit -= excess
 			// The frame that returns unused credit must arrive before any later data. That data could make the receiver shrink its window,
 			// and then reject the returned credit as a protocol violation.
-			//nolint:gosec // excess is between 1 and MaxInt32
 			s.out.orderedControl(f, &networkpb.Frame{Flow: f.id, Kind: &networkpb.Frame_Release{Release: uint32(excess)}})
 		}
 		f.sent = 0

@@ -48,7 +48,7 @@ func Client(ctx context.Context, socket net.Conn, e endpoint.Endpoint, trust Tru
 func upgrade(ctx context.Context, socket net.Conn, e endpoint.Endpoint, trust Trust) (*websocket.Conn, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: e.Host, RootCAs: trust.Roots, NextProtos: []string{"http/1.1"}}
 	if trust.AnyDate {
-		config.InsecureSkipVerify = true // VerifyConnection verifies the chain and the name
+		config.InsecureSkipVerify = true //nolint:gosec // VerifyConnection verifies the chain and the name
 		config.VerifyConnection = func(state tls.ConnectionState) error {
 			return verifyAtAnyDate(state.PeerCertificates, e.Host, trust.Roots)
 		}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	kubeletapis "k8s.io/kubelet/pkg/apis"
 )
 
@@ -28,11 +28,11 @@ const PodsCannotStart = "tombolo.dev/pods-cannot-start"
 // Check returns an error for each label in the value of flag that is invalid or Restricted.
 func Check(flag string, labels map[string]string) (problems []error) {
 	for _, key := range slices.Sorted(maps.Keys(labels)) {
-		if why := validation.IsQualifiedName(key); len(why) > 0 {
+		if why := content.IsLabelKey(key); len(why) > 0 {
 			problems = append(problems, fmt.Errorf("--%s %q: %s", flag, key, strings.Join(why, "; ")))
 			continue
 		}
-		if why := validation.IsValidLabelValue(labels[key]); len(why) > 0 {
+		if why := content.IsLabelValue(labels[key]); len(why) > 0 {
 			problems = append(problems, fmt.Errorf("--%s %s=%q: %s", flag, key, labels[key], strings.Join(why, "; ")))
 		}
 		if Restricted(key) {

@@ -68,7 +68,7 @@ func (k *kubelet) run(ctx context.Context) error {
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		if k.deletions[pod.UID] == nil {
-			wanted, terminate := context.WithCancel(ctx) //nolint:gosec // fail cancels it
+			wanted, terminate := context.WithCancel(ctx)
 			k.deletions[pod.UID] = terminate
 			workers.Go(func() {
 				if err := k.runPod(ctx, wanted, pod.DeepCopy()); err != nil {

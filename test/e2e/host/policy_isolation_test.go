@@ -43,7 +43,7 @@ func serveOnHostLoopback(f *framework.Fixture) *hostService {
 	framework.Must(f.T, unix.Setns(int(original.Fd()), unix.CLONE_NEWNET))
 	runtime.UnlockOSThread()
 	framework.Must(f.T, err)
-	service := &hostService{port: intstr.FromInt(listener.Addr().(*net.TCPAddr).Port)}
+	service := &hostService{port: intstr.FromInt32(int32(listener.Addr().(*net.TCPAddr).Port))}
 	server := &http.Server{
 		Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}),
 		ConnState: func(_ net.Conn, state http.ConnState) {

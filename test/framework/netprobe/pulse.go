@@ -14,7 +14,7 @@ import (
 const pulseTimeout = 3 * time.Second
 
 // pulse prints when each request started and ended, whether it succeeded, and its error.
-func pulse(address string) error { //nolint:unparam // all commands have one signature
+func pulse(address string) error {
 	for started := range time.Tick(samplePeriod) {
 		go func() {
 			name, err := call(address, pulseTimeout, opName)

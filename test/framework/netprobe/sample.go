@@ -14,7 +14,7 @@ const (
 )
 
 // sample prints when each request started, and the server's name or "lost" and the error.
-func sample(address string) error { //nolint:unparam // all commands have one signature
+func sample(address string) error {
 	for started := range time.Tick(samplePeriod) {
 		go func() {
 			name, err := call(address, sampleTimeout, opName)

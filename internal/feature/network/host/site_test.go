@@ -333,8 +333,8 @@ func TestSiteFallsBackToTheLinkAndReturns(t *testing.T) {
 	awaitBusy := func(name string) {
 		s.eventually(func() error {
 			response := make([]byte, 100)
+			deadlineErr := busy.SetDeadline(time.Now().Add(200 * time.Millisecond))
 			_, writeErr := busy.Write([]byte("?"))
-			deadlineErr := busy.SetReadDeadline(time.Now().Add(200 * time.Millisecond))
 			if _, err := busy.Read(response); !bytes.HasPrefix(response, []byte(name)) {
 				return errors.Join(writeErr, deadlineErr, err, fmt.Errorf("the UDP flow does not reach %s", name))
 			}

@@ -73,7 +73,7 @@ func readFile(root *os.Root, path string) (offlinepb.Storage, []byte, error) {
 
 // seal binds the ciphertext to the entry's key, so that files cannot be swapped.
 func (k *Key) seal(key string, data []byte) []byte {
-	return k.aead.Seal(nil, nil, data, []byte(key)) // this AEAD generates the nonce
+	return k.aead.Seal(nil, nil, data, []byte(key)) //nolint:gosec // this AEAD generates the nonce
 }
 
 func (k *Key) open(key string, data []byte) ([]byte, error) {

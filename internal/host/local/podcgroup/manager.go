@@ -108,7 +108,7 @@ func (m *Manager) set(g group, r host.CgroupResources, isPod bool) error {
 func cpuWeight(shares int64) uint64 {
 	const minShares, maxShares, maxWeight = cri.MinCPUShares, 262144, 10000
 	shares = min(max(shares, minShares), maxShares)
-	return uint64(1 + (shares-minShares)*(maxWeight-1)/(maxShares-minShares)) //nolint:gosec // shares is at least minShares
+	return uint64(1 + (shares-minShares)*(maxWeight-1)/(maxShares-minShares))
 }
 
 // limitsPIDs reports whether the cgroup at dir has the pids controller. On cgroup v2, dir exists either way.

@@ -121,7 +121,7 @@ func TestFilterOfAHugePolicyTakesLittleMemory(t *testing.T) {
 	for i := range 40_000 {
 		manyBlocks.From = append(manyBlocks.From, networkingv1.NetworkPolicyPeer{IPBlock: &networkingv1.IPBlock{CIDR: "10.0.0.0/8"}})
 		if i < 5000 {
-			manyPorts.Ports = append(manyPorts.Ports, networkingv1.NetworkPolicyPort{Port: new(intstr.FromInt(1 + i))})
+			manyPorts.Ports = append(manyPorts.Ports, networkingv1.NetworkPolicyPort{Port: new(intstr.FromInt32(int32(1 + i)))})
 		}
 	}
 	pods := podindex.New()

@@ -40,7 +40,7 @@ func (c *Client) runRegistrations(ctx context.Context, registrars map[string]Reg
 			if delete(gone, id); cancels[id] != nil {
 				continue
 			}
-			instanceCtx, cancel := context.WithCancel(ctx) //nolint:gosec // called through cancels
+			instanceCtx, cancel := context.WithCancel(ctx)
 			cancels[id] = cancel
 			if plugin.GetState() == pluginspb.RegistrationState_REGISTRATION_STATE_DENIED {
 				c.reportRejection(plugin, plugin.GetDenial())
